@@ -120,16 +120,6 @@ const ASK_DAEMON_FOR_STATUS = [
   'fi',
 ];
 
-/** Fast path for configuration changes. Exit code 93 means that the command was not handled and nothing was changed. */
-const ASK_DAEMON_TO_CONFIGURE = [
-  'case "$1 $2" in configure\\ [a-z]* | "-F configure" | "--force configure")',
-  '  if [ -z "$HOLDFAST_SOCKET$CIB_file$CIB_shadow" ] && [ -x /usr/bin/perl ]; then',
-  '    "$root/bin/crm-configure" "$@"; code=$?',
-  '    [ $code = 93 ] || exit $code',
-  '  fi',
-  'esac',
-];
-
 /**
  * Writes a launcher at `place` for a program in `lib`. The launcher works in any installation directory and through
  * symbolic links.
@@ -144,7 +134,7 @@ function writeLauncher(place, program) {
     '# Debian package holdfast-runtime, for hosts with an older Node.',
     'node="${root%/*}/runtime/bin/node"',
     '[ -x "$node" ] || node=node',
-    ...(program === 'crm' ? [...ASK_DAEMON_FOR_STATUS, ...ASK_DAEMON_TO_CONFIGURE] : []),
+    ...(program === 'crm' ? ASK_DAEMON_FOR_STATUS : []),
     `exec "$node" "$root/lib/${program}.js" "$@"`,
   ];
   writeFileSync(path, `${lines.join('\n')}\n`);

@@ -7,7 +7,7 @@ import { basename, dirname } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 
 const program = basename(process.argv[1]);
-const folder = `${process.env.HOLDFAST_ROOT ?? ''}/run/holdfast`;
+const directory = `${process.env.HOLDFAST_ROOT ?? ''}/run/holdfast`;
 const SENT = /^(CIB_|OCF_RESOURCE_INSTANCE$|OCF_RESKEY_(CRM_meta_|crm_feature_set$))/;
 /** Set in the background process, to the path of its PID file, or empty if it has none. */
 const BACKGROUND = 'HOLDFAST_TOOL_BACKGROUND';
@@ -34,7 +34,7 @@ function attempt(operation) {
  * the read-only socket.
  */
 function connected(names = ['tools.sock', `tools-${process.geteuid()}.sock`, 'tools-read.sock']) {
-  const path = `${folder}/${names[0]}`;
+  const path = `${directory}/${names[0]}`;
   return new Promise((resolve, reject) => {
     const socket = createConnection(path, () => resolve(socket));
     socket.once('error', (cause) => {

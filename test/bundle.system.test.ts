@@ -1,6 +1,6 @@
 /** Tests that the bundle is self-contained by running a one-node cluster from a directory without node_modules. */
 import { spawn, spawnSync } from 'node:child_process';
-import { accessSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { accessSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { INSTALLED_PROGRAMS } from '@holdfast/base/installation';
@@ -49,40 +49,18 @@ function runShell(words: readonly string[]): string {
   return done.stdout + done.stderr;
 }
 
-/** Checks that `crm configure` has the same output and effect whether the daemon or the shell handles it. */
-function compareConfigure(t: Test): void {
-  writeFileSync(join(root, 'load.crm'), 'primitive NEW ocf:holdfast:dummy\n');
-  const lines = [
-    'primitive ID ocf:holdfast:dummy meta target-role=Stopped',
-    'primitive ID ocf:holdfast:dummy',
-    'primitive ID-2 ocf:holdfast:dumm',
-    `load update ${root}/load.crm`,
-    'load update /missing',
-    'location ID-here ID 100: one',
-    'delete ID-here',
-    'show ID',
-    'show xml ID',
-    '--help',
-  ];
-  for (const line of lines) {
-    const [ours, theirs] = [run('sbin/crm', words('ofdaemon')), runShell(words('ofshell'))];
-    t.equal(ours.replaceAll('ofdaemon', 'ID'), theirs.replaceAll('ofshell', 'ID'), line);
-    function words(id: string): readonly string[] {
-      return ['configure', ...line.replaceAll('ID', id).split(' ')];
-    }
-  }
-  const show = ['configure', 'show', 'service'];
-  // The daemon runs `crm configure` only for root. Other users fall back to the shell.
-  const isRoot = process.getuid?.() === 0;
-  t.match(
-    run('bin/crm-configure', show),
-    isRoot ? /^primitive service/ : /^$/,
-    'the daemon serves only root',
-  );
-  const erased = spawnSync(join(bundle, 'bin/crm-configure'), ['configure', 'erase'], {
+/** The launcher of 0.2.0 calls the tool client under the name `crm-configure`, and starts the shell on exit code 93. */
+function checkOldConfigureLauncher(t: Test): void {
+  const client = join(place.folder, 'crm-configure');
+  symlinkSync(join(bundle, 'bin/tool-client'), client);
+  const done = spawnSync(client, ['configure', 'primitive', 'unwanted', 'ocf:holdfast:dummy'], {
+    encoding: 'utf8',
     env: { ...process.env, HOLDFAST_ROOT: root },
   });
-  t.equal(erased.status, 93, 'erase falls back to the shell');
+  t.same([done.status, done.stdout, done.stderr], [93, '', ''], 'the daemon declines silently');
+  const shown = run('sbin/crm', ['configure', 'show']);
+  t.match(shown, /^primitive service/m);
+  t.notMatch(shown, /unwanted/, 'the daemon has changed nothing');
 }
 
 function untimed(text: string): string {
@@ -153,7 +131,7 @@ void t.test(
       /Online: \[ one \]/,
       'the daemon renders the status itself',
     );
-    compareConfigure(t);
+    checkOldConfigureLauncher(t);
     const inTerminal = (columns: number): string => {
       const typed = `stty cols ${columns} rows 24; ${join(bundle, 'sbin/crm')} status`;
       return run('/usr/bin/script', ['-qec', typed, '/dev/null']);

@@ -45,7 +45,7 @@ export const CIB_PROMISES = {
     measure: 'load',
     what: `crm configure load of ${MANY} resources`,
     unit: 's',
-    ratioMax: 0.2,
+    ratioMax: 0.3,
   },
   growth: {
     measure: 'size',

@@ -1,7 +1,7 @@
 /** Tests the `fence` level: status output, and confirmation before power is cut. */
+import { fenceProofSentence, formatAge } from '@holdfast/crm-status';
 import type { FencePath, FencingStatus } from '@holdfast/ipc';
 import t from 'tap';
-import { formatAge, fenceProofSentence } from '#src/levels/fence-text.js';
 import { fakeDaemon, type FakeDaemon } from './support/fake-daemon.js';
 import { shellFor } from './support/crm.js';
 

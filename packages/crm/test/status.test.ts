@@ -1,9 +1,9 @@
 /** Tests the output of `crm status` with crmsh keywords and `crm_mon` options. */
 import { runProgram } from '@holdfast/base/test/run-program.js';
+import { milliseconds } from '@holdfast/base';
 import { emptyCib, formatXml } from '@holdfast/cib';
+import { crmStatusView, fitStatusText } from '@holdfast/crm-status';
 import t, { type Test } from 'tap';
-import { fitStatusText } from '#src/levels/fit-status.js';
-import { parseCrmStatusWords } from '#src/levels/status-view.js';
 import { crm, CRM_MAIN, type InProcess, shellFor } from './support/crm.js';
 import { fakeDaemon, withNodes, withStatus } from './support/fake-daemon.js';
 
@@ -123,8 +123,8 @@ void t.test('status output is fitted to the terminal width', (t) => {
 void t.test(
   'live status has a minimum refresh interval, and exits when its pipe is closed',
   async (t) => {
-    t.equal(parseCrmStatusWords(['-i', '0'])?.everyMs, 200);
-    t.equal(parseCrmStatusWords(['live', '-i', '1'])?.everyMs, 1000);
+    t.equal(crmStatusView({ interval: milliseconds(0) }).everyMs, 200);
+    t.equal(crmStatusView({ what: ['live'], interval: milliseconds(1000) }).everyMs, 1000);
     const daemon = await fakeDaemon(t);
     const env = { ...process.env, HOLDFAST_SOCKET: daemon.path };
     const command = `"${process.execPath}" "${CRM_MAIN}" status live -i 1 | head -n 1`;

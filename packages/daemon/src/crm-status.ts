@@ -6,10 +6,10 @@ import { epochMs, wallClockNow } from '@holdfast/base';
 import type { Cib } from '@holdfast/cib';
 import {
   crmStatusText,
-  hasStatusTrouble,
-  parseCrmStatusWords,
+  hasStatusProblems,
+  parseSimpleStatusArguments,
   showsStatusProblems,
-} from '@holdfast/crm';
+} from '@holdfast/crm-status';
 import type { Caller, Handler, ToolSocketAnswer } from '@holdfast/ipc';
 import { CRM_EXIT } from '@holdfast/pacemaker-tools';
 import { readClusterStatus } from '@holdfast/status';
@@ -17,7 +17,7 @@ import { readClusterStatus } from '@holdfast/status';
 /** The program name that the launcher sends, which is also its first argument. */
 export const CRM_STATUS_PROGRAM = 'crm-status';
 
-/** Tells the launcher to start the shell, which then reports the problem. */
+/** Tells the launcher to start the shell, which handles every other case. */
 export const CRM_STATUS_IN_SHELL: ToolSocketAnswer = {
   code: CRM_EXIT.usage,
   stdout: '',
@@ -31,7 +31,7 @@ export async function answerCrmStatus(
   [, ...words]: readonly string[],
   cib: Cib,
 ): Promise<ToolSocketAnswer> {
-  const view = parseCrmStatusWords(words);
+  const view = parseSimpleStatusArguments(words);
   if (view === undefined || view.everyMs !== undefined) return CRM_STATUS_IN_SHELL;
   const [cluster, history, fencing] = await Promise.all([
     api('cluster.status', {}, caller),
@@ -49,6 +49,6 @@ export async function answerCrmStatus(
     now: new Date(now),
   };
   // Explaining problems requires a scheduler run, which must not block the daemon's main thread.
-  if (showsStatusProblems(view) && hasStatusTrouble(status)) return CRM_STATUS_IN_SHELL;
+  if (showsStatusProblems(view) && hasStatusProblems(status)) return CRM_STATUS_IN_SHELL;
   return { code: CRM_EXIT.ok, stdout: crmStatusText(status, view), stderr: '' };
 }

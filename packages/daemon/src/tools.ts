@@ -24,11 +24,9 @@ import {
 } from '@holdfast/pacemaker-tools';
 import { type ApiAccess, apiAccessOf, apiAccessRefusal, isRestrictedCaller } from './api-access.ts';
 import { composeDaemonCib, type DaemonCibReading, toolCibFor } from './cib-document.ts';
-import { answerCrmConfigure, CRM_CONFIGURE_PROGRAM } from './crm-configure.ts';
 import { answerCrmStatus, CRM_STATUS_IN_SHELL, CRM_STATUS_PROGRAM } from './crm-status.ts';
 import type { NodeDriver } from './node-driver.ts';
 import type { PrivateParameters } from './private-parameters.ts';
-import type { RequestChecker } from './request-checks.ts';
 import type { DaemonToolWorker } from './tool-worker.ts';
 
 type ToolParts = {
@@ -38,9 +36,14 @@ type ToolParts = {
   readonly api: Handler;
   /** Users with restricted access have their own thread, so that they cannot delay root or an agent. */
   readonly workers: Readonly<Record<'full' | 'restricted', DaemonToolWorker>>;
-  readonly checkers: { readonly full: RequestChecker };
   readonly privateParameters: PrivateParameters;
 };
+
+/**
+ * The `crm` launcher of Holdfast 0.2.0 offers each `configure` command to the daemon first. This exit code tells it
+ * that nothing was done, and it then starts the shell.
+ */
+const CONFIGURE_IN_SHELL: ToolSocketAnswer = { code: 93, stdout: '', stderr: '' };
 
 type Caller = Parameters<ToolSocketHandler>[1];
 
@@ -70,7 +73,7 @@ async function runCall(
     if (isTool(call.program)) return runLongCall(parts, call, client, caller);
   }
   if (isLongToolCall(call)) return runLongCall(parts, call, client, caller);
-  if (call.program === CRM_CONFIGURE_PROGRAM) return answerCrmConfigure(parts, client, caller);
+  if (call.program === 'crm-configure') return CONFIGURE_IN_SHELL;
   if (call.program === CRM_STATUS_PROGRAM) {
     const cib = cibFor(parts, caller);
     // Leave ACL users to the shell. It uses the API socket, which evaluates ACLs in a worker thread.

@@ -15,7 +15,6 @@ void t.test('every command has an executable', (t) => {
     'holdfast-exec',
     'agent-launcher',
     'agent-launcher.py',
-    'crm-configure',
     'crm-status',
   ];
   t.same(files.filter((name) => !others.includes(name)).sort(), [...TOOL_NAMES].sort());

@@ -173,15 +173,3 @@ for (const client of CLIENTS) {
     t.notOk(existsSync(join(root, 'pid')), 'the PID file is removed on exit');
   });
 }
-
-if (CLIENTS.includes('tool-client'))
-  void t.test('crm configure leaves input that can be read only once to the shell', async (t) => {
-    const { root } = await start(t, 'tool-client', async ({ readFile }) => {
-      const [once, again] = [await readFile('/dev/stdin'), await readFile('/proc/self/status')];
-      return { code: !once.ok && again.ok ? 93 : 1, stdout: '', stderr: '' };
-    });
-    await symlink(join(LIBEXEC, 'tool-client'), join(root, 'crm-configure'));
-    const env = { PATH: process.env['PATH'], HOLDFAST_ROOT: root };
-    const script = 'echo kept | { "$HOLDFAST_ROOT/crm-configure"; echo $?; cat; }';
-    t.match(await run('sh', ['-c', script], { env }), { stdout: '93\nkept\n' });
-  });

@@ -6,10 +6,9 @@ import {
   describeCibFault,
   verifyCibBootUnits,
 } from '@holdfast/cib';
+import { alertFailureText, failingResourceText, resourceWarningText } from '@holdfast/crm-status';
 import { readFencingConfig } from '@holdfast/fencing';
 import type { ClusterStatus, FencePath, FencingStatus } from '@holdfast/ipc';
-import { alertFailureText, failingResourceText } from '../levels/resource-notices.ts';
-import { resourceWarningText } from '../levels/resource-warnings.ts';
 import type { NodeHealthFacts } from './health-facts.ts';
 
 export type HealthFinding = {

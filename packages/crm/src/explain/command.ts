@@ -1,12 +1,10 @@
 /** Implements `crm explain`, which identifies the subject and dispatches to the code that explains it. */
 import type { XmlElement } from '@holdfast/cib';
+import { type CrmStatus, hasStatusProblems, subjectNotices } from '@holdfast/crm-status';
 import { suggestShellWord } from '../language/cursor.ts';
 import { requireResource } from '../levels/resource-edits.ts';
-import { subjectNotices } from '../levels/resource-notices.ts';
 import { runSimulateCommand } from '../levels/simulate.ts';
 import { readCrmStatus } from '../levels/status.ts';
-import type { CrmStatus } from '../levels/status-text.ts';
-import { hasStatusTrouble } from '../levels/status-trouble.ts';
 import { cibNodeNames, fetchCib, findCibNodeName } from '../shell/change.ts';
 import {
   callDaemonFromShell,
@@ -121,7 +119,7 @@ async function readLiveObstacle(
   const isBusy =
     found.nodes.some(({ isLeaving }) => isLeaving) ||
     fences.some(({ state }) => state === 'pending');
-  if (!isBusy && !hasStatusTrouble(status)) return undefined;
+  if (!isBusy && !hasStatusProblems(status)) return undefined;
   const obstacle = findLiveObstacle(await readClusterFacts(shell, status), subject);
   if (obstacle === undefined) return undefined;
   const { state, reason, notes, ways, sinceMs } = obstacle;

@@ -1,9 +1,9 @@
 /** The data from which explanations of a live cluster are built. */
 import { epochMs } from '@holdfast/base';
+import type { CrmStatus } from '@holdfast/crm-status';
 import type { FenceRecord, QuorumDeviceRecord, RpcStopProgress } from '@holdfast/ipc';
 import { schedule, type Schedule } from '@holdfast/scheduler';
 import { type HostInterface, readHostInterfaces } from '../host/interfaces.ts';
-import type { CrmStatus } from '../levels/status-text.ts';
 import { callDaemonFromShell, type CrmShell } from '../shell/shell.ts';
 
 export type Ledger = NonNullable<Schedule['ledger']>;

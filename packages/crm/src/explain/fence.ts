@@ -2,9 +2,9 @@
  * Implements `crm explain fence`, which shows why a node is fenced, by which member and device, and why fencing is
  * failing or waiting.
  */
+import { fenceHistoryLine } from '@holdfast/crm-status';
 import type { FenceRecord, FencingStatus } from '@holdfast/ipc';
 import type { ClusterNode } from '@holdfast/status';
-import { fenceHistoryLine } from '../levels/fence-line.ts';
 import {
   type Answer,
   type FullAnswer,

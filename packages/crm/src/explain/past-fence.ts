@@ -2,9 +2,9 @@
  * Explains a finished fencing operation: why it was ordered, which member executed it, and which attempts failed
  * before it.
  */
+import { fencedFailureText } from '@holdfast/crm-status';
 import type { FenceRecord } from '@holdfast/ipc';
 import { isLegacyFenceRequest } from '../host/legacy-text.ts';
-import { fencedFailureText } from '../levels/resource-notices.ts';
 import { isConfirmedByHand, returnWays } from './absent-node.ts';
 import { type Answer, namesText, timeText, wayOut } from './answer.ts';
 import { type ClusterFacts, powerCutsOf } from './facts.ts';

@@ -1,8 +1,8 @@
 /** Implements `crm history timeline`, which draws on the terminal or writes an HTML page. */
 import { errorMessage, ok, type Result } from '@holdfast/base';
+import { readClusterFromXml } from '@holdfast/crm-status';
 import type { ClusterStatus, RpcFault } from '@holdfast/ipc';
 import { type Cluster, everyResourcePart } from '@holdfast/status';
-import { readClusterFromXml } from '../levels/active-nodes.ts';
 import type { ReportWindow } from '../report/time-window.ts';
 import { fetchCib } from '../shell/change.ts';
 import {

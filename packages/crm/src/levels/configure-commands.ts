@@ -9,6 +9,7 @@ import {
   readConfiguration,
   type XmlElement,
 } from '@holdfast/cib';
+import { activeNodesOf, readClusterFromXml } from '@holdfast/crm-status';
 import {
   cibSectionElements,
   findCrmObject,
@@ -34,7 +35,6 @@ import {
   type ShellExitCode,
 } from '../shell/shell.ts';
 import { withCibStatus } from '../shell/change.ts';
-import { activeNodesOf, readClusterFromXml } from './active-nodes.ts';
 import { checkCrmObject } from './checks.ts';
 import { withDraft } from './configure-draft.ts';
 import { rememberObjectPlace } from './object-places.ts';

@@ -42,7 +42,7 @@ export async function takeCrmText(
   { text, file, shownFrom = cib }: CrmText,
   replaced: readonly XmlElement[] = [],
 ): Promise<Result<XmlElement, readonly CrmTextFault[]>> {
-  const read = /^\s*</.test(text) ? readXmlObjects(text) : await readTextObjects(shell, text);
+  const read = /^\s*</.test(text) ? readXmlObjects(text) : readTextObjects(text);
   if (!read.ok) return read;
   const restored = withSecretsOf(shownFrom, read.value);
   if (!restored.ok) return restored;
@@ -74,16 +74,12 @@ function withSecretsOf(
   return faults.length === 0 ? ok(restored) : fail(faults);
 }
 
-async function readTextObjects(
-  { io }: CrmShell,
-  text: string,
-): Promise<Result<readonly CrmTextObject[], readonly CrmTextFault[]>> {
+function readTextObjects(text: string): Result<readonly CrmTextObject[], readonly CrmTextFault[]> {
   const objects: CrmTextObject[] = [];
   const faults: CrmTextFault[] = [];
   let comments: string[] = [];
   for (const { text: command, number: line } of joinContinuedLines(text)) {
     if (/^\s*$/.test(command)) continue;
-    await io.letOthersWork?.();
     const [, comment] = /^\s*#(.*)$/.exec(command) ?? [];
     if (comment !== undefined) {
       comments.push(comment);
@@ -138,7 +134,6 @@ async function putAll(
   const faults: CrmTextFault[] = [];
   for (const { object } of ranked.sort((a, b) => a.rank - b.rank)) {
     const { line, words, comments, parsed } = object;
-    await shell.io.letOthersWork?.();
     const checked = await checkCrmObject(shell, next, parsed, words);
     if (!checked.ok && !shell.options.isForced) {
       faults.push(...checked.fault.map((text) => ({ line, text })));

@@ -3,6 +3,12 @@
  * fencing in progress.
  */
 import { formatDuration, milliseconds, ok } from '@holdfast/base';
+import {
+  failedFenceLines,
+  fenceHistoryLine,
+  fenceProofSentence,
+  formatAge,
+} from '@holdfast/crm-status';
 import type { FencePath, FenceRecord, FencingStatus } from '@holdfast/ipc';
 import { everyResourceElement } from '../draft/cib-objects.ts';
 import { fetchCib } from '../shell/change.ts';
@@ -14,8 +20,6 @@ import {
   reportShellDaemonFault,
   type CrmShell,
 } from '../shell/shell.ts';
-import { fenceHistoryLine } from './fence-line.ts';
-import { failedFenceLines, fenceProofSentence, formatAge } from './fence-text.ts';
 import { resolveNodeName } from './node-fence.ts';
 
 export async function showFenceStatus(

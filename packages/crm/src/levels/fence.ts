@@ -1,5 +1,6 @@
 /** The `fence` level: fencing history and status, drills, and manual confirmation that a node is off. */
 import { sameNodeName } from '@holdfast/base';
+import { fenceHistoryLine } from '@holdfast/crm-status';
 import {
   callDaemonFromShell,
   SHELL_EXIT_OK,
@@ -7,7 +8,6 @@ import {
   reportShellDaemonFault,
   type CrmShell,
 } from '../shell/shell.ts';
-import { fenceHistoryLine } from './fence-line.ts';
 import { runFenceDrillCommand } from './fence-drill.ts';
 import { showFenceRace } from './fence-race.ts';
 import { showFenceStatus } from './fence-status.ts';

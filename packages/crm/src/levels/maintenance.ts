@@ -3,6 +3,7 @@
  * works on it.
  */
 import { setCibClusterProperty } from '@holdfast/cib';
+import { readClusterFromXml } from '@holdfast/crm-status';
 import { everyResourcePart } from '@holdfast/status';
 import { changeCib, fetchCib } from '../shell/change.ts';
 import {
@@ -15,7 +16,6 @@ import {
   SHELL_EXIT_UNSAFE,
   type ShellExitCode,
 } from '../shell/shell.ts';
-import { readClusterFromXml } from './active-nodes.ts';
 import { defineShellCommand, type ShellCommand, type ShellLevel } from './level.ts';
 import { requireResource, setMeta } from './resource-edits.ts';
 

@@ -9,6 +9,7 @@ import {
   score,
 } from '@holdfast/base';
 import type { XmlElement } from '@holdfast/cib';
+import { readClusterFromXml } from '@holdfast/crm-status';
 import type { Methods, Receipt, RpcFault } from '@holdfast/ipc';
 import { everyResourcePart, rawFailCount } from '@holdfast/status';
 import { everyResourceElement, findResourceElement } from '../draft/cib-objects.ts';
@@ -22,7 +23,6 @@ import {
   type CrmShell,
 } from '../shell/shell.ts';
 import { requireResource } from './resource-edits.ts';
-import { readClusterFromXml } from './active-nodes.ts';
 
 /**
  * Cleans up only failed resources. Others are not probed again, because their dependents would be restarted in the

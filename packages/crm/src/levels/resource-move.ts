@@ -1,6 +1,7 @@
 /** Implements `resource move`, `ban` and `clear`, which manage the constraints that relocate a resource. */
 import { epochMs, parseDuration } from '@holdfast/base';
 import type { XmlElement } from '@holdfast/cib';
+import { runningOn } from '@holdfast/crm-status';
 import { changeCib, fetchCib, findCibNodeName, unknownNodeText } from '../shell/change.ts';
 import {
   SHELL_EXIT_OK,
@@ -11,7 +12,6 @@ import {
   reportShellDaemonFault,
   type CrmShell,
 } from '../shell/shell.ts';
-import { runningOn } from './active-nodes.ts';
 import { confirmDraftEffects } from './configure-simulate.ts';
 import { defineShellCommand, type ShellCommand } from './level.ts';
 import {

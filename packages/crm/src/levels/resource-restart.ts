@@ -5,6 +5,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { monotonicNow, ok, type Result } from '@holdfast/base';
 import { newXmlElement, withChildren, type XmlElement } from '@holdfast/cib';
+import { activePrimitives, runningOn } from '@holdfast/crm-status';
 import { awaitIdleCluster } from '@holdfast/pacemaker-tools';
 import { replaceXmlElement } from '../draft/cib-objects.ts';
 import { changeCib, fetchCib } from '../shell/change.ts';
@@ -19,7 +20,6 @@ import {
   type ShellExitCode,
 } from '../shell/shell.ts';
 import { runToolStepsFromShell } from '../shell/tool-steps.ts';
-import { activePrimitives, runningOn } from './active-nodes.ts';
 import { dropRestart, movableResourceId, requireResource, restartSetId } from './resource-edits.ts';
 
 /** Timeout for each of the stop and start phases, and the polling interval, in milliseconds. */

@@ -1,4 +1,5 @@
 /** `resource status`: shows where resources are running. */
+import { activeNodesOf, readClusterFromXml, type ShellActiveNode } from '@holdfast/crm-status';
 import { describeResourceStatus, statusBulletLine } from '@holdfast/status';
 import { cibSectionElements } from '../draft/cib-objects.ts';
 import { fetchCib } from '../shell/change.ts';
@@ -10,7 +11,6 @@ import {
   type CrmShell,
 } from '../shell/shell.ts';
 import { requireResource } from './resource-edits.ts';
-import { readClusterFromXml, type ShellActiveNode, activeNodesOf } from './active-nodes.ts';
 
 export async function showResourceStatus(
   shell: CrmShell,

@@ -1,5 +1,6 @@
 /** The top level of the shell: status, verify, explain and options. All other commands are in sublevels. */
 import { verifyCibBootUnits, describeCibFault, readConfiguration } from '@holdfast/cib';
+import { type CrmStatusInput, STATUS_ARGUMENTS, STATUS_OPTIONS } from '@holdfast/crm-status';
 import { EXPLAIN_TOPIC_HELP, type ExplainInput } from '../explain/topics.ts';
 import { fetchCib } from '../shell/change.ts';
 import {
@@ -20,7 +21,6 @@ import {
 import { optionsCommand } from './options.ts';
 import { reportCommand } from './report.ts';
 import { SIMULATE_OPTIONS } from './simulate-table.ts';
-import { type CrmStatusInput, STATUS_ARGUMENTS, STATUS_OPTIONS } from './status-table.ts';
 import { verifyAgentSetup } from './verify-agents.ts';
 import { cibFaultsWithArbitrator, verifyCibWithFencing } from '@holdfast/fencing';
 

@@ -1,10 +1,10 @@
 /** `crm status live`: redraws the status periodically. As in `crm_mon`, keys toggle the sections. */
 import { setTimeout } from 'node:timers/promises';
 import { formatDuration, type Milliseconds, milliseconds, type Result } from '@holdfast/base';
+import type { CrmStatusView } from '@holdfast/crm-status';
 import type { RpcFault } from '@holdfast/ipc';
 import type { ShellScreen, ShellSize } from '../shell/screen.ts';
 import { closeShell, type CrmShell, SHELL_EXIT_OK, type ShellExitCode } from '../shell/shell.ts';
-import type { CrmStatusView } from './status-view.ts';
 
 type ReadStatus = (view: CrmStatusView) => Promise<Result<string, RpcFault>>;
 

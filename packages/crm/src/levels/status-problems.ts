@@ -1,4 +1,13 @@
 /** Lists the cluster's problems, each with its start time, its cause and the command that fixes it. */
+import {
+  alertFailureText,
+  type CrmStatus,
+  failingResourceText,
+  isStatusNodeWrong,
+  missingStatusResources,
+  resourceWarningText,
+  type StatusProblem,
+} from '@holdfast/crm-status';
 import { afterFixText, explainedFailureText } from '@holdfast/scheduler';
 import {
   type Cluster,
@@ -16,10 +25,6 @@ import { downLinks, explainDownLink } from '../explain/links.ts';
 import { absentNodes, explainNoQuorum } from '../explain/quorum.ts';
 import { findFailedStops } from '../explain/stop.ts';
 import type { CrmShell } from '../shell/shell.ts';
-import { alertFailureText, failingResourceText } from './resource-notices.ts';
-import { resourceWarningText } from './resource-warnings.ts';
-import type { CrmStatus } from './status-text.ts';
-import { isStatusNodeWrong, missingStatusResources, type StatusProblem } from './status-trouble.ts';
 
 export async function findStatusProblems(
   shell: CrmShell,

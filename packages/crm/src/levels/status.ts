@@ -1,5 +1,16 @@
 /** `crm status`: fetches the complete status and shows it once or repeatedly. */
 import { fail, ok, type Result } from '@holdfast/base';
+import {
+  cibFileStatusText,
+  type CrmStatus,
+  type CrmStatusInput,
+  crmStatusText,
+  crmStatusView,
+  type CrmStatusView,
+  hasStatusProblems,
+  readClusterFromXml,
+  showsStatusProblems,
+} from '@holdfast/crm-status';
 import type { RpcFault } from '@holdfast/ipc';
 import { fetchCib } from '../shell/change.ts';
 import {
@@ -8,12 +19,7 @@ import {
   SHELL_EXIT_OK,
   type ShellExitCode,
 } from '../shell/shell.ts';
-import { readClusterFromXml } from './active-nodes.ts';
 import { watchCrmStatus } from './status-live.ts';
-import { cibFileStatusText, type CrmStatus, crmStatusText } from './status-text.ts';
-import type { CrmStatusInput } from './status-table.ts';
-import { hasStatusTrouble, showsStatusProblems } from './status-trouble.ts';
-import { type CrmStatusView, crmStatusView } from './status-view.ts';
 
 export async function runStatusCommand(
   shell: CrmShell,
@@ -44,7 +50,7 @@ async function readStatusText(
   }
   const status = await readCrmStatus(shell);
   if (!status.ok) return status;
-  if (!showsStatusProblems(view) || !hasStatusTrouble(status.value))
+  if (!showsStatusProblems(view) || !hasStatusProblems(status.value))
     return ok(crmStatusText(status.value, view));
   // Load the scheduler only when there are problems to explain.
   const { findStatusProblems } = await import('./status-problems.ts');

@@ -19,9 +19,9 @@ import {
   parseCorosyncConf,
   updateConfLink,
 } from '@holdfast/corosync-conf';
+import { readClusterFromXml } from '@holdfast/crm-status';
 import { clusterKeyPath } from '../host/cluster-key.ts';
 import { catchHostFault } from '../host/host-fault.ts';
-import { readClusterFromXml } from '../levels/active-nodes.ts';
 import { type OwnCorosyncConf, readOwnCorosyncConf } from '../levels/corosync-file.ts';
 import { fetchCib } from '../shell/change.ts';
 import { callDaemonFromShell, type CrmShell } from '../shell/shell.ts';

@@ -58,7 +58,6 @@ function readFetchedCib({
 export async function fetchCibConfiguration(
   shell: CrmShell,
 ): Promise<Result<FetchedCib, RpcFault>> {
-  if (shell.cibStore !== undefined) return ok(shell.cibStore.read());
   const answer = await callDaemonFromShell(shell, 'cib.query', { withoutStatus: true });
   // A daemon started before an upgrade may not support `withoutStatus`.
   if (!answer.ok) return answer.fault.code === 'invalid' ? fetchCib(shell) : answer;
@@ -99,7 +98,6 @@ export async function verifyCibChange(
   shell: CrmShell,
   edited: EditedCib,
 ): Promise<Result<readonly CibFault[], RpcFault>> {
-  if (shell.cibStore !== undefined) return shell.cibStore.verify(edited);
   const texts = cibChangeTexts(edited.before, edited.after);
   const answer = await callDaemonFromShell(shell, 'cib.verify', texts);
   if (answer.ok) return ok(answer.value.faults);
@@ -117,8 +115,6 @@ export async function sendCibChange(
 ): Promise<Result<Receipt, RpcFault>> {
   const limit = confirmWithinMs === undefined ? {} : { confirmWithinMs };
   const about = { user: shell.options.user, words: await typedWordsOfChange(shell, cib), ...limit };
-  if (shell.cibStore !== undefined)
-    return shell.cibStore.change({ before: read.cib, after: cib }, about);
   const texts = cibChangeTexts(read.cib, cib);
   const answer = await callDaemonFromShell(shell, 'cib.change', { ...texts, ...about });
   // A daemon started before an upgrade may accept only complete documents.

@@ -88,11 +88,7 @@ function applyPreference(shell: CrmShell, name: string, value: string): void {
 }
 
 function userFile(): string {
-  return userFileIn(process.env['XDG_CONFIG_HOME'], homedir());
-}
-
-function userFileIn(folder: string | undefined, home: string): string {
-  return join(folder ?? join(home, '.config'), 'crm', 'crm.conf');
+  return join(process.env['XDG_CONFIG_HOME'] ?? join(homedir(), '.config'), 'crm', 'crm.conf');
 }
 
 function hostFile(root: string): string {
@@ -102,31 +98,12 @@ function hostFile(root: string): string {
 /** Loads the host's preferences, then the user's. */
 export function loadShellPreferences(shell: CrmShell): void {
   for (const path of [hostFile(shell.options.root), userFile()])
-    choosePreferences(shell, readConf(path), SHELL_PREFERENCES);
+    choosePreferences(shell, readConf(path));
 }
 
-/**
- * Loads the preferences of a remote caller, whose files are read through `readText`. The editor is skipped, because
- * setting it would affect the whole process.
- */
-export async function loadPreferencesOfCaller(
-  shell: CrmShell,
-  environment: Readonly<Record<string, string>>,
-  readText: (path: string) => Promise<string>,
-): Promise<void> {
-  const { HOME: home = '/', XDG_CONFIG_HOME: folder } = environment;
-  const ofShell = SHELL_PREFERENCES.filter(({ name }) => name !== 'editor');
-  for (const path of [hostFile(shell.options.root), userFileIn(folder, home)])
-    choosePreferences(shell, await readText(path), ofShell);
-}
-
-function choosePreferences(
-  shell: CrmShell,
-  text: string,
-  preferences: readonly ShellPreference[],
-): void {
+function choosePreferences(shell: CrmShell, text: string): void {
   const values = readCoreValues(text);
-  for (const preference of preferences) {
+  for (const preference of SHELL_PREFERENCES) {
     const value = values.get(keyOf(preference.name));
     if (value !== undefined) setShellPreference(shell, preference, value);
   }

@@ -6,10 +6,9 @@ import {
   IpcError,
   type MethodName,
   type Methods,
-  type Receipt,
   type RpcFault,
 } from '@holdfast/ipc';
-import type { CibFault, XmlElement } from '@holdfast/cib';
+import type { XmlElement } from '@holdfast/cib';
 import type { CorosyncConfHostView } from '@holdfast/corosync-conf';
 import type { SshConnection } from '@holdfast/remote';
 import type { ShellScreen, ShellSize } from './screen.ts';
@@ -74,8 +73,6 @@ export type ShellIo = {
   readonly size?: () => ShellSize;
   /** Opens the terminal in full-screen mode. Absent if the session is not interactive. */
   readonly openScreen?: () => ShellScreen;
-  /** Yields to other tasks on the same thread. Long-running work awaits it periodically. */
-  readonly letOthersWork?: () => Promise<void>;
   /** Returns the wall-clock time in milliseconds since the epoch. */
   readonly now: () => number;
 };
@@ -103,17 +100,6 @@ export type ShellCibFile = {
 
 /** A CIB before and after an edit. */
 export type EditedCib = { readonly before: XmlElement; readonly after: XmlElement };
-
-/** Direct access to the daemon's in-memory CIB, for a shell that runs inside the daemon. */
-export type ShellCibStore = {
-  readonly read: () => { readonly cib: XmlElement; readonly version: string };
-  /** Returns the problems that the edit would introduce. */
-  readonly verify: (edited: EditedCib) => Promise<Result<readonly CibFault[], RpcFault>>;
-  readonly change: (
-    edited: EditedCib,
-    about: Omit<Methods['cib.change']['params'], 'before' | 'after'>,
-  ) => Promise<Result<Receipt, RpcFault>>;
-};
 
 /** A configuration being edited: the original and the edited version. */
 export type ConfigureDraft = {
@@ -155,8 +141,6 @@ export type CrmShell = {
   readonly preferences: Map<string, string>;
   /** The file used instead of the live CIB: a copy (`cib use`), or the file in `CIB_file`. */
   cibFile: ShellCibFile | undefined;
-  /** Undefined if the shell is a separate process, which fetches the CIB from the daemon as text. */
-  cibStore: ShellCibStore | undefined;
   /** Whether resources were accepted without checking them against their agents' metadata. */
   hasUncheckedAgents: boolean;
   /** Awaited before a change request is sent to the daemon. */
@@ -195,7 +179,6 @@ export function openShell(io: ShellIo, options: ShellOptions): CrmShell {
     waits: false,
     preferences: new Map(),
     cibFile: undefined,
-    cibStore: undefined,
     hasUncheckedAgents: false,
     beforeChange: undefined,
     isDialogue: false,

@@ -1,7 +1,7 @@
 /** `crm -w`: waits until the cluster has applied a command's changes, and reports any failures. */
+import { readClusterFromXml } from '@holdfast/crm-status';
 import { awaitIdleCluster } from '@holdfast/pacemaker-tools';
 import { describeFailedOperationStatus } from '@holdfast/status';
-import { readClusterFromXml } from '../levels/active-nodes.ts';
 import { fetchCib } from './change.ts';
 import {
   type CrmShell,

@@ -5,13 +5,32 @@ import {
   crmMonShownSections,
   type CrmMonView,
 } from '@holdfast/pacemaker-tools';
-import { readShellWords } from './command-words.ts';
-import {
-  type CrmStatusInput,
-  STATUS_ARGUMENTS,
-  STATUS_OPTIONS,
-  type StatusWord,
-} from './status-table.ts';
+import { STATUS_OPTIONS, STATUS_WORDS, type StatusWord } from './status-table.ts';
+
+/** The options without a value that affect the view, in camel case. */
+type StatusFlag =
+  | 'inactive'
+  | 'groupByNode'
+  | 'failcounts'
+  | 'showNodeAttributes'
+  | 'negLocations'
+  | 'fenceHistory'
+  | 'tickets'
+  | 'operations'
+  | 'timingDetails'
+  | 'showDetail'
+  | 'brief'
+  | 'hideHeaders'
+  | 'simpleStatus'
+  | 'json';
+
+/** The parsed arguments and options of `crm status`. */
+export type CrmStatusInput = Readonly<Record<StatusFlag, boolean>> & {
+  readonly what: readonly StatusWord[];
+  readonly interval: Milliseconds | undefined;
+  readonly outputAs: CrmStatusView['format'] | undefined;
+  readonly columns: number | undefined;
+};
 
 export type CrmStatusView = {
   readonly format: (typeof FORMATS)[number];
@@ -25,21 +44,45 @@ export type CrmStatusView = {
   readonly monitor: CrmMonView;
 };
 
-/** Returns the requested view, or undefined if the arguments are invalid. */
-export function parseCrmStatusWords(words: readonly string[]): CrmStatusView | undefined {
-  const table = { arguments: STATUS_ARGUMENTS, options: STATUS_OPTIONS };
-  const input = readShellWords(table, words);
-  return input.ok ? crmStatusView(input.value as CrmStatusInput) : undefined;
+/**
+ * Returns the view for the common command lines: keywords, options without a value, and a final `--columns=COUNT`.
+ * Returns undefined for anything else, which requires the shell's parser.
+ */
+export function parseSimpleStatusArguments(words: readonly string[]): CrmStatusView | undefined {
+  const [, width] = /^--columns=([2-9]\d|[1-9]\d{2,3})$/.exec(words.at(-1) ?? '') ?? [];
+  const what: StatusWord[] = [];
+  const flags: Record<string, boolean> = {};
+  for (const word of width === undefined ? words : words.slice(0, -1)) {
+    const keyword = STATUS_WORDS.find((each) => each === word);
+    const flag = flagName(word);
+    if (keyword !== undefined) what.push(keyword);
+    else if (flag !== undefined) flags[flag] = true;
+    else return undefined;
+  }
+  return crmStatusView({
+    ...flags,
+    what,
+    columns: width === undefined ? undefined : Number(width),
+  });
+}
+
+/** Maps `-n` and `--group-by-node` to `groupByNode`. Returns undefined unless `word` is an option without a value. */
+function flagName(word: string): string | undefined {
+  const option = STATUS_OPTIONS.find(
+    (each) => each.name === word || ('short' in each && each.short === word),
+  );
+  if (option === undefined || 'value' in option) return undefined;
+  return option.name.slice(2).replace(/-(\w)/g, (_, letter: string) => letter.toUpperCase());
 }
 
 const LIVE_EVERY_MS = milliseconds(5000);
 /** Minimum refresh interval, which limits the load on the daemon. */
 const LIVE_EVERY_MS_MIN = milliseconds(200);
 
-export function crmStatusView(input: CrmStatusInput): CrmStatusView {
+export function crmStatusView(input: Partial<CrmStatusInput>): CrmStatusView {
   const flags = Object.entries(input).flatMap(([name, value]) => (value === true ? [name] : []));
-  const asked = new Set<string>([...input.what, ...flags]);
-  const has = (...names: readonly (StatusWord | keyof CrmStatusInput)[]): boolean =>
+  const asked = new Set<string>([...(input.what ?? []), ...flags]);
+  const has = (...names: readonly (StatusWord | StatusFlag)[]): boolean =>
     names.some((name) => asked.has(name));
   const format =
     input.outputAs ?? FORMATS.find((each) => each !== 'text' && asked.has(each)) ?? 'text';
@@ -75,7 +118,7 @@ const FORMATS = ['text', 'xml', 'html', 'json'] as const;
 /** Optional sections, and the keywords and options that enable them. */
 const SECTION_NAMES: readonly (readonly [
   section: string,
-  names: readonly (StatusWord | keyof CrmStatusInput)[],
+  names: readonly (StatusWord | StatusFlag)[],
 ])[] = [
   ['failcounts', ['full', 'failcounts']],
   ['tickets', ['full', 'tickets']],

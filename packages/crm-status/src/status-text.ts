@@ -25,11 +25,11 @@ import {
   recentFailureFenceLines,
   unmonitoredServiceLines,
 } from './resource-notices.ts';
-import { missingAgentLines } from './status-missing.ts';
-import { manualMoveLines } from './status-moves.ts';
-import type { StatusProblem } from './status-trouble.ts';
+import { missingAgentLines } from './missing-resources.ts';
+import { manualMoveLines } from './manual-moves.ts';
+import type { StatusProblem } from './problem-detection.ts';
 import type { CrmStatusView } from './status-view.ts';
-import { describeLastChange, statusForJson } from './view.ts';
+import { describeLastChange, statusForJson } from './status-json.ts';
 
 export type CrmStatus = {
   readonly cluster: ClusterStatus;

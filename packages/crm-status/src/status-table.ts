@@ -1,8 +1,7 @@
 /** The arguments and options of `crm status`, taken from crmsh and `crm_mon`. */
-import type { ShellInput } from './level.ts';
 
 /** `verbose` and `quiet` are accepted but have no effect. */
-const STATUS_WORDS = [
+export const STATUS_WORDS = [
   ...(['simple', 'bynode', 'inactive', 'full', 'ops', 'timing', 'failcounts', 'tickets'] as const),
   ...(['noheaders', 'detail', 'brief', 'xml', 'html', 'live', 'verbose', 'quiet'] as const),
 ] as const;
@@ -52,5 +51,3 @@ export const STATUS_OPTIONS = [
     help: 'maximum line width; default: the terminal width',
   },
 ] as const;
-
-export type CrmStatusInput = ShellInput<typeof STATUS_ARGUMENTS, typeof STATUS_OPTIONS>;

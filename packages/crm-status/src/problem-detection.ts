@@ -43,7 +43,7 @@ export function isStatusNodeWrong({
   return kind === 'member' && (!isOnline || isUnclean || isStandbyOnFail);
 }
 
-export function hasStatusTrouble({
+export function hasStatusProblems({
   cluster,
   found,
   fencing,

@@ -1,0 +1,32 @@
+export {
+  activeNodesOf,
+  activePrimitives,
+  readClusterFromXml,
+  runningOn,
+  type ShellActiveNode,
+} from './active-nodes.ts';
+export { fenceHistoryLine } from './fence-line.ts';
+export { failedFenceLines, fenceProofSentence, formatAge } from './fence-text.ts';
+export { fitStatusText } from './fit-status.ts';
+export {
+  hasStatusProblems,
+  isStatusNodeWrong,
+  missingStatusResources,
+  showsStatusProblems,
+  type StatusProblem,
+} from './problem-detection.ts';
+export {
+  alertFailureText,
+  failingResourceText,
+  fencedFailureText,
+  subjectNotices,
+} from './resource-notices.ts';
+export { resourceWarningText } from './resource-warnings.ts';
+export { STATUS_ARGUMENTS, STATUS_OPTIONS, STATUS_WORDS } from './status-table.ts';
+export { cibFileStatusText, type CrmStatus, crmStatusText } from './status-text.ts';
+export {
+  type CrmStatusInput,
+  type CrmStatusView,
+  crmStatusView,
+  parseSimpleStatusArguments,
+} from './status-view.ts';

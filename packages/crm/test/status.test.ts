@@ -1,6 +1,6 @@
 /** Tests the output of `crm status` with crmsh keywords and `crm_mon` options. */
-import { runProgram } from '@holdfast/base/test/run-program.js';
 import { milliseconds } from '@holdfast/base';
+import { runProgram } from '@holdfast/base/test/run-program.js';
 import { emptyCib, formatXml } from '@holdfast/cib';
 import { crmStatusView, fitStatusText } from '@holdfast/crm-status';
 import t, { type Test } from 'tap';

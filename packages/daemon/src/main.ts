@@ -210,7 +210,7 @@ function openDrivers(
     fencePaths: places.fence,
     plugins: places.plugins,
     toolFolder: places.tools,
-    alertFolder: places.alerts,
+    alertDirectory: places.alerts,
     sbdDisks: sbd.watched,
     log: life.log.write,
     onExit: (call, result) => life.world?.nodeInput({ kind: 'exited', call, result }),

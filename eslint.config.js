@@ -2,12 +2,12 @@ import js from '@eslint/js';
 import { defineConfig } from 'eslint/config';
 import globals from 'globals';
 import tseslint from 'typescript-eslint';
-import rooms from './packages/rooms.json' with { type: 'json' };
+import layers from './packages/layers.json' with { type: 'json' };
 
-/** Rooms that decide: no clock, no dice, no timers, no I/O. Time and chance come in as inputs. */
-const PURE = Object.keys(rooms)
-  .filter((room) => rooms[room].pure)
-  .map((room) => `packages/${room}/src/**/*.ts`);
+/** Pure packages use no clock, randomness, timers or I/O. They receive the time and a generator as arguments. */
+const PURE = Object.keys(layers)
+  .filter((name) => layers[name].pure)
+  .map((name) => `packages/${name}/src/**/*.ts`);
 const WALL_CLOCK = [
   {
     object: 'Date',
@@ -56,7 +56,7 @@ export default defineConfig(
     ],
   },
   {
-    // Programs of the build: plain JavaScript, without types.
+    // The build scripts and the test runner are plain JavaScript, because they run before anything is compiled.
     files: ['**/*.{js,mjs}'],
     extends: [js.configs.recommended],
     languageOptions: { globals: globals.node },
@@ -96,7 +96,7 @@ export default defineConfig(
     },
   },
   {
-    // The wall clock may be set at any moment, and Node's monotonic one stands still in a suspended machine.
+    // The wall clock can jump, and the monotonic clock of Node.js stops while the machine is suspended.
     files: ['packages/*/src/**/*.ts', 'agents/*/src/**/*.ts'],
     rules: { 'no-restricted-properties': ['error', ...WALL_CLOCK] },
   },

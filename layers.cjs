@@ -1,21 +1,21 @@
-// The layers: packages/rooms.json has the rooms by floor, whether they are pure, and what each may import.
-// A room has one face, src/index.ts. `npm run layers` holds the table against the imports, both ways.
-const ROOMS = require('./packages/rooms.json');
+// The import rules that `npm run layers` checks. packages/layers.json records the layer of each package, whether it
+// is pure, and which packages it may import.
+const PACKAGES = require('./packages/layers.json');
 
-// Rooms that decide and never touch the world: no node: module, no clock, no dice.
-const PURE = Object.keys(ROOMS).filter((room) => ROOMS[room].pure);
+// Pure packages contain only logic and import no Node.js module.
+const PURE = Object.keys(PACKAGES).filter((name) => PACKAGES[name].pure);
 
 module.exports = {
   forbidden: [
     {
-      name: 'no-circles',
+      name: 'no-cycles',
       severity: 'error',
-      comment: 'Files import downward only.',
+      comment: 'Imports must not form a cycle.',
       from: {},
       to: { circular: true },
     },
     {
-      name: 'faces-only',
+      name: 'entry-points-only',
       severity: 'error',
       comment: 'Import another package only through its entry point.',
       from: { path: '^(packages|agents)/([^/]+)/src/' },
@@ -29,17 +29,17 @@ module.exports = {
       },
     },
     {
-      name: 'no-own-face',
+      name: 'no-own-entry-point',
       severity: 'error',
       comment: 'A package does not import its own entry point.',
       from: { path: '^packages/([^/]+)/src/' },
       to: { path: '^packages/$1/src/index\\.ts$' },
     },
     {
-      name: 'pure-rooms',
+      name: 'pure-packages',
       severity: 'error',
       comment:
-        'Only base/digest.ts and ipmi/crypto.ts may (node:crypto), base/clock.ts, base/installation.ts, and the drivers ipmi/udp.ts, agent/process.ts and agent/trace-file.ts.',
+        'A pure package does not import Node.js modules, except in the drivers that this rule lists.',
       from: {
         path: `^packages/(${PURE.join('|')})/src/`,
         pathNot:
@@ -55,18 +55,25 @@ module.exports = {
       to: { pathNot: '^packages/(agent-tester/src/conformance|base|cib)/' },
     },
     {
-      name: 'no-dead-files',
+      name: 'product-without-tools',
+      severity: 'error',
+      comment: 'The product does not import development tools or tests.',
+      from: { path: '^(packages|agents)/[^/]+/src/' },
+      to: { path: '^(tools|test)/' },
+    },
+    {
+      name: 'no-unused-files',
       severity: 'error',
       comment: 'Every file is imported, or is an entry point.',
       from: { orphan: true, path: '/src/', pathNot: ['(main|index|thread)\\.ts$', '\\.d\\.ts$'] },
       to: {},
     },
-    ...Object.entries(ROOMS).map(([room, { imports: allowed }]) => ({
-      name: `layer-${room}`,
+    ...Object.entries(PACKAGES).map(([name, { imports: allowed }]) => ({
+      name: `layer-${name}`,
       severity: 'error',
-      comment: `${room} may import: ${allowed.join(', ') || 'nothing'}`,
-      from: { path: `^packages/${room}/src/` },
-      to: { path: '^(packages|agents)/', pathNot: `^packages/(${[room, ...allowed].join('|')})/` },
+      comment: `${name} may import: ${allowed.join(', ') || 'nothing'}`,
+      from: { path: `^packages/${name}/src/` },
+      to: { path: '^(packages|agents)/', pathNot: `^packages/(${[name, ...allowed].join('|')})/` },
     })),
     {
       name: 'layer-agents',

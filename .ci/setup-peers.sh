@@ -3,7 +3,7 @@
 # - for interoperability tests: SNMP tools and agents, fence agents, the OpenSSH client, IPMI clients, two BMC
 #   simulators and SBD;
 # - for benchmark comparisons: Corosync with its library, a C compiler and Pacemaker's simulator;
-# - for `npm run accept:agents`: Debian's resource agents and the services that they manage;
+# - for `npm run accept -- agents`: Debian's resource agents and the services that they manage;
 # - with --nightly, for `npm run test:nightly`: crmsh, PAF, debootstrap and QEMU.
 # Requires root. Called by `npm run setup:peers`, and by .ci/run on a new machine.
 set -eu

@@ -8,7 +8,7 @@ import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { endDaemon, logOf, newPlace, removePlace } from '@holdfast/daemon/test/support/daemons.js';
 import t, { type Test } from 'tap';
 
-const MAKE = fileURLToPath(new URL('../../.ci/bundle.mjs', import.meta.url));
+const MAKE = fileURLToPath(new URL('../../tools/build/bundle.mjs', import.meta.url));
 
 const CONFIGURATION = `configure
 property stonith-enabled=false

@@ -9,36 +9,37 @@ import t from 'tap';
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 const CRUISER = join(ROOT, 'node_modules/dependency-cruiser/bin/dependency-cruise.mjs');
 
-function cruise(folder: string): { readonly code: number | null; readonly out: string } {
+function cruise(directory: string): { readonly code: number | null; readonly out: string } {
   const done = spawnSync(process.execPath, [CRUISER, '--config', 'layers.cjs', 'packages'], {
-    cwd: folder,
+    cwd: directory,
     encoding: 'utf8',
   });
   return { code: done.status, out: `${done.stdout}${done.stderr}` };
 }
 
-/** Creates a project with two packages, `base` and `node`, and Holdfast's layer rules. */
-function house(baseText: string): string {
-  const folder = mkdtempSync(join(tmpdir(), 'holdfast-layers-'));
-  mkdirSync(join(folder, 'packages'));
-  for (const name of ['layers.cjs', 'tsconfig.base.json', 'packages/rooms.json'])
-    cpSync(join(ROOT, name), join(folder, name));
-  writeFileSync(join(folder, 'package.json'), '{ "name": "house", "type": "module" }\n');
-  for (const [room, text] of Object.entries({
-    base: baseText,
-    node: 'export const whole = 1;\n',
+/** Creates a project with the packages `base` and `node`, one tool, and Holdfast's layer rules. */
+function project(baseText: string): string {
+  const directory = mkdtempSync(join(tmpdir(), 'holdfast-layers-'));
+  mkdirSync(join(directory, 'packages'));
+  for (const name of ['layers.cjs', 'tsconfig.base.json', 'packages/layers.json'])
+    cpSync(join(ROOT, name), join(directory, name));
+  writeFileSync(join(directory, 'package.json'), '{ "name": "project", "type": "module" }\n');
+  for (const [name, text] of Object.entries({
+    'packages/base': baseText,
+    'packages/node': 'export const upper = 1;\n',
+    'tools/demo': 'export const tool = 1;\n',
   })) {
-    mkdirSync(join(folder, 'packages', room, 'src'), { recursive: true });
-    writeFileSync(join(folder, 'packages', room, 'src/index.ts'), text);
+    mkdirSync(join(directory, name, 'src'), { recursive: true });
+    writeFileSync(join(directory, name, 'src/index.ts'), text);
   }
-  return folder;
+  return directory;
 }
 
 void t.test('an import from a higher layer is rejected and reported', (t) => {
-  const good = house('export const word = 1;\n');
+  const good = project('export const word = 1;\n');
   t.equal(cruise(good).code, 0, 'a project without violations passes');
   rmSync(good, { recursive: true });
-  const bad = house("export { whole } from '../../node/src/index.ts';\n");
+  const bad = project("export { upper } from '../../node/src/index.ts';\n");
   const { code, out } = cruise(bad);
   rmSync(bad, { recursive: true });
   t.not(code, 0);
@@ -47,10 +48,21 @@ void t.test('an import from a higher layer is rejected and reported', (t) => {
 });
 
 void t.test('a pure package may not import I/O modules', (t) => {
-  const bad = house("import { readFileSync } from 'node:fs';\nexport const read = readFileSync;\n");
+  const bad = project(
+    "import { readFileSync } from 'node:fs';\nexport const read = readFileSync;\n",
+  );
   const { code, out } = cruise(bad);
   rmSync(bad, { recursive: true });
   t.not(code, 0);
-  t.match(out, /pure-rooms/);
+  t.match(out, /pure-packages/);
+  t.end();
+});
+
+void t.test('the product may not import a development tool', (t) => {
+  const bad = project("export { tool } from '../../../tools/demo/src/index.ts';\n");
+  const { code, out } = cruise(bad);
+  rmSync(bad, { recursive: true });
+  t.not(code, 0);
+  t.match(out, /product-without-tools: packages\/base\/src\/index.ts → tools\/demo/);
   t.end();
 });

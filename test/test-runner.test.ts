@@ -58,7 +58,7 @@ void t.test('each file gets its own result', async (t) => {
     writeFileSync(path, `import t from 'tap';\n${code}\n`);
     return { compiled: relative(ROOT, path), suite: 'unit' };
   });
-  const { runFiles } = (await import(join(ROOT, '.ci/testing/run-files.mjs'))) as Runner;
+  const { runFiles } = (await import(join(ROOT, 'tools/test-runner/run-files.mjs'))) as Runner;
   const results: Result[] = [];
   await runFiles(files, process.env, (result) => results.push(result));
   t.same(

@@ -8,7 +8,7 @@ import { judgeAll, type Verdict } from './judge.ts';
 import type { Row } from './row.ts';
 
 export type AcceptanceList = {
-  /** Name of the list, such as `fencing` in `npm run accept:fencing`. */
+  /** Name of the list, such as `fencing` in `npm run accept -- fencing`. */
   readonly name: string;
   readonly rows: readonly Row[];
   /** Total number of rows, including those not yet implemented. */
@@ -28,7 +28,7 @@ function line({ number, name, is, why, tookMs }: Verdict): string {
 
 export async function runAcceptanceList(list: AcceptanceList): Promise<void> {
   const { name, count } = list;
-  const usage = `npm run accept:${name} -- [--row N] [--json]
+  const usage = `npm run accept -- ${name} [--row N] [--json]
 
   --row N  this row only, from 1 to ${count}
   --json   one JSON object as the last line

@@ -1,4 +1,4 @@
-/** Entry point of `npm run accept:agents`, which tests Debian's resource agents on two machines with fencing. */
+/** Entry point of `npm run accept -- agents`, which tests Debian's resource agents on two machines with fencing. */
 import { runAcceptanceList } from '../acceptance/program.ts';
 import { ROWS, ROWS_COUNT } from './rows.ts';
 

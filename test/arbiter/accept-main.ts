@@ -1,5 +1,5 @@
 /**
- * Entry point of `npm run accept:arbiter`. Runs two real nodes and their arbitrator with every combination of cut
+ * Entry point of `npm run accept -- arbiter`. Runs two real nodes and their arbitrator with every combination of cut
  * links, and reports which nodes keep running resources. Exits with 1 if both sides of a split continue, or if
  * neither does although one could.
  */
@@ -14,7 +14,7 @@ import { type ArbiterCommand, PORT } from './triangle.ts';
 /** The last row is the cluster that is set up with `crm cluster` commands. */
 const ROWS = ARBITER_ROWS.length + 1;
 
-const USAGE = `npm run accept:arbiter -- [--row N]
+const USAGE = `npm run accept -- arbiter [--row N]
 
   --row N       this row only, from 1 to ${ROWS}
   --qnetd PATH  with this corosync-qnetd instead of holdfast arbiter

@@ -1,5 +1,5 @@
 /**
- * Entry point of `npm run bench:arbiter`. Measures memory use and decision latency with many clusters, and compares
+ * Entry point of `npm run bench -- arbiter`. Measures memory use and decision latency with many clusters, and compares
  * them with corosync-qnetd in the same run.
  */
 import { spawn } from 'node:child_process';
@@ -17,7 +17,7 @@ const ARBITER = fileURLToPath(new URL('../../../packages/arbiter/dist/main.js', 
 const MEMORY_MB_MAX = 150;
 const ROUNDS = 7;
 
-const USAGE = `npm run bench:arbiter -- [--check] [--clusters 200]
+const USAGE = `npm run bench -- arbiter [--check] [--clusters 200]
 
   --check       exit code 1 with ${MEMORY_MB_MAX} MB or more, or where corosync-qnetd decides sooner
   --clusters N  pairs beside one arbitrator

@@ -1,9 +1,9 @@
-/** Entry point of `npm run bench:cib`. Benchmarks configuration changes against Corosync, Pacemaker and crmsh. */
+/** Entry point of `npm run bench -- cib`. Benchmarks configuration changes against Corosync, Pacemaker and crmsh. */
 import { COMPARISON_OPTIONS, comparePairs } from '../bench-runtime/comparison.ts';
 import { runTool } from '../command.ts';
 import { CIB_MEASURES, CIB_PROMISES } from './measures.ts';
 
-const USAGE = `npm run bench:cib -- [--check] [--only LIST] [--rounds N] [--json]
+const USAGE = `npm run bench -- cib [--check] [--only LIST] [--rounds N] [--json]
 
   --check      exit code 1 where a promise is not held
   --only LIST  of writers, load, size (of the configuration), running (1000 resources), with commas

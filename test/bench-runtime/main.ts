@@ -1,5 +1,5 @@
 /**
- * Entry point of `npm run bench:runtime`. Benchmarks two-node clusters with Holdfast and with Corosync/Pacemaker in
+ * Entry point of `npm run bench -- runtime`. Benchmarks two-node clusters with Holdfast and with Corosync/Pacemaker in
  * one run.
  */
 import { runTool } from '../command.ts';
@@ -7,7 +7,7 @@ import { COMPARISON_OPTIONS, comparePairs } from './comparison.ts';
 import { MEASURES_OF_ONE_PAIR, MEASURES_SIDE_BY_SIDE, RUNTIME_MEASURES } from './measures.ts';
 import { RUNTIME_PROMISES } from './promises.ts';
 
-const USAGE = `npm run bench:runtime -- [--check] [--only LIST] [--rounds N] [--json]
+const USAGE = `npm run bench -- runtime [--check] [--only LIST] [--rounds N] [--json]
 
   --check      exit code 1 where a promise is not held
   --only LIST  of standby, power (cuts), load (of 100 resources), monitors, start (of 500), with commas

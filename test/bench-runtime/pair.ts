@@ -129,7 +129,7 @@ function install({ product, machines, folder }: Place): void {
 }
 
 function installHoldfast(folder: string): void {
-  const words = [join(ROOT, '.ci/bundle.mjs'), '--to', join(folder, 'holdfast')];
+  const words = [join(ROOT, 'tools/build/bundle.mjs'), '--to', join(folder, 'holdfast')];
   const { status, stderr } = spawnSync(process.execPath, words, { encoding: 'utf8' });
   if (status !== 0) throw new Error(`the bundle cannot be made: ${stderr}`);
   // Use a copy of the binary. Otherwise its pages would be shared with other processes on this host and only partly

@@ -45,7 +45,7 @@ export const NFS: Example = {
     const owner = await lab.owner();
     if (owner !== undefined)
       throw new Error(
-        `the machines of ${owner} are running; end them: npm run accept:vm -- --stop`,
+        `the machines of ${owner} are running; end them: npm run accept -- vm --stop`,
       );
     stopLabWhenInterrupted(lab, tell);
     try {

@@ -1,5 +1,5 @@
 /**
- * Entry point of `npm run accept:explain`. Causes five problems on a real two-node cluster and fixes each with the
+ * Entry point of `npm run accept -- explain`. Causes five problems on a real two-node cluster and fixes each with the
  * suggested command. Also generates docs/operate/transcripts.md.
  */
 import { writeFileSync } from 'node:fs';
@@ -10,7 +10,7 @@ import { PoweredPair } from './pair.ts';
 import { configurePair, type Scene, SCENES } from './scenes.ts';
 import { OperatorSession } from './session.ts';
 
-const USAGE = `npm run accept:explain -- [--row N] [--write]
+const USAGE = `npm run accept -- explain [--row N] [--write]
 
   --row N  this trouble only, from 1 to ${SCENES.length}
   --write  writes docs/operate/transcripts.md anew, if all have passed
@@ -26,7 +26,7 @@ const INTRODUCTION = `# Troubleshooting transcripts
 
 These transcripts show the output of [\`crm status\` and \`crm explain\`](explain.md) for five failures, and the result of running the commands that they suggest.
 
-\`npm run accept:explain -- --write\` generates this page. It runs two real daemons in network namespaces with a [simulated PDU](lab.md), copies each fix from the preceding output, and fails unless the cluster recovers. In every scenario, \`web\` starts on hatwo and the token timeout is 1 s. Lines in parentheses describe events outside the terminal, \`…\` replaces the first part of the status, and paths omit each node's root directory.
+\`npm run accept -- explain --write\` generates this page. It runs two real daemons in network namespaces with a [simulated PDU](lab.md), copies each fix from the preceding output, and fails unless the cluster recovers. In every scenario, \`web\` starts on hatwo and the token timeout is 1 s. Lines in parentheses describe events outside the terminal, \`…\` replaces the first part of the status, and paths omit each node's root directory.
 `;
 
 let running: PoweredPair | undefined;

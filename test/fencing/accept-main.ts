@@ -1,4 +1,4 @@
-/** Entry point of `npm run accept:fencing`, which runs every row of the fencing acceptance list. */
+/** Entry point of `npm run accept -- fencing`, which runs every row of the fencing acceptance list. */
 import { runAcceptanceList } from '../acceptance/program.ts';
 import { NEEDS_MAX, ROWS, ROWS_COUNT } from './rows.ts';
 

@@ -1,4 +1,4 @@
-/** Entry point of `npm run accept:install`. Simulates a first-time user who turns two fresh hosts into a cluster. */
+/** Entry point of `npm run accept -- install`. Simulates a first-time user who turns two fresh hosts into a cluster. */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -21,7 +21,7 @@ const ENVIRONMENT =
   'env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin HOME=/root TERM=xterm LC_ALL=C.UTF-8';
 const SERVICE = `crm configure primitive shop ocf:holdfast:service params command="/usr/bin/sleep infinity" op monitor interval=10s`;
 
-const USAGE = `npm run accept:install
+const USAGE = `npm run accept -- install
 
   needs root, and Debian's debootstrap, util-linux and iproute2; the first time also Debian's mirror
 `;

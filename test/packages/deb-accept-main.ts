@@ -1,4 +1,4 @@
-/** Entry point of `npm run accept:deb`. Tests the Debian packages on a fresh Debian 12 in a separate root directory. */
+/** Entry point of `npm run accept -- deb`. Tests the Debian packages on a fresh Debian 12 in a separate root directory. */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

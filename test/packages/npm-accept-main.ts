@@ -1,5 +1,5 @@
 /**
- * Entry point of `npm run accept:npm`. Tests installation from a git URL and the type declarations for agent authors.
+ * Entry point of `npm run accept -- npm`. Tests installation from a git URL and the type declarations for agent authors.
  */
 import { join } from 'node:path';
 import { runAcceptanceList } from '../acceptance/program.ts';

@@ -9,7 +9,7 @@ export const CHECKOUT = fileURLToPath(new URL('../../../', import.meta.url));
 
 /** Runs a build script and returns its output. */
 export function runBuildProgram(name: string, args: readonly string[]): string {
-  const path = join(CHECKOUT, '.ci', name);
+  const path = join(CHECKOUT, 'tools/build', name);
   const stdio = ['ignore', 'pipe', 'pipe'] as const;
   return execFileSync(process.execPath, [path, ...args], { encoding: 'utf8', stdio: [...stdio] });
 }

@@ -1,4 +1,4 @@
-/** `npm run bench:postgres`: a client's outage with ocf:holdfast:postgres, and with PAF under Pacemaker. */
+/** `npm run bench -- postgres`: a client's outage with ocf:holdfast:postgres, and with PAF under Pacemaker. */
 import { spawn } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -13,7 +13,7 @@ import { median } from '../bench-runtime/promises.ts';
 import { runTool } from '../command.ts';
 
 const REPEATS = 10;
-const USAGE = `npm run bench:postgres -- [--check] [--rounds N] [--json]
+const USAGE = `npm run bench -- postgres [--check] [--rounds N] [--json]
 
 Measures the longest pause between two commits of a client, in ${REPEATS} switchovers and ${REPEATS} kills of the primary.
 

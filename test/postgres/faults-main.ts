@@ -1,4 +1,4 @@
-/** `npm run accept:postgres`: random faults on a PostgreSQL pair, under a client that records every commit. */
+/** `npm run accept -- postgres`: random faults on a PostgreSQL pair, under a client that records every commit. */
 import { readdirSync } from 'node:fs';
 import { monotonicNow, prng, type ProgramOptions } from '@holdfast/base';
 import { missing } from '@holdfast/base/test/needs.js';
@@ -10,7 +10,7 @@ import { FaultedPair } from './pair.ts';
 
 const DEFAULT_FAULTS = 200;
 const MACHINES = { tokenMs: 2000, srvMegabytes: 600 };
-const USAGE = `npm run accept:postgres -- [--faults N] [--seed N] [--only LIST] [--bindir DIR]
+const USAGE = `npm run accept -- postgres [--faults N] [--seed N] [--only LIST] [--bindir DIR]
 
 Injects random faults into a pair with synchronous=true that starts from an existing database. Needs root.
 
@@ -42,7 +42,7 @@ async function run(words: ProgramOptions<Option>): Promise<boolean> {
       ? missing({ root: true, packages: ['iproute2', 'nftables', 'postgresql'] })
       : `has no fault "${unknown}"; --help lists them`;
   if (problem !== false) {
-    process.stderr.write(`accept:postgres ${problem}\n`);
+    process.stderr.write(`The PostgreSQL acceptance test ${problem}\n`);
     return false;
   }
   const newest = Math.max(...readdirSync('/usr/lib/postgresql').map(Number));

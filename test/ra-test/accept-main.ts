@@ -1,5 +1,5 @@
 /**
- * Entry point of `npm run accept:ra-test`. Checks the reports of `crm ra test` for Holdfast's agents, Debian's agents
+ * Entry point of `npm run accept -- ra-test`. Checks the reports of `crm ra test` for Holdfast's agents, Debian's agents
  * and deliberately broken ones.
  */
 import { runAcceptanceList } from '../acceptance/program.ts';

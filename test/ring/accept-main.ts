@@ -1,5 +1,5 @@
 /**
- * Entry point of `npm run accept:ring`. Injects faults under load into real processes in network namespaces, and
+ * Entry point of `npm run accept -- ring`. Injects faults under load into real processes in network namespaces, and
  * prints a table of results. Exits with 1 if a row fails, or with 64 for an invalid option.
  */
 import type { ProgramOptions } from '@holdfast/base';
@@ -8,7 +8,7 @@ import { runTool } from '../command.ts';
 import { acceptRow, type Result } from './accept.ts';
 import { ROWS } from './rows.ts';
 
-const USAGE = `npm run accept:ring -- [--row NAME] [--short] [--json]
+const USAGE = `npm run accept -- ring [--row NAME] [--short] [--json]
 
   --row NAME  only this row: ${ROWS.map(({ name }) => name).join(', ')}
   --short     the form that the tests run

@@ -1,4 +1,4 @@
-/** The short form of `npm run accept:ring`. Tests the ring's guarantees with real processes under load. */
+/** The short form of `npm run accept -- ring`. Tests the ring's guarantees with real processes under load. */
 import { missingBenchmarkFilterTools } from '@holdfast/bench-ring';
 import t from 'tap';
 import { acceptRow } from './accept.ts';

@@ -1,8 +1,8 @@
-/** Entry point of `npm run fuzz:ring`. Feeds malformed datagrams to every layer that parses ring traffic. */
+/** Entry point of `npm run fuzz -- ring`. Feeds malformed datagrams to every layer that parses ring traffic. */
 import { COUNT, runTool, SEED } from '../command.ts';
 import { fuzzAll } from './fuzz.ts';
 
-const USAGE = `npm run fuzz:ring -- [--datagrams N] [--seed S]
+const USAGE = `npm run fuzz -- ring [--datagrams N] [--seed S]
 
   --datagrams N  so many for each reader (default 1,000,000)
   --seed S       other ones (default 1)

@@ -1,4 +1,4 @@
-/** The short form of `npm run fuzz:ring`. */
+/** The short form of `npm run fuzz -- ring`. */
 import t from 'tap';
 import { fuzzAll } from './fuzz.ts';
 

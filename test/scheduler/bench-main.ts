@@ -1,5 +1,5 @@
 /**
- * Entry point of `npm run bench:scheduler`. Benchmarks the scheduler on clusters of increasing size, and Pacemaker on
+ * Entry point of `npm run bench -- scheduler`. Benchmarks the scheduler on clusters of increasing size, and Pacemaker on
  * the same files.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -13,7 +13,7 @@ import { hasReference, measureEngine, measureReference } from './bench-measure.t
 import { broken, exponents, isComparedSize, type Row } from './bench-promises.ts';
 
 const CHILD = fileURLToPath(new URL('bench-child.js', import.meta.url));
-const USAGE = `npm run bench:scheduler -- [--check] [--quick] [--runs N] [--json]
+const USAGE = `npm run bench -- scheduler [--check] [--quick] [--runs N] [--json]
 
   --check   exit code 1 where a promise is not held
   --quick   8 nodes only

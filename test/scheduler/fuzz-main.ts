@@ -1,5 +1,5 @@
 /**
- * Entry point of `npm run fuzz:scheduler`. Every mutated CIB must be either scheduled or rejected with an error
+ * Entry point of `npm run fuzz -- scheduler`. Every mutated CIB must be either scheduled or rejected with an error
  * message. The work runs in a worker thread, so that an infinite loop can be detected and its input saved.
  */
 import { mkdtempSync, writeFileSync } from 'node:fs';
@@ -10,7 +10,7 @@ import { isMainThread, parentPort, Worker, workerData } from 'node:worker_thread
 import { COUNT, runTool, SEED } from '../command.ts';
 import { DECISION_MS_MAX, fuzz, type Fuzzed } from './fuzz-run.ts';
 
-const USAGE = `npm run fuzz:scheduler -- [--runs N] [--seed S]
+const USAGE = `npm run fuzz -- scheduler [--runs N] [--seed S]
 
   --runs N  so many changed clusters (default 10,000)
   --seed S  the same ones again

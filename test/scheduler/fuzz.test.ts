@@ -1,4 +1,4 @@
-/** Fuzzes the scheduler with a few hundred mutated CIBs. `npm run fuzz:scheduler` runs any number. */
+/** Fuzzes the scheduler with a few hundred mutated CIBs. `npm run fuzz -- scheduler` runs any number. */
 import t from 'tap';
 import { readCib } from '@holdfast/cib';
 import { fuzz, treesIn } from './fuzz-run.ts';

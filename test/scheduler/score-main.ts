@@ -1,5 +1,5 @@
 /**
- * Entry point of `npm run score:scheduler`. Prints a table of the recorded cases by group, followed by `passed N of
+ * Entry point of `npm run score -- scheduler`. Prints a table of the recorded cases by group, followed by `passed N of
  * M`.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -8,7 +8,7 @@ import { COUNT, runTool } from '../command.ts';
 import { fallen, raised, runScorer, type Tally } from './floor.ts';
 import { ABSENT, FLOOR, hasCases } from './places.ts';
 
-const USAGE = `npm run score:scheduler -- [--least N] [--raise]
+const USAGE = `npm run score -- scheduler [--least N] [--raise]
 
   --least N  so many cases must pass
   --raise    write a higher floor

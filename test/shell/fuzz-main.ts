@@ -1,8 +1,8 @@
-/** Entry point of `npm run fuzz:shell`. Feeds corrupted lines and files to every parser in the shell. */
+/** Entry point of `npm run fuzz -- shell`. Feeds corrupted lines and files to every parser in the shell. */
 import { FUZZED_KINDS, fuzzShellInputs } from '@holdfast/crm/test/fuzz/run.js';
 import { COUNT, runTool, SEED } from '../command.ts';
 
-const USAGE = `npm run fuzz:shell -- [--count N] [--seed S]
+const USAGE = `npm run fuzz -- shell [--count N] [--seed S]
 
   --count N  so many in all (default 100,000): ${FUZZED_KINDS.join(', ')}
   --seed S   other ones (default 1)

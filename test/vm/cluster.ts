@@ -45,7 +45,7 @@ export function bmcFenceDevices(): string {
 
 /** Builds this checkout into the share, as a bundle that needs only Node.js, for `bundle.sh` to install. */
 export function shareBundle({ share }: VirtualLab): void {
-  const words = [join(CHECKOUT, '.ci/bundle.mjs'), '--to', join(share, 'holdfast')];
+  const words = [join(CHECKOUT, 'tools/build/bundle.mjs'), '--to', join(share, 'holdfast')];
   execFileSync(process.execPath, words, { stdio: ['ignore', 'ignore', 'inherit'] });
   for (const name of ['bundle.sh', 'holdfast.service'])
     copyFileSync(join(CHECKOUT, 'test/vm', name), join(share, name));

@@ -1,4 +1,4 @@
-/** Tests that the guide contains everything that `npm run accept:vm` extracts from it. */
+/** Tests that the guide contains everything that `npm run accept -- vm` extracts from it. */
 import t from 'tap';
 import { missing } from '@holdfast/base/test/needs.js';
 import { readDrbdGuide } from './guide.ts';

@@ -80,7 +80,7 @@ export class PackagedPair {
     const { share } = this.lab;
     const make = (folder: string, ...words: readonly string[]): void => {
       rmSync(join(share, folder), { recursive: true, force: true });
-      const program = join(CHECKOUT, '.ci/package-deb.mjs');
+      const program = join(CHECKOUT, 'tools/build/package-deb.mjs');
       execFileSync(process.execPath, [program, '--to', join(share, folder), ...words]);
     };
     make('packages');

@@ -1,4 +1,4 @@
-/** `npm run bench:ring` benchmarks the ring, and compares it with Corosync if that is installed. */
+/** `npm run bench -- ring` benchmarks the ring, and compares it with Corosync if that is installed. */
 import { loadavg } from 'node:os';
 import { fail, ok, parseProgramOptions, type Result } from '@holdfast/base';
 import { compareWithCorosync, type CorosyncComparison, type BenchmarkEffort } from './compare.ts';
@@ -13,7 +13,7 @@ import {
 import { type BenchmarkSurvey, runBenchmarkSurvey, type BenchmarkSurveyChoice } from './survey.ts';
 import { comparisonTable, benchmarkTimeTargetLines, benchmarkSurveyTable } from './table.ts';
 
-const USAGE = `npm run bench:ring -- [options]
+const USAGE = `npm run bench -- ring [options]
 
   --check        check only the targets against Corosync; exit with 1 if one is missed
   --nodes LIST   node counts for Holdfast-only runs (default 2,3,8,16; none with --check)

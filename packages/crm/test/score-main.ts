@@ -1,4 +1,4 @@
-/** `npm run score:shell`: counts the recorded crmsh cases for which Holdfast produces the same result. */
+/** `npm run score -- shell`: counts the recorded crmsh cases for which Holdfast produces the same result. */
 import { missing } from '@holdfast/base/test/needs.js';
 import {
   GIVEN_CASES,

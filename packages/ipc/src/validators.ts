@@ -1,5 +1,5 @@
 /**
- * Validator functions for the schemas. The last build step (.ci/validators.mjs) generates them as code, so that no
+ * Validator functions for the schemas. The last build step (tools/build/validators.mjs) generates them as code, so that no
  * command has to compile one at startup. If that step was skipped or a schema has changed since, the schema is
  * compiled here on first use. A bundle contains only the generated code.
  */

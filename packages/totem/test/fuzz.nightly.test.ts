@@ -1,6 +1,6 @@
 /**
  * Fuzzes the ring with hundreds of thousands of malformed datagrams and checks that it neither throws nor leaks
- * memory (T9.48). `npm run fuzz:ring` uses one million.
+ * memory (T9.48). `npm run fuzz -- ring` uses one million.
  */
 import t from 'tap';
 import { instant, nodeId, prng, type Prng } from '@holdfast/base';

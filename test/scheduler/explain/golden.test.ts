@@ -1,4 +1,4 @@
-/** A short form of `npm run check:explain` on the project's own recorded clusters, half of them with random changes. */
+/** A short form of `npm run fuzz -- explain` on the project's own recorded clusters, half of them with random changes. */
 import t from 'tap';
 import { treesIn } from '../fuzz-run.ts';
 import { COLLECTIONS } from '../places.ts';

@@ -1,5 +1,5 @@
 /**
- * Entry point of `npm run check:explain`. For every line of an explanation that names an input element, changes
+ * Entry point of `npm run fuzz -- explain`. For every line of an explanation that names an input element, changes
  * exactly that element and schedules the cluster again. The outcome or the score must then differ as the line claims.
  */
 import { formatXml } from '@holdfast/cib';
@@ -8,7 +8,7 @@ import { tighten } from '../tree.ts';
 import { checkCluster, clusterOf, type JudgedAnswer, recordedClusters } from './check.ts';
 import { Report } from './report.ts';
 
-const USAGE = `npm run check:explain -- [options]
+const USAGE = `npm run fuzz -- explain [options]
 
   --resources N  asks about so many, in recorded clusters and changed ones (default 500)
   --seed S       the first cluster's; each has its own (default 1)

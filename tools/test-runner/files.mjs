@@ -1,19 +1,15 @@
 // Finds the test files. The name of a file determines its suite: NAME.system.test.ts,
 // NAME.nightly.test.ts, or else the unit suite.
 import { existsSync, readdirSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
+import { ROOT, workspaceDirectories } from '../build/workspaces.mjs';
 
-export const ROOT = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
 export const SUITES = ['unit', 'system', 'nightly'];
 
 /** Returns all test files as `{ source, compiled, owner, suite }`, with paths relative to the root. */
 export function findTestFiles() {
-  const packages = ['packages', 'agents'].flatMap((parent) =>
-    readdirSync(join(ROOT, parent)).map((name) => `${parent}/${name}`),
-  );
   return [
-    ...packages.flatMap((owner) => filesBelow(owner, `${owner}/test`)),
+    ...workspaceDirectories().flatMap((owner) => filesBelow(owner, `${owner}/test`)),
     ...filesBelow('test', 'test'),
   ];
 }

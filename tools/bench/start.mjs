@@ -1,4 +1,4 @@
-// `npm run bench:start`: measures the startup time that bundling saves. Runs the bundled and the compiled programs
+// `npm run bench -- start`: measures the startup time that bundling saves. Runs the bundled and the compiled programs
 // alternately on one machine, and prints the medians and their ratio. Counts opened files with strace, if it is
 // installed.
 //
@@ -8,11 +8,10 @@ import { spawn, spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
+import { ROOT } from '../build/workspaces.mjs';
 
-const ROOT = dirname(dirname(fileURLToPath(import.meta.url)));
 const STARTS = 9;
 const COMMANDS = 21;
 /** Maximum CPU time that the bundled `crm status` may use beyond that of Node.js itself. */
@@ -119,7 +118,7 @@ async function row(name, unit, times, measure) {
 
 let last;
 try {
-  const made = spawnSync(process.execPath, [join(ROOT, '.ci/bundle.mjs'), '--to', bundle]);
+  const made = spawnSync(process.execPath, [join(ROOT, 'tools/build/bundle.mjs'), '--to', bundle]);
   if (made.status !== 0) throw new Error(String(made.stderr));
   mkdirSync(join(root, 'etc/holdfast'), { recursive: true });
   writeFileSync(join(root, 'etc/holdfast/corosync.conf'), conf);

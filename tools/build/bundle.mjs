@@ -17,14 +17,14 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
+import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 import { build } from 'esbuild';
 import { copyAgentLibrary, writeAgentTypes } from './agent-library.mjs';
 import { licensesOf } from './licenses.mjs';
 import { writeValidators } from './validators.mjs';
+import { ROOT } from './workspaces.mjs';
 
-const ROOT = dirname(dirname(fileURLToPath(import.meta.url)));
 const { values: options } = parseArgs({
   options: { to: { type: 'string' }, version: { type: 'string' } },
 });
@@ -156,7 +156,7 @@ const { 'plugin-thread': pluginThread, ...threads } = INSTALLED_PROGRAMS;
 
 rmSync(FRESH, { recursive: true, force: true });
 mkdirSync(join(FRESH, 'lib'), { recursive: true });
-// Written first, so that any source changed during the build is newer than the bundle (see .ci/start.sh).
+// Written first, so that any source changed during the build is newer than the bundle (see bin/start.sh).
 const manifest = { name: 'holdfast', version, type: 'module', engines: { node: '>=20.19' } };
 writeFileSync(join(FRESH, 'package.json'), `${JSON.stringify(manifest, null, 2)}\n`);
 await writeValidators();

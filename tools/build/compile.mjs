@@ -2,26 +2,22 @@
 // type checking. `npm run types` checks the types and writes the declaration files.
 import { existsSync, mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import { writeValidators } from './validators.mjs';
-
-const ROOT = dirname(dirname(fileURLToPath(import.meta.url)));
+import { ROOT, workspaceDirectories } from './workspaces.mjs';
 
 /** Matches a relative import of a TypeScript file, in the form in which esbuild prints it. */
 const RELATIVE_IMPORT = /(\bfrom |\bimport |\bimport\()"(\.[^"]*)\.ts"/g;
 
-/** Returns the source and output directories of the product, and optionally those of the tests. */
+/** Returns the source and output directories of the workspaces, and optionally those of the tests. */
 function projects(withTests) {
-  const packages = ['packages', 'agents'].flatMap((parent) =>
-    readdirSync(join(ROOT, parent)).map((name) => join(ROOT, parent, name)),
-  );
-  const product = packages.map((path) => ({ from: join(path, 'src'), to: join(path, 'dist') }));
+  const packages = workspaceDirectories().map((directory) => join(ROOT, directory));
+  const sources = packages.map((path) => ({ from: join(path, 'src'), to: join(path, 'dist') }));
   const tests = [
     ...packages.map((path) => ({ from: join(path, 'test'), to: join(path, 'dist-test') })),
     { from: join(ROOT, 'test'), to: join(ROOT, 'test/dist-test') },
   ];
-  return [...product, ...(withTests ? tests : [])].filter(({ from }) => existsSync(from));
+  return [...sources, ...(withTests ? tests : [])].filter(({ from }) => existsSync(from));
 }
 
 /** Returns the relative paths of the files with the given extension, without the extension. */

@@ -2,13 +2,13 @@
 import { mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { formatSeconds, printProblems, printSlowest, printTotals } from './testing/report.mjs';
-import { describeStep, readTestResults, runStep } from './testing/steps.mjs';
+import { formatSeconds, printProblems, printSlowest, printTotals } from './report.mjs';
+import { describeStep, readTestResults, runStep } from './steps.mjs';
 
 /** The lists run in parallel. The linter reads the declaration files that the type check writes. */
 const STATIC_CHECKS = [
-  ['types', 'lint'],
-  ['layers', 'format:check'],
+  ['npm run types', 'npm run lint'],
+  ['npm run layers', 'npx prettier --check .'],
 ];
 
 const directory = mkdtempSync(join(tmpdir(), 'holdfast-gate-'));
@@ -16,11 +16,10 @@ const print = (text) => process.stdout.write(`${text}\n`);
 const steps = [];
 
 /** Runs static checks at low priority, in parallel with the system tests, which mostly wait for timers. */
-async function runStaticChecks(scripts) {
-  for (const script of scripts) {
-    const log = join(directory, `${script}.log`);
-    const command = ['nice', 'npm', 'run', '--silent', script];
-    const step = await runStep(`npm run ${script}`, command, openSync(log, 'w'));
+async function runStaticChecks(commands) {
+  for (const command of commands) {
+    const log = join(directory, `${command.replaceAll(' ', '-')}.log`);
+    const step = await runStep(command, ['nice', ...command.split(' ')], openSync(log, 'w'));
     steps.push(step);
     print(`== ${describeStep(step)}${step.isPassed ? '' : `\n${readFileSync(log, 'utf8')}`}`);
   }
@@ -36,7 +35,7 @@ async function runSuite(name, command) {
 }
 
 const npm = (script, ...args) => ['npm', 'run', '--silent', script, '--', ...args];
-const minimalHost = ['bash', '.ci/testing/minimal-host.sh', directory];
+const minimalHost = ['bash', 'tools/test-runner/minimal-host.sh', directory];
 
 const unit = await runSuite('npm test, as an unprivileged user with only Node.js', (file) => [
   ...minimalHost,

@@ -1,13 +1,12 @@
 // Prepares a checkout: installs the npm packages if they are missing or older than the lock file,
 // then compiles what has changed. Requires only Node.js. Options:
-//   --product  compile only the product, not the tests
+//   --product  do not compile the tests
 //   --quiet    print nothing unless a step fails
 import { execFile } from 'node:child_process';
 import { existsSync, readdirSync, rmSync, statSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
+import { ROOT } from './workspaces.mjs';
 
-const root = dirname(dirname(fileURLToPath(import.meta.url)));
 const isQuiet = process.argv.includes('--quiet') || process.env.HOLDFAST_SETUP_QUIET === '1';
 const isProductOnly = process.argv.includes('--product');
 const PROGRESS_INTERVAL_MS = 5000;
@@ -35,7 +34,7 @@ function npm(args) {
     report(`still installing (${count} entries in node_modules)`);
   }, PROGRESS_INTERVAL_MS);
   return new Promise((resolve) => {
-    execFile('npm', args, { cwd: root, maxBuffer: 64 * 1024 * 1024 }, (error, stdout) => {
+    execFile('npm', args, { cwd: ROOT, maxBuffer: 64 * 1024 * 1024 }, (error, stdout) => {
       clearInterval(progress);
       if (error !== null) fail(`npm ${args[0]}`, `${stdout}${error.message}`);
       resolve();
@@ -43,8 +42,8 @@ function npm(args) {
   });
 }
 
-const modules = join(root, 'node_modules');
-const lock = join(root, 'package-lock.json');
+const modules = join(ROOT, 'node_modules');
+const lock = join(ROOT, 'package-lock.json');
 const installed = join(modules, '.package-lock.json');
 const isInstalled = existsSync(installed);
 if (!isInstalled || statSync(installed).mtimeMs < statSync(lock).mtimeMs) {
@@ -57,7 +56,7 @@ if (!isInstalled || statSync(installed).mtimeMs < statSync(lock).mtimeMs) {
 }
 
 // These modules import packages that may just have been installed.
-const { compile } = await import('./build.mjs');
+const { compile } = await import('./compile.mjs');
 const { writeAgentTypes } = await import('./agent-library.mjs');
 try {
   await compile({ withTests: !isProductOnly, report });

@@ -1,8 +1,8 @@
-# Starts a program from this checkout. Usage: `exec sh .ci/start.sh NAME COMPILED ARGUMENT …`
+# Starts a program from this checkout. Usage: `exec sh bin/start.sh NAME COMPILED ARGUMENT …`
 # Runs NAME from the bundle (`npm run bundle`) if the bundle is newer than all sources. Otherwise runs the file
 # COMPILED, so that a stale bundle is never used.
 root="$(readlink -f "$0")"
-root="${root%/.ci/*}"
+root="${root%/bin/*}"
 bundled="$root/build/lib/$1.js"
 program="$root/$2"
 shift 2

@@ -1,12 +1,13 @@
-// Runs the compiled tests. See USAGE, and "Tests" in CONTRIBUTING.md.
+// Runs the compiled tests. See USAGE, and docs/internals/testing.md.
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
-import { findTestFiles, ROOT, SUITES } from './testing/files.mjs';
-import { printProblems, printResult, printSlowest, printTotals } from './testing/report.mjs';
-import { recordDurations, runTests } from './testing/schedule.mjs';
+import { ROOT } from '../build/workspaces.mjs';
+import { findTestFiles, SUITES } from './files.mjs';
+import { printProblems, printResult, printSlowest, printTotals } from './report.mjs';
+import { recordDurations, runTests } from './schedule.mjs';
 
-const USAGE = `Usage: node .ci/test.mjs [OPTION …] [PATTERN …]
+const USAGE = `Usage: node tools/test-runner/main.mjs [OPTION …] [PATTERN …]
 
 Run the test files whose path contains one of the patterns, or all of them.
 
@@ -61,7 +62,7 @@ const files = [...new Set(patterns.length === 0 ? allFiles : patterns.flatMap(ma
 
 // These suites run the bundled programs, which start faster and are what users install.
 if (files.some(({ suite }) => suite !== 'unit'))
-  execFileSync(process.execPath, ['.ci/prepare.mjs'], { cwd: ROOT, stdio: 'inherit' });
+  execFileSync(process.execPath, ['tools/build/prepare.mjs'], { cwd: ROOT, stdio: 'inherit' });
 
 const results = [];
 await runTests(files, (result) => {

@@ -2,11 +2,10 @@
 // the package is installed from a Git URL.
 import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, statSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { compile } from './build.mjs';
+import { join } from 'node:path';
+import { compile } from './compile.mjs';
+import { isProduct, ROOT, workspaceDirectories } from './workspaces.mjs';
 
-const ROOT = dirname(dirname(fileURLToPath(import.meta.url)));
 const bundle = join(ROOT, 'build/package.json');
 
 /** Other inputs of the bundle. */
@@ -16,20 +15,17 @@ const OTHERS = [
   'agents/sbin',
   'libexec',
   'package-lock.json',
-  '.ci/bundle.mjs',
-  '.ci/licenses.mjs',
-  '.ci/validators.mjs',
+  'tools/build/bundle.mjs',
+  'tools/build/licenses.mjs',
+  'tools/build/validators.mjs',
 ];
 
 function isNewerThanSources(time) {
   // Each package.json is an input because it contains the version.
-  const rooms = ['packages', 'agents'].flatMap((folder) =>
-    readdirSync(join(ROOT, folder)).flatMap((name) => [
-      join(folder, name, 'src'),
-      join(folder, name, 'package.json'),
-    ]),
-  );
-  const files = [...rooms, ...OTHERS]
+  const sources = workspaceDirectories()
+    .filter(isProduct)
+    .flatMap((directory) => [join(directory, 'src'), join(directory, 'package.json')]);
+  const files = [...sources, ...OTHERS]
     .map((path) => join(ROOT, path))
     .filter((path) => existsSync(path))
     .flatMap((path) =>
@@ -43,5 +39,8 @@ function isNewerThanSources(time) {
 if (!existsSync(bundle) || !isNewerThanSources(statSync(bundle).mtimeMs)) {
   // The bundle is made from the sources, but the build scripts import the compiled packages.
   await compile({ withTests: false });
-  execFileSync(process.execPath, ['.ci/bundle.mjs'], { cwd: ROOT, stdio: ['ignore', 2, 2] });
+  execFileSync(process.execPath, ['tools/build/bundle.mjs'], {
+    cwd: ROOT,
+    stdio: ['ignore', 2, 2],
+  });
 }

@@ -2,11 +2,11 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ROOT } from './files.mjs';
+import { ROOT } from '../build/workspaces.mjs';
 import { canIsolateTests, runFiles } from './run-files.mjs';
 
 /** Seconds of real time and of CPU time for each slow file. They affect only the order of a run. */
-const DURATIONS_FILE = join(ROOT, '.ci/testing/durations.json');
+const DURATIONS_FILE = join(ROOT, 'tools/test-runner/durations.json');
 const DURATIONS = JSON.parse(readFileSync(DURATIONS_FILE, 'utf8'));
 const RECORDED_SECONDS_MIN = 1;
 const DEFAULT_DURATION = { unit: [0.2, 0.2], system: [10, 6], nightly: [600, 600] };

@@ -2,10 +2,8 @@
 // library has no dependencies.
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readdirSync, readFileSync, statSync, utimesSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-
-const ROOT = dirname(dirname(fileURLToPath(import.meta.url)));
+import { join } from 'node:path';
+import { ROOT } from './workspaces.mjs';
 
 /** Writes the declaration files of `@holdfast/agent`, unless they are newer than its sources. */
 export function writeAgentTypes(report = () => {}) {
@@ -24,13 +22,13 @@ export function writeAgentTypes(report = () => {}) {
 
 /** Copies the library to `to`. `files` matches the names of the compiled files and type declarations to copy. */
 export function copyAgentLibrary(to, files = /\.(js|d\.ts)$/) {
-  copyRoom('agent', to, './base/index.js', files);
-  copyRoom('base', join(to, 'base'), './index.js', files);
+  copyPackage('agent', to, './base/index.js', files);
+  copyPackage('base', join(to, 'base'), './index.js', files);
 }
 
-function copyRoom(room, to, base, files) {
+function copyPackage(packageName, to, base, files) {
   mkdirSync(to, { recursive: true });
-  const from = join(ROOT, 'packages', room, 'dist');
+  const from = join(ROOT, 'packages', packageName, 'dist');
   for (const name of readdirSync(from).filter((each) => files.test(each))) {
     const text = readFileSync(join(from, name), 'utf8')
       .replace(/(['"])@holdfast\/base\1/g, `'${base}'`)

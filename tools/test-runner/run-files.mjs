@@ -2,10 +2,10 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { ROOT } from './files.mjs';
+import { ROOT } from '../build/workspaces.mjs';
 import { countAssertions, END_OF_FILE } from './tap-output.mjs';
 
-const WORKER = join(ROOT, '.ci/testing/worker.mjs');
+const WORKER = join(ROOT, 'tools/test-runner/worker.mjs');
 const END_LINE = new RegExp(`^ *# ${END_OF_FILE} (\\d+)$`);
 
 /** A file that takes longer is considered hung. These limits allow for a heavily loaded host. */

@@ -2,10 +2,11 @@
 // packages/ipc, so that no program has to compile them at startup. Writes the files only if a schema is newer.
 import { existsSync, mkdirSync, statSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { ROOT } from './workspaces.mjs';
 
-const BUILT = join(dirname(dirname(fileURLToPath(import.meta.url))), 'packages/ipc/dist');
+const BUILT = join(ROOT, 'packages/ipc/dist');
 const SOURCES = [
   'schemas.js',
   'schema-parts.js',
@@ -21,9 +22,9 @@ export async function writeValidators() {
   const sources = SOURCES.map((name) => changedAt(join(BUILT, name)));
   if (USES.every((use) => changedAt(fileOf(use)) > Math.max(...sources))) return;
   // Resolve ajv from packages/ipc, because the linter depends on a different version.
-  const loadForRoom = createRequire(join(BUILT, 'index.js'));
-  const { Ajv } = loadForRoom('ajv');
-  const { default: codeOf } = loadForRoom('ajv/dist/standalone');
+  const requireFromIpc = createRequire(join(BUILT, 'index.js'));
+  const { Ajv } = requireFromIpc('ajv');
+  const { default: codeOf } = requireFromIpc('ajv/dist/standalone');
   const { METHOD_NAMES } = await import(pathToFileURL(join(BUILT, 'schemas.js')).href);
   const { schemaFor, VALIDATOR_OPTIONS } = await import(
     pathToFileURL(join(BUILT, 'validators.js')).href

@@ -18,12 +18,11 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { gzipSync } from 'node:zlib';
 import { fetchRuntime } from './runtime.mjs';
+import { ROOT } from './workspaces.mjs';
 
-const ROOT = dirname(dirname(fileURLToPath(import.meta.url)));
 const TEMPLATES = join(ROOT, 'packaging/debian');
 const USAGE = `npm run package:deb [-- OPTIONS]
 
@@ -134,7 +133,7 @@ function folderName(bundle) {
 function putReference(folder) {
   const share = join(folder, 'usr/share');
   const pages = join(share, 'man/man8');
-  run(process.execPath, ['.ci/reference.mjs', '--man', pages, '--completion', share]);
+  run(process.execPath, ['tools/build/reference.mjs', '--man', pages, '--completion', share]);
   rmSync(join(share, 'bash-completion/completions/crm'));
   renameSync(join(pages, 'crm.8'), join(pages, 'holdfast-crm.8'));
   for (const name of readdirSync(pages)) {
@@ -147,7 +146,7 @@ function makeHoldfast(folder) {
   const lib = join(folder, 'usr/lib/holdfast');
   const bundle = join(lib, 'package');
   if (options.version === undefined) {
-    run(process.execPath, ['.ci/prepare.mjs']);
+    run(process.execPath, ['tools/build/prepare.mjs']);
     const isCache = (path) => path === join(ROOT, 'build/cache');
     cpSync(join(ROOT, 'build'), bundle, {
       recursive: true,
@@ -155,7 +154,7 @@ function makeHoldfast(folder) {
       verbatimSymlinks: true,
       filter: (path) => !isCache(path),
     });
-  } else run(process.execPath, ['.ci/bundle.mjs', '--to', bundle, '--version', version]);
+  } else run(process.execPath, ['tools/build/bundle.mjs', '--to', bundle, '--version', version]);
   const name = folderName(bundle);
   // `current` is created when the package is configured; see packaging/debian/folders.
   symlinkSync('current/bin', join(lib, 'bin'));

@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
-import { ROOT } from './files.mjs';
+import { ROOT } from '../build/workspaces.mjs';
 import { formatSeconds } from './report.mjs';
 
 /**
@@ -20,7 +20,7 @@ export function describeStep({ name, isPassed, wallMs }) {
   return `${isPassed ? 'ok    ' : 'FAILED'}${formatSeconds(wallMs).padStart(10)}  ${name}`;
 }
 
-/** Returns the results that `.ci/test.mjs --json` has written, or none if it did not get that far. */
+/** Returns the results that `tools/test-runner/main.mjs --json` has written, or none if it did not get that far. */
 export function readTestResults(path) {
   return existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : [];
 }

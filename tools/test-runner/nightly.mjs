@@ -2,12 +2,12 @@
 // Usage: npm run test:nightly -- [--list] [PATTERN …]
 import { existsSync, mkdirSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { missingBenchmarkFilterTools } from '../packages/bench-ring/dist/index.js';
-import { missing } from '../packages/base/dist-test/needs.js';
-import { missingForMachines } from '../test/dist-test/vm/missing.js';
-import { ROOT } from './testing/files.mjs';
-import { printTotals } from './testing/report.mjs';
-import { describeStep, runStep } from './testing/steps.mjs';
+import { missingBenchmarkFilterTools } from '../../packages/bench-ring/dist/index.js';
+import { missing } from '../../packages/base/dist-test/needs.js';
+import { missingForMachines } from '../../test/dist-test/vm/missing.js';
+import { ROOT } from '../build/workspaces.mjs';
+import { printTotals } from './report.mjs';
+import { describeStep, runStep } from './steps.mjs';
 
 const LOG_DIRECTORY = '.nightly';
 const STEP_LIMIT = '120m';
@@ -32,32 +32,32 @@ const seed = Math.floor(Date.now() / 86_400_000);
 const STEPS = [
   ['sim -- --seeds 2000', nothing],
   ['sim:ring -- --seeds 2000', nothing],
-  ['fuzz:ring', nothing],
-  [`fuzz:shell -- --seed ${seed}`, nothing],
-  ['fuzz:scheduler -- --runs 10000', sharedCases],
-  ['check:explain', sharedCases],
+  ['fuzz -- ring', nothing],
+  [`fuzz -- shell --seed ${seed}`, nothing],
+  ['fuzz -- scheduler --runs 10000', sharedCases],
+  ['fuzz -- explain', sharedCases],
   ['compare:scheduler', peersAndCases],
-  ['accept:ring', peers],
-  ['accept:arbiter', peers],
-  ['accept:agents', peers],
-  ['accept:ra-test', peers],
-  ['accept:explain', peers],
-  ['accept:npm', peers],
-  ['accept:deb', debootstrap],
-  ['accept:install', debootstrap],
+  ['accept -- ring', peers],
+  ['accept -- arbiter', peers],
+  ['accept -- agents', peers],
+  ['accept -- ra-test', peers],
+  ['accept -- explain', peers],
+  ['accept -- npm', peers],
+  ['accept -- deb', debootstrap],
+  ['accept -- install', debootstrap],
   ['example:postgres', peers],
-  [`accept:postgres -- --seed ${seed}`, peers],
+  [`accept -- postgres --seed ${seed}`, peers],
   ['example:nfs', missingForMachines],
-  ['accept:vm', missingForMachines],
-  ['accept:volume', missingForMachines],
-  ['accept:package', missingForMachines],
-  ['bench:start -- --check', nothing],
-  ['bench:scheduler -- --check', peersAndCases],
-  ['bench:arbiter -- --check', peers],
-  ['bench:ring -- --check', peers],
-  ['bench:runtime -- --check', pacemaker],
-  ['bench:cib -- --check', pacemaker],
-  ['bench:postgres -- --check --rounds 1', paf],
+  ['accept -- vm', missingForMachines],
+  ['accept -- volume', missingForMachines],
+  ['accept -- package', missingForMachines],
+  ['bench -- start --check', nothing],
+  ['bench -- scheduler --check', peersAndCases],
+  ['bench -- arbiter --check', peers],
+  ['bench -- ring --check', peers],
+  ['bench -- runtime --check', pacemaker],
+  ['bench -- cib --check', pacemaker],
+  ['bench -- postgres --check --rounds 1', paf],
 ].map(([name, needs]) => ({
   name,
   needs,
@@ -66,8 +66,14 @@ const STEPS = [
 STEPS.unshift({
   name: 'tests (*.nightly.test.ts)',
   needs: nothing,
-  command: [process.execPath, '.ci/test.mjs', '--suite', 'nightly'],
+  command: [process.execPath, 'tools/test-runner/main.mjs', '--suite', 'nightly'],
 });
+
+/** Returns a file name such as `accept-ring.log` for the step `accept -- ring --short`. */
+function logName(step) {
+  const [command] = step.split(/ --\w| \(/);
+  return `${command.match(/\w+/g).join('-')}.log`;
+}
 
 const print = (text) => process.stdout.write(`${text}\n`);
 const args = process.argv.slice(2);
@@ -82,7 +88,7 @@ const steps = STEPS.filter(
   ({ name }) => patterns.length === 0 || patterns.some((each) => name.includes(each)),
 );
 if (args.includes('--list')) {
-  for (const { name, needs } of steps) print(`${name.padEnd(32)}${needs() || ''}`.trimEnd());
+  for (const { name, needs } of steps) print(`${name.padEnd(40)}${needs() || ''}`.trimEnd());
   process.exit(0);
 }
 
@@ -96,7 +102,7 @@ for (const [index, { name, needs, command }] of steps.entries()) {
     results.push({ passed: 0, failed: 0, skipped: [{ name, reason }] });
     continue;
   }
-  const log = join(LOG_DIRECTORY, `${name.split(' ')[0].replace(':', '-')}.log`);
+  const log = join(LOG_DIRECTORY, logName(name));
   print(`${position} running ${name} (log: ${log})`);
   const limited = ['timeout', '--kill-after=1m', STEP_LIMIT, ...command];
   const step = await runStep(name, limited, openSync(join(ROOT, log), 'w'));

@@ -4,16 +4,19 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { installedVersion } from '../packages/base/dist/installation.js';
+import { installedVersion } from '../../packages/base/dist/installation.js';
 import {
   crmCompletionScripts,
   programCompletionScripts,
-} from '../packages/crm/dist/reference/completion-scripts.js';
-import { crmManualPage } from '../packages/crm/dist/reference/crm-manual.js';
-import { formatManualPage, programManualPage } from '../packages/crm/dist/reference/manual-page.js';
-import { ARBITER_HELP } from '../packages/arbiter/dist/options.js';
-import { HOLDFAST_HELP } from '../packages/daemon/dist/holdfast-help.js';
-import { HOLDFASTD_HELP } from '../packages/daemon/dist/options.js';
+} from '../../packages/crm/dist/reference/completion-scripts.js';
+import { crmManualPage } from '../../packages/crm/dist/reference/crm-manual.js';
+import {
+  formatManualPage,
+  programManualPage,
+} from '../../packages/crm/dist/reference/manual-page.js';
+import { ARBITER_HELP } from '../../packages/arbiter/dist/options.js';
+import { HOLDFAST_HELP } from '../../packages/daemon/dist/holdfast-help.js';
+import { HOLDFASTD_HELP } from '../../packages/daemon/dist/options.js';
 
 const USAGE = 'usage: npm run reference -- [--man DIR] [--completion DIR]\n';
 const EXIT_USAGE = 64;

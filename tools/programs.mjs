@@ -1,0 +1,116 @@
+// The programs that `npm run GROUP -- NAME` starts. Each entry is a path and a description for the list.
+export const PROGRAM_GROUPS = {
+  accept: {
+    summary: 'Run an acceptance test. Most of them need root.',
+    programs: {
+      agents: [
+        'test/dist-test/agents-debian/accept-main.js',
+        "Debian's resource agents on two simulated machines",
+      ],
+      arbiter: [
+        'test/dist-test/arbiter/accept-main.js',
+        'two nodes and a quorum device, with every combination of link failures',
+      ],
+      deb: [
+        'test/dist-test/packages/deb-accept-main.js',
+        'the Debian packages on a fresh Debian system',
+      ],
+      explain: [
+        'test/dist-test/explain/accept-main.js',
+        'the fixes that `crm explain` suggests for five failures',
+      ],
+      fencing: [
+        'test/dist-test/fencing/accept-main.js',
+        "fencing scenarios, including those of Pacemaker's regression suite",
+      ],
+      install: [
+        'test/dist-test/install/accept-main.js',
+        'cluster setup on two fresh hosts, as a new user performs it',
+      ],
+      npm: [
+        'test/dist-test/packages/npm-accept-main.js',
+        'installation of the npm package from a Git URL',
+      ],
+      package: [
+        'test/dist-test/vm/package-main.js',
+        'installation and upgrade of the Debian packages on two virtual machines',
+      ],
+      postgres: [
+        'test/dist-test/postgres/faults-main.js',
+        'PostgreSQL under random faults, with a check of every acknowledged commit',
+      ],
+      'ra-test': [
+        'test/dist-test/ra-test/accept-main.js',
+        'the reports of `crm ra test` for correct and faulty agents',
+      ],
+      ring: [
+        'test/dist-test/ring/accept-main.js',
+        "the ring's ordering guarantees under partitions, freezes, crashes and floods",
+      ],
+      runtime: [
+        'test/dist-test/runtime/accept-main.js',
+        'the scenarios of the runtime specification',
+      ],
+      vm: [
+        'test/dist-test/vm/accept-main.js',
+        'the cluster from a DRBD guide on two virtual machines',
+      ],
+      volume: ['test/dist-test/vm/volume-main.js', 'replicated disks on two virtual machines'],
+    },
+  },
+  bench: {
+    summary: 'Run a benchmark. With --check, it fails if a target is missed.',
+    programs: {
+      arbiter: [
+        'test/dist-test/bench-arbiter/main.js',
+        'memory and latency of a quorum device, compared with corosync-qnetd',
+      ],
+      cib: [
+        'test/dist-test/bench-cib/main.js',
+        'large and concurrent configuration changes, compared with Pacemaker',
+      ],
+      postgres: [
+        'test/dist-test/postgres/bench-main.js',
+        'the outage of a PostgreSQL client, compared with PAF under Pacemaker',
+      ],
+      ring: [
+        'packages/bench-ring/dist/main.js',
+        'throughput, latency and failure detection, compared with Corosync',
+      ],
+      runtime: [
+        'test/dist-test/bench-runtime/main.js',
+        'a two-node cluster, compared with Corosync, Pacemaker and crmsh',
+      ],
+      scheduler: [
+        'test/dist-test/scheduler/bench-main.js',
+        'time and memory of the scheduler, compared with crm_simulate',
+      ],
+      start: ['tools/bench/start.mjs', 'startup time, and the CPU time of `crm status`'],
+    },
+  },
+  fuzz: {
+    summary: 'Test a component with random input.',
+    programs: {
+      explain: [
+        'test/dist-test/scheduler/explain/main.js',
+        'explanations for mutated CIBs, by changing each reported cause',
+      ],
+      ring: ['test/dist-test/ring/fuzz-main.js', "the ring's decoders, with malformed datagrams"],
+      scheduler: ['test/dist-test/scheduler/fuzz-main.js', 'the scheduler, with mutated CIBs'],
+      shell: [
+        'test/dist-test/shell/fuzz-main.js',
+        "the shell's parsers, with corrupted lines and files",
+      ],
+    },
+  },
+  score: {
+    summary: 'Count the recorded cases in which Holdfast matches the original program.',
+    programs: {
+      scheduler: [
+        'test/dist-test/scheduler/score-main.js',
+        "the cases of Pacemaker's scheduler test suite",
+      ],
+      shell: ['packages/crm/dist-test/score-main.js', 'recorded crmsh sessions'],
+    },
+  },
+};

@@ -7,8 +7,8 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { emptyCib, formatXml, parseXml, type XmlElement } from '@holdfast/cib';
-import { parseCrmObject, putCrmObject, splitCommandLine } from '@holdfast/crm';
 import { GOLDEN } from '@holdfast/base/test/needs.js';
+import { parseCrmObject, putCrmObject, splitCommandLine } from '@holdfast/crm-language';
 import type { Cluster, Step } from './cluster.ts';
 import { CLUSTERS } from './clusters.ts';
 import { COROSYNC_FILES } from './corosync-files.ts';

@@ -1,3 +1,1 @@
-export { putCrmObject } from './draft/put.ts';
-export { parseCrmObject } from './language/parse.ts';
-export { splitCommandLine } from './language/tokens.ts';
+export { runCrm } from './run-crm.ts';

@@ -1,10 +1,9 @@
 /** Checks typical resource definitions against the metadata of Debian's agents. */
 import { execFileSync } from 'node:child_process';
 import { missing } from '@holdfast/base/test/needs.js';
+import { parseCrmObject, splitCommandLine } from '@holdfast/crm-language';
 import t from 'tap';
 import { checkResourceParameters } from '#src/levels/parameters.js';
-import { parseCrmObject } from '#src/language/parse.js';
-import { splitCommandLine } from '#src/language/tokens.js';
 import { readAgentMetadata, type ShellAgentMetadata } from '#src/shell/agents.js';
 
 const ROWS: readonly (readonly [line: string, fault?: string])[] = [

@@ -1,6 +1,6 @@
 import { emptyCib, firstChild } from '@holdfast/cib';
+import { cibSectionElements, findCrmObject } from '@holdfast/crm-language';
 import t from 'tap';
-import { findCrmObject, cibSectionElements } from '#src/draft/cib-objects.js';
 import { crm, shellFor } from './support/crm.js';
 import { fakeDaemon, withNodes, withStatus } from './support/fake-daemon.js';
 import { FIRST, RUNNING } from './support/guide.js';

@@ -1,8 +1,8 @@
 /** Tests changing the configuration with an editor, a filter program, or a file with many objects. */
 import { ok, type Result } from '@holdfast/base';
 import { emptyCib } from '@holdfast/cib';
+import { cibSectionElements, findCrmObject } from '@holdfast/crm-language';
 import t, { type Test } from 'tap';
-import { cibSectionElements, findCrmObject } from '#src/draft/cib-objects.js';
 import { filterText } from '#src/shell/programs.js';
 import { type InProcess, shellFor } from './support/crm.js';
 import { type FakeDaemon, fakeDaemon, withNodes } from './support/fake-daemon.js';

@@ -1,7 +1,7 @@
 /** Tests which objects the arguments of `configure` commands select. */
 import { emptyCib } from '@holdfast/cib';
+import { cibSectionElements, findCrmObject } from '@holdfast/crm-language';
 import t from 'tap';
-import { cibSectionElements, findCrmObject } from '#src/draft/cib-objects.js';
 import { shellFor } from './support/crm.js';
 import { fakeDaemon, withNodes } from './support/fake-daemon.js';
 

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ok, SECRET_MASK } from '@holdfast/base';
 import { emptyCib, formatXml } from '@holdfast/cib';
-import { showComment } from '#src/language/comments.js';
+import { showComment } from '@holdfast/crm-language';
 import { ShellHistory } from '#src/shell/history.js';
 import t from 'tap';
 import { shellFor } from './support/crm.js';

@@ -2,8 +2,8 @@
 import { nodeName } from '@holdfast/base';
 import { fenceKindNamed } from '@holdfast/bootstrap';
 import { changeChild, emptyCib, formatXml, parseXml, readConfiguration } from '@holdfast/cib';
+import { changeCibSection, findResourceElement, nvpairValue } from '@holdfast/crm-language';
 import { fenceHeadStartMs } from '@holdfast/fencing';
-import { changeCibSection, findResourceElement, nvpairValue } from '#src/draft/cib-objects.js';
 import { configureFencing } from '#src/node-setup/fence-setup.js';
 import t from 'tap';
 import { shellFor } from './support/crm.js';

@@ -3,17 +3,13 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { missing, SHARED } from '@holdfast/base/test/needs.js';
 import { type EndedProgram, runProgram } from '@holdfast/base/test/run-program.js';
+import { cibSectionElements, findCrmObject } from '@holdfast/crm-language';
+import { GIVEN_CASES, readGivenFile } from '@holdfast/crm-language/test/support/given-cibs.js';
 import t, { type Test } from 'tap';
-import { cibSectionElements, findCrmObject } from '#src/draft/cib-objects.js';
 import { CRM_MAIN } from './support/crm.js';
 import { type FakeDaemon, fakeDaemon, withStatus } from './support/fake-daemon.js';
 import { RUNNING } from './support/guide.js';
-import {
-  GIVEN_CASES,
-  givenConfiguration,
-  readGivenFile,
-  canonicalCib,
-} from './support/given-cases.js';
+import { givenConfiguration, canonicalCib } from './support/given-cases.js';
 
 const GUIDE = 'spec/features-and-seed-tests.md';
 const skip = missing({ shared: [GUIDE, GIVEN_CASES] });

@@ -1,6 +1,6 @@
 /** Tests the configuration changes made by `move`, `ban`, `clear`, `manage` and similar commands. */
+import { cibSectionElements } from '@holdfast/crm-language';
 import t from 'tap';
-import { cibSectionElements } from '#src/draft/cib-objects.js';
 import { type InProcess, shellFor } from './support/crm.js';
 import { type FakeDaemon, fakeDaemon } from './support/fake-daemon.js';
 

@@ -1,6 +1,6 @@
 import { emptyCib } from '@holdfast/cib';
+import { cibSectionElements } from '@holdfast/crm-language';
 import t from 'tap';
-import { cibSectionElements } from '#src/draft/cib-objects.js';
 import { crm } from './support/crm.js';
 import { fakeDaemon, withNodes, withStatus } from './support/fake-daemon.js';
 

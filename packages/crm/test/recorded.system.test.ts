@@ -1,17 +1,16 @@
 /** Replays sessions that were recorded with crmsh. */
 import { missing } from '@holdfast/base/test/needs.js';
 import { emptyCib } from '@holdfast/cib';
+import { configurationOf } from '@holdfast/crm-language';
+import { GIVEN_CASES, readGivenFile } from '@holdfast/crm-language/test/support/given-cibs.js';
 import t from 'tap';
-import { configurationOf } from '#src/draft/cib-objects.js';
 import { shellFor } from './support/crm.js';
 import { fakeDaemon } from './support/fake-daemon.js';
 import {
   canonicalCib,
   GIVEN_CASE_KINDS,
-  GIVEN_CASES,
   givenConfiguration,
   INTENDED_DIFFERENCES,
-  readGivenFile,
   runGivenCases,
 } from './support/given-cases.js';
 

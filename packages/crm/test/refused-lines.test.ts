@@ -1,6 +1,6 @@
 /** Tests how a rejected line affects its script, and that extra arguments are rejected. */
+import { cibSectionElements } from '@holdfast/crm-language';
 import t from 'tap';
-import { cibSectionElements } from '#src/draft/cib-objects.js';
 import { loadShellLevel } from '#src/shell/levels.js';
 import { runCrmScript } from '#src/shell/run.js';
 import { crm, shellFor } from './support/crm.js';

@@ -1,11 +1,7 @@
 /** `npm run score -- shell`: counts the recorded crmsh cases for which Holdfast produces the same result. */
 import { missing } from '@holdfast/base/test/needs.js';
-import {
-  GIVEN_CASES,
-  GIVEN_CASE_KINDS,
-  INTENDED_DIFFERENCES,
-  runGivenCases,
-} from './support/given-cases.js';
+import { GIVEN_CASES } from '@holdfast/crm-language/test/support/given-cibs.js';
+import { GIVEN_CASE_KINDS, INTENDED_DIFFERENCES, runGivenCases } from './support/given-cases.js';
 
 const isDetailed = process.argv.includes('--show');
 const needs = missing({ shared: [GIVEN_CASES] });

@@ -1,6 +1,6 @@
 import { newXmlElement } from '@holdfast/cib';
+import { cibSectionElements, findCrmObject } from '@holdfast/crm-language';
 import t from 'tap';
-import { findCrmObject, cibSectionElements } from '#src/draft/cib-objects.js';
 import { SHELL_LEVELS } from '#src/shell/levels.js';
 import { crm, shellFor } from './support/crm.js';
 import { fakeDaemon, withStatus } from './support/fake-daemon.js';

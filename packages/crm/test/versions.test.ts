@@ -1,7 +1,7 @@
 /** Tests listing, comparing and restoring earlier configurations. */
 import { emptyCib, firstChild, type XmlElement } from '@holdfast/cib';
+import { findCrmObject } from '@holdfast/crm-language';
 import t, { type Test } from 'tap';
-import { findCrmObject } from '#src/draft/cib-objects.js';
 import { crm, shellFor } from './support/crm.js';
 import { type FakeDaemon, fakeDaemon, withNodes, withStatus } from './support/fake-daemon.js';
 

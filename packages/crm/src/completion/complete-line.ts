@@ -1,5 +1,5 @@
 /** Tab completion. Finds the candidates for an unfinished command line by using the command tables. */
-import { splitCommandLine } from '../language/tokens.ts';
+import { splitCommandLine } from '@holdfast/crm-language';
 import type { ShellArgument } from '../levels/command-table.ts';
 import type { ShellCommand, ShellLevel } from '../levels/level.ts';
 import { findShellCommand, loadShellLevel, SHELL_LEVELS } from '../shell/levels.ts';

@@ -2,7 +2,7 @@
 import { readdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { CLUSTER_PROPERTIES, everyElement, META_ATTRIBUTES, type XmlElement } from '@holdfast/cib';
-import { cibSectionElements, everyResourceElement } from '../draft/cib-objects.ts';
+import { cibSectionElements, everyResourceElement } from '@holdfast/crm-language';
 import { asExplainTopic, EXPLAIN_TOPIC_HELP } from '../explain/topics.ts';
 import type { ShellArgumentKind } from '../levels/command-table.ts';
 import { fetchAgentMetadata, fetchAgentNames } from '../shell/agents.ts';

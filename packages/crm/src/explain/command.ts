@@ -1,7 +1,7 @@
 /** Implements `crm explain`, which identifies the subject and dispatches to the code that explains it. */
 import type { XmlElement } from '@holdfast/cib';
+import { suggestShellWord } from '@holdfast/crm-language';
 import { type CrmStatus, hasStatusProblems, subjectNotices } from '@holdfast/crm-status';
-import { suggestShellWord } from '../language/cursor.ts';
 import { requireResource } from '../levels/resource-edits.ts';
 import { runSimulateCommand } from '../levels/simulate.ts';
 import { readCrmStatus } from '../levels/status.ts';

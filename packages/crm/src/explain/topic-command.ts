@@ -1,10 +1,10 @@
 /** Implements `crm explain` for the topics `fence`, `quorum`, `stop`, `commit` and `failover`. */
 import { fail, ok, type Result, sameNodeName } from '@holdfast/base';
+import { suggestShellWord } from '@holdfast/crm-language';
 import type { RpcFault } from '@holdfast/ipc';
 import { everyResourcePart } from '@holdfast/status';
 import { readNodeHistories } from '../history/ask-nodes.ts';
 import { parseMomentSpan } from '../history/find-decision.ts';
-import { suggestShellWord } from '../language/cursor.ts';
 import { readCrmStatus } from '../levels/status.ts';
 import {
   callDaemonFromShell,

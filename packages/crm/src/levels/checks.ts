@@ -19,14 +19,14 @@ import {
   type XmlElement,
 } from '@holdfast/cib';
 import {
+  DEFAULT_PROPERTY_SET_IDS,
   everyResourceElement,
   findCrmObject,
   findResourceElement,
   nvpairsOf,
-} from '../draft/cib-objects.ts';
-import { DEFAULT_PROPERTY_SET_IDS } from '../language/cluster-objects.ts';
-import { suggestShellWord } from '../language/cursor.ts';
-import type { ParsedCrmObject } from '../language/parsed.ts';
+  type ParsedCrmObject,
+  suggestShellWord,
+} from '@holdfast/crm-language';
 import { fetchAgentMetadata, resolveAgentType } from '../shell/agents.ts';
 import { cibNodeNames } from '../shell/change.ts';
 import { checkResourceParameters } from './parameters.ts';

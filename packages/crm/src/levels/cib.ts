@@ -4,7 +4,7 @@
  */
 import { errorMessage } from '@holdfast/base';
 import { changeChild, emptyCib, firstChild, type XmlElement } from '@holdfast/cib';
-import { crmDifferenceText, differingCrmObjects } from '../draft/difference.ts';
+import { crmDifferenceText, differingCrmObjects } from '@holdfast/crm-language';
 import { fetchCib, sameConfiguration } from '../shell/change.ts';
 import {
   chooseCibFile,

@@ -9,19 +9,21 @@ import {
   readConfiguration,
   type XmlElement,
 } from '@holdfast/cib';
-import { activeNodesOf, readClusterFromXml } from '@holdfast/crm-status';
 import {
   cibSectionElements,
+  eraseDraft,
   findCrmObject,
   findResourceElement,
+  moveConstraintsIn,
+  moveConstraintsOut,
   nvpairValue,
-} from '../draft/cib-objects.ts';
-import { moveConstraintsIn, moveConstraintsOut } from '../draft/constraint-owners.ts';
-import { putCrmObject } from '../draft/put.ts';
-import { eraseDraft, removeCrmObject } from '../draft/remove.ts';
-import { suggestCrmObject } from '../draft/rework.ts';
-import { showSelectedObjects } from '../draft/select.ts';
-import { parseCrmObject } from '../language/parse.ts';
+  parseCrmObject,
+  putCrmObject,
+  removeCrmObject,
+  showSelectedObjects,
+  suggestCrmObject,
+} from '@holdfast/crm-language';
+import { activeNodesOf, readClusterFromXml } from '@holdfast/crm-status';
 import {
   askConfirmation,
   type ConfigureDraft,

@@ -2,7 +2,7 @@
  * Implements `edit` and `filter`, which export objects as text, let an editor or program change it, and load the
  * result into the draft.
  */
-import { type CrmObjectsText, showSelectedObjects } from '../draft/select.ts';
+import { type CrmObjectsText, showSelectedObjects } from '@holdfast/crm-language';
 import {
   type ConfigureDraft,
   type CrmShell,

@@ -8,9 +8,12 @@ import {
   replaceChild,
   type XmlElement,
 } from '@holdfast/cib';
-import { configurationOf, everyCrmObject } from '../draft/cib-objects.ts';
-import { eraseDraft } from '../draft/remove.ts';
-import { showSelectedObjects } from '../draft/select.ts';
+import {
+  configurationOf,
+  eraseDraft,
+  everyCrmObject,
+  showSelectedObjects,
+} from '@holdfast/crm-language';
 import {
   type ConfigureDraft,
   SHELL_EXIT_OK,

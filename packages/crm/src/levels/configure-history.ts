@@ -1,8 +1,8 @@
 /** Commands that list, compare and restore earlier configurations. */
 import { fail, ok, type Result } from '@holdfast/base';
 import { firstChild, parseXml, replaceChild, type XmlElement } from '@holdfast/cib';
+import { crmDifferenceText, differingCrmObjects } from '@holdfast/crm-language';
 import type { CibVersionRecord, RpcFault } from '@holdfast/ipc';
-import { crmDifferenceText, differingCrmObjects } from '../draft/difference.ts';
 import { fetchCib, sameConfiguration } from '../shell/change.ts';
 import {
   callDaemonFromShell,

@@ -1,15 +1,19 @@
 /** Loads a text with many objects into the draft, whether from a file, a filter program or an editor. */
 import { fail, ok, type Result } from '@holdfast/base';
 import { childElements, parseXml, type XmlElement } from '@holdfast/cib';
-import { configurationOf, findCrmObject } from '../draft/cib-objects.ts';
-import { restoreMaskedValues } from '../draft/masked-values.ts';
-import { putCrmObject } from '../draft/put.ts';
-import { removeCrmReferences } from '../draft/remove.ts';
-import { prepareReplacement } from '../draft/replace-objects.ts';
-import { rankOfCrmElement } from '../draft/select.ts';
-import { parseCrmObject } from '../language/parse.ts';
-import type { ParsedCrmObject } from '../language/parsed.ts';
-import { joinContinuedLines, splitCommandLine } from '../language/tokens.ts';
+import {
+  configurationOf,
+  findCrmObject,
+  joinContinuedLines,
+  parseCrmObject,
+  type ParsedCrmObject,
+  prepareReplacement,
+  putCrmObject,
+  rankOfCrmElement,
+  removeCrmReferences,
+  restoreMaskedValues,
+  splitCommandLine,
+} from '@holdfast/crm-language';
 import { printShellInfo, printShellWarning, type CrmShell } from '../shell/shell.ts';
 import { checkCrmObject } from './checks.ts';
 import { linesOfXmlElements, rememberObjectPlace } from './object-places.ts';

@@ -1,9 +1,13 @@
 /** The `configure` level, which edits a draft and commits it as a single change. */
-import { OBJECT_COMMANDS } from '../language/parse.ts';
-import { OBJECT_USAGE } from '../language/usage.ts';
-import { modifyGroup, renameCrmObject, setDraftValue } from '../draft/rework.ts';
-import { eraseDraft } from '../draft/remove.ts';
-import { crmConfigurationGraph } from '../draft/graph.ts';
+import {
+  crmConfigurationGraph,
+  eraseDraft,
+  modifyGroup,
+  OBJECT_COMMANDS,
+  OBJECT_USAGE,
+  renameCrmObject,
+  setDraftValue,
+} from '@holdfast/crm-language';
 import {
   changeDraft,
   eraseConfiguration,

@@ -3,6 +3,7 @@
  * fencing in progress.
  */
 import { formatDuration, milliseconds, ok } from '@holdfast/base';
+import { everyResourceElement } from '@holdfast/crm-language';
 import {
   failedFenceLines,
   fenceHistoryLine,
@@ -10,7 +11,6 @@ import {
   formatAge,
 } from '@holdfast/crm-status';
 import type { FencePath, FenceRecord, FencingStatus } from '@holdfast/ipc';
-import { everyResourceElement } from '../draft/cib-objects.ts';
 import { fetchCib } from '../shell/change.ts';
 import {
   callDaemonFromShell,

@@ -1,7 +1,7 @@
 /** `node delete` and `node clearstate` discard the record of an absent node, once nothing can be running there. */
 import { fail, ok } from '@holdfast/base';
 import { isCibNodeDaemonStopped, isCibNodeDown, readCibStatus } from '@holdfast/cib';
-import { findNodeElement, replaceXmlElement } from '../draft/cib-objects.ts';
+import { findNodeElement, replaceXmlElement } from '@holdfast/crm-language';
 import { changeCib, fetchCib } from '../shell/change.ts';
 import {
   callDaemonFromShell,

@@ -13,8 +13,8 @@ import {
   findNodeElement,
   nvpairValue,
   replaceXmlElement,
-} from '../draft/cib-objects.ts';
-import { showNode } from '../language/show-objects.ts';
+  showNode,
+} from '@holdfast/crm-language';
 import {
   awaitShellReceipt,
   changeCib,

@@ -3,8 +3,7 @@
  * read.
  */
 import { everyElement, type XmlElement } from '@holdfast/cib';
-import { everyCrmObject } from '../draft/cib-objects.ts';
-import type { ParsedCrmObject } from '../language/parsed.ts';
+import { everyCrmObject, type ParsedCrmObject } from '@holdfast/crm-language';
 import type { CrmShell } from '../shell/shell.ts';
 
 export function rememberObjectPlace(

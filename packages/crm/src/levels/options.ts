@@ -1,6 +1,6 @@
 /** Implements `crm options`, which manages the preferences of this session. */
 import { errorMessage } from '@holdfast/base';
-import { suggestShellWord } from '../language/cursor.ts';
+import { suggestShellWord } from '@holdfast/crm-language';
 import {
   FORMER_PREFERENCES,
   saveShellPreferences,

@@ -1,8 +1,7 @@
 /** Validates a resource's parameters against its agent's metadata. */
 import { maskSecretValue } from '@holdfast/base';
 import { childElements, parseBoolean, type XmlElement } from '@holdfast/cib';
-import { nvpairsOf } from '../draft/cib-objects.ts';
-import { suggestShellWord } from '../language/cursor.ts';
+import { nvpairsOf, suggestShellWord } from '@holdfast/crm-language';
 import { FENCING_PARAMETERS, supportsFenceStatus, TRUST_EXIT_CODE } from '@holdfast/fencing';
 import type { ShellAgentMetadata, ShellAgentParameter } from '../shell/agents.ts';
 

@@ -1,9 +1,8 @@
 /** Implements `crm ra validate`, which checks whether an agent accepts the given parameters. */
 import { milliseconds, redactSecrets, resourceId } from '@holdfast/base';
 import { emptyCib, type XmlElement } from '@holdfast/cib';
-import { nvpairValues } from '../draft/cib-objects.ts';
+import { nvpairValues, parseCrmObject } from '@holdfast/crm-language';
 import { withLocalAgents } from '../host/local-agents.ts';
-import { parseCrmObject } from '../language/parse.ts';
 import { fetchAgentMetadata } from '../shell/agents.ts';
 import {
   type CrmShell,

@@ -1,4 +1,5 @@
 /** The `ra` level, which lists the available agents and their parameters. */
+import { suggestShellWord } from '@holdfast/crm-language';
 import {
   type ShellAgentMetadata,
   fetchAgentMetadata,
@@ -14,7 +15,6 @@ import {
   printShellWarning,
   type CrmShell,
 } from '../shell/shell.ts';
-import { suggestShellWord } from '../language/cursor.ts';
 import { defineFreeShellCommand, defineShellCommand, type ShellLevel } from './level.ts';
 
 const CLASSES: readonly string[] = ['lsb', 'ocf', 'service', 'stonith', 'systemd'];

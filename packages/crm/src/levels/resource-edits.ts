@@ -15,17 +15,17 @@ import {
   type XmlElement,
 } from '@holdfast/cib';
 import {
+  attributeSetId,
   changeCibSection,
+  cibSectionElements,
   everyResourceElement,
   findCrmObject,
   findResourceElement,
+  isCrmResourceElement,
   parentResource,
   replaceXmlElement,
-  cibSectionElements,
-} from '../draft/cib-objects.ts';
-import { attributeSetId } from '../draft/draft-ids.ts';
-import { stripCrmComments } from '../language/comments.ts';
-import { isCrmResourceElement } from '../language/resource-elements.ts';
+  stripCrmComments,
+} from '@holdfast/crm-language';
 
 export type ShellCibEdit = Result<XmlElement, string>;
 

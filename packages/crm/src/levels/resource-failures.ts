@@ -9,10 +9,10 @@ import {
   score,
 } from '@holdfast/base';
 import type { XmlElement } from '@holdfast/cib';
+import { everyResourceElement, findResourceElement } from '@holdfast/crm-language';
 import { readClusterFromXml } from '@holdfast/crm-status';
 import type { Methods, Receipt, RpcFault } from '@holdfast/ipc';
 import { everyResourcePart, rawFailCount } from '@holdfast/status';
-import { everyResourceElement, findResourceElement } from '../draft/cib-objects.ts';
 import { awaitShellReceipt, findCibNodeName, fetchCib, unknownNodeText } from '../shell/change.ts';
 import {
   callDaemonFromShell,

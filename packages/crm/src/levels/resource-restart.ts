@@ -5,9 +5,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { monotonicNow, ok, type Result } from '@holdfast/base';
 import { newXmlElement, withChildren, type XmlElement } from '@holdfast/cib';
+import { replaceXmlElement } from '@holdfast/crm-language';
 import { activePrimitives, runningOn } from '@holdfast/crm-status';
 import { awaitIdleCluster } from '@holdfast/pacemaker-tools';
-import { replaceXmlElement } from '../draft/cib-objects.ts';
 import { changeCib, fetchCib } from '../shell/change.ts';
 import { nothingRunsInCibFile } from '../shell/cib-file.ts';
 import {

@@ -1,7 +1,7 @@
 /** `crm resource secret`: stores a parameter value in files on the nodes instead of in the configuration. */
 import { SECRET_IN_FILE } from '@holdfast/base';
 import type { XmlElement } from '@holdfast/cib';
-import { nvpairValue } from '../draft/cib-objects.ts';
+import { nvpairValue } from '@holdfast/crm-language';
 import {
   deleteSecretFiles,
   readSecretFiles,

@@ -1,7 +1,7 @@
 /** `resource status`: shows where resources are running. */
+import { cibSectionElements } from '@holdfast/crm-language';
 import { activeNodesOf, readClusterFromXml, type ShellActiveNode } from '@holdfast/crm-status';
 import { describeResourceStatus, statusBulletLine } from '@holdfast/status';
-import { cibSectionElements } from '../draft/cib-objects.ts';
 import { fetchCib } from '../shell/change.ts';
 import {
   SHELL_EXIT_OK,

@@ -1,7 +1,7 @@
 /** The `crm resource` commands that show constraints, operations and scores. */
 import { sameNodeName } from '@holdfast/base';
 import { type HistoryEntry, readCibStatus, type XmlElement } from '@holdfast/cib';
-import { selectCrmObjects, showCrmObjects } from '../draft/select.ts';
+import { selectCrmObjects, showCrmObjects } from '@holdfast/crm-language';
 import { cibNodeNames, fetchCib, unknownNodeText } from '../shell/change.ts';
 import {
   type CrmShell,

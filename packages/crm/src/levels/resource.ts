@@ -1,7 +1,7 @@
 /** The `resource` level: starts, stops, moves and cleans up resources, and shows where they run. */
 import { maskSecretValue, type Result } from '@holdfast/base';
 import { parseBoolean, type XmlElement } from '@holdfast/cib';
-import { nvpairValue } from '../draft/cib-objects.ts';
+import { nvpairValue } from '@holdfast/crm-language';
 import { changeCib, fetchCib } from '../shell/change.ts';
 import {
   SHELL_EXIT_OK,

@@ -10,7 +10,7 @@ import {
   withChildren,
   type XmlElement,
 } from '@holdfast/cib';
-import { nvpairValue, parentResource, replaceXmlElement } from '../draft/cib-objects.ts';
+import { nvpairValue, parentResource, replaceXmlElement } from '@holdfast/crm-language';
 import { changeCib } from '../shell/change.ts';
 import {
   type CrmShell,

@@ -6,7 +6,7 @@ import {
   type SetupAnswers,
 } from '@holdfast/bootstrap';
 import { clusterOption, readConfiguration, type XmlElement } from '@holdfast/cib';
-import { everyResourceElement, nvpairValues } from '../draft/cib-objects.ts';
+import { everyResourceElement, nvpairValues } from '@holdfast/crm-language';
 
 /**
  * Returns setup answers derived from the fence devices; the first device determines the kind. Without devices, the

@@ -6,8 +6,8 @@
 import { nodeName, ok, parseDuration, type Result } from '@holdfast/base';
 import { type FenceKind, ownFenceDeviceId } from '@holdfast/bootstrap';
 import { clusterOption, readConfiguration, type XmlElement } from '@holdfast/cib';
+import { everyResourceElement, nvpairValue } from '@holdfast/crm-language';
 import { fenceHeadStartMs } from '@holdfast/fencing';
-import { everyResourceElement, nvpairValue } from '../draft/cib-objects.ts';
 import { setResourcePair } from '../levels/resource-edits.ts';
 import { neededFenceDelay } from './configured-fencing.ts';
 

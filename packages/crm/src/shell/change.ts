@@ -16,8 +16,8 @@ import {
   sameXml,
   type XmlElement,
 } from '@holdfast/cib';
+import { suggestShellWord } from '@holdfast/crm-language';
 import type { Methods, Receipt, RpcChangeNote, RpcFault } from '@holdfast/ipc';
-import { suggestShellWord } from '../language/cursor.ts';
 import {
   callDaemonFromShell,
   type ConfigureDraft,

@@ -11,8 +11,8 @@ import {
   withAttributes,
   type XmlElement,
 } from '@holdfast/cib';
+import { findNodeElement } from '@holdfast/crm-language';
 import type { Methods, Receipt, RpcFault } from '@holdfast/ipc';
-import { findNodeElement } from '../draft/cib-objects.ts';
 import type { CrmShell, ShellCibFile } from './shell.ts';
 
 export function openCibFile(shell: CrmShell, path: string): ShellCibFile {

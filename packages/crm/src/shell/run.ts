@@ -1,8 +1,11 @@
 /** Dispatches input lines to commands, and handles levels, navigation, help and exit codes. */
 import { explainOddCharacter } from '@holdfast/base';
-import { suggestShellWord } from '../language/cursor.ts';
-import { unquotePastedWord } from '../language/odd-characters.ts';
-import { joinContinuedLines, splitCommandLine } from '../language/tokens.ts';
+import {
+  joinContinuedLines,
+  splitCommandLine,
+  suggestShellWord,
+  unquotePastedWord,
+} from '@holdfast/crm-language';
 import type { ShellArgument } from '../levels/command-table.ts';
 import { readShellWords } from '../levels/command-words.ts';
 import type { ShellCommand, ShellLevel } from '../levels/level.ts';

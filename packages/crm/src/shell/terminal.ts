@@ -1,8 +1,8 @@
 /** Terminal input for the interactive shell: commands with completion and history, Ctrl-C and Ctrl-D. */
 import { createInterface, type Interface } from 'node:readline';
+import { isCommandContinued, joinContinuedLines } from '@holdfast/crm-language';
 import type { ShellCompletion } from '../completion/complete-line.ts';
 import type { ShellCandidate } from '../completion/completion-sources.ts';
-import { isCommandContinued, joinContinuedLines } from '../language/tokens.ts';
 import { HistorySearch, type TerminalKey } from './history-search.ts';
 import type { ShellHistory } from './history.ts';
 

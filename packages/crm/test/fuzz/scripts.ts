@@ -4,9 +4,8 @@
  */
 import type { Prng } from '@holdfast/base';
 import { emptyCib, type XmlElement } from '@holdfast/cib';
-import { everyCrmObject } from '#src/draft/cib-objects.js';
+import { everyCrmObject, shellNormalForm } from '@holdfast/crm-language';
 import { discardDraft } from '#src/levels/configure-draft.js';
-import { shellNormalForm } from '#src/language/normal-form.js';
 import { loadShellLevel } from '#src/shell/levels.js';
 import { runCrmScript } from '#src/shell/run.js';
 import { type InProcess, shellFor } from '../support/crm.js';

@@ -10,14 +10,13 @@ import {
   type XmlElement,
 } from '@holdfast/cib';
 import { describeConfFault, parseCorosyncConf } from '@holdfast/corosync-conf';
+import { everyCrmObject, joinContinuedLines, splitCommandLine } from '@holdfast/crm-language';
 import { verifyCibWithFencing } from '@holdfast/fencing';
-import { everyCrmObject } from '#src/draft/cib-objects.js';
-import { joinContinuedLines, splitCommandLine } from '#src/language/tokens.js';
 import {
   loadConfiguration,
   putConfigurationLine,
   showConfiguration,
-} from '../support/configuration-lines.js';
+} from '@holdfast/crm-language/test/support/configuration-lines.js';
 import { mutateBytes, mutateLine, mutateText } from './mutate.js';
 import { COROSYNC_CONF, SHELL_LINES } from './sound-input.js';
 

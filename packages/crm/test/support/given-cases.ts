@@ -1,7 +1,4 @@
 /** Replays recorded crmsh cases in Holdfast's shell, and reports the differences for each case. */
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { SHARED } from '@holdfast/base/test/needs.js';
 import {
   childElements,
   emptyCib,
@@ -10,20 +7,19 @@ import {
   withChildren,
   type XmlElement,
 } from '@holdfast/cib';
-import type { Test } from 'tap';
 import {
   configurationOf,
   everyCrmObject,
   findCrmObject,
   mapElements,
-} from '#src/draft/cib-objects.js';
-import { selectCrmObjects } from '#src/draft/select.js';
+  selectCrmObjects,
+} from '@holdfast/crm-language';
+import type { Test } from 'tap';
 import { filterText } from '#src/shell/programs.js';
-import { loadConfiguration } from './configuration-lines.js';
+import { loadConfiguration } from '@holdfast/crm-language/test/support/configuration-lines.js';
+import { readGivenFile } from '@holdfast/crm-language/test/support/given-cibs.js';
 import { type InProcess, shellFor } from './crm.js';
 import { type FakeDaemon, fakeDaemon, withNodes } from './fake-daemon.js';
-
-export const GIVEN_CASES = 'cases/crmsh';
 
 /** Cases with an intentionally different result, each with the reason. */
 export const INTENDED_DIFFERENCES: Readonly<Record<string, string>> = {
@@ -54,11 +50,6 @@ type Ended = {
   /** Whether any line was rejected. */
   readonly isRefused: boolean;
 };
-
-/** Reads a JSON file of recorded cases, such as `sessions.json`. */
-export function readGivenFile(name: string): unknown {
-  return JSON.parse(readFileSync(join(SHARED, GIVEN_CASES, name), 'utf8'));
-}
 
 export function givenConfiguration(xml: string): XmlElement {
   const parsed = parseXml(xml);

@@ -3,10 +3,10 @@
  * ones.
  */
 import { childElements, everyElement, withChildren, type XmlElement } from '@holdfast/cib';
-import { commentsOf, showComment } from '../language/comments.ts';
-import { parsedShellNormalForm, shellNormalForm } from '../language/normal-form.ts';
-import type { ParsedCrmObject } from '../language/parsed.ts';
-import { isCrmResourceElement } from '../language/resource-elements.ts';
+import { commentsOf, showComment } from '../syntax/comments.ts';
+import { parsedShellNormalForm, shellNormalForm } from '../syntax/normal-form.ts';
+import type { ParsedCrmObject } from '../syntax/parsed.ts';
+import { isCrmResourceElement } from '../syntax/resource-elements.ts';
 import { appendToCibSection, everyCrmObject, replaceXmlElement } from './cib-objects.ts';
 
 type Written = { readonly parsed: ParsedCrmObject; readonly comments: readonly string[] };

@@ -6,8 +6,8 @@ import t from 'tap';
 import { findCrmObject, cibSectionElements } from '#src/draft/cib-objects.js';
 import { putCrmObject } from '#src/draft/put.js';
 import { selectCrmObjects, showCrmObjects } from '#src/draft/select.js';
-import { parseCrmObject } from '#src/language/parse.js';
-import { splitCommandLine } from '#src/language/tokens.js';
+import { parseCrmObject } from '#src/syntax/parse.js';
+import { splitCommandLine } from '#src/syntax/tokens.js';
 
 type ElementCase = {
   id: string;

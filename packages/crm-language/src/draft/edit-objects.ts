@@ -21,7 +21,7 @@ import {
   replaceXmlElement,
 } from './cib-objects.ts';
 import { idsTakenInDraft } from './draft-ids.ts';
-import { isCrmResourceElement } from '../language/resource-elements.ts';
+import { isCrmResourceElement } from '../syntax/resource-elements.ts';
 
 /** Attributes that hold the ID of another object. */
 const REFERENCES: readonly string[] = ['rsc', 'with-rsc', 'first', 'then', 'template'];

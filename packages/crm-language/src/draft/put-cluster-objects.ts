@@ -12,9 +12,9 @@ import {
   type XmlElement,
   type XmlNode,
 } from '@holdfast/cib';
-import { assignIds } from '../language/assign-ids.ts';
-import { shellNormalForm } from '../language/normal-form.ts';
-import type { ShellTopologyLevel } from '../language/parsed.ts';
+import { assignIds } from '../syntax/assign-ids.ts';
+import { shellNormalForm } from '../syntax/normal-form.ts';
+import type { ShellTopologyLevel } from '../syntax/parsed.ts';
 import {
   appendToCibSection,
   changeCibSection,

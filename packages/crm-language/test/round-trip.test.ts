@@ -1,11 +1,13 @@
 /** Tests that shown or saved configurations load back unchanged, using all recorded CIBs and some rare constructs. */
 import { missing } from '@holdfast/base/test/needs.js';
 import { formatXml, parseXml, type XmlElement } from '@holdfast/cib';
+import {
+  eraseDraft,
+  everyCrmObject,
+  shellNormalForm,
+  showCrmObjects,
+} from '@holdfast/crm-language';
 import t from 'tap';
-import { everyCrmObject } from '#src/draft/cib-objects.js';
-import { eraseDraft } from '#src/draft/remove.js';
-import { showCrmObjects } from '#src/draft/select.js';
-import { shellNormalForm } from '#src/language/normal-form.js';
 import { loadConfiguration, showConfiguration } from './support/configuration-lines.js';
 import { ALL_CASES, givenCibs } from './support/given-cibs.js';
 

@@ -4,8 +4,8 @@ import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { missing } from '@holdfast/base/test/needs.js';
 import { formatXml, type XmlElement } from '@holdfast/cib';
+import { eraseDraft } from '@holdfast/crm-language';
 import t from 'tap';
-import { eraseDraft } from '#src/draft/remove.js';
 import { loadConfiguration, showConfiguration } from './support/configuration-lines.js';
 import { ALL_CASES, givenCibs } from './support/given-cibs.js';
 

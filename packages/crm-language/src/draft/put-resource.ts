@@ -7,9 +7,9 @@ import {
   withChildren,
   type XmlElement,
 } from '@holdfast/cib';
-import { assignIds } from '../language/assign-ids.ts';
-import { suggestShellWord } from '../language/cursor.ts';
-import { isCrmResourceElement } from '../language/resource-elements.ts';
+import { assignIds } from '../syntax/assign-ids.ts';
+import { suggestShellWord } from '../syntax/cursor.ts';
+import { isCrmResourceElement } from '../syntax/resource-elements.ts';
 import {
   appendToCibSection,
   changeCibSection,

@@ -3,8 +3,8 @@ import type { Result } from '@holdfast/base';
 import type { XmlElement } from '@holdfast/cib';
 import { putCrmObject, type PutOptions } from '#src/draft/put.js';
 import { selectCrmObjects, showCrmObjects } from '#src/draft/select.js';
-import { parseCrmObject } from '#src/language/parse.js';
-import { joinContinuedLines, splitCommandLine } from '#src/language/tokens.js';
+import { parseCrmObject } from '#src/syntax/parse.js';
+import { joinContinuedLines, splitCommandLine } from '#src/syntax/tokens.js';
 
 /** Formats the configuration like `crm configure show`. */
 export function showConfiguration(cib: XmlElement): string {

@@ -8,7 +8,7 @@ import {
   withChildren,
   type XmlElement,
 } from '@holdfast/cib';
-import type { ParsedCrmObject } from '../language/parsed.ts';
+import type { ParsedCrmObject } from '../syntax/parsed.ts';
 import { cibSectionElements, findCrmObject } from './cib-objects.ts';
 
 const OWNER = /^(primitive|template|group|clone|master|bundle|alert|node)$/;

@@ -10,7 +10,7 @@ import {
   type XmlElement,
 } from '@holdfast/cib';
 import { fail, ok, type Result } from '@holdfast/base';
-import { showCrmObject } from '../language/show.ts';
+import { showCrmObject } from '../syntax/show.ts';
 import {
   configurationOf,
   everyCrmObject,
@@ -19,8 +19,8 @@ import {
   idsReferencedInDraft,
   cibSectionElements,
 } from './cib-objects.ts';
-import { isCrmResourceElement } from '../language/resource-elements.ts';
-import { suggestCrmObject } from './rework.ts';
+import { isCrmResourceElement } from '../syntax/resource-elements.ts';
+import { suggestCrmObject } from './edit-objects.ts';
 
 /** Object kinds in display order. Each kind precedes the kinds that depend on it. */
 const ORDER: readonly string[] = [

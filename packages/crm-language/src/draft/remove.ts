@@ -7,7 +7,7 @@ import {
   replaceXmlElement,
   cibSectionElements,
 } from './cib-objects.ts';
-import { isCrmResourceElement } from '../language/resource-elements.ts';
+import { isCrmResourceElement } from '../syntax/resource-elements.ts';
 
 type Removal = {
   readonly cib: XmlElement;

@@ -11,7 +11,7 @@ import {
 } from './cluster-objects.ts';
 import { parseColocation, parseLocation, parseOrder, parseTicket } from './constraints.ts';
 import { type WordCursor, wordCursor, suggestShellWord, CommandSyntaxError } from './cursor.ts';
-import { explainDash } from './odd-characters.ts';
+import { explainDash } from './pasted-characters.ts';
 import type { ParsedCrmObject } from './parsed.ts';
 import { parseBundle, parseClone, parseGroup, parseMonitor, parsePrimitive } from './resources.ts';
 

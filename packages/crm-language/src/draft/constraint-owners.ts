@@ -3,8 +3,8 @@
  * orders a collective resource as a whole.
  */
 import { childElements, everyElement, withAttributes, type XmlElement } from '@holdfast/cib';
-import type { ParsedCrmObject } from '../language/parsed.ts';
-import { isCrmResourceElement } from '../language/resource-elements.ts';
+import type { ParsedCrmObject } from '../syntax/parsed.ts';
+import { isCrmResourceElement } from '../syntax/resource-elements.ts';
 import {
   cibSectionElements,
   findResourceElement,

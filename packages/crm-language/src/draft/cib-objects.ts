@@ -9,7 +9,7 @@ import {
   withChildren,
   type XmlElement,
 } from '@holdfast/cib';
-import { isCrmResourceElement } from '../language/resource-elements.ts';
+import { isCrmResourceElement } from '../syntax/resource-elements.ts';
 
 /** Maps each element name to its section of the configuration. */
 const SECTIONS: Readonly<Record<string, string>> = {

@@ -5,9 +5,14 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { SHARED } from '@holdfast/base/test/needs.js';
 import { parseXml, type XmlElement } from '@holdfast/cib';
-import { GIVEN_CASES, readGivenFile } from './given-cases.js';
 
 export const ALL_CASES = 'cases';
+export const GIVEN_CASES = 'cases/crmsh';
+
+/** Reads a JSON file of recorded cases, such as `sessions.json`. */
+export function readGivenFile(name: string): unknown {
+  return JSON.parse(readFileSync(join(SHARED, GIVEN_CASES, name), 'utf8'));
+}
 
 /** `root` is a `<cib>` element. If only a configuration was recorded, it is wrapped in an otherwise empty `<cib>`. */
 export type GivenCib = { readonly name: string; readonly root: XmlElement };

@@ -5,7 +5,7 @@ import {
   findOddCharacter,
   plainQuotedText,
   readTypographicQuote,
-} from './odd-characters.ts';
+} from './pasted-characters.ts';
 
 /** Maximum line length in characters. A longer line, such as a whole CIB, is assumed to be a mistake. */
 const LINE_MAX = 1024 * 1024;

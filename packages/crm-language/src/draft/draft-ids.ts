@@ -9,7 +9,7 @@ import {
   uniqueCibId,
   type XmlElement,
 } from '@holdfast/cib';
-import { isCrmResourceElement } from '../language/resource-elements.ts';
+import { isCrmResourceElement } from '../syntax/resource-elements.ts';
 import { configurationOf } from './cib-objects.ts';
 
 const idsByDraft = new WeakMap<XmlElement, Set<string>>();

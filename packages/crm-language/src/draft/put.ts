@@ -1,10 +1,10 @@
 /** Adds parsed objects to the draft. On any error, the draft is left unchanged. */
 import { fail, ok, type Result } from '@holdfast/base';
 import { childElements, uniqueCibId, withChildren, type XmlElement } from '@holdfast/cib';
-import { assignIds } from '../language/assign-ids.ts';
-import { crmCommentNode } from '../language/comments.ts';
-import type { ParsedCrmObject } from '../language/parsed.ts';
-import { isCrmResourceElement } from '../language/resource-elements.ts';
+import { assignIds } from '../syntax/assign-ids.ts';
+import { crmCommentNode } from '../syntax/comments.ts';
+import type { ParsedCrmObject } from '../syntax/parsed.ts';
+import { isCrmResourceElement } from '../syntax/resource-elements.ts';
 import {
   appendToCibSection,
   changeCibSection,

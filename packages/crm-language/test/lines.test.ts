@@ -1,8 +1,8 @@
 /** Tests splitting scripts and saved configurations into commands. */
 import t from 'tap';
-import { unquotePastedWord } from '#src/language/odd-characters.js';
-import { parseCrmObject } from '#src/language/parse.js';
-import { joinContinuedLines, splitCommandLine } from '#src/language/tokens.js';
+import { unquotePastedWord } from '#src/syntax/pasted-characters.js';
+import { parseCrmObject } from '#src/syntax/parse.js';
+import { joinContinuedLines, splitCommandLine } from '#src/syntax/tokens.js';
 
 const ROWS: readonly { why: string; text: string; want: readonly (readonly string[])[] }[] = [
   { why: 'a backslash joins', text: 'a \\\n\\\n  b\nc', want: [['a', 'b'], ['c']] },

@@ -3,8 +3,8 @@
  * them.
  */
 import { childElements, type XmlElement } from '@holdfast/cib';
-import { abbreviateScore } from '../language/scores.ts';
-import { isCrmResourceElement } from '../language/resource-elements.ts';
+import { abbreviateScore } from '../syntax/scores.ts';
+import { isCrmResourceElement } from '../syntax/resource-elements.ts';
 import { cibSectionElements } from './cib-objects.ts';
 
 export function crmConfigurationGraph(cib: XmlElement): string {

@@ -4,6 +4,7 @@
 #   simulators and SBD;
 # - for benchmark comparisons: Corosync with its library, a C compiler and Pacemaker's simulator;
 # - for `npm run accept -- agents`: Debian's resource agents and the services that they manage;
+# - for the gate: the Python linters;
 # - with --nightly, for `npm run test:nightly`: crmsh, PAF, debootstrap and QEMU.
 # Requires root. Called by `npm run setup:peers`, and by .ci/run on a new machine.
 set -eu
@@ -39,6 +40,8 @@ command -v ssh >/dev/null 2>&1 || missing="$missing openssh-client"
 command -v crm_simulate >/dev/null 2>&1 || missing="$missing pacemaker-cli-utils"
 [ -e /usr/share/pacemaker/pacemaker-3.9.rng ] || missing="$missing pacemaker-common"
 [ -x /usr/bin/python3 ] || missing="$missing python3"
+command -v pyflakes3 >/dev/null 2>&1 || missing="$missing pyflakes3"
+command -v pycodestyle >/dev/null 2>&1 || missing="$missing pycodestyle"
 command -v xmllint >/dev/null 2>&1 || missing="$missing libxml2-utils"
 [ -x /usr/bin/time ] || missing="$missing time"
 [ -x /usr/lib/ocf/resource.d/heartbeat/IPaddr2 ] || missing="$missing resource-agents"

@@ -1,25 +1,38 @@
 #!/usr/bin/python3 -IS
-# What agent-launcher does, for hosts that have Python, with the same frames. An agent started with posix_spawn
-# borrows this program's memory until it begins; Perl can only fork, and each process then copies what it touches:
-# a third as much work again as a short agent has itself. It also repeats monitors by itself, so that the daemon
-# has nothing to do for one that ends as before:
+# Starts agents for holdfastd and collects their output. A fork copies the parent's page tables, which stalls all
+# threads of the daemon for several milliseconds; posix_spawn in this small process copies nothing. The launcher also
+# repeats monitors, so that the daemon is involved only when a result changes.
 #
-#   R  repeat it: the words of S behind the interval in ms, how long a run may take in ms until the daemon is
-#      told, and the exit code that is no news. The last variable marks the run, and gets its number behind a dot
-#   H  repeat it no more. The answer, which also comes unasked for, is whether it runs (1), for how many ms it
-#      has or until it would have been due, and the number of the last run. E follows where it runs
-# The module signal would load others that take as much memory as the rest.
+# Frames are read from stdin and written to stdout. Each has a length, a type letter, a run number and a body.
+# Numbers are 32-bit big-endian, and the fields of a request are separated by NUL.
+#
+# Requests:
+#   S  Start an agent: working directory, UID and GID (or empty), number of arguments, program and arguments,
+#      environment.
+#   R  Repeat an agent: the interval in ms, the duration in ms after which a run is reported, the expected exit code,
+#      and then the fields of S. The last variable is the run's mark, to which ".COUNT" is appended.
+#   H  Stop repeating.
+#   P  Query the PID.
+#
+# Responses:
+#   E  The agent has exited: wait status, errno if it could not be started, truncation flag (one byte), length of
+#      stdout, stdout, stderr.
+#   H  The repetition has stopped, on request or not: running flag (one byte), the ms since the run started or until
+#      the next was due, and the count of the last run. If the agent is running, E follows.
+#   P  The PID, or 0 if the agent has exited.
+#
+# The `signal` module is avoided because its imports would double the memory use.
 import _signal
 import os
 import select
 import time
-from os import posix_spawn  # Not before Python 3.8: holdfastd then takes Perl.
+from os import posix_spawn  # Requires Python 3.8. If the import fails, holdfastd starts agents itself.
 
 OUTPUT_MAX = 10 * 1024 * 1024
-# So long after its end an agent's pipes may stay open: who inherited them is not waited for.
+# How long to keep reading after an agent has exited. Processes that inherited its pipes are not waited for.
 PIPES_SECONDS = 0.05
-# The kernel waits no longer than 24 days, and a frame has room for 49.
-PAUSE_MAX = 60 * 60 * 1000
+# poll() accepts at most 24 days, and a frame at most 49.
+POLL_TIMEOUT_MAX = 60 * 60 * 1000
 MILLISECONDS_MAX = 2**32 - 1
 READ_BYTES = 65536
 FAILED = 127
@@ -27,8 +40,8 @@ SHELL = b'/bin/sh'
 ENOEXEC = 8
 # A monitor that prints a warning is reported to the daemon even if its exit code is unchanged.
 WARNING_PREFIX = b'holdfast-warning:'
-# Python ignores them, and an agent is not to.
-USUAL_SIGNALS = [_signal.SIGPIPE, _signal.SIGXFSZ]
+# Python ignores these signals. Agents must get the default disposition.
+IGNORED_SIGNALS = [_signal.SIGPIPE, _signal.SIGXFSZ]
 
 daemon = os.getppid()
 null = os.open('/dev/null', os.O_RDONLY)
@@ -65,8 +78,8 @@ class Repeat:
         self.is_running = False
         self.due = time.monotonic() + self.interval
 
-    # Another run; or the one under way takes long.
-    def go_on(self):
+    # Starts the next run, or reports that the current one is taking too long.
+    def on_due(self):
         if self.is_running:
             end_repeat(self.number)
             return
@@ -80,7 +93,7 @@ def number_bytes(number):
     return number.to_bytes(4, 'big')
 
 
-def answer(*parts):
+def respond(*parts):
     frame = b''.join(parts)
     frame = number_bytes(len(frame)) + frame
     while frame:
@@ -99,7 +112,7 @@ def finish(run, errno=0):
         if run.status == repeat.status and WARNING_PREFIX not in run.texts[1]:
             repeat.rest()
             return
-        # What could not be started is due at once: the daemon tries it, and says why.
+        # If the agent could not be started, it is due at once, so that the daemon retries and reports the error.
         if errno:
             repeat.is_running, repeat.due = False, 0
         end_repeat(run.number)
@@ -107,7 +120,7 @@ def finish(run, errno=0):
             return
     output, errors = run.texts
     numbers = [run.number, run.status or 0, errno]
-    answer(b'E', *map(number_bytes, numbers), bytes([run.is_dropped]), number_bytes(len(output)), output, errors)
+    respond(b'E', *map(number_bytes, numbers), bytes([run.is_dropped]), number_bytes(len(output)), output, errors)
 
 
 def end_repeat(number):
@@ -117,7 +130,7 @@ def end_repeat(number):
     left = repeat.due - time.monotonic()
     seconds = repeat.long_run - left if repeat.is_running else left
     milliseconds = min(max(0, round(seconds * 1000)), MILLISECONDS_MAX)
-    answer(b'H', number_bytes(number), bytes([repeat.is_running]), *map(number_bytes, [milliseconds, repeat.count]))
+    respond(b'H', number_bytes(number), bytes([repeat.is_running]), *map(number_bytes, [milliseconds, repeat.count]))
 
 
 def finish_if_over(run):
@@ -133,12 +146,12 @@ def close_pipe(run, pipe):
 
 
 def start(number, directory, user, group, count, *words):
-    # Its own successor may be at work already.
+    # The daemon has exited, and its successor may already be running.
     if os.getppid() != daemon:
         return
     run = Run(number)
     program, variables = words[:int(count)], words[int(count):]
-    # One without a name, which Python refuses, is of no use to anybody.
+    # Python rejects variables with an empty name.
     environment = dict(word.split(b'=', 1) for word in variables if not word.startswith(b'='))
     ends = []
     try:
@@ -151,8 +164,8 @@ def start(number, directory, user, group, count, *words):
         enter(directory)
         files = [null, *ends]
         run.pid = spawn_as(user, group, program, environment, files) if user else spawn(program, environment, files)
-    except OSError as fault:
-        finish(run, fault.errno)
+    except OSError as error:
+        finish(run, error.errno)
     else:
         runs[number] = run_of_process[run.pid] = run
     finally:
@@ -167,51 +180,51 @@ def enter(directory):
         os.chdir('/')
 
 
-# The shell runs a script without a line "#!", as with execvp, which Perl and Node use.
+# A script without a "#!" line is run by the shell, as with execvp, which Node.js uses.
 def execute(call, program, environment, **options):
     try:
         return call(program[0], program, environment, **options)
-    except OSError as fault:
-        if fault.errno != ENOEXEC:
+    except OSError as error:
+        if error.errno != ENOEXEC:
             raise
     return call(SHELL, [SHELL, *program], environment, **options)
 
 
 def spawn(program, environment, files):
     actions = [(os.POSIX_SPAWN_DUP2, file, index) for index, file in enumerate(files)]
-    options = {'file_actions': actions, 'setpgroup': 0, 'setsigdef': USUAL_SIGNALS}
+    options = {'file_actions': actions, 'setpgroup': 0, 'setsigdef': IGNORED_SIGNALS}
     return execute(posix_spawn, program, environment, **options)
 
 
-# posix_spawn cannot change the user. Few agents' runs need that.
+# posix_spawn cannot change the user. Few runs need this slower path.
 def spawn_as(user, group, program, environment, files):
-    faults, faults_end = os.pipe()
+    errors, errors_end = os.pipe()
     pid = os.fork()
     if pid == 0:
         try:
             os.setpgid(0, 0)
             for index, file in enumerate(files):
                 os.dup2(file, index)
-            for signal in USUAL_SIGNALS:
+            for signal in IGNORED_SIGNALS:
                 _signal.signal(signal, _signal.SIG_DFL)
             os.setgroups([int(group)])
             os.setgid(int(group))
             os.setuid(int(user))
             execute(os.execve, program, environment)
-        except OSError as fault:
-            os.write(faults_end, number_bytes(fault.errno))
+        except OSError as error:
+            os.write(errors_end, number_bytes(error.errno))
         finally:
             os._exit(FAILED)
-    os.close(faults_end)
-    errno = os.read(faults, 4)
-    os.close(faults)
+    os.close(errors_end)
+    errno = os.read(errors, 4)
+    os.close(errors)
     if errno:
         os.waitpid(pid, 0)
         raise OSError(int.from_bytes(errno, 'big'), 'not started')
     return pid
 
 
-# False: the daemon has ended.
+# Returns False if the daemon has exited.
 def read_requests():
     received = os.read(0, READ_BYTES)
     requests.extend(received)
@@ -228,16 +241,16 @@ def read_requests():
         elif kind == b'H':
             end_repeat(number)
         else:
-            answer(b'P', number_bytes(number), number_bytes(runs[number].pid if number in runs else 0))
+            respond(b'P', number_bytes(number), number_bytes(runs[number].pid if number in runs else 0))
     return received != b''
 
 
 def collect(pipe):
     run, text = of_pipe[pipe]
     received = os.read(pipe, READ_BYTES)
-    room = OUTPUT_MAX - len(text)
-    text += received[:room]
-    run.is_dropped |= len(received) > room
+    space = OUTPUT_MAX - len(text)
+    text += received[:space]
+    run.is_dropped |= len(received) > space
     if not received:
         close_pipe(run, pipe)
         finish_if_over(run)
@@ -254,12 +267,12 @@ def collect_ended():
         finish_if_over(run)
 
 
-# Milliseconds until something may be to be done; None: until somebody asks for it.
-def pause(lingering):
+# Returns the poll timeout in ms, or None if nothing is scheduled.
+def poll_timeout(lingering):
     seconds = [repeat.due - time.monotonic() for repeat in repeats.values()]
     if lingering:
         seconds.append(PIPES_SECONDS / 2)
-    return min(max(0, min(seconds) * 1000), PAUSE_MAX) if seconds else None
+    return min(max(0, min(seconds) * 1000), POLL_TIMEOUT_MAX) if seconds else None
 
 
 def main():
@@ -271,9 +284,9 @@ def main():
     poll.register(0, select.POLLIN)
     is_alone = False
     while runs or not is_alone:
-        # They have ended, and somebody has inherited their pipes.
+        # These agents have exited, but other processes still hold their pipes.
         lingering = [run for run in runs.values() if run.status is not None]
-        ready = [file for file, _ in poll.poll(pause(lingering))]
+        ready = [file for file, _ in poll.poll(poll_timeout(lingering))]
         for file in ready:
             if file in of_pipe:
                 collect(file)
@@ -283,14 +296,14 @@ def main():
         for run in lingering:
             if run.number in runs:
                 finish_if_over(run)
-        # The next daemon ends what still runs, and finds it by its parent.
+        # Stay alive while agents run: the next daemon finds them as children of this process, and kills them.
         if 0 in ready and not read_requests():
             poll.unregister(0)
             is_alone = True
             repeats.clear()
         now = time.monotonic()
         for repeat in [repeat for repeat in repeats.values() if repeat.due <= now]:
-            repeat.go_on()
+            repeat.on_due()
 
 
 main()

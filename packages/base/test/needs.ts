@@ -44,6 +44,8 @@ const PACKAGES = {
   'pacemaker-common': '/usr/share/pacemaker/pacemaker-3.9.rng',
   'pacemaker-resource-agents': '/usr/lib/ocf/resource.d/pacemaker/Stateful',
   postgresql: '/usr/lib/postgresql',
+  pycodestyle: '/usr/bin/pycodestyle',
+  pyflakes3: '/usr/bin/pyflakes3',
   python3: '/usr/bin/python3',
   'python3-pyghmi': '/usr/lib/python3/dist-packages/pyghmi',
   'resource-agents': '/usr/lib/ocf/resource.d/heartbeat/IPaddr2',

@@ -13,7 +13,6 @@ void t.test('every command has an executable', (t) => {
     'tool-client',
     'tool-client.mjs',
     'holdfast-exec',
-    'agent-launcher',
     'agent-launcher.py',
     'crm-status',
   ];

@@ -4,6 +4,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { callId } from '@holdfast/base';
 import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
+import { missing } from '@holdfast/base/test/needs.js';
 import t from 'tap';
 import { groupOf, type Harness, harness, pidsIn } from './support.ts';
 
@@ -14,6 +15,7 @@ async function launcherOf(h: Harness): Promise<number> {
 }
 
 const PARENT = 'echo $PPID';
+const skip = missing({ packages: ['python3'] });
 
 void t.test('many agents run at once, each with its own output', async (t) => {
   const h = harness({
@@ -35,6 +37,7 @@ void t.test('many agents run at once, each with its own output', async (t) => {
 
 void t.test(
   'an agent whose launcher is killed is run again, and its service survives',
+  { skip },
   async (t) => {
     const h = harness({
       ocf: {
@@ -73,7 +76,7 @@ echo $! > "$OCF_RESKEY_file.new"; mv "$OCF_RESKEY_file.new" "$OCF_RESKEY_file"; 
   await h.close();
 });
 
-void t.test('the launcher exits with its daemon', async (t) => {
+void t.test('the launcher exits with its daemon', { skip }, async (t) => {
   const h = harness({ ocf: { 'test/parent': PARENT } });
   const launcher = await launcherOf(h);
   await h.close();

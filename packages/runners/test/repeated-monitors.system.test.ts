@@ -7,11 +7,11 @@ import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { missing } from '@holdfast/base/test/needs.js';
 import type { Operation } from '@holdfast/executor';
 import t from 'tap';
-import { AGENT_LAUNCHER_PROGRAMS, AgentLauncher } from '#src/process/launcher.js';
+import { AgentLauncher } from '#src/process/launcher.js';
 import type { LaunchedRepeatEnd } from '#src/process/launcher-protocol.js';
 import { groupOf, type Harness, harness, pidsIn } from './support.ts';
 
-/** Only the Python launcher repeats monitors. */
+/** Monitors are repeated by the launcher, which needs Python. */
 const skip = missing({ packages: ['python3'] });
 
 const INTERVAL = milliseconds(40);
@@ -194,8 +194,7 @@ async function launched(launcher: AgentLauncher, script: string): Promise<Launch
 
 void t.test('a hung launcher is detected', { skip }, async (t) => {
   const notes: Note[] = [];
-  const programs = AGENT_LAUNCHER_PROGRAMS.slice(0, 1);
-  const launcher = new AgentLauncher(MARK, (note) => notes.push(note), programs, 100);
+  const launcher = new AgentLauncher(MARK, (note) => notes.push(note), undefined, 100);
   const pid = Number((await launched(launcher, 'echo $PPID')).output);
   const agent = {
     path: '/bin/true',
@@ -231,8 +230,7 @@ void t.test(
   'a monitor interval of three months does not crash the launcher',
   { skip },
   async (t) => {
-    const programs = AGENT_LAUNCHER_PROGRAMS.slice(0, 1);
-    const launcher = new AgentLauncher(MARK, () => undefined, programs);
+    const launcher = new AgentLauncher(MARK, () => undefined);
     const agent = { path: '/bin/true', args: [], env: {}, directory: '/', user: undefined };
     const repetition = { intervalMs: 2 ** 33, longRunMs: 1000, code: 0 };
     const ends: unknown[] = [];
@@ -253,8 +251,11 @@ void t.test(
 );
 
 void t.test('a launcher of an older release does not repeat monitors', { skip }, async (t) => {
-  const programs = AGENT_LAUNCHER_PROGRAMS.slice(1).map((each) => ({ ...each, canRepeat: true }));
-  const launcher = new AgentLauncher(MARK, () => undefined, programs);
+  // This interpreter runs the launcher without its support for the repeat request.
+  const python = join(t.testdir(), 'python3');
+  const older = `exec /usr/bin/python3 -c "$(sed "s/kind == b'R'/False/" "$3")"`;
+  writeFileSync(python, `#!/bin/sh\n${older}\n`, { mode: 0o755 });
+  const launcher = new AgentLauncher(MARK, () => undefined, python);
   t.ok(launcher.canRepeat);
   const agent = {
     path: '/bin/true',

@@ -1,4 +1,4 @@
-/** The protocol between the daemon and the agent launcher. The format is documented in libexec/agent-launcher. */
+/** The protocol between the daemon and the agent launcher. The format is documented in libexec/agent-launcher.py. */
 import { constants } from 'node:os';
 import { getSystemErrorName } from 'node:util';
 import { agentOutputText } from './child.ts';

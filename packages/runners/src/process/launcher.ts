@@ -21,28 +21,8 @@ import {
 } from './launcher-protocol.ts';
 import { AGENT_RUN_MARK, killProcesses, resetProcessPriority } from './process-tree.ts';
 
-type LauncherProgram = {
-  readonly interpreter: string;
-  readonly options: readonly string[];
-  /** The file name in the `libexec` directory. */
-  readonly file: string;
-  /** Whether the program can repeat a run on its own. */
-  readonly canRepeat: boolean;
-};
-
-/**
- * The launcher programs in order of preference. Python spawns a process at a third of the cost. If neither is
- * available, the daemon spawns agents itself.
- */
-export const AGENT_LAUNCHER_PROGRAMS: readonly LauncherProgram[] = [
-  {
-    interpreter: '/usr/bin/python3',
-    options: ['-I', '-S'],
-    file: 'agent-launcher.py',
-    canRepeat: true,
-  },
-  { interpreter: '/usr/bin/perl', options: [], file: 'agent-launcher', canRepeat: false },
-];
+/** The launcher's interpreter. If it is missing or does not work, the daemon spawns agents itself. */
+const AGENT_LAUNCHER_PYTHON = '/usr/bin/python3';
 /** Interval between liveness checks of the launcher while it is repeating runs. */
 const ALIVE_EVERY_MS = 10_000;
 /** A run number that refers to no run. */
@@ -91,10 +71,11 @@ export function agentLauncherMark(mark: string): string {
 export class AgentLauncher {
   readonly #mark: string;
   readonly #log: (note: Note) => void;
+  readonly #python: string;
   readonly #aliveEveryMs: number;
   readonly #runs = new Map<number, Run>();
   readonly #frames = new LauncherFrames((frame) => {
-    this.#hear(frame);
+    this.#onFrame(frame);
   });
   #common: { readonly env: LaunchedEnvironment; readonly text: string } | undefined;
   #process: Process | undefined;
@@ -103,28 +84,28 @@ export class AgentLauncher {
   #isTooOldToRepeat = false;
   #isAnswering = true;
   #aliveTimer: NodeJS.Timeout | undefined;
-  /** The launcher programs that may work, with the one in use first. */
-  #programs: readonly LauncherProgram[];
+  #isUsable: boolean;
 
   /** `mark` is the mark of any agent of this daemon. */
   constructor(
     mark: string,
     log: (note: Note) => void,
-    programs = AGENT_LAUNCHER_PROGRAMS,
+    python = AGENT_LAUNCHER_PYTHON,
     aliveEveryMs = ALIVE_EVERY_MS,
   ) {
     this.#aliveEveryMs = aliveEveryMs;
     this.#mark = agentLauncherMark(mark);
     this.#log = log;
-    this.#programs = programs.filter(({ interpreter }) => existsSync(interpreter));
+    this.#python = python;
+    this.#isUsable = existsSync(python);
   }
 
   get isUsable(): boolean {
-    return this.#programs.length > 0;
+    return this.#isUsable;
   }
 
   get canRepeat(): boolean {
-    return this.#programs[0]?.canRepeat === true && !this.#isTooOldToRepeat;
+    return this.#isUsable && !this.#isTooOldToRepeat;
   }
 
   /** Starts an agent and returns the run number, for use with `processOf`. */
@@ -144,7 +125,7 @@ export class AgentLauncher {
     const words = [intervalMs, longRunMs, code, ...this.#wordsOf(agent)];
     const run = this.#send('R', words, { ...on, onProcess: [] });
     this.#aliveTimer ??= setInterval(() => {
-      this.#askWhetherAlive();
+      this.#checkLiveness();
     }, this.#aliveEveryMs).unref();
     return run;
   }
@@ -156,7 +137,7 @@ export class AgentLauncher {
 
   #send(kind: 'S' | 'R', words: readonly (string | number)[], run: Run): number {
     this.#lastRun = (this.#lastRun % (2 ** 32 - 1)) + 1;
-    const process = (this.#process ??= this.#begin());
+    const process = (this.#process ??= this.#spawn());
     if (this.#runs.size === 0) hold(process);
     this.#runs.set(this.#lastRun, run);
     process.stdin.write(launcherRequest(kind, this.#lastRun, words.join('\0')));
@@ -174,7 +155,7 @@ export class AgentLauncher {
    * Checks that the launcher is responsive. If it is not, its repeated runs are handled as if it had exited, so that
    * running them again reveals the problem.
    */
-  #askWhetherAlive(): void {
+  #checkLiveness(): void {
     const repeated = [...this.#runs].filter(([, { onRepeatEnd }]) => onRepeatEnd !== undefined);
     const hasAnswered = this.#isAnswering;
     this.#isAnswering = repeated.length === 0;
@@ -219,7 +200,7 @@ export class AgentLauncher {
     const isBusy = this.#runs.size > 0;
     const waiting = [...this.#runs.values()].flatMap(({ onProcess }) => onProcess);
     clearInterval(this.#aliveTimer);
-    this.#programs = [];
+    this.#isUsable = false;
     this.#process = undefined;
     this.#runs.clear();
     if (process === undefined) return;
@@ -228,17 +209,14 @@ export class AgentLauncher {
       killProcesses({ marks: new Set([this.#mark]), roots: [process.pid] });
     process.stdin.end();
     // Let pending kills continue. They use the mark to find processes that are no longer descendants of the launcher.
-    for (const tell of waiting) tell(undefined);
+    for (const resolve of waiting) resolve(undefined);
   }
 
-  #begin(): Process {
-    const [program] = this.#programs;
-    assert(program !== undefined, 'the caller has checked that a launcher is usable');
-    const { interpreter, options, file } = program;
-    const path = join(installedFolder('libexec'), file);
-    const started: Process = spawn(interpreter, [...options, path], {
+  #spawn(): Process {
+    assert(this.#isUsable, 'the caller has checked that the launcher is usable');
+    const path = join(installedFolder('libexec'), 'agent-launcher.py');
+    const started: Process = spawn(this.#python, ['-I', '-S', path], {
       cwd: '/',
-      // Pass no other variables, because Perl warns about a locale that the host does not have.
       env: { [AGENT_RUN_MARK]: this.#mark },
       stdio: ['pipe', 'pipe', 'ignore'],
       detached: true,
@@ -258,7 +236,7 @@ export class AgentLauncher {
   }
 
   /**
-   * Handles an unexpected exit of the launcher. The next agent starts a new one, unless this program never ran an
+   * Handles an unexpected exit of the launcher. The next agent starts a new one, unless the launcher never ran an
    * agent successfully.
    */
   #onLauncherExit(process: Process): void {
@@ -266,24 +244,22 @@ export class AgentLauncher {
     this.#process = undefined;
     this.#isAnswering = true;
     this.#frames.clear();
-    if (!this.#hasRunAnAgent) this.#giveUpProgram();
+    if (!this.#hasRunAnAgent) this.#disable();
     const runs = [...this.#runs.values()];
     this.#runs.clear();
     for (const { onEnd, onProcess } of runs) {
-      for (const tell of onProcess) tell(undefined);
+      for (const resolve of onProcess) resolve(undefined);
       onEnd(undefined);
     }
   }
 
-  #giveUpProgram(): void {
-    const [failed, next] = this.#programs;
-    this.#programs = this.#programs.slice(1);
-    if (failed === undefined || next !== undefined) return;
-    const text = `${failed.interpreter} could not run the agent launcher; holdfastd starts agents itself, which uses more CPU`;
+  #disable(): void {
+    this.#isUsable = false;
+    const text = `${this.#python} could not run the agent launcher; holdfastd starts agents itself, which uses more CPU`;
     this.#log(note('warning', 'agent-launcher', text));
   }
 
-  #hear(frame: Buffer): void {
+  #onFrame(frame: Buffer): void {
     const kind = frame.toString('latin1', 0, 1);
     const id = frame.readUInt32BE(1);
     if (id === NO_RUN) this.#isAnswering = true;
@@ -294,7 +270,7 @@ export class AgentLauncher {
     else {
       this.#hasRunAnAgent = true;
       this.#forget(id);
-      for (const tell of run.onProcess) tell(undefined);
+      for (const resolve of run.onProcess) resolve(undefined);
       run.onEnd(readLaunchedAgentEnd(frame));
     }
   }
@@ -307,9 +283,9 @@ export class AgentLauncher {
   }
 
   #onProcess(id: number, run: Run, pid: number): void {
-    const tell = run.onProcess.shift();
-    if (tell !== undefined) {
-      tell(pid === 0 ? undefined : pid);
+    const resolve = run.onProcess.shift();
+    if (resolve !== undefined) {
+      resolve(pid === 0 ? undefined : pid);
       return;
     }
     // A launcher from an older release interprets the repeat request as a PID query.

@@ -39,8 +39,14 @@ function parseRecords(text: string): readonly QnetdClusterRecord[] | undefined {
 
 function isRecord(value: unknown): value is QnetdClusterRecord {
   if (typeof value !== 'object' || value === null) return false;
-  const { name, partition, heartbeatMs, identity } = value as Partial<Record<string, unknown>>;
-  if (identity !== undefined && !isIdentity(identity)) return false;
+  const {
+    name,
+    partition,
+    heartbeatMs,
+    identity,
+    reserved = [],
+  } = value as Partial<Record<string, unknown>>;
+  if (!isIdList(reserved) || (identity !== undefined && !isIdentity(identity))) return false;
   return typeof name === 'string' && isIdList(partition) && typeof heartbeatMs === 'number';
 }
 

@@ -7,12 +7,17 @@ import { castsSince, type WiredNode, WiredPair } from './support/wired-pair.ts';
 const TIMEOUT_MS = 10_000;
 /** Start times relative to a heartbeat; the last is just before the next request. */
 const PHASES_MS = [0, 2000, 3900];
+const ALGORITHMS = ['ffsplit', 'lms'] as const;
 
 type Pair = { readonly net: WiredPair; readonly one: WiredNode; readonly two: WiredNode };
 
-function wholePair(phaseMs: number, changes: Partial<QdeviceClientConfig> = {}): Pair {
+function wholePair(
+  phaseMs: number,
+  changes: Partial<QdeviceClientConfig> = {},
+  identity: Partial<QdeviceClientConfig> = { identity: 'a1,a2' },
+): Pair {
   const net = new WiredPair();
-  const config = { identity: 'a1,a2', ...changes };
+  const config = { ...identity, ...changes };
   const [one, two] = [net.add(1, config), net.add(2, config)];
   for (const node of net.nodes) net.ring(node, 4, [1, 2]);
   net.run(4100 + phaseMs);
@@ -31,6 +36,8 @@ void t.test('a split during a short outage leaves one node with the vote', (t) =
     ['restart', 'ffsplit', 9900],
     ['network', 'ffsplit', 9900],
     ['restart', 'lms', 2000],
+    ['restart', 'lms', 9900],
+    ['network', 'lms', 9900],
   ] as const;
   for (const [kind, algorithm, outageMs] of rows)
     for (const phaseMs of PHASES_MS) {
@@ -54,35 +61,81 @@ void t.test('a split during a short outage leaves one node with the vote', (t) =
   t.end();
 });
 
+const OUTAGES = ['restart', 'network'].flatMap((kind) =>
+  ALGORITHMS.flatMap((algorithm) => PHASES_MS.map((phaseMs) => ({ kind, algorithm, phaseMs }))),
+);
+
 void t.test('the survivor of two nodes keeps its vote through a short outage', (t) => {
-  for (const kind of ['restart', 'network'])
-    for (const phaseMs of PHASES_MS) {
-      const pair = wholePair(phaseMs);
-      const { net, one, two } = pair;
-      net.ring(one, 8, [1]);
-      net.ring(two, 8, [2]);
-      net.run(4000);
-      const since = net.nowMs;
-      setOutage(pair, kind, true);
-      net.run(9900);
-      setOutage(pair, kind, false);
-      net.run(20_000);
-      t.same(castsSince(one, since), ['yes'], `${kind}, ${phaseMs} ms after a heartbeat`);
-    }
+  for (const { kind, algorithm, phaseMs } of OUTAGES) {
+    const pair = wholePair(phaseMs, { algorithm });
+    const { net, one, two } = pair;
+    net.ring(one, 8, [1]);
+    net.ring(two, 8, [2]);
+    net.run(4000);
+    const since = net.nowMs;
+    setOutage(pair, kind, true);
+    net.run(9900);
+    setOutage(pair, kind, false);
+    net.run(20_000);
+    t.same(castsSince(one, since), ['yes'], `${kind}, ${algorithm}, phase ${phaseMs} ms`);
+  }
   t.end();
 });
 
-void t.test('the survivor waits while a restarted server holds the vote of a dead peer', (t) => {
-  const { net, one, two } = wholePair(3900);
+void t.test('a node whose peer dies during a short outage waits and gets the vote', (t) => {
+  for (const { kind, algorithm, phaseMs } of OUTAGES) {
+    const pair = wholePair(phaseMs, { algorithm });
+    const { net, one, two } = pair;
+    const since = net.nowMs;
+    setOutage(pair, kind, true);
+    net.run(100);
+    net.ring(one, 8, [1]);
+    two.isCut = true;
+    net.run(9800);
+    if (kind === 'restart') net.startServer();
+    one.isCut = false;
+    net.run(18_000);
+    const title = `${kind}, ${algorithm}, phase ${phaseMs} ms`;
+    t.same(castsSince(one, since), ['yes', 'waiting', 'yes'], title);
+  }
+  t.end();
+});
+
+/** Cuts off the first node, and returns how long the second one waits for the vote. */
+function takeOver({ net, one, two }: Pair): number {
   const since = net.nowMs;
-  two.isCut = true;
-  net.stopServer();
+  one.isCut = true;
   net.ring(one, 8, [1]);
-  net.run(7000);
-  net.startServer();
-  net.run(17_000);
-  t.same(castsSince(one, since).slice(-2), ['waiting', 'yes']);
-  t.notOk(castsSince(one, since).includes('none'));
+  net.ring(two, 8, [2]);
+  for (let step = 0; step < 300 && two.casts.at(-1)?.cast !== 'yes'; step += 1) net.run(100);
+  return net.nowMs - since;
+}
+
+void t.test('only a broken disk makes a reservation delay the takeover', (t) => {
+  for (const algorithm of ALGORITHMS) {
+    const unreserved = takeOver(wholePair(0, { algorithm }, {}));
+    t.ok(takeOver(wholePair(0, { algorithm })) <= unreserved, algorithm);
+    const pair = wholePair(0, { algorithm });
+    pair.net.isDiskBroken = true;
+    const brokenMs = takeOver(pair);
+    t.ok(brokenMs >= 15_800 && brokenMs <= 16_100, `${algorithm}: ${brokenMs} ms`);
+  }
+  t.end();
+});
+
+void t.test('a restarted server reports no reservation for a vote that was moved', (t) => {
+  for (const isDiskBroken of [false, true]) {
+    const pair = wholePair(0);
+    const { net, one, two } = pair;
+    net.isDiskBroken = isDiskBroken;
+    takeOver(pair);
+    two.isCut = true;
+    net.stopServer();
+    net.startServer();
+    one.isCut = false;
+    net.run(8000);
+    t.equal(one.casts.at(-1)?.cast, 'none', isDiskBroken ? 'broken disk' : 'working disk');
+  }
   t.end();
 });
 
@@ -125,7 +178,7 @@ void t.test('under random outages, the loser stops feeding its watchdog in time'
   let worstMs = 0;
   for (let seed = 1; seed <= 100; seed += 1) {
     const dice = prng(seed);
-    const pair = wholePair(dice.below(40) * 100);
+    const pair = wholePair(dice.below(40) * 100, { algorithm: seed % 2 ? 'ffsplit' : 'lms' });
     const { net, one, two } = pair;
     const since = net.nowMs;
     net.ring(one, 8, [1]);
@@ -137,6 +190,7 @@ void t.test('under random outages, the loser stops feeding its watchdog in time'
       else if (isUp) net.stopServer();
       else net.startServer();
       if (node === undefined) isUp = !isUp;
+      net.isDiskBroken = dice.below(3) === 0;
       net.run(dice.below(70) * 100);
     }
     if (haveBothCounted(pair, since)) t.fail(`seed ${seed}: both halves have the vote`);

@@ -10,8 +10,13 @@ import {
   type QdeviceTlsSupport,
   type QdeviceVote,
 } from '../wire/values.ts';
-import { HOLDS_HALVES_OPTION, REMEMBERS_VOTES_OPTION } from '../server/introduction.ts';
+import {
+  EXTENDED_HOLD_OPTION,
+  REMEMBERS_VOTES_OPTION,
+  VOTE_RESERVED_OPTION,
+} from '../server/introduction.ts';
 import { abandonQdeviceAttempt, loseQdeviceConnection } from './connection.ts';
+import { isVoteStillHeld } from './grace.ts';
 import type { QdeviceClientConfig, QdeviceClientEffect } from './protocol.ts';
 import { beginQdeviceReport } from './report.ts';
 import {
@@ -97,10 +102,9 @@ function onInitReply(
   }
   const options = message.supportedOptions ?? [];
   state.doesServerRemember = options.includes(REMEMBERS_VOTES_OPTION);
-  state.doesServerHoldHalves = options.includes(HOLDS_HALVES_OPTION);
+  state.doesServerExtendHold = options.includes(EXTENDED_HOLD_OPTION);
   if (state.doesServerRemember) state.trustedFrom = instant(0);
-  const heldUntil = state.doesServerRemember ? state.grace?.heldUntil : undefined;
-  state.isVoteCarriedOver = heldUntil !== undefined && now < heldUntil;
+  state.isVoteCarriedOver = isVoteStillHeld(state, options.includes(VOTE_RESERVED_OPTION), now);
   if (!state.doesServerRemember && state.grace !== undefined)
     state.grace = { ...state.grace, vote: undefined };
   beginQdeviceSession(state, now, out);

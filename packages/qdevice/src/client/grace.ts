@@ -5,7 +5,7 @@
  * after the server can have given the vote to another partition. That partition waits for the watchdog
  * timeout plus `quorum.device.timeout` before it counts the node as reset.
  *
- * With `ffsplit`, a server that remembers its votes moves one no earlier than 1.5 heartbeats after the last request
+ * With `ffsplit`, and with `lms` if it extends the hold, a server that remembers its votes moves one no earlier than 1.5 heartbeats after the last request
  * it answered, even across a restart, unless the node refuses the vote or closes the connection. The
  * grace period ends after 2.25 heartbeats, which leaves half a heartbeat to spare. During it the node
  * never closes a connection that the server may have accepted. Any other server or algorithm may move the vote at
@@ -14,7 +14,7 @@
  * Without fencing nothing makes the other partition wait, so the period ends before the vote can move.
  */
 import { type Instant, instantAfter, milliseconds } from '@holdfast/base';
-import type { QdeviceClientState, QdeviceGrace } from './state.ts';
+import { isWholeCluster, type QdeviceClientState, type QdeviceGrace } from './state.ts';
 
 /** These durations are in heartbeats, measured from when the last answered request was sent. */
 const LONG_GRACE = 2.25;
@@ -22,6 +22,10 @@ const SHORT_GRACE = 1;
 const LONG_VOTE = 1.875;
 /** The server holds the vote for 1.5; the difference allows for clock drift. */
 const HELD = 1.45;
+/** A reservation lasts for 2. */
+const RESERVED = 1.95;
+
+const NOT_HELD = { heldUntil: undefined, reservedUntil: undefined };
 
 /** Extends the grace period from the latest contact, if the server has granted its vote on this connection. */
 export function renewQdeviceGrace(state: QdeviceClientState): void {
@@ -30,17 +34,37 @@ export function renewQdeviceGrace(state: QdeviceClientState): void {
   const after = (heartbeats: number): Instant =>
     instantAfter(provenAt, milliseconds(config.heartbeatMs * heartbeats));
   if (!doesServerRemember) {
-    const grace = { until: after(SHORT_GRACE), heldUntil: undefined, vote: undefined };
+    const grace = { until: after(SHORT_GRACE), ...NOT_HELD, vote: undefined };
     state.grace = hasFencing ? grace : undefined;
     return;
   }
-  const isHeld = config.algorithm === 'ffsplit';
+  const isHeld = isVoteHeld(state);
   const voteUntil = after(
     state.vote === 'ack' && isVoteHeldLonger(state) ? LONG_VOTE : SHORT_GRACE,
   );
   const until = hasFencing && isHeld ? after(LONG_GRACE) : voteUntil;
   const vote = keptVote(state, voteUntil);
-  state.grace = { until, heldUntil: isHeld ? after(HELD) : undefined, vote };
+  const reservedUntil = isHoldExtended(state) ? after(RESERVED) : undefined;
+  state.grace = { until, ...(isHeld ? { heldUntil: after(HELD), reservedUntil } : NOT_HELD), vote };
+}
+
+/** Returns true if the server that has just accepted this node cannot have moved its vote in the meantime. */
+export function isVoteStillHeld(
+  { doesServerRemember, grace }: QdeviceClientState,
+  isReserved: boolean,
+  now: Instant,
+): boolean {
+  const until = (isReserved ? grace?.reservedUntil : undefined) ?? grace?.heldUntil;
+  return doesServerRemember && until !== undefined && now < until;
+}
+
+function isHoldExtended({ doesServerExtendHold, config }: QdeviceClientState): boolean {
+  return doesServerExtendHold && config.identity !== undefined;
+}
+
+function isVoteHeld(state: QdeviceClientState): boolean {
+  const { algorithm } = state.config;
+  return algorithm === 'ffsplit' || (algorithm === 'lms' && isHoldExtended(state));
 }
 
 function keptVote({ ring, vote }: QdeviceClientState, until: Instant): QdeviceGrace['vote'] {
@@ -49,10 +73,12 @@ function keptVote({ ring, vote }: QdeviceClientState, until: Instant): QdeviceGr
 
 /**
  * Returns true if the server holds this node's vote for two heartbeats or more, even across a restart. The server
- * does this for the half that won an even split. An ordinary failover is not delayed, because there the lost node's
+ * does this for a partition that won the vote in a split. An ordinary failover is not delayed, because there the lost node's
  * vote was granted to the whole cluster.
  */
-function isVoteHeldLonger({ doesServerHoldHalves, config, ring }: QdeviceClientState): boolean {
-  if (!doesServerHoldHalves || config.algorithm !== 'ffsplit') return false;
-  return config.identity !== undefined && (ring?.members.length ?? 0) * 2 === config.nodes.length;
+function isVoteHeldLonger(state: QdeviceClientState): boolean {
+  const { config, ring } = state;
+  if (!isHoldExtended(state) || !isVoteHeld(state)) return false;
+  if (config.algorithm === 'lms') return !isWholeCluster(state);
+  return (ring?.members.length ?? 0) * 2 === config.nodes.length;
 }

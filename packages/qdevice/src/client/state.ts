@@ -43,6 +43,8 @@ export type QdeviceGrace = {
    * guarantee.
    */
   readonly heldUntil: Instant | undefined;
+  /** As `heldUntil`, but valid only if the server reports a reservation when the node reconnects. */
+  readonly reservedUntil: Instant | undefined;
   /** The ring whose vote still counts and its expiration time, or undefined if the current ring has no vote. */
   readonly vote: { readonly ringSeq: number; readonly until: Instant } | undefined;
 };
@@ -74,8 +76,8 @@ export type QdeviceClientState = {
   report: { readonly isFirst: boolean } | undefined;
   /** Whether the server persists across restarts which nodes may be relying on a vote. */
   doesServerRemember: boolean;
-  /** Whether the server holds the vote for one half of an even split longer than other votes. */
-  doesServerHoldHalves: boolean;
+  /** Whether the server holds a vote that was won in a split longer than other votes. */
+  doesServerExtendHold: boolean;
   /**
    * The value of `stonith-enabled`. If true, a partition that gains the vote fences this node before it starts any
    * resource.
@@ -125,7 +127,7 @@ export function newQdeviceClient(config: QdeviceClientConfig, seed: number): Qde
     quorum: undefined,
     report: undefined,
     doesServerRemember: false,
-    doesServerHoldHalves: false,
+    doesServerExtendHold: false,
     hasFencing: false,
     grace: undefined,
     isVoteCarriedOver: false,

@@ -1,6 +1,7 @@
 /** Decides a node's vote, and determines which events invoke its cluster's algorithm. */
 import { type Instant, instantAfter, milliseconds } from '@holdfast/base';
 import type { QdeviceVote } from '../wire/values.ts';
+import { hasIdentity } from './cluster-identity.ts';
 import { decideFfsplit, grantFfsplit } from './ffsplit.ts';
 import { decideLms, isNewcomer } from './lms.ts';
 import { isVoteTakenElsewhere, recordGrant } from './old-votes.ts';
@@ -83,12 +84,47 @@ function decideLmsVote(
   const decide = cluster.algorithm === '2nodelms' ? decideTwoNodeLms : decideLms;
   const wish = decide(cluster, node, isNew);
   const members = node.members ?? [node.nodeId];
-  const isTaken = wish === 'ack' && isVoteTakenElsewhere(cluster, members, now);
-  const vote = isTaken ? 'wait-for-reply' : wish;
-  node.retryAt = vote === 'wait-for-reply' ? instantAfter(now, RETRY_MS) : undefined;
-  if (vote !== 'wait-for-reply') cluster.oldVotes.delete(node.nodeId);
-  if (vote === 'ack') return { vote, ...recordGrant(state, cluster, members) };
-  return { vote, effects: [], isForgotten: isNew && vote === 'nack' };
+  const holders = wish === 'ack' && !node.holdsContestedVote ? otherHolders(cluster, members) : [];
+  const isTaken = holders.length > 0 || isVoteTakenElsewhere(cluster, members, now);
+  if (wish === 'wait-for-reply' || (wish === 'ack' && isTaken)) {
+    node.retryAt = instantAfter(now, RETRY_MS);
+    return { vote: 'wait-for-reply', effects: holders.flatMap(revokeVote) };
+  }
+  node.retryAt = undefined;
+  const isHeld = isHeldByLms(cluster, node);
+  if (wish === 'ack' || !isHeld) cluster.oldVotes.delete(node.nodeId);
+  if (wish === 'nack') return { vote: wish, effects: [], isForgotten: isNew };
+  node.holdsContestedVote = isHeld && members.length !== node.configured?.length;
+  return { vote: wish, ...recordGrant(state, cluster, members) };
+}
+
+/**
+ * Returns true if `lms` must not move this node's vote before the node has acknowledged a NACK. Such a node keeps
+ * feeding its watchdog for the long grace period, so a NACK that it never receives must not count.
+ */
+function isHeldByLms(cluster: QnetdCluster, node: QnetdNode): boolean {
+  return cluster.algorithm === 'lms' && hasIdentity(cluster, node);
+}
+
+function otherHolders(cluster: QnetdCluster, members: readonly number[]): readonly QnetdNode[] {
+  return cluster.nodes.filter(
+    (node) => !members.includes(node.nodeId) && isHeldByLms(cluster, node) && !node.hasGivenUpVote,
+  );
+}
+
+function revokeVote(node: QnetdNode): readonly QnetdEffect[] {
+  if (node.unansweredNack !== undefined) return [];
+  const hadDecision = node.lastDecision !== undefined;
+  const refusal = sendVoteInfo(node, 'nack');
+  // A newcomer must remain one, or it could take the vote from the running partition.
+  if (!hadDecision) node.lastDecision = undefined;
+  return [refusal];
+}
+
+/** Returns true if the node may rely on its vote after its connection is lost. */
+export function mayCountVote(cluster: QnetdCluster, node: QnetdNode): boolean {
+  if (node.lastDecision === 'ack' || node.unansweredNack !== undefined) return true;
+  return isHeldByLms(cluster, node) && node.lastDecision === 'nack' && !node.hasGivenUpVote;
 }
 
 /** Reevaluates the votes after a node has disconnected or given up its vote, or after an old vote has expired. */
@@ -98,7 +134,12 @@ export function decideAgain(
   event: 'gone' | 'free',
   now: Instant,
 ): readonly QnetdEffect[] {
-  if (cluster.algorithm !== 'ffsplit') return [];
+  if (cluster.algorithm !== 'ffsplit') {
+    const waiting = cluster.nodes.filter(
+      (node) => node.retryAt !== undefined && hasIdentity(cluster, node),
+    );
+    return waiting.flatMap((node) => retryVote(state, cluster, node, now));
+  }
   if (event === 'free') return grantFfsplit(state, cluster, now);
   return decideFfsplit(state, cluster, now) ?? [];
 }

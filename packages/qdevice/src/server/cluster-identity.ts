@@ -8,7 +8,7 @@
 import type { QdeviceMessageOf } from '../wire/messages.ts';
 import { isSameQdeviceCluster } from '../wire/values.ts';
 import { sameRing } from './rings.ts';
-import type { QnetdCluster } from './state.ts';
+import type { QnetdCluster, QnetdNode } from './state.ts';
 
 type Init = QdeviceMessageOf<'init'>;
 
@@ -37,4 +37,9 @@ export function recordClusterIdentity(cluster: QnetdCluster, init: Init): boolea
   const nodeIds = init.identity === undefined ? others : [...others, init.nodeId];
   cluster.identity = { members, nodeIds: nodeIds.sort((a, b) => a - b) };
   return JSON.stringify(before) !== JSON.stringify(cluster.identity);
+}
+
+/** Returns true if the node sent an identity, which means that it also relies on the extended hold of its vote. */
+export function hasIdentity({ identity }: QnetdCluster, { nodeId }: QnetdNode): boolean {
+  return identity?.nodeIds.includes(nodeId) === true;
 }

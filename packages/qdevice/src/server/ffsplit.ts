@@ -3,6 +3,7 @@
  * vote is first revoked from all other nodes and is granted only after they have acknowledged.
  */
 import type { Instant } from '@holdfast/base';
+import { hasIdentity } from './cluster-identity.ts';
 import { isVoteTakenElsewhere, recordGrant } from './old-votes.ts';
 import type { QnetdEffect } from './protocol.ts';
 import { isTieBreakNode, sameIds, sameRing } from './rings.ts';
@@ -43,8 +44,8 @@ export function grantFfsplit(
   const winners = cluster.nodes.filter((node) => !isOutside(node));
   for (const node of winners) {
     cluster.oldVotes.delete(node.nodeId);
-    const hasIdentity = cluster.identity?.nodeIds.includes(node.nodeId) === true;
-    node.holdsVoteOfHalf = hasIdentity && chosen.length * 2 === node.configured?.length;
+    node.holdsContestedVote =
+      hasIdentity(cluster, node) && chosen.length * 2 === node.configured?.length;
   }
   return [...effects, ...winners.map((node) => sendVoteInfo(node, 'ack', afterVersion))];
 }

@@ -18,8 +18,14 @@ export const QNETD_MAX_MESSAGE_BYTES = 32768;
  */
 export const REMEMBERS_VOTES_OPTION = 61000;
 
-/** A supported-option number that advertises a longer hold time for the vote of a half. See `oldVoteEnd`. */
-export const HOLDS_HALVES_OPTION = 61002;
+/**
+ * A supported-option number that advertises a longer hold time for a contested vote (see `oldVoteEnd`), and
+ * that `lms` revokes a vote before it moves it.
+ */
+export const EXTENDED_HOLD_OPTION = 61002;
+
+/** A supported-option number that tells a node that it has a reservation. See reservations.ts. */
+export const VOTE_RESERVED_OPTION = 61003;
 
 const ALGORITHMS: readonly QdeviceAlgorithm[] = ['ffsplit', '2nodelms', 'lms'];
 const HEARTBEAT_MS = { min: 1000, max: 120000 };
@@ -118,7 +124,8 @@ function onInit(
       lastVote: undefined,
       lastDecision: undefined,
       retryAt: undefined,
-      holdsVoteOfHalf: false,
+      hasGivenUpVote: false,
+      holdsContestedVote: false,
     };
     connection.node = node;
     cluster.nodes = [...cluster.nodes, node];
@@ -127,7 +134,8 @@ function onInit(
       stores.push({ kind: 'store', version: state.version });
     }
   }
-  const reply = initReply(connection, message, error);
+  const isReserved = state.clusters.get(clusterName ?? '')?.reserved.includes(message.nodeId);
+  const reply = initReply(connection, message, error, isReserved ? [VOTE_RESERVED_OPTION] : []);
   return error === QDEVICE_ERROR.none
     ? [...stores, reply]
     : [refusalNote(connection, message, error), reply];
@@ -151,14 +159,19 @@ export function initReply(
   { client }: QnetdConnection,
   { seq, supportedMessages, supportedOptions }: Partial<QdeviceMessageOf<'init'>>,
   error: number,
+  ownOptions: readonly number[] = [],
 ): QnetdEffect {
+  const options = [
+    ...QDEVICE_OPTION_TYPES,
+    REMEMBERS_VOTES_OPTION,
+    EXTENDED_HOLD_OPTION,
+    ...ownOptions,
+  ];
   const message: QdeviceMessage = {
     kind: 'init-reply',
     error,
     ...(supportedMessages ? { supportedMessages: QDEVICE_MESSAGE_TYPES } : {}),
-    ...(supportedOptions
-      ? { supportedOptions: [...QDEVICE_OPTION_TYPES, REMEMBERS_VOTES_OPTION, HOLDS_HALVES_OPTION] }
-      : {}),
+    ...(supportedOptions ? { supportedOptions: options } : {}),
     ...(seq === undefined ? {} : { seq }),
     maxRequestBytes: QNETD_MAX_MESSAGE_BYTES,
     maxReplyBytes: QNETD_MAX_MESSAGE_BYTES,
@@ -215,6 +228,8 @@ function openCluster(
     heartbeatMs: 0,
     grownAtVersion: 0,
     oldVotes: new Map(),
+    reserved: [],
+    endingReservations: new Map(),
     hasUnknownPast: !state.knowsPast,
   };
   state.clusters.set(name, cluster);

@@ -13,11 +13,12 @@ import {
 } from '@holdfast/base';
 import type { QdeviceDecodeFault } from '../wire/codec.ts';
 import type { QdeviceMessage } from '../wire/messages.ts';
-import { decideAgain, retryVote } from './algorithms.ts';
+import { decideAgain, mayCountVote, retryVote } from './algorithms.ts';
 import { answerIntroduction, initReply, onSecured } from './introduction.ts';
 import { deadPeerAt, forgottenVoteEnd, oldVoteEnd } from './old-votes.ts';
 import type { QnetdClusterRecord, QnetdConfig, QnetdEffect, QnetdInput } from './protocol.ts';
 import { answerQnetdRequest } from './requests.ts';
+import { endReservation, releaseReservations } from './reservations.ts';
 import type { QnetdCluster, QnetdConnection, QnetdState } from './state.ts';
 
 /** Time within which a connection must complete the handshake. */
@@ -33,7 +34,7 @@ export function qnetd(
   now: Instant,
 ): QnetdState {
   const clusters = (records ?? []).map((record): QnetdCluster => {
-    const { name, partition, heartbeatMs, identity } = record;
+    const { name, partition, heartbeatMs, identity, reserved = [] } = record;
     const end = forgottenVoteEnd(now, heartbeatMs);
     return {
       name,
@@ -46,6 +47,8 @@ export function qnetd(
       heartbeatMs,
       grownAtVersion: 0,
       oldVotes: new Map(partition.map((id) => [id, end])),
+      reserved,
+      endingReservations: new Map(),
       hasUnknownPast: false,
     };
   });
@@ -69,7 +72,7 @@ export function stepQnetd(
   if (input.kind === 'tick') return onTick(state, now);
   if (input.kind === 'stored') {
     state.storedVersion = Math.max(state.storedVersion, input.version);
-    return [];
+    return [...state.clusters.values()].flatMap((cluster) => endOldVotes(state, cluster, now));
   }
   // Ignore input that arrives after this side has closed the connection.
   const connection = state.connections.get(input.client);
@@ -95,8 +98,9 @@ export function qnetdDeadline(state: QnetdState): Instant | undefined {
     const retryAt = connection.node?.retryAt;
     if (retryAt !== undefined) soonest = earliestInstant(soonest, retryAt);
   }
-  for (const { oldVotes } of state.clusters.values()) {
+  for (const { oldVotes, endingReservations } of state.clusters.values()) {
     for (const end of oldVotes.values()) soonest = earliestInstant(soonest, end);
+    for (const { until } of endingReservations.values()) soonest = earliestInstant(soonest, until);
   }
   return soonest;
 }
@@ -161,14 +165,14 @@ function endConnection(
   cluster.nodes = cluster.nodes.filter((each) => each !== node);
   const end = instant(Math.max(oldVoteEnd(heardAt, node), cluster.oldVotes.get(node.nodeId) ?? 0));
   if (isClean) cluster.oldVotes.delete(node.nodeId);
-  const mayCountVote = node.lastDecision === 'ack' || node.unansweredNack !== undefined;
-  if (!isClean && mayCountVote && now < end) cluster.oldVotes.set(node.nodeId, end);
-  return [...decideAgain(state, cluster, 'gone', now), ...forgetCluster(state, cluster)];
+  if (!isClean && mayCountVote(cluster, node) && now < end) cluster.oldVotes.set(node.nodeId, end);
+  const stores = isClean ? [] : endReservation(state, cluster, node, heardAt);
+  return [...stores, ...decideAgain(state, cluster, 'gone', now), ...forgetCluster(state, cluster)];
 }
 
 /** Removes a cluster that has no nodes and no outstanding votes, including its record on disk. */
 function forgetCluster(state: QnetdState, cluster: QnetdCluster): readonly QnetdEffect[] {
-  if (cluster.nodes.length > 0 || cluster.oldVotes.size > 0) return [];
+  if (cluster.nodes.length + cluster.oldVotes.size + cluster.endingReservations.size > 0) return [];
   state.clusters.delete(cluster.name);
   if (cluster.partition.length === 0) return [];
   state.version += 1;
@@ -209,7 +213,7 @@ function endOldVotes(
   now: Instant,
 ): readonly QnetdEffect[] {
   const ended = [...cluster.oldVotes].filter(([, end]) => end <= now);
-  if (ended.length === 0) return [];
+  if (!releaseReservations(state, cluster, now) && ended.length === 0) return [];
   for (const [id] of ended) cluster.oldVotes.delete(id);
   return [...decideAgain(state, cluster, 'free', now), ...forgetCluster(state, cluster)];
 }

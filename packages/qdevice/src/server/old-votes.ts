@@ -10,6 +10,7 @@
  */
 import { type Instant, instantAfter, milliseconds } from '@holdfast/base';
 import type { QnetdClusterRecord, QnetdEffect } from './protocol.ts';
+import { reservedAfterGrant } from './reservations.ts';
 import type { QnetdCluster, QnetdNode, QnetdState } from './state.ts';
 
 /** Number of heartbeats after a node's last message at which its connection is considered dead (T7.13). */
@@ -20,10 +21,10 @@ const DEAD_PEER_HEARTBEATS = 1.5;
 const FORGOTTEN_HEARTBEATS = 2;
 
 /**
- * Hold time for the vote of a half, in heartbeats. The client counts such a vote for 1.875 heartbeats, which must be
+ * Hold time for a vote that was won in a split, in heartbeats. The client counts such a vote for 1.875 heartbeats, which must be
  * less than both this value and `FORGOTTEN_HEARTBEATS`.
  */
-const HALF_HEARTBEATS = 2.25;
+const CONTESTED_HEARTBEATS = 2.25;
 
 export function deadPeerAt(heardAt: Instant, node: QnetdNode): Instant {
   return instantAfter(heardAt, milliseconds(DEAD_PEER_HEARTBEATS * node.heartbeatMs));
@@ -31,8 +32,8 @@ export function deadPeerAt(heardAt: Instant, node: QnetdNode): Instant {
 
 /** Returns when the vote of a node whose connection was lost may be given to another partition. */
 export function oldVoteEnd(heardAt: Instant, node: QnetdNode): Instant {
-  if (!node.holdsVoteOfHalf) return deadPeerAt(heardAt, node);
-  return instantAfter(heardAt, milliseconds(HALF_HEARTBEATS * node.heartbeatMs));
+  if (!node.holdsContestedVote) return deadPeerAt(heardAt, node);
+  return instantAfter(heardAt, milliseconds(CONTESTED_HEARTBEATS * node.heartbeatMs));
 }
 
 /** Returns the time until which a node may still count a vote granted by a previous server process. */
@@ -49,6 +50,7 @@ export function isVoteTakenElsewhere(
   members: readonly number[],
   now: Instant,
 ): boolean {
+  if ([...cluster.endingReservations.keys()].some((node) => !members.includes(node))) return true;
   return [...cluster.oldVotes].some(([node, end]) => now < end && !members.includes(node));
 }
 
@@ -77,11 +79,16 @@ export function recordGrant(
   const heartbeatMs = Math.max(...cluster.nodes.map((node) => node.heartbeatMs));
   const grows =
     heartbeatMs > cluster.heartbeatMs || members.some((id) => !cluster.partition.includes(id));
+  const reserved = reservedAfterGrant(cluster, members);
   const hasChanged =
-    grows || heartbeatMs !== cluster.heartbeatMs || members.length !== cluster.partition.length;
+    grows ||
+    heartbeatMs !== cluster.heartbeatMs ||
+    members.length !== cluster.partition.length ||
+    reserved.length !== cluster.reserved.length;
   if (hasChanged) {
     state.version += 1;
     cluster.partition = members;
+    cluster.reserved = reserved;
     cluster.heartbeatMs = heartbeatMs;
   }
   if (grows) cluster.grownAtVersion = state.version;
@@ -102,11 +109,12 @@ export function qnetdRecords(state: QnetdState): {
 } {
   const clusters = [...state.clusters.values()]
     .filter(({ partition }) => partition.length > 0)
-    .map(({ name, partition, heartbeatMs, identity }) => ({
+    .map(({ name, partition, heartbeatMs, identity, reserved }) => ({
       name,
       partition,
       heartbeatMs,
       ...(identity && { identity }),
+      ...(reserved.length > 0 && { reserved }),
     }));
   return { version: state.version, clusters };
 }

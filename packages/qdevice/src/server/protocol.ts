@@ -24,6 +24,8 @@ export type QnetdClusterRecord = {
   readonly partition: readonly number[];
   readonly heartbeatMs: number;
   readonly identity?: QnetdClusterIdentity;
+  /** The nodes that have a reservation. See reservations.ts. */
+  readonly reserved?: readonly number[];
 };
 
 export type QnetdInput =

@@ -75,7 +75,7 @@ function onNodeList(asker: Asker, message: QdeviceMessageOf<'node-list'>): reado
   if (error !== undefined) return [refuse(node, seq, error)];
   const ids = message.nodes.map(({ nodeId }) => nodeId);
   if (listType === 'membership') {
-    if (message.ringId?.seq !== node.ringId.seq) node.holdsVoteOfHalf = false;
+    if (message.ringId?.seq !== node.ringId.seq) node.holdsContestedVote = false;
     node.ringId = message.ringId ?? node.ringId;
     node.heuristics = message.heuristics;
   }
@@ -160,7 +160,8 @@ function onVoteInfoReply(
 ): readonly QnetdEffect[] {
   if (node.unansweredNack !== seq) return [];
   node.unansweredNack = undefined;
-  node.holdsVoteOfHalf = false;
+  node.hasGivenUpVote = true;
+  node.holdsContestedVote = false;
   cluster.oldVotes.delete(node.nodeId);
   return decideAgain(state, cluster, 'free', now);
 }

@@ -41,8 +41,10 @@ export type QnetdNode = {
   lastVote: QdeviceVote | undefined;
   /** The last ACK or NACK sent to the node. */
   lastDecision: 'ack' | 'nack' | undefined;
-  /** Whether the node has an identity and was granted the vote for its current ring, which is half of the cluster. */
-  holdsVoteOfHalf: boolean;
+  /** Whether the node has acknowledged a NACK and has not been granted the vote since. */
+  hasGivenUpVote: boolean;
+  /** Whether the node has an identity and its current ring won the vote that another partition could also win. */
+  holdsContestedVote: boolean;
   /** When to reevaluate an undecided vote. Only some algorithms use this. */
   retryAt: Instant | undefined;
 };
@@ -65,6 +67,10 @@ export type QnetdCluster = {
   grownAtVersion: number;
   /** Nodes that may still count a vote from a lost connection, with the time at which that vote expires. */
   readonly oldVotes: Map<number, Instant>;
+  /** The members of `partition` that have a reservation. See reservations.ts. */
+  reserved: readonly number[];
+  /** Reservations that have ended, but still block the vote until that version is on disk or until they expire. */
+  readonly endingReservations: Map<number, { readonly version: number; readonly until: Instant }>;
   /** Whether the votes granted by a previous server process are unknown. */
   hasUnknownPast: boolean;
 };

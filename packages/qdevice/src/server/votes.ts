@@ -6,6 +6,7 @@ import type { QnetdNode } from './state.ts';
 export function rememberVote(node: QnetdNode, vote: QdeviceVote): void {
   if (vote !== 'no-change') node.lastVote = vote;
   if (vote === 'ack' || vote === 'nack') node.lastDecision = vote;
+  if (vote === 'ack') node.hasGivenUpVote = false;
 }
 
 /** Sends an unsolicited vote, with a sequence number that the node echoes in its reply. */

@@ -9,6 +9,7 @@ import {
   type QdeviceClientState,
   qnetd,
   type QnetdClusterRecord,
+  type QnetdEffect,
   type QnetdInput,
   qnetdRecords,
   type QnetdState,
@@ -31,6 +32,9 @@ export type WiredNode = {
 
 export class WiredPair {
   nowMs = 0;
+  /** While true, the server's records are not written, and messages that wait for them are held. */
+  isDiskBroken = false;
+  #unstored: (QnetdEffect & { kind: 'send' })[] = [];
   readonly nodes: WiredNode[] = [];
   #server: QnetdState | undefined = qnetd(SERVER_CONFIG, [], instant(0));
   #records: readonly QnetdClusterRecord[] = [];
@@ -52,7 +56,7 @@ export class WiredPair {
 
   /** Stops the server process; its connections are closed. */
   stopServer(): void {
-    if (this.#server !== undefined) this.#records = qnetdRecords(this.#server).clusters;
+    this.#unstored = [];
     this.#server = undefined;
     for (const client of [...this.#links.keys()]) this.#close(client);
   }
@@ -114,17 +118,27 @@ export class WiredPair {
   }
 
   #toServer(input: QnetdInput): void {
-    if (this.#server === undefined) return;
-    for (const effect of stepQnetd(this.#server, input, instant(this.nowMs))) {
+    const server = this.#server;
+    if (server === undefined) return;
+    const effects = [...this.#unstored.splice(0), ...stepQnetd(server, input, instant(this.nowMs))];
+    for (const effect of effects) {
       if (effect.kind === 'close') this.#close(effect.client);
-      if (effect.kind === 'store') this.#toServer({ kind: 'stored', version: effect.version });
       if (effect.kind !== 'send') continue;
+      const isHeld = this.#unstored.some((held) => held.client === effect.client);
+      if (isHeld || (effect.afterVersion ?? 0) > server.storedVersion) {
+        this.#unstored.push(effect);
+        continue;
+      }
       const link = this.#links.get(effect.client);
       const bytes = encodeQdeviceMessage(effect.message);
       link?.node.inFlight.push(() => {
         this.#toClient(link.node, { kind: 'received', connection: link.connection, bytes });
       });
     }
+    if (this.isDiskBroken || server.storedVersion === server.version) return;
+    const { version, clusters } = qnetdRecords(server);
+    this.#records = clusters;
+    this.#toServer({ kind: 'stored', version });
   }
 
   #close(client: number): void {

@@ -62,6 +62,21 @@ module.exports = {
       to: { path: '^(tools|test)/' },
     },
     {
+      name: 'daemon-without-shell',
+      severity: 'error',
+      comment:
+        'The daemon does not import the shell. Code that both need belongs in a lower package.',
+      from: { path: '^packages/daemon/src/' },
+      to: { path: '^packages/crm/' },
+    },
+    {
+      name: 'core-without-commands',
+      severity: 'error',
+      comment: "The shell's core and the host functions that it uses do not import commands.",
+      from: { path: '^packages/crm/src/(core|host)/' },
+      to: { path: '^packages/crm/src/', pathNot: '^packages/crm/src/(core|host)/' },
+    },
+    {
       name: 'no-unused-files',
       severity: 'error',
       comment: 'Every file is imported, or is an entry point.',

@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import t from 'tap';
 
@@ -64,5 +64,24 @@ void t.test('the product may not import a development tool', (t) => {
   rmSync(bad, { recursive: true });
   t.not(code, 0);
   t.match(out, /product-without-tools: packages\/base\/src\/index.ts → tools\/demo/);
+  t.end();
+});
+
+void t.test('the daemon may not import the shell, and the core may not import a command', (t) => {
+  const bad = project('export const word = 1;\n');
+  for (const [path, text] of Object.entries({
+    'daemon/src/index.ts': "export { run } from '../../crm/src/index.ts';\n",
+    'crm/src/index.ts': "export { run } from './core/run.ts';\n",
+    'crm/src/core/run.ts': "export const run = () => import('../commands/root.ts');\n",
+    'crm/src/commands/root.ts': 'export const root = 1;\n',
+  })) {
+    mkdirSync(dirname(join(bad, 'packages', path)), { recursive: true });
+    writeFileSync(join(bad, 'packages', path), text);
+  }
+  const { code, out } = cruise(bad);
+  rmSync(bad, { recursive: true });
+  t.not(code, 0);
+  t.match(out, /daemon-without-shell: packages\/daemon\/src\/index.ts → packages\/crm/);
+  t.match(out, /core-without-commands: packages\/crm\/src\/core\/run.ts → \S+commands\/root/);
   t.end();
 });

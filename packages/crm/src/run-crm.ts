@@ -3,16 +3,17 @@ import { userInfo } from 'node:os';
 import { errorStack } from '@holdfast/base';
 import { socketPath } from '@holdfast/ipc';
 import { CommanderError } from 'commander';
-import type { ShellLevel } from './levels/level.ts';
-import { loadShellLevel } from './shell/levels.ts';
-import { loadShellPreferences } from './shell/preferences.ts';
-import { type CrmProcess, openProcessIo, setDialogueTerminal } from './shell/process-io.ts';
+import { loadRootLevel } from './commands/levels.ts';
+import type { ShellLevel } from './core/level.ts';
+import { loadShellLevel } from './core/lookup.ts';
+import { loadShellPreferences } from './core/preferences.ts';
+import { type CrmProcess, openProcessIo, setDialogueTerminal } from './core/process-io.ts';
 import {
   createCrmProgram,
   type CrmProgramOptions,
   readProgramOptionsOfLine,
-} from './shell/program.ts';
-import { openShellSession, runCrmScript, runSingleCommand } from './shell/run.ts';
+} from './core/global-options.ts';
+import { openShellSession, runCrmScript, runSingleCommand } from './core/run.ts';
 import {
   closeShell,
   type CrmShell,
@@ -21,7 +22,7 @@ import {
   SHELL_EXIT_FAILED,
   SHELL_EXIT_OK,
   type ShellExitCode,
-} from './shell/shell.ts';
+} from './core/shell.ts';
 
 /** The user has pressed Tab, and would rather have no completions than wait for a slow daemon. */
 const COMPLETION_MS_MAX = 2000;
@@ -33,7 +34,7 @@ export async function runCrm(args: readonly string[], host: CrmProcess): Promise
   } catch (error) {
     // Commander has already printed the help, the version or the usage error.
     if (error instanceof CommanderError) return error.exitCode;
-    const { describeHostFault } = await import('./host/host-fault.ts');
+    const { describeHostFault } = await import('./host/system-errors.ts');
     host.stderr.write(`ERROR: ${describeHostFault(error) ?? errorStack(error)}\n`);
     return SHELL_EXIT_FAILED;
   }
@@ -82,9 +83,9 @@ async function runShell(
     return completeFromShell(shell, options.complete, options.cib);
   const chosen = await prepareShell(shell, options);
   if (chosen !== SHELL_EXIT_OK) return chosen;
-  const place = await openShellSession(shell);
+  const place = openShellSession(shell, await loadRootLevel());
   const [first = ''] = words;
-  const below = words.length === 1 ? await loadShellLevel(first) : undefined;
+  const below = words.length === 1 ? await loadShellLevel(place.root, first) : undefined;
   const command = singleCommandOf(words, below);
   if (command !== undefined) return runSingleCommand(place, command);
   const start = below ?? place.root;
@@ -94,7 +95,7 @@ async function runShell(
     return text === undefined ? SHELL_EXIT_FAILED : runCrmScript(place, text, start);
   }
   place.level = start;
-  const { runShellDialogue } = await import('./shell/dialogue.ts');
+  const { runShellDialogue } = await import('./core/terminal/interactive.ts');
   return runShellDialogue(place, setDialogueTerminal);
 }
 
@@ -118,7 +119,7 @@ async function prepareShell(
 /** Applies options such as `-o wait=yes`. */
 async function setOptions(shell: CrmShell, pairs: readonly string[] = []): Promise<ShellExitCode> {
   if (pairs.length === 0) return SHELL_EXIT_OK;
-  const { setOption } = await import('./levels/options.ts');
+  const { setOption } = await import('./commands/options.ts');
   const codes = pairs.map((pair) => setOption(shell, pair.split(/=(.*)/s, 2)));
   return codes.find((code) => code !== SHELL_EXIT_OK) ?? SHELL_EXIT_OK;
 }
@@ -128,9 +129,9 @@ async function setOptions(shell: CrmShell, pairs: readonly string[] = []): Promi
  * use.
  */
 async function chooseCib(shell: CrmShell, name: string | undefined): Promise<ShellExitCode> {
-  if (name !== undefined) return (await import('./levels/cib.ts')).useCibCopy(shell, name);
+  if (name !== undefined) return (await import('./commands/cib/level.ts')).useCibCopy(shell, name);
   if (process.env['CIB_shadow'] !== undefined || process.env['CIB_file'] !== undefined)
-    shell.cibFile = (await import('./shell/cib-copies.ts')).cibFileOfShell(shell);
+    shell.cibFile = (await import('./core/cib/shadow-copies.ts')).cibFileOfShell(shell);
   return SHELL_EXIT_OK;
 }
 
@@ -141,8 +142,8 @@ async function completeFromShell(
 ): Promise<ShellExitCode> {
   const chosen = await chooseCib(shell, cib);
   if (chosen !== SHELL_EXIT_OK) return chosen;
-  const { printCompletions } = await import('./completion/print-completions.ts');
-  return printCompletions(shell, line);
+  const { printCompletions } = await import('./core/completion/print.ts');
+  return printCompletions(shell, await loadRootLevel(), line);
 }
 
 /** Returns the user name, or the UID if the user has no name, as can happen in a container. */

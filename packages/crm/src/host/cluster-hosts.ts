@@ -6,8 +6,8 @@ import { readFile } from 'node:fs/promises';
 import { errorMessage, fail, ok, type Result, sameNodeName } from '@holdfast/base';
 import { findLocalConfNode, parseCorosyncConf } from '@holdfast/corosync-conf';
 import type { SshConnection } from '@holdfast/remote';
-import { corosyncConfShowCommand } from '../levels/corosync-file.ts';
-import type { CrmShell } from '../shell/shell.ts';
+import { corosyncConfShowCommand } from './corosync-file.ts';
+import type { CrmShell } from '../core/shell.ts';
 import { writeHostFile } from './replace-file.ts';
 import { runHostProgramWithInput } from './run-program.ts';
 

@@ -4,8 +4,7 @@
  */
 import { dirname, join } from 'node:path';
 import { fail, md5, ok, type Result } from '@holdfast/base';
-import { PACEMAKER_SECRETS } from '../moving-in/pacemaker-files.ts';
-import { callDaemonFromShell, type CrmShell } from '../shell/shell.ts';
+import { callDaemonFromShell, type CrmShell } from '../core/shell.ts';
 import {
   type ClusterHost,
   type ClusterHostAccess,
@@ -13,6 +12,8 @@ import {
   findClusterHosts,
   onClusterHosts,
 } from './cluster-hosts.ts';
+
+export const PACEMAKER_SECRETS = 'var/lib/pacemaker/lrm/secrets';
 
 const FILE_MODE = 0o600;
 

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fail, monotonicNow, ok, type Result } from '@holdfast/base';
 import { installedCommand } from '@holdfast/base/installation';
 import type { ClusterStatus } from '@holdfast/ipc';
-import { callDaemonFromShell, closeShell, type CrmShell } from '../shell/shell.ts';
+import { callDaemonFromShell, closeShell, type CrmShell } from '../core/shell.ts';
 import { changeBootUnit } from './boot-units.ts';
 import { runHostProgram } from './run-program.ts';
 

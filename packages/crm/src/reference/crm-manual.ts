@@ -1,9 +1,9 @@
 /** Generates the `crm` manual page from the command tables of all levels. */
 import { installedVersion } from '@holdfast/base/installation';
-import type { ShellCommand, ShellLevel } from '../levels/level.ts';
-import { NAVIGATION_HELP, shellArgumentRows, shellOptionRows } from '../shell/help.ts';
-import { loadRootLevel, SHELL_LEVELS } from '../shell/levels.ts';
-import { createCrmProgram } from '../shell/program.ts';
+import type { ShellCommand, ShellLevel } from '../core/level.ts';
+import { NAVIGATION_HELP, shellArgumentRows, shellOptionRows } from '../core/help.ts';
+import { loadRootLevel, SHELL_LEVELS } from '../commands/levels.ts';
+import { createCrmProgram } from '../core/global-options.ts';
 import { manualEntries, type ManualPage } from './manual-page.ts';
 
 type Part = ManualPage['parts'][number];

@@ -5,9 +5,9 @@
 import type { Prng } from '@holdfast/base';
 import { emptyCib, type XmlElement } from '@holdfast/cib';
 import { everyCrmObject, shellNormalForm } from '@holdfast/crm-language';
-import { discardDraft } from '#src/levels/configure-draft.js';
-import { loadShellLevel } from '#src/shell/levels.js';
-import { runCrmScript } from '#src/shell/run.js';
+import { discardDraft } from '#src/commands/configure/draft.js';
+import { configureLevel } from '#src/commands/configure/level.js';
+import { runCrmScript } from '#src/core/run.js';
 import { type InProcess, shellFor } from '../support/crm.js';
 import { type FakeDaemon, fakeDaemon } from '../support/fake-daemon.js';
 import { mutateText } from './mutate.js';
@@ -50,7 +50,7 @@ async function tryScript(
   daemon.cib = start;
   discardDraft(place.shell);
   Object.assign(said, { out: '', err: '' });
-  const level = await loadShellLevel('configure');
+  const level = configureLevel;
   if (level === undefined) throw new Error('there is no configure');
   const code = await runCrmScript(place, text, level);
   place.isOver = false;

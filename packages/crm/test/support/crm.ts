@@ -3,8 +3,9 @@ import { Readable } from 'node:stream';
 import { programPath } from '@holdfast/base/test/programs.js';
 import { type EndedProgram, runProgram } from '@holdfast/base/test/run-program.js';
 import { runCrm } from '#src/run-crm.js';
-import { openShellSession, runLine, runSingleCommand, type ShellSession } from '#src/shell/run.js';
-import { openShell, type ShellIo } from '#src/shell/shell.js';
+import { loadRootLevel } from '#src/commands/levels.js';
+import { openShellSession, runLine, runSingleCommand, type ShellSession } from '#src/core/run.js';
+import { openShell, type ShellIo } from '#src/core/shell.js';
 import type { FakeDaemon } from './fake-daemon.js';
 
 export const CRM_MAIN = programPath('crm');
@@ -80,7 +81,7 @@ export async function shellFor(
     },
     { socket: daemon.path, root, user: 'root', isForced, isJson: false },
   );
-  const place = await openShellSession(shell);
+  const place = openShellSession(shell, await loadRootLevel());
   return {
     place,
     said,

@@ -15,7 +15,7 @@ import {
   selectCrmObjects,
 } from '@holdfast/crm-language';
 import type { Test } from 'tap';
-import { filterText } from '#src/shell/programs.js';
+import { filterText } from '#src/core/external-programs.js';
 import { loadConfiguration } from '@holdfast/crm-language/test/support/configuration-lines.js';
 import { readGivenFile } from '@holdfast/crm-language/test/support/given-cibs.js';
 import { type InProcess, shellFor } from './crm.js';

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { ok } from '@holdfast/base';
 import { emptyCib, parseXml, type XmlElement } from '@holdfast/cib';
-import type { ShellIo } from '#src/shell/shell.js';
+import type { ShellIo } from '#src/core/shell.js';
 import type { Test } from 'tap';
 import { type InProcess, shellFor } from './crm.js';
 import { type FakeDaemon, fakeDaemon } from './fake-daemon.js';

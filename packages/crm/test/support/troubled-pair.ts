@@ -1,7 +1,7 @@
 /** Fake daemons for a two-node cluster in various failure states. */
 import { parseXml } from '@holdfast/cib';
 import type { ClusterStatus, FenceRecord, RefusalRecord } from '@holdfast/ipc';
-import type { CrmShell } from '#src/shell/shell.js';
+import type { CrmShell } from '#src/core/shell.js';
 import type { Test } from 'tap';
 import { shellFor } from './crm.js';
 import { fakeDaemon, type FakeDaemon } from './fake-daemon.js';

@@ -1,0 +1,157 @@
+/** Implements `cluster init qdevice`, which configures an arbitrator on all nodes or on none. */
+import { join } from 'node:path';
+import { fail, ok, type Result, sameNodeName } from '@holdfast/base';
+import { ARBITRATOR_CERTIFICATE_PATH } from '@holdfast/bootstrap';
+import { type ConfArbitrator, type CorosyncConf, setConfArbitrator } from '@holdfast/corosync-conf';
+import {
+  type ClusterHost,
+  type ClusterHostAccess,
+  findClusterHosts,
+  onClusterHosts,
+} from '../../../host/cluster-hosts.ts';
+import {
+  corosyncConfWriteCommand,
+  readOwnCorosyncConf,
+  readStartableConf,
+  reportUnstartableConf,
+  SHELL_EXIT_NO_INPUT,
+} from '../../../host/corosync-file.ts';
+import {
+  callDaemonFromShell,
+  type CrmShell,
+  reportShellDaemonFault,
+  reportShellError,
+  SHELL_EXIT_OK,
+  type ShellExitCode,
+} from '../../../core/shell.ts';
+import { fetchArbitratorCertificate } from './certificate.ts';
+import { clusterNameConflict, warnAboutArbitratorPlacement } from './checks.ts';
+import { readSameConf, writeConfOnNodes } from '../../corosync/distribute.ts';
+import { reportHostAnswers } from '../run-on-nodes.ts';
+
+const REACH_MS_MAX = 10_000;
+
+export async function setUpArbitrator(
+  shell: CrmShell,
+  arbitrator: ConfArbitrator,
+): Promise<ShellExitCode> {
+  const own = await readOwnCorosyncConf(shell);
+  if (!own.ok) return reportShellError(shell, own.fault, SHELL_EXIT_NO_INPUT);
+  const hosts = await findClusterHosts(shell);
+  if (!hosts.ok) return reportShellError(shell, hosts.fault);
+  const text = setConfArbitrator(own.value.text, arbitrator);
+  if (!text.ok) return reportShellError(shell, text.fault);
+  const changed = { path: own.value.path, text: text.value };
+  const conf = await readStartableConf(shell, changed);
+  if (!conf.ok) return reportUnstartableConf(shell, conf.fault);
+  const absence = await absenceOf(shell, hosts.value);
+  if (absence !== undefined) return reportShellError(shell, absence);
+  const ready = await onClusterHosts(shell, hosts.value, async (access, { isLocal }) => {
+    // An interrupted earlier run may have left some nodes with the old file and others with the new one.
+    const becomesSame = (there: string): boolean => {
+      const next = setConfArbitrator(there, arbitrator);
+      return next.ok && next.value === text.value;
+    };
+    const same = isLocal ? ok('') : await readSameConf(access, own.value, becomesSame);
+    return same.ok ? checkHostForArbitrator(access, conf.value) : same;
+  });
+  const unready = ready.filter(({ answer }) => !answer.ok);
+  if (unready.length > 0) {
+    reportHostAnswers(shell, unready, '');
+    return reportShellError(shell, 'nothing was changed');
+  }
+  const conflict = await nameConflictOf(shell, conf.value);
+  if (conflict !== undefined) return reportShellError(shell, `nothing was changed: ${conflict}`);
+  await warnAboutArbitratorPlacement(shell, conf.value);
+  const given = await shareCertificate(shell, hosts.value, conf.value);
+  if (given !== SHELL_EXIT_OK) return given;
+  const written = await corosyncConfWriteCommand(shell, own.value, text.value, '');
+  if (written !== SHELL_EXIT_OK) return written;
+  const shared = await writeConfOnNodes(shell, hosts.value, changed, '');
+  return shared === SHELL_EXIT_OK ? takeOver(shell, arbitrator.host) : shared;
+}
+
+/**
+ * Returns an error if another cluster with this name uses the arbitrator. The check is skipped if this cluster
+ * already has an arbitrator, because the nodes listed there may be its own.
+ */
+async function nameConflictOf(shell: CrmShell, conf: CorosyncConf): Promise<string | undefined> {
+  const status = await callDaemonFromShell(shell, 'cluster.status', {});
+  const device = status.ok ? status.value.quorum.device : null;
+  if (device !== null) return undefined;
+  return clusterNameConflict(shell, conf, 'rename this cluster first (crm cluster rename NAME)');
+}
+
+/** Returns an error that names the absent nodes, or undefined if all nodes are members. */
+async function absenceOf(
+  shell: CrmShell,
+  hosts: readonly ClusterHost[],
+): Promise<string | undefined> {
+  const status = await callDaemonFromShell(shell, 'cluster.status', {});
+  if (!status.ok) return status.fault.message;
+  const { members } = status.value.ring;
+  const absent = hosts.filter(({ name }) => !members.some((each) => sameNodeName(each, name)));
+  if (absent.length === 0) return undefined;
+  const names = absent.map(({ name }) => name).join(' and ');
+  return `start ${names} first: the other nodes would lose quorum until the arbitrator responds`;
+}
+
+/** Checks that a host can reach the configured arbitrator and has the programs that the heuristics run. */
+export async function checkHostForArbitrator(
+  access: Pick<ClusterHostAccess, 'run'>,
+  { quorum }: CorosyncConf,
+): Promise<Result<undefined, string>> {
+  const { net, heuristics } = quorum.device ?? {};
+  if (net?.host === undefined) return ok(undefined);
+  const succeeds = async (...words: readonly string[]): Promise<boolean> => {
+    const ran = await access.run(words, { timeoutMs: REACH_MS_MAX });
+    return ran.ok && ran.value.code === 0;
+  };
+  const { host, port } = net;
+  if (!(await succeeds('bash', '-c', 'exec 3<>"/dev/tcp/$1/$2"', 'bash', host, String(port))))
+    return fail(`cannot connect to ${host}, port ${port}; is "holdfast arbiter" running there?`);
+  for (const { words } of heuristics?.commands ?? []) {
+    const [program = ''] = words;
+    if (!(await succeeds('sh', '-c', '[ -f "$1" ] && [ -x "$1" ]', 'sh', program)))
+      return fail(
+        `heuristics program ${program} is missing or not executable; install it or specify another`,
+      );
+  }
+  return ok(undefined);
+}
+
+/** Fetches the certificate for the configured cluster and arbitrator, or returns undefined if none is needed. */
+export async function certificateForArbitrator(
+  shell: CrmShell,
+  { quorum, totem }: CorosyncConf,
+): Promise<Result<string | undefined, string>> {
+  const net = quorum.device?.net;
+  if (net?.host === undefined || net.tls === 'off') return ok(undefined);
+  return fetchArbitratorCertificate(shell, net.host, totem.clusterName ?? '');
+}
+
+async function shareCertificate(
+  shell: CrmShell,
+  hosts: readonly ClusterHost[],
+  conf: CorosyncConf,
+): Promise<ShellExitCode> {
+  const pem = await certificateForArbitrator(shell, conf);
+  if (!pem.ok) return reportShellError(shell, `nothing was changed: ${pem.fault}`);
+  const text = pem.value;
+  if (text === undefined) return SHELL_EXIT_OK;
+  const path = join(shell.options.root, ARBITRATOR_CERTIFICATE_PATH);
+  const answers = await onClusterHosts(shell, hosts, (access) =>
+    access.writeFile(path, text, 0o600),
+  );
+  return reportHostAnswers(shell, answers, `wrote ${path}`);
+}
+
+async function takeOver(shell: CrmShell, host: string): Promise<ShellExitCode> {
+  const { user } = shell.options;
+  const answer = await callDaemonFromShell(shell, 'corosync.reload', { dry: false, user });
+  if (!answer.ok) return reportShellDaemonFault(shell, answer.fault);
+  shell.io.out(
+    `All nodes now use the arbitrator ${host}; check its vote with crm corosync status qdevice.\n`,
+  );
+  return SHELL_EXIT_OK;
+}

@@ -1,0 +1,109 @@
+/** Implements `cluster health`, which queries every node over ssh and compares the responses. */
+import { hostname } from 'node:os';
+import { fail, ok, type Result } from '@holdfast/base';
+import { readConfiguration } from '@holdfast/cib';
+import {
+  type ClusterHost,
+  type ClusterHostAccess,
+  crmOnHost,
+  findClusterHosts,
+  onClusterHosts,
+} from '../../../host/cluster-hosts.ts';
+import { fetchCib } from '../../../core/cib/change.ts';
+import {
+  callDaemonFromShell,
+  type CrmShell,
+  SHELL_EXIT_FAILED,
+  SHELL_EXIT_OK,
+  type ShellExitCode,
+} from '../../../core/shell.ts';
+import { collectHealthFacts, type NodeHealthFacts } from './facts.ts';
+import { findHealthProblems, type HealthFinding } from './findings.ts';
+
+type Asked = { readonly facts: NodeHealthFacts; readonly offsetMs: number };
+
+/** Runs the health check. If `isLocal` is set, only this node is checked. */
+export async function checkClusterHealth(
+  shell: CrmShell,
+  { isJson, isLocal }: { readonly isJson: boolean; readonly isLocal: boolean },
+): Promise<ShellExitCode> {
+  const hosts = await findClusterHosts(shell);
+  const all = hosts.ok ? hosts.value : [];
+  const self = all.find((host) => host.isLocal)?.name ?? hostname();
+  const own = await collectHealthFacts(shell, self);
+  const others = isLocal ? [] : all.filter((host) => !host.isLocal);
+  const answers = await onClusterHosts(shell, others, (access, host) =>
+    askNode(shell, access, host),
+  );
+  const asked = answers.flatMap(({ answer }) => (answer.ok ? [answer.value] : []));
+  const nodes = [own, ...asked.map(({ facts }) => facts)];
+  const fencing = await callDaemonFromShell(shell, 'fence.status', {});
+  const cib = await fetchCib(shell);
+  const status = await callDaemonFromShell(shell, 'cluster.status', {});
+  const findings: readonly HealthFinding[] = [
+    ...(hosts.ok ? [] : [{ severity: 'error', text: hosts.fault } as const]),
+    ...answers.flatMap(({ host, answer }): readonly HealthFinding[] =>
+      answer.ok
+        ? []
+        : [{ severity: 'warning', node: host.name, text: `could not be queried: ${answer.fault}` }],
+    ),
+    ...findHealthProblems({
+      nodes,
+      clockOffsetsMs: Object.fromEntries(
+        asked.map(({ facts, offsetMs }) => [facts.node, offsetMs]),
+      ),
+      fencing: fencing.ok ? fencing.value : undefined,
+      configuration: cib.ok ? readConfiguration(cib.value.cib).configuration : undefined,
+      status: status.ok ? status.value : undefined,
+      nowMs: shell.io.now(),
+    }),
+  ];
+  if (isJson || shell.options.isJson)
+    shell.io.out(`${JSON.stringify({ findings, nodes }, undefined, 2)}\n`);
+  else shell.io.out(healthText(findings, nodes));
+  const isWell = findings.every(({ severity }) => severity === 'note');
+  return isWell ? SHELL_EXIT_OK : SHELL_EXIT_FAILED;
+}
+
+/**
+ * Queries a node's health data. Its clock was read at some point between the request and the response, so only an
+ * offset outside that interval counts.
+ */
+async function askNode(
+  shell: CrmShell,
+  access: ClusterHostAccess,
+  { name }: ClusterHost,
+): Promise<Result<Asked, string>> {
+  const { root } = shell.options;
+  const words = crmOnHost(['--root', root, '--json', 'cluster', 'health', '--local']);
+  const askedAt = shell.io.now();
+  const end = await access.run(words);
+  const answeredAt = shell.io.now();
+  if (!end.ok) return end;
+  try {
+    const answer = JSON.parse(end.value.stdout.toString('utf8')) as {
+      readonly nodes: readonly NodeHealthFacts[];
+    };
+    const [facts] = answer.nodes;
+    if (facts === undefined) return fail('the node returned no health data');
+    const ahead = Math.max(0, facts.nowMs - answeredAt);
+    return ok({
+      facts: { ...facts, node: name },
+      offsetMs: ahead || -Math.max(0, askedAt - facts.nowMs),
+    });
+  } catch {
+    return fail(
+      `crm on that node returned no valid result (${end.value.stderr.trim().split('\n')[0] ?? ''})`,
+    );
+  }
+}
+
+function healthText(findings: readonly HealthFinding[], nodes: readonly NodeHealthFacts[]): string {
+  const lines = findings.map(({ severity, node, text }) => {
+    const where = node === undefined ? '' : `${node}: `;
+    return `${severity.toUpperCase()}: ${where}${text}\n`;
+  });
+  const isWell = findings.every(({ severity }) => severity === 'note');
+  const names = nodes.map(({ node }) => node).join(', ');
+  return `${lines.join('')}${isWell ? `No problems found on ${names}.\n` : ''}`;
+}

@@ -1,0 +1,68 @@
+/** The `cluster` level: membership, votes, and starting and stopping nodes. */
+import type { ClusterStatus } from '@holdfast/ipc';
+import {
+  callDaemonFromShell,
+  SHELL_EXIT_OK,
+  type ShellExitCode,
+  reportShellDaemonFault,
+  type CrmShell,
+} from '../../core/shell.ts';
+import { clusterAdmitCommand } from './setup/admit-command.ts';
+import { clusterInitCommand } from './setup/init-command.ts';
+import { clusterInviteCommand } from './setup/invite-command.ts';
+import { clusterJoinCommand } from './setup/join-command.ts';
+import { CLUSTER_SERVICE_COMMANDS } from './service.ts';
+import { CLUSTER_TOOL_COMMANDS } from './all-node-commands.ts';
+import { defineShellCommand, JSON_OPTION, type ShellLevel } from '../../core/level.ts';
+import { quorumLines } from '../quorum/text.ts';
+
+export const clusterLevel: ShellLevel = {
+  name: 'cluster',
+  commands: [
+    defineShellCommand({
+      names: 'status',
+      help: 'Show the cluster membership and quorum.',
+      options: [JSON_OPTION],
+      run: (shell, { json }) => showClusterStatus(shell, json),
+    }),
+    ...CLUSTER_SERVICE_COMMANDS,
+    clusterInitCommand,
+    ...CLUSTER_TOOL_COMMANDS,
+    clusterJoinCommand,
+    clusterInviteCommand,
+    clusterAdmitCommand,
+  ],
+};
+
+export async function showClusterStatus(shell: CrmShell, isJson: boolean): Promise<ShellExitCode> {
+  const answer = await callDaemonFromShell(shell, 'cluster.status', {});
+  if (!answer.ok) return reportShellDaemonFault(shell, answer.fault);
+  shell.io.out(
+    isJson ? `${JSON.stringify(answer.value, undefined, 2)}\n` : clusterText(answer.value),
+  );
+  return SHELL_EXIT_OK;
+}
+
+function clusterText(status: ClusterStatus): string {
+  const { cluster: name, node, nodeId, dc, controller, warnings } = status;
+  return joinShellLines([
+    `Cluster:          ${name}`,
+    `This node:        ${node} (${nodeId})`,
+    `DC:               ${dc ?? 'none'} (${controller})`,
+    ...ringLines(status),
+    ...quorumLines(status),
+    ...warnings.map((warning) => `WARNING: ${warning}`),
+  ]);
+}
+
+/** Returns the status lines for the ring's ID, state and members. */
+export function ringLines({ ring }: ClusterStatus): readonly string[] {
+  return [
+    `Ring:             ${ring.id} ${ring.state}`,
+    `Members:          ${ring.members.join(' ')}`,
+  ];
+}
+
+export function joinShellLines(each: readonly string[]): string {
+  return `${each.join('\n')}\n`;
+}

@@ -1,0 +1,56 @@
+/** Finds SBD's configuration file on a Pacemaker host. */
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { errorMessage, fail, ok, type Result } from '@holdfast/base';
+import { clusterOption, type Configuration } from '@holdfast/cib';
+import { isSbdFenceDevice, readFencingConfig } from '@holdfast/fencing';
+import { enabledBootUnits } from '../../../host/boot-units.ts';
+
+/** The locations on Debian, and on SUSE and Red Hat. */
+const PLACES = ['etc/default/sbd', 'etc/sysconfig/sbd'];
+
+export type PacemakerSbdFile = { readonly path: string; readonly content: Uint8Array };
+
+/**
+ * Returns SBD's configuration file, or undefined if the cluster does not use SBD. The file alone does not indicate
+ * use, because the sbd package always installs it.
+ */
+export async function readPacemakerSbdFile(
+  root: string,
+  configuration: Configuration,
+): Promise<Result<PacemakerSbdFile | undefined, string>> {
+  const reason = await whySbdIsInUse(root, configuration);
+  if (reason === undefined) return ok(undefined);
+  const paths = PLACES.map((place) => join(root, place));
+  const found: { path: string; content: Buffer }[] = [];
+  for (const path of paths) {
+    try {
+      found.push({ path, content: await readFile(path) });
+    } catch (cause) {
+      const isAbsent = cause instanceof Error && 'code' in cause && cause.code === 'ENOENT';
+      if (!isAbsent) return fail(`${path} cannot be read: ${errorMessage(cause)}`);
+    }
+  }
+  const [first, second] = found;
+  if (first === undefined)
+    return fail(
+      `this cluster uses SBD (${reason}), but neither ${paths.join(' nor ')} exists; copy the file from another node`,
+    );
+  return second === undefined || second.content.equals(first.content)
+    ? ok(first)
+    : fail(`${paths.join(' and ')} differ; move away the one that sbd.service does not use`);
+}
+
+async function whySbdIsInUse(
+  root: string,
+  configuration: Configuration,
+): Promise<string | undefined> {
+  if (clusterOption(configuration, 'have-watchdog')) return 'have-watchdog is true';
+  const device = readFencingConfig(configuration).devices.find(isSbdFenceDevice);
+  if (device !== undefined && clusterOption(configuration, 'stonith-enabled'))
+    return `fence device ${device.id}`;
+  if (clusterOption(configuration, 'stonith-watchdog-timeout') !== 0)
+    return 'stonith-watchdog-timeout is set';
+  const units = await enabledBootUnits(root, ['sbd.service']);
+  return units.length > 0 ? 'sbd.service is enabled' : undefined;
+}

@@ -1,0 +1,130 @@
+/**
+ * Switches a stopped host from Pacemaker to Holdfast without changing Pacemaker's own files. Every step is
+ * idempotent, so an interrupted migration resumes when the command is repeated.
+ */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { fail, ok, type Result } from '@holdfast/base';
+import { encodeCibFile } from '@holdfast/cib';
+import { changeBootUnit, enabledBootUnits } from '../../../host/boot-units.ts';
+import { corosyncConfMode } from '../../../host/cluster-key.ts';
+import { writeHostFile } from '../../../host/replace-file.ts';
+import { runHostProgram } from '../../../host/run-program.ts';
+import type { PacemakerCluster } from './pacemaker-files.ts';
+import {
+  hostFileDigest,
+  type PacemakerMoveRecord,
+  readPacemakerMoveRecord,
+  writePacemakerMoveRecord,
+} from './record.ts';
+
+export const HOLDFAST_UNIT = 'holdfast.service';
+/** Listed in the order in which they are disabled. */
+const PACEMAKER_UNITS = [
+  'pacemaker.service',
+  'corosync-qdevice.service',
+  'corosync.service',
+  'sbd.service',
+];
+/** Packaged script that selects who provides `crm` and the related commands. */
+const COMMANDS = 'usr/lib/holdfast/commands';
+
+type NewFile = {
+  readonly path: string;
+  readonly content: string | Uint8Array;
+  readonly mode: number;
+};
+
+/** Returns the files that Holdfast reads at startup, generated from Pacemaker's. */
+export function holdfastFilesFor(cluster: PacemakerCluster): readonly NewFile[] {
+  const { confText, conf, cib, key } = cluster;
+  const sbd = cluster.sbd?.content;
+  return [
+    { path: 'etc/holdfast/corosync.conf', content: confText, mode: corosyncConfMode(conf) },
+    ...(key === undefined ? [] : [{ path: 'etc/holdfast/authkey', content: key, mode: 0o400 }]),
+    ...(sbd === undefined ? [] : [{ path: 'etc/holdfast/sbd', content: sbd, mode: 0o644 }]),
+    {
+      path: 'var/lib/holdfast/cib.xml',
+      content: encodeCibFile({ root: cib, term: 0 }),
+      mode: 0o600,
+    },
+  ];
+}
+
+/** Performs the switch. Returns one message per step, or an error. */
+export async function switchToHoldfast(
+  root: string,
+  cluster: PacemakerCluster,
+  at: string,
+): Promise<Result<readonly string[], string>> {
+  const before = await readPacemakerMoveRecord(root);
+  if (before?.isDone === true)
+    return fail(`this host was already switched over at ${before.at}; start Holdfast`);
+  const files = holdfastFilesFor(cluster);
+  const ours = new Set(before?.files.map(({ path }) => path));
+  const foreign = files.find(({ path }) => !ours.has(path) && existsSync(join(root, path)));
+  if (foreign !== undefined) {
+    const path = join(root, foreign.path);
+    return fail(
+      `${path} already exists, so Holdfast is already configured on this host; move the file away first`,
+    );
+  }
+  const units = before?.units ?? (await enabledBootUnits(root, PACEMAKER_UNITS));
+  const record: PacemakerMoveRecord = {
+    at,
+    units,
+    files: files.map(({ path, content }) => ({ path, sha256: hostFileDigest(content) })),
+    isDone: false,
+  };
+  await writePacemakerMoveRecord(root, record);
+  for (const { path, content, mode } of files)
+    await writeHostFile(join(root, path), content, { mode });
+  // The two stacks must never be enabled at boot at the same time, even briefly.
+  const disabled = await switchBootUnits(root, units, 'disable');
+  const left = await enabledBootUnits(root, units);
+  if (left.length > 0)
+    return fail(
+      `Holdfast was not enabled because Pacemaker would still start at boot: ${disabled.join('; ')}. Disable ${left.join(', ')} manually, then repeat the command`,
+    );
+  const said = [
+    ...files.map(({ path }) => `wrote ${join(root, path)}`),
+    ...disabled,
+    ...(await switchBootUnits(root, [HOLDFAST_UNIT], 'enable')),
+    ...(await switchPacemakerCommands(root, 'divert')),
+  ];
+  await writePacemakerMoveRecord(root, { ...record, isDone: true });
+  return ok(said);
+}
+
+export async function switchBootUnits(
+  root: string,
+  units: readonly string[],
+  to: 'enable' | 'disable',
+): Promise<readonly string[]> {
+  const said: string[] = [];
+  for (const unit of units) {
+    const fault = await changeBootUnit(root, unit, to);
+    const how = to === 'enable' ? 'starts at boot' : 'no longer starts at boot';
+    said.push(fault === undefined ? `${unit} ${how}` : `${unit} could not be ${to}d: ${fault}`);
+  }
+  return said;
+}
+
+/**
+ * If Holdfast was installed from a package, points `crm` and the related commands to Holdfast, or back to crmsh and
+ * Pacemaker.
+ */
+export async function switchPacemakerCommands(
+  root: string,
+  to: 'divert' | 'restore',
+): Promise<readonly string[]> {
+  const program = join(root, COMMANDS);
+  if (!existsSync(program)) return [];
+  const { code, stderr } = await runHostProgram(program, [to]);
+  const whose = to === 'divert' ? "Holdfast's" : "Pacemaker's again";
+  return [
+    code === 0
+      ? `crm, crm_mon and the other commands in /usr/sbin are ${whose}`
+      : `${program} ${to} failed: ${stderr.trim()}`,
+  ];
+}

@@ -1,0 +1,97 @@
+/** Defines `cluster start`, `stop`, `restart`, `enable` and `disable`, which control this node's daemon. */
+import { setDaemonAtBoot, startDaemonOfHost, awaitDaemonEnd } from '../../host/service.ts';
+import { readSetupRecord } from './setup/record.ts';
+import {
+  askConfirmation,
+  callDaemonFromShell,
+  type CrmShell,
+  printShellInfo,
+  reportShellDaemonFault,
+  reportShellError,
+  SHELL_EXIT_INTERRUPTED,
+  SHELL_EXIT_OK,
+  SHELL_EXIT_UNSAFE,
+  type ShellExitCode,
+} from '../../core/shell.ts';
+import { defineShellCommand, type ShellCommand } from '../../core/level.ts';
+import { watchStopFromShell } from './stop-progress.ts';
+
+export const CLUSTER_SERVICE_COMMANDS: readonly ShellCommand[] = [
+  defineShellCommand({
+    names: 'start',
+    help: 'Start the daemon on this node.',
+    run: start,
+  }),
+  defineShellCommand({
+    names: 'stop',
+    help: 'Stop all resources on this node and leave the cluster.',
+    details: `Resources move to other nodes first. The command reports what it is waiting for, and returns when this node has left. Ctrl-C stops waiting but does not cancel the shutdown. On a terminal, the command asks for confirmation unless crm is run with --force.`,
+    run: stop,
+  }),
+  defineShellCommand({
+    names: 'restart',
+    help: 'Stop all resources on this node, leave the cluster, and rejoin.',
+    run: async (shell) => {
+      const stopped = await stop(shell);
+      return stopped === SHELL_EXIT_OK ? start(shell) : stopped;
+    },
+  }),
+  defineShellCommand({
+    names: 'enable',
+    help: 'Start the cluster on this node at boot.',
+    run: (shell) => atBoot(shell, true),
+  }),
+  defineShellCommand({
+    names: 'disable',
+    help: 'Do not start the cluster on this node at boot; use crm cluster start instead.',
+    run: (shell) => atBoot(shell, false),
+  }),
+];
+
+async function start(shell: CrmShell): Promise<ShellExitCode> {
+  const { root } = shell.options;
+  const node = root === '/' ? undefined : readSetupRecord(shell)?.node;
+  const started = await startDaemonOfHost(shell, node);
+  if (!started.ok) return reportShellError(shell, started.fault);
+  const { node: name, quorum } = started.value;
+  const waiting =
+    quorum.waitingFor.length === 0 ? '' : `; it is waiting for ${quorum.waitingFor.join(', ')}`;
+  printShellInfo(shell, `holdfastd is running on ${name}${waiting}`);
+  return SHELL_EXIT_OK;
+}
+
+/** Stops the node and reports what it is waiting for. The shutdown continues even if this command is interrupted. */
+async function stop(shell: CrmShell): Promise<ShellExitCode> {
+  if (
+    shell.io.confirm !== undefined &&
+    !(await askConfirmation(shell, 'Stop all resources on this node and leave the cluster?'))
+  ) {
+    return reportShellError(shell, 'nothing was stopped', SHELL_EXIT_UNSAFE);
+  }
+  const stopped = callDaemonFromShell(shell, 'cluster.stop', { user: shell.options.user });
+  const answer = await watchStopFromShell(shell, stopped);
+  if (answer === 'interrupted') {
+    printShellInfo(
+      shell,
+      'the shutdown continues; run crm cluster stop again to see what it is waiting for',
+    );
+    return SHELL_EXIT_INTERRUPTED;
+  }
+  if (!answer.ok) return reportShellDaemonFault(shell, answer.fault);
+  const ended = await awaitDaemonEnd(shell);
+  if (!ended.ok) return reportShellError(shell, ended.fault);
+  printShellInfo(shell, answer.value.outcome);
+  return SHELL_EXIT_OK;
+}
+
+async function atBoot(shell: CrmShell, isStarted: boolean): Promise<ShellExitCode> {
+  const done = await setDaemonAtBoot(shell.options.root, isStarted);
+  if (!done.ok) return reportShellError(shell, done.fault);
+  printShellInfo(
+    shell,
+    isStarted
+      ? 'this node will join its cluster at boot'
+      : 'this node will not join its cluster at boot',
+  );
+  return SHELL_EXIT_OK;
+}

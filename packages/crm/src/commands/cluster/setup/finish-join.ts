@@ -1,0 +1,98 @@
+/** The last steps after a host has joined: configures its fence device and reports the remaining risks. */
+import { ok, sameNodeName } from '@holdfast/base';
+import {
+  type FenceKind,
+  fenceKindCaveat,
+  fenceKindNamed,
+  type SetupAnswers,
+  type SetupRecord,
+} from '@holdfast/bootstrap';
+import { catchHostFault } from '../../../host/system-errors.ts';
+import {
+  type CrmShell,
+  printShellInfo,
+  reportShellError,
+  SHELL_EXIT_OK,
+  type ShellExitCode,
+} from '../../../core/shell.ts';
+import type { AdmissionAnswers } from './admission.ts';
+import { configureFencing, drillFencing, fencingDangers } from './fence-device.ts';
+import { writeSetupRecord } from './record.ts';
+
+/** Only a node's own setup writes this file, so on existing nodes it must be copied manually. */
+const WATCHDOG_THERE =
+  'copy /etc/holdfast/sbd from this host to each of those nodes, then run crm cluster restart on them';
+
+export type JoinedNode = {
+  readonly cluster: AdmissionAnswers['look'];
+  readonly node: string;
+  readonly answers: SetupAnswers;
+  /** The kind of fencing, or undefined if the host replaces a node that already has a device. */
+  readonly kind: FenceKind | undefined;
+  readonly members: readonly string[];
+  readonly record: SetupRecord;
+};
+
+/**
+ * Configures this host's fence device, then tests the fencing paths. A join that is interrupted before the device is
+ * configured remains incomplete.
+ */
+export async function finishJoin(
+  shell: CrmShell,
+  { cluster, node, answers, kind, members, record }: JoinedNode,
+): Promise<ShellExitCode> {
+  const others = cluster.nodes.flatMap(({ name }) => (sameNodeName(name, node) ? [] : [name]));
+  const fenced =
+    kind === undefined
+      ? SHELL_EXIT_OK
+      : await configureFencing(shell, { kind, node, answers, others });
+  const written = await catchHostFault(async () => {
+    await writeSetupRecord(shell, { ...record, isComplete: true });
+    return ok(undefined);
+  });
+  if (!written.ok) return reportShellError(shell, written.fault);
+  if (fenced !== SHELL_EXIT_OK)
+    return reportShellError(
+      shell,
+      `${node} has no fence device yet, so its resources cannot be recovered if it is lost (crm configure primitive fence-${node} stonith:…)`,
+    );
+  // A replacement node inherits the old node's device.
+  const there = fenceKindNamed(cluster.known['fence']);
+  const way = kind ?? there;
+  const drilled = way?.isProvable === false ? SHELL_EXIT_OK : await drillFencing(shell, members);
+  const dangers = [
+    ...describeFenceKind(way, cluster, others),
+    // Purely manual fencing needs no delays.
+    ...([way, there].every((each) => each?.isProvable === false)
+      ? []
+      : await fencingDangers(shell)),
+  ];
+  if (dangers.length > 0)
+    shell.io.out(`\nRemaining risks:\n${dangers.map((each) => `  * ${each}\n`).join('')}`);
+  shell.io.out(`
+To create a first service and check its status:
+
+    crm configure primitive shop ocf:holdfast:service params command="/usr/bin/sleep infinity" op monitor interval=10s
+    crm status
+`);
+  if (drilled !== SHELL_EXIT_OK)
+    printShellInfo(shell, `fix the device (crm configure show), then run: crm fence drill ${node}`);
+  return drilled;
+}
+
+/** Returns the remaining risks of this fencing method. */
+function describeFenceKind(
+  way: FenceKind | undefined,
+  { needsWatchdog, hasArbitrator = false }: JoinedNode['cluster'],
+  others: readonly string[],
+): readonly string[] {
+  if (way === undefined) return [];
+  const isNewNeed = way.needsWatchdog && needsWatchdog === false;
+  const caveat = fenceKindCaveat(way, hasArbitrator);
+  return [
+    ...(caveat === undefined ? [] : [caveat]),
+    ...(isNewNeed
+      ? [`${others.join(' and ')} cannot be fenced with this method yet: ${WATCHDOG_THERE}`]
+      : []),
+  ];
+}

@@ -1,0 +1,48 @@
+/** Sets up the arbitrator for a cluster that is created with one. */
+import { fail, ok, type Result } from '@holdfast/base';
+import {
+  ARBITRATOR_CERTIFICATE_PATH,
+  CLUSTER_CONF_PATH,
+  type NewNodeInput,
+  NO_ARBITRATOR,
+  type SetupAnswers,
+} from '@holdfast/bootstrap';
+import { type ConfArbitrator, setConfArbitrator } from '@holdfast/corosync-conf';
+import { certificateForArbitrator, checkHostForArbitrator } from '../arbitrator/configure.ts';
+import { clusterNameConflict, warnAboutArbitratorPlacement } from '../arbitrator/checks.ts';
+import { THIS_HOST } from '../../../host/cluster-hosts.ts';
+import { readStartableConf } from '../../../host/corosync-file.ts';
+import type { CrmShell } from '../../../core/shell.ts';
+
+export function withArbitratorAnswer(given: SetupAnswers, host: string | undefined): SetupAnswers {
+  return host === undefined ? given : { ...given, 'qnetd-hostname': host };
+}
+
+/**
+ * Checks that the arbitrator responds, and returns the first node's files with the arbitrator added. Writes nothing.
+ */
+export async function planFirstArbitrator(
+  shell: CrmShell,
+  { conf, isRepeated }: { readonly conf: string; readonly isRepeated: boolean },
+  answers: SetupAnswers,
+  options: Omit<ConfArbitrator, 'host'>,
+): Promise<Result<Pick<NewNodeInput, 'conf' | 'certificates'>, readonly string[]>> {
+  const host = answers['qnetd-hostname'] ?? NO_ARBITRATOR;
+  if (host === NO_ARBITRATOR) return ok({ conf });
+  const text = setConfArbitrator(conf, { ...options, host });
+  if (!text.ok) return fail([text.fault]);
+  const read = await readStartableConf(shell, { path: CLUSTER_CONF_PATH, text: text.value });
+  if (!read.ok) return read;
+  const ready = await checkHostForArbitrator(THIS_HOST, read.value);
+  if (!ready.ok) return fail([ready.fault]);
+  // After an interrupted setup, this node itself may be connected.
+  const fix = 'choose another --name, or omit it to get a unique one';
+  const conflict = isRepeated ? undefined : await clusterNameConflict(shell, read.value, fix);
+  if (conflict !== undefined) return fail([conflict]);
+  await warnAboutArbitratorPlacement(shell, read.value);
+  const pem = await certificateForArbitrator(shell, read.value);
+  if (!pem.ok) return fail([pem.fault]);
+  const path = ARBITRATOR_CERTIFICATE_PATH;
+  const certificates = pem.value === undefined ? [] : [{ path, content: Buffer.from(pem.value) }];
+  return ok({ conf: text.value, certificates });
+}

@@ -1,0 +1,253 @@
+/** `crm cluster init`: turns a host into a one-node cluster. */
+import { randomBytes } from 'node:crypto';
+import { hostname } from 'node:os';
+import { fail, monotonicNow, ok, type Result } from '@holdfast/base';
+import {
+  CLUSTER_CONF_PATH,
+  type FenceKind,
+  fenceKindCaveat,
+  fenceKindNamed,
+  firstNodeConf,
+  firstNodeQuestions,
+  newNodeSteps,
+  NO_ARBITRATOR,
+  type SetupAnswers,
+  type SetupRecord,
+  type SetupStep,
+} from '@holdfast/bootstrap';
+import { type ConfArbitrator, parseCorosyncConf } from '@holdfast/corosync-conf';
+import {
+  callDaemonFromShell,
+  type CrmShell,
+  printShellInfo,
+  reportShellError,
+  SHELL_EXIT_OK,
+  SHELL_EXIT_UNSAFE,
+  type ShellExitCode,
+} from '../../../core/shell.ts';
+import { catchHostFault } from '../../../host/system-errors.ts';
+import { askSetupQuestions } from './questions.ts';
+import { carryOutSetup, foreignSetupFiles } from './run-steps.ts';
+import {
+  clusterConfNodes,
+  interruptedSetupRecord,
+  obstacleToSetup,
+  readSetupConf,
+  readSetupRecord,
+  writeSetupRecord,
+} from './record.ts';
+import { runSetupUndo } from './rollback.ts';
+import { configureFencing } from './fence-device.ts';
+import { planFirstArbitrator, withArbitratorAnswer } from './first-arbitrator.ts';
+import { checkSetupPreconditions, findNodeWatchdog, firewallHint, hostAddresses } from './host.ts';
+import { awaitMembers } from './membership.ts';
+import {
+  givenSetupAnswers,
+  type NodeOptionsInput,
+  reportSetupFaults,
+  setupNodeName,
+} from './options.ts';
+
+const READY_MS_MAX = 30_000;
+
+type FirstNodeInput = NodeOptionsInput & {
+  readonly name: string | undefined;
+  readonly force: boolean;
+  readonly qnetdHostname: string | undefined;
+  readonly arbitrator: Omit<ConfArbitrator, 'host'>;
+};
+
+type FirstNodePlan = {
+  readonly node: string;
+  readonly answers: SetupAnswers;
+  readonly kind: FenceKind;
+  readonly steps: readonly SetupStep[];
+  readonly begun: SetupRecord;
+};
+
+export async function setUpFirstNode(
+  shell: CrmShell,
+  input: FirstNodeInput,
+): Promise<ShellExitCode> {
+  const obstacle = checkSetupPreconditions(shell);
+  if (obstacle !== undefined) return reportShellError(shell, obstacle, SHELL_EXIT_UNSAFE);
+  const running = await callDaemonFromShell(shell, 'cluster.status', {});
+  if (running.ok && interruptedSetupRecord(shell) === undefined) {
+    const { node, cluster } = running.value;
+    const text = `${node} is already in cluster ${cluster}; to undo this, run crm cluster init --undo`;
+    printShellInfo(shell, text);
+    if (input.qnetdHostname !== undefined && running.value.quorum.device === null)
+      return reportShellError(
+        shell,
+        `the cluster has no arbitrator; add one with crm cluster init qdevice --qnetd-hostname ${input.qnetdHostname}`,
+      );
+    return SHELL_EXIT_OK;
+  }
+  const plan = await planFirstNode(shell, input);
+  if (!plan.ok) return reportSetupFaults(shell, plan.fault);
+  const { node, steps, begun } = plan.value;
+  const foreign = foreignSetupFiles(shell, steps, begun);
+  if (foreign.length > 0 && !input.force && !shell.options.isForced) {
+    const text = `this host has files of another cluster: ${foreign.join(', ')}; run crm cluster start to keep using that cluster, or use --force to move the files aside and create a new one`;
+    return reportShellError(shell, text, SHELL_EXIT_UNSAFE);
+  }
+  const beganAt = monotonicNow();
+  shell.io.out(`Setting up ${node} …\n`);
+  const done = await catchHostFault(() => carryOutFirstNode(shell, plan.value));
+  if (!done.ok) {
+    const text = `${done.fault}. Completed steps are kept: repeat the command to continue, or roll back with crm cluster init --undo`;
+    return reportShellError(shell, text);
+  }
+  const seconds = ((monotonicNow() - beganAt) / 1000).toFixed(1);
+  shell.io.out(
+    `${node} is the first node of an encrypted cluster, on ${ringAddresses(plan.value.answers).join(' and ')} (${seconds} s).\n`,
+  );
+  tellNextSteps(shell, plan.value);
+  return SHELL_EXIT_OK;
+}
+
+async function planFirstNode(
+  shell: CrmShell,
+  input: FirstNodeInput,
+): Promise<Result<FirstNodePlan, readonly string[]>> {
+  const record = interruptedSetupRecord(shell);
+  const named = firstNodeName(input, record);
+  if (!named.ok) return fail([named.fault]);
+  const node = named.value;
+  const obstacle = obstacleToSetup(record, { command: 'init', node });
+  if (obstacle !== undefined) return fail([obstacle]);
+  const given = await givenSetupAnswers(shell, input);
+  if (!given.ok) return given;
+  const host = hostAddresses();
+  const asked = await askSetupQuestions(
+    shell,
+    (known) => firstNodeQuestions(host, node, known),
+    withArbitratorAnswer(given.value, input.qnetdHostname),
+  );
+  if (!asked.ok) return asked;
+  const answers = asked.value;
+  const kind = fenceKindNamed(answers['fence']);
+  if (kind === undefined) return fail(['unknown fencing method']);
+  const watchdog = await findNodeWatchdog(shell, kind, answers);
+  if (!watchdog.ok) return fail([watchdog.fault]);
+  const conf = confOfFirstNode(shell, { name: input.name, record, node, answers });
+  const files = conf.ok
+    ? await planFirstArbitrator(
+        shell,
+        { conf: conf.value, isRepeated: record !== undefined },
+        answers,
+        input.arbitrator,
+      )
+    : fail([conf.fault]);
+  if (!files.ok) return files;
+  const steps = newNodeSteps({ key: 'new', ...files.value, watchdog: watchdog.value });
+  const begun = record ?? { command: 'init', node, isComplete: false, completed: [] };
+  return ok({ node, answers, kind, steps, begun });
+}
+
+function firstNodeName(
+  { node }: FirstNodeInput,
+  record: SetupRecord | undefined,
+): Result<string, string> {
+  return setupNodeName(node ?? record?.node ?? hostname());
+}
+
+type FirstNode = {
+  /** The cluster name, if one was given. */
+  readonly name: string | undefined;
+  readonly record: SetupRecord | undefined;
+  readonly node: string;
+  readonly answers: SetupAnswers;
+};
+
+/** Returns the first node's corosync.conf. A setup that is repeated without a name keeps its earlier one. */
+function confOfFirstNode(
+  shell: CrmShell,
+  { name: given, record, node, answers }: FirstNode,
+): Result<string, string> {
+  const begunAs = record === undefined ? undefined : readSetupConf(shell)?.totem.clusterName;
+  const name = given ?? begunAs ?? uniqueClusterName();
+  const conf = firstNodeConf(name, node, ringAddresses(answers));
+  const read = parseCorosyncConf(conf, CLUSTER_CONF_PATH);
+  return read.ok && read.value.totem.clusterName === name
+    ? ok(conf)
+    : fail(`--name "${name}" is not valid in corosync.conf; use letters, digits and hyphens`);
+}
+
+/** Returns a random name, because an arbitrator distinguishes clusters by name. */
+function uniqueClusterName(): string {
+  return `ha-${randomBytes(4).toString('hex')}`;
+}
+
+async function carryOutFirstNode(
+  shell: CrmShell,
+  { node, answers, kind, steps, begun }: FirstNodePlan,
+): Promise<Result<void, string>> {
+  const done = await carryOutSetup(shell, steps, begun);
+  if (!done.ok) return done;
+  const ready = await awaitMembers(shell, [node], READY_MS_MAX);
+  if (!ready.ok) return ready;
+  const fenced = await configureFencing(shell, { kind, node, answers, others: [] });
+  if (fenced !== SHELL_EXIT_OK) return fail('the fence device configuration was rejected');
+  await writeSetupRecord(shell, { ...done.value, isComplete: true });
+  return ok(undefined);
+}
+
+function ringAddresses(answers: SetupAnswers): readonly string[] {
+  return (answers['address'] ?? '').split(',');
+}
+
+function tellNextSteps(shell: CrmShell, { answers, kind }: FirstNodePlan): void {
+  const caveat = fenceKindCaveat(kind, answers['qnetd-hostname'] !== NO_ARBITRATOR);
+  const addresses = ringAddresses(answers);
+  const hint = firewallHint(shell.options.root);
+  const notes = [
+    'a single node provides no redundancy',
+    ...(addresses.length > 1
+      ? []
+      : ['the nodes have only one network link; add a second to survive a cable failure']),
+    ...(caveat === undefined ? [] : [caveat]),
+    ...(hint === undefined ? [] : [`a firewall is active and must allow cluster traffic: ${hint}`]),
+  ];
+  shell.io.out(`
+On the next host, as root:
+
+    crm cluster join ${addresses[0] ?? ''}
+
+If the hosts have no SSH access to each other, run crm cluster invite here to get a join code.
+
+Remaining risks:
+${notes.map((each) => `  * ${each}\n`).join('')}`);
+}
+
+export async function undoClusterInit(shell: CrmShell): Promise<ShellExitCode> {
+  const record = readSetupRecord(shell);
+  if (record === undefined)
+    return reportShellError(shell, 'nothing to undo: no setup is recorded on this host');
+  const status = await callDaemonFromShell(shell, 'cluster.status', {});
+  const members = status.ok ? status.value.ring.members : [];
+  const others = members.filter((name) => name !== record.node);
+  if (others.length > 0) {
+    const text = `${record.node} is in a cluster with ${others.join(', ')}; to remove it, run crm cluster remove ${record.node} on another node`;
+    return reportShellError(shell, text, SHELL_EXIT_UNSAFE);
+  }
+  const absent = shell.options.isForced ? [] : absentNodes(shell, record);
+  if (absent.length > 0) {
+    const text = `${record.node} belongs to a cluster with ${absent.join(', ')}; run crm cluster remove ${record.node} on another node, then clean up here with crm --force cluster init --undo`;
+    return reportShellError(shell, text, SHELL_EXIT_UNSAFE);
+  }
+  const undone = await catchHostFault(() => runSetupUndo(shell, record));
+  if (!undone.ok) return reportShellError(shell, undone.fault);
+  for (const sentence of undone.value) printShellInfo(shell, sentence);
+  return SHELL_EXIT_OK;
+}
+
+/**
+ * Returns the other nodes in corosync.conf, which count even if this node is stopped or cannot see them. Returns none
+ * while a join is incomplete.
+ */
+function absentNodes(shell: CrmShell, record: SetupRecord): readonly string[] {
+  if (interruptedSetupRecord(shell) !== undefined) return [];
+  const names = clusterConfNodes(shell).map(({ name }) => name);
+  return names.filter((name) => name !== record.node);
+}

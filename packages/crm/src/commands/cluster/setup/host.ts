@@ -1,0 +1,89 @@
+/** Inspects this host before it becomes a node. */
+import { existsSync, readFileSync } from 'node:fs';
+import { networkInterfaces } from 'node:os';
+import { fail, ok, type Result } from '@holdfast/base';
+import {
+  type FenceKind,
+  type HostAddress,
+  type NodeWatchdog,
+  type SetupAnswers,
+  sharedFenceDisks,
+} from '@holdfast/bootstrap';
+import { openSbdDisk } from '@holdfast/sbd';
+import { hostProcessesNamed } from '../../../host/processes.ts';
+import { nothingRunsInCibFile } from '../../../core/cib/file.ts';
+import type { CrmShell } from '../../../core/shell.ts';
+
+export function hostAddresses(): readonly HostAddress[] {
+  return Object.entries(networkInterfaces()).flatMap(([name, list]) =>
+    (list ?? []).flatMap(({ address, cidr }) => (cidr === null ? [] : [{ name, address, cidr }])),
+  );
+}
+
+/** Daemons of another cluster manager, which would use the same ports and start the same services. */
+const OTHERS: ReadonlySet<string> = new Set(['corosync', 'pacemakerd', 'sbd']);
+
+/** Returns the reason why this host cannot be set up as a node, or undefined if it can. */
+export function checkSetupPreconditions({
+  options: { root },
+  cibFile,
+}: CrmShell): string | undefined {
+  // The fence device would be configured only in the copy.
+  if (cibFile !== undefined) return nothingRunsInCibFile(cibFile.path).message;
+  // A node with a non-default root is one of several on this machine.
+  if (root !== '/') return undefined;
+  if (process.getuid?.() !== 0) return 'this command requires root: sudo crm cluster …';
+  const [other] = hostProcessesNamed(root, OTHERS);
+  return other === undefined
+    ? undefined
+    : `${other.name} is running on this host (PID ${other.pid}); stop it first: systemctl disable --now ${other.name === 'pacemakerd' ? 'pacemaker' : other.name}`;
+}
+
+/**
+ * Returns the watchdog to arm and the disks to monitor, or undefined if neither the chosen fencing method nor the
+ * cluster needs a watchdog.
+ */
+export async function findNodeWatchdog(
+  { options: { root } }: CrmShell,
+  kind: FenceKind | undefined,
+  answers: SetupAnswers,
+  isNeededByCluster = false,
+): Promise<Result<NodeWatchdog | undefined, string>> {
+  const isChosen = kind?.needsWatchdog === true;
+  if (!isChosen && !isNeededByCluster) return ok(undefined);
+  const device = watchdogDevice(root);
+  if (device === undefined)
+    return fail(
+      `this host has no watchdog device: load its driver, or softdog (modprobe softdog)${isNeededByCluster ? '; a fence device of the cluster needs it' : ', or choose another --fence'}`,
+    );
+  const disks = sharedFenceDisks(answers);
+  for (const path of disks) {
+    const disk = await openSbdDisk(path);
+    if (!disk.ok) return disk;
+    await disk.value.close();
+  }
+  return ok({ device, disks });
+}
+
+/**
+ * Returns the watchdog device. A node with a non-default root shares its machine with other nodes and must not reset
+ * it.
+ */
+function watchdogDevice(root: string): string | undefined {
+  if (root !== '/') return 'stand-in';
+  return ['/dev/watchdog0', '/dev/watchdog'].find((path) => existsSync(path));
+}
+
+/** Returns the command that opens the active firewall for cluster traffic, or undefined if no firewall is detected. */
+export function firewallHint(root: string): string | undefined {
+  if (root !== '/') return undefined;
+  try {
+    if (/^ENABLED=yes/m.test(readFileSync('/etc/ufw/ufw.conf', 'utf8')))
+      return 'ufw allow 5405:5406/udp';
+  } catch {
+    // ufw is not installed.
+  }
+  return hostProcessesNamed(root, new Set(['firewalld'])).length === 0
+    ? undefined
+    : 'firewall-cmd --permanent --add-service=high-availability && firewall-cmd --reload';
+}

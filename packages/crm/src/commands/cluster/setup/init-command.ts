@@ -1,0 +1,133 @@
+/** Defines `cluster init`, which sets up a cluster on this host. */
+import type { ConfArbitrator } from '@holdfast/corosync-conf';
+import { NODE_OPTIONS } from './options.ts';
+import {
+  type CrmShell,
+  reportShellError,
+  SHELL_EXIT_USAGE,
+  type ShellExitCode,
+} from '../../../core/shell.ts';
+import { defineShellCommand, type ShellInput } from '../../../core/level.ts';
+
+const STAGE = {
+  name: 'STAGE',
+  kind: ['qdevice'],
+  isOptional: true,
+  help: 'qdevice: add an arbitrator to an existing cluster',
+} as const;
+
+const QDEVICE_OPTIONS = [
+  {
+    name: '--qnetd-hostname',
+    value: { name: 'HOST', kind: 'address' },
+    help: 'host name or address of the arbitrator',
+  },
+  {
+    name: '--qdevice-port',
+    value: { name: 'PORT', kind: { from: 1, to: 65_535 } },
+    help: 'port of the arbitrator (default: 5403)',
+  },
+  {
+    name: '--qdevice-algo',
+    value: { name: 'ALGORITHM', kind: ['ffsplit', 'lms'] },
+    help: 'algorithm that decides which partition gets the vote (default: ffsplit)',
+  },
+  {
+    name: '--qdevice-tie-breaker',
+    value: { name: 'WHO', kind: 'text' },
+    help: 'winner of an even split: lowest, highest or a nodeid (default: lowest)',
+  },
+  {
+    name: '--qdevice-tls',
+    value: { name: 'TLS', kind: ['on', 'off', 'required'] },
+    help: 'encrypt the connection (default: on, if the arbitrator supports it)',
+  },
+  {
+    name: '--qdevice-heuristics',
+    value: { name: 'COMMANDS', kind: 'text' },
+    help: 'semicolon-separated commands with full paths; a partition in which they succeed is preferred',
+  },
+  {
+    name: '--qdevice-heuristics-mode',
+    value: { name: 'MODE', kind: ['sync', 'on', 'off'] },
+    help: 'when to run the heuristics (sync: at each membership change; on: also every 30 s)',
+  },
+] as const;
+
+type QdeviceInput = ShellInput<readonly [], typeof QDEVICE_OPTIONS>;
+
+function arbitratorOptions(input: QdeviceInput): Omit<ConfArbitrator, 'host'> {
+  return {
+    port: input.qdevicePort,
+    algorithm: input.qdeviceAlgo,
+    tls: input.qdeviceTls,
+    tieBreaker: input.qdeviceTieBreaker,
+    heuristics: input.qdeviceHeuristics,
+    heuristicsMode: input.qdeviceHeuristicsMode,
+  };
+}
+
+function refuseWithoutHost(shell: CrmShell, command: string): ShellExitCode {
+  const text = `${command}: specify the arbitrator's host with --qnetd-hostname HOST`;
+  return reportShellError(shell, text, SHELL_EXIT_USAGE);
+}
+
+async function initQdevice(shell: CrmShell, input: QdeviceInput): Promise<ShellExitCode> {
+  if (input.qnetdHostname === undefined) return refuseWithoutHost(shell, 'init qdevice');
+  const { setUpArbitrator } = await import('../arbitrator/configure.ts');
+  return setUpArbitrator(shell, { host: input.qnetdHostname, ...arbitratorOptions(input) });
+}
+
+export const clusterInitCommand = defineShellCommand({
+  names: 'init',
+  help: 'Create a new cluster with this host as its first node, or migrate a Pacemaker cluster.',
+  details: `Prompts for any setting that it cannot detect. Each prompt has a matching option, and there are no prompts without a terminal. It then generates the key that encrypts cluster traffic, writes corosync.conf, starts the daemon and adds this host's fence device. Add the next host with: crm cluster join.
+To resume an interrupted setup, run the command again. --undo rolls the setup back and restores any replaced files, as long as this is the only node in the cluster.
+--from-pacemaker reads the corosync.conf and CIB of a Pacemaker installation on this host, reports what will change, and compares what Pacemaker and Holdfast would do with them. Once Pacemaker is stopped on every node, it migrates this host's configuration, CIB, key and boot-time services. With --dry-run it only prints the report, which also works while Pacemaker is running.
+With --qnetd-hostname, the cluster is created with an arbitrator (docs/operate/arbiter.md). If you also use --fence watchdog, two nodes need no power fencing. The qdevice stage adds an arbitrator to a running cluster or changes its settings. Every node must be able to reach the arbitrator and receives a certificate from it, and corosync.conf is then updated on all nodes and reloaded.
+--back-to-pacemaker reverts the migration. --changes determines whether CIB changes made since then are written to Pacemaker's CIB or dropped.`,
+  arguments: [STAGE],
+  options: [
+    {
+      name: '--name',
+      value: { name: 'NAME', kind: 'text' },
+      help: 'name the cluster (default: ha- and eight random characters)',
+    },
+    ...NODE_OPTIONS,
+    { name: '--force', help: 'replace the files of another cluster, keeping backups next to them' },
+    { name: '--undo', help: 'roll back what init or join did on this host' },
+    { name: '--from-pacemaker', help: 'migrate a Pacemaker cluster to Holdfast' },
+    { name: '--dry-run', help: 'only show what would be done' },
+    { name: '--back-to-pacemaker', help: 'revert the migration from Pacemaker' },
+    {
+      name: '--changes',
+      value: { name: 'WHAT', kind: ['keep', 'drop'] },
+      help: 'whether --back-to-pacemaker keeps the changes made since the migration',
+    },
+    ...QDEVICE_OPTIONS,
+  ],
+  run: async (shell, input) => {
+    if (input.stage === 'qdevice') return initQdevice(shell, input);
+    const { fromPacemaker, backToPacemaker, undo, dryRun } = input;
+    if ([fromPacemaker, backToPacemaker, undo].filter(Boolean).length > 1) {
+      const text = 'init: --undo, --from-pacemaker and --back-to-pacemaker are mutually exclusive';
+      return reportShellError(shell, text, SHELL_EXIT_USAGE);
+    }
+    if (fromPacemaker || backToPacemaker) {
+      const { moveBackToPacemaker, moveInFromPacemaker } = await import('../migration/commands.ts');
+      return fromPacemaker
+        ? moveInFromPacemaker(shell, { isDryRun: dryRun })
+        : moveBackToPacemaker(shell, input.changes);
+    }
+    if (dryRun || input.changes !== undefined) {
+      const text =
+        'init: --dry-run and --changes apply only to --from-pacemaker and --back-to-pacemaker';
+      return reportShellError(shell, text, SHELL_EXIT_USAGE);
+    }
+    const arbitrator = arbitratorOptions(input);
+    const isAsked = Object.values(arbitrator).some((value) => value !== undefined);
+    if (isAsked && input.qnetdHostname === undefined) return refuseWithoutHost(shell, 'init');
+    const { setUpFirstNode, undoClusterInit } = await import('./first-node.ts');
+    return undo ? undoClusterInit(shell) : setUpFirstNode(shell, { ...input, arbitrator });
+  },
+});

@@ -1,0 +1,68 @@
+/** The joining host's SSH connection to a member of the cluster. */
+import { fail, ok, type Result } from '@holdfast/base';
+import { connectOverSsh, parseSshTarget, type SshOptions } from '@holdfast/remote';
+import { crmOnHost } from '../../../host/cluster-hosts.ts';
+import type { CrmShell } from '../../../core/shell.ts';
+import type { AdmissionAnswers, AdmissionRequest } from './admission.ts';
+
+type AskAdmittingMember = <Request extends AdmissionRequest>(
+  request: Request,
+) => Promise<Result<AdmissionAnswers[Request['kind']], string>>;
+
+export type AdmittingMember = {
+  readonly name: string;
+  readonly ask: AskAdmittingMember;
+  /** Connects to another member by the same method. */
+  readonly reachMember: (name: string, address: string) => Promise<Result<AdmittingMember, string>>;
+  readonly end: () => void;
+};
+
+/** Allows up to 10 seconds for the reload plus up to 30 seconds for the new node to join. */
+const ANSWER_MS = 60_000;
+const NO_PROGRAM = 127;
+
+export async function reachAdmittingMember(
+  shell: CrmShell,
+  text: string,
+  login: SshOptions,
+  /** Host key fingerprints of the other members. */
+  otherHostKeys: readonly string[] = [],
+): Promise<Result<AdmittingMember, string>> {
+  const target = parseSshTarget(text);
+  if (!target.ok) return target;
+  const { host, user, port } = target.value;
+  const connected = await connectOverSsh(target.value, { ...login, asRoot: true });
+  if (!connected.ok) return connected;
+  const { run, end } = connected.value;
+  return ok({
+    name: host,
+    end,
+    reachMember: async (name, address) => {
+      // Prefer the name: users log in by name, so that is what known_hosts contains.
+      const known = (await shell.io.resolves(name)) ? name : address;
+      const place = known.includes(':') ? `[${known}]` : known;
+      const there = { ...login, hostKeys: otherHostKeys };
+      return reachAdmittingMember(shell, `${user}@${place}:${port}`, there, otherHostKeys);
+    },
+    ask: async (request) => {
+      const input = JSON.stringify(request);
+      const ran = await run(crmOnHost(['cluster', 'admit']), { input, timeoutMs: ANSWER_MS });
+      if (!ran.ok) return ran;
+      const { code, stdout, stderr } = ran.value;
+      if (code === NO_PROGRAM) return fail(`Holdfast is not installed on ${host}`);
+      return parseAdmissionAnswer(host, stdout.toString() || stderr);
+    },
+  });
+}
+
+/** Parses the `{ok, value}` or `{ok, fault}` response that `crm cluster admit` prints. */
+export function parseAdmissionAnswer<Value>(host: string, text: string): Result<Value, string> {
+  try {
+    const answer = JSON.parse(text) as Result<Value, string>;
+    if (answer.ok) return answer;
+    return fail(`${host}: ${answer.fault}`);
+  } catch {
+    const [line = ''] = text.trim().split('\n');
+    return fail(`unexpected response from ${host}: ${line.slice(0, 200)}`);
+  }
+}

@@ -1,0 +1,94 @@
+/** Collects the answers that a setup needs. Prompts for them one by one on a terminal, and never prompts otherwise. */
+import { fail, ok, type Result } from '@holdfast/base';
+import {
+  answerSetupUnattended,
+  checkSetupAnswer,
+  type SetupAnswers,
+  type SetupQuestion,
+} from '@holdfast/bootstrap';
+import type { CrmShell } from '../../../core/shell.ts';
+
+type QuestionsFor = (answers: SetupAnswers) => readonly SetupQuestion[];
+
+const GIVEN_UP = 'nothing was done';
+
+/**
+ * Returns the answers to all questions. `given` holds those from command-line options; invalid ones are reported
+ * before any prompt.
+ */
+export async function askSetupQuestions(
+  shell: CrmShell,
+  questionsFor: QuestionsFor,
+  given: SetupAnswers,
+): Promise<Result<SetupAnswers, readonly string[]>> {
+  const unused = unusedOptions(questionsFor(given), given);
+  if (unused.length > 0) return fail(unused);
+  const faults = questionsFor(given).flatMap((question) => {
+    const answer = given[question.option];
+    return answer === undefined ? [] : (checkSetupAnswer(question, answer) ?? []);
+  });
+  if (faults.length > 0) return fail(faults);
+  if (shell.io.ask === undefined) return unattended(questionsFor, given);
+  let answers = given;
+  for (;;) {
+    const next = questionsFor(answers).find(({ option }) => answers[option] === undefined);
+    if (next === undefined) return ok(answers);
+    const answer = next.isSettled === true ? next.proposal : await askOne(shell, next);
+    if (answer === undefined) return fail([GIVEN_UP]);
+    answers = { ...answers, [next.option]: answer };
+  }
+}
+
+/** Returns an error for each option that no question uses, such as `--fence-plug` with `--fence manual`. */
+function unusedOptions(
+  questions: readonly SetupQuestion[],
+  given: SetupAnswers,
+): readonly string[] {
+  if (given['fence'] === undefined) return [];
+  const known = new Set(questions.map(({ option }) => option));
+  return Object.keys(given)
+    .filter((option) => !known.has(option))
+    .map((option) => `--${option} does not apply to --fence ${given['fence'] ?? ''}`);
+}
+
+function unattended(
+  questionsFor: QuestionsFor,
+  given: SetupAnswers,
+): Result<SetupAnswers, readonly string[]> {
+  const { answers, missing } = answerSetupUnattended(questionsFor, given);
+  if (missing.length === 0) return ok(answers);
+  return fail([
+    'cannot prompt without a terminal; specify these options:',
+    ...missing.map(({ option, text, choices }) => {
+      const words = choices === undefined ? '' : ` (${choices.map(({ word }) => word).join(', ')})`;
+      return `  --${option}: ${text}${words}`;
+    }),
+  ]);
+}
+
+/** Prompts until the answer is valid. Returns undefined if the user cancels. */
+async function askOne(shell: CrmShell, question: SetupQuestion): Promise<string | undefined> {
+  const { choices = [], proposal = '', isSecret = false } = question;
+  const prompt = promptFor(shell, question);
+  for (;;) {
+    const typed = await shell.io.ask?.(prompt, { isSecret });
+    if (typed === undefined) return undefined;
+    const word = typed.trim();
+    const answer = word === '' ? proposal : (choices[Number(word) - 1]?.word ?? word);
+    const fault = checkSetupAnswer(question, answer);
+    if (fault === undefined) return answer;
+    shell.io.err(`${fault.replace(/^--[\w-]+:? /, '')}\n`);
+  }
+}
+
+/** Prints the choices, if there are any, and returns the prompt. */
+function promptFor(shell: CrmShell, question: SetupQuestion): string {
+  const { text, choices = [], proposal, isSecret = false } = question;
+  const shown = proposal === undefined || isSecret ? '' : ` [${proposal}]`;
+  if (choices.length === 0) return `${text}${shown}: `;
+  const width = Math.max(...choices.map(({ word }) => word.length));
+  shell.io.err(`${text}\n`);
+  for (const [index, { word, help }] of choices.entries())
+    shell.io.err(`  ${index + 1}  ${word.padEnd(width)}  ${help}\n`);
+  return `Number or name${shown}: `;
+}

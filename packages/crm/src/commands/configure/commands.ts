@@ -1,0 +1,199 @@
+/** Implements the `configure` commands that read or modify the draft. */
+import { type Result } from '@holdfast/base';
+import {
+  childElements,
+  CLUSTER_PROPERTIES,
+  effectiveOptionItems,
+  findOption,
+  mergeNvSets,
+  readConfiguration,
+  type XmlElement,
+} from '@holdfast/cib';
+import {
+  cibSectionElements,
+  eraseDraft,
+  findCrmObject,
+  findResourceElement,
+  moveConstraintsIn,
+  moveConstraintsOut,
+  nvpairValue,
+  parseCrmObject,
+  putCrmObject,
+  removeCrmObject,
+  showSelectedObjects,
+  suggestCrmObject,
+} from '@holdfast/crm-language';
+import { activeNodesOf, readClusterFromXml } from '@holdfast/crm-status';
+import {
+  askConfirmation,
+  type ConfigureDraft,
+  type CrmShell,
+  printShellInfo,
+  printShellWarning,
+  reportShellError,
+  SHELL_EXIT_FAILED,
+  SHELL_EXIT_OK,
+  SHELL_EXIT_UNSAFE,
+  type ShellExitCode,
+} from '../../core/shell.ts';
+import { withCibStatus } from '../../core/cib/change.ts';
+import { checkCrmObject } from './checks.ts';
+import { withDraft } from './draft.ts';
+import { rememberObjectPlace } from './object-locations.ts';
+import { fetchPrivateNames } from '../../core/cib/private-parameters.ts';
+
+/** Adds one object to the draft. On any error, the draft is left unchanged. */
+export async function putObjectInDraft(
+  shell: CrmShell,
+  draft: ConfigureDraft,
+  words: readonly string[],
+  isUpdate = false,
+): Promise<ShellExitCode> {
+  const parsed = parseCrmObject(words);
+  if (!parsed.ok) return reportShellError(shell, parsed.fault);
+  const checked = await checkCrmObject(shell, draft.cib, parsed.value, words);
+  if (!checked.ok) {
+    for (const fault of checked.fault) {
+      if (shell.options.isForced) printShellWarning(shell, fault);
+      else reportShellError(shell, fault);
+    }
+    if (!shell.options.isForced) return SHELL_EXIT_FAILED;
+  }
+  const object = checked.ok ? checked.value : parsed.value;
+  const put = putCrmObject(draft.cib, object, { comments: shell.comments, isUpdate });
+  if (!put.ok) return reportShellError(shell, put.fault);
+  const moved = moveConstraintsIn(draft.cib, put.value, object);
+  for (const note of moved.notes) printShellInfo(shell, note);
+  draft.cib = moved.cib;
+  shell.comments = [];
+  rememberObjectPlace(shell, object);
+  return SHELL_EXIT_OK;
+}
+
+/** Applies a change to the draft, and reports its error if it fails. */
+export function changeDraft(
+  shell: CrmShell,
+  change: (cib: XmlElement) => Result<XmlElement, string>,
+): Promise<ShellExitCode> {
+  return withDraft(shell, (draft) => {
+    const changed = change(draft.cib);
+    if (!changed.ok) return reportShellError(shell, changed.fault);
+    draft.cib = changed.value;
+    return SHELL_EXIT_OK;
+  });
+}
+
+/** Implements `show [xml] [selection]`. */
+export async function showObjects(
+  shell: CrmShell,
+  draft: ConfigureDraft,
+  words: readonly string[],
+): Promise<ShellExitCode> {
+  const privateNames = await fetchPrivateNames(shell, [draft.cib]);
+  const shown = showSelectedObjects({ ...draft, privateNames }, words);
+  if (!shown.ok) return reportShellError(shell, shown.fault);
+  shell.io.out(shown.value.text);
+  return SHELL_EXIT_OK;
+}
+
+export async function removeObjects(
+  shell: CrmShell,
+  draft: ConfigureDraft,
+  words: readonly string[],
+): Promise<ShellExitCode> {
+  const isForced = shell.options.isForced || words.some((word) => /^(--force|-f)$/.test(word));
+  const ids = words.filter((word) => !/^(--force|-f)$/.test(word));
+  const missing = ids.filter((id) => findCrmObject(draft.cib, id) === undefined);
+  for (const id of missing)
+    reportShellError(shell, `object ${id} does not exist.${suggestCrmObject(draft.cib, id)}`);
+  if (missing.length > 0) return SHELL_EXIT_FAILED;
+  const running = await runningResources(
+    shell,
+    draft,
+    ids.filter((id) => findResourceElement(draft.before, id) !== undefined),
+  );
+  if (running.length > 0 && !isForced)
+    return reportShellError(shell, whyNotRemoved(draft.before, running), SHELL_EXIT_UNSAFE);
+  let next = draft.cib;
+  for (const id of ids) {
+    const moved = moveConstraintsOut(next, id);
+    const removal = removeCrmObject(moved.cib, id);
+    if (removal === undefined) continue;
+    for (const note of [...moved.notes, ...removal.notes]) printShellInfo(shell, note);
+    next = removal.cib;
+  }
+  draft.cib = next;
+  return SHELL_EXIT_OK;
+}
+
+function whyNotRemoved(cib: XmlElement, running: readonly string[]): string {
+  const isStopping = running.every((id) => {
+    const resource = findResourceElement(cib, id);
+    return resource && nvpairValue(resource, 'meta_attributes', 'target-role') === 'Stopped';
+  });
+  const [names, command] = [running.join(', '), `resource stop ${running.join(' ')}`];
+  const one = running.length === 1;
+  if (isStopping)
+    return `${names} ${one ? 'is' : 'are'} still stopping; run "crm -w ${command}" to wait for the stop`;
+  return `${names} ${one ? 'is running; stop it' : 'are running; stop them'} first (crm -w ${command}), or use delete --force`;
+}
+
+async function runningResources(
+  shell: CrmShell,
+  { before }: ConfigureDraft,
+  ids: readonly string[],
+): Promise<readonly string[]> {
+  // No resources run in a copy of the configuration.
+  if (shell.cibFile !== undefined || ids.length === 0) return [];
+  const cluster = readClusterFromXml(await withCibStatus(shell, before), shell.io.now());
+  return ids.filter((id) => activeNodesOf(cluster, id).length > 0);
+}
+
+export function showProperty(shell: CrmShell, draft: ConfigureDraft, name: string): ShellExitCode {
+  const setTag = 'cluster_property_set';
+  const pairs = cibSectionElements(draft.cib, 'crm_config').flatMap((set) => childElements(set));
+  const [pair] = effectiveOptionItems(
+    pairs,
+    { setTag, name },
+    ({ attributes }) => attributes['name'],
+  );
+  // If there are several sets, the first in the document does not necessarily take precedence.
+  const merged = [...mergeNvSets(readConfiguration(draft.cib).configuration.properties)];
+  const [effective] = effectiveOptionItems(merged, { setTag, name }, ([each]) => each);
+  const value =
+    effective?.[1] ?? pair?.attributes['value'] ?? findOption(CLUSTER_PROPERTIES, name)?.fallback;
+  if (value === undefined) return reportShellError(shell, `unknown property ${name}`);
+  shell.io.out(`${value}\n`);
+  return SHELL_EXIT_OK;
+}
+
+export async function eraseConfiguration(
+  shell: CrmShell,
+  withNodes: boolean,
+  isForced: boolean,
+): Promise<ShellExitCode> {
+  if (!isForced && !(await askConfirmation(shell, 'Erase the whole configuration?'))) {
+    return reportShellError(
+      shell,
+      'erase deletes every resource in the cluster; use --force to proceed',
+      SHELL_EXIT_UNSAFE,
+    );
+  }
+  return changeDraft(shell, (cib) => ({ ok: true, value: eraseDraft(cib, withNodes) }));
+}
+
+/** Shows the schema. It never needs to change, because all Pacemaker schema versions can be read. */
+export function showSchema(
+  shell: CrmShell,
+  draft: ConfigureDraft,
+  wanted: string | undefined,
+): ShellExitCode {
+  const schema = draft.cib.attributes['validate-with'] ?? 'none';
+  if (wanted !== undefined && wanted !== schema)
+    return reportShellError(
+      shell,
+      `the schema remains ${schema}: all older formats are supported without conversion`,
+    );
+  shell.io.out(`${schema}\n`);
+  return SHELL_EXIT_OK;
+}

@@ -1,0 +1,135 @@
+/** Implements `crm explain`, which identifies the subject and dispatches to the code that explains it. */
+import type { XmlElement } from '@holdfast/cib';
+import { suggestShellWord } from '@holdfast/crm-language';
+import { type CrmStatus, hasStatusProblems, subjectNotices } from '@holdfast/crm-status';
+import { requireResource } from '../resource/edits.ts';
+import { runSimulateCommand } from '../simulate/command.ts';
+import { readCrmStatus } from '../status/command.ts';
+import { cibNodeNames, fetchCib, findCibNodeName } from '../../core/cib/change.ts';
+import {
+  callDaemonFromShell,
+  type CrmShell,
+  printShellInfo,
+  reportShellDaemonFault,
+  reportShellError,
+  SHELL_EXIT_OK,
+  SHELL_EXIT_USAGE,
+  type ShellExitCode,
+} from '../../core/shell.ts';
+import { type Answer, answerLines } from './explanation.ts';
+import { readClusterFacts } from './facts.ts';
+import { findLiveObstacle } from './live-conditions.ts';
+import { reportUnreachedDaemon } from './no-daemon.ts';
+import { explainTopic } from './topic-command.ts';
+import { asExplainTopic, EXPLAIN_TOPICS, type ExplainInput } from '../../core/explain-topics.ts';
+
+export async function runExplainCommand(
+  shell: CrmShell,
+  input: ExplainInput,
+): Promise<ShellExitCode> {
+  const { subject, name, at, all, json } = input;
+  const topic = asExplainTopic(subject);
+  if (input.topic || name !== undefined) {
+    if (topic !== undefined) return explainTopic(shell, topic, input);
+    const what =
+      name === undefined ? 'is not a topic' : `takes no further argument, but got "${name}"`;
+    return reportShellError(
+      shell,
+      `explain: "${subject}" ${what}; the topics are ${EXPLAIN_TOPICS.join(', ')}`,
+      SHELL_EXIT_USAGE,
+    );
+  }
+  const read = await fetchCib(shell);
+  const known = read.ok ? findSubject(read.value.cib, subject) : undefined;
+  if (topic !== undefined) {
+    if (known === undefined) return explainTopic(shell, topic, input);
+    printShellInfo(
+      shell,
+      `${known} is also a node or resource name; for the topic, run crm explain --topic ${topic}`,
+    );
+  }
+  if (at !== undefined) {
+    const { explainPastDecision } = await import('../history/explain-at.ts');
+    return explainPastDecision(shell, { at, subject, isWhole: all, isJson: json });
+  }
+  if (!read.ok) return reportUnreachedDaemon(shell, read.fault);
+  return known === undefined
+    ? reportShellError(shell, unknownSubjectText(read.value.cib, subject))
+    : explainNow(shell, known, input);
+}
+
+/** Returns the node name as spelled in the configuration, or the resource ID, or undefined if neither exists. */
+function findSubject(cib: XmlElement, typed: string): string | undefined {
+  return findCibNodeName(cib, typed) ?? (requireResource(cib, typed).ok ? typed : undefined);
+}
+
+function unknownSubjectText(cib: XmlElement, typed: string): string {
+  const found = requireResource(cib, typed);
+  const hint = suggestShellWord(typed, [...EXPLAIN_TOPICS, ...cibNodeNames(cib)]);
+  return found.ok || hint !== ''
+    ? `there is no resource, node or topic ${typed}.${hint}`
+    : found.fault;
+}
+
+async function explainNow(
+  shell: CrmShell,
+  subject: string,
+  { all, json }: ExplainInput,
+): Promise<ShellExitCode> {
+  const status = await readLiveStatus(shell);
+  const obstacle = status && (await readLiveObstacle(shell, status, subject));
+  const extra = status && subjectNotices(status, subject);
+  const notices = noticeText(extra?.notices);
+  const lines = obstacle && answerLines(obstacle);
+  if (lines !== undefined && !json) {
+    shell.io.out(`${lines.join('\n')}\n`);
+    if (!all) {
+      shell.io.out(notices);
+      return SHELL_EXIT_OK;
+    }
+    shell.io.out("Scheduler's explanation:\n");
+  }
+  const liveFields = { ...extra, ...(obstacle && { answer: lines, obstacle }) };
+  const code = await runSimulateCommand(shell, simulateArguments(subject, all, json), liveFields);
+  if (code !== SHELL_EXIT_OK || json) return code;
+  shell.io.out(notices);
+  return all ? showRecord(shell, subject) : code;
+}
+
+function noticeText(notices: readonly string[] = []): string {
+  return notices.map((text) => `Note: ${text}\n`).join('');
+}
+
+function simulateArguments(subject: string, all: boolean, json: boolean): readonly string[] {
+  return [all ? '--explain-all' : '--explain', subject, ...(json ? ['--format', 'json'] : [])];
+}
+
+/** Returns the live status, or undefined when working on a CIB file or if the user may read only the CIB. */
+async function readLiveStatus(shell: CrmShell): Promise<CrmStatus | undefined> {
+  const status = shell.cibFile === undefined ? await readCrmStatus(shell) : undefined;
+  return status?.ok === true ? status.value : undefined;
+}
+
+async function readLiveObstacle(
+  shell: CrmShell,
+  status: CrmStatus,
+  subject: string,
+): Promise<Answer | undefined> {
+  const { found, fences } = status;
+  const isBusy =
+    found.nodes.some(({ isLeaving }) => isLeaving) ||
+    fences.some(({ state }) => state === 'pending');
+  if (!isBusy && !hasStatusProblems(status)) return undefined;
+  const obstacle = findLiveObstacle(await readClusterFacts(shell, status), subject);
+  if (obstacle === undefined) return undefined;
+  const { state, reason, notes, ways, sinceMs } = obstacle;
+  return { state, reason, notes, ways, sinceMs };
+}
+
+async function showRecord(shell: CrmShell, subject: string): Promise<ShellExitCode> {
+  const answer = await callDaemonFromShell(shell, 'explain', { subject });
+  if (!answer.ok) return reportShellDaemonFault(shell, answer.fault);
+  shell.io.out('History:\n');
+  for (const line of answer.value.lines) shell.io.out(`  ${line}\n`);
+  return SHELL_EXIT_OK;
+}

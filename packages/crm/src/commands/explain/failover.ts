@@ -1,0 +1,330 @@
+/**
+ * Implements `crm explain failover`, which uses the logs to show how long each step of the recovery from a lost node
+ * took.
+ */
+import { everyResourcePart, primitivesOf } from '@holdfast/status';
+import { type Failover, findFailovers } from '../history/failovers.ts';
+import type { NodeHistory } from '../history/node-history.ts';
+import { clockText } from '../history/text.ts';
+import {
+  type Answer,
+  type FullAnswer,
+  namesText,
+  secondsText,
+  timeText,
+  wayOut,
+  type WayOut,
+} from './explanation.ts';
+import { logFieldsOf } from '../../host/daemon-log.ts';
+import type { ClusterFacts } from './facts.ts';
+import { explainOpenFence, nodesToFence } from './fence.ts';
+
+export type FailoverQuestion = {
+  /** The lost node, or undefined for the most recently lost one. */
+  readonly node: string | undefined;
+  readonly untilMs: number;
+  /** The nodes' logs, with the local node's first. */
+  readonly histories: readonly NodeHistory[];
+  /** One sentence for each log that is missing, giving the reason. */
+  readonly missing: readonly string[];
+};
+
+type Step = { readonly name: 'noticed' | 'agreed' | 'fenced' | 'started'; readonly ms: number };
+
+/** Members log the same loss within this interval, even if their clocks differ slightly. */
+const SAME_LOSS_MS = 30_000;
+
+export function explainFailover(facts: ClusterFacts, question: FailoverQuestion): FullAnswer {
+  const failover = chooseFailover(facts, question);
+  const fence = facts.fences.findLast(
+    ({ target, state, action, startedAtMs }) =>
+      target === facts.cluster.node &&
+      (question.node ?? target) === target &&
+      state === 'done' &&
+      action !== 'on' &&
+      startedAtMs < question.untilMs,
+  );
+  // A node has no log of its own loss.
+  const isOwnLoss =
+    fence !== undefined &&
+    !question.histories.some(({ node }) => node === fence.origin) &&
+    fence.startedAtMs > (failover?.agreedMs ?? 0) + SAME_LOSS_MS;
+  if (failover === undefined || isOwnLoss) {
+    const elsewhere = isOwnLoss ? fence.origin : undefined;
+    return {
+      ...explainUnknown(facts, question, elsewhere),
+      record: question.missing,
+      facts: { failover: null, steps: [] },
+    };
+  }
+  const steps = stepsOf(failover);
+  const { events, ...rest } = failover;
+  // Fencing reasons are stripped here and taken from the daemon instead, which removes secrets from them.
+  const told = events.map(
+    ({ atMs, event, text }) => `${preciseClockText(atMs)}  ${describeEvent(failover, event, text)}`,
+  );
+  const answer = explainSteps(facts, failover, steps);
+  return {
+    ...answer,
+    notes: [...answer.notes, ...describeOtherLosses(failover, question)],
+    record: told,
+    facts: { failover: rest, steps },
+  };
+}
+
+/** Lists the other nodes that were lost at the same time. Each has its own explanation. */
+function describeOtherLosses(
+  { node, observer, agreedMs }: Failover,
+  { histories }: FailoverQuestion,
+): readonly string[] {
+  const others = (histories.find((history) => history.node === observer)?.events ?? [])
+    .filter(
+      ({ event, atMs }) => event === 'node-lost' && Math.abs(atMs - agreedMs) <= SAME_MOMENT_MS,
+    )
+    .flatMap((loss) => logFieldsOf(loss).node ?? [])
+    .filter((name) => name !== node);
+  return others
+    .slice(0, 1)
+    .map((name) => `lost at the same time: ${namesText(others)} (crm explain failover ${name})`);
+}
+
+function describeEvent({ node }: Failover, event: string, text: string): string {
+  if (event === 'node-lost') return `${node} was lost`;
+  return event === 'fence-failed' ||
+    event === 'fence-taken-over' ||
+    event === 'fence-level' ||
+    event === 'fence-started'
+    ? (text.split(': ', 1)[0] ?? '')
+    : text;
+}
+
+function preciseClockText(atMs: number): string {
+  return `${clockText(atMs)}.${String(Math.floor(atMs) % 1000).padStart(3, '0')}`;
+}
+
+/**
+ * Returns the most recent failover. If several nodes logged it, prefers a node that performed the recovery, and then
+ * the local node.
+ */
+function chooseFailover(
+  { found }: ClusterFacts,
+  { node, untilMs, histories }: FailoverQuestion,
+): Failover | undefined {
+  const parts = everyResourcePart(found.resources);
+  const instances = new Set(
+    parts
+      .filter(({ variant }) => variant === 'clone' || variant === 'bundle')
+      .flatMap(primitivesOf)
+      .map(({ xmlId }) => xmlId),
+  );
+  // Omit resources that have since been deleted or that ACLs hide.
+  const known = new Set(parts.map(({ xmlId }) => xmlId));
+  const all = histories
+    .flatMap((history) =>
+      findFailovers(history, {
+        isKnown: (id) => known.has(id),
+        isInstance: (id) => instances.has(id),
+      }),
+    )
+    .filter(
+      (each) => (node ?? each.node) === each.node && each.agreedMs < untilMs && !each.isAbandoned,
+    );
+  const lastMs = Math.max(...all.map(({ agreedMs }) => agreedMs));
+  const newestOf = (observer: string): readonly Failover[] =>
+    all
+      .filter((each) => each.observer === observer && each.agreedMs >= lastMs - SAME_LOSS_MS)
+      .slice(-1);
+  const accounts = histories.flatMap((history) => newestOf(history.node));
+  const proven = accounts.filter(hasRecoveryBegun);
+  const newest = proven.reduce<Failover | undefined>(
+    (best, each) =>
+      best === undefined || (each.node !== best.node && each.agreedMs > best.agreedMs)
+        ? each
+        : best,
+    undefined,
+  );
+  return newest ?? accounts[0];
+}
+
+function hasRecoveryBegun({ fencedMs, resources }: Failover): boolean {
+  return fencedMs !== null || resources.some(({ atMs }) => atMs !== null);
+}
+
+/**
+ * Returns true if this node performed the last recovery and has been running ever since, so that other logs would add
+ * nothing.
+ */
+export function isOwnLogEnough(facts: ClusterFacts, question: FailoverQuestion): boolean {
+  const failover = chooseFailover(facts, question);
+  if (failover === undefined || !hasRecoveryBegun(failover)) return false;
+  const events = question.histories[0]?.events ?? [];
+  return !events.some(
+    ({ event, atMs }) =>
+      (event === 'start' || event === 'node-lost') && atMs > failover.agreedMs + SAME_MOMENT_MS,
+  );
+}
+
+/** Nodes that are lost together are logged within this interval of each other. */
+const SAME_MOMENT_MS = 100;
+
+function stepsOf({
+  lastSeenMs,
+  noticedMs,
+  agreedMs,
+  fencedMs,
+  resources,
+}: Failover): readonly Step[] {
+  const started = resources.flatMap(({ atMs }) => atMs ?? []);
+  const ends = [
+    ['noticed', noticedMs],
+    ['agreed', agreedMs],
+    ['fenced', fencedMs],
+    ['started', started.length === 0 ? null : Math.max(...started)],
+  ] as const;
+  const steps: Step[] = [];
+  let fromMs = lastSeenMs;
+  for (const [name, atMs] of ends) {
+    if (atMs === null) continue;
+    // A resource that does not require fencing may have started before fencing finished.
+    if (fromMs !== null) steps.push({ name, ms: Math.max(0, atMs - fromMs) });
+    fromMs = Math.max(fromMs ?? atMs, atMs);
+  }
+  return steps;
+}
+
+function explainSteps(facts: ClusterFacts, failover: Failover, steps: readonly Step[]): Answer {
+  const { node, lastSeenMs, agreedMs, returnedMs, resources } = failover;
+  const sinceMs = lastSeenMs ?? agreedMs;
+  const lost = `${node} was lost at ${timeText(sinceMs, facts.now)}`;
+  const reason =
+    steps.map(({ name, ms }) => `${name} ${secondsText(ms)}`).join(', ') ||
+    'the log contains no timing information';
+  const answer = { reason, notes: [], ways: [], sinceMs };
+  if (returnedMs !== null)
+    return {
+      ...answer,
+      state: `${lost} and rejoined after ${secondsText(returnedMs - sinceMs)}; ${failover.observer} moved no resources`,
+    };
+  const open = nodesToFence(facts).find(({ name }) => name === node && failover.fencedMs === null);
+  if (open !== undefined) {
+    const fence = explainOpenFence(facts, open);
+    return {
+      ...answer,
+      state: `${lost} and is not confirmed off yet`,
+      notes: [fence.reason],
+      ways: fence.ways,
+    };
+  }
+  const [waiting, ...more] = resources
+    .filter(({ atMs }) => atMs === null)
+    .map(({ resource }) => resource);
+  const took = secondsText(steps.reduce((sum, { ms }) => sum + ms, 0));
+  const state = `${lost}; ${describeOutcome(failover, took)}`;
+  if (waiting !== undefined) {
+    const way = wayOut({ purpose: 'to see why', command: `crm explain ${waiting}` });
+    return {
+      ...answer,
+      state,
+      notes: [`not recovered: ${namesText([waiting, ...more])}`],
+      ways: [way],
+    };
+  }
+  const [longest] = [...steps].sort((a, b) => b.ms - a.ms);
+  return {
+    ...answer,
+    state,
+    waysLabel: 'To speed it up',
+    ...(longest && explainLongest(facts, failover, longest)),
+  };
+}
+
+function describeOutcome({ resources, hasUnknownResources }: Failover, took: string): string {
+  if (resources.length === 0 && hasUnknownResources)
+    return 'its resources are no longer configured, or your ACLs hide them';
+  const done = resources.filter(({ atMs }) => atMs !== null);
+  if (done.length === 0)
+    return resources.length === 0
+      ? 'it had no resources that needed to move'
+      : 'nothing was recovered';
+  const places = [...new Set(done.flatMap(({ node }) => node ?? []))];
+  return `${namesText(done.map(({ resource }) => resource))} recovered on ${namesText(places)} after ${took}`;
+}
+
+function explainLongest(
+  facts: ClusterFacts,
+  failover: Failover,
+  { name }: Step,
+): Pick<Answer, 'notes' | 'ways'> {
+  const { node, resources } = failover;
+  const longest = (what: string, way: WayOut): Pick<Answer, 'notes' | 'ways'> => ({
+    notes: [`longest step: ${what}`],
+    ways: [way],
+  });
+  if (name === 'fenced') {
+    const way = wayOut({
+      purpose: 'review the fencing operation',
+      command: `crm explain fence ${node}`,
+    });
+    return longest(describeFenceWait(facts, failover), way);
+  }
+  if (name === 'started') {
+    const last = resources.reduce((a, b) => ((b.atMs ?? 0) > (a.atMs ?? 0) ? b : a));
+    const way = wayOut({
+      purpose: 'see what it waited for',
+      command: `crm history resource ${last.resource}`,
+    });
+    return longest(`waiting for the ${last.task} of ${last.resource} to finish`, way);
+  }
+  const setting =
+    name === 'noticed' ? 'totem.token' : 'totem.consensus, by default 1.2 times totem.token';
+  const purpose =
+    'lower totem.token on all nodes, at the risk of fencing a node that is merely slow';
+  return longest(
+    `waiting for ${node} to respond (${setting})`,
+    wayOut({ purpose, command: 'crm corosync edit' }),
+  );
+}
+
+function describeFenceWait(
+  { fences }: ClusterFacts,
+  { node, failedFences, isConfirmedByHand, agreedMs }: Failover,
+): string {
+  const failed =
+    failedFences === 0
+      ? ''
+      : `, after ${failedFences} failed fencing ${failedFences === 1 ? 'attempt' : 'attempts'}`;
+  if (isConfirmedByHand) return `waiting for an operator to confirm that ${node} was off${failed}`;
+  const fence = fences.find(
+    ({ target, state, endedAtMs }) =>
+      target === node && state === 'done' && (endedAtMs ?? 0) >= agreedMs - SAME_LOSS_MS,
+  );
+  const devices =
+    fence === undefined || fence.devices.length === 0 ? '' : ` by ${namesText(fence.devices)}`;
+  return `waiting for ${node} to be confirmed off${devices}${failed}`;
+}
+
+function explainUnknown(
+  { cluster }: ClusterFacts,
+  { node, histories, missing }: FailoverQuestion,
+  elsewhere: string | undefined,
+): Answer {
+  const logs = namesText(histories.map((history) => history.node));
+  const answer = { notes: missing, sinceMs: null };
+  if (elsewhere === undefined) {
+    const state = `no failover${node === undefined ? '' : ` from ${node}`} has been recorded`;
+    return {
+      ...answer,
+      state,
+      reason: `the log of ${logs} shows no matching node loss in the last ${FAILOVER_DAYS} days`,
+      ways: [],
+    };
+  }
+  return {
+    ...answer,
+    state: `${cluster.node} has no record of the last failover`,
+    reason: `${cluster.node} was fenced by ${elsewhere} and has no log for that period`,
+    ways: [wayOut({ node: elsewhere, command: `crm explain failover ${cluster.node}` })],
+  };
+}
+
+export const FAILOVER_DAYS = 30;

@@ -1,0 +1,62 @@
+/** Finds conditions that block a resource or node but are not in the CIB, so that the scheduler cannot explain them. */
+import { type ClusterNode, everyResourcePart, topAncestorOf } from '@holdfast/status';
+import { explainAbsentNode } from './absent-node.ts';
+import type { Answer } from './explanation.ts';
+import { explainDiskTrouble } from './disk.ts';
+import type { ClusterFacts } from './facts.ts';
+import { explainOpenFence, nodesToFence } from './fence.ts';
+import { explainDownLink } from './links.ts';
+import { explainNoQuorum } from './quorum.ts';
+import { explainStop, findFailedStops, isStopOf } from './stop.ts';
+
+/**
+ * Returns the blocking condition, or undefined if the scheduler's explanation is complete. A resource takes
+ * precedence over a node of the same name.
+ */
+export function findLiveObstacle(facts: ClusterFacts, subject: string): Answer | undefined {
+  const { resources, nodes } = facts.found;
+  const part = everyResourcePart(resources).find(
+    ({ id, xmlId }) => id === subject || xmlId === subject,
+  );
+  if (part !== undefined) return resourceObstacle(facts, topAncestorOf(part).id);
+  const node = nodes.find(({ name }) => name === subject);
+  return node && nodeObstacle(facts, node);
+}
+
+function resourceObstacle(facts: ClusterFacts, id: string): Answer | undefined {
+  if (findFailedStops(facts).some((stop) => isStopOf(stop, id))) return explainStop(facts, id);
+  const open = nodesToFence(facts);
+  const { quorate } = facts.cluster.quorum;
+  if (open.length === 0 && quorate) return undefined;
+  const parts = facts.ledger()?.explain(id)?.parts ?? [];
+  const causes = parts.flatMap(({ stoppedBy, keptBy }) => [...stoppedBy, ...keptBy]);
+  if (causes.some((cause) => cause.id === 'no-quorum-policy')) {
+    const quorum = explainNoQuorum(facts);
+    const state = `${id} cannot run here: this partition has no quorum`;
+    // If the resource is also blocked for another reason, leave the explanation to the scheduler.
+    const isOnly = causes.every(
+      (cause) => cause.id === 'no-quorum-policy' || cause.kind === 'node',
+    );
+    return isOnly ? { ...quorum, state } : undefined;
+  }
+  const host = open.find(({ name }) => parts.some(({ active }) => active.includes(name)));
+  if (host === undefined) return undefined;
+  const state = `${id} was last seen on ${host.name} and cannot be recovered until ${host.name} is confirmed off`;
+  return { ...explainOpenFence(facts, host), state };
+}
+
+function nodeObstacle(facts: ClusterFacts, node: ClusterNode): Answer | undefined {
+  const { cluster } = facts;
+  if (nodesToFence(facts).includes(node)) return explainOpenFence(facts, node);
+  if (node.kind !== 'member') return undefined;
+  if (!cluster.ring.members.includes(node.name)) return explainAbsentNode(facts, node);
+  if (!cluster.quorum.quorate && facts.found.options.quorumPolicy !== 'ignore')
+    return explainNoQuorum(facts);
+  if (node.isLeaving) return explainStop(facts, node.name);
+  // The scheduler's explanation of standby or maintenance is more relevant.
+  if (node.isStandby || node.isMaintenance) return undefined;
+  const disk = cluster.disks?.find((each) => each.node === node.name);
+  if (disk !== undefined) return explainDiskTrouble(disk);
+  const link = cluster.ring.links.find((each) => each.node === node.name && each.state !== 'up');
+  return link && explainDownLink(facts, link);
+}

@@ -1,0 +1,108 @@
+/**
+ * Explains a finished fencing operation: why it was ordered, which member executed it, and which attempts failed
+ * before it.
+ */
+import { fencedFailureText } from '@holdfast/crm-status';
+import type { FenceRecord } from '@holdfast/ipc';
+import { isLegacyFenceRequest } from '../../host/legacy-text.ts';
+import { isConfirmedByHand, returnWays } from './absent-node.ts';
+import { type Answer, namesText, timeText, wayOut } from './explanation.ts';
+import { type ClusterFacts, powerCutsOf } from './facts.ts';
+import { localLinkFault } from './links.ts';
+
+export function explainPastFence(facts: ClusterFacts, fence: FenceRecord): Answer {
+  const { target, state, startedAtMs, endedAtMs } = fence;
+  const sinceMs = endedAtMs ?? startedAtMs;
+  const failed = failuresBefore(powerCutsOf(facts, target), fence);
+  const ended = `${describeFenceEnd(fence)} at ${timeText(sinceMs, facts.now)}`;
+  const notes = [describeExecution(fence), ...describeEarlierTries(failed)];
+  const answer = { reason: `because ${causeText(causeOf(fence, failed))}`, sinceMs };
+  if (facts.cluster.ring.members.includes(target)) {
+    const drill = wayOut({ first: 'repair the device', command: `crm fence drill ${target}` });
+    return {
+      ...answer,
+      state: `${ended}; it is now a member`,
+      notes,
+      ways: state === 'failed' ? [drill] : [],
+    };
+  }
+  return {
+    ...answer,
+    state: `${ended}; it is now offline`,
+    notes: notes.concat(localLinkFault(facts, [target])?.reason ?? []),
+    ways: returnWays(facts, target),
+  };
+}
+
+/**
+ * Returns the reason for fencing. A manual confirmation has none of its own, so the reason of the last failed attempt
+ * is used.
+ */
+function causeOf(fence: FenceRecord, failed: readonly FenceRecord[]): string | undefined {
+  return (
+    fencedFailureText(fence) ??
+    fenceReasonOf(fence) ??
+    fenceReasonOf(failed.at(-1)) ??
+    (isConfirmedByHand(fence) ? 'it was absent' : undefined)
+  );
+}
+
+function describeEarlierTries(failed: readonly FenceRecord[]): readonly string[] {
+  const count = failed.length === 1 ? '1 try' : `${failed.length} tries`;
+  return failed.slice(-1).map(({ detail }) => `${count} failed earlier: ${detail}`);
+}
+
+function describeFenceEnd(fence: FenceRecord): string {
+  const { target, state, action } = fence;
+  if (isConfirmedByHand(fence)) return `${target} was confirmed off`;
+  const ends = {
+    done: `${target} was fenced (${action})`,
+    failed: `fencing of ${target} failed`,
+    withdrawn: `fencing of ${target} was withdrawn`,
+    pending: `fencing of ${target} started`,
+  };
+  return ends[state];
+}
+
+function describeExecution(fence: FenceRecord): string {
+  const { origin, devices, detail, tried } = fence;
+  if (isConfirmedByHand(fence)) return `not confirmed by a fence device: ${detail}`;
+  const device = devices.length === 0 ? '' : ` using ${namesText(devices)}`;
+  const after = tried.length === 0 ? '' : `, after ${namesText(tried)} failed`;
+  return `by ${origin}${device}${after}: ${detail}`;
+}
+
+/** Maximum gap between a failed attempt and the next one for both to count as part of the same node loss. */
+const RETRY_GAP_MS = 60 * 60_000;
+
+export function failuresBefore(
+  fences: readonly FenceRecord[],
+  fence: FenceRecord,
+): readonly FenceRecord[] {
+  const failed: FenceRecord[] = [];
+  let next = fence;
+  for (const each of fences.slice(0, fences.indexOf(fence)).reverse()) {
+    if (each.state !== 'failed' || next.startedAtMs - (each.endedAtMs ?? 0) > RETRY_GAP_MS) break;
+    failed.unshift(each);
+    next = each;
+  }
+  return failed;
+}
+
+/** Returns the recorded reason. That of an operator's request has no subject, so one is added. */
+export function fenceReasonOf(fence: FenceRecord | undefined): string | undefined {
+  if (fence?.reason === undefined) return undefined;
+  const isRequested = fence.isRequested ?? isLegacyFenceRequest(fence);
+  return isRequested ? `fencing was ${fence.reason}` : fence.reason;
+}
+
+/** Converts the scheduler's fencing reason into a clause that follows "because". */
+export function causeText(cause: string | undefined): string {
+  if (cause === undefined) return 'of a reason that was not recorded';
+  return CAUSES[cause] ?? cause;
+}
+
+const CAUSES: Readonly<Record<string, string>> = {
+  'peer is no longer part of the cluster': 'it stopped responding',
+  'peer has not been seen by the cluster': 'it has not joined since the cluster started',
+};

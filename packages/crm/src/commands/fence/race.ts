@@ -1,0 +1,45 @@
+/**
+ * Implements `crm fence race`, which shows for each possible network split which node fences which, when, and which
+ * one survives.
+ */
+import { formatDuration, milliseconds } from '@holdfast/base';
+import type { FenceCut, FenceRace } from '@holdfast/ipc';
+import {
+  callDaemonFromShell,
+  SHELL_EXIT_OK,
+  type ShellExitCode,
+  SHELL_EXIT_FAILED,
+  reportShellDaemonFault,
+  type CrmShell,
+} from '../../core/shell.ts';
+
+/** Prints the analysis. Exits with 0 only if every split has a clear survivor. */
+export async function showFenceRace(shell: CrmShell, isJson: boolean): Promise<ShellExitCode> {
+  const answer = await callDaemonFromShell(shell, 'fence.race', {});
+  if (!answer.ok) return reportShellDaemonFault(shell, answer.fault);
+  shell.io.out(
+    isJson ? `${JSON.stringify(answer.value, undefined, 2)}\n` : `${raceText(answer.value)}\n`,
+  );
+  return answer.value.cuts.every(({ isSafe }) => isSafe) ? SHELL_EXIT_OK : SHELL_EXIT_FAILED;
+}
+
+function raceText({ cuts, notes }: FenceRace): string {
+  return [...cuts.flatMap(cutLines), ...notes.map((each) => `Note: ${each}`)].join('\n');
+}
+
+function cutLines({ sides, shots, verdict, isSafe }: FenceCut): readonly string[] {
+  const title = sides.map((side) => side.join(' ')).join(' | ');
+  return [
+    `Split ${title}`,
+    ...shots.map(({ by, target, devices, leastMs, mostMs }) => {
+      const from = seconds(leastMs);
+      const when = leastMs === mostMs ? `after ${from}` : `after ${from} to ${seconds(mostMs)}`;
+      return `  ${by} fences ${target} ${when}, using ${devices.join(' and ')}`;
+    }),
+    `  ${isSafe ? '=>' : 'DANGER:'} ${verdict}`,
+  ];
+}
+
+function seconds(ms: number): string {
+  return formatDuration(milliseconds(ms));
+}

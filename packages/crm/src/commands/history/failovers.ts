@@ -1,0 +1,157 @@
+/** Extracts failovers from one node's log, so that all times of a failover come from the same clock. */
+import { type DaemonLogLine, logFieldsOf } from '../../host/daemon-log.ts';
+import type { NodeHistory } from './node-history.ts';
+
+export type RecoveredResource = {
+  readonly resource: string;
+  /** `promote` for an instance that was promoted on the lost node. */
+  readonly task: 'start' | 'promote';
+  /** Where and when the task succeeded, or null if it has not. */
+  readonly node: string | null;
+  readonly atMs: number | null;
+};
+
+export type Failover = {
+  /** The lost node. `observer` is the node whose log recorded the failover. */
+  readonly node: string;
+  readonly observer: string;
+  /** When the last token arrived, and when the search for members began. Null if the log does not contain the time. */
+  readonly lastSeenMs: number | null;
+  readonly noticedMs: number | null;
+  /** When the remaining nodes agreed that the node was lost. */
+  readonly agreedMs: number;
+  /**
+   * When the node was confirmed off, by a device or manually. Null if that has not happened yet or the cluster does
+   * not use fencing.
+   */
+  readonly fencedMs: number | null;
+  readonly isConfirmedByHand: boolean;
+  readonly failedFences: number;
+  readonly resources: readonly RecoveredResource[];
+  /** True if the node also ran resources that are not listed. */
+  readonly hasUnknownResources: boolean;
+  /** When the node rejoined, if it did so before it was fenced or any resource moved. */
+  readonly returnedMs: number | null;
+  /** True if the observer's own daemon exited before any fencing or recovery. */
+  readonly isAbandoned: boolean;
+  readonly events: readonly DaemonLogLine[];
+};
+
+type ResourceKinds = {
+  readonly isKnown: (resource: string) => boolean;
+  /** Returns true for a clone instance. The instance itself does not move; only its promoted role does. */
+  readonly isInstance: (resource: string) => boolean;
+};
+
+/** Returns the failovers in a node's log, oldest first. */
+export function findFailovers(
+  { node: observer, events }: Pick<NodeHistory, 'node' | 'events'>,
+  { isKnown, isInstance }: ResourceKinds,
+): readonly Failover[] {
+  return events.flatMap((loss, place) => {
+    const { node, active } = loss.event === 'node-lost' ? logFieldsOf(loss) : {};
+    if (node === undefined || active === undefined) return [];
+    const gather = events
+      .slice(0, place)
+      .findLast(({ event }) => event === 'gather' || event === 'start');
+    const wanted = active
+      .filter(
+        ({ resource, isPromoted }) => isKnown(resource) && (isPromoted || !isInstance(resource)),
+      )
+      .map(({ resource, isPromoted }): WantedResource => ({
+        resource,
+        task: isPromoted ? 'promote' : 'start',
+      }));
+    const recovery = readRecovery(node, wanted, events.slice(place + 1));
+    const notice = readNotice(gather);
+    const before = gather?.event === 'gather' ? [gather] : [];
+    return [
+      {
+        node,
+        observer,
+        agreedMs: loss.atMs,
+        hasUnknownResources: active.some(({ resource }) => !isKnown(resource)),
+        ...notice,
+        ...recovery,
+        events: [...before, loss, ...recovery.events],
+      },
+    ];
+  });
+}
+
+type WantedResource = Pick<RecoveredResource, 'resource' | 'task'>;
+
+function readNotice(gather: DaemonLogLine | undefined): Pick<Failover, 'lastSeenMs' | 'noticedMs'> {
+  const silentMs = gather && logFieldsOf(gather).silentMs;
+  if (gather === undefined || silentMs === undefined) return { lastSeenMs: null, noticedMs: null };
+  return { lastSeenMs: gather.atMs - silentMs, noticedMs: gather.atMs };
+}
+
+type Recovery = Omit<
+  Failover,
+  'node' | 'observer' | 'hasUnknownResources' | 'agreedMs' | 'lastSeenMs' | 'noticedMs'
+>;
+
+function readRecovery(
+  node: string,
+  wanted: readonly WantedResource[],
+  later: readonly DaemonLogLine[],
+): Recovery {
+  const isAboutNode = (line: DaemonLogLine): boolean => logFieldsOf(line).node === node;
+  const [all, end] = splitAt(
+    later,
+    (line) => line.event === 'start' || (line.event === 'node-lost' && isAboutNode(line)),
+  );
+  const [absent, back] = splitAt(
+    all,
+    (line) => line.event === 'membership' && logFieldsOf(line).members?.includes(node) === true,
+  );
+  const fences = absent.filter((line) => line.event.startsWith('fence-') && isAboutNode(line));
+  const [tries, proof] = splitAt(fences, (line) => logFieldsOf(line).isOff === true);
+  // If the node rejoined without being fenced, later starts are not part of the recovery.
+  const starts = firstStarts(proof === undefined ? absent : all);
+  const found = wanted.map((each) => ({
+    ...each,
+    start: starts.get(`${each.resource} ${each.task}`),
+  }));
+  const progress = [proof, ...found.map(({ start }) => start?.event)].flatMap((each) => each ?? []);
+  const ending = progress.length === 0 ? (back ?? end) : undefined;
+  return {
+    fencedMs: proof?.atMs ?? null,
+    isConfirmedByHand: proof?.event === 'fence-by-hand',
+    failedFences: tries.filter(({ event }) => event === 'fence-failed').length,
+    resources: found.map(({ resource, task, start }) => ({
+      resource,
+      task,
+      node: start?.node ?? null,
+      atMs: start?.event.atMs ?? null,
+    })),
+    returnedMs: ending?.event === 'membership' ? ending.atMs : null,
+    isAbandoned: ending?.event === 'start',
+    events: [...tries, ...progress].sort((a, b) => a.atMs - b.atMs),
+  };
+}
+
+/** Returns the events before the first match, and the match itself. */
+function splitAt(
+  events: readonly DaemonLogLine[],
+  matches: (event: DaemonLogLine) => boolean,
+): readonly [readonly DaemonLogLine[], DaemonLogLine | undefined] {
+  const place = events.findIndex(matches);
+  return place < 0 ? [events, undefined] : [events.slice(0, place), events[place]];
+}
+
+/** Returns the first successful start or promote of each resource, keyed by `RESOURCE TASK`. */
+function firstStarts(
+  events: readonly DaemonLogLine[],
+): ReadonlyMap<string, { readonly node: string; readonly event: DaemonLogLine }> {
+  const starts = new Map<string, { readonly node: string; readonly event: DaemonLogLine }>();
+  for (const event of events) {
+    if (event.event !== 'op-done') continue;
+    const { node, operation } = logFieldsOf(event);
+    if (node === undefined || operation === undefined) continue;
+    const key = `${operation.resource.replace(/:\d+$/, '')} ${operation.task}`;
+    if (!starts.has(key)) starts.set(key, { node, event });
+  }
+  return starts;
+}

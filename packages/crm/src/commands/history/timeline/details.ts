@@ -1,0 +1,63 @@
+/** Builds close-ups of a timeline, because a two-second failover is invisible in a twelve-hour drawing. */
+import type { ReportWindow } from '../../report/time-window.ts';
+import type { Timeline, TimelineLane } from './states.ts';
+
+/** Changes that are further apart than this belong to different close-ups. */
+const GAP_MS = 15_000;
+const MARGIN_MS_MIN = 1000;
+const DETAILS_MAX = 8;
+
+/**
+ * Returns the close-ups, newest first, each with only the lanes that change in it. Those that would cover half of the
+ * timeline or more are omitted.
+ */
+export function timelineDetails(timeline: Timeline): readonly Timeline[] {
+  const times = timeline.lanes.flatMap((lane) => changeTimes(lane, timeline)).sort((a, b) => a - b);
+  const bursts: { fromMs: number; toMs: number }[] = [];
+  for (const atMs of times) {
+    const last = bursts.at(-1);
+    if (last !== undefined && atMs - last.toMs <= GAP_MS) last.toMs = atMs;
+    else bursts.push({ fromMs: atMs, toMs: atMs });
+  }
+  return bursts
+    .filter(({ fromMs, toMs }) => toMs - fromMs < (timeline.toMs - timeline.fromMs) / 2)
+    .slice(-DETAILS_MAX)
+    .reverse()
+    .map(({ fromMs, toMs }) => {
+      const marginMs = Math.max(MARGIN_MS_MIN, (toMs - fromMs) / 8);
+      return clip(timeline, {
+        fromMs: Math.max(timeline.fromMs, fromMs - marginMs),
+        toMs: Math.min(timeline.toMs, toMs + marginMs),
+      });
+    });
+}
+
+function changeTimes(
+  { spans, marks }: TimelineLane,
+  { fromMs, toMs }: ReportWindow,
+): readonly number[] {
+  const times = [
+    ...spans.flatMap((span) => [span.fromMs, span.toMs]),
+    ...marks.map(({ atMs }) => atMs),
+  ];
+  return times.filter((atMs) => atMs > fromMs && atMs < toMs);
+}
+
+function clip(timeline: Timeline, window: ReportWindow): Timeline {
+  const { fromMs, toMs } = window;
+  const isWithin = ({ atMs }: { readonly atMs: number }): boolean => atMs >= fromMs && atMs <= toMs;
+  const lanes = timeline.lanes
+    .filter((lane) => changeTimes(lane, window).length > 0)
+    .map((lane) => ({
+      ...lane,
+      spans: lane.spans
+        .filter((span) => span.toMs > fromMs && span.fromMs < toMs)
+        .map((span) => ({
+          ...span,
+          fromMs: Math.max(fromMs, span.fromMs),
+          toMs: Math.min(toMs, span.toMs),
+        })),
+      marks: lane.marks.filter(isWithin),
+    }));
+  return { ...timeline, ...window, lanes, decisions: timeline.decisions.filter(isWithin) };
+}

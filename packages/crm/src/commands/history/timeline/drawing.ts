@@ -1,0 +1,170 @@
+/** Draws a timeline as SVG, with one lane for each node, link, fence device and resource. */
+import { newXmlElement, type XmlElement } from '@holdfast/cib';
+import { clockText, momentText } from '../text.ts';
+import type { Timeline, TimelineLane, TimelineSpan } from './states.ts';
+
+const WIDTH = 1200;
+const NAME_LETTERS_MAX = 44;
+const LANE_HEIGHT = 20;
+const BAR_HEIGHT = 16;
+const HEAD_HEIGHT = 44;
+const TITLE_HEIGHT = 26;
+/** Minimum width at which a bar is still visible. */
+const BAR_WIDTH_MIN = 2;
+const LETTER_WIDTH = 7;
+const TICKS_MAX = 10;
+/** Candidate tick intervals in seconds. */
+const TICK_STEPS_S = [1, 2, 5, 10, 30, 60, 120, 300, 600, 1800, 3600, 7200, 21_600, 43_200];
+const DAY_S = 86_400;
+const MARK_RADIUS = 5;
+
+const TITLES = {
+  node: 'Nodes',
+  link: 'Links',
+  device: 'Fence devices',
+  resource: 'Resources',
+} as const satisfies Readonly<Record<TimelineLane['kind'], string>>;
+
+/** Labels for the states that are not node names. */
+const TIMELINE_STATE_NAMES: Readonly<Record<string, string>> = {
+  down: 'down',
+  off: 'off',
+  fencing: 'fencing',
+};
+
+export function withText(
+  name: string,
+  text: string,
+  attributes: Readonly<Record<string, string>> = {},
+): XmlElement {
+  return newXmlElement(name, attributes, [{ kind: 'text', text }]);
+}
+
+/** Maps a time to its x coordinate. */
+type Scale = (atMs: number) => number;
+
+export function timelineDrawing({ fromMs, toMs, lanes, nodes, decisions }: Timeline): XmlElement {
+  const letters = Math.max(TITLES.device.length, ...lanes.map(({ name }) => name.length));
+  const left = (Math.min(NAME_LETTERS_MAX, letters) + 2) * LETTER_WIDTH;
+  const xOf: Scale = (atMs) =>
+    left + ((atMs - fromMs) / Math.max(1, toMs - fromMs)) * (WIDTH - MARK_RADIUS - left);
+  const rows: XmlElement[] = [];
+  let y = HEAD_HEIGHT;
+  let kind: TimelineLane['kind'] | undefined;
+  for (const lane of lanes) {
+    if (lane.kind !== kind) {
+      rows.push(label(0, y + TITLE_HEIGHT - 8, TITLES[lane.kind], 'title'));
+      y += TITLE_HEIGHT;
+    }
+    ({ kind } = lane);
+    rows.push(...laneElements(lane, y, { xOf, nodes }));
+    y += LANE_HEIGHT;
+  }
+  const lines = decisions.map(({ atMs, name, why }) =>
+    newXmlElement('line', { ...vertical(xOf(atMs), y), class: 'decision' }, [
+      withText('title', `decision ${name}, ${clockText(atMs)}: ${why}`),
+    ]),
+  );
+  const size = `0 0 ${WIDTH} ${y + 8}`;
+  const attributes = { viewBox: size, role: 'img', 'aria-label': 'Timeline of the cluster' };
+  return newXmlElement('svg', attributes, [
+    ...ticks(fromMs, toMs, xOf, y),
+    ...rows,
+    ...lines,
+    ...decisionLabels(decisions, xOf),
+  ]);
+}
+
+function vertical(x: number, bottom: number): Readonly<Record<string, string>> {
+  const at = x.toFixed(1);
+  return { x1: at, x2: at, y1: String(HEAD_HEIGHT - 8), y2: String(bottom) };
+}
+
+/** Returns the decision labels, omitting any that would overlap the previous one. */
+function decisionLabels(decisions: Timeline['decisions'], xOf: Scale): readonly XmlElement[] {
+  let freeFrom = 0;
+  return decisions.flatMap(({ atMs, name }) => {
+    const x = xOf(atMs) + 3;
+    const end = x + name.length * LETTER_WIDTH;
+    if (x < freeFrom || end > WIDTH) return [];
+    freeFrom = end + LETTER_WIDTH;
+    return [label(x, HEAD_HEIGHT + 4, name, 'number')];
+  });
+}
+
+/** Returns ticks at round local times. The labels include the date if the drawing spans more than a day. */
+function ticks(fromMs: number, toMs: number, xOf: Scale, bottom: number): readonly XmlElement[] {
+  const leastS = (toMs - fromMs) / 1000 / TICKS_MAX;
+  const stepMs =
+    1000 * (TICK_STEPS_S.find((step) => step >= leastS) ?? Math.ceil(leastS / DAY_S) * DAY_S);
+  const offsetMs = new Date(fromMs).getTimezoneOffset() * 60_000;
+  const firstMs = Math.ceil((fromMs - offsetMs) / stepMs) * stepMs + offsetMs;
+  const elements: XmlElement[] = [];
+  for (let atMs = firstMs; atMs <= toMs; atMs += stepMs) {
+    const text = toMs - fromMs > DAY_S * 1000 ? momentText(atMs).slice(5, -3) : clockText(atMs);
+    const halfWidth = (text.length * LETTER_WIDTH) / 2;
+    elements.push(
+      newXmlElement('line', { ...vertical(xOf(atMs), bottom), class: 'tick' }),
+      label(Math.min(xOf(atMs), WIDTH - halfWidth), HEAD_HEIGHT - 14, text, 'time'),
+    );
+  }
+  return elements;
+}
+
+function label(x: number, y: number, text: string, kind: string): XmlElement {
+  return withText('text', text, { x: x.toFixed(1), y: y.toFixed(1), class: kind });
+}
+
+type Drawn = { readonly xOf: Scale; readonly nodes: readonly string[] };
+
+function laneElements(
+  { name, spans, marks }: TimelineLane,
+  y: number,
+  { xOf, nodes }: Drawn,
+): readonly XmlElement[] {
+  const failures = marks.map(({ atMs, text }) => {
+    const place = {
+      cx: xOf(atMs).toFixed(1),
+      cy: String(y + BAR_HEIGHT / 2),
+      r: String(MARK_RADIUS),
+    };
+    const title = withText('title', `${clockText(atMs)}: ${text}`);
+    return newXmlElement('circle', { ...place, class: 'mark' }, [title]);
+  });
+  return [
+    label(
+      0,
+      y + 12,
+      name.length > NAME_LETTERS_MAX ? `${name.slice(0, NAME_LETTERS_MAX - 1)}…` : name,
+      '',
+    ),
+    ...spans.flatMap((span) => barElements(span, y, { xOf, nodes })),
+    ...failures,
+  ];
+}
+
+function barElements(span: TimelineSpan, y: number, { xOf, nodes }: Drawn): readonly XmlElement[] {
+  const { fromMs, toMs, state, text } = span;
+  const x = xOf(fromMs);
+  const width = Math.max(BAR_WIDTH_MIN, xOf(toMs) - x);
+  const place = nodes.indexOf(state);
+  const look: Readonly<Record<string, string>> =
+    place < 0 ? { class: state } : { style: `fill: ${nodeColor(place)}` };
+  const size = { width: width.toFixed(1), height: String(BAR_HEIGHT), rx: '2' };
+  const title = withText('title', `${clockText(fromMs)} to ${clockText(toMs)}: ${text}`);
+  const bar = newXmlElement('rect', { x: x.toFixed(1), y: String(y), ...size, ...look }, [title]);
+  const name = place < 0 ? TIMELINE_STATE_NAMES[state] : state;
+  const isNamed = name !== undefined && width > name.length * LETTER_WIDTH + 8;
+  return isNamed ? [bar, label(x + 4, y + 12, name, 'inside')] : [bar];
+}
+
+/**
+ * Returns a node's color. Only blues and purples are used, because green, yellow and red indicate states. Adjacent
+ * nodes get clearly different hues.
+ */
+export function nodeColor(place: number): string {
+  const hue = Math.round(190 + ((place * GOLDEN_SHARE + 0.15) % 1) * 140);
+  return `hsl(${hue} 50% ${[40, 48, 30][place % 3] ?? 0}%)`;
+}
+
+const GOLDEN_SHARE = 0.618;

@@ -1,0 +1,67 @@
+/** Builds the timeline lanes for nodes, which are either members, lost or confirmed off. */
+import { logFieldsOf } from '../../../host/daemon-log.ts';
+import type { ReportWindow } from '../../report/time-window.ts';
+import type { ClusterEvent } from '../merge.ts';
+import {
+  type TimelineChange,
+  type TimelineLane,
+  type TimelineSubjects,
+  timelineSpans,
+} from './states.ts';
+
+/** Two partitions detect their separation within this interval of each other. */
+const APART_MS = 5000;
+
+export function nodeLanes(
+  events: readonly ClusterEvent[],
+  { nodes }: TimelineSubjects,
+  window: ReportWindow,
+): readonly TimelineLane[] {
+  const views = events.flatMap((event) => {
+    const members = membersOf(event);
+    return members === undefined ? [] : [{ ...event, members }];
+  });
+  return nodes.map(({ name, id, isOnline }) => {
+    const isAlive = (atMs: number): boolean =>
+      views.some(
+        (view) =>
+          view.nodes.includes(name) &&
+          view.members.includes(name) &&
+          Math.abs(view.atMs - atMs) <= APART_MS,
+      );
+    const changes = events.flatMap((event): readonly TimelineChange[] => {
+      const { atMs, text } = event;
+      const members = membersOf(event);
+      if (members?.includes(name) === true) return [{ atMs, state: 'up', text }];
+      if (members !== undefined) return isAlive(atMs) ? [] : [{ atMs, state: 'down', text }];
+      const { node, isOff = event.event === 'goodbye' } = logFieldsOf(event);
+      return node === name && isOff ? [{ atMs, state: 'off', text }] : [];
+    });
+    const [earliest] = changes;
+    const hasJustBegun = events.some(
+      (line) =>
+        line.atMs <= (earliest?.atMs ?? 0) &&
+        (line.event === 'start' ||
+          (line.event === 'link-up' && String(logFieldsOf(line).peerId) === id)),
+    );
+    const wasUp = earliest === undefined ? isOnline : !hasJustBegun;
+    const first = wasUp ? { state: 'up', text: `${name} is a member` } : undefined;
+    const marks = events
+      .filter((line) => line.event === 'fence-failed' && logFieldsOf(line).node === name)
+      .map(({ atMs, text }) => ({ atMs, text }));
+    return { kind: 'node', name, spans: timelineSpans(keepOff(changes), first, window), marks };
+  });
+}
+
+/** Keeps a node that is confirmed off in that state, even though later memberships also list it as absent. */
+function keepOff(changes: readonly TimelineChange[]): readonly TimelineChange[] {
+  let isOff = false;
+  return changes.filter(({ state }) => {
+    if (state !== 'down') isOff = state === 'off';
+    return state !== 'down' || !isOff;
+  });
+}
+
+function membersOf(line: ClusterEvent): readonly string[] | undefined {
+  return line.event === 'membership' ? logFieldsOf(line).members : undefined;
+}

@@ -1,0 +1,111 @@
+/** Builds the timeline lanes for resources, showing where each one ran and when it failed. */
+import { logFieldsOf } from '../../../host/daemon-log.ts';
+import type { ReportWindow } from '../../report/time-window.ts';
+import type { ClusterEvent } from '../merge.ts';
+import {
+  type TimelineChange,
+  type TimelineLane,
+  type TimelineSpan,
+  type TimelineSubjects,
+  timelineSpans,
+} from './states.ts';
+
+type Operation = {
+  readonly atMs: number;
+  readonly text: string;
+  readonly resource: string;
+  readonly task: string;
+  readonly isRecurring: boolean;
+  readonly node: string;
+  readonly rc: number;
+  readonly hasFailed: boolean;
+};
+
+type Around = { readonly window: ReportWindow; readonly nodes: readonly TimelineLane[] };
+
+/** Returns one lane per resource, or one per node for instances that run at the same time. */
+export function resourceLanes(
+  events: readonly ClusterEvent[],
+  { resources, devices }: TimelineSubjects,
+  around: Around,
+): readonly TimelineLane[] {
+  const operations = events
+    .flatMap(readOperation)
+    .filter(({ resource }) => !devices.includes(resource));
+  const current = new Map(resources.map(({ id, active }) => [id, active]));
+  const ids = [...new Set([...current.keys(), ...operations.map(({ resource }) => resource)])];
+  return ids.flatMap((id) => {
+    const own = operations.filter(({ resource }) => resource === id);
+    const places = [...new Set([...(current.get(id) ?? []), ...own.map(({ node }) => node)])];
+    const byNode = places.sort().map((node) => {
+      const there = own.filter((each) => each.node === node);
+      const isActive = current.get(id)?.includes(node) === true;
+      return { node, there, spans: placeSpans(node, there, isActive, around) };
+    });
+    const all = byNode.flatMap(({ spans }) => spans).sort((a, b) => a.fromMs - b.fromMs);
+    if (!hasOverlap(all)) return [laneOf(id, all, own)];
+    return byNode
+      .filter(({ there, spans }) => there.length > 0 || spans.length > 0)
+      .map(({ node, there, spans }) => laneOf(`${id} on ${node}`, spans, there));
+  });
+}
+
+function laneOf(
+  name: string,
+  spans: readonly TimelineSpan[],
+  operations: readonly Operation[],
+): TimelineLane {
+  const marks = operations
+    .filter(({ hasFailed }) => hasFailed)
+    .map(({ atMs, text }) => ({ atMs, text }));
+  return { kind: 'resource', name, spans, marks };
+}
+
+function hasOverlap(sorted: readonly TimelineSpan[]): boolean {
+  return sorted.some((span, place) => span.fromMs < (sorted[place - 1]?.toMs ?? 0));
+}
+
+function readOperation(line: ClusterEvent): readonly Operation[] {
+  const { event, text, atMs } = line;
+  const { node, operation } = logFieldsOf(line);
+  if (node === undefined || operation === undefined || operation.task === 'notify') return [];
+  const { task, rc } = operation;
+  const resource = operation.resource.replace(/:\d+$/, '');
+  const isRecurring = operation.intervalMs > 0;
+  const hasFailed = event === 'op-failed';
+  return [{ atMs, text, resource, task, isRecurring, node, rc, hasFailed }];
+}
+
+/** Returns the periods in which a resource ran on one node. A period also ends when the node goes down. */
+function placeSpans(
+  node: string,
+  operations: readonly Operation[],
+  isActive: boolean,
+  { window, nodes }: Around,
+): readonly TimelineSpan[] {
+  const lost = (nodes.find(({ name }) => name === node)?.spans ?? [])
+    .filter(({ state }) => state !== 'up')
+    .map(({ fromMs, text }): TimelineChange => ({ atMs: fromMs, state: undefined, text }));
+  const changes = [...operations.flatMap((each) => changeBy(each)), ...lost].sort(
+    (a, b) => a.atMs - b.atMs,
+  );
+  const [earliest] = operations;
+  const ranBefore =
+    earliest === undefined ? isActive : earliest.isRecurring || ENDING.has(earliest.task);
+  const first = ranBefore ? { state: node, text: `on ${node}` } : undefined;
+  return timelineSpans(changes, first, window);
+}
+
+/** If a resource's first operation is one of these, the resource must already have been running. */
+const ENDING: ReadonlySet<string> = new Set(['stop', 'demote', 'migrate_to']);
+
+function changeBy({ atMs, text, task, node, rc, hasFailed }: Operation): readonly TimelineChange[] {
+  if (task === 'stop') return hasFailed ? [] : [{ atMs, state: undefined, text }];
+  if (task === 'monitor') {
+    const isRunning = rc === 0 || rc === 8;
+    // After any other monitor failure, the resource may still be running.
+    return isRunning || rc === 7 ? [{ atMs, state: isRunning ? node : undefined, text }] : [];
+  }
+  const begins = task === 'start' || task === 'migrate_from';
+  return begins && !hasFailed ? [{ atMs, state: node, text }] : [];
+}

@@ -1,0 +1,78 @@
+/** `node delete` and `node clearstate` discard the record of an absent node, once nothing can be running there. */
+import { fail, ok } from '@holdfast/base';
+import { isCibNodeDaemonStopped, isCibNodeDown, readCibStatus } from '@holdfast/cib';
+import { findNodeElement, replaceXmlElement } from '@holdfast/crm-language';
+import { changeCib, fetchCib } from '../../core/cib/change.ts';
+import {
+  callDaemonFromShell,
+  type CrmShell,
+  printShellWarning,
+  reportShellDaemonFault,
+  reportShellError,
+  SHELL_EXIT_OK,
+  SHELL_EXIT_UNSAFE,
+  type ShellExitCode,
+} from '../../core/shell.ts';
+import { confirmNodeOffFromShell, resolveNodeName } from './fence.ts';
+
+export async function deleteNodeFromShell(shell: CrmShell, called: string): Promise<ShellExitCode> {
+  const known = await resolveNodeName(shell, called);
+  if (!known.ok) return reportShellDaemonFault(shell, known.fault);
+  const name = known.value;
+  const status = await callDaemonFromShell(shell, 'cluster.status', {});
+  if (!status.ok) return reportShellDaemonFault(shell, status.fault);
+  if (status.value.ring.members.includes(name)) {
+    return reportShellError(
+      shell,
+      `${name} is online; run crm cluster stop on that node before deleting it`,
+      SHELL_EXIT_UNSAFE,
+    );
+  }
+  const confirmed = await confirmOffUnlessDown(shell, name);
+  if (confirmed !== SHELL_EXIT_OK) return confirmed;
+  return changeCib(shell, (cib) => {
+    const entry = findNodeElement(cib, name);
+    if (entry === undefined) return fail(`there is no node ${name}`);
+    return ok(replaceXmlElement(cib, entry, undefined));
+  });
+}
+
+/**
+ * Requires confirmation that the node is off, unless it is known to be down. A deleted node is never fenced, and its
+ * resources are started elsewhere.
+ */
+async function confirmOffUnlessDown(shell: CrmShell, name: string): Promise<ShellExitCode> {
+  const read = await fetchCib(shell);
+  if (!read.ok) return reportShellDaemonFault(shell, read.fault);
+  const state = readCibStatus(read.value.cib).nodes.find((each) => each.name === name);
+  if (isCibNodeDown(state)) return SHELL_EXIT_OK;
+  if (isCibNodeDaemonStopped(state)) return refuseLeftActive(shell, name);
+  printShellWarning(
+    shell,
+    `${name} has neither stopped its resources nor been fenced, so they may still be running; run "crm node fence ${name}" to make sure that they are not`,
+  );
+  return confirmNodeOffFromShell(shell, name);
+}
+
+/** `node clearstate` confirms that a lost node is off. It refuses a node that is known to run resources. */
+export async function clearNodeStateFromShell(
+  shell: CrmShell,
+  called: string,
+): Promise<ShellExitCode> {
+  const known = await resolveNodeName(shell, called);
+  if (!known.ok) return reportShellDaemonFault(shell, known.fault);
+  const read = await fetchCib(shell);
+  if (!read.ok) return reportShellDaemonFault(shell, read.fault);
+  const state = readCibStatus(read.value.cib).nodes.find((each) => each.name === known.value);
+  return isCibNodeDaemonStopped(state) && !isCibNodeDown(state)
+    ? refuseLeftActive(shell, known.value)
+    : confirmNodeOffFromShell(shell, known.value);
+}
+
+function refuseLeftActive(shell: CrmShell, name: string): ShellExitCode {
+  return reportShellError(
+    shell,
+    `${name} left the cluster with active resources; fence it (crm node fence ${name}), or stop the resources there and run crm fence confirm ${name}`,
+    SHELL_EXIT_UNSAFE,
+  );
+}

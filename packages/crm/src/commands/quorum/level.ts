@@ -1,0 +1,95 @@
+/**
+ * The `quorum` level, which shows the vote count, changes the expected votes, and cancels the wait for absent nodes.
+ */
+import {
+  callDaemonFromShell,
+  SHELL_EXIT_OK,
+  type ShellExitCode,
+  printShellInfo,
+  askConfirmation,
+  reportShellError,
+  reportShellDaemonFault,
+  type CrmShell,
+  SHELL_EXIT_UNSAFE,
+} from '../../core/shell.ts';
+import { joinShellLines } from '../cluster/level.ts';
+import { quorumLines } from './text.ts';
+import { defineShellCommand, JSON_OPTION, type ShellLevel } from '../../core/level.ts';
+
+export const quorumLevel: ShellLevel = {
+  name: 'quorum',
+  commands: [
+    defineShellCommand({
+      names: 'status',
+      help: 'Show the vote count.',
+      options: [JSON_OPTION],
+      run: (shell, { json }) => showQuorumStatus(shell, json),
+    }),
+    defineShellCommand({
+      names: 'unblock',
+      help: 'Stop waiting for nodes that have not been seen since startup. Verify that they are off first.',
+      run: unblock,
+    }),
+    defineShellCommand({
+      names: 'expected',
+      help: 'Change the expected votes on all members.',
+      arguments: [{ name: 'VOTES', kind: { from: 1, to: 999_999 } }],
+      run: (shell, { votes }) => expected(shell, votes),
+    }),
+  ],
+};
+
+export async function showQuorumStatus(shell: CrmShell, isJson: boolean): Promise<ShellExitCode> {
+  const answer = await callDaemonFromShell(shell, 'cluster.status', {});
+  if (!answer.ok) return reportShellDaemonFault(shell, answer.fault);
+  shell.io.out(
+    isJson
+      ? `${JSON.stringify(answer.value.quorum, undefined, 2)}\n`
+      : joinShellLines(quorumLines(answer.value)),
+  );
+  return SHELL_EXIT_OK;
+}
+
+/** Cancels the wait for absent nodes. The prompt names them, because a wrong confirmation would run a service twice. */
+async function unblock(shell: CrmShell): Promise<ShellExitCode> {
+  const before = await callDaemonFromShell(shell, 'cluster.status', {});
+  if (!before.ok) return reportShellDaemonFault(shell, before.fault);
+  const { waitingFor } = before.value.quorum;
+  const absent = waitingFor.length === 0 ? 'the absent nodes' : waitingFor.join(' and ');
+  const question = `You are confirming that no resources of this cluster are running on ${absent}, and that none will run there before they rejoin. Otherwise data will be destroyed. If those nodes ran more recently than this one, its configuration and data are stale, and their changes may be lost. Stop waiting for them?`;
+  if (!(await askConfirmation(shell, question))) {
+    return reportShellError(
+      shell,
+      `quorum was not unblocked: verify that no resources are running on ${absent}, then repeat the command with --force`,
+      SHELL_EXIT_UNSAFE,
+    );
+  }
+  const answer = await callDaemonFromShell(shell, 'quorum.unblock', { user: shell.options.user });
+  if (!answer.ok) return reportShellDaemonFault(shell, answer.fault);
+  printShellInfo(shell, answer.value.outcome);
+  return SHELL_EXIT_OK;
+}
+
+/**
+ * Changes the expected votes. Lowering them requires confirmation, because two partitions could both become quorate.
+ */
+async function expected(shell: CrmShell, votes: number): Promise<ShellExitCode> {
+  const before = await callDaemonFromShell(shell, 'cluster.status', {});
+  if (!before.ok) return reportShellDaemonFault(shell, before.fault);
+  const { expectedVotes } = before.value.quorum;
+  const question = `With ${votes} expected votes instead of ${expectedVotes}, two partitions of this cluster could be quorate at the same time. Are all absent nodes off?`;
+  if (votes < expectedVotes && !(await askConfirmation(shell, question))) {
+    return reportShellError(
+      shell,
+      `expected votes remain ${expectedVotes}: lowering them is safe only if all absent nodes are off; verify this, then repeat the command with --force`,
+      SHELL_EXIT_UNSAFE,
+    );
+  }
+  const answer = await callDaemonFromShell(shell, 'quorum.expect', {
+    votes,
+    user: shell.options.user,
+  });
+  if (!answer.ok) return reportShellDaemonFault(shell, answer.fault);
+  printShellInfo(shell, answer.value.outcome);
+  return SHELL_EXIT_OK;
+}

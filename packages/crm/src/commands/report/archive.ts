@@ -1,0 +1,57 @@
+/** Packs and unpacks report directories with the host's tar. */
+import { chmod, mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { fail, ok, type Result } from '@holdfast/base';
+import { runHostProgram, runHostProgramWithInput } from '../../host/run-program.ts';
+import type { ReportText } from './host-texts.ts';
+
+/** The file to read first. */
+export const REPORT_OVERVIEW_FILE = '0-overview.txt';
+
+export async function writeReportTexts(
+  folder: string,
+  texts: readonly ReportText[],
+  clean: (text: string) => string,
+): Promise<void> {
+  for (const { name, text } of texts) {
+    const path = join(folder, name);
+    await mkdir(dirname(path), { recursive: true });
+    await writeFile(path, clean(text), { mode: 0o600 });
+  }
+}
+
+/** Unpacks another node's report without its overview, and redacts it again with the secrets known on this node. */
+export async function unpackNodeReport(
+  folder: string,
+  archive: Uint8Array,
+  clean: (text: string) => string,
+): Promise<Result<void, string>> {
+  await mkdir(folder, { recursive: true });
+  const words = ['-xzf', '-', '-C', folder, '--strip-components=2', '--no-same-owner'];
+  const { code, stderr } = await runHostProgramWithInput(
+    'tar',
+    [...words, `--exclude=*/${REPORT_OVERVIEW_FILE}`],
+    archive,
+  );
+  if (code !== 0) return fail(`cannot unpack its report: ${stderr.trim()}`);
+  for (const entry of await readdir(folder, { recursive: true, withFileTypes: true })) {
+    if (!entry.isFile()) continue;
+    const path = join(entry.parentPath, entry.name);
+    await writeFile(path, clean(await readFile(path, 'utf8')));
+  }
+  return ok(undefined);
+}
+
+/** Packs `parent/name` into `file`, with the overview as the first entry. */
+export async function packReport(
+  parent: string,
+  name: string,
+  file: string,
+): Promise<Result<void, string>> {
+  const first = `${name}/${REPORT_OVERVIEW_FILE}`;
+  const words = ['-C', parent, '--owner=0', '--group=0', '-czf', file, first];
+  const { code, stderr } = await runHostProgram('tar', [...words, `--exclude=${first}`, name]);
+  if (code !== 0) return fail(`${file} cannot be written: ${stderr.trim()}`);
+  await chmod(file, 0o600);
+  return ok(undefined);
+}

@@ -1,0 +1,158 @@
+/** `crm report`: collects troubleshooting data from all nodes, with secrets removed. */
+import { rmSync } from 'node:fs';
+import { mkdtemp, readFile } from 'node:fs/promises';
+import { hostname, tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { fail, type Result } from '@holdfast/base';
+import {
+  type ClusterHost,
+  type ClusterHostAnswer,
+  crmOnHost,
+  findClusterHosts,
+  onClusterHosts,
+} from '../../host/cluster-hosts.ts';
+import {
+  callDaemonFromShell,
+  type CrmShell,
+  printShellInfo,
+  printShellWarning,
+  reportShellError,
+  SHELL_EXIT_OK,
+  SHELL_EXIT_USAGE,
+  type ShellExitCode,
+} from '../../core/shell.ts';
+import { REPORT_OVERVIEW_FILE, packReport, unpackNodeReport, writeReportTexts } from './archive.ts';
+import { collectClusterTexts } from './cluster-texts.ts';
+import { collectHostTexts } from './host-texts.ts';
+import { collectReportSecrets } from './known-secrets.ts';
+import { createRedactor } from './redaction.ts';
+import { parseReportWindow, type ReportWindow } from './time-window.ts';
+
+export type ReportRequest = {
+  /** Archive path: `-` for standard output, or undefined for a new file in the current directory. */
+  readonly file: string | undefined;
+  readonly from: string | undefined;
+  readonly to: string | undefined;
+  readonly isSingleNode: boolean;
+};
+
+/** Generous timeout, because a node may have large logs and a slow disk. */
+const NODE_MS_MAX = 5 * 60_000;
+
+export async function makeClusterReport(
+  shell: CrmShell,
+  order: ReportRequest,
+): Promise<ShellExitCode> {
+  const window = parseReportWindow(order.from, order.to, shell.io.now());
+  if (!window.ok) return reportShellError(shell, window.fault, SHELL_EXIT_USAGE);
+  const name = `crm-report-${stamp(shell.io.now())}`;
+  const parent = await mkdtemp(join(tmpdir(), 'holdfast-report-'));
+  try {
+    const others = await collect(shell, join(parent, name), order, window.value);
+    const isPiped = order.file === '-';
+    const file = isPiped ? join(parent, 'report') : resolve(order.file ?? `${name}.tar.gz`);
+    const packed = await packReport(parent, name, file);
+    if (!packed.ok) return reportShellError(shell, packed.fault);
+    if (isPiped) shell.io.outBytes(await readFile(file));
+    else shell.io.out(`${file}\n`);
+    for (const { host, answer } of others)
+      if (!answer.ok)
+        printShellWarning(shell, `no data collected from ${host.name}: ${answer.fault}`);
+    if (!isPiped)
+      printShellInfo(shell, 'passwords and keys were removed; review the report before sharing it');
+    return SHELL_EXIT_OK;
+  } finally {
+    // Remove synchronously: if the reader has closed the pipe, the program is about to exit.
+    rmSync(parent, { recursive: true, force: true });
+  }
+}
+
+function stamp(nowMs: number): string {
+  return new Date(nowMs).toISOString().slice(0, 19).replaceAll(':', '');
+}
+
+/** Fills the report directory, and returns the result for each of the other nodes. */
+async function collect(
+  shell: CrmShell,
+  folder: string,
+  { isSingleNode }: ReportRequest,
+  window: ReportWindow,
+): Promise<readonly ClusterHostAnswer<void>[]> {
+  const live = await callDaemonFromShell(shell, 'cib.query', {});
+  const cib = live.ok ? live.value.xml : undefined;
+  const secrets = await collectReportSecrets(shell, cib);
+  const clean = createRedactor(secrets.values, secrets.privateNames);
+  const hosts = await findClusterHosts(shell);
+  const all = hosts.ok ? hosts.value : [];
+  const self = all.find(({ isLocal }) => isLocal)?.name ?? hostname();
+  const others = isSingleNode ? [] : await collectFromOthers(shell, all, { folder, window, clean });
+  const texts = [
+    ...(await collectClusterTexts(shell)),
+    ...(cib === undefined ? [] : [{ name: 'cib.xml', text: cib }]),
+    ...(await collectHostTexts(shell.options.root, window)),
+  ];
+  await writeReportTexts(join(folder, self), texts, clean);
+  const status = texts.find(({ name }) => name === 'status.txt')?.text ?? '';
+  const overview = overviewOf(self, others, window, status);
+  await writeReportTexts(folder, [{ name: REPORT_OVERVIEW_FILE, text: overview }], clean);
+  return others;
+}
+
+type Collection = {
+  readonly folder: string;
+  readonly window: ReportWindow;
+  readonly clean: (text: string) => string;
+};
+
+function collectFromOthers(
+  shell: CrmShell,
+  hosts: readonly ClusterHost[],
+  { folder, window, clean }: Collection,
+): Promise<readonly ClusterHostAnswer<void>[]> {
+  const [from, to] = [window.fromMs, window.toMs].map((ms) => new Date(ms).toISOString());
+  const words = crmOnHost([
+    ...['--root', shell.options.root, 'report', '--single-node'],
+    ...['--from', from ?? '', '--to', to ?? '', '-'],
+  ]);
+  const others = hosts.filter(({ isLocal }) => !isLocal);
+  return onClusterHosts(shell, others, async (access, { name }): Promise<Result<void, string>> => {
+    const end = await access.run(words, { timeoutMs: NODE_MS_MAX });
+    if (!end.ok) return end;
+    const { code, stdout, stderr } = end.value;
+    if (code !== 0) return fail(`crm report failed on that node: ${stderr.trim()}`);
+    return unpackNodeReport(join(folder, name), stdout, clean);
+  });
+}
+
+const CONTENTS = `In the directory of each node:
+  status.txt, configuration.crm, cib.xml   the cluster as this node sees it
+  verify.txt                               configuration errors and warnings
+  decisions.txt                            reasons for each resource's placement
+  history.txt                              scheduler decisions made on this node
+  fences.txt, fencing.txt                  fencing history and fencing paths
+  var/log/holdfast, journal.txt            logs for the time window
+  etc, var/lib/holdfast                    cluster configuration and state files
+  system.txt, disks.txt, network.txt, clock.txt, processes.txt
+`;
+
+function overviewOf(
+  self: string,
+  others: readonly ClusterHostAnswer<void>[],
+  { fromMs, toMs }: ReportWindow,
+  status: string,
+): string {
+  const lines = others.map(
+    ({ host, answer }) => `  ${host.name}: ${answer.ok ? 'collected' : `MISSING, ${answer.fault}`}`,
+  );
+  return [
+    `Logs from ${new Date(fromMs).toISOString()} to ${new Date(toMs).toISOString()}`,
+    '',
+    'Nodes:',
+    `  ${self}: collected locally`,
+    ...lines,
+    '',
+    CONTENTS,
+    `The cluster as ${self} sees it:`,
+    status,
+  ].join('\n');
+}

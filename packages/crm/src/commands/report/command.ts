@@ -1,0 +1,35 @@
+/** Defines `crm report`. Its implementation is loaded on demand. */
+import { defineShellCommand } from '../../core/level.ts';
+
+export const reportCommand = defineShellCommand({
+  names: 'report',
+  help: 'Collect the logs, configuration and state of all nodes into one archive, without secrets.',
+  details: `The archive unpacks into a single directory; start with 0-overview.txt. Other nodes are queried over ssh, and the overview lists any that could not be reached. Values of parameters such as password are masked in every file, and keys are not read.`,
+  arguments: [
+    {
+      name: 'FILE',
+      kind: 'file',
+      isOptional: true,
+      help: 'a .tar.gz file, or - for standard output',
+    },
+  ],
+  options: [
+    {
+      name: '--from',
+      short: '-f',
+      value: { name: 'TIME', kind: 'text' },
+      help: 'start of the logs: 2h (ago) or "2026-12-21 10:30"; default 12h',
+    },
+    {
+      name: '--to',
+      short: '-t',
+      value: { name: 'TIME', kind: 'text' },
+      help: 'end of the logs; default now',
+    },
+    { name: '--single-node', short: '-S', help: 'collect data from this node only' },
+  ],
+  run: async (shell, { file, from, to, singleNode }) => {
+    const { makeClusterReport } = await import('./collect.ts');
+    return makeClusterReport(shell, { file, from, to, isSingleNode: singleNode });
+  },
+});

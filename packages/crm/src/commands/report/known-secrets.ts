@@ -1,0 +1,64 @@
+/** Collects every cluster secret known on this host, so that reports can redact them. */
+import { readdir, readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { secretsInValue } from '@holdfast/base';
+import { cibSecretValues, parseXml } from '@holdfast/cib';
+import { getConfValues } from '@holdfast/corosync-conf';
+import { PACEMAKER_SECRETS } from '../../host/secret-files.ts';
+import { fetchPrivateNames } from '../../core/cib/private-parameters.ts';
+import type { CrmShell } from '../../core/shell.ts';
+
+const CIBS = [
+  'var/lib/holdfast/cib.xml',
+  'var/lib/holdfast/cib.last.xml',
+  'var/lib/pacemaker/cib/cib.xml',
+];
+const CONFS = ['etc/holdfast/corosync.conf', 'etc/corosync/corosync.conf'];
+const ENVIRONMENTS = ['etc/default/holdfast', 'etc/default/pacemaker', 'etc/environment'];
+
+export async function collectReportSecrets(
+  shell: CrmShell,
+  liveCib: string | undefined,
+): Promise<{ readonly values: readonly string[]; readonly privateNames: readonly string[] }> {
+  const { root } = shell.options;
+  const read = (path: string): Promise<string> =>
+    readFile(join(root, path), 'utf8').catch(() => '');
+  const cibs = [liveCib ?? '', ...(await Promise.all(CIBS.map(read)))];
+  const confs = await Promise.all(CONFS.map(read));
+  const environments = await Promise.all(ENVIRONMENTS.map(read));
+  const trees = cibs.flatMap((text) => {
+    const parsed = parseXml(text);
+    return parsed.ok ? [parsed.value] : [];
+  });
+  const privateNames = await fetchPrivateNames(shell, trees, { mayRunLocally: true });
+  const values = [
+    ...trees.flatMap((cib) => cibSecretValues(cib, privateNames)),
+    ...confs.flatMap((text) => {
+      const keys = getConfValues(text, 'totem.key');
+      return keys.ok ? keys.value : [];
+    }),
+    ...environments.flatMap(environmentSecrets),
+    ...environmentSecrets(
+      Object.entries(process.env)
+        .map(([name, value = '']) => `${name}=${value}`)
+        .join('\n'),
+    ),
+    ...(await secretFiles(join(root, PACEMAKER_SECRETS))),
+  ];
+  return { values, privateNames };
+}
+
+function environmentSecrets(text: string): readonly string[] {
+  return [...text.matchAll(/^\s*(?:export\s+)?(\w+)=(["']?)(.*)\2\s*$/gm)].flatMap(
+    ([, name = '', , value = '']) => secretsInValue(name, value),
+  );
+}
+
+/** Returns the secret values that `lrm://` refers to. */
+async function secretFiles(folder: string): Promise<readonly string[]> {
+  const entries = await readdir(folder, { recursive: true, withFileTypes: true }).catch(() => []);
+  const files = entries.filter((entry) => entry.isFile() && !entry.name.endsWith('.sign'));
+  return Promise.all(
+    files.map(({ parentPath, name }) => readFile(join(parentPath, name), 'utf8').catch(() => '')),
+  );
+}

@@ -1,0 +1,173 @@
+/**
+ * `resource restart`: stops a resource with a time-limited rule and leaves its own settings unchanged. When the rule
+ * expires, the cluster starts the resource again, even if the shell has exited.
+ */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { monotonicNow, ok, type Result } from '@holdfast/base';
+import { newXmlElement, withChildren, type XmlElement } from '@holdfast/cib';
+import { replaceXmlElement } from '@holdfast/crm-language';
+import { activePrimitives, runningOn } from '@holdfast/crm-status';
+import { awaitIdleCluster } from '@holdfast/pacemaker-tools';
+import { changeCib, fetchCib } from '../../core/cib/change.ts';
+import { nothingRunsInCibFile } from '../../core/cib/file.ts';
+import {
+  type CrmShell,
+  printShellInfo,
+  reportShellDaemonFault,
+  reportShellError,
+  SHELL_EXIT_INTERRUPTED,
+  SHELL_EXIT_OK,
+  type ShellExitCode,
+} from '../../core/shell.ts';
+import { runToolStepsFromShell } from '../../core/tool-steps.ts';
+import { dropRestart, movableResourceId, requireResource, restartSetId } from './edits.ts';
+
+/** Timeout for each of the stop and start phases, and the polling interval, in milliseconds. */
+const RESTART_MS_MAX = 180_000;
+const LOOK_EVERY_MS = 250;
+
+export async function runRestartCommand(
+  shell: CrmShell,
+  ids: readonly string[],
+): Promise<ShellExitCode> {
+  if (shell.cibFile !== undefined)
+    return reportShellDaemonFault(shell, nothingRunsInCibFile(shell.cibFile.path));
+  for (const id of ids) {
+    const read = await fetchCib(shell);
+    if (!read.ok) return reportShellDaemonFault(shell, read.fault);
+    const resource = requireResource(read.value.cib, id);
+    if (!resource.ok) return reportShellError(shell, resource.fault, 105);
+    const cib = await whenStarted(shell, read.value.cib, id);
+    if (cib === undefined)
+      return reportShellError(
+        shell,
+        `${id} is not running, so it cannot be restarted; start it with crm resource start ${id}`,
+      );
+    const code = await restartOne(shell, id, activePrimitives(cib, shell.io.now()));
+    if (code !== SHELL_EXIT_OK) return code;
+  }
+  return SHELL_EXIT_OK;
+}
+
+/**
+ * Returns the CIB once the resource is running, or undefined if it is not. Waits for a start that may still be
+ * pending, such as after "crm resource start".
+ */
+async function whenStarted(
+  shell: CrmShell,
+  cib: XmlElement,
+  id: string,
+): Promise<XmlElement | undefined> {
+  if (runningOn(cib, id, shell.io.now()).length > 0) return cib;
+  await runToolStepsFromShell(
+    shell,
+    awaitIdleCluster(shell.io.now(), shell.io.now() + RESTART_MS_MAX),
+  );
+  const read = await fetchCib(shell);
+  const isRunning = read.ok && runningOn(read.value.cib, id, shell.io.now()).length > 0;
+  return isRunning ? read.value.cib : undefined;
+}
+
+/**
+ * Restarts one resource. `running` holds the primitives that were active beforehand; the restart is complete when
+ * those that stopped with the resource are running again too.
+ */
+async function restartOne(
+  shell: CrmShell,
+  id: string,
+  running: ReadonlySet<string>,
+): Promise<ShellExitCode> {
+  const isRunning = (cib: XmlElement): boolean => runningOn(cib, id, shell.io.now()).length > 0;
+  const interruption = { isOver: false };
+  let forget: (() => void) | undefined;
+  // Reinstall the handler, or a second Ctrl-C would exit the program before the stop rule is removed.
+  const listen = (): void => {
+    forget = shell.io.onInterrupt?.(() => {
+      interruption.isOver = true;
+      listen();
+    });
+  };
+  listen();
+  try {
+    const until = new Date(shell.io.now() + RESTART_MS_MAX);
+    const stopping = await changeCib(shell, (cib) => stopUntil(cib, id, until));
+    if (stopping !== SHELL_EXIT_OK) return stopping;
+    let missing: readonly string[] = [];
+    const stopped = await waitFor(shell, interruption, (cib) => {
+      const active = activePrimitives(cib, shell.io.now());
+      missing = [...running].filter((each) => !active.has(each));
+      return !isRunning(cib);
+    });
+    const starting = await changeCib(shell, (cib) => stopUntil(cib, id, undefined));
+    if (starting !== SHELL_EXIT_OK) return starting;
+    if (stopped === 'interrupted') {
+      printShellInfo(shell, `interrupted; ${id} keeps running or will be started again`);
+      return SHELL_EXIT_INTERRUPTED;
+    }
+    if (stopped === 'late')
+      return reportShellError(shell, `${id} did not stop in time; the restart was canceled`, 124);
+    const started = await waitFor(shell, interruption, (cib) => {
+      const active = activePrimitives(cib, shell.io.now());
+      missing = missing.filter((each) => !active.has(each));
+      return missing.length === 0 && isRunning(cib);
+    });
+    if (started === 'interrupted') return SHELL_EXIT_INTERRUPTED;
+    const [first = id] = missing;
+    if (started === 'late')
+      return reportShellError(
+        shell,
+        `${missing.join(', ')} stopped, but did not start again; run crm explain ${first} to see why`,
+        124,
+      );
+    printShellInfo(shell, `${id} was restarted`);
+    return SHELL_EXIT_OK;
+  } finally {
+    forget?.();
+  }
+}
+
+async function waitFor(
+  shell: CrmShell,
+  interruption: { readonly isOver: boolean },
+  isReached: (cib: XmlElement) => boolean,
+): Promise<'reached' | 'interrupted' | 'late'> {
+  const end = monotonicNow() + RESTART_MS_MAX;
+  while (monotonicNow() < end) {
+    if (interruption.isOver) return 'interrupted';
+    const read = await fetchCib(shell);
+    if (read.ok && isReached(read.value.cib)) return 'reached';
+    await sleep(LOOK_EVERY_MS);
+  }
+  return 'late';
+}
+
+/**
+ * Stops the resource until the given time. If `until` is undefined, removes the stop rule so that the resource's own
+ * settings apply again.
+ */
+function stopUntil(
+  cib: XmlElement,
+  id: string,
+  until: Date | undefined,
+): Result<XmlElement, string> {
+  const found = requireResource(cib, movableResourceId(cib, id));
+  if (!found.ok) return found;
+  const resource = found.value;
+  const bare = dropRestart(resource);
+  const next =
+    until === undefined
+      ? bare
+      : withChildren(bare, [stoppedUntil(restartSetId(resource), until), ...bare.children]);
+  return ok(replaceXmlElement(cib, resource, next));
+}
+
+/** Returns a meta-attribute set that stops the resource until the given time and overrides all its other settings. */
+function stoppedUntil(set: string, until: Date): XmlElement {
+  const end = until.toISOString().replace(/\.\d+/, '');
+  const rule = newXmlElement('rule', { id: `${set}-rule`, score: '0', 'boolean-op': 'and' }, [
+    newXmlElement('date_expression', { id: `${set}-until`, operation: 'lt', end }),
+  ]);
+  const role = { id: `${set}-target-role`, name: 'target-role', value: 'Stopped' };
+  const attributes = { id: set, score: 'INFINITY' };
+  return newXmlElement('meta_attributes', attributes, [rule, newXmlElement('nvpair', role)]);
+}

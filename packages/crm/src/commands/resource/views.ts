@@ -1,0 +1,99 @@
+/** The `crm resource` commands that show constraints, operations and scores. */
+import { sameNodeName } from '@holdfast/base';
+import { type HistoryEntry, readCibStatus, type XmlElement } from '@holdfast/cib';
+import { selectCrmObjects, showCrmObjects } from '@holdfast/crm-language';
+import { cibNodeNames, fetchCib, unknownNodeText } from '../../core/cib/change.ts';
+import {
+  type CrmShell,
+  reportShellDaemonFault,
+  reportShellError,
+  SHELL_EXIT_OK,
+  type ShellExitCode,
+} from '../../core/shell.ts';
+import { defineShellCommand, type ShellCommand } from '../../core/level.ts';
+import { requireResource } from './edits.ts';
+
+/** Exit code for an unknown resource or node. */
+const NOT_FOUND: ShellExitCode = 105;
+const RESOURCE = { name: 'RESOURCE', kind: 'resource' } as const;
+
+export const RESOURCE_VIEW_COMMANDS: readonly ShellCommand[] = [
+  defineShellCommand({
+    names: 'constraints',
+    help: 'Shows the constraints that refer to a resource.',
+    arguments: [RESOURCE],
+    run: (shell, { resource }) =>
+      withResourceOf(shell, resource, (cib) => showConstraints(shell, cib, resource)),
+  }),
+  defineShellCommand({
+    names: 'operations',
+    help: 'Shows the results of the latest resource operations.',
+    arguments: [
+      { ...RESOURCE, isOptional: true },
+      { name: 'NODE', kind: 'node', isOptional: true },
+    ],
+    run: (shell, chosen) =>
+      withResourceOf(shell, chosen.resource, (cib) => showOperations(shell, cib, chosen)),
+  }),
+  defineShellCommand({
+    names: 'scores',
+    help: 'Shows the score of every resource on every node.',
+    run: async (shell) => {
+      const { runSimulateCommand } = await import('../simulate/command.ts');
+      return runSimulateCommand(shell, ['--format', 'scores']);
+    },
+  }),
+];
+
+/** Calls `use` with the CIB, or reports an error if the resource does not exist. */
+async function withResourceOf(
+  shell: CrmShell,
+  id: string | undefined,
+  use: (cib: XmlElement) => ShellExitCode,
+): Promise<ShellExitCode> {
+  const read = await fetchCib(shell);
+  if (!read.ok) return reportShellDaemonFault(shell, read.fault);
+  const found = id === undefined ? undefined : requireResource(read.value.cib, id);
+  if (found?.ok === false) return reportShellError(shell, found.fault, NOT_FOUND);
+  return use(read.value.cib);
+}
+
+function showConstraints(shell: CrmShell, cib: XmlElement, id: string): ShellExitCode {
+  const request = { before: cib, cib, privateNames: [] };
+  const related = selectCrmObjects(request, [`related:${id}`]);
+  const constraints = related.ok ? related.value.filter(({ name }) => name.startsWith('rsc_')) : [];
+  shell.io.out(showCrmObjects(request, constraints));
+  return SHELL_EXIT_OK;
+}
+
+function showOperations(
+  shell: CrmShell,
+  cib: XmlElement,
+  chosen: { readonly resource: string | undefined; readonly node: string | undefined },
+): ShellExitCode {
+  const { nodes } = readCibStatus(cib);
+  // Remote nodes appear only in the status section.
+  const names = [...cibNodeNames(cib), ...nodes.map(({ name }) => name)];
+  const { node: typed = '' } = chosen;
+  const wanted = names.find((name) => sameNodeName(name, typed));
+  if (typed !== '' && wanted === undefined)
+    return reportShellError(shell, unknownNodeText(cib, typed), NOT_FOUND);
+  for (const { name: node, history } of nodes) {
+    if (wanted !== undefined && wanted !== node) continue;
+    for (const { resource, ops } of history) {
+      // A clone instance is recorded as `web:1`.
+      const id = resource.replace(/:\d+$/, '');
+      if (chosen.resource !== undefined && chosen.resource !== id) continue;
+      for (const entry of ops)
+        shell.io.out(`${resource} on ${node}: ${describeOperation(entry)}\n`);
+    }
+  }
+  return SHELL_EXIT_OK;
+}
+
+/** Returns a description such as `monitor every 10 s: exit code 0 after 33 ms`. */
+function describeOperation({ task, intervalMs, rc, execMs, exitReason }: HistoryEntry): string {
+  const every = intervalMs === 0 ? '' : ` every ${intervalMs / 1000} s`;
+  const reason = exitReason === '' ? '' : ` (${exitReason})`;
+  return `${task}${every}: exit code ${rc} after ${execMs} ms${reason}`;
+}

@@ -1,0 +1,79 @@
+/** `crm status`: fetches the complete status and shows it once or repeatedly. */
+import { fail, ok, type Result } from '@holdfast/base';
+import {
+  cibFileStatusText,
+  type CrmStatus,
+  type CrmStatusInput,
+  crmStatusText,
+  crmStatusView,
+  type CrmStatusView,
+  hasStatusProblems,
+  readClusterFromXml,
+  showsStatusProblems,
+} from '@holdfast/crm-status';
+import type { RpcFault } from '@holdfast/ipc';
+import { fetchCib } from '../../core/cib/change.ts';
+import {
+  callDaemonFromShell,
+  type CrmShell,
+  SHELL_EXIT_OK,
+  type ShellExitCode,
+} from '../../core/shell.ts';
+import { watchCrmStatus } from './live.ts';
+
+export async function runStatusCommand(
+  shell: CrmShell,
+  input: CrmStatusInput,
+): Promise<ShellExitCode> {
+  const view = crmStatusView(input);
+  if (view.everyMs !== undefined)
+    return watchCrmStatus(shell, view, (now) => readStatusText(shell, now));
+  const columns = view.columns ?? shell.io.size?.().columns;
+  const text = await readStatusText(shell, { ...view, columns });
+  if (!text.ok) {
+    const { reportUnreachedDaemon } = await import('../explain/no-daemon.ts');
+    return reportUnreachedDaemon(shell, text.fault);
+  }
+  shell.io.out(text.value);
+  return SHELL_EXIT_OK;
+}
+
+async function readStatusText(
+  shell: CrmShell,
+  view: CrmStatusView,
+): Promise<Result<string, RpcFault>> {
+  if (shell.cibFile !== undefined) {
+    const read = await fetchCib(shell);
+    if (!read.ok) return fail(read.fault);
+    const now = shell.io.now();
+    return ok(cibFileStatusText(readClusterFromXml(read.value.cib, now), new Date(now), view));
+  }
+  const status = await readCrmStatus(shell);
+  if (!status.ok) return status;
+  if (!showsStatusProblems(view) || !hasStatusProblems(status.value))
+    return ok(crmStatusText(status.value, view));
+  // Load the scheduler only when there are problems to explain.
+  const { findStatusProblems } = await import('./problems.ts');
+  const problems = await findStatusProblems(shell, status.value);
+  return ok(crmStatusText({ ...status.value, problems }, view));
+}
+
+export async function readCrmStatus(shell: CrmShell): Promise<Result<CrmStatus, RpcFault>> {
+  const cluster = await callDaemonFromShell(shell, 'cluster.status', {});
+  if (!cluster.ok) return fail(cluster.fault);
+  const read = await fetchCib(shell);
+  if (!read.ok) return fail(read.fault);
+  const history = await callDaemonFromShell(shell, 'fence.history', {});
+  if (!history.ok) return fail(history.fault);
+  const fencing = await callDaemonFromShell(shell, 'fence.status', {});
+  if (!fencing.ok) return fail(fencing.fault);
+  const now = shell.io.now();
+  return ok({
+    cluster: cluster.value,
+    found: readClusterFromXml(read.value.cib, now),
+    fences: history.value.entries,
+    fencing: fencing.value,
+    problems: [],
+    now: new Date(now),
+  });
+}

@@ -1,0 +1,178 @@
+/** Lists the cluster's problems, each with its start time, its cause and the command that fixes it. */
+import {
+  alertFailureText,
+  type CrmStatus,
+  failingResourceText,
+  isStatusNodeWrong,
+  missingStatusResources,
+  resourceWarningText,
+  type StatusProblem,
+} from '@holdfast/crm-status';
+import { afterFixText, explainedFailureText } from '@holdfast/scheduler';
+import {
+  type Cluster,
+  type ClusterNode,
+  failedOperationText,
+  primitivesOf,
+  topAncestorOf,
+} from '@holdfast/status';
+import { explainAbsentNode } from '../explain/absent-node.ts';
+import { type Answer, wayOutText } from '../explain/explanation.ts';
+import { explainDiskTrouble } from '../explain/disk.ts';
+import { type ClusterFacts, type Ledger, lostSinceMs, readClusterFacts } from '../explain/facts.ts';
+import { explainOpenFence } from '../explain/fence.ts';
+import { downLinks, explainDownLink } from '../explain/links.ts';
+import { absentNodes, explainNoQuorum } from '../explain/quorum.ts';
+import { findFailedStops } from '../explain/stop.ts';
+import type { CrmShell } from '../../core/shell.ts';
+
+export async function findStatusProblems(
+  shell: CrmShell,
+  status: CrmStatus,
+): Promise<readonly StatusProblem[]> {
+  const facts = await readClusterFacts(shell, status);
+  const { found, cluster } = facts;
+  const ledger = facts.ledger();
+  const missing = ledger === undefined ? [] : missingProblems(found, ledger);
+  const stops = findFailedStops(facts);
+  // Without quorum, the quorum explanation already covers the absent nodes.
+  const told = cluster.quorum.quorate ? [] : absentNodes(facts);
+  const nodes = found.nodes.filter((node) => isStatusNodeWrong(node) && !told.includes(node.name));
+  const failures = found.failures.filter(
+    (failure) =>
+      !stops.some(({ resource, node }) => resource === failure.resource && node === failure.node),
+  );
+  return [
+    ...(cluster.quorum.quorate ? [] : [problemOf(explainNoQuorum(facts))]),
+    ...nodes.map((node) => nodeProblem(facts, node)),
+    ...(cluster.disks ?? []).map(explainDiskTrouble).map(problemOf),
+    ...downLinks(facts, cluster.ring.members).map((link) =>
+      problemOf(explainDownLink(facts, link)),
+    ),
+    ...stops.map(problemOf),
+    ...joinFailures(missing, failureProblems(failures)),
+    ...reportedProblems(facts),
+  ];
+}
+
+/** The problems that the daemons report, and that the CIB does not show. */
+function reportedProblems({ cluster, now }: ClusterFacts): readonly StatusProblem[] {
+  const { failingResources = [], resourceWarnings = [], alertFailures = [] } = cluster;
+  return [
+    ...failingResources.map((each) => ({
+      text: failingResourceText(each),
+      sinceMs: null,
+      remedy: null,
+      notes: [`to see its output: crm resource log ${each.resource.replace(/:\d+$/, '')}`],
+    })),
+    ...resourceWarnings.map((each) => ({
+      text: resourceWarningText(each, now.getTime()),
+      sinceMs: each.sinceMs,
+      remedy: null,
+    })),
+    ...alertFailures.map((each) => {
+      const remedy = `crm alert test ${each.alert}`;
+      return {
+        text: alertFailureText(each),
+        sinceMs: each.sinceMs,
+        remedy,
+        advice: afterFixText(remedy),
+      };
+    }),
+  ];
+}
+
+function problemOf({ state, reason, notes, ways, sinceMs }: Answer): StatusProblem {
+  const [remedy = null, ...alternatives] = ways.map(wayOutText);
+  return { text: `${state}: ${reason}`, sinceMs, remedy, notes, alternatives };
+}
+
+function nodeProblem(facts: ClusterFacts, node: ClusterNode): StatusProblem {
+  if (node.isUnclean) return problemOf(explainOpenFence(facts, node));
+  if (!node.isOnline) return problemOf(explainAbsentNode(facts, node));
+  const cause = facts.ledger()?.explainNode(node.name)?.unavailable;
+  const text = cause?.text ?? `${node.name} cannot run resources`;
+  return { text, sinceMs: lostSinceMs(facts, node.name), remedy: cause?.remedy ?? null };
+}
+
+type ResourceProblem = StatusProblem & {
+  readonly resource: string;
+  readonly clearsFailures?: boolean;
+};
+
+function missingProblems(found: Cluster, ledger: Ledger): readonly ResourceProblem[] {
+  const missing = missingStatusResources(found).filter(({ isRemoved }) => !isRemoved);
+  return missing.flatMap((resource) => {
+    const answer = ledger.explain(resource.id);
+    if (answer === undefined || answer.parts.some(({ next }) => next !== undefined)) return [];
+    const held = answer.parts.find(({ stoppedBy }) => stoppedBy.length > 0)?.stoppedBy ?? [];
+    const causes = answer.unmanagedBy.length === 0 ? held : answer.unmanagedBy;
+    const why = causes.map(({ text }) => text).join('; ');
+    const ids = new Set(primitivesOf(resource).map(({ xmlId }) => xmlId));
+    return [
+      {
+        resource: resource.id,
+        text: `${resource.id} is not running${why === '' ? '' : `: ${why}`}`,
+        sinceMs: lastStopMs(found, ids),
+        ...remedyOf(answer),
+      },
+    ];
+  });
+}
+
+function remedyOf({
+  failures,
+  wayOut,
+}: NonNullable<ReturnType<Ledger['explain']>>): Omit<
+  ResourceProblem,
+  'resource' | 'text' | 'sinceMs'
+> {
+  if (wayOut === undefined) return { remedy: null, notes: [] };
+  const remedy = wayOut.commands.join('; ');
+  if (!wayOut.hasCleanup) return { remedy, notes: [] };
+  return {
+    remedy,
+    clearsFailures: true,
+    notes: failures.map(explainedFailureText),
+    ...(failures.some(({ hasReason }) => hasReason) && { advice: afterFixText(remedy) }),
+  };
+}
+
+/** Returns the time of the latest stop or failed start of these primitives, or null if they have never run. */
+function lastStopMs({ cib }: Cluster, ids: ReadonlySet<string>): number | null {
+  const times = cib.status.nodes
+    .flatMap(({ history }) => history)
+    .filter(({ resource }) => ids.has(resource.replace(/:\d+$/, '')))
+    .flatMap(({ ops }) => ops)
+    .filter(({ task }) => task === 'stop' || task === 'start')
+    .map(({ lastRcChange }) => lastRcChange * 1000);
+  const last = Math.max(0, ...times);
+  return last === 0 ? null : last;
+}
+
+/** Returns one problem per resource and node. */
+function failureProblems(failures: Cluster['failures']): readonly ResourceProblem[] {
+  const latest = [
+    ...new Map(failures.map((each) => [`${each.resource.xmlId} ${each.node.name}`, each])).values(),
+  ];
+  return latest.map(({ resource, node, entry }) => {
+    const isOnlyNode = latest.filter((each) => each.resource.xmlId === resource.xmlId).length === 1;
+    const remedy = `crm resource cleanup ${resource.xmlId}${isOnlyNode ? ` ${node.name}` : ''}`;
+    return {
+      resource: topAncestorOf(resource).id,
+      text: `${entry.operationKey} failed on ${node.name}: ${failedOperationText(entry)}`,
+      sinceMs: entry.lastRcChange > 0 ? entry.lastRcChange * 1000 : null,
+      remedy,
+      ...(entry.exitReason !== '' && { advice: afterFixText(remedy) }),
+    };
+  });
+}
+
+/** A failure that keeps its resource from running is reported with that, and not a second time. */
+function joinFailures(
+  missing: readonly ResourceProblem[],
+  failures: readonly ResourceProblem[],
+): readonly StatusProblem[] {
+  const explained = missing.filter((each) => each.clearsFailures).map(({ resource }) => resource);
+  return [...missing, ...failures.filter(({ resource }) => !explained.includes(resource))];
+}

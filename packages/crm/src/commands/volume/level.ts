@@ -1,0 +1,55 @@
+/** The `volume` level: status of DRBD-replicated disks, and split-brain recovery. */
+import { reportShellError, SHELL_EXIT_USAGE } from '../../core/shell.ts';
+import { defineShellCommand, JSON_OPTION, type ShellLevel } from '../../core/level.ts';
+
+const RESOURCE = {
+  name: 'RESOURCE',
+  kind: 'text',
+  help: 'the resource name in drbd.conf',
+} as const;
+
+export const volumeShellLevel: ShellLevel = {
+  name: 'volume',
+  commands: [
+    defineShellCommand({
+      names: 'status',
+      help: 'Shows the copies of replicated disks on all nodes, and how much data each has not replicated.',
+      details:
+        'Queries all nodes over SSH. The exit code is 0 if all copies are connected, otherwise 1.',
+      arguments: [{ ...RESOURCE, isOptional: true }],
+      options: [JSON_OPTION],
+      run: async (shell, { resource, json }) =>
+        (await import('./status.ts')).showVolumeStatus(shell, resource, json),
+    }),
+    defineShellCommand({
+      names: 'resolve',
+      help: "Resolves a split brain by keeping one node's data and discarding the other node's changes.",
+      details:
+        "First shows what will be lost. Then copies the other node's whole disk to a mountable image in /var/lib/holdfast-volumes on that node. If the copy would leave less than 5% of the file system or less than 100 MiB free, nothing is changed.",
+      arguments: [RESOURCE],
+      options: [
+        {
+          name: '--keep',
+          value: { name: 'NODE', kind: 'node' },
+          help: 'the node whose data is kept',
+        },
+        { name: '--yes', help: 'do not ask for confirmation' },
+        {
+          name: '--copy-to',
+          value: { name: 'DIR', kind: 'text' },
+          help: 'directory for the backup copy, on the other node',
+        },
+        { name: '--no-copy', help: 'do not back up the discarded data' },
+      ],
+      run: async (shell, { resource, keep, yes, copyTo, noCopy }) => {
+        if (keep === undefined) {
+          const text = `specify the node whose data to keep: crm volume resolve ${resource} --keep NODE`;
+          return reportShellError(shell, text, SHELL_EXIT_USAGE);
+        }
+        const { resolveSplitBrain } = await import('./resolve.ts');
+        const copy = { keepsCopy: !noCopy, folder: copyTo };
+        return resolveSplitBrain(shell, { resource, keep, isAgreed: yes, ...copy });
+      },
+    }),
+  ],
+};

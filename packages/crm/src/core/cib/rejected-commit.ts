@@ -1,0 +1,29 @@
+/**
+ * Reports commits that the shell itself rejects to the daemon, which would otherwise never see them, for `crm explain
+ * commit`.
+ */
+import { redactSecretValues } from '@holdfast/base';
+import { cibSecretValues } from '@holdfast/cib';
+import { fetchPrivateNames } from './private-parameters.ts';
+import { callDaemonFromShell, type ConfigureDraft, type CrmShell } from '../shell.ts';
+import { typedWordsOfChange } from './recorded-commands.ts';
+
+/** This limit is higher than the number of reasons that the daemon keeps. */
+const REASONS_MAX = 16;
+
+/** Reports a rejected commit. Errors, such as from an older daemon or an ACL denial, are ignored. */
+export async function recordRefusedCommit(
+  shell: CrmShell,
+  { cib }: ConfigureDraft,
+  code: 'invalid' | 'stale',
+  reasons: readonly string[],
+): Promise<void> {
+  if (shell.cibFile !== undefined) return;
+  const secrets = cibSecretValues(cib, await fetchPrivateNames(shell, [cib]));
+  await callDaemonFromShell(shell, 'cib.refused', {
+    code,
+    reasons: reasons.slice(0, REASONS_MAX).map((text) => redactSecretValues(text, secrets)),
+    words: redactSecretValues(await typedWordsOfChange(shell, cib), secrets),
+    user: shell.options.user,
+  });
+}

@@ -1,0 +1,146 @@
+/** Connects the shell to the streams of its process, and to the host's files and network. */
+import { lookup } from 'node:dns/promises';
+import { readFile, stat, writeFile } from 'node:fs/promises';
+import { hostname, networkInterfaces } from 'node:os';
+import { buffer as readAllBytes } from 'node:stream/consumers';
+import { type Result, wallClockNow } from '@holdfast/base';
+import type { CorosyncConfHostView } from '@holdfast/corosync-conf';
+import type { SshConnection, SshQuestions } from '@holdfast/remote';
+import { colorShellMessage, wantsShellColors } from './terminal/colors.ts';
+import { askOnTerminal, type TerminalQuestion } from './terminal/prompt.ts';
+import { openTerminalScreen, type ShellScreen, terminalSize } from './terminal/screen.ts';
+import type { ShellIo } from './shell.ts';
+import type { ShellTerminal } from './terminal/input.ts';
+
+type OutputStream = {
+  readonly write: (data: string | Uint8Array) => unknown;
+  readonly isTTY?: boolean;
+};
+
+/** The parts of a process that one invocation of `crm` uses. */
+export type CrmProcess = {
+  readonly stdin: NodeJS.ReadableStream & { readonly isTTY?: boolean };
+  readonly stdout: OutputStream;
+  readonly stderr: OutputStream;
+  readonly env: NodeJS.ProcessEnv;
+  /** Terminates the process after this time, unless it has exited by then. */
+  readonly exitAfter: (delayMs: number) => void;
+};
+
+/** Files written by `save` contain passwords, so only the owner may read them. */
+const FILE_MODE = 0o600;
+
+export function openProcessIo(
+  { stdin, stdout, stderr, env }: CrmProcess,
+  display: string | undefined,
+): ShellIo {
+  const isAttended = stdin.isTTY === true && stdout.isTTY === true;
+  /** `-` is standard input. */
+  const readBytes = (path: string): Promise<Uint8Array> =>
+    path === '-' ? readAllBytes(stdin) : readFile(path);
+  const isColored = wantsShellColors(display, stderr.isTTY === true, env);
+  return {
+    out: (text) => stdout.write(text),
+    err: (text) => stderr.write(isColored ? colorShellMessage(text) : text),
+    outBytes: (bytes) => stdout.write(bytes),
+    confirm: isAttended ? confirm : undefined,
+    ...(isAttended ? { ask, openScreen } : {}),
+    ...(stdout.isTTY === true ? { size: terminalSize } : {}),
+    readFile: async (path) => {
+      const { decompressText } = await import('./text-file.ts');
+      const text = decompressText(await readBytes(path));
+      if (text.ok) return text.value;
+      throw new Error(text.fault);
+    },
+    readBytes,
+    filter: async (command, text) =>
+      (await import('./external-programs.ts')).filterText(command, text),
+    ...(isAttended || env['EDITOR'] !== undefined ? { edit: editInTerminal } : {}),
+    writeFile: (path, text) => writeFile(path, text, { mode: FILE_MODE }),
+    replaceFile,
+    resolves: (name) =>
+      lookup(name).then(
+        () => true,
+        () => false,
+      ),
+    now: wallClockNow,
+    onInterrupt: (run) => {
+      process.once('SIGINT', run);
+      return () => process.removeListener('SIGINT', run);
+    },
+    host: viewHost,
+    connect: (host) => connect(host, isAttended),
+  };
+}
+
+/**
+ * Connects over SSH. Without a terminal, login must work without prompts: a known host, and an SSH agent or an
+ * unencrypted key file.
+ */
+async function connect(host: string, isAttended: boolean): Promise<Result<SshConnection, string>> {
+  const { connectOverSsh, parseSshTarget } = await import('@holdfast/remote');
+  const target = parseSshTarget(host);
+  if (!target.ok) return target;
+  const questions = isAttended ? SSH_QUESTIONS : undefined;
+  return connectOverSsh(target.value, { asRoot: true, questions });
+}
+
+/** Serializes prompts, because connections to several hosts may need input at the same time. */
+let lastQuestion: Promise<unknown> = Promise.resolve();
+function inTurn<Answer>(ask: () => Promise<Answer>): Promise<Answer> {
+  const answer = lastQuestion.then(ask);
+  lastQuestion = answer.catch(() => undefined);
+  return answer;
+}
+const SSH_QUESTIONS: SshQuestions = {
+  confirm: (question) => inTurn(() => confirm(question)),
+  secret: (prompt) => inTurn(() => ask(prompt, { isSecret: true })),
+};
+
+/** Runs the editor, releasing the terminal to it first. */
+async function editInTerminal(text: string, suffix: string): Promise<Result<string, string>> {
+  terminal?.release();
+  return (await import('./external-programs.ts')).editText(text, suffix);
+}
+
+async function viewHost(names: readonly string[]): Promise<CorosyncConfHostView> {
+  const found = await Promise.all(
+    names.map(async (name) => {
+      const all = await lookup(name, { all: true }).catch(() => []);
+      return [name, all.map(({ address }) => address)] as const;
+    }),
+  );
+  const addresses = Object.values(networkInterfaces()).flatMap((list) =>
+    (list ?? []).map(({ address }) => address),
+  );
+  return { hostname: hostname(), addresses, resolved: new Map(found) };
+}
+
+/** Replaces an existing file and preserves its mode. */
+async function replaceFile(path: string, text: string): Promise<void> {
+  const { mode } = await stat(path);
+  const { writeHostFile } = await import('../host/replace-file.ts');
+  await writeHostFile(path, text, { mode: mode & 0o777 });
+}
+
+/** The terminal of the interactive shell, which is released while a question is asked. */
+let terminal: ShellTerminal | undefined;
+
+export function setDialogueTerminal(opened: ShellTerminal | undefined): void {
+  terminal = opened;
+}
+
+function ask(prompt: string, how: TerminalQuestion): Promise<string | undefined> {
+  terminal?.release();
+  return askOnTerminal(prompt, how);
+}
+
+function openScreen(): ShellScreen {
+  terminal?.release();
+  return openTerminalScreen();
+}
+
+async function confirm(question: string): Promise<boolean> {
+  const answer = await ask(`${question} (y/n) `, { isSecret: false });
+  return /^y(es)?$/i.test((answer ?? '').trim());
+}

@@ -1,0 +1,18 @@
+import t from 'tap';
+import { crm } from '../../support/crm.js';
+import { fakeDaemon } from '../../support/fake-daemon.js';
+
+void t.test('a slow stop reports what it is waiting for', async (t) => {
+  const daemon = await fakeDaemon(t);
+  daemon.stopMs = 2600;
+  daemon.stopping.push({
+    waitsFor: [{ what: 'stop of db on haone', ageMs: 2000, limitMs: 60_000 }],
+    escalatesInMs: 1_198_000,
+  });
+  const { code, err } = await crm(daemon, ['--force', 'cluster', 'stop']);
+  t.equal(code, 0);
+  t.equal(
+    err,
+    'INFO: waiting for stop of db on haone, 2 s of at most 60 s\nINFO: left the cluster\n',
+  );
+});

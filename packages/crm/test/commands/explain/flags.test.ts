@@ -1,0 +1,39 @@
+/** `crm explain` reads the flags of fence and refusal records, and their text only if 0.2.0 wrote them. */
+import t from 'tap';
+import { fence, given, refusal, type Situation } from '../../support/troubled-pair.js';
+
+const CHECK_FIRST = /unless it was applied; to check: crm configure history\n$/;
+
+const ROWS: readonly (readonly [title: string, Situation, subject: string, answer: RegExp])[] = [
+  [
+    'fencing that an operator requested',
+    { daemon: { fences: [fence({ reason: 'requested on haone', isRequested: true })] } },
+    'fence hatwo',
+    /because fencing was requested on haone/,
+  ],
+  [
+    'fencing that an operator confirmed',
+    { daemon: { fences: [fence({ detail: 'any wording', isConfirmedByHand: true })] } },
+    'fence hatwo',
+    /^hatwo was confirmed off/,
+  ],
+  [
+    'a change with an unknown outcome',
+    { daemon: refusal({ isOutcomeUnknown: true }) },
+    'commit',
+    CHECK_FIRST,
+  ],
+  [
+    'a change with an unknown outcome, recorded by 0.2.0',
+    { daemon: refusal({ reasons: ['the membership changed; look whether it was made'] }) },
+    'commit',
+    CHECK_FIRST,
+  ],
+];
+
+for (const [title, situation, subject, answer] of ROWS) {
+  void t.test(title, async (t) => {
+    const { ask } = await given(t, situation);
+    t.match(await ask(`explain ${subject}`), { code: 0, out: answer });
+  });
+}

@@ -1,0 +1,82 @@
+/** Tests reconstructing failovers from the log of one node. */
+import { findFailovers } from '#src/commands/history/failovers.js';
+import t from 'tap';
+
+type Line = readonly [atMs: number, event: string, text: string];
+
+function failoversIn(...lines: readonly Line[]) {
+  const events = lines.map(([atMs, event, text]) => ({
+    atMs,
+    event,
+    text,
+    node: 'haone',
+    severity: 'info',
+  }));
+  const kinds = {
+    isKnown: (id: string) => id !== 'hidden',
+    isInstance: (id: string) => id === 'db' || id === 'ping',
+  };
+  return findFailovers({ node: 'haone', events }, kinds);
+}
+
+const NOTICED: Line = [
+  2000,
+  'gather',
+  'looking for members: the token was lost; the last token came 1001 ms ago',
+];
+const LOST: Line = [3200, 'node-lost', 'hatwo is lost; it ran web, db (promoted), ping, hidden'];
+const FENCED: Line = [3300, 'fence-confirmed', 'hatwo is fenced: hatwo is off, proven in 90 ms'];
+const BACK: Line = [9000, 'membership', 'membership changed; members: haone, hatwo'];
+
+void t.test('each step is timed, and only resources that had to move are listed', (t) => {
+  const [failover, ...others] = failoversIn(
+    [10, 'op-done', 'web start on hatwo: exit code 0'],
+    NOTICED,
+    LOST,
+    [3250, 'fence-failed', 'fencing hatwo failed: pdu: no answer'],
+    [3260, 'fence-confirmed', 'hathree is fenced: hathree is off, proven in 90 ms'],
+    FENCED,
+    [3350, 'op-failed', 'web start on haone: exit code 1'],
+    [3400, 'op-done', 'db:0 promote on haone: exit code 0'],
+    [3500, 'op-done', 'web start on hathree: exit code 0'],
+    BACK,
+    [9100, 'op-done', 'ping start on hatwo: exit code 0'],
+    [9200, 'op-done', 'web start on hatwo: exit code 0'],
+  );
+  t.same(others, []);
+  t.match(failover, {
+    lastSeenMs: 999,
+    noticedMs: 2000,
+    agreedMs: 3200,
+    fencedMs: 3300,
+    failedFences: 1,
+    returnedMs: null,
+  });
+  t.same(failover?.resources, [
+    { resource: 'web', task: 'start', node: 'hathree', atMs: 3500 },
+    { resource: 'db', task: 'promote', node: 'haone', atMs: 3400 },
+  ]);
+  t.end();
+});
+
+void t.test('failovers without a normal recovery are recognized', (t) => {
+  const laterStart: Line = [9500, 'op-done', 'web start on haone: exit code 0'];
+  t.match(
+    failoversIn(NOTICED, LOST, BACK, laterStart),
+    [{ returnedMs: 9000, resources: [{ atMs: null }] }],
+    'the node returned',
+  );
+  t.match(
+    failoversIn(NOTICED, LOST, [8000, 'start', 'holdfastd'], laterStart),
+    [{ isAbandoned: true }],
+    'the local node lost the fencing race',
+  );
+  t.match(
+    failoversIn(NOTICED, [2500, 'start', 'holdfastd'], LOST),
+    [{ noticedMs: null }],
+    'a loss detected by an earlier daemon is ignored',
+  );
+  const byHand: Line = [7000, 'fence-by-hand', 'root confirmed by hand that hatwo is off'];
+  t.match(failoversIn(LOST, byHand), [{ fencedMs: 7000, isConfirmedByHand: true }]);
+  t.end();
+});

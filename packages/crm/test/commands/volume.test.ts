@@ -1,0 +1,205 @@
+/** Tests `crm volume` on two nodes with a simulated DRBD. Other remote commands are recorded but not run. */
+import { fail, ok } from '@holdfast/base';
+import { FakeDrbdPair } from '@holdfast/drbd/test/fake-pair.js';
+import type { ShellIo } from '#src/core/shell.js';
+import t, { type Test } from 'tap';
+import { type InProcess, shellFor } from '../support/crm.js';
+import { fakeDaemon } from '../support/fake-daemon.js';
+
+const NODES = ['haone', 'hatwo'];
+const CONF = `totem {
+  version: 2
+}
+nodelist {
+${NODES.map((name, index) => `  node {\n    ring0_addr: 192.0.2.${index + 1}\n    name: ${name}\n    nodeid: ${index + 1}\n  }\n`).join('')}}
+`;
+const DISK_SECTORS = 128 * 1024;
+const ALONE = '[{"from":"2026-11-25T08:00:00.000Z","to":"2026-11-25T08:10:00.000Z","isOver":true}]';
+
+type Bench = {
+  readonly shell: InProcess;
+  readonly drbd: FakeDrbdPair;
+  /** The recorded commands, other than those of DRBD. */
+  readonly ran: string[];
+  /** The free space that `df` reports, in bytes. */
+  readonly room: { free: number };
+  /** Callbacks that run while a disk is being copied. */
+  readonly meanwhile: (() => void)[];
+  readonly asked: string[];
+  /** Unreachable nodes. */
+  readonly gone: Set<string>;
+};
+
+async function bench(t: Test, answer?: boolean): Promise<Bench> {
+  const drbd = new FakeDrbdPair();
+  const ran: string[] = [];
+  const asked: string[] = [];
+  const gone = new Set<string>();
+  const room = { free: 10 * 1024 ** 3 };
+  const meanwhile: (() => void)[] = [];
+  const runOn = (node: string, words: readonly string[]): { code: number; stdout: string } => {
+    const known = drbd.run(node, words);
+    if (known !== undefined) return { code: known.code ?? -1, stdout: known.stdout };
+    const line = words.join(' ');
+    if (line.startsWith('cat /sys/block/drbd0/size'))
+      return { code: 0, stdout: `${DISK_SECTORS}\n` };
+    if (line.startsWith('cat /var/lib/holdfast-volumes/r0.json')) return { code: 0, stdout: ALONE };
+    if (line.includes('df -B1'))
+      return { code: 0, stdout: ` Avail Size\n${room.free} 20000000000\n` };
+    // Omit the script and its name.
+    ran.push(`${node}: ${words.slice(4).join(' ')}`);
+    for (const act of meanwhile) act();
+    return { code: 0, stdout: '' };
+  };
+  const connect: ShellIo['connect'] = (host) => {
+    const node = NODES[Number(host.split('.').at(-1)) - 1] ?? '';
+    if (gone.has(node)) return Promise.resolve(fail(`${host} does not answer`));
+    return Promise.resolve(
+      ok({
+        target: { host, port: 22, user: 'root' },
+        // Skip the `sh -c SCRIPT sh` prefix, which adds root's directories to PATH.
+        run: (words) => {
+          const { code, stdout } = runOn(node, words.slice(4));
+          return Promise.resolve(ok({ code, stdout: Buffer.from(stdout), stderr: '' }));
+        },
+        readFile: () => Promise.resolve(ok(undefined)),
+        writeFile: () => Promise.resolve(ok(undefined)),
+        end: () => undefined,
+      }),
+    );
+  };
+  const daemon = await fakeDaemon(t);
+  const shell = await shellFor(daemon, false, '/nowhere', {
+    connect,
+    resolves: () => Promise.resolve(false),
+    confirm:
+      answer === undefined
+        ? undefined
+        : (question) => {
+            asked.push(question);
+            return Promise.resolve(answer);
+          },
+  });
+  shell.files.set('/nowhere/etc/holdfast/corosync.conf', CONF);
+  for (const node of NODES) drbd.run(node, ['drbdadm', 'up', 'r0']);
+  drbd.run('haone', ['drbdadm', 'primary', 'r0']);
+  return { shell, drbd, ran, room, meanwhile, asked, gone };
+}
+
+/** Creates a split brain: both nodes have written while disconnected, and only haone is still primary. */
+function split(drbd: FakeDrbdPair): void {
+  drbd.cutLink();
+  drbd.run('hatwo', ['drbdadm', 'primary', 'r0']);
+  drbd.write('haone', 'kept');
+  drbd.write('hatwo', 'dropped');
+  drbd.run('hatwo', ['drbdadm', 'secondary', 'r0']);
+  drbd.mendLink();
+}
+
+void t.test('status shows the state of each copy and reports a split brain', async (t) => {
+  const { shell, drbd } = await bench(t);
+  t.equal(await shell.runCommand('volume', 'status'), 0);
+  t.match(shell.said.out, /^r0: replicated\n {2}haone: Primary, UpToDate, Connected\n/);
+  split(drbd);
+  shell.said.out = '';
+  t.equal(await shell.runCommand('volume', 'status', 'r0'), 1);
+  t.match(shell.said.out, /^r0: SPLIT BRAIN/);
+  t.match(shell.said.out, 'hatwo: Secondary, UpToDate, StandAlone, 4 KiB out of sync');
+  t.match(
+    shell.said.out,
+    'was primary without a peer from 2026-11-25T08:00:00Z to 2026-11-25T08:10:00Z',
+  );
+  t.match(shell.said.out, 'crm volume resolve r0 --keep haone|hatwo');
+  shell.said.out = '';
+  t.equal(await shell.runCommand('volume', 'status', '--json'), 1);
+  t.match(JSON.parse(shell.said.out) as object, {
+    volumes: [{ name: 'r0', state: 'diverged', copies: [{ outOfSyncBytes: 4096 }, {}] }],
+  });
+  t.equal(await shell.runCommand('volume', 'status', 'r7'), 1);
+  t.match(shell.said.err, 'no node has a copy of r7; known resources: r0');
+});
+
+void t.test(
+  "resolve keeps the chosen node's data and backs up the other node's disk",
+  async (t) => {
+    const { shell, drbd, ran, asked } = await bench(t, true);
+    split(drbd);
+    t.equal(
+      await shell.runCommand('volume', 'resolve', 'r0', '--keep', 'haone'),
+      0,
+      shell.said.err,
+    );
+    t.match(asked, [
+      /A copy of its disk will be saved on that node in \/var\/lib\/holdfast-volumes\. Discard/,
+    ]);
+    t.match(shell.said.out, 'Changes made only on hatwo will be discarded: up to 4 KiB');
+    const path = '/var/lib/holdfast-volumes/r0-20261125T000000-volume0.img';
+    t.same(ran, [`hatwo: /dev/lodrbd ${path} ${DISK_SECTORS * 512}`]);
+    t.match(shell.said.out, `Copy: hatwo:${path}\nhatwo is resynchronizing from haone.\n`);
+    for (const node of NODES) t.same(drbd.node(node).writes, ['kept'], node);
+    t.equal(drbd.node('haone').role, 'Primary', 'haone stayed primary');
+  },
+);
+
+void t.test(
+  'no data is discarded without confirmation, space for a backup, and a split brain',
+  async (t) => {
+    const silent = await bench(t);
+    split(silent.drbd);
+    const resolve = (place: Bench, ...more: readonly string[]): Promise<number> =>
+      place.shell.runCommand('volume', 'resolve', 'r0', '--keep', 'haone', ...more);
+    t.equal(await resolve(silent), 107);
+    t.match(silent.shell.said.err, 'use --yes to run without confirmation');
+    const refusing = await bench(t, false);
+    split(refusing.drbd);
+    t.equal(await resolve(refusing), 107);
+    silent.room.free = 1024 ** 2;
+    t.equal(await resolve(silent, '--yes'), 107);
+    t.match(
+      silent.shell.said.err,
+      /not enough space in \S+ for a copy of 64 MiB \(1 MiB free\): .*--copy-to DIR/,
+    );
+    t.equal(await silent.shell.runCommand('volume', 'resolve', 'r0'), 64);
+    for (const { drbd, ran } of [silent, refusing]) {
+      t.same(drbd.node('hatwo').writes, ['dropped']);
+      t.same(ran, []);
+    }
+    t.equal(await resolve(silent, '--yes', '--no-copy'), 0, silent.shell.said.err);
+    t.same(silent.drbd.node('hatwo').writes, ['kept']);
+    t.same(silent.ran, []);
+    t.equal(await resolve(silent, '--yes'), 1);
+    t.match(silent.shell.said.err, 'r0 has no split brain: its copies are connected');
+  },
+);
+
+void t.test('data written during the backup is not discarded', async (t) => {
+  const { shell, drbd, meanwhile } = await bench(t);
+  split(drbd);
+  meanwhile.push(() => {
+    drbd.run('hatwo', ['drbdadm', 'primary', 'r0']);
+    drbd.write('hatwo', 'too late for the copy');
+    drbd.run('hatwo', ['drbdadm', 'secondary', 'r0']);
+  });
+  t.equal(await shell.runCommand('volume', 'resolve', 'r0', '--keep', 'haone', '--yes'), 1);
+  t.match(shell.said.err, /hatwo: r0 was written to in the meantime; nothing was discarded/);
+  t.same(drbd.node('hatwo').writes, ['dropped', 'too late for the copy']);
+});
+
+void t.test('resolve fails with a reason if a node is unreachable', async (t) => {
+  const { shell, drbd, gone } = await bench(t);
+  split(drbd);
+  gone.add('hatwo');
+  t.equal(await shell.runCommand('volume', 'status'), 1);
+  t.match(shell.said.out, 'r0: unknown: a copy is down or unreachable\n  haone: Primary');
+  t.match(shell.said.err, /hatwo: .*192\.0\.2\.2 does not answer/);
+  for (const [resource, keep, why] of [
+    ['r0', 'haone', 'only the copy on haone was found; hatwo must be reachable'],
+    ['r0', 'hatwo', 'no copy was found on hatwo; there are copies on haone'],
+    ['r7', 'haone', 'no reachable node has a copy of r7; known resources: r0'],
+  ] as const) {
+    shell.said.err = '';
+    t.equal(await shell.runCommand('volume', 'resolve', resource, '--keep', keep, '--yes'), 1);
+    t.match(shell.said.err, why);
+  }
+  t.same(drbd.node('hatwo').writes, ['dropped']);
+});

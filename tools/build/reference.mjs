@@ -15,8 +15,8 @@ import {
   programManualPage,
 } from '../../packages/crm/dist/reference/manual-page.js';
 import { ARBITER_HELP } from '../../packages/arbiter/dist/options.js';
-import { HOLDFAST_HELP } from '../../packages/daemon/dist/holdfast-help.js';
-import { HOLDFASTD_HELP } from '../../packages/daemon/dist/options.js';
+import { HOLDFAST_HELP } from '../../packages/daemon/dist/cli/holdfast-help.js';
+import { HOLDFASTD_HELP } from '../../packages/daemon/dist/cli/options.js';
 
 const USAGE = 'usage: npm run reference -- [--man DIR] [--completion DIR]\n';
 const EXIT_USAGE = 64;

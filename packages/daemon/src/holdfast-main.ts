@@ -7,11 +7,11 @@ import { dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { errorMessage, formatProgramHelp } from '@holdfast/base';
 import { describeKeyFault, readKeyFile, writeKeyFile } from '@holdfast/datagram-crypto';
-import { HOLDFASTD_EXIT } from './exit.ts';
-import { HOLDFAST_HELP } from './holdfast-help.ts';
-import { daemonPathsUnder } from './paths.ts';
-import { linkTools, unlinkTools } from './tool-links.ts';
-import { runHoldfastSbd, type HoldfastSbdOptions } from './sbd-commands.ts';
+import { HOLDFASTD_EXIT } from './cli/exit.ts';
+import { HOLDFAST_HELP } from './cli/holdfast-help.ts';
+import { daemonPathsUnder } from './config/paths.ts';
+import { linkTools, unlinkTools } from './tools/links.ts';
+import { runHoldfastSbd, type HoldfastSbdOptions } from './cli/sbd-commands.ts';
 
 function say(sentence: string): void {
   process.stderr.write(`holdfast: ${sentence}\n`);

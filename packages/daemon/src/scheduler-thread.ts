@@ -4,13 +4,13 @@ import { assert, epochMs } from '@holdfast/base';
 import { type Cib, formatCibVersion, formatXml, statusToXml } from '@holdfast/cib';
 import { finishedManualMoves, hasMovesUntilDone, schedule } from '@holdfast/scheduler';
 import { describeOperation, type GraphAction } from '@holdfast/transition';
-import { SchedulerCibUnpacker } from './scheduler-cib.ts';
+import { SchedulerCibUnpacker } from './scheduler/cib-transfer.ts';
 import type {
   ScheduleReply,
   ScheduleRequest,
   StatusTextReply,
   StatusTextRequest,
-} from './scheduler-worker.ts';
+} from './scheduler/worker.ts';
 
 /** A move "until done" is rechecked shortly after the transition has completed. */
 const LOOK_AGAIN_MS = 500;

@@ -2,9 +2,9 @@
 import { parentPort } from 'node:worker_threads';
 import { assert, errorStack, ok } from '@holdfast/base';
 import { CRM_EXIT, runTool, type ToolSteps, type ToolResult } from '@holdfast/pacemaker-tools';
-import { type DaemonCibReading, toolCibFor } from './cib-document.ts';
-import { runRequestCheck } from './request-checks.ts';
-import type { DaemonToolThreadInput, DaemonToolThreadOutput } from './tool-worker.ts';
+import { type DaemonCibReading, toolCibFor } from './api/cib-document.ts';
+import { runRequestCheck } from './api/request-checks.ts';
+import type { DaemonToolThreadInput, DaemonToolThreadOutput } from './tools/worker.ts';
 
 const port = parentPort;
 assert(port !== null, 'this file runs in a worker');

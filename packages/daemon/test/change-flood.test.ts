@@ -16,10 +16,10 @@ import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { loopLimit } from '@holdfast/base/test/loop-limit.js';
 import { emptyCib, encodeCibFile, PREPARED_CIB_FILES, withAttributes } from '@holdfast/cib';
 import t, { type Test } from 'tap';
-import { CheckpointThrottle } from '#src/checkpoint-throttle.js';
-import { CibFiles, DAEMON_CIB_FILE } from '#src/cib-files.js';
-import { loadStateFolder } from '#src/load-state.js';
-import { StateDisk } from '#src/state-disk.js';
+import { CheckpointThrottle } from '#src/storage/checkpoint-throttle.js';
+import { CibFiles, DAEMON_CIB_FILE } from '#src/storage/cib-files.js';
+import { loadStateFolder } from '#src/storage/load-state.js';
+import { StateDisk } from '#src/storage/state-disk.js';
 
 /** Returns a CIB file whose length varies with the epoch and crosses disk block boundaries. */
 function textOf(epoch: number, term = 1): string {

@@ -2,11 +2,11 @@
 import { valueOf } from '@holdfast/base/test/value-of.js';
 import { cibConfigurationElement, parseXml, type XmlElement } from '@holdfast/cib';
 import t from 'tap';
-import type { ApiAccess } from '#src/api-access.js';
-import { checkChange } from '#src/check-changes.js';
-import { NodeDriver } from '#src/node-driver.js';
-import { checkInline, isCostlyToVerify, type RequestChecker } from '#src/request-checks.js';
-import { DaemonToolWorker } from '#src/tool-worker.js';
+import type { ApiAccess } from '#src/api/access.js';
+import { checkChange } from '#src/api/check-changes.js';
+import { NodeDriver } from '#src/node/driver.js';
+import { checkInline, isCostlyToVerify, type RequestChecker } from '#src/api/request-checks.js';
+import { DaemonToolWorker } from '#src/tools/worker.js';
 import { PAIR_CONF } from './support/pair-conf.js';
 
 type Store = { root: XmlElement };

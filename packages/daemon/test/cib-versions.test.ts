@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { emptyCib, encodeCibFile, withAttributes } from '@holdfast/cib';
 import t, { type Test } from 'tap';
-import { CibVersions, surplusCibVersions } from '#src/cib-versions.js';
-import { DAEMON_CIB_FILE } from '#src/cib-files.js';
-import { StateDisk } from '#src/state-disk.js';
+import { CibVersions, surplusCibVersions } from '#src/storage/cib-versions.js';
+import { DAEMON_CIB_FILE } from '#src/storage/cib-files.js';
+import { StateDisk } from '#src/storage/state-disk.js';
 
 function stateFolder(t: Test): string {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-versions-'));

@@ -7,9 +7,9 @@ import { type Cib, formatXml, readCib, statusToXml } from '@holdfast/cib';
 import type { DecisionRecord } from '@holdfast/ipc';
 import { schedule } from '@holdfast/scheduler';
 import t, { type Test } from 'tap';
-import { decisionInputText } from '#src/cib-document.js';
-import { DecisionFiles, surplusDecisionCount } from '#src/decision-files.js';
-import { DecisionRecorder } from '#src/decision-recorder.js';
+import { decisionInputText } from '#src/api/cib-document.js';
+import { DecisionFiles, surplusDecisionCount } from '#src/storage/decision-files.js';
+import { DecisionRecorder } from '#src/storage/decision-recorder.js';
 
 const MADE: Omit<DecisionRecord, 'number'> = {
   ...{ node: 'haone', atMs: 1_790_000_000_123, why: 'the configuration changed' },

@@ -3,8 +3,8 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { nodeName } from '@holdfast/base';
 import t from 'tap';
-import { bootId } from '#src/boot-id.js';
-import { KeptAttributesFile } from '#src/kept-attributes.js';
+import { bootId } from '#src/process/boot-id.js';
+import { KeptAttributesFile } from '#src/storage/saved-attributes.js';
 
 const STOPPED = { down: [nodeName('hathree')], left: { hafour: '4-17' } };
 

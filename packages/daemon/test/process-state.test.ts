@@ -4,7 +4,7 @@ import { runProgram } from '@holdfast/base/test/run-program.js';
 import t from 'tap';
 
 void t.test('agents do not inherit a shadow copy selection', async (t) => {
-  const file = join(import.meta.dirname, '../dist/process-state.js');
+  const file = join(import.meta.dirname, '../dist/process/inherited-state.js');
   const script = `import { resetDaemonProcess } from ${JSON.stringify(file)};
 resetDaemonProcess();
 console.log(JSON.stringify(Object.keys(process.env).filter((name) => /^(CIB_|OTHER)/.test(name))));`;

@@ -6,8 +6,8 @@ import t from 'tap';
 import { type CertificateWithKey, makeCertificate } from '@holdfast/certificates';
 import { parseCorosyncConf } from '@holdfast/corosync-conf';
 import type { QdeviceClientConfig } from '@holdfast/qdevice';
-import { QdeviceCertificates } from '#src/qdevice-certificates.js';
-import { daemonQdeviceConfig } from '#src/qdevice-config.js';
+import { QdeviceCertificates } from '#src/qdevice/certificates.js';
+import { daemonQdeviceConfig } from '#src/qdevice/config.js';
 
 function configWith(net: string): QdeviceClientConfig | undefined {
   const nodes = [1, 2].map(

@@ -2,8 +2,11 @@
 import { instant, resourceId } from '@holdfast/base';
 import { executor } from '@holdfast/executor';
 import t from 'tap';
-import type { MemberReport } from '#src/member-report-values.js';
-import { ResourceWarningPublisher, resourceWarningRecords } from '#src/resource-warnings.js';
+import type { MemberReport } from '#src/members/report-values.js';
+import {
+  ResourceWarningPublisher,
+  resourceWarningRecords,
+} from '#src/members/resource-warnings.js';
 
 const WALL_MS = 1_000_000;
 

@@ -3,7 +3,7 @@
  */
 import { type Cib, readCib } from '@holdfast/cib';
 import t from 'tap';
-import { SchedulerCibPacker, SchedulerCibUnpacker } from '#src/scheduler-cib.js';
+import { SchedulerCibPacker, SchedulerCibUnpacker } from '#src/scheduler/cib-transfer.js';
 
 function cibOf(resources: readonly string[], histories: readonly (readonly string[])[]): Cib {
   const primitives = resources.map(

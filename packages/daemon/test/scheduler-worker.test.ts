@@ -5,7 +5,7 @@ import {
   SCHEDULER_MEMORY,
   type ScheduleReply,
   startSchedulerWorker,
-} from '#src/scheduler-worker.js';
+} from '#src/scheduler/worker.js';
 
 function cibOf(count: number) {
   const resources = Array.from(

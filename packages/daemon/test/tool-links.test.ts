@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { installedFolder } from '@holdfast/base/installation';
 import { TOOL_NAMES } from '@holdfast/pacemaker-tools';
 import t from 'tap';
-import { linkTools, unlinkTools } from '#src/tool-links.js';
+import { linkTools, unlinkTools } from '#src/tools/links.js';
 
 void t.test('every command has an executable', (t) => {
   const files = readdirSync(installedFolder('libexec'));

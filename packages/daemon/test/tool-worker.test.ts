@@ -2,7 +2,7 @@
 import { readCib } from '@holdfast/cib';
 import { CRM_EXIT, isLongToolCall, type ToolCall } from '@holdfast/pacemaker-tools';
 import t from 'tap';
-import { DaemonToolWorker } from '#src/tool-worker.js';
+import { DaemonToolWorker } from '#src/tools/worker.js';
 
 const read = readCib(`<cib admin_epoch="0" epoch="1" num_updates="0" validate-with="pacemaker-3.9">
 <configuration><crm_config><cluster_property_set id="c">

@@ -8,9 +8,9 @@ import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { loopLimit } from '@holdfast/base/test/loop-limit.js';
 import { boot, cluster } from '@holdfast/node/test/support/cluster.js';
 import t, { type Test } from 'tap';
-import { daemonPathsUnder } from '#src/paths.js';
-import type { NodeDriver } from '#src/node-driver.js';
-import { UserSockets } from '#src/user-sockets.js';
+import { daemonPathsUnder } from '#src/config/paths.js';
+import type { NodeDriver } from '#src/node/driver.js';
+import { UserSockets } from '#src/api/user-sockets.js';
 
 type Bench = {
   readonly sockets: UserSockets;

@@ -7,10 +7,10 @@ import { serve } from '@holdfast/ipc';
 import type { NodeMachine } from '@holdfast/node';
 import type { Runners } from '@holdfast/runners';
 import type { Test } from 'tap';
-import { apiHandler } from '#src/api.js';
-import { DaemonConfFile } from '#src/conf-file.js';
-import { NodeDriver } from '#src/node-driver.js';
-import { checkInline } from '#src/request-checks.js';
+import { apiHandler } from '#src/api/handler.js';
+import { DaemonConfFile } from '#src/config/conf-file.js';
+import { NodeDriver } from '#src/node/driver.js';
+import { checkInline } from '#src/api/request-checks.js';
 
 type Parts = ConstructorParameters<typeof NodeDriver>[0];
 

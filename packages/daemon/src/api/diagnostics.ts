@@ -1,0 +1,115 @@
+/** The socket methods for resource logs and alert tests, and the access rules for resource output. */
+import { alertTimeoutMsMax } from '@holdfast/alerts';
+import { fail, type NodeName, ok, type Result, sameNodeName, wallClockNow } from '@holdfast/base';
+import { everyElement, type XmlElement } from '@holdfast/cib';
+import type { ClusterStatus, Methods, RpcFault } from '@holdfast/ipc';
+import type { ApiAccess } from './access.ts';
+import { composeDaemonCib, type DaemonCibReading } from './cib-document.ts';
+import type { NodeDriver } from '../node/driver.ts';
+import type { PrivateParameters } from './private-parameters.ts';
+import type { RequestChecker } from './request-checks.ts';
+
+type Parts = {
+  readonly world: NodeDriver;
+  readonly access: ApiAccess;
+  readonly checkAccess: RequestChecker;
+  readonly privateParameters: PrivateParameters;
+  readonly reading: DaemonCibReading;
+};
+
+const RESPONSE_MS_MAX = 10_000;
+/** Below the time that the shell waits for this method. */
+const ALERT_TEST_MS_MAX = 9 * 60_000;
+
+export async function apiResourceLog(
+  parts: Parts,
+  params: Methods['resource.log']['params'],
+): Promise<Result<Methods['resource.log']['result'], RpcFault>> {
+  const { world, reading, privateParameters } = parts;
+  const { resource } = params;
+  const isReadable = await readableObjects(parts, ['primitive']);
+  if (!isReadable(resource))
+    return parts.access.kind === 'rules'
+      ? fail({
+          code: 'forbidden',
+          message: `the log of ${resource} requires read access to that primitive and all its parameters`,
+        })
+      : fail({ code: 'unknown-resource', message: `there is no primitive ${resource}` });
+  const node = findNode(world, params.node);
+  if (!node.ok) return node;
+  await privateParameters.load(reading.root);
+  const privateNames = privateParameters.namesIn(reading.root);
+  const request = { method: 'resource.log', params, privateNames } as const;
+  return world.diagnostics.call(request, node.value, RESPONSE_MS_MAX);
+}
+
+export async function apiAlertTest(
+  { world, reading }: Parts,
+  params: Methods['alert.test']['params'],
+): Promise<Result<Methods['alert.test']['result'], RpcFault>> {
+  const alert = reading.cib.configuration.alerts.find(({ id }) => id === params.alert);
+  if (alert === undefined)
+    return fail({ code: 'invalid', message: `there is no alert ${params.alert}` });
+  const node = findNode(world, params.node);
+  if (!node.ok) return node;
+  const timeoutMs = alertTimeoutMsMax(alert, wallClockNow()) + RESPONSE_MS_MAX;
+  const request = { method: 'alert.test', params: { ...params, node: node.value } } as const;
+  return world.diagnostics.call(request, node.value, Math.min(timeoutMs, ALERT_TEST_MS_MAX));
+}
+
+/** Removes the reports on resources and alerts that the caller may not read: their text may quote any parameter. */
+export async function visibleClusterStatus(
+  parts: Parts,
+  status: ClusterStatus,
+): Promise<ClusterStatus> {
+  const { resourceWarnings = [], failingResources = [], alertFailures = [] } = status;
+  const count = resourceWarnings.length + failingResources.length + alertFailures.length;
+  if (parts.access.kind !== 'rules' || count === 0) return status;
+  const isReadable = await readableObjects(parts, ['primitive', 'alert']);
+  const isShown = ({ resource }: { readonly resource: string }): boolean =>
+    isReadable(resource.replace(/:\d+$/, ''));
+  return {
+    ...status,
+    resourceWarnings: resourceWarnings.filter(isShown),
+    failingResources: failingResources.filter(isShown),
+    alertFailures: alertFailures.filter(({ alert }) => isReadable(alert)),
+  };
+}
+
+/** Returns a test for ids: is it an element with one of these names, of which the caller's rules hide nothing? */
+async function readableObjects(
+  { access, checkAccess, reading }: Parts,
+  names: readonly string[],
+): Promise<(id: string) => boolean> {
+  const byId = (root: XmlElement | undefined): ReadonlyMap<string | undefined, XmlElement> => {
+    const elements = root === undefined ? [] : [...everyElement(root)];
+    return new Map(
+      elements
+        .filter(({ name }) => names.includes(name))
+        .map((each) => [each.attributes['id'], each]),
+    );
+  };
+  const all = byId(reading.root);
+  if (access.kind !== 'rules') return (id) => all.has(id);
+  const visible = byId(await checkAccess('visibleCib', access, composeDaemonCib(reading)));
+  return (id) => {
+    const [whole, shown] = [all.get(id), visible.get(id)];
+    return (
+      whole !== undefined && shown !== undefined && attributeCount(shown) === attributeCount(whole)
+    );
+  };
+}
+
+function attributeCount(element: XmlElement): number {
+  return [...everyElement(element)].reduce(
+    (sum, { attributes }) => sum + Object.keys(attributes).length,
+    0,
+  );
+}
+
+function findNode({ parts }: NodeDriver, name: string): Result<NodeName, RpcFault> {
+  const names = [...parts.node.controller.config.names.values()];
+  const found = names.find((each) => sameNodeName(each, name));
+  const message = `there is no node ${name}; the nodes are ${names.join(', ')}`;
+  return found === undefined ? fail({ code: 'unknown-node', message }) : ok(found);
+}

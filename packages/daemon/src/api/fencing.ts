@@ -1,0 +1,64 @@
+/** The client API for fencing: the status of fencing paths, the outcome of a network split, and drills. */
+import { nodeName } from '@holdfast/base';
+import type { OperatorAnswer } from '@holdfast/controller';
+import type { FenceRecord, FencingStatus, Methods } from '@holdfast/ipc';
+import { type NodeMachine, readNodeFencing, readNodeMachine } from '@holdfast/node';
+import type { NodeDriver } from '../node/driver.ts';
+
+/**
+ * Runs a drill. With `really`, the node is fenced using only the given device; otherwise the devices are only
+ * queried.
+ */
+export function serveFenceDrill(
+  world: NodeDriver,
+  { node, device, really }: Methods['fence.drill']['params'],
+): Promise<OperatorAnswer> {
+  const target = nodeName(node);
+  return really
+    ? world.request({ kind: 'fence', node: target, action: 'reboot', device })
+    : world.request({ kind: 'drill', node: target, device });
+}
+
+export function apiFencingStatus(node: NodeMachine): FencingStatus {
+  const { targets, paths } = readNodeFencing(node);
+  return {
+    targets: targets.map(({ attempts = null, ...rest }) => ({ ...rest, attempts })),
+    paths: paths.map(({ target, device, executor, proof }) => ({
+      target,
+      device,
+      executor,
+      goodAtMs: proof?.goodAtMs ?? null,
+      last:
+        proof === undefined
+          ? null
+          : {
+              kind: proof.kind,
+              isGood: proof.isGood,
+              words: proof.words,
+              tookMs: proof.tookMs,
+              atMs: proof.atMs,
+            },
+    })),
+  };
+}
+
+/** Returns the fencing history for clients, without the incarnations that the operations targeted. */
+export function apiFenceHistory(node: NodeMachine): readonly FenceRecord[] {
+  return readNodeMachine(node).fences.map((fence) => ({
+    id: fence.id,
+    target: fence.target,
+    action: fence.action,
+    state: fence.state,
+    origin: fence.origin,
+    tried: fence.tried,
+    ...(fence.reason === undefined ? {} : { reason: fence.reason }),
+    ...(fence.failure && { failure: fence.failure }),
+    ...(fence.byHand && fence.reason !== undefined && { isRequested: true }),
+    ...(fence.isConfirmedByHand === true && { isConfirmedByHand: true }),
+    detail: fence.detail,
+    progress: fence.progress,
+    devices: fence.devices,
+    startedAtMs: fence.startedAtMs,
+    endedAtMs: fence.endedAtMs,
+  }));
+}

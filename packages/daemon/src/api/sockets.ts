@@ -1,0 +1,46 @@
+/** The daemon's sockets: for the shell, and for the commands that agents and scripts call. */
+import { fail, ok, type Result } from '@holdfast/base';
+import { IpcError, serve, type Server, serveToolSocket } from '@holdfast/ipc';
+import { apiHandler } from './handler.ts';
+import { HOLDFASTD_EXIT, type StartFault } from '../cli/exit.ts';
+import type { DaemonPaths } from '../config/paths.ts';
+import { PrivateParameters } from './private-parameters.ts';
+import { DaemonToolWorker } from '../tools/worker.ts';
+import { daemonToolHandler } from '../tools/handler.ts';
+import { UserSockets } from './user-sockets.ts';
+
+/** Opens all sockets. If one fails, the others are closed again. */
+export async function openDaemonSockets(
+  paths: DaemonPaths,
+  given: Omit<Parameters<typeof apiHandler>[0], 'checkers'>,
+): Promise<Result<Server, StartFault>> {
+  const servers: Server[] = [];
+  const workers = { full: new DaemonToolWorker(), restricted: new DaemonToolWorker() };
+  // A commit must not wait behind a long command such as crm_simulate.
+  const checkWorker = new DaemonToolWorker();
+  const checkers = { full: checkWorker.check, restricted: workers.restricted.check };
+  const parts = { ...given, checkers };
+  const privateParameters = new PrivateParameters(parts.runners);
+  const close = async (): Promise<void> => {
+    await Promise.all(
+      [...servers, checkWorker, ...Object.values(workers)].map((each) => each.close()),
+    );
+  };
+  try {
+    const api = apiHandler(parts, privateParameters);
+    const handler = daemonToolHandler({ ...parts, api, workers, privateParameters });
+    servers.push(await serve({ path: paths.socket, handler: api }));
+    servers.push(await serveToolSocket({ path: paths.toolSocket, handler }));
+    // Only root can create sockets owned by other users.
+    if (process.getuid?.() === 0) {
+      const users = new UserSockets({ paths, world: parts.world, api, tools: handler });
+      servers.push(users);
+      await users.begin();
+    }
+    return ok({ close });
+  } catch (cause) {
+    await close();
+    if (!(cause instanceof IpcError)) throw cause;
+    return fail({ code: HOLDFASTD_EXIT.unavailable, sentences: [cause.message] });
+  }
+}

@@ -1,0 +1,113 @@
+/** `holdfastd --check`: runs the startup checks without arming a watchdog, opening a port or writing a file. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fail, type NodeName, ok, type Result } from '@holdfast/base';
+import {
+  clusterOption,
+  type Configuration,
+  decodeCibFile,
+  emptyCib,
+  readConfiguration,
+} from '@holdfast/cib';
+import {
+  checkSbdWatch,
+  readFencingConfig,
+  type SbdWatchFinding,
+  watchdogFencingTimeConflicts,
+} from '@holdfast/fencing';
+import { readSbdDiskUuid } from '@holdfast/sbd';
+import type { WatchdogSettings } from '@holdfast/watchdog';
+import { inspectWatchdogKeeperSlots, notAWatchdog } from '@holdfast/watchdog-keeper';
+import { DAEMON_CIB_FILE } from '../storage/cib-files.ts';
+import { HOLDFASTD_EXIT, refuseToStart, type StartFault } from './exit.ts';
+import { loadDaemonConfiguration } from '../config/node-configuration.ts';
+import type { HoldfastdOptions } from './options.ts';
+import { type DaemonPaths, daemonPathsUnder } from '../config/paths.ts';
+import { ownSbdAnnouncement } from '../node/sbd-watch.ts';
+import { readDaemonWatchdogFile } from '../config/watchdog-file.ts';
+
+type Checked = Result<readonly string[], StartFault>;
+
+/** Prints warnings to standard output. Errors and the exit code are the same as for a failed start. */
+export async function checkDaemonStart(options: HoldfastdOptions): Promise<void> {
+  const paths = daemonPathsUnder(options.root, options.configuration);
+  const configured = await loadDaemonConfiguration(paths.configuration, options);
+  const checked = configured.ok
+    ? await checkWatchdog(paths, configured.value.self.name)
+    : configured;
+  if (configured.ok) printWarnings(configured.value.warnings);
+  if (checked.ok) printWarnings(checked.value);
+  else refuseToStart(checked.fault);
+}
+
+function printWarnings(warnings: readonly string[]): void {
+  for (const warning of warnings) process.stdout.write(`${warning}\n`);
+}
+
+async function checkWatchdog(paths: DaemonPaths, node: NodeName): Promise<Checked> {
+  const read = readDaemonWatchdogFile(paths.guard);
+  if (!read.ok) return fail({ code: HOLDFASTD_EXIT.config, sentences: [read.fault] });
+  const configuration = storedConfiguration(paths);
+  const settings = read.value;
+  const devices = settings ? await checkDevices(settings, configuration, node) : ok([]);
+  if (!devices.ok) {
+    const { code, sentences } = devices.fault;
+    return fail({ code, sentences: sentences.map((text) => `${paths.guard}: ${text}`) });
+  }
+  const { problems, isUnfenceable } = await checkOwnSbdWatch(settings, configuration, node);
+  if (!isUnfenceable) return ok([...devices.value, ...problems]);
+  const sentences = [...problems, `${node} would run no resources, because no device can fence it`];
+  return fail({ code: HOLDFASTD_EXIT.config, sentences });
+}
+
+async function checkDevices(
+  settings: WatchdogSettings,
+  configuration: Configuration,
+  node: NodeName,
+): Promise<Checked> {
+  const { device, disks, timeoutMs, warnings } = settings;
+  const code = HOLDFASTD_EXIT.unavailable;
+  const missing = device.kind === 'device' ? notAWatchdog(device.path) : undefined;
+  if (missing !== undefined) return fail({ code, sentences: [missing] });
+  const found =
+    disks.length > 0
+      ? await inspectWatchdogKeeperSlots(settings, node)
+      : ok({ header: { watchdogMs: timeoutMs, msgwaitMs: undefined }, lost: [] });
+  if (!found.ok) return fail({ code, sentences: [found.fault] });
+  const { header, lost } = found.value;
+  const times = { timeoutMs: header.watchdogMs, msgwaitMs: header.msgwaitMs };
+  const sentences = watchdogFencingTimeConflicts(times, configuration);
+  return sentences.length > 0
+    ? fail({ code: HOLDFASTD_EXIT.config, sentences })
+    : ok([...warnings, ...lost]);
+}
+
+async function checkOwnSbdWatch(
+  settings: WatchdogSettings | undefined,
+  configuration: Configuration,
+  name: NodeName,
+): Promise<SbdWatchFinding> {
+  if (!clusterOption(configuration, 'stonith-enabled'))
+    return { problems: [], isUnfenceable: false };
+  const watched = await Promise.all(
+    (settings?.disks ?? []).map(async (path) => ({ path, uuid: await readSbdDiskUuid(path) })),
+  );
+  const own = await ownSbdAnnouncement(watched, configuration);
+  const hasWatchdog = settings !== undefined && watched.length === 0;
+  return checkSbdWatch(readFencingConfig(configuration), { name, watched, hasWatchdog }, [own]);
+}
+
+/**
+ * Returns the stored configuration. A missing or damaged CIB does not prevent a start, because it is copied from
+ * another member.
+ */
+function storedConfiguration({ state }: DaemonPaths): Configuration {
+  let text: string;
+  try {
+    text = readFileSync(join(state, DAEMON_CIB_FILE), 'utf8');
+  } catch {
+    text = '';
+  }
+  const decoded = decodeCibFile(text);
+  return readConfiguration(decoded.ok ? decoded.value.root : emptyCib()).configuration;
+}

@@ -1,0 +1,44 @@
+/** The search paths for agents: the host's directories, and those shipped with this installation. */
+import { existsSync } from 'node:fs';
+import { installedAgentModule, installedFolder } from '@holdfast/base/installation';
+import type { DaemonPaths } from './paths.ts';
+import { prepareToolFolder } from '../tools/links.ts';
+
+type AgentPlaces = {
+  readonly ocf: string[];
+  readonly fence: string[];
+  /** Modules of agents that run as plugins. */
+  readonly plugins: string[];
+  /** Directory of the commands that agents call, such as `crm_attribute`. */
+  readonly tools: string;
+  /** Directory of the alert agents. */
+  readonly alerts: string;
+};
+
+const PLUGINS = [
+  'dummy',
+  'service',
+  'filesystem',
+  'address',
+  'postgres',
+  'kine',
+  'volume',
+  'fence-ipmi',
+  'fence-pdu',
+  'fence-console',
+  'fence-ssh',
+  'fence-heuristics-ping',
+  'fence-sbd',
+  'fence-watchdog',
+  'fence-manual',
+];
+
+export function daemonAgentPaths(paths: DaemonPaths): AgentPlaces {
+  return {
+    ocf: [...paths.ocf, installedFolder('agents/ocf')],
+    fence: [...paths.fence, installedFolder('agents/sbin')],
+    plugins: PLUGINS.map(installedAgentModule).filter((path) => existsSync(path)),
+    alerts: installedFolder('agents/alerts'),
+    tools: prepareToolFolder(paths.run),
+  };
+}

@@ -1,0 +1,50 @@
+/** Waits for the network at startup. The daemon may start before DHCP, the name service or a bridge is ready. */
+import { hostname } from 'node:os';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { note, type Result } from '@holdfast/base';
+import { type UdpLinkAddresses, maxUdpPayload } from '@holdfast/transport-udp';
+import type { StartFault } from '../cli/exit.ts';
+import { type DaemonLog, openDaemonLog } from '../process/log.ts';
+import type { HoldfastdOptions } from '../cli/options.ts';
+import type { DaemonPaths } from './paths.ts';
+import { type DaemonConfiguration, loadDaemonConfiguration } from './node-configuration.ts';
+
+const LOOK_EVERY_MS = 500;
+
+/** Resolves when an interface has one of this node's addresses. Logs a warning while it waits. */
+export async function waitForDaemonAddress(
+  links: readonly UdpLinkAddresses[],
+  log: DaemonLog,
+): Promise<void> {
+  const addresses = links.map(({ bind }) => bind.address);
+  const isHere = (): boolean => addresses.some((address) => maxUdpPayload(address) !== undefined);
+  if (isHere()) return;
+  const wanted = addresses.join(' or ');
+  const text = `no interface on this host has the address ${wanted}; holdfastd is waiting for it before joining the cluster`;
+  log.write(note('warning', 'address-awaited', text, { addresses }));
+  while (!isHere()) await sleep(LOOK_EVERY_MS);
+  log.write(note('notice', 'address-awaited', `the address ${wanted} is now available`));
+}
+
+/** Returns the configuration once its host names can be resolved. Logs a warning while it waits. */
+export async function configureDaemonInTime(
+  paths: DaemonPaths,
+  options: HoldfastdOptions,
+): Promise<Result<DaemonConfiguration, StartFault>> {
+  let log: DaemonLog | undefined;
+  for (;;) {
+    const configured = await loadDaemonConfiguration(paths.configuration, options);
+    if (configured.ok || configured.fault.isPassing !== true) {
+      log?.write(note('notice', 'name-awaited', 'finished waiting for name resolution'));
+      log?.close();
+      return configured;
+    }
+    if (log === undefined) {
+      log = openDaemonLog(paths.log, options.node ?? hostname(), !options.isQuiet);
+      const why = configured.fault.sentences.join(' ');
+      const text = `${why} holdfastd is waiting for name resolution before joining the cluster`;
+      log.write(note('warning', 'name-awaited', text));
+    }
+    await sleep(LOOK_EVERY_MS);
+  }
+}

@@ -1,0 +1,158 @@
+/** Builds the node's configuration from its files, and detects and reports all configuration errors at startup. */
+import { readFileSync } from 'node:fs';
+import { hostname, networkInterfaces } from 'node:os';
+import { decodeTextFile, fail, ok, type Result } from '@holdfast/base';
+import {
+  type ConfNode,
+  type CorosyncConf,
+  confSectionDigests,
+  describeConfFault as describeConf,
+  effectiveQuorumConf,
+  findLocalConfNode,
+  parseCorosyncConf,
+} from '@holdfast/corosync-conf';
+import type { LinksSettings } from '@holdfast/links';
+import type { UdpLinkAddresses } from '@holdfast/transport-udp';
+import { resolveDaemonLinks } from './addresses.ts';
+import type { QuorumConfig } from '@holdfast/quorum';
+import { HOLDFASTD_EXIT, type StartFault } from '../cli/exit.ts';
+import { readSharedKey } from './shared-key.ts';
+
+/** The node name and bind addresses from the command line. If they are empty, the file determines them. */
+type NodeSelection = {
+  readonly node: string | undefined;
+  readonly bind: readonly string[];
+};
+
+export type DaemonConfiguration = {
+  readonly bind: readonly string[];
+  readonly conf: CorosyncConf;
+  readonly self: ConfNode;
+  readonly quorum: QuorumConfig;
+  readonly addresses: readonly UdpLinkAddresses[];
+  readonly links: LinksSettings;
+  /** The shared key, or undefined if datagrams are not encrypted. */
+  readonly key: Uint8Array | undefined;
+  readonly warnings: readonly string[];
+};
+
+/** Size of the IPv4 and UDP headers. */
+const PACKET_HEADER_BYTES = 28;
+
+export async function loadDaemonConfiguration(
+  file: string,
+  { node, bind }: NodeSelection,
+): Promise<Result<DaemonConfiguration, StartFault>> {
+  const text = readConfText(file);
+  if (!text.ok) return text;
+  const parsed = parseCorosyncConf(text.value, file);
+  if (!parsed.ok)
+    return fail({ code: HOLDFASTD_EXIT.config, sentences: parsed.fault.map(describeConf) });
+  const conf = parsed.value;
+  if (conf.refusals.length > 0)
+    return fail({ code: HOLDFASTD_EXIT.config, sentences: conf.refusals.map(describeConf) });
+  const self = findSelf(conf, node);
+  return self.ok ? deriveDaemonConfiguration(conf, self.value, bind) : self;
+}
+
+/** Derives one node's settings from the configuration, resolving host names and reading the key. */
+export async function deriveDaemonConfiguration(
+  conf: CorosyncConf,
+  self: ConfNode,
+  bind: readonly string[],
+): Promise<Result<DaemonConfiguration, StartFault>> {
+  const quorum = daemonQuorumConfig(conf, self);
+  if (!quorum.ok) return fail({ code: HOLDFASTD_EXIT.config, sentences: quorum.fault });
+  const addresses = await resolveDaemonLinks(conf, self, bind);
+  if (!addresses.ok) return addresses;
+  const key = readSharedKey(conf);
+  if (!key.ok) return key;
+  return ok({
+    bind,
+    conf,
+    self,
+    quorum: quorum.value,
+    addresses: addresses.value,
+    links: linksOf(conf, self),
+    key: key.value,
+    warnings: conf.warnings.map(describeConf),
+  });
+}
+
+function linksOf({ nodes, totem }: CorosyncConf, self: ConfNode): LinksSettings {
+  const packet = totem.mtu ?? totem.netMtu;
+  return {
+    peers: nodes.map(({ id }) => id).filter((id) => id !== self.id),
+    links: totem.links,
+    mode: totem.linkMode,
+    datagramBytes: packet === undefined ? undefined : packet - PACKET_HEADER_BYTES,
+    mtuIntervalMs: totem.mtuProbeIntervalMs,
+  };
+}
+
+/** Returns the configuration of the quorum state machine, or error messages if the options contradict each other. */
+export function daemonQuorumConfig(
+  conf: CorosyncConf,
+  self: ConfNode,
+): Result<QuorumConfig, readonly string[]> {
+  const effective = effectiveQuorumConf(conf, self.id);
+  if (!effective.ok) return fail(effective.fault.map(describeConf));
+  const names = new Map(conf.nodes.map((node) => [node.id, node.name]));
+  return ok({ ...effective.value, names, digests: { ...confSectionDigests(conf) } });
+}
+
+/** Returns the text of the file, or an error message if it cannot be read. */
+export function readConfText(file: string): Result<string, StartFault> {
+  try {
+    const bytes = readFileSync(file);
+    const text = decodeTextFile(bytes);
+    // A character from a legacy encoding must not stop a cluster that has been running with it. The parser warns
+    // about it.
+    return text.ok ? text : ok(bytes.toString('utf8'));
+  } catch (cause) {
+    const code = cause instanceof Error && 'code' in cause ? String(cause.code) : '';
+    switch (code) {
+      case 'ENOENT':
+        return fail({
+          code: HOLDFASTD_EXIT.noInput,
+          sentences: [
+            `${file}: no such file; put the cluster's corosync.conf there, or specify another file with --config.`,
+          ],
+        });
+      case 'EACCES':
+      case 'EPERM':
+        return fail({
+          code: HOLDFASTD_EXIT.permission,
+          sentences: [
+            `${file}: permission denied; start holdfastd as root, or specify another --root.`,
+          ],
+        });
+      default:
+        return fail({
+          code: HOLDFASTD_EXIT.io,
+          sentences: [`${file}: cannot be read: ${cause instanceof Error ? cause.message : code}.`],
+        });
+    }
+  }
+}
+
+function findSelf(conf: CorosyncConf, wanted: string | undefined): Result<ConfNode, StartFault> {
+  if (wanted !== undefined) {
+    const named = conf.nodes.find(({ name }) => name === wanted);
+    if (named !== undefined) return ok(named);
+    const names = conf.nodes.map(({ name }) => name).join(', ');
+    return fail({
+      code: HOLDFASTD_EXIT.noHost,
+      sentences: [
+        `${conf.file}: --node "${wanted}" is not in the nodelist, which contains ${names}.`,
+      ],
+    });
+  }
+  const addresses = Object.values(networkInterfaces()).flatMap((list) =>
+    (list ?? []).map(({ address }) => address),
+  );
+  const found = findLocalConfNode(conf, { hostname: hostname(), addresses });
+  return found.ok
+    ? ok(found.value)
+    : fail({ code: HOLDFASTD_EXIT.noHost, sentences: [describeConf(found.fault)] });
+}

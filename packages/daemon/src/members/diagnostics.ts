@@ -1,0 +1,133 @@
+/** What a node offers the other members for troubleshooting: its warnings, its failed alerts and its resource logs. */
+import {
+  fail,
+  type Instant,
+  instantAfter,
+  milliseconds,
+  type NodeName,
+  ok,
+  type Result,
+} from '@holdfast/base';
+import { cibSecretValues } from '@holdfast/cib';
+import type { AlertFailureRecord, Methods, RpcFault } from '@holdfast/ipc';
+import type { NodeInput, NodeMachine } from '@holdfast/node';
+import type { Runners } from '@holdfast/runners';
+import type { DaemonAlertCaller } from '../node/alert-caller.ts';
+import type { DaemonLog } from '../process/log.ts';
+import { MemberCalls } from './calls.ts';
+import { type MemberReport, reportEntries, reportText, reportTime } from './report-values.ts';
+import { type MemberReportPublisher, publishMemberReport, readMemberReports } from './reports.ts';
+import {
+  openResourceWarningPublisher,
+  type ResourceWarningPublisher,
+} from './resource-warnings.ts';
+
+type Driver = MemberReportPublisher & {
+  readonly parts: {
+    readonly node: NodeMachine;
+    readonly log: DaemonLog;
+    readonly runners: Pick<Runners, 'readLog'>;
+    readonly alerts: DaemonAlertCaller;
+  };
+  readonly nodeInput: (input: NodeInput) => void;
+  readonly now: () => Instant;
+};
+
+type Request =
+  | {
+      readonly method: 'resource.log';
+      readonly params: Methods['resource.log']['params'];
+      readonly privateNames: readonly string[];
+    }
+  | { readonly method: 'alert.test'; readonly params: Methods['alert.test']['params'] };
+
+/** A failing alert fails with every event; its count is sent only this often. */
+const ALERT_REFRESH_EVERY = milliseconds(10_000);
+
+export class NodeDiagnostics {
+  readonly #driver: Driver;
+  readonly #warnings: ResourceWarningPublisher;
+  readonly #calls: MemberCalls;
+  #alertRevision = 0;
+  #alertRefreshAt: Instant | undefined;
+
+  constructor(driver: Driver) {
+    this.#driver = driver;
+    this.#warnings = openResourceWarningPublisher(driver);
+    this.#calls = new MemberCalls({
+      controller: driver.parts.node.controller,
+      send: (to, body) => {
+        driver.nodeInput({ kind: 'member-message', to, body });
+      },
+      serve: (request) => this.#serve(request as Request),
+    });
+  }
+
+  /** Publishes what has changed. Call this after every input of the node. */
+  update(): void {
+    if (this.#driver.parts.node.controller.view.kind !== 'agreed') return;
+    const now = this.#driver.now();
+    this.#warnings.update(now);
+    this.#publishAlertFailures(now);
+  }
+
+  call<Asked extends Request>(
+    request: Asked,
+    node: NodeName,
+    timeoutMs: number,
+  ): Promise<Result<Methods[Asked['method']]['result'], RpcFault>> {
+    return this.#calls.call(node, request, timeoutMs) as Promise<
+      Result<Methods[Asked['method']]['result'], RpcFault>
+    >;
+  }
+
+  receive({ from, body }: { readonly from: NodeName; readonly body: unknown }): void {
+    this.#calls.receive(from, body);
+  }
+
+  async #serve(request: Request): Promise<Result<unknown, RpcFault>> {
+    const { node, runners, alerts } = this.#driver.parts;
+    const { config, store } = node.controller;
+    if (request.method === 'resource.log') {
+      // Masked here, because only this node has its secret files.
+      const { params, privateNames } = request;
+      const secrets = cibSecretValues(store.root, privateNames);
+      return ok({ parts: await runners.readLog(params, { secrets, privateNames }) });
+    }
+    const alert = store.configuration.alerts.find(({ id }) => id === request.params.alert);
+    if (alert === undefined)
+      return fail({ code: 'invalid', message: `there is no alert ${request.params.alert}` });
+    return ok({ results: await alerts.test(alert, request.params.node, config.self) });
+  }
+
+  #publishAlertFailures(now: Instant): void {
+    const { node, alerts } = this.#driver.parts;
+    const { config, store } = node.controller;
+    alerts.configure(store.configuration.alerts);
+    const isDue = this.#alertRefreshAt === undefined || this.#alertRefreshAt <= now;
+    if (!isDue && alerts.revision === this.#alertRevision) return;
+    this.#alertRevision = alerts.revision;
+    this.#alertRefreshAt = instantAfter(now, ALERT_REFRESH_EVERY);
+    const entries = alerts.failures;
+    const published = readMemberReports(node, 'alerts').get(config.names.get(config.self) ?? '');
+    if (JSON.stringify(entries) !== JSON.stringify(reportEntries(published)))
+      void publishMemberReport(this.#driver, 'alerts', entries.length === 0 ? null : { entries });
+  }
+}
+
+/** Leaves out the reports of nodes that are no longer members. */
+export function alertFailureRecords(
+  reports: ReadonlyMap<string, MemberReport>,
+  members: readonly string[],
+): readonly AlertFailureRecord[] {
+  return members.flatMap((node) =>
+    reportEntries(reports.get(node)).map(({ alert, recipient, reason, failures, sinceMs }) => ({
+      node,
+      alert: reportText(alert),
+      recipient: reportText(recipient),
+      reason: reportText(reason),
+      failures: reportTime(failures) ?? 1,
+      sinceMs: reportTime(sinceMs) ?? 0,
+    })),
+  );
+}

@@ -1,0 +1,75 @@
+/**
+ * A node whose state disk fails reports this to the other members, for their status output. The report is a transient
+ * attribute, which members of every version replicate and carry into new views.
+ */
+import { existsSync, realpathSync, statSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { nodeName, wallClockNow } from '@holdfast/base';
+import type { Cib } from '@holdfast/cib';
+import type { DiskTroubleRecord } from '@holdfast/ipc';
+import type { NodeMachine } from '@holdfast/node';
+import { reportText, reportTime } from './report-values.ts';
+import { publishMemberReport, readMemberReports } from './reports.ts';
+import type { NodeDriver } from '../node/driver.ts';
+
+const ATTRIBUTE = 'holdfast-disk';
+
+/** Returns a function to call after every disk access. A report that could not be sent is retried on the next call. */
+export function reportDaemonDiskFaults(
+  folder: string,
+  worldNow: () => NodeDriver | undefined,
+): (trouble: string | undefined) => void {
+  // Look up the mount point now, because the disk may hang later.
+  const mountPoint = mountPointOf(folder);
+  let told: string | undefined;
+  let isAsking = false;
+  return (trouble) => {
+    const world = worldNow();
+    const isKnown = (told === undefined) === (trouble === undefined);
+    if (isKnown || isAsking || world === undefined) return;
+    isAsking = true;
+    const node = nodeName(world.parts.confFile.configured.self.name);
+    const value = trouble ?? null;
+    const change = { node, name: ATTRIBUTE, value, lifetime: 'reboot', user: 'holdfast' } as const;
+    const report = { folder, mountPoint, sinceMs: wallClockNow() };
+    void publishMemberReport(world, 'disk', trouble === undefined ? null : report);
+    void world.request({ kind: 'set-attribute', ...change }).then(({ kind }) => {
+      isAsking = false;
+      if (kind === 'outcome') told = trouble;
+    });
+  };
+}
+
+function mountPointOf(folder: string): string {
+  let path = folder;
+  while (!existsSync(path)) path = dirname(path);
+  path = realpathSync(path);
+  const { dev } = statSync(path);
+  while (path !== dirname(path) && statSync(dirname(path)).dev === dev) path = dirname(path);
+  return path;
+}
+
+/** Returns the disk problems of all members, including this one. */
+export function memberDiskTroubles(
+  machine: NodeMachine,
+  { status }: Cib,
+): readonly DiskTroubleRecord[] {
+  return status.nodes.flatMap(({ name, transientAttributes }) => {
+    const trouble = transientAttributes[ATTRIBUTE];
+    if (trouble === undefined) return [];
+    const { folder, mountPoint, sinceMs } = readMemberReports(machine, 'disk').get(name) ?? {};
+    const place = { folder: reportText(folder), mountPoint: reportText(mountPoint) };
+    return [{ node: name, trouble, ...place, sinceMs: reportTime(sinceMs) }];
+  });
+}
+
+/** Returns warnings for the disk problems that other members have reported. */
+export function peersDiskWarnings({ status }: Cib, self: string): readonly string[] {
+  return status.nodes.flatMap(({ name, transientAttributes }) => {
+    const trouble = transientAttributes[ATTRIBUTE];
+    if (trouble === undefined || name === self) return [];
+    return [
+      `${name} cannot write its state (${trouble}); it keeps running, but the configuration cannot be changed until its disk works again`,
+    ];
+  });
+}

@@ -1,0 +1,64 @@
+/**
+ * Reports that a member publishes about itself for the status output of other members. A report is a private
+ * transient attribute: members carry it into every new view, it needs neither quorum nor a disk, and it does not
+ * trigger the scheduler.
+ */
+import { newestAttribute } from '@holdfast/attributes';
+import { nodeName } from '@holdfast/base';
+import { attributesHere, type OperatorAnswer, type OperatorRequest } from '@holdfast/controller';
+import type { NodeMachine } from '@holdfast/node';
+import type { MemberReport } from './report-values.ts';
+
+const PREFIX = 'holdfast-report-';
+
+type ReportName = 'disk' | 'refusal' | 'warnings' | 'alerts';
+
+export type MemberReportPublisher = {
+  readonly parts: { readonly node: NodeMachine };
+  readonly request: (request: OperatorRequest) => Promise<OperatorAnswer>;
+};
+
+export function isMemberReportAttribute(name: string): boolean {
+  return name.startsWith(PREFIX);
+}
+
+/**
+ * Replaces this node's report, or withdraws it if `report` is null. Returns false if the node has not joined a
+ * membership yet.
+ */
+export async function publishMemberReport(
+  world: MemberReportPublisher,
+  name: ReportName,
+  report: MemberReport | null,
+): Promise<boolean> {
+  const { config } = world.parts.node.controller;
+  const update = {
+    kind: 'set',
+    name: { exact: `${PREFIX}${name}` },
+    node: config.names.get(config.self) ?? nodeName(''),
+    value: report === null ? null : JSON.stringify(report),
+    isPrivate: true,
+  } as const;
+  return (await world.request({ kind: 'update-attributes', update })).kind === 'outcome';
+}
+
+/** Returns the reports with this name, keyed by node. */
+export function readMemberReports(
+  { controller }: NodeMachine,
+  name: ReportName,
+): ReadonlyMap<string, MemberReport> {
+  const reports = new Map<string, MemberReport>();
+  for (const [node, state] of attributesHere(controller).nodes) {
+    const text = newestAttribute(state, `${PREFIX}${name}`);
+    if (text !== null) reports.set(node, parse(text));
+  }
+  return reports;
+}
+
+function parse(text: string): MemberReport {
+  try {
+    return { ...(JSON.parse(text) as object) };
+  } catch {
+    return {};
+  }
+}

@@ -1,0 +1,134 @@
+/** Publishes the warnings of this node's resources as a member report, and reads those of all members. */
+import {
+  type Instant,
+  instantAfter,
+  milliseconds,
+  note,
+  type Note,
+  wallClockNow,
+} from '@holdfast/base';
+import type { ExecutorState } from '@holdfast/executor';
+import type { ResourceWarningRecord } from '@holdfast/ipc';
+import type { DaemonLog } from '../process/log.ts';
+import { type MemberReport, reportEntries, reportText, reportTime } from './report-values.ts';
+import { type MemberReportPublisher, publishMemberReport, readMemberReports } from './reports.ts';
+
+type Entry = Omit<ResourceWarningRecord, 'node'>;
+
+type ResourceWarningDrivers = {
+  readonly executor: Pick<ExecutorState, 'warnings' | 'warningsRevision'>;
+  /** Returns this node's report as currently replicated in the cluster. */
+  readonly read: () => MemberReport | undefined;
+  readonly publish: (report: MemberReport | null) => void;
+  readonly log: (note: Note) => void;
+  readonly wallClockNow: () => number;
+};
+
+/** A message may contain changing figures, so a change of the message alone is sent only this often. */
+const REFRESH_EVERY = milliseconds(10_000);
+/** After a daemon restart, a warning that its monitor reports again within this time keeps its age. */
+const INHERIT_FOR = milliseconds(10 * 60_000);
+const ENTRIES_MAX = 200;
+
+export function openResourceWarningPublisher(
+  driver: MemberReportPublisher & { readonly parts: { readonly log: DaemonLog } },
+): ResourceWarningPublisher {
+  const { node, log } = driver.parts;
+  const { config } = node.controller;
+  return new ResourceWarningPublisher({
+    executor: node.executor,
+    read: () => readMemberReports(node, 'warnings').get(config.names.get(config.self) ?? ''),
+    publish: (report) => void publishMemberReport(driver, 'warnings', report),
+    log: (entry) => {
+      log.write(entry);
+    },
+    wallClockNow,
+  });
+}
+
+export class ResourceWarningPublisher {
+  readonly #drivers: ResourceWarningDrivers;
+  #revision = 0;
+  #refreshAt: Instant | undefined;
+  #entries: readonly Entry[] = [];
+  /** The start times in the previous daemon's report. */
+  readonly #inherited = new Map<string, number>();
+  #inheritUntil: Instant | undefined;
+
+  constructor(drivers: ResourceWarningDrivers) {
+    this.#drivers = drivers;
+  }
+
+  /** Call this after every input of the node. It also repairs a report that the cluster has lost or kept too long. */
+  update(now: Instant): void {
+    const { executor, read, publish } = this.#drivers;
+    const isDue = this.#refreshAt === undefined || this.#refreshAt <= now;
+    if (!isDue && executor.warningsRevision === this.#revision) return;
+    this.#revision = executor.warningsRevision;
+    const published = entriesOf(read());
+    this.#inherit(published, now);
+    const entries = this.#currentEntries(now);
+    this.#logChanges(entries);
+    this.#entries = entries;
+    if (!isDue && entries.map(keyOf).join() === published.map(keyOf).join()) return;
+    this.#refreshAt = instantAfter(now, REFRESH_EVERY);
+    if (JSON.stringify(entries) !== JSON.stringify(published))
+      publish(entries.length === 0 ? null : { entries });
+  }
+
+  #inherit(published: readonly Entry[], now: Instant): void {
+    if (this.#inheritUntil === undefined) {
+      this.#inheritUntil = instantAfter(now, INHERIT_FOR);
+      for (const entry of published) this.#inherited.set(keyOf(entry), entry.sinceMs);
+    } else if (this.#inheritUntil <= now) this.#inherited.clear();
+  }
+
+  #currentEntries(now: Instant): readonly Entry[] {
+    const { executor, wallClockNow } = this.#drivers;
+    const known = new Map(this.#entries.map((entry) => [keyOf(entry), entry.sinceMs]));
+    const entries = [...executor.warnings].flatMap(([resource, { active }]) =>
+      active.map(({ code, message, since }) => {
+        const key = keyOf({ resource, code });
+        const earlier = known.get(key) ?? this.#inherited.get(key);
+        this.#inherited.delete(key);
+        const sinceMs = earlier ?? Math.round(wallClockNow() - (now - since));
+        return { resource, code, message, sinceMs };
+      }),
+    );
+    return entries.slice(0, ENTRIES_MAX);
+  }
+
+  #logChanges(entries: readonly Entry[]): void {
+    const { log } = this.#drivers;
+    const [before, after] = [new Set(this.#entries.map(keyOf)), new Set(entries.map(keyOf))];
+    for (const { resource, code, message } of entries)
+      if (!before.has(keyOf({ resource, code })))
+        log(note('warning', 'resource-warning', `${resource}: ${message} (${code})`));
+    for (const { resource, code } of this.#entries)
+      if (!after.has(keyOf({ resource, code })))
+        log(note('notice', 'resource-warning-cleared', `${resource}: warning ${code} has cleared`));
+  }
+}
+
+function keyOf({ resource, code }: Pick<Entry, 'resource' | 'code'>): string {
+  return `${resource} ${code}`;
+}
+
+function entriesOf(report: MemberReport | undefined): readonly Entry[] {
+  return reportEntries(report).map((entry) => ({
+    resource: reportText(entry['resource']),
+    code: reportText(entry['code']),
+    message: reportText(entry['message']),
+    sinceMs: reportTime(entry['sinceMs']) ?? 0,
+  }));
+}
+
+/** Returns the warnings of all members, omitting the reports of nodes that are no longer members. */
+export function resourceWarningRecords(
+  reports: ReadonlyMap<string, MemberReport>,
+  members: readonly string[],
+): readonly ResourceWarningRecord[] {
+  return members.flatMap((node) =>
+    entriesOf(reports.get(node)).map((entry) => ({ node, ...entry })),
+  );
+}

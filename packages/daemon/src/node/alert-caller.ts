@@ -1,0 +1,118 @@
+/** Calls the programs of alerts without waiting for them, and remembers which ones fail. */
+import {
+  type AlertCall,
+  type AlertCallEnd,
+  type AlertEvent,
+  type AlertInput,
+  alertFailureText,
+  newAlertState,
+  stepAlerts,
+  testAlertCalls,
+} from '@holdfast/alerts';
+import { nodeName, wallClockNow } from '@holdfast/base';
+import { installedVersion } from '@holdfast/base/installation';
+import type { CibAlert } from '@holdfast/cib';
+import type { AlertFailureRecord, RpcAlertTestResult } from '@holdfast/ipc';
+import type { Runners } from '@holdfast/runners';
+import type { DaemonLog } from '../process/log.ts';
+
+type Failure = Omit<AlertFailureRecord, 'node'>;
+
+const FAILURES_MAX = 100;
+
+export class DaemonAlertCaller {
+  readonly #runners: Pick<Runners, 'callAlert'>;
+  readonly #log: Pick<DaemonLog, 'write'>;
+  readonly #onChange: () => void;
+  readonly #state = newAlertState(installedVersion());
+  readonly #failures = new Map<string, Failure>();
+  #configured: readonly CibAlert[] = [];
+  #revision = 0;
+
+  /** `onChange` is called when an alert begins or ceases to fail. */
+  constructor(
+    runners: Pick<Runners, 'callAlert'>,
+    log: Pick<DaemonLog, 'write'>,
+    onChange: () => void,
+  ) {
+    this.#runners = runners;
+    this.#log = log;
+    this.#onChange = onChange;
+  }
+
+  /** The alerts and recipients whose last call has failed. */
+  get failures(): readonly Failure[] {
+    return [...this.#failures.values()];
+  }
+
+  /** Increases when an entry is added to `failures` or removed from it. */
+  get revision(): number {
+    return this.#revision;
+  }
+
+  /** Forgets the failures of alerts that were changed or deleted. */
+  configure(alerts: readonly CibAlert[]): void {
+    const before = this.#configured;
+    if (alerts === before) return;
+    this.#configured = alerts;
+    for (const [key, { alert }] of this.#failures) {
+      if (definitionOf(before, alert) === definitionOf(alerts, alert)) continue;
+      this.#failures.delete(key);
+      this.#revision += 1;
+    }
+  }
+
+  tell(event: AlertEvent, alerts: readonly CibAlert[]): void {
+    this.configure(alerts);
+    if (alerts.length > 0) this.#take({ kind: 'event', event, alerts, at: wallClockNow() });
+  }
+
+  /** Calls the program as a real event would: as the same user, and with the same parameters and timeout. */
+  test(alert: CibAlert, node: string, nodeId: number): Promise<readonly RpcAlertTestResult[]> {
+    const self = { node: nodeName(node), nodeId: String(nodeId) };
+    const results = testAlertCalls(this.#state, alert, self, wallClockNow()).map(async (call) => {
+      const end = await this.#call(call);
+      return { recipient: call.recipient, failure: alertFailureText(call, end) ?? null };
+    });
+    return Promise.all(results);
+  }
+
+  #take(input: AlertInput): void {
+    for (const effect of stepAlerts(this.#state, input)) {
+      if (effect.kind === 'note') this.#log.write(effect);
+      else
+        void this.#call(effect.call).then((end) => {
+          this.#take({ kind: 'ended', call: effect.call, end });
+        });
+    }
+  }
+
+  #call(call: AlertCall): Promise<AlertCallEnd> {
+    const configured = this.#configured;
+    return new Promise((resolve) => {
+      this.#runners.callAlert(call, (end) => {
+        const isCurrent =
+          definitionOf(configured, call.alert) === definitionOf(this.#configured, call.alert);
+        if (isCurrent) this.#record(call, alertFailureText(call, end));
+        resolve(end);
+      });
+    });
+  }
+
+  #record({ alert, recipient }: AlertCall, reason: string | undefined): void {
+    const key = `${alert} ${recipient}`;
+    const known = this.#failures.get(key);
+    if (reason === undefined) this.#failures.delete(key);
+    else if (known !== undefined || this.#failures.size < FAILURES_MAX) {
+      const { failures = 0, sinceMs = wallClockNow() } = known ?? {};
+      this.#failures.set(key, { alert, recipient, reason, failures: failures + 1, sinceMs });
+    }
+    if (this.#failures.has(key) === (known !== undefined)) return;
+    this.#revision += 1;
+    this.#onChange();
+  }
+}
+
+function definitionOf(alerts: readonly CibAlert[], id: string): string {
+  return JSON.stringify(alerts.find((alert) => alert.id === id) ?? null);
+}

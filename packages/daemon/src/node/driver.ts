@@ -1,0 +1,346 @@
+/**
+ * The driver of a node's state machine: performs its effects and feeds it events as inputs. Inputs go through a
+ * single queue, so the state machine is never reentered. The ring runs in its own thread.
+ */
+import { randomInt } from 'node:crypto';
+import {
+  earliestInstant,
+  type Instant,
+  instant,
+  monotonicNow,
+  note,
+  wallClockNow,
+} from '@holdfast/base';
+import type {
+  OperatorAnswer,
+  ReplicatedCibDiskEffect,
+  OperatorRequest,
+} from '@holdfast/controller';
+import {
+  nodeDeadline,
+  type NodeEffect,
+  type NodeInput,
+  type NodeMachine,
+  stepNode,
+} from '@holdfast/node';
+import type { QuorumAsk } from '@holdfast/quorum';
+import type { RingThread } from '@holdfast/ring-thread';
+import { type Runners, writeAgentSecret } from '@holdfast/runners';
+import type { DaemonAlertCaller } from './alert-caller.ts';
+import { ChangeTimes } from '../members/change-times.ts';
+import type { DaemonConfFile } from '../config/conf-file.ts';
+import type { DecisionRecorder } from '../storage/decision-recorder.ts';
+import type { DaemonWatchdogGuard } from './watchdog.ts';
+import { withWatchedSbdDisks } from './sbd-watch.ts';
+import type { KeptAttributesFile } from '../storage/saved-attributes.ts';
+import type { DaemonLog } from '../process/log.ts';
+import { LostNodes } from '../members/lost-nodes.ts';
+import { NodeDiagnostics } from '../members/diagnostics.ts';
+import { persistNodeRecord } from '../storage/persist-records.ts';
+import { DaemonQdeviceConnection } from '../qdevice/connection.ts';
+import { ringTimeoutsFromConf } from '../config/ring-options.ts';
+import type { SchedulerWorker } from '../scheduler/worker.ts';
+import type { StateDisk } from '../storage/state-disk.ts';
+
+type RunnerKind = 'run' | 'kill' | 'repeat' | 'end-repeat' | 'run-device' | 'kill-device';
+type RunnerEffect = Extract<NodeEffect, { kind: RunnerKind | 'alert' | 'engage-watchdog' }>;
+
+/** Interval at which the node is given the wall-clock time. */
+const CLOCK_EVERY_MS = 30_000;
+
+/** Grace period for pending responses to be sent before the process exits. */
+const LAST_ANSWERS_MS = 100;
+
+type NodeDriverParts = {
+  /** The root directory of all of this node's files. */
+  readonly root: string;
+  readonly node: NodeMachine;
+  readonly ring: RingThread;
+  readonly runners: Runners;
+  readonly scheduler: SchedulerWorker;
+  readonly decisions: DecisionRecorder;
+  /** Undefined if this host has no watchdog. */
+  readonly guard: DaemonWatchdogGuard | undefined;
+  readonly log: DaemonLog;
+  readonly confFile: DaemonConfFile;
+  readonly disk: StateDisk;
+  readonly attributes: KeptAttributesFile;
+  readonly alerts: DaemonAlertCaller;
+  /** Resolved once by `onLeft`, after the node has left the ring. */
+  readonly left: Promise<void>;
+  readonly onLeft: () => void;
+  /** Called when all members have applied a new corosync.conf, so that the ring's links and key can be updated. */
+  readonly onTakenOver: () => void;
+  /** Exits immediately, because the cluster considers this node confirmed off or its shutdown has timed out. */
+  readonly onEndAtOnce: (code: 'ok' | 'fenced' | 'panic') => void;
+  /** Called on an invariant violation to record the state and exit. The cluster fences this node if necessary. */
+  readonly onBroken: (cause: unknown) => void;
+};
+
+/** Holds timers and sockets until `close`. */
+export class NodeDriver {
+  /** The state machines and their drivers. Other code may read them, but must never modify them. */
+  readonly parts: NodeDriverParts;
+  readonly lostNodes = new LostNodes();
+  readonly changeTimes = new ChangeTimes(wallClockNow());
+  readonly #jobs: NodeInput[] = [];
+  readonly #answers = new Map<string, (answer: OperatorAnswer) => void>();
+  readonly qdevice: DaemonQdeviceConnection;
+  readonly diagnostics: NodeDiagnostics;
+  #timer: NodeJS.Timeout | undefined;
+  /** The time at which the timer fires. */
+  #timerDue: Instant | undefined;
+  #isWorking = false;
+  #isClosed = false;
+  #clockDue = 0;
+
+  constructor(parts: NodeDriverParts) {
+    this.parts = parts;
+    this.qdevice = new DaemonQdeviceConnection(parts, (input) => {
+      this.nodeInput({ kind: 'qdevice', input });
+    });
+    this.diagnostics = new NodeDiagnostics(this);
+  }
+
+  start(): void {
+    this.#tellClock();
+    this.#work();
+    this.parts.ring.start();
+  }
+
+  now(): Instant {
+    return monotonicNow();
+  }
+
+  nodeInput(input: NodeInput): void {
+    this.#jobs.push(input);
+    this.#work();
+  }
+
+  /** Sends a request to the node, and resolves with its single response. */
+  request(request: OperatorRequest): Promise<OperatorAnswer> {
+    return this.#ask((id) => ({ kind: 'request', id, request }));
+  }
+
+  /** Sends a quorum request to the node, and resolves with its single response. */
+  askQuorum(ask: QuorumAsk): Promise<OperatorAnswer> {
+    return this.#ask((id) => ({ kind: 'quorum-ask', id, ask }));
+  }
+
+  #ask(input: (id: string) => NodeInput): Promise<OperatorAnswer> {
+    const id = `${wallClockNow().toString(36)}-${randomInt(2 ** 47).toString(36)}`;
+    return new Promise((resolve) => {
+      this.#answers.set(id, resolve);
+      this.nodeInput(input(id));
+    });
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.qdevice.close();
+    clearTimeout(this.#timer);
+  }
+
+  #work(): void {
+    if (this.#isWorking || this.#isClosed) return;
+    this.#isWorking = true;
+    try {
+      for (let job = this.#jobs.shift(); job !== undefined; job = this.#jobs.shift()) {
+        this.#take(job);
+      }
+    } catch (cause) {
+      this.#isClosed = true;
+      this.parts.onBroken(cause);
+      return;
+    } finally {
+      this.#isWorking = false;
+    }
+    this.#setTimer();
+  }
+
+  #take(input: NodeInput): void {
+    for (const effect of stepNode(this.parts.node, input, this.now())) this.#onNodeEffect(effect);
+    this.changeTimes.onQuorum(this.parts.node.controller.quorum.quorate, wallClockNow);
+    this.diagnostics.update();
+  }
+
+  #onNodeEffect(effect: NodeEffect): void {
+    switch (effect.kind) {
+      case 'multicast':
+        this.parts.ring.multicast(effect.payload, effect.isSafe);
+        return;
+      case 'disk-prepare':
+      case 'disk-commit':
+      case 'disk-discard':
+      case 'disk-store':
+        this.#toDisk(effect);
+        return;
+      case 'persist-quorum':
+      case 'persist-fences':
+      case 'persist-attributes':
+        persistNodeRecord(this.parts, effect);
+        return;
+      case 'fenced-alive':
+        this.#endAtOnce(effect.reaction === 'panic' ? 'panic' : 'fenced');
+        return;
+      case 'schedule':
+        this.#askScheduler(effect);
+        return;
+      case 'secret-file':
+        void this.#writeSecret(effect);
+        return;
+      case 'run':
+      case 'kill':
+      case 'repeat':
+      case 'end-repeat':
+      case 'run-device':
+      case 'kill-device':
+      case 'engage-watchdog':
+      case 'alert':
+        this.#toRunners(effect);
+        return;
+      case 'member-message':
+        this.diagnostics.receive(effect);
+        return;
+      case 'answer':
+        this.#answers.get(effect.id)?.(effect.answer);
+        this.#answers.delete(effect.id);
+        return;
+      case 'reread':
+      case 'take-over':
+        this.#onConfFile(effect);
+        return;
+      case 'check-view':
+        void this.#checkView();
+        return;
+      case 'qdevice':
+        this.qdevice.carryOut(effect.effect);
+        return;
+      case 'leave':
+        this.#leave(effect);
+        return;
+      case 'note':
+        this.parts.log.write(effect);
+        return;
+    }
+  }
+
+  async #checkView(): Promise<void> {
+    const { voidUpTo } = (await this.parts.ring.status()).ring;
+    this.nodeInput({ kind: 'view-checked', voidUpTo });
+  }
+
+  #askScheduler(effect: NodeEffect & { kind: 'schedule' }): void {
+    const { scheduler, decisions, node } = this.parts;
+    scheduler.schedule(effect.seq, effect.cib);
+    decisions.onQuestion({ ...effect, root: node.controller.store.root });
+  }
+
+  async #writeSecret(effect: NodeEffect & { kind: 'secret-file' }): Promise<void> {
+    const fault = (await writeAgentSecret(this.parts.root, effect, effect.value)) ?? null;
+    this.nodeInput({ kind: 'secret-file-end', id: effect.id, fault });
+  }
+
+  #toRunners(effect: RunnerEffect): void {
+    const { alerts, guard, node, runners } = this.parts;
+    switch (effect.kind) {
+      case 'engage-watchdog':
+        guard?.engage(this.parts.confFile);
+        return;
+      case 'run':
+        guard?.beforeRunning(effect.op.task);
+        runners.run(effect.call, effect.op);
+        return;
+      case 'kill':
+        runners.kill(effect.call, effect.isAlone);
+        return;
+      case 'repeat':
+        runners.repeat(effect.call, effect.op, effect.rc);
+        return;
+      case 'end-repeat':
+        runners.endRepeat(effect.call);
+        return;
+      case 'run-device':
+        runners.runFence(effect.call, withWatchedSbdDisks(node, effect.run));
+        return;
+      case 'kill-device':
+        runners.killFence(effect.call);
+        return;
+      case 'alert':
+        this.lostNodes.onEvent(effect.event, wallClockNow());
+        alerts.tell(effect.event, node.controller.store.configuration.alerts);
+        return;
+    }
+  }
+
+  #onConfFile({ kind, of }: NodeEffect & { kind: 'reread' | 'take-over' }): void {
+    const { confFile, log, onTakenOver } = this.parts;
+    if (kind === 'reread') {
+      this.nodeInput({ kind, of, ...confFile.reread(of) });
+      return;
+    }
+    for (const text of confFile.takeOver(of)) log.write(note('notice', 'reload', text));
+    this.nodeInput({ kind: 'token-time', tokenMs: ringTimeoutsFromConf(confFile.running).tokenMs });
+    onTakenOver();
+  }
+
+  /** Performs a disk effect. Each one is acknowledged before the next begins. */
+  #toDisk(effect: ReplicatedCibDiskEffect): void {
+    void this.parts.disk.carryOut(effect).then((failure) => {
+      this.nodeInput({ kind: 'disk', token: effect.token, failure });
+    });
+  }
+
+  /**
+   * Exits without a clean shutdown. Resources keep running, and the watchdog stays armed because the other nodes rely
+   * on it.
+   */
+  #endAtOnce(code: 'ok' | 'fenced' | 'panic'): void {
+    this.#isClosed = true;
+    clearTimeout(this.#timer);
+    if (code !== 'ok') this.parts.attributes.remove();
+    // Let the clients that requested the stop receive their responses first.
+    if (code === 'ok') setTimeout(this.parts.onEndAtOnce, LAST_ANSWERS_MS, code);
+    else this.parts.onEndAtOnce(code);
+  }
+
+  #leave({ isForced = false, stopped }: NodeEffect & { kind: 'leave' }): void {
+    if (isForced) {
+      this.#endAtOnce('ok');
+      return;
+    }
+    this.#isClosed = true;
+    clearTimeout(this.#timer);
+    this.parts.attributes.replaceWithStoppedNodes(stopped);
+    this.parts.ring.leave().then(this.parts.onLeft, this.parts.onBroken);
+  }
+
+  #tellClock(): void {
+    const now = this.now();
+    this.#clockDue = now + CLOCK_EVERY_MS;
+    this.#jobs.push({ kind: 'clock', wall: wallClockNow() });
+  }
+
+  #setTimer(): void {
+    if (this.#isClosed) return;
+    const due = earliestInstant(nodeDeadline(this.parts.node), instant(this.#clockDue));
+    // Most inputs do not change the deadline.
+    if (due === this.#timerDue) return;
+    clearTimeout(this.#timer);
+    this.#timerDue = due;
+    if (due === undefined) return;
+    const waitMs = Math.max(0, Math.ceil(due - this.now()));
+    this.#timer = setTimeout(() => {
+      this.#tick();
+    }, waitMs);
+  }
+
+  #tick(): void {
+    this.#timerDue = undefined;
+    const now = this.now();
+    if (now >= this.#clockDue) this.#tellClock();
+    const due = nodeDeadline(this.parts.node);
+    if (due !== undefined && due <= now) this.#jobs.push({ kind: 'tick' });
+    this.#work();
+  }
+}

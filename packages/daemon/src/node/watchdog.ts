@@ -1,0 +1,255 @@
+/**
+ * Manages this node's watchdog, if the host is configured for one. The watchdog is armed before the node joins the
+ * ring, fed through leases while the daemon is healthy, and disarmed only by a clean shutdown.
+ */
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  errorMessage,
+  fail,
+  formatDuration,
+  milliseconds,
+  type Milliseconds,
+  monotonicNow,
+  nodeName,
+  note,
+  ok,
+  type Result,
+} from '@holdfast/base';
+import { type Configuration, mayResourceBeActive } from '@holdfast/cib';
+import { confArbitratorTimes, type CorosyncConf } from '@holdfast/corosync-conf';
+import { type Keeper, startKeeper } from '@holdfast/watchdog-keeper';
+import { hasNodeQdeviceGraceEnded, type NodeMachine, nodePartitionRights } from '@holdfast/node';
+import type { RingThread } from '@holdfast/ring-thread';
+import {
+  endIdleLease,
+  type LeaseEffect,
+  newLeaseState,
+  type LeaseState,
+  renewLease,
+} from '@holdfast/watchdog';
+import { bootId } from '../process/boot-id.ts';
+import type { DaemonConfFile } from '../config/conf-file.ts';
+import { HOLDFASTD_EXIT, type StartFault } from '../cli/exit.ts';
+import type { DaemonLog } from '../process/log.ts';
+import type { DaemonPaths } from '../config/paths.ts';
+import { ringTimeoutsFromConf } from '../config/ring-options.ts';
+import { readDaemonWatchdogFile } from '../config/watchdog-file.ts';
+import { type SbdDiskId, watchdogFencingTimeConflicts } from '@holdfast/fencing';
+
+/** Number of health checks per watchdog timeout, so that a few late checks do no harm. */
+const LOOKS = 10;
+/**
+ * A ring re-forms in less than this time. With less frequent checks, successive checks could all find it re-forming.
+ */
+const LOOK_EVERY_MS_MAX = 1000;
+
+type GuardParts = {
+  readonly paths: DaemonPaths;
+  readonly node: string;
+  readonly log: DaemonLog;
+  /** The configuration last stored on this node. */
+  readonly configuration: Configuration;
+  readonly conf: CorosyncConf;
+  /** Called when a peer tells this node to leave through the shared disk. */
+  readonly onLeave: () => void;
+};
+
+/**
+ * Arms the watchdog as the host's SBD file specifies. Returns undefined if there is no such file, and thus no
+ * watchdog.
+ */
+export async function openDaemonWatchdogGuard(
+  parts: GuardParts,
+): Promise<Result<DaemonWatchdogGuard | undefined, StartFault>> {
+  const { paths, log, node, onLeave } = parts;
+  const settings = readDaemonWatchdogFile(paths.guard);
+  if (!settings.ok) return refusal(settings.fault, HOLDFASTD_EXIT.config);
+  if (settings.value === undefined) return ok(undefined);
+  const marker = `${paths.run}/watchdog-armed`;
+  const boot = bootId();
+  if (existsSync(marker) && readFileSync(marker, 'utf8') === boot)
+    return refusal(
+      `the previous daemon exited without leaving the cluster, and the watchdog is about to reset this machine; start again after the reset, or reboot manually if none occurs within ${formatDuration(settings.value.timeoutMs)}`,
+      HOLDFASTD_EXIT.unavailable,
+    );
+  const options = {
+    settings: settings.value,
+    node,
+    daemon: process.pid,
+    marker,
+    log: paths.guardLog,
+  };
+  const keeper = await startKeeper(options, { onNote: log.write, onLeave });
+  if (!keeper.ok) return refusal(`${paths.guard}: ${keeper.fault}`, HOLDFASTD_EXIT.unavailable);
+  const guard = new DaemonWatchdogGuard(
+    keeper.value,
+    parts,
+    { marker, boot },
+    settings.value.warnings,
+  );
+  const [clash] = watchdogFencingTimeConflicts(guard, parts.configuration);
+  if (clash !== undefined) {
+    await guard.disarm();
+    return refusal(`${paths.guard}: ${clash}`, HOLDFASTD_EXIT.config);
+  }
+  // Only warn: changing the property needs a running daemon, and the cluster waits long enough regardless of its
+  // value.
+  const times = confArbitratorTimes(parts.conf);
+  const tooShort = watchdogFencingTimeConflicts(guard, parts.configuration, times).map(
+    (conflict) => `${conflict}; until then, the cluster automatically waits that long`,
+  );
+  for (const sentence of [...guard.warnings, ...tooShort])
+    log.write(note('warning', 'watchdog', sentence));
+  if (guard.timeoutMs !== settings.value.timeoutMs) {
+    const text = `the watchdog timeout is ${formatDuration(guard.timeoutMs)}, from the header of the shared disk; SBD_WATCHDOG_TIMEOUT applies only without disks`;
+    log.write(note('notice', 'watchdog', text));
+  }
+  return ok(guard);
+}
+
+function refusal(sentence: string, code: number): Result<never, StartFault> {
+  return fail({ code, sentences: [sentence] });
+}
+
+/** The parts of a running node that the health check inspects. */
+type Guarded = {
+  readonly node: NodeMachine;
+  readonly ring: RingThread;
+  readonly confFile: DaemonConfFile;
+};
+
+type Mark = { readonly marker: string; readonly boot: string };
+
+/** Feeds the watchdog until `disarm` is called or this process becomes unhealthy. */
+export class DaemonWatchdogGuard {
+  readonly #keeper: Keeper;
+  readonly #parts: GuardParts;
+  readonly #mark: Mark;
+  readonly #lease: LeaseState;
+  readonly #ignoredSettings: readonly string[];
+  #timer: NodeJS.Timeout | undefined;
+  #node: NodeMachine | undefined;
+  #isLooking = false;
+  #isMarked = false;
+
+  constructor(keeper: Keeper, parts: GuardParts, mark: Mark, ignored: readonly string[]) {
+    this.#ignoredSettings = ignored;
+    this.#keeper = keeper;
+    this.#parts = parts;
+    this.#mark = mark;
+    this.#lease = newLeaseState();
+  }
+
+  get timeoutMs(): Milliseconds {
+    return milliseconds(this.#keeper.armed.timeoutMs);
+  }
+
+  get disks(): readonly SbdDiskId[] {
+    return this.#keeper.armed.disks;
+  }
+
+  /** The SBD msgwait timeout, or undefined if there are no disks. */
+  get msgwaitMs(): Milliseconds | undefined {
+    const { msgwaitMs } = this.#keeper.armed;
+    return msgwaitMs === null ? undefined : milliseconds(msgwaitMs);
+  }
+
+  /**
+   * The guarantee to other nodes: this node is reset within this time after losing quorum. Undefined if the node has
+   * SBD disks, which keep it alive without quorum.
+   */
+  get promisedMs(): Milliseconds | undefined {
+    return this.msgwaitMs === undefined ? this.timeoutMs : undefined;
+  }
+
+  /** Warning messages for the operator. */
+  get warnings(): readonly string[] {
+    const { name, isStandIn } = this.#keeper.armed;
+    const warnings = [...this.#ignoredSettings];
+    if (isStandIn)
+      warnings.push(
+        `the watchdog of ${this.#parts.node} is a test watchdog, which kills processes instead of resetting the machine: it does not protect data`,
+      );
+    if (!this.#keeper.isAlive())
+      warnings.push(`the watchdog keeper has exited; ${name} is about to reset this machine`);
+    return warnings;
+  }
+
+  begin({ node, ring, confFile }: Guarded): void {
+    this.#node = node;
+    const look = async (): Promise<void> => {
+      if (this.#isLooking) return;
+      this.#isLooking = true;
+      const { state } = (await ring.status()).ring;
+      this.#isLooking = false;
+      const rights = nodePartitionRights(node);
+      const isAgreed = state === 'operational' && rights !== undefined;
+      const now = monotonicNow();
+      const times = ringTimeoutsFromConf(confFile.running);
+      const hasVoteExpired = hasNodeQdeviceGraceEnded(node, now);
+      const look = { isAgreed, rights: rights ?? 'lost', hasVoteExpired, times };
+      this.#carryOut(renewLease(this.#lease, look, now));
+    };
+    this.#timer = setInterval(
+      () => void look(),
+      Math.min(LOOK_EVERY_MS_MAX, this.timeoutMs / LOOKS),
+    );
+  }
+
+  /** Call this before running an agent. */
+  beforeRunning(task: string): void {
+    this.#carryOut(endIdleLease(this.#lease, task));
+  }
+
+  /** Ends the idle lease without waiting for the next check, because this node has just gained quorum. */
+  engage(confFile: DaemonConfFile): void {
+    const times = ringTimeoutsFromConf(confFile.running);
+    const look = { isAgreed: true, rights: 'allowed', times } as const;
+    this.#carryOut(renewLease(this.#lease, look, monotonicNow()));
+  }
+
+  /** Disarms the watchdog when the daemon exits cleanly. */
+  async disarm(): Promise<void> {
+    clearInterval(this.#timer);
+    if (!this.#keeper.isAlive()) return;
+    await this.#keeper.disarm(this.#hasActiveResources());
+    rmSync(this.#mark.marker, { force: true });
+  }
+
+  #hasActiveResources(): boolean {
+    const own = this.#node?.controller.replica.nodes.get(nodeName(this.#parts.node));
+    return own?.history.some(mayResourceBeActive) === true;
+  }
+
+  #carryOut(effects: readonly LeaseEffect[]): void {
+    for (const effect of effects) {
+      if (effect.kind === 'note') this.#parts.log.write(effect);
+      else {
+        this.#keeper.lease(effect.lease);
+        if (effect.lease !== 'idle') this.#leaveMark();
+      }
+    }
+  }
+
+  /**
+   * Writes the marker file. From now on, only a clean shutdown prevents a reset of this machine. The keeper must be
+   * told first: otherwise a daemon that exited in between would leave a marker for a reset that never happens.
+   */
+  #leaveMark(): void {
+    if (this.#isMarked) return;
+    this.#isMarked = true;
+    try {
+      writeFileSync(this.#mark.marker, this.#mark.boot);
+    } catch (cause) {
+      // The marker only lets the next start explain why it must wait, so this failure is not fatal.
+      const words = errorMessage(cause);
+      this.#parts.log.write(
+        note(
+          'warning',
+          'watchdog',
+          `the marker file of the armed watchdog cannot be written: ${words}`,
+        ),
+      );
+    }
+  }
+}

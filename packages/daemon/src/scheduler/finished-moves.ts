@@ -1,0 +1,22 @@
+/** Removes the constraints of `resource move --until-done`, even if the shell that created them has exited. */
+import { note } from '@holdfast/base';
+import { removeCibConstraints } from '@holdfast/cib';
+import { readNodeMachine } from '@holdfast/node';
+import type { NodeDriver } from '../node/driver.ts';
+import type { FinishedMoves } from './worker.ts';
+
+/**
+ * Removes the constraints. The request is rejected if the configuration has changed since `base`, because a new move
+ * would have the same ID. Moves that are still finished are found again on the next check.
+ */
+export function endFinishedMoves(world: NodeDriver, { ids, base }: FinishedMoves): void {
+  if (ids.length === 0) return;
+  const { root } = readNodeMachine(world.parts.node);
+  const next = removeCibConstraints(root, ids);
+  const request = { kind: 'replace-configuration', base, root: next, user: 'holdfast' } as const;
+  void world.request(request).then(({ kind }) => {
+    if (kind !== 'receipt') return;
+    const text = `removed ${ids.join(', ')} because the move is complete`;
+    world.parts.log.write(note('info', 'move-done', text));
+  });
+}

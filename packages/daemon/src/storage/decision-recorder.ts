@@ -1,0 +1,63 @@
+/** Records the DC's decisions on its disk, together with their input. */
+import { type Cib, formatCibVersion, lastCibChange, type XmlElement } from '@holdfast/cib';
+import { decisionInputText } from '../api/cib-document.ts';
+import type { DecisionFiles } from './decision-files.ts';
+import type { ScheduledDecision, SchedulerWorker } from '../scheduler/worker.ts';
+
+type SchedulerQuestion = {
+  readonly seq: number;
+  readonly why: string;
+  readonly cib: Cib;
+  /** The committed document. */
+  readonly root: XmlElement;
+};
+
+export class DecisionRecorder {
+  readonly #node: string;
+  readonly #files: Pick<DecisionFiles, 'keep'>;
+  #asked: SchedulerQuestion | undefined;
+  /** Summary of the last blocked decision. Every scheduler run finds it again, but it is stored only once. */
+  #heldUp = '';
+
+  constructor(node: string, files: Pick<DecisionFiles, 'keep'>) {
+    this.#node = node;
+    this.#files = files;
+  }
+
+  onQuestion(asked: SchedulerQuestion): void {
+    this.#asked = asked;
+  }
+
+  /**
+   * Call this after the node has processed the scheduler's result. `transition` is the transition number, or null if
+   * no action could be taken. The scheduler thread still has the status and serializes it, so that the main thread is
+   * not delayed.
+   */
+  async onAnswer(
+    { seq, decision }: { readonly seq: number; readonly decision: ScheduledDecision },
+    transition: number | null,
+    scheduler: Pick<SchedulerWorker, 'statusText'>,
+  ): Promise<void> {
+    const { atMs, summary, actions } = decision;
+    const heldUp = transition === null ? summary.join('\n') : '';
+    const isKnown = transition === null && (summary.length === 0 || heldUp === this.#heldUp);
+    this.#heldUp = heldUp;
+    if (isKnown || this.#asked?.seq !== seq) return;
+    const { cib, root, why } = this.#asked;
+    const status = await scheduler.statusText(seq);
+    const version = formatCibVersion(cib.version);
+    const reason = describeDecisionReason(why, cib);
+    const made = { node: this.#node, atMs, why: reason, summary, transition, version };
+    await this.#files.keep(made, actions, decisionInputText({ cib, root }, status, atMs));
+  }
+}
+
+/** Returns the reason for a decision. For a configuration change, adds the command and the user. */
+function describeDecisionReason(why: string, cib: Cib): string {
+  const { client, user } = lastCibChange(cib);
+  if (why !== CONFIGURATION_CHANGED || client === '') return why;
+  return `${why}: ${client}${user === '' ? '' : `, by ${user}`}`;
+}
+
+/** Must match the reason that the DC gives. */
+const CONFIGURATION_CHANGED = 'the configuration changed';

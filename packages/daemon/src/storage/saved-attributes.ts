@@ -1,0 +1,107 @@
+/**
+ * Saves this node's attributes under `run/` for the next daemon, in case this one crashes. A file written before the
+ * last reboot is ignored, and a node that leaves the cluster discards its attributes.
+ *
+ * After a clean stop, the file instead holds the nodes that the daemon knew to be stopped. Every release overwrites
+ * this file when it joins a cluster, so the list cannot survive a daemon that may have seen one of them return.
+ */
+import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { errorMessage, note } from '@holdfast/base';
+import type { RejoinAttributes, StoppedNodes } from '@holdfast/controller';
+import { bootId } from '../process/boot-id.ts';
+import type { DaemonLog } from '../process/log.ts';
+
+type Content = { readonly boot: string; readonly attributes: RejoinAttributes };
+
+export class KeptAttributesFile {
+  readonly #folder: string;
+  readonly #log: Pick<DaemonLog, 'write'>;
+  #isRefused = false;
+
+  constructor(runFolder: string, log: Pick<DaemonLog, 'write'>) {
+    this.#folder = runFolder;
+    this.#log = log;
+  }
+
+  /**
+   * Returns the attributes that the previous daemon saved during this boot, or undefined if there are no usable ones.
+   */
+  read(): RejoinAttributes | undefined {
+    try {
+      const read = JSON.parse(readFileSync(this.#path, 'utf8')) as Partial<Content>;
+      return read.boot === bootId() && isWhole(read.attributes) ? read.attributes : undefined;
+    } catch {
+      // The file is missing, or was not written by Holdfast.
+      return undefined;
+    }
+  }
+
+  /** Writes synchronously, so that the file is saved before the client that set the attribute gets its response. */
+  write(attributes: RejoinAttributes): void {
+    const content: Content = { boot: bootId(), attributes };
+    try {
+      mkdirSync(this.#folder, { recursive: true });
+      writeFileSync(`${this.#path}.new`, JSON.stringify(content), { mode: 0o600 });
+      renameSync(`${this.#path}.new`, this.#path);
+      this.#isRefused = false;
+    } catch (cause) {
+      if (this.#isRefused) return;
+      this.#isRefused = true;
+      const words = errorMessage(cause);
+      const text = `could not save node attributes for the next holdfastd (${words}); if this one crashes, agents must set them again. Free up space in ${this.#folder}`;
+      this.#log.write(note('warning', 'attributes', text));
+    }
+  }
+
+  replaceWithStoppedNodes(stopped: StoppedNodes | undefined): void {
+    this.remove();
+    if (stopped === undefined) return;
+    if (stopped.down.length + Object.keys(stopped.left).length === 0) return;
+    try {
+      writeFileSync(this.#path, JSON.stringify({ boot: bootId(), stopped }), { mode: 0o600 });
+    } catch {
+      // Forgetting is safe: at worst, a node that is already down is fenced.
+    }
+  }
+
+  /** Returns the list and removes it, or returns undefined if it is missing, invalid or cannot be removed. */
+  takeStoppedNodes(): StoppedNodes | undefined {
+    try {
+      const read = JSON.parse(readFileSync(this.#path, 'utf8')) as Record<string, unknown>;
+      const { boot, stopped } = read;
+      if (boot !== bootId() || !isStoppedNodes(stopped)) return undefined;
+      this.remove();
+      return stopped;
+    } catch {
+      return undefined;
+    }
+  }
+
+  remove(): void {
+    rmSync(this.#path, { force: true });
+  }
+
+  get #path(): string {
+    return join(this.#folder, 'attributes.json');
+  }
+}
+
+function isWhole(
+  attributes: Partial<RejoinAttributes> | undefined,
+): attributes is RejoinAttributes {
+  return (
+    typeof attributes?.incarnation === 'string' &&
+    typeof attributes.settings === 'object' &&
+    typeof attributes.values?.transientAttributes === 'object'
+  );
+}
+
+function isStoppedNodes(value: unknown): value is StoppedNodes {
+  if (typeof value !== 'object' || value === null) return false;
+  const { down, left } = value as Readonly<Record<string, unknown>>;
+  if (!Array.isArray(down) || typeof left !== 'object' || left === null) return false;
+  const names: readonly unknown[] = [...(down as unknown[]), ...Object.keys(left)];
+  const values: readonly unknown[] = Object.values(left);
+  return [...names, ...values].every((each) => typeof each === 'string' && each !== '');
+}

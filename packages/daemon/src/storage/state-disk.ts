@@ -1,0 +1,298 @@
+/**
+ * Manages the state directory while the daemon runs. Writes are serialized. Each goes to a temporary file, is
+ * flushed, and is renamed over the old file; during a burst of changes, only some are renamed.
+ *
+ * A failing disk never terminates the daemon, which may be the last one running. Data that could not be written is
+ * kept in memory, the failure is reported, and the write is retried as soon as the disk works again.
+ */
+import { constants, existsSync, mkdirSync } from 'node:fs';
+import { access, copyFile, readdir, readFile, rm, statfs } from 'node:fs/promises';
+import { join } from 'node:path';
+import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
+import { errorMessage, type Note, note, sha256 } from '@holdfast/base';
+import type { ReplicatedCibDiskEffect } from '@holdfast/controller';
+import { CheckpointThrottle } from './checkpoint-throttle.ts';
+import { CibFiles, DAEMON_CIB_FILE } from './cib-files.ts';
+import { CibVersions, cibVersionFileName } from './cib-versions.ts';
+import { DecisionFiles } from './decision-files.ts';
+import { hasFileErrorCode, replaceFile, writeFlushed } from './durable-files.ts';
+import {
+  type DAEMON_FENCE_HISTORY_FILE,
+  daemonIncarnationPath,
+  type DAEMON_QUORUM_RECORD_FILE,
+  DAEMON_REPLACED_CIB_FILE,
+  daemonRingSeqPath,
+} from './load-state.ts';
+
+const CHECK_EVERY_MS = 10_000;
+/** A write that takes longer than this is reported. */
+const SLOW_MS = 10_000;
+const CLOSE_MS_MAX = 5000;
+/** Minimum free space for a node to start. */
+const ROOM_BYTES_MIN = 64 * 1024;
+
+const PROBE = 'probe';
+
+/** Small files that are always rewritten completely; only the newest content matters. */
+type RecordName = typeof DAEMON_FENCE_HISTORY_FILE | typeof DAEMON_QUORUM_RECORD_FILE;
+
+type StateFolders = {
+  readonly state: string;
+  /** Holds copies of the sequence numbers that the ring thread writes. */
+  readonly run: string;
+};
+
+/** Holds a timer until `close`. */
+export class StateDisk {
+  /** The history of earlier configurations. */
+  readonly versions: CibVersions;
+  readonly decisions: DecisionFiles;
+  readonly #folder: string;
+  readonly #cib: CibFiles;
+  readonly #runFolder: string;
+  readonly #log: (told: Note) => void;
+  readonly #onTried: (trouble: string | undefined) => void;
+  readonly #timer: NodeJS.Timeout;
+  readonly #records = new Map<RecordName, string>();
+  readonly #unwritten = new Set<RecordName>();
+  readonly #checkpoints = new CheckpointThrottle(() => {
+    void this.#enqueue(() => this.#retryOnFullDisk(() => this.#cib.checkpoint()), false);
+  });
+  #queue: Promise<void> = Promise.resolve();
+  #busySince: number | undefined;
+  #trouble: string | undefined;
+  /** Set if `cib.xml` was missing and a change has recreated it. The other files may still be missing. */
+  #isRepairDue = false;
+  /** Names of the files with configurations that lost a conflict with other members. */
+  #replaced: readonly string[] = [];
+
+  /** `onTried` is called after each disk access with the error, or with undefined on success. */
+  constructor(
+    { state, run }: StateFolders,
+    log: (told: Note) => void,
+    onTried: (trouble: string | undefined) => void,
+  ) {
+    this.versions = new CibVersions(state, log);
+    this.decisions = new DecisionFiles(state, log);
+    this.#folder = state;
+    this.#cib = new CibFiles(state, (path, text) => this.versions.keep(path, text));
+    this.#runFolder = run;
+    this.#log = log;
+    this.#onTried = onTried;
+    this.#look();
+    this.#timer = setInterval(() => {
+      this.#look();
+    }, CHECK_EVERY_MS);
+    this.#timer.unref();
+  }
+
+  /** A warning for the operator, or undefined if the disk works. */
+  get warning(): string | undefined {
+    if (this.#trouble === undefined) return undefined;
+    return `this node cannot write its state to ${this.#folder} (${this.#trouble}): it keeps running, but the configuration cannot be changed, and holdfastd cannot be restarted here until the disk works`;
+  }
+
+  /**
+   * Warnings about changes that were made in another partition and discarded. They persist until an administrator has
+   * viewed those versions.
+   */
+  get replacedWarnings(): readonly string[] {
+    return this.#replaced.map((name) => {
+      const [, mark = ''] = /^cib\.replaced-(?:\d+\.)?(.*)-\w+\.xml$/.exec(name) ?? [];
+      const version = decodeURIComponent(mark);
+      return `two partitions of the cluster changed the configuration while they were separated, and version ${version} was discarded; to see how it differs, run crm configure diff ${version}`;
+    });
+  }
+
+  /** Performs one CIB write. Resolves with the system's error message, or with undefined on success. */
+  carryOut(effect: ReplicatedCibDiskEffect): Promise<string | undefined> {
+    if (effect.kind === 'disk-commit') return this.#enqueue(() => this.#commit(), false);
+    const write = (): Promise<void> => this.#retryOnFullDisk(() => this.#writeCib(effect));
+    return this.#enqueue(write, effect.kind !== 'disk-discard');
+  }
+
+  /** Stores a record in the background. */
+  keep(name: RecordName, text: string): void {
+    this.#records.set(name, text);
+    const isQueued = this.#unwritten.has(name);
+    this.#unwritten.add(name);
+    if (!isQueued || this.#trouble !== undefined) void this.#enqueue(() => this.#writeRecords());
+  }
+
+  /**
+   * Returns the history after pending writes have finished, because a change is acknowledged before it is added as a
+   * version.
+   */
+  async currentVersions(): Promise<CibVersions> {
+    await this.#queue;
+    return this.versions;
+  }
+
+  /** Resolves when all pending writes have been attempted, or after a timeout if the disk hangs. */
+  async close(): Promise<void> {
+    clearInterval(this.#timer);
+    this.#checkpoints.cancel();
+    // If the checkpoint fails, the next daemon completes it.
+    this.#queue = this.#queue.then(() => this.#cib.checkpoint()).catch(() => undefined);
+    await Promise.race([this.#queue, sleep(CLOSE_MS_MAX)]);
+  }
+
+  #look(): void {
+    if (this.#busySince === undefined) void this.#enqueue(() => this.#check());
+    else if (performance.now() - this.#busySince > SLOW_MS) this.#judge('a write is hanging');
+  }
+
+  /**
+   * Queues a disk operation. `isProof` means that its success shows the disk to be writable, which is not true of
+   * renames and deletions: they also work on a full disk.
+   */
+  #enqueue(act: () => Promise<void>, isProof = true): Promise<string | undefined> {
+    const done = this.#queue.then(async () => {
+      this.#busySince = performance.now();
+      const fault = await this.#attempt(act);
+      this.#busySince = undefined;
+      if (isProof || fault !== undefined) this.#judge(fault);
+      return fault;
+    });
+    this.#queue = done.then(() => undefined);
+    return done;
+  }
+
+  /** Returns the system's error message, or undefined on success. */
+  async #attempt(act: () => Promise<void>): Promise<string | undefined> {
+    try {
+      if (!existsSync(this.#folder)) mkdirSync(this.#folder, { recursive: true, mode: 0o700 });
+      await act();
+      return undefined;
+    } catch (cause) {
+      return errorMessage(cause);
+    }
+  }
+
+  #judge(fault: string | undefined): void {
+    const wasWell = this.#trouble === undefined;
+    this.#trouble = fault;
+    if (wasWell && this.warning !== undefined) this.#log(note('critical', 'disk', this.warning));
+    if (!wasWell && fault === undefined)
+      this.#log(note('notice', 'disk', `${this.#folder} is writable again`));
+    this.#onTried(fault);
+  }
+
+  /** Deletes diagnostic data to make space for the configuration. */
+  async #makeRoom(): Promise<void> {
+    this.decisions.makeRoom();
+    await this.versions.makeRoom();
+  }
+
+  async #retryOnFullDisk(act: () => Promise<void>): Promise<void> {
+    await act().catch(async (cause: unknown) => {
+      if (!hasFileErrorCode(cause, 'ENOSPC')) throw cause;
+      await this.#makeRoom();
+      await act();
+    });
+  }
+
+  async #commit(): Promise<void> {
+    this.#cib.commit();
+    this.#isRepairDue ||= this.#cib.isMissing;
+    if (!this.#isRepairDue && this.#checkpoints.postpone()) return;
+    // The checkpoint is not urgent; let the responses to the waiting clients go out first.
+    await nextTurn();
+    await this.#retryOnFullDisk(() => this.#cib.checkpoint());
+  }
+
+  async #writeCib(
+    effect: Exclude<ReplicatedCibDiskEffect, { kind: 'disk-commit' }>,
+  ): Promise<void> {
+    switch (effect.kind) {
+      case 'disk-prepare':
+        await this.#cib.prepare(effect.text, effect.isKept);
+        return;
+      case 'disk-discard':
+        await this.#cib.discard();
+        return;
+      case 'disk-store':
+        for (const text of effect.replaced ?? []) await this.#keepReplaced(text);
+        if (effect.isReplacedSeen === true) await this.#dropReplaced();
+        await this.#cib.store(effect.text);
+        return;
+    }
+  }
+
+  /** Saves a discarded configuration. The name depends only on the text, so retries are idempotent. */
+  async #keepReplaced(text: string): Promise<void> {
+    const mark = `${cibVersionFileName(text)}-${sha256(text).slice(0, 12)}`;
+    const name = `${DAEMON_REPLACED_CIB_FILE}${mark}.xml`;
+    await replaceFile(this.#folder, name, text);
+    await this.versions.keep(join(this.#folder, name), text);
+    await this.#findReplaced();
+  }
+
+  /** Removes the discarded configurations once an administrator has viewed them. They remain in the history. */
+  async #dropReplaced(): Promise<void> {
+    for (const name of this.#replaced) {
+      const path = join(this.#folder, name);
+      if (await this.versions.keep(path, await readFile(path, 'utf8'))) await rm(path);
+    }
+    await this.#findReplaced();
+  }
+
+  async #findReplaced(): Promise<void> {
+    const names = await readdir(this.#folder);
+    this.#replaced = names.filter(
+      (name) => name.startsWith(DAEMON_REPLACED_CIB_FILE) && name.endsWith('.xml'),
+    );
+  }
+
+  async #writeRecords(): Promise<void> {
+    for (const name of this.#unwritten) {
+      const text = this.#records.get(name) ?? '';
+      await replaceFile(this.#folder, name, text);
+      if (this.#records.get(name) === text) this.#unwritten.delete(name);
+    }
+  }
+
+  /** Periodic check that detects a failing disk before it is needed, and notices when it works again. */
+  async #check(): Promise<void> {
+    const { stored } = this.#cib;
+    if (this.#isRepairDue || this.#cib.isMissing) await this.#repair();
+    await this.versions.keepFirst(join(this.#folder, DAEMON_CIB_FILE));
+    await this.#findReplaced();
+    await access(this.#folder, constants.W_OK);
+    const wanted = stateFolderBytesNeeded(stored?.length ?? 0);
+    const hasRoom = (await roomIn(this.#folder)) >= wanted;
+    if (!hasRoom) await this.#makeRoom();
+    if (this.#trouble !== undefined || !hasRoom) await probeStateDisk(this.#folder, wanted);
+    await this.#cib.checkpoint();
+    await this.#writeRecords();
+  }
+
+  /** Restores externally deleted files from the node's memory. */
+  async #repair(): Promise<void> {
+    await this.#cib.repair();
+    for (const name of this.#records.keys()) this.#unwritten.add(name);
+    for (const pathIn of [daemonIncarnationPath, daemonRingSeqPath])
+      await copyFile(pathIn(this.#runFolder), pathIn(this.#folder)).catch(() => undefined);
+    this.#isRepairDue = false;
+    const words = `the files in ${this.#folder} were missing, and have been written again`;
+    this.#log(note('warning', 'disk', words));
+  }
+}
+
+/** Returns the space needed for a configuration of this size: one committed copy and one prepared copy. */
+export function stateFolderBytesNeeded(bytes: number): number {
+  return Math.max(ROOM_BYTES_MIN, 2 * bytes);
+}
+
+/** Throws if the disk cannot store that many bytes. */
+export async function probeStateDisk(folder: string, bytes: number): Promise<void> {
+  const path = join(folder, PROBE);
+  await writeFlushed(path, '0'.repeat(bytes));
+  await rm(path, { force: true });
+}
+
+async function roomIn(folder: string): Promise<number> {
+  const { bavail, bsize, blocks, files, ffree } = await statfs(folder);
+  if (files > 0 && ffree === 0) return 0;
+  return blocks === 0 ? Infinity : bavail * bsize;
+}

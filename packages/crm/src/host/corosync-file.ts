@@ -67,7 +67,7 @@ export async function readStartableConf(
   const parsed = parseCorosyncConf(text, path);
   const faults = parsed.ok ? parsed.value.refusals : parsed.fault;
   if (!parsed.ok || faults.length > 0) return fail(faults.map(describeConfFault));
-  const { corosyncConfTimeConflicts } = await import('../commands/corosync/timeouts.ts');
+  const { corosyncConfTimeConflicts } = await import('./corosync-timeouts.ts');
   const conflicts = await corosyncConfTimeConflicts(shell, parsed.value);
   return conflicts.length > 0 ? fail(conflicts) : parsed;
 }

@@ -27,7 +27,7 @@ import {
   SHELL_EXIT_NO_INPUT,
   corosyncConfShowCommand,
 } from '../../host/corosync-file.ts';
-import { corosyncConfTimeConflicts } from './timeouts.ts';
+import { corosyncConfTimeConflicts } from '../../host/corosync-timeouts.ts';
 
 /**
  * Implements `verify [FILE]`, which prints every error and warning with its line, followed by the effective voting

@@ -8,8 +8,8 @@ import { readConfiguration } from '@holdfast/cib';
 import { confArbitratorTimes, type CorosyncConf } from '@holdfast/corosync-conf';
 import { watchdogFencingTimeConflicts } from '@holdfast/fencing';
 import { readWatchdogSettings } from '@holdfast/watchdog';
-import { fetchCib } from '../../core/cib/change.ts';
-import type { CrmShell } from '../../core/shell.ts';
+import { fetchCib } from '../core/cib/change.ts';
+import type { CrmShell } from '../core/shell.ts';
 
 /**
  * Returns one sentence per conflict. Returns none if no daemon is running, because the daemon performs the same check

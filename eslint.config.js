@@ -97,7 +97,7 @@ export default defineConfig(
   },
   {
     // The wall clock can jump, and the monotonic clock of Node.js stops while the machine is suspended.
-    files: ['packages/*/src/**/*.ts', 'agents/*/src/**/*.ts'],
+    files: ['packages/*/src/**/*.ts', 'agents/*/src/**/*.ts', 'tools/{demo,simulator}/src/**/*.ts'],
     rules: { 'no-restricted-properties': ['error', ...WALL_CLOCK] },
   },
   {
@@ -156,7 +156,7 @@ export default defineConfig(
     },
   },
   {
-    files: ['**/test/**/*.ts'],
+    files: ['**/test/**/*.ts', 'tools/bench/**/*.ts'],
     rules: { 'max-lines-per-function': 'off', complexity: 'off' },
   },
   {

@@ -22,12 +22,12 @@ const documents = [
     .filter((name) => name.endsWith('.md'))
     .map((name) => join('docs', name)),
   ...readdirSync(join(ROOT, 'packages'))
-    .map((room) => (room === 'README.md' ? 'packages/README.md' : `packages/${room}/README.md`))
+    .map((name) => (name === 'README.md' ? 'packages/README.md' : `packages/${name}/README.md`))
     .filter((name) => existsSync(join(ROOT, name))),
 ];
 
-const rooms = readdirSync(join(ROOT, 'packages'), { withFileTypes: true })
-  .filter((entry) => entry.isDirectory())
+const packages = readdirSync(join(ROOT, 'packages'), { withFileTypes: true })
+  .filter(({ name }) => existsSync(join(ROOT, 'packages', name, 'package.json')))
   .map(({ name }) => name);
 
 /** Returns the anchors of all headings. For example, `## When it is cut` becomes `when-it-is-cut`. */
@@ -95,16 +95,16 @@ function missingFunctions(text: string, sources: string): readonly string[] {
 }
 
 void t.test('every package has a README, and the files and functions it mentions exist', (t) => {
-  for (const room of rooms) {
-    const folder = join(ROOT, 'packages', room, 'src');
+  for (const name of packages) {
+    const folder = join(ROOT, 'packages', name, 'src');
     const files = readdirSync(folder, { recursive: true, encoding: 'utf8' });
     const sources = files
       .filter((name) => name.endsWith('.ts'))
       .map((name) => readFileSync(join(folder, name), 'utf8'))
       .join('\n');
-    const text = readFileSync(join(ROOT, 'packages', room, 'README.md'), 'utf8');
-    t.same(missingFiles(text, files), [], room);
-    t.same(missingFunctions(text, sources), [], room);
+    const text = readFileSync(join(ROOT, 'packages', name, 'README.md'), 'utf8');
+    t.same(missingFiles(text, files), [], name);
+    t.same(missingFunctions(text, sources), [], name);
   }
   t.same(missingFunctions('`a(b)` `c(d)` `goneAway` `word`', 'function a() {}'), ['c', 'goneAway']);
   const table = '| `gather`, `gone` | x |\n| `read/`, `no/` | y |\n| `ver-*`, `not-*` | z |';

@@ -62,27 +62,27 @@ export const PROGRAM_GROUPS = {
     summary: 'Run a benchmark. With --check, it fails if a target is missed.',
     programs: {
       arbiter: [
-        'test/dist-test/bench-arbiter/main.js',
+        'tools/bench/dist/arbiter/main.js',
         'memory and latency of a quorum device, compared with corosync-qnetd',
       ],
       cib: [
-        'test/dist-test/bench-cib/main.js',
+        'tools/bench/dist/cib/main.js',
         'large and concurrent configuration changes, compared with Pacemaker',
       ],
       postgres: [
-        'test/dist-test/postgres/bench-main.js',
+        'tools/bench/dist/postgres/main.js',
         'the outage of a PostgreSQL client, compared with PAF under Pacemaker',
       ],
       ring: [
-        'packages/bench-ring/dist/main.js',
+        'tools/bench/dist/ring/main.js',
         'throughput, latency and failure detection, compared with Corosync',
       ],
       runtime: [
-        'test/dist-test/bench-runtime/main.js',
+        'tools/bench/dist/runtime/main.js',
         'a two-node cluster, compared with Corosync, Pacemaker and crmsh',
       ],
       scheduler: [
-        'test/dist-test/scheduler/bench-main.js',
+        'tools/bench/dist/scheduler/main.js',
         'time and memory of the scheduler, compared with crm_simulate',
       ],
       start: ['tools/bench/start.mjs', 'startup time, and the CPU time of `crm status`'],

@@ -3,7 +3,7 @@
  * passes.
  */
 import type { ProgramOptions } from '@holdfast/base';
-import { runTool } from '../command.ts';
+import { runTool } from '@holdfast/harness/command.js';
 import { judgeAll, type Verdict } from './judge.ts';
 import type { Row } from './row.ts';
 

@@ -3,7 +3,7 @@
  * mounted on one machine at a time.
  */
 import t from 'tap';
-import { missingBenchmarkFilterTools } from '@holdfast/bench-ring';
+import { missingPacketFilter } from '@holdfast/harness/namespaces.js';
 import { missing } from '@holdfast/base/test/needs.js';
 import { judgeAll } from '../acceptance/judge.ts';
 import { ROWS, ROWS_COUNT } from './rows.ts';
@@ -25,7 +25,7 @@ const skip =
     loopDevices: true,
     packages: ['corosync', 'iproute2', 'kmod', 'pacemaker-resource-agents', 'resource-agents'],
   }) ||
-  (missingBenchmarkFilterTools() ?? false);
+  (missingPacketFilter() ?? false);
 
 void t.test("Debian's agents run, fail, move and survive a power cut", { skip }, async (t) => {
   const rows = ROWS.filter(({ number }) => IN_THE_GATE.includes(number));

@@ -1,6 +1,11 @@
 /** The lifecycle that is tested for every agent: start, failure, recovery, move and power loss. */
 import { eventually } from '@holdfast/base/test/eventually.js';
-import { MACHINE_WAIT, type MachineName, type Machines, otherMachine } from './machines.ts';
+import {
+  MACHINE_WAIT,
+  type MachineName,
+  type Machines,
+  otherMachine,
+} from '@holdfast/harness/machines.js';
 
 export type Service = {
   readonly id: string;

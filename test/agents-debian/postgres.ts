@@ -2,7 +2,7 @@
  * PostgreSQL setup for the pgsql agent: a separate data directory on a machine, and the agent parameters for Debian's
  * paths.
  */
-import type { MachineName, Machines } from './machines.ts';
+import type { MachineName, Machines } from '@holdfast/harness/machines.js';
 
 export const POSTGRES_HOME = '/var/lib/postgresql';
 const BINARIES = '$(ls -d /usr/lib/postgresql/*/bin | tail -1)';

@@ -13,7 +13,7 @@ import {
   type Machines,
   otherMachine,
   withMachines,
-} from './machines.ts';
+} from '@holdfast/harness/machines.js';
 
 const SERVICES = Array.from({ length: 100 }, (_, index) => `service${index}`);
 /** Starting all services takes minutes on a busy host. */

@@ -8,7 +8,7 @@ import {
   type Machines,
   otherMachine,
   withMachines,
-} from './machines.ts';
+} from '@holdfast/harness/machines.js';
 
 const SERVICE = 'primitive web ocf:pacemaker:Dummy op monitor interval=10s';
 

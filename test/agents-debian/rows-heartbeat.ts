@@ -1,7 +1,7 @@
 /** Tests agents from the resource-agents package that run on one machine at a time. */
 import type { Row } from '../acceptance/row.ts';
 import { liveThrough } from './life.ts';
-import { machineAddress, withMachines } from './machines.ts';
+import { machineAddress, withMachines } from '@holdfast/harness/machines.js';
 
 const ADDRESS = '10.78.0.100';
 

@@ -8,7 +8,7 @@ import {
   type Machines,
   otherMachine,
   withMachines,
-} from './machines.ts';
+} from '@holdfast/harness/machines.js';
 
 const ADDRESS = '10.78.0.120';
 const STATE = '/run/Stateful-state.state';

@@ -9,7 +9,7 @@ import {
   machineAddress,
   otherMachine,
   withMachines,
-} from './machines.ts';
+} from '@holdfast/harness/machines.js';
 import { createDatabase, POSTGRES_HOME, postgresParameters, queryPostgres } from './postgres.ts';
 
 const ADDRESS = '10.78.0.110';

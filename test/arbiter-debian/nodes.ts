@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { PEERS } from '@holdfast/base/test/needs.js';
 import { programPath } from '@holdfast/base/test/programs.js';
-import { makeBenchmarkNamespaceHosts } from '@holdfast/bench-ring';
+import { createNamespaceHosts } from '@holdfast/harness/namespaces.js';
 
 const ARBITER = programPath('arbiter');
 const ARBITER_HOST = 3;
@@ -127,7 +127,7 @@ const FRESH = ['/run', '/dev/shm', '/var/lib/corosync', '/var/log/corosync'];
 
 export function makeDebianPair(tls: 'off' | 'required'): DebianPair {
   const folder = mkdtempSync(join(tmpdir(), 'hf-arbiter-'));
-  const hosts = makeBenchmarkNamespaceHosts(ARBITER_HOST, 1);
+  const hosts = createNamespaceHosts(ARBITER_HOST, 1);
   const processes = new Map<string, ChildProcess>();
   const addressOf = (host: number): string => hosts.addressOf(host, 0);
   const conf = join(folder, 'corosync.conf');

@@ -5,8 +5,8 @@
  */
 import type { ProgramOptions } from '@holdfast/base';
 import { programPath } from '@holdfast/base/test/programs.js';
-import { missingBenchmarkFilterTools } from '@holdfast/bench-ring';
-import { runTool } from '../command.ts';
+import { missingPacketFilter } from '@holdfast/harness/namespaces.js';
+import { runTool } from '@holdfast/harness/command.js';
 import { judgeFirstPair } from './first-pair.ts';
 import { ARBITER_ROWS, judgeArbiterRow } from './rows.ts';
 import { type ArbiterCommand, PORT } from './triangle.ts';
@@ -40,7 +40,7 @@ async function acceptAll(words: ProgramOptions<keyof typeof KINDS>): Promise<boo
   const only = words.number('--row');
   const qnetd = words.text('--qnetd');
   const command = qnetd === undefined ? holdfast : corosync(qnetd);
-  const missing = missingBenchmarkFilterTools();
+  const missing = missingPacketFilter();
   if (missing !== undefined) {
     process.stdout.write(`nothing was tried: ${missing}\n`);
     return false;

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { PEERS } from '@holdfast/base/test/needs.js';
 import { type EndedProgram, runProgram } from '@holdfast/base/test/run-program.js';
-import { makeBenchmarkNamespaceHosts } from '@holdfast/bench-ring';
+import { createNamespaceHosts } from '@holdfast/harness/namespaces.js';
 import { newPlace, type Place, removePlace } from '@holdfast/daemon/test/support/daemons.js';
 import { newSshKey } from '@holdfast/remote/test/ssh-host.js';
 
@@ -123,7 +123,7 @@ function commandsOn(
 }
 
 export async function makeThreeHosts(): Promise<ThreeHosts> {
-  const network = makeBenchmarkNamespaceHosts(NAMES.length, 1);
+  const network = createNamespaceHosts(NAMES.length, 1);
   const place = newPlace();
   const { folder } = place;
   const numberOf = (host: HostName): number => NAMES.indexOf(host) + 1;

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { programPath } from '@holdfast/base/test/programs.js';
-import { makeBenchmarkNamespaceHosts } from '@holdfast/bench-ring';
+import { createNamespaceHosts } from '@holdfast/harness/namespaces.js';
 import { encodeCibFile, parseXml } from '@holdfast/cib';
 import {
   clientOf,
@@ -65,7 +65,7 @@ const CIB = `<cib crm_feature_set="3.19.0" validate-with="pacemaker-3.9" admin_e
  * `isLate` is set, the nodes start without an arbitrator and add it by reloading corosync.conf.
  */
 export async function makeTriangle(command: ArbiterCommand, isLate = false): Promise<Triangle> {
-  const hosts = makeBenchmarkNamespaceHosts(ARBITRATOR, 1);
+  const hosts = createNamespaceHosts(ARBITRATOR, 1);
   const place = newPlace();
   const daemons = new Map<number, ChildProcess>();
   const clients = new Map<number, Client>();

@@ -1,7 +1,7 @@
 /** `npm run example:postgres`: runs real PostgreSQL on two machines while a client writes continuously. */
 import type { ProgramOptions } from '@holdfast/base';
 import { missing } from '@holdfast/base/test/needs.js';
-import { COUNT, runTool } from '../command.ts';
+import { COUNT, runTool } from '@holdfast/harness/command.js';
 import { withPostgresPair } from './pair.ts';
 import { LEADER_FAULTS, runLeaderRounds } from './rounds.ts';
 import { runSplit } from './split.ts';

@@ -11,7 +11,7 @@ import {
   type Machines,
   otherMachine,
   withMachines,
-} from '../agents-debian/machines.ts';
+} from '@holdfast/harness/machines.js';
 
 const CONFIGURATION = fileURLToPath(
   new URL('../../../examples/postgres/cluster.crm', import.meta.url),

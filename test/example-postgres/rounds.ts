@@ -6,7 +6,7 @@ import {
   MACHINE_NAMES,
   type MachineName,
   type Machines,
-} from '../agents-debian/machines.ts';
+} from '@holdfast/harness/machines.js';
 import { type ExampleResult, startMeasuredWrites } from '../examples/measured-writes.ts';
 import {
   askPostgresPair,

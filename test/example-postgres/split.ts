@@ -9,7 +9,7 @@ import {
   MACHINE_NAMES,
   type MachineName,
   type Machines,
-} from '../agents-debian/machines.ts';
+} from '@holdfast/harness/machines.js';
 import {
   askPostgresOn,
   findPrimary,

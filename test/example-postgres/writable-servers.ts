@@ -1,6 +1,6 @@
 /** Watches the processes of both machines to check that two servers never accept writes at the same time. */
 import { readdirSync, readFileSync } from 'node:fs';
-import { MACHINE_NAMES, type MachineName, type Machines } from '../agents-debian/machines.ts';
+import { MACHINE_NAMES, type MachineName, type Machines } from '@holdfast/harness/machines.js';
 
 const EVERY_MS = 200;
 /** This process runs only on a primary, never on a standby. */

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { missing } from '@holdfast/base/test/needs.js';
 import { homeOf } from '../agents-debian/life.ts';
-import { type Machines, otherMachine, withMachines } from '../agents-debian/machines.ts';
+import { type Machines, otherMachine, withMachines } from '@holdfast/harness/machines.js';
 import type { Example } from './example-program.ts';
 import type { ExampleResult } from './measured-writes.ts';
 import { writeThroughFaults } from './pair-client.ts';

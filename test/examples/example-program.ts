@@ -2,7 +2,7 @@
  * Command-line runner for `npm run example:NAME`. Prints the client outage caused by each fault, and any lost writes.
  */
 import { errorMessage } from '@holdfast/base';
-import { runTool } from '../command.ts';
+import { runTool } from '@holdfast/harness/command.js';
 import type { ExampleResult } from './measured-writes.ts';
 
 export type Example = {

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { missing } from '@holdfast/base/test/needs.js';
-import type { Machines } from '../agents-debian/machines.ts';
+import type { Machines } from '@holdfast/harness/machines.js';
 import {
   askPostgresPair,
   findPrimary,

@@ -7,7 +7,7 @@ import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { monotonicNow } from '@holdfast/base';
 import { eventuallyValue } from '@holdfast/base/test/eventually.js';
-import { MACHINE_WAIT } from '../agents-debian/machines.ts';
+import { MACHINE_WAIT } from '@holdfast/harness/machines.js';
 
 export type MeasuredFault = {
   readonly fault: string;

@@ -3,7 +3,7 @@ import { copyFileSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { runProgram } from '@holdfast/base/test/run-program.js';
-import { MACHINE_NAMES, type MachineName, otherMachine } from '../agents-debian/machines.ts';
+import { MACHINE_NAMES, type MachineName, otherMachine } from '@holdfast/harness/machines.js';
 import {
   bmcFenceDevices,
   shareBundle,

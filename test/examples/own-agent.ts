@@ -10,7 +10,7 @@ import {
   type Machines,
   otherMachine,
   withMachines,
-} from '../agents-debian/machines.ts';
+} from '@holdfast/harness/machines.js';
 import type { Example } from './example-program.ts';
 import type { ExampleResult } from './measured-writes.ts';
 import { writeThroughFaults } from './pair-client.ts';

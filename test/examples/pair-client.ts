@@ -1,6 +1,6 @@
 /** Runs an example's client on a host outside the two-node cluster. */
 import { fileURLToPath } from 'node:url';
-import type { Machines } from '../agents-debian/machines.ts';
+import type { Machines } from '@holdfast/harness/machines.js';
 import { type ExampleResult, type MeasuredWrites, startMeasuredWrites } from './measured-writes.ts';
 
 const CLIENT = fileURLToPath(new URL('client-main.js', import.meta.url));

@@ -4,8 +4,8 @@
  */
 import { writeFileSync } from 'node:fs';
 import { errorMessage, type ProgramOptions } from '@holdfast/base';
-import { missingBenchmarkFilterTools } from '@holdfast/bench-ring';
-import { runTool } from '../command.ts';
+import { missingPacketFilter } from '@holdfast/harness/namespaces.js';
+import { runTool } from '@holdfast/harness/command.js';
 import { PoweredPair } from './pair.ts';
 import { configurePair, type Scene, SCENES } from './scenes.ts';
 import { OperatorSession } from './session.ts';
@@ -57,7 +57,7 @@ async function acceptAll(words: ProgramOptions<keyof typeof KINDS>): Promise<boo
   const missing =
     only !== undefined && words.has('--write')
       ? '--write needs all rows; leave --row out'
-      : missingBenchmarkFilterTools();
+      : missingPacketFilter();
   if (missing !== undefined) {
     process.stdout.write(`nothing was tried: ${missing}\n`);
     return false;

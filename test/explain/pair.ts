@@ -7,7 +7,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { eventually } from '@holdfast/base/test/eventually.js';
 import { programPath } from '@holdfast/base/test/programs.js';
-import { type BenchmarkNamespaceHosts, makeBenchmarkNamespaceHosts } from '@holdfast/bench-ring';
+import { type NamespaceHosts, createNamespaceHosts } from '@holdfast/harness/namespaces.js';
 import { logOf, newPlace, removePlace } from '@holdfast/daemon/test/support/daemons.js';
 import { askLabControl, OUTLET_PROCESS_MARK } from '@holdfast/lab';
 
@@ -41,7 +41,7 @@ esac
  */
 export class PoweredPair {
   readonly #place = newPlace();
-  readonly #hosts: BenchmarkNamespaceHosts = makeBenchmarkNamespaceHosts(PDU_HOST, 2);
+  readonly #hosts: NamespaceHosts = createNamespaceHosts(PDU_HOST, 2);
   readonly #mark = `explain-${process.pid}`;
   readonly #key = randomBytes(128).toString('hex');
   readonly #mounts: string[] = [];

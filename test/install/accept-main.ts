@@ -3,10 +3,14 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { eventuallyValue } from '@holdfast/base/test/eventually.js';
-import { enterMachine, type MachineLab, startMachineLab } from '../agents-debian/lab.ts';
-import { makeSwitchNetwork, networkAddress, type SwitchNetwork } from '../agents-debian/network.ts';
-import { MACHINE_WAIT } from '../agents-debian/machines.ts';
-import { runTool } from '../command.ts';
+import { enterMachine, type MachineLab, startMachineLab } from '@holdfast/harness/machine-lab.js';
+import {
+  makeSwitchNetwork,
+  networkAddress,
+  type SwitchNetwork,
+} from '@holdfast/harness/switch-network.js';
+import { MACHINE_WAIT } from '@holdfast/harness/machines.js';
+import { runTool } from '@holdfast/harness/command.js';
 import { CHECKOUT, runBuildProgram } from '../packages/npm-project.ts';
 import { typeAtTerminal, type TypedAnswer } from './terminal.ts';
 

@@ -2,7 +2,7 @@
 # A simulated host, run as process 1 of namespaces of its own: host.sh NAME ADDRESS SWITCH ROOT
 # ROOT is a Debian of its own, which outlives a power cut; SWITCH is the namespace of the bridge br0 it is plugged into.
 set -eu
-. "$(dirname "$0")/../agents-debian/network.sh"
+. "$(dirname "$0")/../harness/scripts/network.sh"
 root=$4
 
 mount --make-rprivate /

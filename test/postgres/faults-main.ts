@@ -2,8 +2,8 @@
 import { readdirSync } from 'node:fs';
 import { monotonicNow, prng, type ProgramOptions } from '@holdfast/base';
 import { missing } from '@holdfast/base/test/needs.js';
-import { MACHINE_NAMES, otherMachine, withMachines } from '../agents-debian/machines.ts';
-import { COUNT, runTool, SEED } from '../command.ts';
+import { MACHINE_NAMES, otherMachine, withMachines } from '@holdfast/harness/machines.js';
+import { COUNT, runTool, SEED } from '@holdfast/harness/command.js';
 import { watchWritableServers } from '../example-postgres/writable-servers.ts';
 import { FAULTS } from './faults.ts';
 import { FaultedPair } from './pair.ts';

@@ -10,7 +10,7 @@ import {
   machineAddress,
   type MachineName,
   otherMachine,
-} from '../agents-debian/machines.ts';
+} from '@holdfast/harness/machines.js';
 import { DATA, type FaultedPair, WAIT } from './pair.ts';
 
 export type FaultContext = {

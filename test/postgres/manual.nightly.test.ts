@@ -11,7 +11,7 @@ import {
   type MachineName,
   type Machines,
   withMachines,
-} from '../agents-debian/machines.ts';
+} from '@holdfast/harness/machines.js';
 import { builtRelease, missingRelease, RELEASES } from '../compatibility/build-release.ts';
 import { askPostgresPair, findPrimary, untilSynchronous } from '../example-postgres/pair.ts';
 

@@ -7,7 +7,7 @@ import {
   machineAddress,
   type MachineName,
   type Machines,
-} from '../agents-debian/machines.ts';
+} from '@holdfast/harness/machines.js';
 import { PSQL_OPTIONS, startWriter, type Writer } from './writer.ts';
 
 export const DATA = '/srv/postgres/main';

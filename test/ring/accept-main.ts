@@ -3,8 +3,8 @@
  * prints a table of results. Exits with 1 if a row fails, or with 64 for an invalid option.
  */
 import type { ProgramOptions } from '@holdfast/base';
-import { missingBenchmarkFilterTools } from '@holdfast/bench-ring';
-import { runTool } from '../command.ts';
+import { missingPacketFilter } from '@holdfast/harness/namespaces.js';
+import { runTool } from '@holdfast/harness/command.js';
 import { acceptRow, type Result } from './accept.ts';
 import { ROWS } from './rows.ts';
 
@@ -34,7 +34,7 @@ const KINDS = {
 
 async function acceptAll(words: ProgramOptions<keyof typeof KINDS>): Promise<boolean> {
   const [wanted, isShort] = [words.text('--row'), words.has('--short')];
-  const missing = missingBenchmarkFilterTools();
+  const missing = missingPacketFilter();
   if (missing !== undefined) {
     say(`nothing was tried: ${missing}`);
     return false;

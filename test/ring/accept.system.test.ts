@@ -1,5 +1,5 @@
 /** The short form of `npm run accept -- ring`. Tests the ring's guarantees with real processes under load. */
-import { missingBenchmarkFilterTools } from '@holdfast/bench-ring';
+import { missingPacketFilter } from '@holdfast/harness/namespaces.js';
 import t from 'tap';
 import { acceptRow } from './accept.ts';
 import { type Row, ROWS } from './rows.ts';
@@ -7,7 +7,7 @@ import { type Row, ROWS } from './rows.ts';
 /** A row spends most of its time waiting, so run two at a time. */
 const AT_ONCE = 2;
 
-const skip = missingBenchmarkFilterTools() ?? false;
+const skip = missingPacketFilter() ?? false;
 
 void t.test('real members lose no messages and agree on their order', { skip }, async (t) => {
   const waiting = ROWS.filter(({ isShort }) => isShort);

@@ -1,7 +1,7 @@
 /** Runs one acceptance row: starts a separate ring, injects a fault under load, and checks the logs of all members. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorMessage } from '@holdfast/base';
-import { makeBenchmarkNamespaceHosts } from '@holdfast/bench-ring';
+import { createNamespaceHosts } from '@holdfast/harness/namespaces.js';
 import type { LifeLog } from './check.ts';
 import { RingCluster } from './cluster.ts';
 import type { Row } from './rows.ts';
@@ -25,7 +25,7 @@ const TALK = 4;
 
 export async function acceptRow(row: Row, isShort: boolean): Promise<Result> {
   const { nodes, links, hasAbsent, name, promise } = row;
-  const network = makeBenchmarkNamespaceHosts(nodes, links);
+  const network = createNamespaceHosts(nodes, links);
   const cluster = new RingCluster(network, TOKEN_MS);
   const started = Array.from({ length: hasAbsent ? nodes - 1 : nodes }, (_, index) => index + 1);
   try {

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { eventually } from '@holdfast/base/test/eventually.js';
-import type { BenchmarkNamespaceHosts } from '@holdfast/bench-ring';
+import type { NamespaceHosts } from '@holdfast/harness/namespaces.js';
 import { checkLogs, type LifeLog } from './check.ts';
 import { readMemberLog } from './log.ts';
 import { type Answer, KEY_FILE, nowMs, type Order } from './orders.ts';
@@ -76,12 +76,12 @@ export class MemberProcess {
 }
 
 export class RingCluster {
-  readonly network: BenchmarkNamespaceHosts;
+  readonly network: NamespaceHosts;
   readonly lives: MemberProcess[] = [];
   readonly #folder = mkdtempSync(join(tmpdir(), 'hf-ring-'));
   readonly #tokenMs: number;
 
-  constructor(network: BenchmarkNamespaceHosts, tokenMs: number) {
+  constructor(network: NamespaceHosts, tokenMs: number) {
     this.network = network;
     this.#tokenMs = tokenMs;
     this.newKey();

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { BenchmarkNamespaceHosts } from '@holdfast/bench-ring';
+import type { NamespaceHosts } from '@holdfast/harness/namespaces.js';
 import { PORT } from './cluster.ts';
 
 const SOURCE = fileURLToPath(new URL('../../ring/flood.c', import.meta.url));
@@ -53,7 +53,7 @@ export type Flood = {
  * header is captured from the traffic sent to it.
  */
 export async function flood(
-  { addressOf, enter }: BenchmarkNamespaceHosts,
+  { addressOf, enter }: NamespaceHosts,
   absent: number,
   { from, to, forMs, rate }: Flood,
 ): Promise<number> {

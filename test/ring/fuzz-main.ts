@@ -1,5 +1,5 @@
 /** Entry point of `npm run fuzz -- ring`. Feeds malformed datagrams to every layer that parses ring traffic. */
-import { COUNT, runTool, SEED } from '../command.ts';
+import { COUNT, runTool, SEED } from '@holdfast/harness/command.js';
 import { fuzzAll } from './fuzz.ts';
 
 const USAGE = `npm run fuzz -- ring [--datagrams N] [--seed S]

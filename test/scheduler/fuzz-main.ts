@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads';
-import { COUNT, runTool, SEED } from '../command.ts';
+import { COUNT, runTool, SEED } from '@holdfast/harness/command.js';
 import { DECISION_MS_MAX, fuzz, type Fuzzed } from './fuzz-run.ts';
 
 const USAGE = `npm run fuzz -- scheduler [--runs N] [--seed S]

@@ -9,7 +9,6 @@ export const CASES = join(SHARED, 'cases/scheduler');
 /** Small clusters, each with the output of the current and of the installed Pacemaker version. */
 export const EXAMPLES = join(SHARED, 'cases/scheduler-examples');
 export const SCORER = join(SHARED, 'tools/score-scheduler.mjs');
-export const GENERATOR = join(SHARED, 'tools/gen-cib.mjs');
 export const SCHEDULER = join(ROOT, 'packages/scheduler/dist/simulate.js');
 export const FLOOR = join(ROOT, 'test/scheduler-floor.json');
 

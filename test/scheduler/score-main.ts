@@ -4,7 +4,7 @@
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import type { ProgramOptions } from '@holdfast/base';
-import { COUNT, runTool } from '../command.ts';
+import { COUNT, runTool } from '@holdfast/harness/command.js';
 import { fallen, raised, runScorer, type Tally } from './floor.ts';
 import { ABSENT, FLOOR, hasCases } from './places.ts';
 

@@ -1,6 +1,6 @@
 /** Entry point of `npm run fuzz -- shell`. Feeds corrupted lines and files to every parser in the shell. */
 import { FUZZED_KINDS, fuzzShellInputs } from '@holdfast/crm/test/fuzz/run.js';
-import { COUNT, runTool, SEED } from '../command.ts';
+import { COUNT, runTool, SEED } from '@holdfast/harness/command.js';
 
 const USAGE = `npm run fuzz -- shell [--count N] [--seed S]
 

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { copyFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { MACHINE_NAMES } from '../agents-debian/machines.ts';
+import { MACHINE_NAMES } from '@holdfast/harness/machines.js';
 import { BMC_ADDRESS, bmcPort, labAddress, untilSeen, type VirtualLab } from './lab.ts';
 
 const CHECKOUT = fileURLToPath(new URL('../../../', import.meta.url));

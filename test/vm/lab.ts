@@ -20,7 +20,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { eventually } from '@holdfast/base/test/eventually.js';
 import { SHARED } from '@holdfast/base/test/needs.js';
-import { type Ended, MACHINE_NAMES, type MachineName } from '../agents-debian/machines.ts';
+import { type Ended, MACHINE_NAMES, type MachineName } from '@holdfast/harness/machines.js';
 
 const SCRIPTS = 'lab/fence';
 /** Command prefix that enters the scripts' network. The host, and therefore the BMCs, use its last address. */

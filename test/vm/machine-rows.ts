@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import { errorMessage } from '@holdfast/base';
 import { judge, type Verdict } from '../acceptance/judge.ts';
 import type { Row } from '../acceptance/row.ts';
-import { runTool } from '../command.ts';
+import { runTool } from '@holdfast/harness/command.js';
 import { type Tell, VirtualLab } from './lab.ts';
 import { missingForMachines } from './missing.ts';
 

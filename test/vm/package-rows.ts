@@ -1,7 +1,7 @@
 /** Acceptance rows for the Debian packages on machines with systemd. They run sequentially. */
 import assert from 'node:assert/strict';
 import type { Row } from '../acceptance/row.ts';
-import { MACHINE_NAMES, type MachineName } from '../agents-debian/machines.ts';
+import { MACHINE_NAMES, type MachineName } from '@holdfast/harness/machines.js';
 import { untilClusterRests, untilMachinesMeet } from './cluster.ts';
 import { untilSeen } from './lab.ts';
 import { nextVersion, type PackagedPair, SERVICE_COMMANDS } from './packaged-pair.ts';

@@ -6,7 +6,7 @@ import { execFileSync } from 'node:child_process';
 import { copyFileSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { MACHINE_NAMES, type MachineName } from '../agents-debian/machines.ts';
+import { MACHINE_NAMES, type MachineName } from '@holdfast/harness/machines.js';
 import {
   bmcFenceDevices,
   shareMembership,

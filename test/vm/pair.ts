@@ -2,7 +2,7 @@
 import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { MACHINE_NAMES, type MachineName, otherMachine } from '../agents-debian/machines.ts';
+import { MACHINE_NAMES, type MachineName, otherMachine } from '@holdfast/harness/machines.js';
 import {
   bmcFenceDevices,
   shareBundle,

@@ -4,7 +4,7 @@ import { copyFileSync, cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync } fr
 import { writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { MACHINE_NAMES, type MachineName } from '../agents-debian/machines.ts';
+import { MACHINE_NAMES, type MachineName } from '@holdfast/harness/machines.js';
 import { CHECKOUT, type Pair, RELEASED, socketOf, tellState } from '../compatibility/pair.ts';
 import { TOKEN_MS, untilClusterRests, untilMachinesMeet } from './cluster.ts';
 import type { VirtualLab } from './lab.ts';

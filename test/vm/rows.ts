@@ -7,7 +7,7 @@ import {
   MACHINE_NAMES,
   type MachineName,
   otherMachine,
-} from '../agents-debian/machines.ts';
+} from '@holdfast/harness/machines.js';
 import { type GuidePair, MOUNT_POINT } from './pair.ts';
 import { writeSynced } from './writer.ts';
 

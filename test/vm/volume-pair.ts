@@ -2,7 +2,7 @@
 import { copyFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { MACHINE_NAMES } from '../agents-debian/machines.ts';
+import { MACHINE_NAMES } from '@holdfast/harness/machines.js';
 import { bmcFenceDevices, untilClusterRests, untilMachinesMeet } from './cluster.ts';
 import { labAddress } from './lab.ts';
 import { GuidePair } from './pair.ts';

@@ -1,7 +1,7 @@
 /** Tests a replicated disk under failures that commonly cause data loss. */
 import assert from 'node:assert/strict';
 import type { Row } from '../acceptance/row.ts';
-import { MACHINE_NAMES, otherMachine } from '../agents-debian/machines.ts';
+import { MACHINE_NAMES, otherMachine } from '@holdfast/harness/machines.js';
 import { untilClusterRests, untilMachinesMeet } from './cluster.ts';
 import { labAddress, untilSeen } from './lab.ts';
 import { MOUNT_POINT } from './pair.ts';

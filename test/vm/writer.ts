@@ -3,7 +3,7 @@
  * down.
  */
 import { eventuallyValue } from '@holdfast/base/test/eventually.js';
-import { MACHINE_WAIT, type MachineName } from '../agents-debian/machines.ts';
+import { MACHINE_WAIT, type MachineName } from '@holdfast/harness/machines.js';
 import { MOUNT_POINT } from './pair.ts';
 import type { VirtualLab } from './lab.ts';
 

@@ -15,7 +15,7 @@ function projects(withTests) {
   const sources = packages.map((path) => ({ from: join(path, 'src'), to: join(path, 'dist') }));
   const tests = [
     ...packages.map((path) => ({ from: join(path, 'test'), to: join(path, 'dist-test') })),
-    { from: join(ROOT, 'test'), to: join(ROOT, 'test/dist-test') },
+    { from: join(ROOT, 'test'), to: join(ROOT, 'test/dist-test'), except: 'harness/' },
   ];
   return [...sources, ...(withTests ? tests : [])].filter(({ from }) => existsSync(from));
 }
@@ -29,8 +29,10 @@ function namesBelow(directory, extension) {
 }
 
 /** Removes compiled files whose source is gone, and returns the sources that must be compiled. */
-function outdatedSources({ from, to }) {
-  const names = new Set(namesBelow(from, '.ts'));
+function outdatedSources({ from, to, except }) {
+  const names = new Set(
+    namesBelow(from, '.ts').filter((name) => !except || !name.startsWith(except)),
+  );
   for (const name of namesBelow(to, '.js').filter((each) => !names.has(each))) {
     rmSync(join(to, `${name}.js`));
     rmSync(join(to, `${name}.js.map`), { force: true });

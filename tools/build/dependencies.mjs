@@ -30,7 +30,8 @@ const directories = new Map(
 function importsBelow(directory) {
   const found = new Set();
   for (const name of readdirSync(join(ROOT, directory), { recursive: true })) {
-    if (!name.endsWith('.ts')) continue;
+    const isHarness = directory === 'test' && name.startsWith('harness/');
+    if (!name.endsWith('.ts') || name.endsWith('.d.ts') || isHarness) continue;
     const text = read(join(directory, name));
     for (const [, specifier] of text.matchAll(
       /(?:\bfrom|\bimport|\bimport\(|resolve\()\s*'(@holdfast\/[^']+)'/g,

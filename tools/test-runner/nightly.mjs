@@ -2,7 +2,7 @@
 // Usage: npm run test:nightly -- [--list] [PATTERN …]
 import { existsSync, mkdirSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { missingBenchmarkFilterTools } from '../../packages/bench-ring/dist/index.js';
+import { missingPacketFilter } from '../../test/harness/dist/namespaces.js';
 import { missing } from '../../packages/base/dist-test/needs.js';
 import { missingForMachines } from '../../test/dist-test/vm/missing.js';
 import { ROOT } from '../build/workspaces.mjs';
@@ -16,8 +16,7 @@ const LOG_LINES_SHOWN = 30;
 // Each of these returns the reason why a step cannot run on this host, or a false value.
 const nothing = () => false;
 const peers = () =>
-  missing({ root: true, packages: ['corosync', 'pacemaker-cli-utils'] }) ||
-  missingBenchmarkFilterTools();
+  missing({ root: true, packages: ['corosync', 'pacemaker-cli-utils'] }) || missingPacketFilter();
 const sharedCases = () => missing({ shared: ['cases'] });
 const peersAndCases = () => peers() || sharedCases();
 const pacemaker = () => peers() || missing({ packages: ['pacemaker', 'crmsh'] });

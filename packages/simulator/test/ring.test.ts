@@ -2,8 +2,6 @@
  * Simulates rings from seeds. Under any network behavior, every guarantee of extended virtual synchrony must hold,
  * and a single ring must eventually form. `npm run sim:ring -- --seeds 20000` runs many more seeds.
  */
-import { spawnSync } from 'node:child_process';
-import { fileURLToPath } from 'node:url';
 import t from 'tap';
 import { RING_SIMULATOR_BUGS } from '#src/ring/planted-ring-bugs.js';
 import { simulateRing } from '#src/ring/simulate-ring.js';
@@ -48,16 +46,5 @@ void t.test('the same seed gives the same run', (t) => {
       'a different seed gives a different run',
     );
   }
-  t.end();
-});
-
-void t.test('the replay command printed for a violation reproduces it', (t) => {
-  const main = fileURLToPath(new URL('../dist/ring/main.js', import.meta.url));
-  const run = (words: readonly string[]): string =>
-    spawnSync(process.execPath, [main, ...words], { encoding: 'utf8' }).stdout;
-  const out = run(['--seeds', '3', '--nodes', '3', '--plant', 'skips-gaps']);
-  const [, command = ''] = /^full log: npm run sim:ring -- (.+)$/m.exec(out) ?? [];
-  const [, verdict = 'none'] = /^(seed \d+, 3 nodes: VIOLATED\n.+)$/m.exec(out) ?? [];
-  t.ok(run(command.split(' ')).includes(verdict), `${command}: ${verdict}`);
   t.end();
 });

@@ -5,7 +5,6 @@ import { SimulationEventQueue } from '#src/event-queue.js';
 import { SimulatedDisk, type SimulatedDiskAnswer } from '#src/disk.js';
 import { SimulationHistory } from '#src/history.js';
 import { SimulatedNetwork } from '#src/network.js';
-import { readSimulatorOptions } from '#src/options.js';
 import { type SimulatedDeviceAnswer, SimulatedPower } from '#src/power.js';
 import type { SimulationContext } from '#src/simulation-context.js';
 
@@ -250,26 +249,5 @@ void t.test('a pulled plug does not count as fencing, and its outlet still repor
   t.equal(ask(stage, power, 'status').answer?.code, 0);
   t.equal(ask(stage, power, 'off').answer?.code, 0);
   t.same(events, ['down hatwo'], 'the node does not go down twice');
-  t.end();
-});
-
-void t.test('the command line is parsed strictly', (t) => {
-  const rows = [
-    { words: ['--seed', '7', '--nodes', '3', '--ticks', '60', '--json'], why: undefined },
-    { words: ['--seeds', '500'], why: undefined },
-    { words: ['--sede', '7'], why: /did you mean --seed/ },
-    { words: ['--nodes', '6'], why: /expected an integer from 2 to 5/ },
-    { words: ['--seed', 'x'], why: /expected an integer/ },
-    { words: ['--seed'], why: /--seed: expected a value/ },
-    { words: ['--plant', 'roses'], why: /expected one of/ },
-    { words: ['--seeds', '0'], why: /--seeds 0: expected an integer from 1/ },
-  ];
-  for (const { words, why } of rows) {
-    const read = readSimulatorOptions(words);
-    if (why === undefined) t.ok(read.ok, words.join(' '));
-    else t.match(read.ok ? 'accepted' : read.fault, why);
-  }
-  const one = readSimulatorOptions(['--seed', '7', '--ticks', '60']);
-  t.match(one.ok ? one.value : {}, { from: 7, count: 1, ticks: 60 });
   t.end();
 });

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ABSENT, hasCases } from '../places.ts';
 import { prng, type ProgramOptions } from '@holdfast/base';
-import { COUNT, runTool, SEED } from '../../command.ts';
+import { COUNT, runTool, SEED } from '@holdfast/harness/command.js';
 import { type Base, examples, recorded, textOf, trustedLevels } from './bases.ts';
 import { reasonOf } from './known.ts';
 import type { Difference } from './judge.ts';

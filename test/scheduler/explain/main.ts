@@ -3,7 +3,7 @@
  * exactly that element and schedules the cluster again. The outcome or the score must then differ as the line claims.
  */
 import { formatXml } from '@holdfast/cib';
-import { COUNT, runTool, SEED } from '../../command.ts';
+import { COUNT, runTool, SEED } from '@holdfast/harness/command.js';
 import { tighten } from '../tree.ts';
 import { checkCluster, clusterOf, type JudgedAnswer, recordedClusters } from './check.ts';
 import { Report } from './report.ts';

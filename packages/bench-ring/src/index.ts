@@ -1,5 +1,0 @@
-export {
-  type BenchmarkNamespaceHosts,
-  makeBenchmarkNamespaceHosts,
-  missingBenchmarkFilterTools,
-} from './hosts.ts';

@@ -1,0 +1,110 @@
+/**
+ * Entry point of `npm run bench -- scheduler`. Benchmarks the scheduler on clusters of increasing size, and Pacemaker on
+ * the same files.
+ */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import type { ProgramOptions } from '@holdfast/base';
+import { COUNT, runTool } from '@holdfast/harness/command.js';
+import { benchCib, type BenchSize, CHAINS, STATES } from './input.ts';
+import { hasReference, measureEngine, measureReference } from './measure.ts';
+import { broken, exponents, isComparedSize, type Row } from './targets.ts';
+
+const CHILD = fileURLToPath(new URL('child-main.js', import.meta.url));
+const USAGE = `npm run bench -- scheduler [--check] [--quick] [--runs N] [--json]
+
+  --check   exit code 1 where a promise is not held
+  --quick   8 nodes only
+  --runs N  warm runs of each input, at least (default 3)
+  --json    one JSON object as the last line
+
+"groups" and "clones" are chains of them, each placed with the one before it.
+The whole of it takes some six minutes, two of them the reference's with 5000 fresh resources.
+`;
+const KINDS = { '--check': 'flag', '--quick': 'flag', '--runs': COUNT, '--json': 'flag' } as const;
+type BenchWords = ProgramOptions<keyof typeof KINDS>;
+
+function line(cells: readonly string[]): string {
+  return cells.map((cell, index) => (index === 2 ? cell.padEnd(9) : cell.padStart(9))).join(' ');
+}
+
+function shown(value: number | undefined, digits: number): string {
+  return value === undefined ? '-' : value.toFixed(digits);
+}
+
+function measure(folder: string, size: BenchSize, least: number, isCompared: boolean): Row {
+  const file = join(folder, 'cib.xml');
+  writeFileSync(file, benchCib(size));
+  const engine = measureEngine(CHILD, file, least);
+  const reference = isCompared && isComparedSize(size) ? measureReference(file) : undefined;
+  return { ...size, engine, reference };
+}
+
+function print({ n, nodes, state, engine, reference }: Row): void {
+  const ratio = reference === undefined ? undefined : engine.cpuMs / reference.cpuMs;
+  process.stdout.write(
+    `${line([
+      String(n),
+      String(nodes),
+      state,
+      shown(engine.wallMs, 2),
+      shown(engine.cpuMs, 2),
+      shown(engine.peakMb, 0),
+      shown(reference?.cpuMs, 0),
+      shown(reference?.peakMb, 0),
+      shown(ratio, 3),
+    ])}\n`,
+  );
+}
+
+/** Limit on resources times nodes. A larger CIB exceeds the 64 MB that can be read. */
+const HISTORIES_MAX = 40_000;
+
+/**
+ * Returns the inputs to measure. The sizes of one series run consecutively, so that they see nearly the same host
+ * conditions.
+ */
+function sizes(isQuick: boolean): readonly BenchSize[] {
+  const nodeCounts = isQuick ? [8] : [2, 8, 32];
+  const growing = nodeCounts.flatMap((nodes) =>
+    STATES.flatMap((state) =>
+      [10, 100, 1000, 5000]
+        .filter((n) => n * nodes <= HISTORIES_MAX)
+        .map((n) => ({ n, nodes, state })),
+    ),
+  );
+  return [...CHAINS.filter(({ nodes }) => nodeCounts.includes(nodes) || !isQuick), ...growing];
+}
+
+function measureAll(words: BenchWords): readonly Row[] {
+  const isCompared = hasReference();
+  if (!isCompared)
+    process.stdout.write('crm_simulate and time are not installed: nothing is compared\n');
+  process.stdout.write(
+    `${line(['resources', 'nodes', 'state', 'ms', 'cpu ms', 'peak MB', 'ref cpu', 'ref MB', 'cpu ratio'])}\n`,
+  );
+  const folder = mkdtempSync(join(tmpdir(), 'holdfast-bench-'));
+  try {
+    return sizes(words.has('--quick')).map((size) => {
+      const row = measure(folder, size, words.number('--runs') ?? 3, isCompared);
+      print(row);
+      return row;
+    });
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}
+
+await runTool(USAGE, KINDS, (words) => {
+  const rows = measureAll(words);
+  const growth = exponents(rows);
+  for (const { nodes, state, exponent } of growth)
+    process.stdout.write(`growth in resources, ${nodes} nodes, ${state}: ${exponent.toFixed(2)}\n`);
+  const sentences = broken(rows);
+  for (const sentence of sentences) process.stdout.write(`not held: ${sentence}\n`);
+  if (words.has('--json'))
+    process.stdout.write(`${JSON.stringify({ rows, growth, broken: sentences })}\n`);
+  return !words.has('--check') || sentences.length === 0;
+});

@@ -1,0 +1,59 @@
+/** The paths of the project and of the demonstration's directory inside it. */
+import { join, relative, sep } from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+/** The checkout, which is the working directory of every process in the demonstration. */
+export const PROJECT_FOLDER = fileURLToPath(new URL('../../..', import.meta.url));
+
+export const DEMO_SEED_CONF = join(PROJECT_FOLDER, 'examples/two-node/corosync.conf');
+const script = (path: string): string => join(PROJECT_FOLDER, path);
+export const DEMO_CRM_MAIN = script('packages/crm/dist/main.js');
+export const DEMO_DAEMON_MAIN = script('packages/daemon/dist/main.js');
+export const DEMO_LAB_MAIN = script('packages/lab/dist/lab-main.js');
+export const DEMO_RELAY_MAIN = script('tools/demo/dist/relay-main.js');
+export const DEMO_SERVICE_MAIN = script('tools/demo/dist/service-main.js');
+
+export const DEMO_NODE_NAMES = ['haone', 'hatwo'] as const;
+export type DemoNodeName = (typeof DEMO_NODE_NAMES)[number];
+
+export function otherDemoNode(name: DemoNodeName): DemoNodeName {
+  return name === 'haone' ? 'hatwo' : 'haone';
+}
+
+/** Returns a node's outlet number, which is the same on every PDU. */
+export function demoOutletOf(name: DemoNodeName): number {
+  return DEMO_NODE_NAMES.indexOf(name) + 1;
+}
+
+export type DemoFolder = {
+  /**
+   * The directory, relative to the project. Socket paths are limited to about 100 characters, and the absolute path
+   * of a checkout may be long.
+   */
+  readonly path: string;
+  /** A marker file that identifies the directory as the demonstration's. */
+  readonly badge: string;
+  readonly record: string;
+  readonly journal: string;
+  /** The lab's scenario file and its directory. */
+  readonly scenario: string;
+  readonly lab: string;
+  readonly labControl: string;
+  readonly relayControl: string;
+  readonly root: (name: DemoNodeName) => string;
+};
+
+export function demoFolderAt(path: string): DemoFolder {
+  const here = relative(PROJECT_FOLDER, path) || '.';
+  return {
+    path: here,
+    badge: join(here, 'README'),
+    record: join(here, 'processes.json'),
+    journal: join(here, 'journal.jsonl'),
+    scenario: join(here, 'lab.json'),
+    lab: join(here, 'lab'),
+    labControl: join(here, 'lab/control.sock'),
+    relayControl: join(here, 'relay.sock'),
+    root: (name) => here + sep + name,
+  };
+}

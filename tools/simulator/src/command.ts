@@ -1,0 +1,58 @@
+/** Shared code of this package's programs: option handling, output and worker threads. */
+import { Worker } from 'node:worker_threads';
+import type { Result } from '@holdfast/base';
+
+const EXIT_VIOLATION = 1;
+const EXIT_USAGE = 64;
+
+/** Runs a program with its options and resolves to the exit code. `run` resolves to true if all invariants held. */
+export async function runSimulatorCommand<Options extends { readonly isHelp: boolean }>(
+  read: Result<Options, string>,
+  usage: string,
+  run: (options: Options) => Promise<boolean>,
+): Promise<number> {
+  // The reader may have closed the pipe.
+  process.stdout.on('error', () => process.exit());
+  if (!read.ok) {
+    process.stderr.write(`${read.fault}\n\n${usage}\n`);
+    return EXIT_USAGE;
+  }
+  if (read.value.isHelp) {
+    printLine(usage);
+    return 0;
+  }
+  return (await run(read.value)) ? 0 : EXIT_VIOLATION;
+}
+
+export function printLine(line: string): void {
+  process.stdout.write(`${line}\n`);
+}
+
+export function formatSeconds(ms: number): string {
+  return `${(ms / 1000).toFixed(1)} s`;
+}
+
+/** Runs one thread per share of the work and resolves when all have exited. `onMessage` can stop all threads. */
+export async function runThreads(
+  script: URL,
+  shares: readonly unknown[],
+  onMessage: (message: unknown, stopAll: () => void) => void,
+): Promise<void> {
+  const threads: Worker[] = [];
+  const stopAll = (): void => {
+    for (const thread of threads) void thread.terminate();
+  };
+  const runShare = (workerData: unknown): Promise<void> =>
+    new Promise((resolve, reject) => {
+      const worker = new Worker(script, { workerData });
+      threads.push(worker);
+      worker.on('message', (message: unknown) => {
+        onMessage(message, stopAll);
+      });
+      worker.on('error', reject);
+      worker.on('exit', () => {
+        resolve();
+      });
+    });
+  await Promise.all(shares.map(runShare));
+}

@@ -1,0 +1,36 @@
+import { spawnSync } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
+import t from 'tap';
+import { readSimulatorOptions } from '#src/options.js';
+
+void t.test('the command line is parsed strictly', (t) => {
+  const rows = [
+    { words: ['--seed', '7', '--nodes', '3', '--ticks', '60', '--json'], why: undefined },
+    { words: ['--seeds', '500'], why: undefined },
+    { words: ['--sede', '7'], why: /did you mean --seed/ },
+    { words: ['--nodes', '6'], why: /expected an integer from 2 to 5/ },
+    { words: ['--seed', 'x'], why: /expected an integer/ },
+    { words: ['--seed'], why: /--seed: expected a value/ },
+    { words: ['--plant', 'roses'], why: /expected one of/ },
+    { words: ['--seeds', '0'], why: /--seeds 0: expected an integer from 1/ },
+  ];
+  for (const { words, why } of rows) {
+    const read = readSimulatorOptions(words);
+    if (why === undefined) t.ok(read.ok, words.join(' '));
+    else t.match(read.ok ? 'accepted' : read.fault, why);
+  }
+  const one = readSimulatorOptions(['--seed', '7', '--ticks', '60']);
+  t.match(one.ok ? one.value : {}, { from: 7, count: 1, ticks: 60 });
+  t.end();
+});
+
+void t.test('the replay command printed for a violation reproduces it', (t) => {
+  const main = fileURLToPath(new URL('../dist/ring/main.js', import.meta.url));
+  const run = (words: readonly string[]): string =>
+    spawnSync(process.execPath, [main, ...words], { encoding: 'utf8' }).stdout;
+  const out = run(['--seeds', '3', '--nodes', '3', '--plant', 'skips-gaps']);
+  const [, command = ''] = /^full log: npm run sim:ring -- (.+)$/m.exec(out) ?? [];
+  const [, verdict = 'none'] = /^(seed \d+, 3 nodes: VIOLATED\n.+)$/m.exec(out) ?? [];
+  t.ok(run(command.split(' ')).includes(verdict), `${command}: ${verdict}`);
+  t.end();
+});

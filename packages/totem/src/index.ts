@@ -1,8 +1,5 @@
 export { decodeRingFrame, encodeRingFrame } from './codec.ts';
-export { CPG_NAME_BYTES_MAX } from './group-codec.ts';
-export { type CpgView } from './groups.ts';
 export { ringDeadline, ringFrozenMs, stepRing } from './machine.ts';
-export { TotemMember, type TotemMemberDriver } from './member.ts';
 export type { RingMessage } from './message.ts';
 export { RING_PAYLOAD_BYTES_MAX } from './queue.ts';
 export type { RingProtocolStatus } from './version-negotiation.ts';

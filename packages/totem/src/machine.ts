@@ -25,13 +25,7 @@ import { decodeRingFrame } from './codec.ts';
 import { enterGather, onCommitInGather, onForeignRingMessage, onRingJoin } from './gather.ts';
 import { totemJoinWait, sendLeave } from './send-join.ts';
 import { type TotemCommitToken, type TotemMcast, type RingMessage, sameRing } from './message.ts';
-import {
-  onTotemHoldCancel,
-  onRingMcast,
-  onToken,
-  activeSendQueue,
-  wakeIdleRing,
-} from './operational.ts';
+import { onTotemHoldCancel, onRingMcast, onToken, wakeIdleRing } from './operational.ts';
 import { cancelRingTimers, emitTotemNote } from './outbox.ts';
 import { checkRingDatagram, isNewIncarnation } from './peer-incarnations.ts';
 import {
@@ -48,7 +42,6 @@ import {
   type RingInput,
   type RingState,
 } from './state.ts';
-import type { RingId } from './ring-interface.ts';
 import { storeMessage } from './store.ts';
 import { expireRingTimers, expireToken } from './timers.ts';
 
@@ -119,9 +112,6 @@ function take(state: RingState, input: RingInput): void {
     case 'multicast':
       multicast(state, input);
       return;
-    case 'synced':
-      onSynced(state, input.ringId);
-      return;
     case 'configure':
       configure(state, input.config);
       return;
@@ -139,7 +129,7 @@ function take(state: RingState, input: RingInput): void {
 
 function multicast(state: RingState, input: RingInput & { kind: 'multicast' }): void {
   const { payload, isSafe = false } = input;
-  const queue = input.isSync === true && state.isSyncing ? state.syncQueue : state.queue;
+  const { queue } = state;
   const wasEmpty = isSendQueueEmpty(queue);
   const why: SendRefusal | undefined = state.hasLeft
     ? 'left'
@@ -155,7 +145,7 @@ function multicast(state: RingState, input: RingInput & { kind: 'multicast' }): 
     return;
   }
   countWaiting(state);
-  if (wasEmpty && queue === activeSendQueue(state)) wakeIdleRing(state);
+  if (wasEmpty) wakeIdleRing(state);
 }
 
 function countWaiting({ counters, queue }: RingState): void {
@@ -163,12 +153,6 @@ function countWaiting({ counters, queue }: RingState): void {
   counters.payloadsSent += 1;
   if (payloads > counters.queuePayloadsMax) counters.queuePayloadsMax = payloads;
   if (queue.bytes > counters.queueBytesMax) counters.queueBytesMax = queue.bytes;
-}
-
-function onSynced(state: RingState, ringId: RingId): void {
-  if (state.phase.kind !== 'operational' || !sameRing(ringId, state.store.ringId)) return;
-  state.isSyncing = false;
-  if (!isSendQueueEmpty(activeSendQueue(state))) wakeIdleRing(state);
 }
 
 function configure(state: RingState, config: RingConfig): void {

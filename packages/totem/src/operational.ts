@@ -17,7 +17,7 @@ import {
   packNextMessage,
   unpackMessage,
 } from './packing.ts';
-import { isSendQueueEmpty, type SendQueue } from './queue.ts';
+import { isSendQueueEmpty } from './queue.ts';
 import type { RingPhase, RingState, TokenRotation, RingMessageStore } from './state.ts';
 import { storeMessage, freeMessages } from './store.ts';
 import { isNextToken, maxMessagesPerVisit, processToken } from './token-visit.ts';
@@ -100,8 +100,7 @@ export function onToken(state: RingState, phase: Operational, token: TotemToken)
   freeMessages(store, store.stable);
   const hasMoved =
     next.seq !== rotation.lastSeq || next.aru !== next.seq || next.requests.length > 0;
-  rotation.idleVisits =
-    hasMoved || !isSendQueueEmpty(activeSendQueue(state)) ? 0 : rotation.idleVisits + 1;
+  rotation.idleVisits = hasMoved || !isSendQueueEmpty(state.queue) ? 0 : rotation.idleVisits + 1;
   if (isLeftBehind(state, rotation, next)) return;
   // The token is not held if this member added messages, because the representative sees them and forwards it.
   rotation.mayBeHeld = next.seq === token.seq;
@@ -125,11 +124,6 @@ function isIdle({ config, store }: RingState, rotation: TokenRotation): boolean 
   return isSettled || (rotation.idleVisits > 0 && store.lastSafe <= rotation.settledSeq);
 }
 
-/** Returns the queue to send from. While the members synchronize, only synchronization messages are sent. */
-export function activeSendQueue({ syncQueue, queue, isSyncing }: RingState): SendQueue {
-  return isSyncing || !isSendQueueEmpty(syncQueue) ? syncQueue : queue;
-}
-
 export function acceptToken(state: RingState, rotation: TokenRotation, token: TotemToken): void {
   rotation.lastTokenSeq = token.tokenSeq;
   state.counters.rotations += 1;
@@ -142,9 +136,9 @@ function visitWithQueue(state: RingState, rotation: TokenRotation, token: TotemT
     store: state.store,
     rotation,
     token,
-    waiting: messagesWaiting(activeSendQueue(state), room),
+    waiting: messagesWaiting(state.queue, room),
     isEncapsulated: false,
-    next: () => packNextMessage(activeSendQueue(state), room, state.slab),
+    next: () => packNextMessage(state.queue, room, state.slab),
   });
 }
 
@@ -237,7 +231,7 @@ export function onTotemHoldCancel(state: RingState, message: TotemHoldCancel): v
 /** Lets the representative process its held token again, so that queued payloads are sent immediately. */
 function sendHolding(state: RingState, rotation: TokenRotation): void {
   const held = rotation.sent;
-  if (held === undefined || isSendQueueEmpty(activeSendQueue(state))) return;
+  if (held === undefined || isSendQueueEmpty(state.queue)) return;
   const sentBefore = rotation.sentLastVisit;
   rotation.sentLastVisit = 0;
   const next = visitWithQueue(state, rotation, held);
@@ -257,11 +251,7 @@ function keepHolding(state: RingState, rotation: TokenRotation): boolean {
   const { timers, store, now } = state;
   const unconfirmed = rotation.lastSeq - rotation.lastAru;
   const isSafeWaiting = store.lastSafe > rotation.settledSeq;
-  if (
-    unconfirmed >= KEEPING_MESSAGES_MAX ||
-    isSafeWaiting ||
-    !isSendQueueEmpty(activeSendQueue(state))
-  )
+  if (unconfirmed >= KEEPING_MESSAGES_MAX || isSafeWaiting || !isSendQueueEmpty(state.queue))
     return false;
   timers.hold = earliestInstant(timers.hold, instantAfter(now, KEEPING_MS));
   return true;

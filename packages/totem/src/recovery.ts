@@ -187,8 +187,6 @@ function install(state: RingState, recovery: RingRecovery): void {
   deliverBeyondGaps(state, together);
   state.assembly.clear();
   restartFirstTotemPayload(state.queue);
-  restartFirstTotemPayload(state.syncQueue);
-  state.isSyncing = state.config.hasBarrier === true;
   becomeMembers(state, members);
   state.previousRing = old.ringId;
   state.store = store;

@@ -39,10 +39,10 @@ export function ringStatus(state: RingState): RingStatus {
   };
 }
 
-function depthsOf({ queue, syncQueue, store }: RingState): RingQueueDepths {
+function depthsOf({ queue, store }: RingState): RingQueueDepths {
   return {
-    queuePayloads: queue.waiting.length - queue.head + syncQueue.waiting.length - syncQueue.head,
-    queueBytes: queue.bytes + syncQueue.bytes,
+    queuePayloads: queue.waiting.length - queue.head,
+    queueBytes: queue.bytes,
     room: sendQueueRoom(queue),
     kept: store.messages.size,
     undelivered: store.high - store.delivered,

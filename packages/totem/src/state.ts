@@ -37,11 +37,6 @@ export type RingConfig = TotemTimeouts & {
   readonly digest?: number;
   /** Protocol versions to use. Defaults to those of this release. */
   readonly protocol?: RingProtocolRange;
-  /**
-   * If set, only `isSync` payloads are sent on a new ring until a `synced` input reports that all members are
-   * synchronized (T1.80).
-   */
-  readonly hasBarrier?: boolean;
 };
 
 export type RingInput =
@@ -57,11 +52,7 @@ export type RingInput =
        * Whether to deliver the payload only after every member has received it, or else in a transitional membership.
        */
       readonly isSafe?: boolean;
-      /** Whether the payload is sent ahead of all others while the ring synchronizes. See `hasBarrier`. */
-      readonly isSync?: boolean;
     }
-  /** All members of this ring are synchronized, so queued payloads may be sent. Ignored for any other ring. */
-  | { readonly kind: 'synced'; readonly ringId: RingId }
   /**
    * Changes the nodes, timeouts or limits without interrupting the ring. The node ID and cluster name cannot change.
    */
@@ -237,9 +228,6 @@ export type RingState = {
   /** Peers whose configuration differs and that have already been reported. */
   readonly differing: Set<NodeId>;
   readonly queue: SendQueue;
-  /** The queue that is sent first after a ring change, and whether synchronization is in progress (T1.80). */
-  readonly syncQueue: SendQueue;
-  isSyncing: boolean;
   readonly timers: RingTimers;
   readonly counters: RingCounters;
   /** Loopback messages, which are processed after the current input (T1.4). */
@@ -322,8 +310,6 @@ export function ring(
     peerIncarnations: new Map(),
     differing: new Set(),
     queue: newSendQueue(),
-    syncQueue: newSendQueue(),
-    isSyncing: config.hasBarrier === true,
     timers: {
       token: undefined,
       retransmit: undefined,

@@ -224,32 +224,6 @@ void t.test('nodes with different configurations report each other once', (t) =>
   t.end();
 });
 
-void t.test('while a ring synchronizes, only synchronization messages are sent', (t) => {
-  const w = world(1, 2);
-  const { config } = w;
-  w.config = (id) => ({ ...config(id), hasBarrier: true });
-  boot(w, one);
-  boot(w, two);
-  run(w, 1000);
-  const life = lifeOf(w, one);
-  const encode = (text: string): Uint8Array => new TextEncoder().encode(text);
-  say(w, one, 'held back');
-  feed(w, life, { kind: 'multicast', payload: encode('in step'), isSync: true });
-  run(w, w.time + 100);
-  t.same(words(lifeOf(w, two)).slice(-1), ['in step']);
-  feed(w, life, { kind: 'synced', ringId: { representative: two, seq: 1 } });
-  run(w, w.time + 100);
-  t.same(
-    words(lifeOf(w, two)).slice(-1),
-    ['in step'],
-    'synchronization of another ring does not release the messages',
-  );
-  feed(w, life, { kind: 'synced', ringId: life.state.store.ringId });
-  run(w, w.time + 100);
-  t.same(words(lifeOf(w, two)).slice(-2), ['in step', 'held back']);
-  t.end();
-});
-
 void t.test('the token timeout grows with the number of nodes', (t) => {
   const rows = [
     { nodeCount: 2, tokenMs: 3000, retransmit: 714, hold: 561, consensus: 3600 },

@@ -37,6 +37,6 @@ export function simulatedIncarnationName({ id, number }: SimulatedIncarnation): 
 
 /** Returns the number of queued payloads, including partially sent ones. */
 export function countSimulatedWaitingPayloads({ state }: SimulatedIncarnation): number {
-  const { queue, syncQueue } = state;
-  return queue.waiting.length - queue.head + syncQueue.waiting.length - syncQueue.head;
+  const { queue } = state;
+  return queue.waiting.length - queue.head;
 }

@@ -1,7 +1,7 @@
 /** Finds everything on this host that keeps the resource's filesystem mounted. */
 import type { HostSystem } from '@holdfast/agent';
 import { type Disk, findDisk, isDeviceClaimed, isMountOf, NO_DISK } from './devices.ts';
-import { readBootMounts } from './fstab.ts';
+import { findBootMount } from './boot-mounts.ts';
 import {
   isSourceCurrent,
   type MountRecord,
@@ -50,7 +50,8 @@ export async function findHolders(
     names: [...found.names, ...(record === undefined ? [] : [record.source])],
   };
   const ofDisk = table.filter((mount) => isMountOf(disk, mount));
-  if (disk.names.length === 0 || (await hasOtherOwner(context, settings, ofDisk)))
+  const wasMounted = own.length > 0 || record !== undefined;
+  if (disk.names.length === 0 || (await hasOtherOwner(context, settings, ofDisk, wasMounted)))
     return { namespaces: [{ pid: undefined, table, held: own }], claimed: undefined };
   const isHeld = (mount: Mount): boolean =>
     isMountOf(disk, mount) &&
@@ -81,21 +82,29 @@ export function describeHolders({ namespaces, claimed }: Holders): string | unde
   return `${claimed.source} is still in use, after a lazy unmount or in a mount namespace without processes`;
 }
 
-/** Whether the host itself, or another resource, has mounted the same disk. */
+/**
+ * Returns true if the host itself, or another resource, has mounted the same disk.
+ *
+ * If the host's configuration is unreadable, the other mount may be the host's and must not be removed. If the
+ * resource was mounted here, it may also be a copy of that mount, and reporting a stop would let another node mount
+ * the disk as well. In that case the function rejects.
+ */
 async function hasOtherOwner(
   context: FilesystemContext,
   settings: FilesystemSettings,
   ofDisk: readonly Mount[],
+  wasMounted: boolean,
 ): Promise<boolean> {
   const elsewhere = ofDisk.filter(({ directory }) => directory !== settings.directory);
   if (elsewhere.length === 0) return false;
   const records = (await readOtherMountRecords(context)).filter((record) => record.hasDisk);
-  const owned = [
-    ...HOST_DIRECTORIES,
-    ...(await readBootMounts(context)),
-    ...records.map(({ directory }) => directory),
-  ];
-  return elsewhere.some(({ directory }) => owned.includes(directory));
+  const owned = [...HOST_DIRECTORIES, ...records.map(({ directory }) => directory)];
+  const directories = elsewhere.map(({ directory }) => directory);
+  if (directories.some((directory) => owned.includes(directory))) return true;
+  const found = await findBootMount(context, directories);
+  if (found?.kind === 'unknown' && wasMounted)
+    throw new Error(`${settings.device} is also mounted on ${found.directory}; ${found.reason}`);
+  return found !== undefined;
 }
 
 /**

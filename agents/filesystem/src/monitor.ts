@@ -10,7 +10,7 @@ import {
   type Warning,
   withWarnings,
 } from '@holdfast/agent';
-import { findBootMountConflict, readBootMounts } from './fstab.ts';
+import { findBootMount, findBootMountConflict } from './boot-mounts.ts';
 import { describeHolders, findHolders } from './holders.ts';
 import { describeMount, removeMountRecord, writeMountRecord } from './mount-record.ts';
 import { type Mount, readHostMounts, visibleMount } from './mounts.ts';
@@ -122,7 +122,13 @@ async function findBootWarnings(
   context: FilesystemContext,
   { directory, isShared }: FilesystemSettings,
 ): Promise<readonly Warning[]> {
-  const isMountedAtBoot = (await readBootMounts(context)).includes(directory);
-  const message = `/etc/fstab mounts ${directory} at boot, even while another node has it; remove the entry or add noauto`;
-  return isMountedAtBoot && !isShared ? [{ code: 'mounted-at-boot', message }] : [];
+  const found = isShared ? undefined : await findBootMount(context, [directory]);
+  if (found === undefined) return [];
+  if (found.kind === 'unknown') return [{ code: 'boot-mounts-unknown', message: found.reason }];
+  const [source, fix] =
+    found.kind === 'fstab'
+      ? ['/etc/fstab', 'remove the entry or add noauto']
+      : [`the systemd unit ${found.unit}`, 'disable the unit'];
+  const message = `${source} mounts ${directory} at boot, even while another node has it; ${fix}`;
+  return [{ code: 'mounted-at-boot', message }];
 }

@@ -1,7 +1,7 @@
 /** Checks and mounts the filesystem, and applies changed options. */
 import { describeFailedCommand, failed, OCF, type Outcome, success } from '@holdfast/agent';
 import { type Disk, findDisk, isMountOf, NO_DISK, probeDevice } from './devices.ts';
-import { findBootMountConflict } from './fstab.ts';
+import { findBootMountConflict } from './boot-mounts.ts';
 import { monitorFilesystem } from './monitor.ts';
 import { describeMount, writeMountRecord } from './mount-record.ts';
 import { readHostMounts, visibleMount } from './mounts.ts';

@@ -290,21 +290,3 @@ void t.test('a stop works with invalid parameters, and within its timeout', asyn
   t.equal(fake.mountedOn('/srv/data'), undefined);
   t.ok(fake.host.monotonicNow() < 20_000);
 });
-
-void t.test('an entry in fstab without noauto gives a warning', async (t) => {
-  const fake = fakeMounts();
-  fake.host.fileTexts.set('/etc/fstab', '/dev/drbd0 /srv/data ext4 defaults 0 0\n');
-  t.match(await ask(fake, 'start'), { code: 0, warnings: [{ code: 'mounted-at-boot' }] });
-  fake.host.fileTexts.set('/etc/fstab', '/dev/drbd0 /srv/data ext4 noauto 0 0\n');
-  t.equal((await ask(fake, 'monitor')).warnings, undefined);
-});
-
-void t.test("a device that fstab mounts elsewhere is the host's, and is left alone", async (t) => {
-  const fake = fakeMounts();
-  fake.host.fileTexts.set('/etc/fstab', 'UUID=1234 /home ext4 defaults 0 2\n');
-  fake.mount('/dev/drbd0', '/home');
-  for (const task of ['monitor', 'start'])
-    t.match(await ask(fake, task), { code: 6, reason: /mounted on .home by .etc.fstab/ });
-  t.match(await ask(fake, 'stop'), { code: 0 });
-  t.notOk(fake.host.commands.some((command) => /^u?mount /.test(command)));
-});

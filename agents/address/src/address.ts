@@ -22,6 +22,7 @@ import {
 import { announceAddress, checkForConflict, type ConflictCheck } from './neighbours.ts';
 import { type AddressPlace, copiesOfResource, findNodeClaim } from './ownership.ts';
 import { type AddressRecord, readRecord, storeRecord } from './record.ts';
+import { findSubnetError } from './subnet.ts';
 
 export type AddressSettings = AddressPlace & {
   /** Duration of the check for a duplicate address; 0 disables the check. */
@@ -74,15 +75,24 @@ export async function validateAddress(
   context: Context,
   settings: AddressSettings,
 ): Promise<Outcome> {
-  const claim = await findNodeClaim(context, await readHostNetwork(context), settings);
-  return claim === undefined ? success : failed(claim, OCF.notConfigured);
+  const error = await findSettingsError(context, await readHostNetwork(context), settings);
+  return error === undefined ? success : failed(error, OCF.notConfigured);
+}
+
+/** Monitor and stop skip these checks, so that they still find and remove an address that was added earlier. */
+async function findSettingsError(
+  context: Context,
+  network: HostNetwork,
+  settings: AddressSettings,
+): Promise<string | undefined> {
+  return findSubnetError(network, settings) ?? (await findNodeClaim(context, network, settings));
 }
 
 export async function startAddress(context: Context, settings: AddressSettings): Promise<Outcome> {
   const { ip } = settings;
   const network = await readHostNetwork(context);
-  const claim = await findNodeClaim(context, network, settings);
-  if (claim !== undefined) return failed(claim, OCF.notConfigured);
+  const error = await findSettingsError(context, network, settings);
+  if (error !== undefined) return failed(error, OCF.notConfigured);
   const copies = copiesOfResource(network, settings, undefined);
   const stray = network.addresses.find(
     (each) => each.ip === ip && each.nic !== 'lo' && !copies.includes(each),

@@ -25,7 +25,7 @@ const PARAMETERS = {
     unique: true,
     shortdesc: 'IPv4 or IPv6 address',
     longdesc:
-      "Must not be a node's own address. A ring address, or one assigned by DHCP or SLAAC, is rejected and never removed.",
+      "Must not be a node's own address. A ring address, or one assigned by DHCP or SLAAC, is rejected and never removed. The network and broadcast addresses of an IPv4 subnet are rejected unless cidr_netmask is 31 or 32.",
   },
   nic: {
     type: 'string',

@@ -222,3 +222,42 @@ void t.test('the announcement does not depend on /sys', async (t) => {
     / 2 52:54:00:00:00:01 /,
   );
 });
+
+void t.test('the network and broadcast addresses of a subnet are rejected', async (t) => {
+  const rows = [
+    [{ ip: '10.0.0.0' }, 'network address of 10.0.0.0/24'],
+    [{ ip: '10.0.0.255' }, 'broadcast address of 10.0.0.0/24'],
+    [{ ip: '10.0.0.255', cidr_netmask: '16' }, 'broadcast address of 10.0.0.0/24'],
+    [{ ip: '192.168.7.64', cidr_netmask: '26' }, 'network address of 192.168.7.64/26'],
+    [{ ip: '192.168.7.7', cidr_netmask: '30' }, 'broadcast address of 192.168.7.4/30'],
+  ] as const;
+  for (const [given, reason] of rows) {
+    const net = network();
+    const parameters = { nic: 'eth0', ...given };
+    for (const task of ['validate-all', 'start'])
+      t.match(await ask(net, task, parameters), { code: 6, reason });
+    t.equal(net.addresses.size, 0);
+    t.match(await ask(net, 'monitor', parameters), { code: 7 });
+    t.match(await ask(net, 'stop', parameters), { code: 0 });
+    net.addresses.set(given.ip, '32');
+    t.match(await ask(net, 'stop', parameters), { code: 0 });
+    t.equal(net.addresses.size, 0, 'stop removes an address that was added earlier');
+  }
+});
+
+void t.test('host addresses that end in 0 or 255 are accepted', async (t) => {
+  const rows = [
+    { ip: '192.168.7.0', cidr_netmask: '31' },
+    { ip: '192.168.7.255', cidr_netmask: '31' },
+    { ip: '10.0.0.255', cidr_netmask: '32' },
+    { ip: '192.168.6.255', cidr_netmask: '23' },
+    { ip: '192.168.7.0', cidr_netmask: '23' },
+    { ip: '192.168.7.0' },
+    { ip: 'fd00:0:0:1::', cidr_netmask: '16' },
+  ];
+  for (const given of rows)
+    t.match(await ask(network(), 'start', { nic: 'eth0', ...given }), { code: 0 }, given.ip);
+  const net = network();
+  net.addresses.set('10.0.0.254', '31');
+  t.match(await ask(net, 'validate-all', { ip: '10.0.0.255' }), { code: 0 }, 'a /31 of the node');
+});

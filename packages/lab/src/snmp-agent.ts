@@ -6,13 +6,7 @@
 import { createSocket, type RemoteInfo, type Socket } from 'node:dgram';
 import { once } from 'node:events';
 import { performance } from 'node:perf_hooks';
-import snmp, {
-  type Agent,
-  type Peer,
-  type SnmpMessage,
-  type SnmpPdu,
-  type UserSpec,
-} from 'net-snmp';
+import snmp, { type Agent, type Peer, type SnmpMessage, type SnmpPdu, type User } from 'net-snmp';
 import type { OutletBank } from './bank.ts';
 import type { PduEventSource } from './event-log.ts';
 import type { SimulatedPduFamily } from './families.ts';
@@ -137,7 +131,7 @@ function accessOf(config: SnmpConfig, request: SnmpMessage): SnmpAccess {
   return request.community === config.writeCommunity ? 'write' : 'read';
 }
 
-function userSpec({ name, auth, priv }: SnmpUser): UserSpec {
+function userSpec({ name, auth, priv }: SnmpUser): User {
   const { noAuthNoPriv, authNoPriv, authPriv } = snmp.SecurityLevel;
   if (auth === undefined) return { name, level: noAuthNoPriv };
   const authentic = {

@@ -117,7 +117,7 @@ function logIn(client: Client, login: Login): Promise<Result<void, string>> {
 function nextLoginOf({
   target,
   credentials,
-}: Login): Parameters<Client['connect']>[0]['authHandler'] {
+}: Login): NonNullable<Parameters<Client['connect']>[0]['authHandler']> {
   let methods: readonly string[] | null = null;
   const logins = sshLogins(target, credentials, (method) => methods?.includes(method) ?? true);
   return (methodsLeft, _isPartial, next) => {

@@ -1,6 +1,6 @@
 /** An SSH server on loopback that runs commands in a plain local shell. */
 import { spawn } from 'node:child_process';
-import ssh2, { type Authentication, type ServerConnection } from 'ssh2';
+import ssh2, { type AuthContext, type Connection } from 'ssh2';
 
 export type SshHost = {
   readonly port: number;
@@ -32,7 +32,7 @@ export function newSshKey(passphrase?: string): {
 
 export async function startSshHost(options: SshHostOptions): Promise<SshHost> {
   const commands: string[] = [];
-  const connections = new Set<ServerConnection>();
+  const connections = new Set<Connection>();
   const server = new ssh2.Server({ hostKeys: [options.hostKey] }, (connection) => {
     connections.add(connection);
     connection.on('error', () => undefined);
@@ -75,14 +75,12 @@ export async function startSshHost(options: SshHostOptions): Promise<SshHost> {
   };
 }
 
-function isLetIn(
-  asked: Authentication,
-  { authorizedKeys = [], password }: SshHostOptions,
-): boolean {
+function isLetIn(asked: AuthContext, { authorizedKeys = [], password }: SshHostOptions): boolean {
   if (asked.method === 'password') return asked.password === password;
   if (asked.method !== 'publickey') return false;
   const known = authorizedKeys
-    .map((text) => ssh2.utils.parseKey(text))
+    .flatMap((text) => ssh2.utils.parseKey(text))
+    .flatMap((key) => (key instanceof Error ? [] : key))
     .find((key) => key.getPublicSSH().equals(asked.key.data));
   if (known === undefined) return false;
   const { blob, signature, hashAlgo } = asked;

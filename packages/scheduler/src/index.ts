@@ -1,9 +1,11 @@
 export { type PlacementBan, placementBans } from './constraints/bans.ts';
-export { scheduleAnswer } from './explain/answer.ts';
+export { scheduleAnswer, scheduleAnswerLines } from './explain/answer.ts';
 export { type CauseRemoval, optionWithout } from './explain/cause-removal.ts';
 export { cibWithout } from './explain/cib-without.ts';
 export { afterFixText, explainedFailureText } from './explain/failures.ts';
-export { explainText } from './explain/text.ts';
+export type { ExplanationLine, LineContent, NodeRejection } from './explain/line.ts';
+export type { CauseStatement } from './explain/statement.ts';
+export { explainLines, explainText } from './explain/text.ts';
 export { finishedManualMoves, hasMovesUntilDone } from './finished-moves.ts';
 export { schedule, type Schedule } from './schedule.ts';
 export { scheduleTimeOf, simulate } from './simulate.ts';

@@ -1,7 +1,8 @@
 import { nodeName } from '@holdfast/base';
 import { readCib } from '@holdfast/cib';
+import type { CauseStatement } from '@holdfast/scheduler';
 import t from 'tap';
-import { mayBeActive, objectionTo } from '#src/checks/explanation-claims.js';
+import { mayBeActive, objectionTo, objectionToScores } from '#src/checks/explanation-claims.js';
 import { WorldRecord } from '#src/checks/world-record.js';
 import { drawPlan } from '#src/plan.js';
 
@@ -66,63 +67,68 @@ function makeWorld() {
 
 type World = ReturnType<typeof makeWorld>;
 
-const ROWS: readonly [clause: string, makeTrue: (world: World) => void][] = [
+const ROWS: readonly [cause: CauseStatement, makeTrue: (world: World) => void][] = [
   [
-    'hatwo is lost and not confirmed off',
+    { kind: 'node-state', node: 'hatwo', state: 'lost' },
     ({ ring }) => {
       ring(haone, hathree);
     },
   ],
   [
-    'peer is no longer part of the cluster',
+    { kind: 'fence-reason', code: 'membership', reason: 'peer is no longer part of the cluster' },
     ({ ring }) => {
       ring(haone, hathree);
     },
   ],
   [
-    'hatwo is offline',
+    { kind: 'node-state', node: 'hatwo', state: 'offline' },
     ({ record }) => {
       record.onDown(hatwo);
     },
   ],
   [
-    'hatwo is on standby',
+    { kind: 'node-state', node: 'hatwo', state: 'standby' },
     ({ standby }) => {
       standby('on');
     },
   ],
   [
-    'hatwo is shutting down',
+    { kind: 'node-state', node: 'hatwo', state: 'shutting-down' },
     ({ record }) => {
       record.onRequest(hatwo, 'a', { kind: 'stop' });
     },
   ],
   [
-    'web_stop_0 failed on hatwo',
+    { kind: 'failed-operations', operations: [{ key: 'web_stop_0', node: 'hatwo' }] },
     ({ run }) => {
       run('web', 'stop', 1);
     },
   ],
   [
-    'fail-count INFINITY of web there',
+    { kind: 'fail-count', resource: 'web', count: 1_000_000 },
     ({ run }) => {
       run('web', 'start', 1);
     },
   ],
   [
-    'fail-count 1 of web there',
+    { kind: 'fail-count', resource: 'web', count: 1 },
     ({ run }) => {
       run('web', 'monitor', 7);
     },
   ],
   [
-    'this partition has no quorum, no-quorum-policy=stop',
+    { kind: 'no-quorum', policy: 'stop' },
     ({ ring }) => {
       ring(haone);
     },
   ],
   [
-    'colocation c-1 with db, which is on hatwo',
+    {
+      kind: 'colocation',
+      constraint: 'c-1',
+      primary: 'db',
+      placement: { kind: 'assigned', nodes: ['hatwo'], isReached: true },
+    },
     ({ run }) => {
       run('db', 'start', 0);
     },
@@ -130,11 +136,15 @@ const ROWS: readonly [clause: string, makeTrue: (world: World) => void][] = [
 ];
 
 void t.test('a stated reason is accepted only after it has become true', (t) => {
-  for (const [clause, makeTrue] of ROWS) {
+  for (const [cause, makeTrue] of ROWS) {
     const world = makeWorld();
-    t.match(objectionTo(clause, world.context()), /record contradicts it/, `before: ${clause}`);
+    t.match(
+      objectionTo(cause, world.context()),
+      /record contradicts it/,
+      `before: ${JSON.stringify(cause)}`,
+    );
     makeTrue(world);
-    t.equal(objectionTo(clause, world.context()), undefined, `after: ${clause}`);
+    t.equal(objectionTo(cause, world.context()), undefined, `after: ${JSON.stringify(cause)}`);
   }
   t.end();
 });
@@ -148,21 +158,29 @@ void t.test('a reason that no longer holds or is only nearly correct is rejected
   run('db', 'start', 0);
   run('web', 'monitor', 7);
   ring(haone, hathree);
-  for (const clause of [
-    'hatwo is on standby',
-    'hatwo is offline',
-    'fail-count 2 of web there',
-    'fail-count INFINITY of web there',
-    'this partition has no quorum, no-quorum-policy=stop',
-    'constraint c-1',
-    'resource-stickiness=100 for rsc_defaults',
-    'its score there is lower (50 vs. 50)',
-  ])
-    t.match(objectionTo(clause, context()), /record contradicts it/, clause);
+  for (const cause of [
+    { kind: 'node-state', node: 'hatwo', state: 'standby' },
+    { kind: 'node-state', node: 'hatwo', state: 'offline' },
+    { kind: 'fail-count', resource: 'web', count: 2 },
+    { kind: 'fail-count', resource: 'web', count: 1_000_000 },
+    { kind: 'no-quorum', policy: 'stop' },
+    { kind: 'constraint', id: 'c-1' },
+    { kind: 'option', name: 'resource-stickiness', value: '100', owner: 'rsc_defaults' },
+    {
+      kind: 'node-state',
+      node: 'hatwo',
+      state: 'lost',
+      because: { kind: 'fail-count', resource: 'web', count: 2 },
+    },
+    { kind: 'via-colocation', id: 'l-1', cause: { kind: 'fail-count', resource: 'web', count: 1 } },
+  ] as const)
+    t.match(objectionTo(cause, context()), /record contradicts it/, JSON.stringify(cause));
+  const equal = { kind: 'lower-score', score: 50, best: 50, causes: [] } as const;
+  t.match(objectionToScores(equal, context()), /record contradicts it/);
   t.match(
-    objectionTo('the moon is full', context()),
+    objectionTo({ kind: 'rule', rule: 'no-eligible-node' }, context()),
     /cannot check/,
-    'an unknown clause cannot be checked',
+    'an unknown cause cannot be checked',
   );
   t.end();
 });

@@ -1,5 +1,6 @@
 /** Requests explanations in many clusters, and counts the false statements by kind. */
 import { prng } from '@holdfast/base';
+import type { ExplanationLine } from '@holdfast/scheduler';
 import { draw, changed } from '../compare/change.ts';
 import { treesIn } from '../fuzz-run.ts';
 import { COLLECTIONS } from '../places.ts';
@@ -57,14 +58,22 @@ export function checkCluster(root: Tree, seed: number): readonly JudgedAnswer[] 
   const unusable = nodes.filter((name) => !isUsable(name));
   const subjects = [...drawn(resources, ASKED_MAX), ...drawn(unusable, 1)];
   return subjects.map((subject, index) => {
-    const texts = answersAbout(root, subject);
-    const lines = texts.flatMap((text) => judgeAnswer(experiment, text));
+    const [short, all] = answersAbout(root, subject);
+    const texts = [textOf(short), textOf(all)] as const;
+    const lines = [short, all].flatMap((answer) => judgeAnswer(experiment, answer));
     const isOfNode = index >= Math.min(resources.length, ASKED_MAX);
     return { seed, subject, isOfNode, texts, lines };
   });
 }
 
-export function judgeAnswer(experiment: Experiment, text: string): readonly JudgedLine[] {
-  const claims = readClaims(text);
+function textOf(lines: readonly ExplanationLine[]): string {
+  return lines.map(({ text }) => `${text}\n`).join('');
+}
+
+export function judgeAnswer(
+  experiment: Experiment,
+  lines: readonly ExplanationLine[],
+): readonly JudgedLine[] {
+  const claims = readClaims(lines);
   return claims.map((claim) => ({ line: claim.line, verdict: judge(experiment, claim, claims) }));
 }

@@ -1,25 +1,26 @@
 /** Checks statements about placement and actions by comparing them with the decision. */
-import type { Claim } from './claims.ts';
+import type { Claim, Line } from './claims.ts';
 import type { DecidedPart, Decision } from './decision.ts';
-import { elementWithId, type NamedElement } from './elements.ts';
+import { elementWithId } from './elements.ts';
 import type { Experiment } from './experiment.ts';
 import { type Phrase, readPhrase } from './phrases.ts';
 import { factVerdict, type Verdict } from './verdict.ts';
 
+type Action = Line<'action'>['action'];
 type Fact = Exclude<Claim, { kind: 'unknown' | 'causes' | 'term' | 'weaker' | 'way-out' }>;
 
 export function judgeFact(experiment: Experiment, claim: Fact): Verdict {
   const { before } = experiment;
   switch (claim.kind) {
-    case 'state':
-      return judgeState(before.partsOf(claim.subject), claim.words);
+    case 'resource-state':
+      return judgeState(before.partsOf(claim.resource), claim);
     case 'node-state':
-      return judgeNodeState(before, claim.subject, claim.words);
+      return judgeNodeState(before, claim);
     case 'part': {
-      const [, node, role] = /^on ([^\s,]+)(, promoted)?$/.exec(claim.words) ?? [];
-      const part = before.partsOf(claim.part).find(({ id }) => id === claim.part);
+      const { node, isPromoted } = claim;
+      const part = before.partsOf(claim.id).find(({ id }) => id === claim.id);
       const isPlaced = node === undefined ? part?.next.length === 0 : part?.next.includes(node);
-      return factVerdict(isPlaced === true && part?.isPromoted === (role !== undefined));
+      return factVerdict(isPlaced === true && part?.isPromoted === isPromoted);
     }
     case 'below-zero':
       return factVerdict(before.scoreOn(claim.resource, claim.node) === claim.score);
@@ -31,57 +32,47 @@ export function judgeFact(experiment: Experiment, claim: Fact): Verdict {
     case 'fence':
       return factVerdict(before.fenceOf(claim.node) === claim.op);
     case 'action':
-      return judgeAction(experiment, claim);
+      return judgeAction(experiment, claim.action);
     case 'after': {
       const dot = before.dot();
-      const edges = claim.others.map((each) => `"${each}" -> "${claim.action}" [ style = bold]`);
+      const { action, waitsFor } = claim.action;
+      const edges = waitsFor.map((each) => `"${each}" -> "${action}" [ style = bold]`);
       return factVerdict(edges.every((edge) => dot.includes(edge)));
     }
-    case 'held-up':
-      if (claim.others.some((each) => NAMES_ELEMENT.test(each))) return 'not understood';
-      return factVerdict(claim.others.every((each) => stylesOf(before, each).join() !== 'bold'));
+    case 'blocked-by': {
+      const { blockingActions, blockingFailure } = claim.action;
+      if (blockingFailure !== undefined) return 'not understood';
+      return factVerdict(blockingActions.every((each) => stylesOf(before, each).join() !== 'bold'));
+    }
   }
 }
 
-const NAMES_ELEMENT = /\b(?:constraint|order|colocation) |=|_\d+ failed|failure of \S+_\d+/;
-
-function namesIn(list: string | undefined): string {
-  return (list ?? '')
-    .split(/, | and /)
-    .sort()
-    .join();
+function sorted(names: readonly string[]): string {
+  return [...names].sort().join();
 }
 
 function nodesOf(parts: readonly DecidedPart[], when: 'now' | 'next'): string {
   return [...new Set(parts.flatMap((part) => part[when]))].sort().join();
 }
 
-function judgeState(parts: readonly DecidedPart[], words: string): Verdict {
-  const [whole, now, stops, next = now, promoted] =
-    /^(?:is stopped|(?:runs|may still be running) on (.+?))(?:; (it will stop)|; it will (?:start|run) on (.+?))?(?:, promoted on (.+))?$/.exec(
-      words,
-    ) ?? [];
-  if (whole === undefined) return 'not understood';
-  const said = [now, stops === undefined ? next : '', promoted].map(namesIn);
+function judgeState(
+  parts: readonly DecidedPart[],
+  { now, next, promoted }: Line<'resource-state'>,
+): Verdict {
   const roles = nodesOf(
     parts.filter(({ isPromoted }) => isPromoted),
     'next',
   );
-  return factVerdict(
-    said.join(';') === [nodesOf(parts, 'now'), nodesOf(parts, 'next'), roles].join(';'),
-  );
+  const actual = [nodesOf(parts, 'now'), nodesOf(parts, 'next'), roles];
+  return factVerdict([now, next, promoted].map(sorted).join(';') === actual.join(';'));
 }
 
-function judgeNodeState(decision: Decision, node: string, words: string): Verdict {
-  const [, now = '', next = now] = /^runs (.+?)(?:; it will run (.+))?$/.exec(words) ?? [];
+function judgeNodeState(decision: Decision, claim: Line<'node-state'>): Verdict {
   const parts = decision.resources.flatMap(decision.partsOf);
-  const isListed = (list: string, when: 'now' | 'next'): boolean => {
-    const there = parts.filter((part) => part[when].includes(node)).map(({ id }) => id);
-    const [, shown = '', more = '0'] = /^(.+?)(?: and (\d+) more)?$/.exec(list) ?? [];
-    const names = shown === 'nothing' ? [] : shown.split(', ');
-    return names.every((id) => there.includes(id)) && names.length + Number(more) === there.length;
-  };
-  return factVerdict(isListed(now, 'now') && isListed(next, 'next'));
+  const isListed = (when: 'now' | 'next'): boolean =>
+    sorted(claim[when]) ===
+    sorted(parts.filter((part) => part[when].includes(claim.node)).map(({ id }) => id));
+  return factVerdict(isListed('now') && isListed('next'));
 }
 
 /**
@@ -98,36 +89,29 @@ function stylesOf({ dot }: Decision, action: string): readonly string[] {
 
 function judgeAction(
   experiment: Experiment,
-  { action, isDone, why }: Extract<Fact, { kind: 'action' }>,
+  { action, isDone, need, hasOtherNeeds }: Action,
 ): Verdict {
   const { before } = experiment;
   if (!stylesOf(before, action).includes(isDone ? 'bold' : 'dashed')) return 'untrue';
-  const [reason = '', also] = why.split(/; (also) required for another reason$/);
-  const elements = needElements(reason);
+  const required = need.kind === 'required-by' ? need.orders.map(elementWithId) : [];
+  const elements = need.kind === 'cause' ? readPhrase(need.cause, '')?.elements : required;
   if (elements === undefined) return 'not understood';
-  if (elements.length === 0) return factVerdict(isStopAsSaid(before, action, reason));
+  if (elements.length === 0) return factVerdict(isStopAsStated(before, action, need));
   const after = experiment.without(elements);
   if (after === undefined) return 'not in the input';
   const isStillNeeded = stylesOf(after, action).length > 0;
-  if (also === undefined) return isStillNeeded ? 'not enough' : 'true';
+  if (hasOtherNeeds !== true) return isStillNeeded ? 'not enough' : 'true';
   return isStillNeeded ? 'true, and open-ended' : 'untrue';
 }
 
-function needElements(reason: string): readonly NamedElement[] | undefined {
-  const [needer = '', ...orders] = reason.split(', via order ');
-  if (needer.startsWith('required by ')) return orders.map(elementWithId);
-  return NAMES_ELEMENT.test(reason) ? readPhrase(reason, '')?.elements : [];
-}
-
 /** Checks the stated reason for the stop of an uncloned resource against where it runs afterwards. */
-function isStopAsSaid(decision: Decision, action: string, reason: string): boolean {
+function isStopAsStated(decision: Decision, action: string, need: Action['need']): boolean {
   const [, id = '', node = ''] = /^([^\s:]+)_stop_0 (\S+)$/.exec(action) ?? [];
   const part = decision.partsOf(id).find((each) => each.id === id);
   if (part === undefined || part.isStuck) return true;
-  if (/^it (?:cannot run|is not assigned to any node)$/.test(reason)) return part.next.length === 0;
-  if (reason === 'it will be restarted') return part.next.includes(node);
-  const [, next] = /^it is assigned to (\S+)$/.exec(reason) ?? [];
-  return next === undefined || part.next.includes(next);
+  if (need.kind === 'cannot-run' || need.kind === 'unassigned') return part.next.length === 0;
+  if (need.kind === 'restart') return part.next.includes(node);
+  return need.kind !== 'assigned' || part.next.includes(need.node);
 }
 
 /**
@@ -136,16 +120,22 @@ function isStopAsSaid(decision: Decision, action: string, reason: string): boole
  */
 export function isWhereSaid(decision: Decision, { whereabouts }: Phrase, there: string): boolean {
   if (whereabouts === undefined) return true;
-  const { resource, words } = whereabouts;
-  const parts = decision.partsOf(resource);
-  const [, role, where] =
-    /^is (promoted |unpromoted )?(nowhere|there|on .+)$/.exec(
-      words.replace(/^is (?:stopped|not (promoted )on any node)$/, 'is $1nowhere'),
-    ) ?? [];
-  if (where === undefined) return parts.length > 0;
-  const inRole = parts.filter(({ isPromoted }) => !role || isPromoted === (role === 'promoted '));
-  const places = inRole.flatMap(({ next }) => next);
-  if (where === 'nowhere') return places.length === 0;
-  const said = where === 'there' ? [there] : where.slice('on '.length).split(', ');
-  return said.every((node) => places.includes(node));
+  const { primary, placement, isHypothetical } = whereabouts;
+  const parts = decision.partsOf(primary);
+  const placesOf = (isOnlyPromoted: boolean): readonly string[] =>
+    parts.filter(({ isPromoted }) => isPromoted || !isOnlyPromoted).flatMap(({ next }) => next);
+  if (isHypothetical === true) return parts.length > 0;
+  if (placement.kind === 'stopped') return placesOf(false).length === 0;
+  if (
+    placement.kind === 'unassigned' &&
+    placement.role === 'Promoted' &&
+    placement.isLosingRole !== true
+  )
+    return placesOf(true).length === 0;
+  if (placement.kind !== 'assigned' || !placement.isReached) return parts.length > 0;
+  const { role, nodes = [there] } = placement;
+  const inRole = parts.filter(
+    ({ isPromoted }) => role === undefined || isPromoted === (role === 'Promoted'),
+  );
+  return nodes.every((node) => inRole.some(({ next }) => next.includes(node)));
 }

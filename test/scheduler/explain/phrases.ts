@@ -1,4 +1,8 @@
-/** Parses the causes in a line of an explanation from its text alone. Every word must be recognized. */
+/**
+ * Finds the input elements that a cause names. Only the cause's statement is used, never the scheduler's own list of
+ * changes that remove it.
+ */
+import type { CauseStatement } from '@holdfast/scheduler';
 import {
   elementWithId,
   failedOperation,
@@ -17,8 +21,7 @@ import {
   utilization,
 } from './elements.ts';
 
-/** A statement about the location of another resource. */
-export type Whereabouts = { readonly resource: string; readonly words: string };
+type Statement<Kind> = CauseStatement & { readonly kind: Kind };
 
 export type Phrase = {
   /**
@@ -30,14 +33,9 @@ export type Phrase = {
   readonly through?: readonly NamedElement[];
   /** The phrase is only a link to the causes that follow it. */
   readonly isLink?: boolean;
-  readonly whereabouts?: Whereabouts;
+  /** A statement about the location of another resource. */
+  readonly whereabouts?: Statement<'colocation'>;
 };
-
-/**
- * Converts the matched groups to a phrase. `node` is the node that `there` refers to, or empty if the line is not
- * about a node.
- */
-type Reader = (words: readonly string[], node: string) => Phrase | undefined;
 
 /** For each option that can be named as a cause, a value that removes its effect. */
 const OTHERWISE: Readonly<Record<string, string>> = {
@@ -51,137 +49,147 @@ const OTHERWISE: Readonly<Record<string, string>> = {
   maintenance: 'false',
 };
 
-const named = (...elements: readonly NamedElement[]): Phrase => ({ elements });
-const constraint: Reader = ([id = '']) => named(elementWithId(id));
-const ungrouped = (group: string): NamedElement => meta(group, 'collocated', 'false');
-const unchangeable: Reader = () => named();
+/** For each cluster property that can be named as a cause, the values that remove its effect. */
+const PROPERTIES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  'shutdown-lock': { true: 'false' },
+  'stop-all-resources': { true: 'false' },
+  'maintenance-mode': { true: 'false' },
+  'stonith-enabled': { true: 'false', false: 'true' },
+};
 
-/** Returns a reader for a phrase that contains `there` or `on NODE`. */
-function placed(read: (first: string, node: string) => NamedElement): Reader {
-  return ([first = '', said], there) => {
-    const node = said ?? there;
-    return node === '' ? undefined : named(read(first, node));
-  };
-}
-
-function following(elements: readonly NamedElement[], resource: string, words: string): Phrase {
-  return {
-    elements,
-    whereabouts: { resource, words },
-    isLink: /(?:stopped|any node|start)$/.test(words),
-  };
-}
-
-const WHERE =
-  '((?:is|would be) stopped|(?:is not|will not be|would not be) (?:assigned to|promoted on|assigned the Unpromoted role on) any node|(?:cannot|could not) start|(?:is|is meant to be|would be) (?:(?:un)?promoted )?(?:there|on @(?:, @)*))';
-const THERE = '(?: there| on (@))';
-const UNCLEAN = '(?:must be fenced first|is lost and not confirmed off)';
-const AWAY = '(?:is offline|is shutting down|has not joined yet)';
-
-/** The recognized phrases as patterns, in which `@` matches a name. */
-const FORMS: readonly (readonly [form: string, read: Reader])[] = [
-  ['(?:ticket )?constraint (@)', constraint],
-  ['constraint (@) names other nodes, with resource-discovery=exclusive', constraint],
-  ['ticket constraint (@): its ticket is not granted, and loss-policy=freeze', constraint],
-  ['replicas=\\d+ for (@)', ([id = '']) => named(replicas(id))],
-  ['colocation (@), through the preferences of @', constraint],
-  ['group (@), through the preferences of @', ([id = '']) => named(ungrouped(id))],
-  [
-    `colocation (@) with (@), which ${WHERE}`,
-    ([id = '', other = '', words = '']) => following([elementWithId(id)], other, words),
-  ],
-  [
-    `group (@): (@) ${WHERE}`,
-    ([id = '', other = '', words = '']) => following([ungrouped(id)], other, words),
-  ],
-  [
-    `it must run with (@), which ${WHERE}`,
-    ([other = '', words = '']) => following([], other, words),
-  ],
-  [
-    'order (@): @ (?:starts|stops|is promoted|is demoted) after (@)',
-    ([id = '', other]) => ({ elements: [elementWithId(id)], isLink: other !== 'others' }),
-  ],
-  [
-    'resource-discovery-enabled=false on (@)',
-    ([node = '']) => named(nodeAttribute(node, 'resource-discovery-enabled')),
-  ],
-  [
-    '([a-z-]+)=@ for (@)',
-    ([name = '', owner = '']) => {
-      const value = OTHERWISE[name];
-      return value === undefined ? undefined : named(meta(owner, name, value));
-    },
-  ],
-  [
-    `symmetric-cluster=false, and no constraint allows @${THERE}`,
-    () => named(property('symmetric-cluster', 'true')),
-  ],
-  [
-    '(shutdown-lock|stop-all-resources|maintenance-mode|stonith-enabled)=true(?:, but no fence device is available)?',
-    ([name = '']) => named(property(name, 'false')),
-  ],
-  ['stonith-enabled=false', () => named(property('stonith-enabled', 'true'))],
-  [
-    `fail-count @ of (@)${THERE}(?:, migration-threshold \\d+)?`,
-    placed((resource, node) => failures({ resource, node })),
-  ],
-  [
-    '(@_\\d+ failed on @(?:, @_\\d+ failed on @)*)(?:, and (?:the on-fail policy is stop|on-fail=standby|recovery is blocked until an administrator intervenes))?',
-    ([list = '']) => named(...list.split(', ').map(failureNamed)),
-  ],
-  [
-    'this partition has no quorum, no-quorum-policy=@|cluster does not have quorum',
-    () => named(QUORUM),
-  ],
-  [
-    'promotion score of (@)(?: on (@))?',
-    placed((resource, node) => promotionScore({ resource, node })),
-  ],
-  [
-    'no promotion score of (@)(?: on (@))?',
-    placed((resource, node) => newAttribute(node, `master-${resource}`, '0')),
-  ],
-  [`another instance is${THERE}`, unchangeable],
-  ['score of node (@)', ([node = '']) => named(nodeScore(node))],
-  ['health of (@)', ([node = '']) => named(health(node))],
-  [
-    `the utilization of (@(?:, @)*) exceeds the remaining capacity${THERE}`,
-    ([ids = '']) => named(...ids.split(', ').map(utilization)),
-  ],
-  ['(@) is on standby', ([node = '']) => named(nodeAttribute(node, 'standby'))],
-  ['(@) is in maintenance', ([node = '']) => named(nodeAttribute(node, 'maintenance'))],
-  [`(@) (?:${AWAY}|${UNCLEAN})`, ([node = '']) => named(presence(node))],
-  [`@ (?:${AWAY}|${UNCLEAN}): it requires @`, () => ({ elements: [], isLink: true })],
-  [
-    `(@) ${UNCLEAN}: (.+)`,
-    ([node = '', why = '']) => withElements(readPhrase(why, node), [presence(node)]),
-  ],
-  ['(@) would be fenced: (.+)', ([node = '', why = '']) => readPhrase(why, node)],
-  [`@ (?:${AWAY}|is unmanaged): (.+)`, ([why = ''], node) => readPhrase(why, node)],
-  ['fencing was requested', (_words, node) => named(nodeAttribute(node, 'terminate'))],
-  ['peer [A-Za-z ]+', (_words, node) => named(presence(node))],
-  [
-    '(.+), via constraint (@)',
-    ([why = '', id = ''], node) => withElements(readPhrase(why, node), [elementWithId(id)]),
-  ],
-  [
-    '(?:node|guest) is unclean|it has not joined since the cluster started|stop is unrunnable|container failed|deadman ticket was lost|(?:the|remote) connection is unrecoverable|resources are active but connection is unrecoverable|resources are in unknown state and connection is unrecoverable|@ is (?:thought to be )?active (?:there|on @)(?: \\([^)]*\\))?',
-    unchangeable,
-  ],
-  [
-    'it cannot run on a remote node|it is no longer configured(?:, and stop-removed-resources=false)?|@ has no connection resource|@ is not configured as a node|@ is being shut down|@ is not connected yet|it follows the preferences of @|the promotion score of @ does not apply there yet|it is not eligible for promotion|it was chosen for promotion, but the promotion is not part of this transition|a resource inside a bundle or guest cannot run outside it|no fence device is available|there are further obstacles',
-    unchangeable,
-  ],
+/** The rules that are acceptable as a cause. The others are fallbacks for a cause that was not found. */
+const RULES: readonly Statement<'rule'>['rule'][] = [
+  'further-obstacles',
+  'no-fence-device',
+  'never-joined',
+  'not-connected',
+  'no-connection',
+  'not-a-node',
+  'being-shut-down',
+  'removed',
+  'removed-and-kept',
+  'not-on-remote-node',
+  'not-outside-guest',
+  'promotion-score-pending',
+  'not-promotable',
+  'promotion-postponed',
 ];
 
-const PATTERNS = FORMS.map(
-  ([form, read]) => [new RegExp(`^(?:${form.replaceAll('@', '[^\\s,;]+')})$`), read] as const,
-);
+const named = (...elements: readonly NamedElement[]): Phrase => ({ elements });
 
-function failureNamed(words: string): NamedElement {
-  const [key = '', node = ''] = words.split(' failed on ');
-  return failedOperation(key, node);
+/**
+ * Returns undefined if the statement cannot be checked. `there` is the node that the line is about, or empty if there
+ * is none.
+ */
+export function readPhrase(cause: CauseStatement, there: string): Phrase | undefined {
+  const placed = (read: (node: string) => NamedElement): Phrase | undefined => {
+    const node = ('node' in cause ? cause.node : undefined) ?? there;
+    return node === '' ? undefined : named(read(node));
+  };
+  switch (cause.kind) {
+    case 'rule':
+      return RULES.includes(cause.rule) ? named() : undefined;
+    case 'constraint':
+      return named(elementWithId(cause.id));
+    case 'option':
+      return optionPhrase(cause);
+    case 'property': {
+      const value = PROPERTIES[cause.name]?.[cause.value];
+      return value === undefined ? undefined : named(property(cause.name, value));
+    }
+    case 'fencing-without-device':
+      return named(property('stonith-enabled', 'false'));
+    case 'opt-in':
+      return named(property('symmetric-cluster', 'true'));
+    case 'no-quorum':
+      return named(QUORUM);
+    case 'node-score':
+      return named(nodeScore(cause.node));
+    case 'health':
+      return named(health(cause.node));
+    case 'discovery-disabled':
+      return named(nodeAttribute(cause.node, 'resource-discovery-enabled'));
+    case 'failed-operations':
+      return named(...cause.operations.map(({ key, node }) => failedOperation(key, node)));
+    case 'colocation':
+      return colocationPhrase(cause);
+    case 'preferences':
+      return named(...tieOf(cause));
+    case 'order':
+      return { elements: [elementWithId(cause.id)], isLink: cause.first !== undefined };
+    case 'fail-count':
+      return placed((node) => failures({ resource: cause.resource, node }));
+    case 'promotion-score':
+      return placed((node) => promotionScore({ resource: cause.resource, node }));
+    case 'no-promotion-score':
+      return placed((node) => newAttribute(node, `master-${cause.resource}`, '0'));
+    case 'other-instance':
+      return named();
+    case 'capacity':
+      return named(...cause.resources.map(utilization));
+    case 'fence-reason':
+      return fencePhrase(cause, there);
+    case 'node-state':
+      return nodeStatePhrase(cause, there);
+    case 'unmanaged':
+      return cause.task === undefined ? readPhrase(cause.because, there) : undefined;
+    case 'via-constraint':
+      return withElements(readPhrase(cause.cause, there), [elementWithId(cause.id)]);
+    case 'via-colocation': {
+      const phrase = readPhrase(cause.cause, there);
+      return phrase && { ...phrase, through: [...(phrase.through ?? []), elementWithId(cause.id)] };
+    }
+    case 'reference': {
+      const phrase = readPhrase(cause.cause, there);
+      return phrase && { ...phrase, isLink: false };
+    }
+    // These are valid only inside a node state and in a list of causes.
+    case 'connection':
+    case 'unfenced':
+      return undefined;
+  }
+}
+
+function optionPhrase({ name, owner }: Statement<'option'>): Phrase | undefined {
+  if (name === 'replicas') return named(replicas(owner));
+  const value = OTHERWISE[name];
+  return value === undefined ? undefined : named(meta(owner, name, value));
+}
+
+function tieOf({
+  constraint,
+  group,
+}: Statement<'colocation' | 'preferences'>): readonly NamedElement[] {
+  if (constraint !== undefined) return [elementWithId(constraint)];
+  return group === undefined ? [] : [meta(group, 'collocated', 'false')];
+}
+
+function colocationPhrase(cause: Statement<'colocation'>): Phrase {
+  return {
+    elements: tieOf(cause),
+    whereabouts: cause,
+    isLink: cause.placement.kind !== 'assigned',
+  };
+}
+
+function fencePhrase({ code }: Statement<'fence-reason'>, node: string): Phrase | undefined {
+  if (code === 'requested') return named(nodeAttribute(node, 'terminate'));
+  if (code === 'membership') return named(presence(node));
+  if (code === 'no-quorum') return named(QUORUM);
+  // A resource failure must be reported as the operation that failed.
+  return code === undefined ? named() : undefined;
+}
+
+function nodeStatePhrase(cause: Statement<'node-state'>, there: string): Phrase | undefined {
+  const { node, state, because } = cause;
+  if (state === 'standby' || state === 'maintenance')
+    return because === undefined ? named(nodeAttribute(node, state)) : undefined;
+  if (state === 'would-be-fenced') return because && readPhrase(because, node);
+  if (because === undefined) return named(presence(node));
+  if (because.kind === 'connection') return { elements: [], isLink: true };
+  return isUnclean(cause)
+    ? withElements(readPhrase(because, node), [presence(node)])
+    : readPhrase(because, there);
 }
 
 function withElements(
@@ -191,42 +199,47 @@ function withElements(
   return phrase && { ...phrase, elements: [...more, ...phrase.elements] };
 }
 
-/** Parses one phrase. Returns undefined if it is not recognized. */
-export function readPhrase(text: string, node: string): Phrase | undefined {
-  const [, referring] = /^(.+) \(see crm explain \S+\)$/.exec(text) ?? [];
-  if (referring !== undefined) {
-    const phrase = readPhrase(referring, node);
-    return phrase && { ...phrase, isLink: false };
-  }
-  const [, brought, id = ''] = /^(.+), via colocation ([^\s,]+)$/.exec(text) ?? [];
-  if (brought !== undefined) {
-    const phrase = readPhrase(brought, node);
-    return phrase && { ...phrase, through: [...(phrase.through ?? []), elementWithId(id)] };
-  }
-  for (const [pattern, read] of PATTERNS) {
-    const match = pattern.exec(text);
-    if (match !== null) return read(match.slice(1), node);
-  }
-  return undefined;
+/** Returns the statement without the constraints and references that are appended to it. */
+function coreOf(cause: CauseStatement): CauseStatement {
+  return 'cause' in cause ? coreOf(cause.cause) : cause;
+}
+
+function isUnclean(cause: CauseStatement): boolean {
+  return (
+    cause.kind === 'node-state' && (cause.state === 'lost' || cause.state === 'must-be-fenced')
+  );
+}
+
+function preventsFencing(cause: CauseStatement): boolean {
+  if (cause.kind === 'rule') return cause.rule === 'no-fence-device';
+  if (cause.kind === 'property') return cause.name === 'stonith-enabled' && cause.value === 'false';
+  return cause.kind === 'no-quorum';
+}
+
+/** Splits the statement about a node that is not fenced into the node's state and the reason. */
+function partsOf(cause: CauseStatement): readonly CauseStatement[] {
+  if (cause.kind === 'unfenced') return [cause.cause, cause.because];
+  if (!('cause' in cause)) return [cause];
+  const parts = partsOf(cause.cause);
+  return parts.map((part, index) =>
+    index === parts.length - 1 ? { ...cause, cause: part } : part,
+  );
 }
 
 /**
- * Reasons why a lost node is not fenced. They are merged with the loss of the node into one cause, because changing
- * either one is enough.
+ * Reads a list of causes that apply together, or returns undefined if one of them cannot be checked. The loss of a
+ * node and the reason why it is not fenced count as one cause, because changing either one is enough.
  */
-const UNFENCED =
-  /^(?:this partition has no quorum|stonith-enabled=false$|no fence device is available)/;
-
-/** Parses a list of causes that apply together. Returns undefined if any of them is not recognized. */
-export function readPhrases(text: string, node: string): Phrase[] | undefined {
+export function readPhrases(causes: readonly CauseStatement[], node: string): Phrase[] | undefined {
+  if (causes.length === 0) return undefined;
   const phrases: Phrase[] = [];
-  let isUnclean = false;
-  for (const words of text.split('; ')) {
-    const phrase = readPhrase(words, node);
+  let followsUnclean = false;
+  for (const cause of causes.flatMap(partsOf)) {
+    const phrase = readPhrase(cause, node);
     if (phrase === undefined) return undefined;
-    const joined = isUnclean && UNFENCED.test(words) ? phrases.pop() : undefined;
+    const joined = followsUnclean && preventsFencing(coreOf(cause)) ? phrases.pop() : undefined;
     phrases.push(withElements(phrase, joined?.elements ?? []) ?? phrase);
-    isUnclean = new RegExp(`^\\S+ ${UNCLEAN}`).test(words);
+    followsUnclean = isUnclean(coreOf(cause));
   }
   return phrases;
 }

@@ -10,18 +10,37 @@ import { FIRST_BLOCKS_THEN, relationsBefore } from '../work/relation.ts';
 import type { CauseRemoval } from './cause-removal.ts';
 import { failureCause, recordedFailure } from './option-causes.ts';
 import { partPlaceOf } from './place.ts';
+import type { CauseStatement } from './statement.ts';
+import { statementText } from './statement-text.ts';
 import type { ScheduleTrials } from './trials.ts';
+
+/** The reason why an action is needed. */
+export type ActionNeed =
+  | { readonly kind: 'required-by'; readonly action: string; readonly orders: readonly string[] }
+  | { readonly kind: 'cause'; readonly cause: CauseStatement }
+  | { readonly kind: 'assigned'; readonly node: string }
+  | { readonly kind: 'cannot-run' | 'unassigned' | 'restart' }
+  /** A reason that names neither an element of the configuration nor a placement. */
+  | { readonly kind: 'other'; readonly text: string };
 
 export type ActionReason = {
   /** Label of the action, such as `web_start_0 hatwo`. */
   readonly action: string;
   readonly isDone: boolean;
+  readonly need: ActionNeed;
+  /** Set if a trial shows that the action would also be needed without `need`. */
+  readonly hasOtherNeeds?: boolean;
+  /** `need` and `hasOtherNeeds` as text. */
   readonly why: string;
   /** CIB changes that would remove the cause named in `why`. */
   readonly removals?: readonly CauseRemoval[];
   readonly waitsFor: readonly string[];
   /** Empty if the action can run. */
   readonly blockedBy: readonly string[];
+  /** The entries of `blockedBy` that are labels of actions. */
+  readonly blockingActions: readonly string[];
+  /** The key of the failed operation that `blockedBy` names, if any. */
+  readonly blockingFailure?: string;
 };
 
 export function actionReasons(
@@ -33,9 +52,9 @@ export function actionReasons(
     .map((action) => ({
       action: actionLabelOf(action),
       isDone: action.isGraphed,
-      ...whyNeeded(cluster, action, resource),
+      ...withText(whyNeeded(cluster, action, resource)),
       waitsFor: scheduledPredecessorsOf(work, graph, action).map(actionLabelOf),
-      blockedBy: action.isGraphed ? [] : blockersOf(action),
+      ...blockersOf(action),
     }));
 }
 
@@ -54,24 +73,54 @@ export function triedActionReason({ without }: ScheduleTrials, reason: ActionRea
     (each) => isNeeded(each) && actionLabelOf(each) === action,
   );
   return isStillNeeded === true
-    ? { ...reason, why: `${why}; also required for another reason` }
+    ? { ...reason, hasOtherNeeds: true, why: `${why}; also required for another reason` }
     : reason;
 }
 
-type Need = Pick<ActionReason, 'why' | 'removals'>;
+type Need = Pick<ActionReason, 'need' | 'removals'>;
+
+function withText(found: Need): Need & Pick<ActionReason, 'why'> {
+  return { why: needText(found.need), ...found };
+}
+
+function needText(need: ActionNeed): string {
+  switch (need.kind) {
+    case 'required-by':
+      return [`required by ${need.action}`, ...need.orders].join(', via order ');
+    case 'cause':
+      return statementText(need.cause);
+    case 'assigned':
+      return `it is assigned to ${need.node}`;
+    case 'cannot-run':
+      return 'it cannot run';
+    case 'unassigned':
+      return 'it is not assigned to any node';
+    case 'restart':
+      return 'it will be restarted';
+    case 'other':
+      return need.text;
+  }
+}
+
+function otherNeed(text: string): ActionNeed {
+  return { kind: 'other', text };
+}
 
 function whyNeeded(cluster: Cluster, action: ScheduledAction, resource: ClusterResource): Need {
   const { rare, isOptional } = action;
-  if (rare?.purpose !== undefined) return { why: rare.purpose };
-  if (isOptional) return { why: 'a related action is scheduled' };
+  if (rare?.purpose !== undefined) return { need: otherNeed(rare.purpose) };
+  if (isOptional) return { need: otherNeed('a related action is scheduled') };
   const [cause, own] = needCauseOf(action);
-  if (cause === undefined) return { why: whyRole(action, resource) };
-  if (typeof cause === 'string') return { why: NEEDED[cause] ?? whyRole(action, resource) };
+  if (cause === undefined) return { need: whyRole(action, resource) };
+  if (typeof cause === 'string') {
+    const text = NEEDED[cause];
+    return { need: text === undefined ? whyRole(action, resource) : otherNeed(text) };
+  }
   if ('task' in cause) return neededBy(cause, own);
-  if (cause.kind !== 'operation') return { why: whyRole(action, resource) };
+  if (cause.kind !== 'operation') return { need: whyRole(action, resource) };
   const failures = recordedFailure(cluster, resource, cause.entry);
-  const { text, removals = [] } = failureCause(failures, { remedy: undefined });
-  return { why: text, removals };
+  const { statement, removals = [] } = failureCause(failures, { remedy: undefined });
+  return { need: { kind: 'cause', cause: statement }, removals };
 }
 
 /**
@@ -100,9 +149,11 @@ function neededBy(other: ScheduledAction, action: ScheduledAction): Need {
     ...orderConstraintsBetween({ first: other, then: action }),
     ...orderConstraintsBetween({ first: action, then: other }),
   ];
-  const by = [...new Set(orders)].map((id) => `, via order ${id}`).join('');
   const removals = orders.map((id) => ({ kind: 'constraint', id }) as const);
-  return { why: `required by ${actionLabelOf(other)}${by}`, removals };
+  return {
+    need: { kind: 'required-by', action: actionLabelOf(other), orders: [...new Set(orders)] },
+    removals,
+  };
 }
 
 const NEEDED: Readonly<Record<string, string>> = {
@@ -121,48 +172,64 @@ const NEEDED: Readonly<Record<string, string>> = {
 };
 
 /** Derives a reason from the type of the action. */
-function whyRole({ task, intervalMs, node }: ScheduledAction, resource: ClusterResource): string {
+function whyRole(
+  { task, intervalMs, node }: ScheduledAction,
+  resource: ClusterResource,
+): ActionNeed {
   const { isFailed } = resource;
   switch (task) {
     case 'monitor':
-      return intervalMs > 0 ? 'it must be monitored' : 'its state on that node is unknown';
+      return otherNeed(
+        intervalMs > 0 ? 'it must be monitored' : 'its state on that node is unknown',
+      );
     case 'start':
       return isFailed
-        ? 'it failed and will be restarted'
-        : `it is assigned to ${node?.name ?? 'none'}`;
+        ? otherNeed('it failed and will be restarted')
+        : { kind: 'assigned', node: node?.name ?? 'none' };
     case 'stop':
       return whyStopped(resource, node?.name);
     case 'migrate_to':
     case 'migrate_from':
-      return 'it will be live-migrated';
+      return otherNeed('it will be live-migrated');
     case 'promote':
-      return 'it was chosen for promotion';
+      return otherNeed('it was chosen for promotion');
     case 'demote':
-      return 'it must be demoted';
+      return otherNeed('it must be demoted');
     case 'cancel':
-      return 'this monitor is no longer needed';
+      return otherNeed('this monitor is no longer needed');
     default:
-      return 'required by the cluster';
+      return otherNeed('required by the cluster');
   }
 }
 
-function whyStopped(resource: ClusterResource, node: string | undefined): string {
-  if (resource.children.length > 0) return 'its members or instances have scheduled actions';
+function whyStopped(resource: ClusterResource, node: string | undefined): ActionNeed {
+  if (resource.children.length > 0)
+    return otherNeed('its members or instances have scheduled actions');
   const { next, held, stuck } = partPlaceOf(resource);
-  if (held !== undefined) return 'it cannot run';
-  if (next === undefined || stuck !== undefined) return 'it is not assigned to any node';
-  return next === node ? 'it will be restarted' : `it is assigned to ${next}`;
+  if (held !== undefined) return { kind: 'cannot-run' };
+  if (next === undefined || stuck !== undefined) return { kind: 'unassigned' };
+  return next === node ? { kind: 'restart' } : { kind: 'assigned', node: next };
 }
 
-function blockersOf(action: ScheduledAction): readonly string[] {
+type Blockers = Pick<ActionReason, 'blockedBy' | 'blockingActions' | 'blockingFailure'>;
+
+function blockersOf(action: ScheduledAction): Blockers {
+  if (action.isGraphed) return { blockedBy: [], blockingActions: [] };
   const blockers = relationsBefore(action)
     .filter(
       ({ first, flags }) =>
         (flags & FIRST_BLOCKS_THEN) !== 0 && !first.isRunnable && !first.isGraphed,
     )
     .map(({ first }) => actionLabelOf(first));
-  if (blockers.length > 0) return [...new Set(blockers)];
-  return [whyBlocked(action) ?? 'a prerequisite'];
+  return blockers.length > 0 ? blockedByActions([...new Set(blockers)]) : recordedBlocker(action);
+}
+
+function blockedByActions(labels: readonly string[]): Blockers {
+  return { blockedBy: labels, blockingActions: labels };
+}
+
+function blockedByState(text: string): Blockers {
+  return { blockedBy: [text], blockingActions: [] };
 }
 
 const BLOCKED: Readonly<Record<string, string>> = {
@@ -174,15 +241,16 @@ const BLOCKED: Readonly<Record<string, string>> = {
   'next-role': 'its start',
 };
 
-/** Describes the recorded cause that blocks the action, or returns undefined if there is none. */
-function whyBlocked({ rare, node }: ScheduledAction): string | undefined {
+function recordedBlocker({ rare, node }: ScheduledAction): Blockers {
   const cause = rare?.blockCause;
-  if (cause === undefined) return undefined;
-  if (cause === 'node-state') return `the state of ${node?.name ?? 'its node'}`;
-  if (typeof cause === 'string') return BLOCKED[cause] ?? cause;
+  if (cause === undefined) return blockedByState('a prerequisite');
+  if (cause === 'node-state') return blockedByState(`the state of ${node?.name ?? 'its node'}`);
+  if (typeof cause === 'string') return blockedByState(BLOCKED[cause] ?? cause);
   if ('task' in cause)
-    return cause.isGraphed ? 'the ordering of other actions' : actionLabelOf(cause);
-  return cause.kind === 'colocation'
-    ? `the start of ${cause.primary.id}`
-    : `the failure of ${cause.entry.operationKey}`;
+    return cause.isGraphed
+      ? blockedByState('the ordering of other actions')
+      : blockedByActions([actionLabelOf(cause)]);
+  if (cause.kind === 'colocation') return blockedByState(`the start of ${cause.primary.id}`);
+  const { operationKey } = cause.entry;
+  return { ...blockedByState(`the failure of ${operationKey}`), blockingFailure: operationKey };
 }

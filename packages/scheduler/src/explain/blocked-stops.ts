@@ -7,7 +7,7 @@ import { actionInputsOf } from '../output/graph.ts';
 import { actionLabelOf } from '../output/names.ts';
 import type { ScheduledAction } from '../work/action.ts';
 import { actionsOf } from '../work/action-index.ts';
-import { type DecisionCause, distinctCauses, ruleCause } from './cause.ts';
+import { type DecisionCause, distinctCauses, ruleCause, stating } from './cause.ts';
 import { blockersOf, heldActionCauses } from './held-actions.ts';
 import { unmanagedCause } from './option-causes.ts';
 
@@ -82,7 +82,7 @@ function causesOf(
     for (const each of awaited) reached.add(each);
   }
   if (causes.length > 0) return distinctCauses([...recorded, ...causes]);
-  return [ruleCause('order constraints form a loop; run crm verify to list them')];
+  return [ruleCause('order-loop')];
 }
 
 function awaitedBy(
@@ -104,10 +104,15 @@ function rootCauses(
   const { resource, task } = action;
   const unmanaged = resource && unmanagedCause(cluster, resource);
   if (resource !== undefined && unmanaged !== undefined) {
-    const text = `it waits for the ${task} of ${resource.id}, and ${resource.id} is unmanaged: ${unmanaged.text}`;
-    return [{ ...unmanaged, text, unmanaged: resource.id }];
+    const stated = stating({
+      kind: 'unmanaged',
+      resource: resource.id,
+      task,
+      because: unmanaged.statement,
+    });
+    return [{ ...unmanaged, ...stated, unmanaged: resource.id }];
   }
   const own = heldActionCauses(cluster, action);
-  if (action === stop) return own.length > 0 ? own : [ruleCause('its node cannot run the stop')];
-  return [ruleCause(`it waits for ${actionLabelOf(action)}, which cannot run`), ...own];
+  if (action === stop) return own.length > 0 ? own : [ruleCause('stop-unrunnable')];
+  return [ruleCause('awaits-action', '', actionLabelOf(action)), ...own];
 }

@@ -1,4 +1,11 @@
 import type { CauseRemoval } from './cause-removal.ts';
+import {
+  type CauseStatement,
+  reasonsIn,
+  type SchedulerRule,
+  statementOnNode,
+} from './statement.ts';
+import { statementText } from './statement-text.ts';
 
 /** The part of the scheduler input that caused a decision, and how to change it. */
 export type DecisionCause = {
@@ -15,12 +22,9 @@ export type DecisionCause = {
     | 'rule';
   /** ID of the CIB element, or the name of the cause. */
   readonly id: string;
-  /** Phrase for use in a message, such as `constraint web-never-on-hathree`. */
+  readonly statement: CauseStatement;
+  /** The statement as a phrase for use in a message, such as `constraint web-never-on-hathree`. */
   readonly text: string;
-  /** The text for a cause found only in a trial, if `text` states where another resource is. */
-  readonly supposedText?: string;
-  /** The text for a node that is a member only in a trial, if `text` states that the member must be fenced. */
-  readonly returnedText?: string;
   /** The ID of the unmanaged resource that blocks the action. */
   readonly unmanaged?: string;
   /** Command that removes the cause, if there is one. */
@@ -48,12 +52,12 @@ export type CauseRemedy = Pick<DecisionCause, 'remedy' | 'remedyChanges'>;
 
 /** Removes duplicates and causes that another cause already gives as its reason. */
 export function distinctCauses(causes: readonly DecisionCause[]): readonly DecisionCause[] {
-  const isPartOf = (text: string, other: DecisionCause): boolean =>
-    other.text.endsWith(`: ${text}`) || other.text.endsWith(`; ${text}`);
+  const reasons = new Set(
+    causes.flatMap(({ statement }) => reasonsIn(statement)).map(statementText),
+  );
   return causes.filter(
     ({ text }, index) =>
-      causes.findIndex((each) => each.text === text) === index &&
-      !causes.some((each) => isPartOf(text, each)),
+      causes.findIndex((each) => each.text === text) === index && !reasons.has(text),
   );
 }
 
@@ -66,34 +70,26 @@ export function linkedCauses(
   return [{ ...link, isLink: true }, ...roots.map((root) => ({ ...root, isRoot: true }))];
 }
 
-/** Names the node in the cause's text, for use in a line that is not about that node. */
+/** Returns the fields of a cause that make the statement. */
+export function stating(statement: CauseStatement): Pick<DecisionCause, 'statement' | 'text'> {
+  return { statement, text: statementText(statement) };
+}
+
+/** Names the node in the cause, for use in a line that is not about that node. */
 export function causeOnNode(cause: DecisionCause, node: string): DecisionCause {
-  return rewordCause(cause, (text) =>
-    text
-      .replace(/ there(?=,|$)/, ` on ${node}`)
-      .replace(/^(?:no )?promotion score of [^\s,]+(?=,|$)/, (words) => `${words} on ${node}`),
-  );
+  return { ...cause, ...stating(statementOnNode(cause.statement, node)) };
 }
 
-/** Applies `reword` to the text and to each of its variants. */
-export function rewordCause(cause: DecisionCause, reword: (text: string) => string): DecisionCause {
-  const { text, supposedText, returnedText } = cause;
-  return {
-    ...cause,
-    text: reword(text),
-    ...(supposedText !== undefined && { supposedText: reword(supposedText) }),
-    ...(returnedText !== undefined && { returnedText: reword(returnedText) }),
-  };
-}
-
-export function causesText(causes: readonly DecisionCause[]): string {
-  return causes.map(({ text }) => text).join('; ');
+export function statementsOf(causes: readonly DecisionCause[]): readonly CauseStatement[] {
+  return causes.map(({ statement }) => statement);
 }
 
 export function removalsOf(causes: readonly DecisionCause[]): readonly CauseRemoval[] {
   return causes.flatMap(({ removals }) => removals ?? []);
 }
 
-export function ruleCause(text: string, id = ''): DecisionCause {
-  return { kind: 'rule', id, text, remedy: undefined };
+/** `subject` is the node, resource or action that the rule's text names. */
+export function ruleCause(rule: SchedulerRule, id = '', subject?: string): DecisionCause {
+  const statement = { kind: 'rule', rule, ...(subject !== undefined && { subject }) } as const;
+  return { kind: 'rule', id, ...stating(statement), remedy: undefined };
 }

@@ -7,9 +7,10 @@ import {
   type ResourceStatusRole,
   type ScoreColocation,
 } from '@holdfast/status';
-import type { DecisionCause } from './cause.ts';
+import { type DecisionCause, stating } from './cause.ts';
 import { placesOfResource, promotedPlacesOf } from './place.ts';
 import { moveRemedy } from './remedies.ts';
+import type { PrimaryPlacement } from './statement.ts';
 
 /** Returns the ID of the constraint. A colocation between members of one set carries the ID of the set instead. */
 export function colocationIdOf({ cib }: Cluster, { id }: ScoreColocation): string {
@@ -42,30 +43,27 @@ export function colocationCause(
   const { dependent, primary, primaryRole, isExplicit } = via;
   const places = placesInRole(primary, primaryRole);
   const isThere = places.includes(node.name);
-  const [actual, supposed] = whereTexts(via, places, node.name);
-  const texts = (subject: string): Pick<DecisionCause, 'text' | 'supposedText'> => ({
-    text: `${subject} ${actual}`,
-    supposedText: `${subject} ${supposed}`,
-  });
+  const placement = placementOf(via, places, node.name);
+  const statement = { kind: 'colocation', primary: primary.id, placement } as const;
   if (!isExplicit) {
     const group = dependent.parent;
     const behind = places.length === 0 ? { behind: primary.id } : { isOfPlacement: true };
     const cause = { kind: 'resource', id: primary.id, remedy: undefined, ...behind } as const;
     if (group?.variant !== 'group' || group !== primary.parent) {
-      return { ...cause, ...texts(`it must run with ${primary.id}, which`) };
+      return { ...cause, ...stating(statement) };
     }
     const owner = group.xmlId;
     const removals = [{ kind: 'option', owner, name: 'collocated', value: 'false' }] as const;
-    return { ...cause, ...texts(`group ${owner}: ${primary.id}`), removals };
+    return { ...cause, ...stating({ ...statement, group: owner }), removals };
   }
-  const start = `colocation ${id} with ${primary.id}, which`;
+  const stated = stating({ ...statement, constraint: id });
   const forget = `crm configure delete ${id}`;
   const removals = [{ kind: 'constraint', id }] as const;
   if (places.length === 0) {
     return {
       kind: 'constraint',
       id,
-      ...texts(start),
+      ...stated,
       remedy: undefined,
       removals,
       behind: primary.id,
@@ -75,36 +73,30 @@ export function colocationCause(
   return {
     kind: 'constraint',
     id,
-    ...texts(start),
+    ...stated,
     ...remedy,
     removals,
     isOfPlacement: !isThere,
   };
 }
 
-const ROLE_ON = { Promoted: 'promoted on', Unpromoted: 'assigned the Unpromoted role on' } as const;
-
 /**
  * Describes where the primary is placed. A colocation uses the primary's assigned node, even if the primary cannot
  * start there or cannot be stopped elsewhere.
  */
-function whereTexts(
+function placementOf(
   { primary, primaryRole }: ScoreColocation,
   places: readonly string[],
   node: string,
-): readonly [actual: string, supposed: string] {
+): PrimaryPlacement {
   const role = primaryRole === 'Promoted' || primaryRole === 'Unpromoted' ? primaryRole : undefined;
   const running = new Set<string>(
     (role === 'Promoted' ? promotedPlacesOf : placesOfResource)(primary),
   );
   if (places.length === 0) {
-    if (role === undefined && running.size === 0) return ['is stopped', 'would be stopped'];
-    const lacking = `${role === undefined ? 'assigned to' : ROLE_ON[role]} any node`;
-    const verb = role === 'Promoted' && running.size > 0 ? 'will not be' : 'is not';
-    return [`${verb} ${lacking}`, `would not be ${lacking}`];
+    if (role === undefined && running.size === 0) return { kind: 'stopped' };
+    return { kind: 'unassigned', role, isLosingRole: role === 'Promoted' && running.size > 0 };
   }
-  const state = role === undefined ? '' : `${role.toLowerCase()} `;
-  const isDone = role !== 'Unpromoted' && places.every((each) => running.has(each));
-  const where = `${state}${places.includes(node) ? 'there' : `on ${places.join(', ')}`}`;
-  return [`${isDone ? 'is' : 'is meant to be'} ${where}`, `would be ${where}`];
+  const isReached = role !== 'Unpromoted' && places.every((each) => running.has(each));
+  return { kind: 'assigned', role, isReached, ...(!places.includes(node) && { nodes: places }) };
 }

@@ -1,19 +1,23 @@
 /** Explains why a node is fenced. */
 import type { NodeName } from '@holdfast/base';
 import type { ScheduleCalculation } from '../calculate.ts';
-import { causesText } from './cause.ts';
+import { statementsOf } from './cause.ts';
 import { fenceCauseOf } from './node-causes.ts';
 import { nodeCalled } from './questions.ts';
+import type { CauseStatement } from './statement.ts';
+import { statementsText, statementText } from './statement-text.ts';
 import { type ScheduleQuestion, sufficientCauses } from './sufficient-causes.ts';
 import type { ScheduleTrials } from './trials.ts';
 
 export type ScheduledFenceReason = {
   readonly node: NodeName;
   readonly op: string;
+  readonly causes: readonly CauseStatement[];
+  /** The causes as text. */
   readonly why: string;
 };
 
-const NEVER_JOINED = 'it has not joined since the cluster started';
+const NEVER_JOINED: CauseStatement = { kind: 'rule', rule: 'never-joined' };
 
 /** Returns the scheduled fencing actions, each with the first reason that was found. */
 export function scheduledFenceReasons({
@@ -23,8 +27,16 @@ export function scheduledFenceReasons({
   return work.actions.flatMap(({ task, isOptional, node, meta, reason }) => {
     if (task !== 'stonith' || isOptional || node === undefined) return [];
     const unseen = node.kind === 'member' && !node.isSeen ? NEVER_JOINED : undefined;
-    const why = fenceCauseOf(cluster, node)?.text ?? unseen ?? reason ?? 'node is unclean';
-    return [{ node: node.name, op: meta.get('stonith_action') ?? 'reboot', why }];
+    const other = { kind: 'fence-reason', reason: reason ?? 'node is unclean' } as const;
+    const cause = fenceCauseOf(cluster, node)?.statement ?? unseen ?? other;
+    return [
+      {
+        node: node.name,
+        op: meta.get('stonith_action') ?? 'reboot',
+        causes: [cause],
+        why: statementText(cause),
+      },
+    ];
   });
 }
 
@@ -42,7 +54,8 @@ export function triedFenceReason(
     const cause = isOpen || node === undefined ? undefined : fenceCauseOf(cluster, node);
     return { isOpen, causes: cause === undefined ? [] : [cause] };
   };
-  return { ...fence, why: causesText(sufficientCauses(trials, isSpared)) || fence.why };
+  const causes = statementsOf(sufficientCauses(trials, isSpared));
+  return causes.length === 0 ? fence : { ...fence, causes, why: statementsText(causes) };
 }
 
 /** Finds the node's fencing action. Ignores `on` (unfencing), which only grants access to storage. */

@@ -10,7 +10,7 @@ import type { ActionCause, ScheduledAction } from '../work/action.ts';
 import { newestActionOf } from '../work/find.ts';
 import { orderConstraintsBetween } from '../work/order-constraints.ts';
 import { FIRST_BLOCKS_THEN, MIN_RUNNABLE, relationsBefore } from '../work/relation.ts';
-import { causeOnNode, type DecisionCause, distinctCauses, linkedCauses } from './cause.ts';
+import { causeOnNode, type DecisionCause, distinctCauses, linkedCauses, stating } from './cause.ts';
 import { colocationIdOf } from './colocation-causes.ts';
 import { noQuorumCause, unreachableCause } from './node-causes.ts';
 import { unmanagedCause } from './option-causes.ts';
@@ -66,12 +66,6 @@ function isAction(cause: ActionCause | undefined): cause is ScheduledAction {
   return typeof cause === 'object' && 'task' in cause;
 }
 
-const VERBS: Readonly<Record<string, string>> = {
-  stop: 'stops',
-  promote: 'is promoted',
-  demote: 'is demoted',
-};
-
 /** Returns the constraints that order `then` after `first`. */
 function orderCauses(
   { subject }: Search,
@@ -81,12 +75,11 @@ function orderCauses(
   const { resource } = then;
   if (resource === undefined) return [];
   const behind = first.resource ?? relationsBefore(first)[0]?.first.resource;
-  const name = topAncestorOf(resource) === subject ? 'it' : resource.id;
-  const verb = VERBS[then.task] ?? 'starts';
+  const name = topAncestorOf(resource) === subject ? undefined : resource.id;
   return orderConstraintsBetween({ first, then }).map((id) => ({
     kind: 'constraint',
     id,
-    text: `order ${id}: ${name} ${verb} after ${behind?.id ?? 'others'}`,
+    ...stating({ kind: 'order', id, resource: name, task: then.task, first: behind?.id }),
     remedy: undefined,
     removals: [{ kind: 'constraint', id }],
     ...(behind === undefined ? {} : { behind: behind.id }),
@@ -109,12 +102,16 @@ function ownCauses(search: Search, action: ScheduledAction): readonly DecisionCa
   }
   const id = colocationIdOf(cluster, cause);
   const { primary, isExplicit } = cause;
-  const start = `${isExplicit ? `colocation ${id}` : 'it must run'} with ${primary.id}, which`;
-  const texts = { text: `${start} cannot start`, supposedText: `${start} could not start` };
+  const stated = stating({
+    kind: 'colocation',
+    primary: primary.id,
+    placement: { kind: 'blocked' },
+    ...(isExplicit && { constraint: id }),
+  });
   const removals = isExplicit ? { removals: [{ kind: 'constraint', id } as const] } : {};
   const further = startsOf(primary).flatMap((start) => causesOf(search, start));
   return linkedCauses(
-    { kind: 'constraint', id, ...texts, remedy: undefined, ...removals, behind: primary.id },
+    { kind: 'constraint', id, ...stated, remedy: undefined, ...removals, behind: primary.id },
     further,
   );
 }
@@ -140,7 +137,11 @@ const OWN: Readonly<Record<string, (asked: Asked) => Found>> = {
     const cause = unmanagedCause(cluster, resource);
     if (cause === undefined) return [];
     return [
-      { ...cause, text: `${resource.id} is unmanaged: ${cause.text}`, unmanaged: resource.id },
+      {
+        ...cause,
+        ...stating({ kind: 'unmanaged', resource: resource.id, because: cause.statement }),
+        unmanaged: resource.id,
+      },
     ];
   },
   parts: (asked) => startsOf(asked.resource).flatMap((start) => causesOf(asked, start)),

@@ -1,14 +1,15 @@
 /** Explains why a node is unavailable, fenced or idle. */
 import type { NodeName } from '@holdfast/base';
 import { type ClusterNode, primitivesOf } from '@holdfast/status';
-import { causesText, type DecisionCause } from './cause.ts';
+import { type DecisionCause, statementsOf } from './cause.ts';
 import { type ScheduledFenceReason, triedFenceReason } from './fence-reasons.ts';
+import { type ExplanationLine, explanationLine, fixLines } from './line.ts';
 import { nodeStateCause } from './node-causes.ts';
 import { partPlaceOf } from './place.ts';
 import { isAvailableQuestion } from './questions.ts';
 import { sufficientCauses } from './sufficient-causes.ts';
 import type { ScheduleTrials } from './trials.ts';
-import { type ScheduleWayOut, wayOutLines, wayOutOf } from './ways-out.ts';
+import { type ScheduleWayOut, wayOutOf } from './ways-out.ts';
 
 export type NodeScheduleExplanation = {
   readonly id: NodeName;
@@ -51,20 +52,11 @@ export function nodeAnswerLines({
   barriers,
   fence,
   wayOut,
-}: NodeScheduleExplanation): readonly string[] {
-  const now = `${id} runs ${listed(runs)}`;
-  const isSame = [...runs].sort().join() === [...next].sort().join();
-  const state = isSame ? now : `${now}; it will run ${listed(next)}`;
-  const lines = [state];
-  if (fence !== undefined) lines.push(`  it will be fenced (${fence.op}): ${fence.why}`);
-  else if (barriers.length > 0) lines.push(`  it cannot run resources: ${causesText(barriers)}`);
-  return [...lines, ...wayOutLines(wayOut)];
-}
-
-const LISTED_MAX = 5;
-
-function listed(names: readonly string[]): string {
-  if (names.length === 0) return 'nothing';
-  const more = names.length - LISTED_MAX;
-  return `${names.slice(0, LISTED_MAX).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
+}: NodeScheduleExplanation): readonly ExplanationLine[] {
+  const lines = [explanationLine(0, { kind: 'node-state', node: id, now: runs, next })];
+  if (fence !== undefined)
+    lines.push(explanationLine(1, { kind: 'fence', op: fence.op, causes: fence.causes }));
+  else if (barriers.length > 0)
+    lines.push(explanationLine(1, { kind: 'unavailable', causes: statementsOf(barriers) }));
+  return [...lines, ...fixLines(wayOut)];
 }

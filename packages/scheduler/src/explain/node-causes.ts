@@ -13,9 +13,10 @@ import {
 } from '@holdfast/status';
 import { placementPreferences } from '../constraints/locations.ts';
 import type { CauseRemoval } from './cause-removal.ts';
-import { type DecisionCause, removalsOf, rewordCause, ruleCause } from './cause.ts';
+import { type DecisionCause, removalsOf, ruleCause, stating } from './cause.ts';
 import { failureCause, propertyCause, stopCause } from './option-causes.ts';
 import { allowRemedy, cleanupRemedy, wholeOf } from './remedies.ts';
+import type { CauseStatement, ExplainedNodeState } from './statement.ts';
 
 /** Returns the reason why the node cannot run resources, or undefined if it can. */
 export function nodeStateCause(cluster: Cluster, node: ClusterNode): DecisionCause | undefined {
@@ -28,34 +29,40 @@ export function nodeStateCause(cluster: Cluster, node: ClusterNode): DecisionCau
 export function nodeScoreCause({ cib }: Cluster, { name }: ClusterNode): DecisionCause {
   // A remote node that connects during this transition is initially treated as offline.
   if (!cib.configuration.nodes.some((each) => each.name === name && each.score !== undefined)) {
-    return ruleCause(`${name} is not connected yet`, name);
+    return ruleCause('not-connected', name, name);
   }
   const removals = [{ kind: 'node-score', node: name }] as const;
-  return { kind: 'node', id: name, text: `score of node ${name}`, remedy: undefined, removals };
+  return {
+    kind: 'node',
+    id: name,
+    ...stating({ kind: 'node-score', node: name }),
+    remedy: undefined,
+    removals,
+  };
 }
 
 function ownStateCause(cluster: Cluster, node: ClusterNode): DecisionCause {
   const { name } = node;
-  const [state, remedy, attribute] = stateOf(node);
+  const [, remedy, attribute] = stateOf(node);
   const presence: CauseRemoval =
     attribute === undefined
       ? { kind: 'presence', node: name }
       : { kind: 'node-attribute', node: name, name: attribute };
   const cause = { kind: 'node', id: name, remedy } as const;
-  if (!node.isUnclean) return { ...cause, text: `${name} ${state}`, removals: [presence] };
-  const why = fenceCauseOf(cluster, node);
+  const why = node.isUnclean ? fenceCauseOf(cluster, node) : undefined;
   return {
     ...cause,
-    ...(why === undefined ? { text: `${name} ${state}` } : stateTexts(node, why.text)),
+    ...statingState(node, why?.statement),
     removals: [presence, ...(why?.removals ?? [])],
   };
 }
 
-function stateTexts(node: ClusterNode, why: string): Pick<DecisionCause, 'text' | 'returnedText'> {
+function statingState(
+  node: ClusterNode,
+  because: CauseStatement | undefined,
+): ReturnType<typeof stating> {
   const [state] = stateOf(node);
-  const text = `${node.name} ${state}: ${why}`;
-  if (!node.isUnclean || !node.isOnline) return { text };
-  return { text, returnedText: `${node.name} would be fenced: ${why}` };
+  return stating({ kind: 'node-state', node: node.name, state, ...(because && { because }) });
 }
 
 /**
@@ -65,12 +72,16 @@ function stateTexts(node: ClusterNode, why: string): Pick<DecisionCause, 'text' 
 export function fenceCauseOf(cluster: Cluster, node: ClusterNode): DecisionCause | undefined {
   const { name, fenceCause } = node;
   if (fenceCause === undefined) return undefined;
-  const { reason, constraint } = fenceCause;
+  const { code, reason, constraint } = fenceCause;
   const failures = fencedFailures(cluster, node);
-  const text = failures.length > 0 ? failureCause(failures, { remedy: undefined }).text : reason;
-  const by = constraint === undefined ? '' : `, via constraint ${constraint}`;
+  const own: CauseStatement =
+    failures.length > 0
+      ? failureCause(failures, { remedy: undefined }).statement
+      : { kind: 'fence-reason', code, reason };
+  const statement: CauseStatement =
+    constraint === undefined ? own : { kind: 'via-constraint', id: constraint, cause: own };
   const removals = fenceRemovals(cluster, node);
-  const cause = { kind: 'node', id: name, text: `${text}${by}`, remedy: undefined } as const;
+  const cause = { kind: 'node', id: name, ...stating(statement), remedy: undefined } as const;
   return removals.length === 0 ? cause : { ...cause, removals };
 }
 
@@ -108,29 +119,29 @@ function standbyCause(cluster: Cluster, node: ClusterNode): DecisionCause | unde
   });
   const [first] = failures;
   if (first === undefined) return undefined;
-  return failureCause(failures, cleanupRemedy(first.resource, node.name), ', and on-fail=standby');
+  return failureCause(failures, cleanupRemedy(first.resource, node.name), 'standby');
 }
 
 /** A remote or guest node is available only while its connection resource and that resource's launcher are running. */
 function connectionCause(cluster: Cluster, node: ClusterNode): DecisionCause | undefined {
   const { name, kind, connection } = node;
   if (kind === 'member' || node.isStandby || node.isMaintenance) return undefined;
-  if (connection === undefined) return ruleCause(`${name} has no connection resource`, name);
+  if (connection === undefined) return ruleCause('no-connection', name, name);
   for (const each of [connection.launcher, connection]) {
     const stop = each === undefined ? undefined : stopCause(cluster, each);
     // The connection stops because the node is shutting down, so it is an effect, not a cause.
     if (stop?.kind === 'rule') return undefined;
-    if (stop !== undefined) return { ...stop, ...stateTexts(node, stop.text) };
+    if (stop !== undefined) return { ...stop, ...statingState(node, stop.statement) };
     const failures = cluster.failures.filter(({ resource }) => resource === each);
     if (failures.length === 0 || each === undefined) continue;
     const cause = failureCause(failures, cleanupRemedy(each));
-    return { ...cause, ...stateTexts(node, cause.text) };
+    return { ...cause, ...statingState(node, cause.statement) };
   }
   const { id } = connection.launcher ?? connection;
   return {
     kind: 'resource',
     id,
-    ...stateTexts(node, `it requires ${id}`),
+    ...statingState(node, { kind: 'connection', resource: id }),
     remedy: undefined,
     behind: id,
   };
@@ -138,18 +149,18 @@ function connectionCause(cluster: Cluster, node: ClusterNode): DecisionCause | u
 
 function stateOf(
   node: ClusterNode,
-): readonly [state: string, remedy: string | undefined, attribute?: string] {
+): readonly [state: ExplainedNodeState, remedy: string | undefined, attribute?: string] {
   const { name, kind } = node;
   if (node.isUnclean) {
-    return [node.isOnline ? 'must be fenced first' : 'is lost and not confirmed off', undefined];
+    return [node.isOnline ? 'must-be-fenced' : 'lost', undefined];
   }
   if (!node.isOnline) {
-    return ['is offline', kind === 'member' ? `crm cluster start (on ${name})` : undefined];
+    return ['offline', kind === 'member' ? `crm cluster start (on ${name})` : undefined];
   }
-  if (node.isPending) return ['has not joined yet', undefined];
-  if (node.isLeaving) return ['is shutting down', undefined];
-  if (node.isStandby) return ['is on standby', `crm node online ${name}`, 'standby'];
-  return ['is in maintenance', `crm node ready ${name}`, 'maintenance'];
+  if (node.isPending) return ['pending', undefined];
+  if (node.isLeaving) return ['shutting-down', undefined];
+  if (node.isStandby) return ['standby', `crm node online ${name}`, 'standby'];
+  return ['maintenance', `crm node ready ${name}`, 'maintenance'];
 }
 
 /**
@@ -160,7 +171,11 @@ export function unreachableCause(cluster: Cluster, node: ClusterNode): DecisionC
   const [state, unfenced] = [nodeStateCause(cluster, node), unfencedCause(cluster, node)];
   if (state === undefined || unfenced === undefined) return state;
   const removals = removalsOf([state, unfenced]);
-  return { ...rewordCause(state, (text) => `${text}; ${unfenced.text}`), removals };
+  return {
+    ...state,
+    ...stating({ kind: 'unfenced', cause: state.statement, because: unfenced.statement }),
+    removals,
+  };
 }
 
 /** Returns the reason why a lost node is not fenced, or undefined if it can be fenced or does not need to be. */
@@ -169,16 +184,15 @@ function unfencedCause(cluster: Cluster, node: ClusterNode): DecisionCause | und
   const { options } = cluster;
   if (!options.isFencing) return propertyCause('stonith-enabled', 'false');
   if (!isFencingAvailable(cluster)) {
-    const text = 'no fence device is available';
-    return { kind: 'property', id: 'stonith-enabled', text, remedy: undefined };
+    return { ...ruleCause('no-fence-device', 'stonith-enabled'), kind: 'property' };
   }
   return noQuorumCause(cluster);
 }
 
 export function noQuorumCause({ options }: Cluster): DecisionCause {
-  const text = `this partition has no quorum, no-quorum-policy=${options.quorumPolicy}`;
+  const stated = stating({ kind: 'no-quorum', policy: options.quorumPolicy });
   const removals = [{ kind: 'quorum' }] as const;
-  return { kind: 'property', id: 'no-quorum-policy', text, remedy: undefined, removals };
+  return { kind: 'property', id: 'no-quorum-policy', ...stated, remedy: undefined, removals };
 }
 
 /**
@@ -212,7 +226,7 @@ export function missingEntryCauses(
   return [
     {
       ...cause,
-      text: `${cause.text}, and no constraint allows ${id} there`,
+      ...stating({ kind: 'opt-in', resource: id }),
       ...allowRemedy(id, node.name),
     },
   ];
@@ -221,10 +235,10 @@ export function missingEntryCauses(
 const DISCOVERY = 'resource-discovery-enabled';
 
 function undiscoveredCause({ name, attributes }: ClusterNode): DecisionCause {
-  if (!attributes.has(DISCOVERY)) return ruleCause(`${name} is not configured as a node`, name);
+  if (!attributes.has(DISCOVERY)) return ruleCause('not-a-node', name, name);
   const removals = [{ kind: 'node-attribute', node: name, name: DISCOVERY }] as const;
-  const text = `${DISCOVERY}=false on ${name}`;
-  return { kind: 'attribute', id: name, text, remedy: undefined, removals };
+  const stated = stating({ kind: 'discovery-disabled', node: name });
+  return { kind: 'attribute', id: name, ...stated, remedy: undefined, removals };
 }
 
 /**
@@ -242,8 +256,8 @@ function exclusiveConstraints(
     );
     if (!isMeant) return [];
     const { id } = constraint;
-    const text = `constraint ${id} names other nodes, with resource-discovery=exclusive`;
+    const stated = stating({ kind: 'constraint', id, effect: 'exclusive-discovery' });
     const removals = [{ kind: 'constraint', id }] as const;
-    return [{ kind: 'constraint', id, text, remedy: `crm configure delete ${id}`, removals }];
+    return [{ kind: 'constraint', id, ...stated, remedy: `crm configure delete ${id}`, removals }];
   });
 }

@@ -9,7 +9,7 @@ import {
   resourceStatusTargetRole,
 } from '@holdfast/status';
 import { optionWithout } from './cause-removal.ts';
-import { type CauseRemedy, type DecisionCause, ruleCause } from './cause.ts';
+import { type CauseRemedy, type DecisionCause, ruleCause, stating } from './cause.ts';
 import { cleanupRemedy, optionRemedy, wholeOf } from './remedies.ts';
 
 /** `owner` is undefined if the value comes from the resource defaults. */
@@ -52,7 +52,7 @@ export function metaCause(
   return {
     kind: 'meta-attribute',
     id: name,
-    text: `${name}=${origin?.value ?? usual} for ${owner}`,
+    ...stating({ kind: 'option', name, value: origin?.value ?? usual, owner }),
     ...(value === undefined ? { remedy: undefined } : optionRemedy(changed, name, value)),
     removals: [{ kind: 'option', owner, ...optionWithout(name, origin?.value) }],
   };
@@ -66,7 +66,13 @@ export function propertyCause(
   const other = optionWithout(name, value);
   const remedy = hasRemedy ? `crm configure property ${name}=${other.value ?? ''}` : undefined;
   const removals = [{ kind: 'property', ...other }] as const;
-  return { kind: 'property', id: name, text: `${name}=${value}`, remedy, removals };
+  return {
+    kind: 'property',
+    id: name,
+    ...stating({ kind: 'property', name, value }),
+    remedy,
+    removals,
+  };
 }
 
 /** Returns the reason why the resource must be stopped everywhere, or undefined if it merely has no eligible node. */
@@ -83,11 +89,11 @@ export function stopCause(cluster: Cluster, resource: ClusterResource): Decision
     failure !== undefined &&
     resource.unresolvedFailures.some(({ onFail }) => onFail === 'stop')
   ) {
-    return failureCause([failure], cleanupRemedy(resource), ', and the on-fail policy is stop');
+    return failureCause([failure], cleanupRemedy(resource), 'stop');
   }
   const { remoteNode } = resource;
   if (remoteNode === undefined || !isShutdownRequested(remoteNode)) return undefined;
-  return ruleCause(`${remoteNode.name} is being shut down`, resource.id);
+  return ruleCause('being-shut-down', resource.id, remoteNode.name);
 }
 
 /** Returns the reason why the resource is unmanaged, or undefined if it is managed. */
@@ -108,8 +114,8 @@ export function unmanagedCause(
   if (host !== undefined) {
     const remedy = `crm node ready ${host.name}`;
     const removals = [{ kind: 'node-attribute', node: host.name, name: 'maintenance' }] as const;
-    const text = `${host.name} is in maintenance`;
-    return { kind: 'node', id: host.name, text, remedy, removals };
+    const stated = stating({ kind: 'node-state', node: host.name, state: 'maintenance' });
+    return { kind: 'node', id: host.name, ...stated, remedy, removals };
   }
   if (isMaintenance && metaOption(meta, 'maintenance')) {
     return metaCause(cluster, resource, { name: 'maintenance', usual: 'true', value: 'false' });
@@ -118,10 +124,10 @@ export function unmanagedCause(
     return metaCause(cluster, resource, { name: 'is-managed', usual: 'false', value: 'true' });
   }
   if (isRemoved && !cluster.options.stopsRemoved) {
-    return ruleCause('it is no longer configured, and stop-removed-resources=false', xmlId);
+    return ruleCause('removed-and-kept', xmlId);
   }
   const fencing = propertyCause('stonith-enabled', 'true');
-  return { ...fencing, text: `${fencing.text}, but no fence device is available` };
+  return { ...fencing, ...stating({ kind: 'fencing-without-device' }) };
 }
 
 /** Returns the cause that blocks the resource until an administrator intervenes. */
@@ -135,22 +141,20 @@ function blockCauseOf(cluster: Cluster, resource: ClusterResource): DecisionCaus
   }
   if (blockCause.kind === 'ticket') {
     const { id } = blockCause;
-    const text = `ticket constraint ${id}: its ticket is not granted, and loss-policy=freeze`;
     return {
       kind: 'constraint',
       id,
-      text,
+      ...stating({ kind: 'constraint', id, effect: 'ticket-freeze' }),
       remedy: undefined,
       removals: [{ kind: 'constraint', id }],
     };
   }
   const { entry } = blockCause;
   const failures = cluster.failures.filter((each) => each.entry === entry);
-  const after = ', and recovery is blocked until an administrator intervenes';
   return failureCause(
     failures.length > 0 ? failures : recordedFailure(cluster, resource, entry),
     remedy,
-    after,
+    'block',
   );
 }
 
@@ -168,18 +172,17 @@ export function recordedFailure(
     .map((node) => ({ resource, node, entry }));
 }
 
-/** Describes failed operations as a cause. `after` appends their consequence. */
+/** Describes failed operations as a cause. `onFail` is their consequence. */
 export function failureCause(
   failures: readonly FailedOperation[],
   remedy: CauseRemedy,
-  after = '',
+  onFail?: 'stop' | 'standby' | 'block',
 ): DecisionCause {
   const found = failures.map(({ entry, node }) => ({ key: entry.operationKey, node: node.name }));
-  const texts = new Set(found.map(({ key, node }) => `${key} failed on ${node}`));
   return {
     kind: 'failure',
     id: found[0]?.key ?? '',
-    text: `${[...texts].join(', ')}${after}`,
+    ...stating({ kind: 'failed-operations', operations: found, onFail }),
     ...remedy,
     removals: found.map((each) => ({ kind: 'operation', ...each })),
   };

@@ -178,9 +178,7 @@ function unpromotedCauses(
     .find(({ isRunnable }) => !isRunnable);
   if (held !== undefined) return heldActionCauses(cluster, held);
   if (own.some(({ nextRole }) => nextRole === 'Promoted')) {
-    return [
-      ruleCause('it was chosen for promotion, but the promotion is not part of this transition'),
-    ];
+    return [ruleCause('promotion-postponed')];
   }
   return cluster.options.isQuorate ? [] : [noQuorumCause(cluster)];
 }

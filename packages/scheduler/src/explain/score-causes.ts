@@ -10,7 +10,7 @@ import {
   type ScoreCause,
 } from '@holdfast/status';
 import { optionWithout } from './cause-removal.ts';
-import { type CauseRemedy, type DecisionCause, ruleCause } from './cause.ts';
+import { type CauseRemedy, type DecisionCause, ruleCause, stating } from './cause.ts';
 import { colocationCause } from './colocation-causes.ts';
 import { nodeScoreCause, nodeStateCause, noQuorumCause } from './node-causes.ts';
 import {
@@ -51,12 +51,15 @@ export function explainScoreCause(
       return {
         kind: 'attribute',
         id: node.name,
-        text: `health of ${cause.id}`,
+        ...stating({ kind: 'health', node: cause.id }),
         remedy: undefined,
         removals: [{ kind: 'node-attribute', node: node.name, name: '#health' }],
       };
     case 'ticket':
-      return { ...constraintCause(asked, cause.id), text: `ticket constraint ${cause.id}` };
+      return {
+        ...constraintCause(asked, cause.id),
+        ...stating({ kind: 'constraint', id: cause.id, effect: 'ticket' }),
+      };
     case 'colocation':
       return colocationCause(asked.cluster, node, cause);
     case 'operation': {
@@ -84,7 +87,7 @@ function explainWord(
     case 'node-state':
       return nodeStateCause(cluster, node) ?? nodeScoreCause(cluster, node);
     case 'unmanaged':
-      return unmanagedCause(cluster, resource) ?? ruleCause('it was unmanaged');
+      return unmanagedCause(cluster, resource) ?? ruleCause('was-unmanaged');
     case 'multiple-active':
       return metaCause(cluster, resource, {
         name: 'multiple-active',
@@ -92,7 +95,7 @@ function explainWord(
         value: 'stop_start',
       });
     case 'removed':
-      return ruleCause('it is no longer configured', 'removed');
+      return ruleCause('removed', 'removed');
     case 'stickiness':
       return metaCause(cluster, resource, {
         name: 'resource-stickiness',
@@ -101,7 +104,7 @@ function explainWord(
     case 'shutdown-lock':
       return propertyCause('shutdown-lock', 'true');
     case 'stopped':
-      return stopCause(cluster, resource) ?? ruleCause('it has no eligible node');
+      return stopCause(cluster, resource) ?? ruleCause('no-eligible-node');
     case 'promotion-score':
     case 'role-choice':
       return promotionScoreCause(asked, firstPrimitiveOf(resource));
@@ -113,9 +116,9 @@ function explainWord(
     case 'clone-node-max':
       return instanceLimitCause(cluster, wholeOf(resource), word);
     case 'remote-node':
-      return ruleCause('it cannot run on a remote node');
+      return ruleCause('not-on-remote-node');
     case 'guest':
-      return ruleCause('a resource inside a bundle or guest cannot run outside it');
+      return ruleCause('not-outside-guest');
   }
 }
 
@@ -127,11 +130,17 @@ export function instanceLimitCause(
 ): DecisionCause {
   if (clone.variant === 'bundle' && name === 'clone-max') {
     const removals = [{ kind: 'option', owner: clone.id, ...optionWithout('replicas') }] as const;
-    const text = `replicas=${clone.replicas.length} for ${clone.id}`;
-    return { kind: 'meta-attribute', id: name, text, remedy: undefined, removals };
+    const value = String(clone.replicas.length);
+    const stated = stating({ kind: 'option', name: 'replicas', value, owner: clone.id });
+    return { kind: 'meta-attribute', id: name, ...stated, remedy: undefined, removals };
   }
   if (name === 'clone-node-max' && (clone.variant === 'bundle' || !clone.isUnique)) {
-    return { kind: 'resource', id: name, text: 'another instance is there', remedy: undefined };
+    return {
+      kind: 'resource',
+      id: name,
+      ...stating({ kind: 'other-instance' }),
+      remedy: undefined,
+    };
   }
   const count = name === 'clone-max' ? clone.instancesMax : clone.instancesPerNode;
   return metaCause(cluster, clone, { name, usual: String(count), value: String(count + 1) });
@@ -147,7 +156,7 @@ function capacityCause(users: readonly ClusterResource[]): DecisionCause {
   return {
     kind: 'attribute',
     id: ids.join(),
-    text: `the utilization of ${ids.join(', ')} exceeds the remaining capacity there`,
+    ...stating({ kind: 'capacity', resources: ids }),
     remedy: undefined,
     removals: ids.map((resource) => ({ kind: 'utilization', resource })),
   };
@@ -165,7 +174,7 @@ function promotionScoreCause(
   return {
     kind: 'attribute',
     id,
-    text: `promotion score of ${xmlId}`,
+    ...stating({ kind: 'promotion-score', resource: xmlId }),
     remedy: undefined,
     removals: [{ kind: 'promotion-score', node: node.name, of: xmlId }],
   };
@@ -176,11 +185,11 @@ function missingPromotionScoreCause({ resource, node }: PlacementQuestion): Deci
   const { xmlId } = firstPrimitiveOf(resource);
   const name = `master-${xmlId}`;
   if (node.attributes.has(name)) {
-    return ruleCause(`the promotion score of ${xmlId} does not apply there yet`);
+    return ruleCause('promotion-score-pending', '', xmlId);
   }
   const removals = [{ kind: 'new-attribute', node: node.name, name, value: '0' }] as const;
-  const text = `no promotion score of ${xmlId}`;
-  return { kind: 'attribute', id: name, text, remedy: undefined, removals };
+  const stated = stating({ kind: 'no-promotion-score', resource: xmlId });
+  return { kind: 'attribute', id: name, ...stated, remedy: undefined, removals };
 }
 
 /** Returns the reason why the instance may run but not be promoted. */
@@ -194,16 +203,13 @@ function unpromotedCause({ cluster, resource }: PlacementQuestion): DecisionCaus
   const missing = parts.find(({ assigned }) => assigned === undefined);
   if (missing !== undefined) {
     const { id } = missing;
-    const text = `it must run with ${id}, which is not assigned to any node`;
-    const supposedText = `it must run with ${id}, which would not be assigned to any node`;
-    return { kind: 'resource', id, text, supposedText, remedy: undefined, behind: id };
+    const stated = stating({ kind: 'colocation', primary: id, placement: { kind: 'unassigned' } });
+    return { kind: 'resource', id, ...stated, remedy: undefined, behind: id };
   }
   const failures = cluster.failures.filter((each) => parts.includes(each.resource));
   const [first] = failures;
   if (first !== undefined) return failureCause(failures, cleanupRemedy(first.resource));
-  return cluster.options.isQuorate
-    ? ruleCause('it is not eligible for promotion')
-    : noQuorumCause(cluster);
+  return cluster.options.isQuorate ? ruleCause('not-promotable') : noQuorumCause(cluster);
 }
 
 function constraintCause({ cluster }: PlacementQuestion, id: string): DecisionCause {
@@ -211,7 +217,7 @@ function constraintCause({ cluster }: PlacementQuestion, id: string): DecisionCa
   return {
     kind: 'constraint',
     id,
-    text: `constraint ${id}`,
+    ...stating({ kind: 'constraint', id }),
     ...removeRemedy(cluster, id),
     removals,
   };
@@ -239,13 +245,12 @@ function failuresCause(
   resource: ClusterResource,
 ): DecisionCause {
   const count = failCountWithLaunched(cluster, resource, node);
-  const shown = count >= INFINITE ? 'INFINITY' : String(count);
   const { threshold, xmlId } = resource;
-  const limit = threshold >= INFINITE ? '' : `, migration-threshold ${threshold}`;
+  const limit = threshold >= INFINITE ? undefined : threshold;
   return {
     kind: 'failure',
     id: xmlId,
-    text: `fail-count ${shown} of ${xmlId} there${limit}`,
+    ...stating({ kind: 'fail-count', resource: xmlId, count, threshold: limit }),
     ...cleanupRemedy(
       resource,
       hasFailedElsewhere(cluster, resource, node.name) ? undefined : node.name,

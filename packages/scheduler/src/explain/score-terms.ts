@@ -7,7 +7,7 @@ import {
   type ScoreColocation,
   type ScoreTerm,
 } from '@holdfast/status';
-import { type DecisionCause, rewordCause } from './cause.ts';
+import { type DecisionCause, stating } from './cause.ts';
 import { colocationIdOf } from './colocation-causes.ts';
 import { missingEntryCauses, nodeStateCause } from './node-causes.ts';
 import { stopCause } from './option-causes.ts';
@@ -135,9 +135,11 @@ function writtenIds(cluster: Cluster, colocations: readonly ScoreColocation[]): 
  */
 function broughtBy(cause: DecisionCause, ids: readonly string[]): DecisionCause {
   const more = ids.filter((id) => id !== cause.id && cause.through?.includes(id) !== true);
-  const by = more.map((id) => `, via colocation ${id}`).join('');
+  let { statement } = cause;
+  for (const id of more) statement = { kind: 'via-colocation', id, cause: statement };
   return {
-    ...rewordCause(cause, (text) => `${text}${by}`),
+    ...cause,
+    ...stating(statement),
     through: [...(cause.through ?? []), ...more],
   };
 }
@@ -152,15 +154,15 @@ function wholePreference(
   isExplicit: boolean,
 ): DecisionCause {
   const remedy = undefined;
+  const statement = { kind: 'preferences', resource: speaker } as const;
   if (isExplicit) {
-    const text = `colocation ${id}, through the preferences of ${speaker}`;
+    const stated = stating({ ...statement, constraint: id });
     const removals = [{ kind: 'constraint', id }] as const;
-    return { kind: 'constraint', id, text, remedy: `crm configure delete ${id}`, removals };
+    return { kind: 'constraint', id, ...stated, remedy: `crm configure delete ${id}`, removals };
   }
   const cause = { kind: 'resource', id: speaker, remedy } as const;
-  if (parent?.variant !== 'group')
-    return { ...cause, text: `it follows the preferences of ${speaker}` };
+  if (parent?.variant !== 'group') return { ...cause, ...stating(statement) };
   const owner = parent.xmlId;
   const removals = [{ kind: 'option', owner, name: 'collocated', value: 'false' }] as const;
-  return { ...cause, text: `group ${owner}, through the preferences of ${speaker}`, removals };
+  return { ...cause, ...stating({ ...statement, group: owner }), removals };
 }

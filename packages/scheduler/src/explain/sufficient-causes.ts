@@ -7,14 +7,15 @@
  */
 import type { ScheduleCalculation } from '../calculate.ts';
 import { type CauseRemoval, causeRemovalKey } from './cause-removal.ts';
-import { type DecisionCause, distinctCauses, removalsOf, ruleCause } from './cause.ts';
+import { type DecisionCause, distinctCauses, removalsOf, ruleCause, stating } from './cause.ts';
+import { hypotheticalStatement, returnedNodeStatement } from './statement.ts';
 import type { ScheduleTrials } from './trials.ts';
 
 /** Maximum number of rounds that look for further obstacles. A longer list would be unreadable. */
 const ROUNDS_MAX = 8;
 
 /** Ends a list of causes that is correct but incomplete. */
-const MORE = ruleCause('there are further obstacles');
+const MORE = ruleCause('further-obstacles');
 
 export type ScheduleFinding = {
   readonly isOpen: boolean;
@@ -113,9 +114,9 @@ function newCauses(
   return withoutLooseLinks(more);
 }
 
-/** Rewords a cause as hypothetical, because the placement of another resource in a trial is not a fact. */
+/** Marks a cause as hypothetical, because the placement of another resource in a trial is not a fact. */
 function supposed(cause: DecisionCause): DecisionCause {
-  return { ...cause, text: cause.supposedText ?? cause.text };
+  return { ...cause, ...stating(hypotheticalStatement(cause.statement)) };
 }
 
 /**
@@ -125,10 +126,14 @@ function supposed(cause: DecisionCause): DecisionCause {
 function afterReturn(cause: DecisionCause, known: readonly DecisionCause[]): DecisionCause {
   const isPresence = (removal: CauseRemoval): boolean =>
     removal.kind === 'presence' && removal.node === cause.id;
-  const { returnedText: text, ...rest } = cause;
-  const absences = known.filter(({ returnedText }) => returnedText === undefined);
-  if (text === undefined || !removalsOf(absences).some(isPresence)) return cause;
-  return { ...rest, text, removals: (cause.removals ?? []).filter((each) => !isPresence(each)) };
+  const returned = returnedNodeStatement(cause.statement);
+  const absences = known.filter(({ statement }) => returnedNodeStatement(statement) === undefined);
+  if (returned === undefined || !removalsOf(absences).some(isPresence)) return cause;
+  return {
+    ...cause,
+    ...stating(returned),
+    removals: (cause.removals ?? []).filter((each) => !isPresence(each)),
+  };
 }
 
 /** Drops causes that disappear once the others are removed. A link is kept together with its root causes. */
@@ -160,7 +165,9 @@ function withoutLooseLinks(causes: readonly DecisionCause[]): readonly DecisionC
 function withReferences(causes: readonly DecisionCause[]): readonly DecisionCause[] {
   return causes.map((cause) => {
     if (cause.isLink === true) return { ...cause, remedy: undefined };
-    const { behind, text } = cause;
-    return behind === undefined ? cause : { ...cause, text: `${text} (see crm explain ${behind})` };
+    const { behind, statement } = cause;
+    return behind === undefined
+      ? cause
+      : { ...cause, ...stating({ kind: 'reference', resource: behind, cause: statement }) };
   });
 }

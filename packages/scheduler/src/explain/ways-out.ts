@@ -23,15 +23,10 @@ export type ScheduleWayOut = {
   readonly to: NodeName | undefined;
 };
 
-export function wayOutLines(
-  wayOut: ScheduleWayOut | undefined,
-  needsFix = false,
-): readonly string[] {
-  if (wayOut === undefined) return [];
-  const { commands, isEnough, to } = wayOut;
+export function wayOutText({ commands, isEnough, to }: ScheduleWayOut, needsFix: boolean): string {
   const title = isEnough ? 'Fix' : 'Partial fix';
   const text = needsFix ? afterFixText(commands.join('; ')) : commands.join('; ');
-  return [`${to === undefined ? title : `To have it on ${to}`}: ${text}`];
+  return `${to === undefined ? title : `To have it on ${to}`}: ${text}`;
 }
 
 type Step = CauseRemedy & Pick<DecisionCause, 'removals'>;

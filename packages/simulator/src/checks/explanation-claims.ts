@@ -1,11 +1,14 @@
-/** Checks the claim in each clause of an explanation against the simulator's record of events. */
+/** Checks each cause in an explanation against the simulator's record of events. */
 import type { NodeName } from '@holdfast/base';
 import { type Configuration, mergeNvSets } from '@holdfast/cib';
+import type { CauseStatement, NodeRejection } from '@holdfast/scheduler';
 import type { SimulationPlan } from '../plan.ts';
 import type { WorldRecord } from './world-record.ts';
 
 /** Maximum time for an operation result to reach the DC within one ring, even with packet loss. */
 const DELIVERED_MS = 10_000;
+
+const INFINITE = 1_000_000;
 
 const UNTRUE = "the simulator's record contradicts it";
 
@@ -24,61 +27,119 @@ export type ClaimContext = {
   readonly startsOn: (resource: string) => string | undefined;
 };
 
-type Claim = readonly [RegExp, (context: ClaimContext, ...words: string[]) => boolean];
+type Statement<Kind> = CauseStatement & { readonly kind: Kind };
 
-const CLAIMS: readonly Claim[] = [
-  [/^(\w+) is lost and not confirmed off$/, isAbsent],
-  [
-    /^(?:peer is no longer part of the cluster|it has not joined since the cluster started)$/,
-    (context) => someNode(context, isAbsent),
-  ],
-  [/^(\w+) is offline$/, isOffline],
-  [/^(\w+) is on standby$/, ({ record, dc }, node) => record.mayBeOnStandby(dc, node)],
-  [/^(\w+) is shutting down$/, ({ record }, node) => record.isAskedToStop(node)],
-  [/^(\w+) must be fenced first$/, (context, node) => isMember(context, node)],
-  [
-    /^(\w+) would be fenced$/,
-    (context, node) => isAbsent(context, node) || context.record.isAskedToStop(node),
-  ],
-  [/^([\w-]+?)_(start|stop|monitor)_\d+ failed on (\w+)$/, hasFailed],
-  [/^fail-count (\w+) of ([\w-]+) there(?:, migration-threshold (\d+))?$/, hasFailCount],
-  [
-    /^fail-count (\w+) of ([\w-]+) on (\w+)(?:, migration-threshold (\d+))?$/,
-    (context, ...[count = '', resource = '', node = '', threshold]) =>
-      hasFailCount({ ...context, nodes: [node] }, count, resource, threshold),
-  ],
-  [/^this partition has no quorum, no-quorum-policy=(\w+)$/, lacksQuorum],
-  [/^constraint ([\w-]+)$/, isPreferred],
-  [/^resource-stickiness=(\d+) for rsc_defaults$/, hasStickiness],
-  [/^colocation ([\w-]+) with ([\w-]+), which is on (\w+)$/, isColocatedOn],
-  [
-    /^colocation ([\w-]+) with ([\w-]+), which (?:is there|(?:is|would be) stopped|(?:is not|would not be) assigned to any node|(?:cannot|could not) start|(?:is meant to|would) be (?:there|on \w+))$/,
-    isColocated,
-  ],
-  [/^colocation ([\w-]+), through the preferences of ([\w-]+)$/, isColocated],
-  [/^order ([\w-]+)$/, (context, id) => constraintOf(context, id)?.kind === 'order'],
-  [/^[\w-]+ starts after ([\w-]+)$/, isOrderedFirst],
-  [/^its score there is below 0 \((-?\d+)\)$/, (_, score) => Number(score) < 0],
-  [/^its score there is lower \((\w+) vs\. (\w+)\)$/, (_, a, b) => scoreOf(a) < scoreOf(b)],
-  [
-    /^same score as (\w+), (?:where it is already running|which runs fewer resources or sorts first)$/,
-    isTie,
-  ],
-];
+/** True or false, or undefined if the simulator cannot check the claim. */
+type Truth = boolean | undefined;
 
-/** Returns the reason why the clause is rejected, or undefined if it is true. An unrecognized clause is rejected. */
-export function objectionTo(clause: string, context: ClaimContext): string | undefined {
-  const [, own, colocation] = /^(.*), via colocation ([\w-]+)$/.exec(clause) ?? [];
-  if (own !== undefined && colocation !== undefined)
-    return constraintOf(context, colocation)?.kind === 'colocation'
-      ? objectionTo(own, context)
-      : UNTRUE;
-  for (const [pattern, holds] of CLAIMS) {
-    const found = pattern.exec(clause.replace(/ \(see crm explain [\w-]+\)$/, ''));
-    if (found === null) continue;
-    return holds(context, ...found.slice(1)) ? undefined : UNTRUE;
+/** Returns the reason why the cause is rejected, or undefined if it is true. A cause that cannot be checked is rejected. */
+export function objectionTo(cause: CauseStatement, context: ClaimContext): string | undefined {
+  return objectionOf(truthOf(cause, context));
+}
+
+/** Like `objectionTo`, for the claim about scores in the rejection of a node. Its causes are checked separately. */
+export function objectionToScores(
+  reason: NodeRejection,
+  context: ClaimContext,
+): string | undefined {
+  switch (reason.kind) {
+    case 'barred':
+      return undefined;
+    case 'below-zero':
+      return objectionOf(reason.score < 0);
+    case 'lower-score':
+      return objectionOf(reason.score < reason.best);
+    case 'tie':
+      return objectionOf(isTie(context, reason.node));
+    case 'unassigned':
+      return objectionOf(undefined);
   }
-  return 'the simulator cannot check it';
+}
+
+function objectionOf(truth: Truth): string | undefined {
+  if (truth === undefined) return 'the simulator cannot check it';
+  return truth ? undefined : UNTRUE;
+}
+
+function truthOf(cause: CauseStatement, context: ClaimContext): Truth {
+  switch (cause.kind) {
+    case 'node-state':
+      return (
+        isInState(context, cause) &&
+        (cause.because === undefined || truthOf(cause.because, context))
+      );
+    case 'unfenced':
+      return truthOf(cause.cause, context) && truthOf(cause.because, context);
+    case 'reference':
+      return truthOf(cause.cause, context);
+    case 'via-colocation':
+      return (
+        constraintOf(context, cause.id)?.kind === 'colocation' && truthOf(cause.cause, context)
+      );
+    case 'rule':
+      return cause.rule === 'never-joined' ? someNode(context, isAbsent) : undefined;
+    case 'fence-reason':
+      return cause.code === 'membership' ? someNode(context, isAbsent) : undefined;
+    case 'failed-operations':
+      return cause.onFail === undefined
+        ? cause.operations.every((each) => hasFailed(context, each))
+        : undefined;
+    case 'fail-count':
+      return hasFailCount(
+        cause.node === undefined ? context : { ...context, nodes: [cause.node] },
+        cause,
+      );
+    case 'no-quorum':
+      return lacksQuorum(context, cause.policy);
+    case 'constraint':
+      return cause.effect === undefined ? isPreferred(context, cause.id) : undefined;
+    case 'option':
+      return hasStickiness(context, cause);
+    case 'colocation':
+      return isColocatedAsStated(context, cause);
+    case 'preferences':
+      return cause.constraint === undefined
+        ? undefined
+        : isColocated(context, cause.constraint, cause.resource);
+    case 'order':
+      return isOrdered(context, cause);
+    // The generated configurations never lead to these causes.
+    case 'property':
+    case 'fencing-without-device':
+    case 'node-score':
+    case 'health':
+    case 'discovery-disabled':
+    case 'connection':
+    case 'opt-in':
+    case 'promotion-score':
+    case 'no-promotion-score':
+    case 'other-instance':
+    case 'capacity':
+    case 'unmanaged':
+    case 'via-constraint':
+      return undefined;
+  }
+}
+
+function isInState(context: ClaimContext, { node, state }: Statement<'node-state'>): Truth {
+  const { record, dc } = context;
+  switch (state) {
+    case 'lost':
+      return isAbsent(context, node);
+    case 'offline':
+      return isOffline(context, node);
+    case 'standby':
+      return record.mayBeOnStandby(dc, node);
+    case 'shutting-down':
+      return record.isAskedToStop(node);
+    case 'must-be-fenced':
+      return isMember(context, node);
+    case 'would-be-fenced':
+      return isAbsent(context, node) || record.isAskedToStop(node);
+    case 'pending':
+    case 'maintenance':
+      return undefined;
+  }
 }
 
 /**
@@ -140,27 +201,27 @@ function isOffline(context: ClaimContext, node: string): boolean {
 
 function hasFailed(
   { record }: ClaimContext,
-  resource: string,
-  task: string,
-  node: string,
+  { key, node }: Statement<'failed-operations'>['operations'][number],
 ): boolean {
+  const [, resource = '', task = ''] = /^(.+)_([a-z]+)_\d+$/.exec(key) ?? [];
   return record.resourceOn(node, resource).failures.includes(task);
 }
 
 /** A failed start or stop sets the fail count to INFINITY. */
 function hasFailCount(
   context: ClaimContext,
-  count: string,
-  resource: string,
-  threshold?: string,
+  { count, resource, threshold }: Statement<'fail-count'>,
 ): boolean {
-  if (threshold !== undefined && threshold !== resourceDefault(context, 'migration-threshold'))
+  if (
+    threshold !== undefined &&
+    String(threshold) !== resourceDefault(context, 'migration-threshold')
+  )
     return false;
   return someNode(context, ({ record }, node) => {
     const { failures } = record.resourceOn(node, resource);
-    return count === 'INFINITY'
+    return count >= INFINITE
       ? failures.some((task) => task !== 'monitor')
-      : failures.length >= Number(count);
+      : failures.length >= count;
   });
 }
 
@@ -197,8 +258,22 @@ function resourceDefault({ configuration }: ClaimContext, name: string): string 
   return mergeNvSets(configuration.resourceDefaults).get(name);
 }
 
-function hasStickiness(context: ClaimContext, value: string): boolean {
-  return resourceDefault(context, 'resource-stickiness') === value;
+function hasStickiness(context: ClaimContext, { name, value, owner }: Statement<'option'>): Truth {
+  if (name !== 'resource-stickiness' || owner !== 'rsc_defaults') return undefined;
+  return resourceDefault(context, name) === value;
+}
+
+/** Checks the placement of the primary too, if it is stated as a fact about another node. */
+function isColocatedAsStated(context: ClaimContext, cause: Statement<'colocation'>): Truth {
+  const { constraint, primary, placement, isHypothetical } = cause;
+  if (constraint === undefined || ('role' in placement && placement.role !== undefined))
+    return undefined;
+  const isFact = placement.kind === 'assigned' && placement.isReached && isHypothetical !== true;
+  const nodes = isFact ? (placement.nodes ?? []) : [];
+  return (
+    isColocated(context, constraint, primary) &&
+    nodes.every((node) => isActiveOn(context, primary, node))
+  );
 }
 
 function isColocated(context: ClaimContext, id: string, other: string): boolean {
@@ -208,17 +283,17 @@ function isColocated(context: ClaimContext, id: string, other: string): boolean 
   return [dependent, primary].some((each) => isPartOf(context, each, other));
 }
 
-function isColocatedOn(context: ClaimContext, id: string, other: string, node: string): boolean {
+function isActiveOn(context: ClaimContext, other: string, node: string): boolean {
   const isThere = (resource: string): boolean =>
     context.startsOn(resource) === node ||
     mayBeActive(context, node, resource) ||
     mayBeActiveOnLostNode(context, node, resource);
-  return (
-    isColocated(context, id, other) && primitivesCalled(context.configuration, other).some(isThere)
-  );
+  return primitivesCalled(context.configuration, other).some(isThere);
 }
 
-function isOrderedFirst(context: ClaimContext, first: string): boolean {
+function isOrdered(context: ClaimContext, { id, task, first }: Statement<'order'>): Truth {
+  if (first === undefined || ['stop', 'promote', 'demote'].includes(task)) return undefined;
+  if (constraintOf(context, id)?.kind !== 'order') return false;
   return context.configuration.constraints.some(
     ({ kind, what }) =>
       kind === 'order' && what.kind === 'pair' && isPartOf(context, what.first, first),
@@ -232,8 +307,4 @@ function isPartOf({ configuration }: ClaimContext, whole: string, part: string):
 /** Returns true if all tied nodes are members. */
 function isTie(context: ClaimContext, best: string): boolean {
   return [best, ...context.nodes].every((node) => isMember(context, node));
-}
-
-function scoreOf(text: string): number {
-  return text === 'INFINITY' ? Infinity : Number(text);
 }

@@ -4,7 +4,13 @@
  */
 import { assert, epochMs, type NodeName } from '@holdfast/base';
 import { type Cib, type Configuration, decodeCibFile, readCibElement } from '@holdfast/cib';
-import { explainText, schedule, scheduleAnswer } from '@holdfast/scheduler';
+import {
+  type CauseStatement,
+  explainLines,
+  type ExplanationLine,
+  schedule,
+  scheduleAnswerLines,
+} from '@holdfast/scheduler';
 import type { TransitionGraph } from '@holdfast/transition';
 import type { SimulatedDecision } from '../host-setup.ts';
 import type { SimulationPlan } from '../plan.ts';
@@ -14,6 +20,7 @@ import {
   mayBeActive,
   mayBeActiveOnLostNode,
   objectionTo,
+  objectionToScores,
   primitivesCalled,
 } from './explanation-claims.ts';
 import type { OwnershipChecker } from './owners.ts';
@@ -35,8 +42,7 @@ type Inquiry = {
   readonly context: ClaimContext;
 };
 
-const REASON_LINE =
-  /^ +(?:not on ([\w, ]+?)|[\w-]+ cannot (?:run|be stopped (?:there|on \w+))|it will be fenced \(\w+\)|it cannot run resources|the cluster does not manage it): (.*)$/;
+type Lines = readonly ExplanationLine[];
 
 export class ExplanationChecker {
   readonly counts: ExplanationCounts = { fences: 0, moves: 0, blocks: 0 };
@@ -109,11 +115,11 @@ export class ExplanationChecker {
   }
 
   #checkFence({ ledger, context }: Inquiry, target: NodeName): void {
-    const answer = scheduleAnswer(ledger(), target) ?? '';
+    const answer = scheduleAnswerLines(ledger(), target) ?? [];
     this.counts.fences += 1;
     this.#explainedFences.add(target);
-    if (!/^ +it will be fenced \(\w+\): /m.test(answer))
-      this.#object(`${context.dc} fences ${target} without giving a reason: ${answer}`);
+    if (!answer.some(({ kind }) => kind === 'fence'))
+      this.#object(`${context.dc} fences ${target} without giving a reason: ${textOf(answer)}`);
     this.#checkReasons(answer, { ...context, nodes: [target] });
   }
 
@@ -123,7 +129,7 @@ export class ExplanationChecker {
     const isServed = (each: string): boolean =>
       members.some((at) => this.#owners.ownersOf(each).has(at));
     if (subject.every((each) => startsOn(each) === undefined && isServed(each))) return;
-    const answer = scheduleAnswer(ledger(), id) ?? '';
+    const answer = scheduleAnswerLines(ledger(), id) ?? [];
     this.#checkState(answer, context);
     this.#checkReasons(answer, context);
     const isHeld = ledger()
@@ -134,8 +140,8 @@ export class ExplanationChecker {
       );
     if (isHeld === true) {
       this.counts.blocks += 1;
-      if (!/^ +[\w-]+ cannot /m.test(answer))
-        this.#object(`${dc} does not start ${id} and gives no reason: ${answer}`);
+      if (!answer.some(({ kind }) => kind === 'cannot-run' || kind === 'cannot-stop'))
+        this.#object(`${dc} does not start ${id} and gives no reason: ${textOf(answer)}`);
       return;
     }
     const [first = id] = subject;
@@ -147,22 +153,24 @@ export class ExplanationChecker {
   /** Checks the `--all` output, because the short explanation lists reasons for only three nodes. */
   #checkMove({ ledger, context }: Inquiry, id: string, from: NodeName): void {
     this.counts.moves += 1;
-    const all = explainText(ledger(), id) ?? '';
-    const line = all.split('\n').find((each) => each.trim().startsWith(`not on ${from}: `));
+    const all = explainLines(ledger(), id) ?? [];
+    const line = all.find((each) => each.kind === 'not-on' && each.nodes.includes(from));
     if (line === undefined)
-      this.#object(`${context.dc} moves ${id} away from ${from} without giving a reason: ${all}`);
-    else this.#checkReasons(line, context);
+      this.#object(
+        `${context.dc} moves ${id} away from ${from} without giving a reason: ${textOf(all)}`,
+      );
+    else this.#checkReasons([line], context);
   }
 
   /** Checks the state line, such as `web runs on haone; it will run on hatwo`. */
-  #checkState(answer: string, context: ClaimContext): void {
+  #checkState(answer: Lines, context: ClaimContext): void {
     const { subject, startsOn, dc } = context;
-    const [state = ''] = answer.split('\n');
-    const nodesAfter = (words: RegExp): readonly string[] =>
-      words.exec(state)?.[1]?.split(/, | and /) ?? [];
-    const active = nodesAfter(/ (?:runs|may still be running) on ([^;]+)/);
-    const isUnknown = state.includes(' may still be running on ');
-    const planned = nodesAfter(/ it will (?:start|run) on ([^;]+)/);
+    const [state] = answer;
+    if (state?.kind !== 'resource-state') {
+      this.#object(`${dc} does not report the state of ${subject.join(', ')}: ${textOf(answer)}`);
+      return;
+    }
+    const { now: active, next: planned, isUnknown } = state;
     const isActive = (node: string): boolean =>
       subject.some(
         (each) =>
@@ -171,30 +179,49 @@ export class ExplanationChecker {
       );
     const isPlanned = (node: string): boolean =>
       active.includes(node) || subject.some((each) => startsOn(each) === node);
-    const isTold = (each: string): boolean =>
+    const isReported = (each: string): boolean =>
       [undefined, ...active, ...planned].includes(startsOn(each));
-    if (!active.every(isActive) || !planned.every(isPlanned) || !subject.every(isTold))
+    if (!active.every(isActive) || !planned.every(isPlanned) || !subject.every(isReported))
       this.#object(
-        `${dc} reports "${state}", but the simulator's record contradicts it: ${answer}`,
+        `${dc} reports "${state.text}", but the simulator's record contradicts it: ${textOf(answer)}`,
       );
   }
 
-  #checkReasons(answer: string, context: ClaimContext): void {
-    for (const line of answer.split('\n')) {
-      if (!line.startsWith(' ') || line.includes(' more reasons for other nodes: ')) continue;
-      const [, nodes, reasons = line] = REASON_LINE.exec(line) ?? [];
-      const about = nodes === undefined ? context : { ...context, nodes: nodes.split(', ') };
-      for (const clause of reasons.split(/[;:] /)) {
-        const objection = objectionTo(clause, about);
-        if (objection !== undefined)
-          this.#object(`${context.dc} reports "${clause}", but ${objection}: ${answer}`);
-      }
+  #checkReasons(answer: Lines, context: ClaimContext): void {
+    for (const line of answer) {
+      for (const objection of objectionsTo(line, context).filter((each) => each !== undefined))
+        this.#object(
+          `${context.dc} reports "${line.text.trim()}", but ${objection}: ${textOf(answer)}`,
+        );
     }
   }
 
   #object(text: string): void {
     reportViolation(this.#stage, 'explained', text.trimEnd());
   }
+}
+
+function objectionsTo(
+  line: ExplanationLine,
+  context: ClaimContext,
+): readonly (string | undefined)[] {
+  const toCauses = (causes: readonly CauseStatement[], about: ClaimContext) =>
+    causes.length === 0 ? ['it names no cause'] : causes.map((cause) => objectionTo(cause, about));
+  if (line.kind === 'not-on') {
+    const { reason, nodes } = line;
+    const about = { ...context, nodes };
+    return [
+      objectionToScores(reason, about),
+      ...('causes' in reason ? toCauses(reason.causes, about) : []),
+    ];
+  }
+  if ('causes' in line) return toCauses(line.causes, context);
+  const hasNoCause = ['resource-state', 'node-state', 'remark', 'fix'].includes(line.kind);
+  return hasNoCause ? [] : ['the simulator cannot check it'];
+}
+
+function textOf(lines: Lines): string {
+  return lines.map(({ text }) => text).join('\n');
 }
 
 /** Caches each resource's explanation, because building one reruns the scheduler for each cause. */

@@ -113,7 +113,7 @@ export default defineConfig(
       'no-restricted-imports': [
         'error',
         {
-          patterns: ['node:*', '@holdfast/base/installation'],
+          patterns: ['node:*', '@holdfast/base/installation', '@holdfast/base/options'],
           paths: [
             {
               name: '@holdfast/base',

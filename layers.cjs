@@ -24,7 +24,7 @@ module.exports = {
         pathNot: [
           '^$1/$2/',
           '^(packages|agents)/[^/]+/src/index\\.ts$',
-          '^packages/(agent/src/process|base/src/installation)\\.ts$',
+          '^packages/(agent/src/process|base/src/(installation|options))\\.ts$',
         ],
       },
     },

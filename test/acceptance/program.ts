@@ -2,7 +2,7 @@
  * Command-line runner for an acceptance list. Prints the result of each row and reports whether the list as a whole
  * passes.
  */
-import type { ProgramOptions } from '@holdfast/base';
+import type { ProgramOptions } from '@holdfast/base/options';
 import { runTool } from '@holdfast/harness/command.js';
 import { judgeAll, type Verdict } from './judge.ts';
 import type { Row } from './row.ts';

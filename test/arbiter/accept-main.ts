@@ -3,7 +3,7 @@
  * links, and reports which nodes keep running resources. Exits with 1 if both sides of a split continue, or if
  * neither does although one could.
  */
-import type { ProgramOptions } from '@holdfast/base';
+import type { ProgramOptions } from '@holdfast/base/options';
 import { programPath } from '@holdfast/base/test/programs.js';
 import { missingPacketFilter } from '@holdfast/harness/namespaces.js';
 import { runTool } from '@holdfast/harness/command.js';

@@ -1,5 +1,5 @@
 /** `npm run example:postgres`: runs real PostgreSQL on two machines while a client writes continuously. */
-import type { ProgramOptions } from '@holdfast/base';
+import type { ProgramOptions } from '@holdfast/base/options';
 import { missing } from '@holdfast/base/test/needs.js';
 import { COUNT, runTool } from '@holdfast/harness/command.js';
 import { withPostgresPair } from './pair.ts';

@@ -3,7 +3,8 @@
  * suggested command. Also generates docs/operate/transcripts.md.
  */
 import { writeFileSync } from 'node:fs';
-import { errorMessage, type ProgramOptions } from '@holdfast/base';
+import { errorMessage } from '@holdfast/base';
+import type { ProgramOptions } from '@holdfast/base/options';
 import { missingPacketFilter } from '@holdfast/harness/namespaces.js';
 import { runTool } from '@holdfast/harness/command.js';
 import { PoweredPair } from './pair.ts';

@@ -1,6 +1,7 @@
 /** `npm run accept -- postgres`: random faults on a PostgreSQL pair, under a client that records every commit. */
 import { readdirSync } from 'node:fs';
-import { monotonicNow, prng, type ProgramOptions } from '@holdfast/base';
+import { monotonicNow, prng } from '@holdfast/base';
+import type { ProgramOptions } from '@holdfast/base/options';
 import { missing } from '@holdfast/base/test/needs.js';
 import { MACHINE_NAMES, otherMachine, withMachines } from '@holdfast/harness/machines.js';
 import { COUNT, runTool, SEED } from '@holdfast/harness/command.js';

@@ -2,7 +2,7 @@
  * Entry point of `npm run accept -- ring`. Injects faults under load into real processes in network namespaces, and
  * prints a table of results. Exits with 1 if a row fails, or with 64 for an invalid option.
  */
-import type { ProgramOptions } from '@holdfast/base';
+import type { ProgramOptions } from '@holdfast/base/options';
 import { missingPacketFilter } from '@holdfast/harness/namespaces.js';
 import { runTool } from '@holdfast/harness/command.js';
 import { acceptRow, type Result } from './accept.ts';

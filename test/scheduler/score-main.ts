@@ -3,7 +3,7 @@
  * M`.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
-import type { ProgramOptions } from '@holdfast/base';
+import type { ProgramOptions } from '@holdfast/base/options';
 import { COUNT, runTool } from '@holdfast/harness/command.js';
 import { fallen, raised, runScorer, type Tally } from './floor.ts';
 import { ABSENT, FLOOR, hasCases } from './places.ts';

@@ -1,5 +1,6 @@
 /** Parses the command line of `holdfast arbiter`. */
-import { fail, ok, parseProgramOptions, type ProgramHelp, type Result } from '@holdfast/base';
+import { fail, ok, type ProgramHelp, type Result } from '@holdfast/base';
+import { parseProgramOptions } from '@holdfast/base/options';
 import type { QdeviceTlsSupport } from '@holdfast/qdevice';
 
 export type ArbiterOptions = {
@@ -68,20 +69,22 @@ export const ARBITER_HELP: ProgramHelp = {
 
 export function parseArbiterCommand(argv: readonly string[]): Result<ArbiterCommand, string> {
   if (argv.includes('--help') || argv.includes('-h')) return ok({ kind: 'help' });
-  const firstOption = argv.findIndex((word) => word.startsWith('-'));
-  const words = firstOption === -1 ? argv : argv.slice(0, firstOption);
-  const parsed = parseProgramOptions(argv.slice(words.length), {
-    '--listen': 'text',
-    '--port': { from: 1, to: 65535 },
-    '--tls': { oneOf: Object.keys(TLS_WORDS) },
-    '--client-certificates': { oneOf: ['on', 'off'] },
-    '--max-connections': { from: 1, to: 100_000 },
-    '--folder': 'text',
-    '--socket': 'text',
-    '--json': 'flag',
-  });
+  const parsed = parseProgramOptions(
+    argv,
+    {
+      '--listen': 'text',
+      '--port': { from: 1, to: 65535 },
+      '--tls': { oneOf: Object.keys(TLS_WORDS) },
+      '--client-certificates': { oneOf: ['on', 'off'] },
+      '--max-connections': { from: 1, to: 100_000 },
+      '--folder': 'text',
+      '--socket': 'text',
+      '--json': 'flag',
+    },
+    { hasOperands: true },
+  );
   if (!parsed.ok) return parsed;
-  const { has, number, text } = parsed.value;
+  const { has, number, text, operands } = parsed.value;
   const options: ArbiterOptions = {
     folder: text('--folder') ?? '/var/lib/holdfast-arbiter',
     listen: text('--listen'),
@@ -91,7 +94,7 @@ export function parseArbiterCommand(argv: readonly string[]): Result<ArbiterComm
     maxConnections: number('--max-connections') ?? 2000,
     socket: text('--socket') ?? '/run/holdfast-arbiter/status.sock',
   };
-  return commandOf(words, options, has('--json'));
+  return commandOf(operands, options, has('--json'));
 }
 
 function commandOf(

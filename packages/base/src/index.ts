@@ -56,11 +56,6 @@ export {
   type Milliseconds,
 } from './time.ts';
 export {
-  parseProgramOptions,
-  type ProgramOptionKind,
-  type ProgramOptions,
-} from './command-options.ts';
-export {
   formatHelpRows,
   formatProgramHelp,
   type HelpRow,

@@ -4,8 +4,8 @@
  * links.
  */
 import { dirname, join } from 'node:path';
-import { parseArgs } from 'node:util';
 import { errorMessage, formatProgramHelp } from '@holdfast/base';
+import { parseProgramOptions } from '@holdfast/base/options';
 import { describeKeyFault, readKeyFile, writeKeyFile } from '@holdfast/datagram-crypto';
 import { HOLDFASTD_EXIT } from './cli/exit.ts';
 import { HOLDFAST_HELP } from './cli/holdfast-help.ts';
@@ -23,27 +23,30 @@ type Options = HoldfastSbdOptions & { readonly file: string | undefined };
 function read(
   argv: readonly string[],
 ): { readonly words: readonly string[]; readonly options: Options; isHelp: boolean } | string {
-  try {
-    const { values, positionals } = parseArgs({
-      args: [...argv],
-      allowPositionals: true,
-      options: {
-        root: { type: 'string' },
-        file: { type: 'string' },
-        device: { type: 'string', short: 'd', multiple: true },
-        watchdog: { type: 'string' },
-        msgwait: { type: 'string' },
-        force: { type: 'boolean' },
-        help: { type: 'boolean', short: 'h' },
-      },
-    });
-    const root = values.root ?? process.env['HOLDFAST_ROOT'] ?? '/';
-    const { file, device: devices = [], watchdog, msgwait, force: isForced = false } = values;
-    const options = { root, file, devices, watchdog, msgwait, isForced };
-    return { words: positionals, options, isHelp: values.help === true };
-  } catch (cause) {
-    return errorMessage(cause);
-  }
+  const parsed = parseProgramOptions(
+    argv,
+    {
+      '--root': 'text',
+      '--file': 'text',
+      '--device': 'text',
+      '--watchdog': 'text',
+      '--msgwait': 'text',
+      '--force': 'flag',
+      '--help': 'flag',
+    },
+    { short: { '--device': '-d', '--help': '-h' }, hasOperands: true },
+  );
+  if (!parsed.ok) return parsed.fault;
+  const { has, text, texts, operands } = parsed.value;
+  const options = {
+    root: text('--root') ?? process.env['HOLDFAST_ROOT'] ?? '/',
+    file: text('--file'),
+    devices: texts('--device'),
+    watchdog: text('--watchdog'),
+    msgwait: text('--msgwait'),
+    isForced: has('--force'),
+  };
+  return { words: operands, options, isHelp: has('--help') };
 }
 
 function keygen({ root, file }: Options): number {

@@ -6,6 +6,7 @@
 import { readFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { decodeTextFile, errorMessage, fail, ok, type Result } from '@holdfast/base';
+import { parseProgramOptions } from '@holdfast/base/options';
 import { askLabControl } from './control.ts';
 import type { PduEvent } from './event-log.ts';
 import { Lab, type LabStatus } from './lab.ts';
@@ -28,11 +29,13 @@ const USAGE = `usage: holdfast lab FILE                                   run an
 const ENDS_WITH_PARENT = '--ends-with-parent';
 
 async function main(argv: readonly string[]): Promise<number> {
-  const endsWithParent = argv.includes(ENDS_WITH_PARENT);
-  const given = argv.filter((word) => word !== ENDS_WITH_PARENT);
+  const parsed = parseProgramOptions(argv, { [ENDS_WITH_PARENT]: 'flag' }, { hasOperands: true });
+  if (!parsed.ok) return complain(USAGE, EXIT_USAGE);
+  const endsWithParent = parsed.value.has(ENDS_WITH_PARENT);
+  const given = parsed.value.operands;
   const words = given[0] === 'lab' ? given.slice(1) : given;
   const [file, verb, ...rest] = words;
-  if (file === undefined || file.startsWith('-')) return complain(USAGE, EXIT_USAGE);
+  if (file === undefined) return complain(USAGE, EXIT_USAGE);
   const scenario = load(file);
   if (!scenario.ok) return complain(`${file}: ${scenario.fault}`, EXIT_CONFIG);
   if (verb === undefined) return run(scenario.value, endsWithParent);

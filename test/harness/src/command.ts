@@ -1,5 +1,9 @@
 /** Shared command-line handling for the programs in this directory: option parsing, help and exit codes. */
-import { parseProgramOptions, type ProgramOptionKind, type ProgramOptions } from '@holdfast/base';
+import {
+  parseProgramOptions,
+  type ProgramOptionKind,
+  type ProgramOptions,
+} from '@holdfast/base/options';
 
 const EXIT_USAGE = 64;
 

@@ -1,7 +1,7 @@
 /** `npm start`: runs the failover demonstration. The options are described in `USAGE`. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { parseArgs } from 'node:util';
+import { parseProgramOptions } from '@holdfast/base/options';
 import { type DemoFolder, demoFolderAt, PROJECT_FOLDER } from './paths.ts';
 import { endDemoRun, findDemoRun } from './record.ts';
 import { formatPromiseTable, type DemoReport } from './report.ts';
@@ -93,25 +93,31 @@ function cleanUpWhenInterrupted(folder: DemoFolder): void {
 }
 
 function readFlags(): Flags | 'help' | undefined {
-  try {
-    const { values } = parseArgs({
-      options: {
-        json: { type: 'boolean', default: false },
-        keep: { type: 'boolean', default: false },
-        stop: { type: 'boolean', default: false },
-        steps: { type: 'string', default: String(DEMO_STEPS.length) },
-        folder: { type: 'string', default: FOLDER },
-        help: { type: 'boolean', short: 'h', default: false },
-      },
-    });
-    const steps = Number(values.steps);
-    if (!Number.isInteger(steps) || steps < 2 || steps > DEMO_STEPS.length)
-      throw new Error(`--steps ${values.steps}: expected a number from 2 to ${DEMO_STEPS.length}`);
-    return values.help ? 'help' : { ...values, steps };
-  } catch (cause) {
-    process.stderr.write(`${cause instanceof Error ? cause.message : String(cause)}\n`);
+  const parsed = parseProgramOptions(
+    process.argv.slice(2),
+    {
+      '--json': 'flag',
+      '--keep': 'flag',
+      '--stop': 'flag',
+      '--steps': { from: 2, to: DEMO_STEPS.length },
+      '--folder': 'text',
+      '--help': 'flag',
+    },
+    { short: { '--help': '-h' } },
+  );
+  if (!parsed.ok) {
+    process.stderr.write(`${parsed.fault}\n`);
     return undefined;
   }
+  const { has, number, text } = parsed.value;
+  if (has('--help')) return 'help';
+  return {
+    json: has('--json'),
+    keep: has('--keep'),
+    stop: has('--stop'),
+    steps: number('--steps') ?? DEMO_STEPS.length,
+    folder: text('--folder') ?? FOLDER,
+  };
 }
 
 function describe(cause: unknown): string {

@@ -1,5 +1,5 @@
 /** Options shared by both simulators: seeds, number of threads, and output format. */
-import type { ProgramOptions } from '@holdfast/base';
+import type { ProgramOptions } from '@holdfast/base/options';
 
 export type SimulationBatchOptions = {
   readonly from: number;

@@ -1,5 +1,6 @@
 /** Parses the command line of `npm run sim`. */
-import { ok, parseProgramOptions, type Result } from '@holdfast/base';
+import { ok, type Result } from '@holdfast/base';
+import { parseProgramOptions } from '@holdfast/base/options';
 import { type PlantedBug, PLANTED_BUGS } from '@holdfast/simulator';
 import {
   SIMULATOR_NUMBER_RANGE,

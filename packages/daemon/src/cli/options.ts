@@ -1,7 +1,7 @@
 /** The daemon's command line. */
 import { isIP } from 'node:net';
-import { parseArgs } from 'node:util';
-import { errorMessage, fail, ok, type ProgramHelp, type Result } from '@holdfast/base';
+import { fail, ok, type ProgramHelp, type Result } from '@holdfast/base';
+import { parseProgramOptions } from '@holdfast/base/options';
 
 export type HoldfastdOptions = {
   readonly root: string;
@@ -46,39 +46,36 @@ type Invocation =
   | { readonly kind: 'version' };
 
 export function parseHoldfastdOptions(argv: readonly string[]): Result<Invocation, string> {
-  let values;
-  try {
-    ({ values } = parseArgs({
-      args: [...argv],
-      options: {
-        root: { type: 'string' },
-        node: { type: 'string' },
-        bind: { type: 'string', default: '' },
-        config: { type: 'string' },
-        quiet: { type: 'boolean' },
-        check: { type: 'boolean' },
-        help: { type: 'boolean', short: 'h' },
-        version: { type: 'boolean', short: 'v' },
-      },
-    }));
-  } catch (cause) {
-    return fail(`${errorMessage(cause)} (see holdfastd --help)`);
-  }
-  const wrong = values.bind
-    .split(',')
-    .find((each) => each.trim() !== '' && isIP(each.trim()) === 0);
+  const parsed = parseProgramOptions(
+    argv,
+    {
+      '--root': 'text',
+      '--node': 'text',
+      '--bind': 'text',
+      '--config': 'text',
+      '--quiet': 'flag',
+      '--check': 'flag',
+      '--help': 'flag',
+      '--version': 'flag',
+    },
+    { short: { '--help': '-h', '--version': '-v' } },
+  );
+  if (!parsed.ok) return fail(`${parsed.fault} (see holdfastd --help)`);
+  const { has, text } = parsed.value;
+  const bind = text('--bind') ?? '';
+  const wrong = bind.split(',').find((each) => each.trim() !== '' && isIP(each.trim()) === 0);
   if (wrong !== undefined)
     return fail(`--bind ${wrong}: not a valid IP address (see holdfastd --help)`);
-  if (values.help === true) return ok({ kind: 'help' });
-  if (values.version === true) return ok({ kind: 'version' });
+  if (has('--help')) return ok({ kind: 'help' });
+  if (has('--version')) return ok({ kind: 'version' });
   return ok({
-    kind: values.check === true ? 'check' : 'run',
+    kind: has('--check') ? 'check' : 'run',
     options: {
-      root: values.root ?? process.env['HOLDFAST_ROOT'] ?? '/',
-      node: values.node,
-      bind: values.bind.split(',').map((address) => address.trim()),
-      configuration: values.config,
-      isQuiet: values.quiet ?? false,
+      root: text('--root') ?? process.env['HOLDFAST_ROOT'] ?? '/',
+      node: text('--node'),
+      bind: bind.split(',').map((address) => address.trim()),
+      configuration: text('--config'),
+      isQuiet: has('--quiet'),
     },
   });
 }

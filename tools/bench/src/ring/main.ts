@@ -1,6 +1,7 @@
 /** `npm run bench -- ring` benchmarks the ring, and compares it with Corosync if that is installed. */
 import { loadavg } from 'node:os';
-import { fail, ok, parseProgramOptions, type Result } from '@holdfast/base';
+import { fail, ok, type Result } from '@holdfast/base';
+import { parseProgramOptions } from '@holdfast/base/options';
 import { compareWithCorosync, type CorosyncComparison, type BenchmarkEffort } from './compare.ts';
 import { buildCorosyncCpgClient, findCorosync } from './corosync.ts';
 import { measureManyNodes } from './crowd.ts';

@@ -5,7 +5,7 @@
 import { existsSync } from 'node:fs';
 import { loadavg } from 'node:os';
 import { errorMessage } from '@holdfast/base';
-import type { ProgramOptions } from '@holdfast/base';
+import type { ProgramOptions } from '@holdfast/base/options';
 import { type BenchmarkedPair, type BenchmarkedProduct, withBenchmarkedPair } from './pair.ts';
 import { isRatioPromise, judgePairFigure, type PairPromise, type PairVerdict } from './targets.ts';
 import { hostStolenTicks } from './usage.ts';

@@ -6,7 +6,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { ProgramOptions } from '@holdfast/base';
+import type { ProgramOptions } from '@holdfast/base/options';
 import { COUNT, runTool } from '@holdfast/harness/command.js';
 import { benchCib, type BenchSize, CHAINS, STATES } from './input.ts';
 import { hasReference, measureEngine, measureReference } from './measure.ts';

@@ -1,5 +1,6 @@
 /** Parses the command line of `npm run sim:ring`. */
-import { ok, parseProgramOptions, type Result } from '@holdfast/base';
+import { ok, type Result } from '@holdfast/base';
+import { parseProgramOptions } from '@holdfast/base/options';
 import { RING_SIMULATOR_BUGS } from '@holdfast/simulator';
 import {
   SIMULATION_BATCH_ARGUMENTS,

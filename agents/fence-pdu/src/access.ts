@@ -136,7 +136,7 @@ function credentialsOf(values: AccessValues): Result<SnmpCredentials, string> {
   const user: User = {
     name,
     level: snmp.SecurityLevel.authNoPriv,
-    authProtocol: snmp.AuthProtocols[AUTH[values.snmp_auth_prot]] ?? '',
+    authProtocol: snmp.AuthProtocols[AUTH[values.snmp_auth_prot]],
     authKey: auth.value,
   };
   if (level === 'authNoPriv') return ok({ version, level: 1, user });
@@ -148,7 +148,7 @@ function credentialsOf(values: AccessValues): Result<SnmpCredentials, string> {
     user: {
       ...user,
       level: snmp.SecurityLevel.authPriv,
-      privProtocol: snmp.PrivProtocols[PRIV[values.snmp_priv_prot]] ?? '',
+      privProtocol: snmp.PrivProtocols[PRIV[values.snmp_priv_prot]],
       privKey: priv.value,
     },
   });

@@ -50,7 +50,7 @@ export async function findHolders(
     names: [...found.names, ...(record === undefined ? [] : [record.source])],
   };
   const ofDisk = table.filter((mount) => isMountOf(disk, mount));
-  const wasMounted = own.length > 0 || record !== undefined;
+  const wasMounted = [...own, record].some((each) => each !== undefined);
   if (disk.names.length === 0 || (await hasOtherOwner(context, settings, ofDisk, wasMounted)))
     return { namespaces: [{ pid: undefined, table, held: own }], claimed: undefined };
   const isHeld = (mount: Mount): boolean =>

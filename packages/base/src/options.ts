@@ -2,7 +2,7 @@
  * `@holdfast/base/options` parses the command lines of Holdfast's programs with commander, from a table of options. It
  * is a separate entry point so that importing `@holdfast/base` does not load commander.
  */
-import { Command, CommanderError } from 'commander';
+import { Command, CommanderError, type ParseOptionsResult } from 'commander';
 import { fail, ok, type Result } from './result.ts';
 import { nearestWord } from './nearest-word.ts';
 
@@ -37,33 +37,11 @@ export function parseProgramOptions<Option extends string>(
   syntax: ProgramSyntax<NoInfer<Option>> = {},
 ): Result<ProgramOptions<Option>, string> {
   const known = new Map<string, ProgramOptionKind>(Object.entries(kinds));
-  const short = new Map<string, unknown>(Object.entries(syntax.short ?? {}));
-  const given: { readonly option: string; readonly value: string }[] = [];
-  const program = new Command().exitOverride().configureOutput({ writeErr: () => undefined });
-  for (const [option, kind] of known) {
-    const names = [short.get(option), option].filter((name) => typeof name === 'string').join(', ');
-    program.option(kind === 'flag' ? names : `${names} <value>`);
-    program.on(`option:${option.slice('--'.length)}`, (value?: string) => {
-      given.push({ option, value: value ?? '' });
-    });
-  }
-  let parsed;
-  try {
-    parsed = program.parseOptions([...args]);
-  } catch (cause) {
-    const isValueMissing =
-      cause instanceof CommanderError && cause.code === 'commander.optionMissingArgument';
-    if (!isValueMissing) throw cause;
-    return fail(`${args.at(-1) ?? ''}: expected a value`);
-  }
-  for (const { option, value } of given) {
-    // In `--root --quiet`, the value was forgotten. A value that starts with a dash is written as `--root=-x`.
-    const isOption = /^-\D/.test(value) && args.includes(value);
-    const expected =
-      expectedOf(known.get(option) ?? 'text', value) ?? (isOption ? 'a value' : undefined);
-    if (expected !== undefined) return fail(`${`${option} ${value}`.trim()}: expected ${expected}`);
-  }
-  const { operands, unknown } = parsed;
+  const parsed = splitArguments(args, known, syntax.short);
+  if (parsed === undefined) return fail(`${args.at(-1) ?? ''}: expected a value`);
+  const { given, operands, unknown } = parsed;
+  const error = findValueError(args, known, given);
+  if (error !== undefined) return fail(error);
   const [extra] = syntax.hasOperands === true ? unknown : [...operands, ...unknown];
   if (extra !== undefined) return fail(`unknown option ${extra}${hint(extra, known.keys())}`);
   const texts = (name: Option): readonly string[] =>
@@ -75,6 +53,50 @@ export function parseProgramOptions<Option extends string>(
     texts,
     operands,
   });
+}
+
+type GivenOption = { readonly option: string; readonly value: string };
+type KnownOptions = ReadonlyMap<string, ProgramOptionKind>;
+
+/** Returns undefined if the last argument is an option that lacks its value. */
+function splitArguments(
+  args: readonly string[],
+  known: KnownOptions,
+  shortNames: object = {},
+): (ParseOptionsResult & { readonly given: readonly GivenOption[] }) | undefined {
+  const short = new Map<string, unknown>(Object.entries(shortNames));
+  const given: GivenOption[] = [];
+  const program = new Command().exitOverride().configureOutput({ writeErr: () => undefined });
+  for (const [option, kind] of known) {
+    const names = [short.get(option), option].filter((name) => typeof name === 'string').join(', ');
+    program.option(kind === 'flag' ? names : `${names} <value>`);
+    program.on(`option:${option.slice('--'.length)}`, (value?: string) => {
+      given.push({ option, value: value ?? '' });
+    });
+  }
+  try {
+    return { ...program.parseOptions([...args]), given };
+  } catch (cause) {
+    const isValueMissing =
+      cause instanceof CommanderError && cause.code === 'commander.optionMissingArgument';
+    if (!isValueMissing) throw cause;
+    return undefined;
+  }
+}
+
+function findValueError(
+  args: readonly string[],
+  known: KnownOptions,
+  given: readonly GivenOption[],
+): string | undefined {
+  for (const { option, value } of given) {
+    // In `--root --quiet`, the value was forgotten. A value that starts with a dash is written as `--root=-x`.
+    const isOption = /^-\D/.test(value) && args.includes(value);
+    const expected =
+      expectedOf(known.get(option) ?? 'text', value) ?? (isOption ? 'a value' : undefined);
+    if (expected !== undefined) return `${`${option} ${value}`.trim()}: expected ${expected}`;
+  }
+  return undefined;
 }
 
 function hint(word: string, known: Iterable<string>): string {

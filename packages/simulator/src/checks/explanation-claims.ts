@@ -85,10 +85,7 @@ function truthOf(cause: CauseStatement, context: ClaimContext): Truth {
         ? cause.operations.every((each) => hasFailed(context, each))
         : undefined;
     case 'fail-count':
-      return hasFailCount(
-        cause.node === undefined ? context : { ...context, nodes: [cause.node] },
-        cause,
-      );
+      return hasFailCount(context, cause);
     case 'no-quorum':
       return lacksQuorum(context, cause.policy);
     case 'constraint':
@@ -210,14 +207,15 @@ function hasFailed(
 /** A failed start or stop sets the fail count to INFINITY. */
 function hasFailCount(
   context: ClaimContext,
-  { count, resource, threshold }: Statement<'fail-count'>,
+  { count, resource, threshold, node: named }: Statement<'fail-count'>,
 ): boolean {
   if (
     threshold !== undefined &&
     String(threshold) !== resourceDefault(context, 'migration-threshold')
   )
     return false;
-  return someNode(context, ({ record }, node) => {
+  const about = named === undefined ? context : { ...context, nodes: [named] };
+  return someNode(about, ({ record }, node) => {
     const { failures } = record.resourceOn(node, resource);
     return count >= INFINITE
       ? failures.some((task) => task !== 'monitor')

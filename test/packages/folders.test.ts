@@ -83,7 +83,10 @@ void t.test('if the disk is full, the previous version stays current', (t) => {
   const copy =
     '#!/bin/sh\nfor to; do :; done\nmkdir "$to"\necho "No space left on device" >&2\nexit 1\n';
   writeFileSync(join(programs, 'cp'), copy, { mode: 0o755 });
-  t.match(folders(['add', '2'], programs), { code: 1, err: /make room there, then run "dpkg/ });
+  t.match(folders(['add', '2'], programs), {
+    code: 1,
+    err: /free some disk space, then run "dpkg/,
+  });
   t.equal(readlinkSync(join(lib, 'current')), '1');
   t.notOk(
     readdirSync(lib).some((name) => name.startsWith('2')),

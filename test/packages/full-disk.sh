@@ -32,7 +32,7 @@ for left in 0 64 $((package / 2)) $((package - 256)) $((package + 256)); do
     break
   fi
   echo "with $left KiB left:" && tail -4 /said
-  grep -qi 'no space left\|make room' /said || fail "nobody says why: $(cat /said)"
+  grep -qi 'no space left\|free some disk space' /said || fail "the error does not give the reason: $(cat /said)"
   [ "$(crm --version)" = 0.1.1 ] || fail "crm is $(crm --version), half of an upgrade"
   [ "$($lib/folders daemons)" = "$daemon" ] || fail 'the daemon has ended'
   crm status >/dev/null || fail 'the daemon does not answer'

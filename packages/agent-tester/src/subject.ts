@@ -35,10 +35,10 @@ const USES_LIBRARY = /['"]@holdfast\/agent['"]/;
 const SCRIPT_BYTES_MAX = 4 * 1024 * 1024;
 
 /**
- * Locates an agent. `file` is a path or the name of an installed agent, such as `ocf:heartbeat:Dummy`. `folder` is
+ * Locates an agent. `file` is a path or the name of an installed agent, such as `ocf:heartbeat:Dummy`. `directory` is
  * the directory for a module's wrapper script.
  */
-export function findTestedAgent(file: string, folder: string): Result<TestedAgent, string> {
+export function findTestedAgent(file: string, directory: string): Result<TestedAgent, string> {
   const path = file.startsWith('ocf:') ? installedAgent(file) : resolve(file);
   if (path === undefined)
     return fail(
@@ -54,7 +54,7 @@ export function findTestedAgent(file: string, folder: string): Result<TestedAgen
   const isScript = text.startsWith('#!');
   const isProgram =
     isScript && isExecutable(path) && !isTypeScriptFile(path) && !USES_LIBRARY.test(text);
-  if (MODULE.test(path) && !isProgram) return moduleAgent(path, folder);
+  if (MODULE.test(path) && !isProgram) return moduleAgent(path, directory);
   const agent = { class: 'ocf', provider: basename(dirname(path)), type: basename(path) };
   return ok({ path, agent, isModule: false, script: isScript ? text : undefined });
 }
@@ -69,7 +69,9 @@ function installedHint(file: string): string {
 function installedAgent(name: string): string | undefined {
   const [, provider = '', type = ''] = name.split(':');
   if (provider === '' || type === '') return undefined;
-  return OCF_FOLDERS.map((folder) => join(folder, provider, type)).find((path) => existsSync(path));
+  return OCF_FOLDERS.map((directory) => join(directory, provider, type)).find((path) =>
+    existsSync(path),
+  );
 }
 
 function isExecutable(path: string): boolean {
@@ -82,13 +84,13 @@ function isExecutable(path: string): boolean {
 }
 
 /** Creates a one-line wrapper script that runs the module in its own process. */
-function moduleAgent(path: string, folder: string): Result<TestedAgent, string> {
+function moduleAgent(path: string, directory: string): Result<TestedAgent, string> {
   const fault = whyNoTypeScript(path);
   if (fault !== undefined) return fail(fault);
   const type = basename(path).replace(MODULE, '');
-  const start = join(folder, type);
+  const start = join(directory, type);
   const words = [process.execPath, fileURLToPath(installedProgram('agent-module')), path];
-  mkdirSync(folder, { recursive: true });
+  mkdirSync(directory, { recursive: true });
   writeFileSync(start, `#!/bin/sh\nexec ${words.map(quoteShellArgument).join(' ')} "$@"\n`);
   chmodSync(start, 0o755);
   const agent = { class: 'ocf', provider: 'test', type };

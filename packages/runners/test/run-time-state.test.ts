@@ -27,7 +27,7 @@ void t.test(
     for (const path of ['old/pid', 'web/old'])
       utimesSync(join(folder, path), AN_HOUR_AGO, AN_HOUR_AGO);
     removeRunTimeState({
-      ...{ folder, pids: [71], sinceMs: Date.now() - 60_000 },
+      ...{ directory: folder, pids: [71], sinceMs: Date.now() - 60_000 },
       isNamed: (name) => name.includes('sign'),
     });
     t.same(

@@ -40,21 +40,21 @@ export type PackedMessage = {
   readonly frame?: Uint8Array;
 };
 
-/** Estimates how many messages of `room` bytes the queued payloads will fill. Returns 0 only if the queue is empty. */
-export function messagesWaiting({ waiting, head, bytes }: SendQueue, room: number): number {
-  return Math.ceil((bytes + (waiting.length - head) * CHUNK_HEADER) / room);
+/** Estimates how many messages of `bytesMax` bytes the queued payloads will fill. Returns 0 only if the queue is empty. */
+export function messagesWaiting({ waiting, head, bytes }: SendQueue, bytesMax: number): number {
+  return Math.ceil((bytes + (waiting.length - head) * CHUNK_HEADER) / bytesMax);
 }
 
-/** Packs as much as possible into a message of up to `room` bytes. Returns undefined if the queue is empty. */
+/** Packs as much as possible into a message of up to `bytesMax` bytes. Returns undefined if the queue is empty. */
 export function packNextMessage(
   queue: SendQueue,
-  room: number,
+  bytesMax: number,
   from: TotemSlab,
 ): PackedMessage | undefined {
   if (isSendQueueEmpty(queue)) return undefined;
   const frame = cutFromTotemSlab(
     from,
-    FRAME_OVERHEAD_BYTES + Math.min(room, bytesWaiting(queue, room)),
+    FRAME_OVERHEAD_BYTES + Math.min(bytesMax, bytesWaiting(queue, bytesMax)),
   );
   const packed = frame.subarray(FRAME_OVERHEAD_BYTES);
   let at = 0;
@@ -89,9 +89,9 @@ function piece(payload: Uint8Array, offset: number, length: number): Uint8Array 
 }
 
 /** Returns the packed size of the queued payloads. Counting stops once they fill a message. */
-function bytesWaiting({ waiting, head, offset }: SendQueue, room: number): number {
+function bytesWaiting({ waiting, head, offset }: SendQueue, bytesMax: number): number {
   let bytes = -offset;
-  for (let index = head; index < waiting.length && bytes < room; index += 1)
+  for (let index = head; index < waiting.length && bytes < bytesMax; index += 1)
     bytes += CHUNK_HEADER + (waiting[index]?.payload.length ?? 0);
   return bytes;
 }

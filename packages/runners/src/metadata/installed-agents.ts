@@ -32,14 +32,14 @@ export async function listAgents(
   if (isServiceClass(standard))
     return provider === undefined ? listServices(tools, standard, mark) : [];
   const names = new Set(tools.host.keys());
-  for (const folder of tools.ocfPaths) {
-    for (const each of entries(folder, isDirectory)) {
-      for (const type of entries(join(folder, each), isExecutable))
+  for (const directory of tools.ocfPaths) {
+    for (const each of entries(directory, isDirectory)) {
+      for (const type of entries(join(directory, each), isExecutable))
         names.add(`ocf:${each}:${type}`);
     }
   }
-  for (const folder of tools.fencePaths) {
-    for (const type of entries(folder, isExecutable)) {
+  for (const directory of tools.fencePaths) {
+    for (const type of entries(directory, isExecutable)) {
       if (type.startsWith('fence_')) names.add(`stonith:${type}`);
     }
   }
@@ -125,14 +125,14 @@ function fenceMetadata(
   });
 }
 
-function entries(folder: string, isWanted: (path: string) => boolean): readonly string[] {
+function entries(directory: string, isWanted: (path: string) => boolean): readonly string[] {
   let names: string[];
   try {
-    names = readdirSync(folder);
+    names = readdirSync(directory);
   } catch {
     return [];
   }
-  return names.filter((name) => !name.startsWith('.') && isWanted(join(folder, name)));
+  return names.filter((name) => !name.startsWith('.') && isWanted(join(directory, name)));
 }
 
 function isDirectory(path: string): boolean {

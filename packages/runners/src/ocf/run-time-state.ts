@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { readQuietly } from '../process/process-tree.ts';
 
 type RunTimeState = {
-  readonly folder: string;
+  readonly directory: string;
   /** The service's PIDs, as they appear in its PID files. */
   readonly pids: readonly number[];
   /** Files modified before this time do not belong to the service. */
@@ -20,27 +20,29 @@ const DEPTH_MAX = 3;
  * role file, also belong to the service.
  */
 export function removeRunTimeState(state: RunTimeState, depth = 1): void {
-  const { folder, pids, sinceMs, isNamed } = state;
-  const entries = readDirectory(folder);
+  const { directory, pids, sinceMs, isNamed } = state;
+  const entries = readDirectory(directory);
   const changed = entries
     .filter((entry) => entry.isFile())
-    .map(({ name }) => join(folder, name))
+    .map(({ name }) => join(directory, name))
     .filter((path) => (statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0) >= sinceMs);
   const pidFiles = changed.filter((path) => pids.includes(Number(firstLine(path))));
   const isOwnDirectory = depth > 1 && pidFiles.length > 0;
-  const named = entries.filter(({ name }) => isNamed(name)).map(({ name }) => join(folder, name));
+  const named = entries
+    .filter(({ name }) => isNamed(name))
+    .map(({ name }) => join(directory, name));
   for (const path of [...named, ...(isOwnDirectory ? changed : pidFiles)])
     rmSync(path, { recursive: true, force: true });
   if (depth === DEPTH_MAX) return;
   for (const entry of entries)
     if (entry.isDirectory() && !isNamed(entry.name))
-      removeRunTimeState({ ...state, folder: join(folder, entry.name) }, depth + 1);
+      removeRunTimeState({ ...state, directory: join(directory, entry.name) }, depth + 1);
 }
 
 /** Lists a directory. Returns an empty list on failure, because directories can disappear during the scan. */
-function readDirectory(folder: string): readonly Dirent[] {
+function readDirectory(directory: string): readonly Dirent[] {
   try {
-    return readdirSync(folder, { withFileTypes: true });
+    return readdirSync(directory, { withFileTypes: true });
   } catch {
     return [];
   }

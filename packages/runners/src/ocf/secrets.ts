@@ -7,7 +7,7 @@ import { chmod, mkdir, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { errorMessage, md5, redactSecrets, SECRET_IN_FILE, SECRET_MASK } from '@holdfast/base';
 
-const FOLDER = 'var/lib/pacemaker/lrm/secrets';
+const DIRECTORY = 'var/lib/pacemaker/lrm/secrets';
 
 type Parameters = Readonly<Record<string, string>>;
 
@@ -80,7 +80,7 @@ async function replaceSecretFile(path: string, text: string): Promise<void> {
 
 /** Returns the path of a secret. All instances of a clone share the files of their resource. */
 function secretPath(root: string, resource: string, name: string): string {
-  return join(root, FOLDER, resource.replace(/:\d+$/, ''), name);
+  return join(root, DIRECTORY, resource.replace(/:\d+$/, ''), name);
 }
 
 /** Returns the lines of all secret files of a resource. */

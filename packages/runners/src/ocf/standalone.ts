@@ -102,14 +102,11 @@ export function createStandaloneRunner(root: string, toolFolder: string): Standa
   const owners: PidFileOwners = new Map();
   let runs = 0;
   const processesOf: StandaloneRunner['processesOf'] = (resource) => {
-    const folders = [stateFolder, RUN_DIRECTORY].filter((folder) => existsSync(folder));
+    const existing = [stateFolder, RUN_DIRECTORY].filter((path) => existsSync(path));
+    const sought = { variable: RESOURCE, value: resource, directory: directoryOf(resource) };
     const found = [
-      ...findStartedProcesses({
-        variable: RESOURCE,
-        value: resource,
-        folder: directoryOf(resource),
-      }),
-      ...folders.flatMap((folder) => findWrittenProcesses(folder, resource, owners)),
+      ...findStartedProcesses(sought),
+      ...existing.flatMap((path) => findWrittenProcesses(path, resource, owners)),
     ];
     const byPid = new Map(found.map((each) => [each.pid, each]));
     return [...byPid.values()].map((each) => ({
@@ -148,7 +145,7 @@ export function createStandaloneRunner(root: string, toolFolder: string): Standa
         rmSync(join(stateFolder, name), { recursive: true, force: true });
       const pids = processes.map(({ pid }) => pid);
       removeRunTimeState({
-        ...{ folder: RUN_DIRECTORY, pids, sinceMs: wallClockNow() - performance.now() },
+        ...{ directory: RUN_DIRECTORY, pids, sinceMs: wallClockNow() - performance.now() },
         isNamed: (name) => isNamedAfter(name, resource),
       });
     },

@@ -17,14 +17,14 @@ export function initialize(data) { given = data; }
 export async function load(url, context, next) {
   if (!/\\.m?ts$/.test(url)) return next(url, context);
   const text = await readFile(new URL(url), 'utf8');
-  const kept = given.folder + '/' + createHash('sha256').update(url + text).digest('hex') + '.js';
+  const kept = given.directory + '/' + createHash('sha256').update(url + text).digest('hex') + '.js';
   let source = await readFile(kept, 'utf8').catch(() => undefined);
   if (source === undefined) {
     const { default: typescript } = await import(given.compiler);
     const { ESNext } = typescript.ModuleKind;
     const compilerOptions = { module: ESNext, target: typescript.ScriptTarget.ES2022 };
     source = typescript.transpileModule(text, { compilerOptions }).outputText;
-    await mkdir(given.folder, { recursive: true });
+    await mkdir(given.directory, { recursive: true });
     await writeFile(kept, source);
   }
   return { format: 'module', shortCircuit: true, source };
@@ -54,9 +54,9 @@ export function whyNoTypeScript(path: string): string | undefined {
   return `Node ${process.versions.node} cannot run TypeScript, and no compiler is installed for ${path}: run npm install --save-dev typescript in its directory, or use Node 22.18 or newer`;
 }
 
-export function provideTypeScript(path: string, folder: string): void {
+export function provideTypeScript(path: string, directory: string): void {
   const compiler = compilerFor(path);
   if (!isTypeScriptFile(path) || nodeRunsTypeScript() || compiler === undefined) return;
-  const data = { compiler: pathToFileURL(compiler).href, folder };
+  const data = { compiler: pathToFileURL(compiler).href, directory };
   register(`data:text/javascript,${encodeURIComponent(HOOKS)}`, { data });
 }

@@ -18,14 +18,14 @@ export type OutputPipe = {
 };
 
 export class OutputPipes {
-  readonly #folder: string;
+  readonly #directory: string;
   #free: string[] = [];
   #made = 0;
 
   /** Removes the pipes left by an earlier daemon. Processes that are still writing to them are not affected. */
-  constructor(folder: string) {
-    this.#folder = folder;
-    rmSync(folder, { recursive: true, force: true });
+  constructor(directory: string) {
+    this.#directory = directory;
+    rmSync(directory, { recursive: true, force: true });
   }
 
   /** Opens a pipe. Returns undefined if none can be created, for example without `mkfifo`. */
@@ -62,10 +62,10 @@ export class OutputPipes {
   }
 
   #make(): void {
-    mkdirSync(this.#folder, { recursive: true, mode: 0o700 });
+    mkdirSync(this.#directory, { recursive: true, mode: 0o700 });
     const paths = Array.from({ length: PIPES_MORE }, () => {
       this.#made += 1;
-      return join(this.#folder, String(this.#made));
+      return join(this.#directory, String(this.#made));
     });
     execFileSync('mkfifo', ['-m', '600', '--', ...paths], { stdio: 'ignore' });
     this.#free = paths;

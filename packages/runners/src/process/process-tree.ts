@@ -64,20 +64,20 @@ export type OwnedProcess = ProcessId & { readonly parent: number };
 
 /**
  * Returns the processes started after this one that have `variable` set to `value` or whose working directory is in
- * `folder`. Both are checked because some processes change their environment and others their directory.
+ * `directory`. Both are checked because some processes change their environment and others their directory.
  */
 export function findStartedProcesses(sought: {
   readonly variable: string;
   readonly value: string;
-  readonly folder: string;
+  readonly directory: string;
 }): readonly OwnedProcess[] {
-  const { variable, value, folder } = sought;
+  const { variable, value, directory } = sought;
   const oldest = Number(readProcess(process.pid)?.startTime);
   return readAll().filter(({ pid, startTime }) => {
     if (Number(startTime) < oldest || pid === process.pid) return false;
     if (variableOf(pid, variable) === value) return true;
     const place = workingDirectoryOf(pid);
-    return place === folder || place?.startsWith(`${folder}/`) === true;
+    return place === directory || place?.startsWith(`${directory}/`) === true;
   });
 }
 

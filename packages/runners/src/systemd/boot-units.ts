@@ -4,17 +4,17 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 
-const FOLDER = '/etc/systemd/system';
+const DIRECTORY = '/etc/systemd/system';
 
 /** Returns the enabled units, sorted and without duplicates. Returns an empty list if there is no systemd. */
-export function unitsAtBoot(folder = FOLDER): readonly string[] {
-  const wanted = namesIn(folder).filter((name) => /\.(wants|requires)$/.test(name));
-  return [...new Set(wanted.flatMap((name) => namesIn(join(folder, name))))].sort();
+export function unitsAtBoot(directory = DIRECTORY): readonly string[] {
+  const wanted = namesIn(directory).filter((name) => /\.(wants|requires)$/.test(name));
+  return [...new Set(wanted.flatMap((name) => namesIn(join(directory, name))))].sort();
 }
 
-function namesIn(folder: string): readonly string[] {
+function namesIn(directory: string): readonly string[] {
   try {
-    return readdirSync(folder);
+    return readdirSync(directory);
   } catch {
     return [];
   }

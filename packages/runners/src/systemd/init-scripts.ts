@@ -54,7 +54,7 @@ export function findInitScript(root: string, type: string): string | undefined {
   if (type.startsWith('/')) return isFile(type) ? type : undefined;
   if (type.includes('/')) return undefined;
   return initScriptFolders(root)
-    .map((folder) => join(folder, type))
+    .map((directory) => join(directory, type))
     .find(isFile);
 }
 

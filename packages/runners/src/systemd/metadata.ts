@@ -57,10 +57,10 @@ export async function serviceMetadata(
 }
 
 function initScripts(root: string): readonly string[] {
-  return initScriptFolders(root).flatMap((folder) => {
+  return initScriptFolders(root).flatMap((directory) => {
     try {
-      return readdirSync(folder).filter(
-        (name) => !name.startsWith('.') && isExecutable(`${folder}/${name}`),
+      return readdirSync(directory).filter(
+        (name) => !name.startsWith('.') && isExecutable(`${directory}/${name}`),
       );
     } catch {
       return [];

@@ -50,10 +50,10 @@ export function findSystemctl(tools: AgentRunnerTools): string | undefined {
 }
 
 export function findSystemdProgram(tools: AgentRunnerTools, name: string): string | undefined {
-  const folders = (agentRunnerEnvironment(tools)['PATH'] ?? '')
+  const directories = (agentRunnerEnvironment(tools)['PATH'] ?? '')
     .split(':')
     .filter((each) => each !== '');
-  return folders.map((folder) => join(folder, name)).find(isFile);
+  return directories.map((directory) => join(directory, name)).find(isFile);
 }
 
 export function killedResult(): OperationResult {
@@ -114,11 +114,11 @@ export class SystemdUnitCommands {
 
   /** Installs the drop-in, so that only the cluster restarts the unit (C3.1.3). Returns an error message on failure. */
   takeRestarts(): string | undefined {
-    const folder = this.#dropInDirectory();
+    const directory = this.#dropInDirectory();
     const restart = this.unit.endsWith('.service') ? '\n[Service]\nRestart=no\n' : '';
-    const file = join(folder, DROP_IN);
+    const file = join(directory, DROP_IN);
     try {
-      mkdirSync(folder, { recursive: true });
+      mkdirSync(directory, { recursive: true });
       writeFileSync(file, `${unitSection(this.unit)}${restart}`);
       chmodSync(file, 0o644);
       return undefined;

@@ -1,11 +1,12 @@
 /** Tests that the bundle is self-contained by running a one-node cluster from a directory without node_modules. */
-import { spawn, spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { accessSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { INSTALLED_PROGRAMS } from '@holdfast/base/installation';
 import { eventuallyValue } from '@holdfast/base/test/eventually.js';
-import { endDaemon, logOf, newPlace, removePlace } from '@holdfast/daemon/test/support/daemons.js';
+import { clusterFor } from '@holdfast/harness/cluster.js';
+import { stopProcess } from '@holdfast/harness/processes.js';
 import t, { type Test } from 'tap';
 
 const MAKE = fileURLToPath(new URL('../../tools/build/bundle.mjs', import.meta.url));
@@ -25,12 +26,9 @@ export const agent = defineAgent({
 });
 `;
 
-const place = newPlace();
-const bundle = join(place.folder, 'bundle');
-const root = join(place.folder, 'one');
-t.teardown(() => {
-  removePlace(place);
-});
+const cluster = clusterFor(t, { names: ['one'] });
+const bundle = join(cluster.directory, 'bundle');
+const root = join(cluster.directory, 'one');
 
 function run(program: string, args: readonly string[], input = ''): string {
   const env = { ...process.env, HOLDFAST_ROOT: root };
@@ -51,7 +49,7 @@ function runShell(words: readonly string[]): string {
 
 /** The launcher of 0.2.0 calls the tool client under the name `crm-configure`, and starts the shell on exit code 93. */
 function checkOldConfigureLauncher(t: Test): void {
-  const client = join(place.folder, 'crm-configure');
+  const client = join(cluster.directory, 'crm-configure');
   symlinkSync(join(bundle, 'bin/tool-client'), client);
   const done = spawnSync(client, ['configure', 'primitive', 'unwanted', 'ocf:holdfast:dummy'], {
     encoding: 'utf8',
@@ -88,24 +86,12 @@ void t.test('the bundle has one file for each program and thread', (t) => {
 void t.test(
   'the bundled daemon runs an agent as a plugin, and the bundled shell shows it',
   async (t) => {
-    const conf = join(root, 'etc/holdfast/corosync.conf');
-    mkdirSync(join(conf, '..'), { recursive: true });
-    writeFileSync(
-      conf,
-      `totem {\n  version: 2\n  cluster_name: t\n  transport: udpu\n}\nnodelist {\n  node {\n    ring0_addr: ${place.net}.1\n    name: one\n    nodeid: 1\n  }\n}\nquorum {\n  provider: corosync_votequorum\n}\n`,
-    );
+    cluster.node('one').write('etc/holdfast/corosync.conf', cluster.conf());
     mkdirSync(join(root, 'etc/holdfast/agents'));
     writeFileSync(join(root, 'etc/holdfast/agents/own.js'), OWN_AGENT);
     // Remove the executable so that the agent can only run as a plugin.
     rmSync(join(bundle, 'agents/ocf'), { recursive: true });
-    const daemon = spawn(
-      join(bundle, 'sbin/holdfastd'),
-      ['--root', root, '--node', 'one', '--quiet'],
-      {
-        stdio: 'ignore',
-      },
-    );
-    t.teardown(() => endDaemon(daemon, 'SIGKILL'));
+    cluster.node('one').start({ command: [join(bundle, 'sbin/holdfastd')] });
     await eventuallyValue(
       'the node is online',
       () => run('sbin/crm', ['status']),
@@ -123,7 +109,7 @@ void t.test(
       'own\n',
       'a third-party agent is listed',
     );
-    t.notMatch(logOf(place, 'one'), /plugin-broken|plugins-restarted/);
+    t.notMatch(cluster.node('one').log(), /plugin-broken|plugins-restarted/);
     for (const words of [['status'], ['status', 'full'], ['status', 'simple'], ['status', 'x']])
       t.same(untimed(run('sbin/crm', words)), untimed(runShell(words)), words.join(' '));
     t.match(
@@ -138,7 +124,7 @@ void t.test(
     };
     t.match(inTerminal(200), /\* Last updated: .* on .*/);
     t.notMatch(inTerminal(40), /^.{41,}$/m, 'the output fits the terminal width');
-    t.equal(await endDaemon(daemon, 'SIGTERM'), 0);
+    t.equal(await stopProcess(daemon, 'SIGTERM'), 0);
     for (const words of [['status'], ['configure', 'show']])
       t.same(
         run('sbin/crm', words),

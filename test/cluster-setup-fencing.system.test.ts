@@ -5,7 +5,7 @@ import { missing } from '@holdfast/base/test/needs.js';
 import { runProgram } from '@holdfast/base/test/run-program.js';
 import { Lab, readLabScenario } from '@holdfast/lab';
 import t from 'tap';
-import { freshHosts, succeeds } from './fresh-hosts.js';
+import { freshHosts, succeeds } from '@holdfast/harness/fresh-hosts.js';
 
 const HOLDFAST = join(import.meta.dirname, '../../bin/holdfast');
 const BMC_PORT = 623;

@@ -2,7 +2,7 @@
 import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import t from 'tap';
-import { freshHosts, succeeds } from './fresh-hosts.js';
+import { freshHosts, succeeds } from '@holdfast/harness/fresh-hosts.js';
 
 void t.test(
   'without a terminal there are no prompts, and all option errors are reported together',

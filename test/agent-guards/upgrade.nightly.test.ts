@@ -2,17 +2,15 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { eventually } from '@holdfast/base/test/eventually.js';
+import { CHECKOUT } from '@holdfast/harness/paths.js';
 import t from 'tap';
 import { builtRelease, missingRelease, RELEASES } from '../compatibility/build-release.ts';
 import {
-  CHECKOUT,
-  endOf,
   NODES,
   preparePair,
-  removePair,
   runCheckoutProgram,
   startNode,
-  untilSettled,
+  waitForPair,
 } from '../compatibility/pair.ts';
 
 /** A start script without exec. Its child records its PID, and prints until it is told to fail. */
@@ -29,7 +27,7 @@ for (const release of RELEASES.filter(({ version }) => version === '0.2.0')) {
   const options = { skip: missingRelease(release), timeout: 900_000 };
   void t.test('a service outlives its daemon', options, async (t) => {
     const pair = preparePair(await builtRelease(release), false);
-    t.teardown(() => removePair(pair));
+    t.teardown(() => pair.cluster.close());
     const { folder } = pair;
     const crm = async (line: string, input = ''): Promise<string> => {
       const args = ['packages/crm/dist/main.js', ...line.split(' ')];
@@ -47,10 +45,10 @@ for (const release of RELEASES.filter(({ version }) => version === '0.2.0')) {
         : [];
     const restartDaemon = async (signal: NodeJS.Signals): Promise<void> => {
       await crm('configure property maintenance-mode=true');
-      await untilSettled(pair);
-      await endOf(pair, 'haone', signal);
+      await waitForPair(pair);
+      await pair.cluster.node('haone').stop(signal);
       startNode({ ...pair, checkout: CHECKOUT }, 'haone');
-      await untilSettled(pair);
+      await waitForPair(pair);
       await crm('-w configure property maintenance-mode=false');
       t.match(await crm('status'), /web\s.*Started haone/);
     };
@@ -60,7 +58,7 @@ for (const release of RELEASES.filter(({ version }) => version === '0.2.0')) {
       writeFileSync(conf, readFileSync(conf, 'utf8').replace('token: 1000', 'token: 5000'));
       startNode(pair, name);
     }
-    await untilSettled(pair);
+    await waitForPair(pair);
     await crm(
       'configure',
       `property stonith-enabled=false

@@ -4,7 +4,7 @@
  */
 import { missing } from '@holdfast/base/test/needs.js';
 import t, { type Test } from 'tap';
-import { type HostLink, makeThreeHosts } from '../arbiter/hosts.ts';
+import { type HostLink, makeThreeHosts } from '@holdfast/harness/three-hosts.js';
 import { type Count, HoldfastPair, type NodeName } from './holdfast-pair.ts';
 
 const skip = missing({ packages: ['corosync', 'corosync-qnetd', 'iproute2'], root: true });

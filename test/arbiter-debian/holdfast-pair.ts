@@ -3,9 +3,8 @@ import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { eventuallyValue } from '@holdfast/base/test/eventually.js';
-import { clientOf, rootOf, writeConf } from '@holdfast/daemon/test/support/daemons.js';
 import type { Client } from '@holdfast/ipc';
-import type { ThreeHosts } from '../arbiter/hosts.ts';
+import type { ThreeHosts } from '@holdfast/harness/three-hosts.js';
 
 export type NodeName = 'haone' | 'hatwo';
 
@@ -33,15 +32,10 @@ export class HoldfastPair {
    * device has no arbitrator configured yet.
    */
   writeConf(net: string | undefined): void {
-    const { place, addressOf } = this.hosts;
-    const nodes = (['haone', 'hatwo'] as const).map(
-      (name, index) =>
-        `node {\nring0_addr: ${addressOf(name)}\nname: ${name}\nnodeid: ${index + 1}\n}\n`,
-    );
+    const { cluster, addressOf } = this.hosts;
     const named = net === undefined ? '' : `net {\nhost: ${addressOf('third')}\n${net}\n}\n`;
     const device = `device {\nmodel: net\nvotes: 1\ntimeout: 2500\nsync_timeout: 20000\n${named}}\n`;
-    const text = `totem {\nversion: 2\ncluster_name: spec\ntransport: udpu\ntoken: 1000\n}\nnodelist {\n${nodes.join('')}}\nquorum {\nprovider: corosync_votequorum\n${device}}\n`;
-    for (const name of ['haone', 'hatwo']) writeConf(place, name, text);
+    cluster.writeConf(cluster.conf({ clusterName: 'spec', quorum: device }));
   }
 
   /**
@@ -49,9 +43,9 @@ export class HoldfastPair {
    * haone exports.
    */
   async makeNssSet(): Promise<void> {
-    const { must, place } = this.hosts;
-    const there = `${rootOf(place, 'third')}${QNETD_DATABASE}`;
-    const [first, second] = [rootOf(place, 'haone'), rootOf(place, 'hatwo')];
+    const { must, cluster } = this.hosts;
+    const there = `${cluster.node('third').root}${QNETD_DATABASE}`;
+    const [first, second] = [cluster.node('haone').root, cluster.node('hatwo').root];
     const tool = 'corosync-qdevice-net-certutil';
     for (const root of [first, second]) mkdirSync(join(root, NODE_FOLDER), { recursive: true });
     await must('haone', `${tool} -i -c ${there}/qnetd-cacert.crt && ${tool} -r -n spec`);
@@ -67,7 +61,7 @@ export class HoldfastPair {
   async start(node: NodeName): Promise<void> {
     const daemon = `holdfastd --root "$HOLDFAST_ROOT" --node ${node} --quiet`;
     this.hosts.start(node, `echo $$ >"$HOLDFAST_ROOT/pid"; exec ${daemon}`);
-    this.#clients.set(node, await clientOf(this.hosts.place, node));
+    this.#clients.set(node, await this.hosts.cluster.node(node).connect());
   }
 
   /**
@@ -78,7 +72,7 @@ export class HoldfastPair {
     this.#clients.get(node)?.close();
     const pid = '"$(cat "$HOLDFAST_ROOT/pid")"';
     await this.hosts.must(node, `kill -KILL ${pid}; while [ -d /proc/${pid} ]; do sleep 0.1; done`);
-    rmSync(join(rootOf(this.hosts.place, node), 'var/lib/holdfast'), { recursive: true });
+    rmSync(join(this.hosts.cluster.node(node).root, 'var/lib/holdfast'), { recursive: true });
   }
 
   /** Waits until the node reports this vote count, and returns it. */

@@ -2,8 +2,8 @@
  * Sets up a two-node cluster with heuristics, using the commands in docs/operate/racks-and-sites.md, and then partitions it.
  */
 import { eventuallyValue } from '@holdfast/base/test/eventually.js';
-import { firedAt } from '@holdfast/daemon/test/support/guarded.js';
-import { makeThreeHosts } from './hosts.ts';
+import { makeThreeHosts } from '@holdfast/harness/three-hosts.js';
+import { firedAt } from '@holdfast/harness/watchdog.js';
 import type { ArbiterVerdict } from './rows.ts';
 
 const FIRST_PAIR = "init and join; cut while haone's heuristics fail";
@@ -14,7 +14,7 @@ const FIRST_PAIR = "init and join; cut while haone's heuristics fail";
  */
 export async function judgeFirstPair(isQnetd: boolean): Promise<ArbiterVerdict> {
   const hosts = await makeThreeHosts();
-  const { addressOf, must, run, place } = hosts;
+  const { addressOf, must, run, cluster } = hosts;
   const says = async (node: 'haone' | 'hatwo', line: string, words: RegExp): Promise<void> => {
     await eventuallyValue(
       `on ${node}, ${line} prints ${String(words)}`,
@@ -39,7 +39,7 @@ export async function judgeFirstPair(isQnetd: boolean): Promise<ArbiterVerdict> 
     hosts.cut(['haone', 'hatwo']);
     await eventuallyValue(
       'haone is reset',
-      () => firedAt(place, 'haone'),
+      () => firedAt(cluster.node('haone')),
       (seen) => seen !== undefined,
     );
     const isEarly = /shop runs on hatwo/.test((await run('hatwo', 'crm explain shop')).out);

@@ -76,7 +76,7 @@ export async function judgeArbiterRow(
       process.stderr.write(`${triangle.log(1)}\n----\n${triangle.log(2)}\n`);
     return { name: row.name, goOn, faults };
   } finally {
-    triangle.close();
+    await triangle.close();
   }
 }
 

@@ -1,23 +1,16 @@
 /** Runs two nodes and their arbitrator as real processes in network namespaces. Every link can be cut. */
 import { type ChildProcess, spawn } from 'node:child_process';
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
-import { programPath } from '@holdfast/base/test/programs.js';
+import { TestCluster, PAIR } from '@holdfast/harness/cluster.js';
 import { createNamespaceHosts } from '@holdfast/harness/namespaces.js';
-import { encodeCibFile, parseXml } from '@holdfast/cib';
-import {
-  clientOf,
-  newPlace,
-  removePlace,
-  writeConf,
-} from '@holdfast/daemon/test/support/daemons.js';
-import { cutPower, firedAt } from '@holdfast/daemon/test/support/guarded.js';
-import type { Client, ClusterStatus } from '@holdfast/ipc';
+import type { TestNode } from '@holdfast/harness/node.js';
+import { cutPower } from '@holdfast/harness/processes.js';
+import { configureWatchdog, firedAt } from '@holdfast/harness/watchdog.js';
+import type { ClusterStatus } from '@holdfast/ipc';
 
-const HOLDFASTD = programPath('holdfastd');
-const NODES = ['haone', 'hatwo'] as const;
 /** Host number of the arbitrator. */
 const ARBITRATOR = 3;
 
@@ -50,15 +43,8 @@ export type Triangle = {
   readonly quorumOf: (node: number) => Promise<Quorum | undefined>;
   readonly isReset: (node: number) => boolean;
   readonly log: (node: number) => string;
-  readonly close: () => void;
+  readonly close: () => Promise<void>;
 };
-
-const CIB = `<cib crm_feature_set="3.19.0" validate-with="pacemaker-3.9" admin_epoch="0" epoch="2" num_updates="0">
-  <configuration><crm_config><cluster_property_set id="o">
-    <nvpair id="o-wait" name="stonith-watchdog-timeout" value="-1"/>
-  </cluster_property_set></crm_config><nodes/>
-  <resources><primitive id="shop" class="ocf" provider="holdfast" type="dummy"/></resources>
-  <constraints/></configuration><status/></cib>`;
 
 /**
  * Starts the three hosts, and resolves once both nodes form a quorate ring that has the arbitrator's vote. If
@@ -66,36 +52,29 @@ const CIB = `<cib crm_feature_set="3.19.0" validate-with="pacemaker-3.9" admin_e
  */
 export async function makeTriangle(command: ArbiterCommand, isLate = false): Promise<Triangle> {
   const hosts = createNamespaceHosts(ARBITRATOR, 1);
-  const place = newPlace();
-  const daemons = new Map<number, ChildProcess>();
-  const clients = new Map<number, Client>();
+  const cluster = new TestCluster({ hosts });
+  const nodeOf = (id: number): TestNode => cluster.node(PAIR[id - 1] ?? '');
+  const statusOf = (id: number): Promise<ClusterStatus | undefined> => nodeOf(id).status();
+  const withDevice = cluster.conf({
+    clusterName: 'triangle',
+    quorum: deviceSection(hosts.addressOf(ARBITRATOR, 0)),
+  });
   let arbiter: ChildProcess | undefined;
-  const enter = (host: number, words: readonly string[]): ChildProcess => {
-    const [program = '', ...args] = [...hosts.enter(host), ...words];
-    return spawn(program, args, { stdio: 'ignore', detached: true });
-  };
   const startArbiter = (): void => {
-    const folder = join(place.folder, 'arbiter');
+    const folder = join(cluster.directory, 'arbiter');
     mkdirSync(folder, { recursive: true });
-    arbiter = enter(ARBITRATOR, command(folder));
+    const [program = '', ...args] = [...hosts.enter(ARBITRATOR), ...command(folder)];
+    arbiter = spawn(program, args, { stdio: 'ignore', detached: true });
   };
-  const close = (): void => {
-    process.off('exit', close);
-    for (const client of clients.values()) client.close();
-    for (const child of [...daemons.values(), ...(arbiter === undefined ? [] : [arbiter])])
-      cutPower(child);
-    hosts.close();
-    removePlace(place);
+  const killArbiter = (): void => {
+    if (arbiter !== undefined) cutPower(arbiter);
   };
-  process.on('exit', close);
-  const nameOf = (node: number): string => NODES[node - 1] ?? '';
-  const statusOf = async (node: number): Promise<ClusterStatus | undefined> => {
-    const answer = await clients
-      .get(node)
-      ?.call('cluster.status', {})
-      .catch(() => undefined);
-    return answer?.ok === true ? answer.value : undefined;
+  const close = (): Promise<void> => {
+    process.off('exit', killArbiter);
+    killArbiter();
+    return cluster.close();
   };
+  process.prependListener('exit', killArbiter);
   const quorumOf = async (node: number): Promise<Quorum | undefined> => {
     const status = await statusOf(node);
     if (status === undefined) return undefined;
@@ -107,31 +86,29 @@ export async function makeTriangle(command: ArbiterCommand, isLate = false): Pro
   };
   try {
     startArbiter();
-    for (const [index, name] of NODES.entries()) {
-      const root = join(place.folder, name);
-      writeConf(place, name, isLate ? pairConf(hosts.addressOf) : confOf(hosts.addressOf));
-      writeHost(root);
-      const words = [process.execPath, HOLDFASTD, '--root', root, '--node', name, '--quiet'];
-      daemons.set(index + 1, enter(index + 1, words));
-    }
-    for (const [index, name] of NODES.entries())
-      clients.set(index + 1, await clientOf(place, name));
+    const sbdSettings = `SBD_WATCHDOG_DEV=stand-in\nSBD_WATCHDOG_TIMEOUT=${WATCHDOG_S}\n`;
+    configureWatchdog(cluster, sbdSettings, ['stonith-watchdog-timeout', '-1']);
+    cluster.writeConf(isLate ? cluster.conf({ clusterName: 'triangle' }) : withDevice);
+    for (const node of cluster.nodes) node.start({ isProcessGroup: true });
+    // Connect now, because a node that has been reset no longer accepts connections.
+    for (const node of cluster.nodes) await node.client();
     if (isLate) {
       await eventuallyValue(
         'the nodes are a pair',
         async () => (await statusOf(1))?.quorum.totalVotes,
         (seen) => seen === 2,
       );
-      for (const name of NODES) writeConf(place, name, confOf(hosts.addressOf));
-      const reloaded = await clients.get(1)?.call('corosync.reload', { dry: false, user: 'root' });
-      if (reloaded?.ok !== true) throw new Error(JSON.stringify(reloaded));
+      cluster.writeConf(withDevice);
+      const client = await nodeOf(1).client();
+      const reloaded = await client.call('corosync.reload', { dry: false, user: 'root' });
+      if (!reloaded.ok) throw new Error(JSON.stringify(reloaded));
     }
     await eventually('both nodes and the arbitrator vote', async () => {
       const quorum = (await statusOf(1))?.quorum;
       return (quorum?.device?.counted === true && quorum.totalVotes === 3) || quorum;
     });
   } catch (cause) {
-    close();
+    await close();
     throw cause;
   }
   return {
@@ -148,47 +125,17 @@ export async function makeTriangle(command: ArbiterCommand, isLate = false): Pro
       }
     },
     startArbiter,
-    killArbiter: () => {
-      if (arbiter !== undefined) cutPower(arbiter);
-    },
+    killArbiter,
     quorumOf,
-    isReset: (node) => firedAt(place, nameOf(node)) !== undefined,
-    log: (node) => {
-      const path = join(place.folder, nameOf(node), 'var/log/holdfast/holdfast.log');
-      return existsSync(path) ? readFileSync(path, 'utf8') : '';
-    },
+    isReset: (node) => firedAt(nodeOf(node)) !== undefined,
+    log: (node) => nodeOf(node).log(),
     close,
   };
 }
 
-/** Returns corosync.conf without a quorum device, as `crm cluster init` writes it. */
-function pairConf(addressOf: AddressOf): string {
-  return confOf(addressOf).replace(/ {2}device \{[^]*/, '  two_node: 1\n}\n');
-}
-
-type AddressOf = (node: number, link: number) => string;
-
-function confOf(addressOf: AddressOf): string {
-  const nodes = NODES.map(
-    (name, index) =>
-      `  node {\n    ring0_addr: ${addressOf(index + 1, 0)}\n    name: ${name}\n    nodeid: ${index + 1}\n  }\n`,
-  );
-  const net = `    net {\n      host: ${addressOf(ARBITRATOR, 0)}\n      port: ${PORT}\n      algorithm: ffsplit\n      tls: off\n    }\n`;
-  const device = `  device {\n    model: net\n    votes: 1\n    timeout: ${DEVICE.timeoutMs}\n    sync_timeout: ${DEVICE.syncTimeoutMs}\n${net}  }\n`;
-  return `totem {\n  version: 2\n  cluster_name: triangle\n  transport: udpu\n  token: 1000\n}\nnodelist {\n${nodes.join('')}}\nquorum {\n  provider: corosync_votequorum\n${device}}\n`;
-}
-
-function writeHost(root: string): void {
-  const cib = parseXml(CIB);
-  if (!cib.ok) throw new Error('the configuration is XML');
-  mkdirSync(join(root, 'etc/holdfast'), { recursive: true });
-  mkdirSync(join(root, 'var/lib/holdfast'), { recursive: true });
-  const guard = `SBD_WATCHDOG_DEV=stand-in\nSBD_WATCHDOG_TIMEOUT=${WATCHDOG_S}\n`;
-  writeFileSync(join(root, 'etc/holdfast/sbd'), guard);
-  writeFileSync(
-    join(root, 'var/lib/holdfast/cib.xml'),
-    encodeCibFile({ root: cib.value, term: 0 }),
-  );
+function deviceSection(host: string): string {
+  const net = `    net {\n      host: ${host}\n      port: ${PORT}\n      algorithm: ffsplit\n      tls: off\n    }\n`;
+  return `  device {\n    model: net\n    votes: 1\n    timeout: ${DEVICE.timeoutMs}\n    sync_timeout: ${DEVICE.syncTimeoutMs}\n${net}  }\n`;
 }
 
 export function pause(ms: number): Promise<void> {

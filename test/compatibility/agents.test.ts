@@ -4,9 +4,10 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { CHECKOUT } from '@holdfast/harness/paths.js';
 import { DEVICE_RUN, harness } from '@holdfast/runners/test/support.js';
 import t from 'tap';
-import { CHECKOUT } from './pair.ts';
+import {} from './pair.ts';
 import { tryInDarkWorld, tryInFolder } from './released/agents/trial.ts';
 import type { Simulate } from './released/exports/scheduler.ts';
 

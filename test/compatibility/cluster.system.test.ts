@@ -4,11 +4,10 @@
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { CHECKOUT } from '@holdfast/harness/paths.js';
 import t from 'tap';
 import {
   ask,
-  CHECKOUT,
-  endOf,
   exchange,
   fenceSecond,
   NODES,
@@ -17,12 +16,10 @@ import {
   parameterNames,
   preparePair,
   RELEASED,
-  removePair,
-  socketOf,
   startNode,
   stateOf,
-  tellState,
-  untilSettled,
+  readPersistentState,
+  waitForPair,
 } from './pair.ts';
 import { replayCommands } from './replay.ts';
 import type { RecordedRequest } from './scenario.ts';
@@ -49,12 +46,12 @@ async function lineToSend(pair: Pair, request: string): Promise<string> {
 
 void t.test('a cluster continues from the state written by 0.1.0', async (t) => {
   const pair = preparePair(CHECKOUT, true);
-  t.teardown(() => removePair(pair));
+  t.teardown(() => pair.cluster.close());
   for (const name of NODES) startNode(pair, name);
-  await untilSettled(pair);
+  await waitForPair(pair);
 
   await t.test('the state directories are loaded completely', async (t) => {
-    t.same(await tellState(pair), recorded('state.json'));
+    t.same(await readPersistentState(pair), recorded('state.json'));
     const { result } = await ask(pair, 'haone', 'cluster.status');
     const { ring } = result as { readonly ring: { readonly id: string } };
     for (const name of NODES) {
@@ -77,14 +74,14 @@ void t.test('a cluster continues from the state written by 0.1.0', async (t) => 
   await t.test('requests from the 0.1.0 client get compatible responses', async (t) => {
     for (const each of recorded('requests.json') as readonly RecordedRequest[]) {
       const line = await lineToSend(pair, each.request);
-      const { result, error } = (await exchange(socketOf(pair, 'haone'), line)) as Answer;
+      const { result, error } = (await exchange(pair.cluster.node('haone').socket, line)) as Answer;
       const what = line.slice(0, 160);
       t.equal(error?.data?.code, each.fault, `${what}: ${JSON.stringify(error)}`);
       if (each.result !== undefined) t.same(lostFields(each.result, shapeOf(result)), [], what);
       const parameters = parameterNames(String(result?.['xml']));
       const lost = each.parameters.filter((name) => !parameters.includes(name));
       t.same(lost, [], `${what}: parameters`);
-      if (line.includes('quorum.expect')) await untilSettled(pair);
+      if (line.includes('quorum.expect')) await waitForPair(pair);
     }
   });
 
@@ -92,6 +89,10 @@ void t.test('a cluster continues from the state written by 0.1.0', async (t) => 
     await replayCommands(t, pair, 'cluster-commands.json');
     t.equal(await fenceSecond(pair), 100, 'the daemon of a fenced node exits with 100');
     await replayCommands(t, pair, 'last-commands.json');
-    t.equal(await endOf(pair, 'haone'), 0, 'the daemon of a stopped node exits with 0');
+    t.equal(
+      await pair.cluster.node('haone').stop(),
+      0,
+      'the daemon of a stopped node exits with 0',
+    );
   });
 });

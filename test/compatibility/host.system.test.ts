@@ -1,9 +1,10 @@
 /** Tests the 0.1.0 features that work on a host without a running cluster. */
 import { accessSync, constants, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { CHECKOUT } from '@holdfast/harness/paths.js';
 import t from 'tap';
 import { faultCodes } from './fault-codes.ts';
-import { CHECKOUT, preparePair, RELEASED, removePair } from './pair.ts';
+import { preparePair, RELEASED } from './pair.ts';
 import { replayCommands } from './replay.ts';
 
 /** The npm scripts mentioned in the released README. */
@@ -30,7 +31,7 @@ const EXECUTABLES = [
 
 void t.test('command lines behave as before', async (t) => {
   const pair = preparePair(CHECKOUT, false);
-  t.teardown(() => removePair(pair));
+  t.teardown(() => pair.cluster.close());
   await replayCommands(t, pair, 'host-commands.json');
   const released: unknown = JSON.parse(readFileSync(join(RELEASED, 'fault-codes.json'), 'utf8'));
   t.same(await faultCodes(pair), released, 'the exit code for each error is unchanged');

@@ -2,9 +2,10 @@
 import { join } from 'node:path';
 import { missing, SHARED } from '@holdfast/base/test/needs.js';
 import { runProgram } from '@holdfast/base/test/run-program.js';
+import { CHECKOUT } from '@holdfast/harness/paths.js';
 import t from 'tap';
 import { builtRelease, missingRelease, RELEASES } from './build-release.ts';
-import { CHECKOUT } from './pair.ts';
+import {} from './pair.ts';
 
 const TIMEOUT_MS = 600_000;
 

@@ -2,18 +2,15 @@
  * Runs two daemons of a given checkout on loopback addresses in a temporary directory, and provides common user
  * operations on them.
  */
-import { type ChildProcess, spawn } from 'node:child_process';
-import { randomInt } from 'node:crypto';
-import { chmodSync, cpSync, mkdirSync, mkdtempSync, readFileSync } from 'node:fs';
-import { writeFileSync } from 'node:fs';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { createConnection } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { type EndedProgram, runProgram } from '@holdfast/base/test/run-program.js';
-import { removePlace } from '@holdfast/daemon/test/support/daemons.js';
+import { TestCluster } from '@holdfast/harness/cluster.js';
+import { waitForMembers, type MembershipStatus } from '@holdfast/harness/membership.js';
+import { CHECKOUT } from '@holdfast/harness/paths.js';
 
-export const CHECKOUT = join(import.meta.dirname, '../../..');
 /** Data recorded from 0.1.0. It is generated and must not be edited. */
 export const RELEASED = join(CHECKOUT, 'test/compatibility/released');
 export const NODES = ['haone', 'hatwo'] as const;
@@ -23,7 +20,7 @@ const LAB = '{"name":"small","machines":[{"name":"haone"}],"devices":[]}';
 export type Pair = {
   readonly checkout: string;
   readonly folder: string;
-  readonly daemons: Map<string, ChildProcess>;
+  readonly cluster: TestCluster;
 };
 
 /**
@@ -31,58 +28,30 @@ export type Pair = {
  * daemons.
  */
 export function preparePair(checkout: string, hasState: boolean): Pair {
-  const folder = mkdtempSync(join(tmpdir(), 'hfc-'));
-  const net = `127.${randomInt(100, 250)}.${randomInt(1, 250)}`;
-  const conf = readFileSync(join(RELEASED, 'corosync.conf'), 'utf8').replaceAll('NET', net);
-  for (const name of NODES) {
-    const root = join(folder, name);
-    const agent = join(root, 'usr/sbin/fence_folder');
-    for (const path of ['etc/corosync', 'usr/sbin'])
-      mkdirSync(join(root, path), { recursive: true });
-    writeFileSync(join(root, 'etc/corosync/corosync.conf'), conf);
-    cpSync(join(RELEASED, 'fence_folder'), agent);
-    chmodSync(agent, 0o755);
-    if (hasState) cpSync(join(RELEASED, 'state', name), stateOf(folder, name), { recursive: true });
+  const cluster = new TestCluster();
+  const folder = cluster.directory;
+  cluster.writeConf(
+    readFileSync(join(RELEASED, 'corosync.conf'), 'utf8').replaceAll('NET', cluster.net),
+  );
+  for (const node of cluster.nodes) {
+    node.write('usr/sbin/fence_folder', readFileSync(join(RELEASED, 'fence_folder')), 0o755);
+    if (hasState)
+      cpSync(join(RELEASED, 'state', node.name), stateOf(folder, node.name), { recursive: true });
   }
   writeFileSync(join(folder, 'disk'), Buffer.alloc(1 << 20));
   writeFileSync(join(folder, 'lab.json'), LAB);
   writeFileSync(join(folder, 'script.crm'), 'help\n');
-  return { checkout, folder, daemons: new Map() };
+  return { checkout, folder, cluster };
 }
 
 export function stateOf(folder: string, name: string): string {
   return join(folder, name, 'var/lib/holdfast');
 }
 
-export function socketOf({ folder }: Pair, name: string): string {
-  return join(folder, name, 'run/holdfast/holdfast.sock');
-}
-
-export function startNode(pair: Pair, name: string): void {
-  const main = join(pair.checkout, 'packages/daemon/dist/main.js');
-  const args = [main, '--root', join(pair.folder, name), '--node', name, '--quiet'];
-  pair.daemons.set(name, spawn(process.execPath, args, { stdio: 'ignore' }));
-}
-
-/** Sends `signal` if given, waits for the daemon to exit, and returns its exit code. */
-export async function endOf(
-  { daemons }: Pair,
-  name: string,
-  signal?: NodeJS.Signals,
-): Promise<number | null> {
-  const child = daemons.get(name);
-  if (child === undefined) return null;
-  if (child.exitCode === null && child.signalCode === null) {
-    const ended = new Promise((resolve) => child.once('exit', resolve));
-    if (signal !== undefined) child.kill(signal);
-    await ended;
-  }
-  return child.exitCode;
-}
-
-export async function removePair(pair: Pair): Promise<void> {
-  await Promise.all(NODES.map((name) => endOf(pair, name, 'SIGKILL')));
-  removePlace(pair);
+/** Starts the daemon of the pair's checkout. */
+export function startNode({ checkout, cluster }: Pair, name: string): void {
+  const command = [process.execPath, join(checkout, 'packages/daemon/dist/main.js')];
+  cluster.node(name).start({ command });
 }
 
 /** Sends one line to a socket and returns the parsed response line. */
@@ -111,7 +80,7 @@ export type Answer = {
 
 export async function ask(pair: Pair, name: string, method: string, params = {}): Promise<Answer> {
   const line = JSON.stringify({ jsonrpc: '2.0', id: 1, method, params });
-  return (await exchange(socketOf(pair, name), line)) as Answer;
+  return (await exchange(pair.cluster.node(name).socket, line)) as Answer;
 }
 
 /** Repeats the request until `isWanted` accepts the response. On timeout, the error includes the last response. */
@@ -126,13 +95,20 @@ export async function askUntil(
   await eventuallyValue(`${method} gives the expected answer`, read, isWanted);
 }
 
-/** Waits until both nodes are members and the cluster is idle. */
-export function untilSettled(pair: Pair): Promise<void> {
-  return askUntil(
-    pair,
-    'cluster.status',
-    (text) => text.includes('"members":["haone","hatwo"]') && text.includes('"controller":"idle"'),
-  );
+/**
+ * Waits until a node reports these members and is idle. The status is read without the current client, which would
+ * validate the response of an earlier release against the current schema.
+ */
+export function waitForPair(
+  pair: Pair,
+  name = 'haone',
+  members: readonly string[] = NODES,
+): Promise<void> {
+  const status = async (): Promise<MembershipStatus | undefined> => {
+    const response = await ask(pair, name, 'cluster.status').catch(() => undefined);
+    return response?.result as MembershipStatus | undefined;
+  };
+  return waitForMembers({ status }, members, { ignore: 'quorum' });
 }
 
 /**
@@ -141,17 +117,13 @@ export function untilSettled(pair: Pair): Promise<void> {
  */
 export async function fenceSecond(pair: Pair): Promise<number | null> {
   await ask(pair, 'haone', 'fence.request', { node: 'hatwo', action: 'off', user: 'recorder' });
-  const code = await endOf(pair, 'hatwo');
-  await askUntil(
-    pair,
-    'cluster.status',
-    (text) => text.includes('"members":["haone"]') && text.includes('"controller":"idle"'),
-  );
+  const code = await pair.cluster.node('hatwo').stop();
+  await waitForPair(pair, 'haone', ['haone']);
   return code;
 }
 
 /** Returns the persistent state that a cluster has restored from its state directories. */
-export async function tellState(pair: Pair): Promise<Readonly<Record<string, unknown>>> {
+export async function readPersistentState(pair: Pair): Promise<Readonly<Record<string, unknown>>> {
   const read = async (method: string, params = {}): Promise<Answer['result']> =>
     (await ask(pair, 'haone', method, params)).result;
   const { xml } = (await read('cib.query', { section: 'configuration' })) ?? {};

@@ -10,20 +10,17 @@ import type { connect, MethodName } from '@holdfast/ipc';
 import { faultCodes } from './fault-codes.ts';
 import {
   askUntil,
-  endOf,
   fenceSecond,
   NODES,
   type Pair,
   preparePair,
   parameterNames,
   RELEASED,
-  removePair,
   runCheckoutProgram,
-  socketOf,
   startNode,
   stateOf,
-  tellState,
-  untilSettled,
+  readPersistentState,
+  waitForPair,
 } from './pair.ts';
 import {
   CLUSTER_LINES,
@@ -55,20 +52,20 @@ function write(name: string, records: object): void {
  */
 async function recordState(pair: Pair): Promise<void> {
   for (const name of NODES) startNode(pair, name);
-  await untilSettled(pair);
+  await waitForPair(pair);
   const done = await runCheckoutProgram(pair, ['packages/crm/dist/main.js'], SETUP);
   if (done.code !== 0) throw new Error(done.err);
-  await untilSettled(pair);
+  await waitForPair(pair);
   process.stdout.write(`hatwo ended with ${await fenceSecond(pair)}\n`);
   startNode(pair, 'hatwo');
-  await untilSettled(pair);
+  await waitForPair(pair);
   const votes = { votes: 3, user: 'recorder' };
   await askUntil(pair, 'quorum.expect', (text) => text.includes('"outcome"'), votes);
   await askUntil(pair, 'cluster.status', (text) => text.includes('"expectedVotes":3'));
   // Give both nodes time to write the change to disk.
   await sleep(1000);
   for (const name of NODES) {
-    await endOf(pair, name, 'SIGKILL');
+    await pair.cluster.node(name).stop('SIGKILL');
     const target = join(RELEASED, 'state', name);
     rmSync(target, { recursive: true, force: true });
     mkdirSync(target, { recursive: true });
@@ -82,7 +79,7 @@ async function recordRequests(pair: Pair): Promise<void> {
   const lines: string[] = [];
   const tap = join(pair.folder, 'tap.sock');
   const server = createServer((client) => {
-    const daemon = createConnection({ path: socketOf(pair, 'haone') });
+    const daemon = createConnection({ path: pair.cluster.node('haone').socket });
     client.on('data', (chunk) => lines.push(String(chunk).trim())).pipe(daemon);
     daemon.pipe(client);
   }).listen(tap);
@@ -98,7 +95,7 @@ async function recordRequests(pair: Pair): Promise<void> {
   for (const [method, params] of requests(version, xml)) {
     lines.length = 0;
     const { ok, value, fault } = await call(method, params);
-    if (method === 'quorum.expect') await untilSettled(pair);
+    if (method === 'quorum.expect') await waitForPair(pair);
     const answer = ok ? { result: shapeOf(value) } : { fault: fault?.code };
     const { xml: text = '' } = (value ?? {}) as { xml?: string };
     recorded.push({ request: lines.join(''), ...answer, parameters: parameterNames(text) });
@@ -133,7 +130,7 @@ async function withPair(pair: Pair, work: (pair: Pair) => Promise<void>): Promis
   try {
     await work(pair);
   } finally {
-    await removePair(pair);
+    await pair.cluster.close();
   }
 }
 
@@ -141,8 +138,8 @@ const [, , checkout = ''] = process.argv;
 await withPair(preparePair(checkout, false), recordState);
 await withPair(preparePair(checkout, true), async (pair) => {
   for (const name of NODES) startNode(pair, name);
-  await untilSettled(pair);
-  write('state.json', await tellState(pair));
+  await waitForPair(pair);
+  write('state.json', await readPersistentState(pair));
   await recordRequests(pair);
   write('cluster-commands.json', await recordCommands(pair, CLUSTER_LINES));
   process.stdout.write(`hatwo ended with ${await fenceSecond(pair)}\n`);

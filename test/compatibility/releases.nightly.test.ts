@@ -3,21 +3,19 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node
 import { join } from 'node:path';
 import { installedVersion } from '@holdfast/base/installation';
 import { eventually } from '@holdfast/base/test/eventually.js';
+import { CHECKOUT } from '@holdfast/harness/paths.js';
 import t, { type Test } from 'tap';
 import { builtRelease, missingRelease, RELEASES } from './build-release.ts';
 import {
   ask,
-  CHECKOUT,
-  endOf,
   fenceSecond,
   NODES,
   type Pair,
   preparePair,
-  removePair,
   runCheckoutProgram,
   startNode,
-  tellState,
-  untilSettled,
+  readPersistentState,
+  waitForPair,
 } from './pair.ts';
 
 const CRM = 'packages/crm/dist/main.js';
@@ -72,7 +70,7 @@ function journal({ folder }: Pair): readonly string[] {
 /** Starts two daemons of a release and configures them with its own shell. */
 async function startRelease(t: Test, release: string): Promise<Pair> {
   const pair = preparePair(release, false);
-  t.teardown(() => removePair(pair));
+  t.teardown(() => pair.cluster.close());
   for (const name of NODES) {
     const root = join(pair.folder, name);
     const provider = join(root, 'usr/lib/ocf/resource.d/test');
@@ -83,27 +81,22 @@ async function startRelease(t: Test, release: string): Promise<Pair> {
     writeFileSync(conf, readFileSync(conf, 'utf8').replace('token: 1000', 'token: 5000'));
     startNode(pair, name);
   }
-  await untilSettled(pair);
+  await waitForPair(pair);
   await crm(t, pair, release, `configure\n${CONFIGURATION}`);
   await eventually('both resources start', () => journal(pair).length === 2 || journal(pair));
-  await untilSettled(pair);
+  await waitForPair(pair);
   return pair;
 }
 
 async function untilIdle(pair: Pair): Promise<void> {
-  for (const name of NODES) {
-    await eventually(`${name} is an idle member`, async () => {
-      const text = JSON.stringify(await ask(pair, name, 'cluster.status').catch(String));
-      return /"members":\["haone","hatwo"\].*"controller":"idle"/.test(text) || text;
-    });
-  }
+  for (const name of NODES) await waitForPair(pair, name);
 }
 
 /** Replaces one daemon as docs/operate/upgrading.md describes. */
 async function replaceDaemon(t: Test, pair: Pair, name: string, checkout: string): Promise<void> {
   await crm(t, pair, CHECKOUT, 'configure property maintenance-mode=true');
   await untilIdle(pair);
-  t.equal(await endOf(pair, name, 'SIGTERM'), 0, `${name} stops cleanly`);
+  t.equal(await pair.cluster.node(name).stop('SIGTERM'), 0, `${name} stops cleanly`);
   startNode({ ...pair, checkout }, name);
   await untilIdle(pair);
   await crm(t, pair, CHECKOUT, 'configure property maintenance-mode=false');
@@ -146,9 +139,9 @@ for (const release of RELEASES) {
     const pair = await startRelease(t, old);
     await crm(t, pair, old, 'fence drill hatwo');
     await fenceSecond(pair);
-    const before = await tellState(pair);
+    const before = await readPersistentState(pair);
     t.match(before, { configuration: /id="web"/, fences: [{ target: 'hatwo', state: 'done' }] });
-    t.equal(await endOf(pair, 'haone', 'SIGTERM'), 0);
+    t.equal(await pair.cluster.node('haone').stop('SIGTERM'), 0);
     rmSync(join(pair.folder, 'plug-2.off'));
     rmSync(join(pair.folder, 'hatwo/db.running'));
     for (const name of NODES) rmSync(join(pair.folder, name, 'run'), { recursive: true });
@@ -158,6 +151,6 @@ for (const release of RELEASES) {
     const expected: unknown = JSON.parse(JSON.stringify(before), (key, value: unknown) =>
       key === 'reason' ? undefined : value,
     );
-    t.strictSame(await tellState(pair), expected);
+    t.strictSame(await readPersistentState(pair), expected);
   });
 }

@@ -1,21 +1,17 @@
 /** Two machines in network namespaces, powered by a simulated PDU. Each has its own small `/var` file system. */
-import { execFileSync, spawn } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { once } from 'node:events';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
 import { eventually } from '@holdfast/base/test/eventually.js';
-import { programPath } from '@holdfast/base/test/programs.js';
+import { TestCluster } from '@holdfast/harness/cluster.js';
 import { type NamespaceHosts, createNamespaceHosts } from '@holdfast/harness/namespaces.js';
-import { logOf, newPlace, removePlace } from '@holdfast/daemon/test/support/daemons.js';
-import { askLabControl, OUTLET_PROCESS_MARK } from '@holdfast/lab';
+import { CHECKOUT } from '@holdfast/harness/paths.js';
+import { startPowerLab, type PowerLab } from '@holdfast/harness/power-lab.js';
+import { OUTLET_PROCESS_MARK } from '@holdfast/lab';
 
-const PROJECT = fileURLToPath(new URL('../../../', import.meta.url));
-const LAB_MAIN = programPath('lab');
 const PDU_HOST = 3;
 const LOG_LINES_SHOWN = 6;
-const SWITCH_MS_MAX = 20_000;
 
 export const PAIR_NODES = ['haone', 'hatwo'] as const;
 export type PairNodeName = (typeof PAIR_NODES)[number];
@@ -40,38 +36,28 @@ esac
  * processes, mounts and namespaces.
  */
 export class PoweredPair {
-  readonly #place = newPlace();
   readonly #hosts: NamespaceHosts = createNamespaceHosts(PDU_HOST, 2);
+  readonly #cluster = new TestCluster({ hosts: this.#hosts });
   readonly #mark = `explain-${process.pid}`;
   readonly #key = randomBytes(128).toString('hex');
   readonly #mounts: string[] = [];
-  #endLab = (): Promise<unknown> => Promise.resolve();
+  #lab: PowerLab | undefined;
 
   get pduAddress(): string {
     return this.#hosts.addressOf(PDU_HOST, 1);
   }
 
   rootOf(node: PairNodeName): string {
-    return join(this.#place.folder, node);
+    return this.#cluster.node(node).root;
   }
 
   async start(): Promise<void> {
     for (const node of PAIR_NODES) this.#install(node);
-    const scenario = join(this.#place.folder, 'lab.json');
-    writeFileSync(scenario, JSON.stringify(this.#scenario()));
-    const [program, ...words] = [
-      ...this.#hosts.enter(PDU_HOST),
-      process.execPath,
-      LAB_MAIN,
-      scenario,
-      '--ends-with-parent',
-    ];
-    const lab = spawn(program, words, { stdio: ['pipe', 'ignore', 'inherit'] });
-    const ended = once(lab, 'exit');
-    this.#endLab = () => {
-      lab.stdin.end();
-      return ended;
-    };
+    this.#lab = startPowerLab(
+      this.#cluster.directory,
+      this.#hosts.enter(PDU_HOST),
+      this.#scenario(),
+    );
     await eventually('the PDU is ready', () =>
       this.#askLab({ do: 'status' }).then(
         () => true,
@@ -87,7 +73,7 @@ export class PoweredPair {
   shellOn(node: PairNodeName, line: string): readonly string[] {
     const environment = [
       `HOLDFAST_ROOT=${this.rootOf(node)}`,
-      `PATH=${join(PROJECT, 'bin')}:${process.env['PATH'] ?? ''}`,
+      `PATH=${join(CHECKOUT, 'bin')}:${process.env['PATH'] ?? ''}`,
       `${OUTLET_PROCESS_MARK}=${this.#mark}/${node}`,
       'NO_COLOR=1',
     ];
@@ -124,36 +110,31 @@ export class PoweredPair {
   /** Returns the last lines of both logs, to diagnose a failed row. */
   logTails(): string {
     return PAIR_NODES.map((node) =>
-      logOf(this.#place, node).split('\n').slice(-LOG_LINES_SHOWN).join('\n'),
+      this.#cluster.node(node).log().split('\n').slice(-LOG_LINES_SHOWN).join('\n'),
     ).join('\n');
   }
 
   async close(): Promise<void> {
-    await this.#endLab();
+    await this.#lab?.stop();
     for (const path of this.#mounts.splice(0)) execFileSync('umount', ['--lazy', path]);
-    this.#hosts.close();
-    removePlace(this.#place);
+    await this.#cluster.close();
   }
 
-  #askLab(request: Parameters<typeof askLabControl>[1]): Promise<unknown> {
-    return askLabControl(join(this.#place.folder, 'lab/control.sock'), request, SWITCH_MS_MAX);
+  async #askLab(request: Parameters<PowerLab['request']>[0]): Promise<unknown> {
+    if (this.#lab === undefined) throw new Error('the pair has not been started');
+    return this.#lab.request(request);
   }
 
   #install(node: PairNodeName): void {
-    const write = (path: string, text: string, mode: number): void => {
-      const file = join(this.rootOf(node), path);
-      mkdirSync(dirname(file), { recursive: true });
-      writeFileSync(file, text, { mode });
-    };
-    const nodes = PAIR_NODES.map(
-      (name, index) =>
-        `  node {\n    ring0_addr: ${this.#hosts.addressOf(index + 1, 0)}\n    name: ${name}\n    nodeid: ${index + 1}\n  }\n`,
-    );
-    const totem = 'totem {\n  version: 2\n  cluster_name: shop\n  token: 1000\n  secauth: on\n}\n';
-    const quorum = 'quorum {\n  provider: corosync_votequorum\n  two_node: 1\n}\n';
-    write('etc/holdfast/corosync.conf', `${totem}nodelist {\n${nodes.join('')}}\n${quorum}`, 0o644);
-    write('etc/holdfast/authkey', this.#key, 0o400);
-    write('usr/lib/ocf/resource.d/shop/web', WEB_AGENT, 0o755);
+    const host = this.#cluster.node(node);
+    const conf = this.#cluster.conf({
+      clusterName: 'shop',
+      transport: 'knet',
+      totem: '  secauth: on\n',
+    });
+    host.write('etc/holdfast/corosync.conf', conf);
+    host.write('etc/holdfast/authkey', this.#key, 0o400);
+    host.write('usr/lib/ocf/resource.d/shop/web', WEB_AGENT, 0o755);
     this.enableAtBoot(node, true);
     const disk = join(this.rootOf(node), 'var');
     mkdirSync(disk);
@@ -166,7 +147,6 @@ export class PoweredPair {
       `[ ! -e "$HOLDFAST_ROOT/enabled" ] || holdfastd --quiet --root "$HOLDFAST_ROOT" --node ${name}; exec sleep infinity`;
     return {
       name: 'explain',
-      folder: 'lab',
       mark: this.#mark,
       machines: PAIR_NODES.map((name) => ({
         name,

@@ -1,20 +1,10 @@
 /** Runs one real daemon on loopback, shared by concurrent rows, and provides the operations that rows perform on it. */
-import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { eventually } from '@holdfast/base/test/eventually.js';
 import { everyElement, parseXml } from '@holdfast/cib';
-import {
-  clientOf,
-  endDaemon,
-  logOf,
-  newPlace,
-  removePlace,
-  rootOf,
-  startDaemon,
-  writeConf,
-} from '@holdfast/daemon/test/support/daemons.js';
+import { TestCluster } from '@holdfast/harness/cluster.js';
+import type { TestNode } from '@holdfast/harness/node.js';
 import type { Client } from '@holdfast/ipc';
-import { type AgentCall, readAgentCalls, RECORDING_AGENT } from './recording-agent.ts';
+import { type AgentCall, installRecordingAgent, recordedCalls } from './recording-agent.ts';
 
 const NAME = 'haone';
 const PROPERTIES = { 'stonith-enabled': 'false', 'start-failure-is-fatal': 'false' };
@@ -66,56 +56,24 @@ export async function withOwnNode(act: (node: OneNode) => Promise<void>): Promis
 }
 
 async function start(): Promise<Started> {
-  const place = newPlace();
-  const root = rootOf(place, NAME);
-  writeConf(
-    place,
-    NAME,
-    `totem {\n  version: 2\n  cluster_name: t\n  transport: udpu\n  token: 1000\n}\nnodelist {\n  node {\n    ring0_addr: ${place.net}.1\n    name: ${NAME}\n    nodeid: 1\n  }\n}\nquorum {\n  provider: corosync_votequorum\n}\n`,
-  );
-  // The agent's metadata action runs as a non-root user, who needs access.
-  chmodSync(place.folder, 0o755);
-  installRecordingAgent(root);
-  const daemon = startDaemon(place, NAME);
-  const close = async (): Promise<void> => {
-    await endDaemon(daemon, 'SIGKILL');
-    removePlace(place);
-  };
+  const cluster = new TestCluster({ names: [NAME] });
+  const host = cluster.node(NAME);
   try {
-    const client = await clientOf(place, NAME);
-    await eventually('the node is a cluster', async () => {
-      const status = await client.call('cluster.status', {});
-      return (
-        (status.ok && status.value.dc !== null && status.value.controller === 'idle') || status
-      );
-    });
-    const node = nodeOf(client, root, () => logOf(place, NAME));
+    installRecordingAgent(host);
+    await cluster.start();
+    const client = await host.client();
+    const node = nodeOf(client, host);
     await changeClusterCib(client, (xml) =>
       xml.replace(
         /<crm_config>.*<\/crm_config>|<crm_config\/>/s,
         `<crm_config>${properties()}</crm_config>`,
       ),
     );
-    return {
-      node,
-      close: async () => {
-        client.close();
-        await close();
-      },
-    };
+    return { node, close: () => cluster.close() };
   } catch (cause) {
-    await close();
+    await cluster.close();
     throw cause;
   }
-}
-
-/** Installs the recording agent as `ocf:test:rec`, and creates the directory for its call logs. */
-export function installRecordingAgent(root: string): void {
-  const agents = join(root, 'usr/lib/ocf/resource.d/test');
-  mkdirSync(agents, { recursive: true });
-  writeFileSync(join(agents, 'rec'), RECORDING_AGENT, { mode: 0o755 });
-  mkdirSync(join(root, 'rec'));
-  chmodSync(join(root, 'rec'), 0o1777);
 }
 
 function properties(): string {
@@ -123,7 +81,7 @@ function properties(): string {
   return `<cluster_property_set id="${set}">${pairs(set, PROPERTIES)}</cluster_property_set>`;
 }
 
-function nodeOf(client: Client, root: string, log: () => string): OneNode {
+function nodeOf(client: Client, host: TestNode): OneNode {
   const history = async (id: string): Promise<readonly HistoryRecord[]> => {
     const answer = await client.call('cib.query', { section: 'status' });
     const parsed = answer.ok ? parseXml(answer.value.xml) : undefined;
@@ -138,10 +96,10 @@ function nodeOf(client: Client, root: string, log: () => string): OneNode {
           .map((op) => op.attributes);
   };
   return {
-    root,
+    root: host.root,
     client,
     history,
-    log,
+    log: () => host.log(),
     configure: (id, xml) =>
       changeClusterCib(client, (cib) => {
         const bare = cib.replace(new RegExp(`<primitive id="${id}".*?</primitive>`, 's'), '');
@@ -159,9 +117,7 @@ function nodeOf(client: Client, root: string, log: () => string): OneNode {
       return found ?? {};
     },
     calls: (id, action) =>
-      readAgentCalls(join(root, 'rec', `${id}.calls`)).filter(
-        (call) => action === undefined || call.action === action,
-      ),
+      recordedCalls(host, id).filter((call) => action === undefined || call.action === action),
   };
 }
 

@@ -2,7 +2,9 @@
  * The agent `ocf:test:rec` logs every call with its process attributes and its whole environment. The parameters
  * `on_start`, `on_stop`, `on_monitor` and so on contain shell code that runs before the corresponding action.
  */
-import { readFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { TestNode } from '@holdfast/harness/node.js';
 
 export type AgentCall = {
   readonly action: string;
@@ -18,7 +20,11 @@ numbers() { shift 1; echo "ppid=$1 pgid=$2 sid=$3 nice=\${16}"; }
 {
   printf '=%s\\0' "$1"
   for fact in pid=$$ uid=$(id -u) umask=$(umask) $(numbers \${stat##*) }); do printf '.%s\\0' "$fact"; done
-  printf '.cwd=%s\\0.stdin=%s\\0.fds=%s\\0' "$(pwd)" "$(readlink /proc/$$/fd/0)" "$(ls /proc/$$/fd | tr '\\n' ' ')"
+  printf '.cwd=%s\\0.stdin=%s\\0.fds=' "$(pwd)" "$(readlink /proc/$$/fd/0)"
+  # The shell lists its descriptors itself, because a command substitution would add those of its own pipe.
+  # The descriptor that reads the directory is closed again before the test.
+  for fd in /proc/$$/fd/*; do [ ! -L "$fd" ] || printf '%s ' "\${fd##*/}"; done
+  printf '\\0'
   printf '.arguments=%s\\0' "$*"
   env -0
   printf '.is-whole=1\\0'
@@ -50,6 +56,18 @@ END
 esac
 exit 0
 `;
+
+/** Installs the agent on a node, and creates the directory for its call logs. */
+export function installRecordingAgent(node: TestNode): void {
+  node.write('usr/lib/ocf/resource.d/test/rec', RECORDING_AGENT, 0o755);
+  mkdirSync(join(node.root, 'rec'));
+  chmodSync(join(node.root, 'rec'), 0o1777);
+}
+
+/** Returns the calls that the agent has logged for a resource on a node. */
+export function recordedCalls(node: TestNode, id: string): readonly AgentCall[] {
+  return readAgentCalls(join(node.root, 'rec', `${id}.calls`));
+}
 
 /** Returns the logged calls in order, omitting any whose record is incomplete. */
 export function readAgentCalls(path: string): readonly AgentCall[] {

@@ -2,28 +2,14 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import {
-  chmodSync,
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { programPath } from '@holdfast/base/test/programs.js';
-import {
-  clientOf,
-  endDaemon,
-  newPlace,
-  removePlace,
-  rootOf,
-  startDaemon,
-  writeConf,
-} from '@holdfast/daemon/test/support/daemons.js';
+import { type TestCluster, withCluster } from '@holdfast/harness/cluster.js';
 import type { Row } from '../acceptance/row.ts';
 import { type OneNode, primitive, withNode } from './node.ts';
+import { installRecordingAgent } from './recording-agent.ts';
 
 const CRM = programPath('crm');
 
@@ -188,51 +174,31 @@ async function probes({ root, configure, result }: OneNode): Promise<void> {
 
 const THREE = ['one', 'two', 'three'];
 
-async function lostNode(): Promise<void> {
-  const place = newPlace();
-  const nodes = THREE.map(
-    (name, at) =>
-      `  node {\n    ring0_addr: ${place.net}.${at + 1}\n    name: ${name}\n    nodeid: ${at + 1}\n  }\n`,
-  );
-  const totem = 'totem {\n  version: 2\n  cluster_name: t\n  transport: udpu\n  token: 1000\n}\n';
-  const text = `${totem}nodelist {\n${nodes.join('')}}\nquorum {\n  provider: corosync_votequorum\n}\n`;
-  chmodSync(place.folder, 0o755);
-  const daemons = THREE.map((name) => {
-    writeConf(place, name, text);
-    mkdirSync(join(rootOf(place, name), 'rec'));
-    chmodSync(join(rootOf(place, name), 'rec'), 0o1777);
-    return startDaemon(place, name);
-  });
-  try {
-    const client = await clientOf(place, 'one');
-    await eventually('three nodes are a cluster', async () => {
-      const status = await client.call('cluster.status', {});
-      return status.ok && status.value.dc !== null && status.value.ring.members.length === 3;
-    });
-    client.close();
-    const path = join(place.folder, 'alert-recorder');
-    writeFileSync(path, RECORDER, { mode: 0o755 });
-    await crm(rootOf(place, 'one'), `alert a102 ${path} attributes file=a102 select nodes`);
-    const [, , last] = daemons;
-    if (last !== undefined) await endDaemon(last, 'SIGKILL');
-    for (const name of ['one', 'two']) {
-      const told = (): readonly Call[] => callsOf(rootOf(place, name), 'a102');
-      await eventuallyValue(
-        `${name} is told`,
-        () => told(),
-        (seen) => seen.length > 0,
-      );
-      const [{ kind, node, nodeid, desc } = {}, ...more] = told();
-      assert.deepEqual(
-        { kind, node, nodeid, desc },
-        {
-          ...{ kind: 'node', node: 'three', nodeid: '3', desc: 'lost' },
-        },
-      );
-      assert.deepEqual(more, []);
-    }
-  } finally {
-    await Promise.all(daemons.map((daemon) => endDaemon(daemon, 'SIGKILL')));
-    removePlace(place);
+function lostNode(): Promise<void> {
+  return withCluster(loseThirdNode, { names: THREE });
+}
+
+async function loseThirdNode(cluster: TestCluster): Promise<void> {
+  for (const node of cluster.nodes) installRecordingAgent(node);
+  await cluster.start();
+  const path = join(cluster.directory, 'alert-recorder');
+  writeFileSync(path, RECORDER, { mode: 0o755 });
+  await crm(cluster.node('one').root, `alert a102 ${path} attributes file=a102 select nodes`);
+  await cluster.node('three').stop('SIGKILL');
+  for (const name of ['one', 'two']) {
+    const told = (): readonly Call[] => callsOf(cluster.node(name).root, 'a102');
+    await eventuallyValue(
+      `${name} is told`,
+      () => told(),
+      (seen) => seen.length > 0,
+    );
+    const [{ kind, node, nodeid, desc } = {}, ...more] = told();
+    assert.deepEqual(
+      { kind, node, nodeid, desc },
+      {
+        ...{ kind: 'node', node: 'three', nodeid: '3', desc: 'lost' },
+      },
+    );
+    assert.deepEqual(more, []);
   }
 }

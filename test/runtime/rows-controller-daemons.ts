@@ -1,10 +1,14 @@
 /** Daemon termination and its effect on services: rows 78, 79 and 97. */
 import assert from 'node:assert/strict';
 import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
+import { PAIR } from '@holdfast/harness/cluster.js';
+import { hasMembers } from '@holdfast/harness/membership.js';
+import type { TestNode } from '@holdfast/harness/node.js';
 import type { Row } from '../acceptance/row.ts';
 import { withPair } from '../fencing/pair.ts';
 import { primitive } from './node.ts';
-import { type PairNode, type RealPair, withRealPair } from './pair.ts';
+import { type RealPair, withRealPair } from './pair.ts';
+import { recordedCalls } from './recording-agent.ts';
 
 export const ROWS: readonly Row[] = [
   { number: 78, name: 'a second SIGTERM', run: () => withRealPair(secondSignal) },
@@ -18,8 +22,8 @@ export const ROWS: readonly Row[] = [
  */
 async function secondSignal({ one, two, configure }: RealPair): Promise<void> {
   await configure(primitive('slow', { on_stop: 'sleep 600' }));
-  const doing = (action: string): PairNode | undefined =>
-    [one, two].find((node) => node.calls('slow').some((call) => call.action === action));
+  const doing = (action: string): TestNode | undefined =>
+    [one, two].find((node) => recordedCalls(node, 'slow').some((call) => call.action === action));
   await eventuallyValue(
     'it runs',
     () => doing('start'),
@@ -33,7 +37,7 @@ async function secondSignal({ one, two, configure }: RealPair): Promise<void> {
     (seen) => seen === busy,
   );
   assert.equal(busy.daemon.exitCode, null);
-  assert.equal(await busy.end('SIGTERM'), 0);
+  assert.equal(await busy.stop('SIGTERM'), 0);
   assert.doesNotMatch(busy.log(), /operation-timed-out/, 'it has not waited for the stop');
 }
 
@@ -42,21 +46,23 @@ const CHANGES = /^(start|stop|promote|demote)$/;
 function changesOn({ one, two }: RealPair, ids: readonly string[]): readonly string[] {
   return [one, two].flatMap((node) =>
     ids.flatMap((id) =>
-      node
-        .calls(id)
+      recordedCalls(node, id)
         .filter(({ action }) => CHANGES.test(action))
         .map(({ action }) => `${id} ${action} on ${node.name}`),
     ),
   );
 }
 
-function monitorsOf(node: PairNode, id: string): number {
-  return node.calls(id).filter(({ env }) => env['OCF_RESKEY_CRM_meta_interval'] !== undefined)
-    .length;
+function monitorsOf(node: TestNode, id: string): number {
+  return recordedCalls(node, id).filter(
+    ({ env }) => env['OCF_RESKEY_CRM_meta_interval'] !== undefined,
+  ).length;
 }
 
 async function killedDc(pair: RealPair): Promise<void> {
-  const { two, isWhole, configure } = pair;
+  const { one, two, configure } = pair;
+  const areBothMembers = async (): Promise<boolean> =>
+    hasMembers(await one.status(), PAIR) && hasMembers(await two.status(), PAIR);
   const status = await two.status();
   const dc = status?.dc === two.name ? two : pair.one;
   const other = dc === two ? pair.one : two;
@@ -78,15 +84,18 @@ async function killedDc(pair: RealPair): Promise<void> {
   const ids = [...services, 'db'];
   await eventually(
     'everything runs',
-    async () => changesOn(pair, ids).includes(`db promote on ${dc.name}`) && (await isWhole()),
+    async () =>
+      changesOn(pair, ids).includes(`db promote on ${dc.name}`) && (await areBothMembers()),
   );
   const before = changesOn(pair, ids);
   assert.equal(before.length, services.length + 3, before.join(', '));
-  const here = services.filter((id) => dc.calls(id).some(({ action }) => action === 'start'));
-  await dc.end('SIGKILL');
+  const here = services.filter((id) =>
+    recordedCalls(dc, id).some(({ action }) => action === 'start'),
+  );
+  await dc.stop('SIGKILL');
   const seen = new Map([...here, 'db'].map((id) => [id, monitorsOf(dc, id)]));
-  dc.restart();
-  await eventually('it is back', isWhole);
+  dc.start();
+  await eventually('it is back', areBothMembers);
   assert.equal((await dc.status())?.dc, other.name);
   await eventually('its monitors go on', () =>
     [...seen].every(([id, count]) => monitorsOf(dc, id) > count + 1),
@@ -100,8 +109,8 @@ async function fencedAlive(): Promise<void> {
     ['stop', 100],
     ['panic', 101],
   ] as const) {
-    await withPair(async ({ crm, daemons }) => {
-      const ended = new Promise((resolve) => daemons[1].once('exit', resolve));
+    await withPair(async ({ crm, cluster }) => {
+      const ended = cluster.node('hatwo').stop();
       const said = await crm(
         '',
         `configure property fence-reaction=${reaction}\nconfigure primitive kill stonith:fence_dummy params pcmk_host_list=hatwo id=kill\nnode fence hatwo\n`,

@@ -128,8 +128,8 @@ async function processOf({ root, configure, result, calls }: OneNode): Promise<v
   assert.equal(facts['stdin'], '/dev/null');
   assert.equal(facts['nice'], '0');
   assert.equal(facts['uid'], String(process.getuid?.()));
-  // Descriptors from 10 up belong to the shell, and 3 is the directory being listed.
-  const files = (facts['fds'] ?? '').split(' ').filter((fd) => !/^(3|1[01]|255)?$/.test(fd));
+  // Descriptors from 10 up belong to the shell.
+  const files = (facts['fds'] ?? '').split(' ').filter((fd) => !/^(1[01]|255)?$/.test(fd));
   assert.deepEqual(files, ['0', '1', '2']);
 }
 

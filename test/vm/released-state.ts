@@ -1,11 +1,12 @@
 /** Tests the state directories written by 0.1.0 on machines with the package installed. */
 import assert from 'node:assert/strict';
-import { copyFileSync, cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { copyFileSync, cpSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { TestCluster } from '@holdfast/harness/cluster.js';
 import { MACHINE_NAMES, type MachineName } from '@holdfast/harness/machines.js';
-import { CHECKOUT, type Pair, RELEASED, socketOf, tellState } from '../compatibility/pair.ts';
+import { CHECKOUT } from '@holdfast/harness/paths.js';
+import { readPersistentState, RELEASED } from '../compatibility/pair.ts';
 import { TOKEN_MS, untilClusterRests, untilMachinesMeet } from './cluster.ts';
 import type { VirtualLab } from './lab.ts';
 import type { PackagedPair } from './packaged-pair.ts';
@@ -42,14 +43,13 @@ function shareReleasedState({ share }: VirtualLab): void {
 
 /** Reads the state in the same way as the regular test suite does from local daemons. */
 async function readState(lab: VirtualLab): Promise<unknown> {
-  const folder = mkdtempSync(join(tmpdir(), 'hf-released-'));
-  const pair: Pair = { checkout: CHECKOUT, folder, daemons: new Map() };
-  const socket = socketOf(pair, 'haone');
+  const cluster = new TestCluster();
+  const { socket } = cluster.node('haone');
   mkdirSync(dirname(socket), { recursive: true });
   try {
     await lab.forwardSocket('haone', '/run/holdfast/holdfast.sock', socket);
-    return await tellState(pair);
+    return await readPersistentState({ checkout: CHECKOUT, folder: cluster.directory, cluster });
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    await cluster.close();
   }
 }

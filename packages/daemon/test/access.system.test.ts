@@ -1,6 +1,5 @@
 /** Tests what non-root users can see and do, through the shell and through the Pacemaker-compatible commands. */
 import {
-  chmodSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
@@ -11,32 +10,19 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { missing } from '@holdfast/base/test/needs.js';
 import { programPath } from '@holdfast/base/test/programs.js';
 import { type EndedProgram, runProgram } from '@holdfast/base/test/run-program.js';
+import { clusterFor } from '@holdfast/harness/cluster.js';
+import { waitForMembers } from '@holdfast/harness/membership.js';
+import { CHECKOUT } from '@holdfast/harness/paths.js';
 import { type Client, connect } from '@holdfast/ipc';
 import t, { type Test } from 'tap';
-import {
-  clientOf,
-  endDaemon,
-  newPlace,
-  type Place,
-  removePlace,
-  rootOf,
-  startDaemon,
-  writeConf,
-} from './support/daemons.ts';
 import { ocfScript } from './support/pair.ts';
 
-const CHECKOUT = fileURLToPath(new URL('../../..', import.meta.url));
 const CRM = programPath('crm');
 const NOBODY = 65534;
-
-function confOfOne({ net }: Place): string {
-  return `totem {\n  version: 2\n  cluster_name: t\n  transport: udpu\n}\nnodelist {\n  node {\n    ring0_addr: ${net}.1\n    name: haone\n    nodeid: 1\n  }\n}\nquorum {\n  provider: corosync_votequorum\n}\n`;
-}
 
 function run(
   root: string,
@@ -71,26 +57,13 @@ type Node = {
 
 /** Starts a one-node cluster. */
 async function startNode(t: Test, path?: string): Promise<Node> {
-  const place = newPlace();
-  chmodSync(place.folder, 0o755);
-  writeConf(place, 'haone', confOfOne(place));
-  const before = process.env['PATH'];
-  if (path !== undefined) process.env['PATH'] = path;
-  const daemon = startDaemon(place, 'haone');
-  process.env['PATH'] = before;
-  t.teardown(async () => {
-    await endDaemon(daemon, 'SIGKILL');
-    removePlace(place);
-  });
-  const root = rootOf(place, 'haone');
-  const client = await clientOf(place, 'haone');
-  t.teardown(() => {
-    client.close();
-  });
-  await eventually('it has a quorum', async () => {
-    const answer = await client.call('cluster.status', {});
-    return (answer.ok && answer.value.quorum.quorate && answer.value.dc !== null) || answer;
-  });
+  const cluster = clusterFor(t, { names: ['haone'] });
+  const node = cluster.node('haone');
+  cluster.writeConf();
+  node.start(path === undefined ? {} : { env: { PATH: path } });
+  await waitForMembers(node, cluster.names, { ignore: 'idle' });
+  const { root } = node;
+  const client = await node.client();
   return {
     root,
     client,

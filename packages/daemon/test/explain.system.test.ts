@@ -7,32 +7,20 @@ import { join } from 'node:path';
 import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { programPath } from '@holdfast/base/test/programs.js';
 import { runProgram } from '@holdfast/base/test/run-program.js';
+import { clusterFor } from '@holdfast/harness/cluster.js';
+import { stopProcess } from '@holdfast/harness/processes.js';
 import t from 'tap';
-import {
-  clientOf,
-  conf,
-  endDaemon,
-  logOf,
-  newPlace,
-  removePlace,
-  rootOf,
-  startDaemon,
-  writeConf,
-} from './support/daemons.ts';
 
 const CRM = programPath('crm');
 const SECRET = 'open-sesame';
 
 void t.test('a two-node cluster explains rejected changes and a failover', async (t) => {
-  const place = newPlace();
-  for (const name of ['haone', 'hatwo']) writeConf(place, name, conf(place));
-  const [one, two] = [startDaemon(place, 'haone'), startDaemon(place, 'hatwo')];
-  t.teardown(async () => {
-    await Promise.all([endDaemon(one, 'SIGKILL'), endDaemon(two, 'SIGKILL')]);
-    removePlace(place);
-  });
+  const cluster = clusterFor(t);
+  cluster.writeConf();
+  cluster.node('haone').start();
+  const two = cluster.node('hatwo').start();
   const crm = async (node: string, line: string, input = ''): Promise<string> => {
-    const env = { ...process.env, HOLDFAST_ROOT: rootOf(place, node) };
+    const env = { ...process.env, HOLDFAST_ROOT: cluster.node(node).root };
     const { out, err } = await runProgram(
       [process.execPath, CRM, ...line.split(' ')],
       { env },
@@ -40,10 +28,10 @@ void t.test('a two-node cluster explains rejected changes and a failover', async
     );
     return `${out}${err}`;
   };
-  const [first, second] = [await clientOf(place, 'haone'), await clientOf(place, 'hatwo')];
-  t.teardown(() => {
-    for (const client of [first, second]) client.close();
-  });
+  const [first, second] = [
+    await cluster.node('haone').connect(),
+    await cluster.node('hatwo').connect(),
+  ];
   const isOnRecord = async (text: string): Promise<boolean> =>
     JSON.stringify(await second.call('cib.refusals', {})).includes(text);
   await eventuallyValue(
@@ -63,7 +51,7 @@ void t.test('a two-node cluster explains rejected changes and a failover', async
   await eventually('the other node knows of the refusal', () => isOnRecord('gone'));
   const byShell = await crm('hatwo', 'explain commit --all');
   t.match(byShell, /^"configure primitive pdu .*" by \S+ on haone was refused at .*\n.*gone/);
-  t.notMatch(`${byShell}${logOf(place, 'haone')}`, SECRET);
+  t.notMatch(`${byShell}${cluster.node('haone').log()}`, SECRET);
 
   const pairs = `<nvpair id="p" name="password" value="${SECRET}"/>`;
   const primitive = `<primitive id="x" class="ocf" provider="holdfast" type="dummy"><instance_attributes id="i">${pairs}</instance_attributes></primitive>`;
@@ -82,7 +70,7 @@ void t.test('a two-node cluster explains rejected changes and a failover', async
   t.notOk(await isOnRecord(SECRET), 'a secret from a rejected change is not recorded');
   t.notMatch(JSON.stringify(await second.call('attribute.query', {})), 'holdfast-report');
 
-  const state = join(rootOf(place, 'hatwo'), 'var/lib/holdfast');
+  const state = join(cluster.node('hatwo').root, 'var/lib/holdfast');
   renameSync(state, `${state}.away`);
   writeFileSync(state, 'no folder');
   await crm('haone', 'resource stop web');
@@ -99,13 +87,13 @@ void t.test('a two-node cluster explains rejected changes and a failover', async
 
   await eventuallyValue(
     'web runs on hatwo',
-    () => logOf(place, 'haone'),
+    () => cluster.node('haone').log(),
     (log) => log.includes('web start on hatwo'),
   );
-  await endDaemon(two, 'SIGKILL');
+  await stopProcess(two, 'SIGKILL');
   await eventuallyValue(
     'web is recovered',
-    () => logOf(place, 'haone'),
+    () => cluster.node('haone').log(),
     (log) => log.includes('web start on haone'),
   );
   const { answer, steps } = JSON.parse(await crm('haone', 'explain failover --json')) as {

@@ -12,15 +12,15 @@ import {
 import { join } from 'node:path';
 import { eventually } from '@holdfast/base/test/eventually.js';
 import { programPath } from '@holdfast/base/test/programs.js';
+import { stopProcess } from '@holdfast/harness/processes.js';
 import t from 'tap';
-import { endDaemon, logOf, rootOf } from './support/daemons.ts';
 import { ocfScript, startDaemonPair } from './support/pair.ts';
 
 const SECRET = 'open-sesame';
 
 void t.test('a two-node cluster reports the reasons for failures', async (t) => {
-  const { place, crm, configure, waitFor, install } = await startDaemonPair(t);
-  const flag = (name: string): string => join(place.folder, name);
+  const { cluster, crm, configure, waitFor, install } = await startDaemonPair(t);
+  const flag = (name: string): string => join(cluster.directory, name);
 
   await t.test('a start that fails on both nodes', async (t) => {
     const start = `[ -e ${flag('fixed')} ] || { echo "pin $OCF_RESKEY_pin is rejected"; exit 1; }`;
@@ -39,7 +39,7 @@ void t.test('a two-node cluster reports the reasons for failures', async (t) => 
       log.out,
       /^==> hatwo: app.agent.log <==\npin \*+ is rejected\n-- \S+ start .*: error\n/,
     );
-    t.notMatch(`${logOf(place, 'haone')}${logOf(place, 'hatwo')}`, SECRET);
+    t.notMatch(`${cluster.node('haone').log()}${cluster.node('hatwo').log()}`, SECRET);
     t.match(await crm('haone', 'resource log app --node hathree'), {
       code: 105,
       err: 'no node hathree',
@@ -64,13 +64,13 @@ void t.test('a two-node cluster reports the reasons for failures', async (t) => 
   });
 
   await t.test('following a log on the other node, across a rotation', async (t) => {
-    const path = join(rootOf(place, 'hatwo'), 'var/log/holdfast/resources/app.service.log');
+    const path = join(cluster.node('hatwo').root, 'var/log/holdfast/resources/app.service.log');
     writeFileSync(path, 'one\n');
-    const env = { ...process.env, HOLDFAST_ROOT: rootOf(place, 'haone') };
+    const env = { ...process.env, HOLDFAST_ROOT: cluster.node('haone').root };
     const follower = spawn(process.execPath, [programPath('crm'), 'resource', 'log', 'app', '-f'], {
       env,
     });
-    t.teardown(() => endDaemon(follower, 'SIGKILL'));
+    t.teardown(() => stopProcess(follower, 'SIGKILL'));
     let out = '';
     follower.stdout.on('data', (chunk: Buffer) => (out += chunk.toString()));
     await eventually('the old lines are printed', () => out.includes('one\n'));

@@ -4,16 +4,8 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { programPath } from '@holdfast/base/test/programs.js';
+import { type TestCluster, clusterFor } from '@holdfast/harness/cluster.js';
 import t, { type Test } from 'tap';
-import {
-  conf,
-  logOf,
-  newPlace,
-  type Place,
-  removePlace,
-  rootOf,
-  writeConf,
-} from './support/daemons.ts';
 
 const MAIN = programPath('holdfastd');
 const NAMESPACE = ['--user', '--map-root-user', '--net'];
@@ -23,31 +15,30 @@ void t.test(
   'the daemon logs that it is waiting for its address, and continues when it appears',
   { skip: canUnshare ? false : 'needs network namespaces (unshare, ip)' },
   async (t) => {
-    const place = newPlace();
-    writeConf(place, 'haone', conf(place));
-    const signal = join(place.folder, 'wait');
+    const cluster = clusterFor(t);
+    cluster.node('haone').writeConf(cluster.conf());
+    const signal = join(cluster.directory, 'wait');
     writeFileSync(signal, '');
     const daemon = `exec "$1" "$2" --root "$3" --node haone --quiet`;
     const network = `(while [ -e "$4" ]; do sleep 0.1; done; ip link set lo up) &`;
-    const values = [process.execPath, MAIN, rootOf(place, 'haone'), signal];
+    const values = [process.execPath, MAIN, cluster.node('haone').root, signal];
     const args = [...NAMESPACE, 'sh', '-c', `${network} ${daemon}`, 'sh', ...values];
     const child = spawn('unshare', args, { stdio: 'ignore' });
     t.teardown(() => {
       child.kill('SIGKILL');
-      removePlace(place);
     });
-    const wanted = `${place.net}.1`;
+    const wanted = `${cluster.net}.1`;
     await eventuallyValue(
       'it says what it waits for',
-      () => logOf(place, 'haone'),
+      () => cluster.node('haone').log(),
       (log) => log.includes(`has the address ${wanted}; holdfastd is waiting for it`),
     );
     t.equal(child.exitCode, null);
-    t.notMatch(logOf(place, 'haone'), /"event":"start"/);
+    t.notMatch(cluster.node('haone').log(), /"event":"start"/);
     rmSync(signal);
     await eventuallyValue(
       'it goes on',
-      () => logOf(place, 'haone'),
+      () => cluster.node('haone').log(),
       (log) => log.includes('"event":"start"'),
     );
   },
@@ -57,22 +48,24 @@ void t.test(
 function startNamed(
   t: Test,
   { network, sources }: { readonly network: string; readonly sources: string },
-): { readonly child: ChildProcess; readonly place: Place; readonly hosts: string } {
-  const place = newPlace();
-  writeConf(place, 'haone', conf(place).replace(`${place.net}.1`, NAME));
-  const [hosts, order] = [join(place.folder, 'hosts'), join(place.folder, 'nsswitch.conf')];
+): { readonly child: ChildProcess; readonly cluster: TestCluster; readonly hosts: string } {
+  const cluster = clusterFor(t);
+  cluster.node('haone').writeConf(cluster.conf().replace(`${cluster.net}.1`, NAME));
+  const [hosts, order] = [
+    join(cluster.directory, 'hosts'),
+    join(cluster.directory, 'nsswitch.conf'),
+  ];
   writeFileSync(hosts, '');
   writeFileSync(order, `hosts: ${sources}\n`);
   const mounts = 'mount --bind "$4" /etc/hosts && mount --bind "$5" /etc/nsswitch.conf';
   const script = `${network} && ${mounts} && exec "$1" "$2" --root "$3" --node haone --quiet`;
-  const values = [process.execPath, MAIN, rootOf(place, 'haone'), hosts, order];
+  const values = [process.execPath, MAIN, cluster.node('haone').root, hosts, order];
   const args = [...NAMESPACE, '--mount', 'sh', '-c', script, 'sh', ...values];
   const child = spawn('unshare', args, { stdio: 'ignore' });
   t.teardown(() => {
     child.kill('SIGKILL');
-    removePlace(place);
   });
-  return { child, place, hosts };
+  return { child, cluster, hosts };
 }
 
 const NAME = 'haone.holdfast.test';
@@ -97,20 +90,27 @@ for (const { why, ...host } of LATE) {
     `${why}: the daemon logs that it is waiting, and then continues`,
     { skip },
     async (t) => {
-      const { child, place, hosts } = startNamed(t, host);
+      const { child, cluster, hosts } = startNamed(t, host);
       await eventuallyValue(
         'it says what it waits for',
-        () => logOf(place, 'haone'),
+        () => cluster.node('haone').log(),
         (log) => /holdfast\.test\\" cannot be resolved.*is waiting for name resolution/.test(log),
       );
       t.equal(child.exitCode, null);
-      writeFileSync(hosts, `${place.net}.1 ${NAME}\n`);
+      writeFileSync(hosts, `${cluster.net}.1 ${NAME}\n`);
       await eventuallyValue(
         'it goes on',
-        () => logOf(place, 'haone'),
+        () => cluster.node('haone').log(),
         (log) => log.includes('"event":"start"'),
       );
-      t.equal(logOf(place, 'haone').match(/cannot be resolved/g)?.length, 1, 'logged once');
+      t.equal(
+        cluster
+          .node('haone')
+          .log()
+          .match(/cannot be resolved/g)?.length,
+        1,
+        'logged once',
+      );
     },
   );
 }

@@ -3,8 +3,8 @@ import { chmodSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { eventually } from '@holdfast/base/test/eventually.js';
+import { stopProcess } from '@holdfast/harness/processes.js';
 import t from 'tap';
-import { endDaemon, rootOf, startDaemon } from './support/daemons.ts';
 import { ocfScript, startDaemonPair } from './support/pair.ts';
 
 type Mistake = readonly [id: string, definition: string, cause: RegExp];
@@ -14,11 +14,11 @@ function service(command: string, more = ''): string {
 }
 
 void t.test('failed starts', async (t) => {
-  const { place, crm, configure, waitFor, install } = await startDaemonPair(t);
+  const { cluster, crm, configure, waitFor, install } = await startDaemonPair(t);
   const file = (name: string, text: string, mode = 0o755): string => {
-    writeFileSync(join(place.folder, name), text);
-    chmodSync(join(place.folder, name), mode);
-    return join(place.folder, name);
+    writeFileSync(join(cluster.directory, name), text);
+    chmodSync(join(cluster.directory, name), mode);
+    return join(cluster.directory, name);
   };
   const server = createServer().listen(0, '127.0.0.1');
   t.teardown(() => server.close());
@@ -105,8 +105,8 @@ void t.test('failed starts', async (t) => {
 });
 
 void t.test('a service that dies soon after each start', async (t) => {
-  const { place, crm, configure, waitFor } = await startDaemonPair(t);
-  const [script, fixed] = [join(place.folder, 'flaky'), join(place.folder, 'fixed')];
+  const { cluster, crm, configure, waitFor } = await startDaemonPair(t);
+  const [script, fixed] = [join(cluster.directory, 'flaky'), join(cluster.directory, 'fixed')];
   const text = `#!/bin/sh\n[ -e ${fixed} ] && exec sleep 603\nsleep 1\necho "lost the database" >&2\nexit 3\n`;
   writeFileSync(script, text, { mode: 0o755 });
   await configure(`primitive flaky ${service(script)}`);
@@ -120,10 +120,10 @@ void t.test('a service that dies soon after each start', async (t) => {
   writeFileSync(fixed, '');
   t.notMatch(await waitFor('hatwo', 'status', /flaky.*Started/), 'keeps failing');
 
-  const trace = join(place.folder, 'trace');
+  const trace = join(cluster.directory, 'trace');
   const serviceLog = (): string =>
     readFileSync(
-      join(rootOf(place, 'haone'), 'var/log/holdfast/resources/flaky.service.log'),
+      join(cluster.node('haone').root, 'var/log/holdfast/resources/flaky.service.log'),
       'utf8',
     );
   const before = serviceLog();
@@ -141,9 +141,9 @@ void t.test('a service that dies soon after each start', async (t) => {
 });
 
 void t.test('a node that is fenced for a failed stop', async (t) => {
-  const { place, daemons, crm, configure, waitFor, install } = await startDaemonPair(t);
-  const [off, busy] = [join(place.folder, 'off'), join(place.folder, 'busy')];
-  const victim = daemons.get('haone');
+  const { cluster, crm, configure, waitFor, install } = await startDaemonPair(t);
+  const [off, busy] = [join(cluster.directory, 'off'), join(cluster.directory, 'busy')];
+  const victim = cluster.node('haone').daemon;
   const fence = `case $(cat) in
 *action=off*) kill -KILL ${victim?.pid ?? ''}; touch ${off};;
 *action=status*) [ ! -e ${off} ] || exit 2;;
@@ -163,9 +163,9 @@ esac`;
   const because =
     /because the stop of disk failed there: error \(last output: umount: target is busy\)/;
   t.comment(await waitFor('hatwo', 'status', because));
-  if (victim !== undefined) await endDaemon(victim, 'SIGKILL');
+  await stopProcess(victim, 'SIGKILL');
   rmSync(busy);
-  daemons.set('haone', startDaemon(place, 'haone'));
+  cluster.node('haone').start();
   await waitFor('haone', 'status', /Online: \[ haone hatwo \]/, because);
   for (const line of ['explain disk', 'explain haone', 'explain fence haone'])
     t.match((await crm('haone', line)).out, because, line);

@@ -1,18 +1,10 @@
 /** Tests quorum on two real daemons: manual unblocking, differing corosync.conf files, and reloading. */
 import { eventuallyValue } from '@holdfast/base/test/eventually.js';
+import { clusterFor } from '@holdfast/harness/cluster.js';
+import { waitForMembers } from '@holdfast/harness/membership.js';
+import { stopProcess } from '@holdfast/harness/processes.js';
 import t from 'tap';
 import { type Client } from '@holdfast/ipc';
-import {
-  clientOf,
-  conf,
-  endDaemon,
-  logOf,
-  newPlace,
-  removePlace,
-  startDaemon,
-  waitForMembers,
-  writeConf,
-} from './support/daemons.ts';
 
 async function quorumOf(client: Client) {
   const answer = await client.call('cluster.status', {});
@@ -23,16 +15,12 @@ async function quorumOf(client: Client) {
 void t.test(
   'a lone node is unblocked, a differing corosync.conf is reported, and both nodes reload',
   async (t) => {
-    const place = newPlace();
+    const cluster = clusterFor(t);
     const byMajority = (text: string): string => text.replace('two_node: 1', 'two_node: 0');
-    writeConf(place, 'haone', conf(place));
-    writeConf(place, 'hatwo', conf(place, '  join: 60\n'));
-    const one = startDaemon(place, 'haone');
-    t.teardown(async () => {
-      await endDaemon(one, 'SIGKILL');
-      removePlace(place);
-    });
-    const first = await clientOf(place, 'haone');
+    cluster.node('haone').writeConf(cluster.conf());
+    cluster.node('hatwo').writeConf(cluster.conf({ totem: '  join: 60\n' }));
+    cluster.node('haone').start();
+    const first = await cluster.node('haone').connect();
     await eventuallyValue(
       'haone is alone in a ring',
       () => quorumOf(first),
@@ -49,18 +37,17 @@ void t.test(
       status.ok ? status.value.warnings.join('\n') : '',
       /two_node is set, but no fence device is in use: if the nodes lose contact/,
     );
-    t.match(logOf(place, 'haone'), /no longer waiting for absent nodes: requested on haone/);
+    t.match(cluster.node('haone').log(), /no longer waiting for absent nodes: requested on haone/);
 
-    const two = startDaemon(place, 'hatwo');
-    t.teardown(() => endDaemon(two, 'SIGKILL'));
-    const second = await clientOf(place, 'hatwo');
+    const two = cluster.node('hatwo').start();
+    const second = await cluster.node('hatwo').connect();
     await eventuallyValue(
       'hatwo joins the quorate one',
       () => quorumOf(second),
       (seen) => seen.quorate,
     );
     // Members apply messages independently, so a response from one does not imply that the other has caught up.
-    await waitForMembers(first, ['haone', 'hatwo']);
+    await waitForMembers(cluster.node('haone'), ['haone', 'hatwo']);
     t.same((await quorumOf(first)).strangers, [{ node: 'hatwo', sections: ['totem'] }]);
     t.same((await quorumOf(second)).strangers, [{ node: 'haone', sections: ['totem'] }]);
 
@@ -72,7 +59,7 @@ void t.test(
         message: /^no node was reloaded: hatwo differs in totem, compared with haone/,
       },
     });
-    writeConf(place, 'haone', conf(place).replace('two_node: 1', 'two_nodes: 1'));
+    cluster.node('haone').writeConf(cluster.conf().replace('two_node: 1', 'two_nodes: 1'));
     t.match(await reload(second, false), {
       ok: false,
       fault: {
@@ -80,8 +67,8 @@ void t.test(
       },
     });
 
-    const changed = byMajority(conf(place, '  join: 60\n'));
-    for (const name of ['haone', 'hatwo']) writeConf(place, name, changed);
+    const changed = byMajority(cluster.conf({ totem: '  join: 60\n' }));
+    for (const name of ['haone', 'hatwo']) cluster.node(name).writeConf(changed);
     const changes = [
       { key: 'totem.join', from: '50', to: '60', effect: 'now' },
       { key: 'quorum.two_node', from: '1', to: '0', effect: 'now' },
@@ -105,7 +92,7 @@ void t.test(
     const logWith = (name: string, key: string): Promise<string> =>
       eventuallyValue(
         `${name} logs ${key}`,
-        () => logOf(place, name),
+        () => cluster.node(name).log(),
         (log) => log.includes(key),
       );
     t.match(
@@ -120,7 +107,7 @@ void t.test(
       ({ expectedVotes }) => expectedVotes === 3,
     );
     t.match(raised, { expectedVotes: 3, needed: 2, quorate: true });
-    await endDaemon(two, 'SIGKILL');
+    await stopProcess(two, 'SIGKILL');
     await eventuallyValue(
       'a majority is needed now',
       () => quorumOf(first),

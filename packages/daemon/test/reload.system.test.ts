@@ -1,18 +1,9 @@
 /** Tests adding and removing nodes and changing timeouts at run time. A reload is applied by all members or by none. */
 import { eventuallyValue } from '@holdfast/base/test/eventually.js';
+import { type TestCluster, clusterFor } from '@holdfast/harness/cluster.js';
+import { stopProcess } from '@holdfast/harness/processes.js';
 import t from 'tap';
 import type { Client } from '@holdfast/ipc';
-import {
-  clientOf,
-  conf,
-  endDaemon,
-  logOf,
-  newPlace,
-  type Place,
-  removePlace,
-  startDaemon,
-  writeConf,
-} from './support/daemons.ts';
 
 const PAIR = ['haone', 'hatwo'];
 
@@ -38,23 +29,20 @@ function settledStatus(client: Client, expectedVotes: number): Promise<unknown> 
 }
 
 /** Returns the two-node configuration with a third node and a longer token timeout. */
-function withThird(place: Place): string {
-  const third = `  node {\n    ring0_addr: ${place.net}.3\n    name: hathree\n    nodeid: 3\n  }\n`;
-  return conf(place)
+function withThird(cluster: TestCluster): string {
+  const third = `  node {\n    ring0_addr: ${cluster.net}.3\n    name: hathree\n    nodeid: 3\n  }\n`;
+  return cluster
+    .conf()
     .replace('}\nquorum {', `${third}}\nquorum {`)
     .replace('two_node: 1', 'two_node: 0')
     .replace('token: 1000', 'token: 1100');
 }
 
 void t.test('a third node is added and removed by reloading, without a restart', async (t) => {
-  const place = newPlace();
-  for (const name of PAIR) writeConf(place, name, conf(place));
-  const pair = PAIR.map((name) => startDaemon(place, name));
-  t.teardown(async () => {
-    await Promise.all(pair.map((child) => endDaemon(child, 'SIGKILL')));
-    removePlace(place);
-  });
-  const first = await clientOf(place, 'haone');
+  const cluster = clusterFor(t);
+  cluster.writeConf();
+  const pair = PAIR.map((name) => cluster.node(name).start());
+  const first = await cluster.node('haone').connect();
   await eventuallyValue(
     'the pair is together',
     () => members(first),
@@ -63,10 +51,9 @@ void t.test('a third node is added and removed by reloading, without a restart',
 
   await settledStatus(first, 2);
 
-  writeConf(place, 'hathree', withThird(place));
-  const third = startDaemon(place, 'hathree');
-  t.teardown(() => endDaemon(third, 'SIGKILL'));
-  writeConf(place, 'haone', withThird(place));
+  cluster.node('hathree').writeConf(withThird(cluster));
+  const third = cluster.node('hathree').start();
+  cluster.node('haone').writeConf(withThird(cluster));
   const reload = (): Promise<unknown> =>
     eventuallyValue(
       'the daemon is ready to reload',
@@ -76,7 +63,7 @@ void t.test('a third node is added and removed by reloading, without a restart',
   t.match(await reload(), { ok: false, fault: { message: /hatwo differs in totem/ } });
   t.equal(await members(first), 'haone,hatwo', 'no member applied the change');
 
-  writeConf(place, 'hatwo', withThird(place));
+  cluster.node('hatwo').writeConf(withThird(cluster));
   t.match(await reload(), {
     ok: true,
     value: {
@@ -97,12 +84,12 @@ void t.test('a third node is added and removed by reloading, without a restart',
     value: { quorum: { expectedVotes: 3, needed: 2, quorate: true, strangers: [] } },
   });
 
-  for (const name of [...PAIR, 'hathree']) writeConf(place, name, conf(place));
+  for (const name of [...PAIR, 'hathree']) cluster.node(name).writeConf(cluster.conf());
   t.match(await reload(), {
     ok: false,
     fault: { message: /hathree: .* no longer lists hathree \(nodeid 3\)/ },
   });
-  await endDaemon(third, 'SIGTERM');
+  await stopProcess(third, 'SIGTERM');
   await eventuallyValue(
     'it has left',
     () => members(first),
@@ -111,8 +98,8 @@ void t.test('a third node is added and removed by reloading, without a restart',
   pair[0]?.kill('SIGHUP');
   await eventuallyValue(
     'SIGHUP asks for the same',
-    () => logOf(place, 'hatwo'),
-    (log) => log.includes('nodeid 3, ' + place.net + '.3 → (none) is now in effect'),
+    () => cluster.node('hatwo').log(),
+    (log) => log.includes('nodeid 3, ' + cluster.net + '.3 → (none) is now in effect'),
   );
   t.match(await settledStatus(first, 2), {
     value: { quorum: { expectedVotes: 2, flags: ['2Node', 'Quorate', 'WaitForAll'] } },

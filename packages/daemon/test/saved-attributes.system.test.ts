@@ -2,37 +2,25 @@
 import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
+import { clusterFor } from '@holdfast/harness/cluster.js';
+import { stopProcess } from '@holdfast/harness/processes.js';
 import t from 'tap';
-import {
-  clientOf,
-  conf,
-  endDaemon,
-  newPlace,
-  removePlace,
-  rootOf,
-  startDaemon,
-  writeConf,
-} from './support/daemons.js';
 
 void t.test('attributes are restored after the daemon is killed', async (t) => {
-  const place = newPlace();
-  writeConf(place, 'haone', conf(place));
-  const file = join(rootOf(place, 'haone'), 'run/holdfast/attributes.json');
+  const cluster = clusterFor(t);
+  cluster.node('haone').writeConf(cluster.conf());
+  const file = join(cluster.node('haone').root, 'run/holdfast/attributes.json');
   const user = 'test';
-  let daemon = startDaemon(place, 'haone');
-  t.teardown(async () => {
-    await endDaemon(daemon, 'SIGKILL');
-    removePlace(place);
-  });
+  let daemon = cluster.node('haone').start();
   const values = async (): Promise<unknown> => {
-    const client = await clientOf(place, 'haone');
+    const client = await cluster.node('haone').connect();
     const read = await client.call('attribute.query', {});
     client.close();
     return read.ok
       ? Object.fromEntries(read.value.attributes.map((each) => [each.name, each.values]))
       : read.fault;
   };
-  const client = await clientOf(place, 'haone');
+  const client = await cluster.node('haone').connect();
   const set = async (name: string, value: string, isPrivate = false): Promise<boolean> =>
     (await client.call('attribute.update', { name, node: 'haone', value, isPrivate, user })).ok;
   await eventually('it is in a membership', () => set('master-db', '10'));
@@ -44,8 +32,8 @@ void t.test('attributes are restored after the daemon is killed', async (t) => {
     },
   });
   t.equal(statSync(file).mode & 0o777, 0o600, 'only root can read private values');
-  await endDaemon(daemon, 'SIGKILL');
-  daemon = startDaemon(place, 'haone');
+  await stopProcess(daemon, 'SIGKILL');
+  daemon = cluster.node('haone').start();
   const before = { 'master-db': { haone: '10' }, key: { haone: 'hidden' } };
   await eventuallyValue(
     'they are back',
@@ -53,11 +41,11 @@ void t.test('attributes are restored after the daemon is killed', async (t) => {
     (seen) => seen.includes('hidden'),
   );
   t.match(await values(), before);
-  await endDaemon(daemon, 'SIGKILL');
+  await stopProcess(daemon, 'SIGKILL');
   const text = readFileSync(file, 'utf8');
   writeFileSync(file, text.replace(/"boot":"./, '"boot":"x'));
-  daemon = startDaemon(place, 'haone');
-  const again = await clientOf(place, 'haone');
+  daemon = cluster.node('haone').start();
+  const again = await cluster.node('haone').connect();
   await eventuallyValue(
     'it is in a membership',
     () => again.call('attribute.update', { name: 'new', node: 'haone', value: '1', user }),

@@ -4,9 +4,10 @@ import { truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { programPath } from '@holdfast/base/test/programs.js';
+import { type TestCluster, clusterFor } from '@holdfast/harness/cluster.js';
+import { startWithWatchdog, waitUntilArmed, firedAt } from '@holdfast/harness/watchdog.js';
+import { configureWatchdog } from '@holdfast/harness/watchdog.js';
 import t, { type Test } from 'tap';
-import { logOf, newPlace, type Place, removePlace } from './support/daemons.ts';
-import { cutPower, firedAt, startGuarded, untilItRuns, writeGuarded } from './support/guarded.ts';
 
 const HOLDFAST = programPath('holdfast');
 const WATCHDOG_MS = 3000;
@@ -32,14 +33,14 @@ function sbd(disk: string, ...words: readonly string[]): Promise<Ran> {
 }
 
 type Shared = {
-  readonly place: Place;
+  readonly cluster: TestCluster;
   readonly disk: string;
   readonly daemons: readonly ChildProcess[];
 };
 
 async function sharing(t: Test, names: readonly string[]): Promise<Shared> {
-  const place = newPlace();
-  const disk = join(place.folder, 'disk');
+  const cluster = clusterFor(t, { names });
+  const disk = join(cluster.directory, 'disk');
   writeFileSync(disk, Buffer.alloc(1024 * 1024));
   const times = ['--watchdog', `${WATCHDOG_MS}ms`, '--msgwait', `${MSGWAIT_MS}ms`];
   t.match(await sbd(disk, 'create', ...times), {
@@ -47,21 +48,17 @@ async function sharing(t: Test, names: readonly string[]): Promise<Shared> {
     said: /destroying any data there; noth/,
   });
   t.match(await sbd(disk, 'create', ...times, '--force'), { code: 0, said: /ready; watchdog 3s/ });
-  writeGuarded(place, names, `SBD_WATCHDOG_DEV=stand-in\nSBD_DEVICE=${disk}\n`);
-  const daemons = names.map((name) => startGuarded(place, name));
-  t.teardown(() => {
-    daemons.forEach(cutPower);
-    removePlace(place);
-  });
-  for (const name of names) await untilItRuns(place, name);
-  return { place, disk, daemons };
+  configureWatchdog(cluster, `SBD_WATCHDOG_DEV=stand-in\nSBD_DEVICE=${disk}\n`);
+  const daemons = names.map((name) => startWithWatchdog(cluster.node(name)));
+  for (const name of names) await waitUntilArmed(cluster.node(name));
+  return { cluster, disk, daemons };
 }
 
 void t.test(
   'a poison pill resets a node, and so does losing the disk without quorum',
   { buffered: true },
   async (t) => {
-    const { place, disk } = await sharing(t, ['haone', 'hatwo']);
+    const { cluster, disk } = await sharing(t, ['haone', 'hatwo']);
     t.match(await sbd(disk, 'list'), {
       code: 0,
       said: /^0\tha(one|two)\tclear\t\n1\tha(one|two)\tclear\t\n$/,
@@ -69,13 +66,13 @@ void t.test(
     t.match(await sbd(disk, 'message', 'hatwo', 'test'), { code: 0 });
     await eventuallyValue(
       'the test has come',
-      () => logOf(place, 'hatwo'),
+      () => cluster.node('hatwo').log(),
       (log) => log.includes('sbd-test'),
     );
 
     const since = Date.now();
     const sent = await sbd(disk, 'message', 'haone', 'reset', '--force');
-    const took = (firedAt(place, 'haone') ?? Infinity) - since;
+    const took = (firedAt(cluster.node('haone')) ?? Infinity) - since;
     t.ok(took < MSGWAIT_MS, `reset ${took} ms after the message`);
     t.equal(sent.code, 0, sent.said);
     t.ok(sent.tookMs >= MSGWAIT_MS, `the sender reports success after ${sent.tookMs} ms`);
@@ -86,7 +83,7 @@ void t.test(
     );
 
     t.equal(
-      firedAt(place, 'hatwo'),
+      firedAt(cluster.node('hatwo')),
       undefined,
       'a node that can be fenced through the disk survives without quorum',
     );
@@ -94,10 +91,10 @@ void t.test(
     truncateSync(disk);
     await eventuallyValue(
       'the other cannot read its slot',
-      () => firedAt(place, 'hatwo'),
+      () => firedAt(cluster.node('hatwo')),
       (seen) => seen !== undefined,
     );
-    const late = (firedAt(place, 'hatwo') ?? Infinity) - lostAt;
+    const late = (firedAt(cluster.node('hatwo')) ?? Infinity) - lostAt;
     t.ok(late <= WATCHDOG_MS + LATE_MS, `reset ${late} ms after its disk was lost`);
   },
 );
@@ -106,17 +103,17 @@ void t.test(
   'a quorate node survives losing its disk, and leaves on an exit message',
   { buffered: true },
   async (t) => {
-    const { place, disk, daemons } = await sharing(t, ['haone']);
+    const { cluster, disk, daemons } = await sharing(t, ['haone']);
     truncateSync(disk, 1024);
     await eventuallyValue(
       'it notices',
-      () => logOf(place, 'haone'),
+      () => cluster.node('haone').log(),
       (log) => log.includes("could not read this node's slot"),
     );
     truncateSync(disk, 1024 * 1024);
     await eventuallyValue(
       'and again',
-      () => logOf(place, 'haone'),
+      () => cluster.node('haone').log(),
       (log) => log.includes('disk 1 is readable again'),
     );
     t.match(await sbd(disk, 'message', 'haone', 'exit'), { code: 0 });
@@ -126,6 +123,6 @@ void t.test(
       () => daemon?.exitCode,
       (seen) => seen === 0,
     );
-    t.equal(firedAt(place, 'haone'), undefined);
+    t.equal(firedAt(cluster.node('haone')), undefined);
   },
 );

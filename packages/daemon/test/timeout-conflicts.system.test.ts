@@ -5,42 +5,32 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { loopLimit } from '@holdfast/base/test/loop-limit.js';
+import { clusterFor } from '@holdfast/harness/cluster.js';
+import { stopProcess, cutPower } from '@holdfast/harness/processes.js';
+import { startWithWatchdog, waitUntilArmed } from '@holdfast/harness/watchdog.js';
+import { configureWatchdog } from '@holdfast/harness/watchdog.js';
 import t from 'tap';
-import {
-  clientOf,
-  endDaemon,
-  logOf,
-  newPlace,
-  removePlace,
-  rootOf,
-  writeConf,
-} from './support/daemons.ts';
-import { cutPower, startGuarded, untilItRuns, writeGuarded } from './support/guarded.ts';
 
 void t.test('timeout conflicts are detected at commit, reload and startup', async (t) => {
-  const place = newPlace();
+  const cluster = clusterFor(t, { names: ['haone'] });
   const guard = (seconds: number): string =>
     `SBD_WATCHDOG_DEV=stand-in\nSBD_WATCHDOG_TIMEOUT=${seconds}\n`;
-  writeGuarded(place, ['haone'], guard(5));
-  const root = rootOf(place, 'haone');
+  configureWatchdog(cluster, guard(5));
+  const root = cluster.node('haone').root;
   // With two votes, the node has quorum even though the arbitrator does not respond.
   const plain = readFileSync(join(root, 'etc/corosync/corosync.conf'), 'utf8').replace(
     'nodeid: 1',
     'nodeid: 1\nquorum_votes: 2',
   );
   const writeTimes = (tokenMs: number, timeoutMs: number): void => {
-    const device = `device {\nvotes: 1\ntimeout: ${timeoutMs}\nnet {\nhost: ${place.net}.9\n}\n}\n}\n`;
+    const device = `device {\nvotes: 1\ntimeout: ${timeoutMs}\nnet {\nhost: ${cluster.net}.9\n}\n}\n}\n`;
     const conf = plain.replace('token: 1000', `token: ${tokenMs}`).replace(/\}\n$/, device);
-    writeConf(place, 'haone', conf);
+    cluster.node('haone').writeConf(conf);
   };
   writeTimes(1000, 10_000);
-  const daemon = startGuarded(place, 'haone');
-  t.teardown(() => {
-    cutPower(daemon);
-    removePlace(place);
-  });
-  await untilItRuns(place, 'haone');
-  const client = await clientOf(place, 'haone');
+  const daemon = startWithWatchdog(cluster.node('haone'));
+  await waitUntilArmed(cluster.node('haone'));
+  const client = await cluster.node('haone').connect();
   const commitWait = async (seconds: number): Promise<unknown> => {
     const withinLimit = loopLimit('the change is based on the current version', 100);
     for (; ; withinLimit()) {
@@ -79,29 +69,23 @@ void t.test('timeout conflicts are detected at commit, reload and startup', asyn
   client.close();
 
   cutPower(daemon);
-  await endDaemon(daemon, 'SIGKILL');
+  await stopProcess(daemon, 'SIGKILL');
   rmSync(join(root, 'run'), { recursive: true });
   writeFileSync(join(root, 'etc/holdfast/sbd'), guard(6));
-  const warned = startGuarded(place, 'haone');
-  t.teardown(() => {
-    cutPower(warned);
-  });
-  (await clientOf(place, 'haone')).close();
+  const warned = startWithWatchdog(cluster.node('haone'));
+  (await cluster.node('haone').connect()).close();
   t.match(
-    logOf(place, 'haone'),
+    cluster.node('haone').log(),
     /watchdog timeout is 6s and .* at least 16s.*until then, the cluster automatically waits/,
     'a conflict with only the arbitrator is a warning, because fixing it needs a running daemon',
   );
 
   cutPower(warned);
-  await endDaemon(warned, 'SIGKILL');
+  await stopProcess(warned, 'SIGKILL');
   rmSync(join(root, 'run'), { recursive: true });
   writeFileSync(join(root, 'etc/holdfast/sbd'), guard(8));
-  const again = startGuarded(place, 'haone', 'pipe');
+  const again = startWithWatchdog(cluster.node('haone'), 'pipe');
   const said = again.stderr === null ? '' : text(again.stderr);
-  t.teardown(() => {
-    cutPower(again);
-  });
   t.equal(await new Promise((resolve) => again.once('exit', resolve)), 78);
   t.match(await said, /watchdog timeout is 8s: .* at least 16s/);
 });

@@ -4,33 +4,18 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
+import { clusterFor } from '@holdfast/harness/cluster.js';
+import { stopProcess } from '@holdfast/harness/processes.js';
 import t from 'tap';
-import {
-  cibOnDisk,
-  clientOf,
-  conf,
-  endDaemon,
-  logOf,
-  newPlace,
-  removePlace,
-  rootOf,
-  startDaemon,
-  storedCib,
-  writeConf,
-} from './support/daemons.ts';
 
 void t.test(
   'two daemons replicate changes, survive damage, and do not fence after a clean shutdown',
   async (t) => {
-    const place = newPlace();
-    for (const name of ['haone', 'hatwo']) writeConf(place, name, conf(place));
-    const one = startDaemon(place, 'haone');
-    let two = startDaemon(place, 'hatwo');
-    t.teardown(async () => {
-      await Promise.all([endDaemon(one, 'SIGKILL'), endDaemon(two, 'SIGKILL')]);
-      removePlace(place);
-    });
-    const first = await clientOf(place, 'haone');
+    const cluster = clusterFor(t);
+    cluster.writeConf();
+    cluster.node('haone').start();
+    let two = cluster.node('hatwo').start();
+    const first = await cluster.node('haone').connect();
     const status = async (): Promise<{ members: number; quorate: boolean; dc: string | null }> => {
       const answer = await first.call('cluster.status', {});
       if (!answer.ok) return { members: 0, quorate: false, dc: null };
@@ -44,7 +29,7 @@ void t.test(
 
     await eventuallyValue(
       'both are in the configuration',
-      () => cibOnDisk(place, 'hatwo'),
+      () => cluster.node('hatwo').cibFile(),
       (seen) => seen.includes('uname="hatwo"'),
     );
     const set = {
@@ -57,7 +42,7 @@ void t.test(
     const receipt = await first.call('node.attribute', set);
     t.match(receipt, { ok: true, value: { durable: true, storedOn: ['haone', 'hatwo'] } });
     for (const name of ['haone', 'hatwo'])
-      t.match(storedCib(place, name), /colour/, `${name} has it on disk`);
+      t.match(cluster.node(name).storedCib(), /colour/, `${name} has it on disk`);
 
     const delay = (value: string): string =>
       value === ''
@@ -74,7 +59,7 @@ void t.test(
     });
     t.match(await change(delay('1ms'), delay('soon')), { fault: { code: 'invalid' } });
     t.match(await change('<configuration', delay('2ms')), { fault: { code: 'invalid' } });
-    t.match(storedCib(place, 'hatwo'), /id="own-d" name="transition-delay" value="1ms"/);
+    t.match(cluster.node('hatwo').storedCib(), /id="own-d" name="transition-delay" value="1ms"/);
 
     // Wait longer than the token timeout, so that each member first checks its ring and queues the messages that
     // arrive meanwhile.
@@ -121,7 +106,7 @@ void t.test(
     const before = await dropped();
     const garbage = createSocket('udp4');
     for (let count = 0; count < 200; count += 1)
-      garbage.send(Buffer.alloc(count, count), 5405, `${place.net}.1`);
+      garbage.send(Buffer.alloc(count, count), 5405, `${cluster.net}.1`);
     await eventuallyValue(
       'garbage is counted',
       () => dropped(),
@@ -130,19 +115,19 @@ void t.test(
     garbage.close();
     t.equal((await status()).members, 2, 'garbage does not affect the membership');
 
-    t.equal(await endDaemon(two, 'SIGTERM'), 0, 'SIGTERM causes a clean exit');
+    t.equal(await stopProcess(two, 'SIGTERM'), 0, 'SIGTERM causes a clean exit');
     await eventuallyValue(
       'the other is alone',
       () => status(),
       (seen) => seen.members === 1,
     );
-    t.match(logOf(place, 'haone'), /"event":"goodbye"/);
-    t.notMatch(logOf(place, 'haone'), /fence-started/, 'no node is fenced');
+    t.match(cluster.node('haone').log(), /"event":"goodbye"/);
+    t.notMatch(cluster.node('haone').log(), /fence-started/, 'no node is fenced');
 
-    const folder = join(rootOf(place, 'hatwo'), 'var/lib/holdfast');
+    const folder = join(cluster.node('hatwo').root, 'var/lib/holdfast');
     const good = readFileSync(join(folder, 'cib.xml'), 'utf8');
     writeFileSync(join(folder, 'cib.xml'), good.replace('green', 'grown'));
-    two = startDaemon(place, 'hatwo');
+    two = cluster.node('hatwo').start();
     await eventuallyValue(
       'it is back',
       () => status(),
@@ -152,10 +137,10 @@ void t.test(
       readdirSync(folder).some((name) => name.startsWith('cib.xml.damaged-')),
       'the damaged file is kept under another name',
     );
-    t.match(logOf(place, 'hatwo'), /cib\.xml is damaged: its checksum/);
+    t.match(cluster.node('hatwo').log(), /cib\.xml is damaged: its checksum/);
     await eventuallyValue(
       'it has the configuration in force again',
-      () => cibOnDisk(place, 'hatwo'),
+      () => cluster.node('hatwo').cibFile(),
       (seen) => seen.includes('green'),
     );
     first.close();

@@ -4,24 +4,16 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
-import t, { type Test } from 'tap';
+import { clusterFor } from '@holdfast/harness/cluster.js';
+import { stopProcess, cutPower } from '@holdfast/harness/processes.js';
 import {
-  clientOf,
-  endDaemon,
-  logOf,
-  newPlace,
-  removePlace,
-  rootOf,
-  startAndFail,
-} from './support/daemons.ts';
-import {
-  cutPower,
+  startWithWatchdog,
+  waitUntilArmed,
   firedAt,
   keeperOf,
-  startGuarded,
-  untilItRuns,
-  writeGuarded,
-} from './support/guarded.ts';
+} from '@holdfast/harness/watchdog.js';
+import { configureWatchdog } from '@holdfast/harness/watchdog.js';
+import t, { type Test } from 'tap';
 
 const TIMEOUT_MS = 3000;
 const GUARD = `SBD_WATCHDOG_DEV=stand-in\nSBD_WATCHDOG_TIMEOUT=${TIMEOUT_MS / 1000}\n`;
@@ -43,27 +35,23 @@ const FAULTS: readonly { why: string; cause: (daemon: ChildProcess) => void }[] 
 
 /** Returns the time from the injected fault to the reset. Each call uses its own machine. */
 async function resetAfter(t: Test, cause: (daemon: ChildProcess) => void): Promise<number> {
-  const place = newPlace();
-  writeGuarded(place, ['haone'], GUARD);
-  const daemon = startGuarded(place, 'haone');
-  t.teardown(() => {
-    cutPower(daemon);
-    removePlace(place);
-  });
-  await untilItRuns(place, 'haone');
-  t.equal(firedAt(place, 'haone'), undefined, 'the watchdog has not fired before the fault');
+  const cluster = clusterFor(t, { names: ['haone'] });
+  configureWatchdog(cluster, GUARD);
+  const daemon = startWithWatchdog(cluster.node('haone'));
+  await waitUntilArmed(cluster.node('haone'));
+  t.equal(firedAt(cluster.node('haone')), undefined, 'the watchdog has not fired before the fault');
   const since = Date.now();
   cause(daemon);
   await eventuallyValue(
     'the watchdog fires',
-    () => firedAt(place, 'haone'),
+    () => firedAt(cluster.node('haone')),
     (seen) => seen !== undefined,
   );
   await eventually(
     'all of it is gone',
     () => daemon.exitCode !== null || daemon.signalCode !== null,
   );
-  return (firedAt(place, 'haone') ?? 0) - since;
+  return (firedAt(cluster.node('haone')) ?? 0) - since;
 }
 
 void t.test(
@@ -85,36 +73,32 @@ void t.test(
   'the watchdog fires only on a node that has lost quorum',
   { buffered: true },
   async (t) => {
-    const place = newPlace();
     const names = ['haone', 'hatwo', 'hathree'];
-    writeGuarded(place, names, GUARD);
-    const daemons = names.map((name) => startGuarded(place, name));
-    t.teardown(() => {
-      daemons.forEach(cutPower);
-      removePlace(place);
-    });
-    for (const name of names) await untilItRuns(place, name);
+    const cluster = clusterFor(t, { names });
+    configureWatchdog(cluster, GUARD);
+    const daemons = names.map((name) => startWithWatchdog(cluster.node(name)));
+    for (const name of names) await waitUntilArmed(cluster.node(name));
     const [one, two] = daemons;
     if (one === undefined || two === undefined) throw new Error('there are three');
     cutPower(one);
     const pair = /members: hatwo, hathree/;
     await eventuallyValue(
       'two are left',
-      () => logOf(place, 'hathree'),
+      () => cluster.node('hathree').log(),
       (log) => pair.test(log),
     );
     await sleep(TIMEOUT_MS);
-    t.equal(firedAt(place, 'hathree'), undefined, 'two of three nodes keep running');
+    t.equal(firedAt(cluster.node('hathree')), undefined, 'two of three nodes keep running');
     cutPower(two);
     const lostAt = Date.now();
     await eventuallyValue(
       'the last one is reset',
-      () => firedAt(place, 'hathree'),
+      () => firedAt(cluster.node('hathree')),
       (seen) => seen !== undefined,
     );
-    const tookMs = (firedAt(place, 'hathree') ?? 0) - lostAt;
+    const tookMs = (firedAt(cluster.node('hathree')) ?? 0) - lostAt;
     t.ok(tookMs <= RING_MS + TIMEOUT_MS + LATE_MS, `reset after ${tookMs} ms`);
-    t.match(logOf(place, 'hathree'), /watchdog-starved.*this partition has no quorum/);
+    t.match(cluster.node('hathree').log(), /watchdog-starved.*this partition has no quorum/);
   },
 );
 
@@ -122,15 +106,11 @@ void t.test(
   'a clean stop does not trigger the watchdog, and a simulated one causes a warning',
   { buffered: true },
   async (t) => {
-    const place = newPlace();
-    writeGuarded(place, ['haone'], GUARD);
-    const daemon = startGuarded(place, 'haone');
-    t.teardown(() => {
-      cutPower(daemon);
-      removePlace(place);
-    });
-    await untilItRuns(place, 'haone');
-    const client = await clientOf(place, 'haone');
+    const cluster = clusterFor(t, { names: ['haone'] });
+    configureWatchdog(cluster, GUARD);
+    const daemon = startWithWatchdog(cluster.node('haone'));
+    await waitUntilArmed(cluster.node('haone'));
+    const client = await cluster.node('haone').connect();
     const status = await client.call('cluster.status', {});
     // Retry, because the daemon may be adding its own node to the configuration concurrently.
     const replaceWait = (seconds: number): Promise<unknown> => {
@@ -160,25 +140,19 @@ void t.test(
       said,
       'the status contains the warning',
     );
-    t.match(logOf(place, 'haone'), said, 'the startup log contains the warning');
-    t.equal(await endDaemon(daemon, 'SIGTERM'), 0);
+    t.match(cluster.node('haone').log(), said, 'the startup log contains the warning');
+    t.equal(await stopProcess(daemon, 'SIGTERM'), 0);
     await sleep(TIMEOUT_MS + LATE_MS);
-    t.equal(firedAt(place, 'haone'), undefined);
-    const again = startGuarded(place, 'haone');
-    t.teardown(() => {
-      cutPower(again);
-    });
-    await untilItRuns(place, 'haone');
+    t.equal(firedAt(cluster.node('haone')), undefined);
+    const again = startWithWatchdog(cluster.node('haone'));
+    await waitUntilArmed(cluster.node('haone'));
     t.pass('the daemon can be restarted immediately');
   },
 );
 
 void t.test('a daemon with an unusable watchdog fails to start and reports why', (t) => {
-  const place = newPlace();
-  t.teardown(() => {
-    removePlace(place);
-  });
-  const plain = join(place.folder, 'plain');
+  const cluster = clusterFor(t, { names: ['haone'] });
+  const plain = join(cluster.directory, 'plain');
   writeFileSync(plain, '');
   const rows: readonly [string, number, RegExp][] = [
     [
@@ -197,11 +171,11 @@ void t.test('a daemon with an unusable watchdog fails to start and reports why',
     ['SBD_WATCHDOG_DEV=stand-in', 69, /start it with setsid/],
   ];
   for (const [guard, code, words] of rows) {
-    writeGuarded(place, ['haone'], guard);
-    const { code: got, said } = startAndFail(place, 'haone');
+    configureWatchdog(cluster, guard);
+    const { code: got, stderr } = cluster.node('haone').startAndFail();
     t.equal(got, code, guard);
-    t.match(said, words, guard);
-    t.equal(said.trim().split('\n').length, 1, 'the message is one line');
+    t.match(stderr, words, guard);
+    t.equal(stderr.trim().split('\n').length, 1, 'the message is one line');
   }
   t.end();
 });
@@ -209,18 +183,15 @@ void t.test('a daemon with an unusable watchdog fails to start and reports why',
 void t.test(
   'a daemon refuses to start while a watchdog reset from its predecessor is pending',
   (t) => {
-    const place = newPlace();
-    t.teardown(() => {
-      removePlace(place);
-    });
-    writeGuarded(place, ['haone'], GUARD);
-    const run = join(rootOf(place, 'haone'), 'run/holdfast');
+    const cluster = clusterFor(t, { names: ['haone'] });
+    configureWatchdog(cluster, GUARD);
+    const run = join(cluster.node('haone').root, 'run/holdfast');
     mkdirSync(run, { recursive: true });
     writeFileSync(join(run, 'watchdog-armed'), readFileSync('/proc/sys/kernel/random/boot_id'));
-    const { code, said } = startAndFail(place, 'haone');
+    const { code, stderr } = cluster.node('haone').startAndFail();
     t.equal(code, 69);
     t.match(
-      said,
+      stderr,
       /^holdfastd: the previous daemon exited .* the watchdog is about to reset this machine; start again after the reset/,
     );
     t.end();

@@ -1,15 +1,11 @@
 /** Simulated machines on a network switch, run by `holdfast lab`. Machine N is powered by outlet N of a PDU. */
-import { spawn } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { programPath } from '@holdfast/base/test/programs.js';
-import { askLabControl, type LabStatus } from '@holdfast/lab';
+import type { LabStatus } from '@holdfast/lab';
+import { startPowerLab } from './power-lab.ts';
+import { cutPower } from './processes.ts';
 import { networkAddress, type SwitchNetwork } from './switch-network.ts';
 
-const PROGRAM = programPath('lab');
 /** Gives a machine its own network, PID, UTS and mount namespaces. */
 const UNSHARE = 'unshare --mount --uts --ipc --net --pid --fork --kill-child --mount-proc';
-const SWITCH_MS_MAX = 20_000;
 
 export type MachineLabScenario = {
   readonly name: string;
@@ -38,20 +34,15 @@ export type MachineLab = {
 /** Starts the lab, which powers on the machines and the PDU. */
 export function startMachineLab(scenario: MachineLabScenario): MachineLab {
   const { folder, network, machines } = scenario;
-  const file = join(folder, 'lab.json');
-  const control = join(folder, 'lab/control.sock');
-  writeFileSync(file, JSON.stringify(labConfiguration(scenario)));
-  const [program = '', ...rest] = network.enter;
-  const words = [...rest, process.execPath, PROGRAM, file, '--ends-with-parent'];
-  const lab = spawn(program, words, { stdio: ['pipe', 'ignore', 'inherit'] });
+  const lab = startPowerLab(folder, network.enter, labConfiguration(scenario));
   const switchOutlet = async (machine: string, command: 'on' | 'off'): Promise<void> => {
     const outlet = machines.indexOf(machine) + 1;
-    await askLabControl(control, { do: 'switch', device: 'pdu', outlet, command }, SWITCH_MS_MAX);
+    await lab.request({ do: 'switch', device: 'pdu', outlet, command });
   };
   return {
     pidOf: async (machine) => {
       // The control socket does not respond while the lab is starting.
-      const status = await askLabControl(control, { do: 'status' }).catch(() => undefined);
+      const status = await lab.request({ do: 'status' }).catch(() => undefined);
       const found = (status as LabStatus | undefined)?.machines.find(
         ({ name }) => name === machine,
       );
@@ -59,12 +50,7 @@ export function startMachineLab(scenario: MachineLabScenario): MachineLab {
     },
     cutPower: (machine) => switchOutlet(machine, 'off'),
     switchOn: (machine) => switchOutlet(machine, 'on'),
-    end: async () => {
-      if (lab.exitCode !== null || lab.signalCode !== null) return;
-      const ended = new Promise((resolve) => lab.once('exit', resolve));
-      lab.stdin.end();
-      await ended;
-    },
+    end: lab.stop,
   };
 }
 
@@ -73,7 +59,6 @@ function labConfiguration(scenario: MachineLabScenario): object {
   const first = [...UNSHARE.split(' '), 'sh', script];
   return {
     name,
-    folder: 'lab',
     machines: machines.map((machine, index) => ({
       name: machine,
       command: [...first, machine, networkAddress(index + 1), network.name, ...words(machine)],

@@ -8,7 +8,9 @@ import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { eventually } from '@holdfast/base/test/eventually.js';
 import { runProgram } from '@holdfast/base/test/run-program.js';
+import { corosyncConf } from './corosync-conf.ts';
 import { enterMachine, type MachineLab, startMachineLab } from './machine-lab.ts';
+import { cutPower } from './processes.ts';
 import { makeSwitchNetwork, networkAddress, type SwitchNetwork } from './switch-network.ts';
 import { CHECKOUT } from './paths.ts';
 
@@ -17,8 +19,7 @@ const PATH = `${dirname(process.execPath)}:/usr/sbin:/usr/bin:/sbin:/bin`;
 
 export const MACHINE_NAMES = ['haone', 'hatwo'] as const;
 export type MachineName = (typeof MACHINE_NAMES)[number];
-/** The timeout is long because agents can be slow and hosts can be busy. */
-/** Polling options for checks that start a program on a simulated machine. */
+/** Polling options for checks that start a program on a machine. Agents can be slow on a busy host. */
 export const MACHINE_WAIT = { timeoutMs: 180_000, intervalMs: 200 } as const;
 const PDU_PORT = 1161;
 
@@ -108,25 +109,19 @@ export async function withMachines(
 
 /** If `KEEP_LOGS=DIR` is set, copies the machines' disks to DIR after a row has failed. */
 function keepLogs(folder: string): void {
-  const place = process.env['KEEP_LOGS'];
-  if (place === undefined) return;
+  const cluster = process.env['KEEP_LOGS'];
+  if (cluster === undefined) return;
   // Sockets cannot be copied.
   const filter = (path: string): boolean => !path.endsWith('.sock');
-  cpSync(folder, join(place, basename(folder)), { recursive: true, filter });
+  cpSync(folder, join(cluster, basename(folder)), { recursive: true, filter });
 }
 
 function writeDisk(disk: string, tokenMs: number): void {
   for (const path of ['etc/corosync', 'packages', 'srv', 'var/lib', 'var/log', 'tmp'])
     mkdirSync(join(disk, path), { recursive: true });
   chmodSync(join(disk, 'tmp'), 0o1777);
-  const nodes = MACHINE_NAMES.map(
-    (name, index) =>
-      `  node {\n    ring0_addr: ${machineAddress(name)}\n    name: ${name}\n    nodeid: ${index + 1}\n  }\n`,
-  );
-  writeFileSync(
-    join(disk, 'etc/corosync/corosync.conf'),
-    `totem {\n  version: 2\n  cluster_name: agents\n  transport: udpu\n  token: ${tokenMs}\n}\nnodelist {\n${nodes.join('')}}\nquorum {\n  provider: corosync_votequorum\n  two_node: 1\n}\n`,
-  );
+  const conf = corosyncConf(MACHINE_NAMES, networkAddress, { clusterName: 'agents', tokenMs });
+  writeFileSync(join(disk, 'etc/corosync/corosync.conf'), conf);
 }
 
 function fencing(network: SwitchNetwork): string {

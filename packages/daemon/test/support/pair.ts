@@ -1,29 +1,11 @@
 /** Starts two real daemons, and runs `crm` on either of them. */
-import type { ChildProcess } from 'node:child_process';
-import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
 import { eventuallyValue } from '@holdfast/base/test/eventually.js';
-import { programPath } from '@holdfast/base/test/programs.js';
-import { type EndedProgram, runProgram } from '@holdfast/base/test/run-program.js';
+import type { EndedProgram } from '@holdfast/base/test/run-program.js';
+import { TestCluster } from '@holdfast/harness/cluster.js';
 import type { Test } from 'tap';
-import {
-  clientOf,
-  conf,
-  endDaemon,
-  newPlace,
-  type Place,
-  removePlace,
-  rootOf,
-  startDaemon,
-  waitForMembers,
-  writeConf,
-} from './daemons.ts';
-
-const NODES = ['haone', 'hatwo'] as const;
 
 export type DaemonPair = {
-  readonly place: Place;
-  readonly daemons: Map<string, ChildProcess>;
+  readonly cluster: TestCluster;
   /** Runs `crm` on a node. `line` is split at spaces. */
   readonly crm: (node: string, line: string, input?: string) => Promise<EndedProgram>;
   readonly configure: (...lines: readonly string[]) => Promise<void>;
@@ -34,27 +16,16 @@ export type DaemonPair = {
 };
 
 export async function startDaemonPair(t: Test): Promise<DaemonPair> {
-  const place = newPlace();
-  chmodSync(place.folder, 0o755);
-  for (const name of NODES)
-    writeConf(place, name, conf(place).replace('token: 1000', 'token: 3000'));
-  const daemons = new Map<string, ChildProcess>(
-    NODES.map((name) => [name, startDaemon(place, name)]),
-  );
-  const crm: DaemonPair['crm'] = (node, line, input = '') => {
-    const env = { ...process.env, HOLDFAST_ROOT: rootOf(place, node) };
-    return runProgram([process.execPath, programPath('crm'), ...line.split(' ')], { env }, input);
-  };
+  const cluster = new TestCluster();
   t.teardown(async () => {
-    await Promise.all([...daemons.values()].map((daemon) => endDaemon(daemon, 'SIGTERM')));
-    removePlace(place);
+    // A clean shutdown stops the services that the test has started.
+    await Promise.all(cluster.nodes.map((node) => node.stop('SIGTERM')));
+    await cluster.close();
   });
-  const client = await clientOf(place, 'haone');
-  await waitForMembers(client, NODES);
-  client.close();
+  await cluster.start({ tokenMs: 3000 });
+  const crm: DaemonPair['crm'] = (node, line, input) => cluster.node(node).crm(line, input);
   const pair: DaemonPair = {
-    place,
-    daemons,
+    cluster,
     crm,
     configure: async (...lines) => {
       const { code, err } = await crm('haone', '--force configure', `${lines.join('\n')}\n`);
@@ -67,10 +38,7 @@ export async function startDaemonPair(t: Test): Promise<DaemonPair> {
         (out) => patterns.every((pattern) => pattern.test(out)),
       ),
     install: (path, script) => {
-      for (const file of NODES.map((name) => join(rootOf(place, name), path))) {
-        mkdirSync(dirname(file), { recursive: true });
-        writeFileSync(file, `#!/bin/sh\n${script}\n`, { mode: 0o755 });
-      }
+      cluster.install(path, script);
     },
   };
   await pair.configure('property stonith-enabled=false');

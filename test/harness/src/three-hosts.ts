@@ -9,11 +9,11 @@ import { join } from 'node:path';
 import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { PEERS } from '@holdfast/base/test/needs.js';
 import { type EndedProgram, runProgram } from '@holdfast/base/test/run-program.js';
-import { createNamespaceHosts } from '@holdfast/harness/namespaces.js';
-import { newPlace, type Place, removePlace } from '@holdfast/daemon/test/support/daemons.js';
+import { TestCluster } from './cluster.ts';
+import { createNamespaceHosts } from './namespaces.ts';
 import { newSshKey } from '@holdfast/remote/test/ssh-host.js';
+import { CHECKOUT } from './paths.ts';
 
-const CHECKOUT = join(import.meta.dirname, '../../..');
 const SSH_MAIN = join(import.meta.dirname, 'ssh-main.js');
 const NAMES = ['haone', 'hatwo', 'third'] as const;
 
@@ -22,7 +22,7 @@ export type HostLink = readonly [HostName, HostName];
 
 export type ThreeHosts = {
   /** Contains one directory per host, named after the host. */
-  readonly place: Place;
+  readonly cluster: TestCluster;
   readonly addressOf: (host: HostName) => string;
   /** Runs a shell command on the host, with `$HOLDFAST_ROOT` set to that host's root directory. */
   readonly run: (host: HostName, line: string) => Promise<EndedProgram>;
@@ -80,11 +80,11 @@ async function boot(net: readonly string[], folder: string, name: HostName): Pro
   const first = spawn('setpriv', ['--pdeathsig', 'KILL', ...words], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
-  await untilItPrints(first, `${name} does not come up`);
+  await waitForOutput(first, `${name} did not boot`);
   return first;
 }
 
-async function untilItPrints(child: ChildProcess, otherwise: string): Promise<void> {
+async function waitForOutput(child: ChildProcess, otherwise: string): Promise<void> {
   const printed = child.stdout === null ? [] : [once(child.stdout, 'data').then(() => true)];
   if (!(await Promise.race([...printed, once(child, 'exit').then(() => false)])))
     throw new Error(otherwise);
@@ -124,19 +124,19 @@ function commandsOn(
 
 export async function makeThreeHosts(): Promise<ThreeHosts> {
   const network = createNamespaceHosts(NAMES.length, 1);
-  const place = newPlace();
-  const { folder } = place;
+  const cluster = new TestCluster({ hosts: network });
+  const folder = cluster.directory;
   const numberOf = (host: HostName): number => NAMES.indexOf(host) + 1;
   const addressOf = (host: HostName): string => network.addressOf(numberOf(host), 0);
   const home = join(folder, 'home');
   writeHome(home, NAMES.map(addressOf));
   mkdirSync(join(folder, 'root'));
-  const firsts = await Promise.all(
+  const initProcesses = await Promise.all(
     NAMES.map((name) => boot(network.enter(numberOf(name)), folder, name)),
   );
   const path = [`${CHECKOUT}/bin`, `${PEERS}/usr/bin`, `${PEERS}/usr/sbin`, process.env['PATH']];
   const wordsFor = (host: HostName, line: string): readonly string[] => {
-    const spaces = `/proc/${String(firsts[numberOf(host) - 1]?.pid)}/ns`;
+    const spaces = `/proc/${String(initProcesses[numberOf(host) - 1]?.pid)}/ns`;
     const enter = [
       `--mount=${spaces}/mnt`,
       `--net=${spaces}/net`,
@@ -148,13 +148,15 @@ export async function makeThreeHosts(): Promise<ThreeHosts> {
   const commands = commandsOn(wordsFor);
   const { start } = commands;
   return {
-    place,
+    cluster,
     addressOf,
     ...commands,
     serveSsh: async (...hosts) => {
       const serve = (host: HostName): ChildProcess =>
         start(host, `exec ${process.execPath} ${SSH_MAIN} ${addressOf(host)} ${home}`);
-      await Promise.all(hosts.map((host) => untilItPrints(serve(host), `${host} has no ssh`)));
+      await Promise.all(
+        hosts.map((host) => waitForOutput(serve(host), `${host} did not start its SSH server`)),
+      );
     },
     cut: (...links) => {
       for (const host of NAMES) {
@@ -164,11 +166,9 @@ export async function makeThreeHosts(): Promise<ThreeHosts> {
       }
     },
     close: () => {
-      for (const first of firsts) first.kill('SIGKILL');
+      for (const init of initProcesses) init.kill('SIGKILL');
       network.close();
-      process.once('exit', () => {
-        removePlace(place);
-      });
+      // The cluster removes its files when this process exits. By then, the hosts have unmounted them.
     },
   };
 }

@@ -1,8 +1,7 @@
 /** Simulates empty hosts as directories on one machine. Each is the root directory of a `crm` and its daemon. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { eventually } from '@holdfast/base/test/eventually.js';
 import { programPath } from '@holdfast/base/test/programs.js';
@@ -10,8 +9,9 @@ import { type EndedProgram, runProgram } from '@holdfast/base/test/run-program.j
 import { sshFingerprint } from '@holdfast/remote';
 import { newSshKey, type SshHost, startSshHost } from '@holdfast/remote/test/ssh-host.js';
 import type { Test } from 'tap';
+import { TestCluster } from './cluster.ts';
+import { CHECKOUT } from './paths.ts';
 
-const CHECKOUT = join(import.meta.dirname, '../..');
 const CRM = programPath('crm');
 const NAMES = ['one', 'two', 'three'] as const;
 
@@ -40,7 +40,8 @@ type SshPlace = { readonly address: string; readonly port: number };
 
 /** Creates the hosts. Their daemons are stopped at teardown. */
 export function freshHosts(t: Test): FreshHosts {
-  const folder = mkdtempSync(join(tmpdir(), 'hfs-'));
+  const cluster = new TestCluster({ names: NAMES });
+  const folder = cluster.directory;
   const crm: FreshHosts['crm'] = (root, words, input = '') => {
     const command = [process.execPath, CRM, '--root', join(folder, root), ...words.split(' ')];
     return runProgram(command, {}, input);
@@ -61,12 +62,12 @@ export function freshHosts(t: Test): FreshHosts {
     const child = spawn(process.execPath, [CRM, '--root', join(folder, root), 'cluster', 'invite']);
     t.teardown(() => child.kill());
     // Keep the pipe open, because the command prints more after the host has joined.
-    const said = child.stdout.setEncoding('utf8').iterator({ destroyOnReturn: false });
-    for await (const text of said) {
+    const output = child.stdout.setEncoding('utf8').iterator({ destroyOnReturn: false });
+    for await (const text of output) {
       const code = /\b(?:\w{4}-){7}\w{4}\b/.exec(String(text))?.[0];
       if (code !== undefined) return code;
     }
-    throw new Error('crm cluster invite has shown no code');
+    throw new Error('crm cluster invite did not print a code');
   };
   for (const root of NAMES) mkdirSync(join(folder, root));
   const ours = newSshKey();
@@ -89,7 +90,7 @@ export function freshHosts(t: Test): FreshHosts {
   t.teardown(async () => {
     for (const root of NAMES)
       if (existsSync(join(folder, root, 'var'))) await crm(root, '--force cluster stop');
-    rmSync(folder, { recursive: true, force: true });
+    await cluster.close();
   });
   return {
     folder,

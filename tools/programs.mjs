@@ -4,58 +4,61 @@ export const PROGRAM_GROUPS = {
     summary: 'Run an acceptance test. Most of them need root.',
     programs: {
       agents: [
-        'test/dist-test/agents-debian/accept-main.js',
+        'test/dist-test/acceptance/agents/accept-main.js',
         "Debian's resource agents on two simulated machines",
       ],
       arbiter: [
-        'test/dist-test/arbiter/accept-main.js',
+        'test/dist-test/acceptance/arbiter/accept-main.js',
         'two nodes and a quorum device, with every combination of link failures',
       ],
       deb: [
-        'test/dist-test/packages/deb-accept-main.js',
+        'test/dist-test/acceptance/packages/deb-accept-main.js',
         'the Debian packages on a fresh Debian system',
       ],
       explain: [
-        'test/dist-test/explain/accept-main.js',
+        'test/dist-test/acceptance/explain/accept-main.js',
         'the fixes that `crm explain` suggests for five failures',
       ],
       fencing: [
-        'test/dist-test/fencing/accept-main.js',
+        'test/dist-test/acceptance/fencing/accept-main.js',
         "fencing scenarios, including those of Pacemaker's regression suite",
       ],
       install: [
-        'test/dist-test/install/accept-main.js',
+        'test/dist-test/acceptance/install/accept-main.js',
         'cluster setup on two fresh hosts, as a new user performs it',
       ],
       npm: [
-        'test/dist-test/packages/npm-accept-main.js',
+        'test/dist-test/acceptance/packages/npm-accept-main.js',
         'installation of the npm package from a Git URL',
       ],
       package: [
-        'test/dist-test/vm/package-main.js',
+        'test/dist-test/acceptance/vm/package-main.js',
         'installation and upgrade of the Debian packages on two virtual machines',
       ],
       postgres: [
-        'test/dist-test/postgres/faults-main.js',
+        'test/dist-test/acceptance/postgres/faults-main.js',
         'PostgreSQL under random faults, with a check of every acknowledged commit',
       ],
       'ra-test': [
-        'test/dist-test/ra-test/accept-main.js',
+        'test/dist-test/acceptance/ra-test/accept-main.js',
         'the reports of `crm ra test` for correct and faulty agents',
       ],
       ring: [
-        'test/dist-test/ring/accept-main.js',
+        'test/dist-test/acceptance/ring/accept-main.js',
         "the ring's ordering guarantees under partitions, freezes, crashes and floods",
       ],
       runtime: [
-        'test/dist-test/runtime/accept-main.js',
+        'test/dist-test/acceptance/runtime/accept-main.js',
         'the scenarios of the runtime specification',
       ],
       vm: [
-        'test/dist-test/vm/accept-main.js',
+        'test/dist-test/acceptance/vm/accept-main.js',
         'the cluster from a DRBD guide on two virtual machines',
       ],
-      volume: ['test/dist-test/vm/volume-main.js', 'replicated disks on two virtual machines'],
+      volume: [
+        'test/dist-test/acceptance/vm/volume-main.js',
+        'replicated disks on two virtual machines',
+      ],
     },
   },
   bench: {
@@ -95,10 +98,10 @@ export const PROGRAM_GROUPS = {
         'test/dist-test/scheduler/explain/main.js',
         'explanations for mutated CIBs, by changing each reported cause',
       ],
-      ring: ['test/dist-test/ring/fuzz-main.js', "the ring's decoders, with malformed datagrams"],
+      ring: ['test/dist-test/fuzz/ring-main.js', "the ring's decoders, with malformed datagrams"],
       scheduler: ['test/dist-test/scheduler/fuzz-main.js', 'the scheduler, with mutated CIBs'],
       shell: [
-        'test/dist-test/shell/fuzz-main.js',
+        'test/dist-test/fuzz/shell-main.js',
         "the shell's parsers, with corrupted lines and files",
       ],
     },

@@ -12,8 +12,8 @@ const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
 
 /** Returns the path of the compiled test file for a name such as `packages/node/fencing`. */
 export function fileOf(name: string): string {
-  const [floor = '', room = '', ...rest] = name.split('/');
-  const path = `${ROOT}${floor}/${room}/dist-test/${rest.join('/')}`;
+  const [parent = '', workspace = '', ...rest] = name.split('/');
+  const path = `${ROOT}${parent}/${workspace}/dist-test/${rest.join('/')}`;
   return existsSync(`${path}.system.test.js`) ? `${path}.system.test.js` : `${path}.test.js`;
 }
 

@@ -10,7 +10,7 @@ export const CASES = join(SHARED, 'cases/scheduler');
 export const EXAMPLES = join(SHARED, 'cases/scheduler-examples');
 export const SCORER = join(SHARED, 'tools/score-scheduler.mjs');
 export const SCHEDULER = join(ROOT, 'packages/scheduler/dist/simulate.js');
-export const FLOOR = join(ROOT, 'test/scheduler-floor.json');
+export const FLOOR = join(ROOT, 'test/scheduler/floor.json');
 
 /** The reason for skipping tests that need the shared cases, or false if they are available. */
 export const skip = missing({ shared: ['cases/scheduler', 'tools/score-scheduler.mjs'] });

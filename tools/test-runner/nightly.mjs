@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { missingPacketFilter } from '../../test/harness/dist/namespaces.js';
 import { missing } from '../../packages/base/dist-test/needs.js';
-import { missingForMachines } from '../../test/dist-test/vm/missing.js';
+import { missingForMachines } from '../../test/dist-test/acceptance/vm/missing.js';
 import { ROOT } from '../build/workspaces.mjs';
 import { printTotals } from './report.mjs';
 import { describeStep, runStep } from './steps.mjs';

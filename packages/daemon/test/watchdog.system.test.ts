@@ -144,7 +144,7 @@ void t.test(
     t.equal(await stopProcess(daemon, 'SIGTERM'), 0);
     await sleep(TIMEOUT_MS + LATE_MS);
     t.equal(firedAt(cluster.node('haone')), undefined);
-    const again = startWithWatchdog(cluster.node('haone'));
+    startWithWatchdog(cluster.node('haone'));
     await waitUntilArmed(cluster.node('haone'));
     t.pass('the daemon can be restarted immediately');
   },

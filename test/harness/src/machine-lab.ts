@@ -1,7 +1,6 @@
 /** Simulated machines on a network switch, run by `holdfast lab`. Machine N is powered by outlet N of a PDU. */
 import type { LabStatus } from '@holdfast/lab';
 import { startPowerLab } from './power-lab.ts';
-import { cutPower } from './processes.ts';
 import { networkAddress, type SwitchNetwork } from './switch-network.ts';
 
 /** Gives a machine its own network, PID, UTS and mount namespaces. */

@@ -10,7 +10,6 @@ import { eventually } from '@holdfast/base/test/eventually.js';
 import { runProgram } from '@holdfast/base/test/run-program.js';
 import { corosyncConf } from './corosync-conf.ts';
 import { enterMachine, type MachineLab, startMachineLab } from './machine-lab.ts';
-import { cutPower } from './processes.ts';
 import { makeSwitchNetwork, networkAddress, type SwitchNetwork } from './switch-network.ts';
 import { CHECKOUT } from './paths.ts';
 

@@ -1,0 +1,95 @@
+/** Tests how systemd itself reads the unit files of the two-node guide (AT-7) together with those of the package. */
+import { spawnSync } from 'node:child_process';
+import {
+  chmodSync,
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { missing, SHARED } from '@holdfast/base/test/needs.js';
+import { fakeSystemd } from '@holdfast/runners/test/fake-systemd.js';
+import { harness } from '@holdfast/runners/test/support.js';
+import t from 'tap';
+
+const GUIDE = 'spec/features-and-seed-tests.md';
+const PACKAGING = join(import.meta.dirname, '../../../../packaging/debian');
+const SYSTEM_UNITS = 'usr/lib/systemd/system';
+const [SERVICE, FAILOVER] = ['two-node-ha-k8s', 'two-node-ha-k8s-failover'] as const;
+/** systemd refuses to run in test mode as root. */
+const NOBODY = 65534;
+
+/** Writes the guide's units and Holdfast's to the directory where the package installs units. */
+function writeUnits(root: string): string {
+  const units = join(root, SYSTEM_UNITS);
+  mkdirSync(units, { recursive: true });
+  const text = readFileSync(join(SHARED, GUIDE), 'utf8');
+  const blocks = text.slice(text.indexOf('**AT-7')).matchAll(/```\n([^]*?)```/g);
+  for (const name of [SERVICE, FAILOVER])
+    writeFileSync(join(units, `${name}.service`), blocks.next().value?.[1] ?? '');
+  cpSync(join(PACKAGING, 'holdfast.service'), join(units, 'holdfast.service'));
+  const commands = readFileSync(join(PACKAGING, 'commands'), 'utf8');
+  const script = commands.replaceAll('/usr/', `${root}/usr/`);
+  const linked = spawnSync('sh', ['-s', 'link'], { input: script, encoding: 'utf8' });
+  t.equal(linked.status, 0, linked.stderr);
+  return units;
+}
+
+/** Returns the properties that systemd computes for a unit, without starting it. */
+function propertiesOf(units: string, unit: string): string {
+  const isRoot = process.geteuid?.() === 0;
+  const { stdout, stderr } = spawnSync(
+    '/lib/systemd/systemd',
+    ['--test', '--system', `--unit=${unit}.service`],
+    {
+      encoding: 'utf8',
+      maxBuffer: 64 * 1024 * 1024,
+      env: {
+        HOME: '/',
+        XDG_RUNTIME_DIR: '/tmp',
+        SYSTEMD_UNIT_PATH: `${units}:/lib/systemd/system`,
+      },
+      ...(isRoot ? { uid: NOBODY, gid: NOBODY } : {}),
+    },
+  );
+  const blocks = `${stdout}${stderr}`.split(/^\t-> Unit /m);
+  return blocks.find((block) => block.startsWith(`${unit}.service:`)) ?? `${stdout}${stderr}`;
+}
+
+const skip = missing({ packages: ['systemd'], shared: [GUIDE] });
+
+void t.test("the guide's units are loaded and ordered correctly", { skip }, async (t) => {
+  const root = mkdtempSync(join(tmpdir(), 'holdfast-units-'));
+  chmodSync(root, 0o755);
+  const systemd = fakeSystemd();
+  t.teardown(() => {
+    systemd.close();
+    rmSync(root, { recursive: true });
+  });
+  const units = writeUnits(root);
+  const service = propertiesOf(units, SERVICE);
+  t.match(
+    service,
+    /^\t\tAfter: holdfast\.service /m,
+    'the dependency on pacemaker.service resolves to holdfast.service',
+  );
+  t.match(service, /^\t\tRemainAfterExit: yes$/m, 'the unit stays active after its process exits');
+
+  const h = harness({ unitFolder: units });
+  systemd.set(`${FAILOVER}.service`, 'loaded', 'inactive');
+  t.match(await h.run(h.op(`systemd:${FAILOVER}`, 'start')), { rc: 0 });
+  t.match(await h.run(h.op(`systemd:${FAILOVER}`, 'monitor')), { rc: 0 });
+  await h.close();
+  const failover = propertiesOf(units, FAILOVER);
+  t.match(failover, `Description: Cluster Controlled ${FAILOVER}.service`);
+  t.match(
+    failover,
+    /^\t\tBefore: holdfast\.service /m,
+    'the cluster stops the unit before it shuts down',
+  );
+  t.match(failover, /^\t\tType: oneshot$/m);
+});

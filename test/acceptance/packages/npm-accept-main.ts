@@ -1,0 +1,57 @@
+/**
+ * Entry point of `npm run accept -- npm`. Tests installation from a git URL and the type declarations for agent authors.
+ */
+import { join } from 'node:path';
+import { runAcceptanceList } from '../program.ts';
+import { agentOfReadme, CHECKOUT, NpmProject, runBuildProgram } from './npm-project.ts';
+
+const ROWS_COUNT = 2;
+
+/** Returns an acceptance row's function, which runs `act` in a temporary npm project. */
+function inProject(act: (project: NpmProject) => void): () => Promise<void> {
+  return () => {
+    const project = new NpmProject();
+    try {
+      act(project);
+      return Promise.resolve();
+    } finally {
+      project.remove();
+    }
+  };
+}
+
+function installFromGit(project: NpmProject): void {
+  project.install([`git+file://${CHECKOUT.replace(/\/$/, '')}`]);
+  project.run('npx', ['crm', '--version']);
+  project.run('npx', ['holdfastd', '--help']);
+  project.run('npx', ['holdfast', 'keygen', '--file', 'authkey']);
+}
+
+function checkTypes(project: NpmProject): void {
+  const made = runBuildProgram('package-npm.mjs', ['--to', join(project.folder, 'tarballs')]);
+  project.install(made.split('\n').filter((line) => /holdfast-agent.*\.tgz$/.test(line)));
+  project.write('notice.mjs', agentOfReadme());
+  const compiler = join(CHECKOUT, 'node_modules/typescript/bin/tsc');
+  const types = ['--typeRoots', join(CHECKOUT, 'node_modules/@types'), '--types', 'node'];
+  const strict = ['--noEmit', '--allowJs', '--checkJs', '--strict', '--target', 'es2022'];
+  const modules = ['--module', 'nodenext', '--skipLibCheck', 'false'];
+  project.run(process.execPath, [compiler, ...strict, ...modules, ...types, 'notice.mjs']);
+}
+
+await runAcceptanceList({
+  name: 'npm',
+  count: ROWS_COUNT,
+  needsMax: 0,
+  rows: [
+    {
+      number: 1,
+      name: 'a git address installs the programs',
+      run: inProject(installFromGit),
+    },
+    {
+      number: 2,
+      name: '@holdfast/agent has strict types of its own',
+      run: inProject(checkTypes),
+    },
+  ],
+});

@@ -1,0 +1,22 @@
+#!/bin/sh
+# A host for one agent: host.sh COMMAND… runs as process 1 of namespaces of its own. It has an empty /run, and an
+# interface eth0 in the network 10.79.0.0/24, where nobody else answers.
+set -eu
+mount -t tmpfs tmpfs /run
+install -d /run/lock
+# As tmpfiles.d has it.
+if id postgres >/dev/null 2>&1; then install -d -o postgres -g postgres /run/postgresql; fi
+mount -t sysfs sysfs /sys
+# In the place of DRBD's commands; they keep what they need in /media.
+mount -t tmpfs tmpfs /media
+mount --bind "$(dirname "$0")/../../../examples/drbd-kubernetes/stand-ins" /usr/local/sbin
+ip link set lo up
+ip link add eth0 type veth peer name far-end
+echo 8 >/proc/sys/net/ipv4/conf/far-end/arp_ignore
+ip link set far-end up
+ip link set eth0 up
+ip address add 10.79.0.1/24 dev eth0
+# No exec: a process whose parent has ended is collected by this shell.
+code=0
+"$@" || code=$?
+exit $code

@@ -1,9 +1,0 @@
-/**
- * Entry point of `npm run accept -- ra-test`. Checks the reports of `crm ra test` for Holdfast's agents, Debian's agents
- * and deliberately broken ones.
- */
-import { runAcceptanceList } from '../acceptance/program.ts';
-import { ROWS } from './rows.ts';
-
-const needsMax = ROWS.filter((row) => 'needs' in row).length;
-await runAcceptanceList({ name: 'ra-test', rows: ROWS, count: ROWS.length, needsMax });

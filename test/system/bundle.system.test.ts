@@ -1,0 +1,149 @@
+/** Tests that the bundle is self-contained by running a one-node cluster from a directory without node_modules. */
+import { spawnSync } from 'node:child_process';
+import { accessSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { INSTALLED_PROGRAMS } from '@holdfast/base/installation';
+import { eventuallyValue } from '@holdfast/base/test/eventually.js';
+import { clusterFor } from '@holdfast/harness/cluster.js';
+import { stopProcess } from '@holdfast/harness/processes.js';
+import t, { type Test } from 'tap';
+
+const MAKE = fileURLToPath(new URL('../../../tools/build/bundle.mjs', import.meta.url));
+
+const CONFIGURATION = `configure
+property stonith-enabled=false
+primitive service ocf:holdfast:dummy op monitor interval=10s
+commit
+`;
+
+/** A custom agent whose import only the bundle can resolve. */
+const OWN_AGENT = `import { defineAgent, success } from '@holdfast/agent';
+const action = { timeout: '5s', run: () => success };
+export const agent = defineAgent({
+  name: 'own', provider: 'example', version: '1', shortdesc: 'S', longdesc: 'L', parameters: {},
+  actions: { start: action, stop: action, monitor: action },
+});
+`;
+
+const cluster = clusterFor(t, { names: ['one'] });
+const bundle = join(cluster.directory, 'bundle');
+const root = join(cluster.directory, 'one');
+
+function run(program: string, args: readonly string[], input = ''): string {
+  const env = { ...process.env, HOLDFAST_ROOT: root };
+  const path = resolve(bundle, program);
+  const done = spawnSync(path, args, { encoding: 'utf8', env, input, timeout: 60_000 });
+  return done.stdout + done.stderr;
+}
+
+/** Runs the crm shell directly, bypassing the launcher that requests the status from the daemon. */
+function runShell(words: readonly string[]): string {
+  const env = { ...process.env, HOLDFAST_ROOT: root };
+  const done = spawnSync(process.execPath, [join(bundle, 'lib/crm.js'), ...words], {
+    encoding: 'utf8',
+    env,
+  });
+  return done.stdout + done.stderr;
+}
+
+/** The launcher of 0.2.0 calls the tool client under the name `crm-configure`, and starts the shell on exit code 93. */
+function checkOldConfigureLauncher(t: Test): void {
+  const client = join(cluster.directory, 'crm-configure');
+  symlinkSync(join(bundle, 'bin/tool-client'), client);
+  const done = spawnSync(client, ['configure', 'primitive', 'unwanted', 'ocf:holdfast:dummy'], {
+    encoding: 'utf8',
+    env: { ...process.env, HOLDFAST_ROOT: root },
+  });
+  t.same([done.status, done.stdout, done.stderr], [93, '', ''], 'the daemon declines silently');
+  const shown = run('sbin/crm', ['configure', 'show']);
+  t.match(shown, /^primitive service/m);
+  t.notMatch(shown, /unwanted/, 'the daemon has changed nothing');
+}
+
+function untimed(text: string): string {
+  return text.replace(/Last updated: .* on /, 'Last updated: … on ');
+}
+
+void t.test('the bundle has one file for each program and thread', (t) => {
+  const made = spawnSync(process.execPath, [MAKE, '--to', bundle], { encoding: 'utf8' });
+  t.equal(made.status, 0, made.stderr);
+  for (const name of [
+    ...Object.keys(INSTALLED_PROGRAMS),
+    'crm',
+    'holdfastd',
+    'holdfast',
+    'arbiter',
+    'lab',
+  ]) {
+    t.doesNotThrow(() => {
+      accessSync(join(bundle, `lib/${name}.js`));
+    }, name);
+  }
+  t.end();
+});
+
+void t.test(
+  'the bundled daemon runs an agent as a plugin, and the bundled shell shows it',
+  async (t) => {
+    cluster.node('one').write('etc/holdfast/corosync.conf', cluster.conf());
+    mkdirSync(join(root, 'etc/holdfast/agents'));
+    writeFileSync(join(root, 'etc/holdfast/agents/own.js'), OWN_AGENT);
+    // Remove the executable so that the agent can only run as a plugin.
+    rmSync(join(bundle, 'agents/ocf'), { recursive: true });
+    const daemon = cluster.node('one').start({ command: [join(bundle, 'sbin/holdfastd')] });
+    await eventuallyValue(
+      'the node is online',
+      () => run('sbin/crm', ['status']),
+      (seen) => seen.includes('Online: [ one ]'),
+    );
+    run('sbin/crm', [], CONFIGURATION);
+    await eventuallyValue(
+      'the resource is started',
+      () => run('sbin/crm', ['status']),
+      (seen) => seen.includes('Started one'),
+    );
+    t.equal(run('bin/crm_node', ['-n']).trim(), 'one', 'a command that agents call works');
+    t.equal(
+      run('sbin/crm', ['ra', 'list', 'ocf', 'example']),
+      'own\n',
+      'a third-party agent is listed',
+    );
+    t.notMatch(cluster.node('one').log(), /plugin-broken|plugins-restarted/);
+    for (const words of [['status'], ['status', 'full'], ['status', 'simple'], ['status', 'x']])
+      t.same(untimed(run('sbin/crm', words)), untimed(runShell(words)), words.join(' '));
+    t.match(
+      run('bin/crm-status', ['status']),
+      /Online: \[ one \]/,
+      'the daemon renders the status itself',
+    );
+    checkOldConfigureLauncher(t);
+    const inTerminal = (columns: number): string => {
+      const typed = `stty cols ${columns} rows 24; ${join(bundle, 'sbin/crm')} status`;
+      return run('/usr/bin/script', ['-qec', typed, '/dev/null']);
+    };
+    t.match(inTerminal(200), /\* Last updated: .* on .*/);
+    t.notMatch(inTerminal(40), /^.{41,}$/m, 'the output fits the terminal width');
+    t.equal(await stopProcess(daemon, 'SIGTERM'), 0);
+    for (const words of [['status'], ['configure', 'show']])
+      t.same(
+        run('sbin/crm', words),
+        runShell(words),
+        `${words.join(' ')}: same output after the daemon has stopped`,
+      );
+  },
+);
+
+void t.test('the other bundled programs also find their files', (t) => {
+  t.match(run('sbin/crm', ['simulate', '--help']), /simulate/);
+  t.match(run('sbin/holdfast', ['--help']), /keygen/);
+  t.match(run('sbin/holdfast', ['arbiter', '--help']), /^holdfast arbiter: /);
+  t.match(run('sbin/holdfast', ['lab']), /usage: holdfast lab FILE/);
+  t.match(run('agents/alerts/alert_webhook', []), /set one as the alert recipient/);
+  t.match(run('agents/alerts/alert_smtp', []), /set one as the alert recipient/);
+  t.match(run('agents/alerts/alert_file', []), /name it as the recipient/);
+  for (const device of ['console', 'ipmi', 'pdu']) {
+    t.match(run(`agents/sbin/fence_holdfast_${device}`, ['-o', 'metadata']), /<resource-agent/);
+  }
+  t.end();
+});

@@ -30,10 +30,10 @@ export async function runAcceptanceList(list: AcceptanceList): Promise<void> {
   const { name, count } = list;
   const usage = `npm run accept -- ${name} [--row N] [--json]
 
-  --row N  this row only, from 1 to ${count}
-  --json   one JSON object as the last line
+  --row N  run only this row, from 1 to ${count}
+  --json   print a JSON object as the last line
 
-Exit code 1 where a row fails, is missing, or too many need what is not here.
+The exit code is 1 if a row fails or is missing, or if too many rows lack a prerequisite.
 `;
   const kinds = { '--row': { from: 1, to: count }, '--json': 'flag' } as const;
   await runTool<Option>(usage, kinds, (words) => acceptAll(list, words));
@@ -55,7 +55,7 @@ async function acceptAll(
   const isHeld =
     passed + needs + replaced === wanted && needs <= (only === undefined ? needsMax : 0);
   process.stdout.write(
-    `\n${passed} of ${wanted} passed, ${countOf('FAILED')} failed, ${needs} need what is not here, ${replaced} replaced by a decision, ${missing} missing\n`,
+    `\n${passed} of ${wanted} passed, ${countOf('FAILED')} failed, ${needs} lack a prerequisite, ${replaced} differ by design, ${missing} missing\n`,
   );
   if (words.has('--json'))
     process.stdout.write(

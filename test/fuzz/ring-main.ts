@@ -4,8 +4,8 @@ import { fuzzAll } from './ring.ts';
 
 const USAGE = `npm run fuzz -- ring [--datagrams N] [--seed S]
 
-  --datagrams N  so many for each reader (default 1,000,000)
-  --seed S       other ones (default 1)
+  --datagrams N  the number of datagrams for each decoder (default: 1,000,000)
+  --seed S       the seed for the random input (default: 1)
 `;
 
 await runTool(USAGE, { '--datagrams': COUNT, '--seed': SEED }, (words) => {

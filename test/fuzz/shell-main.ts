@@ -4,10 +4,10 @@ import { COUNT, runTool, SEED } from '@holdfast/harness/command.js';
 
 const USAGE = `npm run fuzz -- shell [--count N] [--seed S]
 
-  --count N  so many in all (default 100,000): ${FUZZED_KINDS.join(', ')}
-  --seed S   other ones (default 1)
+  --count N  the total number of inputs (default: 100,000), of these kinds: ${FUZZED_KINDS.join(', ')}
+  --seed S   the seed for the random input (default: 1)
 
-Each is taken or refused whole, in a sentence that names its line; nothing else changes.
+Each input must be either accepted, or rejected without any change and with an error that names the line.
 `;
 const SHOWN_MAX = 20;
 

@@ -12,8 +12,8 @@ import { DECISION_MS_MAX, fuzz, type Fuzzed } from './fuzz-run.ts';
 
 const USAGE = `npm run fuzz -- scheduler [--runs N] [--seed S]
 
-  --runs N  so many changed clusters (default 10,000)
-  --seed S  the same ones again
+  --runs N  the number of mutated clusters (default: 10,000)
+  --seed S  the seed for the mutations
 `;
 
 type Told =

@@ -10,10 +10,10 @@ import { ABSENT, FLOOR, hasCases } from './places.ts';
 
 const USAGE = `npm run score -- scheduler [--least N] [--raise]
 
-  --least N  so many cases must pass
-  --raise    write a higher floor
+  --least N  require at least N cases to pass
+  --raise    record the current results as the new minimum
 
-Exit code 1 where less is matched than the floor file says.
+The exit code is 1 if the results are below the minimum in test/scheduler/floor.json.
 `;
 const KINDS = { '--least': COUNT, '--raise': 'flag' } as const;
 

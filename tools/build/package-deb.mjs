@@ -26,10 +26,10 @@ import { ROOT } from './workspaces.mjs';
 const TEMPLATES = join(ROOT, 'packaging/debian');
 const USAGE = `npm run package:deb [-- OPTIONS]
 
-  --to DIR           where the packages are written (dist)
-  --version VERSION  instead of the one in packages/base/package.json
-  --arch ARCH        of holdfast-runtime: amd64 or arm64 (this machine's)
-  --only NAME        holdfast or holdfast-runtime
+  --to DIR           the output directory (default: dist)
+  --version VERSION  the version (default: that of packages/base/package.json)
+  --arch ARCH        the architecture of holdfast-runtime: amd64 or arm64 (default: this machine's)
+  --only NAME        build only holdfast or holdfast-runtime
 
 DEBFULLNAME and DEBEMAIL name the maintainer.
 `;

@@ -18,7 +18,7 @@ export function fetchRuntime(architecture) {
   const wanted = packages[architecture];
   if (wanted === undefined)
     throw new Error(
-      `there is no runtime for ${architecture}; there are ${Object.keys(packages).join(' and ')}`,
+      `no runtime is available for ${architecture}; the supported architectures are ${Object.keys(packages).join(' and ')}`,
     );
   const folder = join(CACHE, `${wanted.name}-${version}`);
   if (!existsSync(folder)) unpack(`${wanted.name}@${version}`, wanted.integrity, folder);
@@ -37,7 +37,7 @@ function unpack(specifier, integrity, folder) {
   const sum = `sha512-${createHash('sha512').update(readFileSync(archive)).digest('base64')}`;
   if (sum !== integrity)
     throw new Error(
-      `${specifier}: its checksum is ${sum}, and packaging/runtime.json has ${integrity}`,
+      `${specifier}: the checksum is ${sum}, but packaging/runtime.json expects ${integrity}`,
     );
   const wanted = ['package/bin/node', 'package/LICENSE'];
   execFileSync('tar', ['-xzf', archive, '-C', fresh, '--strip-components=1', ...wanted]);

@@ -122,12 +122,12 @@ async function returnsLate(machines: Machines): Promise<void> {
 export const ROWS: readonly Row[] = [
   {
     number: 12,
-    name: 'a daemon is killed and comes back in time: 100 services run on',
+    name: 'a killed daemon restarts in time, and 100 services keep running',
     run: () => withMachines(returnsInTime, { tokenMs: 10_000 }),
   },
   {
     number: 13,
-    name: 'a daemon is killed and comes back late: none of 100 services runs twice',
+    name: 'a killed daemon restarts late, and none of 100 services runs twice',
     run: () => withMachines(returnsLate),
   },
 ];

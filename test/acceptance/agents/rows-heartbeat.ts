@@ -8,7 +8,7 @@ const ADDRESS = '10.78.0.100';
 export const ROWS: readonly Row[] = [
   {
     number: 2,
-    name: 'IPaddr2: an address that follows',
+    name: 'IPaddr2: a floating IP address fails over',
     run: () =>
       withMachines((machines) =>
         liveThrough(machines, {
@@ -27,7 +27,7 @@ export const ROWS: readonly Row[] = [
   },
   {
     number: 3,
-    name: 'Filesystem: a disk that both machines reach, mounted on one',
+    name: 'Filesystem: a shared disk is mounted on one machine only',
     run: () =>
       withMachines(async (machines) => {
         await machines.must(
@@ -51,7 +51,7 @@ export const ROWS: readonly Row[] = [
   },
   {
     number: 4,
-    name: 'nginx: the configuration that Debian installs',
+    name: "nginx: Debian's default configuration fails over",
     run: () =>
       withMachines(async (machines) => {
         for (const name of ['haone', 'hatwo'] as const)

@@ -16,12 +16,12 @@ const STATE = '/run/Stateful-state.state';
 export const ROWS: readonly Row[] = [
   {
     number: 1,
-    name: 'Stateful: promoted, with an address that follows',
+    name: 'Stateful: an IP address follows the promoted instance',
     run: () => withMachines(stateful),
   },
   {
     number: 8,
-    name: 'attribute: a node attribute that says where it runs',
+    name: 'attribute: a node attribute shows where the resource runs',
     run: () =>
       withMachines((machines) =>
         liveThrough(machines, {
@@ -34,7 +34,7 @@ export const ROWS: readonly Row[] = [
   },
   {
     number: 11,
-    name: 'ClusterMon: the status as a web page',
+    name: 'ClusterMon: the status is written as a web page',
     run: () =>
       withMachines((machines) =>
         liveThrough(machines, {

@@ -16,8 +16,8 @@ const ROWS = ARBITER_ROWS.length + 1;
 
 const USAGE = `npm run accept -- arbiter [--row N]
 
-  --row N       this row only, from 1 to ${ROWS}
-  --qnetd PATH  with this corosync-qnetd instead of holdfast arbiter
+  --row N       run only this row, from 1 to ${ROWS}
+  --qnetd PATH  use this corosync-qnetd instead of holdfast arbiter
 `;
 
 const KINDS = { '--row': { from: 1, to: ROWS }, '--qnetd': 'text' } as const;

@@ -13,10 +13,10 @@ const USAGE = `npm run example:postgres -- [--rounds N] [--json]
 PostgreSQL on two machines with synchronous replication and fencing: the leader is killed, cut off and frozen
 while a client writes. Then both write during a split without fencing. Needs root and Debian's PostgreSQL.
 
-  --rounds N  how often something happens to the leader (default: ${ROUNDS})
-  --json      one JSON object as the last line
+  --rounds N  the number of faults to inject (default: ${ROUNDS})
+  --json      print a JSON object as the last line
 
-Exit code 1 where an acknowledged commit is lost, two servers took writes, or what was saved is not complete.
+The exit code is 1 if an acknowledged commit is lost, two servers accept writes, or the saved data is incomplete.
 `;
 
 type Option = '--rounds' | '--json';

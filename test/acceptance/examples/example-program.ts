@@ -20,7 +20,7 @@ export async function runExample({ name, about, missing, run }: Example): Promis
 
 ${about}.
 
-  --json  one JSON object as the last line
+  --json  print a JSON object as the last line
 
 Exit code 1 where a write is lost, or something does not come back.
 `;

@@ -13,10 +13,10 @@ import { OperatorSession } from './session.ts';
 
 const USAGE = `npm run accept -- explain [--row N] [--write]
 
-  --row N  this trouble only, from 1 to ${SCENES.length}
-  --write  writes docs/operate/transcripts.md anew, if all have passed
+  --row N  run only this scenario, from 1 to ${SCENES.length}
+  --write  regenerate docs/operate/transcripts.md if all scenarios pass
 
-Needs root. Exit code 1 where an answer is wrong, too long, or its command does not mend the trouble.
+Needs root. The exit code is 1 if an explanation is wrong or too long, or its suggested command does not fix the problem.
 `;
 
 const KINDS = { '--row': { from: 1, to: SCENES.length }, '--write': 'flag' } as const;

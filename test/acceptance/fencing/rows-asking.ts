@@ -27,7 +27,7 @@ function monitored(tries: Readonly<Record<string, string>>, times: number): () =
 export const ASKING: readonly Row[] = [
   {
     number: 13,
-    name: 'a device is watched by its monitor, whatever its fencing is worth',
+    name: 'a device is monitored, whether or not it can fence',
     run: (): Promise<void> => {
       const lame = bad('lame');
       return withStand(config([GOOD, lame]), async ({ monitor, drill }) => {
@@ -37,15 +37,15 @@ export const ASKING: readonly Row[] = [
       });
     },
   },
-  { number: 14, name: 'a monitor that fails is tried again', run: monitored({}, 2) },
+  { number: 14, name: 'a failed monitor is retried', run: monitored({}, 2) },
   {
     number: 15,
-    name: 'and no more often than it may be',
+    name: 'monitor retries are limited',
     run: monitored({ pcmk_monitor_retries: '3' }, 3),
   },
   {
     number: 16,
-    name: 'a device that was taken away is no device',
+    name: 'a removed device is not used',
     run: () =>
       withStand(config([GOOD]), async ({ monitor, drill, send }) => {
         assert.equal((await monitor(GOOD)).rc, 0);
@@ -56,7 +56,7 @@ export const ASKING: readonly Row[] = [
   },
   {
     number: 17,
-    name: 'a reboot is off, proven, and on',
+    name: 'a reboot consists of off, confirmation and on',
     run: () =>
       withStand(config([GOOD]), async ({ fence, rest, journal, notes }) => {
         assert.equal(await fence('n3', 'reboot'), 'fenced n3 by good');
@@ -67,7 +67,7 @@ export const ASKING: readonly Row[] = [
   },
   {
     number: 18,
-    name: 'the history has it: action, target, state',
+    name: 'the history records action, target and state',
     run: (): Promise<void> => {
       const { c, a, d } = three();
       ask(c, a, { kind: 'fence', node: d.name, action: 'off' });
@@ -78,17 +78,17 @@ export const ASKING: readonly Row[] = [
   },
   {
     number: 46,
-    name: 'an agent says what it is',
+    name: "an agent's metadata is read",
     run: () => described('fence_dummy', /shortdesc="Fence agent that switches a file"/),
   },
   {
     number: 47,
-    name: 'and is understood though it grumbles on stderr',
+    name: 'metadata is accepted despite output on stderr',
     run: () => described('fence_dummy_no_on', /^(?![^]*grumble)[^]*<action name="off"/),
   },
   {
     number: 49,
-    name: 'parameters are checked by the agent',
+    name: 'the agent validates its parameters',
     run: () =>
       withStand(config([]), async ({ run }) => {
         const validate = (given: Record<string, string>): Promise<string> =>

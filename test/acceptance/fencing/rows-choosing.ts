@@ -29,7 +29,7 @@ const SIX = [
 export const CHOOSING: readonly Row[] = [
   {
     number: 1,
-    name: 'every device that can is tried before it fails',
+    name: 'all capable devices are tried before fencing fails',
     run: off(config([bad('a'), bad('b'), bad('c')], [], 2), {
       ran: ['off a', 'off b', 'off c'],
       end: /^failed: c: .*the device refuses/,
@@ -38,7 +38,7 @@ export const CHOOSING: readonly Row[] = [
   },
   {
     number: 2,
-    name: 'one device that works is enough',
+    name: 'one working device is sufficient',
     run: off(config([bad('a'), device('b'), bad('c')], [], 5), {
       ran: ['off a', 'off b'],
       end: /^fenced n3 by b$/,
@@ -47,7 +47,7 @@ export const CHOOSING: readonly Row[] = [
   },
   {
     number: 3,
-    name: 'a device without an agent holds up no other',
+    name: 'a device without an agent does not block other devices',
     run: (): Promise<void> => {
       const none = { ...device('a', { pcmk_host_list: 'n3' }), agent: 'fence_none' };
       return withStand(config([none, device('b', { pcmk_host_list: 'n2' })]), async (made) => {
@@ -67,7 +67,7 @@ export const CHOOSING: readonly Row[] = [
   },
   {
     number: 5,
-    name: 'without its level any device that can is used again',
+    name: 'any capable device is used after the level is removed',
     run: (): Promise<void> => {
       const devices = [device('a'), device('b')];
       return withStand(config(devices, [level(1, 'b')]), async ({ fence, send, ran }) => {
@@ -80,7 +80,7 @@ export const CHOOSING: readonly Row[] = [
   },
   {
     number: 6,
-    name: 'level 2 follows a level 1 that failed',
+    name: 'level 2 is tried after level 1 fails',
     run: off(config([bad('a'), device('b')], [level(1, 'a'), level(2, 'b')]), {
       ran: ['off a', 'off b'],
       end: /^fenced n3 by b$/,
@@ -89,7 +89,7 @@ export const CHOOSING: readonly Row[] = [
   },
   {
     number: 7,
-    name: 'a level ends with its first failure, and needs all its devices',
+    name: 'a level requires all its devices and stops at the first failure',
     run: off(
       config(
         SIX,
@@ -105,7 +105,7 @@ export const CHOOSING: readonly Row[] = [
   },
   {
     number: 8,
-    name: 'a level that names a device nobody has is passed by',
+    name: 'a level with an unknown device is skipped',
     run: off(config(SIX, [level(1, 'ghost'), level(2, 'good1', 'ghost'), level(3, 'good2')]), {
       ran: ['off good2'],
       end: /^fenced n3 by good2$/,
@@ -113,7 +113,7 @@ export const CHOOSING: readonly Row[] = [
   },
   {
     number: 9,
-    name: 'nothing of a removed level is run',
+    name: 'the devices of a removed level are not run',
     run: (): Promise<void> => {
       const levels = [level(1, 'bad1', 'good1'), level(3, 'good3', 'good4')];
       const before = config(SIX, [...levels, level(2, 'good2', 'bad2')]);
@@ -128,7 +128,7 @@ export const CHOOSING: readonly Row[] = [
   },
   {
     number: 10,
-    name: 'a level for all nodes whose names match',
+    name: 'a level applies to all nodes that match its pattern',
     run: (): Promise<void> => {
       const levels = '<fencing-level id="l" target-pattern="n[0-9]+" index="1" devices="b"/>';
       const setup = { ...config([device('a'), device('b')]), levels: readLevels(levels) };
@@ -141,7 +141,7 @@ export const CHOOSING: readonly Row[] = [
   },
   {
     number: 11,
-    name: 'host lists with commas, semicolons and blanks',
+    name: 'host lists accept commas, semicolons and spaces',
     run: (): Promise<void> => {
       const lists = ['n1,n2', 'n3;n4', 'n5 n6'];
       const devices = lists.map((list, at) => device(`d${at + 1}`, { pcmk_host_list: list }));
@@ -155,7 +155,7 @@ export const CHOOSING: readonly Row[] = [
   },
   {
     number: 12,
-    name: 'a node is fenced by those that list it, and no other',
+    name: 'only devices that list the target are used',
     run: (): Promise<void> => {
       const lists: readonly [string, string][] = [
         ['a', 'n1 n2'],
@@ -171,17 +171,17 @@ export const CHOOSING: readonly Row[] = [
   },
   {
     number: 19,
-    name: 'a device without a host list is asked for its own',
+    name: 'a device without a host list is queried for its targets',
     run: dynamic('fail', ['list a', 'off a', 'list b', 'off b', 'list c', 'off c'], /^failed/),
   },
   {
     number: 20,
-    name: 'and fences whom its list names',
+    name: 'a device fences the targets that it reports',
     run: dynamic('pass', ['list a', 'off a', 'status a'], /^fenced n3 by a$/),
   },
   {
     number: 21,
-    name: 'pcmk_host_check=status asks for the target',
+    name: 'pcmk_host_check=status queries the status of the target',
     run: (): Promise<void> => {
       const by = { pcmk_host_check: 'status' };
       return withStand(config([bad('a', by), bad('b', by), bad('c', by)]), async (made) => {
@@ -193,12 +193,12 @@ export const CHOOSING: readonly Row[] = [
   },
   {
     number: 33,
-    name: "a device's own timeout counts instead of the request's",
+    name: "a device's timeout overrides that of the request",
     run: timeouts('4s', [], 12),
   },
   {
     number: 34,
-    name: 'the same over three levels, one of them very patient',
+    name: 'device timeouts apply across three levels',
     run: timeouts('4000s', [level(1, 'a'), level(2, 'b'), level(3, 'c')], 4807),
   },
 ];

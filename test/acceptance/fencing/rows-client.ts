@@ -8,10 +8,14 @@ import type { Row } from '../row.ts';
 export const CLIENT: readonly Row[] = [
   {
     number: 35,
-    name: 'a client registers a device, asks, fences, and hears of it',
+    name: 'a client registers a device, queries it, fences a node and is notified',
     run: () => withPair(oneByOne),
   },
-  { number: 36, name: 'and does so with all questions at once', run: () => withPair(atOnce) },
+  {
+    number: 36,
+    name: 'the same requests succeed when sent concurrently',
+    run: () => withPair(atOnce),
+  },
 ];
 
 /** Adds a fence device for hatwo whose actions take one second. */

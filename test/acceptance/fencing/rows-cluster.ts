@@ -12,12 +12,12 @@ const RECORDS = 'packages/node/fence-records';
 export const CLUSTER: readonly Row[] = [
   {
     number: 61,
-    name: 'the second target waits for the device, and has its whole time',
+    name: 'a second target waits for the device and gets its full timeout',
     run: queue,
   },
   {
     number: 62,
-    name: 'delays by node',
+    name: 'delays can be set per node',
     run: () =>
       withStand(config([device('a', { pcmk_delay_base: 'n1:0;n2:400ms' })]), async (made) => {
         for (const target of ['n1', 'n3', 'n2']) await made.fence(target, 'off');
@@ -26,7 +26,7 @@ export const CLUSTER: readonly Row[] = [
   },
   {
     number: 63,
-    name: 'a delay beyond its maximum is capped, and said',
+    name: 'a delay above the maximum is capped and logged',
     run: (): Promise<void> => {
       const given = { pcmk_delay_base: '9s', pcmk_delay_max: '200ms' };
       return withStand(config([device('a', given)]), async ({ fence, notes }) => {
@@ -38,17 +38,17 @@ export const CLUSTER: readonly Row[] = [
   },
   {
     number: 64,
-    name: 'the node that carries more survives a split',
+    name: 'the node with the higher priority survives a split',
     carriedBy: [[FENCING, 'fencing of the node with the higher priority is delayed']],
   },
   {
     number: 65,
-    name: 'another member takes over from one that died while it fenced',
+    name: 'another member takes over if the fencing node fails',
     carriedBy: [[FENCING, 'another member takes over if the member that is fencing dies']],
   },
   {
     number: 66,
-    name: 'a new life of the target is not the one that was fenced',
+    name: 'a restarted target is distinguished from the fenced incarnation',
     carriedBy: [
       [RECORDS, 'fencing counts as done even if the node rejoins before the result is delivered'],
       [RECORDS, 'a node that returns while fencing is in progress is not readmitted'],
@@ -56,13 +56,17 @@ export const CLUSTER: readonly Row[] = [
   },
   {
     number: 67,
-    name: 'who hears that it was fenced, and runs, ends',
+    name: 'a running node exits when it learns that it was fenced',
     carriedBy: [[FENCING, 'a running node exits when it learns that it was fenced']],
   },
-  { number: 68, name: 'a human vouches: no device, and on record as that', run: confirm },
+  {
+    number: 68,
+    name: 'a manual confirmation uses no device and is recorded as manual',
+    run: confirm,
+  },
   {
     number: 69,
-    name: 'the history is bounded, and the same everywhere',
+    name: 'the history is bounded and identical on all nodes',
     carriedBy: [
       [
         'packages/controller/fence-history',
@@ -76,13 +80,13 @@ export const CLUSTER: readonly Row[] = [
   },
   {
     number: 70,
-    name: 'after so many failures nobody tries until something changes',
+    name: 'after too many failures, fencing is not retried until something changes',
     carriedBy: [
       [RECORDS, 'fencing stops after the maximum number of attempts, until something changes'],
     ],
   },
-  { number: 71, name: 'two targets at once, or one after the other', run: concurrent },
-  { number: 72, name: 'who may fence without a quorum', run: withoutQuorum },
+  { number: 71, name: 'two targets are fenced concurrently or serially', run: concurrent },
+  { number: 72, name: 'fencing without quorum is restricted', run: withoutQuorum },
 ];
 
 async function queue(): Promise<void> {

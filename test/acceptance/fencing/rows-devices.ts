@@ -47,23 +47,23 @@ function snmp(name: string, port: number): object {
 export const DEVICES: readonly Row[] = [
   {
     number: 50,
-    name: 'a BMC that says yes and does nothing has not fenced',
+    name: 'a BMC that acknowledges a command but stays on has not fenced',
     carriedBy: [[BMC, 'a BMC fault is never reported as "off"']],
   },
   {
     number: 51,
-    name: 'an order whose answer is lost is decided by the status',
+    name: 'if a response is lost, the power status decides the result',
     carriedBy: [[BMC, 'after a lost response, the next status query decides the result']],
   },
-  { number: 52, name: 'a wrong password is tried once', run: wrongPassword },
+  { number: 52, name: 'a wrong password is tried only once', run: wrongPassword },
   {
     number: 53,
-    name: 'who may not switch is told so, and not that the password is wrong',
+    name: 'missing privileges are not reported as a wrong password',
     carriedBy: [[BMC, 'errors are distinguished and never reported as "off"']],
   },
   {
     number: 54,
-    name: 'an outlet that does not exist is an error',
+    name: 'a nonexistent outlet is an error',
     run: () =>
       withLab([snmp('pdu', 1161)], async ({ address }) => {
         for (const snmp_version of ['1', '2c']) {
@@ -76,21 +76,21 @@ export const DEVICES: readonly Row[] = [
   },
   {
     number: 55,
-    name: 'so is an object without a value, and one of another type',
+    name: 'an SNMP object without a value or of the wrong type is an error',
     carriedBy: [
       [FAMILIES, 'the agent waits while an outlet is switching, and fails on an unknown state'],
     ],
   },
   {
     number: 56,
-    name: 'a state between on and off is waited for',
+    name: 'a transitional power state is awaited',
     carriedBy: [
       [FAMILIES, 'the agent waits while an outlet is switching, and fails on an unknown state'],
     ],
   },
   {
     number: 57,
-    name: 'a relay that is late is no proof before it has switched',
+    name: 'a slow relay is not confirmed off before it has switched',
     run: () =>
       withLab([snmp('pdu', 1161)], async (made) => {
         made.lab.bank('pdu').plant({ switchMs: 1500 });
@@ -100,15 +100,19 @@ export const DEVICES: readonly Row[] = [
         });
       }),
   },
-  { number: 58, name: 'of two supplies one is not enough', run: twoSupplies },
+  {
+    number: 58,
+    name: 'switching off one of two power supplies is not sufficient',
+    run: twoSupplies,
+  },
   {
     number: 59,
-    name: 'several plugs are off when every one is',
+    name: 'a node with several plugs is off only if all of them are',
     carriedBy: [[FAMILIES, 'several plugs of one device count as off only if all are off']],
   },
   {
     number: 60,
-    name: 'a console that somebody uses is busy, and waited for',
+    name: 'a console that is in use is reported as busy and retried',
     carriedBy: [
       [
         'packages/lab/console',
@@ -118,7 +122,7 @@ export const DEVICES: readonly Row[] = [
   },
   {
     number: 79,
-    name: 'an agent that hangs is killed with all it started',
+    name: 'a hung agent is killed with all its child processes',
     carriedBy: [
       [
         'packages/runners/fence',
@@ -128,14 +132,14 @@ export const DEVICES: readonly Row[] = [
   },
   {
     number: 80,
-    name: 'no secret is seen in ps, log, history or answers',
+    name: 'no secret appears in ps, the log, the history or responses',
     run: secretsStaySecret,
   },
-  { number: 81, name: 'a BMC dies with the power of its host, and proves nothing', run: cable },
+  { number: 81, name: 'a BMC that loses power with its host confirms nothing', run: cable },
   {
     number: 82,
-    name: 'a virtual machine fenced from another one',
-    needs: 'two virtual machines: what was not synced must be lost with the power',
+    name: 'a virtual machine is fenced from another one',
+    needs: 'a fenced virtual machine loses unsynchronized writes',
   },
 ];
 

@@ -16,16 +16,20 @@ function merged(setup: FencingConfig, requests: number): () => Promise<void> {
 }
 
 export const MERGING: readonly Row[] = [
-  { number: 37, name: 'two equal requests are one', run: merged(config([SLOW]), 2) },
-  { number: 38, name: 'so are five, of a slow device', run: merged(config([SLOW]), 5) },
+  { number: 37, name: 'two identical requests are merged', run: merged(config([SLOW]), 2) },
+  {
+    number: 38,
+    name: 'five requests for a slow device are merged',
+    run: merged(config([SLOW]), 5),
+  },
   {
     number: 39,
-    name: 'and over levels',
+    name: 'requests that use levels are merged',
     run: merged(config([SLOW], [level(1, 'slow')]), 5),
   },
   {
     number: 40,
-    name: 'another target or another action is another request',
+    name: 'requests with different targets or actions are not merged',
     run: () =>
       withStand(config([SLOW]), async ({ fence, journal }) => {
         const wishes = [fence('n2', 'off'), fence('n3', 'off'), fence('n3', 'on')];

@@ -42,18 +42,22 @@ const COMPLEX = [
 export const REBOOTS: readonly Row[] = [
   {
     number: 22,
-    name: 'an agent that cannot reboot is told off',
+    name: 'an agent without a reboot action is called with off',
     run: reboot(config([device('a', {}, 'dummy_no_reboot')]), ['off a', 'on a'], 'a'),
   },
   {
     number: 23,
-    name: 'one that can is told the same: only off can be proven',
+    name: 'an agent with a reboot action is also called with off, which can be confirmed',
     run: reboot(config([device('a')]), ['off a', 'on a'], 'a'),
   },
-  { number: 24, name: 'the delay asked for counts once, each device adds its own', run: delays },
+  {
+    number: 24,
+    name: 'the requested delay applies once, and each device adds its own',
+    run: delays,
+  },
   {
     number: 41,
-    name: 'two devices of a level: both off, then on',
+    name: 'both devices of a level are switched off before either is switched on',
     run: (): Promise<void> => {
       patience();
       return reboot(PAIR, ['off d1', 'off d2', 'on d1', 'refused-on d2'], 'd1+d2')();
@@ -61,7 +65,7 @@ export const REBOOTS: readonly Row[] = [
   },
   {
     number: 42,
-    name: 'a device whose reboot is off stays off',
+    name: 'a device whose reboot action is off stays off',
     run: reboot(
       config(
         [device('d1', { pcmk_reboot_action: 'off' }), device('d2', {}, 'dummy_no_on')],
@@ -73,7 +77,7 @@ export const REBOOTS: readonly Row[] = [
   },
   {
     number: 43,
-    name: 'what the node must switch on itself is left to it',
+    name: 'an on action that must run on the target is left to the target',
     run: reboot(
       config(
         ['d1', 'd2'].map((id) => device(id, {}, 'dummy_auto_unfence')),
@@ -85,7 +89,7 @@ export const REBOOTS: readonly Row[] = [
   },
   {
     number: 44,
-    name: 'a level that failed gives way to a pair',
+    name: 'a level with two devices is tried after a failed level',
     run: reboot(
       config(COMPLEX, [level(1, 'bad1'), level(2, 'good1', 'good2')]),
       ['off bad1', 'off good1', 'off good2', 'on good1', 'on good2'],
@@ -94,7 +98,7 @@ export const REBOOTS: readonly Row[] = [
   },
   {
     number: 45,
-    name: 'what comes after the device that failed is never asked',
+    name: 'devices after a failed device are not called',
     run: reboot(
       config(COMPLEX, [level(1, 'bad1'), level(2, 'good1', 'bad2', 'good3'), level(3, 'good2')]),
       // The device that the failed level switched off is also switched on again.

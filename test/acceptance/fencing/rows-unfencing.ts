@@ -49,17 +49,17 @@ function onTarget(topology: string, target: 'there' | 'gone'): () => Promise<voi
 export const UNFENCING: readonly Row[] = [
   {
     number: 25,
-    name: 'every device that demands it is switched on',
+    name: 'every device that requires unfencing is switched on',
     run: on(config([required('u1'), required('u2')]), ['on u1', 'on u2'], /^fenced n3 by u1\+u2$/),
   },
   {
     number: 26,
-    name: 'one that fails fails all',
+    name: 'unfencing fails if one device fails',
     run: on(config([required('u1'), required('u2', 'fail')]), ['on u1', 'on u2'], /^failed: u2/),
   },
   {
     number: 27,
-    name: 'whatever their levels',
+    name: 'unfencing ignores fencing levels',
     run: on(
       config([required('u1'), required('u2')], [level(1, 'u1'), level(2, 'u2')]),
       ['on u1', 'on u2'],
@@ -68,7 +68,7 @@ export const UNFENCING: readonly Row[] = [
   },
   {
     number: 28,
-    name: 'ordinary devices have no part in it',
+    name: 'devices that do not require unfencing are not used',
     run: on(
       config(
         FOUR.flatMap((id) => [required(id), bad(`x-${id}`)]),
@@ -78,8 +78,20 @@ export const UNFENCING: readonly Row[] = [
       /^fenced n3 by r1\+r2\+r3\+r4$/,
     ),
   },
-  { number: 29, name: 'a node switches itself on', run: onTarget('', 'there') },
-  { number: 30, name: 'and nobody does it for one that is gone', run: onTarget('', 'gone') },
-  { number: 31, name: 'with levels, too', run: onTarget(LEVEL, 'there') },
-  { number: 32, name: 'and neither then', run: onTarget(LEVEL, 'gone') },
+  { number: 29, name: 'a node unfences itself', run: onTarget('', 'there') },
+  {
+    number: 30,
+    name: 'no other node performs the self-unfencing of an offline node',
+    run: onTarget('', 'gone'),
+  },
+  {
+    number: 31,
+    name: 'a node unfences itself if levels are configured',
+    run: onTarget(LEVEL, 'there'),
+  },
+  {
+    number: 32,
+    name: 'no other node performs the self-unfencing of an offline node if levels are configured',
+    run: onTarget(LEVEL, 'gone'),
+  },
 ];

@@ -12,12 +12,12 @@ const SBD = 'packages/daemon/sbd';
 export const SELF_FENCING: readonly Row[] = [
   {
     number: 48,
-    name: 'the watchdog agent says what it is',
+    name: 'the watchdog agent provides metadata',
     run: () => described('fence_holdfast_watchdog', /<resource-agent name="fence-watchdog"/),
   },
   {
     number: 73,
-    name: "a lost node is gone when its watchdog's time is over, and not before",
+    name: 'a lost node counts as fenced only after its watchdog timeout',
     carriedBy: [
       [FENCING, 'watchdog fencing is used if no device can fence, and never in a two-node cluster'],
       [
@@ -28,7 +28,7 @@ export const SELF_FENCING: readonly Row[] = [
   },
   {
     number: 74,
-    name: 'one without an armed watchdog is not',
+    name: 'a node without an armed watchdog does not count as fenced',
     carriedBy: [
       [
         'packages/fencer/withdrawal-and-drills',
@@ -39,12 +39,12 @@ export const SELF_FENCING: readonly Row[] = [
   },
   {
     number: 75,
-    name: 'stopped, killed or blocked, a node is reset in time',
+    name: 'a node whose daemon is stopped, killed or blocked is reset in time',
     carriedBy: [[WATCHDOG, 'the watchdog fires in time after any failure of the daemon or keeper']],
   },
   {
     number: 76,
-    name: 'a clean stop resets nobody',
+    name: 'a clean shutdown causes no reset',
     carriedBy: [
       [
         WATCHDOG,
@@ -54,12 +54,12 @@ export const SELF_FENCING: readonly Row[] = [
   },
   {
     number: 77,
-    name: 'a message on the disk resets a node; the sender waits until it must have',
+    name: 'a message on the shared disk resets a node, and the sender waits for the timeout',
     carriedBy: [[SBD, 'a poison pill resets a node, and so does losing the disk without quorum']],
   },
   {
     number: 78,
-    name: 'who cannot read the disk resets itself',
+    name: 'a node that cannot read the shared disk resets itself',
     carriedBy: [[SBD, 'a poison pill resets a node, and so does losing the disk without quorum']],
   },
 ];

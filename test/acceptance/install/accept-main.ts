@@ -27,7 +27,7 @@ const SERVICE = `crm configure primitive shop ocf:holdfast:service params comman
 
 const USAGE = `npm run accept -- install
 
-  needs root, and Debian's debootstrap, util-linux and iproute2; the first time also Debian's mirror
+Needs root and the Debian packages debootstrap, util-linux and iproute2. The first run also needs a Debian mirror.
 `;
 
 type Place = {

@@ -1,6 +1,6 @@
 #!/bin/bash
-# debian.sh FOLDER PACKAGES ROOT…: a fresh Debian 12 with an ssh server in each ROOT, and PACKAGES installed there with
-# apt, without a network. What debootstrap and Debian's mirror gave is kept in FOLDER for the next time.
+# debian.sh FOLDER PACKAGES ROOT…: creates a Debian 12 system with an SSH server in each ROOT, and installs PACKAGES
+# there with apt, without network access. The downloaded system is cached in FOLDER.
 set -euo pipefail
 folder="$1" packages="$2"
 shift 2
@@ -15,7 +15,7 @@ if [ ! -e "$archive" ]; then
   fresh="$(mktemp -d "$folder/fresh.XXXXXX")"
   trap 'rm -rf --one-file-system "$fresh"' EXIT
   "$(dirname "$0")/../packages/debian-base.sh" "$folder" "$fresh"
-  # Nothing is started while it is installed.
+  # Prevent packages from starting their services.
   printf '#!/bin/sh\nexit 101\n' >"$fresh/usr/sbin/policy-rc.d"
   chmod +x "$fresh/usr/sbin/policy-rc.d"
   enter "$fresh" apt-get update -q >&2
@@ -31,7 +31,7 @@ for root in "$@"; do
   mkdir "$root/packages"
   cp "$packages"/*.deb "$root/packages/"
   enter "$root" sh -c 'apt-get install -q -y --no-install-recommends /packages/*.deb' >&2
-  # Somebody who may use sudo, as Debian's installer leaves it.
+  # Create a user who may use sudo, as Debian's installer does.
   enter "$root" useradd --create-home --groups sudo --shell /bin/bash anna
   enter "$root" sh -c 'echo anna:tea | chpasswd'
 done

@@ -1,6 +1,6 @@
 #!/bin/sh
-# A simulated host, run as process 1 of namespaces of its own: host.sh NAME ADDRESS SWITCH ROOT
-# ROOT is a Debian of its own, which outlives a power cut; SWITCH is the namespace of the bridge br0 it is plugged into.
+# The init process of a simulated host with its own namespaces: host.sh NAME ADDRESS SWITCH ROOT
+# ROOT is the host's Debian system, which survives a power loss. SWITCH is the namespace that contains the bridge br0.
 set -eu
 . "$(dirname "$0")/../../harness/scripts/network.sh"
 root=$4
@@ -8,7 +8,7 @@ root=$4
 mount --make-rprivate /
 mount -t proc proc "$root/proc"
 mount -t tmpfs tmpfs "$root/run"
-# No device of the machine that simulates this one.
+# Do not expose the devices of the real host.
 mount -t tmpfs tmpfs "$root/dev"
 mkdir "$root/dev/pts" "$root/dev/shm" "$root/run/lock" "$root/run/sshd"
 mount -t devpts -o newinstance,ptmxmode=0666,mode=620 devpts "$root/dev/pts"

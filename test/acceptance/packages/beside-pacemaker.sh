@@ -1,4 +1,4 @@
-# The commands of Pacemaker and crmsh stay theirs, are taken over, and given back.
+# Tests that the commands of Pacemaker and crmsh are preserved, can be taken over, and can be restored.
 fail() { echo "$*" >&2; exit 1; }
 is_ours() { [[ "$(readlink -f "/usr/sbin/$1")" == /usr/lib/holdfast/* ]]; }
 

@@ -1,6 +1,6 @@
 #!/bin/bash
-# debian-base.sh FOLDER ROOT: puts a minimal Debian 12 into the empty folder ROOT. What debootstrap has made is kept in
-# FOLDER for the next time.
+# debian-base.sh FOLDER ROOT: installs a minimal Debian 12 in the empty directory ROOT. The result of debootstrap is
+# cached in FOLDER.
 set -euo pipefail
 folder="$1" root="$2"
 archive="$folder/bookworm-minbase.tar"

@@ -1,22 +1,22 @@
 #!/bin/bash
-# fresh-debian.sh PACKAGES SCRIPT: runs SCRIPT as root in a new Debian 12 of its own, which is gone afterwards.
-# PACKAGES, a folder, is a source of apt's there. Debian itself is kept for the next time.
+# fresh-debian.sh PACKAGES SCRIPT: runs SCRIPT as root in a temporary Debian 12 system.
+# The directory PACKAGES is available there as an apt source. The base system is cached.
 set -euo pipefail
 packages="$(realpath "$1")" script="$(realpath "$2")"
 kept="${HOLDFAST_DEB_FOLDER:-/var/tmp/holdfast-deb}"
 mkdir -p "$kept"
 root="$(mktemp -d "$kept/root.XXXXXX")"
-# --one-file-system: nothing behind a mount is ever removed.
+# --one-file-system: never remove files on a mounted filesystem.
 trap 'rm -rf --one-file-system "$root"' EXIT
 "$(dirname "$0")/debian-base.sh" "$kept" "$root"
-# Nothing here has to outlive a power cut.
+# The system is temporary, so it does not need fsync.
 echo force-unsafe-io >"$root/etc/dpkg/dpkg.cfg.d/unsafe-io"
 mkdir "$root/packages"
 cp "$packages"/*.deb "$root/packages/"
 (cd "$root/packages" && dpkg-scanpackages --multiversion . >Packages 2>/dev/null)
 echo 'deb [trusted=yes] file:/packages ./' >"$root/etc/apt/sources.list.d/holdfast.list"
 cp "$script" "$root/script"
-# Its mounts and processes end with it.
+# The namespaces ensure that no mount or process is left behind.
 unshare --mount --pid --fork --kill-child --uts --propagation private bash -c '
   mount --bind "$1" "$1" && mount -t proc proc "$1/proc" && mount -t tmpfs tmpfs "$1/run" && mount --rbind /dev "$1/dev"
   exec chroot "$1" /usr/bin/env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin HOME=/root LC_ALL=C.UTF-8 \

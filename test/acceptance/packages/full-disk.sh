@@ -1,4 +1,4 @@
-# A disk that is full in the middle of an upgrade: what runs goes on as the version before, and it is said what to do.
+# Tests a disk that fills up during an upgrade. The previous version must keep running, and the error must state the fix.
 fail() { echo "$*" >&2; exit 1; }
 until_status() { for _ in {1..80}; do crm status 2>&1 | grep -q "$1" && return; sleep 0.25; done; fail "crm status never showed: $1"; }
 lib=/usr/lib/holdfast
@@ -10,7 +10,7 @@ if [ "${1-}" != offline ]; then
   mount -o loop /small "$lib"
   apt-get update -q
   apt-get install -q -y holdfast=0.1.1-1
-  # The cluster has a loopback of its own.
+  # The cluster uses a private loopback interface.
   exec unshare --net bash -euo pipefail "$0" offline
 fi
 
@@ -19,12 +19,12 @@ crm cluster init --node one --address 127.0.0.1 --fence manual || true
 until_status 'one'
 daemon="$($lib/folders daemons)"
 
-# From nothing to nearly enough: dpkg stops at another place each time.
+# Increase the free space in steps, so that dpkg fails at a different point each time.
 package="$(du -sk "$lib/package" | cut -f 1)"
 for left in 0 64 $((package / 2)) $((package - 256)) $((package + 256)); do
   rm -f "$lib/fill"
   free="$(df -k --output=avail "$lib" | tail -1)"
-  # Written, not reserved: the file system needs a little of the room for itself.
+  # Write the data instead of preallocating it, because the filesystem needs some space for metadata.
   head -c "$((free - left))K" /dev/zero >"$lib/fill" || true
   if dpkg --install /packages/holdfast_0.1.2-1_all.deb >/said 2>&1; then
     echo "with $left KiB left it was installed"

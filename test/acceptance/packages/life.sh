@@ -1,14 +1,14 @@
-# Install, run, upgrade, remove and purge, with Debian's own packages beside those of /packages.
+# Installs, runs, upgrades, removes and purges the packages in /packages, together with Debian's own packages.
 fail() { echo "$*" >&2; exit 1; }
 until_status() { for _ in {1..80}; do crm status 2>&1 | grep -q "$1" && return; sleep 0.25; done; fail "crm status never showed: $1"; }
-# The pattern is no word of grep's own command line, which would be found. Some processes end meanwhile.
+# The pattern must not match grep's own command line. Processes may exit during the search.
 sleeper() { echo 9999 | grep -lsxzF -f - /proc/[0-9]*/cmdline || true; }
 
 if [ "${1-}" != offline ]; then
   apt-get update -q
   apt-get install -q -y holdfast=0.1.1-1
   dpkg -s holdfast-runtime >/dev/null || fail 'the Node of Debian 12 is too old, and no other was installed'
-  # The cluster has a loopback of its own.
+  # The cluster uses a private loopback interface.
   exec unshare --net bash -euo pipefail "$0" offline
 fi
 
@@ -42,7 +42,7 @@ service="$(sleeper)"
 ! apt-get remove -q -y holdfast || fail 'a package was removed under its daemon'
 ! dpkg --remove --force-depends holdfast-runtime || fail 'Node was removed under its daemon'
 
-# A daemon that is started while an upgrade is under way must not run from files that change again.
+# A daemon that is started while an upgrade is in progress must not run from files that will change.
 dpkg --unpack /packages/holdfast_0.1.2-1_all.deb
 [ "$(crm --version)" = 0.1.1 ] || fail 'what was only unpacked is started'
 apt-get install -q -y holdfast=0.1.2-1

@@ -45,12 +45,12 @@ await runAcceptanceList({
   rows: [
     {
       number: 1,
-      name: 'a git address installs the programs',
+      name: 'installation from a Git URL provides the programs',
       run: inProject(installFromGit),
     },
     {
       number: 2,
-      name: '@holdfast/agent has strict types of its own',
+      name: '@holdfast/agent includes type declarations that pass strict checking',
       run: inProject(checkTypes),
     },
   ],

@@ -1,6 +1,6 @@
-# lintian has no errors, manual pages render, and both shells complete.
+# Tests that lintian reports no errors, the manual pages render, and completion works in both shells.
 fail() { echo "$*" >&2; exit 1; }
-# A small Debian leaves manual pages out.
+# A minimal Debian system excludes manual pages.
 rm -f /etc/dpkg/dpkg.cfg.d/docker /etc/dpkg/dpkg.cfg.d/excludes
 apt-get update -q
 apt-get install -q -y --no-install-recommends holdfast lintian man-db bash-completion zsh

@@ -1,13 +1,13 @@
 #!/bin/sh
-# A host for one agent: host.sh COMMAND… runs as process 1 of namespaces of its own. It has an empty /run, and an
-# interface eth0 in the network 10.79.0.0/24, where nobody else answers.
+# A host for one agent: host.sh COMMAND… runs as the init process of new namespaces. It has an empty /run, and an
+# interface eth0 in the network 10.79.0.0/24, which contains no other host.
 set -eu
 mount -t tmpfs tmpfs /run
 install -d /run/lock
-# As tmpfiles.d has it.
+# On a real host, tmpfiles.d creates this directory.
 if id postgres >/dev/null 2>&1; then install -d -o postgres -g postgres /run/postgresql; fi
 mount -t sysfs sysfs /sys
-# In the place of DRBD's commands; they keep what they need in /media.
+# Replace DRBD's commands with simulations, which keep their state in /media.
 mount -t tmpfs tmpfs /media
 mount --bind "$(dirname "$0")/../../../examples/drbd-kubernetes/stand-ins" /usr/local/sbin
 ip link set lo up
@@ -16,7 +16,7 @@ echo 8 >/proc/sys/net/ipv4/conf/far-end/arp_ignore
 ip link set far-end up
 ip link set eth0 up
 ip address add 10.79.0.1/24 dev eth0
-# No exec: a process whose parent has ended is collected by this shell.
+# Do not use exec, because this shell must reap orphaned processes.
 code=0
 "$@" || code=$?
 exit $code

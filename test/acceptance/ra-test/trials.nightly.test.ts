@@ -26,19 +26,19 @@ async function failedChecks(
 /** Each is inserted at the beginning of an action of the correct agent. */
 const INJECTED = [
   {
-    why: 'a daemon without an environment is left',
+    why: 'a daemon with an empty environment is left running',
     action: 'start',
     check: 'leftovers',
     command: 'runs || (cd /; env -i setsid sleep 900 >/dev/null 2>&1 &)',
   },
   {
-    why: 'a mount is left',
+    why: 'a filesystem is left mounted',
     action: 'start',
     check: 'leftovers',
     command: 'mkdir -p /run/scratch; mount -t tmpfs scratch /run/scratch',
   },
   {
-    why: 'a state file decides',
+    why: 'the agent relies on a state file',
     action: 'monitor',
     check: 'process-by-hand',
     command: '[ -e "$state.role" ] || exit 7',

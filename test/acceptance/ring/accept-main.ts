@@ -10,9 +10,9 @@ import { ROWS } from './rows.ts';
 
 const USAGE = `npm run accept -- ring [--row NAME] [--short] [--json]
 
-  --row NAME  only this row: ${ROWS.map(({ name }) => name).join(', ')}
-  --short     the form that the tests run
-  --json      one JSON object as the last line
+  --row NAME  run only this row: ${ROWS.map(({ name }) => name).join(', ')}
+  --short     run the short form that the system tests use
+  --json      print a JSON object as the last line
 `;
 
 function say(text: string): void {

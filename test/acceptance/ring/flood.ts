@@ -62,7 +62,7 @@ export async function flood(
     const program = join(folder, 'flood');
     const built = spawnSync('cc', ['-O2', '-o', program, SOURCE], { encoding: 'utf8' });
     if (built.status !== 0)
-      throw new Error(`no flood without a C compiler (npm run setup:peers): ${built.stderr}`);
+      throw new Error(`cannot compile the flood generator (npm run setup:peers): ${built.stderr}`);
     const [source, port] = [addressOf(from, 0), `${PORT}`];
     const ear = [process.execPath, '-e', EAR, source, addressOf(absent, 0), port];
     const header = await output([...enter(absent), ...ear]);

@@ -19,11 +19,15 @@ const inGroup = (act: (node: OneNode) => Promise<void>) => (): Promise<void> =>
   withNode(act, GROUP);
 
 export const ROWS: readonly Row[] = [
-  { number: 98, name: 'recipients of their own', run: inGroup(recipients) },
-  { number: 99, name: 'attributes are told where they are selected', run: inGroup(attributes) },
-  { number: 100, name: 'a program that hangs is killed', run: inGroup(hangingProgram) },
-  { number: 101, name: 'an expected probe result is no news', run: inGroup(probes) },
-  { number: 102, name: 'every member is told of a lost node', run: lostNode },
+  { number: 98, name: 'each recipient has its own settings', run: inGroup(recipients) },
+  {
+    number: 99,
+    name: 'attribute changes are reported if they are selected',
+    run: inGroup(attributes),
+  },
+  { number: 100, name: 'a hung alert agent is killed', run: inGroup(hangingProgram) },
+  { number: 101, name: 'an expected probe result causes no alert', run: inGroup(probes) },
+  { number: 102, name: 'every member reports a lost node', run: lostNode },
 ];
 
 /** An alert agent that logs its environment in the directory `rec`, one line per call. */

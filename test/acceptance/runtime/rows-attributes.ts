@@ -9,43 +9,47 @@ import { callTool, type ToolEnd } from './tools.ts';
 const NODES = 'packages/node/transient-attributes';
 
 export const ROWS: readonly Row[] = [
-  { number: 54, name: 'a value that is set is read', run: () => withNode(setAndRead) },
-  { number: 55, name: 'a value that is not there', run: () => withNode(absent) },
-  { number: 56, name: 'values that count up', run: () => withNode(counting) },
-  { number: 57, name: 'a promotion score under both names', run: () => withNode(promotion) },
-  { number: 58, name: 'a promotion score of nobody', run: () => withNode(nobody) },
-  { number: 59, name: 'dampened changes are one change', run: () => withNode(dampened) },
+  { number: 54, name: 'an attribute is set and read', run: () => withNode(setAndRead) },
+  { number: 55, name: 'an attribute does not exist', run: () => withNode(absent) },
+  { number: 56, name: 'attributes are incremented', run: () => withNode(counting) },
+  {
+    number: 57,
+    name: 'a promotion score is available under both names',
+    run: () => withNode(promotion),
+  },
+  { number: 58, name: 'a promotion score without a resource', run: () => withNode(nobody) },
+  { number: 59, name: 'dampened changes are merged', run: () => withNode(dampened) },
   {
     number: 60,
-    name: 'a private value is known to every node, and on no record',
+    name: 'a private attribute is known to every node but not stored in the CIB',
     carriedBy: [[NODES, 'a private value can be queried on any node, but is not in the CIB']],
   },
-  { number: 61, name: 'a value that is taken away', run: () => withNode(deleted) },
+  { number: 61, name: 'an attribute is deleted', run: () => withNode(deleted) },
   {
     number: 62,
-    name: 'a value for another node',
+    name: 'an attribute is set for another node',
     carriedBy: [[NODES, 'a private value can be queried on any node, but is not in the CIB']],
   },
   {
     number: 63,
-    name: 'case makes no difference',
+    name: 'names are case-insensitive',
     carriedBy: [['packages/attributes/attributes', 'only effective changes are reported']],
   },
   {
     number: 64,
-    name: 'who writes values may leave',
+    name: 'the node that writes the attributes leaves',
     carriedBy: [[NODES, 'a new DC restarts the dampening delay and keeps the pending values']],
   },
   {
     number: 65,
-    name: 'values go with their node',
+    name: 'attributes are removed when their node leaves',
     carriedBy: [
       [NODES, 'values are removed when their node leaves, and cannot be set for an unseen node'],
     ],
   },
   {
     number: 66,
-    name: 'a node that comes back knows its own values best',
+    name: "a rejoining node's own attributes take precedence",
     carriedBy: [[NODES, 'merging partitions keep the values of their own nodes']],
   },
 ];

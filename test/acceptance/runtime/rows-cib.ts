@@ -13,34 +13,42 @@ const OPERATIONS = 'packages/cib/operations';
 const VIEWS = 'packages/controller/fence-proof-validity';
 
 export const ROWS: readonly Row[] = [
-  { number: 103, name: 'what is there is not created again', carriedBy: [SESSION] },
+  { number: 103, name: 'an existing element is not created again', carriedBy: [SESSION] },
   {
     number: 104,
-    name: 'what is not there is modified only where it may be created',
+    name: 'a missing element is modified only if creation is allowed',
     carriedBy: [
       SESSION,
       [OPERATIONS, 'modify can create a missing element, which counts as a configuration change'],
     ],
   },
-  { number: 105, name: 'what does not match is not deleted', carriedBy: [SESSION] },
-  { number: 106, name: 'replacing, and deleting by XPath', carriedBy: [SESSION] },
+  { number: 105, name: 'an element that does not match is not deleted', carriedBy: [SESSION] },
+  { number: 106, name: 'replacement, and deletion by XPath', carriedBy: [SESSION] },
   {
     number: 107,
-    name: 'what would be wrong changes nothing',
+    name: 'an invalid change has no effect',
     carriedBy: [SESSION, [FILES, 'an invalid change is rejected with one message per error']],
   },
-  { number: 108, name: 'the status is not on disk', run: () => withOwnNode(statusChange) },
-  { number: 109, name: 'the configuration is', run: () => withOwnNode(configurationChange) },
+  {
+    number: 108,
+    name: 'the status section is not stored on disk',
+    run: () => withOwnNode(statusChange),
+  },
+  {
+    number: 109,
+    name: 'the configuration is stored on disk',
+    run: () => withOwnNode(configurationChange),
+  },
   {
     number: 110,
-    name: 'a file that was edited by hand',
+    name: 'a CIB file was edited manually',
     carriedBy: [
       ['packages/daemon/state-folder', 'a damaged configuration is replaced by the last good one'],
     ],
   },
   {
     number: 111,
-    name: 'a patch for another version',
+    name: 'a patch applies to a different version',
     carriedBy: [
       [FILES, 'a change made in a copy applies to the cluster unless the CIB changed first'],
       [OPERATIONS, 'a diff applies only to the version that it was made from'],
@@ -48,7 +56,7 @@ export const ROWS: readonly Row[] = [
   },
   {
     number: 112,
-    name: 'two halves that both change the configuration',
+    name: 'both partitions change the configuration',
     carriedBy: [
       [
         'packages/node/lost-changes',
@@ -58,7 +66,7 @@ export const ROWS: readonly Row[] = [
   },
   {
     number: 113,
-    name: 'whose configuration wins',
+    name: 'the newer configuration is selected',
     carriedBy: [
       [
         VIEWS,

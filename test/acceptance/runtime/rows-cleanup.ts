@@ -11,12 +11,12 @@ import { callTool } from './tools.ts';
 const MONITOR = { name: 'monitor', interval: '300s' };
 
 export const ROWS: readonly Row[] = [
-  { number: 48, name: 'a clean-up has failures forgotten', run: () => withNode(cleanUp) },
-  { number: 49, name: 'a clean-up where nothing failed', run: () => withNode(nothingFailed) },
-  { number: 50, name: 'a refresh has it looked for anew', run: () => withNode(refresh) },
-  { number: 51, name: 'the failures of one operation', run: () => withNode(oneOperation) },
-  { number: 52, name: 'a resource that is no longer configured', run: () => withNode(removed) },
-  { number: 53, name: 'how often it failed', run: () => withNode(failCount) },
+  { number: 48, name: 'a cleanup clears failures', run: () => withNode(cleanUp) },
+  { number: 49, name: 'a cleanup without failures', run: () => withNode(nothingFailed) },
+  { number: 50, name: 'a refresh probes the resource again', run: () => withNode(refresh) },
+  { number: 51, name: 'a cleanup of one operation', run: () => withNode(oneOperation) },
+  { number: 52, name: 'a cleanup of a removed resource', run: () => withNode(removed) },
+  { number: 53, name: 'the fail count is reported', run: () => withNode(failCount) },
 ];
 
 async function cleanUp(node: OneNode): Promise<void> {

@@ -13,7 +13,7 @@ import { recordedCalls } from './recording-agent.ts';
 export const ROWS: readonly Row[] = [
   { number: 78, name: 'a second SIGTERM', run: () => withRealPair(secondSignal) },
   { number: 79, name: 'the DC is killed', run: () => withRealPair(killedDc, 10_000) },
-  { number: 97, name: 'a node hears that it was fenced', run: fencedAlive },
+  { number: 97, name: 'a running node learns that it was fenced', run: fencedAlive },
 ];
 
 /**

@@ -27,12 +27,12 @@ const CLUSTER = 'packages/node/cluster';
 const UNDER_WAY = 'packages/node/operations-under-way';
 
 export const ROWS: readonly Row[] = [
-  { number: 72, name: 'a node that joins', run: join },
+  { number: 72, name: 'a node joins', run: join },
   { number: 73, name: 'the newer CIB wins', run: newerCib },
-  { number: 74, name: 'two CIBs of one version', run: equalVersions },
+  { number: 74, name: 'two different CIBs have the same version', run: equalVersions },
   {
     number: 75,
-    name: 'a node is asked to stop',
+    name: 'a node shuts down',
     carriedBy: [
       [CLUSTER, 'a node that shuts down cleanly is not fenced, and its service moves first'],
       [
@@ -41,10 +41,10 @@ export const ROWS: readonly Row[] = [
       ],
     ],
   },
-  { number: 76, name: 'the DC is asked to stop', run: dcStops },
+  { number: 76, name: 'the DC shuts down', run: dcStops },
   {
     number: 77,
-    name: 'a stop that does not succeed holds up its node for shutdown-escalation',
+    name: 'a failed stop delays the shutdown until shutdown-escalation',
     carriedBy: [
       [
         UNDER_WAY,
@@ -54,7 +54,7 @@ export const ROWS: readonly Row[] = [
   },
   {
     number: 80,
-    name: 'killed during a start',
+    name: 'a daemon is killed during a start',
     carriedBy: [
       [
         'packages/node/interrupted',
@@ -64,14 +64,14 @@ export const ROWS: readonly Row[] = [
   },
   {
     number: 83,
-    name: 'the DC is lost while a start runs elsewhere',
+    name: 'the DC is lost while a start runs on another node',
     carriedBy: [[UNDER_WAY, 'a start in progress when the DC is lost is not scheduled again']],
   },
-  { number: 84, name: 'a result that the former DC waited for', run: oldResult },
+  { number: 84, name: 'a result arrives that the former DC was waiting for', run: oldResult },
   { number: 95, name: 'quorum is lost and regained', run: quorum },
   {
     number: 96,
-    name: 'a fence that fails again and again',
+    name: 'fencing fails repeatedly',
     carriedBy: [
       [
         'packages/node/fence-records',

@@ -26,11 +26,11 @@ export const ROWS: readonly Row[] = [
   { number: 85, name: 'batch-limit', run: batchLimit },
   { number: 86, name: 'node-action-limit', run: nodeActionLimit },
   { number: 87, name: 'migration-limit', run: migrationLimit },
-  { number: 89, name: 'a node says nothing of an operation', run: lostOperation },
+  { number: 89, name: 'a node does not report the result of an operation', run: lostOperation },
   { number: 90, name: 'the configuration changes during a transition', run: changeMeanwhile },
   {
     number: 91,
-    name: 'what has a higher priority than a failed action',
+    name: 'actions with a higher priority than a failed action',
     carriedBy: [
       [
         'packages/transition/priorities-and-limits',
@@ -38,11 +38,11 @@ export const ROWS: readonly Row[] = [
       ],
     ],
   },
-  { number: 92, name: 'a node that stops takes back its scores', run: scoresTakenBack },
-  { number: 93, name: 'the cluster is looked at now and then', run: recheck },
+  { number: 92, name: 'a node that shuts down clears its scores', run: scoresTakenBack },
+  { number: 93, name: 'the cluster state is rechecked periodically', run: recheck },
   {
     number: 94,
-    name: 'a calculation that does not end',
+    name: 'a scheduler run does not terminate',
     carriedBy: [
       [
         'packages/daemon/scheduler-worker',

@@ -6,7 +6,11 @@ import type { Row } from '../row.ts';
 import { type HistoryRecord, type OneNode, primitive, withNode } from './node.ts';
 
 export const ROWS: readonly Row[] = [
-  { number: 5, name: 'who inherits the output delays nothing', run: () => withNode(background) },
+  {
+    number: 5,
+    name: 'a child process that inherits the output does not delay the result',
+    run: () => withNode(background),
+  },
   {
     number: 6,
     name: 'output is kept up to 10 MiB',
@@ -17,13 +21,17 @@ export const ROWS: readonly Row[] = [
       ],
     ],
   },
-  { number: 7, name: 'the last exit reason counts', run: () => withNode(reasons) },
-  { number: 8, name: 'success has no exit reason', run: () => withNode(noReason) },
-  { number: 9, name: 'a timeout ends everything at once', run: () => withNode(timeout) },
-  { number: 10, name: 'with on-fail=block, only the agent', run: () => withNode(block) },
+  { number: 7, name: 'the last exit reason is used', run: () => withNode(reasons) },
+  { number: 8, name: 'a successful operation has no exit reason', run: () => withNode(noReason) },
+  { number: 9, name: 'a timeout kills all processes immediately', run: () => withNode(timeout) },
+  {
+    number: 10,
+    name: 'with on-fail=block, a timeout kills only the agent',
+    run: () => withNode(block),
+  },
   {
     number: 11,
-    name: 'what does not die blocks its own resource',
+    name: 'a process that cannot be killed blocks only its own resource',
     carriedBy: [
       [
         'packages/executor/executor',
@@ -31,10 +39,10 @@ export const ROWS: readonly Row[] = [
       ],
     ],
   },
-  { number: 12, name: 'an agent that is missing', run: () => withNode(missing) },
-  { number: 13, name: 'an agent that is not executable', run: () => withNode(forbidden) },
-  { number: 14, name: 'an exit code that OCF does not know', run: () => withNode(unknownCode) },
-  { number: 15, name: 'an agent that is killed', run: () => withNode(killed) },
+  { number: 12, name: 'the agent is missing', run: () => withNode(missing) },
+  { number: 13, name: 'the agent is not executable', run: () => withNode(forbidden) },
+  { number: 14, name: 'the exit code is not defined by OCF', run: () => withNode(unknownCode) },
+  { number: 15, name: 'the agent is killed', run: () => withNode(killed) },
 ];
 
 function shows(record: HistoryRecord, rc: number, status: number, reason: string | RegExp): void {

@@ -6,15 +6,19 @@ import { type OneNode, primitive, withNode, withOwnNode } from './node.ts';
 import type { AgentCall } from './recording-agent.ts';
 
 export const ROWS: readonly Row[] = [
-  { number: 1, name: 'a start gets exactly its environment', run: () => withNode(environment) },
-  { number: 2, name: 'a monitor knows its interval and depth', run: () => withNode(monitor) },
+  {
+    number: 1,
+    name: 'a start receives exactly the expected environment',
+    run: () => withNode(environment),
+  },
+  { number: 2, name: 'a monitor receives its interval and depth', run: () => withNode(monitor) },
   {
     number: 3,
-    name: 'notifications come in order, with every list',
+    name: 'notifications arrive in order and contain every list',
     run: () => withOwnNode(notify),
   },
-  { number: 4, name: 'the process of an agent', run: () => withNode(processOf) },
-  { number: 27, name: 'metadata is asked for without power', run: () => withNode(metadata) },
+  { number: 4, name: 'the process attributes of an agent', run: () => withNode(processOf) },
+  { number: 27, name: 'metadata is read without privileges', run: () => withNode(metadata) },
 ];
 
 /** Environment variables that are set in every call of the recording agent. */

@@ -14,15 +14,19 @@ const ONCE = { 'migration-threshold': '1' };
 const FAILS = { on_monitor: '[ -z "$OCF_RESKEY_CRM_meta_interval" ] || exit 1' };
 
 export const ROWS: readonly Row[] = [
-  { number: 39, name: 'a monitor that fails', run: () => withNode(failedMonitor) },
-  { number: 40, name: 'a start that fails, fatal or not', run: () => withOwnNode(failedStart) },
-  { number: 41, name: 'a stop that fails', run: () => withNode(failedStop) },
-  { number: 42, name: 'a promotion that fails', run: () => withNode(failedPromote) },
-  { number: 43, name: 'a probe that finds it running', run: () => withNode(foundRunning) },
-  { number: 44, name: 'a degraded service is well', run: () => withNode(degraded) },
-  { number: 45, name: 'a failure that is to be ignored', run: () => withNode(ignored) },
-  { number: 46, name: 'a failure on demand', run: () => withNode(onDemand) },
-  { number: 47, name: 'a failure counts once', run: () => withNode(countedOnce) },
+  { number: 39, name: 'a monitor fails', run: () => withNode(failedMonitor) },
+  {
+    number: 40,
+    name: 'a start fails, with and without start-failure-is-fatal',
+    run: () => withOwnNode(failedStart),
+  },
+  { number: 41, name: 'a stop fails', run: () => withNode(failedStop) },
+  { number: 42, name: 'a promotion fails', run: () => withNode(failedPromote) },
+  { number: 43, name: 'a probe finds the resource running', run: () => withNode(foundRunning) },
+  { number: 44, name: 'a degraded service counts as running', run: () => withNode(degraded) },
+  { number: 45, name: 'a failure is ignored', run: () => withNode(ignored) },
+  { number: 46, name: 'a failure is injected on request', run: () => withNode(onDemand) },
+  { number: 47, name: 'a failure is counted once', run: () => withNode(countedOnce) },
 ];
 
 type Attributes = Readonly<Record<string, string>>;

@@ -11,11 +11,15 @@ import type { AgentCall } from './recording-agent.ts';
 const MONITOR = { name: 'monitor', interval: '10s' };
 
 export const ROWS: readonly Row[] = [
-  { number: 22, name: 'a secret reaches the agent alone', run: () => withNode(secret) },
-  { number: 23, name: 'without its secret only a stop runs', run: () => withNode(noSecret) },
-  { number: 24, name: 'what was started is stopped with the same', run: () => withNode(changed) },
-  { number: 25, name: 'a parameter that is taken over by a reload', run: () => withNode(reloaded) },
-  { number: 26, name: 'an agent whose metadata is broken', run: () => withNode(broken) },
+  { number: 22, name: 'a secret is passed only to the agent', run: () => withNode(secret) },
+  { number: 23, name: 'only a stop runs if a secret is missing', run: () => withNode(noSecret) },
+  {
+    number: 24,
+    name: 'a resource is stopped with the parameters with which it was started',
+    run: () => withNode(changed),
+  },
+  { number: 25, name: 'a reload applies a changed parameter', run: () => withNode(reloaded) },
+  { number: 26, name: "the agent's metadata is invalid", run: () => withNode(broken) },
 ];
 
 /** Writes a secret as `cibsecret` does, and returns the path of the file that contains it. */

@@ -12,37 +12,45 @@ const MONITOR = { name: 'monitor', interval: '10s' };
 export const ROWS: readonly Row[] = [
   {
     number: 28,
-    name: 'a monitor comes one interval after the one before it ended',
+    name: 'a monitor starts one interval after the previous one finished',
     carriedBy: [[EXECUTOR, 'a recurring monitor is due one interval after it finishes']],
   },
   {
     number: 29,
-    name: 'the same result is told once',
+    name: 'an unchanged result is reported once',
     carriedBy: [
       [EXECUTOR, 'a recurring monitor is reported when rc or status changes, and only then'],
     ],
   },
-  { number: 30, name: 'a result that changes is on record', run: () => withNode(changes) },
-  { number: 31, name: 'nobody waits for a late monitor', run: () => withOwnNode(lateMonitor) },
+  { number: 30, name: 'a changed result is recorded', run: () => withNode(changes) },
+  { number: 31, name: 'a late monitor delays nothing', run: () => withOwnNode(lateMonitor) },
   {
     number: 32,
-    name: 'a stop drops what waits for its start-delay',
+    name: 'a stop cancels an operation that waits for its start-delay',
     carriedBy: [[EXECUTOR, 'a start delay blocks the queue once, and a stop cancels it']],
   },
   {
     number: 33,
-    name: 'a stop ends a monitor that runs',
+    name: 'a stop terminates a running monitor',
     carriedBy: [[EXECUTOR, 'a stop kills the running monitor and starts only after it has exited']],
   },
   {
     number: 34,
-    name: 'a monitor that is ordered twice runs once',
+    name: 'a monitor that is requested twice runs once',
     carriedBy: [[EXECUTOR, 'resending a recurring operation replaces the previous one']],
   },
-  { number: 35, name: 'a monitor that is no longer configured', run: () => withNode(removed) },
-  { number: 36, name: 'its failure stays on record', run: () => withOwnNode(removedAfterFailure) },
-  { number: 37, name: 'what is under way is on record', run: () => withNode(underWay) },
-  { number: 38, name: 'but not with record-pending=false', run: () => withNode(notRecorded) },
+  { number: 35, name: 'a monitor is removed from the configuration', run: () => withNode(removed) },
+  {
+    number: 36,
+    name: 'the failure of a removed monitor remains recorded',
+    run: () => withOwnNode(removedAfterFailure),
+  },
+  { number: 37, name: 'a pending operation is recorded', run: () => withNode(underWay) },
+  {
+    number: 38,
+    name: 'a pending operation is not recorded with record-pending=false',
+    run: () => withNode(notRecorded),
+  },
 ];
 
 /** The resource is unmanaged so that a failure triggers no recovery. */

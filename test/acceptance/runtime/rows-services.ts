@@ -8,34 +8,34 @@ import { type OneNode, primitive, withNode } from './node.ts';
 const SYSTEMD = 'packages/runners/systemd';
 
 export const ROWS: readonly Row[] = [
-  { number: 16, name: 'the codes of an init script', run: () => withNode(initScripts) },
+  { number: 16, name: 'the exit codes of an init script', run: () => withNode(initScripts) },
   {
     number: 17,
-    name: 'a unit that failed is not running',
+    name: 'a failed unit counts as not running',
     carriedBy: [
       [SYSTEMD, 'whether a unit runs is what ActiveState says, whatever became of its file'],
     ],
   },
   {
     number: 18,
-    name: 'a unit is under the cluster while it runs',
+    name: 'a running unit is marked as managed by the cluster',
     carriedBy: [[SYSTEMD, 'a unit under the cluster ends after the daemon, and stops at its word']],
   },
   {
     number: 19,
-    name: 'a unit that is not there',
+    name: 'a unit does not exist',
     carriedBy: [
       [SYSTEMD, 'whether a unit runs is what ActiveState says, whatever became of its file'],
     ],
   },
   {
     number: 20,
-    name: 'a unit that stays on its way',
+    name: 'a unit remains in a transitional state',
     carriedBy: [[SYSTEMD, 'an operation that waits can be killed, and the next one goes on']],
   },
   {
     number: 21,
-    name: 'service: without a script is a unit',
+    name: 'service: without an init script refers to a unit',
     carriedBy: [[SYSTEMD, 'service: is the script where there is one, else the unit']],
   },
 ];

@@ -12,11 +12,15 @@ const RECORDED = 'packages/pacemaker-tools/recorded';
 const BIN = fileURLToPath(new URL('../../../../libexec', import.meta.url));
 
 export const ROWS: readonly Row[] = [
-  { number: 67, name: 'a promoted instance is found by its line', run: () => withNode(promoted) },
-  { number: 68, name: 'a change as a DRBD handler makes it', run: () => withNode(handler) },
+  {
+    number: 67,
+    name: 'the promoted instance can be found in the output',
+    run: () => withNode(promoted),
+  },
+  { number: 68, name: 'a DRBD handler changes the configuration', run: () => withNode(handler) },
   {
     number: 69,
-    name: 'who is a member, and which version answers',
+    name: 'the members and the version are reported',
     carriedBy: [
       [RECORDED, '## names'],
       [RECORDED, '## N by id'],
@@ -28,7 +32,7 @@ export const ROWS: readonly Row[] = [
   },
   {
     number: 70,
-    name: 'a controller that answers, and one that does not',
+    name: 'the controller responds or is unreachable',
     carriedBy: [
       ['packages/pacemaker-tools/crmadmin', 'an unreachable controller is reported as a timeout'],
     ],

@@ -1,7 +1,7 @@
-# Sourced in each machine by scripts of its share, /host: Holdfast's bundle in Pacemaker's place. The daemon is not started.
+# Sourced in each machine by the scripts in /host. Replaces Pacemaker with Holdfast's bundle, but does not start it.
 rm -rf /usr/lib/holdfast
 cp -a /host/holdfast /usr/lib/holdfast
-# The image has Pacemaker's commands, which would ask a daemon that does not run here.
+# The image has Pacemaker's commands, which would contact a daemon that is not running.
 for tool in /usr/lib/holdfast/bin/*; do rm -f "/usr/sbin/${tool##*/}"; done
 ln -sf /usr/lib/holdfast/sbin/* /usr/sbin/
 holdfast tools link

@@ -69,8 +69,8 @@ export async function runMachineRows(list: MachineRows): Promise<void> {
 function usage({ program, count }: MachineRows): string {
   return `npm run ${program} -- [--row N] [--json] [--keep | --stop] [--folder DIR]
 
-  --row N       this row only, from 1 to ${count}
-  --json        one JSON object as the last line
+  --row N       run only this row, from 1 to ${count}
+  --json        print a JSON object as the last line
   --keep        leave the machines running; the next run goes on with them
   --stop        end machines that were left running, and do nothing else
   --folder DIR  where the machines' image is kept, 4 GB (${VIRTUAL_LAB_FOLDER})

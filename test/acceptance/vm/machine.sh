@@ -1,10 +1,10 @@
 #!/bin/sh
-# Run in each machine: makes it a node of the guide's pair, with Holdfast in Pacemaker's place. /host is the
-# folder that accept:vm has filled.
+# Runs in each machine, and makes it a node of the guide's cluster, with Holdfast instead of Pacemaker. The test
+# provides its files in /host.
 set -eu
 . /host/bundle.sh
 
-# The guide's name for the disk below DRBD.
+# The guide's name for DRBD's backing disk.
 echo 'KERNEL=="vdb", SYMLINK+="lodrbd"' >/etc/udev/rules.d/60-lodrbd.rules
 udevadm control --reload
 udevadm trigger --settle --name-match=/dev/vdb

@@ -13,7 +13,7 @@ export function packageRows(pair: PackagedPair): readonly Row[] {
   return [
     {
       number: 1,
-      name: 'installed with apt, enabled, rebooted: everything is back, and nobody was fenced',
+      name: 'after installation with apt and a reboot, all services return without fencing',
       run: () => comesBackAfterReboot(pair),
     },
     {
@@ -23,12 +23,12 @@ export function packageRows(pair: PackagedPair): readonly Row[] {
     },
     {
       number: 3,
-      name: 'an upgrade, one node at a time, restarts no service and fences nobody',
+      name: 'a rolling upgrade restarts no service and fences no node',
       run: () => upgrades(pair),
     },
     {
       number: 4,
-      name: 'a state folder of 0.1.0 opens whole',
+      name: 'a state directory of 0.1.0 is loaded completely',
       run: () => opensReleasedState(pair),
     },
   ];

@@ -1,7 +1,7 @@
 #!/bin/sh
-# Run in each machine: Holdfast as an administrator installs it, from the packages that accept:package has made.
+# Runs in each machine, and installs the packages under test as an administrator would.
 set -eu
-# Debian 12 has no Node that is new enough; the image has one for accept:vm.
+# Debian 12 has no Node.js that is new enough. The image contains one for the other tests.
 rm -f /usr/local/bin/node
 apt-get install --yes --quiet --no-install-recommends /host/packages/*.deb </dev/null
 
@@ -9,7 +9,7 @@ grep -q haone /etc/hosts || printf '10.77.0.1 haone\n10.77.0.2 hatwo\n' >>/etc/h
 install -D -m 644 /host/corosync.conf /etc/holdfast/corosync.conf
 install -m 400 /host/authkey /etc/holdfast/authkey
 install -m 644 /host/lab-mail.service /etc/systemd/system/lab-mail.service
-# An emulated processor takes longer to compile than to interpret.
+# On an emulated processor, compiling JavaScript takes longer than interpreting it.
 mkdir -p /etc/systemd/system/holdfast.service.d
 printf '[Service]\nEnvironment=NODE_OPTIONS=--jitless\n' >/etc/systemd/system/holdfast.service.d/emulated.conf
 systemctl daemon-reload

@@ -1,6 +1,6 @@
 #!/bin/sh
-# Run in each machine: `begin NAME` puts its cluster aside for the one that 0.1.0 left on its disks, `end` takes
-# that back.
+# Runs in each machine. `begin NAME` replaces the cluster state with the state that 0.1.0 wrote, and `end` restores
+# the original.
 set -eu
 aside=/var/tmp/aside
 systemctl stop holdfast

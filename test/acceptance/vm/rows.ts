@@ -21,17 +21,17 @@ export function guideRows(pair: GuidePair): readonly Row[] {
   return [
     {
       number: 1,
-      name: "the guide's own blocks: promoted and mounted on one machine, where the unit runs",
+      name: "the guide's configuration promotes, mounts and starts the unit on one machine",
       run: act(isSetUp),
     },
     {
       number: 2,
-      name: "the active machine's power is cut: the other one serves, with everything that was synced",
+      name: 'the active machine loses power, and the other takes over with all synchronized data',
       run: act(takesOver),
     },
     {
       number: 3,
-      name: 'the first one comes back, resynchronises, and can serve again',
+      name: 'the first machine returns, resynchronizes, and can take over again',
       run: act(comesBack),
     },
     {
@@ -41,12 +41,12 @@ export function guideRows(pair: GuidePair): readonly Row[] {
     },
     {
       number: 5,
-      name: "DRBD's link is cut: crm-fence-peer keeps the outdated disk from being promoted",
+      name: "DRBD's link is cut, and crm-fence-peer prevents promotion of the outdated disk",
       run: act(outdatedStaysBehind),
     },
     {
       number: 6,
-      name: 'the active machine is fenced by the other one: what was synced is there, the rest lost with the power (row 82 of the fencing list)',
+      name: 'the active machine is fenced and loses only unsynchronized data (row 82 of the fencing list)',
       run: act(isFenced),
     },
   ];

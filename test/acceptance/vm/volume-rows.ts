@@ -23,22 +23,22 @@ export function volumeRows(pair: VolumePair): readonly Row[] {
   return [
     {
       number: 1,
-      name: 'the example is configured: promoted and mounted on one machine, where the unit runs',
+      name: 'the example promotes, mounts and starts the unit on one machine',
       run: act(isSetUp),
     },
     {
       number: 2,
-      name: "the active machine's power is cut: the other one serves, with everything that was synced",
+      name: 'the active machine loses power, and the other takes over with all synchronized data',
       run: act(takesOver),
     },
     {
       number: 3,
-      name: "DRBD's link is cut, then the active machine's power: the copy that lacks writes is not promoted",
+      name: "after DRBD's link and then the active machine fail, the outdated copy is not promoted",
       run: act(staysBehind),
     },
     {
       number: 4,
-      name: 'a split brain: both sides are told, one is kept, and the other one is copied before it is dropped',
+      name: 'a split brain is reported on both sides, and the discarded copy is saved first',
       run: act(endsSplitBrain),
     },
   ];

@@ -1,9 +1,9 @@
-# Sourced by the scripts of simulated machines, before they mount anything. Their first words are NAME ADDRESS SWITCH: the
-# machine gets its name, and a cable to the bridge br0 in the network namespace SWITCH.
+# Sourced by the scripts of simulated machines, before they mount anything. Their first arguments are NAME ADDRESS SWITCH.
+# Sets the host name and connects the machine to the bridge br0 in the network namespace SWITCH.
 name=$1 address=$2 switch=$3
 hostname "$name"
 ip link set lo up
-# The cable of the run before may still be there for a moment.
+# The interface from the previous boot may still exist for a moment.
 until ip link add eth0 type veth peer name "$name" netns "$switch"; do sleep 0.1; done
 ip -n "$switch" link set "$name" master br0 up
 ip address add "$address/24" dev eth0

@@ -18,17 +18,17 @@ import { askWhatIf } from './what-if.ts';
 
 const USAGE = `npm run compare:scheduler -- [options]
 
-  --runs N       so many changed clusters (default 1000)
-  --seed S       the first one's; each has its own (default 1)
-  --changes N    changes to each, at most (default 4)
-  --base NAME    of this recorded cluster only
-  --small        of the small examples only
-  --what-if      unchanged clusters, asked what if
-  --quick        tell what differs as it is, and do not make it small
-  --keep FOLDER  keep what differs there
-  --json         one JSON object instead of lines
+  --runs N       the number of mutated clusters (default: 1000)
+  --seed S       the seed of the first cluster (default: 1)
+  --changes N    the maximum number of mutations per cluster (default: 4)
+  --base NAME    mutate only this recorded cluster
+  --small        mutate only the small examples
+  --what-if      compare what-if simulations of unchanged clusters
+  --quick        report differences without minimizing them
+  --keep DIR     save the differing cases in DIR
+  --json         print a JSON object instead of text
 
-Exit code 1 where something differs without a name.
+The exit code is 1 if a difference is not of a known kind.
 `;
 const KINDS = {
   '--runs': COUNT,

@@ -10,14 +10,14 @@ import { Report } from './report.ts';
 
 const USAGE = `npm run fuzz -- explain [options]
 
-  --resources N  asks about so many, in recorded clusters and changed ones (default 500)
-  --seed S       the first cluster's; each has its own (default 1)
-  --only S,S     these clusters, and no others
-  --show         prints every answer, with what was found of its lines
-  --xml          prints the cluster of --seed, for crm simulate --xml-file
+  --resources N  the number of resources to explain, in recorded and mutated clusters (default: 500)
+  --seed S       the seed of the first cluster (default: 1)
+  --only S,S     check only the clusters with these seeds
+  --show         print every explanation, with the result for each line
+  --xml          print the cluster of --seed, for crm simulate --xml-file
 
-Exit code 1 where a line is not true or not understood, more than one of ten is true only with a
-reservation, an answer has more than twelve lines, or more than one of ten more than six.
+The exit code is 1 if a line is false or not recognized, more than 10% are only conditionally true,
+an explanation exceeds twelve lines, or more than 10% exceed six.
 `;
 const KINDS = {
   '--resources': COUNT,

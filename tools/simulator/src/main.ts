@@ -32,7 +32,7 @@ function add(tally: Tally, outcome: SeedOutcome): void {
   if (outcome.violation !== undefined && tally.failure === undefined) tally.failure = outcome;
 }
 
-function sayOne({
+function printOne({
   seed,
   nodeCount,
   scenario,
@@ -50,7 +50,7 @@ function sayOne({
   if (violation !== undefined) printLine(`  ${violation.text}`);
 }
 
-function sayFailure({ seed, violation, story }: SeedOutcome, options: SimulatorOptions): void {
+function printFailure({ seed, violation, story }: SeedOutcome, options: SimulatorOptions): void {
   if (violation === undefined) return;
   for (const line of story) printLine(line);
   printLine('');
@@ -65,7 +65,7 @@ function sayFailure({ seed, violation, story }: SeedOutcome, options: SimulatorO
   printLine(`  full log: npm run sim -- --seed ${seed}${more} --story`);
 }
 
-function sayTotals(tally: Tally, realMs: number): void {
+function printTotals(tally: Tally, realMs: number): void {
   const { spent, explained } = tally;
   printLine(
     `${tally.seeds} seeds, ${Math.round(tally.virtualMs / 60_000)} virtual minutes, ${tally.faults} faults, ${tally.shots} fencing operations, ${tally.events} events in ${formatSeconds(realMs)}`,
@@ -78,7 +78,7 @@ function sayTotals(tally: Tally, realMs: number): void {
   );
 }
 
-function sayJson(tally: Tally, realMs: number): void {
+function printJson(tally: Tally, realMs: number): void {
   const { failure } = tally;
   const result = {
     seeds: tally.seeds,
@@ -120,7 +120,7 @@ async function simulateAll(options: SimulatorOptions): Promise<boolean> {
     add(tally, outcome);
     if (options.count === 1 && isStory && outcome.violation === undefined)
       for (const line of outcome.story) printLine(line);
-    if (options.count === 1 || (isKeepGoing && outcome.violation !== undefined)) sayOne(outcome);
+    if (options.count === 1 || (isKeepGoing && outcome.violation !== undefined)) printOne(outcome);
     else if (tally.seeds % LINE_EVERY === 0) {
       printLine(
         `${tally.seeds} of ${options.count} seeds passed, ${formatSeconds(performance.now() - began)}`,
@@ -128,9 +128,9 @@ async function simulateAll(options: SimulatorOptions): Promise<boolean> {
     }
   });
   const realMs = performance.now() - began;
-  if (tally.failure !== undefined && !isKeepGoing) sayFailure(tally.failure, options);
-  sayTotals(tally, realMs);
-  if (options.isJson) sayJson(tally, realMs);
+  if (tally.failure !== undefined && !isKeepGoing) printFailure(tally.failure, options);
+  printTotals(tally, realMs);
+  if (options.isJson) printJson(tally, realMs);
   return tally.failure === undefined;
 }
 

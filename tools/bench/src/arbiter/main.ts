@@ -21,8 +21,8 @@ const ROUNDS = 7;
 
 const USAGE = `npm run bench -- arbiter [--check] [--clusters 200]
 
-  --check       exit code 1 with ${MEMORY_MB_MAX} MB or more, or where corosync-qnetd decides sooner
-  --clusters N  pairs beside one arbitrator
+  --check       exit with 1 if ${MEMORY_MB_MAX} MB or more are used, or if corosync-qnetd decides faster
+  --clusters N  the number of two-node clusters that share the arbitrator
 `;
 
 type Measured = {

@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { eventually } from '@holdfast/base/test/eventually.js';
 import { MACHINE_WAIT } from '@holdfast/harness/machines.js';
 import { type BenchmarkedPair, dummyLines } from '../runtime/pair.ts';
-import { median, type PairPromise } from '../runtime/targets.ts';
+import { median, type PairTarget } from '../runtime/targets.ts';
 
 type Figures = Readonly<Record<string, number>>;
 
@@ -32,7 +32,7 @@ const WRITERS = 16;
 /** Number of runs of a short command, of which the median is used. */
 const TRIES = 5;
 
-export const CIB_PROMISES = {
+export const CIB_TARGETS = {
   oneWriter: { measure: 'writers', what: 'a change, by one writer', unit: 'ms', ratioMax: 1 },
   writers: {
     measure: 'writers',
@@ -60,7 +60,7 @@ export const CIB_PROMISES = {
     most: 0.5,
   },
   commit: { measure: 'running', what: 'a small commit there', unit: 's', most: 0.3 },
-} as const satisfies Readonly<Record<string, PairPromise>>;
+} as const satisfies Readonly<Record<string, PairTarget>>;
 
 export const CIB_MEASURES = {
   writers: measureWriters,

@@ -7,7 +7,7 @@ import { loadavg } from 'node:os';
 import { errorMessage } from '@holdfast/base';
 import type { ProgramOptions } from '@holdfast/base/options';
 import { type BenchmarkedPair, type BenchmarkedProduct, withBenchmarkedPair } from './pair.ts';
-import { isRatioPromise, judgePairFigure, type PairPromise, type PairVerdict } from './targets.ts';
+import { isRatioTarget, judgePairFigure, type PairTarget, type PairVerdict } from './targets.ts';
 import { hostStolenTicks } from './usage.ts';
 
 export const COMPARISON_OPTIONS = {
@@ -34,7 +34,7 @@ type PairComparison = {
   readonly ofOnePair: readonly (readonly string[])[];
   /** Benchmarks that run on both products concurrently, so that both see the same host load and speed. */
   readonly sideBySide?: readonly string[];
-  readonly promises: Readonly<Record<string, PairPromise>>;
+  readonly promises: Readonly<Record<string, PairTarget>>;
   /**
    * Additional Debian packages that this comparison needs, each mapped to a file that exists if the package is
    * installed.
@@ -171,9 +171,9 @@ function line([what = '', ...cells]: readonly string[]): string {
   return [what.padEnd(64), ...cells.map((cell) => cell.padStart(9))].join(' ');
 }
 
-function verdictLine(promise: PairPromise, { ours, theirs, ratio, isHeld }: PairVerdict): string {
+function verdictLine(promise: PairTarget, { ours, theirs, ratio, isHeld }: PairVerdict): string {
   const { what, unit } = promise;
-  const promised = isRatioPromise(promise) ? `≤ ${promise.ratioMax}` : `≤ ${promise.most} ${unit}`;
+  const promised = isRatioTarget(promise) ? `≤ ${promise.ratioMax}` : `≤ ${promise.most} ${unit}`;
   const held = isHeld ? 'yes' : 'NO';
   return line([`${what}, ${unit}`, ...[ours, theirs, ratio].map(number), promised, held]);
 }
@@ -192,7 +192,7 @@ export async function comparePairs(
     return false;
   }
   const chosen = Object.entries(promises).filter(([, { measure }]) => only.includes(measure));
-  const isCompared = chosen.some(([, promise]) => isRatioPromise(promise));
+  const isCompared = chosen.some(([, promise]) => isRatioTarget(promise));
   const ofPacemaker = isCompared ? { ...FOR_PACEMAKER, ...comparison.peers } : {};
   const missing = missingPeers({ ...FOR_EVERY_PAIR, ...ofPacemaker });
   if (missing !== undefined) {
@@ -206,7 +206,7 @@ export async function comparePairs(
     // Skip Pacemaker in benchmarks that have only an absolute target.
     const isNeeded: Choice = (name, product) =>
       chosen.some(
-        ([, each]) => each.measure === name && (product === 'holdfast' || isRatioPromise(each)),
+        ([, each]) => each.measure === name && (product === 'holdfast' || isRatioTarget(each)),
       );
     const figures = await measureRound(comparison, isNeeded);
     for (const product of PRODUCTS) rounds[product].push(figures[product]);
@@ -215,7 +215,7 @@ export async function comparePairs(
 }
 
 function report(
-  chosen: readonly (readonly [string, PairPromise])[],
+  chosen: readonly (readonly [string, PairTarget])[],
   rounds: Rounds,
   words: ProgramOptions<keyof typeof COMPARISON_OPTIONS>,
 ): boolean {

@@ -1,14 +1,14 @@
 #!/bin/sh
-# A simulated computer, run as process 1 of namespaces of its own: machine.sh NAME ADDRESS SWITCH PRODUCT FOLDER
-# SWITCH is the network namespace whose bridge br0 it is plugged into. FOLDER is at /mnt; its part NAME is the
-# machine's disk, and outlives a power cut. The checkout is at /media.
+# The init process of a simulated machine with its own namespaces: machine.sh NAME ADDRESS SWITCH PRODUCT FOLDER
+# SWITCH is the network namespace that contains the bridge br0. FOLDER is mounted at /mnt. Its subdirectory NAME is the
+# machine's disk, which survives a power loss. The checkout is mounted at /media.
 set -eu
 . "$(dirname "$0")/../../../../test/harness/scripts/network.sh"
 product=$4 folder=$5
 
 mount --make-rprivate /
 mount -t sysfs sysfs /sys
-# Pacemaker resets a machine that it has lost control of: what it finds for that must not be this host's.
+# Pacemaker resets a machine after a fatal error, so it must not reach the reset mechanisms of the real host.
 [ ! -e /proc/sysrq-trigger ] || mount --bind /dev/null /proc/sysrq-trigger
 mount --bind /proc/sys /proc/sys
 mount -o remount,bind,ro /proc/sys
@@ -26,7 +26,7 @@ done
 cd /
 
 if [ "$product" = holdfast ]; then
-  # As a service manager does: started anew unless it ended as it was told to.
+  # Restart the daemon unless it exits cleanly, as a service manager does.
   until /mnt/holdfast/sbin/holdfastd --quiet; do sleep 1; done
 else
   install -d /var/lib/corosync /var/log/corosync /var/log/crmsh

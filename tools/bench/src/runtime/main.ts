@@ -5,21 +5,21 @@
 import { runTool } from '@holdfast/harness/command.js';
 import { COMPARISON_OPTIONS, comparePairs } from './comparison.ts';
 import { MEASURES_OF_ONE_PAIR, MEASURES_SIDE_BY_SIDE, RUNTIME_MEASURES } from './measures.ts';
-import { RUNTIME_PROMISES } from './targets.ts';
+import { RUNTIME_TARGETS } from './targets.ts';
 
 const USAGE = `npm run bench -- runtime [--check] [--only LIST] [--rounds N] [--json]
 
-  --check      exit code 1 where a promise is not held
-  --only LIST  of standby, power (cuts), load (of 100 resources), monitors, start (of 500), with commas
-  --rounds N   rounds, of which the median counts (default 3)
-  --json       one JSON object as the last line
+  --check      exit with 1 if a target is missed
+  --only LIST  a comma-separated list of measurements: standby, power, load, monitors, start
+  --rounds N   the number of rounds; the median is reported (default: 3)
+  --json       print a JSON object as the last line
 `;
 
 const COMPARISON = {
   measures: RUNTIME_MEASURES,
   ofOnePair: MEASURES_OF_ONE_PAIR,
   sideBySide: MEASURES_SIDE_BY_SIDE,
-  promises: RUNTIME_PROMISES,
+  promises: RUNTIME_TARGETS,
 };
 
 await runTool(USAGE, COMPARISON_OPTIONS, (words) => comparePairs(COMPARISON, words));

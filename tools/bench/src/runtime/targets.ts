@@ -3,7 +3,7 @@
 /** Benchmark names, as accepted by `--only`. */
 export type RuntimeMeasure = 'standby' | 'power' | 'load' | 'monitors' | 'start';
 
-export type PairPromise<Measure extends string = string> = {
+export type PairTarget<Measure extends string = string> = {
   /** The benchmark that produces this metric. */
   readonly measure: Measure;
   readonly what: string;
@@ -15,7 +15,7 @@ export type PairPromise<Measure extends string = string> = {
     }
 );
 
-export const RUNTIME_PROMISES = {
+export const RUNTIME_TARGETS = {
   manyStarts: {
     measure: 'start',
     what: '500 resources in one commit, until all are started',
@@ -48,9 +48,9 @@ export const RUNTIME_PROMISES = {
     unit: 's',
     ratioMax: 0.5,
   },
-} as const satisfies Readonly<Record<string, PairPromise<RuntimeMeasure>>>;
+} as const satisfies Readonly<Record<string, PairTarget<RuntimeMeasure>>>;
 
-export type RuntimeFigure = keyof typeof RUNTIME_PROMISES;
+export type RuntimeFigure = keyof typeof RUNTIME_TARGETS;
 
 /** The result of each round, or NaN if the round failed. Both arrays are in the same order. */
 type PairRounds = {
@@ -73,15 +73,15 @@ export function median(numbers: readonly number[]): number {
   return sorted[Math.floor(sorted.length / 2)] ?? NaN;
 }
 
-export function isRatioPromise(
-  promise: PairPromise,
-): promise is Extract<PairPromise, { readonly ratioMax: number }> {
+export function isRatioTarget(
+  promise: PairTarget,
+): promise is Extract<PairTarget, { readonly ratioMax: number }> {
   return 'ratioMax' in promise;
 }
 
-export function judgePairFigure(promise: PairPromise, { ours, theirs }: PairRounds): PairVerdict {
+export function judgePairFigure(promise: PairTarget, { ours, theirs }: PairRounds): PairVerdict {
   const ratio = median(ours.map((value, round) => value / (theirs[round] ?? NaN)));
   const own = median(ours);
-  const isHeld = isRatioPromise(promise) ? ratio <= promise.ratioMax : own <= promise.most;
+  const isHeld = isRatioTarget(promise) ? ratio <= promise.ratioMax : own <= promise.most;
   return { ours: own, theirs: median(theirs), ratio, isHeld };
 }

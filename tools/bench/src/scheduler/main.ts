@@ -15,13 +15,13 @@ import { broken, exponents, isComparedSize, type Row } from './targets.ts';
 const CHILD = fileURLToPath(new URL('child-main.js', import.meta.url));
 const USAGE = `npm run bench -- scheduler [--check] [--quick] [--runs N] [--json]
 
-  --check   exit code 1 where a promise is not held
-  --quick   8 nodes only
-  --runs N  warm runs of each input, at least (default 3)
-  --json    one JSON object as the last line
+  --check   exit with 1 if a target is missed
+  --quick   measure only clusters of 8 nodes
+  --runs N  the minimum number of runs after warm-up (default: 3)
+  --json    print a JSON object as the last line
 
-"groups" and "clones" are chains of them, each placed with the one before it.
-The whole of it takes some six minutes, two of them the reference's with 5000 fresh resources.
+The inputs "groups" and "clones" are chains in which each resource is colocated with the previous one.
+A full run takes about six minutes.
 `;
 const KINDS = { '--check': 'flag', '--quick': 'flag', '--runs': COUNT, '--json': 'flag' } as const;
 type BenchWords = ProgramOptions<keyof typeof KINDS>;

@@ -64,7 +64,7 @@ function runOne({ from: seed, nodes, plant, isStory }: RingSimulatorOptions): Ri
   return verdict;
 }
 
-function sayTotals(tally: Tally, { nodes, plant }: RingSimulatorOptions, realMs: number): void {
+function printTotals(tally: Tally, { nodes, plant }: RingSimulatorOptions, realMs: number): void {
   printLine(
     `${tally.seeds} seeds, ${tally.broken.length} failed: ${Math.round(tally.virtualMs / 60_000)} virtual minutes, ${tally.faults} faults, ${tally.rings} memberships, ${tally.datagrams} datagrams, ${tally.delivered} deliveries in ${formatSeconds(realMs)}; slowest convergence after repair ${Math.round(tally.convergedMsMax)} ms`,
   );
@@ -89,14 +89,14 @@ async function simulateAll(options: RingSimulatorOptions): Promise<boolean> {
     convergedMsMax: 0,
     broken: [],
   };
-  const sayLine = (verdict: RingVerdict): void => {
+  const reportProgress = (verdict: RingVerdict): void => {
     add(tally, verdict);
     if (tally.seeds % LINE_EVERY === 0)
       printLine(`${tally.seeds} seeds, ${formatSeconds(performance.now() - began)}`);
   };
   if (options.count === 1) add(tally, runOne(options));
-  else await runShares(options, sayLine);
-  sayTotals(tally, options, performance.now() - began);
+  else await runShares(options, reportProgress);
+  printTotals(tally, options, performance.now() - began);
   if (options.isJson)
     printLine(JSON.stringify({ ...tally, broken: tally.broken.map(({ seed }) => seed) }));
   return tally.broken.length === 0;

@@ -15,7 +15,7 @@ const COMPARISON = {
   measures: CIB_MEASURES,
   ofOnePair: [['load', 'size'], ['running']],
   sideBySide: ['writers'],
-  promises: CIB_TARGETS,
+  targets: CIB_TARGETS,
   peers: {
     gcc: '/usr/bin/gcc',
     'pkg-config': '/usr/bin/pkg-config',

@@ -164,7 +164,7 @@ const TARGET = { measure: 'outage', unit: 's', ratioMax: 0.33 };
 const COMPARISON = {
   measures: { outage: measure },
   ofOnePair: [['outage']],
-  promises: {
+  targets: {
     switchover: { ...TARGET, what: "PostgreSQL switchover, a client's outage" },
     killed: { ...TARGET, what: "PostgreSQL killed, a client's outage" },
   },

@@ -30,7 +30,7 @@ type Options = {
   readonly effort: BenchmarkEffort;
 };
 
-function say(text: string): void {
+function print(text: string): void {
   process.stdout.write(`${text}\n`);
 }
 
@@ -61,7 +61,7 @@ function readOptions(): Result<Options | 'help', string> {
 async function crowd(): Promise<readonly BenchmarkTimeTarget[]> {
   if (missingNamespaces() !== undefined) return [];
   const promised = await measureManyNodes();
-  say(`${benchmarkTimeTargetLines(promised)}\n`);
+  print(`${benchmarkTimeTargetLines(promised)}\n`);
   return promised;
 }
 
@@ -73,7 +73,7 @@ async function compareAll(
   if (missing !== undefined) return missing;
   const corosync = findCorosync();
   if ('missing' in corosync) return corosync.missing;
-  say(
+  print(
     `comparing with Corosync ${corosync.version}; host load ${loadavg()[0]?.toFixed(1) ?? '?'}\n`,
   );
   const client = buildCorosyncCpgClient();
@@ -81,7 +81,7 @@ async function compareAll(
     const both: CorosyncComparison[] = [];
     for (const isSealed of [false, true]) {
       const comparison = await compareWithCorosync(isSealed, client, effort);
-      say(`${comparisonTable(comparison)}\n`);
+      print(`${comparisonTable(comparison)}\n`);
       both.push(comparison);
     }
     return both;
@@ -100,9 +100,9 @@ async function surveyAll({ nodes, effort }: Options): Promise<readonly Benchmark
         const choice = { nodes: count, network, isSealed, forMs: effort.forMs };
         surveys.push(await runBenchmarkSurvey(choice));
       }
-  if (surveys.length > 0) say(`${benchmarkSurveyTable(surveys)}\n`);
+  if (surveys.length > 0) print(`${benchmarkSurveyTable(surveys)}\n`);
   for (const { nodes: count, network, remarks } of surveys)
-    for (const remark of remarks) say(`${count} nodes, ${network}: ${remark}`);
+    for (const remark of remarks) print(`${count} nodes, ${network}: ${remark}`);
   return surveys;
 }
 
@@ -114,20 +114,20 @@ async function main(): Promise<number> {
   }
   const options = read.value;
   if (options === 'help') {
-    say(USAGE);
+    print(USAGE);
     return 0;
   }
   const compared = await compareAll(options.effort);
   const promised = await crowd();
   const surveys = await surveyAll(options);
   const isCompared = typeof compared !== 'string';
-  if (!isCompared) say(`not compared with Corosync: ${compared}`);
+  if (!isCompared) print(`not compared with Corosync: ${compared}`);
   const rows = isCompared ? compared.flatMap((each) => each.rows) : [];
   const missed =
     rows.filter((row) => !isBenchmarkComparisonMet(row)).length +
     promised.filter((each) => !isBenchmarkTimeTargetMet(each)).length;
-  if (isCompared) say(missed === 0 ? 'All targets were met.' : `${missed} targets were missed.`);
-  if (options.isJson) say(JSON.stringify({ compared, promised, surveys, missed }));
+  if (isCompared) print(missed === 0 ? 'All targets were met.' : `${missed} targets were missed.`);
+  if (options.isJson) print(JSON.stringify({ compared, promised, surveys, missed }));
   return options.isCheck && (missed > 0 || !isCompared) ? 1 : 0;
 }
 

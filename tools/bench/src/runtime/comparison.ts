@@ -34,7 +34,7 @@ type PairComparison = {
   readonly ofOnePair: readonly (readonly string[])[];
   /** Benchmarks that run on both products concurrently, so that both see the same host load and speed. */
   readonly sideBySide?: readonly string[];
-  readonly promises: Readonly<Record<string, PairTarget>>;
+  readonly targets: Readonly<Record<string, PairTarget>>;
   /**
    * Additional Debian packages that this comparison needs, each mapped to a file that exists if the package is
    * installed.
@@ -66,12 +66,12 @@ const interrupted = new Promise<never>((_, reject) => {
       reject(new Error('interrupted'));
     });
 });
-// Avoid an unhandled rejection between two clusters, when nothing awaits this promise.
+// Avoid an unhandled rejection between two clusters, when nothing awaits this target.
 interrupted.catch(() => undefined);
 
 type Rounds = Readonly<Record<BenchmarkedProduct, Figures[]>>;
 
-function say(text: string): void {
+function print(text: string): void {
   process.stdout.write(`${text}\n`);
 }
 
@@ -171,11 +171,11 @@ function line([what = '', ...cells]: readonly string[]): string {
   return [what.padEnd(64), ...cells.map((cell) => cell.padStart(9))].join(' ');
 }
 
-function verdictLine(promise: PairTarget, { ours, theirs, ratio, isHeld }: PairVerdict): string {
-  const { what, unit } = promise;
-  const promised = isRatioTarget(promise) ? `≤ ${promise.ratioMax}` : `≤ ${promise.most} ${unit}`;
+function verdictLine(target: PairTarget, { ours, theirs, ratio, isHeld }: PairVerdict): string {
+  const { what, unit } = target;
+  const limit = isRatioTarget(target) ? `≤ ${target.ratioMax}` : `≤ ${target.most} ${unit}`;
   const held = isHeld ? 'yes' : 'NO';
-  return line([`${what}, ${unit}`, ...[ours, theirs, ratio].map(number), promised, held]);
+  return line([`${what}, ${unit}`, ...[ours, theirs, ratio].map(number), limit, held]);
 }
 
 /** Runs the comparison. Returns false if nothing was compared, or if `--check` was given and a target was missed. */
@@ -183,7 +183,7 @@ export async function comparePairs(
   comparison: PairComparison,
   words: ProgramOptions<keyof typeof COMPARISON_OPTIONS>,
 ): Promise<boolean> {
-  const { measures, promises } = comparison;
+  const { measures, targets } = comparison;
   const names = Object.keys(measures);
   const only = words.text('--only')?.split(',') ?? names;
   const unknown = only.find((name) => !names.includes(name));
@@ -191,8 +191,8 @@ export async function comparePairs(
     tellProgress(`--only ${unknown}: expected some of ${names.join(', ')}, with commas`);
     return false;
   }
-  const chosen = Object.entries(promises).filter(([, { measure }]) => only.includes(measure));
-  const isCompared = chosen.some(([, promise]) => isRatioTarget(promise));
+  const chosen = Object.entries(targets).filter(([, { measure }]) => only.includes(measure));
+  const isCompared = chosen.some(([, target]) => isRatioTarget(target));
   const ofPacemaker = isCompared ? { ...FOR_PACEMAKER, ...comparison.peers } : {};
   const missing = missingPeers({ ...FOR_EVERY_PAIR, ...ofPacemaker });
   if (missing !== undefined) {
@@ -219,19 +219,19 @@ function report(
   rounds: Rounds,
   words: ProgramOptions<keyof typeof COMPARISON_OPTIONS>,
 ): boolean {
-  const verdicts = chosen.map(([figure, promise]) => {
+  const verdicts = chosen.map(([figure, target]) => {
     const of = (product: BenchmarkedProduct): number[] =>
       rounds[product].map((each) => each[figure] ?? NaN);
-    const verdict = judgePairFigure(promise, { ours: of('holdfast'), theirs: of('pacemaker') });
-    return { figure, promise, verdict };
+    const verdict = judgePairFigure(target, { ours: of('holdfast'), theirs: of('pacemaker') });
+    return { figure, target, verdict };
   });
-  say(line(['', 'Holdfast', 'Pacemaker', 'ratio', 'promised', 'held']));
-  for (const { promise, verdict } of verdicts) say(verdictLine(promise, verdict));
+  print(line(['', 'Holdfast', 'Pacemaker', 'ratio', 'target', 'met']));
+  for (const { target, verdict } of verdicts) print(verdictLine(target, verdict));
   const missed = verdicts.filter(({ verdict }) => !verdict.isHeld).length;
-  say(
-    missed === 0 ? 'Every promise held.' : `${missed} of ${verdicts.length} promises were missed.`,
+  print(
+    missed === 0 ? 'All targets were met.' : `${missed} of ${verdicts.length} targets were missed.`,
   );
   const figures = verdicts.map(({ figure, verdict }) => ({ figure, ...verdict }));
-  if (words.has('--json')) say(JSON.stringify({ missed, verdicts: figures, rounds }));
+  if (words.has('--json')) print(JSON.stringify({ missed, verdicts: figures, rounds }));
   return missed === 0 || !words.has('--check');
 }

@@ -19,7 +19,7 @@ const COMPARISON = {
   measures: RUNTIME_MEASURES,
   ofOnePair: MEASURES_OF_ONE_PAIR,
   sideBySide: MEASURES_SIDE_BY_SIDE,
-  promises: RUNTIME_TARGETS,
+  targets: RUNTIME_TARGETS,
 };
 
 await runTool(USAGE, COMPARISON_OPTIONS, (words) => comparePairs(COMPARISON, words));

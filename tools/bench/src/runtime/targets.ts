@@ -74,14 +74,14 @@ export function median(numbers: readonly number[]): number {
 }
 
 export function isRatioTarget(
-  promise: PairTarget,
-): promise is Extract<PairTarget, { readonly ratioMax: number }> {
-  return 'ratioMax' in promise;
+  target: PairTarget,
+): target is Extract<PairTarget, { readonly ratioMax: number }> {
+  return 'ratioMax' in target;
 }
 
-export function judgePairFigure(promise: PairTarget, { ours, theirs }: PairRounds): PairVerdict {
+export function judgePairFigure(target: PairTarget, { ours, theirs }: PairRounds): PairVerdict {
   const ratio = median(ours.map((value, round) => value / (theirs[round] ?? NaN)));
   const own = median(ours);
-  const isHeld = isRatioTarget(promise) ? ratio <= promise.ratioMax : own <= promise.most;
+  const isHeld = isRatioTarget(target) ? ratio <= target.ratioMax : own <= target.most;
   return { ours: own, theirs: median(theirs), ratio, isHeld };
 }

@@ -23,10 +23,10 @@ const CHAIN_RATIO_MAX = 0.5;
 const COMPARED_MAX = 8000;
 
 export function isComparedSize(size: BenchSize): boolean {
-  return size.n * size.nodes <= COMPARED_MAX || promiseFor(size) !== undefined;
+  return size.n * size.nodes <= COMPARED_MAX || targetFor(size) !== undefined;
 }
 
-function promiseFor({ n, nodes, state }: BenchSize): { ratioMax: number } | undefined {
+function targetFor({ n, nodes, state }: BenchSize): { ratioMax: number } | undefined {
   if (isChain(state)) return { ratioMax: CHAIN_RATIO_MAX };
   return CPU_RATIO_MAX.find((each) => each.n === n && each.nodes === nodes);
 }
@@ -66,29 +66,29 @@ function slope(points: readonly (readonly [x: number, y: number])[]): number {
 
 /** Returns one sentence for each missed target. */
 export function broken(rows: readonly Row[]): readonly string[] {
-  const sentences: string[] = [];
+  const misses: string[] = [];
   for (const row of rows) {
     const { n, nodes, state, engine, reference } = row;
     const place = `${n} resources × ${nodes} nodes, ${state}`;
     if (n <= SMALL && nodes <= NODES && engine.cpuMs >= SMALL_MS_MAX) {
-      sentences.push(`${place}: ${engine.cpuMs.toFixed(2)} ms, below ${SMALL_MS_MAX} ms promised`);
+      misses.push(`${place}: ${engine.cpuMs.toFixed(2)} ms (target: below ${SMALL_MS_MAX} ms)`);
     }
     if (reference === undefined) continue;
-    const promise = promiseFor(row);
+    const target = targetFor(row);
     const ratio = engine.cpuMs / reference.cpuMs;
-    if (promise !== undefined && ratio > promise.ratioMax) {
-      sentences.push(`${place}: ${ratio.toFixed(2)}× the CPU, ${promise.ratioMax}× promised`);
+    if (target !== undefined && ratio > target.ratioMax) {
+      misses.push(`${place}: ${ratio.toFixed(2)}× the CPU time (target: ${target.ratioMax}×)`);
     }
     const memory = engine.peakMb / reference.peakMb;
-    if (promise !== undefined && memory > MEMORY_RATIO_MAX) {
-      sentences.push(`${place}: ${memory.toFixed(2)}× the memory, ${MEMORY_RATIO_MAX}× promised`);
+    if (target !== undefined && memory > MEMORY_RATIO_MAX) {
+      misses.push(`${place}: ${memory.toFixed(2)}× the memory (target: ${MEMORY_RATIO_MAX}×)`);
     }
   }
   for (const { nodes, state, exponent } of exponents(rows)) {
     if (nodes !== NODES || exponent <= EXPONENT_MAX) continue;
-    sentences.push(
-      `${nodes} nodes, ${state}: grows with exponent ${exponent.toFixed(2)}, ${EXPONENT_MAX} promised`,
+    misses.push(
+      `${nodes} nodes, ${state}: grows with exponent ${exponent.toFixed(2)} (target: ${EXPONENT_MAX})`,
     );
   }
-  return sentences;
+  return misses;
 }

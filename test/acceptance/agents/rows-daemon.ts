@@ -70,7 +70,7 @@ async function returnsInTime(machines: Machines): Promise<void> {
   await killDaemon(machines);
   await machines.settled();
   await eventually(
-    'all monitors go on',
+    'all monitors continue',
     () => {
       const monitored = new Set(
         callsOf(machines)

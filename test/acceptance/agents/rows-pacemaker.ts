@@ -77,7 +77,7 @@ order promote-before-ip inf: states:promote ip:start`);
   const second = otherMachine(first);
   await isPromoted(machines, first, 'after the start');
   if ((await attributeOf(machines, first, 'master-state')) !== '10')
-    throw new Error('the agent has set no score where it is promoted');
+    throw new Error('the agent has not set a score on the promoted node');
 
   await machines.must(first, `rm ${STATE}`);
   // Demoting the missing resource also fails, which adds to the fail count.
@@ -97,7 +97,7 @@ order promote-before-ip inf: states:promote ip:start`);
   await machines.must(first, 'crm resource clear states');
   await machines.must(first, 'crm resource demote states');
   await eventually(
-    'nobody is promoted',
+    'no instance is promoted',
     async () => {
       return (await placeOf(machines, 'states', first)).promoted.length === 0;
     },
@@ -106,7 +106,8 @@ order promote-before-ip inf: states:promote ip:start`);
   await machines.must(first, 'crm resource promote states');
   await machines.settled();
   const [now] = (await placeOf(machines, 'states', first)).promoted;
-  if (now !== 'haone' && now !== 'hatwo') throw new Error('nobody is promoted again');
+  if (now !== 'haone' && now !== 'hatwo')
+    throw new Error('no instance was promoted after the failure');
 
   await machines.cutPower(now);
   await isPromoted(machines, otherMachine(now), 'after a power cut');

@@ -69,7 +69,7 @@ export async function findPrimary(machines: Machines): Promise<MachineName> {
     const found = MACHINE_NAMES.find((name) => promoted.join() === name);
     if (found !== undefined) return found;
   }
-  throw new Error('nobody is promoted');
+  throw new Error('no instance is promoted');
 }
 
 /** Waits until both nodes are members, the cluster is idle, and replication is synchronous. */

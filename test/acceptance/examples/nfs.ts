@@ -113,7 +113,7 @@ async function activeMachine(lab: VirtualLab): Promise<MachineName> {
     active = MACHINE_NAMES.find((_, at) => mounted[at]?.code === 0);
     return active !== undefined;
   });
-  if (active === undefined) throw new Error('nobody serves');
+  if (active === undefined) throw new Error('no machine runs the service');
   return active;
 }
 

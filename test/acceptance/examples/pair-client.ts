@@ -20,7 +20,7 @@ export async function writeThroughFaults(
     await act(writes);
     return await writes.compare(async () => {
       const { code, said } = await machines.runOutside(words('read').join(' '));
-      if (code !== 0) throw new Error(`what was written cannot be read: ${said}`);
+      if (code !== 0) throw new Error(`cannot read the written data: ${said}`);
       return said.split('\n').map(Number);
     });
   } finally {

@@ -39,7 +39,7 @@ function ringOptions(): RingThreadOptions {
 function onDelivered(_: NodeId, payload: Uint8Array): void {
   const what = readSaid(Buffer.from(payload).toString('latin1'));
   if (what === undefined)
-    throw new Error(`${payload.length} bytes were delivered that nobody said`);
+    throw new Error(`${payload.length} bytes were delivered that no member had sent`);
   heard += 1;
   log({ atMs: nowMs(), kind: 'heard', what });
 }

@@ -42,7 +42,7 @@ async function runPromotableClone({ client, configure, result, calls }: OneNode)
   const score = { name: 'master-s', value: '5', lifetime: 'reboot', user: 'test' } as const;
   await client.call('node.attribute', { node: 'haone', ...score });
   await eventuallyValue(
-    'it is promoted',
+    'the resource is promoted',
     () => calls('s', 'notify'),
     (seen) => seen.some(told('promote')),
   );

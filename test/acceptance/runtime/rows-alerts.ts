@@ -110,7 +110,7 @@ async function attributes({ root, client }: OneNode): Promise<void> {
   const set = { node: 'haone', lifetime: 'reboot', user: 'test', value: '5' } as const;
   for (const name of ['b99', 'a99']) await client.call('node.attribute', { ...set, name });
   await eventuallyValue(
-    'the change is told',
+    'the change is reported',
     () => callsOf(root, 'one99'),
     (seen) => seen.length > 0,
   );
@@ -137,12 +137,15 @@ async function hangingProgram({ root, configure, result, log }: OneNode): Promis
   assert.ok(Number(started) - Number(happened) < 8, 'it did not wait for the other');
   const killed = /alert slow100 \(.*?\) was killed after exceeding its timeout of 8s/;
   await eventuallyValue(
-    'it is killed',
+    'the alert agent is killed',
     () => log(),
     (seen) => killed.test(seen),
   );
   await crm(root, 'delete slow100');
-  await eventually('nothing of it is left', () => !isRunning(['sleep', '60.100'].join('\0')));
+  await eventually(
+    'no process of the alert agent is left',
+    () => !isRunning(['sleep', '60.100'].join('\0')),
+  );
 }
 
 function isRunning(commandLine: string): boolean {
@@ -165,7 +168,7 @@ async function probes({ root, configure, result }: OneNode): Promise<void> {
   const isOfMine = ({ rsc }: Call): boolean => rsc?.endsWith('101') === true;
   const told = (): readonly Call[] => callsOf(root, 'a101').filter(isOfMine);
   await eventuallyValue(
-    'what was found is stopped',
+    'the probed resource is stopped',
     () => told(),
     (seen) => seen.some(({ task }) => task === 'stop'),
   );
@@ -192,7 +195,7 @@ async function loseThirdNode(cluster: TestCluster): Promise<void> {
   for (const name of ['one', 'two']) {
     const told = (): readonly Call[] => callsOf(cluster.node(name).root, 'a102');
     await eventuallyValue(
-      `${name} is told`,
+      `${name} reports the lost node`,
       () => told(),
       (seen) => seen.length > 0,
     );

@@ -83,12 +83,12 @@ async function removed({ configure, result, history, calls }: OneNode): Promise<
   await result('gone', 'last_0', 'start');
   await configure('gone', '');
   await eventuallyValue(
-    'it is stopped',
+    'the resource is stopped',
     () => calls('gone', 'stop'),
     (seen) => seen.length === 1,
   );
   await eventuallyValue(
-    'nothing of it is on record',
+    'the history of the resource is empty',
     () => history('gone'),
     (seen) => seen.length === 0,
   );

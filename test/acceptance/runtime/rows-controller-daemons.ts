@@ -32,7 +32,7 @@ async function secondSignal({ one, two, configure }: RealPair): Promise<void> {
   const busy = doing('start') ?? one;
   busy.daemon.kill('SIGTERM');
   await eventuallyValue(
-    'it is being stopped',
+    'the stop is in progress',
     () => doing('stop'),
     (seen) => seen === busy,
   );
@@ -95,9 +95,9 @@ async function killedDc(pair: RealPair): Promise<void> {
   await dc.stop('SIGKILL');
   const seen = new Map([...here, 'db'].map((id) => [id, monitorsOf(dc, id)]));
   dc.start();
-  await eventually('it is back', areBothMembers);
+  await eventually('the former DC rejoins', areBothMembers);
   assert.equal((await dc.status())?.dc, other.name);
-  await eventually('its monitors go on', () =>
+  await eventually('its monitors continue', () =>
     [...seen].every(([id, count]) => monitorsOf(dc, id) > count + 1),
   );
   assert.deepEqual(changesOn(pair, ids), before, 'nothing was stopped, started or demoted');

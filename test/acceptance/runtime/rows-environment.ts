@@ -89,7 +89,7 @@ async function notify({ client, configure, result, calls }: OneNode): Promise<vo
   const told = (): readonly AgentCall[] =>
     calls('told').filter(({ action }) => action !== 'meta-data');
   await eventuallyValue(
-    'everybody is told of the promotion',
+    'every instance is notified of the promotion',
     () => told(),
     (seen) => seen.length >= 7,
   );

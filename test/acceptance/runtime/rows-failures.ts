@@ -69,7 +69,7 @@ async function failedMonitor(node: OneNode): Promise<void> {
   assert.equal(failure['operation_key'], 'sick_monitor_500');
   assert.equal(await failureCounted(node, 'sick', 'monitor_500'), '1');
   await eventuallyValue(
-    'it is stopped',
+    'the resource is stopped',
     () => calls('sick', 'stop'),
     (seen) => seen.length === 1,
   );
@@ -171,7 +171,7 @@ async function onDemand(node: OneNode): Promise<void> {
   assert.equal(failure['exit-reason'], 'Simulated failure');
   assert.equal(await failureCounted(node, 'victim', 'asyncmon_0'), '1');
   await eventuallyValue(
-    'it was started anew',
+    'the resource is restarted',
     () => calls('victim', 'start'),
     (seen) => seen.length === 2,
   );

@@ -77,7 +77,7 @@ async function changes(node: OneNode): Promise<void> {
   const again = (await history('seesaw')).find(({ id }) => id === 'seesaw_last_failure_0');
   assert.deepEqual(again, bad, 'the same failure is no news');
   tell(0);
-  await eventually('it is well again', async () => {
+  await eventually('the resource has recovered', async () => {
     const now = await result('seesaw', 'monitor_200');
     return now['last-rc-change'] !== good['last-rc-change'] || now;
   });
@@ -146,7 +146,7 @@ async function underWay({ configure, result, history }: OneNode): Promise<void> 
 }
 
 async function seenUnderWay(history: OneNode['history'], id: string): Promise<void> {
-  await eventually(`the start of ${id} is on record while it runs`, async () => {
+  await eventually(`the start of ${id} is recorded while it runs`, async () => {
     const entry = (await history(id)).find((each) => each['id'] === `${id}_last_0`);
     if (entry?.['operation'] !== 'start') return false;
     const { 'rc-code': rc, 'op-status': status, 'call-id': call } = entry;

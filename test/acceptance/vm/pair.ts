@@ -131,7 +131,7 @@ export class GuidePair {
       const { said } = await this.lab.run(otherMachine(active), 'cat /proc/drbd');
       return / ro:Secondary\/Primary ds:UpToDate\/UpToDate /.test(said) || said;
     });
-    if (active === undefined) throw new Error('nobody serves');
+    if (active === undefined) throw new Error('no machine runs the service');
     await untilClusterRests(this.lab);
     return active;
   }

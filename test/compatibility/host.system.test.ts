@@ -9,16 +9,8 @@ import { replayCommands } from './replay.ts';
 
 /** The npm scripts mentioned in the released README. */
 const SCRIPTS = [
-  ...[
-    'start',
-    'test',
-    'sim',
-    'sim:ring',
-    'compare:scheduler',
-    'accept -- ring',
-    'accept -- fencing',
-  ],
-  ...['lab', 'check', 'bench -- ring', 'setup:peers'],
+  ...['start', 'test', 'sim', 'sim:ring', 'compare:scheduler', 'accept:ring', 'accept:fencing'],
+  ...['lab', 'check', 'bench:ring', 'setup:peers'],
 ];
 
 /** Agents shipped as executables for other cluster managers. */

@@ -56,9 +56,12 @@ async function acceptAll(words: ProgramOptions<keyof typeof KINDS>): Promise<boo
   let held = true;
   for (const [index, judge] of judges.entries()) {
     if (judge === undefined || (only !== undefined && only !== index + 1)) continue;
-    const { name, goOn, faults } = await judge();
-    const who = goOn.map((node) => ['haone', 'hatwo'][node - 1]).join(' and ');
-    const told = who === '' ? 'nobody goes on' : `${who} ${goOn.length > 1 ? 'go' : 'goes'} on`;
+    const { name, survivors, faults } = await judge();
+    const who = survivors.map((node) => ['haone', 'hatwo'][node - 1]).join(' and ');
+    const told =
+      who === ''
+        ? 'no node continues'
+        : `${who} ${survivors.length > 1 ? 'continue' : 'continues'}`;
     process.stdout.write(`${String(index + 1).padStart(3)}  ${name.padEnd(50)}  ${told}\n`);
     for (const fault of faults) process.stdout.write(`       MISSED: ${fault}\n`);
     held &&= faults.length === 0;

@@ -44,9 +44,13 @@ export async function judgeFirstPair(isQnetd: boolean): Promise<ArbiterVerdict> 
     );
     const isEarly = /shop runs on hatwo/.test((await run('hatwo', 'crm explain shop')).out);
     await says('hatwo', 'crm explain shop', /shop runs on hatwo/);
-    return { name: FIRST_PAIR, goOn: [2], faults: isEarly ? ['shop moved before the reset'] : [] };
+    return {
+      name: FIRST_PAIR,
+      survivors: [2],
+      faults: isEarly ? ['shop moved before the reset'] : [],
+    };
   } catch (cause) {
-    return { name: FIRST_PAIR, goOn: [], faults: [String(cause)] };
+    return { name: FIRST_PAIR, survivors: [], faults: [String(cause)] };
   } finally {
     hosts.close();
   }

@@ -18,35 +18,35 @@ export type ArbiterRow = {
   /** The cluster starts without an arbitrator, which is added later. */
   readonly isLate?: true;
   /** Nodes that are expected to still run resources at the end. */
-  readonly goOn: readonly number[];
+  readonly survivors: readonly number[];
   /** The row requires a server that remembers its votes across a restart. */
   readonly needsMemory?: true;
 };
 
 export const ARBITER_ROWS: readonly ArbiterRow[] = [
-  { name: 'nothing is cut', cuts: [], goOn: [1, 2] },
-  { name: 'between the nodes', cuts: ['nodes'], goOn: [1] },
-  { name: 'between the nodes, after a reload', cuts: ['nodes'], isLate: true, goOn: [1] },
-  { name: 'haone and the arbitrator', cuts: ['haone'], goOn: [1, 2] },
-  { name: 'hatwo and the arbitrator', cuts: ['hatwo'], goOn: [1, 2] },
-  { name: 'the arbitrator from both', cuts: ['haone', 'hatwo'], goOn: [1, 2] },
-  { name: 'haone from both others', cuts: ['nodes', 'haone'], goOn: [2] },
-  { name: 'hatwo from both others', cuts: ['nodes', 'hatwo'], goOn: [1] },
-  { name: 'everybody from everybody', cuts: ['nodes', 'haone', 'hatwo'], goOn: [] },
-  { name: 'the arbitrator is killed', cuts: [], arbiter: 'killed', goOn: [1, 2] },
+  { name: 'nothing is cut', cuts: [], survivors: [1, 2] },
+  { name: 'cut between the nodes', cuts: ['nodes'], survivors: [1] },
+  { name: 'cut between the nodes, after a reload', cuts: ['nodes'], isLate: true, survivors: [1] },
+  { name: 'cut between haone and the arbitrator', cuts: ['haone'], survivors: [1, 2] },
+  { name: 'cut between hatwo and the arbitrator', cuts: ['hatwo'], survivors: [1, 2] },
+  { name: 'the arbitrator is isolated', cuts: ['haone', 'hatwo'], survivors: [1, 2] },
+  { name: 'haone is isolated', cuts: ['nodes', 'haone'], survivors: [2] },
+  { name: 'hatwo is isolated', cuts: ['nodes', 'hatwo'], survivors: [1] },
+  { name: 'all links are cut', cuts: ['nodes', 'haone', 'hatwo'], survivors: [] },
+  { name: 'the arbitrator is killed', cuts: [], arbiter: 'killed', survivors: [1, 2] },
   // corosync-qnetd forgets its votes on restart, and a node waits before it trusts a restarted server.
   {
-    name: 'hatwo from both, then the arbitrator is restarted',
+    name: 'hatwo is isolated, then the arbitrator is restarted',
     cuts: ['nodes', 'hatwo'],
     arbiter: 'restarted',
-    goOn: [1],
+    survivors: [1],
     needsMemory: true,
   },
 ];
 
 export type ArbiterVerdict = {
   readonly name: string;
-  readonly goOn: readonly number[];
+  readonly survivors: readonly number[];
   readonly faults: readonly string[];
 };
 
@@ -66,15 +66,15 @@ export async function judgeArbiterRow(
     if (row.arbiter !== undefined) triangle.killArbiter();
     if (row.arbiter === 'restarted') triangle.startArbiter();
     const faults = await watch(triangle);
-    const goOn: number[] = [];
+    const survivors: number[] = [];
     for (const node of [1, 2])
       if ((await triangle.quorumOf(node))?.isQuorate === true && !triangle.isReset(node))
-        goOn.push(node);
-    if (goOn.join() !== row.goOn.join())
-      faults.push(`expected to go on: ${row.goOn.join(' and ') || 'nobody'}`);
+        survivors.push(node);
+    if (survivors.join() !== row.survivors.join())
+      faults.push(`expected to continue: ${row.survivors.join(' and ') || 'no node'}`);
     if (faults.length > 0 && process.env['ARBITER_LOGS'] !== undefined)
       process.stderr.write(`${triangle.log(1)}\n----\n${triangle.log(2)}\n`);
-    return { name: row.name, goOn, faults };
+    return { name: row.name, survivors, faults };
   } finally {
     await triangle.close();
   }

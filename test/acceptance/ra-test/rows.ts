@@ -157,7 +157,7 @@ const AGENTS: readonly Row[] = [...HOLDFAST, ...DEBIAN].map((each, index) => {
 
 const GOOD: Row = {
   number: AGENTS.length + 1,
-  name: 'the agent into which faults are planted has none',
+  name: 'the reference agent passes without injected faults',
   run: () => expectAgentFaults(GOOD_AGENT),
 };
 

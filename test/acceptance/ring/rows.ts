@@ -48,7 +48,7 @@ async function cut(cluster: RingCluster): Promise<Outcome> {
   await sleep(1000);
   cluster.network.plug(3, 0, true);
   const back = await cluster.together(ALL);
-  return fine(`two go on after ${ms(split)}; one ring ${ms(back)} after the mend`);
+  return fine(`two nodes continue after ${ms(split)}; one ring ${ms(back)} after the repair`);
 }
 
 async function oneWayCut(cluster: RingCluster): Promise<Outcome> {
@@ -58,7 +58,7 @@ async function oneWayCut(cluster: RingCluster): Promise<Outcome> {
   const rings = cluster.member(3).rings.length;
   network.filter(2, []);
   const back = await cluster.together(ALL);
-  return fine(`${rings - 1} memberships in 8 s; one ring ${ms(back)} after the mend`);
+  return fine(`${rings - 1} memberships in 8 s; one ring ${ms(back)} after the repair`);
 }
 
 async function loss(cluster: RingCluster, isShort: boolean): Promise<Outcome> {
@@ -71,7 +71,7 @@ async function loss(cluster: RingCluster, isShort: boolean): Promise<Outcome> {
   const heard = Math.min(...status.map((each) => each.heard));
   for (const node of ALL) network.filter(node, []);
   await cluster.together(ALL);
-  return fine(`${heard} heard by each in ${forMs / 1000} s, ${again} sent again`);
+  return fine(`${heard} delivered to each node in ${forMs / 1000} s, ${again} retransmitted`);
 }
 
 async function interfaceRemoved(cluster: RingCluster): Promise<Outcome> {
@@ -80,7 +80,7 @@ async function interfaceRemoved(cluster: RingCluster): Promise<Outcome> {
   await sleep(1000);
   cluster.network.addInterface(3, 0);
   const back = await cluster.together(ALL);
-  return fine(`two go on after ${ms(split)}; one ring ${ms(back)} after it is back`);
+  return fine(`two nodes continue after ${ms(split)}; one ring ${ms(back)} after its return`);
 }
 
 async function secondLink(cluster: RingCluster): Promise<Outcome> {
@@ -121,7 +121,7 @@ async function kill(cluster: RingCluster): Promise<Outcome> {
   await sleep(500);
   cluster.start(2);
   const back = await cluster.together(ALL);
-  return fine(`two go on after ${ms(split)}; its next life is in after ${ms(back)}`);
+  return fine(`two nodes continue after ${ms(split)}; the restarted node joins after ${ms(back)}`);
 }
 
 async function stop(cluster: RingCluster): Promise<Outcome> {
@@ -134,7 +134,10 @@ async function stop(cluster: RingCluster): Promise<Outcome> {
   const missed = frozen.notes.includes('frozen')
     ? []
     : ['the frozen one does not know that it was'];
-  return { measured: `two go on after ${ms(split)}; thawed, it is in after ${ms(back)}`, missed };
+  return {
+    measured: `two nodes continue after ${ms(split)}; the resumed node joins after ${ms(back)}`,
+    missed,
+  };
 }
 
 const FLOOD_MS = 10_000;
@@ -161,13 +164,13 @@ async function forged(cluster: RingCluster): Promise<Outcome> {
 }
 
 export const ROWS: readonly Row[] = [
-  { ...THREE, name: 'cut', promise: 'two of three go on', isShort: true, act: cut },
+  { ...THREE, name: 'cut', promise: 'two of three continue', isShort: true, act: cut },
   { ...THREE, name: 'one-way cut', promise: 'nothing is lost', isShort: false, act: oneWayCut },
   { ...THREE, name: '20 % loss', promise: 'nothing is lost', isShort: true, act: loss },
   {
     ...THREE,
     name: 'interface removed',
-    promise: 'two of three go on',
+    promise: 'two of three continue',
     isShort: false,
     act: interfaceRemoved,
   },
@@ -180,8 +183,8 @@ export const ROWS: readonly Row[] = [
     act: secondLink,
   },
   { ...THREE, name: 'new key', promise: 'no new membership', isShort: false, act: newKey },
-  { ...THREE, name: 'kill -9', promise: 'two of three go on', isShort: true, act: kill },
-  { ...THREE, name: 'SIGSTOP', promise: 'it knows that it was frozen', isShort: true, act: stop },
+  { ...THREE, name: 'kill -9', promise: 'two of three continue', isShort: true, act: kill },
+  { ...THREE, name: 'SIGSTOP', promise: 'the freeze is detected', isShort: true, act: stop },
   {
     name: 'forged datagrams',
     promise: 'no new membership',

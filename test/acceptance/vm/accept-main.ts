@@ -4,7 +4,7 @@ import { GuidePair } from './pair.ts';
 import { guideRows, ROWS_COUNT } from './rows.ts';
 
 await runMachineRows({
-  program: 'accept -- vm',
+  program: 'vm',
   count: ROWS_COUNT,
   install: (lab, tell) => new GuidePair(lab, tell).install(),
   rows: (lab, tell) => guideRows(new GuidePair(lab, tell)),

@@ -87,7 +87,7 @@ export class VirtualLab {
     const ready = join(this.#folder, 'vm/images/ready');
     if (existsSync(ready)) return;
     const log = join(this.#folder, 'image.log');
-    this.#tell(`builds the image of the machines, which takes 5 minutes once (${log})`);
+    this.#tell(`building the image of the machines, which takes 5 minutes once (${log})`);
     const code = await this.#script(['vm/setup.sh'], log);
     if (code !== 0) throw new Error(`the image of the machines could not be built; see ${log}`);
     writeFileSync(ready, '');
@@ -105,7 +105,7 @@ export class VirtualLab {
    * set.
    */
   async boot(program: string, isDiskShared = false): Promise<void> {
-    this.#tell('boots both machines');
+    this.#tell('booting both machines');
     writeFileSync(this.#owner, program);
     await this.#vm(['net-up']);
     for (const name of MACHINE_NAMES) {

@@ -33,7 +33,7 @@ export async function runMachineRows(list: MachineRows): Promise<void> {
   await runTool<keyof typeof kinds>(usage(list), kinds, async (words) => {
     const lack = missingForMachines();
     if (lack !== undefined) {
-      process.stderr.write(`${program} ${lack}\n`);
+      process.stderr.write(`The ${program} acceptance test ${lack}\n`);
       return false;
     }
     const lab = new VirtualLab(resolve(words.text('--folder') ?? VIRTUAL_LAB_FOLDER), tell);
@@ -44,7 +44,7 @@ export async function runMachineRows(list: MachineRows): Promise<void> {
     const owner = await lab.owner();
     if (owner !== undefined && owner !== program) {
       process.stderr.write(
-        `${program}: the machines of ${owner} are running; end them: npm run ${program} -- --stop\n`,
+        `${program}: the machines of ${owner} are still running. To stop them, run: npm run accept -- ${program} --stop\n`,
       );
       return false;
     }
@@ -54,7 +54,7 @@ export async function runMachineRows(list: MachineRows): Promise<void> {
       if (owner === undefined) {
         await lab.boot(program);
         await list.install(lab, tell);
-      } else tell('goes on with the machines that were left running');
+      } else tell('continuing with the machines that were left running');
       return await actOut(list, lab, { only: words.number('--row'), isJson: words.has('--json') });
     } catch (cause) {
       const why = errorMessage(cause);
@@ -67,15 +67,15 @@ export async function runMachineRows(list: MachineRows): Promise<void> {
 }
 
 function usage({ program, count }: MachineRows): string {
-  return `npm run ${program} -- [--row N] [--json] [--keep | --stop] [--folder DIR]
+  return `npm run accept -- ${program} [--row N] [--json] [--keep | --stop] [--folder DIR]
 
   --row N       run only this row, from 1 to ${count}
   --json        print a JSON object as the last line
-  --keep        leave the machines running; the next run goes on with them
-  --stop        end machines that were left running, and do nothing else
-  --folder DIR  where the machines' image is kept, 4 GB (${VIRTUAL_LAB_FOLDER})
+  --keep        leave the machines running; the next run reuses them
+  --stop        only stop machines that were left running
+  --folder DIR  the directory for the 4 GB machine image (default: ${VIRTUAL_LAB_FOLDER})
 
-Exit code 1 where a row fails, or something is missing.
+The exit code is 1 if a row fails or a prerequisite is missing.
 `;
 }
 
@@ -115,7 +115,7 @@ function print({ number, name, is, why, tookMs }: Verdict): void {
 /** Stops the machines on SIGINT or SIGTERM. Otherwise they would outlive this program. */
 export function stopLabWhenInterrupted(lab: VirtualLab, tell: Tell): void {
   const stop = (): void => {
-    tell('stops the machines');
+    tell('stopping the machines');
     void lab.stop().finally(() => process.exit(130));
   };
   process.once('SIGINT', stop).once('SIGTERM', stop);

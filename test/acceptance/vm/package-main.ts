@@ -4,7 +4,7 @@ import { PACKAGE_ROWS_COUNT, packageRows } from './package-rows.ts';
 import { PackagedPair } from './packaged-pair.ts';
 
 await runMachineRows({
-  program: 'accept -- package',
+  program: 'package',
   count: PACKAGE_ROWS_COUNT,
   install: (lab, tell) => new PackagedPair(lab, tell).install(),
   rows: (lab, tell) => packageRows(new PackagedPair(lab, tell)),

@@ -40,7 +40,7 @@ async function comesBackAfterReboot(pair: PackagedPair): Promise<void> {
   if (!(await lab.must('haone', 'crm configure show')).includes('shop')) await pair.configure();
   await pair.settled();
   const fences = pair.fences();
-  pair.tell('reboots both machines');
+  pair.tell('rebooting both machines');
   await Promise.all(MACHINE_NAMES.map((name) => reboot(pair, name)));
   await pair.settled();
   assert.equal(pair.fences(), fences, 'a machine was fenced');
@@ -83,7 +83,7 @@ async function upgrades(pair: PackagedPair): Promise<void> {
   const fences = pair.fences();
   const before = await pair.processes();
   for (const name of MACHINE_NAMES) {
-    pair.tell(`upgrades ${name}`);
+    pair.tell(`upgrading ${name}`);
     await lab.must(name, 'apt-get install --yes --quiet /host/next-packages/*.deb </dev/null');
     await lab.must(name, 'crm configure property maintenance-mode=true');
     await lab.must(name, 'systemctl restart holdfast');

@@ -33,7 +33,7 @@ export class PackagedPair {
 
   async install(): Promise<void> {
     this.#fillShare();
-    this.tell('installs the packages on both machines');
+    this.tell('installing the packages on both machines');
     await Promise.all(MACHINE_NAMES.map((name) => this.lab.must(name, 'sh /host/package.sh')));
   }
 
@@ -76,7 +76,7 @@ export class PackagedPair {
 
   /** Writes the packages of this checkout, those of a next release, and the files for /etc to the share. */
   #fillShare(): void {
-    this.tell('makes the packages of this version and of a next one');
+    this.tell('building the packages of this version and of a next one');
     const { share } = this.lab;
     const make = (folder: string, ...words: readonly string[]): void => {
       rmSync(join(share, folder), { recursive: true, force: true });

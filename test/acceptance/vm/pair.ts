@@ -50,7 +50,7 @@ export class GuidePair {
   /** Installs Holdfast, DRBD and the units on both machines. The cluster has no resources yet. */
   async install(): Promise<void> {
     const { lab } = this;
-    this.tell('installs the bundle, DRBD and the units on both machines');
+    this.tell('installing the bundle, DRBD and the units on both machines');
     this.#fillShare();
     await Promise.all(MACHINE_NAMES.map((name) => lab.must(name, 'sh /host/machine.sh')));
     await Promise.all(MACHINE_NAMES.map((name) => lab.must(name, 'drbdadm up r0')));
@@ -90,7 +90,7 @@ export class GuidePair {
     for (const block of this.#guide.configure) {
       const [first = block] = /^primitive \S+ /m.exec(block) ?? [];
       if (before.includes(first)) continue;
-      this.tell(`types the guide's block with "${first.trim()}"`);
+      this.tell(`entering the guide's block with "${first.trim()}"`);
       await lab.must('haone', `sudo() { "$@"; }\nDRBD_MOUNT_DIR=${MOUNT_POINT}\n${block}`);
     }
   }
@@ -99,7 +99,7 @@ export class GuidePair {
   async setFencing(isOn: boolean): Promise<void> {
     const { lab } = this;
     if (isOn && !(await lab.must('haone', 'crm configure show')).includes('bmc-haone')) {
-      this.tell("adds the BMCs as fence devices, and DRBD's fencing");
+      this.tell("adding the BMCs as fence devices, and DRBD's fencing");
       await lab.must('haone', `crm configure <<'END'\n${bmcFenceDevices()}\ncommit\nEND`);
       for (const name of MACHINE_NAMES)
         await lab.must(name, 'cp /host/r0-fencing.res /etc/drbd.d/r0.res && drbdadm adjust r0');

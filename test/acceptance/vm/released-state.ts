@@ -17,7 +17,7 @@ export async function opensReleasedState(pair: PackagedPair): Promise<void> {
   shareReleasedState(lab);
   const onBoth = (command: (name: MachineName) => string): Promise<unknown> =>
     Promise.all(MACHINE_NAMES.map((name) => lab.must(name, command(name))));
-  pair.tell('starts the cluster that 0.1.0 left');
+  pair.tell('starting the cluster that 0.1.0 left');
   await onBoth((name) => `sh /host/released.sh begin ${name}`);
   try {
     await untilMachinesMeet(lab);

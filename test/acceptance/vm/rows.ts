@@ -68,7 +68,7 @@ async function takesOver(pair: GuidePair): Promise<void> {
   const active = await guidePair(pair);
   const survivor = otherMachine(active);
   const synced = await writeSynced(pair.lab, active);
-  pair.tell(`cuts the power of ${active}`);
+  pair.tell(`cutting the power of ${active}`);
   await pair.lab.cutPower(active);
   await pair.takesOver(survivor, 'the power cut');
   await synced.isAllOn(survivor);
@@ -86,11 +86,11 @@ async function comesBack(pair: GuidePair): Promise<void> {
   await pair.takesOver(survivor, 'its peer was gone');
   const file = `${MOUNT_POINT}/written-meanwhile`;
   await pair.lab.must(survivor, `echo ${survivor} >${file} && sync ${file}`);
-  pair.tell(`switches ${lost} on`);
+  pair.tell(`switching ${lost} on`);
   await pair.lab.switchOn(lost);
   assert.equal(await pair.settled(), survivor, 'the service stays where it is');
 
-  pair.tell(`moves the service to ${lost}`);
+  pair.tell(`moving the service to ${lost}`);
   await pair.lab.must(survivor, `crm resource move fs_res ${lost}`);
   await pair.takesOver(lost, 'the move');
   assert.equal(await pair.lab.must(lost, `cat ${file}`), survivor);
@@ -107,7 +107,7 @@ async function watchdogResets(pair: GuidePair): Promise<void> {
   await lab.must(passive, `printf '${settings}' >/etc/holdfast/sbd && systemctl restart holdfast`);
   const active = await pair.settled();
   const before = lab.watchdogResets(passive);
-  pair.tell(`stops the daemon of ${passive} with SIGSTOP`);
+  pair.tell(`stopping the daemon of ${passive} with SIGSTOP`);
   const from = performance.now();
   await lab.must(passive, 'kill -STOP "$(systemctl show -p MainPID --value holdfast)"');
   await eventuallyValue(
@@ -142,20 +142,20 @@ async function outdatedStaysBehind(pair: GuidePair): Promise<void> {
     lab.must(outdated, "dmesg | grep --count 'role( Secondary -> Primary )' || true");
   const before = await promotions();
 
-  pair.tell(`cuts DRBD's connection at ${outdated}`);
+  pair.tell(`cutting DRBD's connection at ${outdated}`);
   await lab.must(outdated, CUT_DRBD);
   const synced = await writeSynced(lab, active);
   const constraints = await lab.must(active, 'cibadmin --query --scope constraints');
   assert.ok(constraints.includes(CONSTRAINT), 'the write went on before the peer was fenced off');
 
-  pair.tell(`cuts the power of ${active}`);
+  pair.tell(`cutting the power of ${active}`);
   await lab.cutPower(active);
   // Fencing powers the machine on again through its BMC. Until then, neither machine may run the service.
   await pair.takesOver(active, 'the power cut');
   await synced.isAllOn(active);
   assert.equal(await promotions(), before, `the outdated disk of ${outdated} was promoted`);
 
-  pair.tell("mends DRBD's connection");
+  pair.tell("restoring DRBD's connection");
   await lab.must(outdated, 'nft delete table inet cut');
   assert.equal(await pair.settled(), active);
   await eventually(
@@ -182,7 +182,7 @@ async function isFenced(pair: GuidePair): Promise<void> {
   );
   const synced = await writeSynced(lab, active);
   const before = lab.fences(active);
-  pair.tell(`pulls the cable of ${active}`);
+  pair.tell(`unplugging the cable of ${active}`);
   await lab.pullCable(active);
   await pair.takesOver(survivor, 'the cable was pulled');
   assert.ok(lab.fences(active) > before, `${survivor} serves, and has not fenced ${active}`);

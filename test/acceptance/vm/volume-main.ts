@@ -7,7 +7,7 @@ import { VolumePair } from './volume-pair.ts';
 import { VOLUME_ROWS_COUNT, volumeRows } from './volume-rows.ts';
 
 await runMachineRows({
-  program: 'accept -- volume',
+  program: 'volume',
   count: VOLUME_ROWS_COUNT,
   install: (lab, tell) => new VolumePair(lab, tell).install(),
   rows: (lab, tell) => volumeRows(new VolumePair(lab, tell)),

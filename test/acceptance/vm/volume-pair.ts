@@ -40,7 +40,7 @@ export class VolumePair extends GuidePair {
     for (const name of MACHINE_NAMES)
       await lab.must(name, 'cp /host/r0-fencing.res /etc/drbd.d/r0.res');
     const lines = `op_defaults timeout=120s\n${bmcFenceDevices()}\n${readFileSync(CONFIGURATION, 'utf8')}`;
-    this.tell('types the configuration of examples/drbd-kubernetes');
+    this.tell('entering the configuration of examples/drbd-kubernetes');
     await lab.must('haone', `crm configure <<'END'\n${lines}\ncommit\nEND`);
   }
 

@@ -57,7 +57,7 @@ async function takesOver(pair: VolumePair): Promise<void> {
   const active = await pair.settled();
   const survivor = otherMachine(active);
   const synced = await writeSynced(pair.lab, active);
-  pair.tell(`cuts the power of ${active}`);
+  pair.tell(`cutting the power of ${active}`);
   await pair.lab.cutPower(active);
   await pair.takesOver(survivor, 'the power cut');
   await synced.isAllOn(survivor);
@@ -87,10 +87,10 @@ async function staysBehind(pair: VolumePair): Promise<void> {
   await pair.configure();
   const active = await pair.settled();
   const outdated = otherMachine(active);
-  pair.tell(`cuts DRBD's connection at ${outdated}`);
+  pair.tell(`cutting DRBD's connection at ${outdated}`);
   await lab.must(outdated, cutNetwork());
   const synced = await writeSynced(lab, active);
-  pair.tell(`cuts the power of ${active}`);
+  pair.tell(`cutting the power of ${active}`);
   await lab.cutPower(active);
   // Fencing powers the machine on again through its BMC. Until then, neither machine may run the service.
   await pair.takesOver(active, 'the power cut');
@@ -106,14 +106,14 @@ async function endsSplitBrain(pair: VolumePair): Promise<void> {
   await pair.setUnsafe(true);
   const active = await pair.settled();
   const other = otherMachine(active);
-  pair.tell('cuts the network between the machines');
+  pair.tell('cutting the network between the machines');
   await lab.must(other, cutNetwork(labAddress(active)));
   await untilSeen(`${other} serves, too`, () => pair.serves(other));
   for (const name of MACHINE_NAMES) {
     const file = `${MOUNT_POINT}/written-alone`;
     await lab.must(name, `echo ${name} >${file} && sync ${file}`);
   }
-  pair.tell('mends it');
+  pair.tell('restoring the network');
   await lab.must(other, MEND_NETWORK);
   await untilMachinesMeet(lab);
   let kept = active;

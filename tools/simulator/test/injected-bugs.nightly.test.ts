@@ -8,33 +8,33 @@ void t.test('every injected bug is found within 400 seeds by the expected checke
     {
       plant: 'no-wait-for-all',
       checkers: ['fence-loop'],
-      why: 'a node that boots alone shoots its peer',
+      why: 'a node that boots alone fences its peer',
     },
     {
       plant: 'no-fence-wait',
       checkers: ['two-owners', 'fenced-before-recovered'],
-      why: 'a service starts while its last owner may live',
+      why: 'a service starts while its previous owner may still be running',
     },
     {
       plant: 'early-ack',
       checkers: ['acknowledged-lost', 'equal-cibs'],
-      why: 'a blackout takes what was acknowledged and not written',
+      why: 'a power loss discards an acknowledged but unwritten change',
     },
-    { plant: 'no-delay', checkers: ['one-survivor'], why: 'both halves of a split shoot' },
+    { plant: 'no-delay', checkers: ['one-survivor'], why: 'both partitions fence each other' },
     {
       plant: 'believed-lie',
       checkers: ['two-owners', 'fenced-before-recovered'],
-      why: 'a node that a lying device calls off runs on',
+      why: 'a node keeps running after a faulty device reports it off',
     },
     {
       plant: 'trusts-old-view',
       checkers: ['frozen-acts'],
-      why: 'a thawed node begins what it was told before it froze',
+      why: 'a resumed node starts an operation that was requested before it froze',
     },
     {
       plant: 'dead-watchdog',
       checkers: ['two-owners', 'fenced-before-recovered'],
-      why: 'a node without quorum runs on after its watchdog has had its time',
+      why: 'a node without quorum keeps running after its watchdog timeout',
     },
     {
       plant: 'forgotten-agents',
@@ -44,47 +44,47 @@ void t.test('every injected bug is found within 400 seeds by the expected checke
     {
       plant: 'forgotten-starts',
       checkers: ['two-owners'],
-      why: 'a start that was handed on goes on when its agent is ended, and no stop is ordered',
+      why: 'a delegated start continues after its agent is killed, and no stop is scheduled',
     },
     {
       plant: 'undampened',
       checkers: ['dampening'],
-      why: 'each node for itself has its attribute count at once',
+      why: 'each node applies its attribute change immediately, without dampening',
     },
     {
       plant: 'lost-attributes',
       checkers: ['attribute-lost'],
-      why: 'a daemon that dies takes the attributes of its node along',
+      why: 'a daemon crash loses the attributes of its node',
     },
     {
       plant: 'stale-attributes',
       checkers: ['attribute-returned'],
-      why: 'a node comes back from a loss of power with the attributes it had',
+      why: 'a node keeps its transient attributes after a power loss',
     },
     {
       plant: 'forgotten-orders',
       checkers: ['started-twice'],
-      why: 'a new DC orders a start that is under way',
+      why: 'a new DC repeats a start that is in progress',
     },
     {
       plant: 'stale-reasons',
       checkers: ['explained'],
-      why: 'a decision is explained with the reasons of the one before',
+      why: 'a decision is explained with the reasons of the previous decision',
     },
     {
       plant: 'double-vote',
       checkers: ['two-quorate-parts'],
-      why: 'the arbitrator says yes to both halves',
+      why: 'the arbitrator votes for both partitions',
     },
     {
       plant: 'old-ring-vote',
       checkers: ['two-quorate-parts'],
-      why: 'a vote goes on in the next ring',
+      why: 'a vote remains valid in the next ring',
     },
     {
       plant: 'forgotten-votes',
       checkers: ['two-quorate-parts'],
-      why: 'a restarted arbitrator gives away a vote that somebody still believes',
+      why: 'a restarted arbitrator reassigns a vote that a node still holds',
     },
   ];
   for (const { plant, checkers, why } of rows) {

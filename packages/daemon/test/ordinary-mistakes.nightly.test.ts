@@ -145,7 +145,7 @@ void t.test('a node that is fenced for a failed stop', async (t) => {
   const [off, busy] = [join(cluster.directory, 'off'), join(cluster.directory, 'busy')];
   const victim = cluster.node('haone').daemon;
   const fence = `case $(cat) in
-*action=off*) kill -KILL ${victim?.pid ?? ''}; touch ${off};;
+*action=off*) kill -KILL ${victim.pid ?? ''}; touch ${off};;
 *action=status*) [ ! -e ${off} ] || exit 2;;
 esac`;
   install('usr/sbin/fence_kill', fence);

@@ -43,7 +43,10 @@ export const ROWS: readonly Row[] = [
     number: 110,
     name: 'a CIB file was edited manually',
     carriedBy: [
-      ['packages/daemon/state-folder', 'a damaged configuration is replaced by the last good one'],
+      [
+        'packages/daemon/state-directory',
+        'a damaged configuration is replaced by the last good one',
+      ],
     ],
   },
   {

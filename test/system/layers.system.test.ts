@@ -39,7 +39,7 @@ void t.test('an import from a higher layer is rejected and reported', (t) => {
   const good = project('export const word = 1;\n');
   t.equal(cruise(good).code, 0, 'a project without violations passes');
   rmSync(good, { recursive: true });
-  const bad = project("export { upper } from '../../../node/src/index.ts';\n");
+  const bad = project("export { upper } from '../../node/src/index.ts';\n");
   const { code, out } = cruise(bad);
   rmSync(bad, { recursive: true });
   t.not(code, 0);
@@ -59,7 +59,7 @@ void t.test('a pure package may not import I/O modules', (t) => {
 });
 
 void t.test('the product may not import a development tool', (t) => {
-  const bad = project("export { tool } from '../../../../tools/demo/src/index.ts';\n");
+  const bad = project("export { tool } from '../../../tools/demo/src/index.ts';\n");
   const { code, out } = cruise(bad);
   rmSync(bad, { recursive: true });
   t.not(code, 0);
@@ -70,9 +70,9 @@ void t.test('the product may not import a development tool', (t) => {
 void t.test('the daemon may not import the shell, and the core may not import a command', (t) => {
   const bad = project('export const word = 1;\n');
   for (const [path, text] of Object.entries({
-    'daemon/src/index.ts': "export { run } from '../../../crm/src/index.ts';\n",
-    'crm/src/index.ts': "export { run } from '../core/run.ts';\n",
-    'crm/src/core/run.ts': "export const run = () => import('../../commands/root.ts');\n",
+    'daemon/src/index.ts': "export { run } from '../../crm/src/index.ts';\n",
+    'crm/src/index.ts': "export { run } from './core/run.ts';\n",
+    'crm/src/core/run.ts': "export const run = () => import('../commands/root.ts');\n",
     'crm/src/commands/root.ts': 'export const root = 1;\n',
   })) {
     mkdirSync(dirname(join(bad, 'packages', path)), { recursive: true });

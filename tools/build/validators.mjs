@@ -1,25 +1,20 @@
 // The last build step: compiles the schemas of the daemon's socket into validator code next to the compiled
 // packages/ipc, so that no program has to compile them at startup. Writes the files only if a schema is newer.
-import { existsSync, mkdirSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { ROOT } from './workspaces.mjs';
 
 const BUILT = join(ROOT, 'packages/ipc/dist');
-const SOURCES = [
-  'schemas.js',
-  'schema-parts.js',
-  'status-schemas.js',
-  'result-shape.js',
-  'validators.js',
-];
+const SOURCES = ['schemas.js', 'schema-parts.js', 'result-shape.js', 'validators.js'];
 const USES = ['params', 'result', 'answer'];
 const fileOf = (use) => join(BUILT, `validators/${use}.cjs`);
 const changedAt = (path) => (existsSync(path) ? statSync(path).mtimeMs : 0);
 
 export async function writeValidators() {
-  const sources = SOURCES.map((name) => changedAt(join(BUILT, name)));
+  const methods = readdirSync(join(BUILT, 'methods')).map((name) => `methods/${name}`);
+  const sources = [...SOURCES, ...methods].map((name) => changedAt(join(BUILT, name)));
   if (USES.every((use) => changedAt(fileOf(use)) > Math.max(...sources))) return;
   // Resolve ajv from packages/ipc, because the linter depends on a different version.
   const requireFromIpc = createRequire(join(BUILT, 'index.js'));

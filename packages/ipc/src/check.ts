@@ -1,9 +1,8 @@
 /** Validates values against the RPC schemas. */
 import { fail, ok, type Result } from '@holdfast/base';
 import type { ErrorObject, ValidateFunction } from 'ajv';
-import type { Methods } from './methods.ts';
 import { reduceToShape, shapeOfSchema } from './result-shape.ts';
-import { type MethodName, RPC_METHOD_SCHEMAS } from './schemas.ts';
+import { type MethodName, type Methods, RPC_METHOD_SCHEMAS } from './schemas.ts';
 import { answerValidator, paramsValidator, resultValidator } from './validators.ts';
 
 /** Returns `value` as the parameters of `method`, or a validation error. */

@@ -5,9 +5,8 @@ import { installedVersion } from '@holdfast/base/installation';
 import { readRpcResult } from './check.ts';
 import { IpcError, type RpcFault } from './faults.ts';
 import { newRpcLineFraming, splitRpcLines } from './framing.ts';
-import type { Methods } from './methods.ts';
 import { socketPathFor } from './paths.ts';
-import type { MethodName } from './schemas.ts';
+import type { MethodName, Methods } from './schemas.ts';
 import { readRpcResponse, type RpcRequestId, writeRpcRequest } from './wire.ts';
 
 export type Client = {

@@ -1,43 +1,44 @@
 export type { SocketOwner } from './bind.ts';
 export { checkParams, checkResult } from './check.ts';
 export { type Client, connect, connectAsUser } from './client.ts';
-export type { RpcAlertTestResult, RpcLogPart, RpcLogPosition } from './diagnostic-methods.ts';
 export { type FaultCode, IpcError, type RpcFault } from './faults.ts';
+export { MESSAGE_BYTES_MAX } from './framing.ts';
+export type { AttributeRecord, RpcAttributeUpdate } from './methods/attributes.ts';
+export type { CibVersionRecord, RpcChangeNote } from './methods/cib.ts';
+export type {
+  ClusterStatus,
+  ConfChangeRecord,
+  LinkRecord,
+  QuorumDeviceRecord,
+  ReloadReport,
+  RpcAlertTestResult,
+  RpcStopProgress,
+} from './methods/cluster.ts';
+export type { Receipt } from './methods/common.ts';
+export type { DecisionRecord } from './methods/decisions.ts';
 export type {
   FenceCut,
   FencePath,
   FenceRace,
   FenceRecord,
   FencingStatus,
-} from './fence-records.ts';
-export { MESSAGE_BYTES_MAX } from './framing.ts';
-export type {
-  AttributeRecord,
-  RpcAttributeUpdate,
-  RpcResourceRun,
-  RpcResourceRunEnd,
-  CibVersionRecord,
-  RpcChangeNote,
-  ClusterStatus,
-  QuorumDeviceRecord,
-  ConfChangeRecord,
-  DecisionRecord,
-  LinkRecord,
-  Methods,
-  Receipt,
-  ReloadReport,
-  RpcStopProgress,
-} from './methods.ts';
+} from './methods/fencing.ts';
 export type {
   AlertFailureRecord,
   DiskTroubleRecord,
   FailingResourceRecord,
   RefusalRecord,
   ResourceWarningRecord,
-} from './member-reports.ts';
+} from './methods/member-reports.ts';
+export type {
+  RpcLogPart,
+  RpcLogPosition,
+  RpcResourceRun,
+  RpcResourceRunEnd,
+} from './methods/resources.ts';
 export { socketPath, socketPathFor, type SocketChoice } from './paths.ts';
 export { READING_METHODS } from './reading-methods.ts';
-export { isMethodName, METHOD_NAMES, type MethodName } from './schemas.ts';
+export { isMethodName, METHOD_NAMES, type MethodName, type Methods } from './schemas.ts';
 export {
   type Caller,
   type Handler,

@@ -18,9 +18,8 @@ import {
 } from './clients.ts';
 import type { RpcFault } from './faults.ts';
 import { newRpcLineFraming, splitRpcLines } from './framing.ts';
-import type { Methods } from './methods.ts';
 import { READING_METHODS } from './reading-methods.ts';
-import { isMethodName, METHOD_NAMES, type MethodName } from './schemas.ts';
+import { isMethodName, METHOD_NAMES, type MethodName, type Methods } from './schemas.ts';
 import { freeSocketPath } from './socket-file.ts';
 import { unversionedResult } from './unversioned-results.ts';
 import { readRpcRequest, type RpcRequest, writeRpcResponse } from './wire.ts';

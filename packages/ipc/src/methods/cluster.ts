@@ -1,0 +1,195 @@
+/** The methods for the cluster as a whole: status, quorum, corosync.conf and alerts. */
+import {
+  count,
+  dictionary,
+  flag,
+  integer,
+  list,
+  number,
+  oneOf,
+  optional,
+  orNull,
+  record,
+  text,
+  texts,
+  type ValueOf,
+  word,
+} from '../schema-parts.ts';
+import { nothing, outcome } from './common.ts';
+import {
+  alertFailureRecord,
+  diskTroubleRecord,
+  failingResourceRecord,
+  resourceWarningRecord,
+} from './member-reports.ts';
+
+/** More votes than any cluster has. A larger value is a typing error that would block quorum forever. */
+const VOTES_MAX = 1_000_000;
+
+const linkRecord = record({
+  link: count,
+  node: text,
+  state: oneOf('up', 'down', 'no-interface'),
+  /** The mean round-trip time, or null before the first measurement. */
+  rttMs: orNull(number),
+  /** Number of times that the link has gone down since the daemon started. */
+  downs: count,
+  /** The peer's address; `localAddress` is this node's. Older daemons omit this and the following fields. */
+  address: optional(text),
+  localAddress: optional(text),
+  /** The time at which the link last went up or down, or else the daemon's start time. */
+  sinceMs: optional(count),
+});
+
+export type LinkRecord = ValueOf<typeof linkRecord>;
+
+const clusterStatus = record({
+  cluster: text,
+  node: text,
+  version: text,
+  nodeId: count,
+  dc: orNull(text),
+  ring: record({
+    id: text,
+    state: text,
+    members: texts,
+    /** All ring addresses. */
+    addresses: texts,
+    /** Each link to each other node, as this node sees it. */
+    links: list(linkRecord),
+  }),
+  quorum: record({
+    quorate: flag,
+    totalVotes: count,
+    expectedVotes: count,
+    needed: count,
+    flags: texts,
+    waitingFor: texts,
+    /** Members with a different corosync.conf, and the sections that differ. */
+    strangers: list(record({ node: text, sections: texts })),
+    /** The quorum device's votes and whether this node counts them, or null if there is no device. */
+    device: orNull(record({ votes: count, counted: flag })),
+  }),
+  /** The nodes that this daemon has seen leave, and when. Older daemons omit this field. */
+  lost: optional(list(record({ node: text, sinceMs: count }))),
+  /**
+   * The time at which quorum was last gained or lost, or else the daemon's start time. Older daemons omit this and
+   * the following optional fields.
+   */
+  quorumSinceMs: optional(count),
+  /** Members that cannot write their state. */
+  disks: optional(list(diskTroubleRecord)),
+  resourceWarnings: optional(list(resourceWarningRecord)),
+  failingResources: optional(list(failingResourceRecord)),
+  alertFailures: optional(list(alertFailureRecord)),
+  /** The controller's state: `idle`, `scheduling`, `transition`, `joining` or `waiting`. */
+  controller: text,
+  /** Warnings that an operator must see, such as unencrypted traffic, disabled fencing or repeated fencing failures. */
+  warnings: texts,
+  counters: dictionary(number),
+});
+
+export type ClusterStatus = ValueOf<typeof clusterStatus>;
+
+const stopProgress = record({
+  /**
+   * The pending waits. `what` is a clause; `ageMs` and `limitMs` are the elapsed time and the timeout, or null if
+   * unknown.
+   */
+  waitsFor: list(record({ what: text, ageMs: orNull(count), limitMs: orNull(count) })),
+  /**
+   * Time until the node leaves even if resources are still running (`shutdown-escalation`), or null if it is not
+   * stopping.
+   */
+  escalatesInMs: orNull(count),
+});
+
+export type RpcStopProgress = ValueOf<typeof stopProgress>;
+
+const quorumDeviceRecord = record({
+  host: text,
+  algorithm: text,
+  /** Its vote for this node's partition: `yes`, `no`, `waiting` (undecided) or `none`. */
+  word: text,
+  port: count,
+  votes: count,
+  isConnected: flag,
+  counted: flag,
+  /** The logged reason why it is not connected, or null if there is no current problem. */
+  trouble: orNull(text),
+  /** Null if heuristics are disabled. Older daemons omit this field. */
+  heuristics: optional(
+    orNull(
+      record({
+        mode: text,
+        commands: list(record({ name: text, command: text })),
+        /** The result of the last run, `pass` or `fail`, or null before the first run. */
+        result: orNull(text),
+        /** The command that failed, and how. */
+        failure: orNull(text),
+      }),
+    ),
+  ),
+});
+
+export type QuorumDeviceRecord = ValueOf<typeof quorumDeviceRecord>;
+
+const confChangeRecord = record({
+  /** The dotted name of the setting, such as `totem.token`. */
+  key: text,
+  /** The old value, or an empty string if it was not set. */
+  from: text,
+  to: text,
+  /** `now` if the reload applies the change, or `restart` if it takes effect when holdfastd restarts. */
+  effect: oneOf('now', 'restart'),
+});
+
+export type ConfChangeRecord = ValueOf<typeof confChangeRecord>;
+
+const reloadReport = record({
+  outcome: text,
+  changes: list(confChangeRecord),
+  /** Warnings about the file, one sentence each. */
+  warnings: texts,
+});
+
+export type ReloadReport = ValueOf<typeof reloadReport>;
+
+const alertTestResult = record({
+  /** The recipient's id, or empty if the alert has none. */
+  recipient: text,
+  /** Null if the program succeeded. */
+  failure: orNull(text),
+});
+
+export type RpcAlertTestResult = ValueOf<typeof alertTestResult>;
+
+export const CLUSTER_METHODS = {
+  /** Returns everything that `crm status` needs besides the CIB. */
+  'cluster.status': { params: nothing, result: clusterStatus },
+  /** Leaves the cluster: stops all resources on this node, then terminates the daemon. */
+  'cluster.stop': { params: record({ user: word }), result: outcome },
+  /** Returns what a stopping node is waiting for. */
+  'cluster.stopping': { params: nothing, result: stopProgress },
+  /** Returns the arbitrator as this node sees it, or null if corosync.conf has none. */
+  'quorum.device': { params: nothing, result: record({ device: orNull(quorumDeviceRecord) }) },
+  /**
+   * Stops waiting for nodes that have not been seen since startup. The operator takes responsibility for their state.
+   */
+  'quorum.unblock': { params: record({ user: word }), result: outcome },
+  /** Sets the expected votes on every member. */
+  'quorum.expect': {
+    params: record({ votes: integer(1, VOTES_MAX), user: word }),
+    result: outcome,
+  },
+  /**
+   * Rereads corosync.conf on every member and applies the settings that can change at run time, on all members or
+   * none. With `dry`, only reports what would change on this node.
+   */
+  'corosync.reload': { params: record({ dry: flag, user: word }), result: reloadReport },
+  /** Calls an alert's program on a member, once for each enabled recipient. */
+  'alert.test': {
+    params: record({ alert: word, node: word, user: word }),
+    result: record({ results: list(alertTestResult) }),
+  },
+};

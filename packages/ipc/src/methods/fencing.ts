@@ -1,0 +1,142 @@
+/** The methods for fencing operations, fencing paths and fence races. */
+import {
+  count,
+  flag,
+  list,
+  oneOf,
+  optional,
+  orNull,
+  record,
+  text,
+  texts,
+  type ValueOf,
+  word,
+} from '../schema-parts.ts';
+import { nothing, outcome } from './common.ts';
+
+const fencePath = record({
+  target: text,
+  device: text,
+  executor: text,
+  /** The time at which the path last worked, or null if it never has. */
+  goodAtMs: orNull(count),
+  /** The most recent attempt, or null if there was none. */
+  last: orNull(
+    record({
+      kind: oneOf('asked', 'cycled'),
+      isGood: flag,
+      words: text,
+      tookMs: count,
+      atMs: count,
+    }),
+  ),
+});
+
+/** A fencing path: a device, the node that uses it, and the target. */
+export type FencePath = ValueOf<typeof fencePath>;
+
+const fencingStatus = record({
+  targets: list(
+    record({
+      node: text,
+      /** The devices of each level. All devices of a level must succeed. */
+      levels: list(texts),
+      /** Consecutive failed fencing attempts, or null if the last one succeeded or there was none. */
+      attempts: orNull(
+        record({
+          failures: count,
+          reason: text,
+          /** The time of the next attempt, or null if retries are suspended until something changes. */
+          nextAtMs: orNull(count),
+        }),
+      ),
+      /** Whether the node has rejoined while a fencing operation in progress may still power it off. */
+      isHeld: flag,
+      /** Maximum time to fence the node, in milliseconds. */
+      budgetMs: count,
+    }),
+  ),
+  paths: list(fencePath),
+});
+
+export type FencingStatus = ValueOf<typeof fencingStatus>;
+
+const fenceCut = record({
+  sides: list(texts),
+  shots: list(
+    record({
+      by: text,
+      target: text,
+      devices: texts,
+      /** Time in milliseconds from the split until the command to the first device. */
+      leastMs: count,
+      mostMs: count,
+      /** The total timeout of the devices. */
+      timeoutMs: count,
+    }),
+  ),
+  survivors: texts,
+  /** One sentence on which side survives, and under what conditions. */
+  verdict: text,
+  isSafe: flag,
+});
+
+export type FenceCut = ValueOf<typeof fenceCut>;
+
+const fenceRace = record({
+  cuts: list(fenceCut),
+  /** Notes on omissions, and remarks that apply to all splits. */
+  notes: texts,
+});
+
+/** The predicted outcome of each possible network split. */
+export type FenceRace = ValueOf<typeof fenceRace>;
+
+const fenceRecord = record({
+  id: text,
+  target: text,
+  action: text,
+  /** The node whose fencer executes the operation. The nodes in `tried` have already failed to. */
+  origin: text,
+  /** The reason for the operation. Absent if an older daemon recorded it or it was not requested. */
+  reason: optional(text),
+  /** A description of what the fencer is doing, or of why it failed. */
+  detail: text,
+  state: oneOf('pending', 'done', 'failed', 'withdrawn'),
+  tried: texts,
+  /** The failed operation that the node is fenced for. */
+  failure: optional(record({ resource: text, operation: text, reason: text })),
+  /** Set if an operator requested the fencing. Versions up to 0.2.0 do not set it. */
+  isRequested: optional(flag),
+  /** Set if an operator, not a device, confirmed that the target is off. Versions up to 0.2.0 do not set it. */
+  isConfirmedByHand: optional(flag),
+  /** The current step and its deadline, or null if nothing is in progress. */
+  progress: orNull(record({ words: text, untilMs: orNull(count) })),
+  devices: texts,
+  startedAtMs: count,
+  endedAtMs: orNull(count),
+});
+
+/** The daemon's records of fencing operations, devices and fence races. */
+export type FenceRecord = ValueOf<typeof fenceRecord>;
+
+export const FENCING_METHODS = {
+  /** Requests fencing of a node. Responds when fencing is confirmed or has failed. */
+  'fence.request': {
+    params: record({ node: word, action: oneOf('off', 'on', 'reboot'), user: word }),
+    result: outcome,
+  },
+  /** Records an administrator's confirmation that a node is off. */
+  'fence.confirm': { params: record({ node: word, user: word }), result: outcome },
+  /**
+   * Has the other nodes query each device, or only `device`, about a node. Nothing is switched unless `really` is
+   * set.
+   */
+  'fence.drill': {
+    params: record({ node: word, device: optional(word), really: flag, user: word }),
+    result: outcome,
+  },
+  'fence.status': { params: nothing, result: fencingStatus },
+  'fence.race': { params: nothing, result: fenceRace },
+  'fence.history': { params: nothing, result: record({ entries: list(fenceRecord) }) },
+};

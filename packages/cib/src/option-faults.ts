@@ -6,6 +6,9 @@ import { type CibOption, type OptionType, parseOptionValue } from './option.ts';
 
 export type OptionValueFault = Pick<CibFault, 'severity' | 'what'>;
 
+/** `expectation` describes a valid value. It is set for errors only. */
+type Diagnosis = OptionValueFault & { readonly expectation?: string };
+
 /**
  * Returns the problem with a value, or undefined if it is valid. `error` means that the cluster cannot parse the
  * value or would misread it. `warning` means that it would be read almost as written.
@@ -14,6 +17,14 @@ export function optionValueFault(
   option: Pick<CibOption, 'type' | 'oldWords'>,
   value: string,
 ): OptionValueFault | undefined {
+  const fault = diagnoseValue(option, value);
+  return fault && { severity: fault.severity, what: fault.what };
+}
+
+function diagnoseValue(
+  option: Pick<CibOption, 'type' | 'oldWords'>,
+  value: string,
+): Diagnosis | undefined {
   const { type } = option;
   if (value === '#default' || option.oldWords.has(value.toLowerCase())) return undefined;
   switch (type) {
@@ -36,12 +47,11 @@ export function optionValueFault(
 
 /** Describes the expected value, or returns undefined if the value is valid or causes only a warning. */
 export function expectedOptionValue(option: CibOption, value: string): string | undefined {
-  const fault = optionValueFault(option, value);
-  return fault?.severity === 'error' ? fault.what.replace(/^expected /, '') : undefined;
+  return diagnoseValue(option, value)?.expectation;
 }
 
-function expected(what: string): OptionValueFault {
-  return { severity: 'error', what: `expected ${what}` };
+function expected(what: string): Diagnosis {
+  return { severity: 'error', what: `expected ${what}`, expectation: what };
 }
 
 function wordsOf(type: OptionType): string {
@@ -50,7 +60,7 @@ function wordsOf(type: OptionType): string {
   return typeof type === 'string' ? type : `one of ${type.join(', ')}`;
 }
 
-function durationFault(value: string): OptionValueFault | undefined {
+function durationFault(value: string): Diagnosis | undefined {
   const counted = parseDurationLeniently(value);
   if (counted === undefined) return expected('a duration such as 20s or 2min');
   const meant = parseDuration(value);

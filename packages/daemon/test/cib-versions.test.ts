@@ -112,7 +112,7 @@ void t.test(
   'a failure to keep a version is logged once and does not fail the change',
   async (t) => {
     const folder = stateFolder(t);
-    writeFileSync(join(folder, 'versions'), 'no folder');
+    writeFileSync(join(folder, 'versions'), 'not a directory');
     const told: string[] = [];
     const versions = new CibVersions(folder, ({ text }) => told.push(text));
     writeFileSync(join(folder, DAEMON_CIB_FILE), cibText(7));

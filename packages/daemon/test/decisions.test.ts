@@ -50,7 +50,7 @@ void t.test('stored decisions survive a daemon restart', async (t) => {
 
 void t.test('a failure to store decisions is logged once and is not fatal', async (t) => {
   const folder = stateFolder(t);
-  writeFileSync(join(folder, 'decisions'), 'no folder');
+  writeFileSync(join(folder, 'decisions'), 'not a directory');
   const told: string[] = [];
   const files = new DecisionFiles(folder, ({ text }) => told.push(text));
   await files.keep(MADE, [], '<cib/>');

@@ -72,7 +72,7 @@ void t.test('a two-node cluster explains rejected changes and a failover', async
 
   const state = join(cluster.node('hatwo').root, 'var/lib/holdfast');
   renameSync(state, `${state}.away`);
-  writeFileSync(state, 'no folder');
+  writeFileSync(state, 'not a directory');
   await crm('haone', 'resource stop web');
   await eventually('the node with the bad disk knows', () => isOnRecord('could not store'));
   t.match(

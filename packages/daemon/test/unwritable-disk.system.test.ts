@@ -33,7 +33,7 @@ void t.test(
 
     const state = join(cluster.node('hatwo').root, 'var/lib/holdfast');
     renameSync(state, `${state}.away`);
-    writeFileSync(state, 'no folder');
+    writeFileSync(state, 'not a directory');
     const refused = await client.call('node.attribute', { ...CHANGE, name: 'early' });
     t.match(refused, { ok: false, fault: { message: /hatwo could not store the change/ } });
     t.match(await warningsOf(client), /this node cannot write its state/);
@@ -51,7 +51,7 @@ void t.test(
       (seen) => !said.test(seen),
     );
     renameSync(state, `${state}.second`);
-    writeFileSync(state, 'no folder');
+    writeFileSync(state, 'not a directory');
     t.match(await client.call('node.attribute', { ...CHANGE, name: 'again' }), { ok: false });
 
     await stopProcess(one, 'SIGKILL');

@@ -1,7 +1,7 @@
 /** Rejects a service address that is also a ring address, because stopping the resource would disconnect the node. */
-import { isIPv6, SocketAddress } from 'node:net';
 import { type CibFault, type Configuration, everyResource } from '@holdfast/cib';
 import type { ConfNode } from '@holdfast/corosync-conf';
+import { normalizeUdpAddress } from '@holdfast/transport-udp';
 
 const ADDRESS_AGENTS = new Set(['address', 'IPaddr', 'IPaddr2']);
 
@@ -16,14 +16,12 @@ export function ringAddressFaults(
       .flatMap(({ pairs }) => pairs)
       .filter(({ name }) => name === 'ip');
     return addresses.flatMap(({ value }): readonly CibFault[] => {
-      const owner = nodes.find((node) => node.addresses.map(canonical).includes(canonical(value)));
+      const owner = nodes.find((node) =>
+        node.addresses.map(normalizeUdpAddress).includes(normalizeUdpAddress(value)),
+      );
       if (owner === undefined) return [];
       const what = `this is the ring address of ${owner.name}, which would be fenced when the resource stops; choose an unused address`;
       return [{ severity: 'error', element: resource.id, attribute: 'ip', value, what }];
     });
   });
-}
-
-function canonical(address: string): string {
-  return isIPv6(address) ? new SocketAddress({ address, family: 'ipv6' }).address : address;
 }

@@ -1,7 +1,8 @@
 /** `node delete` and `node clearstate` discard the record of an absent node, once nothing can be running there. */
-import { fail, ok } from '@holdfast/base';
+import { fail, ok, type Result } from '@holdfast/base';
 import { isCibNodeDaemonStopped, isCibNodeDown, readCibStatus } from '@holdfast/cib';
 import { findNodeElement, replaceXmlElement } from '@holdfast/crm-language';
+import type { RpcFault } from '@holdfast/ipc';
 import { changeCib, fetchCib } from '../../core/cib/change.ts';
 import {
   callDaemonFromShell,
@@ -42,11 +43,10 @@ export async function deleteNodeFromShell(shell: CrmShell, called: string): Prom
  * resources are started elsewhere.
  */
 async function confirmOffUnlessDown(shell: CrmShell, name: string): Promise<ShellExitCode> {
-  const read = await fetchCib(shell);
-  if (!read.ok) return reportShellDaemonFault(shell, read.fault);
-  const state = readCibStatus(read.value.cib).nodes.find((each) => each.name === name);
-  if (isCibNodeDown(state)) return SHELL_EXIT_OK;
-  if (isCibNodeDaemonStopped(state)) return refuseLeftActive(shell, name);
+  const state = await fetchNodeState(shell, name);
+  if (!state.ok) return reportShellDaemonFault(shell, state.fault);
+  if (state.value === 'down') return SHELL_EXIT_OK;
+  if (state.value === 'left-active') return refuseLeftActive(shell, name);
   printShellWarning(
     shell,
     `${name} has neither stopped its resources nor been fenced, so they may still be running; run "crm node fence ${name}" to make sure that they are not`,
@@ -61,12 +61,23 @@ export async function clearNodeStateFromShell(
 ): Promise<ShellExitCode> {
   const known = await resolveNodeName(shell, called);
   if (!known.ok) return reportShellDaemonFault(shell, known.fault);
-  const read = await fetchCib(shell);
-  if (!read.ok) return reportShellDaemonFault(shell, read.fault);
-  const state = readCibStatus(read.value.cib).nodes.find((each) => each.name === known.value);
-  return isCibNodeDaemonStopped(state) && !isCibNodeDown(state)
+  const state = await fetchNodeState(shell, known.value);
+  if (!state.ok) return reportShellDaemonFault(shell, state.fault);
+  return state.value === 'left-active'
     ? refuseLeftActive(shell, known.value)
     : confirmNodeOffFromShell(shell, known.value);
+}
+
+/** `left-active` means that the node's daemon has stopped while resources were still running. */
+async function fetchNodeState(
+  shell: CrmShell,
+  name: string,
+): Promise<Result<'down' | 'left-active' | 'other', RpcFault>> {
+  const read = await fetchCib(shell);
+  if (!read.ok) return read;
+  const state = readCibStatus(read.value.cib).nodes.find((each) => each.name === name);
+  if (isCibNodeDown(state)) return ok('down');
+  return ok(isCibNodeDaemonStopped(state) ? 'left-active' : 'other');
 }
 
 function refuseLeftActive(shell: CrmShell, name: string): ShellExitCode {

@@ -33,7 +33,6 @@ void t.test(
 void t.test('any failed command prevents a script from being committed', async (t) => {
   const daemon = await fakeDaemon(t);
   const configure = configureLevel;
-  if (configure === undefined) throw new Error('there is no configure');
   const before = daemon.cib;
   for (const line of [
     'verify c',

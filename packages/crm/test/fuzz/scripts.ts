@@ -51,7 +51,6 @@ async function tryScript(
   discardDraft(place.shell);
   Object.assign(said, { out: '', err: '' });
   const level = configureLevel;
-  if (level === undefined) throw new Error('there is no configure');
   const code = await runCrmScript(place, text, level);
   place.isOver = false;
   const strange =

@@ -1,6 +1,7 @@
-// `npm run reference -- --man DIR --completion DIR`: generates the manual pages and completion scripts for the
-// packages, from the same tables as `--help`. `--man` takes the directory for section 8 pages, and `--completion` the
-// directory that will be installed as /usr/share.
+// `npm run reference`: generates documentation from the same tables as `--help`.
+//   --man DIR         writes the section 8 manual pages to DIR
+//   --completion DIR  writes the completion scripts to DIR, which will be installed as /usr/share
+//   --manual DIR      writes the generated pages of the manual to DIR, normally docs/reference
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -17,12 +18,20 @@ import {
 import { ARBITER_HELP } from '../../packages/arbiter/dist/options.js';
 import { HOLDFAST_HELP } from '../../packages/daemon/dist/cli/holdfast-help.js';
 import { HOLDFASTD_HELP } from '../../packages/daemon/dist/cli/options.js';
+import { agentsPage } from './manual/agents.mjs';
+import { exitCodesPage, logEventsPage } from './manual/codes.mjs';
+import { commandsPage } from './manual/commands.mjs';
+import { optionsPage } from './manual/options.mjs';
 
-const USAGE = 'usage: npm run reference -- [--man DIR] [--completion DIR]\n';
+const USAGE = 'usage: npm run reference -- [--man DIR] [--completion DIR] [--manual DIR]\n';
 const EXIT_USAGE = 64;
 
 function options() {
-  const known = { man: { type: 'string' }, completion: { type: 'string' } };
+  const known = {
+    man: { type: 'string' },
+    completion: { type: 'string' },
+    manual: { type: 'string' },
+  };
   try {
     return parseArgs({ options: { ...known, help: { type: 'boolean' } } }).values;
   } catch (cause) {
@@ -36,19 +45,31 @@ function write(path, text) {
   writeFileSync(path, text);
 }
 
-const { man, completion, help } = options();
-if (help || (man === undefined && completion === undefined)) {
+const { man, completion, manual, help } = options();
+if (help || (man ?? completion ?? manual) === undefined) {
   process.stdout.write(USAGE);
   process.exit(help ? 0 : EXIT_USAGE);
 }
 const programs = [HOLDFASTD_HELP, HOLDFAST_HELP];
-if (man !== undefined) {
-  const arbiter = { ...ARBITER_HELP, name: 'holdfast-arbiter' };
-  const pages = [...programs, arbiter].map((program) =>
+const manualPages = [
+  await crmManualPage(),
+  ...[...programs, { ...ARBITER_HELP, name: 'holdfast-arbiter' }].map((program) =>
     programManualPage(program, installedVersion()),
-  );
-  for (const page of [await crmManualPage(), ...pages])
+  ),
+];
+if (man !== undefined) {
+  for (const page of manualPages)
     write(join(resolve(man), `${page.name}.8`), formatManualPage(page));
+}
+if (manual !== undefined) {
+  const pages = {
+    commands: commandsPage(manualPages),
+    options: optionsPage(),
+    agents: await agentsPage(),
+    'exit-codes': exitCodesPage(),
+    'log-events': logEventsPage(),
+  };
+  for (const [name, text] of Object.entries(pages)) write(resolve(manual, `${name}.md`), text);
 }
 if (completion !== undefined) {
   const scripts = [...crmCompletionScripts(), ...programs.flatMap(programCompletionScripts)];

@@ -1,4 +1,5 @@
 /** Represents log messages as effects, so that transcripts and logs contain the same messages. */
+import type { LogEvent } from './log-events.ts';
 import type { LogFields } from './log-fields.ts';
 
 export type LogSeverity = 'debug' | 'info' | 'notice' | 'warning' | 'error' | 'critical';
@@ -12,6 +13,11 @@ export type Note = {
   readonly fields?: LogFields;
 };
 
-export function note(severity: LogSeverity, event: string, text: string, fields?: LogFields): Note {
+export function note(
+  severity: LogSeverity,
+  event: LogEvent,
+  text: string,
+  fields?: LogFields,
+): Note {
   return { kind: 'note', severity, event, text, ...(fields && { fields }) };
 }

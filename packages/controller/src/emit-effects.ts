@@ -1,5 +1,5 @@
 /** Multicasts commands in the agreed order, and collects effects for the driver. */
-import { note, type LogFields, type LogSeverity } from '@holdfast/base';
+import { note, type LogFields, type LogEvent, type LogSeverity } from '@holdfast/base';
 import { clusterOption } from '@holdfast/cib';
 import type { ClusterCommand, ViewOffer } from './commands.ts';
 import { encodeClusterCommand, isCommandSupported, PARTS_PROTOCOL } from './command-codec.ts';
@@ -15,7 +15,7 @@ export function emitControllerEffect(state: ControllerState, effect: ControllerE
 export function logControllerEvent(
   state: ControllerState,
   severity: LogSeverity,
-  event: string,
+  event: LogEvent,
   message: string | (LogFields & { readonly text: string }),
 ): void {
   if (typeof message === 'string') emitControllerEffect(state, note(severity, event, message));

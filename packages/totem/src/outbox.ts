@@ -4,6 +4,7 @@ import {
   type Milliseconds,
   type NodeId,
   note,
+  type LogEvent,
   type LogSeverity,
 } from '@holdfast/base';
 import { frameBytes, putFrame } from './codec.ts';
@@ -81,7 +82,7 @@ export function unicastBefore(
 export function emitTotemNote(
   state: RingState,
   severity: LogSeverity,
-  event: string,
+  event: LogEvent,
   text: string,
 ): void {
   state.out.push(note(severity, event, text));

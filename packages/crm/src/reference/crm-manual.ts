@@ -12,8 +12,8 @@ const DESCRIPTION = `crm displays and configures a cluster. With arguments, it r
 Commands are grouped into levels. Type the name of a level to enter it. Changes made in the configure level take effect together when you commit or leave the level.
 A backslash at the end of a line joins it to the next. A line that begins with # is a comment.`;
 
-const EXIT_CODES: readonly (readonly [code: number, meaning: string])[] = [
-  [0, 'done'],
+export const CRM_EXIT_CODES: readonly (readonly [code: number, meaning: string])[] = [
+  [0, 'success'],
   [1, 'failed, or invalid request'],
   [3, 'not supported'],
   [64, 'incorrect command usage'],
@@ -62,7 +62,7 @@ export async function crmManualPage(): Promise<ManualPage> {
       ...manualEntries(NAVIGATION_HELP),
       ...levels.flat(),
       { kind: 'section', text: 'EXIT STATUS' },
-      ...manualEntries(EXIT_CODES.map(([code, meaning]) => [String(code), meaning])),
+      ...manualEntries(CRM_EXIT_CODES.map(([code, meaning]) => [String(code), meaning])),
       { kind: 'section', text: 'ENVIRONMENT' },
       ...manualEntries([
         ['HOLDFAST_ROOT', 'Equivalent to --root.'],

@@ -204,7 +204,8 @@ function onVoteInfo(
   takeVote(state, message);
   acknowledgeQdeviceRefusal(state, out);
   const { seq } = message;
-  if (state.vote === 'nack' && mayQdeviceVoteCount(state)) state.refusalSeq = seq;
+  const isRevoked = message.vote === 'nack' && state.vote !== 'ack';
+  if (isRevoked && mayQdeviceVoteCount(state)) state.refusalSeq = seq;
   else sendQdeviceMessage(state, { kind: 'vote-info-reply', seq }, out);
 }
 

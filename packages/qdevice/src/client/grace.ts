@@ -19,7 +19,7 @@ import { isWholeCluster, type QdeviceClientState, type QdeviceGrace } from './st
 /** These durations are in heartbeats, measured from when the last answered request was sent. */
 const LONG_GRACE = 2.25;
 const SHORT_GRACE = 1;
-const LONG_VOTE = 1.875;
+const LONG_VOTE = 1.95;
 /** The server holds the vote for 1.5; the difference allows for clock drift. */
 const HELD = 1.45;
 /** A reservation lasts for 2. */
@@ -58,8 +58,8 @@ export function isVoteStillHeld(
   return doesServerRemember && until !== undefined && now < until;
 }
 
-function isHoldExtended({ doesServerExtendHold, config }: QdeviceClientState): boolean {
-  return doesServerExtendHold && config.identity !== undefined;
+function isHoldExtended({ doesServerExtendHold, sentIdentity }: QdeviceClientState): boolean {
+  return doesServerExtendHold && sentIdentity !== undefined;
 }
 
 function isVoteHeld(state: QdeviceClientState): boolean {

@@ -1,4 +1,5 @@
 /** The `lms` (last man standing) algorithm, which gives the vote to any partition that is the only one left (T7.43). */
+import { hasIdentity } from './cluster-identity.ts';
 import { isTieBreakNode, sameRing } from './rings.ts';
 import type { QnetdCluster, QnetdNode } from './state.ts';
 
@@ -9,7 +10,7 @@ export function decideLms(cluster: QnetdCluster, node: QnetdNode, isNew: boolean
   const partitions = ringPartitions(cluster);
   const own = partitions.find((nodes) => nodes.includes(node));
   if (own === undefined) return 'wait-for-reply';
-  if (partitions.length === 1) return 'ack';
+  if (partitions.length === 1 || isIncumbent(cluster, node)) return 'ack';
   if (isNew) return 'nack';
   return winner(cluster, partitions) === own ? 'ack' : 'nack';
 }
@@ -18,9 +19,27 @@ export function decideLms(cluster: QnetdCluster, node: QnetdNode, isNew: boolean
  * Returns true if the node has never received a decision and another ring holds the vote. A newcomer does not take
  * the vote from that ring.
  */
-export function isNewcomer({ nodes }: QnetdCluster, node: QnetdNode): boolean {
+export function isNewcomer(cluster: QnetdCluster, node: QnetdNode): boolean {
   if (node.lastDecision !== undefined) return false;
-  return nodes.some((other) => !sameRing(other.ringId, node.ringId) && other.lastVote === 'ack');
+  return cluster.nodes.some(
+    (other) =>
+      !sameRing(other.ringId, node.ringId) &&
+      (other.lastVote === 'ack' || isIncumbent(cluster, other)),
+  );
+}
+
+/**
+ * Returns true if the node's ring had the vote last and all other nodes are newcomers. Unlike a node's last vote, this
+ * is still known after a restart.
+ */
+function isIncumbent(cluster: QnetdCluster, node: QnetdNode): boolean {
+  const { algorithm, nodes, partition } = cluster;
+  if (algorithm !== 'lms' || !hasIdentity(cluster, node) || !partition.includes(node.nodeId))
+    return false;
+  return nodes.every(
+    ({ ringId, lastDecision, nodeId }) =>
+      sameRing(ringId, node.ringId) || (lastDecision === undefined && !partition.includes(nodeId)),
+  );
 }
 
 /**

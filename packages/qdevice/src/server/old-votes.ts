@@ -6,11 +6,14 @@
  *
  * Only a vote for an incomplete partition matters. Each vote is for one ring, so a vote for all nodes becomes void as
  * soon as they split. Before an incomplete partition gets the vote, the record on disk must therefore list at least
- * its nodes. Usually it already does, and the grant does not have to wait for the disk.
+ * its nodes. Usually it already does, and the grant does not have to wait for the disk. A node with a reservation
+ * relies even on a vote for all nodes, during its grace period, so it must be listed too.
  */
 import { type Instant, instantAfter, milliseconds } from '@holdfast/base';
+import type { QdeviceRingId } from '../wire/values.ts';
 import type { QnetdClusterRecord, QnetdEffect } from './protocol.ts';
 import { reservedAfterGrant } from './reservations.ts';
+import { sameRing } from './rings.ts';
 import type { QnetdCluster, QnetdNode, QnetdState } from './state.ts';
 
 /** Number of heartbeats after a node's last message at which its connection is considered dead (T7.13). */
@@ -21,7 +24,7 @@ const DEAD_PEER_HEARTBEATS = 1.5;
 const FORGOTTEN_HEARTBEATS = 2;
 
 /**
- * Hold time for a vote that was won in a split, in heartbeats. The client counts such a vote for 1.875 heartbeats, which must be
+ * Hold time for a vote that was won in a split, in heartbeats. The client counts such a vote for 1.95 heartbeats, which must be
  * less than both this value and `FORGOTTEN_HEARTBEATS`.
  */
 const CONTESTED_HEARTBEATS = 2.25;
@@ -34,6 +37,11 @@ export function deadPeerAt(heardAt: Instant, node: QnetdNode): Instant {
 export function oldVoteEnd(heardAt: Instant, node: QnetdNode): Instant {
   if (!node.holdsContestedVote) return deadPeerAt(heardAt, node);
   return instantAfter(heardAt, milliseconds(CONTESTED_HEARTBEATS * node.heartbeatMs));
+}
+
+/** Ends the extended hold for a ring that one of its members has left, because no node counts its vote any more. */
+export function voidVoteOfRing({ nodes }: QnetdCluster, ringId: QdeviceRingId): void {
+  for (const node of nodes) if (sameRing(node.ringId, ringId)) node.holdsContestedVote = false;
 }
 
 /** Returns the time until which a node may still count a vote granted by a previous server process. */
@@ -62,9 +70,7 @@ export function addUnknownVotes(state: QnetdState, cluster: QnetdCluster, node: 
   if (!cluster.hasUnknownPast || node.configured === undefined) return;
   cluster.hasUnknownPast = false;
   const end = forgottenVoteEnd(state.startedAt, node.heartbeatMs);
-  for (const id of node.configured) {
-    if (cluster.nodes.every(({ nodeId }) => nodeId !== id)) cluster.oldVotes.set(id, end);
-  }
+  for (const id of node.configured) cluster.oldVotes.set(id, end);
 }
 
 /**
@@ -95,7 +101,8 @@ export function recordGrant(
   const isComplete = cluster.nodes.every(({ configured = [] }) =>
     configured.every((id) => members.includes(id)),
   );
-  const mustWait = !isComplete && cluster.grownAtVersion > state.storedVersion;
+  const mustWait =
+    (!isComplete || reserved.length > 0) && cluster.grownAtVersion > state.storedVersion;
   return {
     effects: hasChanged ? [{ kind: 'store', version: state.version }] : [],
     afterVersion: mustWait ? cluster.grownAtVersion : undefined,

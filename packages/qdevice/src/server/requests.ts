@@ -4,7 +4,7 @@ import type { QdeviceMessage, QdeviceMessageOf } from '../wire/messages.ts';
 import { QDEVICE_ERROR } from '../wire/values.ts';
 import { decideAgain, decideVote, type QnetdOccasion } from './algorithms.ts';
 import { isHeartbeatValid } from './introduction.ts';
-import { addUnknownVotes } from './old-votes.ts';
+import { addUnknownVotes, voidVoteOfRing } from './old-votes.ts';
 import type { QnetdEffect } from './protocol.ts';
 import type { QnetdCluster, QnetdNode, QnetdState } from './state.ts';
 
@@ -75,12 +75,13 @@ function onNodeList(asker: Asker, message: QdeviceMessageOf<'node-list'>): reado
   if (error !== undefined) return [refuse(node, seq, error)];
   const ids = message.nodes.map(({ nodeId }) => nodeId);
   if (listType === 'membership') {
-    if (message.ringId?.seq !== node.ringId.seq) node.holdsContestedVote = false;
+    if (message.ringId?.seq !== node.ringId.seq) voidVoteOfRing(asker.cluster, node.ringId);
     node.ringId = message.ringId ?? node.ringId;
     node.heuristics = message.heuristics;
   }
-  // `lms` compares a new ring with the previously known members (Appendix C.0).
-  const isLate = asker.cluster.algorithm === 'lms';
+  // `lms` compares a new ring with the previously known members (Appendix C.0). With an outdated list it would
+  // overlook held votes, so this is imitated only for clusters without an identity.
+  const isLate = asker.cluster.algorithm === 'lms' && asker.cluster.identity === undefined;
   if (!isLate) storeList(asker, listType, ids);
   const { vote, effects, afterVersion } = decide(asker, listType);
   if (isLate) storeList(asker, listType, ids);

@@ -32,10 +32,11 @@ export function reservedAfterGrant(
 export function endReservation(
   state: QnetdState,
   cluster: QnetdCluster,
-  { nodeId, heartbeatMs }: QnetdNode,
+  { nodeId, heartbeatMs, holdsContestedVote }: QnetdNode,
   heardAt: Instant,
 ): readonly QnetdEffect[] {
-  if (!cluster.reserved.includes(nodeId)) return [];
+  // A contested vote is held for longer than a reservation lasts.
+  if (holdsContestedVote || !cluster.reserved.includes(nodeId)) return [];
   cluster.reserved = cluster.reserved.filter((id) => id !== nodeId);
   state.version += 1;
   const until = instantAfter(heardAt, milliseconds(RESERVED_HEARTBEATS * heartbeatMs));

@@ -6,7 +6,10 @@ import type { QnetdNode } from './state.ts';
 export function rememberVote(node: QnetdNode, vote: QdeviceVote): void {
   if (vote !== 'no-change') node.lastVote = vote;
   if (vote === 'ack' || vote === 'nack') node.lastDecision = vote;
-  if (vote === 'ack') node.hasGivenUpVote = false;
+  if (vote !== 'ack') return;
+  // A late reply to an earlier NACK must not count as giving up this vote.
+  node.unansweredNack = undefined;
+  node.hasGivenUpVote = false;
 }
 
 /** Sends an unsolicited vote, with a sequence number that the node echoes in its reply. */

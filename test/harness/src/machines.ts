@@ -3,7 +3,15 @@
  * holdfastd runs on them as it would after an installation, with fencing enabled.
  */
 import { execFileSync, spawnSync } from 'node:child_process';
-import { chmodSync, cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  cpSync,
+  lstatSync,
+  mkdirSync,
+  mkdtempSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { eventually } from '@holdfast/base/test/eventually.js';
@@ -111,7 +119,8 @@ function keepLogs(folder: string): void {
   const cluster = process.env['KEEP_LOGS'];
   if (cluster === undefined) return;
   // Sockets cannot be copied.
-  const filter = (path: string): boolean => !path.endsWith('.sock');
+  const filter = (path: string): boolean =>
+    lstatSync(path, { throwIfNoEntry: false })?.isSocket() === false;
   cpSync(folder, join(cluster, basename(folder)), { recursive: true, filter });
 }
 

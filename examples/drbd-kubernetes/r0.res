@@ -1,6 +1,6 @@
-# /etc/drbd.d/r0.res on both nodes. Put in the disks and addresses.
+# Install as /etc/drbd.d/r0.res on both nodes. Substitute your own disks and addresses.
 resource r0 {
-  # For DRBD 8.4, which Debian's kernel has. For DRBD 9, see docs/operate/volumes.md.
+  # These settings are for DRBD 8.4, which is included in Debian's kernel. For DRBD 9, see docs/operate/volumes.md.
   disk { fencing resource-and-stonith; }
   handlers {
     fence-peer "/usr/lib/holdfast/bin/holdfast-exec /usr/lib/drbd/crm-fence-peer.sh";

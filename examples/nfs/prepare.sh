@@ -1,10 +1,10 @@
 #!/bin/sh
-# On both nodes, once: what the cluster starts there must not start by itself.
+# Run once on each node. Only the cluster may start the NFS server, so it must not start at boot.
 set -eu
 systemctl disable --now nfs-server
 mkdir -p /etc/nfs.conf.d
-# Version 4 alone: one port, and no other daemons. After a start nothing is written for the grace time, in which clients
-# ask for the files and locks they had: 90 seconds, unless it is said here.
+# Serve only NFSv4, which needs one port and no other daemons. Shorten the grace period (default: 90 seconds), during
+# which a newly started server accepts no writes while clients reclaim their open files and locks.
 printf '[nfsd]\nvers3=n\ngrace-time=15\nlease-time=15\n' >/etc/nfs.conf.d/cluster.conf
-# The same fsid on both, so that clients go on with the files they have open.
+# Use the same fsid on both nodes, so that the file handles of clients remain valid after a failover.
 echo '/srv 10.77.0.0/24(rw,sync,no_subtree_check,no_root_squash,insecure,fsid=1)' >/etc/exports

@@ -13,17 +13,17 @@ const PARAMETERS = {
     required: true,
     unique: true,
     pattern: '^/.*[^/]$',
-    shortdesc: 'Folder of the data',
+    shortdesc: 'Data directory',
     longdesc:
-      'A whole path, the same on all nodes. Copies are made beside it, so let it be a folder in a filesystem, not the mounted one itself.',
+      'An absolute path that is the same on all nodes. Base backups are made next to it, so prefer a subdirectory of a mount point to the mount point itself.',
   },
   synchronous: {
     type: 'boolean',
     default: false,
     reloadable: true,
-    shortdesc: 'Commits wait until the standbys have them',
+    shortdesc: 'Use synchronous replication',
     longdesc:
-      'Then no acknowledged commit is lost with a node. Where a standby is gone, the primary goes on alone as soon as the cluster has on record that the standby misses commits; it is not promoted before it has them.',
+      'Commits wait until the standbys have stored them, so a failover loses no acknowledged commit. If a standby is lost, the cluster records it as outdated and the primary continues without it. An outdated standby is not promoted.',
   },
   max_lag: {
     type: 'integer',
@@ -31,15 +31,15 @@ const PARAMETERS = {
     minimum: 1,
     unit: 'MB',
     reloadable: true,
-    shortdesc: 'How much a standby may lack that takes over',
+    shortdesc: 'Maximum WAL lag of a standby that may be promoted',
     longdesc:
-      'Of the log of changes, where commits do not wait (synchronous=false). One that lacks more, or does not follow, waits until the old primary is back, or an operator goes on without what it had.',
+      'Applies with synchronous=false. A standby that lags further, or does not replicate, is not promoted until the old primary returns or an administrator accepts the loss.',
   },
   max_lag_time: {
     type: 'duration',
     default: '30s',
     reloadable: true,
-    shortdesc: 'How long a standby may be behind and still take over',
+    shortdesc: 'Maximum time lag of a standby that may be promoted',
     longdesc:
       'Applies with synchronous=false, in addition to max_lag. It counts the time for which a standby has not confirmed WAL, so an idle database does not lag.',
   },
@@ -63,9 +63,9 @@ const PARAMETERS = {
   create_on: {
     type: 'string',
     reloadable: true,
-    shortdesc: 'Node that makes a new database',
+    shortdesc: 'Node that creates a new database',
     longdesc:
-      'At the first start, where neither it nor the cluster has one; the others copy it. Needs password.',
+      'The database is created at the first start if no node has one. The other nodes copy it. Requires password.',
   },
   password: {
     type: 'string',
@@ -73,56 +73,56 @@ const PARAMETERS = {
     reloadable: true,
     shortdesc: 'Password of the superuser',
     longdesc:
-      'With it the nodes log in at each other. By default the file .pgpass of the user, or whatever pg_hba.conf asks for.',
+      'The nodes use it to connect to each other. If it is not set, they use ~/.pgpass or another method that pg_hba.conf allows.',
   },
   addresses: {
     type: 'string',
     default: '',
     reloadable: true,
     pattern: '^([^:\\s]+:\\S+(\\s+[^:\\s]+:\\S+)*)?$',
-    shortdesc: 'Where the nodes reach each other',
-    longdesc: 'As in "haone:192.0.2.1 hatwo:192.0.2.2". By default by their names.',
+    shortdesc: 'Addresses for replication',
+    longdesc: 'For example, "haone:192.0.2.1 hatwo:192.0.2.2". The default is the node names.',
   },
   port: { type: 'integer', default: 5432, minimum: 1, maximum: 65535, shortdesc: 'TCP port' },
   user: {
     type: 'string',
     default: 'postgres',
     pattern: '^[a-z_][a-z0-9_-]*$',
-    shortdesc: 'Who runs the server, and is its superuser',
+    shortdesc: 'System user that runs the server, and name of the superuser',
   },
   bindir: {
     type: 'string',
-    shortdesc: 'Folder of the programs',
+    shortdesc: 'Directory of the PostgreSQL programs',
     longdesc:
-      'By default /usr/lib/postgresql/VERSION/bin or /usr/pgsql-VERSION/bin, with the version of the data.',
+      'The default is /usr/lib/postgresql/VERSION/bin or /usr/pgsql-VERSION/bin, for the version of the data directory.',
   },
   config_file: {
     type: 'string',
-    shortdesc: 'The file postgresql.conf, where it is not in the folder of the data',
+    shortdesc: 'Path of postgresql.conf, if it is not in the data directory',
   },
   log_file: {
     type: 'string',
-    shortdesc: 'What the server says before it has read where to log',
-    longdesc: 'By default beside the folder of the data, with .log at the end.',
+    shortdesc: 'File for the standard output and error of the server',
+    longdesc: 'The default is the path of the data directory with the suffix .log.',
   },
   keep_diverged: {
     type: 'boolean',
     default: true,
     reloadable: true,
-    shortdesc: 'Keep all data of a server that went on alone',
+    shortdesc: 'Save diverged data before it is overwritten',
     longdesc:
-      'Before it takes over the data of the primary. It is kept beside the folder of the data, with .saved at the end, until somebody removes it.',
+      'If a returning server has commits that the primary lacks, its data is saved under the path of the data directory with the suffix .saved. An administrator must remove it.',
   },
   stop_timeout: {
     type: 'duration',
     default: '20s',
     reloadable: true,
-    shortdesc: 'How long the server may take to end by itself',
+    shortdesc: 'How long to wait for a clean shutdown',
     longdesc: 'Keep it shorter than the timeouts of stop and demote.',
   },
 } as const;
 
-type Asked = Context<typeof PARAMETERS>;
+type PostgresContext = Context<typeof PARAMETERS>;
 
 export const agent = defineAgent({
   name: 'postgres',
@@ -130,7 +130,7 @@ export const agent = defineAgent({
   version: '1.0.0',
   shortdesc: 'PostgreSQL with streaming replication',
   longdesc:
-    'One server is the primary, the others follow it. The one with the newest data is promoted; one that returns is made equal to the primary by itself. Use it as a clone with promotable=true and notify=true. The service of the system that starts PostgreSQL must be disabled.',
+    'Runs one primary and its standbys. The standby with the newest data is promoted, and a returning server is resynchronized automatically. Use the agent in a clone with promotable=true and notify=true, and disable the system unit that starts PostgreSQL.',
   parameters: PARAMETERS,
   actions: {
     start: { timeout: '2min', run: (context) => withWorld(context, startPostgres) },
@@ -140,7 +140,10 @@ export const agent = defineAgent({
       interval: '3s',
       role: 'Promoted',
       operations: [{ interval: '4s', role: 'Unpromoted' }],
-      run: (context) => withWorld(context, (world) => monitorPostgres(world, context.isProbe)),
+      run: (context) =>
+        withWorld(context, (world) =>
+          monitorPostgres({ ...world, isMonitor: true }, context.isProbe),
+        ),
     },
     promote: { timeout: '2min', run: (context) => withWorld(context, promotePostgres) },
     demote: { timeout: '2min', run: (context) => withWorld(context, demotePostgres) },
@@ -155,7 +158,7 @@ export const agent = defineAgent({
 });
 
 async function withWorld(
-  context: Asked,
+  context: PostgresContext,
   act: (world: PostgresWorld) => Promise<Outcome>,
 ): Promise<Outcome> {
   const { resource, node = resource } = context;

@@ -11,6 +11,8 @@ export type PostgresMemory = {
   readonly wasRefused?: boolean | undefined;
   /** The first and the latest time at which a primary existed and this standby did not stream from it. */
   readonly disconnected?: readonly [number, number] | undefined;
+  /** The WAL location at which this standby stopped for no known reason and since when, until it streams again. */
+  readonly stalled?: readonly [string, number] | 'restarted' | undefined;
   /** The last monitor got no response, so a stop does not wait for a clean shutdown. */
   readonly isHung?: boolean | undefined;
   /** On an asynchronous primary, by standby: a WAL location that it has yet to confirm, and since when. */

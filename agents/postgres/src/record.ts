@@ -136,8 +136,13 @@ function parseNodes(xml: string): readonly CibNode[] {
   return nodes;
 }
 
-export async function queryCib({ run }: PostgresWorld, words: readonly string[]): Promise<string> {
-  const ran = await run(['cibadmin', '--query', ...words], { timeoutMs: CIB_TIMEOUT_MS });
+/** A monitor turns a slow query into a warning. Any other action would fail, so it waits until its own timeout. */
+export async function queryCib(
+  { run, isMonitor }: PostgresWorld,
+  words: readonly string[],
+): Promise<string> {
+  const options = isMonitor === true ? { timeoutMs: CIB_TIMEOUT_MS } : {};
+  const ran = await run(['cibadmin', '--query', ...words], options);
   if (ran.code !== 0) throw new Error(`cannot query the cluster: ${describeFailedCommand(ran)}`);
   return ran.stdout;
 }

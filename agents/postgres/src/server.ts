@@ -114,10 +114,12 @@ export async function pollPostgres(
   return true;
 }
 
-/** Returns the last fatal error in the server's log file. */
+/** Returns the last fatal error in the server's log file, or else its last message. */
 export async function readPostgresEnd({ run, settings }: PostgresWorld): Promise<string> {
   const { stdout } = await run(['tail', '--lines=50', settings.logFile]);
   const errors = [...stdout.matchAll(/(?:FATAL|PANIC): +(.+)$/gm)].map(([, text = '']) => text);
   const cause = errors.findLast((text) => !text.startsWith('the database system is'));
-  return cause ?? `see ${settings.logFile}`;
+  if (cause !== undefined) return cause;
+  const last = [...stdout.matchAll(/LOG: +(.+)$/gm)].at(-1)?.[1];
+  return `see ${settings.logFile}${last === undefined ? '' : `, which ends with: ${last}`}`;
 }

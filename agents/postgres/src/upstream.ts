@@ -27,6 +27,7 @@ type Following = {
 
 /** An established connection survives a changed password or pg_hba.conf, so a new one is tried this often. */
 const LOGIN_CHECK_MS = 60_000;
+const STALL_MS = 30_000;
 
 /** Returns an outcome if the server had to be stopped, to be rewound or copied. */
 export async function followPostgresPrimary(
@@ -56,12 +57,37 @@ export async function followPostgresPrimary(
   }
   const restart = await restartIfUnableToFollow(world, following, upstream.value);
   if (restart !== undefined) return restart;
-  if (await connectPostgresStandby(world, following, upstream.value)) notReplicating('connecting');
-  else
-    notReplicating(
-      (await findReplicationLoginError(world, primary)) ?? (await readPostgresEnd(world)),
-    );
-  return undefined;
+  if (await connectPostgresStandby(world, following, upstream.value)) {
+    notReplicating('connecting');
+    return undefined;
+  }
+  const loginError = await findReplicationLoginError(world, primary);
+  notReplicating(loginError ?? (await readPostgresEnd(world)));
+  return loginError === undefined ? restartIfStalled(world, facts) : undefined;
+}
+
+/**
+ * Restarts a standby that can log in to the primary, but neither streams nor replays. A startup process that keeps
+ * rereading an invalid record never requests it again. One restart is tried until the standby streams.
+ */
+async function restartIfStalled(
+  world: PostgresWorld,
+  { position, isPaused, hasConflict }: PostgresFacts,
+): Promise<Outcome | undefined> {
+  const { stalled } = await readPostgresMemory(world);
+  if (stalled === 'restarted') return undefined;
+  const [location, now] = [String(position.location), world.monotonicNow()];
+  if (stalled?.[0] !== location || isPaused || hasConflict) {
+    await rememberPostgres(world, { stalled: [location, now] });
+    return undefined;
+  }
+  if (now - stalled[1] < STALL_MS) return undefined;
+  await rememberPostgres(world, { stalled: 'restarted' });
+  world.log(
+    'warning',
+    `restarting the standby, which has made no progress for ${STALL_MS / 1000} s`,
+  );
+  return launchPostgresStandby(world);
 }
 
 /** Returns true if a setting was changed. The operator's own slot is kept unless the primary is known to lack it. */
@@ -108,7 +134,10 @@ async function restartIfUnableToFollow(
 async function trackDisconnection(world: PostgresWorld, isStreaming: boolean): Promise<void> {
   const now = world.monotonicNow();
   const [since = now] = (await readPostgresMemory(world)).disconnected ?? [];
-  await rememberPostgres(world, { disconnected: isStreaming ? undefined : [since, now] });
+  await rememberPostgres(
+    world,
+    isStreaming ? { disconnected: undefined, stalled: undefined } : { disconnected: [since, now] },
+  );
 }
 
 async function checkLogin(world: PostgresWorld, primary: string): Promise<void> {

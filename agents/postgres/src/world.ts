@@ -46,6 +46,7 @@ export type PostgresWorld = TimedAgentContext & {
   readonly meta: Readonly<Record<string, string>>;
   readonly promotionScore: PromotionScore;
   readonly settings: PostgresSettings;
+  readonly isMonitor?: boolean;
   /** Adds a warning to the result of the operation. A later message with the same code replaces it. */
   readonly warn: (code: string, message: string) => void;
 };

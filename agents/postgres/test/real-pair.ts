@@ -33,11 +33,15 @@ export type FakeCluster = {
   readonly nodes: Set<string>;
   /** The error with which every change of the configuration is refused. */
   refusal?: string | undefined;
+  /** While true, queries of the configuration exceed any time limit that the agent sets for them. */
+  isSlow?: boolean;
 };
 
 export class RealPair {
   readonly folder = mkdtempSync(join(tmpdir(), 'holdfast-postgres-'));
   readonly logged: string[] = [];
+  /** Added to the clock of the agents. */
+  skippedMs = 0;
   readonly parameters: Readonly<Record<string, string>>;
 
   constructor(parameters: Readonly<Record<string, string>>) {
@@ -167,8 +171,12 @@ export class RealPair {
       words.map((word) => word.replace(' -c hot_standby=on', ` ${own} -c hot_standby=on`));
     return {
       ...real,
-      run: (command, options) =>
-        answerAsCluster(cluster, node, command) ?? real.run(placed(command), options),
+      monotonicNow: () => performance.now() + this.skippedMs,
+      run: (command, options) => {
+        if (cluster.isSlow && command[0] === 'cibadmin' && options?.timeoutMs !== undefined)
+          return real.run(['sleep', '60'], { timeoutMs: 1 });
+        return answerAsCluster(cluster, node, command) ?? real.run(placed(command), options);
+      },
       launch: (command, options) => real.launch(placed(command), options),
     };
   }

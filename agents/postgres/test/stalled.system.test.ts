@@ -1,0 +1,39 @@
+/** Tests a real standby whose cluster or whose WAL replay does not make progress. */
+import { dirname, join } from 'node:path';
+import { missing } from '@holdfast/base/test/needs.js';
+import t from 'tap';
+import { fakeCluster, PROBE, RealPair } from './real-pair.js';
+
+const skip = missing({ root: true, packages: ['postgresql'] });
+
+void t.test('a standby survives a slow cluster and a stalled replay', { skip }, async (t) => {
+  const pair = new RealPair({ port: '5563' });
+  const cluster = fakeCluster();
+  await pair.open();
+  t.teardown(() => pair.close([cluster]));
+  const onStandby = (sql: string): Promise<string> => pair.sql('hatwo', sql, 5563);
+  await pair.ask(cluster, 'hatwo', 'monitor', PROBE);
+  await pair.must(cluster, 'haone', 'start');
+  await pair.must(cluster, 'haone', 'promote');
+
+  cluster.isSlow = true;
+  t.match(await pair.ask(cluster, 'hatwo', 'start'), { code: 0 }, 'a start waits for the cluster');
+  cluster.isSlow = false;
+  await pair.untilRecorded(cluster, 'hatwo', 'complete');
+
+  // The first call blocks the startup process without any error in the log.
+  const marker = join(dirname(pair.data('hatwo')), 'blocked');
+  await onStandby(`alter system set restore_command = 'mkdir ${marker} && sleep 600; exit 1'`);
+  await onStandby('select pg_reload_conf()');
+  const stalledPid = pair.serverPid('hatwo');
+  process.kill(Number(await onStandby('select pid from pg_stat_wal_receiver')));
+  await pair.monitorUntil(cluster, 'the stall is reported', (text) =>
+    text.includes('hatwo does not replicate'),
+  );
+  await pair.ask(cluster, 'hatwo', 'monitor');
+  t.equal(pair.serverPid('hatwo'), stalledPid, 'the standby is not restarted at once');
+
+  pair.skippedMs = 31_000;
+  await pair.monitorUntil(cluster, 'the standby replicates again', (text) => text === '');
+  t.not(pair.serverPid('hatwo'), stalledPid);
+});

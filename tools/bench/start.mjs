@@ -16,9 +16,9 @@ const STARTS = 9;
 const COMMANDS = 21;
 /** Maximum CPU time that the bundled `crm status` may use beyond that of Node.js itself. */
 const STATUS_CPU_MS_MAX = 60;
-const folder = mkdtempSync(join(tmpdir(), 'holdfast-bench-'));
-const bundle = join(folder, 'bundle');
-const root = join(folder, 'one');
+const directory = mkdtempSync(join(tmpdir(), 'holdfast-bench-'));
+const bundle = join(directory, 'bundle');
+const root = join(directory, 'one');
 
 const LAYOUTS = {
   bundled: { crm: join(bundle, 'lib/crm.js'), holdfastd: join(bundle, 'lib/holdfastd.js') },
@@ -68,7 +68,7 @@ function statusCpuMs() {
 }
 
 function filesOpened(program, words) {
-  const trace = join(folder, 'trace');
+  const trace = join(directory, 'trace');
   const args = ['-f', '-e', 'trace=openat', '-o', trace, process.execPath, program];
   if (spawnSync('strace', [...args, '--root', root, ...words]).status !== 0) return NaN;
   // If another thread interrupts a call, strace prints its result on a separate line, without the path.
@@ -145,5 +145,5 @@ try {
   if (!isHeld && process.argv.includes('--check')) process.exitCode = 1;
 } finally {
   if (last !== undefined) await end(last);
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 }

@@ -7,17 +7,17 @@ const LIBRARY = /^.*node_modules\/(?:@[^/]+\/)?[^/]+/;
 
 /** Returns the license texts. `sources` lists the bundled files, relative to `root`. */
 export function licensesOf(sources, root) {
-  const folders = new Set([...sources].flatMap((path) => LIBRARY.exec(path)?.[0] ?? []));
-  return [...folders]
+  const directories = new Set([...sources].flatMap((path) => LIBRARY.exec(path)?.[0] ?? []));
+  return [...directories]
     .sort()
-    .map((folder) => licenseOf(join(root, folder)))
+    .map((directory) => licenseOf(join(root, directory)))
     .join('\n');
 }
 
-function licenseOf(folder) {
-  const read = (name) => readFileSync(join(folder, name), 'utf8').replaceAll('\r', '');
+function licenseOf(directory) {
+  const read = (name) => readFileSync(join(directory, name), 'utf8').replaceAll('\r', '');
   const manifest = JSON.parse(read('package.json'));
-  const names = readdirSync(folder);
+  const names = readdirSync(directory);
   const file = names.find((name) => /^licen[cs]e/i.test(name));
   const inReadme = () =>
     (names.includes('README.md') ? /^# License\n([^#]*)/m : /$^/).exec(read('README.md'))?.[1];

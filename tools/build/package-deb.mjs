@@ -69,14 +69,14 @@ const template = (name, words = {}) =>
 
 const digest = (kind, path) => createHash(kind).update(readFileSync(path)).digest('hex');
 
-/** Returns the sorted paths of all regular files under `folder`. */
-const filesBelow = (folder) =>
-  readdirSync(folder, { recursive: true, withFileTypes: true })
+/** Returns the sorted paths of all regular files under `directory`. */
+const filesBelow = (directory) =>
+  readdirSync(directory, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
     .map((entry) => join(entry.parentPath ?? entry.path, entry.name))
     .sort();
 
-function putChangelog(folder, name, packageVersion) {
+function putChangelog(directory, name, packageVersion) {
   const date = new Date(Number(epoch) * 1000).toUTCString().replace('GMT', '+0000');
   const text = `${name} (${packageVersion}) unstable; urgency=medium
 
@@ -84,16 +84,16 @@ function putChangelog(folder, name, packageVersion) {
 
  -- ${maintainer}  ${date}
 `;
-  const place = join(folder, 'usr/share/doc', name);
+  const place = join(directory, 'usr/share/doc', name);
   put(join(place, 'changelog.Debian.gz'), gzipSync(text, { level: 9 }));
 }
 
-/** Adds the control files to the package tree in `folder`, and builds the package. */
-function makePackage(folder, name, words) {
-  putChangelog(folder, name, words.VERSION);
-  put(join(folder, 'usr/share/lintian/overrides', name), template(`${name}.lintian-overrides`));
-  const files = filesBelow(folder);
-  const control = join(folder, 'DEBIAN');
+/** Adds the control files to the package tree in `directory`, and builds the package. */
+function makePackage(directory, name, words) {
+  putChangelog(directory, name, words.VERSION);
+  put(join(directory, 'usr/share/lintian/overrides', name), template(`${name}.lintian-overrides`));
+  const files = filesBelow(directory);
+  const control = join(directory, 'DEBIAN');
   const size = files.reduce((sum, path) => sum + Math.ceil(statSync(path).size / 1024), 0);
   const all = { ...words, MAINTAINER: maintainer, SIZE: size };
   put(join(control, 'control'), template(`${name}.control`, all));
@@ -103,22 +103,22 @@ function makePackage(folder, name, words) {
   if (existsSync(join(TEMPLATES, `${name}.triggers`)))
     put(join(control, 'triggers'), template(`${name}.triggers`));
   const settings = files
-    .map((path) => path.slice(folder.length))
+    .map((path) => path.slice(directory.length))
     .filter((path) => path.startsWith('/etc/'));
   if (settings.length > 0) put(join(control, 'conffiles'), `${settings.join('\n')}\n`);
-  const sums = files.map((path) => `${digest('md5', path)}  ${path.slice(folder.length + 1)}\n`);
+  const sums = files.map((path) => `${digest('md5', path)}  ${path.slice(directory.length + 1)}\n`);
   put(join(control, 'md5sums'), sums.join(''));
   mkdirSync(target, { recursive: true });
   const made = join(target, `${name}_${words.VERSION}_${words.ARCHITECTURE}.deb`);
   const env = { ...process.env, SOURCE_DATE_EPOCH: epoch };
   // Normalize the file modes, so that the package does not depend on the current umask.
-  run('chmod', ['-R', 'u+rwX,go+rX,go-w', folder]);
-  run('dpkg-deb', ['--root-owner-group', '-Zgzip', '--build', folder, made], { env });
+  run('chmod', ['-R', 'u+rwX,go+rX,go-w', directory]);
+  run('dpkg-deb', ['--root-owner-group', '-Zgzip', '--build', directory, made], { env });
   process.stdout.write(`${made}\n`);
 }
 
 /** Returns a directory name derived from the version and a hash of the content; see packaging/debian/folders. */
-function folderName(bundle) {
+function directoryName(bundle) {
   const content = filesBelow(bundle).map(
     (path) => path.slice(bundle.length) + digest('sha256', path),
   );
@@ -130,8 +130,8 @@ function folderName(bundle) {
  * Generates manual pages and completion scripts from the command tables. Files named crm would conflict with the
  * crmsh package, so the `commands` script creates them as links.
  */
-function putReference(folder) {
-  const share = join(folder, 'usr/share');
+function putReference(directory) {
+  const share = join(directory, 'usr/share');
   const pages = join(share, 'man/man8');
   run(process.execPath, ['tools/build/reference.mjs', '--man', pages, '--completion', share]);
   rmSync(join(share, 'bash-completion/completions/crm'));
@@ -142,8 +142,8 @@ function putReference(folder) {
   }
 }
 
-function makeHoldfast(folder) {
-  const lib = join(folder, 'usr/lib/holdfast');
+function makeHoldfast(directory) {
+  const lib = join(directory, 'usr/lib/holdfast');
   const bundle = join(lib, 'package');
   if (options.version === undefined) {
     run(process.execPath, ['tools/build/prepare.mjs']);
@@ -155,46 +155,46 @@ function makeHoldfast(folder) {
       filter: (path) => !isCache(path),
     });
   } else run(process.execPath, ['tools/build/bundle.mjs', '--to', bundle, '--version', version]);
-  const name = folderName(bundle);
+  const name = directoryName(bundle);
   // `current` is created when the package is configured; see packaging/debian/folders.
   symlinkSync('current/bin', join(lib, 'bin'));
   for (const script of ['folders', 'commands', 'after-stop'])
     put(join(lib, script), template(script), 0o755);
-  mkdirSync(join(folder, 'usr/sbin'));
+  mkdirSync(join(directory, 'usr/sbin'));
   for (const [command, program] of [
     ['holdfast-crm', 'crm'],
     ['holdfast', 'holdfast'],
     ['holdfastd', 'holdfastd'],
   ])
-    symlinkSync(`../lib/holdfast/current/sbin/${program}`, join(folder, 'usr/sbin', command));
-  put(join(folder, 'usr/lib/systemd/system/holdfast.service'), template('holdfast.service'));
-  put(join(folder, 'etc/default/holdfast'), template('holdfast.default'));
+    symlinkSync(`../lib/holdfast/current/sbin/${program}`, join(directory, 'usr/sbin', command));
+  put(join(directory, 'usr/lib/systemd/system/holdfast.service'), template('holdfast.service'));
+  put(join(directory, 'etc/default/holdfast'), template('holdfast.default'));
   const arbiter = 'holdfast-arbiter';
-  put(join(folder, `usr/lib/systemd/system/${arbiter}.service`), template(`${arbiter}.service`));
-  put(join(folder, 'etc/default', arbiter), template(`${arbiter}.default`));
-  put(join(folder, 'etc/logrotate.d/holdfast'), template('holdfast.logrotate'));
-  put(join(folder, 'etc/needrestart/conf.d/holdfast.conf'), template('needrestart.conf'));
-  putReference(folder);
-  const doc = join(folder, 'usr/share/doc/holdfast');
+  put(join(directory, `usr/lib/systemd/system/${arbiter}.service`), template(`${arbiter}.service`));
+  put(join(directory, 'etc/default', arbiter), template(`${arbiter}.default`));
+  put(join(directory, 'etc/logrotate.d/holdfast'), template('holdfast.logrotate'));
+  put(join(directory, 'etc/needrestart/conf.d/holdfast.conf'), template('needrestart.conf'));
+  putReference(directory);
+  const doc = join(directory, 'usr/share/doc/holdfast');
   const licenses = readFileSync(join(bundle, 'licenses.txt'), 'utf8');
   put(join(doc, 'copyright'), `${template('holdfast.copyright')}\n${licenses}`);
   put(join(doc, 'changelog.gz'), gzipSync(read('CHANGELOG.md'), { level: 9 }));
   cpSync(join(ROOT, 'examples/pair'), join(doc, 'examples/pair'), { recursive: true });
-  makePackage(folder, 'holdfast', { VERSION: debianVersion, ARCHITECTURE: 'all', FOLDER: name });
+  makePackage(directory, 'holdfast', { VERSION: debianVersion, ARCHITECTURE: 'all', FOLDER: name });
 }
 
-function makeRuntime(folder) {
+function makeRuntime(directory) {
   const architecture = options.arch ?? run('dpkg', ['--print-architecture']);
   const runtime = fetchRuntime(architecture);
-  const place = join(folder, 'usr/lib/holdfast/runtime/bin');
+  const place = join(directory, 'usr/lib/holdfast/runtime/bin');
   mkdirSync(place, { recursive: true });
   cpSync(join(runtime.folder, 'bin/node'), join(place, 'node'));
   cpSync(join(runtime.folder, 'LICENSE'), join(dirname(place), 'LICENSE'));
   put(
-    join(folder, 'usr/share/doc/holdfast-runtime/copyright'),
+    join(directory, 'usr/share/doc/holdfast-runtime/copyright'),
     template('holdfast-runtime.copyright'),
   );
-  makePackage(folder, 'holdfast-runtime', {
+  makePackage(directory, 'holdfast-runtime', {
     VERSION: `${runtime.version}-1`,
     ARCHITECTURE: architecture,
   });
@@ -209,12 +209,12 @@ if (options.help) {
   for (const name of names) {
     if (!(name in MAKERS))
       throw new Error(`--only ${name}: there are ${Object.keys(MAKERS).join(' and ')}`);
-    const folder = mkdtempSync(join(tmpdir(), 'holdfast-deb-'));
-    chmodSync(folder, 0o755);
+    const directory = mkdtempSync(join(tmpdir(), 'holdfast-deb-'));
+    chmodSync(directory, 0o755);
     try {
-      MAKERS[name](folder);
+      MAKERS[name](directory);
     } finally {
-      rmSync(folder, { recursive: true, force: true });
+      rmSync(directory, { recursive: true, force: true });
     }
   }
 }

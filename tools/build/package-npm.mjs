@@ -14,27 +14,27 @@ const { values: options } = parseArgs({
 });
 const target = resolve(options.to);
 
-function pack(folder) {
+function pack(directory) {
   const args = ['pack', '--json', '--pack-destination', target];
   const output = execFileSync('npm', args, {
-    cwd: folder,
+    cwd: directory,
     encoding: 'utf8',
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   process.stdout.write(`${join(target, JSON.parse(output)[0].filename)}\n`);
 }
 
-function packAgent(folder) {
+function packAgent(directory) {
   const source = join(ROOT, 'packages/agent');
   const manifest = JSON.parse(readFileSync(join(source, 'package.json'), 'utf8'));
   for (const key of ['private', 'dependencies', 'imports']) delete manifest[key];
   // The sources are not published.
   for (const entryPoint of Object.values(manifest.exports)) delete entryPoint['@holdfast/source'];
-  writeFileSync(join(folder, 'package.json'), `${JSON.stringify(manifest, null, 2)}\n`);
-  copyAgentLibrary(join(folder, 'dist'));
-  copyFileSync(join(source, 'README.md'), join(folder, 'README.md'));
-  copyFileSync(join(ROOT, 'LICENSE'), join(folder, 'LICENSE'));
-  pack(folder);
+  writeFileSync(join(directory, 'package.json'), `${JSON.stringify(manifest, null, 2)}\n`);
+  copyAgentLibrary(join(directory, 'dist'));
+  copyFileSync(join(source, 'README.md'), join(directory, 'README.md'));
+  copyFileSync(join(ROOT, 'LICENSE'), join(directory, 'LICENSE'));
+  pack(directory);
 }
 
 mkdirSync(target, { recursive: true });
@@ -42,9 +42,9 @@ mkdirSync(target, { recursive: true });
 pack(ROOT);
 await compile({ withTests: false });
 writeAgentTypes();
-const folder = mkdtempSync(join(tmpdir(), 'holdfast-npm-'));
+const directory = mkdtempSync(join(tmpdir(), 'holdfast-npm-'));
 try {
-  packAgent(folder);
+  packAgent(directory);
 } finally {
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 }

@@ -25,8 +25,8 @@ export function fetchRuntime(architecture) {
   return { version, folder };
 }
 
-function unpack(specifier, integrity, folder) {
-  const fresh = `${folder}.new`;
+function unpack(specifier, integrity, directory) {
+  const fresh = `${directory}.new`;
   rmSync(fresh, { recursive: true, force: true });
   mkdirSync(fresh, { recursive: true });
   const told = execFileSync('npm', ['pack', specifier, '--json', '--pack-destination', fresh], {
@@ -42,5 +42,5 @@ function unpack(specifier, integrity, folder) {
   const wanted = ['package/bin/node', 'package/LICENSE'];
   execFileSync('tar', ['-xzf', archive, '-C', fresh, '--strip-components=1', ...wanted]);
   rmSync(archive);
-  renameSync(fresh, folder);
+  renameSync(fresh, directory);
 }

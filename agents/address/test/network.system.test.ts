@@ -37,13 +37,13 @@ function connectHosts(): void {
 }
 
 void t.test('an address moves between hosts and is active on only one at a time', { skip }, (t) => {
-  const folder = t.testdir();
+  const directory = t.testdir();
   t.teardown(() => {
     for (const host of HOSTS) spawnSync('ip', ['netns', 'del', spaceOf(host)]);
   });
   connectHosts();
   const ask = (host: HostName, task: string, address: string): object => {
-    const state = join(folder, host);
+    const state = join(directory, host);
     mkdirSync(state, { recursive: true });
     const env = { ...process.env, HA_RSCTMP: state, OCF_RESKEY_ip: address };
     const words = ['netns', 'exec', spaceOf(host), process.execPath, MAIN, task];

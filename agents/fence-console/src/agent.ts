@@ -7,7 +7,7 @@ import {
 } from '@holdfast/agent';
 import { fail, ok } from '@holdfast/base';
 import { CONSOLE_BUSY, type ConsoleLogin, logIn, type LoginFault } from './connection.ts';
-import { type ConsoleSession, detectConsole, type ConsoleOutletRow } from './console-session.ts';
+import { type ConsoleSession, detectConsole, type OutletRow } from './console-session.ts';
 
 const PARAMETERS = {
   ip: {
@@ -101,10 +101,7 @@ export const agent = defineFenceAgent({
  * Finds an outlet by number or name. An outlet that the console does not list is an error and is never treated as
  * off.
  */
-async function find(
-  console: ConsoleSession,
-  plug: string,
-): Promise<DeviceAnswer<ConsoleOutletRow>> {
+async function find(console: ConsoleSession, plug: string): Promise<DeviceAnswer<OutletRow>> {
   const rows = await console.rows();
   if (!rows.ok) return rows;
   const isNumber = /^[1-9]\d{0,3}$/.test(plug);

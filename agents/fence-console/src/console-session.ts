@@ -10,7 +10,7 @@ import type { ConsoleConnection } from './connection.ts';
  * An outlet as listed by the console. `switching` means that a command is pending, so the outlet counts as neither on
  * nor off.
  */
-export type ConsoleOutletRow = {
+export type OutletRow = {
   readonly outlet: number;
   readonly name: string;
   readonly power: PowerState | 'switching';
@@ -18,7 +18,7 @@ export type ConsoleOutletRow = {
 
 /** The operations available after login. */
 export type ConsoleSession = {
-  readonly rows: () => Promise<DeviceAnswer<readonly ConsoleOutletRow[]>>;
+  readonly rows: () => Promise<DeviceAnswer<readonly OutletRow[]>>;
   readonly order: (outlet: number, wanted: PowerState) => Promise<DeviceAnswer<void>>;
   /** Logs out, which frees the console's only session. */
   readonly leave: () => Promise<void>;
@@ -173,7 +173,7 @@ function isTop(screen: string): boolean {
   return hasEntry(screen, /^Device Manager/i);
 }
 
-function rowsIn(text: string, pattern: RegExp): ConsoleOutletRow[] {
+function rowsIn(text: string, pattern: RegExp): OutletRow[] {
   return [...text.matchAll(pattern)].map(([, outlet, name = '', power = '', mark = '']) => ({
     outlet: Number(outlet),
     name: name.trim(),

@@ -43,16 +43,16 @@ const world = hostAgentContext(
 
 /** Starts Debian's ipmi_sim, with its machine powered on. */
 export async function ipmiSim(kg?: string): Promise<Peer> {
-  const folder = mkdtempSync(join(tmpdir(), 'holdfast-ipmi-sim-'));
+  const directory = mkdtempSync(join(tmpdir(), 'holdfast-ipmi-sim-'));
   const port = await freePort();
-  const script = scripts(folder);
+  const script = scripts(directory);
   script('bin/power.sh', MACHINE, 'on');
   script(
     'start-ipmi-sim.sh',
     ...['-n', MACHINE, '-p', port, '-u', 'admin', '-P', 'secret'],
     ...(kg === undefined ? [] : ['-k', kg]),
   );
-  return peer(folder, port, () => {
+  return peer(directory, port, () => {
     script('start-ipmi-sim.sh', '-n', MACHINE, '--stop');
     return Promise.resolve();
   });
@@ -60,16 +60,16 @@ export async function ipmiSim(kg?: string): Promise<Peer> {
 
 /** Starts pyghmi's BMC, with its machine powered on. */
 export async function pyghmi(kg?: string): Promise<Peer> {
-  const folder = mkdtempSync(join(tmpdir(), 'holdfast-pyghmi-'));
+  const directory = mkdtempSync(join(tmpdir(), 'holdfast-pyghmi-'));
   const port = await freePort();
-  scripts(folder)('bin/power.sh', MACHINE, 'on');
+  scripts(directory)('bin/power.sh', MACHINE, 'on');
   const program = join(SCRIPTS, 'ipmi/pyghmi-bmc.py');
   const secrets = ['admin', 'secret', ...(kg === undefined ? [] : [kg])];
   const child = spawn(PYTHON, [program, MACHINE, port, ...secrets], {
-    env: { ...process.env, FENCE_LAB_RUN: folder },
+    env: { ...process.env, FENCE_LAB_RUN: directory },
     stdio: 'ignore',
   });
-  const made = peer(folder, port, async () => {
+  const made = peer(directory, port, async () => {
     const ended = once(child, 'exit');
     child.kill('SIGKILL');
     await ended;
@@ -83,10 +83,10 @@ export async function pyghmi(kg?: string): Promise<Peer> {
   throw new Error('the BMC of pyghmi does not answer');
 }
 
-function peer(folder: string, port: string, end: () => Promise<void>): Peer {
+function peer(directory: string, port: string, end: () => Promise<void>): Peer {
   const base = { ip: '127.0.0.1', ipport: port, username: 'admin', password: 'secret' };
-  const script = scripts(folder);
-  const place = join(folder, 'power', MACHINE);
+  const script = scripts(directory);
+  const place = join(directory, 'power', MACHINE);
   return {
     port,
     act: (given) => agent.perform({ ...base, ...given }, world),
@@ -100,13 +100,13 @@ function peer(folder: string, port: string, end: () => Promise<void>): Peer {
     stop: async () => {
       await end();
       script('bin/power.sh', MACHINE, 'off');
-      rmSync(folder, { recursive: true, force: true });
+      rmSync(directory, { recursive: true, force: true });
     },
   };
 }
 
-function scripts(folder: string): (name: string, ...args: readonly string[]) => string {
-  const env = { ...process.env, FENCE_LAB_RUN: folder };
+function scripts(directory: string): (name: string, ...args: readonly string[]) => string {
+  const env = { ...process.env, FENCE_LAB_RUN: directory };
   return (name, ...args) => {
     // Background processes started by the script must not keep these pipes open.
     const ran = spawnSync(join(SCRIPTS, name), args, { env, encoding: 'utf8' });

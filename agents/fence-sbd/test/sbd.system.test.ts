@@ -27,13 +27,13 @@ function run(parameters: Readonly<Record<string, string>>): Ran {
 }
 
 void t.test('off succeeds after msgwait, and fails if most disks are lost', async (t) => {
-  const folder = mkdtempSync(join(tmpdir(), 'hf-fence-sbd-'));
+  const directory = mkdtempSync(join(tmpdir(), 'hf-fence-sbd-'));
   t.teardown(() => {
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   });
   const [one = '', two = '', three = ''] = await Promise.all(
     ['one', 'two', 'three'].map(async (name) => {
-      const path = join(folder, name);
+      const path = join(directory, name);
       writeFileSync(path, Buffer.alloc(1024 * 1024));
       await createSbdDisk(path, TIMES);
       const disk = await openSbdDisk(path);

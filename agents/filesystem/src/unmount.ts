@@ -23,7 +23,7 @@ import {
   isRemoteType,
 } from './settings.ts';
 import {
-  describeFilesystemUsers,
+  describeUsers,
   type FilesystemUser,
   findFilesystemUsers,
   findKernelUsers,
@@ -120,7 +120,7 @@ async function signalUsers(
   if (users.length === 0) return;
   context.log(
     'warning',
-    `${signal === 'SIGKILL' ? 'killing' : 'ending'} what uses ${directory}: ${describeFilesystemUsers(users)}`,
+    `${signal === 'SIGKILL' ? 'killing' : 'ending'} what uses ${directory}: ${describeUsers(users)}`,
   );
   for (const { pid } of users) {
     await context.processes.signal(pid, signal).catch(() => false);
@@ -242,7 +242,7 @@ async function describeFailure(
   const { system } = context;
   const users = await findUsers(context, holders);
   const names = [
-    ...(users.length === 0 ? [] : [describeFilesystemUsers(users)]),
+    ...(users.length === 0 ? [] : [describeUsers(users)]),
     ...(system === undefined ? [] : findKernelUsers(system, mountsToRemove(holders.namespaces))),
   ];
   return `${directory} cannot be unmounted: ${message}${names.length === 0 ? '' : `; it is used by ${names.join(', ')}`}`;

@@ -50,7 +50,7 @@ export async function findFilesystemUsers(
   }));
 }
 
-export function describeFilesystemUsers(users: readonly FilesystemUser[]): string {
+export function describeUsers(users: readonly FilesystemUser[]): string {
   const named = users.slice(0, NAMED_MAX).map(({ pid, name }) => `${name} (${pid})`);
   return (
     named.join(', ') + (users.length > NAMED_MAX ? ` and ${users.length - NAMED_MAX} more` : '')

@@ -1,7 +1,7 @@
 /** Resource agent for Kine, which provides the etcd API for Kubernetes on top of a database. */
 import { type Context, defineAgent, failed, OCF, type Outcome, success } from '@holdfast/agent';
 import { type KineSettings, monitorKine, startKine, stopKine } from './kine.ts';
-import { findKineOption, type KineTlsFiles } from './tls.ts';
+import { findKineOption, type TlsFiles } from './tls.ts';
 
 const PARAMETERS = {
   endpoint: {
@@ -162,7 +162,7 @@ function findParameterFault(
 function tlsFiles(
   parameters: Asked['parameters'],
   command: readonly string[],
-): KineTlsFiles | undefined {
+): TlsFiles | undefined {
   const serverCert = findKineOption(command, 'server-cert-file');
   if (serverCert === undefined) return undefined;
   return {

@@ -10,7 +10,7 @@ import {
 } from '@holdfast/agent';
 import type { EtcdTls } from './etcd-call.ts';
 
-export type KineTlsFiles = {
+export type TlsFiles = {
   readonly serverCert: string;
   readonly serverKey: string | undefined;
   /** If set, clients must present a certificate from this authority. */
@@ -34,7 +34,7 @@ export function findKineOption(command: readonly string[], name: string): string
 /** Returns the monitor's TLS settings. If the monitor has no certificate of its own, it presents the server's. */
 export async function readMonitorTls(
   { files }: TimedAgentContext,
-  tls: KineTlsFiles | undefined,
+  tls: TlsFiles | undefined,
 ): Promise<Result<EtcdTls | undefined, string>> {
   if (tls === undefined) return ok(undefined);
   if (tls.clientCa === undefined) return ok({});
@@ -50,7 +50,7 @@ export async function readMonitorTls(
 
 export async function certificateWarnings(
   context: TimedAgentContext,
-  tls: KineTlsFiles | undefined,
+  tls: TlsFiles | undefined,
 ): Promise<readonly Warning[]> {
   const problems = [];
   for (const path of new Set([tls?.serverCert, tls?.monitorCert, tls?.clientCa])) {

@@ -1,11 +1,11 @@
 /** Warns about settings that let Kine run, but that expose or can lose Kubernetes data. */
 import { errorMessage, type TimedAgentContext, type Warning } from '@holdfast/agent';
-import { certificateWarnings, type KineTlsFiles } from './tls.ts';
+import { certificateWarnings, type TlsFiles } from './tls.ts';
 
 export type KineExposure = {
   readonly endpoint: string;
   readonly listenAddress: string;
-  readonly tls: KineTlsFiles | undefined;
+  readonly tls: TlsFiles | undefined;
   readonly process: { readonly env: Readonly<Record<string, string>> };
 };
 

@@ -11,16 +11,18 @@ import {
 const LIMIT_MS = 1000;
 
 /**
- * Returns all keys under `folder`, which must end with a slash. Like the other functions here, it rejects if the
+ * Returns all keys under `directory`, which must end with a slash. Like the other functions here, it rejects if the
  * request fails.
  */
 export async function readEtcdKeys(
   address: string,
-  folder: string,
+  directory: string,
 ): Promise<readonly EtcdKeyValue[]> {
   // "0" is the character that follows "/" in ASCII.
-  const end = folder.replace(/\/$/, '0');
-  return decodeRangeResponse(await askEtcd(address, 'KV/Range', encodeRangeRequest(folder, end)));
+  const end = directory.replace(/\/$/, '0');
+  return decodeRangeResponse(
+    await askEtcd(address, 'KV/Range', encodeRangeRequest(directory, end)),
+  );
 }
 
 /** Creates a key. Returns false if the key already exists. */

@@ -12,24 +12,24 @@ const KINE = fileURLToPath(new URL('../test/kine', import.meta.url));
 
 void t.test('Kine is started, detected as hung or killed, and restarted', async (t) => {
   // The length of a Unix socket path is limited.
-  const folder = mkdtempSync(join(tmpdir(), 'hf-kine-'));
-  const address = `unix://${folder}/etcd.sock`;
+  const directory = mkdtempSync(join(tmpdir(), 'hf-kine-'));
+  const address = `unix://${directory}/etcd.sock`;
   const given = {
     ...{ endpoint: 'memory://', listen_address: address, program: KINE, password: 'secret' },
-    log_file: join(folder, 'log'),
+    log_file: join(directory, 'log'),
   };
   const ask = (task: string, more: Readonly<Record<string, string>> = {}): object => {
     const env: NodeJS.ProcessEnv = { ...process.env, ...more };
-    Object.assign(env, { HA_RSCTMP: folder, OCF_RESOURCE_INSTANCE: 'etcd' });
+    Object.assign(env, { HA_RSCTMP: directory, OCF_RESOURCE_INSTANCE: 'etcd' });
     for (const [name, value] of Object.entries(given)) env[`OCF_RESKEY_${name}`] = value;
     const done = spawnSync(process.execPath, [MAIN, task], { env, encoding: 'utf8' });
     return { code: done.status, said: done.stderr };
   };
   const pid = (): number =>
-    Number(readFileSync(join(folder, 'kine-etcd.pid'), 'utf8').split(' ')[0]);
+    Number(readFileSync(join(directory, 'kine-etcd.pid'), 'utf8').split(' ')[0]);
   t.teardown(() => {
     ask('stop');
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   });
   const deep = { OCF_CHECK_LEVEL: '10', OCF_RESKEY_CRM_meta_interval: '30000' };
 

@@ -1,7 +1,7 @@
 /** Trials for an agent that mounts a filesystem. They run only in an isolated sandbox. */
 import { mkdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { AgentTrialResult } from './conformance/protocol.ts';
+import type { TrialResult } from './conformance/protocol.ts';
 import type { SandboxMount } from './sandbox.ts';
 import type { TrialRun } from './trial-run.ts';
 
@@ -12,7 +12,7 @@ const NOT_MOUNTED = { untried: 'the agent mounted nothing in this scenario' };
 const BIND_PARAMETERS = ['device', 'directory', 'fstype', 'options'];
 
 /** Under another resource name, the agent has no record of the mount. */
-export function tryMountByHand(run: TrialRun): Promise<AgentTrialResult> {
+export function tryMountByHand(run: TrialRun): Promise<TrialResult> {
   return withMount(run, async () => {
     run.resource += '-by-hand';
     const monitor = await run.call('monitor');
@@ -20,7 +20,7 @@ export function tryMountByHand(run: TrialRun): Promise<AgentTrialResult> {
   });
 }
 
-export function tryCoveredMount(run: TrialRun): Promise<AgentTrialResult> {
+export function tryCoveredMount(run: TrialRun): Promise<TrialResult> {
   return withMount(run, async ({ directory }) => {
     const isCovered = await run.execute(['mount', '-t', 'tmpfs', COVER_SOURCE, directory]);
     const result = await run.stop(({ source }) => source !== COVER_SOURCE);
@@ -28,7 +28,7 @@ export function tryCoveredMount(run: TrialRun): Promise<AgentTrialResult> {
   });
 }
 
-export function tryMountElsewhere(run: TrialRun): Promise<AgentTrialResult> {
+export function tryMountElsewhere(run: TrialRun): Promise<TrialResult> {
   return withMount(run, async ({ directory }) => {
     const other = join(run.directory, 'elsewhere');
     mkdirSync(other);
@@ -39,7 +39,7 @@ export function tryMountElsewhere(run: TrialRun): Promise<AgentTrialResult> {
 }
 
 /** The mount is busy, so the agent looks for its users. The bystanders use what is next to it. */
-export function tryMountBystander(run: TrialRun): Promise<AgentTrialResult> {
+export function tryMountBystander(run: TrialRun): Promise<TrialResult> {
   const source = join(run.directory, 'source');
   mkdirSync(source);
   if (BIND_PARAMETERS.every((name) => run.request.parameterNames.includes(name)))
@@ -62,8 +62,8 @@ export function tryMountBystander(run: TrialRun): Promise<AgentTrialResult> {
 
 async function withMount(
   run: TrialRun,
-  act: (mount: SandboxMount) => Promise<AgentTrialResult>,
-): Promise<AgentTrialResult> {
+  act: (mount: SandboxMount) => Promise<TrialResult>,
+): Promise<TrialResult> {
   const failure = await run.start();
   if (failure !== undefined) return failure;
   const [mount] = run.mounts();

@@ -3,7 +3,7 @@ import { chmodSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { AgentTrialResult } from './conformance/protocol.ts';
+import type { TrialResult } from './conformance/protocol.ts';
 import { OCF } from '@holdfast/base';
 import { readProcFile, readProcLink } from './sandbox.ts';
 import { quoteShellArgument } from './subject.ts';
@@ -74,7 +74,7 @@ export async function tryStartScript(
   run: TrialRun,
   { programParameter = '' }: ObservedService,
   isDaemon: boolean,
-): Promise<AgentTrialResult> {
+): Promise<TrialResult> {
   const value = run.options.parameters[programParameter] ?? '';
   const program = FIRST_ARGUMENT.exec(value)?.[1] ?? '';
   // The service's user must be able to read it.
@@ -102,7 +102,7 @@ export async function tryStartScript(
 export async function tryProcessByHand(
   run: TrialRun,
   service: ObservedService,
-): Promise<AgentTrialResult> {
+): Promise<TrialResult> {
   const { argv, directory, env, uid, gid } = service;
   const untried = findReasonNotToRepeat(run, service);
   if (untried !== undefined) return { untried };
@@ -125,7 +125,7 @@ export async function tryProcessByHand(
 export async function tryProcessBystander(
   run: TrialRun,
   { name, argv }: ObservedService,
-): Promise<AgentTrialResult> {
+): Promise<TrialResult> {
   const link = join(mkdtempSync(join(run.directory, 'bystander-')), basename(name) || 'service');
   symlinkSync('/bin/sh', link);
   const command = [link, '-c', WAITING_SCRIPT, (argv[0] ?? '').replace(/:? .*/, ''), '--unrelated'];

@@ -24,7 +24,7 @@ export type TestedAgent = {
   readonly script: string | undefined;
 };
 
-const OCF_FOLDERS = ['/usr/lib/ocf/resource.d', installedFolder('agents/ocf')];
+const OCF_DIRECTORIES = ['/usr/lib/ocf/resource.d', installedFolder('agents/ocf')];
 const MODULE = /\.m?[jt]s$/;
 /**
  * A script that imports the library is a daemon plugin, even if it is executable. Other scripts may be standalone
@@ -69,7 +69,7 @@ function installedHint(file: string): string {
 function installedAgent(name: string): string | undefined {
   const [, provider = '', type = ''] = name.split(':');
   if (provider === '' || type === '') return undefined;
-  return OCF_FOLDERS.map((directory) => join(directory, provider, type)).find((path) =>
+  return OCF_DIRECTORIES.map((directory) => join(directory, provider, type)).find((path) =>
     existsSync(path),
   );
 }

@@ -4,18 +4,18 @@ import { availableParallelism, hostname, loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type {
-  AgentCheckResult,
-  AgentTestCall,
-  AgentTestCallEnd,
-  AgentTestEffect,
+  CheckResult,
+  TestCall,
+  TestCallEnd,
+  TestEffect,
   AgentTestInput,
-  AgentTestProcess,
+  TestProcess,
   AgentTestReport,
-  AgentTestObservation,
-  AgentTrialResult,
+  TestObservation,
+  TrialResult,
   TestedResource,
 } from './conformance/protocol.ts';
-import { newAgentTest, stepAgentTest } from './conformance/machine.ts';
+import { newTest, stepTest } from './conformance/machine.ts';
 import { fail, instantAfter, milliseconds, monotonicNow, ok, type Result } from '@holdfast/base';
 import { installedFolder } from '@holdfast/base/installation';
 import { createStandaloneRunner, type StandaloneRunner } from '@holdfast/runners';
@@ -29,7 +29,7 @@ export type AgentTestOptions = {
   /** A path or the name of an installed agent, such as `ocf:heartbeat:Dummy`. */
   readonly file: string;
   readonly parameters: Readonly<Record<string, string>>;
-  readonly onCheck: (check: AgentCheckResult) => void;
+  readonly onCheck: (check: CheckResult) => void;
   /** Aborts the test and terminates all processes that the agent started. */
   readonly signal?: AbortSignal;
 };
@@ -86,7 +86,7 @@ async function testFound(
     onUnanswered: (program) => unanswered.add(program),
   });
   const runner = createStandaloneRunner(root, installedFolder('libexec'));
-  const state = newAgentTest({
+  const state = newTest({
     ...{ file: options.file, resource, node, peers: PEERS, parameters: options.parameters },
     ...{ type: tested.isModule ? undefined : tested.agent.type, script: tested.script },
   });
@@ -103,7 +103,7 @@ async function testFound(
   try {
     let input: AgentTestInput = { kind: 'begin' };
     while (options.signal?.aborted !== true) {
-      const effects = stepAgentTest(state, input, monotonicNow());
+      const effects = stepTest(state, input, monotonicNow());
       const report = effects.find((effect) => effect.kind === 'report');
       input = await carryOut(world, effects);
       if (report !== undefined) return ok(report.report);
@@ -130,12 +130,9 @@ type TestWorld = {
   readonly pids: Set<number>;
 };
 
-async function carryOut(
-  world: TestWorld,
-  effects: readonly AgentTestEffect[],
-): Promise<AgentTestInput> {
-  const ends: AgentTestCallEnd[] = [];
-  let trial: AgentTrialResult | undefined;
+async function carryOut(world: TestWorld, effects: readonly TestEffect[]): Promise<AgentTestInput> {
+  const ends: TestCallEnd[] = [];
+  let trial: TrialResult | undefined;
   for (const effect of effects) {
     switch (effect.kind) {
       case 'call':
@@ -171,7 +168,7 @@ function idOf({ resource }: TestWorld, which: TestedResource): string {
   return which === 'first' ? resource : `${resource}-second`;
 }
 
-async function callAgent(world: TestWorld, call: AgentTestCall): Promise<AgentTestCallEnd> {
+async function callAgent(world: TestWorld, call: TestCall): Promise<TestCallEnd> {
   const { root, tested, runner } = world;
   await awaitCollection(world);
   const { how, stdout, stderr, execMs } = await runner.run({
@@ -185,7 +182,7 @@ async function callAgent(world: TestWorld, call: AgentTestCall): Promise<AgentTe
 
 function parametersOf(
   options: AgentTestOptions,
-  { parameters, meta, checkLevel }: AgentTestCall,
+  { parameters, meta, checkLevel }: TestCall,
 ): Readonly<Record<string, string>> | undefined {
   if (parameters === 'none') return undefined;
   const without = parameters === 'given' ? undefined : parameters.without;
@@ -195,7 +192,7 @@ function parametersOf(
   return { ...Object.fromEntries([...given, ...told]), ...level };
 }
 
-async function observe(world: TestWorld): Promise<AgentTestObservation> {
+async function observe(world: TestWorld): Promise<TestObservation> {
   const { cluster, unanswered } = world;
   const [first, second] = [
     await lastingProcesses(world, 'first'),
@@ -215,7 +212,7 @@ async function observe(world: TestWorld): Promise<AgentTestObservation> {
 async function lastingProcesses(
   world: TestWorld,
   which: TestedResource,
-): Promise<readonly AgentTestProcess[]> {
+): Promise<readonly TestProcess[]> {
   const id = idOf(world, which);
   const found = world.runner.processesOf(id);
   if (found.length === 0) return found;

@@ -3,12 +3,7 @@ import { once } from 'node:events';
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type {
-  AgentTestCall,
-  AgentTestCallEnd,
-  AgentTrialRequest,
-  AgentTrialResult,
-} from './conformance/protocol.ts';
+import type { TestCall, TestCallEnd, TrialRequest, TrialResult } from './conformance/protocol.ts';
 import { milliseconds } from '@holdfast/base';
 import type { StandaloneRunner } from '@holdfast/runners';
 import {
@@ -31,7 +26,7 @@ export type TrialOptions = {
   /** As the user gave them. */
   readonly parameters: AgentParameters;
   /** With what the cluster adds for this call. */
-  readonly parametersOf: (call: AgentTestCall) => AgentParameters | undefined;
+  readonly parametersOf: (call: TestCall) => AgentParameters | undefined;
   readonly signal: AbortSignal | undefined;
 };
 
@@ -46,7 +41,7 @@ export const WAITING_SCRIPT = 'echo ready; read line';
 
 export class TrialRun {
   readonly options: TrialOptions;
-  readonly request: AgentTrialRequest;
+  readonly request: TrialRequest;
   readonly sandbox: Sandbox;
   /** For the files of this run. */
   readonly directory: string;
@@ -59,7 +54,7 @@ export class TrialRun {
   readonly #mountsBefore: ReadonlySet<string>;
   readonly #agentPath: string;
 
-  constructor(options: TrialOptions, request: AgentTrialRequest, sandbox: Sandbox) {
+  constructor(options: TrialOptions, request: TrialRequest, sandbox: Sandbox) {
     this.options = options;
     this.request = request;
     this.sandbox = sandbox;
@@ -74,7 +69,7 @@ export class TrialRun {
     writeFileSync(this.#agentPath, script, { mode: 0o755 });
   }
 
-  async call(action: 'start' | 'monitor' | 'stop'): Promise<AgentTestCallEnd> {
+  async call(action: 'start' | 'monitor' | 'stop'): Promise<TestCallEnd> {
     const { runner, tested, parametersOf } = this.options;
     const call = this.request.calls[action];
     const { how, stdout, stderr, execMs } = await runner.run({
@@ -85,14 +80,14 @@ export class TrialRun {
   }
 
   /** Returns the result of the trial if the start fails. */
-  async start(): Promise<AgentTrialResult | undefined> {
+  async start(): Promise<TrialResult | undefined> {
     if (hasExitCode(await this.call('start'), 0)) return undefined;
     await this.call('stop');
     return { untried: 'the agent did not start in this scenario' };
   }
 
   /** Stops the resource. `isOwnMount` excludes mounts that the trial has added. */
-  async stop(isOwnMount: (mount: SandboxMount) => boolean = () => true): Promise<AgentTrialResult> {
+  async stop(isOwnMount: (mount: SandboxMount) => boolean = () => true): Promise<TrialResult> {
     const stop = await this.call('stop');
     for (let poll = 0; poll < LINGER_POLLS && this.processes().length > 0; poll += 1)
       await sleep(POLL_MS);
@@ -142,6 +137,6 @@ export class TrialRun {
   }
 }
 
-export function hasExitCode({ how }: AgentTestCallEnd, code: number): boolean {
+export function hasExitCode({ how }: TestCallEnd, code: number): boolean {
   return how.kind === 'exited' && how.code === code;
 }

@@ -1,6 +1,6 @@
 /** Runs the trials. The first one finds out what the agent starts, and so which others apply. */
 import { existsSync, realpathSync } from 'node:fs';
-import type { AgentTrial, AgentTrialRequest, AgentTrialResult } from './conformance/protocol.ts';
+import type { AgentTrial, TrialRequest, TrialResult } from './conformance/protocol.ts';
 import {
   tryCoveredMount,
   tryMountByHand,
@@ -17,7 +17,7 @@ import {
 import { openSandbox } from './sandbox.ts';
 import { type TrialOptions, TrialRun } from './trial-run.ts';
 
-export type TrialRunner = (request: AgentTrialRequest) => Promise<AgentTrialResult>;
+export type TrialRunner = (request: TrialRequest) => Promise<TrialResult>;
 
 type Observed = { service: ObservedService | undefined };
 
@@ -44,11 +44,11 @@ export function createTrialRunner(options: TrialOptions): TrialRunner {
   };
 }
 
-async function runTrial(run: TrialRun, observed: Observed): Promise<AgentTrialResult> {
+async function runTrial(run: TrialRun, observed: Observed): Promise<TrialResult> {
   const { service } = observed;
   const withService = (
-    act: (found: ObservedService) => Promise<AgentTrialResult>,
-  ): Promise<AgentTrialResult> =>
+    act: (found: ObservedService) => Promise<TrialResult>,
+  ): Promise<TrialResult> =>
     service === undefined
       ? Promise.resolve({ untried: 'no process of the service was found' })
       : act(service);
@@ -74,7 +74,7 @@ async function runTrial(run: TrialRun, observed: Observed): Promise<AgentTrialRe
   }
 }
 
-async function tryLeftovers(run: TrialRun, observed: Observed): Promise<AgentTrialResult> {
+async function tryLeftovers(run: TrialRun, observed: Observed): Promise<TrialResult> {
   const failure = await run.start();
   if (failure !== undefined) return failure;
   const service = await observeService(run);

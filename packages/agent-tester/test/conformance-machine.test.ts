@@ -1,12 +1,12 @@
 import { instant, milliseconds } from '@holdfast/base';
 import type {
-  AgentTestCall,
-  AgentTestCallEnd,
-  AgentTestEffect,
-  AgentTestProcess,
+  TestCall,
+  TestCallEnd,
+  TestEffect,
+  TestProcess,
   AgentTestReport,
 } from '#src/conformance/protocol.js';
-import { newAgentTest, stepAgentTest } from '#src/conformance/machine.js';
+import { newTest, stepTest } from '#src/conformance/machine.js';
 import { loopLimit } from '@holdfast/base/test/loop-limit.js';
 import t from 'tap';
 
@@ -17,7 +17,7 @@ const METADATA = `<resource-agent name="web"><parameters/><actions>
 type Answer = {
   readonly code: number;
   readonly stdout?: string;
-  readonly how?: AgentTestCallEnd['how'];
+  readonly how?: TestCallEnd['how'];
 };
 
 /** An in-memory agent that behaves correctly, except for the results that `wrong` overrides. */
@@ -25,13 +25,13 @@ class AgentInMemory {
   readonly running = new Set<string>();
   readonly calls: string[] = [];
   isFrozen = false;
-  readonly wrong: (call: AgentTestCall, agent: AgentInMemory) => Answer | undefined;
+  readonly wrong: (call: TestCall, agent: AgentInMemory) => Answer | undefined;
 
   constructor(wrong: AgentInMemory['wrong'] = () => undefined) {
     this.wrong = wrong;
   }
 
-  call(call: AgentTestCall): AgentTestCallEnd {
+  call(call: TestCall): TestCallEnd {
     this.calls.push(call.action);
     const { code, stdout = '', how } = this.wrong(call, this) ?? this.#right(call);
     return {
@@ -40,7 +40,7 @@ class AgentInMemory {
     };
   }
 
-  #right({ action, resource }: AgentTestCall): Answer {
+  #right({ action, resource }: TestCall): Answer {
     switch (action) {
       case 'meta-data':
         return { code: 0, stdout: METADATA };
@@ -57,7 +57,7 @@ class AgentInMemory {
     }
   }
 
-  processes(resource: string): readonly AgentTestProcess[] {
+  processes(resource: string): readonly TestProcess[] {
     return this.running.has(resource)
       ? [{ pid: 7, parent: 1, command: 'web', hasCallOutput: false }]
       : [];
@@ -65,14 +65,14 @@ class AgentInMemory {
 }
 
 function test(agent: AgentInMemory): AgentTestReport {
-  const state = newAgentTest({
+  const state = newTest({
     ...{ file: './web', type: 'web', script: undefined, resource: 'web', parameters: {} },
     ...{ node: 'here', peers: ['there'] },
   });
-  let effects: readonly AgentTestEffect[] = stepAgentTest(state, { kind: 'begin' }, instant(0));
+  let effects: readonly TestEffect[] = stepTest(state, { kind: 'begin' }, instant(0));
   const withinLimit = loopLimit('the checks produce a report');
   for (; ; withinLimit()) {
-    const ends: AgentTestCallEnd[] = [];
+    const ends: TestCallEnd[] = [];
     for (const effect of effects) {
       if (effect.kind === 'report') return effect.report;
       if (effect.kind === 'call') ends.push(...effect.calls.map((call) => agent.call(call)));
@@ -88,7 +88,7 @@ function test(agent: AgentInMemory): AgentTestReport {
       unanswered: [],
       isHostBusy: false,
     };
-    effects = stepAgentTest(state, { kind: 'done', ends, observed }, instant(1));
+    effects = stepTest(state, { kind: 'done', ends, observed }, instant(1));
   }
 }
 

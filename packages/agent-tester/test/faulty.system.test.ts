@@ -8,7 +8,7 @@ import { missing } from '@holdfast/base/test/needs.js';
 import t from 'tap';
 
 /** The path is relative to dist-test. */
-const folder = fileURLToPath(new URL('../test/faulty/', import.meta.url));
+const directory = fileURLToPath(new URL('../test/faulty/', import.meta.url));
 
 const place = mkdtempSync(join(tmpdir(), 'holdfast-faulty-'));
 t.teardown(() => {
@@ -82,7 +82,7 @@ for (const [name, expected] of Object.entries(FAULTS)) {
   const skip = missing({ root: expected.includes(OLD_PID_FILE) });
   void t.test(title, { buffered: true, skip, timeout: 400_000 }, async (t) => {
     const tested = await testAgent({
-      file: `${folder}${name}`,
+      file: `${directory}${name}`,
       parameters: PARAMETERS[name] ?? {},
       onCheck: () => undefined,
     });

@@ -51,7 +51,7 @@ esac
 exit 0
 `;
 
-function folder(): string {
+function directory(): string {
   const made = mkdtempSync(join(tmpdir(), 'holdfast-tester-'));
   t.teardown(() => {
     rmSync(made, { recursive: true, force: true });
@@ -67,20 +67,20 @@ async function faultsOf(file: string): Promise<readonly string[]> {
 }
 
 void t.test('the commands that agents call behave as in a cluster with two peers', async (t) => {
-  const file = join(folder(), 'asking');
+  const file = join(directory(), 'asking');
   writeFileSync(file, ASKING);
   chmodSync(file, 0o755);
   t.same(await faultsOf(file), []);
 });
 
 void t.test('a problem that prevents testing an agent is reported once', async (t) => {
-  const module = join(folder(), 'needy.js');
+  const module = join(directory(), 'needy.js');
   writeFileSync(module, "import 'no-such-package';\n");
   t.match(await faultsOf(module), [
     /cannot be loaded: .*Cannot find package 'no-such-package'.*: run npm install no-such-package/,
     /cannot be loaded/,
   ]);
-  const file = join(folder(), 'asking');
+  const file = join(directory(), 'asking');
   writeFileSync(file, ASKING, { mode: 0o755 });
   const tested = await testAgent({
     ...{ file, parameters: { colour: 'red' } },
@@ -110,7 +110,7 @@ await runAgentIfMain(import.meta.url, agent);
 
 void t.test('a module is tested the same way whether or not it is executable', async (t) => {
   for (const mode of [0o644, 0o755]) {
-    const file = join(folder(), 'sign.js');
+    const file = join(directory(), 'sign.js');
     writeFileSync(file, moduleText(), { mode });
     t.same(await faultsOf(file), []);
   }
@@ -122,14 +122,14 @@ void t.test('an invalid agent definition is reported with a specific message', a
     { from: "'integer'", to: "'int'", fault: /size has the type "int": use string, integer, / },
   ];
   for (const { from, to, fault } of table) {
-    const file = join(folder(), 'sign.js');
+    const file = join(directory(), 'sign.js');
     writeFileSync(file, moduleText(from, to));
     t.match(await faultsOf(file), [fault, 'a cluster would not run this agent']);
   }
 });
 
 void t.test('a newly generated project passes all checks', async (t) => {
-  const parent = folder();
+  const parent = directory();
   const made = createAgentProject('tea', parent);
   assert(made.ok, 'it is new');
   symlinkSync(MODULES, join(made.value.folder, 'node_modules'));
@@ -139,7 +139,7 @@ void t.test('a newly generated project passes all checks', async (t) => {
 });
 
 void t.test('creating a project never overwrites existing files', (t) => {
-  const parent = folder();
+  const parent = directory();
   writeFileSync(join(parent, 'file'), '');
   t.match(createAgentProject('../tea', parent), { ok: false, fault: /is not a valid agent name/ });
   t.match(createAgentProject('file', parent), { ok: false, fault: /could not write to/ });
@@ -149,7 +149,7 @@ void t.test('creating a project never overwrites existing files', (t) => {
 });
 
 void t.test('a temporary directory whose path is too long for a socket is rejected', async (t) => {
-  const deep = join(folder(), 'x'.repeat(80));
+  const deep = join(directory(), 'x'.repeat(80));
   mkdirSync(deep);
   const before = process.env['TMPDIR'];
   process.env['TMPDIR'] = deep;
@@ -163,7 +163,7 @@ void t.test('a temporary directory whose path is too long for a socket is reject
 });
 
 void t.test('a file that is not an agent is rejected with a short message', async (t) => {
-  const text = join(folder(), 'notes');
+  const text = join(directory(), 'notes');
   writeFileSync(text, 'Buy milk.\n');
   t.match(await faultsOf(text), [/not executable: run chmod \+x/, /cannot be started/]);
   const test = (file: string): ReturnType<typeof testAgent> =>

@@ -1,6 +1,6 @@
 /** A runner's request to an agent, and the conversion of its parameters to the form that actions receive. */
 import { fail, ok, type Result } from '@holdfast/base';
-import { convertAgentParameters, type Given, validAgentParameters } from './check.ts';
+import { convertParameters, type Given, validParameters } from './check.ts';
 import { describeParameterFault, type ParameterSpecs, type ParametersOf } from './parameters.ts';
 
 export type Asked = {
@@ -21,14 +21,14 @@ const META = 'CRM_meta_';
  * Returns the converted parameters and the meta-attributes, or a single error message that lists all invalid
  * parameters.
  */
-export function readAgentActionParameters<Specs extends ParameterSpecs>(
+export function readActionParameters<Specs extends ParameterSpecs>(
   specs: Specs,
   given: Given,
   ignoresInvalid = false,
 ): Result<Readable<Specs>, string> {
   const converted = ignoresInvalid
-    ? ok(validAgentParameters(specs, given))
-    : convertAgentParameters(specs, given);
+    ? ok(validParameters(specs, given))
+    : convertParameters(specs, given);
   if (!converted.ok) return fail(converted.fault.map(describeParameterFault).join('; '));
   const meta: Record<string, string> = {};
   for (const [name, value] of Object.entries(given)) {

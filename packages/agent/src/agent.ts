@@ -1,12 +1,12 @@
 /** Defines a resource agent and runs its actions on behalf of a runner. */
 import { errorMessage, OCF } from '@holdfast/base';
-import { readAgentActionParameters, type Asked } from './agent-request.ts';
+import { readActionParameters, type Asked } from './agent-request.ts';
 import type { Parametrised } from './check.ts';
 import { findAgentDefinitionFaults } from './definition-faults.ts';
 import { type ActionFacts, type Facts, resourceAgentMetadata } from './metadata.ts';
 import {
-  agentNodeAttributes,
-  agentPromotionScore,
+  nodeAttributes,
+  promotionScore,
   type NodeAttributes,
   type PromotionScore,
 } from './node-attributes.ts';
@@ -153,11 +153,7 @@ async function perform<Specs extends ParameterSpecs>(
   if (action === undefined && task !== 'validate-all') {
     return failed(`this agent does not support the action ${asked.task}`, OCF.unimplemented);
   }
-  const checked = readAgentActionParameters(
-    specs,
-    asked.parameters,
-    action?.ignoresInvalidParameters,
-  );
+  const checked = readActionParameters(specs, asked.parameters, action?.ignoresInvalidParameters);
   if (!checked.ok) return failed(checked.fault, OCF.notConfigured);
   if (action === undefined) return success;
   const { parameters, meta } = checked.value;
@@ -169,8 +165,8 @@ async function perform<Specs extends ParameterSpecs>(
       ...withMonotonicClock(world),
       ...facts,
       ...{ resource, task, parameters, meta },
-      attributes: agentNodeAttributes(caller),
-      promotionScore: agentPromotionScore(caller),
+      attributes: nodeAttributes(caller),
+      promotionScore: promotionScore(caller),
     });
   } catch (cause) {
     return failed(errorMessage(cause));

@@ -44,12 +44,12 @@ export function checkParameters(agent: Parametrised, given: Given): readonly Par
     const suggestion = nearestWord(name, names.keys());
     faults.push({ kind: 'unknown-parameter', name, suggestion });
   }
-  const checked = convertAgentParameters(agent.parameters, given);
+  const checked = convertParameters(agent.parameters, given);
   return checked.ok ? faults : [...faults, ...checked.fault];
 }
 
 /** Validates and converts the values and applies defaults. Unknown names are omitted. */
-export function convertAgentParameters(specs: ParameterSpecs, given: Given): Checked {
+export function convertParameters(specs: ParameterSpecs, given: Given): Checked {
   const words = canonical(specs, given);
   const values: Record<string, ParameterValue> = {};
   for (const [name, spec] of Object.entries(specs)) {
@@ -68,14 +68,14 @@ export function convertAgentParameters(specs: ParameterSpecs, given: Given): Che
 }
 
 /** Converts each parameter independently. An invalid one gets its default, or is empty if it is a required string. */
-export function validAgentParameters(
+export function validParameters(
   specs: ParameterSpecs,
   given: Given,
 ): Readonly<Record<string, ParameterValue>> {
   const values: Record<string, ParameterValue> = {};
   for (const [name, spec] of Object.entries(specs)) {
-    const own = convertAgentParameters({ [name]: spec }, given);
-    const usable = own.ok ? own : convertAgentParameters({ [name]: spec }, {});
+    const own = convertParameters({ [name]: spec }, given);
+    const usable = own.ok ? own : convertParameters({ [name]: spec }, {});
     if (usable.ok) Object.assign(values, usable.value);
     else if (spec.type === 'string') values[name] = '';
   }
@@ -109,7 +109,7 @@ function canonical(specs: ParameterSpecs, given: Given): ReadonlyMap<string, str
 }
 
 /**
- * Converts a string to the parameter's type. An invalid string is returned unchanged, so that `isAgentParameterValue`
+ * Converts a string to the parameter's type. An invalid string is returned unchanged, so that `isParameterValue`
  * rejects it.
  */
 function read(spec: ParameterSpec, word: string): ParameterValue {
@@ -138,16 +138,14 @@ function badValues(
   words: ReadonlyMap<string, string>,
 ): readonly ParameterFault[] {
   return Object.entries(specs)
-    .filter(
-      ([name, spec]) => values[name] !== undefined && !isAgentParameterValue(spec, values[name]),
-    )
+    .filter(([name, spec]) => values[name] !== undefined && !isParameterValue(spec, values[name]))
     .map(([name, spec]) => {
       const value = spec.isPrivate === true ? '******' : (words.get(name) ?? String(values[name]));
-      return { kind: 'bad-value', name, value, expected: expectedAgentParameterValue(spec) };
+      return { kind: 'bad-value', name, value, expected: expectedParameterValue(spec) };
     });
 }
 
-export function isAgentParameterValue(spec: ParameterSpec, value: ParameterValue): boolean {
+export function isParameterValue(spec: ParameterSpec, value: ParameterValue): boolean {
   switch (spec.type) {
     case 'string':
       return (
@@ -170,7 +168,7 @@ export function isAgentParameterValue(spec: ParameterSpec, value: ParameterValue
 }
 
 /** Describes the values that a parameter accepts, for use in error messages. */
-export function expectedAgentParameterValue(spec: ParameterSpec): string {
+export function expectedParameterValue(spec: ParameterSpec): string {
   switch (spec.type) {
     case 'string':
       if (spec.values !== undefined) return `expected one of ${spec.values.join(', ')}`;

@@ -3,7 +3,7 @@
  * compiler, but JavaScript authors would otherwise notice them only when the cluster calls something that is missing.
  */
 import { errorMessage, nearestWord, parseDuration } from '@holdfast/base';
-import { expectedAgentParameterValue, isAgentParameterValue } from './check.ts';
+import { expectedParameterValue, isParameterValue } from './check.ts';
 import type { ParameterSpec } from './parameters.ts';
 
 /** A definition that may not have been type-checked. */
@@ -134,8 +134,6 @@ function valueFaults(name: string, spec: ParameterSpec): readonly string[] {
   } catch (cause) {
     return [`the pattern of ${name} is not a valid regular expression: ${errorMessage(cause)}`];
   }
-  if (initial === undefined || isAgentParameterValue(spec, initial)) return [];
-  return [
-    `the default of ${name} is ${JSON.stringify(initial)}: ${expectedAgentParameterValue(spec)}`,
-  ];
+  if (initial === undefined || isParameterValue(spec, initial)) return [];
+  return [`the default of ${name} is ${JSON.stringify(initial)}: ${expectedParameterValue(spec)}`];
 }

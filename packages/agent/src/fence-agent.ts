@@ -3,7 +3,7 @@
  * result.
  */
 import { errorMessage } from '@holdfast/base';
-import { readAgentActionParameters } from './agent-request.ts';
+import { readActionParameters } from './agent-request.ts';
 import type { Given, Parametrised } from './check.ts';
 import { findFenceAgentDefinitionFaults } from './definition-faults.ts';
 import { type ActionFacts, type Facts, fenceAgentMetadata } from './metadata.ts';
@@ -155,9 +155,9 @@ export function defineFenceAgent<const Specs extends ParameterSpecs>(
     perform: async (given, world) => {
       const underscored = withUnderscores(given);
       if (DESCRIBED.includes(underscored['action'] ?? '')) return done(metadata());
-      const own = readAgentActionParameters(definition.parameters, underscored);
+      const own = readActionParameters(definition.parameters, underscored);
       if (!own.ok) return error(own.fault);
-      const standard = readAgentActionParameters(STANDARD, underscored);
+      const standard = readActionParameters(STANDARD, underscored);
       if (!standard.ok) return error(standard.fault);
       const context = { ...withMonotonicClock(world), parameters: own.value.parameters };
       const plugs = isSingle ? [MACHINE] : plugsIn(standard.value.parameters.plug);

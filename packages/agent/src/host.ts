@@ -203,8 +203,8 @@ function launch(
 }
 
 async function write(host: Host, path: string, text: string): Promise<void> {
-  const folder = path.slice(0, path.lastIndexOf('/'));
-  if (folder !== '') await host.fs.mkdir(folder, { recursive: true });
+  const directory = path.slice(0, path.lastIndexOf('/'));
+  if (directory !== '') await host.fs.mkdir(directory, { recursive: true });
   await host.fs.writeFile(`${path}.new`, text);
   await host.fs.rename(`${path}.new`, path);
 }

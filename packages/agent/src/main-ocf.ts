@@ -19,7 +19,7 @@ export type Shell = {
 
 const PREFIX = 'OCF_RESKEY_';
 const CHECK_LEVEL = 'OCF_CHECK_LEVEL';
-const STATE_FOLDER = '/run/resource-agents';
+const STATE_DIRECTORY = '/run/resource-agents';
 
 /**
  * Runs the agent and returns its exit code. The exit reason is written to stderr after `ocf-exit-reason:`. In
@@ -37,7 +37,7 @@ export async function ocfMain(agent: Agent, host: Host, shell: Shell): Promise<n
   }
   const world = hostAgentContext(host, {
     env: shell.env,
-    stateFolder: shell.env['HA_RSCTMP'] ?? STATE_FOLDER,
+    stateFolder: shell.env['HA_RSCTMP'] ?? STATE_DIRECTORY,
     log: (severity, text) => {
       shell.err(`${severity}: ${text}\n`);
     },

@@ -53,7 +53,7 @@ const NO_SUCH: readonly (number | undefined)[] = [105, 6];
 
 const INFINITE_SCORE = 1_000_000;
 
-export function agentNodeAttributes(caller: Caller): NodeAttributes {
+export function nodeAttributes(caller: Caller): NodeAttributes {
   const words = (name: string, options: NodeAttributeOptions = {}): readonly string[] => [
     ...['--name', name, '--lifetime', options.lifetime ?? 'reboot'],
     ...nodeWords(options.node),
@@ -86,7 +86,7 @@ export async function hasNodeStartedAlone(attributes: NodeAttributes): Promise<b
   return (await attributes.get('holdfast-started-alone')) === 'true';
 }
 
-export function agentPromotionScore(caller: Caller): PromotionScore {
+export function promotionScore(caller: Caller): PromotionScore {
   const words = (node: string | undefined): readonly string[] => [
     `--promotion=${caller.resource}`,
     ...nodeWords(node),

@@ -1,7 +1,7 @@
 /** Determines which alert programs to call for an event, and how to call each (C7.1, C7.2). */
 import type { EpochMs, Milliseconds } from '@holdfast/base';
 import { addMissingValues, type CibAlert, alertOption, mergeNvSets } from '@holdfast/cib';
-import { formatAlertEnvironment } from './environment.ts';
+import { formatEnvironment } from './environment.ts';
 import type { AlertEvent } from './event.ts';
 
 /** A single invocation of an alert program. */
@@ -58,7 +58,7 @@ export function callsOfAlert(
     if (!alertOption(meta, 'enabled')) return [];
     const parameters = new Map(mergeNvSets(recipient.instance, rules));
     addMissingValues(parameters, mergeNvSets(alert.instance, rules));
-    const environment = formatAlertEnvironment(event, {
+    const environment = formatEnvironment(event, {
       recipient: recipient.value,
       sequence: moment.nextSequence(),
       at,

@@ -1,9 +1,9 @@
 /** Builds the environment variables that Pacemaker passes to alert programs (C7.6). */
 import { type EpochMs, OCF } from '@holdfast/base';
 import type { AlertEvent } from './event.ts';
-import { formatAlertTimestamp } from './timestamp.ts';
+import { formatTimestamp } from './timestamp.ts';
 
-export type AlertCallFacts = {
+export type CallFacts = {
   /** The recipient's value, or an empty string if none is configured. */
   readonly recipient: string;
   /** A counter of this daemon's calls, which lets a program put them in order. */
@@ -16,16 +16,16 @@ export type AlertCallFacts = {
 /** Every variable is set with both prefixes. Programs written for old Pacemaker versions use `CRM_notify_`. */
 const PREFIXES = ['CRM_alert_', 'CRM_notify_'];
 
-export function formatAlertEnvironment(
+export function formatEnvironment(
   event: AlertEvent,
-  { recipient, sequence, at, timestampFormat, version }: AlertCallFacts,
+  { recipient, sequence, at, timestampFormat, version }: CallFacts,
 ): Readonly<Record<string, string>> {
   const values: Readonly<Record<string, string | number>> = {
     kind: event.kind,
     version,
     recipient,
     node_sequence: sequence,
-    timestamp: formatAlertTimestamp(timestampFormat, at),
+    timestamp: formatTimestamp(timestampFormat, at),
     timestamp_epoch: Math.floor(at / 1000),
     timestamp_usec: (at % 1000) * 1000,
     node: event.node,

@@ -65,7 +65,7 @@ const COMPOSED: Readonly<Record<string, string>> = {
  * Formats a timestamp. `%06N` gives the fraction of a second, truncated to that number of digits. Unknown specifiers
  * are left unchanged.
  */
-export function formatAlertTimestamp(format: string, at: EpochMs): string {
+export function formatTimestamp(format: string, at: EpochMs): string {
   const date = new Date(at);
   const plain = format.replace(/%([cDFhrRTxX])/g, (_, letter: string) => COMPOSED[letter] ?? '');
   return plain.replace(/%(?:0?(\d)?N|([A-Za-z%]))/g, (written, digits?: string, letter?: string) =>

@@ -5,7 +5,7 @@ import { type AlertCall, type AlertEvent, newAlertState, stepAlerts } from '@hol
 import { epochMs, nodeName } from '@holdfast/base';
 import { missing, SHARED } from '@holdfast/base/test/needs.js';
 import { type CibAlert, parseXml, readConfiguration } from '@holdfast/cib';
-import { formatAlertTimestamp } from '#src/timestamp.js';
+import { formatTimestamp } from '#src/timestamp.js';
 
 const AT = epochMs(1795472300150);
 const NODE = nodeName('node1');
@@ -209,7 +209,7 @@ void t.test('timestamps use the format of date(1)', (t) => {
     ['%a %e %b %y, day %j, %I %p', 'Sun  4 Jan 26, day 004, 03 PM'],
     ['100%% %Q', '100% %Q'],
   ];
-  for (const [format, expected] of table) t.equal(formatAlertTimestamp(format, at), expected);
-  t.match(formatAlertTimestamp('%z', at), /^[+-]\d{4}$/);
+  for (const [format, expected] of table) t.equal(formatTimestamp(format, at), expected);
+  t.match(formatTimestamp('%z', at), /^[+-]\d{4}$/);
   t.end();
 });

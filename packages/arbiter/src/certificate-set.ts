@@ -31,13 +31,16 @@ const DAYS = 36_500;
 
 type Paths = { readonly own: string; readonly imported: string };
 
-function pathsIn(folder: string): Paths {
-  return { own: join(folder, 'certificates'), imported: join(folder, 'imported-certificates') };
+function pathsIn(directory: string): Paths {
+  return {
+    own: join(directory, 'certificates'),
+    imported: join(directory, 'imported-certificates'),
+  };
 }
 
 /** Returns the server's certificate and its trusted authorities, creating the certificates if they do not exist. */
-export function openCertificateSet(folder: string): SecureContextOptions {
-  const { own, imported } = pathsIn(folder);
+export function openCertificateSet(directory: string): SecureContextOptions {
+  const { own, imported } = pathsIn(directory);
   makeAuthority(own);
   const authority = readFileSync(join(own, 'ca.pem'), 'utf8');
   if (!existsSync(imported)) {
@@ -58,8 +61,8 @@ export function openCertificateSet(folder: string): SecureContextOptions {
  * Creates a client certificate for a cluster. Returns the key, the certificate and the server's CA certificate,
  * concatenated in that order.
  */
-export function makeClusterCertificate(folder: string, cluster: string): string {
-  const { own, imported } = pathsIn(folder);
+export function makeClusterCertificate(directory: string, cluster: string): string {
+  const { own, imported } = pathsIn(directory);
   makeAuthority(own);
   const issuer = { commonName: AUTHORITY, key: readFileSync(join(own, 'ca-key.pem'), 'utf8') };
   const { key, cert } = makeCertificate(
@@ -74,13 +77,13 @@ export function makeClusterCertificate(folder: string, cluster: string): string 
  * Imports the certificates from the corosync-qnetd database in `database`. Returns an error message, or undefined on
  * success.
  */
-export function importCertificateSet(folder: string, database: string): string | undefined {
+export function importCertificateSet(directory: string, database: string): string | undefined {
   const authority = join(database, 'qnetd-cacert.crt');
   if (!existsSync(authority)) {
     return `${database}: qnetd-cacert.crt not found; check that this is the corosync-qnetd database`;
   }
   const passphrase = randomBytes(24).toString('hex');
-  const { imported } = pathsIn(folder);
+  const { imported } = pathsIn(directory);
   const fresh = `${imported}.new`;
   rmSync(fresh, { recursive: true, force: true });
   mkdirSync(fresh, { recursive: true, mode: 0o700 });

@@ -12,7 +12,7 @@ import {
 /** A node is disconnected if it leaves this much output unread, which is 32 messages of the maximum size. */
 const QUEUED_BYTES_MAX = 32 * QNETD_MAX_MESSAGE_BYTES;
 
-export type ArbiterConnectionListener = {
+export type ConnectionListener = {
   readonly onFrame: (frame: QdeviceFrame) => void;
   /** `isClean` is true if the node closed the connection itself. */
   readonly onClosed: (isClean: boolean) => void;
@@ -21,7 +21,7 @@ export type ArbiterConnectionListener = {
 export class ArbiterConnection {
   /** The peer's address and port, formatted for display. */
   readonly peer: string;
-  readonly #listener: ArbiterConnectionListener;
+  readonly #listener: ConnectionListener;
   readonly #reader = makeQdeviceFrameReader(QNETD_MAX_MESSAGE_BYTES);
   /** Messages that are waiting for a disk write, and all messages queued after them. */
   #held: { readonly bytes: Uint8Array; readonly afterVersion: number }[] = [];
@@ -31,7 +31,7 @@ export class ArbiterConnection {
   #secure: ((socket: Socket) => void) | undefined;
   #isClean = false;
 
-  constructor(socket: Socket, listener: ArbiterConnectionListener) {
+  constructor(socket: Socket, listener: ConnectionListener) {
     this.#socket = socket;
     this.#listener = listener;
     this.peer = `${socket.remoteAddress ?? '?'} port ${socket.remotePort ?? 0}`;

@@ -2,9 +2,9 @@
 /** Entry point of `holdfast arbiter`, which runs the server and its local administration commands. */
 import { errorMessage, formatProgramHelp, type Note } from '@holdfast/base';
 import { importCertificateSet, makeClusterCertificate } from './certificate-set.ts';
-import { ARBITER_HELP, type ArbiterOptions, parseArbiterCommand } from './options.ts';
+import { ARBITER_HELP, type ArbiterOptions, parseCommand } from './options.ts';
 import { ArbiterServer } from './server.ts';
-import { formatArbiterStatus } from './status.ts';
+import { formatStatus } from './status.ts';
 import { openStatusSocket, readStatusSocket } from './status-socket.ts';
 
 const EXIT = { ok: 0, failed: 1, usage: 64 };
@@ -46,12 +46,12 @@ async function printStatus(
     return EXIT.failed;
   }
   const status = { clusters: chosen };
-  process.stdout.write(isJson ? `${JSON.stringify(status)}\n` : formatArbiterStatus(status));
+  process.stdout.write(isJson ? `${JSON.stringify(status)}\n` : formatStatus(status));
   return EXIT.ok;
 }
 
 async function main(argv: readonly string[]): Promise<number> {
-  const parsed = parseArbiterCommand(argv);
+  const parsed = parseCommand(argv);
   if (!parsed.ok) {
     say(`${parsed.fault} (holdfast arbiter --help)`);
     return EXIT.usage;

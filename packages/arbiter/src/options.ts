@@ -67,7 +67,7 @@ export const ARBITER_HELP: ProgramHelp = {
   ],
 };
 
-export function parseArbiterCommand(argv: readonly string[]): Result<ArbiterCommand, string> {
+export function parseCommand(argv: readonly string[]): Result<ArbiterCommand, string> {
   if (argv.includes('--help') || argv.includes('-h')) return ok({ kind: 'help' });
   const parsed = parseProgramOptions(
     argv,

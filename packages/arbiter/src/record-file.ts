@@ -11,12 +11,12 @@ export type RecordReading =
   | { readonly kind: 'absent' }
   | { readonly kind: 'broken'; readonly path: string };
 
-function pathIn(folder: string): string {
-  return join(folder, 'votes.json');
+function pathIn(directory: string): string {
+  return join(directory, 'votes.json');
 }
 
-export function readRecordFile(folder: string): RecordReading {
-  const path = pathIn(folder);
+export function readRecordFile(directory: string): RecordReading {
+  const path = pathIn(directory);
   let text: string;
   try {
     text = readFileSync(path, 'utf8');
@@ -61,11 +61,11 @@ function isIdList(value: unknown): boolean {
 }
 
 export async function writeRecordFile(
-  folder: string,
+  directory: string,
   clusters: readonly QnetdClusterRecord[],
 ): Promise<void> {
-  const path = pathIn(folder);
-  await mkdir(folder, { recursive: true, mode: 0o700 });
+  const path = pathIn(directory);
+  await mkdir(directory, { recursive: true, mode: 0o700 });
   const fresh = `${path}.new`;
   const file = await open(fresh, 'w', 0o600);
   try {

@@ -27,7 +27,7 @@ export function arbiterStatus(
 
 const TLS_TEXTS = { off: 'no', on: 'yes', verified: 'yes, with a cluster certificate' };
 
-export function formatArbiterStatus({ clusters }: ArbiterStatus): string {
+export function formatStatus({ clusters }: ArbiterStatus): string {
   if (clusters.length === 0) return 'No cluster is connected.\n';
   return clusters.map(formatCluster).join('\n');
 }

@@ -7,7 +7,7 @@ import { missing, PEERS } from '@holdfast/base/test/needs.js';
 import { certificatePem } from '@holdfast/certificates';
 import { findFreePort } from '@holdfast/qdevice/test/support/qnetd-peer.js';
 import { importCertificateSet, makeClusterCertificate } from '#src/certificate-set.js';
-import { parseArbiterCommand } from '#src/options.js';
+import { parseCommand } from '#src/options.js';
 import { ArbiterServer } from '#src/server.js';
 import t from 'tap';
 import { TestNode } from './test-node.ts';
@@ -30,31 +30,31 @@ function pemOf(path: string): string {
 }
 
 void t.test('certificates imported from corosync-qnetd are accepted', { skip }, async (t) => {
-  const folder = mkdtempSync(join(tmpdir(), 'hf-import-'));
+  const directory = mkdtempSync(join(tmpdir(), 'hf-import-'));
   t.teardown(() => {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   });
   process.env['PATH'] = `${PEERS}/usr/bin:${process.env['PATH'] ?? ''}`;
-  execFileSync('unshare', ['-m', 'bash', '-c', MAKE_SET, 'bash', folder], { stdio: 'pipe' });
-  const database = join(folder, 'nssdb');
-  t.match(importCertificateSet(folder, folder), /qnetd-cacert.crt not found/);
-  t.equal(importCertificateSet(folder, database), undefined);
+  execFileSync('unshare', ['-m', 'bash', '-c', MAKE_SET, 'bash', directory], { stdio: 'pipe' });
+  const database = join(directory, 'nssdb');
+  t.match(importCertificateSet(directory, directory), /qnetd-cacert.crt not found/);
+  t.equal(importCertificateSet(directory, database), undefined);
 
   const port = await findFreePort();
-  const words = ['--folder', folder, '--listen', '127.0.0.1', '--tls', 'required'];
-  const parsed = parseArbiterCommand([...words, '--port', String(port)]);
+  const words = ['--folder', directory, '--listen', '127.0.0.1', '--tls', 'required'];
+  const parsed = parseCommand([...words, '--port', String(port)]);
   if (!parsed.ok || parsed.value.kind !== 'serve') throw new Error('not a server');
   const server = new ArbiterServer(parsed.value.options, () => undefined);
   await server.listen();
   t.teardown(() => server.close());
   const old = [
-    readFileSync(join(folder, 'key.pem'), 'utf8'),
+    readFileSync(join(directory, 'key.pem'), 'utf8'),
     pemOf(join(database, 'cluster-ha.crt')),
     pemOf(join(database, 'qnetd-cacert.crt')),
   ].join('');
   for (const [pem, why] of [
     [old, 'a cluster with the certificate it had'],
-    [makeClusterCertificate(folder, 'ha'), 'one with a new certificate'],
+    [makeClusterCertificate(directory, 'ha'), 'one with a new certificate'],
   ] as const) {
     const node = await TestNode.connect(port);
     await node.preinit('ha');

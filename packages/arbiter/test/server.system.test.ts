@@ -6,9 +6,9 @@ import type { Note } from '@holdfast/base';
 import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { findFreePort } from '@holdfast/qdevice/test/support/qnetd-peer.js';
 import { makeClusterCertificate } from '#src/certificate-set.js';
-import { type ArbiterOptions, parseArbiterCommand } from '#src/options.js';
+import { type ArbiterOptions, parseCommand } from '#src/options.js';
 import { ArbiterServer } from '#src/server.js';
-import { formatArbiterStatus } from '#src/status.js';
+import { formatStatus } from '#src/status.js';
 import t from 'tap';
 import { happens, TestNode } from './test-node.ts';
 
@@ -18,20 +18,20 @@ type Started = {
   readonly notes: Note[];
 };
 
-function newFolder(t: Tap): string {
-  const folder = mkdtempSync(join(tmpdir(), 'hf-arbiter-'));
+function newDirectory(t: Tap): string {
+  const directory = mkdtempSync(join(tmpdir(), 'hf-arbiter-'));
   t.teardown(() => {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   });
-  return folder;
+  return directory;
 }
 
 type Tap = { readonly teardown: (end: () => void | Promise<void>) => void };
 
-async function start(t: Tap, folder: string, words: readonly string[] = []): Promise<Started> {
+async function start(t: Tap, directory: string, words: readonly string[] = []): Promise<Started> {
   const port = String(await findFreePort());
-  const places = ['--folder', folder, '--listen', '127.0.0.1', '--port', port];
-  const parsed = parseArbiterCommand([...places, ...words]);
+  const places = ['--folder', directory, '--listen', '127.0.0.1', '--port', port];
+  const parsed = parseCommand([...places, ...words]);
   if (!parsed.ok || parsed.value.kind !== 'serve') throw new Error('not a server');
   const notes: Note[] = [];
   const { options } = parsed.value;
@@ -42,29 +42,26 @@ async function start(t: Tap, folder: string, words: readonly string[] = []): Pro
 }
 
 void t.test('a node with the certificate of its cluster gets the vote', async (t) => {
-  const folder = newFolder(t);
-  const pem = makeClusterCertificate(folder, 'ha');
-  const { server, options } = await start(t, folder, ['--tls', 'required']);
+  const directory = newDirectory(t);
+  const pem = makeClusterCertificate(directory, 'ha');
+  const { server, options } = await start(t, directory, ['--tls', 'required']);
   const node = await TestNode.connect(options.port);
   t.match(await node.preinit('ha'), { tlsSupport: 'required' });
   await node.secure(pem);
   node.introduce(1);
   t.match(await node.receive('init-reply'), { error: 0 });
   t.match(await node.receive('vote-info'), { vote: 'ack' }, 'after earlier votes have expired');
-  t.match(
-    formatArbiterStatus(server.status()),
-    /Node 1\n.*\n +Vote: +ack[^]*with a cluster certificate/,
-  );
-  t.match(readFileSync(join(folder, 'votes.json'), 'utf8'), '"name":"ha","partition":[1]');
+  t.match(formatStatus(server.status()), /Node 1\n.*\n +Vote: +ack[^]*with a cluster certificate/);
+  t.match(readFileSync(join(directory, 'votes.json'), 'utf8'), '"name":"ha","partition":[1]');
   node.socket.destroy();
 });
 
 void t.test('a client without a valid certificate for its cluster is rejected', async (t) => {
-  const folder = newFolder(t);
-  const { options, notes } = await start(t, folder);
-  const other = makeClusterCertificate(folder, 'other');
+  const directory = newDirectory(t);
+  const { options, notes } = await start(t, directory);
+  const other = makeClusterCertificate(directory, 'other');
   const authority = other.slice(other.lastIndexOf('-----BEGIN'));
-  const foreign = makeClusterCertificate(newFolder(t), 'ha');
+  const foreign = makeClusterCertificate(newDirectory(t), 'ha');
   const rows = [
     { why: 'another cluster', pem: other, told: /for "other"/ },
     {
@@ -84,7 +81,7 @@ void t.test('a client without a valid certificate for its cluster is rejected', 
 });
 
 void t.test('a client without TLS is rejected if TLS is required', async (t) => {
-  const { options } = await start(t, newFolder(t), ['--tls', 'required']);
+  const { options } = await start(t, newDirectory(t), ['--tls', 'required']);
   const node = await TestNode.connect(options.port);
   await node.preinit('ha');
   node.introduce(1);
@@ -92,7 +89,7 @@ void t.test('a client without TLS is rejected if TLS is required', async (t) => 
 });
 
 void t.test('misbehaving clients do not affect other clients', async (t) => {
-  const { server, options } = await start(t, newFolder(t), ['--tls', 'off']);
+  const { server, options } = await start(t, newDirectory(t), ['--tls', 'off']);
   const good = await TestNode.connect(options.port);
   await good.preinit('ha');
   good.introduce(1);
@@ -134,23 +131,23 @@ void t.test('misbehaving clients do not affect other clients', async (t) => {
 });
 
 void t.test('after a restart, the vote of node 2 is not given to node 1 at once', async (t) => {
-  const folder = newFolder(t);
-  const before = await start(t, folder, ['--tls', 'off']);
+  const directory = newDirectory(t);
+  const before = await start(t, directory, ['--tls', 'off']);
   const two = await TestNode.connect(before.options.port);
   await two.preinit('ha');
   two.introduce(2);
   t.match(await two.receive('vote-info'), { vote: 'ack' });
-  const records = readFileSync(join(folder, 'votes.json'), 'utf8');
+  const records = readFileSync(join(directory, 'votes.json'), 'utf8');
   const closed = happens(two.socket, 'close');
   await before.server.close();
   await closed;
   t.equal(
-    readFileSync(join(folder, 'votes.json'), 'utf8'),
+    readFileSync(join(directory, 'votes.json'), 'utf8'),
     records,
     'shutdown does not change the recorded votes',
   );
 
-  const after = await start(t, folder, ['--tls', 'off']);
+  const after = await start(t, directory, ['--tls', 'off']);
   const startedMs = performance.now();
   const one = await TestNode.connect(after.options.port);
   await one.preinit('ha');

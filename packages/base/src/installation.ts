@@ -49,8 +49,8 @@ export function installedAgentLibrary(): Readonly<Record<string, string>> {
 
 /** Returns the locations of the agent library's type declarations, in the format of `paths` in tsconfig.json. */
 export function installedAgentTypes(): Readonly<Record<string, readonly [string]>> {
-  const folder = new URL(isBundle ? 'agents/types/' : 'packages/agent/dist/', ROOT);
-  const typesOf = (file: string): readonly [string] => [fileURLToPath(new URL(file, folder))];
+  const directory = new URL(isBundle ? 'agents/types/' : 'packages/agent/dist/', ROOT);
+  const typesOf = (file: string): readonly [string] => [fileURLToPath(new URL(file, directory))];
   return {
     '@holdfast/agent': typesOf('index.d.ts'),
     '@holdfast/agent/process': typesOf('process.d.ts'),

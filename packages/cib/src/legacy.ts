@@ -6,7 +6,7 @@ import { INFINITY, type Score, ZERO_SCORE } from '@holdfast/base';
 import type { NvPair, NvSet } from './model.ts';
 
 /** Creates a synthetic set that represents a setting written in a legacy location. */
-export function impliedCibNvSet(
+export function impliedNvSet(
   id: string,
   values: Readonly<Record<string, string>>,
   score: Score = ZERO_SCORE,
@@ -21,7 +21,7 @@ export function impliedCibNvSet(
 
 /** Returns the set implied by `<master>`, which is always a promotable clone regardless of its other settings. */
 export function impliedPromotable(id: string): NvSet {
-  return impliedCibNvSet(`${id}-promotable`, { promotable: 'true' }, INFINITY);
+  return impliedNvSet(`${id}-promotable`, { promotable: 'true' }, INFINITY);
 }
 
 function rename(
@@ -71,7 +71,7 @@ type ModernProperties = {
   readonly opDefaults: readonly NvSet[];
 };
 
-export function upgradeCibProperties(sets: readonly NvSet[]): ModernProperties {
+export function upgradeProperties(sets: readonly NvSet[]): ModernProperties {
   const moved: { readonly to: 'resource' | 'op'; readonly set: NvSet }[] = [];
   const properties = rename(sets, (pair) => {
     const place = MOVED.find(([old]) => old.test(pair.name));
@@ -79,7 +79,7 @@ export function upgradeCibProperties(sets: readonly NvSet[]): ModernProperties {
       const [, to, name] = place;
       const value = modernFailureStickiness(name, pair.value);
       if (value !== undefined)
-        moved.push({ to, set: impliedCibNvSet(`${pair.id}-moved`, { [name]: value }) });
+        moved.push({ to, set: impliedNvSet(`${pair.id}-moved`, { [name]: value }) });
       return undefined;
     }
     const name = LEGACY_PROPERTY_NAMES.get(pair.name) ?? pair.name;
@@ -99,7 +99,7 @@ function modernFailureStickiness(name: string, value: string): string | undefine
   return value === '-INFINITY' ? '1' : undefined;
 }
 
-export function upgradeCibMetaAttributes(sets: readonly NvSet[]): readonly NvSet[] {
+export function upgradeMetaAttributes(sets: readonly NvSet[]): readonly NvSet[] {
   return rename(sets, modernMetaPair);
 }
 
@@ -114,7 +114,7 @@ function modernMetaPair(pair: NvPair): NvPair | undefined {
  * Upgrades fence device parameters. For example, `pcmk_off_cmd` becomes `pcmk_off_action`, and `pcmk_arg_map` becomes
  * `pcmk_host_argument`.
  */
-export function upgradeCibFenceParameters(sets: readonly NvSet[]): readonly NvSet[] {
+export function upgradeFenceParameters(sets: readonly NvSet[]): readonly NvSet[] {
   return rename(sets, modernFencingPair);
 }
 
@@ -143,7 +143,7 @@ function isOption({ name }: NvPair): boolean {
 }
 
 /** Moves operation options that were written among the agent's parameters to the meta-attributes. */
-export function upgradeCibOperationOptions(
+export function upgradeOperationOptions(
   instance: readonly NvSet[],
   meta: readonly NvSet[],
 ): { readonly instance: readonly NvSet[]; readonly meta: readonly NvSet[] } {

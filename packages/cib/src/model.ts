@@ -227,9 +227,9 @@ export type FencingLevel = {
 /** The settings of an alert or of one of its recipients. A recipient's values override the alert's. */
 type AlertSettings = { readonly meta: readonly NvSet[]; readonly instance: readonly NvSet[] };
 
-export type CibAlertRecipient = AlertSettings & { readonly id: string; readonly value: string };
+export type AlertRecipient = AlertSettings & { readonly id: string; readonly value: string };
 
-export type CibAlertSelection = {
+export type AlertSelection = {
   readonly kinds: readonly ('node' | 'fencing' | 'resource' | 'attribute')[];
   /** The node attributes that trigger the alert. If empty, all do. */
   readonly attributes: readonly string[];
@@ -238,8 +238,8 @@ export type CibAlertSelection = {
 export type CibAlert = AlertSettings & {
   readonly id: string;
   readonly path: string;
-  readonly select: CibAlertSelection;
-  readonly recipients: readonly CibAlertRecipient[];
+  readonly select: AlertSelection;
+  readonly recipients: readonly AlertRecipient[];
 };
 
 export type Configuration = {

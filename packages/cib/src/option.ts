@@ -44,7 +44,7 @@ export type CibOption<
 
 const NO_WORDS: ReadonlyMap<string, string> = new Map();
 
-export function defineCibOption<
+export function defineOption<
   const Name extends string,
   const Type extends OptionType,
   const Fallback extends string,
@@ -57,20 +57,20 @@ export function defineCibOption<
  * Adds aliases to an option. Newer names (`fencing-…`) take precedence over the usual name, which takes precedence
  * over older ones.
  */
-export function withCibOptionAliases<Of extends CibOption>(aliases: readonly string[], of: Of): Of {
+export function withOptionAliases<Of extends CibOption>(aliases: readonly string[], of: Of): Of {
   const newer = aliases.filter((alias) => alias.startsWith('fencing-'));
   const older = aliases.filter((alias) => !alias.startsWith('fencing-'));
   return { ...of, aliases, spellings: [...newer, of.name, ...older] };
 }
 
-export function withLegacyCibOptionValues<Of extends CibOption>(
+export function withLegacyOptionValues<Of extends CibOption>(
   oldWords: Readonly<Record<string, string>>,
   of: Of,
 ): Of {
   return { ...of, oldWords: new Map(Object.entries(oldWords)) };
 }
 
-export function withUnreadableCibOptionValue<Of extends CibOption>(unreadable: string, of: Of): Of {
+export function withUnreadableOptionValue<Of extends CibOption>(unreadable: string, of: Of): Of {
   return { ...of, unreadable };
 }
 
@@ -91,7 +91,7 @@ export type CibOptionValueOf<Type extends OptionType> = Type extends 'boolean'
               ? Word
               : string;
 
-export type CibOptionValue = CibOptionValueOf<OptionType>;
+export type OptionValue = CibOptionValueOf<OptionType>;
 
 /** Finds an option by name or alias. `_` is accepted in place of `-`, as in legacy names. */
 export function findOption(table: readonly CibOption[], name: string): CibOption | undefined {
@@ -106,12 +106,12 @@ export function findOption(table: readonly CibOption[], name: string): CibOption
 export function parseOptionValue(
   { type, oldWords }: Pick<CibOption, 'type' | 'oldWords'>,
   text: string,
-): CibOptionValue | undefined {
+): OptionValue | undefined {
   const today = oldWords.size === 0 ? undefined : oldWords.get(text.toLowerCase());
   return readAs(type, today ?? text);
 }
 
-function readAs(type: OptionType, text: string): CibOptionValue | undefined {
+function readAs(type: OptionType, text: string): OptionValue | undefined {
   switch (type) {
     case 'text':
       return text;

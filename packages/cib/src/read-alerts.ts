@@ -1,12 +1,12 @@
 /** Reads alerts, the programs that are notified of cluster events. */
-import type { CibAlert, CibAlertRecipient, CibAlertSelection } from './model.ts';
-import { cibAttributeFault, type CibReadContext } from './read-context.ts';
+import type { CibAlert, AlertRecipient, AlertSelection } from './model.ts';
+import { attributeFault, type ReadContext } from './read-context.ts';
 import { readNvSets } from './read-nvsets.ts';
 import { childElements, firstChild } from './xml-walk.ts';
 import type { XmlElement } from './xml.ts';
 
-export function readCibAlerts(
-  context: CibReadContext,
+export function readAlerts(
+  context: ReadContext,
   section: XmlElement | undefined,
 ): readonly CibAlert[] {
   if (section === undefined) return [];
@@ -14,10 +14,10 @@ export function readCibAlerts(
     const { id = '', path = '' } = alert.attributes;
     if (path === '') {
       const what = 'is missing: an alert needs a program to call';
-      context.faults.push(cibAttributeFault(alert, 'path', what));
+      context.faults.push(attributeFault(alert, 'path', what));
       return [];
     }
-    const recipients = childElements(alert, 'recipient').map((recipient): CibAlertRecipient => ({
+    const recipients = childElements(alert, 'recipient').map((recipient): AlertRecipient => ({
       id: recipient.attributes['id'] ?? '',
       value: recipient.attributes['value'] ?? '',
       ...readSets(context, recipient),
@@ -27,10 +27,7 @@ export function readCibAlerts(
   });
 }
 
-function readSets(
-  context: CibReadContext,
-  element: XmlElement,
-): Pick<CibAlert, 'meta' | 'instance'> {
+function readSets(context: ReadContext, element: XmlElement): Pick<CibAlert, 'meta' | 'instance'> {
   return {
     meta: readNvSets(context, element, 'meta_attributes'),
     instance: readNvSets(context, element, 'instance_attributes'),
@@ -38,9 +35,9 @@ function readSets(
 }
 
 /** The default selection. Attribute events must be selected explicitly (C7.2). */
-const USUAL: CibAlertSelection = { kinds: ['node', 'fencing', 'resource'], attributes: [] };
+const USUAL: AlertSelection = { kinds: ['node', 'fencing', 'resource'], attributes: [] };
 
-function readSelection(select: XmlElement | undefined): CibAlertSelection {
+function readSelection(select: XmlElement | undefined): AlertSelection {
   if (select === undefined || childElements(select).length === 0) return USUAL;
   const kinds = childElements(select).flatMap(({ name }) => {
     const kind = KINDS[name];
@@ -52,7 +49,7 @@ function readSelection(select: XmlElement | undefined): CibAlertSelection {
   return { kinds, attributes: names };
 }
 
-const KINDS: Readonly<Record<string, CibAlertSelection['kinds'][number]>> = {
+const KINDS: Readonly<Record<string, AlertSelection['kinds'][number]>> = {
   select_nodes: 'node',
   select_fencing: 'fencing',
   select_resources: 'resource',

@@ -17,18 +17,18 @@ import {
   readBooleanAttribute,
   readOnce,
   resolveIdRef,
-  cibAttributeFault,
-  type CibReadContext,
+  attributeFault,
+  type ReadContext,
   readRoleAttribute,
   readScoreAttribute,
-  readCibWordAttribute,
+  readWordAttribute,
 } from './read-context.ts';
 import { readLocationRules } from './read-location-rules.ts';
 import { childElements, firstChild } from './xml-walk.ts';
 import type { XmlElement } from './xml.ts';
 
 export function readConstraints(
-  context: CibReadContext,
+  context: ReadContext,
   section: XmlElement | undefined,
 ): readonly Constraint[] {
   if (section === undefined) return [];
@@ -43,11 +43,11 @@ const readConstraintOnce = readOnce(
   readConstraint,
 );
 
-function readConstraint(context: CibReadContext, element: XmlElement): readonly Constraint[] {
+function readConstraint(context: ReadContext, element: XmlElement): readonly Constraint[] {
   if (element.name !== 'rsc_location' && firstChild(element, 'lifetime') !== undefined) {
     const what =
       'lifetime applies only to location constraints, so this constraint never expires; delete it when it is no longer needed';
-    context.faults.push(cibAttributeFault(element, '', what, 'warning'));
+    context.faults.push(attributeFault(element, '', what, 'warning'));
   }
   switch (element.name) {
     case 'rsc_location':
@@ -60,7 +60,7 @@ function readConstraint(context: CibReadContext, element: XmlElement): readonly 
       return readTicket(context, element);
     default:
       context.faults.push(
-        cibAttributeFault(element, '', `<${element.name}> is not a valid constraint type`),
+        attributeFault(element, '', `<${element.name}> is not a valid constraint type`),
       );
       return [];
   }
@@ -69,10 +69,7 @@ function readConstraint(context: CibReadContext, element: XmlElement): readonly 
 const ACTIONS = ['start', 'stop', 'promote', 'demote'];
 
 /** Returns the element's resource sets, or undefined if any of them is invalid. */
-function readSets(
-  context: CibReadContext,
-  element: XmlElement,
-): readonly ResourceSet[] | undefined {
+function readSets(context: ReadContext, element: XmlElement): readonly ResourceSet[] | undefined {
   const sets: ResourceSet[] = [];
   for (const child of childElements(element, 'resource_set')) {
     const set = resolveIdRef(context, child);
@@ -86,7 +83,7 @@ function readSets(
       ...(set.attributes['sequential'] === undefined ? {} : { isSequentialWritten: true }),
       requireAll: readBooleanAttribute(context, set, 'require-all') ?? true,
       ordering: attributes['ordering'],
-      action: readCibWordAttribute(context, set, 'action', ACTIONS),
+      action: readWordAttribute(context, set, 'action', ACTIONS),
       role: attributes['role'],
       score:
         attributes['score'] === undefined ? undefined : readScoreAttribute(context, set, 'score'),
@@ -97,31 +94,27 @@ function readSets(
 }
 
 /** Returns true if all of the named attributes are set. Otherwise records an error for the first missing one. */
-function has(context: CibReadContext, element: XmlElement, ...names: readonly string[]): boolean {
+function has(context: ReadContext, element: XmlElement, ...names: readonly string[]): boolean {
   for (const name of names) {
     if ((element.attributes[name] ?? '') !== '') continue;
-    context.faults.push(cibAttributeFault(element, name, 'is missing'));
+    context.faults.push(attributeFault(element, name, 'is missing'));
     return false;
   }
   return true;
 }
 
-function areRoles(
-  context: CibReadContext,
-  element: XmlElement,
-  ...names: readonly string[]
-): boolean {
+function areRoles(context: ReadContext, element: XmlElement, ...names: readonly string[]): boolean {
   return names.every((name) => readRoleAttribute(context, element, name) !== undefined);
 }
 
 const DISCOVERIES: readonly ResourceDiscovery[] = ['always', 'never', 'exclusive'];
 
-function readDiscovery(context: CibReadContext, element: XmlElement): ResourceDiscovery {
+function readDiscovery(context: ReadContext, element: XmlElement): ResourceDiscovery {
   const text = element.attributes['resource-discovery'] ?? 'always';
   const found = DISCOVERIES.find((each) => each === text);
   if (found === undefined) {
     const what = 'expected always, never or exclusive';
-    context.faults.push(cibAttributeFault(element, 'resource-discovery', what));
+    context.faults.push(attributeFault(element, 'resource-discovery', what));
   }
   return found ?? 'always';
 }
@@ -130,7 +123,7 @@ function readDiscovery(context: CibReadContext, element: XmlElement): ResourceDi
  * Reads a location constraint. Legacy syntax allowed several top-level rules, or a score together with a lifetime, so
  * one element can yield several constraints (A1.1.3).
  */
-function readLocation(context: CibReadContext, element: XmlElement): readonly LocationConstraint[] {
+function readLocation(context: ReadContext, element: XmlElement): readonly LocationConstraint[] {
   const { attributes } = element;
   const sets = readSets(context, element);
   if (sets === undefined || !areRoles(context, element, 'role')) return [];
@@ -174,7 +167,7 @@ function locationTarget(
 }
 
 /** Returns the constraint for a legacy ping node, which is a member that may not run any resource (A1.1.3). */
-export function cibPingNodeConstraint(id: string, node: NodeName): LocationConstraint {
+export function pingNodeConstraint(id: string, node: NodeName): LocationConstraint {
   return {
     kind: 'location',
     id: `ping-node-${id}`,
@@ -189,7 +182,7 @@ export function cibPingNodeConstraint(id: string, node: NodeName): LocationConst
 
 /** Reads a colocation constraint. The score defaults to 0, which has no effect (A4.2.11). */
 function readColocation(
-  context: CibReadContext,
+  context: ReadContext,
   element: XmlElement,
 ): readonly ColocationConstraint[] {
   const { attributes } = element;
@@ -220,7 +213,7 @@ function readColocation(
   ];
 }
 
-function readOrder(context: CibReadContext, element: XmlElement): readonly OrderConstraint[] {
+function readOrder(context: ReadContext, element: XmlElement): readonly OrderConstraint[] {
   const { attributes } = element;
   const sets = readSets(context, element);
   if (sets === undefined) return [];
@@ -238,22 +231,21 @@ function readOrder(context: CibReadContext, element: XmlElement): readonly Order
           : {
               kind: 'pair',
               first: attributes['first'] ?? '',
-              firstAction:
-                readCibWordAttribute(context, element, 'first-action', ACTIONS) ?? 'start',
+              firstAction: readWordAttribute(context, element, 'first-action', ACTIONS) ?? 'start',
               then: attributes['then'] ?? '',
-              thenAction: readCibWordAttribute(context, element, 'then-action', ACTIONS),
+              thenAction: readWordAttribute(context, element, 'then-action', ACTIONS),
             },
     },
   ];
 }
 
 /** Reads an ordering's kind. If `kind` is absent, a legacy score of 0 means Optional (B4.3.1). */
-function readOrderKind(context: CibReadContext, element: XmlElement): OrderConstraint['orderKind'] {
+function readOrderKind(context: ReadContext, element: XmlElement): OrderConstraint['orderKind'] {
   const kind = element.attributes['kind'];
   if (kind === 'Mandatory' || kind === 'Optional' || kind === 'Serialize') return kind;
   if (kind !== undefined) {
     context.faults.push(
-      cibAttributeFault(element, 'kind', 'expected Mandatory, Optional or Serialize'),
+      attributeFault(element, 'kind', 'expected Mandatory, Optional or Serialize'),
     );
     return 'Mandatory';
   }
@@ -263,7 +255,7 @@ function readOrderKind(context: CibReadContext, element: XmlElement): OrderConst
 
 const LOSS_POLICIES = ['stop', 'demote', 'fence', 'freeze'];
 
-function readTicket(context: CibReadContext, element: XmlElement): readonly TicketConstraint[] {
+function readTicket(context: ReadContext, element: XmlElement): readonly TicketConstraint[] {
   const { attributes } = element;
   const sets = readSets(context, element);
   if (sets === undefined || !areRoles(context, element, 'rsc-role')) return [];
@@ -274,7 +266,7 @@ function readTicket(context: CibReadContext, element: XmlElement): readonly Tick
       kind: 'ticket',
       id: attributes['id'] ?? '',
       ticket: attributes['ticket'] ?? '',
-      lossPolicy: readCibWordAttribute(context, element, 'loss-policy', LOSS_POLICIES),
+      lossPolicy: readWordAttribute(context, element, 'loss-policy', LOSS_POLICIES),
       what:
         sets.length > 0
           ? { kind: 'sets', sets }

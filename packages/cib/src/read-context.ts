@@ -5,7 +5,7 @@ import { parseBoolean, parseRole, parseCibScore, type Role } from './literals.ts
 import { childElements, everyElement } from './xml-walk.ts';
 import type { XmlElement } from './xml.ts';
 
-export type CibReadContext = {
+export type ReadContext = {
   /**
    * Elements keyed by name and ID (see `keyOf`). The value is undefined for a duplicate key, so that no reference
    * resolves to it.
@@ -76,13 +76,13 @@ function nameOf(element: XmlElement): readonly NamedElement[] {
  * Creates a read context. IDs must be unique across all element types, and a reference resolves only if its target is
  * unique (A1.2).
  */
-export function newCibReadContext(configuration: XmlElement): CibReadContext {
+export function newReadContext(configuration: XmlElement): ReadContext {
   const ids = new Set<string>();
   const byKey = new Map<string, XmlElement | undefined>();
   const faults: CibFault[] = [];
   for (const { own, key, element } of namedElements(configuration)) {
     if (ids.has(own))
-      faults.push(cibAttributeFault(element, 'id', 'is used twice; every id must be unique'));
+      faults.push(attributeFault(element, 'id', 'is used twice; every id must be unique'));
     ids.add(own);
     byKey.set(key, byKey.has(key) ? undefined : element);
   }
@@ -95,7 +95,7 @@ export function newCibReadContext(configuration: XmlElement): CibReadContext {
  */
 export function readOnce<Value extends object>(
   known: WeakMap<XmlElement, Value>,
-  read: (context: CibReadContext, element: XmlElement) => Value | undefined,
+  read: (context: ReadContext, element: XmlElement) => Value | undefined,
 ): typeof read {
   return (context, element) => {
     const before = known.get(element);
@@ -111,7 +111,7 @@ export function readOnce<Value extends object>(
 
 /** Returns the element with this name and ID, or undefined unless there is exactly one. */
 export function findUniqueElement(
-  context: CibReadContext,
+  context: ReadContext,
   name: string,
   id: string,
 ): XmlElement | undefined {
@@ -119,7 +119,7 @@ export function findUniqueElement(
   return context.byKey.get(keyOf(name, id));
 }
 
-export function cibAttributeFault(
+export function attributeFault(
   element: XmlElement,
   attribute: string,
   what: string,
@@ -138,7 +138,7 @@ export function cibAttributeFault(
  * Returns the target of the element's `id-ref`, or the element itself if it has none. If the reference cannot be
  * resolved, records an error and returns undefined.
  */
-export function resolveIdRef(context: CibReadContext, element: XmlElement): XmlElement | undefined {
+export function resolveIdRef(context: ReadContext, element: XmlElement): XmlElement | undefined {
   let current = element;
   for (let depth = 0; depth < REFERENCE_DEPTH_MAX; depth += 1) {
     const reference = current.attributes['id-ref'];
@@ -146,12 +146,12 @@ export function resolveIdRef(context: CibReadContext, element: XmlElement): XmlE
     const found = findUniqueElement(context, element.name, reference);
     if (found === undefined) {
       const what = `must refer to exactly one <${element.name}>`;
-      context.faults.push(cibAttributeFault(element, 'id-ref', what));
+      context.faults.push(attributeFault(element, 'id-ref', what));
       return undefined;
     }
     current = found;
   }
-  context.faults.push(cibAttributeFault(element, 'id-ref', 'the reference is circular'));
+  context.faults.push(attributeFault(element, 'id-ref', 'the reference is circular'));
   return undefined;
 }
 
@@ -160,7 +160,7 @@ export function resolveIdRef(context: CibReadContext, element: XmlElement): XmlE
  * yields undefined if it cannot be parsed at all.
  */
 export function readScoreAttribute(
-  context: CibReadContext,
+  context: ReadContext,
   element: XmlElement,
   attribute: string,
   fallback: Score = ZERO_SCORE,
@@ -170,7 +170,7 @@ export function readScoreAttribute(
   const read = parseCibScore(text);
   if (read === undefined || !parseScore(text).ok) {
     context.faults.push(
-      cibAttributeFault(element, attribute, 'expected a number, INFINITY or -INFINITY'),
+      attributeFault(element, attribute, 'expected a number, INFINITY or -INFINITY'),
     );
   }
   return read;
@@ -181,7 +181,7 @@ export function readScoreAttribute(
  * undefined.
  */
 export function readRoleAttribute(
-  context: CibReadContext,
+  context: ReadContext,
   element: XmlElement,
   attribute: string,
 ): Role | 'any' | undefined {
@@ -190,36 +190,34 @@ export function readRoleAttribute(
   const role = parseRole(text);
   if (role === undefined) {
     const what = 'expected Started, Stopped, Promoted or Unpromoted';
-    context.faults.push(cibAttributeFault(element, attribute, what));
+    context.faults.push(attributeFault(element, attribute, what));
   }
   return role;
 }
 
 /** Returns the value of `attribute` as written, and records an error if it is not one of `words`. */
-export function readCibWordAttribute(
-  context: CibReadContext,
+export function readWordAttribute(
+  context: ReadContext,
   element: XmlElement,
   attribute: string,
   words: readonly string[],
 ): string | undefined {
   const text = element.attributes[attribute];
   if (text !== undefined && !words.includes(text)) {
-    context.faults.push(
-      cibAttributeFault(element, attribute, `expected one of ${words.join(', ')}`),
-    );
+    context.faults.push(attributeFault(element, attribute, `expected one of ${words.join(', ')}`));
   }
   return text;
 }
 
 export function readBooleanAttribute(
-  context: CibReadContext,
+  context: ReadContext,
   element: XmlElement,
   attribute: string,
 ): boolean | undefined {
   const text = element.attributes[attribute];
   const read = parseBoolean(text);
   if (text !== undefined && read === undefined) {
-    context.faults.push(cibAttributeFault(element, attribute, 'expected true or false'));
+    context.faults.push(attributeFault(element, attribute, 'expected true or false'));
   }
   return read;
 }

@@ -1,6 +1,6 @@
 /** Reads the rules of a location constraint, converting legacy syntax such as `lifetime` into rules (A1.1.3). */
 import type { Rule, RuleExpression } from './model.ts';
-import type { CibReadContext } from './read-context.ts';
+import type { ReadContext } from './read-context.ts';
 import { readRule } from './read-nvsets.ts';
 import { childElements, firstChild } from './xml-walk.ts';
 import type { XmlElement } from './xml.ts';
@@ -10,7 +10,7 @@ type LocationRules =
   /** `replacesNode` is true if the rules replace the constraint's own node and score. */
   | { readonly kind: 'rules'; readonly rules: readonly Rule[]; readonly replacesNode: boolean };
 
-export function readLocationRules(context: CibReadContext, element: XmlElement): LocationRules {
+export function readLocationRules(context: ReadContext, element: XmlElement): LocationRules {
   const given = childElements(element, 'rule');
   const rules = given.map((child) => readRule(context, child)).filter((rule) => rule !== undefined);
   const lifetime = firstChild(element, 'lifetime');
@@ -43,7 +43,7 @@ function bound(rule: Rule, times: RuleExpression, id: string): Rule {
   return { ...ruleOf(id, [{ kind: 'rule', rule }, times]), role, score, scoreAttribute };
 }
 
-function readLifetime(context: CibReadContext, lifetime: XmlElement): RuleExpression {
+function readLifetime(context: ReadContext, lifetime: XmlElement): RuleExpression {
   const rules = childElements(lifetime, 'rule').map((child): RuleExpression => {
     const rule = readRule(context, child);
     return rule === undefined ? { kind: 'unreadable' } : { kind: 'rule', rule };

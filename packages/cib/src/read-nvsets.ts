@@ -3,8 +3,8 @@ import { appendItem, ZERO_SCORE } from '@holdfast/base';
 import type { NvPair, NvSet, Rule, RuleExpression } from './model.ts';
 import {
   resolveIdRef,
-  cibAttributeFault,
-  type CibReadContext,
+  attributeFault,
+  type ReadContext,
   readScoreAttribute,
 } from './read-context.ts';
 import { childElements } from './xml-walk.ts';
@@ -15,7 +15,7 @@ const NO_SETS: readonly NvSet[] = [];
 
 /** Returns all sets with the given tag under `parent`, in document order and with references resolved. */
 export function readNvSets(
-  context: CibReadContext,
+  context: ReadContext,
   parent: XmlElement | undefined,
   tag: string,
 ): readonly NvSet[] {
@@ -28,12 +28,12 @@ export function readNvSets(
   return sets;
 }
 
-function readNvSet(context: CibReadContext, set: XmlElement): NvSet {
+function readNvSet(context: ReadContext, set: XmlElement): NvSet {
   const rules = childElements(set, 'rule');
   const [rule] = rules;
   if (rules.length > 1) {
     context.faults.push(
-      cibAttributeFault(set, '', 'has several top-level rules; only the first is used'),
+      attributeFault(set, '', 'has several top-level rules; only the first is used'),
     );
   }
   return {
@@ -54,7 +54,7 @@ const NEVER: Rule = {
   expressions: [{ kind: 'unreadable' }],
 };
 
-function readPairs(context: CibReadContext, set: XmlElement): readonly NvPair[] {
+function readPairs(context: ReadContext, set: XmlElement): readonly NvPair[] {
   const holder = childElements(set, 'attributes')[0] ?? set;
   let pairs: readonly NvPair[] = [];
   for (const child of childElements(holder, 'nvpair')) {
@@ -62,7 +62,7 @@ function readPairs(context: CibReadContext, set: XmlElement): readonly NvPair[] 
     if (target === undefined) continue;
     const name = child.attributes['name'] ?? target.attributes['name'];
     const { id = '', value } = target.attributes;
-    if (name === undefined) context.faults.push(cibAttributeFault(child, 'name', 'is missing'));
+    if (name === undefined) context.faults.push(attributeFault(child, 'name', 'is missing'));
     // A pair without a value is ignored (A0.13).
     if (name !== undefined && value !== undefined) pairs = appendItem(pairs, { id, name, value });
   }
@@ -76,7 +76,7 @@ type Budget = { conditionsLeft: number };
 
 /** Returns the rule with references resolved. If it cannot be read, records an error and returns undefined. */
 export function readRule(
-  context: CibReadContext,
+  context: ReadContext,
   element: XmlElement,
   budget: Budget = { conditionsLeft: CONDITIONS_MAX },
 ): Rule | undefined {
@@ -84,8 +84,7 @@ export function readRule(
   if (rule === undefined) return undefined;
   const booleanOp = rule.attributes['boolean-op'] ?? 'and';
   const isKnown = booleanOp === 'and' || booleanOp === 'or';
-  if (!isKnown)
-    context.faults.push(cibAttributeFault(rule, 'boolean-op', 'expected "and" or "or"'));
+  if (!isKnown) context.faults.push(attributeFault(rule, 'boolean-op', 'expected "and" or "or"'));
   return {
     id: rule.attributes['id'] ?? '',
     booleanOp: booleanOp === 'or' ? 'or' : 'and',
@@ -98,16 +97,12 @@ export function readRule(
   };
 }
 
-function readExpression(
-  context: CibReadContext,
-  element: XmlElement,
-  budget: Budget,
-): RuleExpression {
+function readExpression(context: ReadContext, element: XmlElement, budget: Budget): RuleExpression {
   const { attributes } = element;
   budget.conditionsLeft -= 1;
   if (budget.conditionsLeft <= 0) {
     if (budget.conditionsLeft === 0) {
-      context.faults.push(cibAttributeFault(element, '', 'the rule is circular or too long'));
+      context.faults.push(attributeFault(element, '', 'the rule is circular or too long'));
     }
     return { kind: 'unreadable' };
   }
@@ -137,9 +132,7 @@ function readExpression(
         type: attributes['type'],
       };
     default:
-      context.faults.push(
-        cibAttributeFault(element, '', `<${element.name}> is not valid in a rule`),
-      );
+      context.faults.push(attributeFault(element, '', `<${element.name}> is not valid in a rule`));
       return { kind: 'unreadable' };
   }
 }

@@ -3,18 +3,18 @@ import { appendItem } from '@holdfast/base';
 import type { Bundle, Clone, Group, NvSet, OpEntry, Primitive, Resource } from './model.ts';
 import {
   impliedPromotable,
-  impliedCibNvSet,
-  upgradeCibFenceParameters,
-  upgradeCibMetaAttributes,
-  upgradeCibOperationOptions,
+  impliedNvSet,
+  upgradeFenceParameters,
+  upgradeMetaAttributes,
+  upgradeOperationOptions,
 } from './legacy.ts';
 import { parseBoolean, parseRole } from './literals.ts';
 import {
   resolveIdRef,
-  cibAttributeFault,
+  attributeFault,
   findUniqueElement,
   readOnce,
-  type CibReadContext,
+  type ReadContext,
 } from './read-context.ts';
 import { readNvSets } from './read-nvsets.ts';
 import { mergeNvSets } from './merge-nvsets.ts';
@@ -22,7 +22,7 @@ import { childElements, firstChild } from './xml-walk.ts';
 import type { XmlElement } from './xml.ts';
 
 export function readResources(
-  context: CibReadContext,
+  context: ReadContext,
   section: XmlElement | undefined,
 ): readonly Resource[] {
   if (section === undefined) return [];
@@ -37,9 +37,9 @@ export function readResources(
 
 const readResourceOnce = readOnce(new WeakMap<XmlElement, Resource>(), readResource);
 
-function readResource(context: CibReadContext, element: XmlElement): Resource | undefined {
+function readResource(context: ReadContext, element: XmlElement): Resource | undefined {
   if ((element.attributes['id'] ?? '') === '') {
-    context.faults.push(cibAttributeFault(element, 'id', 'is missing'));
+    context.faults.push(attributeFault(element, 'id', 'is missing'));
     return undefined;
   }
   switch (element.name) {
@@ -54,20 +54,20 @@ function readResource(context: CibReadContext, element: XmlElement): Resource | 
       return readBundle(context, element);
     default:
       context.faults.push(
-        cibAttributeFault(element, '', `<${element.name}> is not a valid resource type`),
+        attributeFault(element, '', `<${element.name}> is not a valid resource type`),
       );
       return undefined;
   }
 }
 
 function base(
-  context: CibReadContext,
+  context: ReadContext,
   element: XmlElement,
 ): Pick<Primitive, 'id' | 'description' | 'meta' | 'instance'> {
   return {
     id: element.attributes['id'] ?? '',
     description: element.attributes['description'],
-    meta: upgradeCibMetaAttributes(readNvSets(context, element, 'meta_attributes')),
+    meta: upgradeMetaAttributes(readNvSets(context, element, 'meta_attributes')),
     instance: readNvSets(context, element, 'instance_attributes'),
   };
 }
@@ -79,14 +79,12 @@ const GONE_CLASSES: readonly string[] = ['nagios', 'upstart'];
  * Reads a primitive and merges it with its template. The template's sets come first, so that the primitive's own take
  * precedence (A1.5.2).
  */
-function readPrimitive(context: CibReadContext, element: XmlElement): Primitive | undefined {
+function readPrimitive(context: ReadContext, element: XmlElement): Primitive | undefined {
   const templateId = element.attributes['template'];
   const template =
     templateId === undefined ? undefined : findUniqueElement(context, 'template', templateId);
   if (templateId !== undefined && template === undefined) {
-    context.faults.push(
-      cibAttributeFault(element, 'template', 'there is no template with this id'),
-    );
+    context.faults.push(attributeFault(element, 'template', 'there is no template with this id'));
     return undefined;
   }
   const agent = readAgent(context, element, template ?? element);
@@ -102,8 +100,8 @@ function readPrimitive(context: CibReadContext, element: XmlElement): Primitive 
     kind: 'primitive',
     id,
     description,
-    meta: impliedRequires(id, operations, upgradeCibMetaAttributes(meta)),
-    instance: agent.class === 'stonith' ? upgradeCibFenceParameters(instance) : instance,
+    meta: impliedRequires(id, operations, upgradeMetaAttributes(meta)),
+    instance: agent.class === 'stonith' ? upgradeFenceParameters(instance) : instance,
     agent,
     template: templateId,
     operations,
@@ -112,7 +110,7 @@ function readPrimitive(context: CibReadContext, element: XmlElement): Primitive 
 }
 
 function readLayers(
-  context: CibReadContext,
+  context: ReadContext,
   element: XmlElement,
   template: XmlElement | undefined,
   tag: string,
@@ -126,26 +124,26 @@ function readLayers(
  * the agent.
  */
 function readAgent(
-  context: CibReadContext,
+  context: ReadContext,
   element: XmlElement,
   source: XmlElement,
 ): Primitive['agent'] | undefined {
   const { class: standard, provider = '', type } = source.attributes;
   if (standard === undefined || type === undefined) {
     context.faults.push(
-      cibAttributeFault(element, standard === undefined ? 'class' : 'type', 'is missing'),
+      attributeFault(element, standard === undefined ? 'class' : 'type', 'is missing'),
     );
     return undefined;
   }
   if (GONE_CLASSES.includes(standard)) {
     context.faults.push(
-      cibAttributeFault(element, 'class', 'this agent class is no longer supported'),
+      attributeFault(element, 'class', 'this agent class is no longer supported'),
     );
     return undefined;
   }
   if (standard === 'ocf' && provider === '') {
     context.faults.push(
-      cibAttributeFault(element, 'provider', 'is missing; class ocf requires a provider'),
+      attributeFault(element, 'provider', 'is missing; class ocf requires a provider'),
     );
   }
   return { class: standard, provider, type };
@@ -164,7 +162,7 @@ function impliedRequires(
     if (name !== 'start' && name !== 'promote') continue;
     const inMeta = meta.flatMap(({ pairs }) => pairs).find((pair) => pair.name === 'requires');
     const requires = options['requires'] ?? inMeta?.value;
-    if (requires !== undefined) return [impliedCibNvSet(`${id}-requires`, { requires }), ...sets];
+    if (requires !== undefined) return [impliedNvSet(`${id}-requires`, { requires }), ...sets];
   }
   return sets;
 }
@@ -186,7 +184,7 @@ function replacedBy({ name, role }: OpEntry): string {
   return parsed === 'Promoted' || parsed === 'Stopped' ? `${name} ${parsed}` : name;
 }
 
-function readOperations(context: CibReadContext, element: XmlElement): readonly OpEntry[] {
+function readOperations(context: ReadContext, element: XmlElement): readonly OpEntry[] {
   const holder = firstChild(element, 'operations');
   const target = holder === undefined ? undefined : resolveIdRef(context, holder);
   if (target === undefined) return [];
@@ -197,29 +195,29 @@ function readOperations(context: CibReadContext, element: XmlElement): readonly 
   return operations;
 }
 
-function readOperation(context: CibReadContext, op: XmlElement): OpEntry {
+function readOperation(context: ReadContext, op: XmlElement): OpEntry {
   const { id = '', name = '', interval = '0', role, ...options } = op.attributes;
-  const { instance, meta } = upgradeCibOperationOptions(
+  const { instance, meta } = upgradeOperationOptions(
     readNvSets(context, op, 'instance_attributes'),
     readNvSets(context, op, 'meta_attributes'),
   );
   return { id, name, interval, role, options, instance, meta };
 }
 
-function readGroup(context: CibReadContext, element: XmlElement): Group | undefined {
+function readGroup(context: ReadContext, element: XmlElement): Group | undefined {
   const members: Primitive[] = [];
   for (const child of childElements(element, 'primitive')) {
     const member = readPrimitive(context, child);
     if (member !== undefined) members.push(member);
   }
   if (members.length === 0) {
-    context.faults.push(cibAttributeFault(element, '', 'a group needs at least one primitive'));
+    context.faults.push(attributeFault(element, '', 'a group needs at least one primitive'));
     return undefined;
   }
   return { kind: 'group', ...base(context, element), members };
 }
 
-function readClone(context: CibReadContext, element: XmlElement): Clone | undefined {
+function readClone(context: ReadContext, element: XmlElement): Clone | undefined {
   const inner = childElements(element).find(
     (child) => child.name === 'primitive' || child.name === 'group',
   );
@@ -230,9 +228,7 @@ function readClone(context: CibReadContext, element: XmlElement): Clone | undefi
         ? readGroup(context, inner)
         : readPrimitive(context, inner);
   if (child === undefined) {
-    context.faults.push(
-      cibAttributeFault(element, '', 'a clone needs a primitive or a group inside'),
-    );
+    context.faults.push(attributeFault(element, '', 'a clone needs a primitive or a group inside'));
     return undefined;
   }
   const own = base(context, element);
@@ -244,12 +240,10 @@ function readClone(context: CibReadContext, element: XmlElement): Clone | undefi
 
 const ENGINES = ['docker', 'podman'];
 
-function readBundle(context: CibReadContext, element: XmlElement): Bundle | undefined {
+function readBundle(context: ReadContext, element: XmlElement): Bundle | undefined {
   const container = childElements(element).find((child) => ENGINES.includes(child.name));
   if (container === undefined) {
-    context.faults.push(
-      cibAttributeFault(element, '', 'a bundle needs a docker or podman element'),
-    );
+    context.faults.push(attributeFault(element, '', 'a bundle needs a docker or podman element'));
     return undefined;
   }
   const inner = firstChild(element, 'primitive');

@@ -2,16 +2,16 @@
 import { fail, type NodeName, nodeName, ok, type Result, ZERO_SCORE } from '@holdfast/base';
 import type { CibFault } from './fault.ts';
 import type { Configuration, FencingLevel, NodeEntry, CibVersion } from './model.ts';
-import { upgradeCibProperties } from './legacy.ts';
+import { upgradeProperties } from './legacy.ts';
 import { parseBoolean } from './literals.ts';
 import {
-  cibAttributeFault,
-  type CibReadContext,
-  newCibReadContext,
+  attributeFault,
+  type ReadContext,
+  newReadContext,
   readScoreAttribute,
 } from './read-context.ts';
-import { readCibAlerts } from './read-alerts.ts';
-import { cibPingNodeConstraint, readConstraints } from './read-constraints.ts';
+import { readAlerts } from './read-alerts.ts';
+import { pingNodeConstraint, readConstraints } from './read-constraints.ts';
 import { readNvSets } from './read-nvsets.ts';
 import { readResources } from './read-resources.ts';
 import { type ExtractedHistories, readResourceHistory, readCibStatus } from './read-status.ts';
@@ -94,14 +94,14 @@ const known = new WeakMap<XmlElement, ReadConfiguration>();
 export function readConfiguration(cib: XmlElement): ReadConfiguration {
   const section = firstChild(cib, 'configuration');
   const place = section ?? cib;
-  const read = known.get(place) ?? readSections(section, newCibReadContext(place));
+  const read = known.get(place) ?? readSections(section, newReadContext(place));
   known.set(place, read);
   return read;
 }
 
-function readSections(section: XmlElement | undefined, context: CibReadContext): ReadConfiguration {
+function readSections(section: XmlElement | undefined, context: ReadContext): ReadConfiguration {
   const below = (name: string): XmlElement | undefined => firstChild(section, name);
-  const modern = upgradeCibProperties(
+  const modern = upgradeProperties(
     readNvSets(context, below('crm_config'), 'cluster_property_set'),
   );
   const nodes = readNodes(context, below('nodes'));
@@ -121,11 +121,11 @@ function readSections(section: XmlElement | undefined, context: CibReadContext):
       ...readConstraints(context, below('constraints')),
       ...nodes
         .filter(({ kind }) => kind === 'ping')
-        .map(({ id, name }) => cibPingNodeConstraint(id, name)),
+        .map(({ id, name }) => pingNodeConstraint(id, name)),
     ],
     fencingLevels: readLevels(context, below('fencing-topology')),
     tags: readTags(below('tags')),
-    alerts: readCibAlerts(context, below('alerts')),
+    alerts: readAlerts(context, below('alerts')),
   };
   return { configuration, faults: context.faults };
 }
@@ -135,15 +135,13 @@ function bootstrapFirst(sets: Configuration['properties']): Configuration['prope
   return [...sets.filter(isFirst), ...sets.filter((set) => !isFirst(set))];
 }
 
-function readNodes(context: CibReadContext, section: XmlElement | undefined): readonly NodeEntry[] {
+function readNodes(context: ReadContext, section: XmlElement | undefined): readonly NodeEntry[] {
   if (section === undefined) return [];
   const nodes: NodeEntry[] = [];
   for (const child of childElements(section, 'node')) {
     const { id, uname, type } = child.attributes;
     if (id === undefined || uname === undefined || uname === '') {
-      context.faults.push(
-        cibAttributeFault(child, id === undefined ? 'id' : 'uname', 'is missing'),
-      );
+      context.faults.push(attributeFault(child, id === undefined ? 'id' : 'uname', 'is missing'));
       continue;
     }
     nodes.push({
@@ -164,7 +162,7 @@ function readNodes(context: CibReadContext, section: XmlElement | undefined): re
 const LEVEL_MAX = 9;
 
 function readLevels(
-  context: CibReadContext,
+  context: ReadContext,
   section: XmlElement | undefined,
 ): readonly FencingLevel[] {
   if (section === undefined) return [];
@@ -176,9 +174,7 @@ function readLevels(
     if (target === undefined || !Number.isInteger(index) || index < 1 || index > LEVEL_MAX) {
       const what =
         target === undefined ? 'specifies no target' : `expected a level from 1 to ${LEVEL_MAX}`;
-      context.faults.push(
-        cibAttributeFault(child, target === undefined ? 'target' : 'index', what),
-      );
+      context.faults.push(attributeFault(child, target === undefined ? 'target' : 'index', what));
       continue;
     }
     levels.push({

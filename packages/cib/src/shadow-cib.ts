@@ -3,8 +3,8 @@
 /** The directory in which Pacemaker keeps shadow CIBs. */
 export const SHADOW_CIB_FOLDER = '/var/lib/pacemaker/cib';
 
-export function shadowCibPath(name: string, folder: string): string {
-  return `${folder}/shadow.${name}`;
+export function shadowCibPath(name: string, directory: string): string {
+  return `${directory}/shadow.${name}`;
 }
 
 /**
@@ -18,10 +18,10 @@ export function shadowCibOriginPath(copy: string): string {
 /** Returns the file that `CIB_shadow` or `CIB_file` selects, or undefined for the live CIB. */
 export function cibFileOfEnvironment(
   environment: Readonly<Record<string, string | undefined>>,
-  shadowFolder: string = SHADOW_CIB_FOLDER,
+  shadowDirectory: string = SHADOW_CIB_FOLDER,
 ): string | undefined {
-  const { CIB_shadow: shadow = '', CIB_shadow_dir: folder = '', CIB_file: path } = environment;
-  if (shadow !== '') return shadowCibPath(shadow, folder === '' ? shadowFolder : folder);
+  const { CIB_shadow: shadow = '', CIB_shadow_dir: directory = '', CIB_file: path } = environment;
+  if (shadow !== '') return shadowCibPath(shadow, directory === '' ? shadowDirectory : directory);
   return path === '' ? undefined : path;
 }
 

@@ -1,10 +1,10 @@
 /** The cluster-wide options. `option-table.ts` defines the others. */
 import {
-  withCibOptionAliases,
+  withOptionAliases,
   type CibOption,
-  defineCibOption,
-  withUnreadableCibOptionValue,
-  withLegacyCibOptionValues,
+  defineOption,
+  withUnreadableOptionValue,
+  withLegacyOptionValues,
 } from './option.ts';
 
 /**
@@ -14,48 +14,48 @@ const UNREADABLE_DELAY = '60s';
 
 /** Cluster properties (A1.3, C0.5). */
 export const CLUSTER_PROPERTIES = [
-  withLegacyCibOptionValues(
+  withLegacyOptionValues(
     { suicide: 'fence' },
-    defineCibOption(
+    defineOption(
       'no-quorum-policy',
       ['stop', 'freeze', 'ignore', 'demote', 'fence'],
       'stop',
       'what a partition without quorum does with its resources',
     ),
   ),
-  defineCibOption(
+  defineOption(
     'symmetric-cluster',
     'boolean',
     'true',
     'whether resources may run on any node by default',
   ),
-  defineCibOption('maintenance-mode', 'boolean', 'false', 'leave every resource alone'),
-  defineCibOption(
+  defineOption('maintenance-mode', 'boolean', 'false', 'leave every resource alone'),
+  defineOption(
     'start-failure-is-fatal',
     'boolean',
     'true',
     'whether one failed start bans a resource from that node',
   ),
-  defineCibOption(
+  defineOption(
     'enable-startup-probes',
     'boolean',
     'true',
     'probe for active resources when a node joins',
   ),
-  withCibOptionAliases(
+  withOptionAliases(
     ['fencing-enabled'],
-    defineCibOption(
+    defineOption(
       'stonith-enabled',
       'boolean',
       'true',
       'confirm that a lost node is off before recovering its resources',
     ),
   ),
-  withCibOptionAliases(
+  withOptionAliases(
     ['fencing-action'],
-    withLegacyCibOptionValues(
+    withLegacyOptionValues(
       { poweroff: 'off' },
-      defineCibOption(
+      defineOption(
         'stonith-action',
         ['reboot', 'off'],
         'reboot',
@@ -63,193 +63,188 @@ export const CLUSTER_PROPERTIES = [
       ),
     ),
   ),
-  withCibOptionAliases(
+  withOptionAliases(
     ['fencing-timeout'],
-    defineCibOption('stonith-timeout', 'duration', '60s', 'how long a fence device may take'),
+    defineOption('stonith-timeout', 'duration', '60s', 'how long a fence device may take'),
   ),
-  withCibOptionAliases(
+  withOptionAliases(
     ['fencing-max-attempts'],
-    defineCibOption(
+    defineOption(
       'stonith-max-attempts',
       'integer',
       '10',
       'consecutive fencing failures before the cluster pauses',
     ),
   ),
-  withCibOptionAliases(
+  withOptionAliases(
     ['fencing-watchdog-timeout'],
-    defineCibOption(
+    defineOption(
       'stonith-watchdog-timeout',
       'duration-or-auto',
       '0',
       'time after which a lost node is assumed to have self-fenced by watchdog; -1: twice the watchdog timeout',
     ),
   ),
-  defineCibOption(
+  defineOption(
     'have-watchdog',
     'boolean',
     'false',
     'set by the cluster: whether a watchdog is in use',
   ),
-  defineCibOption(
+  defineOption(
     'concurrent-fencing',
     'boolean',
     'true',
     'whether several nodes may be fenced at once',
   ),
-  defineCibOption('startup-fencing', 'boolean', 'true', 'fence nodes that were never seen'),
-  withUnreadableCibOptionValue(
+  defineOption('startup-fencing', 'boolean', 'true', 'fence nodes that were never seen'),
+  withUnreadableOptionValue(
     UNREADABLE_DELAY,
-    defineCibOption(
+    defineOption(
       'priority-fencing-delay',
       'duration',
       '0',
       'delay before fencing the node with the higher priority',
     ),
   ),
-  defineCibOption(
+  defineOption(
     'node-pending-timeout',
     'duration',
     '0',
     'fence a node that is in the ring but has not joined the cluster after this time',
   ),
-  defineCibOption(
+  defineOption(
     'fence-remote-without-quorum',
     'boolean',
     'false',
     'whether remote nodes may be fenced without quorum',
   ),
-  withCibOptionAliases(
+  withOptionAliases(
     ['fencing-reaction'],
-    defineCibOption(
+    defineOption(
       'fence-reaction',
       ['stop', 'panic'],
       'stop',
       'what a node does when it learns that it was fenced',
     ),
   ),
-  defineCibOption(
+  defineOption(
     'cluster-delay',
     'duration',
     '60s',
     'extra time allowed for a result to arrive over the network',
   ),
-  defineCibOption(
+  defineOption(
     'dc-deadtime',
     'duration',
     '20s',
     'kept for compatibility; the DC is derived from the membership',
   ),
-  defineCibOption(
+  defineOption(
     'cluster-recheck-interval',
     'duration',
     '15min',
     'maximum interval between cluster rechecks',
   ),
-  defineCibOption('election-timeout', 'duration', '2min', 'kept for compatibility'),
-  defineCibOption(
+  defineOption('election-timeout', 'duration', '2min', 'kept for compatibility'),
+  defineOption(
     'shutdown-escalation',
     'duration',
     '20min',
     'time after which a blocked shutdown is forced',
   ),
-  defineCibOption('join-integration-timeout', 'duration', '3min', 'kept for compatibility'),
-  defineCibOption('join-finalization-timeout', 'duration', '30min', 'kept for compatibility'),
-  defineCibOption(
+  defineOption('join-integration-timeout', 'duration', '3min', 'kept for compatibility'),
+  defineOption('join-finalization-timeout', 'duration', '30min', 'kept for compatibility'),
+  defineOption(
     'transition-delay',
     'duration',
     '0',
     'how long to wait for more events before scheduling',
   ),
-  defineCibOption('load-threshold', 'text', '80%', 'kept for compatibility'),
-  defineCibOption(
+  defineOption('load-threshold', 'text', '80%', 'kept for compatibility'),
+  defineOption(
     'node-action-limit',
     'integer',
     '0',
     'operations a node may run at once; 0: twice its cores',
   ),
-  defineCibOption(
+  defineOption(
     'batch-limit',
     'integer',
     '0',
     'concurrent actions in the whole cluster; 0: no limit',
   ),
-  defineCibOption(
+  defineOption(
     'migration-limit',
     'integer',
     '-1',
     'concurrent live migrations per node; -1: no limit',
   ),
-  defineCibOption('stop-all-resources', 'boolean', 'false', 'stop all resources'),
-  withCibOptionAliases(
+  defineOption('stop-all-resources', 'boolean', 'false', 'stop all resources'),
+  withOptionAliases(
     ['stop-orphan-resources'],
-    defineCibOption(
+    defineOption(
       'stop-removed-resources',
       'boolean',
       'true',
       'stop resources that are no longer configured',
     ),
   ),
-  withCibOptionAliases(
+  withOptionAliases(
     ['stop-orphan-actions'],
-    defineCibOption(
+    defineOption(
       'cancel-removed-actions',
       'boolean',
       'true',
       'cancel monitors that are no longer configured',
     ),
   ),
-  defineCibOption(
+  defineOption(
     'node-health-strategy',
     ['none', 'migrate-on-red', 'only-green', 'progressive', 'custom'],
     'none',
     'how health attributes affect placement',
   ),
-  defineCibOption('node-health-base', 'score', '0', 'initial health score of every node'),
-  defineCibOption('node-health-green', 'score', '0', 'score of a green attribute'),
-  defineCibOption('node-health-yellow', 'score', '0', 'score of a yellow attribute'),
-  defineCibOption('node-health-red', 'score', '-INFINITY', 'score of a red attribute'),
-  defineCibOption(
+  defineOption('node-health-base', 'score', '0', 'initial health score of every node'),
+  defineOption('node-health-green', 'score', '0', 'score of a green attribute'),
+  defineOption('node-health-yellow', 'score', '0', 'score of a yellow attribute'),
+  defineOption('node-health-red', 'score', '-INFINITY', 'score of a red attribute'),
+  defineOption(
     'placement-strategy',
     ['default', 'utilization', 'minimal', 'balanced'],
     'default',
     'how utilization affects placement',
   ),
-  defineCibOption(
+  defineOption(
     'shutdown-lock',
     'boolean',
     'false',
     'lock resources to a node that was shut down cleanly',
   ),
-  defineCibOption(
+  defineOption(
     'shutdown-lock-limit',
     'duration',
     '0',
     'how long a shutdown lock lasts; 0: forever',
   ),
-  defineCibOption('enable-acl', 'boolean', 'false', 'whether access control lists are enforced'),
-  defineCibOption('cluster-name', 'text', '', 'the name of the cluster'),
-  defineCibOption(
+  defineOption('enable-acl', 'boolean', 'false', 'whether access control lists are enforced'),
+  defineOption('cluster-name', 'text', '', 'the name of the cluster'),
+  defineOption(
     'cluster-infrastructure',
     'text',
     'corosync',
     'set by the cluster: the membership layer in use',
   ),
-  defineCibOption('dc-version', 'text', '', 'set by the cluster: version of the DC'),
-  defineCibOption('last-lrm-refresh', 'integer', '0', 'set by tools to request new probes'),
-  defineCibOption(
+  defineOption('dc-version', 'text', '', 'set by the cluster: version of the DC'),
+  defineOption('last-lrm-refresh', 'integer', '0', 'set by tools to request new probes'),
+  defineOption(
     'pe-error-series-max',
     'integer',
     '-1',
     'scheduler inputs with errors to keep; -1: all',
   ),
-  defineCibOption(
-    'pe-warn-series-max',
-    'integer',
-    '5000',
-    'scheduler inputs with warnings to keep',
-  ),
-  defineCibOption('pe-input-series-max', 'integer', '4000', 'other scheduler inputs to keep'),
-  defineCibOption('remove-after-stop', 'boolean', 'false', 'kept for compatibility'),
-  defineCibOption('cluster-ipc-limit', 'integer', '500', 'kept for compatibility'),
+  defineOption('pe-warn-series-max', 'integer', '5000', 'scheduler inputs with warnings to keep'),
+  defineOption('pe-input-series-max', 'integer', '4000', 'other scheduler inputs to keep'),
+  defineOption('remove-after-stop', 'boolean', 'false', 'kept for compatibility'),
+  defineOption('cluster-ipc-limit', 'integer', '500', 'kept for compatibility'),
 ] as const satisfies readonly CibOption[];

@@ -5,7 +5,7 @@
 import {
   type CibOption,
   type OptionType,
-  type CibOptionValue,
+  type OptionValue,
   parseOptionValue,
   type CibOptionValueOf,
 } from './option.ts';
@@ -55,8 +55,8 @@ type Values = ReadonlyMap<string, string>;
 
 type Reader = {
   readonly option: CibOption;
-  readonly fallback: CibOptionValue | undefined;
-  readonly unreadable: CibOptionValue | undefined;
+  readonly fallback: OptionValue | undefined;
+  readonly unreadable: OptionValue | undefined;
 };
 
 function readersOf(table: readonly CibOption[]): ReadonlyMap<string, Reader> {
@@ -165,7 +165,7 @@ function read(
   readers: ReadonlyMap<string, Reader>,
   values: Values,
   name: string,
-): CibOptionValue | undefined {
+): OptionValue | undefined {
   const reader = readers.get(name);
   if (reader === undefined) return undefined;
   const text = textOf(reader.option, values);
@@ -187,7 +187,7 @@ function readWritten(
   readers: ReadonlyMap<string, Reader>,
   values: Values,
   name: string,
-): CibOptionValue | undefined {
+): OptionValue | undefined {
   const option = readers.get(name)?.option;
   const text = option === undefined ? undefined : textOf(option, values);
   return option === undefined || text === undefined ? undefined : parseOptionValue(option, text);

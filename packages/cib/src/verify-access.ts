@@ -7,7 +7,7 @@ import type { XmlElement } from './xml.ts';
 const SELECTORS = ['xpath', 'reference', 'object-type'] as const;
 const RIGHTS: readonly string[] = ['read', 'write', 'deny'];
 
-export function verifyCibAccessRules(cib: XmlElement): readonly CibFault[] {
+export function verifyAccessRules(cib: XmlElement): readonly CibFault[] {
   const acls = firstChild(firstChild(cib, 'configuration'), 'acls');
   if (acls === undefined) return [];
   const roles = childElements(acls, 'acl_role');

@@ -10,7 +10,7 @@ import type { Configuration, Resource } from './model.ts';
 export const CLONE_INSTANCES_MAX = 250;
 
 /** Warns if a resource requests more instances than will be created. */
-export function verifyCibInstanceCounts(
+export function verifyInstanceCounts(
   { nodes }: Configuration,
   resource: Resource,
 ): readonly CibFault[] {

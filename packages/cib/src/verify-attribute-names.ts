@@ -54,7 +54,7 @@ const KNOWN: Readonly<Record<string, readonly string[]>> = {
 /** Attributes that are allowed on any element. Some are meaningless leftovers from old tools. */
 const ANYWHERE = /^(id|id-ref|description|crm-debug-origin|xmlns|xml(ns)?:.*)$/;
 
-export function verifyCibAttributeNames(cib: XmlElement): readonly CibFault[] {
+export function verifyAttributeNames(cib: XmlElement): readonly CibFault[] {
   const section = firstChild(cib, 'configuration');
   return section === undefined ? [] : unreadIn(section, undefined);
 }

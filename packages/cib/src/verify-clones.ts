@@ -6,7 +6,7 @@ import { META_ATTRIBUTES } from './option-table.ts';
 import { type CibMetaOptionName, metaOption, writtenMetaOption } from './typed-options.ts';
 import { metaAttributesOf } from './merged-attributes.ts';
 
-export function verifyCibClones(configuration: Configuration): readonly CibFault[] {
+export function verifyClones(configuration: Configuration): readonly CibFault[] {
   const { constraints, resources } = configuration;
   const clones = new Map<string, Clone>();
   for (const each of resources) if (each.kind === 'clone') clones.set(each.id, each);

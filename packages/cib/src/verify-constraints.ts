@@ -5,9 +5,9 @@ import type { CibFault } from './fault.ts';
 import { parseRole } from './literals.ts';
 import type { Configuration, Constraint, OrderConstraint, Resource, Rule } from './model.ts';
 import { configuredNodeNames } from './node-names.ts';
-import { isPromotableCibResource } from './verify-misplaced-options.ts';
+import { isPromotableResource } from './verify-misplaced-options.ts';
 
-export function verifyCibConstraints(configuration: Configuration): readonly CibFault[] {
+export function verifyConstraints(configuration: Configuration): readonly CibFault[] {
   const { constraints } = configuration;
   return [
     ...constraints.flatMap(checkSelf),
@@ -85,7 +85,7 @@ function keysOf({ kind, ...constraint }: Constraint): Keys | undefined {
 function checkRoles({ constraints, resources }: Configuration): readonly CibFault[] {
   const plain = new Set<string>();
   for (const top of resources) {
-    if (isPromotableCibResource(top)) continue;
+    if (isPromotableResource(top)) continue;
     for (const { id } of everyResource([top])) plain.add(id);
   }
   const fault = (

@@ -5,7 +5,7 @@ import type { Configuration, Primitive } from './model.ts';
 import { clusterOption, operationOptionValue } from './typed-options.ts';
 import { verifyPartOnce } from './verify-once.ts';
 
-export function verifyDangerousCibSettings(configuration: Configuration): readonly CibFault[] {
+export function verifyDangerousSettings(configuration: Configuration): readonly CibFault[] {
   const primitives = [...everyResource(configuration.resources)].filter(
     (each) => each.kind === 'primitive',
   );

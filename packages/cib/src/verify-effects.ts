@@ -10,7 +10,7 @@ import {
   type CibClusterOptionName,
 } from './typed-options.ts';
 
-export function verifyCibOptionEffects(configuration: Configuration): readonly CibFault[] {
+export function verifyOptionEffects(configuration: Configuration): readonly CibFault[] {
   return [
     ...configuration.properties.flatMap(({ pairs }) =>
       pairs.flatMap((pair) => warningOf(pair, withoutEffect(configuration, pair))),

@@ -57,7 +57,7 @@ const CHILDREN: Readonly<Record<string, readonly string[]>> = {
  * Returns an error for each misplaced element. `validate-with="none"` disables this check and leaves the
  * responsibility with the author.
  */
-export function verifyCibElements(cib: XmlElement): readonly CibFault[] {
+export function verifyElements(cib: XmlElement): readonly CibFault[] {
   if (cib.attributes['validate-with'] === 'none') return [];
   return childElements(cib, 'configuration').flatMap((each) => misplacedIn(each, undefined));
 }

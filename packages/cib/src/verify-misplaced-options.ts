@@ -6,7 +6,7 @@ import { findOption } from './option.ts';
 import { META_ATTRIBUTES } from './option-table.ts';
 import { clusterOption, metaOption } from './typed-options.ts';
 import { mergeNvSets } from './merge-nvsets.ts';
-import { type CibOperationSurroundings, verifyCibOperations } from './verify-operations.ts';
+import { type OperationSurroundings, verifyOperations } from './verify-operations.ts';
 
 /** Meta-attributes that apply only to clones. */
 const OF_CLONES: ReadonlySet<string> = new Set([
@@ -21,7 +21,7 @@ type Checked = { readonly key: string; readonly faults: readonly CibFault[] };
 /** Cached results. A resource has the same problems as long as neither it nor its surroundings change. */
 const checked = new WeakMap<Resource, Checked>();
 
-export function verifyMisplacedCibOptions(configuration: Configuration): readonly CibFault[] {
+export function verifyMisplacedOptions(configuration: Configuration): readonly CibFault[] {
   const { resourceDefaults } = configuration;
   const isFencingEnabled = clusterOption(configuration, 'stonith-enabled');
   const surroundings = { isFencingEnabled, resourceDefaults };
@@ -36,7 +36,7 @@ export function verifyMisplacedCibOptions(configuration: Configuration): readonl
 }
 
 function checkResource(
-  surroundings: CibOperationSurroundings,
+  surroundings: OperationSurroundings,
   resource: Resource,
   around: Around,
 ): readonly CibFault[] {
@@ -46,19 +46,19 @@ function checkResource(
       return [
         ...faults,
         ...checkCloneOptions(resource, around),
-        ...verifyCibOperations(surroundings, resource, around.isPromotable),
+        ...verifyOperations(surroundings, resource, around.isPromotable),
       ];
     case 'group': {
       const inside = resource.members.flatMap((each) => checkResource(surroundings, each, around));
       return [...faults, ...checkCloneOptions(resource, around), ...inside];
     }
     case 'clone': {
-      const inside = { isInClone: true, isPromotable: isPromotableCibResource(resource) };
+      const inside = { isInClone: true, isPromotable: isPromotableResource(resource) };
       return [...faults, ...checkResource(surroundings, resource.child, inside)];
     }
     case 'bundle': {
       const { child } = resource;
-      const inside = { isInClone: true, isPromotable: isPromotableCibResource(resource) };
+      const inside = { isInClone: true, isPromotable: isPromotableResource(resource) };
       return child === undefined
         ? faults
         : [...faults, ...checkResource(surroundings, child, inside)];
@@ -66,7 +66,7 @@ function checkResource(
   }
 }
 
-export function isPromotableCibResource(resource: Resource): boolean {
+export function isPromotableResource(resource: Resource): boolean {
   if (resource.kind === 'bundle') return cibBundleCounts(resource).promotedMax > 0;
   return (
     resource.kind === 'clone' &&
@@ -103,7 +103,7 @@ function checkCloneOptions(resource: Resource, { isInClone }: Around): readonly 
 /** Warns about a `target-role` of Promoted or Unpromoted on a resource that cannot be promoted (A1.6.3). */
 function checkRole(resource: Resource, around: Around): readonly CibFault[] {
   const role = metaOption(mergeNvSets(resource.meta), 'target-role');
-  const can = around.isPromotable || isPromotableCibResource(resource);
+  const can = around.isPromotable || isPromotableResource(resource);
   if (can || (role !== 'Promoted' && role !== 'Unpromoted')) return [];
   const what = `the resource cannot be promoted, so ${role} means Started; use Started, or make it a promotable clone`;
   return resource.meta.flatMap(({ pairs }) =>

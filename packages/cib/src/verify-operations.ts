@@ -7,13 +7,13 @@ import { metaOption, operationOptionValue } from './typed-options.ts';
 import { metaAttributesOf } from './merged-attributes.ts';
 
 /** The parts of the remaining configuration that these checks depend on. */
-export type CibOperationSurroundings = Pick<Configuration, 'resourceDefaults'> & {
+export type OperationSurroundings = Pick<Configuration, 'resourceDefaults'> & {
   readonly isFencingEnabled: boolean;
 };
 
 /** Checks a primitive's operations. `isPromotable` is true if the primitive can have the Promoted role. */
-export function verifyCibOperations(
-  surroundings: CibOperationSurroundings,
+export function verifyOperations(
+  surroundings: OperationSurroundings,
   primitive: Primitive,
   isPromotable: boolean,
 ): readonly CibFault[] {
@@ -98,7 +98,7 @@ function checkTimes(op: OpEntry): readonly CibFault[] {
 
 /** Finds `on-fail` values that are invalid for the operation. The cluster uses the default instead (B1.6.1). */
 function checkOnFail(
-  { isFencingEnabled }: CibOperationSurroundings,
+  { isFencingEnabled }: OperationSurroundings,
   op: OpEntry,
 ): readonly CibFault[] {
   const written = op.options['on-fail'];
@@ -142,7 +142,7 @@ function checkWatching({ id, operations }: Primitive, isPromotable: boolean): re
 
 /** Warns if failures expire before the next monitor, because they then never accumulate. */
 function checkForgetting(
-  surroundings: CibOperationSurroundings,
+  surroundings: OperationSurroundings,
   primitive: Primitive,
 ): readonly CibFault[] {
   const meta = metaAttributesOf(surroundings, primitive);

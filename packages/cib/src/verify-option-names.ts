@@ -5,7 +5,7 @@ import { childElements, everyElement, firstChild } from './xml-walk.ts';
 import type { XmlElement } from './xml.ts';
 import { verifyPartOnce } from './verify-once.ts';
 
-export function verifyCibOptionNames(cib: XmlElement): readonly CibFault[] {
+export function verifyOptionNames(cib: XmlElement): readonly CibFault[] {
   const configuration = firstChild(cib, 'configuration') ?? cib;
   return [
     ...childElements(configuration).flatMap((section) =>

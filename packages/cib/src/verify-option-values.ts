@@ -41,7 +41,7 @@ const ALERT: Table = {
   place: 'an alert option; set it on the alert (meta)',
 };
 
-export function verifyCibOptionValues(configuration: Configuration): readonly CibFault[] {
+export function verifyOptionValues(configuration: Configuration): readonly CibFault[] {
   return [
     ...checkSets(configuration.properties, CLUSTER),
     ...checkSets(configuration.resourceDefaults, META),

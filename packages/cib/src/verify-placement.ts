@@ -7,7 +7,7 @@ import { clusterOption, metaOption } from './typed-options.ts';
 import { mergeNvSets } from './merge-nvsets.ts';
 import { verifyPartOnce } from './verify-once.ts';
 
-export function verifyCibPlacement(configuration: Configuration): readonly CibFault[] {
+export function verifyPlacement(configuration: Configuration): readonly CibFault[] {
   return [
     ...configuration.constraints.flatMap(checkConstraint),
     ...checkOptIn(configuration),

@@ -13,7 +13,7 @@ type Mention = {
   readonly value: string;
 };
 
-export function verifyCibReferences(configuration: Configuration): readonly CibFault[] {
+export function verifyReferences(configuration: Configuration): readonly CibFault[] {
   const resources = [...everyResource(configuration.resources)];
   const devices = new Set<string>();
   const known = new Set<string>(configuration.tags.keys());

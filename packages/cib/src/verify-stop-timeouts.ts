@@ -15,7 +15,7 @@ const GRACE_PARAMETERS: ReadonlyMap<string, string> = new Map([
 
 const DEFAULT_TIMEOUT_MS = 20_000;
 
-export function verifyCibStopTimeouts(configuration: Configuration): readonly CibFault[] {
+export function verifyStopTimeouts(configuration: Configuration): readonly CibFault[] {
   return [...everyResource(configuration.resources)].flatMap((resource): readonly CibFault[] => {
     if (resource.kind !== 'primitive' || resource.agent.provider !== 'holdfast') return [];
     const attribute = GRACE_PARAMETERS.get(resource.agent.type);

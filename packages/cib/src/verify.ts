@@ -3,23 +3,23 @@ import { everyResource } from './every-resource.ts';
 import type { CibFault } from './fault.ts';
 import type { Configuration } from './model.ts';
 import { readConfiguration } from './read.ts';
-import { verifyCibAccessRules } from './verify-access.ts';
-import { verifyCibInstanceCounts } from './verify-amounts.ts';
-import { verifyCibClones } from './verify-clones.ts';
-import { verifyCibConstraints } from './verify-constraints.ts';
+import { verifyAccessRules } from './verify-access.ts';
+import { verifyInstanceCounts } from './verify-amounts.ts';
+import { verifyClones } from './verify-clones.ts';
+import { verifyConstraints } from './verify-constraints.ts';
 import { verifyCibCorosyncClients } from './verify-corosync-clients.ts';
-import { verifyDangerousCibSettings } from './verify-dangers.ts';
-import { verifyCibElements } from './verify-elements.ts';
-import { verifyCibOptionEffects } from './verify-effects.ts';
-import { verifyMisplacedCibOptions } from './verify-misplaced-options.ts';
-import { verifyCibPlacement } from './verify-placement.ts';
-import { verifyCibReferences } from './verify-references.ts';
-import { verifyCibStopTimeouts } from './verify-stop-timeouts.ts';
+import { verifyDangerousSettings } from './verify-dangers.ts';
+import { verifyElements } from './verify-elements.ts';
+import { verifyOptionEffects } from './verify-effects.ts';
+import { verifyMisplacedOptions } from './verify-misplaced-options.ts';
+import { verifyPlacement } from './verify-placement.ts';
+import { verifyReferences } from './verify-references.ts';
+import { verifyStopTimeouts } from './verify-stop-timeouts.ts';
 import { verifyXmlText } from './verify-text.ts';
 import { verifyCibIsCarriedOut } from './verify-not-carried-out.ts';
-import { verifyCibAttributeNames } from './verify-attribute-names.ts';
-import { verifyCibOptionNames } from './verify-option-names.ts';
-import { verifyCibOptionValues } from './verify-option-values.ts';
+import { verifyAttributeNames } from './verify-attribute-names.ts';
+import { verifyOptionNames } from './verify-option-names.ts';
+import { verifyOptionValues } from './verify-option-values.ts';
 import { firstChild } from './xml-walk.ts';
 import type { XmlElement } from './xml.ts';
 
@@ -30,21 +30,21 @@ export function verifyConfiguration(cib: XmlElement): readonly CibFault[] {
   return [
     ...verifyXmlText(cib),
     ...faults,
-    ...verifyCibElements(cib),
-    ...verifyCibAccessRules(cib),
-    ...verifyCibOptionValues(configuration),
-    ...verifyCibOptionNames(cib),
-    ...verifyMisplacedCibOptions(configuration),
-    ...resources.flatMap((resource) => verifyCibInstanceCounts(configuration, resource)),
-    ...verifyCibAttributeNames(cib),
+    ...verifyElements(cib),
+    ...verifyAccessRules(cib),
+    ...verifyOptionValues(configuration),
+    ...verifyOptionNames(cib),
+    ...verifyMisplacedOptions(configuration),
+    ...resources.flatMap((resource) => verifyInstanceCounts(configuration, resource)),
+    ...verifyAttributeNames(cib),
     ...checkNodes(configuration),
-    ...verifyCibReferences(configuration),
-    ...verifyCibConstraints(configuration),
-    ...verifyDangerousCibSettings(configuration),
-    ...verifyCibStopTimeouts(configuration),
-    ...verifyCibOptionEffects(configuration),
-    ...verifyCibClones(configuration),
-    ...verifyCibPlacement(configuration),
+    ...verifyReferences(configuration),
+    ...verifyConstraints(configuration),
+    ...verifyDangerousSettings(configuration),
+    ...verifyStopTimeouts(configuration),
+    ...verifyOptionEffects(configuration),
+    ...verifyClones(configuration),
+    ...verifyPlacement(configuration),
     ...verifyCibIsCarriedOut(configuration),
     ...verifyCibCorosyncClients(configuration),
   ];
@@ -61,7 +61,7 @@ export function unreadableOptionValues(cib: XmlElement): readonly CibFault[] {
   let found = unreadable.get(section);
   if (found === undefined) {
     const { configuration, faults } = readConfiguration(cib);
-    found = [...faults, ...verifyCibOptionValues(configuration)].filter(
+    found = [...faults, ...verifyOptionValues(configuration)].filter(
       ({ severity }) => severity === 'error',
     );
     unreadable.set(section, found);

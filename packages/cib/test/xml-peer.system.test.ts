@@ -10,9 +10,9 @@ import { COLLECTIONS, parsed } from './support/cases.js';
 const peer = missing({ packages: ['libxml2-utils'] });
 
 /** Returns the canonical XML of each text, without whitespace between tags or content before the root element. */
-function canonical(folder: string, texts: readonly string[]): readonly string[] {
+function canonical(directory: string, texts: readonly string[]): readonly string[] {
   const files = texts.map((text, index) => {
-    const path = join(folder, `${index}.xml`);
+    const path = join(directory, `${index}.xml`);
     writeFileSync(path, text);
     return path;
   });

@@ -1,6 +1,6 @@
 /** Warns about addresses and names that are well formed but unlikely to reach the node. */
-import { confAddressKind, ipv4Number } from './address.ts';
-import { addConfWarning, type ConfFindings } from './fault.ts';
+import { addressKind, ipv4Number } from './address.ts';
+import { addWarning, type ConfFindings } from './fault.ts';
 import type { ConfNode } from './model.ts';
 
 /** Returns true for a loopback address. */
@@ -10,7 +10,7 @@ export function isLoopback(address: string): boolean {
 
 /** Returns the reason why the address cannot be used to reach a host, or undefined if it can. */
 function unreachable(address: string): string | undefined {
-  const kind = confAddressKind(address);
+  const kind = addressKind(address);
   if (kind === 'ipv4') {
     const first = Math.floor((ipv4Number(address) ?? 0) / 2 ** 24);
     if (first === 0) return 'is not a host address';
@@ -31,7 +31,7 @@ function unreachable(address: string): string | undefined {
  */
 function networkOf(address: string): string | undefined {
   if (isLoopback(address)) return undefined;
-  switch (confAddressKind(address)) {
+  switch (addressKind(address)) {
     case 'ipv4':
       return address.slice(0, address.lastIndexOf('.'));
     case 'ipv6':
@@ -44,13 +44,13 @@ function networkOf(address: string): string | undefined {
   }
 }
 
-export function adviseCorosyncAddresses(nodes: readonly ConfNode[], found: ConfFindings): void {
+export function adviseAddresses(nodes: readonly ConfNode[], found: ConfFindings): void {
   for (const { addresses, line } of nodes) {
     for (const [link, value] of addresses.entries()) {
       const why = unreachable(value);
       const place = { line, key: `nodelist.node.ring${link}_addr`, value };
       if (why !== undefined)
-        addConfWarning(found, place, why, "use the address of the node's network interface");
+        addWarning(found, place, why, "use the address of the node's network interface");
     }
   }
   const links = nodes[0]?.addresses.length ?? 0;
@@ -65,7 +65,7 @@ function adviseLink(nodes: readonly ConfNode[], link: number, found: ConfFinding
     for (const { addresses, line } of own) {
       const what = 'is a loopback address, which the other nodes cannot reach';
       const place = { line, key, value: addresses[link] ?? '' };
-      addConfWarning(found, place, what, "use the address of the node's network interface");
+      addWarning(found, place, what, "use the address of the node's network interface");
     }
   }
   const before = Array.from({ length: link }, (_, index) => index).find((other) =>
@@ -77,7 +77,7 @@ function adviseLink(nodes: readonly ConfNode[], link: number, found: ConfFinding
   if (before === undefined) return;
   const what = `appears to be on the same network as ring${before}_addr: one failed switch or wrong route breaks both links`;
   const place = { line: nodes[0]?.line ?? 1, key, value: nodes[0]?.addresses[link] ?? '' };
-  addConfWarning(found, place, what, 'use a separate network for each link');
+  addWarning(found, place, what, 'use a separate network for each link');
 }
 
 function adviseNames(nodes: readonly ConfNode[], found: ConfFindings): void {
@@ -88,13 +88,13 @@ function adviseNames(nodes: readonly ConfNode[], found: ConfFindings): void {
     if (twin !== undefined && twin.line < line) {
       const what = `differs from ${twin.name} only in case, which fence devices ignore`;
       const place = { line, key: 'nodelist.node.name', value: name };
-      addConfWarning(found, place, what, 'choose a different name');
+      addWarning(found, place, what, 'choose a different name');
     }
     for (const [link, value] of addresses.entries()) {
       const owner = nodes.find((other) => other.name === value && other.name !== name);
       if (owner === undefined) continue;
       const place = { line, key: `nodelist.node.ring${link}_addr`, value };
-      addConfWarning(
+      addWarning(
         found,
         place,
         `is the name of a node other than ${name}`,

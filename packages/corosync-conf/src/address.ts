@@ -1,8 +1,8 @@
 /** Syntactic classification of addresses. Names are resolved by the daemon, never here. */
 
-export type ConfAddressKind = 'ipv4' | 'ipv6' | 'name' | 'malformed';
+export type AddressKind = 'ipv4' | 'ipv6' | 'name' | 'malformed';
 
-export function confAddressKind(text: string): ConfAddressKind {
+export function addressKind(text: string): AddressKind {
   if (ipv4Number(text) !== undefined) return 'ipv4';
   if (/^[\d.]+$/.test(text)) return 'malformed';
   if (text.includes(':')) return isIpv6(text) ? 'ipv6' : 'malformed';

@@ -4,7 +4,7 @@
  */
 import { formatDuration, milliseconds } from '@holdfast/base';
 import { type CheckedSection, mergedSections } from './check.ts';
-import { addConfWarning, type ConfFindings } from './fault.ts';
+import { addWarning, type ConfFindings } from './fault.ts';
 import type { ConfNode, QuorumConf, TotemConf } from './model.ts';
 
 type Settings = {
@@ -101,7 +101,7 @@ export function findConfMistakes(
     const read = readAt(root, key);
     if (read === undefined || read.value === 0 || !isOdd(read.value, settings)) continue;
     const place = { line: read.line, key, value: String(read.value) };
-    addConfWarning(found, place, what(read.value, settings), wayOut(read.value));
+    addWarning(found, place, what(read.value, settings), wayOut(read.value));
   }
   adviseVotes(settings, found);
   adviseLogging(root, found);
@@ -124,7 +124,7 @@ function adviseVotes({ nodes, quorum }: Settings, found: ConfFindings): void {
       needed > total ? 'they can never be quorate' : `${needed} are needed for quorum`;
     const what = `is ${expectedVotes}, but the nodes have ${total} votes: ${outcome}`;
     const place = { line: quorum.line ?? 1, key: 'quorum.expected_votes' };
-    addConfWarning(found, place, what, 'remove the line to use the sum of the node votes');
+    addWarning(found, place, what, 'remove the line to use the sum of the node votes');
   }
   adviseBalance({ nodes, expectedVotes }, quorum, found);
 }
@@ -139,13 +139,13 @@ function adviseBalance(
   const isPair = nodes.length === 2 && nodes.every(({ votes }) => votes === 1);
   if (isPair && !twoNode && !autoTieBreaker && !lastManStanding) {
     const what = 'has two nodes but no two_node: if one node fails, the other stops all resources';
-    addConfWarning(found, { line, key: 'quorum' }, what, 'set two_node: 1');
+    addWarning(found, { line, key: 'quorum' }, what, 'set two_node: 1');
   }
   const heavy = nodes.find(({ votes }) => 2 * votes > expectedVotes);
   if (heavy === undefined) return;
   const what = `gives ${heavy.name} ${heavy.votes} of ${expectedVotes} votes: the cluster has no quorum without that node`;
   const place = { line: heavy.line, key: 'nodelist.node.quorum_votes' };
-  addConfWarning(found, place, what, 'give every node one vote');
+  addWarning(found, place, what, 'give every node one vote');
 }
 
 function adviseLogging(root: CheckedSection, found: ConfFindings): void {
@@ -154,5 +154,5 @@ function adviseLogging(root: CheckedSection, found: ConfFindings): void {
   if (to === undefined || to.value === 'no' || to.value === 'off') return;
   if (logging?.texts.has('logfile') === true) return;
   const place = { ...to, key: 'logging.to_logfile' };
-  addConfWarning(found, place, 'is enabled, but no logfile is set', 'add logfile: with a path');
+  addWarning(found, place, 'is enabled, but no logfile is set', 'add logfile: with a path');
 }

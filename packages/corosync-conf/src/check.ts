@@ -1,10 +1,10 @@
 /** Validates a parsed file against the schema of known names, and converts each value to its type. */
 import { nearestWord } from '@holdfast/base';
-import { addConfFault, addConfRefusal, addConfWarning, type ConfFindings } from './fault.ts';
+import { addFault, addRefusal, addWarning, type ConfFindings } from './fault.ts';
 import {
   confKeyRule,
-  type CorosyncKeyRule,
-  type ConfKeyType,
+  type KeyRule,
+  type KeyType,
   COROSYNC_CONF_SCHEMA,
   type CorosyncSectionRule,
 } from './schema.ts';
@@ -59,7 +59,7 @@ function checkSection(
     const earlier = seen.get(entry.key);
     if (earlier !== undefined) {
       const place = { line: entry.line, key: path + entry.key };
-      addConfWarning(found, place, `was already set on line ${earlier}; the last value is used`);
+      addWarning(found, place, `was already set on line ${earlier}; the last value is used`);
     }
     seen.set(entry.key, entry.line);
     readValue(entry, keyRule, path, { integers, texts, found });
@@ -70,7 +70,7 @@ function checkSection(
     if (childRule === undefined) unknownSection(child, rule, path, found);
     else if (childRule.free) {
       const place = { line: child.line, key: path + child.name };
-      addConfWarning(found, place, `has no effect: it ${childRule.unused ?? 'is free text'}`);
+      addWarning(found, place, `has no effect: it ${childRule.unused ?? 'is free text'}`);
     } else blocks.push(checkSection(child, childRule, `${path}${child.name}.`, found));
   }
   return { name: section.name, line: section.line, integers, texts, blocks };
@@ -82,7 +82,7 @@ type Sink = {
   readonly found: ConfFindings;
 };
 
-function readValue(entry: ConfEntry, rule: CorosyncKeyRule, path: string, sink: Sink): void {
+function readValue(entry: ConfEntry, rule: KeyRule, path: string, sink: Sink): void {
   const { key, value, line } = entry;
   const place = { line, key: path + key, value };
   const { type } = rule;
@@ -99,14 +99,14 @@ function readValue(entry: ConfEntry, rule: CorosyncKeyRule, path: string, sink: 
       break;
   }
   if (rule.unused !== undefined) {
-    addConfWarning(sink.found, place, `has no effect: it ${rule.unused}`);
+    addWarning(sink.found, place, `has no effect: it ${rule.unused}`);
   }
 }
 
 function readWord(
   { key, value, line }: ConfEntry,
-  { isLate }: CorosyncKeyRule,
-  { words, tolerated = {}, otherwise, ignoresCase = false }: ConfKeyType & { kind: 'word' },
+  { isLate }: KeyRule,
+  { words, tolerated = {}, otherwise, ignoresCase = false }: KeyType & { kind: 'word' },
   { path, sink }: { readonly path: string; readonly sink: Sink },
 ): void {
   const place = { line, key: path + key, value };
@@ -118,21 +118,21 @@ function readWord(
   const choices = words.join(', ');
   if (meant !== undefined) {
     const what = 'is rejected by Corosync, which reads the same file';
-    addConfWarning(sink.found, place, what, `use ${meant}`);
+    addWarning(sink.found, place, what, `use ${meant}`);
   } else if (otherwise !== undefined) {
     const what = `is not a valid value (${choices}) and is treated as ${otherwise}`;
-    addConfWarning(sink.found, place, what, `use ${words.join(' or ')}`);
+    addWarning(sink.found, place, what, `use ${words.join(' or ')}`);
   } else {
     const wayOut = didYouMean(value, words) ?? `use one of: ${choices}`;
-    const add = isLate ? addConfRefusal : addConfFault;
+    const add = isLate ? addRefusal : addFault;
     add(sink.found, place, `is not a valid value (${choices})`, wayOut);
   }
 }
 
 function readInteger(
   { key, value, line }: ConfEntry,
-  { isLate }: CorosyncKeyRule,
-  { min, max }: ConfKeyType & { kind: 'integer' },
+  { isLate }: KeyRule,
+  { min, max }: KeyType & { kind: 'integer' },
   { path, sink }: { readonly path: string; readonly sink: Sink },
 ): void {
   const number = /^[+-]?\d+$/.test(value) ? Number(value) : Number.NaN;
@@ -142,7 +142,7 @@ function readInteger(
   }
   const given = value === '' ? 'has no value; it must be' : 'is not';
   const what = `${given} a whole number from ${min} to ${max}`;
-  const add = isLate ? addConfRefusal : addConfFault;
+  const add = isLate ? addRefusal : addFault;
   add(sink.found, { line, key: path + key, value }, what, integerHint(value));
 }
 
@@ -174,9 +174,9 @@ function unknownKey(
     (rule.keyPrefix === undefined ? undefined : `name each command ${rule.keyPrefix}NAME`);
   const wayOut = home === undefined ? meant : `move it into ${home}`;
   const what = `is not a known key ${within}`;
-  if (rule.isClosed) addConfFault(found, place, what, wayOut ?? 'remove the line');
-  else if (wayOut === undefined) addConfWarning(found, place, what, 'remove the line');
-  else addConfRefusal(found, place, what, wayOut);
+  if (rule.isClosed) addFault(found, place, what, wayOut ?? 'remove the line');
+  else if (wayOut === undefined) addWarning(found, place, what, 'remove the line');
+  else addRefusal(found, place, what, wayOut);
 }
 
 function unknownSection(
@@ -192,8 +192,8 @@ function unknownSection(
   const wayOut = misplaced
     ? 'close the preceding section first'
     : didYouMean(child.name, Object.keys(rule.sections));
-  if (wayOut === undefined) addConfWarning(found, place, `is not ${within}`, 'remove it');
-  else addConfRefusal(found, place, `is not ${within}`, wayOut);
+  if (wayOut === undefined) addWarning(found, place, `is not ${within}`, 'remove it');
+  else addRefusal(found, place, `is not ${within}`, wayOut);
 }
 
 /** Returns the section that a key belongs to, or undefined unless the key is valid in exactly one section. */

@@ -3,7 +3,7 @@
  * (rule T4.30).
  */
 import type { CheckedSection, ConfValue } from './check.ts';
-import { addConfFault, addConfWarning, type ConfFindings } from './fault.ts';
+import { addFault, addWarning, type ConfFindings } from './fault.ts';
 import type { CryptoConf, TotemConf } from './model.ts';
 import { CONF_CIPHERS, CONF_HASHES } from './schema.ts';
 
@@ -61,15 +61,15 @@ function checkCrypto(
   const key = given.cipher === undefined ? 'totem.crypto_hash' : 'totem.crypto_cipher';
   const place = { ...chosen, key };
   if (crypto.hash === 'none' && crypto.cipher !== 'none') {
-    addConfFault(found, place, 'needs a crypto_hash other than none', 'set crypto_hash: sha256');
+    addFault(found, place, 'needs a crypto_hash other than none', 'set crypto_hash: sha256');
   } else if (crypto.hash !== 'none' && transport !== 'knet') {
     const what = `requires transport knet, but the transport is ${transport}`;
-    addConfFault(found, place, what, 'set transport: knet, or use secauth: on instead');
+    addFault(found, place, what, 'set transport: knet, or use secauth: on instead');
   } else if (crypto.isWeak) {
     const what = 'selects a weak algorithm and is ignored; traffic is encrypted with AES-256-GCM';
-    addConfWarning(found, place, what, 'set crypto_cipher: aes256 and crypto_hash: sha256');
+    addWarning(found, place, what, 'set crypto_cipher: aes256 and crypto_hash: sha256');
   } else if (crypto.hash !== 'none') {
-    addConfWarning(
+    addWarning(
       found,
       place,
       'does not select the algorithm; traffic is always encrypted with AES-256-GCM',
@@ -85,5 +85,5 @@ function warnUnsealed(
   const state = secauth === undefined ? 'is not set and defaults to off' : 'is off';
   const what = `${state}: anyone on this network can read cluster traffic, join the cluster and control it`;
   const place = { line: secauth?.line ?? line, key: 'totem.secauth' };
-  addConfWarning(found, place, what, 'generate a key and set secauth: on');
+  addWarning(found, place, what, 'generate a key and set secauth: on');
 }

@@ -3,7 +3,7 @@
  * decide.
  */
 import { formatDuration, type Milliseconds, milliseconds } from '@holdfast/base';
-import { addConfFault, addConfWarning, type ConfFindings } from './fault.ts';
+import { addFault, addWarning, type ConfFindings } from './fault.ts';
 import type { ConfNode, CorosyncConf, QuorumConf, QuorumDeviceConf } from './model.ts';
 
 /** Heartbeat interval as a fraction of the device's timeout, as in Corosync (T7.13). */
@@ -41,7 +41,7 @@ export function confArbitratorTimes({
 }
 
 /** Checks the quorum device rows of the compatibility matrix (T5.41). */
-export function checkConfDevice(
+export function checkDevice(
   nodes: readonly ConfNode[],
   quorum: QuorumConf,
   found: ConfFindings,
@@ -56,14 +56,13 @@ export function checkConfDevice(
     ['allow_downscale', quorum.allowDownscale],
   ] as const;
   for (const [key, on] of rivals) {
-    if (on)
-      addConfFault(found, place, `and ${key} are mutually exclusive`, `remove one of the two`);
+    if (on) addFault(found, place, `and ${key} are mutually exclusive`, `remove one of the two`);
   }
   checkVotes(nodes, quorum, { device, found });
   checkTieBreaker(nodes, device, found);
   if (confArbitratorDevice(quorum) === undefined) {
     const what = 'specifies no arbitrator: its votes are expected but never cast';
-    addConfWarning(found, place, what, 'set model: net, and set host in the net section');
+    addWarning(found, place, what, 'set model: net, and set host in the net section');
   }
 }
 
@@ -78,9 +77,8 @@ function checkTieBreaker(
   const place = { line, key: 'quorum.device.net.tie_breaker', value };
   const wayOut = `use one of: ${known.join(', ')}`;
   // Only a warning, because the node with this ID may be about to join.
-  if (/^[1-9]\d{0,8}$/.test(value))
-    addConfWarning(found, place, 'is not a nodeid in nodelist', wayOut);
-  else addConfFault(found, place, 'is not lowest, highest or a nodeid', wayOut);
+  if (/^[1-9]\d{0,8}$/.test(value)) addWarning(found, place, 'is not a nodeid in nodelist', wayOut);
+  else addFault(found, place, 'is not lowest, highest or a nodeid', wayOut);
 }
 
 function checkVotes(
@@ -90,9 +88,9 @@ function checkVotes(
 ): void {
   const place = { line: device.line, key: 'quorum.device' };
   if (device.votes === undefined && quorum.expectedVotes !== undefined) {
-    addConfFault(found, place, 'must set votes because expected_votes is set', 'add votes: 1');
+    addFault(found, place, 'must set votes because expected_votes is set', 'add votes: 1');
   } else if (device.votes === undefined && nodes.some(({ votes }) => votes !== 1)) {
-    addConfFault(
+    addFault(
       found,
       place,
       'must set votes because not every node has exactly one vote',
@@ -103,20 +101,15 @@ function checkVotes(
   const expected = Math.max(quorum.expectedVotes ?? total, total + (device.votes ?? total - 1));
   if (nodes.length > 1 && Math.floor(expected / 2) + 1 > total) {
     const what = `raises the expected votes to ${expected}: all nodes together have ${total} and cannot reach quorum without the device`;
-    addConfFault(
-      found,
-      place,
-      what,
-      'set votes: 1 in the device section, and remove expected_votes',
-    );
+    addFault(found, place, what, 'set votes: 1 in the device section, and remove expected_votes');
   }
   if (quorum.expectedVotes !== undefined && quorum.expectedVotes - (device.votes ?? 0) < 2) {
-    addConfFault(found, place, 'leaves fewer than two votes for the nodes', 'raise expected_votes');
+    addFault(found, place, 'leaves fewer than two votes for the nodes', 'raise expected_votes');
   }
 }
 
 /** Checks the device's timeouts. A new membership must not time out before the arbitrator can decide (T7.47). */
-export function checkConfDeviceTimes(
+export function checkDeviceTimes(
   quorum: QuorumConf,
   tokenMs: Milliseconds,
   found: ConfFindings,
@@ -129,7 +122,7 @@ export function checkConfDeviceTimes(
     const [least, most] = [HEARTBEAT_MS_MIN, HEARTBEAT_MS_MAX].map((ms) => ms / HEARTBEAT_SHARE);
     const place = { line, key: 'quorum.device.timeout', value: String(timeoutMs) };
     const what = 'is outside the range that an arbitrator accepts';
-    addConfFault(found, place, what, `use a value from ${least} to ${most}`);
+    addFault(found, place, what, `use a value from ${least} to ${most}`);
     return;
   }
   const [forLost, forReport] = [lostNodeWait(device), reportWait(device, tokenMs)];
@@ -137,7 +130,7 @@ export function checkConfDeviceTimes(
   if (syncTimeoutMs >= leastMs) return;
   const place = { line, key: 'quorum.device.sync_timeout', value: String(syncTimeoutMs) };
   const wayOut = `use ${leastMs} or more, or reduce ${shorter}`;
-  addConfFault(found, place, `is too short: ${why}`, wayOut);
+  addFault(found, place, `is too short: ${why}`, wayOut);
 }
 
 /** The minimum sufficient `sync_timeout`, the reason for it, and the setting from which it is derived. */

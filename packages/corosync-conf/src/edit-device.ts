@@ -1,9 +1,9 @@
 /** Adds an arbitrator to a corosync.conf. */
 import { fail, ok, type Result } from '@holdfast/base';
 import {
-  confSectionsAt,
+  sectionsAt,
   getConfValues,
-  parseConfTree,
+  parseTree,
   removeKeyFromSection,
   setConfValue,
 } from './edit.ts';
@@ -107,16 +107,16 @@ function heuristicsSettings(
 }
 
 function commandKeys(text: string): readonly string[] {
-  const root = parseConfTree(text);
-  const sections = root.ok ? confSectionsAt(root.value, HEURISTICS_PATH.split('.')) : [];
+  const root = parseTree(text);
+  const sections = root.ok ? sectionsAt(root.value, HEURISTICS_PATH.split('.')) : [];
   return sections
     .flatMap(({ entries }) => entries.map(({ key }) => key))
     .filter((key) => key.startsWith(HEURISTICS_COMMAND_PREFIX));
 }
 
 function withoutKey(text: string, path: string, key: string): string {
-  const root = parseConfTree(text);
-  const sections = root.ok ? confSectionsAt(root.value, path.split('.')) : [];
+  const root = parseTree(text);
+  const sections = root.ok ? sectionsAt(root.value, path.split('.')) : [];
   // Remove from the last section first, so that the line numbers of the others remain valid.
   return sections.reduceRight((rest, section) => removeKeyFromSection(rest, section, key), text);
 }

@@ -1,6 +1,6 @@
 /** Adds, changes and removes links in the text of a corosync.conf. */
 import { fail, ok, type Result } from '@holdfast/base';
-import { parseConfTree, removeKeyFromSection, confSectionsAt, setKeyInSection } from './edit.ts';
+import { parseTree, removeKeyFromSection, sectionsAt, setKeyInSection } from './edit.ts';
 import type { ConfSection } from './syntax.ts';
 
 /** Maximum number of links per node. */
@@ -93,9 +93,9 @@ export function removeConfLink(text: string, link: number): Result<string, strin
 type NodePlace = { readonly name: string; readonly place: ConfSection };
 
 function nodesOf(text: string): Result<readonly NodePlace[], string> {
-  const root = parseConfTree(text);
+  const root = parseTree(text);
   if (!root.ok) return root;
-  const nodes = confSectionsAt(root.value, ['nodelist', 'node']).map((place) => ({
+  const nodes = sectionsAt(root.value, ['nodelist', 'node']).map((place) => ({
     name: valueIn(place, 'name') ?? valueIn(place, 'ring0_addr') ?? '',
     place,
   }));
@@ -140,17 +140,17 @@ function setOptions(
 }
 
 function interfaceOf(text: string, link: number): ConfSection | undefined {
-  const root = parseConfTree(text);
+  const root = parseTree(text);
   if (!root.ok) return undefined;
-  return confSectionsAt(root.value, ['totem', 'interface']).findLast(
+  return sectionsAt(root.value, ['totem', 'interface']).findLast(
     (section) => Number(valueIn(section, 'linknumber') ?? '0') === link,
   );
 }
 
 function addInterface(text: string, link: number): Result<string, string> {
-  const root = parseConfTree(text);
+  const root = parseTree(text);
   if (!root.ok) return root;
-  const totem = confSectionsAt(root.value, ['totem']).at(-1);
+  const totem = sectionsAt(root.value, ['totem']).at(-1);
   if (totem === undefined) return fail('the totem section is missing');
   const lines = text.split('\n');
   const added = ['  interface {', `    linknumber: ${link}`, '  }'];

@@ -1,6 +1,6 @@
 /** Adds and removes nodes in the text of a corosync.conf, and adjusts the vote settings to match. */
 import { fail, ok, type Result } from '@holdfast/base';
-import { parseConfTree, confSectionsAt, setKeyInSection } from './edit.ts';
+import { parseTree, sectionsAt, setKeyInSection } from './edit.ts';
 import type { ConfSection } from './syntax.ts';
 
 export type NewConfNode = {
@@ -62,8 +62,8 @@ export function removeConfNode(text: string, wanted: string): Result<string, str
 function followVotes(text: string, votes: number): string {
   const nodes = nodesOf(text);
   const quorum = (from: string): ConfSection | undefined => {
-    const root = parseConfTree(from);
-    return root.ok ? confSectionsAt(root.value, ['quorum']).at(-1) : undefined;
+    const root = parseTree(from);
+    return root.ok ? sectionsAt(root.value, ['quorum']).at(-1) : undefined;
   };
   let edited = text;
   const before = quorum(edited);
@@ -87,8 +87,8 @@ function hasTieBreaker(quorum: ConfSection): boolean {
 }
 
 function nodesOf(text: string): Result<readonly ConfSection[], string> {
-  const root = parseConfTree(text);
-  return root.ok ? ok(confSectionsAt(root.value, ['nodelist', 'node'])) : root;
+  const root = parseTree(text);
+  return root.ok ? ok(sectionsAt(root.value, ['nodelist', 'node'])) : root;
 }
 
 function addressesOf({ entries }: ConfSection): readonly string[] {

@@ -2,7 +2,7 @@
 import { fail, nearestWord, ok, type Result } from '@holdfast/base';
 import { describeConfFault, newConfFindings } from './fault.ts';
 import { confKeyRule, COROSYNC_CONF_SCHEMA, type CorosyncSectionRule } from './schema.ts';
-import { type ConfEntry, parseConfSyntax, type ConfSection } from './syntax.ts';
+import { type ConfEntry, parseSyntax, type ConfSection } from './syntax.ts';
 
 /** The edited text, and the lines that were added or rewritten. */
 export type EditedConf = { readonly text: string; readonly lines: readonly string[] };
@@ -13,10 +13,10 @@ type Path = { readonly sections: readonly string[]; readonly key: string };
 export function getConfValues(text: string, path: string): Result<readonly string[], string> {
   const wanted = readPath(path);
   if (!wanted.ok) return wanted;
-  const root = parseConfTree(text);
+  const root = parseTree(text);
   if (!root.ok) return root;
   const { sections, key } = wanted.value;
-  const values = confSectionsAt(root.value, sections).flatMap(({ entries }) =>
+  const values = sectionsAt(root.value, sections).flatMap(({ entries }) =>
     entries.filter((entry) => entry.key === key).map(({ value }) => value),
   );
   return values.length > 0 ? ok(values) : fail(`${path} is not set`);
@@ -36,10 +36,10 @@ export function setConfValue(
   const wanted = readPath(path);
   if (!wanted.ok) return wanted;
   if (/[\r\n{}]/.test(value)) return fail('a value must be a single line without braces');
-  const root = parseConfTree(text);
+  const root = parseTree(text);
   if (!root.ok) return root;
   const { sections, key } = wanted.value;
-  const places = confSectionsAt(root.value, sections);
+  const places = sectionsAt(root.value, sections);
   if (places.length === 0 && (index ?? 0) === 0)
     return addSections(text, root.value, wanted.value, value);
   if (places.length > 1 && index === undefined) {
@@ -88,9 +88,9 @@ export function removeKeyFromSection(text: string, place: ConfSection, key: stri
 }
 
 /** Parses the text into a tree, or returns the first syntax error. */
-export function parseConfTree(text: string): Result<ConfSection, string> {
+export function parseTree(text: string): Result<ConfSection, string> {
   const found = newConfFindings('corosync.conf');
-  const { root, balanced } = parseConfSyntax(text, found);
+  const { root, balanced } = parseSyntax(text, found);
   const [first] = found.faults;
   if (first !== undefined || !balanced) {
     return fail(first === undefined ? 'the braces do not match' : describeConfFault(first));
@@ -99,7 +99,7 @@ export function parseConfTree(text: string): Result<ConfSection, string> {
 }
 
 /** Returns all sections at a path, in file order. */
-export function confSectionsAt(root: ConfSection, path: readonly string[]): readonly ConfSection[] {
+export function sectionsAt(root: ConfSection, path: readonly string[]): readonly ConfSection[] {
   return path.reduce<readonly ConfSection[]>(
     (places, name) =>
       places.flatMap(({ sections }) => sections.filter((section) => section.name === name)),
@@ -115,9 +115,9 @@ function addSections(
   value: string,
 ): Result<EditedConf, string> {
   const there = path.sections.findLastIndex(
-    (_, depth) => confSectionsAt(root, path.sections.slice(0, depth + 1)).length > 0,
+    (_, depth) => sectionsAt(root, path.sections.slice(0, depth + 1)).length > 0,
   );
-  const parent = confSectionsAt(root, path.sections.slice(0, there + 1)).at(-1) ?? root;
+  const parent = sectionsAt(root, path.sections.slice(0, there + 1)).at(-1) ?? root;
   const missing = path.sections.slice(there + 1);
   const lines = text.split('\n');
   if (lines.at(-1) === '' && parent === root) lines.pop();

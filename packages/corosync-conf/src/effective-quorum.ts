@@ -4,10 +4,10 @@
  * is rejected at startup.
  */
 import { fail, type Milliseconds, type NodeId, ok, type Result } from '@holdfast/base';
-import { checkConfDevice } from './device-checks.ts';
+import { checkDevice } from './device-checks.ts';
 import {
-  addConfFault,
-  addConfWarning,
+  addFault,
+  addWarning,
   type ConfFault,
   type ConfFindings,
   newConfFindings,
@@ -56,7 +56,7 @@ export function deriveQuorumConf(
   const total = nodes.reduce((sum, node) => sum + node.votes, 0);
   const say = sayer(quorum, found);
   checkProvider(quorum, found);
-  checkConfDevice(nodes, quorum, found);
+  checkDevice(nodes, quorum, found);
   const expectedVotes = expectedOf(nodes, total, quorum, say);
   const waitForAll = quorum.waitForAll ?? quorum.twoNode;
   const twoNode = quorum.twoNode && twoNodeFits(nodes, expectedVotes, quorum, found);
@@ -108,7 +108,7 @@ type Say = (key: string, what: string, wayOut?: string) => void;
 
 function sayer(quorum: QuorumConf, found: ConfFindings): Say {
   return (key, what, wayOut) => {
-    addConfWarning(found, { line: quorum.line ?? 1, key: `quorum.${key}` }, what, wayOut);
+    addWarning(found, { line: quorum.line ?? 1, key: `quorum.${key}` }, what, wayOut);
   };
 }
 
@@ -117,8 +117,8 @@ function checkProvider({ provider, line }: QuorumConf, found: ConfFindings): voi
   const place = { line, key: 'quorum.provider', value: provider ?? '' };
   const wayOut = 'set provider: corosync_votequorum';
   if (provider === undefined) {
-    addConfWarning(found, place, 'is missing: votes are counted anyway', wayOut);
-  } else addConfFault(found, place, 'is not a valid quorum provider', wayOut);
+    addWarning(found, place, 'is missing: votes are counted anyway', wayOut);
+  } else addFault(found, place, 'is not a valid quorum provider', wayOut);
 }
 
 /**
@@ -157,7 +157,7 @@ function twoNodeFits(
   if (voters.length !== 2 || expectedVotes !== 2) {
     const place = { line: quorum.line ?? 1, key: 'quorum.two_node' };
     const what = `requires two nodes with one vote each, but there are ${voters.length} voting nodes and ${expectedVotes} expected votes`;
-    addConfFault(found, place, what, 'remove it to use majority quorum');
+    addFault(found, place, what, 'remove it to use majority quorum');
     return false;
   }
   const say = sayer(quorum, found);
@@ -215,7 +215,7 @@ function tieBreakerOf(
   if (quorum.lastManStanding) {
     const place = { line: quorum.line ?? 1, key: 'quorum.auto_tie_breaker' };
     const what = 'requires wait_for_all if last_man_standing is set and the number of votes is odd';
-    addConfFault(found, place, what, 'set wait_for_all: 1');
+    addFault(found, place, what, 'set wait_for_all: 1');
   } else {
     const what = 'is disabled: it requires wait_for_all if the number of votes is odd';
     say('auto_tie_breaker', what, 'set wait_for_all: 1 or remove it');

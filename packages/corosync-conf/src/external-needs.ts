@@ -1,5 +1,5 @@
 /** The external requirements of a configuration: host names that must resolve and a key that must exist. */
-import { confAddressKind } from './address.ts';
+import { addressKind } from './address.ts';
 import type { CorosyncConf } from './model.ts';
 
 export type ConfExternalNeeds = {
@@ -20,7 +20,7 @@ export function confExternalNeeds(conf: CorosyncConf): ConfExternalNeeds {
   const names = new Map<string, number>();
   for (const { addresses, line } of conf.nodes) {
     for (const address of addresses) {
-      if (confAddressKind(address) === 'name' && !names.has(address)) names.set(address, line);
+      if (addressKind(address) === 'name' && !names.has(address)) names.set(address, line);
     }
   }
   const { sealed, keyFile, key } = conf.totem;

@@ -48,25 +48,15 @@ export function newConfFindings(file: string): ConfFindings {
 
 type Place = { readonly line: number; readonly key: string; readonly value?: string };
 
-export function addConfFault(
-  found: ConfFindings,
-  place: Place,
-  what: string,
-  wayOut: string,
-): void {
+export function addFault(found: ConfFindings, place: Place, what: string, wayOut: string): void {
   found.faults.push({ file: found.file, value: '', ...place, what, wayOut });
 }
 
-export function addConfWarning(found: ConfFindings, place: Place, what: string, wayOut = ''): void {
+export function addWarning(found: ConfFindings, place: Place, what: string, wayOut = ''): void {
   found.warnings.push({ file: found.file, value: '', ...place, what, wayOut });
 }
 
-export function addConfRefusal(
-  found: ConfFindings,
-  place: Place,
-  what: string,
-  wayOut: string,
-): void {
+export function addRefusal(found: ConfFindings, place: Place, what: string, wayOut: string): void {
   found.refusals.push({ file: found.file, value: '', ...place, what, wayOut });
 }
 

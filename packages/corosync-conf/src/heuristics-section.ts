@@ -1,7 +1,7 @@
 /** Reads the quorum.device.heuristics section (T7.27). */
 import { fail, milliseconds, ok, type Result } from '@holdfast/base';
 import type { CheckedSection } from './check.ts';
-import { addConfRefusal, addConfWarning, type ConfFindings } from './fault.ts';
+import { addRefusal, addWarning, type ConfFindings } from './fault.ts';
 import type {
   HeuristicsCommandConf,
   QuorumDeviceConf,
@@ -24,7 +24,7 @@ export function readHeuristicsSection(
   const place = { line: section.line, key: HEURISTICS_PATH };
   const mode = section.texts.get('mode')?.value;
   if (mode === undefined)
-    addConfWarning(found, place, 'has no mode and is disabled', 'add mode: sync or mode: on');
+    addWarning(found, place, 'has no mode and is disabled', 'add mode: sync or mode: on');
   if (mode !== 'on' && mode !== 'sync') return undefined;
   const commands = readCommands(section, found);
   if (commands.length === 0) return undefined;
@@ -43,27 +43,22 @@ function readCommands(section: CheckedSection, found: ConfFindings): HeuristicsC
   const written = [...section.texts].filter(([key]) => key.startsWith(HEURISTICS_COMMAND_PREFIX));
   const whole = { line: section.line, key: HEURISTICS_PATH };
   if (written.length === 0)
-    addConfWarning(
-      found,
-      whole,
-      'has no command and is disabled',
-      'add exec_NAME: /path/to/program',
-    );
+    addWarning(found, whole, 'has no command and is disabled', 'add exec_NAME: /path/to/program');
   if (written.length > COMMANDS_MAX) {
     const what = `has ${written.length} commands, but at most ${COMMANDS_MAX} are allowed`;
-    addConfRefusal(found, whole, what, 'combine some of them into one script');
+    addRefusal(found, whole, what, 'combine some of them into one script');
   }
   return written.flatMap(([name, { value: text, line }]) => {
     const place = { line, key: `${HEURISTICS_PATH}.${name}`, value: text };
     const words = readHeuristicsCommand(text);
     if (!words.ok) {
-      addConfRefusal(found, place, words.fault.what, words.fault.wayOut);
+      addRefusal(found, place, words.fault.what, words.fault.wayOut);
       return [];
     }
     const odd = /\s('|(?:\|\|?|&&|;|<|\d?>>?)(?=\s|\/))/.exec(text.replace(QUOTED, ''))?.[1];
     if (odd !== undefined) {
       const what = `is run without a shell, so ${odd} is passed literally`;
-      addConfWarning(found, place, what, 'use /bin/sh -c "…", with double quotes');
+      addWarning(found, place, what, 'use /bin/sh -c "…", with double quotes');
     }
     return [{ name, text, words: words.value }];
   });

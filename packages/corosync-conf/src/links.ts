@@ -1,7 +1,7 @@
 /** The interface sections: ports, priorities and heartbeats of the links (rules T4.2 to T4.5, T6.11). */
 import { type Milliseconds, milliseconds } from '@holdfast/base';
 import type { CheckedSection, ConfValue } from './check.ts';
-import { addConfFault, addConfWarning, type ConfFindings } from './fault.ts';
+import { addFault, addWarning, type ConfFindings } from './fault.ts';
 import type { LinkConf, TotemConf } from './model.ts';
 
 export const MCASTPORT_DEFAULT = 5405;
@@ -18,7 +18,7 @@ type LinkRules = {
 };
 
 /** Returns every link for which the nodes have addresses. Settings missing from an interface section are derived. */
-export function readConfLinks(
+export function readLinks(
   totem: CheckedSection | undefined,
   rules: LinkRules,
   found: ConfFindings,
@@ -77,12 +77,12 @@ function checkInterface(
   if (link >= Math.max(1, rules.links)) {
     const place = { ...placeOf(block, 'linknumber'), value: String(link) };
     const what = 'refers to a link for which no node has an address';
-    addConfWarning(found, place, what, `add ring${link}_addr to every node, or remove the section`);
+    addWarning(found, place, what, `add ring${link}_addr to every node, or remove the section`);
   }
   const priority = block.integers.get('knet_link_priority');
   if (priority !== undefined && priority.value > PRIORITY_DEFAULT && rules.transport !== 'knet') {
     const place = { ...placeOf(block, 'knet_link_priority'), value: String(priority.value) };
-    addConfFault(found, place, 'needs transport knet', 'set transport: knet, or remove it');
+    addFault(found, place, 'needs transport knet', 'set transport: knet, or remove it');
   }
   checkHeartbeat(block, rules, found);
 }
@@ -93,10 +93,10 @@ function checkHeartbeat(block: CheckedSection, rules: LinkRules, found: ConfFind
   if ((interval === undefined) !== (timeout === undefined)) {
     const key = interval === undefined ? 'knet_ping_timeout' : 'knet_ping_interval';
     const other = interval === undefined ? 'knet_ping_interval' : 'knet_ping_timeout';
-    addConfWarning(found, placeOf(block, key), `is set without ${other}`, 'set both, or neither');
+    addWarning(found, placeOf(block, key), `is set without ${other}`, 'set both, or neither');
   } else if (interval !== undefined && timeout !== undefined && interval > timeout) {
     const what = `is longer than knet_ping_timeout (${timeout} ms): the link would never come up`;
-    addConfWarning(
+    addWarning(
       found,
       { ...placeOf(block, 'knet_ping_interval'), value: String(interval) },
       what,
@@ -106,7 +106,7 @@ function checkHeartbeat(block: CheckedSection, rules: LinkRules, found: ConfFind
   if (timeout !== undefined && timeout >= rules.tokenMs) {
     const place = { ...placeOf(block, 'knet_ping_timeout'), value: String(timeout) };
     const what = `is not below the token timeout (${rules.tokenMs} ms): a lost link splits the cluster before another link takes over`;
-    addConfWarning(found, place, what, `use ${Math.floor(rules.tokenMs / 2)}`);
+    addWarning(found, place, what, `use ${Math.floor(rules.tokenMs / 2)}`);
   }
 }
 
@@ -121,7 +121,7 @@ function warnUnused(block: CheckedSection, found: ConfFindings): void {
   const bind = block.texts.get('bindnetaddr');
   if (bind !== undefined) {
     const place = { ...bind, key: 'totem.interface.bindnetaddr' };
-    addConfWarning(
+    addWarning(
       found,
       place,
       'is ignored: the addresses in nodelist are used instead',
@@ -132,12 +132,12 @@ function warnUnused(block: CheckedSection, found: ConfFindings): void {
   if (broadcast?.value === 'yes') {
     const place = { ...broadcast, key: 'totem.interface.broadcast' };
     const what = 'is ignored: datagrams are sent to each node by unicast';
-    addConfWarning(found, place, what, 'remove the line');
+    addWarning(found, place, what, 'remove the line');
   }
 }
 
 /** Returns the `link_mode`, and warns if it is set although there is only one link. */
-export function confLinkMode(
+export function linkMode(
   read: ConfValue<string> | undefined,
   links: number,
   found: ConfFindings,
@@ -145,12 +145,7 @@ export function confLinkMode(
   if (read === undefined) return 'passive';
   if (links <= 1) {
     const what = 'has no effect: every node has only one link';
-    addConfWarning(
-      found,
-      { ...read, key: 'totem.link_mode' },
-      what,
-      'add ring1_addr, or remove it',
-    );
+    addWarning(found, { ...read, key: 'totem.link_mode' }, what, 'add ring1_addr, or remove it');
   }
   return read.value === 'active' || read.value === 'rr' ? read.value : 'passive';
 }

@@ -1,8 +1,8 @@
 /** Reads the nodelist section, which lists the cluster nodes (rule T6.12). */
 import { type NodeId, nodeId, nodeName } from '@holdfast/base';
-import { confAddressKind, ipv4Number } from './address.ts';
+import { addressKind, ipv4Number } from './address.ts';
 import { type CheckedSection, mergedSections, type ConfValue } from './check.ts';
-import { addConfFault, addConfRefusal, addConfWarning, type ConfFindings } from './fault.ts';
+import { addFault, addRefusal, addWarning, type ConfFindings } from './fault.ts';
 import type { ConfNode, TotemConf } from './model.ts';
 
 /** Maximum number of links per node (ring0_addr to ring7_addr). */
@@ -29,17 +29,12 @@ export function readNodelist(
   if (list === undefined || blocks.length === 0) {
     const place = { line: list?.line ?? options.lastLine, key: 'nodelist' };
     const what = list === undefined ? 'section is missing' : 'contains no nodes';
-    addConfFault(
-      found,
-      place,
-      what,
-      'list every member as node { ring0_addr: … name: … nodeid: … }',
-    );
+    addFault(found, place, what, 'list every member as node { ring0_addr: … name: … nodeid: … }');
     return [];
   }
   if (blocks.length > NODES_MAX) {
     const place = { line: list.line, key: 'nodelist' };
-    addConfFault(
+    addFault(
       found,
       place,
       `lists more than ${NODES_MAX} nodes`,
@@ -85,17 +80,17 @@ function readAddresses(block: CheckedSection, found: ConfFindings): ConfValue<st
     const place = { ...address, key: `nodelist.node.ring${link}_addr` };
     if (places.length < link) {
       const what = `is set, but ring${places.length}_addr is not`;
-      addConfFault(found, place, what, 'number the links consecutively from 0');
+      addFault(found, place, what, 'number the links consecutively from 0');
     }
-    if (confAddressKind(address.value) === 'malformed') {
+    if (addressKind(address.value) === 'malformed') {
       const what = address.value === '' ? 'is empty' : 'is neither an IP address nor a host name';
-      addConfFault(found, place, what, "set it to the node's address");
+      addFault(found, place, what, "set it to the node's address");
     }
     places.push(address);
   }
   if (places.length === 0) {
     const place = { line: block.line, key: 'nodelist.node' };
-    addConfFault(found, place, 'has no address', 'add ring0_addr: with the address of this node');
+    addFault(found, place, 'has no address', 'add ring0_addr: with the address of this node');
   }
   return places;
 }
@@ -107,7 +102,7 @@ function checkName(
 ): void {
   if (name === undefined) {
     const place = { line: block.line, key: 'nodelist.node' };
-    addConfWarning(
+    addWarning(
       found,
       place,
       'has no name, so its address is used as the name',
@@ -115,7 +110,7 @@ function checkName(
     );
   } else if (!/^[A-Za-z0-9][\w.-]*$/.test(name.value)) {
     const place = { ...name, key: 'nodelist.node.name' };
-    addConfFault(found, place, 'is not a valid node name', 'use letters, digits, dots and dashes');
+    addFault(found, place, 'is not a valid node name', 'use letters, digits, dots and dashes');
   }
 }
 
@@ -135,18 +130,18 @@ function readId(
   const state = given === undefined ? 'is missing' : 'is 0, which means unset';
   if (options.transport === 'knet') {
     const what = `${state}, but transport knet requires it`;
-    addConfFault(found, place, what, 'give every node a unique nodeid of 1 or higher');
+    addFault(found, place, what, 'give every node a unique nodeid of 1 or higher');
     return undefined;
   }
   const number = ipv4Number(addresses[0] ?? '');
   const derived = options.clearHighBit && number !== undefined ? number % 0x8000_0000 : number;
   if (derived === undefined || derived === 0) {
     const what = `${state}, and it can be derived only from an IPv4 ring0_addr`;
-    addConfFault(found, place, what, 'give every node a unique nodeid of 1 or higher');
+    addFault(found, place, what, 'give every node a unique nodeid of 1 or higher');
     return undefined;
   }
   const what = `${state}: ${derived} is derived from the address, so changing the address would create a new node`;
-  addConfWarning(found, place, what, 'give every node a unique nodeid');
+  addWarning(found, place, what, 'give every node a unique nodeid');
   return nodeId(derived);
 }
 
@@ -161,7 +156,7 @@ function checkUnique(drafts: readonly Draft[], found: ConfFindings): void {
         const place = { line: at, key: `nodelist.node.${key}`, value };
         const wayOut = 'use a unique value for each node';
         // Corosync checks only the IDs, and starts even if two nodes share a name or an address.
-        const add = key === 'nodeid' ? addConfFault : addConfRefusal;
+        const add = key === 'nodeid' ? addFault : addRefusal;
         add(found, place, `is already used by the node on line ${owner}`, wayOut);
       }
     };
@@ -180,7 +175,7 @@ function checkLinks(drafts: readonly Draft[], options: NodeRules, found: ConfFin
     const place = { line, key: 'nodelist.node' };
     if (addresses.length < most && addresses.length > 0) {
       const what = `has ${addresses.length} of the ${most} links that another node has`;
-      addConfFault(
+      addFault(
         found,
         place,
         what,
@@ -189,7 +184,7 @@ function checkLinks(drafts: readonly Draft[], options: NodeRules, found: ConfFin
     }
     if (most > 1 && !named) {
       const what = 'has no name, which is required with multiple links';
-      addConfFault(found, place, what, 'add name: to the node');
+      addFault(found, place, what, 'add name: to the node');
     }
   }
   checkLinkCount(drafts, most, options, found);
@@ -204,7 +199,7 @@ function checkLinkCount(
   const line = drafts[0]?.line ?? 1;
   if (most > 1 && options.transport !== 'knet') {
     const place = { line, key: 'totem.transport', value: options.transport };
-    addConfFault(
+    addFault(
       found,
       place,
       `supports only one link, but the nodes have ${most}`,
@@ -212,22 +207,15 @@ function checkLinkCount(
     );
   }
   for (let link = 0; link < most; link += 1) {
-    const families = new Set(
-      drafts.map(({ addresses }) => confAddressKind(addresses[link] ?? '?')),
-    );
+    const families = new Set(drafts.map(({ addresses }) => addressKind(addresses[link] ?? '?')));
     if (families.has('ipv4') && families.has('ipv6')) {
       const place = { line, key: `nodelist.node.ring${link}_addr` };
-      addConfFault(
-        found,
-        place,
-        'mixes IPv4 and IPv6 on one link',
-        'use one address family per link',
-      );
+      addFault(found, place, 'mixes IPv4 and IPv6 on one link', 'use one address family per link');
     }
   }
   if (most === 1 && drafts.length > 1) {
     const what = 'has a single link: one broken cable would partition the cluster';
-    addConfWarning(found, { line, key: 'nodelist' }, what, 'consider adding a second link');
+    addWarning(found, { line, key: 'nodelist' }, what, 'consider adding a second link');
   }
 }
 

@@ -1,7 +1,7 @@
 /** Checks a configuration against the names and addresses that this host actually has. */
-import { confAddressKind } from './address.ts';
+import { addressKind } from './address.ts';
 import { isLoopback } from './address-advice.ts';
-import { type ConfFault, type ConfFindings, newConfFindings, addConfWarning } from './fault.ts';
+import { type ConfFault, type ConfFindings, newConfFindings, addWarning } from './fault.ts';
 import { findLocalConfNode, type CorosyncConfHost } from './local-node.ts';
 import type { ConfNode, CorosyncConf } from './model.ts';
 
@@ -32,7 +32,7 @@ function checkNames(
   found: ConfFindings,
 ): void {
   const of = (name: string): readonly string[] =>
-    confAddressKind(name) === 'name' ? (resolved.get(name) ?? []) : [name];
+    addressKind(name) === 'name' ? (resolved.get(name) ?? []) : [name];
   const links = nodes[0]?.addresses.length ?? 0;
   for (let link = 0; link < links; link += 1) {
     const isOwn = ({ addresses }: ConfNode): boolean => {
@@ -42,10 +42,10 @@ function checkNames(
     if (nodes.every(isOwn)) continue;
     for (const node of nodes.filter(isOwn)) {
       const value = node.addresses[link] ?? '';
-      if (confAddressKind(value) !== 'name') continue;
+      if (addressKind(value) !== 'name') continue;
       const place = { line: node.line, key: `nodelist.node.ring${link}_addr`, value };
       const what = `resolves to the loopback address ${of(value).join(', ')} on this host, which the other nodes cannot reach`;
-      addConfWarning(found, place, what, "use the node's IP address, or correct /etc/hosts");
+      addWarning(found, place, what, "use the node's IP address, or correct /etc/hosts");
     }
   }
 }
@@ -64,5 +64,5 @@ function checkSwapped(
   if (other === undefined || isHere(self)) return;
   const place = { line: self.line, key: 'nodelist.node', value: self.name };
   const what = `matches this host by name, but this host has the address of ${other.name}`;
-  addConfWarning(found, place, what, 'are the two nodes swapped?');
+  addWarning(found, place, what, 'are the two nodes swapped?');
 }

@@ -1,15 +1,15 @@
 /** Strict parser for corosync.conf. It reports all errors and warnings at once, each with its line number. */
 import { fail, ok, type Result } from '@holdfast/base';
-import { adviseCorosyncAddresses } from './address-advice.ts';
+import { adviseAddresses } from './address-advice.ts';
 import { findConfMistakes } from './advice.ts';
 import { type CheckedSection, checkCorosyncConfFile, mergedSections } from './check.ts';
-import { checkConfDeviceTimes } from './device-checks.ts';
+import { checkDeviceTimes } from './device-checks.ts';
 import { deriveQuorumConf } from './effective-quorum.ts';
 import { asWarning, type ConfFault, newConfFindings } from './fault.ts';
 import type { CorosyncConf } from './model.ts';
 import { readNodelist } from './nodelist.ts';
 import { readDefaultVotes, readQuorumSection } from './quorum-section.ts';
-import { parseConfSyntax } from './syntax.ts';
+import { parseSyntax } from './syntax.ts';
 import { readTotemSection, readTransport } from './totem.ts';
 
 /**
@@ -25,7 +25,7 @@ export function parseCorosyncConf(
   file: string,
 ): Result<CorosyncConf, readonly ConfFault[]> {
   const found = newConfFindings(file);
-  const { root, lastLine, balanced } = parseConfSyntax(text, found);
+  const { root, lastLine, balanced } = parseSyntax(text, found);
   // With unbalanced braces the nesting is unknown, so further messages would be misleading.
   if (!balanced) return fail(inOrder(found.faults));
   const readable = found.faults.length === 0;
@@ -43,11 +43,11 @@ export function parseCorosyncConf(
   const quorum = readQuorumSection(checked, ids, lastLine, found);
   if (found.faults.length > 0) return fail(inOrder([...found.faults, ...found.refusals]));
   findConfMistakes(checked, { totem, nodes, quorum }, found);
-  adviseCorosyncAddresses(nodes, found);
+  adviseAddresses(nodes, found);
 
   const settled = newConfFindings(file);
   deriveQuorumConf(nodes, quorum, settled);
-  checkConfDeviceTimes(quorum, totem.effectiveTokenMs, settled);
+  checkDeviceTimes(quorum, totem.effectiveTokenMs, settled);
   const refusals = inOrder([...found.refusals, ...settled.faults]);
   const warnings = inOrder([...found.warnings, ...settled.warnings, ...refusals.map(asWarning)]);
   return ok({

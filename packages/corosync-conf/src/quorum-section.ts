@@ -1,7 +1,7 @@
 /** Reads the quorum section as written (rule T6.13). See effective-quorum.ts for the effective settings. */
 import { milliseconds, type NodeId, nodeId } from '@holdfast/base';
 import { type CheckedSection, mergedSections, type ConfValue } from './check.ts';
-import { addConfWarning, type ConfFindings } from './fault.ts';
+import { addWarning, type ConfFindings } from './fault.ts';
 import { readHeuristicsSection } from './heuristics-section.ts';
 import type { QuorumDeviceConf, QuorumDeviceNetConf, QuorumConf, TieBreakerConf } from './model.ts';
 
@@ -24,7 +24,7 @@ export function readQuorumSection(
   const section = mergedSections(root, 'quorum');
   if (section === undefined) {
     const what = 'section is missing: votes are counted anyway, and a majority is required';
-    addConfWarning(found, { line: lastLine, key: 'quorum' }, what, 'add quorum { … }');
+    addWarning(found, { line: lastLine, key: 'quorum' }, what, 'add quorum { … }');
   }
   const integers = section?.integers ?? new Map<string, ConfValue<number>>();
   const integer = (key: string): number | undefined => integers.get(key)?.value;
@@ -104,7 +104,7 @@ function readExpected(
 ): number | undefined {
   if (read?.value !== 0) return read?.value;
   const place = { line: read.line, key: 'quorum.expected_votes', value: '0' };
-  addConfWarning(found, place, 'means unset: the sum of the node votes is used', 'remove it');
+  addWarning(found, place, 'means unset: the sum of the node votes is used', 'remove it');
   return undefined;
 }
 
@@ -127,12 +127,12 @@ function readTieBreaker(
     const known = ids.find((id) => String(id) === word);
     if (known === undefined) {
       const what = `names node ${word}, which is not in nodelist, so the tie breaker is disabled`;
-      addConfWarning(found, place, what, 'use lowest, highest or node IDs from nodelist');
+      addWarning(found, place, what, 'use lowest, highest or node IDs from nodelist');
       return undefined;
     }
     nodes.push(nodeId(known));
   }
   if (nodes.length > 0) return { kind: 'list', nodes };
-  addConfWarning(found, place, 'names no node', 'use lowest, highest or node IDs from nodelist');
+  addWarning(found, place, 'names no node', 'use lowest, highest or node IDs from nodelist');
   return undefined;
 }

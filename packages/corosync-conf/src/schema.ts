@@ -1,6 +1,6 @@
 /** The schema of every section and key in corosync.conf(5) (rules T6.10 to T6.14). */
 
-export type ConfKeyType =
+export type KeyType =
   | { readonly kind: 'integer'; readonly min: number; readonly max: number }
   | {
       readonly kind: 'word';
@@ -16,8 +16,8 @@ export type ConfKeyType =
   /** A string that is never displayed. */
   | { readonly kind: 'secret' };
 
-export type CorosyncKeyRule = {
-  readonly type: ConfKeyType;
+export type KeyRule = {
+  readonly type: KeyType;
   /** The reason why the key has no effect in Holdfast, or undefined if it has an effect. */
   readonly unused: string | undefined;
   /** True if Corosync checks the value only at startup. An invalid value is then a refusal instead of a parse error. */
@@ -25,7 +25,7 @@ export type CorosyncKeyRule = {
 };
 
 export type CorosyncSectionRule = {
-  readonly keys: Readonly<Record<string, CorosyncKeyRule>>;
+  readonly keys: Readonly<Record<string, KeyRule>>;
   readonly sections: Readonly<Record<string, CorosyncSectionRule>>;
   /** Any key that starts with this prefix is accepted as a string. */
   readonly keyPrefix?: string;
@@ -54,9 +54,9 @@ const U8 = integer(0, 255);
 const U16 = integer(0, 65_535);
 const U32 = integer(0, 4_294_967_295);
 const U64 = integer(0, 18_446_744_073_709_551_615);
-const TEXT: ConfKeyType = { kind: 'text' };
-const NO_UNLESS_YES: ConfKeyType = { kind: 'word', words: ['yes', 'no'], otherwise: 'no' };
-const YES_UNLESS_NO: ConfKeyType = { kind: 'word', words: ['yes', 'no'], otherwise: 'yes' };
+const TEXT: KeyType = { kind: 'text' };
+const NO_UNLESS_YES: KeyType = { kind: 'word', words: ['yes', 'no'], otherwise: 'no' };
+const YES_UNLESS_NO: KeyType = { kind: 'word', words: ['yes', 'no'], otherwise: 'yes' };
 
 const KNET = 'is a knet setting, and Holdfast always sends uncompressed UDP datagrams';
 const OLD = 'belongs to an older Corosync version';
@@ -64,49 +64,45 @@ const RING = 'tunes a mechanism that Holdfast does not have';
 const SYSTEM = 'applies only to the Corosync process';
 const NO_DISK = 'is for a quorum device model that Holdfast does not support';
 
-function integer(min: number, max: number): ConfKeyType {
+function integer(min: number, max: number): KeyType {
   return { kind: 'integer', min, max };
 }
 
-function word(...words: readonly string[]): ConfKeyType {
+function word(...words: readonly string[]): KeyType {
   return { kind: 'word', words };
 }
 
-function used(type: ConfKeyType, ...names: readonly string[]): Record<string, CorosyncKeyRule> {
+function used(type: KeyType, ...names: readonly string[]): Record<string, KeyRule> {
   return rules(undefined, type, names);
 }
 
-function late(type: ConfKeyType, ...names: readonly string[]): Record<string, CorosyncKeyRule> {
+function late(type: KeyType, ...names: readonly string[]): Record<string, KeyRule> {
   return rules(undefined, type, names, true);
 }
 
-function unused(
-  why: string,
-  type: ConfKeyType,
-  ...names: readonly string[]
-): Record<string, CorosyncKeyRule> {
+function unused(why: string, type: KeyType, ...names: readonly string[]): Record<string, KeyRule> {
   return rules(why, type, names);
 }
 
 function lateUnused(
   why: string,
-  type: ConfKeyType,
+  type: KeyType,
   ...names: readonly string[]
-): Record<string, CorosyncKeyRule> {
+): Record<string, KeyRule> {
   return rules(why, type, names, true);
 }
 
 function rules(
   why: string | undefined,
-  type: ConfKeyType,
+  type: KeyType,
   names: readonly string[],
   isLate = false,
-): Record<string, CorosyncKeyRule> {
+): Record<string, KeyRule> {
   return Object.fromEntries(names.map((name) => [name, { type, unused: why, isLate }]));
 }
 
 function section(
-  keys: Readonly<Record<string, CorosyncKeyRule>>,
+  keys: Readonly<Record<string, KeyRule>>,
   sections: Readonly<Record<string, CorosyncSectionRule>> = {},
 ): CorosyncSectionRule {
   return { keys, sections, unused: undefined, free: false, isClosed: false };
@@ -116,7 +112,7 @@ function section(
 export function confKeyRule(
   { keys, keyPrefix }: CorosyncSectionRule,
   key: string,
-): CorosyncKeyRule | undefined {
+): KeyRule | undefined {
   if (Object.hasOwn(keys, key)) return keys[key];
   const isNamed = keyPrefix !== undefined && key.startsWith(keyPrefix) && key !== keyPrefix;
   return isNamed ? { type: TEXT, unused: undefined, isLate: false } : undefined;
@@ -225,17 +221,17 @@ const QUORUM = section(
   { device: DEVICE },
 );
 
-const ON_OFF: ConfKeyType = {
+const ON_OFF: KeyType = {
   kind: 'word',
   words: ['on', 'off'],
   tolerated: { yes: 'on', no: 'off' },
 };
-const PRIORITY: ConfKeyType = {
+const PRIORITY: KeyType = {
   kind: 'word',
   words: ['emerg', 'alert', 'crit', 'err', 'error', 'warning', 'notice', 'info', 'debug'],
   ignoresCase: true,
 };
-const FACILITY: ConfKeyType = {
+const FACILITY: KeyType = {
   kind: 'word',
   words: [
     ...['daemon', 'auth', 'authpriv', 'cron', 'ftp', 'kern', 'lpr', 'mail', 'news', 'syslog'],

@@ -1,5 +1,5 @@
 /** Parses the text into a tree of sections (rules T6.1 to T6.3) without interpreting any names. */
-import { addConfFault, addConfWarning, type ConfFindings } from './fault.ts';
+import { addFault, addWarning, type ConfFindings } from './fault.ts';
 
 /** One `key: value` line. */
 export type ConfEntry = { readonly key: string; readonly value: string; readonly line: number };
@@ -43,12 +43,12 @@ type OpenSection = {
   readonly sections: ConfSection[];
 };
 
-export function parseConfSyntax(text: string, found: ConfFindings): SyntaxTree {
+export function parseSyntax(text: string, found: ConfFindings): SyntaxTree {
   const root: OpenSection = { name: '', line: 1, end: 1, entries: [], sections: [] };
   const open: OpenSection[] = [root];
   const strange = strangeEncoding(text);
   if (strange !== undefined) {
-    addConfFault(found, { line: 1, key: '' }, strange, 'save it as plain text in UTF-8');
+    addFault(found, { line: 1, key: '' }, strange, 'save it as plain text in UTF-8');
     return { root, lastLine: 1, balanced: false };
   }
   const lines = text.replace(BYTE_ORDER_MARK, '').split('\n');
@@ -57,7 +57,7 @@ export function parseConfSyntax(text: string, found: ConfFindings): SyntaxTree {
   root.end = lines.length + 1;
   if (lines.length > LINES_MAX) {
     const place = { line: LINES_MAX, key: '' };
-    addConfFault(found, place, 'the file has too many lines', 'is this really a corosync.conf?');
+    addFault(found, place, 'the file has too many lines', 'is this really a corosync.conf?');
     return { root, lastLine: lines.length, balanced: false };
   }
   for (const [index, raw] of lines.entries()) {
@@ -66,7 +66,7 @@ export function parseConfSyntax(text: string, found: ConfFindings): SyntaxTree {
   for (const { name, line } of open.slice(1)) {
     balanced = false;
     const what = `has no closing brace: the section starts on line ${line}`;
-    addConfFault(
+    addFault(
       found,
       { line: lines.length, key: name },
       what,
@@ -89,7 +89,7 @@ function readLine(open: OpenSection[], raw: string, line: number, found: ConfFin
   if (text === '' || text.startsWith('#')) return true;
   if (raw.length > LINE_BYTES_MAX / 4 && new TextEncoder().encode(raw).length > LINE_BYTES_MAX) {
     const what = `the line is longer than ${LINE_BYTES_MAX} bytes`;
-    addConfFault(found, { line, key: '' }, what, 'shorten it');
+    addFault(found, { line, key: '' }, what, 'shorten it');
     return true;
   }
   if (text.includes('{')) return openSection(open, text, line, found);
@@ -97,7 +97,7 @@ function readLine(open: OpenSection[], raw: string, line: number, found: ConfFin
   if (text.includes('}')) return closeSection(open, text, line, found);
   const what = 'is not "section {", "key: value" or "}"';
   const hint = /^[\w.]+\s/.test(text) ? 'add a colon after the key' : 'correct or remove the line';
-  addConfFault(found, { line, key: '', value: shown(text) }, what, hint);
+  addFault(found, { line, key: '', value: shown(text) }, what, hint);
   return true;
 }
 
@@ -112,24 +112,19 @@ function openSection(
   const rest = text.slice(brace + 1).trim();
   const place = { line, key: '', value: shown(text) };
   if (name.includes(':')) {
-    addConfFault(found, place, 'has a brace in a value', 'was a shell variable left unexpanded?');
+    addFault(found, place, 'has a brace in a value', 'was a shell variable left unexpanded?');
     return true;
   }
   if (name === '') {
-    addConfFault(
-      found,
-      place,
-      'has no section name before the opening brace',
-      'add the section name',
-    );
+    addFault(found, place, 'has no section name before the opening brace', 'add the section name');
   }
   if (rest !== '') {
     const what = 'has text after the opening brace';
-    addConfFault(found, place, what, 'move the text to its own line');
+    addFault(found, place, what, 'move the text to its own line');
   }
   const section: OpenSection = { name, line, end: line, entries: [], sections: [] };
   if (open.length > DEPTH_MAX) {
-    addConfFault(
+    addFault(
       found,
       place,
       `is nested more than ${DEPTH_MAX} sections deep`,
@@ -147,7 +142,7 @@ function readEntry(open: OpenSection[], text: string, line: number, found: ConfF
   const key = text.slice(0, colon).trim();
   const value = text.slice(colon + 1).trim();
   if (key === '') {
-    addConfFault(
+    addFault(
       found,
       { line, key: '', value: shown(text) },
       'has no key before the colon',
@@ -157,16 +152,11 @@ function readEntry(open: OpenSection[], text: string, line: number, found: ConfF
   }
   if (value.includes('\uFFFD')) {
     const what = 'contains characters that are not valid UTF-8';
-    addConfWarning(found, { line, key, value: shown(text) }, what, 'save the file as UTF-8');
+    addWarning(found, { line, key, value: shown(text) }, what, 'save the file as UTF-8');
   }
   if (PASTED_CHARACTERS.test(value)) {
     const what = 'contains special characters that become part of the value';
-    addConfWarning(
-      found,
-      { line, key, value: shown(text) },
-      what,
-      'retype it if they are unintended',
-    );
+    addWarning(found, { line, key, value: shown(text) }, what, 'retype it if they are unintended');
   }
   open.at(-1)?.entries.push({ key, value, line });
   return true;
@@ -181,11 +171,11 @@ function closeSection(
   if (text !== '}') {
     const what = 'has text on the same line as the closing brace';
     const place = { line, key: '', value: shown(text) };
-    addConfFault(found, place, what, 'put the brace on its own line');
+    addFault(found, place, what, 'put the brace on its own line');
   }
   if (open.length === 1) {
     const what = 'unmatched closing brace';
-    addConfFault(found, { line, key: '' }, what, 'remove it, or add the missing "section {" above');
+    addFault(found, { line, key: '' }, what, 'remove it, or add the missing "section {" above');
     return false;
   }
   const closed = open.pop();

@@ -1,6 +1,6 @@
 /** Checks for timer combinations that Corosync accepts but that do not work well (rules T3.3, T3.4). */
 import type { CheckedSection } from './check.ts';
-import { addConfWarning, type ConfFindings } from './fault.ts';
+import { addWarning, type ConfFindings } from './fault.ts';
 import type { TotemConf } from './model.ts';
 
 type Timers = Pick<
@@ -75,6 +75,6 @@ export function checkTimerRelations(
     const key = keys.find((each) => totem.integers.has(each));
     if (key === undefined || !isBroken(timers)) continue;
     const line = totem.integers.get(key)?.line ?? totem.line;
-    addConfWarning(found, { line, key: `totem.${key}` }, what(timers), wayOut);
+    addWarning(found, { line, key: `totem.${key}` }, what(timers), wayOut);
   }
 }

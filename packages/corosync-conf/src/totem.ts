@@ -1,8 +1,8 @@
 /** Reads the totem section: ring timers, ports and encryption (rules T3.1, T3.2, T6.10, T6.11). */
 import { milliseconds } from '@holdfast/base';
 import { type CheckedSection, mergedSections, type ConfValue } from './check.ts';
-import { addConfFault, addConfWarning, type ConfFindings } from './fault.ts';
-import { confLinkMode, MCASTPORT_DEFAULT, readConfLinks } from './links.ts';
+import { addFault, addWarning, type ConfFindings } from './fault.ts';
+import { linkMode, MCASTPORT_DEFAULT, readLinks } from './links.ts';
 import type { TotemConf } from './model.ts';
 import { readCryptoSection } from './crypto-section.ts';
 import { checkTimerRelations } from './timer-relations.ts';
@@ -41,7 +41,7 @@ export function readTotemSection(
   const totem = mergedSections(root, 'totem');
   if (totem === undefined) {
     const place = { line: lastLine, key: 'totem' };
-    addConfFault(found, place, 'section is missing', 'add totem { version: 2 }');
+    addFault(found, place, 'section is missing', 'add totem { version: 2 }');
   } else checkVersion(totem, found);
   const transport = readTransport(root);
   const tokenMs = milliseconds(reader(totem)('token', 3000));
@@ -50,11 +50,7 @@ export function readTotemSection(
   const text = (key: string): string | undefined => totem?.texts.get(key)?.value;
   const constants = readConstants(totem);
   if (totem !== undefined) checkTimerRelations(totem, { ...timers, ...constants }, found);
-  const links = readConfLinks(
-    totem,
-    { ...size, tokenMs: timers.effectiveTokenMs, transport },
-    found,
-  );
+  const links = readLinks(totem, { ...size, tokenMs: timers.effectiveTokenMs, transport }, found);
   const crypto = readCryptoSection(totem, transport, lastLine, found);
   return {
     clusterName: text('cluster_name'),
@@ -66,7 +62,7 @@ export function readTotemSection(
     port: links[0]?.port ?? MCASTPORT_DEFAULT,
     linkPorts: links.map(({ port }) => port),
     links,
-    linkMode: confLinkMode(totem?.texts.get('link_mode'), size.links, found),
+    linkMode: linkMode(totem?.texts.get('link_mode'), size.links, found),
     blocksUnlisted: text('block_unlisted_ips') !== 'no',
     sealed: crypto.hash !== 'none',
     crypto,
@@ -124,10 +120,10 @@ function checkVersion(totem: CheckedSection, found: ConfFindings): void {
   const key = 'totem.version';
   if (version === undefined) {
     if (found.faults.some((fault) => fault.key === key)) return;
-    addConfFault(found, { line: totem.line, key }, 'is missing', 'add version: 2');
+    addFault(found, { line: totem.line, key }, 'is missing', 'add version: 2');
   } else if (version.value !== 2) {
     const place = { line: version.line, key, value: String(version.value) };
-    addConfFault(found, place, 'is not supported', 'set version: 2');
+    addFault(found, place, 'is not supported', 'set version: 2');
   }
 }
 
@@ -177,19 +173,19 @@ function checkTimers(totem: CheckedSection | undefined, timers: Timers, found: C
     const wayOut = IN_SECONDS.has(key)
       ? `times are in milliseconds: use ${read.value * 1000} for ${read.value} seconds`
       : `use ${TIMER_MS_MIN} or more`;
-    addConfFault(found, place, `is less than ${TIMER_MS_MIN} ms`, wayOut);
+    addFault(found, place, `is less than ${TIMER_MS_MIN} ms`, wayOut);
   }
   const hold = at('hold');
   if (hold !== undefined && hold.value !== 0 && hold.value < HOLD_MS_MIN) {
     const place = { line: hold.line, key: 'totem.hold', value: String(hold.value) };
-    addConfFault(found, place, `is less than ${HOLD_MS_MIN} ms`, `use ${HOLD_MS_MIN} or more`);
+    addFault(found, place, `is less than ${HOLD_MS_MIN} ms`, `use ${HOLD_MS_MIN} or more`);
   }
   checkRetransmit(totem, timers, found);
   checkConsensus(totem, timers, found);
   const percent = at('token_warning');
   if (percent !== undefined && percent.value > 100) {
     const place = { line: percent.line, key: 'totem.token_warning', value: String(percent.value) };
-    addConfFault(found, place, 'is more than 100 percent', 'write 0 to 100');
+    addFault(found, place, 'is more than 100 percent', 'write 0 to 100');
   }
 }
 
@@ -200,7 +196,7 @@ function checkRetransmit(totem: CheckedSection, timers: Timers, found: ConfFindi
   if (given || tokenItself || timers.tokenRetransmitMs >= TIMER_MS_MIN) return;
   const place = { line: token?.line ?? totem.line, key: 'totem.token' };
   const what = `leaves only ${timers.tokenRetransmitMs} ms between token retransmissions`;
-  addConfFault(found, place, what, 'raise token or lower token_retransmits_before_loss_const');
+  addFault(found, place, what, 'raise token or lower token_retransmits_before_loss_const');
 }
 
 function checkConsensus(totem: CheckedSection, timers: Timers, found: ConfFindings): void {
@@ -209,15 +205,10 @@ function checkConsensus(totem: CheckedSection, timers: Timers, found: ConfFindin
   if (consensus === undefined || consensus.value < TIMER_MS_MIN) return;
   const place = { line: consensus.line, key: 'totem.consensus', value: String(consensus.value) };
   if (consensus.value < timers.joinMs) {
-    addConfFault(found, place, `is less than join (${timers.joinMs} ms)`, 'raise it');
+    addFault(found, place, `is less than join (${timers.joinMs} ms)`, 'raise it');
   } else if (consensus.value * 10 < timers.effectiveTokenMs * 12) {
     const advised = Math.ceil((timers.effectiveTokenMs * 12) / 10);
-    addConfWarning(
-      found,
-      place,
-      'is less than 1.2 × token: memberships may flap',
-      `use ${advised}`,
-    );
+    addWarning(found, place, 'is less than 1.2 × token: memberships may flap', `use ${advised}`);
   }
 }
 
@@ -231,7 +222,7 @@ function checkJoin(
   if (join === undefined || joinMs <= effectiveConsensusMs) return;
   const place = { line: join.line, key: 'totem.join', value: String(joinMs) };
   const what = `is more than consensus, which is 1.2 × token (${effectiveConsensusMs} ms)`;
-  addConfFault(found, place, what, 'lower join, or raise consensus');
+  addFault(found, place, what, 'lower join, or raise consensus');
 }
 
 function ipVersionOf(

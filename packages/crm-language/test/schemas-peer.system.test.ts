@@ -22,12 +22,12 @@ type Written = { readonly name: string; readonly schema: string; readonly path: 
 
 /** Writes each document to a numbered file, because case names contain spaces and slashes. */
 function writeAll(
-  folder: string,
+  directory: string,
   documents: readonly (readonly [string, string])[],
 ): readonly Written[] {
-  mkdirSync(folder, { recursive: true });
+  mkdirSync(directory, { recursive: true });
   return documents.map(([name, text], index) => {
-    const path = join(folder, `${index}.xml`);
+    const path = join(directory, `${index}.xml`);
     writeFileSync(path, text);
     const schema = /validate-with="([^"]*)"/.exec(text)?.[1] ?? NEWEST;
     return { name, path, schema: existsSync(join(SCHEMAS, `${schema}.rng`)) ? schema : NEWEST };

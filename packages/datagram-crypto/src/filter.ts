@@ -6,7 +6,7 @@
  */
 
 /** The key, as two 32-bit words. */
-export type DatagramFilterKey = readonly [number, number];
+export type FilterKey = readonly [number, number];
 
 /** The four words of hash state. They can be shared by all calls because hashing is synchronous. */
 let v0 = 0;
@@ -15,11 +15,7 @@ let v2 = 0;
 let v3 = 0;
 
 /** Hashes the first `length` bytes. `length` must be a multiple of four. */
-export function datagramFilterHash(
-  [k0, k1]: DatagramFilterKey,
-  bytes: Buffer,
-  length: number,
-): number {
+export function filterHash([k0, k1]: FilterKey, bytes: Buffer, length: number): number {
   v0 = k0;
   v1 = k1;
   v2 = 0x6c796765 ^ k0;

@@ -49,7 +49,7 @@ export type DatagramHeader = {
 };
 
 /** Writes the header with a zero filter, because the filter is computed from the other fields. */
-export function putDatagramHeader(to: Buffer, header: Omit<DatagramHeader, 'filter'>): void {
+export function putHeader(to: Buffer, header: Omit<DatagramHeader, 'filter'>): void {
   const { cipher, isDirected } = header;
   to[0] = MAGIC;
   to[1] = VERSION;
@@ -69,7 +69,7 @@ export function putFilter(to: Buffer, filter: number): void {
 }
 
 /** Returns the header, or undefined if the datagram is not in Holdfast's format. */
-export function getDatagramHeader(from: Buffer): DatagramHeader | undefined {
+export function getHeader(from: Buffer): DatagramHeader | undefined {
   if (from.length < DATAGRAM_HEADER_BYTES || from[0] !== MAGIC || from[1] !== VERSION)
     return undefined;
   const [, , keyId = 0, flags = 0] = from;

@@ -3,7 +3,7 @@
  * incarnation of each sender, so that no nonce is ever reused with a key, even after restarts.
  */
 import { createHmac, createSecretKey, type KeyObject } from 'node:crypto';
-import type { DatagramFilterKey } from './filter.ts';
+import type { FilterKey } from './filter.ts';
 import type { CipherName } from './header.ts';
 
 const LABEL = 'holdfast datagram v1';
@@ -17,7 +17,7 @@ export type MasterKey = {
   readonly keyId: number;
   readonly secret: KeyObject;
   /** The key of the filter that is checked before decryption. */
-  readonly filter: DatagramFilterKey;
+  readonly filter: FilterKey;
 };
 
 /** Derives a cluster's master key from the key file's bytes and the cluster name. */

@@ -14,12 +14,12 @@
 import type { KeyObject } from 'node:crypto';
 import type { NodeId } from '@holdfast/base';
 import { decryptDatagram } from './cipher.ts';
-import { datagramFilterHash } from './filter.ts';
+import { filterHash } from './filter.ts';
 import {
   additionalData,
   type DatagramHeader,
   FILTERED_BYTES,
-  getDatagramHeader,
+  getHeader,
   DATAGRAM_HEADER_BYTES,
   TAG_BYTES,
 } from './header.ts';
@@ -126,7 +126,7 @@ class DatagramOpener implements SealedDatagramOpener {
   }
 
   open(datagram: Buffer): OpenedDatagram {
-    const header = getDatagramHeader(datagram);
+    const header = getHeader(datagram);
     if (header === undefined) return this.#reject('garbage');
     if (header.sender === this.#self) return this.#reject('reflected');
     const peer = this.#peers.get(header.sender);
@@ -204,7 +204,7 @@ class DatagramOpener implements SealedDatagramOpener {
     for (const master of this.#masters) {
       if (master.keyId !== header.keyId) continue;
       why = 'forged';
-      if (datagramFilterHash(master.filter, datagram, FILTERED_BYTES) !== header.filter) continue;
+      if (filterHash(master.filter, datagram, FILTERED_BYTES) !== header.filter) continue;
       const additional = additionalData(datagram, header.isDirected ? this.#self : 'all');
       const derived = keyFor(session, master, { ...header, cipher });
       const sealing = { cipher, key: derived.key, counter, additional };

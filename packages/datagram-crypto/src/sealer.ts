@@ -2,14 +2,14 @@
 import type { KeyObject } from 'node:crypto';
 import { assert, type NodeId } from '@holdfast/base';
 import { encryptDatagram } from './cipher.ts';
-import { datagramFilterHash } from './filter.ts';
+import { filterHash } from './filter.ts';
 import {
   additionalData,
   type CipherName,
   FILTERED_BYTES,
   DATAGRAM_HEADER_BYTES,
   putFilter,
-  putDatagramHeader,
+  putHeader,
   TAG_BYTES,
 } from './header.ts';
 import { datagramKey, keyGenerationOf, type MasterKey } from './keys.ts';
@@ -57,13 +57,13 @@ export function datagramSealer({ self, epoch, cipher, master }: SealerOptions): 
       const header = { keyId: key?.keyId ?? 0, isDirected: to !== 'all', sender: self };
       if (key === undefined) {
         const clear = take(room, DATAGRAM_HEADER_BYTES + plain.length);
-        putDatagramHeader(clear, { ...header, cipher: undefined, epoch, counter });
+        putHeader(clear, { ...header, cipher: undefined, epoch, counter });
         clear.set(plain, DATAGRAM_HEADER_BYTES);
         return clear;
       }
       const sealed = take(room, DATAGRAM_HEADER_BYTES + plain.length + TAG_BYTES);
-      putDatagramHeader(sealed, { ...header, cipher, epoch, counter });
-      putFilter(sealed, datagramFilterHash(key.filter, sealed, FILTERED_BYTES));
+      putHeader(sealed, { ...header, cipher, epoch, counter });
+      putFilter(sealed, filterHash(key.filter, sealed, FILTERED_BYTES));
       const additional = additionalData(sealed, to);
       const made = encryptDatagram({ cipher, key: use(key).key, counter, additional }, plain);
       made.text.copy(sealed, DATAGRAM_HEADER_BYTES);

@@ -13,15 +13,15 @@ import { join } from 'node:path';
 import t from 'tap';
 import { describeKeyFault, readKeyFile, writeKeyFile } from '@holdfast/datagram-crypto';
 
-const folder = mkdtempSync(join(tmpdir(), 'hf-key-'));
+const directory = mkdtempSync(join(tmpdir(), 'hf-key-'));
 t.teardown(() => {
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 void t.test(
   'a new key is random, is readable only by its owner, and never overwrites another',
   (t) => {
-    const [one, two] = [join(folder, 'one'), join(folder, 'two')];
+    const [one, two] = [join(directory, 'one'), join(directory, 'two')];
     t.same(
       [writeKeyFile(one), writeKeyFile(two)].map(({ ok }) => ok),
       [true, true],
@@ -33,7 +33,7 @@ void t.test(
     const again = writeKeyFile(one);
     t.match(again, { ok: false, fault: { kind: 'exists' } });
     t.same(readFileSync(one), before);
-    t.same(readdirSync(folder).sort(), ['one', 'two'], 'no temporary files remain');
+    t.same(readdirSync(directory).sort(), ['one', 'two'], 'no temporary files remain');
     t.end();
   },
 );
@@ -52,17 +52,17 @@ void t.test('an invalid key file is reported with a fix', (t) => {
     { why: 'too long', bytes: 4097, mode: 0o400, says: /has 4097 bytes/ },
   ];
   for (const [index, { why, bytes, mode, says }] of rows.entries()) {
-    const path = join(folder, `bad${index}`);
+    const path = join(directory, `bad${index}`);
     writeFileSync(path, Buffer.alloc(bytes, 7));
     chmodSync(path, mode);
     const read = readKeyFile(path);
     t.notOk(read.ok, why);
     if (!read.ok) t.match(describeKeyFault(read.fault), says, why);
   }
-  const absent = readKeyFile(join(folder, 'none'));
+  const absent = readKeyFile(join(directory, 'none'));
   t.match(absent, { ok: false, fault: { kind: 'absent' } });
   if (!absent.ok) t.match(describeKeyFault(absent.fault), /holdfast keygen/);
-  t.match(writeKeyFile(join(folder, 'no/such/folder')), {
+  t.match(writeKeyFile(join(directory, 'no/such/folder')), {
     fault: { cause: /directory does not exist/ },
   });
   t.end();

@@ -5,7 +5,7 @@
 import { hkdfSync, randomBytes } from 'node:crypto';
 import t from 'tap';
 import { type NodeId, nodeId } from '@holdfast/base';
-import { datagramFilterHash } from '#src/filter.js';
+import { filterHash } from '#src/filter.js';
 import { datagramKey } from '#src/keys.js';
 import {
   type CipherName,
@@ -221,7 +221,7 @@ void t.test('the filter hash matches the published HalfSipHash-2-4 test vectors'
   };
   for (const [length, expected] of Object.entries(published)) {
     const found = Buffer.alloc(4);
-    found.writeUInt32LE(datagramFilterHash(key, message, Number(length)));
+    found.writeUInt32LE(filterHash(key, message, Number(length)));
     t.equal(found.toString('hex'), expected, `${length} bytes`);
   }
   t.end();

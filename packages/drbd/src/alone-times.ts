@@ -15,11 +15,11 @@ const TIMES_MAX = 20;
  * Directory for volume records and for backups of discarded data. It is separate from the state directory, which is
  * deleted when the node is removed permanently.
  */
-export const DRBD_RECORDS_FOLDER = '/var/lib/holdfast-volumes';
+export const DRBD_RECORDS_DIRECTORY = '/var/lib/holdfast-volumes';
 
 /** Returns the path of the record, which the agent writes and the shell reads. */
 export function drbdAloneTimesPath(resource: string): string {
-  return `${DRBD_RECORDS_FOLDER}/${resource}.json`;
+  return `${DRBD_RECORDS_DIRECTORY}/${resource}.json`;
 }
 
 /**

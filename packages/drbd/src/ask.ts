@@ -1,14 +1,9 @@
 /** Queries DRBD on a host through an abstract command runner. */
 import { fail, ok, type Result } from '@holdfast/base';
 import { drbdAloneTimesPath, parseDrbdAloneTimes } from './alone-times.ts';
-import {
-  type DrbdHostFacts,
-  type DrbdResource,
-  parseDrbdConf,
-  parseKernelVolumes,
-} from './conf.ts';
+import { type HostFacts, type DrbdResource, parseDrbdConf, parseKernelVolumes } from './conf.ts';
 import type { DrbdCopy } from './copies.ts';
-import { type DrbdGenerations, parseDrbdGenerations } from './generations.ts';
+import { type DrbdGenerations, parseGenerations } from './generations.ts';
 import { parseProcDrbd } from './proc-status.ts';
 import { parseDrbdSetupStatus } from './setup-status.ts';
 import type { DrbdStatus } from './status.ts';
@@ -49,7 +44,7 @@ export async function readDrbdResources(
 }
 
 /** Queries only the facts that this configuration depends on. */
-async function readHostFacts(host: DrbdHost, dump: string): Promise<DrbdHostFacts> {
+async function readHostFacts(host: DrbdHost, dump: string): Promise<HostFacts> {
   const proc = dump.includes('fence-peer') ? await host.run(['cat', PROC]) : undefined;
   const [, major] = /^version: (\d+)\./m.exec(proc?.stdout ?? '') ?? [];
   const ip = /^\s*floating\s/m.test(dump)
@@ -131,7 +126,7 @@ async function readGenerations(
   for (const { volume } of volumes) {
     const ask = async (target: string): Promise<readonly DrbdGenerations[]> => {
       const { code, stdout } = await host.run(['drbdadm', 'get-gi', `${target}/${volume}`]);
-      return code === 0 ? parseDrbdGenerations(stdout) : [];
+      return code === 0 ? parseGenerations(stdout) : [];
     };
     // DRBD 9 prints a line for each peer, including diskless ones.
     let lines = await ask(name);

@@ -1,6 +1,6 @@
 /** Parses a resource's settings from `drbdadm dump`, which has validated drbd.conf and expanded the shared settings. */
 import { findOption, readStatements, type Statement } from './dump.ts';
-import { assessDrbdSafety, type DrbdSafety } from './safety.ts';
+import { assessSafety, type DrbdSafety } from './safety.ts';
 
 export type DrbdConfVolume = {
   readonly volume: number;
@@ -30,7 +30,7 @@ export type DrbdResource = {
   readonly definition?: string;
 };
 
-export type DrbdHostFacts = {
+export type HostFacts = {
   /** The host's IP addresses, which select a `floating` section. */
   readonly addresses?: readonly string[];
   /** The major version of the loaded kernel module. */
@@ -41,7 +41,7 @@ export type DrbdHostFacts = {
 export function parseDrbdConf(
   text: string,
   hostName: string,
-  { addresses = [], version }: DrbdHostFacts = {},
+  { addresses = [], version }: HostFacts = {},
 ): readonly DrbdResource[] {
   const statements = readStatements(text);
   const common = statements.filter(({ words }) => words[0] === 'common');
@@ -60,7 +60,7 @@ export function parseDrbdConf(
     };
     const copies = sections.filter((each) => volumesOn(each).some(({ disk }) => disk !== 'none'));
     const nodeIds = copies.flatMap((each) => findOption(each.block, 'node-id') ?? []).map(Number);
-    const safety = assessDrbdSafety({
+    const safety = assessSafety({
       resource: block,
       common,
       hostCount: sections.length,

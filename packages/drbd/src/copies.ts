@@ -2,7 +2,7 @@
 import { fail, ok, type Result } from '@holdfast/base';
 import type { DrbdAloneTime } from './alone-times.ts';
 import type { DrbdResource } from './conf.ts';
-import { compareDrbdGenerations, type DrbdGenerations } from './generations.ts';
+import { compareGenerations, type DrbdGenerations } from './generations.ts';
 import { type DrbdStatus, isDrbdConnected } from './status.ts';
 
 export type DrbdCopy = {
@@ -22,7 +22,7 @@ export type DrbdPairState =
 export function judgeDrbdPair(one: DrbdCopy, other: DrbdCopy): DrbdPairState {
   if (one.status === undefined || other.status === undefined) return { kind: 'unknown' };
   if (isDrbdConnected(one.status) && isDrbdConnected(other.status)) return { kind: 'connected' };
-  const relation = compareDrbdGenerations(one.generations, other.generations);
+  const relation = compareGenerations(one.generations, other.generations);
   if (relation === 'ahead') return { kind: 'ahead', node: one.node };
   if (relation === 'behind') return { kind: 'ahead', node: other.node };
   return { kind: relation ?? 'unknown' };

@@ -20,7 +20,7 @@ const UUIDS = /^([\dA-F]{16}):([\dA-F]{16}):([\dA-F]{16}):([\dA-F]{16})\b/gim;
 const NO_DATA: ReadonlySet<string> = new Set(['', '0000000000000004']);
 
 /** Parses the output of `drbdadm get-gi`, which has one line per volume. */
-export function parseDrbdGenerations(text: string): readonly DrbdGenerations[] {
+export function parseGenerations(text: string): readonly DrbdGenerations[] {
   return [...text.matchAll(UUIDS)].map(([, ...words]) => {
     const [current = '', base = '', ...older] = words.map(generationOf);
     return { current, base, older: older.filter((each) => each !== '') };
@@ -34,7 +34,7 @@ function generationOf(word: string): string {
 }
 
 /** Compares all volumes. The copies count as diverged unless all differing volumes differ in the same direction. */
-export function compareDrbdGenerations(
+export function compareGenerations(
   one: readonly DrbdGenerations[],
   other: readonly DrbdGenerations[],
 ): DrbdRelation | undefined {

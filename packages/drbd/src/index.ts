@@ -1,5 +1,5 @@
 export {
-  DRBD_RECORDS_FOLDER,
+  DRBD_RECORDS_DIRECTORY,
   type DrbdAloneTime,
   drbdAloneTimesPath,
   noteDrbdAloneTime,

@@ -1,6 +1,6 @@
 /** Parses a resource's status from DRBD 8.4's /proc/drbd, which lists devices by minor number. */
 import type { DrbdResource } from './conf.ts';
-import { type DrbdConnection, type DrbdStatus, readDrbdConnection } from './status.ts';
+import { type DrbdConnection, type DrbdStatus, readConnection } from './status.ts';
 
 type Minor = {
   readonly connection: DrbdConnection;
@@ -65,7 +65,7 @@ function readMinors(text: string): ReadonlyMap<number, Minor> {
     if (minor === undefined) continue;
     const [, kibibytes = '0'] = / oos:(\d+)/.exec(part) ?? [];
     minors.set(Number(minor), {
-      connection: readDrbdConnection(connection),
+      connection: readConnection(connection),
       ...{ role, peerRole, disk, peerDisk },
       outOfSyncBytes: Number(kibibytes) * 1024,
       // The I/O flags follow the protocol, which is blank without a connection.

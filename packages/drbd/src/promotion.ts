@@ -1,6 +1,6 @@
 /** Decides whether a copy may be promoted, and with what score. If in doubt, it may not. */
 import { fail, ok, type Result } from '@holdfast/base';
-import { type DrbdPeerStatus, type DrbdStatus, isDrbdConnected } from './status.ts';
+import { type PeerStatus, type DrbdStatus, isDrbdConnected } from './status.ts';
 
 /** The copy is known to have the newest data. */
 const SCORE_KNOWN = 10_000;
@@ -12,7 +12,7 @@ const SCORE_SUSPENDED = 5000;
 /** The copy is as current as its absent peer. A copy that knows its peer's state is preferred. */
 const SCORE_ALONE = 1000;
 
-export type DrbdPromotionTerms = {
+export type PromotionTerms = {
   /** See `DrbdResource.isGuarded`. */
   readonly isGuarded: boolean;
   /** Whether the administrator prefers availability to preserving the latest writes. */
@@ -22,7 +22,7 @@ export type DrbdPromotionTerms = {
 /** Returns the promotion score, or a clause that explains why the copy must not be promoted. */
 export function scoreDrbdPromotion(
   status: DrbdStatus,
-  terms: DrbdPromotionTerms,
+  terms: PromotionTerms,
 ): Result<number, string> {
   const { role, peers, suspended } = status;
   const unusable = describeUnusable(status);
@@ -51,7 +51,7 @@ function describeUnusable({ volumes, lacksQuorum, suspended }: DrbdStatus): stri
 /** Disk states in which a peer is known to be older or diskless, and so cannot have data that this copy lacks. */
 const OLDER: ReadonlySet<string> = new Set(['Outdated', 'Inconsistent', 'Failed', 'Diskless']);
 
-function mayBeNewer({ connection, volumes }: DrbdPeerStatus): boolean {
+function mayBeNewer({ connection, volumes }: PeerStatus): boolean {
   if (connection === 'Connected') return false;
   return (
     volumes.length === 0 || volumes.some(({ disk, isClient }) => !isClient && !OLDER.has(disk))

@@ -28,7 +28,7 @@ type Lookup = (option: string) => string | undefined;
 
 const STANDARD_HANDLER = /\bcrm-(?:un)?fence-peer(\.9)?\.sh\b/;
 
-export function assessDrbdSafety(settings: DrbdSettings): DrbdSafety {
+export function assessSafety(settings: DrbdSettings): DrbdSafety {
   const { resource, common, hostCount, version } = settings;
   const isConnection = ({ words }: Statement): boolean =>
     words[0]?.startsWith('connection') === true;

@@ -1,11 +1,6 @@
 /** Parses a resource's status from DRBD 9's `drbdsetup status --json`. */
 import type { DrbdResource } from './conf.ts';
-import {
-  type DrbdPeerStatus,
-  type DrbdStatus,
-  type DrbdSuspension,
-  readDrbdConnection,
-} from './status.ts';
+import { type PeerStatus, type DrbdStatus, type DrbdSuspension, readConnection } from './status.ts';
 
 /** The JSON output. Missing fields default to the most restrictive value. */
 type Told = {
@@ -41,7 +36,7 @@ type ToldPeer = {
 };
 
 /** Placeholder for a host that has a copy, but to which DRBD is not even trying to connect. */
-const MISSING: DrbdPeerStatus = {
+const MISSING: PeerStatus = {
   ...{ name: 'its peer', connection: 'StandAlone', role: 'Unknown' },
   volumes: [],
 };
@@ -82,10 +77,10 @@ function readSuspension(told: Told): DrbdSuspension | undefined {
   return cause ?? (told.suspended === true ? 'unknown' : undefined);
 }
 
-function readPeer(peer: ToldPeer): DrbdPeerStatus {
+function readPeer(peer: ToldPeer): PeerStatus {
   return {
     name: peer.name ?? 'its peer',
-    connection: readDrbdConnection(peer['connection-state'] ?? ''),
+    connection: readConnection(peer['connection-state'] ?? ''),
     role: peer['peer-role'] ?? 'Unknown',
     volumes: (peer.peer_devices ?? []).map((each) => ({
       volume: each.volume ?? 0,

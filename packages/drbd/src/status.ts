@@ -2,7 +2,7 @@
 
 export type DrbdConnection = 'Connected' | 'Connecting' | 'StandAlone';
 
-export type DrbdVolumeStatus = {
+export type VolumeStatus = {
   readonly volume: number;
   readonly minor?: number;
   /** `UpToDate`, `Outdated`, `Inconsistent`, `Consistent`, `Diskless`, … */
@@ -11,7 +11,7 @@ export type DrbdVolumeStatus = {
   readonly isClient: boolean;
 };
 
-export type DrbdPeerVolume = {
+export type PeerVolume = {
   readonly volume: number;
   /** `DUnknown` while disconnected, unless the peer was already known to be outdated. */
   readonly disk: string;
@@ -20,19 +20,19 @@ export type DrbdPeerVolume = {
   readonly outOfSyncBytes: number;
 };
 
-export type DrbdPeerStatus = {
+export type PeerStatus = {
   readonly name: string;
   readonly connection: DrbdConnection;
   readonly role: string;
-  readonly volumes: readonly DrbdPeerVolume[];
+  readonly volumes: readonly PeerVolume[];
 };
 
 export type DrbdSuspension = 'quorum' | 'no-data' | 'io-failures' | 'fencing' | 'user' | 'unknown';
 
 export type DrbdStatus = {
   readonly role: string;
-  readonly volumes: readonly DrbdVolumeStatus[];
-  readonly peers: readonly DrbdPeerStatus[];
+  readonly volumes: readonly VolumeStatus[];
+  readonly peers: readonly PeerStatus[];
   /** Present if DRBD 9 has lost quorum. */
   readonly lacksQuorum?: true;
   /** Present if I/O is suspended or made to fail. DRBD 8.4 reports no cause. */
@@ -52,7 +52,7 @@ const CONNECTING: ReadonlySet<string> = new Set([
 ]);
 
 /** Maps a connection state. Unknown states map to the most restrictive one. */
-export function readDrbdConnection(word: string): DrbdConnection {
+export function readConnection(word: string): DrbdConnection {
   if (CONNECTED.has(word)) return 'Connected';
   return CONNECTING.has(word) ? 'Connecting' : 'StandAlone';
 }

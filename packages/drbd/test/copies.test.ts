@@ -10,7 +10,7 @@ import {
   readDrbdCopies,
 } from '@holdfast/drbd';
 import t from 'tap';
-import { compareDrbdGenerations, parseDrbdGenerations } from '#src/generations.js';
+import { compareGenerations, parseGenerations } from '#src/generations.js';
 import { FakeDrbdPair } from './fake-pair.js';
 import { statusOf } from './samples.js';
 
@@ -121,11 +121,7 @@ void t.test('generations are compared as described in the DRBD user’s guide', 
     ['one does not say', gi('A0'), '', undefined],
   ];
   for (const [why, one, other, wanted] of table)
-    t.equal(
-      compareDrbdGenerations(parseDrbdGenerations(one), parseDrbdGenerations(other)),
-      wanted,
-      why,
-    );
+    t.equal(compareGenerations(parseGenerations(one), parseGenerations(other)), wanted, why);
   t.end();
 });
 

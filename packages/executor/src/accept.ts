@@ -17,7 +17,7 @@ import {
   type ExecutorState,
 } from './lane.ts';
 import type { ExecutorEffect, ExecutorInput, Operation } from './protocol.ts';
-import { cancelledExecutorOperation, refusedExecutorOperation } from './results.ts';
+import { cancelledOperation, refusedOperation } from './results.ts';
 import { dropMonitorWarnings } from './warnings.ts';
 
 /**
@@ -57,7 +57,7 @@ export function acceptOperation(
   const lane = resourceQueueOf(state, asked.resource);
   const { op, effects } = normalise(asked);
   if (lane.queue.length >= OPERATION_QUEUE_MAX || lane.recurring.length >= RECURRING_MAX) {
-    const result = refusedExecutorOperation(`${op.resource} has too many queued operations`);
+    const result = refusedOperation(`${op.resource} has too many queued operations`);
     effects.push({ kind: 'report', call: callId(0), op, result, queueMs: milliseconds(0) });
     return effects;
   }
@@ -142,7 +142,7 @@ export function cancelRecurringOperation(
     kind: 'report',
     call: effects.length > 0 ? call : callId(0),
     op,
-    result: cancelledExecutorOperation(),
+    result: cancelledOperation(),
     queueMs: milliseconds(0),
   });
   return effects;
@@ -182,7 +182,7 @@ function endAllRecurring(lane: ResourceQueue, because: string, now: Instant): Ex
     const name = `${op.resource} ${op.task} every ${op.intervalMs} ms`;
     effects.push(note('debug', 'recurring-ended', `canceled ${name} before ${because}`));
     if (lastReport !== undefined) continue;
-    const result = cancelledExecutorOperation();
+    const result = cancelledOperation();
     effects.push({ kind: 'report', call: callId(0), op, result, queueMs: milliseconds(0) });
   }
   return effects;

@@ -10,7 +10,7 @@ import {
   type UnreportedTimeout,
 } from './lane.ts';
 import type { ExecutorEffect, OperationResult } from './protocol.ts';
-import { describeAgentOutput, timedOutExecutorOperation, withLastOutput } from './results.ts';
+import { describeAgentOutput, timedOutOperation, withLastOutput } from './results.ts';
 
 /** C2.2.1: one-offs always; recurring ones first, and then only where rc or status changed. */
 export function reportOperation(
@@ -67,7 +67,7 @@ export function endLate(
   const effects = [kill, note('warning', 'operation-timed-out', text)];
   if (state.outputWaitMs === 0 || lane.running?.kind !== 'dying')
     return [...effects, ...reportTimeout(state, lane, running, now)];
-  const result = timedOutExecutorOperation(state, op, running.startedAt, now);
+  const result = timedOutOperation(state, op, running.startedAt, now);
   const until = instantAfter(now, state.outputWaitMs);
   lane.running = { ...lane.running, unreported: { running, result, until } };
   return effects;
@@ -92,6 +92,6 @@ function reportTimeout(
   running: AliveOperation,
   now: Instant,
 ): ExecutorEffect[] {
-  const result = timedOutExecutorOperation(state, running.op, running.startedAt, now);
+  const result = timedOutOperation(state, running.op, running.startedAt, now);
   return reportOperation(lane, running, result);
 }

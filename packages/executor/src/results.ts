@@ -10,7 +10,7 @@ import type { Operation, OperationResult } from './protocol.ts';
 const RC_ERROR = 1;
 
 /** Returns the result of an operation that was killed at its timeout (C1.6). */
-export function timedOutExecutorOperation(
+export function timedOutOperation(
   state: ExecutorState,
   op: Operation,
   startedAt: Instant,
@@ -34,12 +34,12 @@ export function withLastOutput(result: OperationResult): OperationResult {
 }
 
 /** Returns the result of a canceled recurring operation. */
-export function cancelledExecutorOperation(): OperationResult {
+export function cancelledOperation(): OperationResult {
   return withoutRun(0, 'cancelled', '');
 }
 
 /** Returns the result of an operation that was refused because the resource's queue is full. */
-export function refusedExecutorOperation(reason: string): OperationResult {
+export function refusedOperation(reason: string): OperationResult {
   return withoutRun(RC_ERROR, 'error', reason);
 }
 

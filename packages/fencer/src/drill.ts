@@ -10,7 +10,7 @@ import {
   startDeviceRun,
   FENCE_DEVICE_TIMED_OUT,
 } from './runs.ts';
-import type { FencerDrill, FencerStepContext } from './state.ts';
+import type { FencerDrill, StepContext } from './state.ts';
 import {
   type FenceDevice,
   supportsFenceStatus,
@@ -23,8 +23,8 @@ import {
 /** Maximum number of pending drills. */
 const DRILLS_MAX = 256;
 
-export function beginFencerDrill(
-  turn: FencerStepContext,
+export function beginDrill(
+  turn: StepContext,
   what: { readonly id: string; readonly target: NodeName; readonly device: string },
 ): void {
   const drill: FencerDrill = { ...what, startedAt: turn.now, run: undefined };
@@ -43,12 +43,12 @@ export function beginFencerDrill(
   else turn.state.drills.push(drill);
 }
 
-function find(turn: FencerStepContext, { device }: FencerDrill): FenceDevice | undefined {
+function find(turn: StepContext, { device }: FencerDrill): FenceDevice | undefined {
   return turn.state.config.devices.find(({ id }) => id === device);
 }
 
 /** Starts the queued drills whose devices are free. */
-export function runFencerDrills(turn: FencerStepContext): void {
+export function runDrills(turn: StepContext): void {
   for (const drill of [...turn.state.drills]) {
     const device = find(turn, drill);
     if (device === undefined) {
@@ -72,7 +72,7 @@ export function runFencerDrills(turn: FencerStepContext): void {
 }
 
 /** Handles the end of a device run. Returns true if the run belonged to a drill. */
-export function onFencerDrillResult(turn: FencerStepContext, ended: DeviceRunEnd): boolean {
+export function onFencerDrillResult(turn: StepContext, ended: DeviceRunEnd): boolean {
   const drill = turn.state.drills.find(({ run }) => run?.call === ended.call);
   if (drill === undefined) return false;
   drop(turn, drill);
@@ -98,7 +98,7 @@ function verdictOf(
   return [true, isAsked ? `status: on${said}` : `the device responds${said}`];
 }
 
-export function expireFencerDrills(turn: FencerStepContext): void {
+export function expireDrills(turn: StepContext): void {
   for (const drill of [...turn.state.drills]) {
     if (drill.run === undefined || drill.run.killAt > turn.now) continue;
     turn.effects.push({ kind: 'kill-device', call: drill.run.call });
@@ -112,7 +112,7 @@ export function expireFencerDrills(turn: FencerStepContext): void {
 }
 
 /** Aborts the drills that occupy a device needed for fencing. A drill can be repeated, but a lost fence race cannot. */
-export function clearFencerDrills(turn: FencerStepContext, job: FenceJob): void {
+export function clearDrills(turn: StepContext, job: FenceJob): void {
   const device = currentFenceDevice(job);
   if (job.phase.kind !== 'ready' || device === undefined || !isFenceDeviceBusy(turn.state, device))
     return;
@@ -124,11 +124,11 @@ export function clearFencerDrills(turn: FencerStepContext, job: FenceJob): void 
   }
 }
 
-function drop({ state }: FencerStepContext, drill: FencerDrill): void {
+function drop({ state }: StepContext, drill: FencerDrill): void {
   state.drills = state.drills.filter((each) => each !== drill);
 }
 
-function end(turn: FencerStepContext, drill: FencerDrill, isGood: boolean, words: string): void {
+function end(turn: StepContext, drill: FencerDrill, isGood: boolean, words: string): void {
   const { id, target, device, startedAt } = drill;
   const tookMs = milliseconds(turn.now - startedAt);
   turn.effects.push({ kind: 'drilled', id, target, device, isGood, words, tookMs });

@@ -1,14 +1,10 @@
 import { note } from '@holdfast/base';
 import { type FenceDevice, randomFenceDelay } from '@holdfast/fencing';
 import type { FenceJob } from './job.ts';
-import type { FencerStepContext } from './state.ts';
+import type { StepContext } from './state.ts';
 
 /** Returns the device's delay plus the request's delay, which is applied only once per job. */
-export function fenceJobDelayMs(
-  turn: FencerStepContext,
-  job: FenceJob,
-  device: FenceDevice,
-): number {
+export function fenceJobDelayMs(turn: StepContext, job: FenceJob, device: FenceDevice): number {
   const { waitMs, isCapped, isUnreadable } = randomFenceDelay(device, job.target, turn.state.dice);
   if (isCapped) {
     const text = `${device.id}: pcmk_delay_base is longer than pcmk_delay_max; using pcmk_delay_max`;

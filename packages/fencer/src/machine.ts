@@ -13,17 +13,11 @@ import {
   prng,
   redactSecrets,
 } from '@holdfast/base';
-import {
-  beginFencerDrill,
-  clearFencerDrills,
-  expireFencerDrills,
-  onFencerDrillResult,
-  runFencerDrills,
-} from './drill.ts';
+import { beginDrill, clearDrills, expireDrills, onFencerDrillResult, runDrills } from './drill.ts';
 import { currentFenceDevice, isSameFenceRequest, fencingInFlight, type FenceJob } from './job.ts';
 import type { FencerEffect, FencerInput } from './protocol.ts';
 import { type DeviceRunEnd, runNextFenceStep, FENCE_DEVICE_TIMED_OUT } from './runs.ts';
-import type { FencerState, FencerStepContext } from './state.ts';
+import type { FencerState, StepContext } from './state.ts';
 import {
   afterFenceStep,
   beginFencing,
@@ -49,19 +43,19 @@ export function fencer(config: FencingConfig, seed: number): FencerState {
 
 export function stepFencer(state: FencerState, input: FencerInput, now: Instant): FencerEffect[] {
   const effects: FencerEffect[] = [];
-  const turn: FencerStepContext = { state, now, effects };
+  const turn: StepContext = { state, now, effects };
   const before = new Map(state.jobs);
   take(turn, input);
   for (const job of state.jobs.values()) {
-    clearFencerDrills(turn, job);
+    clearDrills(turn, job);
     runNextFenceStep(turn, job);
   }
-  runFencerDrills(turn);
+  runDrills(turn);
   reportFencingProgress(turn, before);
   return effects;
 }
 
-function take(turn: FencerStepContext, input: FencerInput): void {
+function take(turn: StepContext, input: FencerInput): void {
   switch (input.kind) {
     case 'configure':
       turn.state.config = input.config;
@@ -70,7 +64,7 @@ function take(turn: FencerStepContext, input: FencerInput): void {
       request(turn, input.id, orderOf(input));
       break;
     case 'drill':
-      beginFencerDrill(turn, input);
+      beginDrill(turn, input);
       break;
     case 'device-result':
       onResult(turn, { ...input, failure: input.timedOut ? FENCE_DEVICE_TIMED_OUT : undefined });
@@ -83,7 +77,7 @@ function take(turn: FencerStepContext, input: FencerInput): void {
       break;
     case 'tick':
       expire(turn);
-      expireFencerDrills(turn);
+      expireDrills(turn);
       break;
   }
 }
@@ -112,7 +106,7 @@ function dueOf({ phase }: FenceJob): Instant | undefined {
   }
 }
 
-function request(turn: FencerStepContext, id: string, order: FenceOrder): void {
+function request(turn: StepContext, id: string, order: FenceOrder): void {
   const { target, action } = order;
   const job = turn.state.jobs.get(target);
   if (job === undefined) {
@@ -139,7 +133,7 @@ function isOnlySwitchingOn(job: FenceJob): boolean {
 }
 
 /** Abandons the power-on. A hung "on" must not delay the next fencing, because after a split the slower side loses. */
-function leaveOff(turn: FencerStepContext, job: FenceJob): void {
+function leaveOff(turn: StepContext, job: FenceJob): void {
   if (job.phase.kind === 'running')
     turn.effects.push({ kind: 'kill-device', call: job.phase.call });
   job.phase = { kind: 'over' };
@@ -147,7 +141,7 @@ function leaveOff(turn: FencerStepContext, job: FenceJob): void {
 }
 
 /** Handles the end of a device run. Results of abandoned calls are ignored. */
-function onResult(turn: FencerStepContext, ended: DeviceRunEnd): void {
+function onResult(turn: StepContext, ended: DeviceRunEnd): void {
   if (onFencerDrillResult(turn, ended)) return;
   for (const job of turn.state.jobs.values()) {
     if (job.phase.kind === 'running' && job.phase.call === ended.call) {
@@ -163,7 +157,7 @@ function onResult(turn: FencerStepContext, ended: DeviceRunEnd): void {
 }
 
 /** Handles an administrator's confirmation, which satisfies every request to power off or reboot the target. */
-function confirm(turn: FencerStepContext, target: NodeName): void {
+function confirm(turn: StepContext, target: NodeName): void {
   const job = turn.state.jobs.get(target);
   if (job === undefined) return;
   const startedAt = job.startedAt;
@@ -181,7 +175,7 @@ function confirm(turn: FencerStepContext, target: NodeName): void {
  * Withdraws the requests to fence a target. Requests that have not reached a device end immediately. A command that
  * was already sent to a device cannot be recalled, so its result is awaited, but no further device is used.
  */
-function withdraw(turn: FencerStepContext, target: NodeName, why: string): void {
+function withdraw(turn: StepContext, target: NodeName, why: string): void {
   const job = turn.state.jobs.get(target);
   if (job === undefined) return;
   if (fencingInFlight(job) && job.touched.length > 0) {
@@ -207,7 +201,7 @@ function askOnce(job: FenceJob): void {
   job.phase = { kind: 'ready', step: 'status' };
 }
 
-function endLater(turn: FencerStepContext, job: FenceJob, why: string): void {
+function endLater(turn: StepContext, job: FenceJob, why: string): void {
   const ids = job.later.filter(({ order }) => order.action !== 'on').map(({ id }) => id);
   job.later = job.later.filter(({ order }) => order.action === 'on');
   if (ids.length > 0) turn.effects.push({ kind: 'fence-withdrawn', ids, target: job.target, why });
@@ -215,7 +209,7 @@ function endLater(turn: FencerStepContext, job: FenceJob, why: string): void {
 
 /** Removes the unanswered requests for `action` from the target's job, and kills any device run for them. */
 function takeRequests(
-  turn: FencerStepContext,
+  turn: StepContext,
   job: FenceJob,
   action: FenceOrder['action'],
 ): readonly string[] {
@@ -232,13 +226,13 @@ function takeRequests(
 }
 
 /** If the job has no requests left, removes it and starts the target's queued requests. */
-function continueFenceJob(turn: FencerStepContext, job: FenceJob): void {
+function continueFenceJob(turn: StepContext, job: FenceJob): void {
   if (job.phase.kind !== 'over') return;
   turn.state.jobs.delete(job.target);
   startQueuedFenceRequests(turn, job.later);
 }
 
-function expire(turn: FencerStepContext): void {
+function expire(turn: StepContext): void {
   for (const job of [...turn.state.jobs.values()]) {
     const { phase } = job;
     const due = dueOf(job);

@@ -1,7 +1,7 @@
 /** Fence agent runs. A run starts when its device is free, and ends with a result or a timeout. */
 import { instantAfter, type CallId, callId, type Instant, milliseconds } from '@holdfast/base';
 import { currentFenceDevice, type FenceJob, type FenceJobPhase, type FenceStep } from './job.ts';
-import type { FencerState, FencerStepContext } from './state.ts';
+import type { FencerState, StepContext } from './state.ts';
 import {
   type FenceDevice,
   supportsFenceStatus,
@@ -31,7 +31,7 @@ const ACTIONS: Readonly<Record<FenceStep, string>> = {
 };
 
 /** Starts the job's next step if the device is free and it is the job's turn. */
-export function runNextFenceStep(turn: FencerStepContext, job: FenceJob): void {
+export function runNextFenceStep(turn: StepContext, job: FenceJob): void {
   const { phase } = job;
   const device = currentFenceDevice(job);
   if (phase.kind !== 'ready' || device === undefined) return;
@@ -55,12 +55,7 @@ function actionOf(job: FenceJob, device: FenceDevice, step: FenceStep): string {
 }
 
 /** Counts the attempt, and records the time from which responses count toward the confirmation. */
-function remember(
-  { now }: FencerStepContext,
-  job: FenceJob,
-  device: FenceDevice,
-  step: FenceStep,
-): void {
+function remember({ now }: StepContext, job: FenceJob, device: FenceDevice, step: FenceStep): void {
   if (step === 'off' || step === 'on') job.tries += 1;
   if (step === 'status') {
     job.askingSince ??= now;
@@ -83,7 +78,7 @@ function aimed(job: FenceJob, device: FenceDevice): void {
 
 /** Returns the deadline of a step. All attempts of one "off" share a timeout; every other step has its own. */
 function endOf(
-  turn: FencerStepContext,
+  turn: StepContext,
   job: FenceJob,
   device: FenceDevice,
   phase: FenceJobPhase & { kind: 'ready' },
@@ -97,7 +92,7 @@ function endOf(
 }
 
 export function startDeviceRun(
-  turn: FencerStepContext,
+  turn: StepContext,
   what: {
     readonly device: FenceDevice;
     readonly step: FenceStep;

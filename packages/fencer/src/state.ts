@@ -28,7 +28,7 @@ export type FencerState = {
 };
 
 /** The context of one step: the state, the current time and the resulting effects. */
-export type FencerStepContext = {
+export type StepContext = {
   readonly state: FencerState;
   readonly now: Instant;
   readonly effects: FencerEffect[];

@@ -11,9 +11,9 @@ import {
 import { deviceRunFailure, deviceRunText, lateRequests, noDeviceText } from './run-results.ts';
 import { fenceJobDelayMs } from './fence-delay.ts';
 import type { DeviceRunEnd } from './runs.ts';
-import type { FencerStepContext } from './state.ts';
+import type { StepContext } from './state.ts';
 import {
-  addFencerSwitchedOffDevices,
+  addSwitchedOffDevices,
   forgetSwitchedOff,
   rememberSwitchedOff,
   switchOnNextDevice,
@@ -39,7 +39,7 @@ const JOBS_MAX = 64;
 /** Pauses between status queries while the device still reports "on", before the next "off" attempt. */
 const PROVE_PAUSES_MS = [1000, 2000] as const;
 
-export function beginFencing(turn: FencerStepContext, order: FenceOrder, ids: string[]): void {
+export function beginFencing(turn: StepContext, order: FenceOrder, ids: string[]): void {
   const { target, action } = order;
   const levels = fencePlanFor(turn.state.config, order);
   const isFull = turn.state.jobs.size >= JOBS_MAX;
@@ -61,7 +61,7 @@ export function beginFencing(turn: FencerStepContext, order: FenceOrder, ids: st
 }
 
 /** Moves on to the current device, first checking whether it can fence the target if that is not known. */
-function approach(turn: FencerStepContext, job: FenceJob): void {
+function approach(turn: StepContext, job: FenceJob): void {
   const device = currentFenceDevice(job);
   if (device === undefined) return;
   job.tries = 0;
@@ -75,7 +75,7 @@ function approach(turn: FencerStepContext, job: FenceJob): void {
 }
 
 /** Uses a device that can fence the target: waits for its delay, then sends the command. */
-function aim(turn: FencerStepContext, job: FenceJob, device: FenceDevice): void {
+function aim(turn: StepContext, job: FenceJob, device: FenceDevice): void {
   job.isKnown = true;
   if (job.recalled !== undefined) {
     withdrawn(turn, job);
@@ -99,7 +99,7 @@ function aim(turn: FencerStepContext, job: FenceJob, device: FenceDevice): void 
   turn.effects.push(note('notice', 'fence-delay', text, { node: job.target }));
 }
 
-function waitForWatchdog(turn: FencerStepContext, job: FenceJob, delayMs: number): void {
+function waitForWatchdog(turn: StepContext, job: FenceJob, delayMs: number): void {
   const { watchdogMs } = job.order;
   if (watchdogMs === undefined) {
     giveUpDevice(turn, job, `${job.target} is not known to have an armed watchdog`);
@@ -112,7 +112,7 @@ function waitForWatchdog(turn: FencerStepContext, job: FenceJob, delayMs: number
 }
 
 export function afterFenceStep(
-  turn: FencerStepContext,
+  turn: StepContext,
   job: FenceJob,
   ended: DeviceRunEnd & { readonly step: FenceStep },
 ): void {
@@ -140,7 +140,7 @@ export function afterFenceStep(
 }
 
 /** Continues after the agent has reported that the "off" command succeeded. */
-function afterShot(turn: FencerStepContext, job: FenceJob): void {
+function afterShot(turn: StepContext, job: FenceJob): void {
   const device = currentFenceDevice(job);
   if (device === undefined) return;
   if (fenceDeviceOffCommand(device, job.action).worth === 'status')
@@ -153,7 +153,7 @@ function afterShot(turn: FencerStepContext, job: FenceJob): void {
  * fence the target is skipped.
  */
 function afterAsking(
-  turn: FencerStepContext,
+  turn: StepContext,
   job: FenceJob,
   ended: DeviceRunEnd & { readonly step: FenceStep },
 ): void {
@@ -173,7 +173,7 @@ function afterAsking(
 }
 
 /** Polls the status again before the next "off" attempt, because relays can be slow. */
-function askAgain(turn: FencerStepContext, job: FenceJob, failure: string): void {
+function askAgain(turn: StepContext, job: FenceJob, failure: string): void {
   const pause = PROVE_PAUSES_MS[job.polls];
   if (pause === undefined) {
     tryAgain(turn, job, failure);
@@ -184,7 +184,7 @@ function askAgain(turn: FencerStepContext, job: FenceJob, failure: string): void
   job.phase = { kind: 'proving', until: instantAfter(turn.now, milliseconds(pause)) };
 }
 
-function tryAgain(turn: FencerStepContext, job: FenceJob, failure: string): void {
+function tryAgain(turn: StepContext, job: FenceJob, failure: string): void {
   const device = currentFenceDevice(job);
   if (device === undefined) return;
   const again = job.action === 'on' ? 'on' : 'off';
@@ -203,7 +203,7 @@ function tryAgain(turn: FencerStepContext, job: FenceJob, failure: string): void
  * Moves to the next level, or fails the job if there is none. An empty `failure` means that the device does not apply
  * to the target.
  */
-function giveUpDevice(turn: FencerStepContext, job: FenceJob, failure: string): void {
+function giveUpDevice(turn: StepContext, job: FenceJob, failure: string): void {
   const device = currentFenceDevice(job);
   if (failure !== '') job.lastFailure = `${device?.id ?? ''}: ${failure}`;
   if (job.recalled !== undefined) {
@@ -232,7 +232,7 @@ function giveUpDevice(turn: FencerStepContext, job: FenceJob, failure: string): 
  * Continues after one device is confirmed off. Moves to the level's next device; after the last one, the target is
  * fenced.
  */
-export function proveNextDeviceOff(turn: FencerStepContext, job: FenceJob, by: ProvenBy): void {
+export function proveNextDeviceOff(turn: StepContext, job: FenceJob, by: ProvenBy): void {
   if (by === 'device') rememberSwitchedOff(turn, job);
   job.device += 1;
   const next = currentFenceDevice(job);
@@ -256,7 +256,7 @@ export function proveNextDeviceOff(turn: FencerStepContext, job: FenceJob, by: P
 }
 
 /** Queries all devices of the level again for late requests. Nothing is switched as long as they all report "off". */
-function proveAgain(turn: FencerStepContext, job: FenceJob, late: string[]): void {
+function proveAgain(turn: StepContext, job: FenceJob, late: string[]): void {
   job.ids = late;
   job.device = 0;
   job.tries = 0;
@@ -270,14 +270,14 @@ function proveAgain(turn: FencerStepContext, job: FenceJob, late: string[]): voi
 }
 
 /** Queries the device's status again, or skips the device if it cannot be queried. */
-function proveOnce(turn: FencerStepContext, job: FenceJob, device: FenceDevice): void {
+function proveOnce(turn: StepContext, job: FenceJob, device: FenceDevice): void {
   if (fenceDeviceOffCommand(device, job.action).worth === 'status')
     job.phase = { kind: 'ready', step: 'status' };
   else proveNextDeviceOff(turn, job, 'device');
 }
 
 /** Waits for the full watchdog timeout again, starting from the last of the late requests. */
-function waitAgain(turn: FencerStepContext, job: FenceJob, late: string[]): void {
+function waitAgain(turn: StepContext, job: FenceJob, late: string[]): void {
   const asked = late.map((id) => job.askedAt.get(id) ?? turn.now);
   const last = instant(Math.max(...asked));
   job.ids = late;
@@ -290,7 +290,7 @@ function waitAgain(turn: FencerStepContext, job: FenceJob, late: string[]): void
 }
 
 /** Ends a withdrawn job. For a reboot, the devices that it has switched off are switched on again. */
-function withdrawn(turn: FencerStepContext, job: FenceJob): void {
+function withdrawn(turn: StepContext, job: FenceJob): void {
   const { ids, target, recalled = '' } = job;
   turn.effects.push({ kind: 'fence-withdrawn', ids, target, why: recalled });
   job.ids = [];
@@ -301,7 +301,7 @@ function withdrawn(turn: FencerStepContext, job: FenceJob): void {
 }
 
 /** Continues with the next device after an "on". Once the target is confirmed off, a failed "on" is only logged. */
-function afterOn(turn: FencerStepContext, job: FenceJob, failure: string | undefined): void {
+function afterOn(turn: StepContext, job: FenceJob, failure: string | undefined): void {
   if (failure !== undefined) {
     const device = currentFenceDevice(job)?.id ?? '';
     const text = `${device} could not power ${job.target} back on: ${failure}`;
@@ -310,19 +310,19 @@ function afterOn(turn: FencerStepContext, job: FenceJob, failure: string | undef
   switchOnNextDevice(turn, job, finishJob);
 }
 
-function completeFencing(turn: FencerStepContext, job: FenceJob, by: ProvenBy): void {
+function completeFencing(turn: StepContext, job: FenceJob, by: ProvenBy): void {
   const { ids, target, action } = job;
   const devices = by === 'human' ? [] : (job.levels[job.level] ?? []).map(({ id }) => id);
   const tookMs = milliseconds(turn.now - job.startedAt);
   const provingSince = by === 'device' ? job.provingSince : undefined;
   turn.effects.push({ kind: 'fenced', ids, target, action, devices, tookMs, by, provingSince });
   job.ids = [];
-  if (action === 'reboot' && by === 'device') addFencerSwitchedOffDevices(turn, job);
+  if (action === 'reboot' && by === 'device') addSwitchedOffDevices(turn, job);
   job.device = -1;
 }
 
 /** Removes the finished job, and starts a new one for the requests that arrived after its result. */
-function finishJob(turn: FencerStepContext, job: FenceJob): void {
+function finishJob(turn: StepContext, job: FenceJob): void {
   turn.state.jobs.delete(job.target);
   startQueuedFenceRequests(turn, job.later);
 }
@@ -331,7 +331,7 @@ function finishJob(turn: FencerStepContext, job: FenceJob): void {
  * Starts the queued requests. Identical ones are merged into one job, and the others wait for it in order of arrival.
  */
 export function startQueuedFenceRequests(
-  turn: FencerStepContext,
+  turn: StepContext,
   later: readonly QueuedFenceRequest[],
 ): void {
   const [first] = later;

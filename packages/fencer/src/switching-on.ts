@@ -1,14 +1,14 @@
 /** Powers the target back on after the confirmation, using the level's devices one after the other. */
 import { milliseconds } from '@holdfast/base';
 import { currentFenceDevice, type FenceJob } from './job.ts';
-import type { FencerStepContext } from './state.ts';
+import type { StepContext } from './state.ts';
 import { type FenceDevice, fenceDeviceLeavesTargetOff } from '@holdfast/fencing';
 
 /** Moves to the level's next device that should be switched on, or finishes the job if there is none. */
 export function switchOnNextDevice(
-  turn: FencerStepContext,
+  turn: StepContext,
   job: FenceJob,
-  finish: (turn: FencerStepContext, job: FenceJob) => void,
+  finish: (turn: StepContext, job: FenceJob) => void,
 ): void {
   do job.device += 1;
   while (isNotFor(job, currentFenceDevice(job)));
@@ -44,7 +44,7 @@ function isNotFor(job: FenceJob, device: FenceDevice | undefined): boolean {
 }
 
 /** Records that the current device has just reported "off". */
-export function rememberSwitchedOff({ state }: FencerStepContext, job: FenceJob): void {
+export function rememberSwitchedOff({ state }: StepContext, job: FenceJob): void {
   const device = currentFenceDevice(job);
   if (
     device === undefined ||
@@ -57,14 +57,14 @@ export function rememberSwitchedOff({ state }: FencerStepContext, job: FenceJob)
 }
 
 /** Records that the current device has just been switched on. */
-export function forgetSwitchedOff({ state }: FencerStepContext, job: FenceJob): void {
+export function forgetSwitchedOff({ state }: StepContext, job: FenceJob): void {
   const cut = state.switchedOff.get(job.target);
   cut?.delete(currentFenceDevice(job)?.id ?? '');
   if (cut?.size === 0) state.switchedOff.delete(job.target);
 }
 
 /** Adds the devices that earlier levels or fencing operations left off to those that will be switched on. */
-export function addFencerSwitchedOffDevices({ state }: FencerStepContext, job: FenceJob): void {
+export function addSwitchedOffDevices({ state }: StepContext, job: FenceJob): void {
   const level = job.levels[job.level] ?? [];
   const cut = state.switchedOff.get(job.target) ?? new Set();
   const more = state.config.devices.filter(

@@ -1,7 +1,7 @@
 /** The fencer's current activity, for status output. */
 import type { Instant, NodeName } from '@holdfast/base';
 import { currentFenceDevice, fencingInFlight, type FenceJob } from './job.ts';
-import type { FencerState, FencerStepContext } from './state.ts';
+import type { FencerState, StepContext } from './state.ts';
 import type { FencerProgress } from '@holdfast/fencing';
 
 export type FencerActivity = {
@@ -67,7 +67,7 @@ function progressOf(job: FenceJob): FencerProgress {
 
 /** Reports the progress that has changed since the last report. `before` holds the jobs at the start of this step. */
 export function reportFencingProgress(
-  { state, effects }: FencerStepContext,
+  { state, effects }: StepContext,
   before: ReadonlyMap<NodeName, FenceJob>,
 ): void {
   for (const target of before.keys()) {

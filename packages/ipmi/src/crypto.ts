@@ -11,10 +11,10 @@ import {
 } from 'node:crypto';
 import { concat } from './bytes.ts';
 
-export type IpmiHashAlgorithm = 'sha1' | 'md5' | 'sha256';
+export type HashAlgorithm = 'sha1' | 'md5' | 'sha256';
 
-export function ipmiHmac(
-  hash: IpmiHashAlgorithm,
+export function hmac(
+  hash: HashAlgorithm,
   key: Uint8Array,
   ...data: readonly Uint8Array[]
 ): Uint8Array {

@@ -3,7 +3,7 @@ import { COMPLETION_CODE } from './message.ts';
 import { RMCP_STATUS } from './rakp.ts';
 
 /** The step at which the BMC stopped responding, in login order. */
-export type IpmiLoginStep = 'opening' | 'name' | 'proof' | 'privilege' | 'command';
+export type LoginStep = 'opening' | 'name' | 'proof' | 'privilege' | 'command';
 
 export type IpmiPrivilege = 'callback' | 'user' | 'operator' | 'administrator';
 
@@ -11,7 +11,7 @@ export type IpmiFault =
   /** `cause` is the network error, if there was one. */
   | {
       readonly kind: 'no-answer';
-      readonly step: IpmiLoginStep;
+      readonly step: LoginStep;
       readonly waitedMs: number;
       readonly cause: string | undefined;
     }
@@ -25,7 +25,7 @@ export type IpmiFault =
   | { readonly kind: 'busy'; readonly waitedMs: number }
   | { readonly kind: 'no-suite'; readonly tried: readonly number[] }
   /** Any other rejection of the login, with its status code. */
-  | { readonly kind: 'login-refused'; readonly step: IpmiLoginStep; readonly status: number }
+  | { readonly kind: 'login-refused'; readonly step: LoginStep; readonly status: number }
   | { readonly kind: 'command-refused'; readonly completion: number }
   /** The response contains no usable information. */
   | { readonly kind: 'useless-answer'; readonly what: string }
@@ -34,14 +34,14 @@ export type IpmiFault =
   /** The login settings are invalid. */
   | { readonly kind: 'bad-login'; readonly what: string };
 
-export type IpmiFaultContext = {
+export type FaultContext = {
   readonly where: string;
   readonly username: string;
   readonly privilege: IpmiPrivilege;
 };
 
 /** Returns a one-sentence message with the BMC, the problem and the fix. It never contains a secret. */
-export function describeIpmiFault(fault: IpmiFault, said: IpmiFaultContext): string {
+export function describeIpmiFault(fault: IpmiFault, said: FaultContext): string {
   const { where, username, privilege } = said;
   switch (fault.kind) {
     case 'no-answer':
@@ -77,7 +77,7 @@ export function describeIpmiFault(fault: IpmiFault, said: IpmiFaultContext): str
 
 function describeSilence(
   fault: Extract<IpmiFault, { kind: 'no-answer' }>,
-  { where, username }: IpmiFaultContext,
+  { where, username }: FaultContext,
 ): string {
   const heard = fault.cause === undefined ? '' : ` (${fault.cause})`;
   const waited = `within ${fault.waitedMs} ms${heard}`;

@@ -1,8 +1,8 @@
 /** The session handshake: Open Session, RAKP messages 1 to 4, and the privilege request. */
 import { assert, type Instant } from '@holdfast/base';
-import { ipmiBytes, padIpmiBytes, readIpmiUint32, ipmiUtf8 } from './bytes.ts';
+import { ipmiBytes, padBytes, readUint32, encodeUtf8 } from './bytes.ts';
 import { isEqualConstantTime } from './crypto.ts';
-import type { IpmiFault, IpmiLoginStep } from './fault.ts';
+import type { IpmiFault, LoginStep } from './fault.ts';
 import {
   rakp3Proof,
   type RakpExchange,
@@ -12,22 +12,22 @@ import {
   rakp4Proof,
   ipmiUserKey,
 } from './keys.ts';
-import { beginIpmiCommand, sendIpmiCommand } from './session-command.ts';
+import { beginCommand, sendCommand } from './session-command.ts';
 import { PRIVILEGE_LEVEL } from './login.ts';
 import { IPMI_COMMAND } from './message.ts';
 import { encodeRmcpPlusPacket, IPMI_PAYLOAD_TYPE, type RmcpPlusPacket } from './packet.ts';
 import * as rakp from './rakp.ts';
 import { RMCP_STATUS } from './rakp.ts';
 import {
-  type IpmiLoginAttempt,
-  drawIpmiRandomBytes,
-  ipmiDeadlineAfter,
+  type LoginAttempt,
+  drawRandomBytes,
+  deadlineAfter,
   endSession,
-  type OpenIpmiSession,
-  type PendingIpmiHandshake,
-  type IpmiSessionPhase,
-  type IpmiSessionEffect,
-  type IpmiSessionState,
+  type OpenSession,
+  type PendingHandshake,
+  type SessionPhase,
+  type SessionEffect,
+  type SessionState,
 } from './session-state.ts';
 import { makeIpmiSequenceWindow } from './window.ts';
 
@@ -39,29 +39,26 @@ const ATTEMPTS_MAX = 3;
 const SENT_MAX = 3;
 const REST_MS = 500;
 
-type Handshake<Kind extends IpmiSessionPhase['kind']> = Extract<
-  IpmiSessionPhase,
-  { readonly kind: Kind }
->;
+type Handshake<Kind extends SessionPhase['kind']> = Extract<SessionPhase, { readonly kind: Kind }>;
 
 /** Starts the first login attempt. */
-export function startLogin(state: IpmiSessionState, now: Instant): IpmiSessionEffect[] {
+export function startLogin(state: SessionState, now: Instant): SessionEffect[] {
   assert(state.phase.kind === 'new', 'a session is opened once');
-  const giveUpAt = ipmiDeadlineAfter(now, state.login.loginMs);
+  const giveUpAt = deadlineAfter(now, state.login.loginMs);
   return attempt(state, { number: 1, suiteIndex: 0, startedAt: now, giveUpAt }, now);
 }
 
-type Begun = Pick<IpmiLoginAttempt, 'number' | 'suiteIndex' | 'startedAt' | 'giveUpAt'> & {
-  readonly furthest?: IpmiLoginStep;
+type Begun = Pick<LoginAttempt, 'number' | 'suiteIndex' | 'startedAt' | 'giveUpAt'> & {
+  readonly furthest?: LoginStep;
 };
 
-function attempt(state: IpmiSessionState, begun: Begun, now: Instant): IpmiSessionEffect[] {
+function attempt(state: SessionState, begun: Begun, now: Instant): SessionEffect[] {
   const suite = state.login.suites[begun.suiteIndex];
   assert(suite !== undefined, 'an attempt has a suite');
   // Session ID zero means no session.
-  const consoleId = readIpmiUint32(drawIpmiRandomBytes(state, 4), 0) || 1;
+  const consoleId = readUint32(drawRandomBytes(state, 4), 0) || 1;
   const { furthest = 'opening' } = begun;
-  const made: IpmiLoginAttempt = { ...begun, suite, consoleId, furthest, wasRepeated: false };
+  const made: LoginAttempt = { ...begun, suite, consoleId, furthest, wasRepeated: false };
   const payload = rakp.encodeOpenRequest({
     tag: tagOf(made),
     privilege: 0,
@@ -73,11 +70,11 @@ function attempt(state: IpmiSessionState, begun: Begun, now: Instant): IpmiSessi
   return [{ kind: 'send', bytes: pending.bytes }];
 }
 
-export function onIpmiHandshake(
-  state: IpmiSessionState,
+export function onHandshake(
+  state: SessionState,
   packet: RmcpPlusPacket,
   now: Instant,
-): IpmiSessionEffect[] {
+): SessionEffect[] {
   const { phase } = state;
   if (packet.sessionId !== 0) return [];
   if (phase.kind === 'opening' && packet.payloadType === IPMI_PAYLOAD_TYPE.openResponse)
@@ -90,11 +87,11 @@ export function onIpmiHandshake(
 }
 
 function onOpenResponse(
-  state: IpmiSessionState,
+  state: SessionState,
   { attempt: made }: Handshake<'opening'>,
   payload: Uint8Array,
   now: Instant,
-): IpmiSessionEffect[] {
+): SessionEffect[] {
   const answered = rakp.decodeOpenResponse(payload);
   if (answered?.kind === 'refused')
     return answered.tag === tagOf(made) ? onRefused(state, made, answered.status, now) : [];
@@ -108,13 +105,13 @@ function onOpenResponse(
   // Some BMCs respond with the only suite that they support, regardless of the request.
   if (!isAsAsked) return nextSuite(state, made, now);
   made.furthest = furthestOf(made.furthest, 'name');
-  const consoleRandom = drawIpmiRandomBytes(state, rakp.RANDOM_BYTES);
+  const consoleRandom = drawRandomBytes(state, rakp.RANDOM_BYTES);
   const one = rakp.encodeRakp1({
     tag: tagOf(made),
     managedId,
     consoleRandom,
     role: roleOf(state),
-    username: ipmiUtf8(state.login.username),
+    username: encodeUtf8(state.login.username),
   });
   const pending = handshakeMessage(state, IPMI_PAYLOAD_TYPE.rakp1, one, now);
   state.phase = { kind: 'greeting', attempt: made, managedId, consoleRandom, pending };
@@ -122,11 +119,11 @@ function onOpenResponse(
 }
 
 function onRakp2(
-  state: IpmiSessionState,
+  state: SessionState,
   { attempt: made, managedId, consoleRandom }: Handshake<'greeting'>,
   payload: Uint8Array,
   now: Instant,
-): IpmiSessionEffect[] {
+): SessionEffect[] {
   const answered = rakp.decodeRakp2(payload);
   if (answered?.kind === 'refused')
     return answered.tag === tagOf(made) ? onRefused(state, made, answered.status, now) : [];
@@ -141,7 +138,7 @@ function onRakp2(
     managedRandom,
     guid,
     role: roleOf(state),
-    username: ipmiUtf8(login.username),
+    username: encodeUtf8(login.username),
   };
   const user = ipmiUserKey(login.password);
   // Send nothing more: the BMC would count an authentication code made with a wrong password as a failed login.
@@ -150,7 +147,7 @@ function onRakp2(
   made.furthest = furthestOf(made.furthest, 'proof');
   const keys = ipmiSessionKeys(
     exchange,
-    login.kg === undefined ? user : padIpmiBytes(login.kg, IPMI_SECRET_BYTES),
+    login.kg === undefined ? user : padBytes(login.kg, IPMI_SECRET_BYTES),
   );
   const three = rakp.encodeRakp3({
     tag: tagOf(made),
@@ -164,18 +161,18 @@ function onRakp2(
 }
 
 function onRakp4(
-  state: IpmiSessionState,
+  state: SessionState,
   { attempt: made, exchange, keys }: Handshake<'proving'>,
   payload: Uint8Array,
   now: Instant,
-): IpmiSessionEffect[] {
+): SessionEffect[] {
   const answered = rakp.decodeRakp4(payload);
   if (answered?.kind === 'refused')
     return answered.tag === tagOf(made) ? onRefused(state, made, answered.status, now) : [];
   if (answered === undefined || !isMine(made, answered.answer)) return [];
   if (!isEqualConstantTime(rakp4Proof(exchange, keys), answered.answer.code))
     return endSession(state, { kind: 'wrong-kg', isSet: state.login.kg !== undefined });
-  const link: OpenIpmiSession = {
+  const link: OpenSession = {
     protection: { suite: made.suite, keys },
     consoleId: exchange.consoleId,
     managedId: exchange.managedId,
@@ -189,11 +186,11 @@ function onRakp4(
 
 /** Requests a higher privilege if needed, because a session starts at user level. */
 function raise(
-  state: IpmiSessionState,
-  made: IpmiLoginAttempt,
-  link: OpenIpmiSession,
+  state: SessionState,
+  made: LoginAttempt,
+  link: OpenSession,
   now: Instant,
-): IpmiSessionEffect[] {
+): SessionEffect[] {
   const level = PRIVILEGE_LEVEL[state.login.privilege];
   if (level <= PRIVILEGE_LEVEL.user) {
     state.phase = { kind: 'ready', link, current: undefined };
@@ -205,17 +202,17 @@ function raise(
     command: { ...IPMI_COMMAND.setPrivilege, data: ipmiBytes(level) },
   };
   const giveUpMs = made.giveUpAt - now;
-  const current = beginIpmiCommand(link, ask, now, { repeatMs: state.login.repeatMs, giveUpMs });
+  const current = beginCommand(link, ask, now, { repeatMs: state.login.repeatMs, giveUpMs });
   state.phase = { kind: 'raising', attempt: made, link, current };
-  return [sendIpmiCommand(state, link, current)];
+  return [sendCommand(state, link, current)];
 }
 
 function onRefused(
-  state: IpmiSessionState,
-  made: IpmiLoginAttempt,
+  state: SessionState,
+  made: LoginAttempt,
   status: number,
   now: Instant,
-): IpmiSessionEffect[] {
+): SessionEffect[] {
   switch (status) {
     case RMCP_STATUS.badAuthentication:
     case RMCP_STATUS.badIntegrity:
@@ -224,7 +221,7 @@ function onRefused(
       return nextSuite(state, made, now);
     case RMCP_STATUS.noResources:
     case RMCP_STATUS.noResourcesForRole:
-      state.phase = { kind: 'resting', attempt: made, until: ipmiDeadlineAfter(now, REST_MS) };
+      state.phase = { kind: 'resting', attempt: made, until: deadlineAfter(now, REST_MS) };
       return [];
     case RMCP_STATUS.unknownName:
     case RMCP_STATUS.badNameLength:
@@ -242,21 +239,17 @@ function onRefused(
  * of step.
  */
 function onDisagreement(
-  state: IpmiSessionState,
-  made: IpmiLoginAttempt,
+  state: SessionState,
+  made: LoginAttempt,
   status: number,
   now: Instant,
-): IpmiSessionEffect[] {
+): SessionEffect[] {
   if (made.wasRepeated && made.number < ATTEMPTS_MAX) return retryLogin(state, made, now);
   if (status === RMCP_STATUS.badProof) return endSession(state, { kind: 'wrong-password' });
   return endSession(state, { kind: 'login-refused', step: made.furthest, status });
 }
 
-function nextSuite(
-  state: IpmiSessionState,
-  made: IpmiLoginAttempt,
-  now: Instant,
-): IpmiSessionEffect[] {
+function nextSuite(state: SessionState, made: LoginAttempt, now: Instant): SessionEffect[] {
   const suiteIndex = made.suiteIndex + 1;
   if (suiteIndex < state.login.suites.length)
     return attempt(state, { ...made, number: made.number + 1, suiteIndex }, now);
@@ -264,20 +257,16 @@ function nextSuite(
 }
 
 /** Restarts the login with the same deadline. */
-function retryLogin(
-  state: IpmiSessionState,
-  made: IpmiLoginAttempt,
-  now: Instant,
-): IpmiSessionEffect[] {
+function retryLogin(state: SessionState, made: LoginAttempt, now: Instant): SessionEffect[] {
   return attempt(state, { ...made, number: made.number + 1 }, now);
 }
 
 /** Handles a timer tick during the login: retransmits, starts a new attempt, or gives up. */
-export function onIpmiHandshakeTick(
-  state: IpmiSessionState,
+export function onHandshakeTick(
+  state: SessionState,
   phase: Handshake<'opening' | 'greeting' | 'proving' | 'resting'>,
   now: Instant,
-): IpmiSessionEffect[] {
+): SessionEffect[] {
   const { attempt: made } = phase;
   if (now >= made.giveUpAt) return endSession(state, silence(state, phase, now));
   if (phase.kind === 'resting') return now >= phase.until ? retryLogin(state, made, now) : [];
@@ -285,12 +274,12 @@ export function onIpmiHandshakeTick(
   if (now < pending.repeatAt) return [];
   if (phase.kind !== 'opening' && pending.sent >= SENT_MAX) return retryLogin(state, made, now);
   pending.sent += 1;
-  pending.repeatAt = ipmiDeadlineAfter(now, state.login.repeatMs);
+  pending.repeatAt = deadlineAfter(now, state.login.repeatMs);
   made.wasRepeated = true;
   return [{ kind: 'send', bytes: pending.bytes }];
 }
 
-function silence(state: IpmiSessionState, phase: IpmiSessionPhase, now: Instant): IpmiFault {
+function silence(state: SessionState, phase: SessionPhase, now: Instant): IpmiFault {
   const made = 'attempt' in phase ? phase.attempt : undefined;
   const waitedMs = Math.round(now - (made?.startedAt ?? now));
   if (phase.kind === 'resting') return { kind: 'busy', waitedMs };
@@ -298,19 +287,19 @@ function silence(state: IpmiSessionState, phase: IpmiSessionPhase, now: Instant)
 }
 
 function handshakeMessage(
-  state: IpmiSessionState,
+  state: SessionState,
   payloadType: number,
   payload: Uint8Array,
   now: Instant,
-): PendingIpmiHandshake {
+): PendingHandshake {
   return {
     bytes: encodeRmcpPlusPacket({ payloadType, sessionId: 0, sequence: 0, payload }),
-    repeatAt: ipmiDeadlineAfter(now, state.login.repeatMs),
+    repeatAt: deadlineAfter(now, state.login.repeatMs),
     sent: 1,
   };
 }
 
-function isMine(made: IpmiLoginAttempt, answer: rakp.RakpAnswerHeader): boolean {
+function isMine(made: LoginAttempt, answer: rakp.RakpAnswerHeader): boolean {
   return answer.tag === tagOf(made) && answer.consoleId === made.consoleId;
 }
 
@@ -318,16 +307,16 @@ function isMine(made: IpmiLoginAttempt, answer: rakp.RakpAnswerHeader): boolean 
  * Returns the attempt's message tag. Each attempt has its own, so that late responses to earlier attempts are
  * ignored.
  */
-function tagOf({ number }: IpmiLoginAttempt): number {
+function tagOf({ number }: LoginAttempt): number {
   return number & 0xff;
 }
 
-function roleOf({ login }: IpmiSessionState): number {
+function roleOf({ login }: SessionState): number {
   return PRIVILEGE_LEVEL[login.privilege] | (login.lookup === 'name' ? NAME_ONLY : 0);
 }
 
-const STEPS: readonly IpmiLoginStep[] = ['opening', 'name', 'proof', 'privilege', 'command'];
+const STEPS: readonly LoginStep[] = ['opening', 'name', 'proof', 'privilege', 'command'];
 
-function furthestOf(one: IpmiLoginStep, other: IpmiLoginStep): IpmiLoginStep {
+function furthestOf(one: LoginStep, other: LoginStep): LoginStep {
   return STEPS.indexOf(one) > STEPS.indexOf(other) ? one : other;
 }

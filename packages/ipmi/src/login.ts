@@ -1,6 +1,6 @@
 /** The login settings of a session, and their validation. */
 import { fail, ok, type Result } from '@holdfast/base';
-import { ipmiUtf8 } from './bytes.ts';
+import { encodeUtf8 } from './bytes.ts';
 import type { IpmiFault, IpmiPrivilege } from './fault.ts';
 import { IPMI_SECRET_BYTES } from './keys.ts';
 import { USERNAME_BYTES_MAX } from './rakp.ts';
@@ -39,8 +39,8 @@ export const PRIVILEGE_LEVEL: Readonly<Record<IpmiPrivilege, number>> = {
 /** Validates the login settings. An error states the invalid length, never the value. */
 export function readIpmiLogin(words: IpmiLoginOptions): Result<IpmiLogin, IpmiFault> {
   const lengths: readonly (readonly [string, Uint8Array, number])[] = [
-    ['username', ipmiUtf8(words.username), USERNAME_BYTES_MAX],
-    ['password', ipmiUtf8(words.password), IPMI_SECRET_BYTES],
+    ['username', encodeUtf8(words.username), USERNAME_BYTES_MAX],
+    ['password', encodeUtf8(words.password), IPMI_SECRET_BYTES],
     ['kg', words.kg ?? new Uint8Array(), IPMI_SECRET_BYTES],
   ];
   for (const [name, { length }, max] of lengths) {

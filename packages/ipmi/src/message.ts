@@ -1,5 +1,5 @@
 /** IPMI messages over LAN (IPMI v2.0 §13.8): requests and responses with two checksums. */
-import { readIpmiByte, ipmiBytes, ipmiChecksum, concat } from './bytes.ts';
+import { readByte, ipmiBytes, checksum, concat } from './bytes.ts';
 
 /** The content of a request. `netFn` is even. */
 export type IpmiCommand = {
@@ -65,9 +65,7 @@ const HEAD_BYTES = 3;
 const REQUEST_BYTES_MIN = 7;
 const RESPONSE_BYTES_MIN = 8;
 
-export function encodeIpmiRequest(
-  request: IpmiCommand & { readonly sequence: number },
-): Uint8Array {
+export function encodeRequest(request: IpmiCommand & { readonly sequence: number }): Uint8Array {
   return framed(
     ipmiBytes(BMC, request.netFn << 2),
     concat(ipmiBytes(CONSOLE, request.sequence << 2, request.command), request.data),
@@ -90,18 +88,15 @@ export function encodeIpmiResponse(
  * signature over the whole payload has been verified, so the checksums are skipped: they add nothing, and some BMCs
  * (Supermicro X9) send wrong ones.
  */
-export function decodeIpmiResponse(
-  payload: Uint8Array,
-  isProven = false,
-): IpmiResponse | undefined {
-  const netFn = readIpmiByte(payload, 1) >> 2;
+export function decodeResponse(payload: Uint8Array, isProven = false): IpmiResponse | undefined {
+  const netFn = readByte(payload, 1) >> 2;
   if (payload.length < RESPONSE_BYTES_MIN || (netFn & 1) === 0) return undefined;
   if (!isProven && !isWhole(payload)) return undefined;
   return {
     netFn,
-    sequence: readIpmiByte(payload, 4) >> 2,
-    command: readIpmiByte(payload, 5),
-    completion: readIpmiByte(payload, 6),
+    sequence: readByte(payload, 4) >> 2,
+    command: readByte(payload, 5),
+    completion: readByte(payload, 6),
     data: payload.subarray(7, -1),
   };
 }
@@ -111,28 +106,27 @@ export function decodeIpmiResponse(
  * wrong checksum.
  */
 export function decodeIpmiRequest(payload: Uint8Array): IpmiRequest | undefined {
-  const netFn = readIpmiByte(payload, 1) >> 2;
+  const netFn = readByte(payload, 1) >> 2;
   if (payload.length < REQUEST_BYTES_MIN || (netFn & 1) === 1 || !isWhole(payload))
     return undefined;
   if (payload[0] !== BMC) return undefined;
-  const unit = readIpmiByte(payload, 4);
+  const unit = readByte(payload, 4);
   return {
     netFn,
-    from: readIpmiByte(payload, 3),
+    from: readByte(payload, 3),
     fromUnit: unit & 3,
     sequence: unit >> 2,
-    command: readIpmiByte(payload, 5),
+    command: readByte(payload, 5),
     data: payload.subarray(6, -1),
   };
 }
 
 function framed(head: Uint8Array, rest: Uint8Array): Uint8Array {
-  return concat(head, ipmiBytes(ipmiChecksum(head)), rest, ipmiBytes(ipmiChecksum(rest)));
+  return concat(head, ipmiBytes(checksum(head)), rest, ipmiBytes(checksum(rest)));
 }
 
 function isWhole(payload: Uint8Array): boolean {
   return (
-    ipmiChecksum(payload.subarray(0, HEAD_BYTES)) === 0 &&
-    ipmiChecksum(payload.subarray(HEAD_BYTES)) === 0
+    checksum(payload.subarray(0, HEAD_BYTES)) === 0 && checksum(payload.subarray(HEAD_BYTES)) === 0
   );
 }

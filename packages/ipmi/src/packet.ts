@@ -1,12 +1,12 @@
 /** Encodes and decodes RMCP and session headers (IPMI v2.0 §13.6). The payload is treated as opaque. */
 import {
-  readIpmiByte,
+  readByte,
   ipmiBytes,
   concat,
-  encodeIpmiUint16,
-  encodeIpmiUint32,
-  readIpmiUint16,
-  readIpmiUint32,
+  encodeUint16,
+  encodeUint32,
+  readUint16,
+  readUint32,
 } from './bytes.ts';
 
 /** Payload type numbers (table 13-16). */
@@ -93,9 +93,9 @@ export function encodeRmcpPlusPacket(
   return concat(
     RMCP,
     ipmiBytes(AUTH_TYPE_PLUS, packet.payloadType | marks),
-    encodeIpmiUint32(packet.sessionId),
-    encodeIpmiUint32(packet.sequence),
-    encodeIpmiUint16(packet.payload.length),
+    encodeUint32(packet.sessionId),
+    encodeUint32(packet.sequence),
+    encodeUint16(packet.payload.length),
     packet.payload,
   );
 }
@@ -123,23 +123,23 @@ export function encodeRmcpPong(tag: number): Uint8Array {
 
 function decodePing(body: Uint8Array): Ping | undefined {
   if (body.length < 8 || !ASF_IANA.every((each, at) => body[at] === each)) return undefined;
-  return body[4] === ASF_PING ? { kind: 'ping', tag: readIpmiByte(body, 5) } : undefined;
+  return body[4] === ASF_PING ? { kind: 'ping', tag: readByte(body, 5) } : undefined;
 }
 
 function decodePlus(body: Uint8Array): RmcpPlusPacket | undefined {
-  const type = readIpmiByte(body, 1);
+  const type = readByte(body, 1);
   const payloadType = type & TYPE_MASK;
   // OEM payloads have a longer header and are not supported.
   if (body.length < PLUS_HEADER_BYTES || payloadType === OEM_EXPLICIT) return undefined;
-  const end = PLUS_HEADER_BYTES + readIpmiUint16(body, 10);
+  const end = PLUS_HEADER_BYTES + readUint16(body, 10);
   if (end > body.length) return undefined;
   return {
     kind: 'plus',
     payloadType,
     isSealed: (type & SEALED) !== 0,
     isSigned: (type & SIGNED) !== 0,
-    sessionId: readIpmiUint32(body, 2),
-    sequence: readIpmiUint32(body, 6),
+    sessionId: readUint32(body, 2),
+    sequence: readUint32(body, 6),
     payload: body.subarray(PLUS_HEADER_BYTES, end),
     body: body.subarray(0, end),
     trailer: body.subarray(end),
@@ -147,17 +147,17 @@ function decodePlus(body: Uint8Array): RmcpPlusPacket | undefined {
 }
 
 function decodePlain(body: Uint8Array): Ipmi15Packet | undefined {
-  const authType = readIpmiByte(body, 0);
+  const authType = readByte(body, 0);
   const codeBytes = authType === 0 ? 0 : AUTH_CODE_BYTES;
   const start = PLAIN_HEADER_BYTES + codeBytes;
   if (body.length < start) return undefined;
-  const end = start + readIpmiByte(body, start - 1);
+  const end = start + readByte(body, start - 1);
   if (end > body.length) return undefined;
   return {
     kind: 'plain',
     authType,
-    sequence: readIpmiUint32(body, 1),
-    sessionId: readIpmiUint32(body, 5),
+    sequence: readUint32(body, 1),
+    sessionId: readUint32(body, 5),
     authCode: body.subarray(9, 9 + codeBytes),
     payload: body.subarray(start, end),
   };

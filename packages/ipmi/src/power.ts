@@ -1,5 +1,5 @@
 /** Encodes and decodes the chassis status and power control commands (IPMI v2.0 §28.2, §28.3). */
-import { readIpmiByte, ipmiBytes } from './bytes.ts';
+import { readByte, ipmiBytes } from './bytes.ts';
 import { type IpmiCommand, IPMI_COMMAND } from './message.ts';
 
 export type ChassisPowerVerb = 'off' | 'on' | 'cycle' | 'reset';
@@ -26,7 +26,7 @@ export function chassisPowerCommand(verb: ChassisPowerVerb): IpmiCommand {
 
 /** Returns the power action of a Chassis Control request, or undefined if it is not supported. */
 export function readChassisControl(data: Uint8Array): ChassisPowerVerb | undefined {
-  const wanted = readIpmiByte(data, 0) & 0x0f;
+  const wanted = readByte(data, 0) & 0x0f;
   const verbs: readonly ChassisPowerVerb[] = ['off', 'on', 'cycle', 'reset'];
   return data.length === 1 ? verbs.find((verb) => CONTROL[verb] === wanted) : undefined;
 }
@@ -41,7 +41,7 @@ const TROUBLES: readonly (readonly [number, string])[] = [
 /** Parses a Get Chassis Status response. Returns undefined if it is too short. */
 export function readChassisStatus(data: Uint8Array): ChassisStatus | undefined {
   if (data.length < 3) return undefined;
-  const state = readIpmiByte(data, 0);
+  const state = readByte(data, 0);
   return {
     power: (state & POWER_ON) === 0 ? 'off' : 'on',
     troubles: TROUBLES.filter(([bit]) => (state & bit) !== 0).map(([, words]) => words),

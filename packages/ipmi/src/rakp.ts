@@ -1,5 +1,5 @@
 /** Encodes and decodes the session handshake messages for both the console and the BMC (IPMI v2.0 §13.17 to §13.24). */
-import { readIpmiByte, ipmiBytes, concat, encodeIpmiUint32, readIpmiUint32 } from './bytes.ts';
+import { readByte, ipmiBytes, concat, encodeUint32, readUint32 } from './bytes.ts';
 import type { CipherSuiteAlgorithms } from './suites.ts';
 
 /** Status codes of RMCP+ and RAKP messages (table 13-15). */
@@ -81,7 +81,7 @@ const ALGORITHM_BYTES = 8;
 export function encodeOpenRequest(open: OpenRequest): Uint8Array {
   return concat(
     ipmiBytes(open.tag, open.privilege, 0, 0),
-    encodeIpmiUint32(open.consoleId),
+    encodeUint32(open.consoleId),
     encodeAlgorithms(open.algorithms),
   );
 }
@@ -89,9 +89,9 @@ export function encodeOpenRequest(open: OpenRequest): Uint8Array {
 export function decodeOpenRequest(payload: Uint8Array): OpenRequest | undefined {
   if (payload.length < OPEN_REQUEST_BYTES) return undefined;
   return {
-    tag: readIpmiByte(payload, 0),
-    privilege: readIpmiByte(payload, 1),
-    consoleId: readIpmiUint32(payload, 4),
+    tag: readByte(payload, 0),
+    privilege: readByte(payload, 1),
+    consoleId: readUint32(payload, 4),
     algorithms: decodeAlgorithms(payload, 8),
   };
 }
@@ -99,8 +99,8 @@ export function decodeOpenRequest(payload: Uint8Array): OpenRequest | undefined 
 export function encodeOpenResponse(open: OpenResponse): Uint8Array {
   return concat(
     ipmiBytes(open.tag, open.status, open.privilege, 0),
-    encodeIpmiUint32(open.consoleId),
-    encodeIpmiUint32(open.managedId),
+    encodeUint32(open.consoleId),
+    encodeUint32(open.managedId),
     encodeAlgorithms(open.algorithms),
   );
 }
@@ -108,21 +108,21 @@ export function encodeOpenResponse(open: OpenResponse): Uint8Array {
 export function decodeOpenResponse(payload: Uint8Array): RakpAnswer<OpenResponse> | undefined {
   return answered(payload, OPEN_RESPONSE_BYTES, (answer) => ({
     ...answer,
-    privilege: readIpmiByte(payload, 2),
-    managedId: readIpmiUint32(payload, 8),
+    privilege: readByte(payload, 2),
+    managedId: readUint32(payload, 8),
     algorithms: decodeAlgorithms(payload, 12),
   }));
 }
 
 /** Encodes an error response, which consists of the header only. */
 export function encodeRakpRefusal({ tag, status, consoleId }: RakpAnswerHeader): Uint8Array {
-  return concat(ipmiBytes(tag, status, 0, 0), encodeIpmiUint32(consoleId));
+  return concat(ipmiBytes(tag, status, 0, 0), encodeUint32(consoleId));
 }
 
 export function encodeRakp1(rakp: Rakp1): Uint8Array {
   return concat(
     ipmiBytes(rakp.tag, 0, 0, 0),
-    encodeIpmiUint32(rakp.managedId),
+    encodeUint32(rakp.managedId),
     rakp.consoleRandom,
     ipmiBytes(rakp.role, 0, 0, rakp.username.length),
     rakp.username,
@@ -131,13 +131,13 @@ export function encodeRakp1(rakp: Rakp1): Uint8Array {
 
 /** Decodes RAKP message 1. Returns undefined if the payload is shorter than its user name length field requires. */
 export function decodeRakp1(payload: Uint8Array): Rakp1 | undefined {
-  const nameBytes = readIpmiByte(payload, 27);
+  const nameBytes = readByte(payload, 27);
   if (payload.length < 28 + nameBytes) return undefined;
   return {
-    tag: readIpmiByte(payload, 0),
-    managedId: readIpmiUint32(payload, 4),
+    tag: readByte(payload, 0),
+    managedId: readUint32(payload, 4),
     consoleRandom: payload.subarray(8, 24),
-    role: readIpmiByte(payload, 24),
+    role: readByte(payload, 24),
     username: payload.subarray(28, 28 + nameBytes),
   };
 }
@@ -156,19 +156,15 @@ export function decodeRakp2(payload: Uint8Array): RakpAnswer<Rakp2> | undefined 
 }
 
 export function encodeRakp3(rakp: Rakp3): Uint8Array {
-  return concat(
-    ipmiBytes(rakp.tag, rakp.status, 0, 0),
-    encodeIpmiUint32(rakp.managedId),
-    rakp.code,
-  );
+  return concat(ipmiBytes(rakp.tag, rakp.status, 0, 0), encodeUint32(rakp.managedId), rakp.code);
 }
 
 export function decodeRakp3(payload: Uint8Array): Rakp3 | undefined {
   if (payload.length < 8) return undefined;
   return {
-    tag: readIpmiByte(payload, 0),
-    status: readIpmiByte(payload, 1),
-    managedId: readIpmiUint32(payload, 4),
+    tag: readByte(payload, 0),
+    status: readByte(payload, 1),
+    managedId: readUint32(payload, 4),
     code: payload.subarray(8),
   };
 }
@@ -191,11 +187,11 @@ function answered<Whole>(
   read: (answer: RakpAnswerHeader) => Whole,
 ): RakpAnswer<Whole> | undefined {
   if (payload.length < 2) return undefined;
-  const tag = readIpmiByte(payload, 0);
-  const status = readIpmiByte(payload, 1);
+  const tag = readByte(payload, 0);
+  const status = readByte(payload, 1);
   if (status !== RMCP_STATUS.done) return { kind: 'refused', tag, status };
   if (payload.length < wholeBytes) return undefined;
-  return { kind: 'done', answer: read({ tag, status, consoleId: readIpmiUint32(payload, 4) }) };
+  return { kind: 'done', answer: read({ tag, status, consoleId: readUint32(payload, 4) }) };
 }
 
 /** Encodes three 8-byte records. In each, the fourth byte is the length and the fifth is the algorithm. */
@@ -208,7 +204,7 @@ function encodeAlgorithms(algorithms: CipherSuiteAlgorithms): Uint8Array {
 
 function decodeAlgorithms(payload: Uint8Array, at: number): CipherSuiteAlgorithms {
   const algorithm = (index: number): number =>
-    readIpmiByte(payload, at + index * ALGORITHM_BYTES + 4) & 0x3f;
+    readByte(payload, at + index * ALGORITHM_BYTES + 4) & 0x3f;
   return {
     authentication: algorithm(0),
     integrity: algorithm(1),

@@ -1,6 +1,6 @@
 /** Signs and encrypts the packets of a session according to its cipher suite (IPMI v2.0 §13.28.4, §13.29). */
-import { readIpmiByte, ipmiBytes, concat } from './bytes.ts';
-import { aesDecrypt, aesEncrypt, ipmiHmac, isEqualConstantTime } from './crypto.ts';
+import { readByte, ipmiBytes, concat } from './bytes.ts';
+import { aesDecrypt, aesEncrypt, hmac, isEqualConstantTime } from './crypto.ts';
 import type { IpmiSessionKeys } from './keys.ts';
 import {
   encodeRmcpPlusPacket,
@@ -63,7 +63,7 @@ export function openIpmiPacket(
 }
 
 function sign({ suite, keys }: IpmiProtection, over: Uint8Array): Uint8Array {
-  return ipmiHmac(suite.hash, keys.signing, over).subarray(0, suite.codeBytes);
+  return hmac(suite.hash, keys.signing, over).subarray(0, suite.codeBytes);
 }
 
 function isSignatureRight(protection: IpmiProtection, { body, trailer }: RmcpPlusPacket): boolean {
@@ -88,7 +88,7 @@ function decrypt({ sealing }: IpmiSessionKeys, payload: Uint8Array): Uint8Array 
   if (payload.length < 2 * BLOCK || payload.length % BLOCK !== 0) return undefined;
   const iv = payload.subarray(0, BLOCK);
   const plain = aesDecrypt(sealing.subarray(0, BLOCK), iv, payload.subarray(BLOCK));
-  const padBytes = readIpmiByte(plain, plain.length - 1);
+  const padBytes = readByte(plain, plain.length - 1);
   const end = plain.length - 1 - padBytes;
   if (padBytes >= BLOCK || end < 0) return undefined;
   const pad = plain.subarray(end, -1);

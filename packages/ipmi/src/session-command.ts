@@ -1,44 +1,44 @@
 /** Sends commands and matches responses within an open session. Each received packet is accepted only once. */
 import type { Instant } from '@holdfast/base';
-import { encodeIpmiUint32 } from './bytes.ts';
+import { encodeUint32 } from './bytes.ts';
 import type { IpmiFault } from './fault.ts';
 import {
   IPMI_COMMAND,
   COMPLETION_CODE,
-  decodeIpmiResponse,
-  encodeIpmiRequest,
+  decodeResponse,
+  encodeRequest,
   type IpmiResponse,
 } from './message.ts';
 import type { RmcpPlusPacket } from './packet.ts';
 import { openIpmiPacket, sealIpmiPacket } from './seal.ts';
 import {
-  type NumberedIpmiCommand,
-  type PendingIpmiCommand,
-  drawIpmiRandomBytes,
-  ipmiDeadlineAfter,
-  type OpenIpmiSession,
-  type IpmiSessionEffect,
-  type IpmiSessionState,
+  type NumberedCommand,
+  type PendingCommand,
+  drawRandomBytes,
+  deadlineAfter,
+  type OpenSession,
+  type SessionEffect,
+  type SessionState,
 } from './session-state.ts';
 import { isFreshIpmiSequence, recordIpmiSequence } from './window.ts';
 
 const MESSAGE_NUMBERS = 64;
 const IV_BYTES = 16;
 
-/** Assigns the next message number to a command and sets its deadlines. Use `sendIpmiCommand` to transmit it. */
-export function beginIpmiCommand(
-  link: OpenIpmiSession,
-  ask: NumberedIpmiCommand,
+/** Assigns the next message number to a command and sets its deadlines. Use `sendCommand` to transmit it. */
+export function beginCommand(
+  link: OpenSession,
+  ask: NumberedCommand,
   now: Instant,
   ms: Waits,
-): PendingIpmiCommand {
+): PendingCommand {
   link.asked = (link.asked + 1) % MESSAGE_NUMBERS;
   return {
     ask,
     sequence: link.asked,
     askedAt: now,
-    giveUpAt: ipmiDeadlineAfter(now, ms.giveUpMs),
-    repeatAt: ipmiDeadlineAfter(now, ask.isRepeatable ? ms.repeatMs : ms.giveUpMs),
+    giveUpAt: deadlineAfter(now, ms.giveUpMs),
+    repeatAt: deadlineAfter(now, ask.isRepeatable ? ms.repeatMs : ms.giveUpMs),
   };
 }
 
@@ -70,14 +70,14 @@ const UNDECIDED: readonly number[] = [
  * seen. The original deadline still applies.
  */
 export function retryBusyCommand(
-  link: OpenIpmiSession,
-  { ask, askedAt, giveUpAt }: PendingIpmiCommand,
+  link: OpenSession,
+  { ask, askedAt, giveUpAt }: PendingCommand,
   { completion }: IpmiResponse,
   now: Instant,
-): PendingIpmiCommand | undefined {
+): PendingCommand | undefined {
   const isWorthIt =
     NOT_DONE.includes(completion) || (ask.isRepeatable && UNDECIDED.includes(completion));
-  const repeatAt = ipmiDeadlineAfter(now, BUSY_PAUSE_MS);
+  const repeatAt = deadlineAfter(now, BUSY_PAUSE_MS);
   if (!isWorthIt || repeatAt >= giveUpAt) return undefined;
   link.asked = (link.asked + 1) % MESSAGE_NUMBERS;
   const refusal: IpmiFault = { kind: 'command-refused', completion };
@@ -87,11 +87,11 @@ export function retryBusyCommand(
 /**
  * Sends the command in a new packet. A retransmission has a new packet sequence number but keeps the message number.
  */
-export function sendIpmiCommand(
-  state: IpmiSessionState,
-  link: OpenIpmiSession,
-  current: PendingIpmiCommand,
-): IpmiSessionEffect {
+export function sendCommand(
+  state: SessionState,
+  link: OpenSession,
+  current: PendingCommand,
+): SessionEffect {
   link.sent += 1;
   const { command } = current.ask;
   return {
@@ -99,8 +99,8 @@ export function sendIpmiCommand(
     bytes: sealIpmiPacket(link.protection, {
       sessionId: link.managedId,
       sequence: link.sent,
-      payload: encodeIpmiRequest({ ...command, sequence: current.sequence }),
-      iv: drawIpmiRandomBytes(state, IV_BYTES),
+      payload: encodeRequest({ ...command, sequence: current.sequence }),
+      iv: drawRandomBytes(state, IV_BYTES),
     }),
   };
 }
@@ -110,8 +110,8 @@ export function sendIpmiCommand(
  * session or command.
  */
 export function matchResponse(
-  link: OpenIpmiSession,
-  current: PendingIpmiCommand,
+  link: OpenSession,
+  current: PendingCommand,
   packet: RmcpPlusPacket,
 ): IpmiResponse | undefined {
   if (packet.sessionId !== link.consoleId || !isFreshIpmiSequence(link.received, packet.sequence))
@@ -119,7 +119,7 @@ export function matchResponse(
   const payload = openIpmiPacket(link.protection, packet);
   if (payload === undefined) return undefined;
   recordIpmiSequence(link.received, packet.sequence);
-  const response = decodeIpmiResponse(payload, packet.isSigned);
+  const response = decodeResponse(payload, packet.isSigned);
   if (response === undefined) return undefined;
   const { netFn, command } = current.ask.command;
   const isAnswer =
@@ -129,17 +129,17 @@ export function matchResponse(
   return isAnswer ? response : undefined;
 }
 
-export function ipmiCommandFault({ completion }: IpmiResponse): IpmiFault | undefined {
+export function commandFault({ completion }: IpmiResponse): IpmiFault | undefined {
   if (completion === COMPLETION_CODE.done) return undefined;
   if (completion === COMPLETION_CODE.insufficientPrivilege)
     return { kind: 'not-allowed', what: 'command' };
   return { kind: 'command-refused', completion };
 }
 
-export function closeSessionCommand(link: OpenIpmiSession): NumberedIpmiCommand {
+export function closeSessionCommand(link: OpenSession): NumberedCommand {
   return {
     number: 0,
     isRepeatable: true,
-    command: { ...IPMI_COMMAND.closeSession, data: encodeIpmiUint32(link.managedId) },
+    command: { ...IPMI_COMMAND.closeSession, data: encodeUint32(link.managedId) },
   };
 }

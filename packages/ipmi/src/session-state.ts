@@ -1,8 +1,8 @@
 /** The state, inputs and effects of the IPMI session state machine. */
 import { instantAfter, type Instant, milliseconds } from '@holdfast/base';
-import { encodeIpmiUint32 } from './bytes.ts';
-import { ipmiHmac } from './crypto.ts';
-import type { IpmiFault, IpmiLoginStep } from './fault.ts';
+import { encodeUint32 } from './bytes.ts';
+import { hmac } from './crypto.ts';
+import type { IpmiFault, LoginStep } from './fault.ts';
 import type { RakpExchange, IpmiSessionKeys } from './keys.ts';
 import type { IpmiLogin } from './login.ts';
 import type { IpmiCommand } from './message.ts';
@@ -11,24 +11,24 @@ import type { IpmiCipherSuite } from './suites.ts';
 import type { IpmiSequenceWindow } from './window.ts';
 
 /** A command with a number chosen by the caller. The result carries the same number. */
-export type NumberedIpmiCommand = {
+export type NumberedCommand = {
   readonly number: number;
   readonly command: IpmiCommand;
   /** Whether the command is idempotent. If not, it is never retransmitted. */
   readonly isRepeatable: boolean;
 };
 
-export type IpmiSessionInput =
+export type SessionInput =
   | { readonly kind: 'open' }
   | { readonly kind: 'datagram'; readonly bytes: Uint8Array }
   /** A network error that may explain a missing response, such as connection refused or no route to host. */
   | { readonly kind: 'trouble'; readonly cause: string }
-  | { readonly kind: 'ask'; readonly ask: NumberedIpmiCommand }
+  | { readonly kind: 'ask'; readonly ask: NumberedCommand }
   /** Closes the session. No command may be outstanding. */
   | { readonly kind: 'leave' }
   | { readonly kind: 'tick' };
 
-export type IpmiSessionEffect =
+export type SessionEffect =
   | { readonly kind: 'send'; readonly bytes: Uint8Array }
   | { readonly kind: 'opened'; readonly suite: number }
   | { readonly kind: 'answered'; readonly ask: number; readonly data: Uint8Array }
@@ -36,60 +36,60 @@ export type IpmiSessionEffect =
   /** The last effect of a session. `fault` is undefined if the session was closed normally. */
   | { readonly kind: 'ended'; readonly fault: IpmiFault | undefined };
 
-export type IpmiSessionState = {
+export type SessionState = {
   readonly login: IpmiLogin;
   /** 32 secret bytes from which all random values of the session are derived. */
   readonly seed: Uint8Array;
   drawn: number;
   /** The most recent network error. */
   cause: string | undefined;
-  readonly waiting: NumberedIpmiCommand[];
-  phase: IpmiSessionPhase;
+  readonly waiting: NumberedCommand[];
+  phase: SessionPhase;
 };
 
-export type IpmiSessionPhase =
+export type SessionPhase =
   | { readonly kind: 'new' }
   | {
       readonly kind: 'opening';
-      readonly attempt: IpmiLoginAttempt;
-      readonly pending: PendingIpmiHandshake;
+      readonly attempt: LoginAttempt;
+      readonly pending: PendingHandshake;
     }
   | {
       readonly kind: 'greeting';
-      readonly attempt: IpmiLoginAttempt;
+      readonly attempt: LoginAttempt;
       readonly managedId: number;
       readonly consoleRandom: Uint8Array;
-      readonly pending: PendingIpmiHandshake;
+      readonly pending: PendingHandshake;
     }
   | {
       readonly kind: 'proving';
-      readonly attempt: IpmiLoginAttempt;
+      readonly attempt: LoginAttempt;
       readonly exchange: RakpExchange;
       readonly keys: IpmiSessionKeys;
-      readonly pending: PendingIpmiHandshake;
+      readonly pending: PendingHandshake;
     }
   /** The BMC has no free session. The login is retried at `until`. */
-  | { readonly kind: 'resting'; readonly attempt: IpmiLoginAttempt; readonly until: Instant }
+  | { readonly kind: 'resting'; readonly attempt: LoginAttempt; readonly until: Instant }
   | {
       readonly kind: 'raising';
-      readonly attempt: IpmiLoginAttempt;
-      readonly link: OpenIpmiSession;
-      readonly current: PendingIpmiCommand;
+      readonly attempt: LoginAttempt;
+      readonly link: OpenSession;
+      readonly current: PendingCommand;
     }
   | {
       readonly kind: 'ready';
-      readonly link: OpenIpmiSession;
-      current: PendingIpmiCommand | undefined;
+      readonly link: OpenSession;
+      current: PendingCommand | undefined;
     }
   | {
       readonly kind: 'leaving';
-      readonly link: OpenIpmiSession;
-      readonly current: PendingIpmiCommand;
+      readonly link: OpenSession;
+      readonly current: PendingCommand;
     }
   | { readonly kind: 'over' };
 
 /** One login attempt. Several may be made before `giveUpAt`. */
-export type IpmiLoginAttempt = {
+export type LoginAttempt = {
   readonly number: number;
   /** Index into the login's list of cipher suites. */
   readonly suiteIndex: number;
@@ -98,17 +98,17 @@ export type IpmiLoginAttempt = {
   readonly startedAt: Instant;
   readonly giveUpAt: Instant;
   /** The furthest step that any attempt reached, which is where the BMC stopped responding. */
-  furthest: IpmiLoginStep;
+  furthest: LoginStep;
   /** Whether a message was retransmitted. If so, the two sides may be working from different responses. */
   wasRepeated: boolean;
 };
 
 /** A handshake message that is waiting for its response. */
-export type PendingIpmiHandshake = { readonly bytes: Uint8Array; repeatAt: Instant; sent: number };
+export type PendingHandshake = { readonly bytes: Uint8Array; repeatAt: Instant; sent: number };
 
 /** A command that is waiting for its response. */
-export type PendingIpmiCommand = {
-  readonly ask: NumberedIpmiCommand;
+export type PendingCommand = {
+  readonly ask: NumberedCommand;
   /** The message number. The response carries the same number. */
   readonly sequence: number;
   readonly askedAt: Instant;
@@ -119,7 +119,7 @@ export type PendingIpmiCommand = {
 };
 
 /** An open session. */
-export type OpenIpmiSession = {
+export type OpenSession = {
   readonly protection: IpmiProtection;
   readonly consoleId: number;
   readonly managedId: number;
@@ -131,25 +131,22 @@ export type OpenIpmiSession = {
 };
 
 /** Returns `length` fresh pseudorandom bytes. `length` must be at most 32. */
-export function drawIpmiRandomBytes(state: IpmiSessionState, length: number): Uint8Array {
+export function drawRandomBytes(state: SessionState, length: number): Uint8Array {
   state.drawn += 1;
-  return ipmiHmac('sha256', state.seed, encodeIpmiUint32(state.drawn)).subarray(0, length);
+  return hmac('sha256', state.seed, encodeUint32(state.drawn)).subarray(0, length);
 }
 
-export function ipmiDeadlineAfter(now: Instant, ms: number): Instant {
+export function deadlineAfter(now: Instant, ms: number): Instant {
   return instantAfter(now, milliseconds(ms));
 }
 
 /** Ends the session and fails all queued commands with the same error. */
-export function endSession(
-  state: IpmiSessionState,
-  fault: IpmiFault | undefined,
-): IpmiSessionEffect[] {
+export function endSession(state: SessionState, fault: IpmiFault | undefined): SessionEffect[] {
   state.phase = { kind: 'over' };
   const waiting = state.waiting.splice(0);
   const lost: IpmiFault = fault ?? { kind: 'useless-answer', what: 'the session was closed' };
   return [
-    ...waiting.map(({ number }): IpmiSessionEffect => ({
+    ...waiting.map(({ number }): SessionEffect => ({
       kind: 'failed',
       ask: number,
       fault: lost,

@@ -4,28 +4,28 @@
  */
 import { assert, type Instant } from '@holdfast/base';
 import type { IpmiFault } from './fault.ts';
-import { onIpmiHandshake, onIpmiHandshakeTick, startLogin } from './handshake.ts';
+import { onHandshake, onHandshakeTick, startLogin } from './handshake.ts';
 import {
   retryBusyCommand,
-  beginIpmiCommand,
+  beginCommand,
   closeSessionCommand,
-  ipmiCommandFault,
+  commandFault,
   matchResponse,
-  sendIpmiCommand,
+  sendCommand,
 } from './session-command.ts';
 import type { IpmiLogin } from './login.ts';
 import { COMPLETION_CODE, type IpmiResponse } from './message.ts';
 import { decodeIpmiPacket, type RmcpPlusPacket } from './packet.ts';
 import {
-  type NumberedIpmiCommand,
-  type PendingIpmiCommand,
-  ipmiDeadlineAfter,
+  type NumberedCommand,
+  type PendingCommand,
+  deadlineAfter,
   endSession,
-  type OpenIpmiSession,
-  type IpmiSessionPhase,
-  type IpmiSessionEffect,
-  type IpmiSessionInput,
-  type IpmiSessionState,
+  type OpenSession,
+  type SessionPhase,
+  type SessionEffect,
+  type SessionInput,
+  type SessionState,
 } from './session-state.ts';
 
 /** Maximum number of queued commands. */
@@ -35,17 +35,17 @@ const SEED_BYTES_MIN = 32;
 const GOODBYE_TIMES = 2;
 
 /** Creates a session. `seed` must be at least 32 unpredictable bytes and must be unique to the session. */
-export function makeIpmiSession(login: IpmiLogin, seed: Uint8Array): IpmiSessionState {
+export function makeIpmiSession(login: IpmiLogin, seed: Uint8Array): SessionState {
   assert(seed.length >= SEED_BYTES_MIN, 'a session has a seed of 32 bytes');
   return { login, seed, drawn: 0, cause: undefined, waiting: [], phase: { kind: 'new' } };
 }
 
 /** Processes one input at time `now` and returns the effects that the driver must perform, in order. */
 export function stepIpmiSession(
-  state: IpmiSessionState,
-  input: IpmiSessionInput,
+  state: SessionState,
+  input: SessionInput,
   now: Instant,
-): IpmiSessionEffect[] {
+): SessionEffect[] {
   switch (input.kind) {
     case 'open':
       return startLogin(state, now);
@@ -64,7 +64,7 @@ export function stepIpmiSession(
 }
 
 /** Returns the time at which the next tick is due, or undefined if no timer is pending. */
-export function ipmiSessionDeadline({ phase }: IpmiSessionState): Instant | undefined {
+export function sessionDeadline({ phase }: SessionState): Instant | undefined {
   switch (phase.kind) {
     case 'new':
     case 'over':
@@ -83,7 +83,7 @@ export function ipmiSessionDeadline({ phase }: IpmiSessionState): Instant | unde
   }
 }
 
-function onDatagram(state: IpmiSessionState, bytes: Uint8Array, now: Instant): IpmiSessionEffect[] {
+function onDatagram(state: SessionState, bytes: Uint8Array, now: Instant): SessionEffect[] {
   const packet = decodeIpmiPacket(bytes);
   if (packet?.kind !== 'plus') return [];
   const { phase } = state;
@@ -95,7 +95,7 @@ function onDatagram(state: IpmiSessionState, bytes: Uint8Array, now: Instant): I
     case 'opening':
     case 'greeting':
     case 'proving':
-      return onIpmiHandshake(state, packet, now);
+      return onHandshake(state, packet, now);
     case 'raising':
       return onRaised(state, phase, packet, now);
     case 'ready':
@@ -108,11 +108,11 @@ function onDatagram(state: IpmiSessionState, bytes: Uint8Array, now: Instant): I
 }
 
 function onRaised(
-  state: IpmiSessionState,
-  { attempt, link, current }: Extract<IpmiSessionPhase, { kind: 'raising' }>,
+  state: SessionState,
+  { attempt, link, current }: Extract<SessionPhase, { kind: 'raising' }>,
   packet: RmcpPlusPacket,
   now: Instant,
-): IpmiSessionEffect[] {
+): SessionEffect[] {
   const response = matchResponse(link, current, packet);
   if (response === undefined) return [];
   const again = retryBusyCommand(link, current, response, now);
@@ -130,15 +130,15 @@ function raiseFault(response: IpmiResponse): IpmiFault | undefined {
   const { levelNotAvailable, levelAboveLimit, insufficientPrivilege } = COMPLETION_CODE;
   const denials: readonly number[] = [levelNotAvailable, levelAboveLimit, insufficientPrivilege];
   if (denials.includes(response.completion)) return { kind: 'not-allowed', what: 'privilege' };
-  return ipmiCommandFault(response);
+  return commandFault(response);
 }
 
 function onAnswer(
-  state: IpmiSessionState,
-  phase: Extract<IpmiSessionPhase, { kind: 'ready' }>,
+  state: SessionState,
+  phase: Extract<SessionPhase, { kind: 'ready' }>,
   packet: RmcpPlusPacket,
   now: Instant,
-): IpmiSessionEffect[] {
+): SessionEffect[] {
   const { current, link } = phase;
   if (current === undefined) return [];
   const response = matchResponse(link, current, packet);
@@ -146,61 +146,57 @@ function onAnswer(
   phase.current = retryBusyCommand(link, current, response, now);
   if (phase.current !== undefined) return [];
   const { number } = current.ask;
-  const fault = ipmiCommandFault(response);
-  const outcome: IpmiSessionEffect =
+  const fault = commandFault(response);
+  const outcome: SessionEffect =
     fault === undefined
       ? { kind: 'answered', ask: number, data: response.data }
       : { kind: 'failed', ask: number, fault };
   return [outcome, ...askNext(state, now)];
 }
 
-function onAsk(
-  state: IpmiSessionState,
-  ask: NumberedIpmiCommand,
-  now: Instant,
-): IpmiSessionEffect[] {
+function onAsk(state: SessionState, ask: NumberedCommand, now: Instant): SessionEffect[] {
   assert(state.phase.kind !== 'over' && state.phase.kind !== 'leaving', 'the session is open');
   assert(state.waiting.length < ASKS_MAX, 'the command queue is not full');
   state.waiting.push(ask);
   return askNext(state, now);
 }
 
-function askNext(state: IpmiSessionState, now: Instant): IpmiSessionEffect[] {
+function askNext(state: SessionState, now: Instant): SessionEffect[] {
   const { phase, login } = state;
   if (phase.kind !== 'ready' || phase.current !== undefined) return [];
   const ask = state.waiting.shift();
   if (ask === undefined) return [];
   const waits = { repeatMs: login.repeatMs, giveUpMs: login.commandMs };
-  phase.current = beginIpmiCommand(phase.link, ask, now, waits);
-  return [sendIpmiCommand(state, phase.link, phase.current)];
+  phase.current = beginCommand(phase.link, ask, now, waits);
+  return [sendCommand(state, phase.link, phase.current)];
 }
 
 /**
  * Closes the session and waits for the acknowledgment. Otherwise a BMC that supports only one session could remain
  * occupied.
  */
-function onLeave(state: IpmiSessionState, now: Instant): IpmiSessionEffect[] {
+function onLeave(state: SessionState, now: Instant): SessionEffect[] {
   const { phase, login } = state;
   if (phase.kind === 'over' || phase.kind === 'leaving') return [];
   if (phase.kind !== 'ready') return endSession(state, undefined);
   assert(phase.current === undefined, 'no command is outstanding when the session is closed');
   const { link } = phase;
   const waits = { repeatMs: login.repeatMs, giveUpMs: GOODBYE_TIMES * login.repeatMs };
-  const current = beginIpmiCommand(link, closeSessionCommand(link), now, waits);
+  const current = beginCommand(link, closeSessionCommand(link), now, waits);
   state.phase = { kind: 'leaving', link, current };
-  return [sendIpmiCommand(state, link, current)];
+  return [sendCommand(state, link, current)];
 }
 
 /** Sends Close Session once, without waiting for the response. */
-function goodbye(state: IpmiSessionState, link: OpenIpmiSession, now: Instant): IpmiSessionEffect {
-  return sendIpmiCommand(
+function goodbye(state: SessionState, link: OpenSession, now: Instant): SessionEffect {
+  return sendCommand(
     state,
     link,
-    beginIpmiCommand(link, closeSessionCommand(link), now, { repeatMs: 0, giveUpMs: 0 }),
+    beginCommand(link, closeSessionCommand(link), now, { repeatMs: 0, giveUpMs: 0 }),
   );
 }
 
-function onTick(state: IpmiSessionState, now: Instant): IpmiSessionEffect[] {
+function onTick(state: SessionState, now: Instant): SessionEffect[] {
   const { phase } = state;
   switch (phase.kind) {
     case 'new':
@@ -210,7 +206,7 @@ function onTick(state: IpmiSessionState, now: Instant): IpmiSessionEffect[] {
     case 'greeting':
     case 'proving':
     case 'resting':
-      return onIpmiHandshakeTick(state, phase, now);
+      return onHandshakeTick(state, phase, now);
     case 'raising':
     case 'leaving':
       return onCurrentTick(state, phase.link, phase.current, now);
@@ -222,23 +218,19 @@ function onTick(state: IpmiSessionState, now: Instant): IpmiSessionEffect[] {
 }
 
 function onCurrentTick(
-  state: IpmiSessionState,
-  link: OpenIpmiSession,
-  current: PendingIpmiCommand,
+  state: SessionState,
+  link: OpenSession,
+  current: PendingCommand,
   now: Instant,
-): IpmiSessionEffect[] {
+): SessionEffect[] {
   if (now >= current.giveUpAt) return onSilence(state, current, now);
   if (now < current.repeatAt) return [];
   const isOnce = !current.ask.isRepeatable;
-  current.repeatAt = isOnce ? current.giveUpAt : ipmiDeadlineAfter(now, state.login.repeatMs);
-  return [sendIpmiCommand(state, link, current)];
+  current.repeatAt = isOnce ? current.giveUpAt : deadlineAfter(now, state.login.repeatMs);
+  return [sendCommand(state, link, current)];
 }
 
-function onSilence(
-  state: IpmiSessionState,
-  current: PendingIpmiCommand,
-  now: Instant,
-): IpmiSessionEffect[] {
+function onSilence(state: SessionState, current: PendingCommand, now: Instant): SessionEffect[] {
   const { phase } = state;
   const waitedMs = Math.round(now - current.askedAt);
   const step = phase.kind === 'raising' ? 'privilege' : 'command';

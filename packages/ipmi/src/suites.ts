@@ -2,12 +2,12 @@
  * Cipher suites (IPMI v2.0 tables 22-20, 13-17 to 13-19), which define how logins are authenticated and how packets
  * are signed and encrypted.
  */
-import type { IpmiHashAlgorithm } from './crypto.ts';
+import type { HashAlgorithm } from './crypto.ts';
 
 export type IpmiCipherSuite = {
   readonly id: number;
   /** The hash used for login authentication and key derivation. */
-  readonly hash: IpmiHashAlgorithm;
+  readonly hash: HashAlgorithm;
   readonly authentication: number;
   readonly integrity: number;
   readonly confidentiality: number;
@@ -18,10 +18,10 @@ export type IpmiCipherSuite = {
   readonly isSealed: boolean;
 };
 
-const AUTHENTICATION: Readonly<Record<IpmiHashAlgorithm, number>> = { sha1: 1, md5: 2, sha256: 3 };
-const INTEGRITY: Readonly<Record<IpmiHashAlgorithm, number>> = { sha1: 1, md5: 2, sha256: 4 };
+const AUTHENTICATION: Readonly<Record<HashAlgorithm, number>> = { sha1: 1, md5: 2, sha256: 3 };
+const INTEGRITY: Readonly<Record<HashAlgorithm, number>> = { sha1: 1, md5: 2, sha256: 4 };
 /** HMAC-SHA1-96, HMAC-MD5-128, HMAC-SHA256-128. */
-const CODE_BYTES: Readonly<Record<IpmiHashAlgorithm, number>> = { sha1: 12, md5: 16, sha256: 16 };
+const CODE_BYTES: Readonly<Record<HashAlgorithm, number>> = { sha1: 12, md5: 16, sha256: 16 };
 const AES_CBC_128 = 1;
 
 /**
@@ -62,7 +62,7 @@ export type CipherSuiteAlgorithms = Pick<
 
 function suite(
   id: number,
-  hash: IpmiHashAlgorithm,
+  hash: HashAlgorithm,
   strength: 'login' | 'signed' | 'sealed',
 ): IpmiCipherSuite {
   const isSigned = strength !== 'login';

@@ -6,8 +6,8 @@ import { errorMessage, fail, monotonicNow, ok, type Result } from '@holdfast/bas
 import type { IpmiFault } from './fault.ts';
 import type { IpmiLogin } from './login.ts';
 import type { IpmiCommand } from './message.ts';
-import { ipmiSessionDeadline, makeIpmiSession, stepIpmiSession } from './session.ts';
-import type { IpmiSessionEffect, IpmiSessionInput, IpmiSessionState } from './session-state.ts';
+import { sessionDeadline, makeIpmiSession, stepIpmiSession } from './session.ts';
+import type { SessionEffect, SessionInput, SessionState } from './session-state.ts';
 
 export type BmcAddress = {
   /** An IP address or host name. */
@@ -39,7 +39,7 @@ export async function withIpmiSession<Value>(
 /** An IPMI session. Owns its socket until `close` is called. */
 export class IpmiSession {
   readonly #socket: Socket;
-  readonly #state: IpmiSessionState;
+  readonly #state: SessionState;
   readonly #asks = new Map<number, (answer: Answer) => void>();
   #asked = 0;
   #timer: NodeJS.Timeout | undefined;
@@ -84,11 +84,11 @@ export class IpmiSession {
     this.#socket.close();
   }
 
-  #take(input: IpmiSessionInput): void {
+  #take(input: SessionInput): void {
     const now = monotonicNow();
     for (const effect of stepIpmiSession(this.#state, input, now)) this.#do(effect);
     clearTimeout(this.#timer);
-    const at = ipmiSessionDeadline(this.#state);
+    const at = sessionDeadline(this.#state);
     if (at === undefined) return;
     // A timer may fire a fraction of a millisecond early.
     const waitMs = Math.max(0, Math.ceil(at - monotonicNow()));
@@ -97,7 +97,7 @@ export class IpmiSession {
     }, waitMs);
   }
 
-  #do(effect: IpmiSessionEffect): void {
+  #do(effect: SessionEffect): void {
     switch (effect.kind) {
       case 'send':
         this.#socket.send(effect.bytes, (cause) => {

@@ -15,8 +15,8 @@ import {
 } from '#src/packet.js';
 import * as rakp from '#src/rakp.js';
 import { openIpmiPacket, sealIpmiPacket } from '#src/seal.js';
-import { ipmiSessionDeadline, makeIpmiSession, stepIpmiSession } from '#src/session.js';
-import type { IpmiSessionEffect, IpmiSessionInput } from '#src/session-state.js';
+import { sessionDeadline, makeIpmiSession, stepIpmiSession } from '#src/session.js';
+import type { SessionEffect, SessionInput } from '#src/session-state.js';
 import { type CipherSuiteAlgorithms, type IpmiCipherSuite, suiteOf } from '#src/suites.js';
 import { describeIpmiFault } from '#src/fault.js';
 
@@ -56,21 +56,21 @@ export function login(words: Partial<IpmiLoginOptions> = {}): IpmiLogin {
 export function play(
   words: Partial<IpmiLoginOptions>,
   habits: Habits,
-  inputs: readonly { readonly atMs: number; readonly input: IpmiSessionInput }[],
+  inputs: readonly { readonly atMs: number; readonly input: SessionInput }[],
   untilMs: number,
 ): string[] {
   const session = makeIpmiSession(login(words), new Uint8Array(32).fill(1));
   const bmc = makeBmc(habits);
   const story: string[] = [];
-  const queue = [{ atMs: 0, input: { kind: 'open' } satisfies IpmiSessionInput }, ...inputs].map(
+  const queue = [{ atMs: 0, input: { kind: 'open' } satisfies SessionInput }, ...inputs].map(
     (each) => ({ at: instant(each.atMs), input: each.input }),
   );
   for (let guard = 0; guard < 1000; guard += 1) {
-    const tickAt = ipmiSessionDeadline(session) ?? instant(Infinity);
+    const tickAt = sessionDeadline(session) ?? instant(Infinity);
     const next = queue[0];
     const at: Instant = next !== undefined && next.at <= tickAt ? next.at : tickAt;
     if (at > untilMs) return story;
-    const input: IpmiSessionInput =
+    const input: SessionInput =
       next !== undefined && next.at <= tickAt ? next.input : { kind: 'tick' };
     if (input.kind !== 'tick') queue.shift();
     for (const effect of stepIpmiSession(session, input, at)) {
@@ -87,7 +87,7 @@ export function play(
   throw new Error('it does not end');
 }
 
-function tell(effect: Exclude<IpmiSessionEffect, { kind: 'send' }>): string {
+function tell(effect: Exclude<SessionEffect, { kind: 'send' }>): string {
   const said = { where: 'bmc', username: 'admin', privilege: 'administrator' } as const;
   switch (effect.kind) {
     case 'opened':

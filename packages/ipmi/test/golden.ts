@@ -5,7 +5,7 @@ import { missing, SHARED } from '@holdfast/base/test/needs.js';
 import { decodeIpmiPacket, IPMI_PAYLOAD_TYPE, type RmcpPlusPacket } from '#src/packet.js';
 
 const GIVEN = 'lab/fence/ipmi/golden';
-const FOLDER = join(SHARED, GIVEN);
+const DIRECTORY = join(SHARED, GIVEN);
 
 /** The reason for skipping tests that need the recordings, if these are missing. */
 export const skip = missing({ shared: [GIVEN] });
@@ -14,13 +14,13 @@ export type Datagram = { readonly from: 'console' | 'bmc'; readonly bytes: Buffe
 
 /** Returns the names of the recordings. */
 export function recordings(): readonly string[] {
-  return readdirSync(FOLDER)
+  return readdirSync(DIRECTORY)
     .filter((name) => name.endsWith('.txt'))
     .map((name) => name.slice(0, -'.txt'.length));
 }
 
 export function recording(name: string): readonly Datagram[] {
-  const lines = readFileSync(join(FOLDER, `${name}.txt`), 'utf8')
+  const lines = readFileSync(join(DIRECTORY, `${name}.txt`), 'utf8')
     .trim()
     .split('\n');
   return lines.map((line) => {

@@ -10,8 +10,8 @@ import {
 } from '#src/keys.js';
 import {
   decodeIpmiRequest,
-  decodeIpmiResponse,
-  encodeIpmiRequest,
+  decodeResponse,
+  encodeRequest,
   encodeIpmiResponse,
 } from '#src/message.js';
 import {
@@ -24,7 +24,7 @@ import {
 import * as rakp from '#src/rakp.js';
 import { openIpmiPacket, sealIpmiPacket } from '#src/seal.js';
 import { suiteOf } from '#src/suites.js';
-import { ipmiMd5Code } from '#src/ipmi15-auth.js';
+import { md5Code } from '#src/ipmi15-auth.js';
 import { type Datagram, firstOf, hex, recording, recordings, skip } from './golden.ts';
 
 const PASSWORD = 'secret';
@@ -112,7 +112,7 @@ for (const { name, suite, kg, sealed } of SESSIONS) {
         });
         t.equal(hex(again), hex(bytes), 're-encrypting yields the same datagram');
         t.ok(
-          from === 'console' ? decodeIpmiRequest(payload) : decodeIpmiResponse(payload),
+          from === 'console' ? decodeIpmiRequest(payload) : decodeResponse(payload),
           'the payload is a complete message',
         );
         opened += 1;
@@ -216,7 +216,7 @@ void t.test(
         t.equal(hex(messageAgain(from, packet.payload)), hex(packet.payload), `${name}: message`);
         if (packet.authType === 0) t.equal(hex(plainAgain(packet)), hex(bytes), `${name}: frame`);
         else {
-          t.equal(hex(ipmiMd5Code(PASSWORD, packet)), hex(packet.authCode), `${name}: code`);
+          t.equal(hex(md5Code(PASSWORD, packet)), hex(packet.authCode), `${name}: code`);
           codes += 1;
         }
       }
@@ -239,9 +239,8 @@ function plainAgain(packet: Ipmi15Packet): Uint8Array {
  */
 function messageAgain(from: Datagram['from'], payload: Uint8Array): Uint8Array {
   const request = decodeIpmiRequest(payload);
-  if (from === 'console')
-    return request === undefined ? new Uint8Array() : encodeIpmiRequest(request);
-  const response = decodeIpmiResponse(payload);
+  if (from === 'console') return request === undefined ? new Uint8Array() : encodeRequest(request);
+  const response = decodeResponse(payload);
   if (response === undefined) return new Uint8Array();
   const { netFn, command, sequence, completion, data } = response;
   const asked = {

@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import t from 'tap';
 import { CHASSIS_STATUS_COMMAND } from '#src/power.js';
-import type { IpmiSessionInput } from '#src/session-state.js';
+import type { SessionInput } from '#src/session-state.js';
 import { type Habits, play } from './bench.ts';
 
 type Loss = NonNullable<Habits['onDatagram']>;
@@ -19,7 +19,7 @@ void t.test('duplicate, late and modified responses are ignored', (t) => {
     forged[forged.length - 1] = (forged.at(-1) ?? 0) ^ 1;
     return first === undefined ? answers : [first, forged, Uint8Array.of(6, 0, 0xff, 7)];
   };
-  const ask = (number: number): IpmiSessionInput => ({
+  const ask = (number: number): SessionInput => ({
     kind: 'ask',
     ask: { number, command: CHASSIS_STATUS_COMMAND, isRepeatable: true },
   });
@@ -58,7 +58,7 @@ void t.test('an old response is not accepted when its sequence number is reused'
         command: { ...CHASSIS_STATUS_COMMAND, data: Uint8Array.of(index) },
         isRepeatable: true,
       },
-    } satisfies IpmiSessionInput,
+    } satisfies SessionInput,
   }));
   const story = play({}, { onDatagram }, asks, 20_000);
   t.same(story.slice(-2), ['74 sends 0/1 40 as 2', '74 answered 64: 40']);
@@ -74,7 +74,7 @@ void t.test('a response with one flipped bit is ignored', (t) => {
       const bits = Array.from({ length: (answer.length - 4) * 8 }, (_, index) => index + 32);
       return bits.map((bit) => flipped(answer, bit));
     };
-    const ask: IpmiSessionInput = {
+    const ask: SessionInput = {
       kind: 'ask',
       ask: { number: 1, command: CHASSIS_STATUS_COMMAND, isRepeatable: false },
     };

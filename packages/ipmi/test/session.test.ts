@@ -4,21 +4,21 @@
  */
 import t from 'tap';
 import { CHASSIS_STATUS_COMMAND, chassisPowerCommand } from '#src/power.js';
-import type { IpmiSessionInput } from '#src/session-state.js';
+import type { SessionInput } from '#src/session-state.js';
 import { IPMI_CIPHER_SUITES } from '#src/suites.js';
 import { type Habits, play } from './bench.ts';
 
 type Loss = NonNullable<Habits['onDatagram']>;
 
-const ASK_STATUS: IpmiSessionInput = {
+const ASK_STATUS: SessionInput = {
   kind: 'ask',
   ask: { number: 1, command: CHASSIS_STATUS_COMMAND, isRepeatable: true },
 };
-const ASK_CYCLE: IpmiSessionInput = {
+const ASK_CYCLE: SessionInput = {
   kind: 'ask',
   ask: { number: 2, command: chassisPowerCommand('cycle'), isRepeatable: false },
 };
-const LEAVE: IpmiSessionInput = { kind: 'leave' };
+const LEAVE: SessionInput = { kind: 'leave' };
 
 /** Drops the responses to the console datagrams with the given numbers. */
 function losing(...lost: readonly number[]): Loss {
@@ -193,7 +193,7 @@ void t.test('a timeout names the step that got no response', (t) => {
 });
 
 void t.test('a timeout message includes the network error', (t) => {
-  const trouble: IpmiSessionInput = { kind: 'trouble', cause: 'nobody listens' };
+  const trouble: SessionInput = { kind: 'trouble', cause: 'nobody listens' };
   const story = play({}, { onDatagram: () => [] }, [{ atMs: 5, input: trouble }], 20_000);
   t.match(story.at(-1), /within 5000 ms \(nobody listens\)$/);
   t.end();

@@ -6,9 +6,9 @@ import type { OutletCommand, OutletCommandOutcome } from './command.ts';
 import { type PduEventLog, type PduEventSource } from './event-log.ts';
 import {
   outletOutcomeUnderFaults,
-  type LabDeviceFaults,
-  NO_LAB_DEVICE_FAULTS,
-  readLabDeviceFaults,
+  type DeviceFaults,
+  NO_DEVICE_FAULTS,
+  readDeviceFaults,
   reportedPower,
 } from './faults.ts';
 import type { PowerFeed } from './machine.ts';
@@ -48,7 +48,7 @@ export class OutletBank {
   readonly log: PduEventLog;
   readonly #parts: BankParts;
   readonly #outlets: readonly Outlet[];
-  #faults: LabDeviceFaults = NO_LAB_DEVICE_FAULTS;
+  #faults: DeviceFaults = NO_DEVICE_FAULTS;
 
   constructor(parts: BankParts) {
     this.#parts = parts;
@@ -58,7 +58,7 @@ export class OutletBank {
     );
   }
 
-  get faults(): LabDeviceFaults {
+  get faults(): DeviceFaults {
     return this.#faults;
   }
 
@@ -124,8 +124,8 @@ export class OutletBank {
   }
 
   /** Injects the given faults and leaves the others unchanged. Throws if a fault is invalid. */
-  plant(asked: Readonly<Record<string, unknown>>, by: PduEventSource = HAND): LabDeviceFaults {
-    const read = readLabDeviceFaults(this.#faults, asked);
+  plant(asked: Readonly<Record<string, unknown>>, by: PduEventSource = HAND): DeviceFaults {
+    const read = readDeviceFaults(this.#faults, asked);
     if (!read.ok) throw new Error(read.fault);
     this.#faults = read.value;
     this.log.add({ kind: 'fault', faults: this.#faults }, by);

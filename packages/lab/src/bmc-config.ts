@@ -40,19 +40,19 @@ const DEFAULT_USERS: readonly SimulatedBmcUser[] = [
   { name: 'admin', password: 'secret', privilege: 'administrator' },
 ];
 
-export const SIMULATED_BMC_FIELDS: Readonly<Record<string, field.LabFieldSpec>> = {
+export const SIMULATED_BMC_FIELDS: Readonly<Record<string, field.FieldSpec>> = {
   users: { check: users, default: DEFAULT_USERS },
   kg: { check: secret, default: undefined },
   suites: { check: suites, default: DEFAULT_SUITES },
-  sessions: { check: field.labIntegerField(1, SESSIONS_MAX), default: 4 },
-  idleMs: { check: field.labIntegerField(1, 3_600_000), default: DEFAULT_IDLE_MS },
-  badChecksum: { check: field.labFlagField, default: false },
+  sessions: { check: field.integerField(1, SESSIONS_MAX), default: 4 },
+  idleMs: { check: field.integerField(1, 3_600_000), default: DEFAULT_IDLE_MS },
+  badChecksum: { check: field.flagField, default: false },
 };
 
 /** Builds the configuration from `fields`, which must already be validated against `SIMULATED_BMC_FIELDS`. */
 export function simulatedBmcConfig(
   place: Pick<SimulatedBmcConfig, 'name' | 'address' | 'port'>,
-  fields: field.LabFields,
+  fields: field.Fields,
 ): SimulatedBmcConfig {
   const ids = fields['suites'] as readonly number[];
   const kg = fields['kg'];
@@ -91,14 +91,14 @@ function users(value: unknown): string | undefined {
 }
 
 function isUser(value: unknown): boolean {
-  if (!field.isLabFields(value)) return false;
+  if (!field.isFields(value)) return false;
   const { name, password, privilege, sessions } = value;
   return (
     isWithin(name, NAME_BYTES_MAX) &&
     isWithin(password, IPMI_SECRET_BYTES) &&
     typeof privilege === 'string' &&
     Object.hasOwn(PRIVILEGE_LEVEL, privilege) &&
-    (sessions === undefined || field.labIntegerField(1, SESSIONS_MAX)(sessions) === undefined)
+    (sessions === undefined || field.integerField(1, SESSIONS_MAX)(sessions) === undefined)
   );
 }
 

@@ -9,7 +9,7 @@ import { errorMessage } from '@holdfast/base';
 /** A longer line closes the connection. */
 const LINE_CHARS_MAX = 1_000_000;
 
-export type LabControlServer = { close(): Promise<void> };
+export type ControlServer = { close(): Promise<void> };
 
 /**
  * Serves the control socket. Responds to each request with the result of `handle`, or with an `error` field if it
@@ -18,7 +18,7 @@ export type LabControlServer = { close(): Promise<void> };
 export async function serveLabControl(
   path: string,
   handle: (request: Readonly<Record<string, unknown>>) => Promise<object>,
-): Promise<LabControlServer> {
+): Promise<ControlServer> {
   rmSync(path, { force: true });
   const server = createServer((socket) => {
     socket.on('error', () => socket.destroy());

@@ -2,7 +2,7 @@
 import { appendFileSync } from 'node:fs';
 import { labNowMs } from './clock.ts';
 import type { OutletCommand, OutletCommandOutcome } from './command.ts';
-import type { LabDeviceFaults } from './faults.ts';
+import type { DeviceFaults } from './faults.ts';
 
 /** Maximum number of events in memory. Older events are only in the file. */
 const EVENTS_MAX = 20_000;
@@ -45,7 +45,7 @@ export type PduFact =
   /** The command exited on its own. The outlet still has power. */
   | { readonly kind: 'exited'; readonly outlet: number; readonly how: string }
   /** The injected faults that apply from now on. */
-  | { readonly kind: 'fault'; readonly faults: LabDeviceFaults }
+  | { readonly kind: 'fault'; readonly faults: DeviceFaults }
   /** A user logged in, logged out, or was rejected. */
   | { readonly kind: 'session'; readonly what: DeviceSessionChange; readonly user: string }
   /** A machine started or stopped, regardless of its power source. */

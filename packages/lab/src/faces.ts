@@ -22,7 +22,7 @@ export type DeviceKind = {
    */
   readonly drives: 'outlets' | 'machine';
   /** The options of this kind in addition to name, kind, address and port. */
-  readonly fields: Readonly<Record<string, field.LabFieldSpec>>;
+  readonly fields: Readonly<Record<string, field.FieldSpec>>;
   /** Starts the device. `given` must already be validated against `fields`. Rejects if the port cannot be bound. */
   readonly open: (given: FaceGiven, bank: OutletBank) => Promise<DeviceServer>;
 };
@@ -31,13 +31,13 @@ type FaceGiven = {
   readonly name: string;
   readonly address: string;
   readonly port: number;
-  readonly fields: field.LabFields;
+  readonly fields: field.Fields;
 };
 
-const LOGINS: field.LabFieldCheck = (value) =>
+const LOGINS: field.FieldCheck = (value) =>
   Array.isArray(value) &&
   value.length > 0 &&
-  value.every((each) => field.isLabFields(each) && isText(each['name']) && isText(each['password']))
+  value.every((each) => field.isFields(each) && isText(each['name']) && isText(each['password']))
     ? undefined
     : 'a list of users, each with name and password';
 
@@ -47,11 +47,11 @@ const SNMP: DeviceKind = {
   drives: 'outlets',
   fields: {
     family: {
-      check: field.oneOfLabField(...SIMULATED_PDU_FAMILIES.map(({ name }) => name)),
+      check: field.oneOfField(...SIMULATED_PDU_FAMILIES.map(({ name }) => name)),
       default: 'apc-rpdu',
     },
-    readCommunity: { check: field.labTextField, default: 'public' },
-    writeCommunity: { check: field.labTextField, default: 'private' },
+    readCommunity: { check: field.textField, default: 'public' },
+    writeCommunity: { check: field.textField, default: 'private' },
     users: { check: snmpUsers, default: [] },
   },
   open: (given, bank) => {
@@ -75,10 +75,10 @@ const SNMP: DeviceKind = {
 const CONSOLE: DeviceKind = {
   drives: 'outlets',
   fields: {
-    style: { check: field.oneOfLabField('command', 'menu'), default: 'command' },
+    style: { check: field.oneOfField('command', 'menu'), default: 'command' },
     users: { check: LOGINS, default: DEFAULT_LOGINS },
-    lockMs: { check: field.labIntegerField(0, 3_600_000), default: 120_000 },
-    sessions: { check: field.labIntegerField(1, 100), default: 1 },
+    lockMs: { check: field.integerField(0, 3_600_000), default: 120_000 },
+    sessions: { check: field.integerField(1, 100), default: 1 },
   },
   open: ({ name, address, port, fields }, bank) =>
     // The fields were validated by the checks above and have the same names as in `ConsoleConfig`.
@@ -122,7 +122,7 @@ function snmpUsers(value: unknown): string | undefined {
 }
 
 function isSnmpUser(value: unknown): boolean {
-  if (!field.isLabFields(value) || !isText(value['name'])) return false;
+  if (!field.isFields(value) || !isText(value['name'])) return false;
   const { access, auth, priv } = value;
   if (access !== 'read' && access !== 'write') return false;
   if (auth === undefined) return priv === undefined;
@@ -130,7 +130,7 @@ function isSnmpUser(value: unknown): boolean {
 }
 
 function isSecret(value: unknown, protocols: readonly string[]): boolean {
-  if (!field.isLabFields(value)) return false;
+  if (!field.isFields(value)) return false;
   const { protocol, password } = value;
   return (
     typeof protocol === 'string' &&
@@ -141,5 +141,5 @@ function isSecret(value: unknown, protocols: readonly string[]): boolean {
 }
 
 function isText(value: unknown): boolean {
-  return field.labTextField(value) === undefined;
+  return field.textField(value) === undefined;
 }

@@ -2,7 +2,7 @@
 import { fail, ok, type Result } from '@holdfast/base';
 import type { OutletCommand, OutletCommandOutcome } from './command.ts';
 
-export type LabDeviceFaults = {
+export type DeviceFaults = {
   /** Acknowledges every command but executes none. */
   readonly lie: boolean;
   /** Ignores all requests. */
@@ -32,7 +32,7 @@ export type LabDeviceFaults = {
   readonly nodeBusy: number;
 };
 
-export const NO_LAB_DEVICE_FAULTS: LabDeviceFaults = {
+export const NO_DEVICE_FAULTS: DeviceFaults = {
   lie: false,
   silent: false,
   slowMs: 0,
@@ -58,7 +58,7 @@ type Decision = {
 };
 
 /** Returns the effect of a command for `outlet` under the given faults. A refused command switches nothing. */
-export function outletOutcomeUnderFaults(faults: LabDeviceFaults, outlet: number): Decision {
+export function outletOutcomeUnderFaults(faults: DeviceFaults, outlet: number): Decision {
   if (faults.refuse) return { outcome: 'refused', moves: undefined };
   if (faults.lie) return { outcome: 'lied', moves: undefined };
   const meant = faults.wrongOutlet[String(outlet)] ?? outlet;
@@ -68,7 +68,7 @@ export function outletOutcomeUnderFaults(faults: LabDeviceFaults, outlet: number
 
 /** Returns the state that the device reports for an outlet, given its real state and its last command. */
 export function reportedPower(
-  faults: LabDeviceFaults,
+  faults: DeviceFaults,
   truth: 'on' | 'off',
   ordered: OutletCommand | undefined,
 ): 'on' | 'off' {
@@ -84,23 +84,23 @@ export function reportedPower(
 }
 
 /** Returns `before` with the changes in `asked` applied, or an error that names the invalid or unknown field. */
-export function readLabDeviceFaults(
-  before: LabDeviceFaults,
+export function readDeviceFaults(
+  before: DeviceFaults,
   asked: Readonly<Record<string, unknown>>,
-): Result<LabDeviceFaults, string> {
+): Result<DeviceFaults, string> {
   const after: Record<string, unknown> = { ...before };
   for (const [name, value] of Object.entries(asked)) {
-    if (!(name in NO_LAB_DEVICE_FAULTS)) {
+    if (!(name in NO_DEVICE_FAULTS)) {
       return fail(
-        `unknown fault ${name}; valid faults are ${Object.keys(NO_LAB_DEVICE_FAULTS).join(', ')}`,
+        `unknown fault ${name}; valid faults are ${Object.keys(NO_DEVICE_FAULTS).join(', ')}`,
       );
     }
-    const wrong = CHECKS[name as keyof LabDeviceFaults](value);
+    const wrong = CHECKS[name as keyof DeviceFaults](value);
     if (wrong !== undefined) return fail(`${name} must be ${wrong}`);
     after[name] = value;
   }
   // Every field was either validated above or copied from `before`.
-  return ok(after as LabDeviceFaults);
+  return ok(after as DeviceFaults);
 }
 
 type Check = (value: unknown) => string | undefined;
@@ -114,7 +114,7 @@ function number(max: number): Check {
       : `a number from 0 to ${max}`;
 }
 
-const CHECKS: Readonly<Record<keyof LabDeviceFaults, Check>> = {
+const CHECKS: Readonly<Record<keyof DeviceFaults, Check>> = {
   lie: flag,
   silent: flag,
   slowMs: number(SLOW_MS_MAX),

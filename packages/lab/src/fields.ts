@@ -4,20 +4,20 @@
  */
 import { fail, nearestWord, ok, type Result } from '@holdfast/base';
 
-export type LabFields = Readonly<Record<string, unknown>>;
+export type Fields = Readonly<Record<string, unknown>>;
 
 /** Returns undefined if the value is valid, otherwise a description of the expected value. */
-export type LabFieldCheck = (value: unknown) => string | undefined;
+export type FieldCheck = (value: unknown) => string | undefined;
 
-export type LabFieldSpec = { readonly check: LabFieldCheck; readonly default?: unknown };
+export type FieldSpec = { readonly check: FieldCheck; readonly default?: unknown };
 
 /** Validates an object against `specs`. A field without a default is required. */
-export function readLabFields(
+export function readFields(
   value: unknown,
   place: string,
-  specs: Readonly<Record<string, LabFieldSpec>>,
-): Result<LabFields, string> {
-  if (!isLabFields(value)) return fail(`${place} must be a JSON object`);
+  specs: Readonly<Record<string, FieldSpec>>,
+): Result<Fields, string> {
+  if (!isFields(value)) return fail(`${place} must be a JSON object`);
   for (const name of Object.keys(value)) {
     if (Object.hasOwn(specs, name)) continue;
     const meant = nearestWord(name, Object.keys(specs));
@@ -45,7 +45,7 @@ export function readLabFields(
   return ok(read);
 }
 
-export function isLabFields(value: unknown): value is LabFields {
+export function isFields(value: unknown): value is Fields {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
@@ -54,42 +54,42 @@ export function textOrEmpty(value: unknown): string {
   return typeof value === 'string' ? value : '';
 }
 
-export const labTextField: LabFieldCheck = (value) =>
+export const textField: FieldCheck = (value) =>
   typeof value === 'string' && value !== '' ? undefined : 'a non-empty string';
 
 /** Accepts a name that is safe to use in a file name. */
-export const labNameField: LabFieldCheck = (value) =>
+export const nameField: FieldCheck = (value) =>
   typeof value === 'string' && /^[\w.-]{1,64}$/.test(value)
     ? undefined
     : 'a name of letters, digits, dots and dashes';
 
-export const labFlagField: LabFieldCheck = (value) =>
+export const flagField: FieldCheck = (value) =>
   typeof value === 'boolean' ? undefined : 'true or false';
 
-export const labPortField: LabFieldCheck = labIntegerField(1, 65_535);
+export const portField: FieldCheck = integerField(1, 65_535);
 
-export function labIntegerField(least: number, most: number): LabFieldCheck {
+export function integerField(least: number, most: number): FieldCheck {
   return (value) =>
     typeof value === 'number' && Number.isInteger(value) && value >= least && value <= most
       ? undefined
       : `an integer from ${least} to ${most}`;
 }
 
-export function oneOfLabField(...words: readonly string[]): LabFieldCheck {
+export function oneOfField(...words: readonly string[]): FieldCheck {
   return (value) =>
     typeof value === 'string' && words.includes(value) ? undefined : `one of ${words.join(', ')}`;
 }
 
-export const labTextListField: LabFieldCheck = (value) =>
+export const textListField: FieldCheck = (value) =>
   Array.isArray(value) && value.length > 0 && value.every((each) => typeof each === 'string')
     ? undefined
     : 'a non-empty list of strings';
 
-export const labTextTableField: LabFieldCheck = (value) =>
-  isLabFields(value) && Object.values(value).every((each) => typeof each === 'string')
+export const textTableField: FieldCheck = (value) =>
+  isFields(value) && Object.values(value).every((each) => typeof each === 'string')
     ? undefined
     : 'an object with string values';
 
-export const labListField: LabFieldCheck = (value) => (Array.isArray(value) ? undefined : 'a list');
+export const listField: FieldCheck = (value) => (Array.isArray(value) ? undefined : 'a list');
 
-export const labAnyField: LabFieldCheck = () => undefined;
+export const anyField: FieldCheck = () => undefined;

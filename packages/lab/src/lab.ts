@@ -6,7 +6,7 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { OutletBank, type OutletView } from './bank.ts';
 import { readOutletCommand } from './command.ts';
-import { type LabControlServer, serveLabControl } from './control.ts';
+import { type ControlServer, serveLabControl } from './control.ts';
 import {
   type PduEventLog,
   openPduEventLog,
@@ -14,9 +14,9 @@ import {
   pduPowerCutOrders,
 } from './event-log.ts';
 import { type DeviceServer, findDeviceKind } from './faces.ts';
-import type { LabDeviceFaults } from './faults.ts';
+import type { DeviceFaults } from './faults.ts';
 import { type PowerFeed, LabMachine, type MachinePower } from './machine.ts';
-import type { LabDeviceConfig, LabScenario, LabScriptStep } from './scenario.ts';
+import type { DeviceConfig, LabScenario, ScriptStep } from './scenario.ts';
 
 export type LabStatus = {
   readonly name: string;
@@ -33,14 +33,14 @@ export type LabStatus = {
     readonly isAlive: boolean;
     readonly sessions: number | null;
     readonly outlets: readonly OutletView[];
-    readonly faults: LabDeviceFaults;
+    readonly faults: DeviceFaults;
     /** Number of off and reboot commands from management clients, excluding retransmissions. */
     readonly shots: number;
   }[];
 };
 
 type Device = {
-  readonly config: LabDeviceConfig;
+  readonly config: DeviceConfig;
   readonly bank: OutletBank;
   readonly face: DeviceServer;
 };
@@ -54,7 +54,7 @@ export class Lab {
   readonly #machines: readonly LabMachine[];
   readonly #devices: Device[] = [];
   readonly #timers: NodeJS.Timeout[] = [];
-  #control: LabControlServer | undefined;
+  #control: ControlServer | undefined;
 
   private constructor(scenario: LabScenario, onEvent: ((event: PduEvent) => void) | undefined) {
     this.#scenario = scenario;
@@ -158,7 +158,7 @@ export class Lab {
     for (const step of this.#scenario.script) this.#plan(step);
   }
 
-  async #openDevice(config: LabDeviceConfig): Promise<void> {
+  async #openDevice(config: DeviceConfig): Promise<void> {
     const kind = findDeviceKind(config.kind);
     if (!kind.ok) throw new Error(kind.fault);
     const { poweredBy, machine } = config;
@@ -173,7 +173,7 @@ export class Lab {
     this.#devices.push({ config, bank, face });
   }
 
-  #outletsOf({ feeds, machine }: LabDeviceConfig): { name: string; feed: PowerFeed | undefined }[] {
+  #outletsOf({ feeds, machine }: DeviceConfig): { name: string; feed: PowerFeed | undefined }[] {
     if (machine !== undefined) return [{ name: machine, feed: this.machine(machine).button() }];
     return feeds.map((name, index) =>
       name === null
@@ -182,7 +182,7 @@ export class Lab {
     );
   }
 
-  #plan(step: LabScriptStep): void {
+  #plan(step: ScriptStep): void {
     const timer = setTimeout(() => {
       void this.#act(step).catch((cause: unknown) => {
         process.stderr.write(`script: ${String(cause)}\n`);
@@ -191,7 +191,7 @@ export class Lab {
     this.#timers.push(timer);
   }
 
-  async #act(step: LabScriptStep): Promise<void> {
+  async #act(step: ScriptStep): Promise<void> {
     const by = { kind: 'script' } as const;
     switch (step.kind) {
       case 'fault':

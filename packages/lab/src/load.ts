@@ -6,7 +6,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, openSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { killLabProcesses, OUTLET_PROCESS_MARK } from './processes.ts';
 
-export type LabWorkloadConfig = {
+export type WorkloadConfig = {
   /** The program and its arguments. If omitted, `stateFile` records whether the machine is running. */
   readonly command?: readonly string[];
   /** Variables added to the lab's own environment. */
@@ -26,7 +26,7 @@ export type LabWorkload = {
 };
 
 type LoadParts = {
-  readonly config: LabWorkloadConfig;
+  readonly config: WorkloadConfig;
   readonly mark: string;
   /** The file that receives the command's output. */
   readonly logPath: string;
@@ -34,7 +34,7 @@ type LoadParts = {
   readonly onExit: (how: string) => void;
 };
 
-export function makeLabWorkload(parts: LoadParts): LabWorkload {
+export function makeWorkload(parts: LoadParts): LabWorkload {
   const { command, stateFile } = parts.config;
   if (command !== undefined) return new ProcessLoad(parts);
   return stateLoad(stateFile);
@@ -70,7 +70,8 @@ class ProcessLoad implements LabWorkload {
   start(): number {
     const { config, logPath, mark, onExit } = this.#parts;
     const [program = '', ...rest] = config.command ?? [];
-    for (const folder of config.forgets ?? []) rmSync(folder, { recursive: true, force: true });
+    for (const directory of config.forgets ?? [])
+      rmSync(directory, { recursive: true, force: true });
     const output = openSync(logPath, 'a');
     const child = spawn(program, rest, {
       detached: true,

@@ -2,10 +2,10 @@
  * A simulated machine. It runs while at least one of its power supplies has power and its power button is on. PDUs
  * feed the supplies. A BMC operates the button and runs as long as there is standby power.
  */
-import { type LabWorkload, makeLabWorkload, type LabWorkloadConfig } from './load.ts';
+import { type LabWorkload, makeWorkload, type WorkloadConfig } from './load.ts';
 import { findLabProcesses, type LabProcess } from './processes.ts';
 
-export type LabMachineConfig = LabWorkloadConfig & {
+export type MachineConfig = WorkloadConfig & {
   readonly name: string;
   /**
    * The power restore policy: start, stay off, or resume the previous state when standby power returns. Defaults to
@@ -15,7 +15,7 @@ export type LabMachineConfig = LabWorkloadConfig & {
 };
 
 type MachineParts = {
-  readonly config: LabMachineConfig;
+  readonly config: MachineConfig;
   /** The lab's process mark. The machine's mark is `<mark>/<name>`. */
   readonly mark: string;
   readonly logPath: string;
@@ -56,7 +56,7 @@ export class LabMachine {
     this.#parts = parts;
     this.name = parts.config.name;
     this.mark = `${parts.mark}/${this.name}`;
-    this.#load = makeLabWorkload({ ...parts, mark: this.mark });
+    this.#load = makeWorkload({ ...parts, mark: this.mark });
   }
 
   /** The power state, which is `off` only after all processes have terminated. */

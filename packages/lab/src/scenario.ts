@@ -4,11 +4,11 @@
  */
 import { fail, ok, parseDuration, type Result } from '@holdfast/base';
 import { type DeviceKind, findDeviceKind } from './faces.ts';
-import { NO_LAB_DEVICE_FAULTS, readLabDeviceFaults } from './faults.ts';
+import { NO_DEVICE_FAULTS, readDeviceFaults } from './faults.ts';
 import * as field from './fields.ts';
-import type { LabMachineConfig } from './machine.ts';
+import type { MachineConfig } from './machine.ts';
 
-export type LabDeviceConfig = {
+export type DeviceConfig = {
   readonly name: string;
   readonly kind: string;
   readonly address: string;
@@ -21,12 +21,12 @@ export type LabDeviceConfig = {
   readonly poweredBy: string | undefined;
   /** Whether the device's outlets are on when the lab starts. */
   readonly on: boolean;
-  readonly fields: field.LabFields;
+  readonly fields: field.Fields;
 };
 
 /** An action that runs `afterMs` milliseconds after the lab starts. */
-export type LabScriptStep = { readonly afterMs: number } & (
-  | { readonly kind: 'fault'; readonly device: string; readonly fault: field.LabFields }
+export type ScriptStep = { readonly afterMs: number } & (
+  | { readonly kind: 'fault'; readonly device: string; readonly fault: field.Fields }
   | {
       readonly kind: 'switch';
       readonly device: string;
@@ -42,9 +42,9 @@ export type LabScenario = {
   readonly folder: string;
   /** The mark carried by every process of every machine. If undefined, a random mark is used. */
   readonly mark: string | undefined;
-  readonly machines: readonly LabMachineConfig[];
-  readonly devices: readonly LabDeviceConfig[];
-  readonly script: readonly LabScriptStep[];
+  readonly machines: readonly MachineConfig[];
+  readonly devices: readonly DeviceConfig[];
+  readonly script: readonly ScriptStep[];
 };
 
 const MACHINES_MAX = 64;
@@ -58,13 +58,13 @@ export function readLabScenario(json: string): Result<LabScenario, string> {
   } catch (cause) {
     return fail(`the scenario is not valid JSON: ${cause instanceof Error ? cause.message : ''}`);
   }
-  const top = field.readLabFields(value, 'the scenario', {
-    name: { check: field.labNameField },
-    folder: { check: field.labTextField, default: undefined },
-    mark: { check: field.labNameField, default: undefined },
-    machines: { check: field.labListField },
-    devices: { check: field.labListField },
-    script: { check: field.labListField, default: [] },
+  const top = field.readFields(value, 'the scenario', {
+    name: { check: field.nameField },
+    folder: { check: field.textField, default: undefined },
+    mark: { check: field.nameField, default: undefined },
+    machines: { check: field.listField },
+    devices: { check: field.listField },
+    script: { check: field.listField, default: [] },
   });
   if (!top.ok) return top;
   const { name, folder, mark } = top.value;
@@ -104,15 +104,15 @@ function each<Read>(
   return ok(made);
 }
 
-function readMachine(value: unknown, place: string): Result<LabMachineConfig, string> {
-  const read = field.readLabFields(value, place, {
-    name: { check: field.labNameField },
-    command: { check: field.labTextListField, default: undefined },
-    environment: { check: field.labTextTableField, default: undefined },
-    directory: { check: field.labTextField, default: undefined },
-    forgets: { check: field.labTextListField, default: undefined },
-    stateFile: { check: field.labTextField, default: undefined },
-    restore: { check: field.oneOfLabField('on', 'off', 'last'), default: 'on' },
+function readMachine(value: unknown, place: string): Result<MachineConfig, string> {
+  const read = field.readFields(value, place, {
+    name: { check: field.nameField },
+    command: { check: field.textListField, default: undefined },
+    environment: { check: field.textTableField, default: undefined },
+    directory: { check: field.textField, default: undefined },
+    forgets: { check: field.textListField, default: undefined },
+    stateFile: { check: field.textField, default: undefined },
+    restore: { check: field.oneOfField('on', 'off', 'last'), default: 'on' },
   });
   if (!read.ok) return read;
   const { command, stateFile } = read.value;
@@ -120,23 +120,23 @@ function readMachine(value: unknown, place: string): Result<LabMachineConfig, st
     return fail(`${place} has both command and stateFile; specify only one`);
   }
   // All fields were validated above.
-  return ok(read.value as LabMachineConfig);
+  return ok(read.value as MachineConfig);
 }
 
 const COMMON = {
-  name: { check: field.labNameField },
-  kind: { check: field.labTextField },
-  address: { check: field.labTextField, default: '127.0.0.1' },
-  port: { check: field.labPortField },
-  poweredBy: { check: field.labNameField, default: undefined },
+  name: { check: field.nameField },
+  kind: { check: field.textField },
+  address: { check: field.textField, default: '127.0.0.1' },
+  port: { check: field.portField },
+  poweredBy: { check: field.nameField, default: undefined },
 } as const;
 
-function readDevice(value: unknown, place: string): Result<LabDeviceConfig, string> {
-  if (!field.isLabFields(value)) return fail(`${place} must be a JSON object`);
+function readDevice(value: unknown, place: string): Result<DeviceConfig, string> {
+  if (!field.isFields(value)) return fail(`${place} must be a JSON object`);
   const kind = findDeviceKind(String(value['kind']));
   if (!kind.ok) return fail(`${place}: ${kind.fault}`);
   const driven = drivenFields(kind.value);
-  const read = field.readLabFields(value, place, { ...COMMON, ...driven, ...kind.value.fields });
+  const read = field.readFields(value, place, { ...COMMON, ...driven, ...kind.value.fields });
   if (!read.ok) return read;
   const { name, address, port, poweredBy, machine, feeds, on } = read.value;
   return ok({
@@ -154,37 +154,37 @@ function readDevice(value: unknown, place: string): Result<LabDeviceConfig, stri
   });
 }
 
-function drivenFields({ drives }: DeviceKind): Readonly<Record<string, field.LabFieldSpec>> {
-  if (drives === 'machine') return { machine: { check: field.labNameField } };
+function drivenFields({ drives }: DeviceKind): Readonly<Record<string, field.FieldSpec>> {
+  if (drives === 'machine') return { machine: { check: field.nameField } };
   return {
     feeds: {
       check: (value) =>
         Array.isArray(value) &&
-        value.every((one) => one === null || field.labNameField(one) === undefined)
+        value.every((one) => one === null || field.nameField(one) === undefined)
           ? undefined
           : 'a list with a machine name or null for each outlet',
     },
-    on: { check: field.labFlagField, default: true },
+    on: { check: field.flagField, default: true },
   };
 }
 
-function readStep(value: unknown, place: string): Result<LabScriptStep, string> {
-  const read = field.readLabFields(value, place, {
-    after: { check: field.labTextField },
-    device: { check: field.labNameField, default: undefined },
-    fault: { check: field.labAnyField, default: undefined },
-    outlet: { check: field.labIntegerField(1, 1024), default: undefined },
-    switch: { check: field.oneOfLabField('on', 'off', 'reboot'), default: undefined },
-    machine: { check: field.labNameField, default: undefined },
-    press: { check: field.oneOfLabField('on', 'off', 'reset'), default: undefined },
+function readStep(value: unknown, place: string): Result<ScriptStep, string> {
+  const read = field.readFields(value, place, {
+    after: { check: field.textField },
+    device: { check: field.nameField, default: undefined },
+    fault: { check: field.anyField, default: undefined },
+    outlet: { check: field.integerField(1, 1024), default: undefined },
+    switch: { check: field.oneOfField('on', 'off', 'reboot'), default: undefined },
+    machine: { check: field.nameField, default: undefined },
+    press: { check: field.oneOfField('on', 'off', 'reset'), default: undefined },
   });
   if (!read.ok) return read;
   const after = parseDuration(String(read.value['after']));
   if (!after.ok) return fail(`${place}: after must be a duration, such as 2s or 500ms`);
   const afterMs: number = after.value;
   const { device, fault, outlet, machine, switch: command, press } = read.value;
-  if (device !== undefined && field.isLabFields(fault)) {
-    const faults = readLabDeviceFaults(NO_LAB_DEVICE_FAULTS, fault);
+  if (device !== undefined && field.isFields(fault)) {
+    const faults = readDeviceFaults(NO_DEVICE_FAULTS, fault);
     if (!faults.ok) return fail(`${place}: ${faults.fault}`);
     return ok({ afterMs, kind: 'fault', device: field.textOrEmpty(device), fault });
   }
@@ -194,7 +194,7 @@ function readStep(value: unknown, place: string): Result<LabScriptStep, string> 
       kind: 'switch',
       device: field.textOrEmpty(device),
       outlet: Number(outlet),
-      // Already validated by `oneOfLabField` above, as is `press`.
+      // Already validated by `oneOfField` above, as is `press`.
       command: command as 'on' | 'off' | 'reboot',
     });
   }

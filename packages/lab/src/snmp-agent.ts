@@ -95,15 +95,15 @@ export async function startSnmpAgent(config: SnmpConfig, bank: OutletBank): Prom
 
 /** Replaces net-snmp's handlers for all request types. */
 function answerAll(agent: Agent, config: SnmpConfig, bank: OutletBank): void {
-  let asker: PduEventSource = { kind: 'hand' };
+  let caller: PduEventSource = { kind: 'hand' };
   const tree: SnmpTree = makeSnmpTree(
-    pduSnmpObjects({ name: config.name, family: config.family, bank, asker: () => asker }),
+    pduSnmpObjects({ name: config.name, family: config.family, bank, asker: () => caller }),
   );
   const onRequest = (socket: unknown, peer: Peer, request: SnmpMessage): void => {
     const act = (): void => {
-      asker = sourceOf(peer, request);
+      caller = sourceOf(peer, request);
       const { pdu, facts } = answerSnmp(tree, request, accessOf(config, request));
-      for (const fact of facts) bank.log.add(fact, asker);
+      for (const fact of facts) bank.log.add(fact, caller);
       const isOrder = request.pdu.type === snmp.PduType.SetRequest;
       for (let copies = bank.copies(isOrder); copies > 0; copies -= 1) {
         agent.sendResponse(socket, peer, request, pdu);

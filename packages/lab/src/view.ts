@@ -1,6 +1,6 @@
 /** Renders the lab as text for a periodically refreshed terminal display: power states, logins and power commands. */
 import type { PduEvent, PduEventSource } from './event-log.ts';
-import { NO_LAB_DEVICE_FAULTS } from './faults.ts';
+import { NO_DEVICE_FAULTS } from './faults.ts';
 import type { LabStatus } from './lab.ts';
 
 const NAME_WIDTH = 14;
@@ -49,14 +49,14 @@ function deviceLines(device: LabStatus['devices'][number]): string[] {
 }
 
 function defaultOf(field: string): unknown {
-  return Object.entries(NO_LAB_DEVICE_FAULTS).find(([name]) => name === field)?.[1];
+  return Object.entries(NO_DEVICE_FAULTS).find(([name]) => name === field)?.[1];
 }
 
 /** Formats an event as one line. */
 export function describePduEvent(event: PduEvent): string {
   const at = new Date(event.at).toISOString().slice(11, 23);
   const where = event.device === undefined ? '' : `${event.device} `;
-  return `${at} ${where}${fact(event)}${asker(event.by)}`;
+  return `${at} ${where}${fact(event)}${caller(event.by)}`;
 }
 
 function fact(event: PduEvent): string {
@@ -84,7 +84,7 @@ function fact(event: PduEvent): string {
   }
 }
 
-function asker(by: PduEventSource): string {
+function caller(by: PduEventSource): string {
   switch (by.kind) {
     case 'hand':
       return '';

@@ -20,10 +20,10 @@ export const SSH_OPTIONS: readonly string[] = [
 
 /** Logs in to the console. Requires the Debian package openssh-client. */
 export function sitDown(
-  folder: string,
+  directory: string,
   { address, port, password }: { address: string; port: number; password: string },
 ): Person {
-  const askpass = join(folder, `askpass-${port}`);
+  const askpass = join(directory, `askpass-${port}`);
   writeFileSync(askpass, `#!/bin/sh\necho '${password}'\n`);
   chmodSync(askpass, 0o700);
   const child = spawn(

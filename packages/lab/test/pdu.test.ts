@@ -221,14 +221,14 @@ void t.test('a retransmitted command counts once, and a new one counts separatel
 });
 
 void t.test('the lab exits with its parent or on SIGTERM, and leaves no processes', async (t) => {
-  const folder = mkdtempSync(join(tmpdir(), 'holdfast-lab-'));
+  const directory = mkdtempSync(join(tmpdir(), 'holdfast-lab-'));
   t.teardown(() => {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   });
   const main = fileURLToPath(new URL('../dist/lab-main.js', import.meta.url));
   for (const how of ['stdin ends', 'SIGTERM'] as const) {
     const mark = randomBytes(8).toString('hex');
-    const file = join(folder, 'lab.json');
+    const file = join(directory, 'lab.json');
     const devices = [{ ...PDU, address: drawAddress(), on: true }];
     writeFileSync(file, JSON.stringify({ name: 'one', mark, machines: TWO, devices }));
     const args = [main, file, '--ends-with-parent'];
@@ -239,7 +239,7 @@ void t.test('the lab exits with its parent or on SIGTERM, and leaves no processe
       () => findLabProcesses(mark),
       (seen) => seen.length === 4,
     );
-    const status = await askLabControl(join(folder, 'one.lab/control.sock'), { do: 'status' });
+    const status = await askLabControl(join(directory, 'one.lab/control.sock'), { do: 'status' });
     t.equal((status as LabStatus).machines.length, 2);
     if (how === 'SIGTERM') child.kill('SIGTERM');
     else child.stdin.end();

@@ -8,8 +8,8 @@ import t from 'tap';
 import { askLabControl, type LabStatus, readLabScenario } from '@holdfast/lab';
 import {
   outletOutcomeUnderFaults,
-  NO_LAB_DEVICE_FAULTS,
-  readLabDeviceFaults,
+  NO_DEVICE_FAULTS,
+  readDeviceFaults,
   reportedPower,
 } from '#src/faults.js';
 import { bench, drawAddress, runAgent } from './bench.ts';
@@ -67,7 +67,7 @@ function user(password: string): object {
 }
 
 void t.test('each fault has its documented effect on commands and reported states', (t) => {
-  const orders: readonly [Partial<typeof NO_LAB_DEVICE_FAULTS>, string, number | undefined][] = [
+  const orders: readonly [Partial<typeof NO_DEVICE_FAULTS>, string, number | undefined][] = [
     [{}, 'taken', 1],
     [{ lie: true }, 'lied', undefined],
     [{ refuse: true, lie: true }, 'refused', undefined],
@@ -78,16 +78,16 @@ void t.test('each fault has its documented effect on commands and reported state
   ];
   for (const [faults, outcome, moves] of orders) {
     t.same(
-      outletOutcomeUnderFaults({ ...NO_LAB_DEVICE_FAULTS, ...faults }, 1),
+      outletOutcomeUnderFaults({ ...NO_DEVICE_FAULTS, ...faults }, 1),
       { outcome, moves },
       JSON.stringify(faults),
     );
   }
-  t.equal(reportedPower({ ...NO_LAB_DEVICE_FAULTS, says: 'off' }, 'on', undefined), 'off');
-  t.equal(reportedPower({ ...NO_LAB_DEVICE_FAULTS, says: 'ordered' }, 'on', 'off'), 'off');
-  t.equal(reportedPower({ ...NO_LAB_DEVICE_FAULTS, says: 'ordered' }, 'on', undefined), 'on');
-  const before = readLabDeviceFaults(NO_LAB_DEVICE_FAULTS, { slowMs: 5 });
-  const after = readLabDeviceFaults(before.ok ? before.value : NO_LAB_DEVICE_FAULTS, { lie: true });
+  t.equal(reportedPower({ ...NO_DEVICE_FAULTS, says: 'off' }, 'on', undefined), 'off');
+  t.equal(reportedPower({ ...NO_DEVICE_FAULTS, says: 'ordered' }, 'on', 'off'), 'off');
+  t.equal(reportedPower({ ...NO_DEVICE_FAULTS, says: 'ordered' }, 'on', undefined), 'on');
+  const before = readDeviceFaults(NO_DEVICE_FAULTS, { slowMs: 5 });
+  const after = readDeviceFaults(before.ok ? before.value : NO_DEVICE_FAULTS, { lie: true });
   t.match(
     after.ok ? after.value : {},
     { slowMs: 5, lie: true },
@@ -164,7 +164,7 @@ void t.test('the SNMP agent handles lost, duplicate, late and false responses', 
   for (const [why, fault, code] of rows) {
     bank.plant(fault);
     t.equal((await off()).code, code, why);
-    bank.plant(NO_LAB_DEVICE_FAULTS);
+    bank.plant(NO_DEVICE_FAULTS);
     for (const outlet of [1, 2]) await bank.switch(outlet, 'on');
   }
 });

@@ -13,10 +13,10 @@ const FRAGMENT = 2;
 const PING = 3;
 const PONG = 4;
 
-export const LINK_BUNDLE_HEADER_BYTES = 1;
+export const BUNDLE_HEADER_BYTES = 1;
 /** Overhead per frame in a bundle. */
-export const LINK_BUNDLE_FRAME_HEADER_BYTES = 2;
-export const LINK_FRAGMENT_HEADER_BYTES = 9;
+export const BUNDLE_FRAME_HEADER_BYTES = 2;
+export const FRAGMENT_HEADER_BYTES = 9;
 const HEARTBEAT_BYTES = 21;
 const HEARD = 0x80;
 /** Maximum number of fragments per frame. A higher count is treated as malformed. */
@@ -55,42 +55,42 @@ function view(bytes: Uint8Array): DataView {
 }
 
 /** Encodes `frames` as one datagram at the start of `into`, which must be large enough (see `bundledSize`). */
-export function encodeLinkFrameBundle(
+export function encodeFrameBundle(
   frames: readonly Uint8Array[],
   into: Uint8Array = new Uint8Array(bundledSize(frames)),
 ): Uint8Array {
   const bytes = into;
   bytes[0] = BUNDLE;
-  let at = LINK_BUNDLE_HEADER_BYTES;
+  let at = BUNDLE_HEADER_BYTES;
   for (const frame of frames) {
     bytes[at] = frame.length >> 8;
     bytes[at + 1] = frame.length & 0xff;
-    bytes.set(frame, at + LINK_BUNDLE_FRAME_HEADER_BYTES);
-    at += LINK_BUNDLE_FRAME_HEADER_BYTES + frame.length;
+    bytes.set(frame, at + BUNDLE_FRAME_HEADER_BYTES);
+    at += BUNDLE_FRAME_HEADER_BYTES + frame.length;
   }
   return bytes.subarray(0, at);
 }
 
 function bundledSize(frames: readonly Uint8Array[]): number {
   return frames.reduce(
-    (sum, frame) => sum + LINK_BUNDLE_FRAME_HEADER_BYTES + frame.length,
-    LINK_BUNDLE_HEADER_BYTES,
+    (sum, frame) => sum + BUNDLE_FRAME_HEADER_BYTES + frame.length,
+    BUNDLE_HEADER_BYTES,
   );
 }
 
 export function encodeFragment({ frame, index, count, bytes }: Omit<Fragment, 'kind'>): Uint8Array {
-  const whole = new Uint8Array(LINK_FRAGMENT_HEADER_BYTES + bytes.length);
+  const whole = new Uint8Array(FRAGMENT_HEADER_BYTES + bytes.length);
   const to = view(whole);
   whole[0] = FRAGMENT;
   to.setUint32(1, frame);
   to.setUint16(5, index);
   to.setUint16(7, count);
-  whole.set(bytes, LINK_FRAGMENT_HEADER_BYTES);
+  whole.set(bytes, FRAGMENT_HEADER_BYTES);
   return whole;
 }
 
 /** Encodes a heartbeat, padding it with zeros to at least `padded` bytes. */
-export function encodeLinkHeartbeat(beat: LinkHeartbeat, padded = 0): Uint8Array {
+export function encodeHeartbeat(beat: LinkHeartbeat, padded = 0): Uint8Array {
   const { keyAnnouncement: news } = beat;
   const whole = new Uint8Array(Math.max(padded, HEARTBEAT_BYTES + news.length));
   const to = view(whole);
@@ -105,7 +105,7 @@ export function encodeLinkHeartbeat(beat: LinkHeartbeat, padded = 0): Uint8Array
 }
 
 /** Decodes a datagram, or returns undefined if it is malformed or of an unknown type. */
-export function decodeLinkDatagram(bytes: Uint8Array): Inside | undefined {
+export function decodeDatagram(bytes: Uint8Array): Inside | undefined {
   const [kind = 0] = bytes;
   switch (kind) {
     case BUNDLE:
@@ -122,10 +122,10 @@ export function decodeLinkDatagram(bytes: Uint8Array): Inside | undefined {
 
 function decodeBundle(bytes: Uint8Array): Bundle | undefined {
   const frames: Uint8Array[] = [];
-  let at = LINK_BUNDLE_HEADER_BYTES;
-  while (at + LINK_BUNDLE_FRAME_HEADER_BYTES <= bytes.length) {
+  let at = BUNDLE_HEADER_BYTES;
+  while (at + BUNDLE_FRAME_HEADER_BYTES <= bytes.length) {
     const length = ((bytes[at] ?? 0) << 8) | (bytes[at + 1] ?? 0);
-    at += LINK_BUNDLE_FRAME_HEADER_BYTES;
+    at += BUNDLE_FRAME_HEADER_BYTES;
     if (at + length > bytes.length) return undefined;
     frames.push(bytes.subarray(at, at + length));
     at += length;
@@ -134,12 +134,12 @@ function decodeBundle(bytes: Uint8Array): Bundle | undefined {
 }
 
 function decodeFragment(bytes: Uint8Array): Fragment | undefined {
-  if (bytes.length <= LINK_FRAGMENT_HEADER_BYTES) return undefined;
+  if (bytes.length <= FRAGMENT_HEADER_BYTES) return undefined;
   const from = view(bytes);
   const index = from.getUint16(5);
   const count = from.getUint16(7);
   if (count > FRAGMENTS_MAX || index >= count) return undefined;
-  const piece = bytes.subarray(LINK_FRAGMENT_HEADER_BYTES);
+  const piece = bytes.subarray(FRAGMENT_HEADER_BYTES);
   return { kind: 'fragment', frame: from.getUint32(1), index, count, bytes: piece };
 }
 

@@ -18,9 +18,9 @@ import type {
   LinksState,
   LinkPath,
   LinkPeer,
-  LinkRoundTrips,
+  RoundTrips,
 } from './state.ts';
-import { encodeLinkHeartbeat, type LinkHeartbeat } from './datagram-codec.ts';
+import { encodeHeartbeat, type LinkHeartbeat } from './datagram-codec.ts';
 
 /** Minimum gap before an unscheduled ping, such as one triggered by a peer's ping. */
 const PING_GAP_MS = milliseconds(10);
@@ -37,7 +37,7 @@ const UNANSWERED_MAX = 64;
 /** Weight of the newest sample in the smoothed round-trip time, as in TCP (RFC 6298). */
 const WEIGHT = 1 / 8;
 
-export function newLinkPath(state: LinksState, peer: LinkPeer, link: number): LinkPath {
+export function newPath(state: LinksState, peer: LinkPeer, link: number): LinkPath {
   const { now } = state;
   return {
     peer: peer.id,
@@ -68,7 +68,7 @@ export function runPathTimers(
 ): void {
   if (!state.interfaces.has(path.link)) return;
   if (path.isUp && state.now >= downAt(path, settings)) markPathDown(state, peer, path, 'silent');
-  if (state.now >= path.pingAt) sendLinkPing(state, path, settings);
+  if (state.now >= path.pingAt) sendPing(state, path, settings);
   for (const size of nextMtuProbes(state, path)) pingPadded(state, path, size);
 }
 
@@ -88,11 +88,7 @@ function downAt(path: LinkPath, { pingTimeoutMs }: RedundantLinkSettings): Insta
 }
 
 /** Sends a regular ping. The next one follows after the ping interval, or sooner if this one gets no response. */
-export function sendLinkPing(
-  state: LinksState,
-  path: LinkPath,
-  settings: RedundantLinkSettings,
-): void {
+export function sendPing(state: LinksState, path: LinkPath, settings: RedundantLinkSettings): void {
   const { pingIntervalMs, pingTimeoutMs } = settings;
   while ((path.unanswered[0] ?? Infinity) < state.now - pingTimeoutMs) {
     path.unanswered.shift();
@@ -119,7 +115,7 @@ function sendBeat(state: LinksState, path: LinkPath, beat: LinkHeartbeat): void 
   path.sent += 1;
   state.counters.datagramsSent += 1;
   const { peer, link } = path;
-  const plain = encodeLinkHeartbeat(beat, padded);
+  const plain = encodeHeartbeat(beat, padded);
   state.out.push({ kind: 'transmit', audience: peer, routes: [{ peer, link }], plain });
 }
 
@@ -127,7 +123,7 @@ function sendBeat(state: LinksState, path: LinkPath, beat: LinkHeartbeat): void 
  * Replies to a peer's ping on the same link. Also pings back if the peer is not yet verified or the path is not yet
  * up on this side.
  */
-export function onLinkPing(
+export function onPing(
   state: LinksState,
   path: LinkPath,
   beat: LinkHeartbeat,
@@ -137,14 +133,14 @@ export function onLinkPing(
   sendBeat(state, path, { ...beat, kind: 'pong', isHeard, keyAnnouncement: new Uint8Array(0) });
   const knowsEnough = how.isProven && (path.isUp || path.backoff > 1);
   if (knowsEnough || state.now < instantAfter(path.lastPingAt, PING_GAP_MS)) return;
-  sendLinkPing(state, path, how.settings);
+  sendPing(state, path, how.settings);
 }
 
 /**
  * Handles a pong. Returns true if it matches a ping from this incarnation, which proves that the peer is currently
  * running.
  */
-export function onLinkPong(
+export function onPong(
   state: LinksState,
   peer: LinkPeer,
   path: LinkPath,
@@ -171,11 +167,11 @@ export function onLinkPong(
   }
   path.pongs += 1;
   if (path.pongs >= settings.pongCount * path.backoff) goUp(state, peer, path);
-  else if (path.backoff === 1) sendLinkPing(state, path, settings);
+  else if (path.backoff === 1) sendPing(state, path, settings);
   return true;
 }
 
-function addTrip(rtt: LinkRoundTrips, trip: number): void {
+function addTrip(rtt: RoundTrips, trip: number): void {
   rtt.mean = rtt.count === 0 ? trip : rtt.mean + (trip - rtt.mean) * WEIGHT;
   rtt.count += 1;
   rtt.last = trip;

@@ -6,11 +6,11 @@ import { type Instant, instant, type NodeId, note } from '@holdfast/base';
 import {
   runPathTimers,
   markPathDown,
-  newLinkPath,
-  onLinkPing,
-  onLinkPong,
+  newPath,
+  onPing,
+  onPong,
   pathDueAt,
-  sendLinkPing,
+  sendPing,
 } from './heartbeat.ts';
 import { restartMtuSearch } from './mtu.ts';
 import { addFragment } from './reassembly.ts';
@@ -25,7 +25,7 @@ import type {
   LinkPath,
   LinkPeer,
 } from './state.ts';
-import { decodeLinkDatagram, type LinkHeartbeat } from './datagram-codec.ts';
+import { decodeDatagram, type LinkHeartbeat } from './datagram-codec.ts';
 
 type Datagram = Extract<LinksInput, { kind: 'datagram' }>;
 
@@ -101,8 +101,7 @@ export function stepLinks(state: LinksState, input: LinksInput, now: Instant): L
     case 'news':
       state.keyAnnouncement = input.keyAnnouncement;
       everyPath(state, (path, settings) => {
-        if (state.hasStarted && state.interfaces.has(path.link))
-          sendLinkPing(state, path, settings);
+        if (state.hasStarted && state.interfaces.has(path.link)) sendPing(state, path, settings);
       });
       break;
     case 'tick':
@@ -170,7 +169,7 @@ function onDatagram(state: LinksState, datagram: Datagram): void {
   const peer = state.peers.get(datagram.sender);
   const path = peer?.paths.get(datagram.link);
   if (peer === undefined || path === undefined) return;
-  const inside = decodeLinkDatagram(datagram.plain);
+  const inside = decodeDatagram(datagram.plain);
   if (inside === undefined) {
     state.counters.malformed += 1;
     return;
@@ -212,8 +211,8 @@ function onBeat(
   const { isProven, sender, epoch, counter } = datagram;
   if (inside.kind === 'ping') {
     if (isProven) hear(state, peer, inside.keyAnnouncement);
-    onLinkPing(state, path, inside, { settings, isProven });
-  } else if (onLinkPong(state, peer, path, { beat: inside, settings }) && !isProven) {
+    onPing(state, path, inside, { settings, isProven });
+  } else if (onPong(state, peer, path, { beat: inside, settings }) && !isProven) {
     greet(state, peer);
     state.out.push({ kind: 'prove', sender, epoch, counter });
   }
@@ -283,7 +282,7 @@ function configure(state: LinksState, settings: LinksSettings): void {
     const peer = state.peers.get(id) ?? newPeer(id);
     state.peers.set(id, peer);
     for (const { link } of settings.links)
-      if (!peer.paths.has(link)) peer.paths.set(link, newLinkPath(state, peer, link));
+      if (!peer.paths.has(link)) peer.paths.set(link, newPath(state, peer, link));
   }
 }
 

@@ -3,11 +3,11 @@ import type { NodeId } from '@holdfast/base';
 import { notePathMtuUse } from './mtu.ts';
 import type { LinksState, OutFrame, LinkPath, LinkPeer, LinkRoute } from './state.ts';
 import {
-  LINK_BUNDLE_HEADER_BYTES,
-  encodeLinkFrameBundle,
+  BUNDLE_HEADER_BYTES,
+  encodeFrameBundle,
   encodeFragment,
-  LINK_FRAGMENT_HEADER_BYTES,
-  LINK_BUNDLE_FRAME_HEADER_BYTES,
+  FRAGMENT_HEADER_BYTES,
+  BUNDLE_FRAME_HEADER_BYTES,
   FRAGMENTS_MAX,
 } from './datagram-codec.ts';
 
@@ -51,16 +51,16 @@ function sendBatch(state: LinksState, to: NodeId | 'all', frames: readonly Uint8
   }
   const capacity = datagramBytes - state.overheadBytes;
   let bundle: Uint8Array[] = [];
-  let size = LINK_BUNDLE_HEADER_BYTES;
+  let size = BUNDLE_HEADER_BYTES;
   const flush = (): void => {
-    if (bundle.length > 0) transmit(state, to, encodeLinkFrameBundle(bundle, scratch(state)));
+    if (bundle.length > 0) transmit(state, to, encodeFrameBundle(bundle, scratch(state)));
     bundle = [];
-    size = LINK_BUNDLE_HEADER_BYTES;
+    size = BUNDLE_HEADER_BYTES;
   };
   for (const frame of frames) {
-    const added = LINK_BUNDLE_FRAME_HEADER_BYTES + frame.length;
+    const added = BUNDLE_FRAME_HEADER_BYTES + frame.length;
     if (size + added > capacity) flush();
-    if (LINK_BUNDLE_HEADER_BYTES + added > capacity) {
+    if (BUNDLE_HEADER_BYTES + added > capacity) {
       sendPieces(state, to, frame, capacity);
       continue;
     }
@@ -84,7 +84,7 @@ function sendPieces(
   bytes: Uint8Array,
   capacity: number,
 ): void {
-  const room = capacity - LINK_FRAGMENT_HEADER_BYTES;
+  const room = capacity - FRAGMENT_HEADER_BYTES;
   const count = Math.ceil(bytes.length / room);
   if (count > FRAGMENTS_MAX) {
     state.counters.unroutable += 1;

@@ -115,7 +115,7 @@ export type LinksEffect =
   | Note;
 
 /** Round-trip times of one path, in milliseconds. */
-export type LinkRoundTrips = {
+export type RoundTrips = {
   count: number;
   last: number;
   mean: number;
@@ -163,7 +163,7 @@ export type LinkPath = {
   /** When this node last sent a ping on the path. Used to rate-limit pings. */
   lastPingAt: Instant;
   pingAt: Instant;
-  readonly rtt: LinkRoundTrips;
+  readonly rtt: RoundTrips;
   /** Send times of the outstanding pings, oldest first. */
   readonly unanswered: number[];
   /** The recent ping loss rate, from 0 to 1. Late responses do not count as lost. */

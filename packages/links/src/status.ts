@@ -2,7 +2,7 @@
 import type { NodeId } from '@holdfast/base';
 import type { LinkCounters, LinksState } from './state.ts';
 
-export type LinkPathStatus = {
+export type PathStatus = {
   readonly peer: NodeId;
   readonly link: number;
   readonly state: 'up' | 'down' | 'no-interface';
@@ -21,12 +21,12 @@ export type LinkPathStatus = {
 };
 
 export type LinksStatus = {
-  readonly paths: readonly LinkPathStatus[];
+  readonly paths: readonly PathStatus[];
   readonly counters: Readonly<LinkCounters>;
 };
 
 export function linksStatus(state: LinksState): LinksStatus {
-  const paths: LinkPathStatus[] = [];
+  const paths: PathStatus[] = [];
   for (const peer of state.peers.values()) {
     for (const { link, isUp, rtt, mtu, sent, received, downs } of peer.paths.values()) {
       const { last, mean, min, max } = rtt;

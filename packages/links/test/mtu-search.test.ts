@@ -4,10 +4,10 @@ import t from 'tap';
 import { nodeId } from '@holdfast/base';
 import { linksStatus } from '@holdfast/links';
 import {
-  decodeLinkDatagram,
-  encodeLinkFrameBundle,
+  decodeDatagram,
+  encodeFrameBundle,
   encodeFragment,
-  encodeLinkHeartbeat,
+  encodeHeartbeat,
 } from '#src/datagram-codec.js';
 import { Net } from './support/net.js';
 
@@ -204,18 +204,18 @@ void t.test('decoding arbitrary bytes does not throw', (t) => {
   const bytes = fc.uint8Array({ maxLength: 200 });
   fc.assert(
     fc.property(fc.nat(5), bytes, (kind, rest) => {
-      decodeLinkDatagram(new Uint8Array([kind, ...rest]));
+      decodeDatagram(new Uint8Array([kind, ...rest]));
     }),
     { numRuns: 20_000 },
   );
   fc.assert(
     fc.property(fc.array(bytes, { maxLength: 20 }), (frames) => {
-      const inside = decodeLinkDatagram(encodeLinkFrameBundle(frames));
+      const inside = decodeDatagram(encodeFrameBundle(frames));
       return inside?.kind === 'bundle' && String(inside.frames) === String(frames);
     }),
   );
   const fragment = { frame: 7, index: 1, count: 3, bytes: new Uint8Array([1, 2]) };
-  t.match(decodeLinkDatagram(encodeFragment(fragment)), { kind: 'fragment', ...fragment });
+  t.match(decodeDatagram(encodeFragment(fragment)), { kind: 'fragment', ...fragment });
   const ping = {
     kind: 'ping',
     link: 3,
@@ -225,8 +225,8 @@ void t.test('decoding arbitrary bytes does not throw', (t) => {
     size: 99,
     keyAnnouncement: new Uint8Array([9]),
   } as const;
-  t.match(decodeLinkDatagram(encodeLinkHeartbeat(ping, 59)), ping);
-  t.equal(encodeLinkHeartbeat(ping, 59).length, 59);
+  t.match(decodeDatagram(encodeHeartbeat(ping, 59)), ping);
+  t.equal(encodeHeartbeat(ping, 59).length, 59);
   t.end();
 });
 

@@ -13,7 +13,7 @@ import type { NodeMachine } from './state.ts';
 import { fenceBudgetMs, fencePlanFor, readFencingConfig } from '@holdfast/fencing';
 
 /** A fencing path: a device, the node that uses it, and the target. `proof` is undefined if the path is untested. */
-export type NodeFencePathReading = {
+export type FencePathReading = {
   readonly target: NodeName;
   readonly device: string;
   readonly executor: NodeName;
@@ -30,12 +30,12 @@ type FenceTargetReading = {
   readonly budgetMs: number;
 };
 
-export type NodeFencingReading = {
+export type FencingReading = {
   readonly targets: readonly FenceTargetReading[];
-  readonly paths: readonly NodeFencePathReading[];
+  readonly paths: readonly FencePathReading[];
 };
 
-export function readNodeFencing({ controller }: NodeMachine): NodeFencingReading {
+export function readNodeFencing({ controller }: NodeMachine): FencingReading {
   const config = readFencingConfig(controller.store.configuration);
   const names = [...controller.config.names.values()];
   const { replica } = controller;
@@ -54,7 +54,7 @@ export function readNodeFencing({ controller }: NodeMachine): NodeFencingReading
     fenceDevicesFor(controller, target).flatMap((device) =>
       names
         .filter((executor) => executor !== target)
-        .map((executor): NodeFencePathReading => ({
+        .map((executor): FencePathReading => ({
           target,
           device,
           executor,

@@ -12,13 +12,13 @@ import type { QdeviceClientInput } from '@holdfast/qdevice';
 import type { NodeEffect, NodeInput } from './protocol.ts';
 import { quorumRequestAnswer, noteWaitForAll } from './quorum-notes.ts';
 import {
-  hasNodeQdeviceVoteEnded,
-  nodeQdeviceQuorum,
+  hasQdeviceVoteEnded,
+  qdeviceQuorum,
   replaceNodeQdevice,
   stepNodeQdevice,
 } from './quorum-device.ts';
 import { controllerInputFor } from './ring-events.ts';
-import { nodeRingTimesAfterReload } from './ring-times.ts';
+import { ringTimesAfterReload } from './ring-times.ts';
 import { controllerReading, controllerVoting, type NodeMachine } from './state.ts';
 import { isViewTrusted, onViewChecked } from './view-trust.ts';
 import { readFencingConfig } from '@holdfast/fencing';
@@ -36,7 +36,7 @@ export function stepNode(state: NodeMachine, input: NodeInput, now: Instant): No
 
 function take(state: NodeMachine, input: NodeInput, now: Instant, effects: NodeEffect[]): void {
   // Expire the quorum device's vote before any decision can rely on it.
-  if (hasNodeQdeviceVoteEnded(state, now)) toQdevice(state, { kind: 'tick' }, now, effects);
+  if (hasQdeviceVoteEnded(state, now)) toQdevice(state, { kind: 'tick' }, now, effects);
   switch (input.kind) {
     case 'ring': {
       const next = controllerInputFor(state, input.event);
@@ -71,7 +71,7 @@ function take(state: NodeMachine, input: NodeInput, now: Instant, effects: NodeE
       toController(state, input, now, effects);
       break;
     case 'token-time':
-      toController(state, nodeRingTimesAfterReload(state, input.tokenMs), now, effects);
+      toController(state, ringTimesAfterReload(state, input.tokenMs), now, effects);
       break;
     case 'view-checked':
       break;
@@ -138,7 +138,7 @@ function fromQuorum(
         now,
         out,
       );
-      toQdevice(state, nodeQdeviceQuorum(state, effect.view), now, out);
+      toQdevice(state, qdeviceQuorum(state, effect.view), now, out);
       return;
     }
     case 'order':

@@ -37,7 +37,7 @@ export function stepNodeQdevice(
 /**
  * Returns true if the device's vote has expired but is still counted, because this process was not scheduled in time.
  */
-export function hasNodeQdeviceVoteEnded({ qdevice }: NodeMachine, now: Instant): boolean {
+export function hasQdeviceVoteEnded({ qdevice }: NodeMachine, now: Instant): boolean {
   const end = qdevice && qdeviceVoteEnd(qdevice);
   return end !== undefined && end <= now;
 }
@@ -54,7 +54,7 @@ export function hasNodeQdeviceGraceEnded({ qdevice, quorum }: NodeMachine, now: 
 }
 
 /** Returns the quorum state to report to the arbitrator after a vote count (T7.21). */
-export function nodeQdeviceQuorum(
+export function qdeviceQuorum(
   { config, quorum }: NodeMachine,
   view: QuorumView,
 ): QdeviceClientInput {

@@ -14,7 +14,7 @@ import {
   type QuorumView,
 } from '@holdfast/quorum';
 import type { NodeConfig, NodeDisk } from './protocol.ts';
-import { nodeRingTimes } from './ring-times.ts';
+import { ringTimes } from './ring-times.ts';
 import type { ViewTrust } from './view-trust.ts';
 import { readFencingConfig } from '@holdfast/fencing';
 
@@ -69,7 +69,7 @@ export function newNodeMachine(config: NodeConfig, disk: NodeDisk): NodeMachine 
       clusterName: config.clusterName,
       incarnation: config.incarnation,
       watchdogMs: config.watchdogMs,
-      ringTimes: nodeRingTimes(config),
+      ringTimes: ringTimes(config),
       cores: config.cores,
       sbd: config.sbd,
       ...controllerVoting(config.quorum),

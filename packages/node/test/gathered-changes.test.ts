@@ -40,10 +40,10 @@ const textOf = ({ machine }: Host): string => formatXml(machine.controller.store
  * Runs clients that each send the next change as soon as they get a response. Returns the number of times that the
  * configuration was written.
  */
-function writesOfMany(c: Cluster, askers: readonly Host[], rounds: number): number {
-  const asked = askers.map(() => 0);
+function writesOfMany(c: Cluster, callers: readonly Host[], rounds: number): number {
+  const asked = callers.map(() => 0);
   const askOn = (): void => {
-    for (const [index, host] of askers.entries()) {
+    for (const [index, host] of callers.entries()) {
       const round = asked[index] ?? 0;
       if (round === rounds || (round > 0 && !host.answers.has(`${index}-${round}`))) continue;
       const request = setValue(index, round);
@@ -51,7 +51,7 @@ function writesOfMany(c: Cluster, askers: readonly Host[], rounds: number): numb
       asked[index] = round + 1;
     }
   };
-  const textNow = (): string | undefined => askers[0]?.disk.text;
+  const textNow = (): string | undefined => callers[0]?.disk.text;
   const texts = new Set([textNow()]);
   askOn();
   while (deliverNext(c)) {

@@ -9,9 +9,9 @@ import {
 } from './attribute-scope.ts';
 import type { ToolCall, ToolCib, ToolResult, ToolSteps } from './call.ts';
 import { changeToolCib } from './change-cib.ts';
-import { toolCibFileOf, readToolCib } from './cib-source.ts';
+import { cibFileOf, readToolCib } from './cib-source.ts';
 import { CRM_EXIT } from './exit-codes.ts';
-import { findToolKnownNode, toolTargetNodeName } from './nodes.ts';
+import { findKnownNode, targetNodeName } from './nodes.ts';
 import {
   addCrmAttributePair,
   changeCrmAttributePairs,
@@ -24,7 +24,7 @@ import {
 } from './nv-places.ts';
 import { showCrmAttributes } from './show-attributes.ts';
 import { toolFailure, toolSuccess } from './tool.ts';
-import { changeToolTransient, toolTransientNames, toolTransientValue } from './transient.ts';
+import { changeTransient, transientNames, transientValue } from './transient.ts';
 
 /** The attributes that a call refers to, as determined from its arguments. */
 type Subject = {
@@ -81,8 +81,8 @@ function placeIn(
   { cib }: ToolCib,
 ): Result<CrmAttributePlace & { readonly nodeName: string }, ToolResult> {
   const isOfNode = section === 'nodes' || section === 'status';
-  const name = isOfNode ? toolTargetNodeName(call, options.text('node')) : '';
-  const node = isOfNode ? findToolKnownNode(cib, name) : undefined;
+  const name = isOfNode ? targetNodeName(call, options.text('node')) : '';
+  const node = isOfNode ? findKnownNode(cib, name) : undefined;
   if (isOfNode && node === undefined)
     return fail(toolFailure(call, CRM_EXIT.noSuch, `Could not map name=${name} to a UUID`));
   const isUtilization = options.has('utilization');
@@ -132,7 +132,7 @@ function rootOf({ root, configuration }: ToolCib, { section }: Subject): XmlElem
 }
 
 function isLiveStatus(call: ToolCall, { section }: Subject): boolean {
-  return section === 'status' && toolCibFileOf(call) === undefined;
+  return section === 'status' && cibFileOf(call) === undefined;
 }
 
 function liveValues(
@@ -140,9 +140,9 @@ function liveValues(
   node: string,
   { name, isWanted }: Subject,
 ): readonly Pick<CrmAttributePair, 'name' | 'value'>[] {
-  const names = name === undefined ? toolTransientNames(cib).filter(isWanted) : [name];
+  const names = name === undefined ? transientNames(cib).filter(isWanted) : [name];
   return names.flatMap((each) => {
-    const value = toolTransientValue(cib, node, each);
+    const value = transientValue(cib, node, each);
     return value === undefined ? [] : [{ name: each, value }];
   });
 }
@@ -179,7 +179,7 @@ function* change(
       value,
     };
     const isUtilization = options.has('utilization');
-    return yield* changeToolTransient(call, isUtilization ? { ...update, isUtilization } : update);
+    return yield* changeTransient(call, isUtilization ? { ...update, isUtilization } : update);
   }
   const changed = yield* changeToolCib(call, (stored, cib) => {
     const place = placeIn(call, options, subject, cib);

@@ -2,7 +2,7 @@
 import { compilePosixRegex, searchPattern } from '@holdfast/cib';
 import type { ToolCall } from './call.ts';
 import type { CrmAttributeSection } from './nv-places.ts';
-import type { ToolOptions, ToolOptionTable } from './options.ts';
+import type { ToolOptions, OptionTable } from './options.ts';
 
 /** The options of crm_attribute. Legacy spellings are listed after the current ones. */
 export const CRM_ATTRIBUTE_OPTIONS = {
@@ -38,7 +38,7 @@ export const CRM_ATTRIBUTE_OPTIONS = {
   quiet: { spelled: '-q --quiet -Q', help: 'print only the value' },
   wait: { spelled: '-W --wait', value: 'WHOM' },
   output: { spelled: '--output-as', value: 'FORMAT', help: 'text or xml' },
-} as const satisfies ToolOptionTable;
+} as const satisfies OptionTable;
 
 export type CrmAttributeOptions = Pick<
   ToolOptions<keyof typeof CRM_ATTRIBUTE_OPTIONS>,

@@ -10,7 +10,7 @@ import {
 } from '@holdfast/cib';
 import type { RpcFault } from '@holdfast/ipc';
 import { ask, type ToolCall, type ToolCib, type ToolResult, type ToolSteps } from './call.ts';
-import { toolCibFileOf, readToolCib } from './cib-source.ts';
+import { cibFileOf, readToolCib } from './cib-source.ts';
 import { CRM_EXIT, toolExitCodeOfFault } from './exit-codes.ts';
 import { toolFailure } from './tool.ts';
 
@@ -28,7 +28,7 @@ export function* changeToolCib<Value>(
   for (let attempt = 1; ; attempt += 1) {
     const read = yield* readToolCib(call);
     if (!read.ok) return read;
-    const file = toolCibFileOf(call);
+    const file = cibFileOf(call);
     const before =
       file === undefined && read.value.configuration !== undefined
         ? newXmlElement('cib', {}, [read.value.configuration])
@@ -37,7 +37,7 @@ export function* changeToolCib<Value>(
     if (!made.ok) return made;
     const [after, value] = made.value;
     if (after === before) return ok(value);
-    const fault = yield* storeToolCib(call, { before, after });
+    const fault = yield* storeCib(call, { before, after });
     if (fault === undefined) return ok(value);
     if (fault.code !== CRM_EXIT.old || attempt >= ATTEMPTS) return fail(fault);
   }
@@ -49,11 +49,11 @@ type CibVersions = { readonly before: XmlElement; readonly after: XmlElement };
  * Sends only the changed parts, so that other clients can change other parts concurrently. Returns an error if they
  * changed the same part.
  */
-export function* storeToolCib(
+export function* storeCib(
   call: ToolCall,
   { before, after }: CibVersions,
 ): ToolSteps<ToolResult | undefined> {
-  const file = toolCibFileOf(call);
+  const file = cibFileOf(call);
   if (file !== undefined) return yield* save(call, file, after);
   const parts = changedCibParts({
     before: cibConfigurationElement(before),
@@ -68,12 +68,12 @@ export function* storeToolCib(
 }
 
 /** Replaces exactly the CIB version that was read with `root`. Returns an error if the version has changed since. */
-export function* replaceToolCib(
+export function* replaceCib(
   call: ToolCall,
   { cib }: ToolCib,
   root: XmlElement,
 ): ToolSteps<ToolResult | undefined> {
-  const file = toolCibFileOf(call);
+  const file = cibFileOf(call);
   if (file !== undefined) return yield* save(call, file, root);
   const base = formatCibVersion(cib.version);
   const answer = yield* ask('cib.replace', { base, xml: formatXml(root), ...changeNote(call) });

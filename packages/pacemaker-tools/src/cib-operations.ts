@@ -14,8 +14,8 @@ import {
   type XmlElement,
 } from '@holdfast/cib';
 import type { ToolCall, ToolResult, ToolSteps } from './call.ts';
-import { replaceToolCib, storeToolCib } from './change-cib.ts';
-import { toolCibFileOf, readToolCib } from './cib-source.ts';
+import { replaceCib, storeCib } from './change-cib.ts';
+import { cibFileOf, readToolCib } from './cib-source.ts';
 import { CRM_EXIT } from './exit-codes.ts';
 import { toolFailure, toolSuccess } from './tool.ts';
 
@@ -38,8 +38,8 @@ export function* runCibadminOperation(
     const refusal = refusalOf(call, operation, change);
     if (refusal !== undefined) return refusal;
     const fault = isForOneVersion(operation)
-      ? yield* replaceToolCib(call, read.value, changed.value)
-      : yield* storeToolCib(call, change);
+      ? yield* replaceCib(call, read.value, changed.value)
+      : yield* storeCib(call, change);
     if (fault === undefined) return toolSuccess('');
     // A patch made against another version is not retried. The caller must regenerate it.
     const isRepeated = operation.kind !== 'patch' && attempt < ATTEMPTS;
@@ -69,7 +69,7 @@ function refusalOf(
     return withCall(operation, { code: CRM_EXIT.configuration, stdout: '', stderr });
   }
   const { before, after } = change;
-  if (toolCibFileOf(call) !== undefined || operation.kind === 'bump') return undefined;
+  if (cibFileOf(call) !== undefined || operation.kind === 'bump') return undefined;
   const isSame = (section: string): boolean =>
     sameXml(
       firstChild(before, section) ?? newXmlElement(section),

@@ -13,13 +13,13 @@ import { CRM_EXIT, toolExitCodeOfFault } from './exit-codes.ts';
 import { toolFailure } from './tool.ts';
 
 /** Returns the path of the CIB file, or undefined if the tool operates on the live cluster. */
-export function toolCibFileOf({ environment }: ToolCall): string | undefined {
+export function cibFileOf({ environment }: ToolCall): string | undefined {
   return cibFileOfEnvironment(environment);
 }
 
 /** Reads the CIB. On failure, the error is the result with which the tool should exit. */
 export function* readToolCib(call: ToolCall): ToolSteps<Result<ToolCib, ToolResult>> {
-  const path = toolCibFileOf(call);
+  const path = cibFileOf(call);
   if (path !== undefined) return yield* readCibFile(call, path);
   const answer = yield* ask('cib.read', {});
   if (answer.ok) return answer;

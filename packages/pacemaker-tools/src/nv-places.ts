@@ -11,7 +11,7 @@ import {
   type XmlElement,
   type XmlNode,
 } from '@holdfast/cib';
-import type { ToolKnownNode } from './nodes.ts';
+import type { KnownNode } from './nodes.ts';
 
 export type CrmAttributeSection =
   'crm_config' | 'rsc_defaults' | 'op_defaults' | 'nodes' | 'status';
@@ -27,7 +27,7 @@ export type CrmAttributePlace = {
 
 type Where = {
   readonly section: CrmAttributeSection;
-  readonly node: ToolKnownNode | undefined;
+  readonly node: KnownNode | undefined;
   readonly isUtilization: boolean;
   readonly set: string | undefined;
 };

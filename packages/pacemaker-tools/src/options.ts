@@ -10,7 +10,7 @@ export type ToolOption = {
   readonly help?: string;
 };
 
-export type ToolOptionTable = Readonly<Record<string, ToolOption>>;
+export type OptionTable = Readonly<Record<string, ToolOption>>;
 
 export type GivenOption<Name extends string = string> = {
   readonly name: Name;
@@ -33,7 +33,7 @@ type Reading = { readonly given: GivenOption[]; readonly words: string[] };
 type Known = ReadonlyMap<string, readonly [name: string, option: ToolOption]>;
 
 /** Parses `argv`. An error has the same text that the original tools print after the command name. */
-export function readToolOptions<Table extends ToolOptionTable>(
+export function readOptions<Table extends OptionTable>(
   argv: readonly string[],
   table: Table,
 ): Result<ToolOptions<keyof Table & string>, string> {
@@ -69,7 +69,7 @@ export function toolOptionsOf<Name extends string>({ given, words }: Reading): T
   };
 }
 
-function spellings(table: ToolOptionTable): Known {
+function spellings(table: OptionTable): Known {
   const known = new Map<string, readonly [string, ToolOption]>();
   for (const [name, option] of Object.entries(table))
     for (const spelling of option.spelled.split(' '))

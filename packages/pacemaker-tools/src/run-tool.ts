@@ -1,10 +1,10 @@
 /** Executes a call: finds the tool, parses its options and runs it. */
 import type { ToolCall, ToolResult, ToolSteps } from './call.ts';
-import { toolCibFileOf } from './cib-source.ts';
+import { cibFileOf } from './cib-source.ts';
 import { TOOLS } from './commands.ts';
 import { CRM_EXIT } from './exit-codes.ts';
 import { toolHelp } from './help.ts';
-import { toolOptionsOf, readToolOptions, type ToolOptionTable } from './options.ts';
+import { toolOptionsOf, readOptions, type OptionTable } from './options.ts';
 import { COMMON_OPTIONS, toolFailure, toolSuccess, type Tool, versionText } from './tool.ts';
 
 const NO_OPTIONS = toolOptionsOf({ given: [], words: [] });
@@ -14,8 +14,8 @@ export function* runTool(call: ToolCall): ToolSteps<ToolResult> {
   if (tool === undefined)
     return toolFailure(call, CRM_EXIT.unsupported, 'there is no such command in Holdfast');
   if (tool.isMissing === true) return yield* tool.run(call, NO_OPTIONS);
-  const table: ToolOptionTable = { ...tool.options, ...commonOptionsFor(tool) };
-  const options = readToolOptions(call.words, table);
+  const table: OptionTable = { ...tool.options, ...commonOptionsFor(tool) };
+  const options = readOptions(call.words, table);
   if (!options.ok) return toolFailure(call, CRM_EXIT.usage, options.fault);
   if (options.value.has('help')) return toolSuccess(toolHelp(call.program, tool));
   if (options.value.has('version')) return toolSuccess(versionText(call));
@@ -26,10 +26,10 @@ export function* runTool(call: ToolCall): ToolSteps<ToolResult> {
 export function isLongToolCall(call: ToolCall): boolean {
   const tool = findTool(call.program);
   if (tool === undefined) return false;
-  if (tool.isLong === true || toolCibFileOf(call) !== undefined) return true;
+  if (tool.isLong === true || cibFileOf(call) !== undefined) return true;
   if (tool.isLong === undefined) return false;
-  const table: ToolOptionTable = { ...tool.options, ...commonOptionsFor(tool) };
-  const options = readToolOptions(call.words, table);
+  const table: OptionTable = { ...tool.options, ...commonOptionsFor(tool) };
+  const options = readOptions(call.words, table);
   return options.ok && tool.isLong.some((name) => options.value.has(name));
 }
 

@@ -1,9 +1,9 @@
 /** The interface that each file in `commands/` implements, and the options common to all tools. */
 import type { ToolCall, ToolResult, ToolSteps } from './call.ts';
 import { CRM_EXIT } from './exit-codes.ts';
-import type { ToolOptions, ToolOptionTable } from './options.ts';
+import type { ToolOptions, OptionTable } from './options.ts';
 
-type Definition<Table extends ToolOptionTable> = {
+type Definition<Table extends OptionTable> = {
   /** A one-line description for --help. */
   readonly summary: string;
   readonly options: Table;
@@ -21,11 +21,9 @@ type Definition<Table extends ToolOptionTable> = {
 };
 
 /** A tool with any option table. */
-export type Tool = Definition<ToolOptionTable>;
+export type Tool = Definition<OptionTable>;
 
-export function defineTool<const Table extends ToolOptionTable>(
-  definition: Definition<Table>,
-): Tool {
+export function defineTool<const Table extends OptionTable>(definition: Definition<Table>): Tool {
   return definition;
 }
 
@@ -45,7 +43,7 @@ export const COMMON_OPTIONS = {
   help: { spelled: '--help -? -h --help-all', help: 'show this text' },
   version: { spelled: '--version -$', help: 'show the version' },
   verbose: { spelled: '-V --verbose', help: "ignored; see the daemon's log for details" },
-} as const satisfies ToolOptionTable;
+} as const satisfies OptionTable;
 
 /** Returns a successful result. `stdout` must include its newlines. */
 export function toolSuccess(stdout: string): ToolResult {

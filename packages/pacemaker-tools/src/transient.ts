@@ -6,7 +6,7 @@ import { ask, type ToolCall, type ToolResult, type ToolSteps } from './call.ts';
 import { toolExitCodeOfFault } from './exit-codes.ts';
 import { toolFailure, toolSuccess } from './tool.ts';
 
-export function* changeToolTransient(
+export function* changeTransient(
   call: ToolCall,
   update: Omit<RpcAttributeUpdate, 'user'>,
 ): ToolSteps<ToolResult> {
@@ -17,18 +17,14 @@ export function* changeToolTransient(
 }
 
 /** Returns the effective value. Private attributes and values that are still being dampened are not in the status. */
-export function toolTransientValue(
-  { status }: Cib,
-  node: string,
-  name: string,
-): string | undefined {
+export function transientValue({ status }: Cib, node: string, name: string): string | undefined {
   const state = status.nodes.find((each) => sameNodeName(each.name, node));
   const { transientAttributes = {}, transientUtilization = {} } = state ?? {};
   return transientAttributes[name] ?? transientUtilization[name];
 }
 
 /** Returns the names of all transient attributes that are set on any node. */
-export function toolTransientNames({ status }: Cib): readonly string[] {
+export function transientNames({ status }: Cib): readonly string[] {
   const names = status.nodes.flatMap(({ transientAttributes, transientUtilization = {} }) => [
     ...Object.keys(transientAttributes),
     ...Object.keys(transientUtilization),

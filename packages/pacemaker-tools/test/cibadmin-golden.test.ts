@@ -9,8 +9,8 @@ import { missing, SHARED } from '@holdfast/base/test/needs.js';
 import { callTool } from './call.js';
 import { type OneCluster, oneCluster, saveCib, xmlOf } from './one-cluster.js';
 
-const FOLDER = 'cases/runtime';
-const read = (name: string): string => readFileSync(join(SHARED, FOLDER, name), 'utf8');
+const DIRECTORY = 'cases/runtime';
+const read = (name: string): string => readFileSync(join(SHARED, DIRECTORY, name), 'utf8');
 
 type Recorded = { readonly line: string; readonly output: string; readonly code: number };
 
@@ -75,7 +75,7 @@ const withVersionsLeftOut = (text: string): string =>
 
 void t.test(
   'the results match the recorded session',
-  { skip: missing({ shared: [FOLDER] }) },
+  { skip: missing({ shared: [DIRECTORY] }) },
   (t) => {
     const cluster = startCib();
     const session = recordedSession(read('cibadmin.out'));

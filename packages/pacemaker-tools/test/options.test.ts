@@ -1,5 +1,5 @@
 import t from 'tap';
-import { readToolOptions } from '#src/options.js';
+import { readOptions } from '#src/options.js';
 import { TOOLS } from '#src/commands.js';
 
 const TABLE = {
@@ -11,7 +11,7 @@ const TABLE = {
 } as const;
 
 function read(line: string): string {
-  const options = readToolOptions(line.split(' ').filter(Boolean), TABLE);
+  const options = readOptions(line.split(' ').filter(Boolean), TABLE);
   if (!options.ok) return options.fault;
   const { given, words } = options.value;
   const shown = given.map(({ name, value }) => (value === undefined ? name : `${name}=${value}`));

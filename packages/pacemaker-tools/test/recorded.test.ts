@@ -6,8 +6,8 @@ import t from 'tap';
 import { callTool } from './call.js';
 import { fakeCluster } from './cluster.js';
 
-const FOLDER = 'cases/runtime';
-const skip = missing({ shared: [FOLDER] });
+const DIRECTORY = 'cases/runtime';
+const skip = missing({ shared: [DIRECTORY] });
 const AGENT = { OCF_RESOURCE_INSTANCE: 's' };
 
 /**
@@ -15,7 +15,7 @@ const AGENT = { OCF_RESOURCE_INSTANCE: 's' };
  * success.
  */
 function recorded(file: string, from: string, to: string): readonly string[] {
-  const lines = readFileSync(join(SHARED, FOLDER, file), 'utf8').split('\n');
+  const lines = readFileSync(join(SHARED, DIRECTORY, file), 'utf8').split('\n');
   const start = lines.indexOf(from);
   const end = lines.indexOf(to, start);
   if (start < 0 || end < 0) throw new Error(`${file} has no section ${from}`);
@@ -96,7 +96,7 @@ for (const [from, to, rows] of SECTIONS)
   });
 
 void t.test('the commands listed in the recording produce the same output', { skip }, (t) => {
-  const text = readFileSync(join(SHARED, FOLDER, 'tools-resource-stonith.out'), 'utf8');
+  const text = readFileSync(join(SHARED, DIRECTORY, 'tools-resource-stonith.out'), 'utf8');
   const calls = text
     .split(/^\$ /m)
     .filter((each) => /^(crm_standby|crm_attribute) /.test(each))

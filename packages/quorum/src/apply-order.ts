@@ -1,18 +1,18 @@
 /** Applies voting orders between membership changes: operator requests, quorum device votes and timeouts. */
 import { type Instant, type NodeId, note } from '@holdfast/base';
-import { onQuorumRereadOrder, startQuorumReload } from './conf-reload.ts';
-import { answerQuorumAsk, countVotes } from './count.ts';
-import { type QuorumDeviceVote, type QuorumVotingOrder, readQuorumVotingOrder } from './orders.ts';
+import { onRereadOrder, startReload } from './conf-reload.ts';
+import { answerAsk, countVotes } from './count.ts';
+import { type QuorumDeviceVote, type VotingOrder, readQuorumVotingOrder } from './orders.ts';
 import type { QuorumAsk, QuorumEffect } from './protocol.ts';
-import { recountQuorumVotes, type QuorumState, tallyVotes } from './state.ts';
-import { quorumMemberName, quorumView } from './view.ts';
+import { recountVotes, type QuorumState, tallyVotes } from './state.ts';
+import { memberName, quorumView } from './view.ts';
 import { votesNeeded } from './votes.ts';
 
 /** Maximum number of requests that may be waiting for delivery at a time. */
 const ASKS_MAX = 64;
 
 /** Handles an operator's request. Rejects it locally if it is already invalid, otherwise multicasts it. */
-export function onQuorumAsk(state: QuorumState, id: string, ask: QuorumAsk): QuorumEffect[] {
+export function onAsk(state: QuorumState, id: string, ask: QuorumAsk): QuorumEffect[] {
   const refusal =
     state.members.length === 0
       ? 'this node has not joined a membership yet; try again in a moment'
@@ -26,7 +26,7 @@ export function onQuorumAsk(state: QuorumState, id: string, ask: QuorumAsk): Quo
   return [{ kind: 'order', order: orderFor(id, ask) }];
 }
 
-function orderFor(id: string, ask: QuorumAsk): QuorumVotingOrder {
+function orderFor(id: string, ask: QuorumAsk): VotingOrder {
   switch (ask.kind) {
     case 'unblock':
       return { kind: 'unblock', ask: id };
@@ -63,7 +63,7 @@ function refusalOf(state: QuorumState, ask: QuorumAsk): string | undefined {
 }
 
 /** Applies a delivered order. Every member applies it at the same point in the message order, with the same result. */
-export function onQuorumVotingOrder(
+export function onVotingOrder(
   state: QuorumState,
   from: NodeId,
   wire: unknown,
@@ -71,7 +71,7 @@ export function onQuorumVotingOrder(
 ): QuorumEffect[] {
   const order = readQuorumVotingOrder(wire);
   if (order === undefined) {
-    const text = `${quorumMemberName(state, from)} sent a quorum request that this version does not support`;
+    const text = `${memberName(state, from)} sent a quorum request that this version does not support`;
     return [note('warning', 'unknown-order', text)];
   }
   switch (order.kind) {
@@ -85,21 +85,21 @@ export function onQuorumVotingOrder(
     case 'device-late':
       return onDeviceLate(state, order.ringSeq, now);
     case 'reload':
-      return startQuorumReload(state, from, order.ask);
+      return startReload(state, from, order.ask);
     case 'reread':
-      return recounted(state, onQuorumRereadOrder(state, from, order));
+      return recounted(state, onRereadOrder(state, from, order));
   }
 }
 
 function onOperator(
   state: QuorumState,
   from: NodeId,
-  order: QuorumVotingOrder & { kind: 'unblock' | 'expect' },
+  order: VotingOrder & { kind: 'unblock' | 'expect' },
 ): QuorumEffect[] {
   const refusal = refusalOf(state, order);
   if (refusal !== undefined)
-    return answerQuorumAsk(state, from, order.ask, { isDone: false, text: refusal });
-  const by = `requested on ${quorumMemberName(state, from)}`;
+    return answerAsk(state, from, order.ask, { isDone: false, text: refusal });
+  const by = `requested on ${memberName(state, from)}`;
   const text =
     order.kind === 'unblock'
       ? `no longer waiting for absent nodes: ${by} by an operator who confirmed that they run no resources; the configuration and data here may be stale if those nodes ran more recently`
@@ -113,14 +113,14 @@ function onOperator(
   const told = note('warning', order.kind, text);
   const counted = recounted(state, [told]);
   const outcome = `${text}; this partition ${state.isQuorate ? 'has' : 'still has no'} quorum`;
-  return [...counted, ...answerQuorumAsk(state, from, order.ask, { isDone: true, text: outcome })];
+  return [...counted, ...answerAsk(state, from, order.ask, { isDone: true, text: outcome })];
 }
 
 /** Recounts the votes after an order. The new count is reported if it has changed or if the order produced effects. */
 function recounted(state: QuorumState, effects: QuorumEffect[]): QuorumEffect[] {
   if (state.pendingUntil !== undefined) return effects;
   const before = JSON.stringify(quorumView(state));
-  recountQuorumVotes(state);
+  recountVotes(state);
   const seen = quorumView(state);
   return JSON.stringify(seen) === before && effects.length === 0
     ? effects

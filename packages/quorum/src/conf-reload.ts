@@ -3,16 +3,16 @@
  * point in the message order, or none does (T6.30, T6.32).
  */
 import { type NodeId, note } from '@holdfast/base';
-import { answerQuorumAsk } from './count.ts';
-import type { QuorumVotingOrder } from './orders.ts';
+import { answerAsk } from './count.ts';
+import type { VotingOrder } from './orders.ts';
 import type { QuorumEffect, QuorumInput } from './protocol.ts';
 import type { QuorumState, QuorumReload } from './state.ts';
-import { quorumMemberName, differingQuorumDigests } from './view.ts';
+import { memberName, differingDigests } from './view.ts';
 
 /** Handles a delivered reload order, which makes every member reread its file. */
-export function startQuorumReload(state: QuorumState, from: NodeId, ask: string): QuorumEffect[] {
+export function startReload(state: QuorumState, from: NodeId, ask: string): QuorumEffect[] {
   if (state.reload !== undefined) {
-    return answerQuorumAsk(state, from, ask, {
+    return answerAsk(state, from, ask, {
       isDone: false,
       text: 'a reload is already in progress; try again',
     });
@@ -23,7 +23,7 @@ export function startQuorumReload(state: QuorumState, from: NodeId, ask: string)
 }
 
 /** Aborts a reload on a membership change if not all members have responded. Nothing has been applied at that point. */
-export function stopQuorumReload(state: QuorumState): QuorumEffect[] {
+export function stopReload(state: QuorumState): QuorumEffect[] {
   if (state.reload === undefined) return [];
   state.reload = undefined;
   return [
@@ -32,7 +32,7 @@ export function stopQuorumReload(state: QuorumState): QuorumEffect[] {
 }
 
 /** Stages the configuration that this member has reread and multicasts the result. */
-export function onQuorumReread(
+export function onReread(
   state: QuorumState,
   of: string,
   reading: (QuorumInput & { kind: 'reread' })['reading'],
@@ -50,15 +50,15 @@ export function onQuorumReread(
   }
 }
 
-function told(reading: Omit<QuorumVotingOrder & { kind: 'reread' }, 'kind'>): QuorumEffect {
+function told(reading: Omit<VotingOrder & { kind: 'reread' }, 'kind'>): QuorumEffect {
   return { kind: 'order', order: { kind: 'reread', ...reading } };
 }
 
 /** Handles one member's delivered result. The last result decides the reload for all members. */
-export function onQuorumRereadOrder(
+export function onRereadOrder(
   state: QuorumState,
   from: NodeId,
-  order: QuorumVotingOrder & { kind: 'reread' },
+  order: VotingOrder & { kind: 'reread' },
 ): QuorumEffect[] {
   const { reload } = state;
   if (reload?.of !== order.of) return [];
@@ -69,14 +69,14 @@ export function onQuorumRereadOrder(
   if (refusal !== undefined) {
     const text = `no node was reloaded: ${refusal}`;
     const loud = note('error', 'reload', text);
-    return [loud, ...answerQuorumAsk(state, reload.from, reload.ask, { isDone: false, text })];
+    return [loud, ...answerAsk(state, reload.from, reload.ask, { isDone: false, text })];
   }
-  const names = state.members.map(({ id }) => quorumMemberName(state, id)).join(', ');
+  const names = state.members.map(({ id }) => memberName(state, id)).join(', ');
   const text = `reloaded on ${names}`;
   return [
     ...takeOver(state, reload),
     note('notice', 'reload', text),
-    ...answerQuorumAsk(state, reload.from, reload.ask, { isDone: true, text }),
+    ...answerAsk(state, reload.from, reload.ask, { isDone: true, text }),
   ];
 }
 
@@ -86,17 +86,15 @@ export function onQuorumRereadOrder(
  */
 function refusalOf(state: QuorumState, { readings, from }: QuorumReload): string | undefined {
   for (const [id, { fault }] of readings) {
-    if (fault !== null) return `${quorumMemberName(state, id)}: ${fault}`;
+    if (fault !== null) return `${memberName(state, id)}: ${fault}`;
   }
-  const asker = readings.get(from)?.digests ?? {};
+  const caller = readings.get(from)?.digests ?? {};
   const others = [...readings]
-    .map(([id, { digests }]) => ({ id, sections: differingQuorumDigests(asker, digests) }))
+    .map(([id, { digests }]) => ({ id, sections: differingDigests(caller, digests) }))
     .filter(({ sections }) => sections.length > 0)
-    .map(
-      ({ id, sections }) => `${quorumMemberName(state, id)} differs in ${sections.join(' and ')}`,
-    );
+    .map(({ id, sections }) => `${memberName(state, id)} differs in ${sections.join(' and ')}`);
   if (others.length === 0) return undefined;
-  return `${others.join('; ')}, compared with ${quorumMemberName(state, from)}; make the files identical first`;
+  return `${others.join('; ')}, compared with ${memberName(state, from)}; make the files identical first`;
 }
 
 /**

@@ -1,7 +1,7 @@
 /** Counts the votes of a membership and persists the relevant part of the result. */
 import { instantAfter, type Instant, type NodeId } from '@holdfast/base';
 import type { QuorumEffect } from './protocol.ts';
-import { areAllNodesHere, recountQuorumVotes, type QuorumState, tallyVotes } from './state.ts';
+import { areAllNodesHere, recountVotes, type QuorumState, tallyVotes } from './state.ts';
 import { quorumView } from './view.ts';
 import { agreedExpectedVotes, latestQuorateMembership, memberVotes } from './votes.ts';
 
@@ -13,7 +13,7 @@ export function countVotes(state: QuorumState, now: Instant): QuorumEffect[] {
   const { seen } = tallyVotes(state);
   state.expectedVotes = agreedExpectedVotes(config, members, seen);
   if (config.waitForAll) state.isWaiting = mustWait(state);
-  recountQuorumVotes(state);
+  recountVotes(state);
   state.shrinkAt = shrinkTime(state, now);
   return [...remember(state, remembered), { kind: 'quorum', view: quorumView(state) }];
 }
@@ -57,7 +57,7 @@ function remember(state: QuorumState, remembered: number): QuorumEffect[] {
 }
 
 /** Responds to the operator's request, but only on the node that received it. */
-export function answerQuorumAsk(
+export function answerAsk(
   state: QuorumState,
   from: NodeId,
   ask: string,

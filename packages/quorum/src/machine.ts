@@ -6,12 +6,12 @@
  * T9.34).
  */
 import { instantAfter, earliestInstant, type Instant, note } from '@holdfast/base';
-import { onQuorumReread, stopQuorumReload } from './conf-reload.ts';
-import { onQuorumAsk, onQuorumVotingOrder } from './apply-order.ts';
+import { onReread, stopReload } from './conf-reload.ts';
+import { onAsk, onVotingOrder } from './apply-order.ts';
 import type { QuorumEffect, QuorumInput, QuorumMember } from './protocol.ts';
 import { runAndPersistVotes, countVotes } from './count.ts';
 import { doesDeviceDecide, type QuorumState, tallyVotes } from './state.ts';
-import { quorumMemberName, quorumView } from './view.ts';
+import { memberName, quorumView } from './view.ts';
 import type { QuorumDeviceVote } from './orders.ts';
 import { agreedExpectedVotes, memberVotes } from './votes.ts';
 
@@ -20,17 +20,15 @@ export function stepQuorum(state: QuorumState, input: QuorumInput, now: Instant)
     case 'membership':
       return onMembership(state, input.members, input.ringSeq, now);
     case 'order':
-      return runAndPersistVotes(state, () =>
-        onQuorumVotingOrder(state, input.from, input.order, now),
-      );
+      return runAndPersistVotes(state, () => onVotingOrder(state, input.from, input.order, now));
     case 'ask':
-      return onQuorumAsk(state, input.id, input.ask);
+      return onAsk(state, input.id, input.ask);
     case 'device':
       return onDevice(state, input, now);
     case 'leaving':
       return runAndPersistVotes(state, () => onLeaving(state, input.id));
     case 'reread':
-      return onQuorumReread(state, input.of, input.reading);
+      return onReread(state, input.of, input.reading);
     case 'tick':
       return onTick(state, now);
   }
@@ -55,7 +53,7 @@ function onMembership(
   now: Instant,
 ): QuorumEffect[] {
   const { device } = state.config;
-  const lost = [...loseAsks(state), ...stopQuorumReload(state)];
+  const lost = [...loseAsks(state), ...stopReload(state)];
   const before = strangerWords(state);
   state.members = [...members].sort((a, b) => a.id - b.id);
   state.ringSeq = ringSeq;
@@ -153,14 +151,14 @@ function onLeaving(state: QuorumState, id: QuorumMember['id']): QuorumEffect[] {
   const own = state.members.find((member) => member.id === id)?.info.votes ?? 0;
   const expectedVotes = Math.max(downscale.floor, left, state.expectedVotes - own);
   if (expectedVotes >= state.expectedVotes) return [];
-  const text = `expected votes changed from ${state.expectedVotes} to ${expectedVotes}: ${quorumMemberName(state, id)} is leaving (allow_downscale)`;
+  const text = `expected votes changed from ${state.expectedVotes} to ${expectedVotes}: ${memberName(state, id)} is leaving (allow_downscale)`;
   state.expectedVotes = expectedVotes;
   return [note('notice', 'expected-votes', text), { kind: 'quorum', view: quorumView(state) }];
 }
 
 function strangerWords(state: QuorumState): string {
   return quorumView(state)
-    .strangers.map(({ id, sections }) => `${quorumMemberName(state, id)} (${sections.join(', ')})`)
+    .strangers.map(({ id, sections }) => `${memberName(state, id)} (${sections.join(', ')})`)
     .join(', ');
 }
 

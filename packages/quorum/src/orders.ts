@@ -9,7 +9,7 @@ export type QuorumDeviceVote = 'yes' | 'no' | 'none';
 /** Checksums, by file section, of the settings that must be identical on all members. */
 export type QuorumDigests = Readonly<Record<string, string>>;
 
-export type QuorumVotingOrder =
+export type VotingOrder =
   | { readonly kind: 'unblock'; readonly ask: string }
   | { readonly kind: 'expect'; readonly ask: string; readonly votes: number }
   /** The last_man_standing window of this ring has expired. */
@@ -30,7 +30,7 @@ export type QuorumVotingOrder =
     };
 
 /** Validates an order received from the network. Returns undefined if it is malformed or from a newer version. */
-export function readQuorumVotingOrder(value: unknown): QuorumVotingOrder | undefined {
+export function readQuorumVotingOrder(value: unknown): VotingOrder | undefined {
   if (!isRecord(value)) return undefined;
   switch (value['kind']) {
     case 'unblock':
@@ -61,11 +61,11 @@ export function readQuorumVotingOrder(value: unknown): QuorumVotingOrder | undef
   }
 }
 
-function readAsked(kind: 'unblock' | 'reload', ask: unknown): QuorumVotingOrder | undefined {
+function readAsked(kind: 'unblock' | 'reload', ask: unknown): VotingOrder | undefined {
   return isText(ask) ? { kind, ask } : undefined;
 }
 
-function readReread(value: Record<string, unknown>): QuorumVotingOrder | undefined {
+function readReread(value: Record<string, unknown>): VotingOrder | undefined {
   const { of, fault } = value;
   const digests = readDigests(value['digests']);
   const running = readDigests(value['running']);

@@ -1,7 +1,7 @@
 /** Derives from the voting rules what the nodes outside a partition are able to do. */
 import type { QuorumConfig } from './protocol.ts';
 import type { QuorumState } from './state.ts';
-import { sumQuorumVotes, votesNeeded } from './votes.ts';
+import { sumVotes, votesNeeded } from './votes.ts';
 
 export type PartitionRules = {
   /** Whether it is guaranteed that two partitions are never quorate at the same time. */
@@ -46,7 +46,7 @@ export function currentPartitionRules(state: QuorumState): PartitionRules {
 }
 
 function totalNodeVotes(config: QuorumConfig): number {
-  return sumQuorumVotes(config, config.votes.keys());
+  return sumVotes(config, config.votes.keys());
 }
 
 function expectedWithDevice(config: QuorumConfig, expectedVotes: number): number {

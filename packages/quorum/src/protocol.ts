@@ -1,6 +1,6 @@
 /** The configuration, inputs and effects of the quorum state machine. */
 import type { Instant, Milliseconds, NodeId, Note } from '@holdfast/base';
-import type { QuorumDeviceVote, QuorumDigests, QuorumVotingOrder } from './orders.ts';
+import type { QuorumDeviceVote, QuorumDigests, VotingOrder } from './orders.ts';
 
 /** The effective quorum settings, after the compatibility matrix has been applied (rules T5.x). */
 export type QuorumConfig = {
@@ -141,7 +141,7 @@ export type QuorumEffect =
   | { readonly kind: 'quorum'; readonly view: QuorumView }
   | { readonly kind: 'persist-quorum'; readonly record: QuorumRecord }
   /** Multicast this order. It is delivered as an `order` input on every member. */
-  | { readonly kind: 'order'; readonly order: QuorumVotingOrder }
+  | { readonly kind: 'order'; readonly order: VotingOrder }
   | {
       readonly kind: 'answer';
       readonly id: string;

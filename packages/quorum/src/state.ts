@@ -1,6 +1,6 @@
 /** The state of the quorum state machine and the vote count derived from it. */
 import type { Instant, NodeId } from '@holdfast/base';
-import type { QuorumDeviceVote, QuorumVotingOrder } from './orders.ts';
+import type { QuorumDeviceVote, VotingOrder } from './orders.ts';
 import type {
   QuorateMembership,
   QuorumAsk,
@@ -11,13 +11,13 @@ import type {
 } from './protocol.ts';
 import {
   hasQuorumDeviceVote,
-  couldOthersWinQuorumTie,
+  couldOthersWinTie,
   hasQuorumWithoutNewcomers,
   latestQuorateMembership,
   memberVotes,
   votesNeeded,
-  sumQuorumVotes,
-  winsQuorumTie,
+  sumVotes,
+  winsTie,
 } from './votes.ts';
 
 export type QuorumState = {
@@ -51,7 +51,7 @@ export type QuorumState = {
   reload: QuorumReload | undefined;
 };
 
-type RereadOrder = Extract<QuorumVotingOrder, { kind: 'reread' }>;
+type RereadOrder = Extract<VotingOrder, { kind: 'reread' }>;
 
 /** A reload in progress. All members reread their files and apply them only if all files are usable and identical. */
 export type QuorumReload = {
@@ -96,10 +96,7 @@ export function quorum(config: QuorumConfig, record: QuorumRecord | undefined): 
 function rememberedVotes(config: QuorumConfig, record: QuorumRecord | undefined): number {
   const remembered = record?.expectedVotes ?? 0;
   if (config.tracksExpectedVotes) return remembered;
-  return Math.min(
-    remembered,
-    sumQuorumVotes(config, config.votes.keys()) + (config.device?.votes ?? 0),
-  );
+  return Math.min(remembered, sumVotes(config, config.votes.keys()) + (config.device?.votes ?? 0));
 }
 
 /**
@@ -139,7 +136,7 @@ export function tallyVotes(state: QuorumState): Tally {
  * Recounts the votes of the current membership. Sets `isQuorate`, records the epoch, and arms wait_for_all if the
  * partition is not quorate (T5.12).
  */
-export function recountQuorumVotes(state: QuorumState): void {
+export function recountVotes(state: QuorumState): void {
   const { config, members, isOverridden } = state;
   state.expectedVotes = Math.max(state.expectedVotes, tallyVotes(state).seen);
   state.highestVotes = Math.max(state.highestVotes, state.expectedVotes);
@@ -160,7 +157,7 @@ export function areAllNodesHere({ config, members, expectedVotes }: QuorumState)
   const { device, votes } = config;
   if (device === undefined) return memberVotes(members) >= expectedVotes;
   // The expected votes may not include the device's votes yet.
-  const waited = Math.max(sumQuorumVotes(config, votes.keys()), expectedVotes - device.votes);
+  const waited = Math.max(sumVotes(config, votes.keys()), expectedVotes - device.votes);
   return memberVotes(members) >= waited;
 }
 
@@ -187,6 +184,6 @@ function hasVotes(state: QuorumState): boolean {
   const { config, members, expectedVotes } = state;
   const { total, needed, hasDevice } = tallyVotes(state);
   if (hasDevice && config.device?.masterWins === true) return true;
-  if (total >= needed) return !couldOthersWinQuorumTie(config, members, { expectedVotes });
-  return winsQuorumTie(config, members, { total, expectedVotes, needed });
+  if (total >= needed) return !couldOthersWinTie(config, members, { expectedVotes });
+  return winsTie(config, members, { total, expectedVotes, needed });
 }

@@ -21,7 +21,7 @@ export function quorumView(state: QuorumState): QuorumView {
 }
 
 /** Returns a member's name, such as `hatwo`, or a fallback such as `node-2` if it is not in the file. */
-export function quorumMemberName({ config }: QuorumState, id: NodeId): string {
+export function memberName({ config }: QuorumState, id: NodeId): string {
   return config.names.get(id) ?? `node-${id}`;
 }
 
@@ -29,10 +29,7 @@ export function quorumMemberName({ config }: QuorumState, id: NodeId): string {
  * Returns the sections whose checksums differ. A section that only one side has, such as one from a newer version, is
  * ignored.
  */
-export function differingQuorumDigests(
-  mine: QuorumDigests,
-  theirs: QuorumDigests,
-): readonly string[] {
+export function differingDigests(mine: QuorumDigests, theirs: QuorumDigests): readonly string[] {
   return Object.keys(mine).filter(
     (section) => theirs[section] !== undefined && theirs[section] !== mine[section],
   );
@@ -40,7 +37,7 @@ export function differingQuorumDigests(
 
 function strangersOf({ config, members }: QuorumState): QuorumView['strangers'] {
   return members
-    .map(({ id, info }) => ({ id, sections: differingQuorumDigests(config.digests, info.digests) }))
+    .map(({ id, info }) => ({ id, sections: differingDigests(config.digests, info.digests) }))
     .filter(({ id, sections }) => id !== config.self && sections.length > 0);
 }
 

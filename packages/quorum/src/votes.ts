@@ -4,7 +4,7 @@ import type { QuorumDeviceVote } from './orders.ts';
 import type { QuorateMembership, QuorumConfig, QuorumMember } from './protocol.ts';
 
 /** Returns the total votes of these nodes. A node that is not configured has none. */
-export function sumQuorumVotes(config: QuorumConfig, members: Iterable<NodeId>): number {
+export function sumVotes(config: QuorumConfig, members: Iterable<NodeId>): number {
   let total = 0;
   for (const id of members) total += config.votes.get(id) ?? 0;
   return total;
@@ -80,10 +80,10 @@ type Counts = {
  * All partitions decide this from common knowledge, so no two of them can both win (T5.33).
  *
  * The partition must hold exactly half of the expected votes. If their number is odd, it must hold half a vote less
- * (T5.14), and all of its members must have been in that membership (see `couldOthersWinQuorumTie` for the other
+ * (T5.14), and all of its members must have been in that membership (see `couldOthersWinTie` for the other
  * side). No member may be newly started, because it may have forgotten the epoch that determines the winner.
  */
-export function winsQuorumTie(
+export function winsTie(
   config: QuorumConfig,
   members: readonly QuorumMember[],
   { total, expectedVotes, needed }: Counts,
@@ -106,7 +106,7 @@ export function winsQuorumTie(
  * not be quorate even if it has a majority. The winner is the partition that has the tie-breaker node of the last
  * quorate membership and half of the votes less half a vote.
  */
-export function couldOthersWinQuorumTie(
+export function couldOthersWinTie(
   config: QuorumConfig,
   members: readonly QuorumMember[],
   { expectedVotes }: Pick<Counts, 'expectedVotes'>,
@@ -159,11 +159,11 @@ export function hasQuorumWithoutNewcomers(
   const epoch = latestQuorateMembership(members);
   if (config.twoNode || quorate.length === 0 || epoch === undefined) return true;
   const expectedVotes = Math.max(...quorate.map(({ info }) => info.expectedVotes));
-  if (expectedVotes >= sumQuorumVotes(config, config.votes.keys())) return true;
+  if (expectedVotes >= sumVotes(config, config.votes.keys())) return true;
   const stayed = members.filter(({ id }) => epoch.members.includes(id));
   const total = memberVotes(stayed);
   const needed = votesNeeded(config, expectedVotes, total);
-  return total >= needed || winsQuorumTie(config, members, { total, expectedVotes, needed });
+  return total >= needed || winsTie(config, members, { total, expectedVotes, needed });
 }
 
 /** Returns true if quorum depends on earlier quorate memberships. It does not with a plain majority or two_node. */

@@ -74,11 +74,11 @@ void t.test(
   'known_hosts entries are compatible with ssh-keygen in both directions',
   { skip: missing({ packages: ['openssh-client'] }) },
   (t) => {
-    const folder = mkdtempSync(join(tmpdir(), 'holdfast-known-hosts-'));
+    const directory = mkdtempSync(join(tmpdir(), 'holdfast-known-hosts-'));
     t.teardown(() => {
-      rmSync(folder, { recursive: true });
+      rmSync(directory, { recursive: true });
     });
-    const file = join(folder, 'known_hosts');
+    const file = join(directory, 'known_hosts');
     const run = (...words: string[]): string =>
       spawnSync('ssh-keygen', [...words, '-f', file], { encoding: 'utf8' }).stdout;
     const name = knownHostName('HAone', 2222);

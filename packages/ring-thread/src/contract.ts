@@ -4,23 +4,23 @@ import type { LinksEffect, LinksStatus } from '@holdfast/links';
 import type { RingStatus, RingEvent } from '@holdfast/totem';
 import type { RingCryptoStatus } from './keys.ts';
 
-export type RingHostLinkEvent = Extract<
+export type HostLinkEvent = Extract<
   LinksEffect,
   { kind: 'link-up' | 'link-down' | 'reachable' | 'unreachable' }
 >;
 
-export type RingHostEvents = {
+export type HostEvents = {
   /** Called with one batch of ring events, in order. */
   readonly onUp: (events: readonly RingEvent[]) => void;
   /** Called if this node's payloads were refused, with their number and the reason for the last one. */
   readonly onRefused: (count: number, text: string) => void;
-  readonly onLink: (event: RingHostLinkEvent) => void;
+  readonly onLink: (event: HostLinkEvent) => void;
   readonly onNote: (note: Note) => void;
   /** Called if the ring has stopped because of a violated invariant or a failure to persist required state. */
   readonly onBroken: (cause: unknown) => void;
 };
 
-export type RingHostStatus = {
+export type HostStatus = {
   readonly ring: RingStatus;
   readonly links: LinksStatus;
   readonly sealing: RingCryptoStatus;

@@ -34,10 +34,10 @@ import {
 } from '@holdfast/totem';
 import { openUdp, type UdpFault, type UdpTransport } from '@holdfast/transport-udp';
 import { RingThreadTimer } from './deadline-timer.ts';
-import type { RingHostEvents, RingHostStatus } from './contract.ts';
+import type { HostEvents, HostStatus } from './contract.ts';
 import { DuplicateNodeDetector } from './duplicate-nodes.ts';
-import { RingThreadKeys, readRingKeyAnnouncement } from './keys.ts';
-import { ringMessageBytesFor } from './message-size.ts';
+import { RingThreadKeys, readKeyAnnouncement } from './keys.ts';
+import { messageBytesFor } from './message-size.ts';
 import { RingNumbers } from './ring-numbers.ts';
 import { RingBufferPool } from './buffer-pool.ts';
 import type { RingThreadOptions, RingReload } from './options.ts';
@@ -52,7 +52,7 @@ const FEW_UPS = 4;
 /** A running ring. Holds sockets and a timer until `close` is called. */
 export class RingHost {
   readonly #options: RingThreadOptions;
-  readonly #events: RingHostEvents;
+  readonly #events: HostEvents;
   readonly #ring: RingState;
   readonly #links: LinksState;
   readonly #keys: RingThreadKeys;
@@ -71,7 +71,7 @@ export class RingHost {
   });
   #isEnded = false;
 
-  constructor(options: RingThreadOptions, events: RingHostEvents) {
+  constructor(options: RingThreadOptions, events: HostEvents) {
     this.#options = options;
     this.#events = events;
     this.#doubles = new DuplicateNodeDetector(events.onNote);
@@ -153,7 +153,7 @@ export class RingHost {
   }
 
   /** Returns the current status, after first checking whether this node was frozen. */
-  status(): RingHostStatus {
+  status(): HostStatus {
     this.#guard(() => {
       this.#toRing({ kind: 'tick' }, this.#now());
     });
@@ -261,7 +261,7 @@ export class RingHost {
         this.#keys.opener.confirmSender(effect.sender, effect.epoch, effect.counter);
         return;
       case 'news': {
-        const news = readRingKeyAnnouncement(effect.keyAnnouncement);
+        const news = readKeyAnnouncement(effect.keyAnnouncement);
         if (news === undefined) return;
         this.#afterKeys(
           this.#keys.step({ kind: 'news', peer: effect.peer, announcement: news }, now),
@@ -303,7 +303,7 @@ export class RingHost {
    * whole.
    */
   #fit(datagramBytes: number, now: Instant): void {
-    const messageBytes = ringMessageBytesFor(datagramBytes);
+    const messageBytes = messageBytesFor(datagramBytes);
     if (messageBytes === this.#ring.config.messageBytes) return;
     const config = { ...this.#ring.config, messageBytes };
     this.#toRing({ kind: 'configure', config }, now);

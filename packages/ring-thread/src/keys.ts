@@ -116,7 +116,7 @@ export class RingThreadKeys {
 }
 
 /** Decodes the key announcement from a peer's ping. Returns undefined if it is malformed. */
-export function readRingKeyAnnouncement(news: Uint8Array): KeyAnnouncement | undefined {
+export function readKeyAnnouncement(news: Uint8Array): KeyAnnouncement | undefined {
   if (news.length < 8 || news.length % 4 !== 0) return undefined;
   const bytes = Buffer.from(news);
   const [sealsWith = 0, ...takes] = Array.from({ length: news.length / 4 }, (_, index) =>

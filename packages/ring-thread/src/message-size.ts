@@ -10,7 +10,7 @@ const SMALLEST = 1100;
 const AROUND = 120;
 
 /** Returns the payload size of a message, given the datagram size that reaches all peers. */
-export function ringMessageBytesFor(datagramBytes: number): number {
+export function messageBytesFor(datagramBytes: number): number {
   if (datagramBytes >= LARGE_FROM) return LARGE;
   return Math.min(SMALL, Math.max(SMALLEST, datagramBytes - AROUND));
 }

@@ -26,11 +26,11 @@ export function replaceRingNumberFile(path: string, text: string): void {
     closeSync(file);
   }
   renameSync(side, path);
-  const folder = openSync(dirname(path), 'r');
+  const directory = openSync(dirname(path), 'r');
   try {
-    fsyncSync(folder);
+    fsyncSync(directory);
   } finally {
-    closeSync(folder);
+    closeSync(directory);
   }
 }
 

@@ -7,13 +7,13 @@ import type { NodeId, Note } from '@holdfast/base';
 import { installedProgram } from '@holdfast/base/installation';
 import type { RingMembership } from '@holdfast/totem';
 import { collectGarbageOnOwnThread, YOUNG_GENERATION_MB } from './collector.ts';
-import type { RingHostLinkEvent } from './contract.ts';
+import type { HostLinkEvent } from './contract.ts';
 import type { RingThreadOptions, RingReload } from './options.ts';
 import { raiseV8ThreadPriority } from './priority.ts';
 import { freeArrayBuffer } from './free-buffer.ts';
 import {
   type FromRingThread,
-  type RingOpenResult,
+  type OpenResult,
   packThreadPayloads,
   type RingThreadStatus,
   type ToRingThread,
@@ -29,7 +29,7 @@ export type RingThreadEvents = {
   readonly onMembership: (membership: RingMembership) => void;
   /** Called if this node's payloads were refused, with their number and the reason for the last one. */
   readonly onRefused: (count: number, text: string) => void;
-  readonly onLink: (event: RingHostLinkEvent) => void;
+  readonly onLink: (event: HostLinkEvent) => void;
   readonly onNote: (note: Note) => void;
   /** Called if the ring has stopped because of a bug or a disk failure. */
   readonly onBroken: (cause: unknown) => void;
@@ -48,7 +48,7 @@ export type RingThread = {
    * Applies new members, timeouts, links, addresses and optionally a key. Returns an error if a socket cannot be
    * opened.
    */
-  readonly reload: (change: RingReload) => Promise<RingOpenResult>;
+  readonly reload: (change: RingReload) => Promise<OpenResult>;
   /** Leaves the ring. Nothing is delivered afterward. */
   readonly leave: () => Promise<void>;
   readonly close: () => Promise<void>;
@@ -61,7 +61,7 @@ export type RingThread = {
 export async function startRingThread(
   options: RingThreadOptions,
   events: RingThreadEvents,
-): Promise<RingOpenResult & { readonly thread: RingThread }> {
+): Promise<OpenResult & { readonly thread: RingThread }> {
   const life = new Life(options, events);
   const result = await life.opened;
   if (!result.ok) await life.close();
@@ -73,12 +73,12 @@ const TAKEN_EVERY_BYTES = 4 * 1024 * 1024;
 
 /** A running ring thread. Holds the worker until `close` is called. */
 class Life implements RingThread {
-  readonly opened: Promise<RingOpenResult>;
+  readonly opened: Promise<OpenResult>;
   readonly #events: RingThreadEvents;
   readonly #worker: Worker;
   readonly #statuses = new Map<number, (status: RingThreadStatus) => void>();
-  readonly #reloads = new Map<number, (result: RingOpenResult) => void>();
-  readonly #onOpened: (result: RingOpenResult) => void;
+  readonly #reloads = new Map<number, (result: OpenResult) => void>();
+  readonly #onOpened: (result: OpenResult) => void;
   #onLeft: () => void = () => undefined;
   /** The payloads multicast in this event loop turn. They are either all safe or all not safe. */
   #waiting: Uint8Array[] = [];
@@ -89,7 +89,7 @@ class Life implements RingThread {
 
   constructor(options: RingThreadOptions, events: RingThreadEvents) {
     this.#events = events;
-    let onOpened: (result: RingOpenResult) => void = () => undefined;
+    let onOpened: (result: OpenResult) => void = () => undefined;
     this.opened = new Promise((resolve) => {
       onOpened = resolve;
     });

@@ -10,10 +10,10 @@ import type { Note, Result } from '@holdfast/base';
 import { type NodeId, nodeId } from '@holdfast/base';
 import type { RingMembership, RingEvent } from '@holdfast/totem';
 import type { UdpFault } from '@holdfast/transport-udp';
-import type { RingHostStatus, RingHostLinkEvent } from './contract.ts';
+import type { HostStatus, HostLinkEvent } from './contract.ts';
 import type { RingReload } from './options.ts';
 
-export type RingThreadStatus = RingHostStatus & {
+export type RingThreadStatus = HostStatus & {
   /** The scheduling priority that the thread was granted. */
   readonly priority: string;
 };
@@ -29,20 +29,20 @@ export type ToRingThread =
   | { readonly kind: 'close' };
 
 export type FromRingThread =
-  | { readonly kind: 'opened'; readonly result: RingOpenResult }
+  | { readonly kind: 'opened'; readonly result: OpenResult }
   | { readonly kind: 'delivered'; readonly batch: ArrayBuffer }
   /** A single payload that fills its buffer, which is transferred without repacking. */
   | { readonly kind: 'delivered-one'; readonly from: NodeId; readonly payload: ArrayBuffer }
   | { readonly kind: 'membership'; readonly membership: RingMembership }
   | { readonly kind: 'refused'; readonly count: number; readonly text: string }
-  | { readonly kind: 'link'; readonly event: RingHostLinkEvent }
+  | { readonly kind: 'link'; readonly event: HostLinkEvent }
   | { readonly kind: 'note'; readonly note: Note }
   | { readonly kind: 'left' }
   | { readonly kind: 'status'; readonly id: number; readonly status: RingThreadStatus }
-  | { readonly kind: 'reloaded'; readonly id: number; readonly result: RingOpenResult }
+  | { readonly kind: 'reloaded'; readonly id: number; readonly result: OpenResult }
   | { readonly kind: 'broken'; readonly words: string };
 
-export type RingOpenResult = Result<undefined, UdpFault>;
+export type OpenResult = Result<undefined, UdpFault>;
 
 type Delivered = Extract<RingEvent, { kind: 'delivered' }>;
 

@@ -8,7 +8,7 @@ import t from 'tap';
 import { beginRingIncarnation, readNumberFile } from '#src/number-files.js';
 import { RingNumbers } from '#src/ring-numbers.js';
 
-function newFolder(): { folder: string; path: string; copy: string; notes: Note[] } {
+function newDirectory(): { folder: string; path: string; copy: string; notes: Note[] } {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-numbers-'));
   mkdirSync(join(folder, 'state'));
   const notes: Note[] = [];
@@ -16,7 +16,7 @@ function newFolder(): { folder: string; path: string; copy: string; notes: Note[
 }
 
 void t.test('after a restart, ring numbers are higher than every number used before', async (t) => {
-  const { folder, path, copy, notes } = newFolder();
+  const { folder, path, copy, notes } = newDirectory();
   writeFileSync(path, '42\n');
   const numbers = new RingNumbers({ path, copy }, readNumberFile(path), (told) => notes.push(told));
   for (let seq = 43; seq < 100_000; seq += 1000) {
@@ -36,7 +36,7 @@ void t.test('after a restart, ring numbers are higher than every number used bef
 });
 
 void t.test('without a copy, a number is written to disk before it is used', (t) => {
-  const { folder, path, notes } = newFolder();
+  const { folder, path, notes } = newDirectory();
   const numbers = new RingNumbers({ path, copy: undefined }, 0, (told) => notes.push(told));
   numbers.use(7);
   t.ok(readNumberFile(path) > 7);
@@ -48,7 +48,7 @@ void t.test('without a copy, a number is written to disk before it is used', (t)
 void t.test(
   'a ring forms even if nothing can be written, and the error is logged once',
   async (t) => {
-    const { folder, notes } = newFolder();
+    const { folder, notes } = newDirectory();
     const files = { path: join(folder, 'none/ring-seq'), copy: join(folder, 'none/copy') };
     const numbers = new RingNumbers(files, 0, (told) => notes.push(told));
     for (const seq of [5, 9, 20_000]) numbers.use(seq);
@@ -61,7 +61,7 @@ void t.test(
 );
 
 void t.test('the incarnation number increases even if one of its two files is lost', (t) => {
-  const { folder, path, copy } = newFolder();
+  const { folder, path, copy } = newDirectory();
   const first = beginRingIncarnation(path, 1000, copy);
   t.equal(first, 1000);
   rmSync(path);

@@ -4,13 +4,9 @@ import { chownSync, mkdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import type { AlertCall, AlertCallEnd } from '@holdfast/alerts';
 import { redactSecrets } from '@holdfast/base';
-import {
-  type AgentRunnerChild,
-  type AgentRunnerChildEnd,
-  startAgentRunnerChild,
-} from './process/child.ts';
+import { type AgentChild, type ChildEnd, startChild } from './process/child.ts';
 import { clusterUser } from './process/cluster-user.ts';
-import { agentRunnerEnvironment } from './ocf/environment.ts';
+import { agentEnvironment } from './ocf/environment.ts';
 import type { AgentRunJournal } from './journal/operation-journal.ts';
 import { printableLine } from './output/printable-text.ts';
 import type { AgentRunnerTools } from './types.ts';
@@ -28,7 +24,7 @@ const WORDS_MAX = 300;
 
 export class AlertProgramRunner {
   readonly #tools: AlertTools;
-  readonly #running = new Map<string, AgentRunnerChild>();
+  readonly #running = new Map<string, AgentChild>();
   #onIdle: (() => void) | undefined;
 
   constructor(tools: AlertTools) {
@@ -43,10 +39,10 @@ export class AlertProgramRunner {
     const path = call.path.includes('/') ? call.path : join(alertDirectory ?? '', call.path);
     const mark = `${randomUUID()}-alert`;
     journal.beginRun(mark, basename(path), 'alert');
-    const env = { ...agentRunnerEnvironment(this.#tools), ...call.parameters, ...call.environment };
+    const env = { ...agentEnvironment(this.#tools), ...call.parameters, ...call.environment };
     const user = clusterUser();
     const command = { path, args: [], env, options: childOptions, mark, user, leadsGroup: true };
-    const child = startAgentRunnerChild(command, (ended) => {
+    const child = startChild(command, (ended) => {
       clearTimeout(timer);
       journal.endRun(mark);
       this.#running.delete(mark);
@@ -84,7 +80,7 @@ function createAlertLogDirectory(root: string): void {
 }
 
 function endOf(
-  { how, stdout, stderr }: AgentRunnerChildEnd,
+  { how, stdout, stderr }: ChildEnd,
   { parameters, environment }: AlertCall,
   path: string,
 ): AlertCallEnd {

@@ -4,12 +4,8 @@
  */
 import { randomUUID } from 'node:crypto';
 import { formatDuration, type Milliseconds } from '@holdfast/base';
-import {
-  type AgentRunnerChild,
-  type AgentRunnerChildEnd,
-  startAgentRunnerChild,
-} from './process/child.ts';
-import { agentRunnerEnvironment } from './ocf/environment.ts';
+import { type AgentChild, type ChildEnd, startChild } from './process/child.ts';
+import { agentEnvironment } from './ocf/environment.ts';
 import type { AgentRunJournal } from './journal/operation-journal.ts';
 import type { AgentRunnerTools } from './types.ts';
 
@@ -38,7 +34,7 @@ export class HeuristicsRunner {
   readonly #tools: Tools;
   #processes = 0;
   /** The commands of the current run that have not exited, by name. */
-  #pending = new Map<string, AgentRunnerChild>();
+  #pending = new Map<string, AgentChild>();
   #timer: NodeJS.Timeout | undefined;
 
   constructor(tools: Tools) {
@@ -80,10 +76,10 @@ export class HeuristicsRunner {
     this.#pending = new Map();
   };
 
-  #start({ name, words: [path = '', ...args] }: Command, onEnd: OnEnd): AgentRunnerChild {
+  #start({ name, words: [path = '', ...args] }: Command, onEnd: OnEnd): AgentChild {
     const { journal, childOptions: options } = this.#tools;
     const mark = `${randomUUID()}-heuristics`;
-    const env = agentRunnerEnvironment(this.#tools);
+    const env = agentEnvironment(this.#tools);
     const finish: OnEnd = (failure) => {
       this.#processes -= 1;
       journal.endRun(mark);
@@ -93,7 +89,7 @@ export class HeuristicsRunner {
     this.#processes += 1;
     try {
       const command = { path, args, env, options, mark, leadsGroup: true };
-      return startAgentRunnerChild(command, (ended) => {
+      return startChild(command, (ended) => {
         finish(failureOf(ended, path));
       });
     } catch (cause) {
@@ -105,7 +101,7 @@ export class HeuristicsRunner {
   }
 }
 
-function failureOf({ how, stdout, stderr }: AgentRunnerChildEnd, path: string): string | undefined {
+function failureOf({ how, stdout, stderr }: ChildEnd, path: string): string | undefined {
   switch (how.kind) {
     case 'exited': {
       if (how.code === 0) return undefined;

@@ -1,7 +1,7 @@
 /** Converts a process's exit status into an operation result for the history (C1.6). */
 import { epochMs, milliseconds, OCF, wallClockNow } from '@holdfast/base';
 import type { OperationResult } from '@holdfast/executor';
-import type { AgentRunnerChildEnd } from './process/child.ts';
+import type { ChildEnd } from './process/child.ts';
 import { printableLine } from './output/printable-text.ts';
 
 export const AGENT_RUNNER_EXIT_CODES = OCF;
@@ -57,11 +57,7 @@ export const lsbStatusCode: CodeReader = (code) => {
 export const lsbCode: CodeReader = (code) => (code <= 7 ? code : AGENT_RUNNER_EXIT_CODES.error);
 
 /** Returns the operation result for a finished process. `path` names the program in error messages. */
-export function agentRunResult(
-  ended: AgentRunnerChildEnd,
-  read: CodeReader,
-  path = '',
-): OperationResult {
+export function agentRunResult(ended: ChildEnd, read: CodeReader, path = ''): OperationResult {
   const { how, stderr } = ended;
   const base = {
     output: outputOf(ended),
@@ -91,7 +87,7 @@ export function agentRunResult(
 }
 
 /** After a failure both streams count: init scripts often explain it on stdout. */
-function outputOf({ how, stdout, stderr }: AgentRunnerChildEnd): string {
+function outputOf({ how, stdout, stderr }: ChildEnd): string {
   if (stdout === '' || stderr === '') return stdout + stderr;
   return how.kind === 'exited' && how.code === 0 ? stderr : `${stdout.trimEnd()}\n${stderr}`;
 }

@@ -22,8 +22,8 @@ import {
 import { AgentReloads } from './ocf/reloadable-parameters.ts';
 import { agentVersion, readAgentMetadata } from './metadata/installed-agents.ts';
 import { runAgentDirectly } from './direct-run.ts';
-import type { AgentRunnerChildOptions } from './process/child.ts';
-import { agentRunnerEnvironment, readHostEnvironment } from './ocf/environment.ts';
+import type { ChildOptions } from './process/child.ts';
+import { agentEnvironment, readHostEnvironment } from './ocf/environment.ts';
 import { HeuristicsRunner } from './heuristics.ts';
 import { AgentRunJournal } from './journal/operation-journal.ts';
 import { OperationOutput } from './output/operation-output.ts';
@@ -42,7 +42,7 @@ import { agentResultWithoutRun, AGENT_RUNNER_EXIT_CODES } from './results.ts';
 import {
   createResourceLogDirectory,
   openAgentStateDirectory,
-  openRunnerCoresDirectory,
+  openCoresDirectory,
 } from './ocf/state-directory.ts';
 import {
   type AgentRunnerOptions,
@@ -117,7 +117,7 @@ export function createRunners(given: RunnersOptions): Runners {
   const stateFolder = openAgentStateDirectory(root);
   createResourceLogDirectory(root);
   const hostEnvironment = readHostEnvironment();
-  const env = agentRunnerEnvironment({ ...options, stateFolder, hostEnvironment });
+  const env = agentEnvironment({ ...options, stateFolder, hostEnvironment });
   const find = (): FoundAgentModules => findAgentModules(root);
   const host = new PluginHost({ modules: options.plugins, find, stateFolder, env }, log);
   host.onProcessExit = options.onProcessExit;
@@ -214,9 +214,9 @@ function operationCalls(
   };
 }
 
-function openChildOptions(root: string, { onSpawned }: AgentRunJournal): AgentRunnerChildOptions {
+function openChildOptions(root: string, { onSpawned }: AgentRunJournal): ChildOptions {
   const pipes = new OutputPipes(join(root, PIPES_DIRECTORY));
-  return { directory: openRunnerCoresDirectory(root), pipes, onSpawned };
+  return { directory: openCoresDirectory(root), pipes, onSpawned };
 }
 
 function killedBeforeItBegan(): OperationResult {

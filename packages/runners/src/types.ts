@@ -1,7 +1,7 @@
 /** The options and result types shared by all ways of running an agent. */
 import type { Note } from '@holdfast/base';
 import type { SbdDiskId } from '@holdfast/fencing';
-import type { AgentRunnerChildOptions } from './process/child.ts';
+import type { ChildOptions } from './process/child.ts';
 import type { AgentRunLauncher } from './process/launched-child.ts';
 import type { PluginHost } from './plugins/host.ts';
 
@@ -33,7 +33,7 @@ export type AgentRunnerTools = AgentRunnerOptions & {
   readonly hostEnvironment: AgentRunnerEnvironment;
   /** The directory for the run-time state of agents, passed to executables as HA_RSCTMP. */
   readonly stateFolder: string;
-  readonly childOptions: AgentRunnerChildOptions;
+  readonly childOptions: ChildOptions;
   readonly launcher: AgentRunLauncher;
 };
 

@@ -67,23 +67,23 @@ export type FakeSystemd = {
 };
 
 export function fakeSystemd(): FakeSystemd {
-  const folder = mkdtempSync(join(tmpdir(), 'holdfast-systemd-'));
+  const directory = mkdtempSync(join(tmpdir(), 'holdfast-systemd-'));
   const path = process.env['PATH'];
-  script(join(folder, 'bin/systemctl'), SYSTEMCTL);
-  process.env['PATH'] = `${folder}/bin:${path ?? ''}`;
-  process.env['FAKE_SYSTEMD'] = folder;
-  const log = join(folder, 'log');
+  script(join(directory, 'bin/systemctl'), SYSTEMCTL);
+  process.env['PATH'] = `${directory}/bin:${path ?? ''}`;
+  process.env['FAKE_SYSTEMD'] = directory;
+  const log = join(directory, 'log');
   return {
-    unitFolder: join(folder, 'run'),
+    unitFolder: join(directory, 'run'),
     set: (unit, load, active, next) => {
-      mkdirSync(join(folder, unit), { recursive: true });
-      writeFileSync(join(folder, unit, 'load'), load);
-      writeFileSync(join(folder, unit, 'active'), active);
-      if (next !== undefined) writeFileSync(join(folder, unit, 'next'), next);
+      mkdirSync(join(directory, unit), { recursive: true });
+      writeFileSync(join(directory, unit, 'load'), load);
+      writeFileSync(join(directory, unit, 'active'), active);
+      if (next !== undefined) writeFileSync(join(directory, unit, 'next'), next);
     },
-    active: (unit) => readFileSync(join(folder, unit, 'active'), 'utf8'),
+    active: (unit) => readFileSync(join(directory, unit, 'active'), 'utf8'),
     reexec: (task, commands) => {
-      writeFileSync(join(folder, `reexec-${task}`), `${commands}\n`);
+      writeFileSync(join(directory, `reexec-${task}`), `${commands}\n`);
     },
     calls: () => {
       const lines = existsSync(log) ? readFileSync(log, 'utf8').trim().split('\n') : [];
@@ -92,7 +92,7 @@ export function fakeSystemd(): FakeSystemd {
     },
     close: () => {
       process.env['PATH'] = path;
-      rmSync(folder, { recursive: true, force: true });
+      rmSync(directory, { recursive: true, force: true });
     },
   };
 }

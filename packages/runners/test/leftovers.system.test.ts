@@ -20,7 +20,7 @@ type Asked = {
 };
 
 /** Creates a node's root directory with agents that write their PID to `pid` and keep running for a minute. */
-function nodeFolder(): string {
+function nodeDirectory(): string {
   const root = mkdtempSync(join(tmpdir(), 'holdfast-leftovers-'));
   const body = `echo $$ > ${root}/pid.new; mv ${root}/pid.new ${root}/pid; exec sleep 60`;
   script(join(root, 'ocf/test/slow'), body);
@@ -75,7 +75,7 @@ void t.test(
       { why: 'a question', agent: 'ocf:test:slow', task: 'meta-data', isUnknown: false },
     ];
     for (const { why, isUnknown, ...asked } of table) {
-      const root = nodeFolder();
+      const root = nodeDirectory();
       const file =
         asked.plugins === undefined ? join(root, 'pid') : `/tmp/holdfast-test-${process.pid}`;
       const daemon = begin(root, asked);
@@ -109,7 +109,7 @@ void t.test(
 );
 
 void t.test('a service keeps running once its start has finished', async (t) => {
-  const root = nodeFolder();
+  const root = nodeDirectory();
   const daemon = begin(root, { agent: 'ocf:test:service', task: 'start' });
   await new Promise((resolve) => daemon.stdout?.once('data', resolve));
   await kill(daemon);
@@ -123,7 +123,7 @@ void t.test('a service keeps running once its start has finished', async (t) => 
 void t.test(
   'nothing is killed while its daemon is running, or for a record from an earlier boot',
   async (t) => {
-    const root = nodeFolder();
+    const root = nodeDirectory();
     const daemon = begin(root, { agent: 'ocf:test:slow', task: 'start' });
     await eventually('the agent writes its PID', () => existsSync(join(root, 'pid')));
     const [pid = 0] = pidsIn(join(root, 'pid'));
@@ -155,7 +155,7 @@ void t.test(
   'a process that cannot be killed is logged and waited for',
   { skip: isRoot ? false : 'only root has processes that others cannot end' },
   async (t) => {
-    const root = nodeFolder();
+    const root = nodeDirectory();
     const daemon = begin(root, { agent: 'ocf:test:quiet', task: 'start' });
     await eventually('the agent writes its PID', () => existsSync(join(root, 'pid')));
     const [pid = 0] = pidsIn(join(root, 'pid'));
@@ -167,8 +167,8 @@ void t.test(
       (seen) => seen.includes(`"pid":${pid},`),
     );
     await kill(daemon);
-    for (const folder of ['', 'run', 'run/holdfast', 'run/holdfast/operations'])
-      chownSync(join(root, folder), NOBODY, NOBODY);
+    for (const directory of ['', 'run', 'run/holdfast', 'run/holdfast/operations'])
+      chownSync(join(root, directory), NOBODY, NOBODY);
     const powerless = spawn(process.execPath, [NEXT_DAEMON, root], { uid: NOBODY, gid: NOBODY });
     let said = '';
     powerless.stdout.on('data', (text: Buffer) => (said += text.toString()));
@@ -191,7 +191,7 @@ void t.test(
 );
 
 void t.test('a daemon that exits on its own leaves no agent running', async (t) => {
-  const root = nodeFolder();
+  const root = nodeDirectory();
   const daemon = begin(root, {
     agent: 'ocf:test:slow',
     task: 'start',
@@ -228,7 +228,7 @@ void t.test(
       { task: 'stop', want: { status: 'done', rc: 0 } },
     ];
     for (const { task, want } of table) {
-      const root = nodeFolder();
+      const root = nodeDirectory();
       script(join(root, 'ocf/test/well'), 'exit 0');
       const daemon = begin(root, { agent: 'ocf:test:well', task }, 'ulimit -f 0;');
       let said = '';

@@ -9,13 +9,13 @@ const AN_HOUR_AGO = Date.now() / 1000 - 3600;
 void t.test(
   'a simulated boot removes the run-time files of the service and keeps all others',
   (t) => {
-    const folder = mkdtempSync(join(tmpdir(), 'holdfast-run-'));
+    const directory = mkdtempSync(join(tmpdir(), 'holdfast-run-'));
     t.teardown(() => {
-      rmSync(folder, { recursive: true, force: true });
+      rmSync(directory, { recursive: true, force: true });
     });
     const write = (path: string, text: string): void => {
-      mkdirSync(dirname(join(folder, path)), { recursive: true });
-      writeFileSync(join(folder, path), text);
+      mkdirSync(dirname(join(directory, path)), { recursive: true });
+      writeFileSync(join(directory, path), text);
     };
     const gone = ['web.pid', 'web/pid', 'web/role', 'web-sign/anything', 'deep/er/sign.pid'];
     const left = ['other.pid', 'other/role', 'beside', 'old/pid', 'web/old'];
@@ -25,17 +25,17 @@ void t.test(
     write('other/role', '17 71');
     write('deep/er/sign.pid', '');
     for (const path of ['old/pid', 'web/old'])
-      utimesSync(join(folder, path), AN_HOUR_AGO, AN_HOUR_AGO);
+      utimesSync(join(directory, path), AN_HOUR_AGO, AN_HOUR_AGO);
     removeRunTimeState({
-      ...{ directory: folder, pids: [71], sinceMs: Date.now() - 60_000 },
+      ...{ directory: directory, pids: [71], sinceMs: Date.now() - 60_000 },
       isNamed: (name) => name.includes('sign'),
     });
     t.same(
-      gone.filter((path) => existsSync(join(folder, path))),
+      gone.filter((path) => existsSync(join(directory, path))),
       [],
     );
     t.same(
-      left.filter((path) => !existsSync(join(folder, path))),
+      left.filter((path) => !existsSync(join(directory, path))),
       [],
     );
     t.end();

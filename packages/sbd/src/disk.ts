@@ -3,19 +3,19 @@ import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorMessage, fail, ok, type Result, sameNodeName } from '@holdfast/base';
 import {
-  decodeSbdHeader,
-  decodeSbdMail,
+  decodeHeader,
+  decodeMail,
   decodeSlot,
-  encodeSbdHeader,
-  encodeSbdMail,
+  encodeHeader,
+  encodeMail,
   encodeSlot,
   type SbdMail,
   slotNameTrouble,
   type SbdHeader,
-  SBD_SLOTS_MAX,
+  SLOTS_MAX,
   slotSector,
 } from './format.ts';
-import { SBD_HEADER_BYTES_MAX, sectorBytesOf, DiskSectors } from './sectors.ts';
+import { HEADER_BYTES_MAX, sectorBytesOf, DiskSectors } from './sectors.ts';
 
 export type SbdTimes = Pick<SbdHeader, 'watchdogMs' | 'allocateMs' | 'loopMs' | 'msgwaitMs'>;
 
@@ -35,13 +35,13 @@ export async function createSbdDisk(path: string, times: SbdTimes): Promise<Resu
     const sectors = await DiskSectors.open(path);
     try {
       const blank = new Uint8Array(sectorBytes);
-      for (let index = 0; index < SBD_SLOTS_MAX; index += 1) {
+      for (let index = 0; index < SLOTS_MAX; index += 1) {
         await sectors.write(slotSector(index) * sectorBytes, blank);
         await sectors.write((slotSector(index) + 1) * sectorBytes, blank);
       }
       const uuid = randomBytes(16);
-      const header = { ...times, version: 2, minor: 1, slots: SBD_SLOTS_MAX, sectorBytes, uuid };
-      await sectors.write(0, encodeSbdHeader(header));
+      const header = { ...times, version: 2, minor: 1, slots: SLOTS_MAX, sectorBytes, uuid };
+      await sectors.write(0, encodeHeader(header));
       return ok(undefined);
     } finally {
       await sectors.close();
@@ -52,7 +52,7 @@ export async function createSbdDisk(path: string, times: SbdTimes): Promise<Resu
 export async function openSbdDisk(path: string): Promise<Result<SbdDisk, string>> {
   return inWords(path, async () => {
     const sectors = await DiskSectors.open(path);
-    const header = decodeSbdHeader(await sectors.read(0, SBD_HEADER_BYTES_MAX));
+    const header = decodeHeader(await sectors.read(0, HEADER_BYTES_MAX));
     if (header.ok) return ok(new SbdDisk(sectors, header.value));
     await sectors.close();
     return fail(`${path}: ${header.fault}`);
@@ -131,7 +131,7 @@ export class SbdDisk {
   /** Fails if the disk was reinitialized or the slot now belongs to another node. */
   verifySlot({ index, name }: SbdSlot): Promise<Result<void, string>> {
     return inWords(this.path, async () => {
-      const header = decodeSbdHeader(await this.#read(0));
+      const header = decodeHeader(await this.#read(0));
       if (!header.ok) return fail(`${this.path}: ${header.fault}`);
       const isSame = Buffer.from(header.value.uuid).equals(this.header.uuid);
       if (isSame && decodeSlot(await this.#read(slotSector(index))) === name) return ok(undefined);
@@ -154,7 +154,7 @@ export class SbdDisk {
 
   write(index: number, mail: SbdMail): Promise<Result<void, string>> {
     return inWords(this.path, async () => {
-      await this.#write(slotSector(index) + 1, encodeSbdMail(mail, this.header.sectorBytes));
+      await this.#write(slotSector(index) + 1, encodeMail(mail, this.header.sectorBytes));
       return ok(undefined);
     });
   }
@@ -164,7 +164,7 @@ export class SbdDisk {
   }
 
   async #mail(index: number): Promise<SbdMail | undefined> {
-    const mail = decodeSbdMail(await this.#read(slotSector(index) + 1));
+    const mail = decodeMail(await this.#read(slotSector(index) + 1));
     return mail.ok ? mail.value : undefined;
   }
 

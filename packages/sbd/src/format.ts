@@ -5,7 +5,7 @@
  */
 import { fail, type Milliseconds, milliseconds, ok, type Result } from '@holdfast/base';
 
-export const SBD_SLOTS_MAX = 255;
+export const SLOTS_MAX = 255;
 
 export type SbdHeader = {
   readonly version: number;
@@ -38,7 +38,7 @@ const USED = 1;
 const NAME_BYTES = 64;
 const UUID_AT = 33;
 
-export function encodeSbdHeader(header: SbdHeader): Uint8Array {
+export function encodeHeader(header: SbdHeader): Uint8Array {
   const sector = new Uint8Array(header.sectorBytes);
   const view = new DataView(sector.buffer);
   sector.set(new TextEncoder().encode(MAGIC));
@@ -53,7 +53,7 @@ export function encodeSbdHeader(header: SbdHeader): Uint8Array {
 }
 
 /** Decodes the header in a disk's first sector. An error is a clause that explains why the header is invalid. */
-export function decodeSbdHeader(sector: Uint8Array): Result<SbdHeader, string> {
+export function decodeHeader(sector: Uint8Array): Result<SbdHeader, string> {
   const view = new DataView(sector.buffer, sector.byteOffset, sector.byteLength);
   if (new TextDecoder('latin1').decode(sector.subarray(0, 8)) !== MAGIC)
     return fail('it has no SBD header; create one with holdfast sbd create');
@@ -96,12 +96,12 @@ export function decodeSlot(sector: Uint8Array): string | undefined {
   return sector[0] === USED ? nameIn(sector) : undefined;
 }
 
-export function encodeSbdMail({ word, from }: SbdMail, sectorBytes: number): Uint8Array {
+export function encodeMail({ word, from }: SbdMail, sectorBytes: number): Uint8Array {
   return withName(SBD_MESSAGES.indexOf(word), word === 'clear' ? '' : from, sectorBytes);
 }
 
 /** Decodes a mailbox. If the message type is unknown, the error is its byte value. */
-export function decodeSbdMail(sector: Uint8Array): Result<SbdMail, number> {
+export function decodeMail(sector: Uint8Array): Result<SbdMail, number> {
   const byte = sector[0] ?? 0;
   const word = SBD_MESSAGES[byte];
   return word === undefined ? fail(byte) : ok({ word, from: nameIn(sector) });

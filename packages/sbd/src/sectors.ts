@@ -12,7 +12,7 @@ declare const WebAssembly: {
 };
 
 /** Enough for the header of a disk with the largest sectors. */
-export const SBD_HEADER_BYTES_MAX = 4096;
+export const HEADER_BYTES_MAX = 4096;
 
 /** An open disk. Holds a file handle until `close` is called. */
 export class DiskSectors {

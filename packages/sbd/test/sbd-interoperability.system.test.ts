@@ -71,12 +71,12 @@ void t.test("Holdfast reads what Debian's sbd writes", { skip }, async (t) => {
 });
 
 void t.test('errors name the disk and the fix', async (t) => {
-  const folder = mkdtempSync(join(tmpdir(), 'hf-sbd-'));
+  const directory = mkdtempSync(join(tmpdir(), 'hf-sbd-'));
   t.teardown(() => {
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   });
   const [blank = '', small = '', good = ''] = ['blank', 'small', 'good'].map((name) => {
-    const path = join(folder, name);
+    const path = join(directory, name);
     writeFileSync(path, Buffer.alloc(name === 'small' ? 100 : 1024 * 1024));
     return path;
   });
@@ -84,7 +84,7 @@ void t.test('errors name the disk and the fix', async (t) => {
     fault: /blank: it has no SBD header; create one with holdfast sbd create/,
   });
   t.match(await openSbdDisk(small), { fault: /small: the disk ends at byte 100/ });
-  t.match(await openSbdDisk(join(folder, 'none')), { fault: /none: ENOENT/ });
+  t.match(await openSbdDisk(join(directory, 'none')), { fault: /none: ENOENT/ });
   await createSbdDisk(good, TIMES);
   t.match(await readNodeSlots([good], 'haone'), {
     fault: /haone has no slot on this disk \(existing slots: none\)/,

@@ -85,8 +85,8 @@ export class SimulatedPower {
     return this.#supplies.get(node)?.offSince;
   }
 
-  isReachable(asker: NodeName): boolean {
-    return !this.cutOff.has(asker) && this.mood !== 'silent' && this.mood !== 'failing';
+  isReachable(caller: NodeName): boolean {
+    return !this.cutOff.has(caller) && this.mood !== 'silent' && this.mood !== 'failing';
   }
 
   /** Unplugs the node or plugs it back in. */
@@ -95,10 +95,10 @@ export class SimulatedPower {
   }
 
   /** Runs a fence agent once. A silent device never calls `answer`. */
-  run(asker: NodeName, run: FenceAgentRun, answer: (answer: SimulatedDeviceAnswer) => void): void {
+  run(caller: NodeName, run: FenceAgentRun, answer: (answer: SimulatedDeviceAnswer) => void): void {
     const { dice, agenda } = this.#stage;
     const { mood } = this;
-    if (this.cutOff.has(asker) || (mood === 'silent' && dice.chance(1, 2))) return;
+    if (this.cutOff.has(caller) || (mood === 'silent' && dice.chance(1, 2))) return;
     const timing = this.timings.get(run.device);
     if (timing !== undefined) {
       this.#runTimed(timing, run, answer);

@@ -22,8 +22,8 @@ const COLLECTIONS = [
 ] as const;
 
 /** Returns the lines under `Node List:` and `Full List of Resources:`, without bullets. */
-function recorded(folder: string, name: string): readonly string[] {
-  const summary = readFileSync(join(folder, 'summary', `${name}.summary`), 'utf8');
+function recorded(directory: string, name: string): readonly string[] {
+  const summary = readFileSync(join(directory, 'summary', `${name}.summary`), 'utf8');
   const [, after = ''] = summary.split('Current cluster status:\n');
   const [status = ''] = after.split(/\n(?:Transition Summary|Performing Requested|Executing)/);
   return status
@@ -41,8 +41,8 @@ function newerWords(line: string): string {
   return line.replace(/\bmaintenance([,)])/, 'unmanaged$1');
 }
 
-function read(folder: string, name: string): readonly string[] {
-  const got = readCib(readFileSync(join(folder, 'xml', `${name}.xml`), 'utf8'));
+function read(directory: string, name: string): readonly string[] {
+  const got = readCib(readFileSync(join(directory, 'xml', `${name}.xml`), 'utf8'));
   if (!got.ok) return [JSON.stringify(got.fault)];
   const { cib } = got.value;
   const decidedAt = Number(cib.attributes['execution-date'] ?? 1_790_000_000);

@@ -4,21 +4,21 @@
  */
 import type { NodeId } from '@holdfast/base';
 import {
-  getTotemUint16,
-  getTotemUint32,
-  getTotemUint64,
-  getTotemUint8,
-  getTotemBytes,
-  getTotemNode,
-  getTotemNodes,
-  getTotemRing,
-  putTotemUint16,
-  putTotemUint32,
-  putTotemUint64,
-  putTotemUint8,
-  putTotemBytes,
-  putTotemNodes,
-  putTotemRing,
+  getUint16,
+  getUint32,
+  getUint64,
+  getUint8,
+  getBytes,
+  getNodeId,
+  getNodeIds,
+  getRingId,
+  putUint16,
+  putUint32,
+  putUint64,
+  putUint8,
+  putBytes,
+  putNodeIds,
+  putRingId,
   type WireReader,
   wireReader,
   type WireWriter,
@@ -32,12 +32,12 @@ import {
   RING_PROTOCOL_VERSIONS,
 } from './versions.ts';
 import type {
-  TotemCommitToken,
-  TotemJoin,
-  TotemMcast,
-  TotemCommitTokenMember,
+  CommitToken,
+  JoinMessage,
+  McastMessage,
+  CommitTokenMember,
   RingMessage,
-  TotemToken,
+  Token,
 } from './message.ts';
 
 export type RingFrameHeader = {
@@ -59,7 +59,7 @@ const HEADER_BYTES = 28;
 const MCAST_BYTES = 12 + 8 + 4 + 1 + 2;
 export const RETRANSMIT_REQUESTS_MAX = 64;
 /** Default payload size of a message, which fits in one Ethernet frame. */
-export const DEFAULT_TOTEM_PAYLOAD_BYTES = 1300;
+export const DEFAULT_PAYLOAD_BYTES = 1300;
 /** Bytes of a frame other than its payload. Encapsulation during recovery adds this overhead a second time. */
 export const FRAME_OVERHEAD_BYTES = HEADER_BYTES + MCAST_BYTES;
 
@@ -92,13 +92,13 @@ export function frameBytes(message: RingMessage): number {
 
 /** Writes a frame. The payload of a multicast may already be in place in the buffer. */
 export function putFrame(to: WireWriter, { header, message }: RingFrame): void {
-  putTotemUint16(to, MAGIC);
-  putTotemUint8(to, header.version ?? FIRST_PROTOCOL_VERSION);
-  putTotemUint8(to, KINDS.indexOf(message.kind));
-  putTotemUint32(to, header.cluster);
-  putTotemUint32(to, header.sender);
-  putTotemUint64(to, header.incarnation);
-  putTotemUint64(to, header.count);
+  putUint16(to, MAGIC);
+  putUint8(to, header.version ?? FIRST_PROTOCOL_VERSION);
+  putUint8(to, KINDS.indexOf(message.kind));
+  putUint32(to, header.cluster);
+  putUint32(to, header.sender);
+  putUint64(to, header.incarnation);
+  putUint64(to, header.count);
   putMessage(to, message);
 }
 
@@ -109,13 +109,13 @@ export function decodeRingFrame(
 ): RingFrame | undefined {
   if (bytes.length < HEADER_BYTES) return undefined;
   const from = wireReader(bytes);
-  if (getTotemUint16(from) !== MAGIC) return undefined;
-  const version = getTotemUint8(from);
-  const kind = KINDS[getTotemUint8(from)];
-  const cluster = getTotemUint32(from);
-  const sender = getTotemNode(from);
-  const incarnation = getTotemUint64(from);
-  const count = getTotemUint64(from);
+  if (getUint16(from) !== MAGIC) return undefined;
+  const version = getUint8(from);
+  const kind = KINDS[getUint8(from)];
+  const cluster = getUint32(from);
+  const sender = getNodeId(from);
+  const incarnation = getUint64(from);
+  const count = getUint64(from);
   if (kind === undefined || sender === undefined || !isFrameReadable(kind, version, range))
     return undefined;
   const message = getMessage(from, kind, { sender, version });
@@ -124,13 +124,13 @@ export function decodeRingFrame(
 }
 
 /** Encodes a message of an old ring for encapsulation in another message. */
-export function encodeMcast(message: TotemMcast): Uint8Array {
+export function encodeMcast(message: McastMessage): Uint8Array {
   const to = wireWriter(new Uint8Array(sizeOf(message)));
   putMessage(to, message);
   return to.bytes;
 }
 
-export function decodeMcast(bytes: Uint8Array): TotemMcast | undefined {
+export function decodeMcast(bytes: Uint8Array): McastMessage | undefined {
   const from = wireReader(bytes);
   const message = getMcast(from);
   return message === undefined || from.isBad || from.at !== bytes.length ? undefined : message;
@@ -155,59 +155,59 @@ function sizeOf(message: RingMessage): number {
 function putMessage(to: WireWriter, message: RingMessage): void {
   switch (message.kind) {
     case 'mcast':
-      putTotemRing(to, message.ringId);
-      putTotemUint64(to, message.seq);
-      putTotemUint32(to, message.originator);
-      putTotemUint8(to, (message.isEncapsulated ? ENCAPSULATED : 0) | (message.isSafe ? SAFE : 0));
-      putTotemBytes(to, message.payload);
+      putRingId(to, message.ringId);
+      putUint64(to, message.seq);
+      putUint32(to, message.originator);
+      putUint8(to, (message.isEncapsulated ? ENCAPSULATED : 0) | (message.isSafe ? SAFE : 0));
+      putBytes(to, message.payload);
       return;
     case 'token':
       putToken(to, message);
       return;
     case 'join':
-      putTotemUint8(
+      putUint8(
         to,
         message.isLeaving ? LEAVING : encodeProtocolRange(message.protocol ?? FIRST_ALONE),
       );
-      putTotemUint64(to, message.ringSeq);
-      putTotemUint32(to, message.digest);
-      putTotemNodes(to, message.processors);
-      putTotemNodes(to, message.failed);
+      putUint64(to, message.ringSeq);
+      putUint32(to, message.digest);
+      putNodeIds(to, message.processors);
+      putNodeIds(to, message.failed);
       return;
     case 'commit':
       putCommit(to, message);
       return;
     case 'merge':
     case 'hold-cancel':
-      putTotemRing(to, message.ringId);
+      putRingId(to, message.ringId);
       return;
   }
 }
 
-function putToken(to: WireWriter, token: TotemToken): void {
-  putTotemRing(to, token.ringId);
-  putTotemUint64(to, token.tokenSeq);
-  putTotemUint64(to, token.seq);
-  putTotemUint64(to, token.aru);
-  putTotemUint32(to, token.aruOwner);
-  putTotemUint16(to, token.flow);
-  putTotemUint32(to, token.backlog);
-  putTotemUint8(to, token.isRecovering ? 1 : 0);
-  putTotemUint16(to, token.requests.length);
-  for (const seq of token.requests) putTotemUint64(to, seq);
+function putToken(to: WireWriter, token: Token): void {
+  putRingId(to, token.ringId);
+  putUint64(to, token.tokenSeq);
+  putUint64(to, token.seq);
+  putUint64(to, token.aru);
+  putUint32(to, token.aruOwner);
+  putUint16(to, token.flow);
+  putUint32(to, token.backlog);
+  putUint8(to, token.isRecovering ? 1 : 0);
+  putUint16(to, token.requests.length);
+  for (const seq of token.requests) putUint64(to, seq);
 }
 
-function putCommit(to: WireWriter, commit: TotemCommitToken): void {
-  putTotemRing(to, commit.ringId);
-  putTotemUint64(to, commit.tokenSeq);
-  putTotemNodes(to, commit.members);
-  putTotemUint16(to, commit.info.length);
+function putCommit(to: WireWriter, commit: CommitToken): void {
+  putRingId(to, commit.ringId);
+  putUint64(to, commit.tokenSeq);
+  putNodeIds(to, commit.members);
+  putUint16(to, commit.info.length);
   for (const { oldRingId, aru, settled, hasAll } of commit.info) {
-    putTotemUint32(to, oldRingId.representative);
-    putTotemUint64(to, oldRingId.seq);
-    putTotemUint64(to, aru);
-    putTotemUint64(to, settled);
-    putTotemUint8(to, hasAll ? 1 : 0);
+    putUint32(to, oldRingId.representative);
+    putUint64(to, oldRingId.seq);
+    putUint64(to, aru);
+    putUint64(to, settled);
+    putUint8(to, hasAll ? 1 : 0);
   }
 }
 
@@ -227,37 +227,37 @@ function getMessage(
       return getCommit(from, version);
     case 'merge':
     case 'hold-cancel': {
-      const ringId = getTotemRing(from);
+      const ringId = getRingId(from);
       return ringId === undefined ? undefined : { kind, sender, ringId };
     }
   }
 }
 
-function getMcast(from: WireReader): TotemMcast | undefined {
-  const ringId = getTotemRing(from);
-  const seq = getTotemUint64(from);
-  const originator = getTotemNode(from);
-  const flags = getTotemUint8(from);
-  const payload = getTotemBytes(from);
+function getMcast(from: WireReader): McastMessage | undefined {
+  const ringId = getRingId(from);
+  const seq = getUint64(from);
+  const originator = getNodeId(from);
+  const flags = getUint8(from);
+  const payload = getBytes(from);
   if (from.isBad || ringId === undefined || originator === undefined) return undefined;
   const isEncapsulated = (flags & ENCAPSULATED) !== 0;
   const isSafe = (flags & SAFE) !== 0;
   return { kind: 'mcast', ringId, seq, originator, isEncapsulated, isSafe, payload };
 }
 
-function getToken(from: WireReader): TotemToken | undefined {
-  const ringId = getTotemRing(from);
-  const tokenSeq = getTotemUint64(from);
-  const seq = getTotemUint64(from);
-  const aru = getTotemUint64(from);
-  const aruOwner = getTotemUint32(from);
-  const flow = getTotemUint16(from);
-  const backlog = getTotemUint32(from);
-  const isRecovering = getTotemUint8(from) === 1;
-  const count = getTotemUint16(from);
+function getToken(from: WireReader): Token | undefined {
+  const ringId = getRingId(from);
+  const tokenSeq = getUint64(from);
+  const seq = getUint64(from);
+  const aru = getUint64(from);
+  const aruOwner = getUint32(from);
+  const flow = getUint16(from);
+  const backlog = getUint32(from);
+  const isRecovering = getUint8(from) === 1;
+  const count = getUint16(from);
   if (ringId === undefined || count > RETRANSMIT_REQUESTS_MAX || aru > seq) return undefined;
   const requests: number[] = [];
-  for (let index = 0; index < count && !from.isBad; index += 1) requests.push(getTotemUint64(from));
+  for (let index = 0; index < count && !from.isBad; index += 1) requests.push(getUint64(from));
   return {
     kind: 'token',
     ringId,
@@ -272,31 +272,31 @@ function getToken(from: WireReader): TotemToken | undefined {
   };
 }
 
-function getJoin(from: WireReader, sender: NodeId): TotemJoin | undefined {
-  const first = getTotemUint8(from);
+function getJoin(from: WireReader, sender: NodeId): JoinMessage | undefined {
+  const first = getUint8(from);
   const isLeaving = first === LEAVING;
   const protocol = isLeaving || first === 0 ? undefined : decodeProtocolRange(first);
-  const ringSeq = getTotemUint64(from);
-  const digest = getTotemUint32(from);
-  const processors = getTotemNodes(from);
-  const failed = getTotemNodes(from);
+  const ringSeq = getUint64(from);
+  const digest = getUint32(from);
+  const processors = getNodeIds(from);
+  const failed = getNodeIds(from);
   if (processors === undefined || failed === undefined) return undefined;
   const join = { kind: 'join', sender, processors, failed, ringSeq, digest, isLeaving } as const;
   return protocol === undefined ? join : { ...join, protocol };
 }
 
-function getCommit(from: WireReader, version: number): TotemCommitToken | undefined {
-  const ringId = getTotemRing(from);
-  const tokenSeq = getTotemUint64(from);
-  const members = getTotemNodes(from);
-  const count = getTotemUint16(from);
+function getCommit(from: WireReader, version: number): CommitToken | undefined {
+  const ringId = getRingId(from);
+  const tokenSeq = getUint64(from);
+  const members = getNodeIds(from);
+  const count = getUint16(from);
   if (ringId === undefined || members === undefined || count > members.length) return undefined;
-  const info: TotemCommitTokenMember[] = [];
+  const info: CommitTokenMember[] = [];
   for (let index = 0; index < count && !from.isBad; index += 1) {
-    const oldRingId = getTotemRing(from);
-    const aru = getTotemUint64(from);
-    const settled = getTotemUint64(from);
-    const hasAll = getTotemUint8(from) === 1;
+    const oldRingId = getRingId(from);
+    const aru = getUint64(from);
+    const settled = getUint64(from);
+    const hasAll = getUint8(from) === 1;
     if (oldRingId === undefined) return undefined;
     info.push({ oldRingId, aru, settled, hasAll });
   }

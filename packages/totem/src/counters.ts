@@ -111,7 +111,7 @@ export type RingQueueDepths = {
   readonly undelivered: number;
 };
 
-export function countTotemRotation(counters: RingCounters, tookMs: number): void {
+export function countRotation(counters: RingCounters, tookMs: number): void {
   counters.rotationMsLast = tookMs;
   counters.rotationMsMean += (tookMs - counters.rotationMsMean) / 16;
   if (tookMs > counters.rotationMsMax) counters.rotationMsMax = tookMs;

@@ -6,8 +6,8 @@
  * (T1.92).
  */
 import { instantAfter, milliseconds, type NodeId } from '@holdfast/base';
-import type { TotemJoin } from './message.ts';
-import { emitTotemNote } from './outbox.ts';
+import type { JoinMessage } from './message.ts';
+import { emitNote } from './outbox.ts';
 import type { RingState } from './state.ts';
 
 /** Failed attempts before a node's joins are answered less often. */
@@ -16,10 +16,10 @@ const IN_VAIN_MAX = 3;
 const UNHEEDED_MS_MAX = 30_000;
 
 /** Marks a node from which only messages other than joins were received. */
-export const NO_TOTEM_JOIN = -1;
+export const NO_JOIN = -1;
 
 /** Called when a ring is installed. Counts a failed attempt for each proposed node that is not a member. */
-export function noteTotemExclusion(state: RingState, members: readonly NodeId[]): void {
+export function noteExclusion(state: RingState, members: readonly NodeId[]): void {
   for (const id of new Set([...state.processors, ...state.failed])) {
     // Joins may name nodes that are not configured. Those are not recorded.
     if (!members.includes(id) && state.config.nodes.includes(id)) noteInVain(state, id);
@@ -38,7 +38,7 @@ function noteInVain(state: RingState, id: NodeId): void {
   state.excluded.set(id, { times, until: instantAfter(state.now, wait), lastJoin, hasAnswered });
   if (times !== IN_VAIN_MAX || lastJoin === undefined) return;
   const text = `messages arrive from node ${id}, but no ring can be formed with it; check that every node can reach every other. Its join messages will be answered less often`;
-  emitTotemNote(state, 'warning', 'one-way', text);
+  emitNote(state, 'warning', 'one-way', text);
 }
 
 /**
@@ -48,21 +48,20 @@ function noteInVain(state: RingState, id: NodeId): void {
  * therefore answered once even while its sender is being ignored. This does not apply to late joins of the attempt
  * from which the sender was excluded, which are recognized by their unchanged ring sequence number.
  */
-export function shouldAnswerTotemJoin(
+export function shouldAnswerJoin(
   state: RingState,
-  { sender, processors, ringSeq }: TotemJoin,
+  { sender, processors, ringSeq }: JoinMessage,
 ): boolean {
-  if (shouldInviteTotemNode(state, sender)) return true;
+  if (shouldInviteNode(state, sender)) return true;
   const excluded = state.excluded.get(sender);
   if (excluded === undefined || excluded.hasAnswered) return false;
-  const isNew =
-    processors.includes(state.config.self) && ringSeq > (excluded.lastJoin ?? NO_TOTEM_JOIN);
+  const isNew = processors.includes(state.config.self) && ringSeq > (excluded.lastJoin ?? NO_JOIN);
   if (isNew) excluded.hasAnswered = true;
   return isNew;
 }
 
 /** Returns true if a node outside the ring should be invited. A node that was not heard before is always invited. */
-export function shouldInviteTotemNode(state: RingState, id: NodeId): boolean {
+export function shouldInviteNode(state: RingState, id: NodeId): boolean {
   const excluded = state.excluded.get(id);
   if (excluded?.lastJoin === undefined) return true;
   if (state.now < excluded.until) return false;

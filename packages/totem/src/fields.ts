@@ -23,8 +23,8 @@ export function wireReader(bytes: Uint8Array): WireReader {
 }
 
 /** Writes length-prefixed bytes, skipping the copy if they are already in place. */
-export function putTotemBytes(to: WireWriter, bytes: Uint8Array): void {
-  putTotemUint16(to, bytes.length);
+export function putBytes(to: WireWriter, bytes: Uint8Array): void {
+  putUint16(to, bytes.length);
   const isThere =
     bytes.buffer === to.bytes.buffer && bytes.byteOffset === to.bytes.byteOffset + to.at;
   if (!isThere) to.bytes.set(bytes, to.at);
@@ -32,26 +32,26 @@ export function putTotemBytes(to: WireWriter, bytes: Uint8Array): void {
 }
 
 /** Returns a view of the received bytes, not a copy. The caller must not modify them afterward. */
-export function getTotemBytes(from: WireReader): Uint8Array {
-  const length = getTotemUint16(from);
+export function getBytes(from: WireReader): Uint8Array {
+  const length = getUint16(from);
   if (!has(from, length)) return new Uint8Array(0);
   from.at += length;
   return from.bytes.subarray(from.at - length, from.at);
 }
 
-export function putTotemUint8(to: WireWriter, value: number): void {
+export function putUint8(to: WireWriter, value: number): void {
   to.bytes[to.at] = value;
   to.at += 1;
 }
 
-export function putTotemUint16(to: WireWriter, value: number): void {
+export function putUint16(to: WireWriter, value: number): void {
   const { bytes, at } = to;
   bytes[at] = value >>> 8;
   bytes[at + 1] = value;
   to.at = at + 2;
 }
 
-export function putTotemUint32(to: WireWriter, value: number): void {
+export function putUint32(to: WireWriter, value: number): void {
   const { bytes, at } = to;
   bytes[at] = value >>> 24;
   bytes[at + 1] = value >>> 16;
@@ -61,19 +61,19 @@ export function putTotemUint32(to: WireWriter, value: number): void {
 }
 
 /** Writes an integer from 0 to 2^53 - 1. */
-export function putTotemUint64(to: WireWriter, value: number): void {
-  putTotemUint32(to, Math.floor(value / TWO_32));
-  putTotemUint32(to, value % TWO_32);
+export function putUint64(to: WireWriter, value: number): void {
+  putUint32(to, Math.floor(value / TWO_32));
+  putUint32(to, value % TWO_32);
 }
 
-export function putTotemRing(to: WireWriter, { representative, seq }: RingId): void {
-  putTotemUint32(to, representative);
-  putTotemUint64(to, seq);
+export function putRingId(to: WireWriter, { representative, seq }: RingId): void {
+  putUint32(to, representative);
+  putUint64(to, seq);
 }
 
-export function putTotemNodes(to: WireWriter, nodes: readonly NodeId[]): void {
-  putTotemUint16(to, nodes.length);
-  for (const node of nodes) putTotemUint32(to, node);
+export function putNodeIds(to: WireWriter, nodes: readonly NodeId[]): void {
+  putUint16(to, nodes.length);
+  for (const node of nodes) putUint32(to, node);
 }
 
 function has(from: WireReader, count: number): boolean {
@@ -82,20 +82,20 @@ function has(from: WireReader, count: number): boolean {
   return false;
 }
 
-export function getTotemUint8(from: WireReader): number {
+export function getUint8(from: WireReader): number {
   if (!has(from, 1)) return 0;
   from.at += 1;
   return from.bytes[from.at - 1] ?? 0;
 }
 
-export function getTotemUint16(from: WireReader): number {
+export function getUint16(from: WireReader): number {
   if (!has(from, 2)) return 0;
   const { bytes, at } = from;
   from.at = at + 2;
   return ((bytes[at] ?? 0) << 8) | (bytes[at + 1] ?? 0);
 }
 
-export function getTotemUint32(from: WireReader): number {
+export function getUint32(from: WireReader): number {
   if (!has(from, 4)) return 0;
   const { bytes, at } = from;
   from.at = at + 4;
@@ -103,31 +103,31 @@ export function getTotemUint32(from: WireReader): number {
   return (high | ((bytes[at + 2] ?? 0) << 8) | (bytes[at + 3] ?? 0)) >>> 0;
 }
 
-export function getTotemUint64(from: WireReader): number {
-  const value = getTotemUint32(from) * TWO_32 + getTotemUint32(from);
+export function getUint64(from: WireReader): number {
+  const value = getUint32(from) * TWO_32 + getUint32(from);
   if (value <= Number.MAX_SAFE_INTEGER) return value;
   from.isBad = true;
   return 0;
 }
 
-export function getTotemNode(from: WireReader): NodeId | undefined {
-  const value = getTotemUint32(from);
+export function getNodeId(from: WireReader): NodeId | undefined {
+  const value = getUint32(from);
   return value === 0 ? undefined : nodeId(value);
 }
 
-export function getTotemRing(from: WireReader): RingId | undefined {
-  const representative = getTotemNode(from);
-  const seq = getTotemUint64(from);
+export function getRingId(from: WireReader): RingId | undefined {
+  const representative = getNodeId(from);
+  const seq = getUint64(from);
   return representative === undefined ? undefined : { representative, seq };
 }
 
 /** Reads a node list. Returns undefined unless it is strictly ascending. */
-export function getTotemNodes(from: WireReader): readonly NodeId[] | undefined {
-  const count = getTotemUint16(from);
+export function getNodeIds(from: WireReader): readonly NodeId[] | undefined {
+  const count = getUint16(from);
   if (count > RING_NODES_MAX) return undefined;
   const nodes: NodeId[] = [];
   for (let index = 0; index < count; index += 1) {
-    const node = getTotemNode(from);
+    const node = getNodeId(from);
     const last = nodes.at(-1);
     if (node === undefined || (last !== undefined && node <= last)) return undefined;
     nodes.push(node);

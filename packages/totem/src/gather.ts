@@ -5,24 +5,24 @@
 import { instantAfter, milliseconds, type NodeId, note } from '@holdfast/base';
 import { RING_NODES_MAX } from './fields.ts';
 import {
-  type TotemCommitToken,
+  type CommitToken,
   formatRingId,
-  type TotemJoin,
-  type TotemCommitTokenMember,
+  type JoinMessage,
+  type CommitTokenMember,
   sameRing,
 } from './message.ts';
-import { shouldAnswerTotemJoin, shouldInviteTotemNode, NO_TOTEM_JOIN } from './excluded.ts';
+import { shouldAnswerJoin, shouldInviteNode, NO_JOIN } from './excluded.ts';
 import {
   broadcastRingMessage,
   cancelRingTimers,
   setRingTimer,
   nextRingMember,
-  emitTotemNote,
+  emitNote,
   unicastRingMessage,
 } from './outbox.ts';
 import type { RingId } from './ring-interface.ts';
 import { sharesProtocolWith, commonProtocolVersion } from './version-negotiation.ts';
-import { ascendingNodes, repeatJoin, totemFormingWait } from './send-join.ts';
+import { ascendingNodes, repeatJoin, formingWait } from './send-join.ts';
 import type { RingState } from './state.ts';
 
 /** The increment between ring sequence numbers that Corosync uses. Any positive value preserves the order. */
@@ -62,7 +62,7 @@ function noteInVain(state: RingState): void {
   state.counters.gathersInVain += 1;
   if (state.counters.gathersInVain % IN_VAIN_TOLD !== 0) return;
   const text = `no ring has formed after ${state.counters.gathersInVain} attempts; check whether a firewall blocks traffic in one direction. Nodes that agree with this one: ${[...state.consensus].join(', ')}`;
-  emitTotemNote(state, 'warning', 'no-ring', text);
+  emitNote(state, 'warning', 'no-ring', text);
 }
 
 function candidates(state: RingState): readonly NodeId[] {
@@ -74,7 +74,7 @@ function allAgree(state: RingState): boolean {
 }
 
 /** Handles a join according to the current phase (T1.51). */
-export function onRingJoin(state: RingState, join: TotemJoin): void {
+export function onRingJoin(state: RingState, join: JoinMessage): void {
   if (join.sender !== state.config.self) {
     state.counters.joinsReceived += 1;
     state.heard.set(join.sender, join.ringSeq);
@@ -120,7 +120,7 @@ export function onRingJoin(state: RingState, join: TotemJoin): void {
  * Without this check, the members that have committed would wait for it until the token times out. A join sent before
  * the member agreed contains only a subset of what this node already knew.
  */
-function hasMovedOn(state: RingState, join: TotemJoin, members: readonly NodeId[]): boolean {
+function hasMovedOn(state: RingState, join: JoinMessage, members: readonly NodeId[]): boolean {
   const isOld = isSubset(join.processors, state.processors) && isSubset(join.failed, state.failed);
   if (isOld) return false;
   const wanted = join.processors.filter((id) => !join.failed.includes(id));
@@ -131,7 +131,7 @@ function hasMovedOn(state: RingState, join: TotemJoin, members: readonly NodeId[
  * Returns true if the join would raise the node count beyond that of any real cluster, which indicates fabricated
  * IDs.
  */
-function isTooMany(state: RingState, join: TotemJoin): boolean {
+function isTooMany(state: RingState, join: JoinMessage): boolean {
   const { processors } = state;
   if (processors.size + join.processors.length + join.failed.length <= RING_NODES_MAX) return false;
   const known = [...join.processors, ...join.failed].filter((id) => processors.has(id));
@@ -142,7 +142,7 @@ function isTooMany(state: RingState, join: TotemJoin): boolean {
 }
 
 /** Logs a peer whose configuration differs, once each time that a difference appears. */
-function compareDigest(state: RingState, { sender, digest }: TotemJoin): void {
+function compareDigest(state: RingState, { sender, digest }: JoinMessage): void {
   const mine = state.config.digest ?? 0;
   if (mine === 0 || digest === 0 || digest === mine) {
     state.differing.delete(sender);
@@ -151,26 +151,26 @@ function compareDigest(state: RingState, { sender, digest }: TotemJoin): void {
   if (state.differing.has(sender) || sender === state.config.self) return;
   state.differing.add(sender);
   const text = `node ${sender} has a different configuration; make the files identical, then reload both nodes`;
-  emitTotemNote(state, 'error', 'configuration-differs', text);
+  emitNote(state, 'error', 'configuration-differs', text);
 }
 
 /** Returns true for a join that is outdated or comes from a node with which no ring can be formed (T1.92). */
-function isOverheard(state: RingState, join: TotemJoin): boolean {
+function isOverheard(state: RingState, join: JoinMessage): boolean {
   const { sender, ringSeq, isLeaving } = join;
   if (sender === state.config.self) return false;
   if (state.members.includes(sender)) return ringSeq < state.store.ringId.seq;
   if (state.phase.kind === 'gather' && state.processors.has(sender)) return false;
-  return isLeaving || !shouldAnswerTotemJoin(state, join);
+  return isLeaving || !shouldAnswerJoin(state, join);
 }
 
-function considerAtWork(state: RingState, join: TotemJoin): void {
+function considerAtWork(state: RingState, join: JoinMessage): void {
   if (consider(state, join)) return;
   enterGather(state, `${join.sender} is looking for members`);
   state.inbox.push(join);
 }
 
 /** Processes a join (T1.52). Returns true if it caused a phase transition. */
-function consider(state: RingState, join: TotemJoin): boolean {
+function consider(state: RingState, join: JoinMessage): boolean {
   if (isOurs(state, join)) {
     if (!join.isLeaving) state.consensus.add(join.sender);
     return commitIfAgreed(state);
@@ -190,11 +190,11 @@ function consider(state: RingState, join: TotemJoin): boolean {
   return true;
 }
 
-function isOurs(state: RingState, join: TotemJoin): boolean {
+function isOurs(state: RingState, join: JoinMessage): boolean {
   return sameSet(state.processors, join.processors) && sameSet(state.failed, join.failed);
 }
 
-function merge(state: RingState, join: TotemJoin): void {
+function merge(state: RingState, join: JoinMessage): void {
   const { self } = state.config;
   for (const id of join.processors) state.processors.add(id);
   if (join.isLeaving || join.failed.includes(self)) {
@@ -231,9 +231,9 @@ function isSubset(list: readonly NodeId[], set: ReadonlySet<NodeId>): boolean {
 }
 
 /** Adds this node's recovery information to the commit token and forwards it (T1.59). */
-function enterCommit(state: RingState, commit: TotemCommitToken): void {
+function enterCommit(state: RingState, commit: CommitToken): void {
   const { store, config } = state;
-  const mine: TotemCommitTokenMember = {
+  const mine: CommitTokenMember = {
     oldRingId: store.ringId,
     aru: store.aru,
     settled: Math.max(store.delivered, store.stable),
@@ -246,16 +246,14 @@ function enterCommit(state: RingState, commit: TotemCommitToken): void {
   state.out.push({ kind: 'persist-ring-seq', seq: commit.ringId.seq });
   cancelRingTimers(state, 'join', 'consensus', 'hold', 'merge');
   setRingTimer(state, 'token', config.tokenMs);
-  setRingTimer(state, 'retransmit', totemFormingWait(state));
-  const sent: TotemCommitToken = { ...commit, tokenSeq: commit.tokenSeq + 1, info };
+  setRingTimer(state, 'retransmit', formingWait(state));
+  const sent: CommitToken = { ...commit, tokenSeq: commit.tokenSeq + 1, info };
   state.phase = { kind: 'commit', ringId: commit.ringId, members: commit.members, sent };
   unicastRingMessage(state, nextRingMember(commit.members, config.self), sent);
 }
 
 /** Clears `hasAll` for each member that lacks a message held by another member of the same old ring. */
-function withHonestFlags(
-  info: readonly TotemCommitTokenMember[],
-): readonly TotemCommitTokenMember[] {
+function withHonestFlags(info: readonly CommitTokenMember[]): readonly CommitTokenMember[] {
   return info.map((each) => {
     const best = Math.max(
       ...info.filter((other) => sameRing(other.oldRingId, each.oldRingId)).map(({ aru }) => aru),
@@ -267,7 +265,7 @@ function withHonestFlags(
 /**
  * Accepts a commit token in the gather phase if it matches the agreed membership and it is this node's turn (T1.60).
  */
-export function onCommitInGather(state: RingState, commit: TotemCommitToken): void {
+export function onCommitInGather(state: RingState, commit: CommitToken): void {
   const { self } = state.config;
   const members = candidates(state);
   const isAgreed =
@@ -297,7 +295,7 @@ export function onConsensusTimeout(state: RingState): void {
 /** Handles a message from another ring of this cluster by forming a ring with its sender (T1.41, T1.44). */
 export function onForeignRingMessage(state: RingState, sender: NodeId, ringId: RingId): void {
   const { phase, previousRing } = state;
-  if (!state.heard.has(sender)) state.heard.set(sender, NO_TOTEM_JOIN);
+  if (!state.heard.has(sender)) state.heard.set(sender, NO_JOIN);
   // A member with a newer ring has restarted or declared this node failed, so the current token will not return.
   const isBehind = ringId.seq <= state.store.ringId.seq;
   const isKnown =
@@ -305,13 +303,13 @@ export function onForeignRingMessage(state: RingState, sender: NodeId, ringId: R
       ? (state.members.includes(sender) && isBehind) || sameRing(ringId, state.store.ringId)
       : phase.kind !== 'gather' || state.processors.has(sender);
   if (isKnown || (previousRing !== undefined && sameRing(ringId, previousRing))) return;
-  if (!shouldInviteTotemNode(state, sender)) return;
+  if (!shouldInviteNode(state, sender)) return;
   state.processors.add(sender);
   enterGather(state, `detected ring ${formatRingId(ringId)} of node ${sender}`);
 }
 
 /** On the representative, periodically searches for configured nodes that are not in the ring. */
-export function detectTotemMerges(state: RingState): void {
+export function detectMerges(state: RingState): void {
   if (state.phase.kind !== 'operational' || state.members[0] !== state.config.self) return;
   setRingTimer(state, 'merge', state.config.mergeMs);
   if (state.config.nodes.every((id) => state.members.includes(id))) return;

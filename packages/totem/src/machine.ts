@@ -23,10 +23,10 @@ import {
 } from '@holdfast/base';
 import { decodeRingFrame } from './codec.ts';
 import { enterGather, onCommitInGather, onForeignRingMessage, onRingJoin } from './gather.ts';
-import { totemJoinWait, sendLeave } from './send-join.ts';
-import { type TotemCommitToken, type TotemMcast, type RingMessage, sameRing } from './message.ts';
-import { onTotemHoldCancel, onRingMcast, onToken, wakeIdleRing } from './operational.ts';
-import { cancelRingTimers, emitTotemNote } from './outbox.ts';
+import { joinWait, sendLeave } from './send-join.ts';
+import { type CommitToken, type McastMessage, type RingMessage, sameRing } from './message.ts';
+import { onHoldCancel, onRingMcast, onToken, wakeIdleRing } from './operational.ts';
+import { cancelRingTimers, emitNote } from './outbox.ts';
 import { checkRingDatagram, isNewIncarnation } from './peer-incarnations.ts';
 import {
   describeSendRefusal,
@@ -90,14 +90,14 @@ function checkFrozen(state: RingState): void {
   counters.freezes += 1;
   counters.frozenMsMax = Math.max(counters.frozenMsMax, length);
   const text = `this node was frozen for ${formatDuration(length)}: its ring membership has expired; it is forming a new ring`;
-  emitTotemNote(state, 'warning', 'frozen', text);
+  emitNote(state, 'warning', 'frozen', text);
   state.isVoid = true;
   state.voidUpTo = state.store.ringId.seq;
   // Datagrams in the socket buffer predate the end of the freeze. Running nodes will send them again.
   state.deafUntil = instantAfter(now, config.joinMs);
   // Nodes that were declared failed may be back, and their responses are accepted only after that pause.
   state.failed = new Set();
-  state.aloneFrom = instantAfter(now, milliseconds(3 * totemJoinWait(state)));
+  state.aloneFrom = instantAfter(now, milliseconds(3 * joinWait(state)));
   enterGather(state, 'this node was frozen');
 }
 
@@ -241,12 +241,12 @@ function handle(state: RingState, message: RingMessage, sender: NodeId): void {
       onForeignRingMessage(state, sender, message.ringId);
       return;
     case 'hold-cancel':
-      onTotemHoldCancel(state, message);
+      onHoldCancel(state, message);
       return;
   }
 }
 
-function onMcast(state: RingState, message: TotemMcast, sender: NodeId): void {
+function onMcast(state: RingState, message: McastMessage, sender: NodeId): void {
   const { phase, store } = state;
   const isOurs = sameRing(message.ringId, store.ringId);
   switch (phase.kind) {
@@ -270,7 +270,7 @@ function onMcast(state: RingState, message: TotemMcast, sender: NodeId): void {
 }
 
 /** Handles a commit token according to the current phase (T1.60). */
-function onCommit(state: RingState, commit: TotemCommitToken): void {
+function onCommit(state: RingState, commit: CommitToken): void {
   const { phase } = state;
   switch (phase.kind) {
     case 'stopped':
@@ -291,7 +291,7 @@ function onCommit(state: RingState, commit: TotemCommitToken): void {
 }
 
 /** Returns true if every member has added its entry and the members are those that this node committed to. */
-function isWhole(commit: TotemCommitToken, members: readonly NodeId[]): boolean {
+function isWhole(commit: CommitToken, members: readonly NodeId[]): boolean {
   return (
     commit.info.length === members.length &&
     commit.members.length === members.length &&

@@ -4,7 +4,7 @@ import type { RingId } from './ring-interface.ts';
 import type { RingProtocolRange } from './versions.ts';
 
 /** One sequenced message of one ring. */
-export type TotemMcast = {
+export type McastMessage = {
   readonly kind: 'mcast';
   readonly ringId: RingId;
   readonly seq: number;
@@ -16,7 +16,7 @@ export type TotemMcast = {
   readonly payload: Uint8Array;
 };
 
-export type TotemToken = {
+export type Token = {
   readonly kind: 'token';
   readonly ringId: RingId;
   /** Hop counter. A token that is not newer than the previous one is a retransmission. */
@@ -37,7 +37,7 @@ export type TotemToken = {
   readonly isRecovering: boolean;
 };
 
-export type TotemJoin = {
+export type JoinMessage = {
   readonly kind: 'join';
   readonly sender: NodeId;
   readonly processors: readonly NodeId[];
@@ -52,7 +52,7 @@ export type TotemJoin = {
 };
 
 /** The state that a member of a forming ring reports about its old ring. */
-export type TotemCommitTokenMember = {
+export type CommitTokenMember = {
   readonly oldRingId: RingId;
   readonly aru: number;
   /** Messages up to this sequence number were or may have been delivered. All members of the old ring have them. */
@@ -60,14 +60,14 @@ export type TotemCommitTokenMember = {
   readonly hasAll: boolean;
 };
 
-export type TotemCommitToken = {
+export type CommitToken = {
   readonly kind: 'commit';
   readonly ringId: RingId;
   readonly tokenSeq: number;
   /** Node IDs in ascending order. */
   readonly members: readonly NodeId[];
   /** Filled in for the first `info.length` members. */
-  readonly info: readonly TotemCommitTokenMember[];
+  readonly info: readonly CommitTokenMember[];
   /** Protocol version of the forming ring. Defaults to the first version. */
   readonly version?: number;
 };
@@ -78,14 +78,14 @@ type MergeDetect = {
   readonly ringId: RingId;
 };
 
-export type TotemHoldCancel = {
+export type HoldCancel = {
   readonly kind: 'hold-cancel';
   readonly sender: NodeId;
   readonly ringId: RingId;
 };
 
 export type RingMessage =
-  TotemMcast | TotemToken | TotemJoin | TotemCommitToken | MergeDetect | TotemHoldCancel;
+  McastMessage | Token | JoinMessage | CommitToken | MergeDetect | HoldCancel;
 
 export function sameRing(a: RingId, b: RingId): boolean {
   return a.representative === b.representative && a.seq === b.seq;

@@ -1,16 +1,16 @@
 /** The operational phase: token handling, message sequencing and ordered delivery (T1.10, T1.20–T1.38). */
 import { instantAfter, earliestInstant, milliseconds } from '@holdfast/base';
 import { enterGather } from './gather.ts';
-import { totemFormingWait, sendLeave } from './send-join.ts';
-import { type TotemHoldCancel, type TotemMcast, sameRing, type TotemToken } from './message.ts';
+import { formingWait, sendLeave } from './send-join.ts';
+import { type HoldCancel, type McastMessage, sameRing, type Token } from './message.ts';
 import {
   setRingTimer,
   nextRingMember,
-  emitTotemNote,
+  emitNote,
   unicastRingMessage,
   unicastBefore,
 } from './outbox.ts';
-import { countTotemRotation } from './counters.ts';
+import { countRotation } from './counters.ts';
 import {
   messagesWaiting,
   DEFAULT_MESSAGE_ROOM,
@@ -49,7 +49,7 @@ const OVERTAKES_FROM = 1 / 3;
 const FAIL_RECV_CONST = 2500;
 
 /** Handles a multicast message of the installed ring. */
-export function onRingMcast(state: RingState, phase: Operational, message: TotemMcast): void {
+export function onRingMcast(state: RingState, phase: Operational, message: McastMessage): void {
   if (!storeMessage(state.store, message)) {
     state.counters.duplicates += 1;
     return;
@@ -70,7 +70,7 @@ export function deliverInOrder(state: RingState, store: RingMessageStore): void 
   }
 }
 
-export function deliverMessage(state: RingState, message: TotemMcast): void {
+export function deliverMessage(state: RingState, message: McastMessage): void {
   if (message.isEncapsulated) return;
   const { counters, out } = state;
   const { originator: from, seq } = message;
@@ -83,15 +83,14 @@ export function deliverMessage(state: RingState, message: TotemMcast): void {
 }
 
 /** Handles one token visit in the operational phase. */
-export function onToken(state: RingState, phase: Operational, token: TotemToken): void {
+export function onToken(state: RingState, phase: Operational, token: Token): void {
   const { rotation } = phase;
   const { store, counters, config } = state;
   if (!isNextToken(store, rotation, token)) {
     counters.stray += 1;
     return;
   }
-  if (rotation.lastVisitAt !== undefined)
-    countTotemRotation(counters, state.now - rotation.lastVisitAt);
+  if (rotation.lastVisitAt !== undefined) countRotation(counters, state.now - rotation.lastVisitAt);
   rotation.lastVisitAt = state.now;
   acceptToken(state, rotation, token);
   const next = visitWithQueue(state, rotation, token);
@@ -124,13 +123,13 @@ function isIdle({ config, store }: RingState, rotation: TokenRotation): boolean 
   return isSettled || (rotation.idleVisits > 0 && store.lastSafe <= rotation.settledSeq);
 }
 
-export function acceptToken(state: RingState, rotation: TokenRotation, token: TotemToken): void {
+export function acceptToken(state: RingState, rotation: TokenRotation, token: Token): void {
   rotation.lastTokenSeq = token.tokenSeq;
   state.counters.rotations += 1;
   setRingTimer(state, 'token', state.config.tokenMs);
 }
 
-function visitWithQueue(state: RingState, rotation: TokenRotation, token: TotemToken): TotemToken {
+function visitWithQueue(state: RingState, rotation: TokenRotation, token: Token): Token {
   const room = state.config.messageBytes ?? DEFAULT_MESSAGE_ROOM;
   return processToken(state, {
     store: state.store,
@@ -150,11 +149,7 @@ export function forwardToken(state: RingState, phase: Operational): void {
   if (sent === undefined) return;
   // During the first rotation, some members are still forming the ring.
   const isFirst = phase.rotation.lastVisitAt === undefined;
-  setRingTimer(
-    state,
-    'retransmit',
-    isFirst ? totemFormingWait(state) : state.config.tokenRetransmitMs,
-  );
+  setRingTimer(state, 'retransmit', isFirst ? formingWait(state) : state.config.tokenRetransmitMs);
   const { sentLastVisit } = phase.rotation;
   const isMuch = sentLastVisit >= maxMessagesPerVisit(state) * OVERTAKES_FROM;
   const behind = isMuch ? Math.floor(sentLastVisit / 2) : 0;
@@ -165,7 +160,7 @@ export function forwardToken(state: RingState, phase: Operational): void {
  * Detects a member that cannot receive because its aru never advances (T1.28). That member leaves on its own. If it
  * does not, the others exclude it after twice as many rotations. Returns true if this ends the ring.
  */
-function isLeftBehind(state: RingState, rotation: TokenRotation, token: TotemToken): boolean {
+function isLeftBehind(state: RingState, rotation: TokenRotation, token: Token): boolean {
   const isStuck = token.aru === rotation.lastAru && token.aru < token.seq && token.aruOwner !== 0;
   rotation.stuckVisits = isStuck ? rotation.stuckVisits + 1 : 0;
   const { self, failRecvConst = FAIL_RECV_CONST } = state.config;
@@ -173,7 +168,7 @@ function isLeftBehind(state: RingState, rotation: TokenRotation, token: TotemTok
     if (rotation.stuckVisits <= failRecvConst) return false;
     const text = `this node has failed to receive messages for ${rotation.stuckVisits} token rotations and is leaving the ring`;
     state.counters.failedToReceive += 1;
-    emitTotemNote(state, 'error', 'failed-to-receive', text);
+    emitNote(state, 'error', 'failed-to-receive', text);
     sendLeave(state);
     state.processors = new Set([self]);
     state.failed = new Set();
@@ -182,7 +177,7 @@ function isLeftBehind(state: RingState, rotation: TokenRotation, token: TotemTok
   }
   const stuck = state.members.find((id) => id === token.aruOwner);
   if (stuck === undefined || rotation.stuckVisits <= 2 * failRecvConst) return false;
-  emitTotemNote(
+  emitNote(
     state,
     'error',
     'failed-to-receive',
@@ -210,7 +205,7 @@ export function wakeIdleRing(state: RingState): void {
   phase.rotation.idleVisits = 0;
   phase.rotation.mayBeHeld = false;
   if (!mayBeHeld || representative === undefined || representative === config.self) return;
-  const message: TotemHoldCancel = {
+  const message: HoldCancel = {
     kind: 'hold-cancel',
     sender: config.self,
     ringId: store.ringId,
@@ -218,7 +213,7 @@ export function wakeIdleRing(state: RingState): void {
   unicastRingMessage(state, representative, message);
 }
 
-export function onTotemHoldCancel(state: RingState, message: TotemHoldCancel): void {
+export function onHoldCancel(state: RingState, message: HoldCancel): void {
   const { phase } = state;
   if (phase.kind !== 'operational' || !sameRing(message.ringId, state.store.ringId)) return;
   phase.rotation.idleVisits = 0;

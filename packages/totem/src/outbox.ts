@@ -10,7 +10,7 @@ import {
 import { frameBytes, putFrame } from './codec.ts';
 import { wireWriter } from './fields.ts';
 import type { RingMessage } from './message.ts';
-import { cutFromTotemSlab } from './slab.ts';
+import { cutFromSlab } from './slab.ts';
 import type { RingState, RingTimers } from './state.ts';
 import { FIRST_PROTOCOL_VERSION } from './versions.ts';
 
@@ -20,7 +20,7 @@ function frame(state: RingState, message: RingMessage, into?: Uint8Array): Uint8
   state.frames += 1;
   const version = versionOf(state, message);
   const header = { cluster, sender: config.self, incarnation, count: state.frames, version };
-  const bytes = into ?? cutFromTotemSlab(state.slab, frameBytes(message));
+  const bytes = into ?? cutFromSlab(state.slab, frameBytes(message));
   putFrame(wireWriter(bytes), { header, message });
   counters.framesSent += 1;
   counters.bytesSent += bytes.length;
@@ -79,7 +79,7 @@ export function unicastBefore(
   if (at < last) out.splice(at, 0, ...out.splice(last));
 }
 
-export function emitTotemNote(
+export function emitNote(
   state: RingState,
   severity: LogSeverity,
   event: LogEvent,

@@ -6,14 +6,14 @@
  * a ring is installed. This ensures that all members that deliver the payload deliver the same bytes (T2.12).
  */
 import type { NodeId } from '@holdfast/base';
-import { FRAME_OVERHEAD_BYTES, DEFAULT_TOTEM_PAYLOAD_BYTES } from './codec.ts';
+import { FRAME_OVERHEAD_BYTES, DEFAULT_PAYLOAD_BYTES } from './codec.ts';
 import {
-  dropFirstTotemPayload,
+  dropFirstPayload,
   isSendQueueEmpty,
   RING_PAYLOAD_BYTES_MAX,
   type SendQueue,
 } from './queue.ts';
-import { cutFromTotemSlab, type TotemSlab } from './slab.ts';
+import { cutFromSlab, type Slab } from './slab.ts';
 
 const CHUNK_HEADER = 3;
 const FIRST = 1;
@@ -25,7 +25,7 @@ const PIECE_MIN = 64;
 export const MESSAGE_ROOM_MIN = 1100;
 export const MESSAGE_ROOM_MAX = 60_000;
 /** Default message size. */
-export const DEFAULT_MESSAGE_ROOM = DEFAULT_TOTEM_PAYLOAD_BYTES;
+export const DEFAULT_MESSAGE_ROOM = DEFAULT_PAYLOAD_BYTES;
 /**
  * Maximum number of fragments per payload, assuming the minimum message size and a first fragment that filled up
  * another message.
@@ -49,10 +49,10 @@ export function messagesWaiting({ waiting, head, bytes }: SendQueue, bytesMax: n
 export function packNextMessage(
   queue: SendQueue,
   bytesMax: number,
-  from: TotemSlab,
+  from: Slab,
 ): PackedMessage | undefined {
   if (isSendQueueEmpty(queue)) return undefined;
-  const frame = cutFromTotemSlab(
+  const frame = cutFromSlab(
     from,
     FRAME_OVERHEAD_BYTES + Math.min(bytesMax, bytesWaiting(queue, bytesMax)),
   );
@@ -73,7 +73,7 @@ export function packNextMessage(
     packed.set(piece(first.payload, offset, length), at + CHUNK_HEADER);
     at += CHUNK_HEADER + length;
     isSafe ||= first.isSafe;
-    if (length === left) dropFirstTotemPayload(queue, first);
+    if (length === left) dropFirstPayload(queue, first);
     else queue.offset += length;
   }
   if (at === packed.length) return { payload: packed, isSafe, frame };
@@ -97,11 +97,11 @@ function bytesWaiting({ waiting, head, offset }: SendQueue, bytesMax: number): n
 }
 
 /** Incomplete payloads by sender. There is at most one per member, and none exceeds the maximum payload size. */
-export type TotemPayloadAssembly = Map<NodeId, { readonly pieces: Uint8Array[]; bytes: number }>;
+export type PayloadAssembly = Map<NodeId, { readonly pieces: Uint8Array[]; bytes: number }>;
 
 /** Unpacks one message and calls `deliver` for each payload that it completes. */
 export function unpackMessage(
-  assembly: TotemPayloadAssembly,
+  assembly: PayloadAssembly,
   from: NodeId,
   packed: Uint8Array,
   deliver: (payload: Uint8Array) => void,
@@ -125,7 +125,7 @@ export function unpackMessage(
 
 /** Adds a fragment and returns the payload if it is now complete. */
 function addPiece(
-  assembly: TotemPayloadAssembly,
+  assembly: PayloadAssembly,
   from: NodeId,
   piece: Uint8Array,
   flags: number,

@@ -12,7 +12,7 @@ import type { Instant, NodeId } from '@holdfast/base';
 const WINDOW = 4096;
 const WORD = 32;
 
-export type TotemPeerIncarnation = {
+export type PeerIncarnation = {
   incarnation: number;
   /** Number of the newest datagram received. */
   newest: number;
@@ -34,7 +34,7 @@ type DatagramOrigin = {
 
 /** Returns true if the sender has restarted since its last datagram. */
 export function isNewIncarnation(
-  life: TotemPeerIncarnation | undefined,
+  life: PeerIncarnation | undefined,
   place: DatagramOrigin,
 ): boolean {
   if (life === undefined || place.incarnation > life.incarnation) return true;
@@ -43,7 +43,7 @@ export function isNewIncarnation(
 
 /** Records a datagram as received and classifies it as new, stale or replayed. */
 export function checkRingDatagram(
-  lives: Map<NodeId, TotemPeerIncarnation>,
+  lives: Map<NodeId, PeerIncarnation>,
   sender: NodeId,
   place: DatagramOrigin,
 ): Heard {
@@ -63,7 +63,7 @@ export function checkRingDatagram(
 }
 
 /** Sets the datagram's bit. Returns false if it was already set or is outside the window. */
-function mark(life: TotemPeerIncarnation, count: number): boolean {
+function mark(life: PeerIncarnation, count: number): boolean {
   const { newest, heard } = life;
   if (count <= newest - WINDOW) return false;
   if (count >= newest + WINDOW) heard.fill(0);

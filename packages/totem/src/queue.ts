@@ -60,11 +60,11 @@ export function enqueuePayload(queue: SendQueue, waiting: Waiting): SendRefusal 
 }
 
 /** Called on a ring change. A partially sent payload is resent from the beginning on the new ring. */
-export function restartFirstTotemPayload(queue: SendQueue): void {
+export function restartFirstPayload(queue: SendQueue): void {
   queue.offset = 0;
 }
 
-export function dropFirstTotemPayload(queue: SendQueue, first: Waiting): void {
+export function dropFirstPayload(queue: SendQueue, first: Waiting): void {
   queue.offset = 0;
   queue.bytes -= first.payload.length;
   queue.head += 1;

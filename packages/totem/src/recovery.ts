@@ -5,19 +5,19 @@
 import type { NodeId } from '@holdfast/base';
 import { decodeMcast, encodeMcast } from './codec.ts';
 import {
-  type TotemCommitToken,
+  type CommitToken,
   formatRingId,
-  type TotemMcast,
+  type McastMessage,
   sameRing,
-  type TotemToken,
+  type Token,
 } from './message.ts';
-import { setRingTimer, nextRingMember, emitTotemNote, unicastRingMessage } from './outbox.ts';
-import { noteTotemExclusion } from './excluded.ts';
-import { totemFormingWait } from './send-join.ts';
+import { setRingTimer, nextRingMember, emitNote, unicastRingMessage } from './outbox.ts';
+import { noteExclusion } from './excluded.ts';
+import { formingWait } from './send-join.ts';
 import { acceptToken, deliverInOrder, forwardToken, deliverMessage } from './operational.ts';
 import type { PackedMessage } from './packing.ts';
 import { logProtocolVersion } from './version-negotiation.ts';
-import { restartFirstTotemPayload } from './queue.ts';
+import { restartFirstPayload } from './queue.ts';
 import {
   newTokenRotation,
   newRingMessageStore,
@@ -29,7 +29,7 @@ import { FIRST_PROTOCOL_VERSION } from './versions.ts';
 import { isNextToken, processToken } from './token-visit.ts';
 
 /** Enters recovery after the commit token has circulated once and holds every member's recovery information. */
-export function enterRecovery(state: RingState, commit: TotemCommitToken): void {
+export function enterRecovery(state: RingState, commit: CommitToken): void {
   const { config, store } = state;
   const together = commit.members.filter((id, index) => {
     const info = commit.info[index];
@@ -54,17 +54,13 @@ export function enterRecovery(state: RingState, commit: TotemCommitToken): void 
   };
   state.phase = { kind: 'recovery', recovery };
   setRingTimer(state, 'token', config.tokenMs);
-  setRingTimer(state, 'retransmit', totemFormingWait(state));
+  setRingTimer(state, 'retransmit', formingWait(state));
   state.commitSent = { ...commit, tokenSeq: commit.tokenSeq + 1 };
   unicastRingMessage(state, nextRingMember(commit.members, config.self), state.commitSent);
 }
 
 /** Returns the messages to retransmit: all those above the lowest aru, or none if no member is missing any. */
-function toSendAgain(
-  state: RingState,
-  commit: TotemCommitToken,
-  together: readonly NodeId[],
-): number[] {
+function toSendAgain(state: RingState, commit: CommitToken, together: readonly NodeId[]): number[] {
   const infos = together.flatMap((id) => commit.info[commit.members.indexOf(id)] ?? []);
   if (infos.every(({ hasAll }) => hasAll)) return [];
   const low = Math.min(...infos.map(({ aru }) => aru));
@@ -77,16 +73,12 @@ function toSendAgain(
 }
 
 /** Sends the first token of the new ring when the commit token has returned to the representative. */
-export function startTokens(
-  state: RingState,
-  recovery: RingRecovery,
-  commit: TotemCommitToken,
-): void {
+export function startTokens(state: RingState, recovery: RingRecovery, commit: CommitToken): void {
   if (recovery.hasStarted || recovery.members[0] !== state.config.self) return;
   // A retransmission from the first round must not start the token before all members have seen the second round.
   if (commit.tokenSeq < 2 * recovery.members.length) return;
   recovery.hasStarted = true;
-  const token: TotemToken = {
+  const token: Token = {
     kind: 'token',
     ringId: recovery.store.ringId,
     tokenSeq: 0,
@@ -103,7 +95,7 @@ export function startTokens(
 }
 
 /** Handles one token visit during recovery. */
-export function onRecoveryToken(state: RingState, recovery: RingRecovery, token: TotemToken): void {
+export function onRecoveryToken(state: RingState, recovery: RingRecovery, token: Token): void {
   const { store, rotation } = recovery;
   if (!isNextToken(store, rotation, token)) return;
   acceptToken(state, rotation, token);
@@ -115,7 +107,7 @@ export function onRecoveryToken(state: RingState, recovery: RingRecovery, token:
     isEncapsulated: true,
     next: () => nextAgain(state, recovery),
   });
-  const next: TotemToken = { ...visited, isRecovering: nextFlag(recovery, visited.isRecovering) };
+  const next: Token = { ...visited, isRecovering: nextFlag(recovery, visited.isRecovering) };
   countQuiet(recovery, next);
   rotation.lastAru = next.aru;
   rotation.lastSeq = next.seq;
@@ -123,7 +115,7 @@ export function onRecoveryToken(state: RingState, recovery: RingRecovery, token:
   if (recovery.installVisits === 2) install(state, recovery);
   if (state.phase.kind === 'operational') forwardToken(state, state.phase);
   else {
-    setRingTimer(state, 'retransmit', totemFormingWait(state));
+    setRingTimer(state, 'retransmit', formingWait(state));
     unicastRingMessage(state, nextRingMember(recovery.members, state.config.self), next);
   }
 }
@@ -146,7 +138,7 @@ function nextAgain(state: RingState, recovery: RingRecovery): PackedMessage | un
 export function onRecoveryMcast(
   state: RingState,
   recovery: RingRecovery,
-  message: TotemMcast,
+  message: McastMessage,
 ): void {
   if (!storeMessage(recovery.store, message) || !message.isEncapsulated) return;
   const inner = decodeMcast(message.payload);
@@ -168,7 +160,7 @@ function nextFlag(recovery: RingRecovery, flag: boolean): boolean {
  * Tracks the condition for installing the ring: two rotations without retransmissions, then two in which all members
  * have all messages (T1.63).
  */
-function countQuiet(recovery: RingRecovery, token: TotemToken): void {
+function countQuiet(recovery: RingRecovery, token: Token): void {
   recovery.quietVisits = token.isRecovering ? 0 : recovery.quietVisits + 1;
   if (recovery.quietVisits === 2) recovery.installSeq = token.seq;
   const isReady = recovery.quietVisits >= 3 && recovery.installSeq <= token.aru;
@@ -186,17 +178,12 @@ function install(state: RingState, recovery: RingRecovery): void {
     state.out.push({ kind: 'transitional', ringId: store.ringId, members: together });
   deliverBeyondGaps(state, together);
   state.assembly.clear();
-  restartFirstTotemPayload(state.queue);
+  restartFirstPayload(state.queue);
   becomeMembers(state, members);
   state.previousRing = old.ringId;
   state.store = store;
   state.phase = { kind: 'operational', rotation, isHolding: false };
-  emitTotemNote(
-    state,
-    'info',
-    'ring',
-    `ring ${formatRingId(store.ringId)} with ${members.join(', ')}`,
-  );
+  emitNote(state, 'info', 'ring', `ring ${formatRingId(store.ringId)} with ${members.join(', ')}`);
   const before = state.version;
   state.version = recovery.version;
   logProtocolVersion(state, before);
@@ -208,7 +195,7 @@ function install(state: RingState, recovery: RingRecovery): void {
 }
 
 function becomeMembers(state: RingState, members: readonly NodeId[]): void {
-  noteTotemExclusion(state, members);
+  noteExclusion(state, members);
   state.members = members;
   state.processors = new Set(members);
   state.failed = new Set();

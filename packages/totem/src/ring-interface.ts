@@ -36,7 +36,7 @@ export type RingMembership = {
 };
 
 /** A request to deliver a payload to every member in the agreed order. */
-export type TotemMulticastRequest = {
+export type MulticastRequest = {
   readonly kind: 'multicast';
   readonly payload: Uint8Array;
   /** Whether to deliver the payload only after every member has received it (T1.35). */

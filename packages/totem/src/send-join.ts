@@ -1,6 +1,6 @@
 /** Sends and repeats join messages, which list the nodes known to this one (T1.50, T1.53). */
 import { milliseconds, type Milliseconds, type NodeId } from '@holdfast/base';
-import type { TotemJoin } from './message.ts';
+import type { JoinMessage } from './message.ts';
 import { broadcastRingMessage, setRingTimer } from './outbox.ts';
 import type { RingState } from './state.ts';
 
@@ -13,7 +13,7 @@ const REPEATED_MIN = 10;
  * Returns the interval between joins. Every node sends joins to every other, so the interval grows with the node
  * count to keep the rate at each receiver constant.
  */
-export function totemJoinWait({ config, processors }: RingState): Milliseconds {
+export function joinWait({ config, processors }: RingState): Milliseconds {
   const wait = config.joinMs * Math.max(1, processors.size / OFTEN_UP_TO);
   return milliseconds(Math.max(config.joinMs, Math.min(wait, config.consensusMs / REPEATED_MIN)));
 }
@@ -24,19 +24,19 @@ export function totemJoinWait({ config, processors }: RingState): Milliseconds {
  * A node that has not yet received the last join drops the token, but is ready a moment later. The normal retransmit
  * interval would be too long in a large cluster, because it grows with the token timeout.
  */
-export function totemFormingWait(state: RingState): Milliseconds {
-  return milliseconds(Math.min(state.config.tokenRetransmitMs, totemJoinWait(state)));
+export function formingWait(state: RingState): Milliseconds {
+  return milliseconds(Math.min(state.config.tokenRetransmitMs, joinWait(state)));
 }
 
 /** Sends a join and schedules the next one. */
 export function repeatJoin(state: RingState): void {
-  setRingTimer(state, 'join', totemJoinWait(state));
+  setRingTimer(state, 'join', joinWait(state));
   state.joinSentAt = state.now;
   sendJoin(state);
 }
 
 function sendJoin(state: RingState): void {
-  const join: TotemJoin = {
+  const join: JoinMessage = {
     kind: 'join',
     sender: state.config.self,
     processors: ascendingNodes(state.processors),
@@ -52,7 +52,7 @@ function sendJoin(state: RingState): void {
 /** Announces that this node is leaving, so that the others need not wait for the token timeout (T1.53). */
 export function sendLeave(state: RingState): void {
   const { self } = state.config;
-  const join: TotemJoin = {
+  const join: JoinMessage = {
     kind: 'join',
     sender: self,
     processors: ascendingNodes(state.processors).filter((id) => id !== self),

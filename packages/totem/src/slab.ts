@@ -7,14 +7,14 @@ const SLAB_BYTES = 65_536;
 /** Larger requests get their own array. */
 const CUT_MAX = 8192;
 
-export type TotemSlab = { bytes: Uint8Array; at: number };
+export type Slab = { bytes: Uint8Array; at: number };
 
-export function newTotemSlab(): TotemSlab {
+export function newSlab(): Slab {
   return { bytes: new Uint8Array(0), at: 0 };
 }
 
 /** Allocates `size` zero-filled bytes. */
-export function cutFromTotemSlab(from: TotemSlab, size: number): Uint8Array {
+export function cutFromSlab(from: Slab, size: number): Uint8Array {
   if (size > CUT_MAX) return new Uint8Array(size);
   if (from.at + size > from.bytes.length) {
     from.bytes = new Uint8Array(SLAB_BYTES);

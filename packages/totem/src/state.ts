@@ -1,10 +1,10 @@
 /** The state of the ring. It is plain data that only `stepRing` and the functions it calls modify. */
 import { assert, type Instant, type NodeId, type Note } from '@holdfast/base';
-import type { TotemMcast, TotemCommitTokenMember, RingMessage, TotemToken } from './message.ts';
+import type { McastMessage, CommitTokenMember, RingMessage, Token } from './message.ts';
 import { type RingCounters, newRingCounters } from './counters.ts';
-import type { TotemPeerIncarnation } from './peer-incarnations.ts';
+import type { PeerIncarnation } from './peer-incarnations.ts';
 import {
-  type TotemPayloadAssembly,
+  type PayloadAssembly,
   DEFAULT_MESSAGE_ROOM,
   MESSAGE_ROOM_MAX,
   MESSAGE_ROOM_MIN,
@@ -16,7 +16,7 @@ import {
   type RingProtocolRange,
 } from './versions.ts';
 import { type SendRefusal, newSendQueue, type SendQueue } from './queue.ts';
-import { newTotemSlab, type TotemSlab } from './slab.ts';
+import { newSlab, type Slab } from './slab.ts';
 import type { TotemTimeouts } from './timeouts.ts';
 
 export type RingConfig = TotemTimeouts & {
@@ -82,7 +82,7 @@ export type RingEffect =
 /** The messages of one ring. Each ring has its own store (T0.2). */
 export type RingMessageStore = {
   readonly ringId: RingId;
-  readonly messages: Map<number, TotemMcast>;
+  readonly messages: Map<number, McastMessage>;
   /** All messages up to this sequence number have been received. */
   aru: number;
   /** Highest known sequence number. */
@@ -101,7 +101,7 @@ export type RingMessageStore = {
 export type TokenRotation = {
   lastTokenSeq: number;
   /** The token as it was forwarded, kept for retransmission. */
-  sent: TotemToken | undefined;
+  sent: Token | undefined;
   lastAru: number;
   lastSeq: number;
   /** Number of messages that this member multicast at the last visit, including retransmissions (trc in the paper). */
@@ -122,7 +122,7 @@ export type TokenRotation = {
 
 export type RingRecovery = {
   readonly members: readonly NodeId[];
-  readonly info: readonly TotemCommitTokenMember[];
+  readonly info: readonly CommitTokenMember[];
   readonly store: RingMessageStore;
   readonly rotation: TokenRotation;
   /** Members that continue from the same old ring as this node. */
@@ -132,7 +132,7 @@ export type RingRecovery = {
   /** Sequence numbers of the old messages that remain to be encapsulated and retransmitted, in ascending order. */
   readonly queue: number[];
   /** Messages of this node's old ring that other members retransmitted, by their old sequence number. */
-  readonly inner: Map<number, TotemMcast>;
+  readonly inner: Map<number, McastMessage>;
   isFlagMine: boolean;
   quietVisits: number;
   installSeq: number;
@@ -192,7 +192,7 @@ export type RingState = {
   /** Members and messages of the last installed ring. Both are empty in a new process. */
   members: readonly NodeId[];
   store: RingMessageStore;
-  readonly assembly: TotemPayloadAssembly;
+  readonly assembly: PayloadAssembly;
   /** Highest ring sequence number of this node (persisted on disk), and the highest seen from any node. */
   ringSeq: number;
   maxRingSeq: number;
@@ -224,7 +224,7 @@ export type RingState = {
   /** Set after this node has left the ring. No more payloads are accepted. */
   hasLeft: boolean;
   /** The newest known incarnation of each peer. */
-  readonly peerIncarnations: Map<NodeId, TotemPeerIncarnation>;
+  readonly peerIncarnations: Map<NodeId, PeerIncarnation>;
   /** Peers whose configuration differs and that have already been reported. */
   readonly differing: Set<NodeId>;
   readonly queue: SendQueue;
@@ -233,7 +233,7 @@ export type RingState = {
   /** Loopback messages, which are processed after the current input (T1.4). */
   inbox: RingMessage[];
   out: RingEffect[];
-  readonly slab: TotemSlab;
+  readonly slab: Slab;
   now: Instant;
   /** The deadline of the next step, used to detect a freeze. */
   wantedAt: Instant | undefined;
@@ -321,7 +321,7 @@ export function ring(
     counters: newRingCounters(),
     inbox: [],
     out: [],
-    slab: newTotemSlab(),
+    slab: newSlab(),
     now,
     wantedAt: undefined,
   };

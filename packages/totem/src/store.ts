@@ -1,5 +1,5 @@
 /** Stores the messages of one ring until all members have them. */
-import type { TotemMcast } from './message.ts';
+import type { McastMessage } from './message.ts';
 import type { RingMessageStore } from './state.ts';
 
 /** Maximum distance of a sequence number from the last freed one (T1.12). Higher numbers are invalid. */
@@ -10,7 +10,7 @@ function isInWindow(store: RingMessageStore, seq: number): boolean {
 }
 
 /** Stores a message of this ring. Returns false if it is a duplicate or outside the window. */
-export function storeMessage(store: RingMessageStore, message: TotemMcast): boolean {
+export function storeMessage(store: RingMessageStore, message: McastMessage): boolean {
   const { seq } = message;
   if (seq <= store.freed || !isInWindow(store, seq) || store.messages.has(seq)) return false;
   store.high = Math.max(store.high, seq);

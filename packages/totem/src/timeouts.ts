@@ -18,7 +18,7 @@ export type TotemTimeouts = {
   readonly mergeMs: Milliseconds;
 };
 
-export type TotemTimeoutChoice = {
+export type TimeoutChoice = {
   readonly tokenMs?: number;
   readonly retransmitsBeforeLoss?: number;
   readonly consensusMs?: number | undefined;
@@ -26,7 +26,7 @@ export type TotemTimeoutChoice = {
   readonly tokenCoefficientMs?: number;
 };
 
-export function totemTimeouts(choice: TotemTimeoutChoice): TotemTimeouts {
+export function totemTimeouts(choice: TimeoutChoice): TotemTimeouts {
   const base = choice.tokenMs ?? 3000;
   const beyondTwo = Math.max(0, choice.nodeCount - 2);
   const token = base + beyondTwo * (choice.tokenCoefficientMs ?? 650);

@@ -1,10 +1,10 @@
 /** Handles timer expiration (T1.13, T1.29, T1.54–T1.56). */
 import type { NodeId } from '@holdfast/base';
-import { detectTotemMerges, enterGather, onConsensusTimeout } from './gather.ts';
-import { totemFormingWait, repeatJoin } from './send-join.ts';
+import { detectMerges, enterGather, onConsensusTimeout } from './gather.ts';
+import { formingWait, repeatJoin } from './send-join.ts';
 import type { RingMessage } from './message.ts';
 import { forwardToken } from './operational.ts';
-import { setRingTimer, nextRingMember, emitTotemNote, unicastRingMessage } from './outbox.ts';
+import { setRingTimer, nextRingMember, emitNote, unicastRingMessage } from './outbox.ts';
 import type { RingState, RingTimers } from './state.ts';
 
 export function expireRingTimers(state: RingState): void {
@@ -36,7 +36,7 @@ function onTimer(state: RingState, name: keyof RingTimers): void {
       onTokenLoss(state);
       return;
     case 'merge':
-      detectTotemMerges(state);
+      detectMerges(state);
       return;
   }
 }
@@ -47,11 +47,7 @@ function repeatToken(state: RingState): void {
   if (repetition === undefined) return;
   state.counters.tokensRepeated += 1;
   const isAtWork = state.phase.kind === 'operational';
-  setRingTimer(
-    state,
-    'retransmit',
-    isAtWork ? state.config.tokenRetransmitMs : totemFormingWait(state),
-  );
+  setRingTimer(state, 'retransmit', isAtWork ? state.config.tokenRetransmitMs : formingWait(state));
   unicastRingMessage(
     state,
     nextRingMember(repetition.members, state.config.self),
@@ -97,6 +93,6 @@ function onTokenLoss(state: RingState): void {
     return;
   }
   if (state.phase.kind === 'operational')
-    emitTotemNote(state, 'notice', 'token-lost', 'the token was lost: a member is not responding');
+    emitNote(state, 'notice', 'token-lost', 'the token was lost: a member is not responding');
   enterGather(state, 'the token was lost');
 }

@@ -3,7 +3,7 @@
  * requested messages, send new ones, request missing ones, and update the aru.
  */
 import { RETRANSMIT_REQUESTS_MAX } from './codec.ts';
-import { type TotemMcast, sameRing, type TotemToken } from './message.ts';
+import { type McastMessage, sameRing, type Token } from './message.ts';
 import { broadcastRingMessage, broadcastPacked } from './outbox.ts';
 import type { RingState, TokenRotation, RingMessageStore } from './state.ts';
 import type { PackedMessage } from './packing.ts';
@@ -25,7 +25,7 @@ const AHEAD_MAX = 1024;
 type Visit = {
   readonly store: RingMessageStore;
   readonly rotation: TokenRotation;
-  readonly token: TotemToken;
+  readonly token: Token;
   /** Approximate number of messages queued on this member. */
   readonly waiting: number;
   readonly isEncapsulated: boolean;
@@ -37,7 +37,7 @@ type Visit = {
 export function isNextToken(
   store: RingMessageStore,
   rotation: TokenRotation,
-  token: TotemToken,
+  token: Token,
 ): boolean {
   return (
     sameRing(token.ringId, store.ringId) &&
@@ -47,7 +47,7 @@ export function isNextToken(
 }
 
 /** Processes a token visit and returns the token to forward. */
-export function processToken(state: RingState, now: Visit): TotemToken {
+export function processToken(state: RingState, now: Visit): Token {
   const { store, rotation, token } = now;
   const allowed = allowance(state, now);
   const { open, count: again } = sendAgain(state, store, token, allowed);
@@ -93,7 +93,7 @@ function allowance(state: RingState, { store, rotation, token, waiting }: Visit)
 function sendAgain(
   state: RingState,
   store: RingMessageStore,
-  token: TotemToken,
+  token: Token,
   allowed: number,
 ): { readonly open: readonly number[]; readonly count: number } {
   const open: number[] = [];
@@ -118,7 +118,7 @@ function sendNew(state: RingState, now: Visit, allowed: number): number {
     const packed = now.next();
     if (packed === undefined) break;
     sent += 1;
-    const message: TotemMcast = {
+    const message: McastMessage = {
       kind: 'mcast',
       ringId: now.store.ringId,
       seq: now.token.seq + sent,
@@ -156,9 +156,9 @@ function askFor(state: RingState, now: Visit, open: readonly number[]): readonly
 function lowered(
   state: RingState,
   store: RingMessageStore,
-  token: TotemToken,
+  token: Token,
   seq: number,
-): Pick<TotemToken, 'aru' | 'aruOwner'> {
+): Pick<Token, 'aru' | 'aruOwner'> {
   const { self } = state.config;
   const mine = store.aru;
   if (mine < token.aru || token.aruOwner === self || token.aruOwner === 0)

@@ -1,7 +1,7 @@
 /** Negotiates the protocol version of a ring and detects incompatible nodes (see `versions.ts`). */
 import type { NodeId } from '@holdfast/base';
-import type { TotemJoin } from './message.ts';
-import { emitTotemNote } from './outbox.ts';
+import type { JoinMessage } from './message.ts';
+import { emitNote } from './outbox.ts';
 import type { RingState } from './state.ts';
 import { FIRST_PROTOCOL_VERSION, type RingProtocolRange } from './versions.ts';
 
@@ -19,7 +19,7 @@ function rangeOf({ config, protocol, ranges }: RingState, id: NodeId): RingProto
 /** Records the sender's versions. If none is compatible, logs an error once and returns false. */
 export function sharesProtocolWith(
   state: RingState,
-  { sender, protocol, isLeaving }: TotemJoin,
+  { sender, protocol, isLeaving }: JoinMessage,
 ): boolean {
   if (sender === state.config.self || isLeaving) return true;
   const before = state.ranges.get(sender);
@@ -27,7 +27,7 @@ export function sharesProtocolWith(
   state.ranges.set(sender, theirs);
   if (hasCommon(state.protocol, theirs)) return true;
   if (before?.oldest === theirs.oldest && before.newest === theirs.newest) return false;
-  emitTotemNote(state, 'error', 'protocol', describeApart(sender, state.protocol, theirs));
+  emitNote(state, 'error', 'protocol', describeApart(sender, state.protocol, theirs));
   return false;
 }
 
@@ -50,9 +50,9 @@ export function logProtocolVersion(state: RingState, before: number): void {
   if (version < protocol.newest) {
     const text = `the ring uses protocol version ${version} instead of ${protocol.newest} until these nodes are upgraded: ${older(state).join(', ')}`;
     if (version !== before || state.counters.rings === 1)
-      emitTotemNote(state, 'notice', 'protocol', text);
+      emitNote(state, 'notice', 'protocol', text);
   } else if (version > before && state.counters.rings > 1)
-    emitTotemNote(state, 'notice', 'protocol', `all members now use protocol version ${version}`);
+    emitNote(state, 'notice', 'protocol', `all members now use protocol version ${version}`);
 }
 
 function older(state: RingState): readonly NodeId[] {

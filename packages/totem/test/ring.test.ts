@@ -3,7 +3,7 @@ import t from 'tap';
 import { instant, type NodeId, nodeId } from '@holdfast/base';
 import { decodeRingFrame, encodeRingFrame, ringStatus, totemTimeouts } from '@holdfast/totem';
 import { prng } from '@holdfast/base';
-import { checkRingDatagram, type TotemPeerIncarnation } from '#src/peer-incarnations.js';
+import { checkRingDatagram, type PeerIncarnation } from '#src/peer-incarnations.js';
 import { convergence, violations } from './support/check.ts';
 import { boot, crash, heal, run, say, world, type World } from './support/world.ts';
 import { disturb } from './support/disturb.js';
@@ -145,7 +145,7 @@ void t.test('decoding malformed datagrams never throws', (t) => {
 });
 
 void t.test('the highest incarnation of a node is current until it falls silent', (t) => {
-  const lives = new Map<NodeId, TotemPeerIncarnation>();
+  const lives = new Map<NodeId, PeerIncarnation>();
   const at = (incarnation: number, now: number): string =>
     checkRingDatagram(lives, nodeId(1), {
       incarnation,

@@ -5,7 +5,7 @@
 import { type NodeName, nodeName } from '@holdfast/base';
 import type { GraphAction, ResourceGraphAction, TransitionGraph } from './graph.ts';
 
-export type TransitionOperationLimits = Pick<TransitionGraph, 'batchLimit' | 'migrationLimit'> & {
+export type OperationLimits = Pick<TransitionGraph, 'batchLimit' | 'migrationLimit'> & {
   /** Job limit by node. A node without an entry has no limit. */
   readonly jobs: ReadonlyMap<NodeName, number>;
 };
@@ -16,7 +16,7 @@ export type OperationsInFlight = {
   readonly migrations: Map<NodeName, number>;
 };
 
-export function noTransitionOperations(): OperationsInFlight {
+export function noOperations(): OperationsInFlight {
   return { total: 0, jobs: new Map(), migrations: new Map() };
 }
 
@@ -37,9 +37,9 @@ function nodesOf(action: ResourceGraphAction): readonly NodeName[] {
   return [...new Set([action.node, ...others])];
 }
 
-export function hasRoomForTransitionAction(
+export function hasCapacityForAction(
   inFlight: OperationsInFlight,
-  limits: TransitionOperationLimits,
+  limits: OperationLimits,
   action: GraphAction,
 ): boolean {
   if (!isLimited(action)) return true;
@@ -52,17 +52,13 @@ export function hasRoomForTransitionAction(
   });
 }
 
-function hasRoomOn(
-  { jobs }: OperationsInFlight,
-  limits: TransitionOperationLimits,
-  node: NodeName,
-): boolean {
+function hasRoomOn({ jobs }: OperationsInFlight, limits: OperationLimits, node: NodeName): boolean {
   const most = limits.jobs.get(node);
   return most === undefined || (jobs.get(node) ?? 0) < most;
 }
 
 /** Updates the counts. `change` is 1 when the action starts and -1 when it ends. */
-export function countTransitionOperation(
+export function countOperation(
   inFlight: OperationsInFlight,
   action: GraphAction,
   change: 1 | -1,

@@ -7,10 +7,10 @@
 import { assert, INFINITY, type NodeName } from '@holdfast/base';
 import type { ActionId, TransitionGraph, GraphAction } from './graph.ts';
 import {
-  countTransitionOperation,
-  hasRoomForTransitionAction,
-  noTransitionOperations,
-  type TransitionOperationLimits,
+  countOperation,
+  hasCapacityForAction,
+  noOperations,
+  type OperationLimits,
   type OperationsInFlight,
 } from './limits.ts';
 
@@ -54,7 +54,7 @@ type Step = {
 
 export type TransitionState = {
   readonly steps: ReadonlyMap<ActionId, Step>;
-  readonly limits: TransitionOperationLimits;
+  readonly limits: OperationLimits;
   /** Actions whose inputs have all completed, in graph order. */
   readonly ready: Step[];
   /** Number of fired actions that have not completed, and the operations among them that count toward the limits. */
@@ -92,7 +92,7 @@ export function newTransition(
     limits: { batchLimit: graph.batchLimit, migrationLimit: graph.migrationLimit, jobs },
     ready: [...steps.values()].filter(({ missing }) => missing === 0),
     inFlight: 0,
-    operations: noTransitionOperations(),
+    operations: noOperations(),
     postponed: new Set(),
     areMonitorsDeferred: true,
     abortPriority: 0,
@@ -173,13 +173,13 @@ function complete(state: TransitionState, id: ActionId, isGood: boolean): void {
 function takeOff(state: TransitionState, step: Step): void {
   step.standing = 'in-flight';
   state.inFlight += 1;
-  countTransitionOperation(state.operations, step.action, 1);
+  countOperation(state.operations, step.action, 1);
 }
 
 function land(state: TransitionState, step: Step, standing: Standing): void {
   step.standing = standing;
   state.inFlight -= 1;
-  countTransitionOperation(state.operations, step.action, -1);
+  countOperation(state.operations, step.action, -1);
 }
 
 function recordOutcome(state: TransitionState, step: Step, isGood: boolean): void {
@@ -282,8 +282,7 @@ function mayFire(state: TransitionState, { action }: Step): boolean {
   const { abortPriority } = state;
   const isWanted = abortPriority < INFINITY && action.priority >= abortPriority;
   return (
-    (isWanted || isFollowUp(action)) &&
-    hasRoomForTransitionAction(state.operations, state.limits, action)
+    (isWanted || isFollowUp(action)) && hasCapacityForAction(state.operations, state.limits, action)
   );
 }
 

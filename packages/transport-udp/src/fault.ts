@@ -32,7 +32,7 @@ export function describeUdpFault(fault: UdpFault): string {
 }
 
 /** Converts a bind error from the operating system into a `UdpFault`. */
-export function udpBindFault(cause: Error, { address, port }: UdpAddress): UdpFault {
+export function bindFault(cause: Error, { address, port }: UdpAddress): UdpFault {
   switch ('code' in cause ? cause.code : undefined) {
     case 'EADDRNOTAVAIL':
       return { kind: 'address-not-here', address };

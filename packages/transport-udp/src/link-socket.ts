@@ -2,7 +2,7 @@
 import { createSocket, type Socket, type SocketOptions } from 'node:dgram';
 import { isIP } from 'node:net';
 import { fail, type NodeId, ok, type Result } from '@holdfast/base';
-import { udpBindFault, describeUdpFault, type UdpAddress, type UdpFault } from './fault.ts';
+import { bindFault, describeUdpFault, type UdpAddress, type UdpFault } from './fault.ts';
 import { maxUdpPayload, normalizeUdpAddress } from './interfaces.ts';
 
 /**
@@ -34,7 +34,7 @@ const lookup: SocketOptions['lookup'] = (address, _options, callback) => {
 };
 
 /** Keeps a socket open, or waits for its interface, until `close` is called. */
-export class UdpLinkSocket {
+export class LinkSocket {
   readonly addresses: UdpLinkAddresses;
   readonly #options: LinkOptions;
   readonly #listed: ReadonlySet<string>;
@@ -153,7 +153,7 @@ function bindTo(bind: UdpAddress): Promise<Result<Socket, UdpFault>> {
   return new Promise((resolve) => {
     const onFailure = (cause: Error): void => {
       socket.close();
-      resolve(fail(udpBindFault(cause, bind)));
+      resolve(fail(bindFault(cause, bind)));
     };
     socket.once('error', onFailure);
     socket.bind({ address: bind.address, port: bind.port, exclusive: true }, () => {

@@ -5,7 +5,7 @@ import { performance } from 'node:perf_hooks';
 const TROUBLE_EVERY_MS = 1000;
 
 /** Reports the first warning immediately, then at most one per second with a count of those suppressed. */
-export function throttleUdpWarnings(tell: (what: string) => void): (what: string) => void {
+export function throttleWarnings(tell: (what: string) => void): (what: string) => void {
   let toldAt = -Infinity;
   let passedOver = 0;
   return (what) => {

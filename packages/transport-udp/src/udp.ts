@@ -6,8 +6,8 @@ import { isIP } from 'node:net';
 import { fail, ok, type Result } from '@holdfast/base';
 import type { Transport, TransportEvents } from './transport.ts';
 import { describeUdpFault, type UdpFault } from './fault.ts';
-import { type UdpLinkAddresses, UdpLinkSocket } from './link-socket.ts';
-import { throttleUdpWarnings } from './throttle-warnings.ts';
+import { type UdpLinkAddresses, LinkSocket } from './link-socket.ts';
+import { throttleWarnings } from './throttle-warnings.ts';
 
 /** Default interval between interface checks, in ms. */
 const CHECK_EVERY_MS = 1000;
@@ -64,14 +64,14 @@ class Links implements UdpTransport {
   readonly #options: UdpOptions;
   readonly #trouble: (what: string) => void;
   readonly #timer: NodeJS.Timeout;
-  readonly #sockets = new Map<number, UdpLinkSocket>();
+  readonly #sockets = new Map<number, LinkSocket>();
   /** Dropped datagrams counted by links that have since been closed. */
   #strangersBefore = 0;
   #isClosed = false;
 
   constructor(options: UdpOptions) {
     this.#options = options;
-    this.#trouble = throttleUdpWarnings(options.events.onTrouble);
+    this.#trouble = throttleWarnings(options.events.onTrouble);
     this.#timer = setInterval(() => {
       for (const socket of this.#sockets.values()) socket.check();
     }, options.checkEveryMs ?? CHECK_EVERY_MS);
@@ -128,7 +128,7 @@ class Links implements UdpTransport {
   async #begin(addresses: UdpLinkAddresses): Promise<UdpFault | undefined> {
     const { blocksUnlisted = false, events } = this.#options;
     const { link } = addresses;
-    const socket = new UdpLinkSocket({
+    const socket = new LinkSocket({
       addresses,
       blocksUnlisted,
       onDatagram: (bytes) => {
@@ -144,7 +144,7 @@ class Links implements UdpTransport {
     return opened.ok ? undefined : opened.fault;
   }
 
-  #end(link: number, socket: UdpLinkSocket): void {
+  #end(link: number, socket: LinkSocket): void {
     this.#sockets.delete(link);
     this.#strangersBefore += socket.strangers;
     if (socket.isOpen) this.#options.events.onInterface(link, undefined);

@@ -7,7 +7,7 @@ import { fail, formatDuration, type Milliseconds, ok, type Result } from '@holdf
 export const WATCHDOG_HELD =
   'only one program can use a watchdog: stop the other one (sbd, watchdog, or RuntimeWatchdogSec in systemd)';
 
-const CLASS_FOLDER = '/sys/class/watchdog';
+const CLASS_DIRECTORY = '/sys/class/watchdog';
 
 type Described = { readonly identity: string; readonly warnings: readonly string[] };
 
@@ -21,7 +21,7 @@ type Described = { readonly identity: string; readonly warnings: readonly string
 export function setWatchdogTimeout(
   path: string,
   timeoutMs: Milliseconds,
-  classFolder = CLASS_FOLDER,
+  classDirectory = CLASS_DIRECTORY,
 ): Result<Described, string> {
   const seconds = String(timeoutMs / 1000);
   const set = runWdctl(['--settimeout', seconds, path]);
@@ -29,7 +29,7 @@ export function setWatchdogTimeout(
     return fail(
       `could not set the timeout of ${path} to ${seconds} s: ${set.fault}; ${WATCHDOG_HELD}`,
     );
-  const facts = readFacts(path, classFolder);
+  const facts = readFacts(path, classDirectory);
   if (facts.timeout === undefined)
     return fail(`${path} does not report its timeout: use another watchdog (${facts.trouble})`);
   if (facts.timeout * 1000 !== timeoutMs)
@@ -58,8 +58,8 @@ type Facts = {
 };
 
 /** Reads the device's properties from sysfs, which is locale-independent, and falls back to wdctl on older kernels. */
-function readFacts(path: string, classFolder: string): Facts {
-  const read = (name: string): string | undefined => readEntry(path, classFolder, name);
+function readFacts(path: string, classDirectory: string): Facts {
+  const read = (name: string): string | undefined => readEntry(path, classDirectory, name);
   const told = runWdctl([path]);
   const words = told.ok ? told.value : '';
   return {
@@ -76,10 +76,10 @@ function wholeNumber(text: string | undefined): number | undefined {
 }
 
 /** Reads a sysfs attribute of the device. `/dev/watchdog` is an alias for `watchdog0`. */
-function readEntry(path: string, classFolder: string, name: string): string | undefined {
+function readEntry(path: string, classDirectory: string, name: string): string | undefined {
   const numbered = /watchdog\d+$/.exec(realpathSync(path))?.[0] ?? 'watchdog0';
   try {
-    return readFileSync(join(classFolder, numbered, name), 'utf8').trim();
+    return readFileSync(join(classDirectory, numbered, name), 'utf8').trim();
   } catch {
     // Old drivers have no sysfs entry.
     return undefined;

@@ -21,45 +21,45 @@ fi
 echo 'MAGICCLOSE     Supports magic close char       0           0'
 `;
 
-const folder = mkdtempSync(join(tmpdir(), 'holdfast-wdctl-'));
-const device = join(folder, 'watchdog0');
+const directory = mkdtempSync(join(tmpdir(), 'holdfast-wdctl-'));
+const device = join(directory, 'watchdog0');
 writeFileSync(device, '');
-writeFileSync(join(folder, 'wdctl'), WDCTL);
-chmodSync(join(folder, 'wdctl'), 0o755);
-mkdirSync(join(folder, 'class/watchdog0'), { recursive: true });
-process.env['PATH'] = `${folder}:${process.env['PATH'] ?? ''}`;
+writeFileSync(join(directory, 'wdctl'), WDCTL);
+chmodSync(join(directory, 'wdctl'), 0o755);
+mkdirSync(join(directory, 'class/watchdog0'), { recursive: true });
+process.env['PATH'] = `${directory}:${process.env['PATH'] ?? ''}`;
 process.env['LC_ALL'] = 'de_DE.UTF-8';
 t.teardown(() => {
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 const wanted = milliseconds(5000);
 
 void t.test('wdctl output is parsed on a host with a German locale', (t) => {
   process.env['WDCTL_TIMEOUT'] = '60';
-  const late = setWatchdogTimeout(device, wanted, join(folder, 'none'));
+  const late = setWatchdogTimeout(device, wanted, join(directory, 'none'));
   t.match(late, { ok: false, fault: /has a timeout of 60 s instead of 5s/ });
   process.env['WDCTL_TIMEOUT'] = '5';
-  const right = setWatchdogTimeout(device, wanted, join(folder, 'none'));
+  const right = setWatchdogTimeout(device, wanted, join(directory, 'none'));
   t.match(right, { ok: true, value: { identity: 'Software Watchdog', warnings: [] } });
   t.end();
 });
 
 void t.test('the values reported by the kernel take precedence over wdctl', (t) => {
   process.env['WDCTL_TIMEOUT'] = '5';
-  writeFileSync(join(folder, 'class/watchdog0/timeout'), '60\n');
-  writeFileSync(join(folder, 'class/watchdog0/nowayout'), '1\n');
-  const late = setWatchdogTimeout(device, wanted, join(folder, 'class'));
+  writeFileSync(join(directory, 'class/watchdog0/timeout'), '60\n');
+  writeFileSync(join(directory, 'class/watchdog0/nowayout'), '1\n');
+  const late = setWatchdogTimeout(device, wanted, join(directory, 'class'));
   t.match(late, { ok: false, fault: /has a timeout of 60 s/ });
-  writeFileSync(join(folder, 'class/watchdog0/timeout'), '5\n');
-  const right = setWatchdogTimeout(device, wanted, join(folder, 'class'));
+  writeFileSync(join(directory, 'class/watchdog0/timeout'), '5\n');
+  const right = setWatchdogTimeout(device, wanted, join(directory, 'class'));
   t.match(right, { ok: true, value: { warnings: [/nowayout/] } });
   t.end();
 });
 
 void t.test('a device that does not report its timeout is refused', (t) => {
   process.env['WDCTL_SILENT'] = '1';
-  const silent = setWatchdogTimeout(device, wanted, join(folder, 'none'));
+  const silent = setWatchdogTimeout(device, wanted, join(directory, 'none'));
   t.match(silent, { ok: false, fault: /does not report its timeout/ });
   delete process.env['WDCTL_SILENT'];
   t.end();

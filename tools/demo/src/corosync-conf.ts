@@ -8,7 +8,7 @@ export type DemoNetwork = {
 };
 
 /** The host numbers in the /24. Each node reaches its peer through the relay. */
-export const DEMO_HOST_NUMBERS = {
+export const HOST_NUMBERS = {
   /** The address on which each node listens. */
   haone: 1,
   hatwo: 2,
@@ -18,17 +18,17 @@ export const DEMO_HOST_NUMBERS = {
   service: 100,
 } as const;
 
-export const DEMO_RING_PORT = 5405;
-export const DEMO_TOKEN_MS = 1000;
+export const RING_PORT = 5405;
+export const TOKEN_MS = 1000;
 
 /**
  * Returns `seed` with `${HAONE_ADDR}`, `${HATWO_ADDR}` and `${netaddr}` filled in and the line `token: 1000` added.
  * The example sets no token timeout, and the failover target assumes this value.
  */
-export function demoCorosyncConf(seed: string, { prefix }: DemoNetwork): string {
+export function corosyncConf(seed: string, { prefix }: DemoNetwork): string {
   const filled = seed
-    .replaceAll('${HAONE_ADDR}', `${prefix}.${DEMO_HOST_NUMBERS.haoneByRelay}`)
-    .replaceAll('${HATWO_ADDR}', `${prefix}.${DEMO_HOST_NUMBERS.hatwoByRelay}`)
+    .replaceAll('${HAONE_ADDR}', `${prefix}.${HOST_NUMBERS.haoneByRelay}`)
+    .replaceAll('${HATWO_ADDR}', `${prefix}.${HOST_NUMBERS.hatwoByRelay}`)
     .replaceAll('${netaddr}', `${prefix}.0`);
-  return filled.replace(/^( *)version: 2$/m, `$1version: 2\n$1token: ${DEMO_TOKEN_MS}`);
+  return filled.replace(/^( *)version: 2$/m, `$1version: 2\n$1token: ${TOKEN_MS}`);
 }

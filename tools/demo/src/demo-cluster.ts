@@ -13,39 +13,29 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { askLabControl, OUTLET_PROCESS_MARK } from '@holdfast/lab';
-import {
-  demoCorosyncConf,
-  DEMO_HOST_NUMBERS,
-  type DemoNetwork,
-  DEMO_RING_PORT,
-} from './corosync-conf.ts';
-import { demoLabScenario } from './devices.ts';
+import { corosyncConf, HOST_NUMBERS, type DemoNetwork, RING_PORT } from './corosync-conf.ts';
+import { labScenario } from './devices.ts';
 import { findFreeNetwork } from './network.ts';
 import {
-  type DemoFolder,
-  DEMO_LAB_MAIN,
-  DEMO_NODE_NAMES,
-  PROJECT_FOLDER,
-  DEMO_RELAY_MAIN,
-  DEMO_SEED_CONF,
+  type DemoDirectory,
+  LAB_MAIN,
+  NODE_NAMES,
+  PROJECT_DIRECTORY,
+  RELAY_MAIN,
+  SEED_CONF,
 } from './paths.ts';
-import {
-  endDemoRun,
-  identifyDemoProcess,
-  type DemoRunRecord,
-  writeDemoRunRecord,
-} from './record.ts';
-import type { DemoRelayConfig } from './relay.ts';
-import { waitForDemoCondition } from './until.ts';
+import { endRun, identifyProcess, type RunRecord, writeRunRecord } from './record.ts';
+import type { RelayConfig } from './relay.ts';
+import { waitForCondition } from './until.ts';
 
-export const DEMO_SERVICE_PORT = 8080;
+export const SERVICE_PORT = 8080;
 const READY_LIMIT_MS = 15_000;
 
 /** An expected refusal to run. Only its message is shown, without a stack trace. */
 export class DemoRefusal extends Error {}
 
 export type DemoCluster = {
-  readonly folder: DemoFolder;
+  readonly folder: DemoDirectory;
   readonly net: DemoNetwork;
   readonly mark: string;
   /** Terminates every process. Returns the number of leftover processes found afterward, which should be zero. */
@@ -57,38 +47,38 @@ export type DemoCluster = {
 /**
  * Wipes the directory, writes the configurations, and starts the relay and the lab. The nodes are not powered on yet.
  */
-export async function startDemoCluster(
-  folder: DemoFolder,
+export async function startCluster(
+  folder: DemoDirectory,
   outlivesUs: boolean,
 ): Promise<DemoCluster> {
-  process.chdir(PROJECT_FOLDER);
+  process.chdir(PROJECT_DIRECTORY);
   wipe(folder);
   const net = await findFreeNetwork();
   const mark = randomBytes(8).toString('hex');
-  const demo = identifyDemoProcess(process.pid);
+  const demo = identifyProcess(process.pid);
   if (demo === null)
     throw new Error('/proc does not show this process: the demonstration needs Linux');
   writeNodes(folder, net);
-  writeFileSync(folder.scenario, JSON.stringify(demoLabScenario(folder, net, mark)));
-  let record: DemoRunRecord = { mark, demo, lab: null, relay: null };
-  writeDemoRunRecord(folder.record, record);
-  const close = (): Promise<number> => endDemoRun(folder.record, record);
+  writeFileSync(folder.scenario, JSON.stringify(labScenario(folder, net, mark)));
+  let record: RunRecord = { mark, demo, lab: null, relay: null };
+  writeRunRecord(folder.record, record);
+  const close = (): Promise<number> => endRun(folder.record, record);
   try {
     const start = starter(folder, mark, outlivesUs);
     const mode = outlivesUs ? [] : ['--ends-with-parent'];
     const relay = start('relay', [
-      DEMO_RELAY_MAIN,
+      RELAY_MAIN,
       folder.relayControl,
       JSON.stringify(relayConfig(net)),
       ...mode,
     ]);
-    const lab = start('lab', [DEMO_LAB_MAIN, folder.scenario, ...mode]);
+    const lab = start('lab', [LAB_MAIN, folder.scenario, ...mode]);
     record = {
       ...record,
-      lab: identifyDemoProcess(lab.pid),
-      relay: identifyDemoProcess(relay.pid),
+      lab: identifyProcess(lab.pid),
+      relay: identifyProcess(relay.pid),
     };
-    writeDemoRunRecord(folder.record, record);
+    writeRunRecord(folder.record, record);
     await Promise.all([
       ready('the relay', relay, folder.relayControl),
       ready('the lab', lab, folder.labControl),
@@ -100,7 +90,7 @@ export async function startDemoCluster(
   const leave = (): void => {
     // Record no owner, so that the next run may clean up this cluster.
     record = { ...record, demo: { pid: 0, startedAtTicks: 0 } };
-    writeDemoRunRecord(folder.record, record);
+    writeRunRecord(folder.record, record);
   };
   return { folder, net, mark, close, leave };
 }
@@ -108,41 +98,42 @@ export async function startDemoCluster(
 /**
  * Empties the directory, but only if it belongs to the demonstration: the user may have named another one by mistake.
  */
-function wipe(folder: DemoFolder): void {
-  if (existsSync(folder.path) && readdirSync(folder.path).length > 0 && !existsSync(folder.badge)) {
-    throw new DemoRefusal(`${folder.path} contains other files; specify another directory`);
+function wipe(directory: DemoDirectory): void {
+  if (
+    existsSync(directory.path) &&
+    readdirSync(directory.path).length > 0 &&
+    !existsSync(directory.badge)
+  ) {
+    throw new DemoRefusal(`${directory.path} contains other files; specify another directory`);
   }
-  rmSync(folder.path, { recursive: true, force: true });
-  mkdirSync(folder.path, { recursive: true });
+  rmSync(directory.path, { recursive: true, force: true });
+  mkdirSync(directory.path, { recursive: true });
   writeFileSync(
-    folder.badge,
+    directory.badge,
     'Created by the demonstration. The next run deletes this directory.\n',
   );
 }
 
-function writeNodes(folder: DemoFolder, net: DemoNetwork): void {
-  const seed = readFileSync(DEMO_SEED_CONF, 'utf8');
-  for (const name of DEMO_NODE_NAMES) {
-    const path = join(folder.root(name), 'etc/corosync/corosync.conf');
+function writeNodes(directory: DemoDirectory, net: DemoNetwork): void {
+  const seed = readFileSync(SEED_CONF, 'utf8');
+  for (const name of NODE_NAMES) {
+    const path = join(directory.root(name), 'etc/corosync/corosync.conf');
     mkdirSync(dirname(path), { recursive: true });
-    writeFileSync(path, demoCorosyncConf(seed, net));
+    writeFileSync(path, corosyncConf(seed, net));
   }
 }
 
-function relayConfig({ prefix }: DemoNetwork): DemoRelayConfig {
+function relayConfig({ prefix }: DemoNetwork): RelayConfig {
   return {
-    port: DEMO_RING_PORT,
-    nodes: [`${prefix}.${DEMO_HOST_NUMBERS.haone}`, `${prefix}.${DEMO_HOST_NUMBERS.hatwo}`],
-    aliases: [
-      `${prefix}.${DEMO_HOST_NUMBERS.haoneByRelay}`,
-      `${prefix}.${DEMO_HOST_NUMBERS.hatwoByRelay}`,
-    ],
+    port: RING_PORT,
+    nodes: [`${prefix}.${HOST_NUMBERS.haone}`, `${prefix}.${HOST_NUMBERS.hatwo}`],
+    aliases: [`${prefix}.${HOST_NUMBERS.haoneByRelay}`, `${prefix}.${HOST_NUMBERS.hatwoByRelay}`],
   };
 }
 
-function starter(folder: DemoFolder, mark: string, outlivesUs: boolean) {
+function starter(directory: DemoDirectory, mark: string, outlivesUs: boolean) {
   return (name: string, args: readonly string[]): ChildProcess => {
-    const output = openSync(join(folder.path, `${name}.out`), 'a');
+    const output = openSync(join(directory.path, `${name}.out`), 'a');
     const child = spawn(process.execPath, args, {
       detached: outlivesUs,
       // An unused pipe on stdin lets the child detect that this process has exited, for whatever reason.
@@ -156,7 +147,7 @@ function starter(folder: DemoFolder, mark: string, outlivesUs: boolean) {
 }
 
 async function ready(what: string, child: ChildProcess, control: string): Promise<void> {
-  await waitForDemoCondition(`${what} is ready`, READY_LIMIT_MS, async () => {
+  await waitForCondition(`${what} is ready`, READY_LIMIT_MS, async () => {
     if (child.exitCode !== null) throw new Error(`${what} exited with code ${child.exitCode}`);
     const answer = await askLabControl(control, { do: 'status' }).catch(() => undefined);
     return answer !== undefined;

@@ -4,40 +4,40 @@ import { join } from 'node:path';
 import type { ClusterStatus } from '@holdfast/ipc';
 import { askLabControl, labNowMs } from '@holdfast/lab';
 import {
-  type DemoServiceInstance,
+  type ServiceInstance,
   demoInstancesInJournal,
   longestOutageMs,
   type DemoInstanceEndProof,
 } from './judge.ts';
 import { type DemoServiceJournalEntry, parseDemoServiceJournal } from './journal.ts';
 import {
-  type DemoLogEntry,
-  readDemoNodeLog,
-  type DemoCrmResult,
+  type LogEntry,
+  readNodeLog,
+  type CrmResult,
   runDemoCrm,
-  askDemoStatus,
+  queryStatus,
 } from './node-view.ts';
-import { type DemoNodeName, DEMO_NODE_NAMES, otherDemoNode } from './paths.ts';
-import { type DemoPowerClient, demoPowerClient } from './power-client.ts';
-import type { DemoServiceProbe } from './probe.ts';
+import { type DemoNodeName, NODE_NAMES, otherNode } from './paths.ts';
+import { type PowerClient, powerClient } from './power-client.ts';
+import type { ServiceProbe } from './probe.ts';
 import type { PromiseRow } from './report.ts';
 import type { Timeline } from './timeline.ts';
-import { waitForDemoValue, waitForDemoCondition } from './until.ts';
+import { waitForValue, waitForCondition } from './until.ts';
 import type { DemoCluster } from './demo-cluster.ts';
 
 export type DemoContext = {
   readonly world: DemoCluster;
   readonly timeline: Timeline;
   /** The PDUs and BMCs. */
-  readonly pdu: DemoPowerClient;
-  readonly probe: DemoServiceProbe;
+  readonly pdu: PowerClient;
+  readonly probe: ServiceProbe;
   readonly rows: PromiseRow[];
   /** Processes that the demonstration killed itself, for the final overlap check. */
   readonly kills: DemoInstanceEndProof[];
   link(order: 'cut' | 'heal'): Promise<void>;
-  crm(name: DemoNodeName, args: readonly string[], input?: string): Promise<DemoCrmResult>;
+  crm(name: DemoNodeName, args: readonly string[], input?: string): Promise<CrmResult>;
   status(name: DemoNodeName): Promise<ClusterStatus | undefined>;
-  log(name: DemoNodeName, sinceMs: number): DemoLogEntry[];
+  log(name: DemoNodeName, sinceMs: number): LogEntry[];
   /** Returns the last lines that a node's daemon wrote to its terminal. */
   lastWords(name: DemoNodeName, lines: number): string[];
   journal(): DemoServiceJournalEntry[];
@@ -45,10 +45,10 @@ export type DemoContext = {
   promise(row: PromiseRow): void;
 };
 
-export function createDemoContext(
+export function createContext(
   world: DemoCluster,
   timeline: Timeline,
-  probe: DemoServiceProbe,
+  probe: ServiceProbe,
 ): DemoContext {
   const { folder } = world;
   const rows: PromiseRow[] = [];
@@ -58,13 +58,13 @@ export function createDemoContext(
     probe,
     rows,
     kills: [],
-    pdu: demoPowerClient(folder.labControl),
+    pdu: powerClient(folder.labControl),
     link: async (order) => {
       await askLabControl(folder.relayControl, { do: order });
     },
     crm: (name, args, input) => runDemoCrm(folder.root(name), args, input),
-    status: (name) => askDemoStatus(folder.root(name)),
-    log: (name, sinceMs) => readDemoNodeLog(folder.root(name), sinceMs),
+    status: (name) => queryStatus(folder.root(name)),
+    log: (name, sinceMs) => readNodeLog(folder.root(name), sinceMs),
     lastWords: (name, lines) =>
       readOrNothing(join(folder.lab, `${name}.out`))
         .trimEnd()
@@ -99,21 +99,21 @@ async function proofsOf(stage: DemoContext): Promise<DemoInstanceEndProof[]> {
   return [...cuts, ...stage.kills];
 }
 
-export async function readDemoServiceInstances(stage: DemoContext): Promise<DemoServiceInstance[]> {
+export async function readServiceInstances(stage: DemoContext): Promise<ServiceInstance[]> {
   return demoInstancesInJournal(stage.journal(), await proofsOf(stage));
 }
 
 /** Returns how many times the service was started, on any node. */
-export function countDemoServiceStarts(stage: DemoContext): number {
+export function countServiceStarts(stage: DemoContext): number {
   return stage.journal().filter((entry) => entry.kind === 'start').length;
 }
 
 type Active = { readonly node: DemoNodeName; readonly pid: number };
 
 /** Returns the active instance, which is the one that wrote the last journal entry. */
-export function activeDemoInstance(stage: DemoContext): Active {
+export function activeInstance(stage: DemoContext): Active {
   const last = stage.journal().at(-1);
-  const node = DEMO_NODE_NAMES.find((name) => name === last?.node);
+  const node = NODE_NAMES.find((name) => name === last?.node);
   if (last === undefined || node === undefined || last.kind === 'stop') {
     throw new Error('the service is not running on any node');
   }
@@ -127,7 +127,7 @@ export function waitForService(
   starts: number,
   limitMs: number,
 ): Promise<DemoServiceJournalEntry> {
-  return waitForDemoValue(`the service is running on ${node}`, limitMs, () => {
+  return waitForValue(`the service is running on ${node}`, limitMs, () => {
     const journal = stage.journal();
     const begun = journal.filter((entry) => entry.kind === 'start').slice(starts);
     return begun.find(
@@ -142,15 +142,15 @@ export function waitForService(
 
 /** Waits until both nodes report two members, quorum and an idle controller. */
 export async function waitForBothNodes(stage: DemoContext, limitMs: number): Promise<void> {
-  await waitForDemoCondition('both nodes are members, quorate and idle', limitMs, async () => {
-    const [one, two] = await Promise.all(DEMO_NODE_NAMES.map((name) => stage.status(name)));
+  await waitForCondition('both nodes are members, quorate and idle', limitMs, async () => {
+    const [one, two] = await Promise.all(NODE_NAMES.map((name) => stage.status(name)));
     return isSettled(one) && isSettled(two) && one?.dc === two?.dc;
   });
 }
 
 function isSettled(status: ClusterStatus | undefined): boolean {
   return (
-    status?.ring.members.length === DEMO_NODE_NAMES.length &&
+    status?.ring.members.length === NODE_NAMES.length &&
     status.quorum.quorate &&
     status.dc !== null &&
     status.controller === 'idle'
@@ -163,8 +163,8 @@ export function outageSince(stage: DemoContext, sinceMs: number): number {
 }
 
 /** A shorter gap is not counted as an outage, because responses may be late on a busy machine. */
-export const DEMO_HICCUP_MS_MAX = 500;
+export const HICCUP_MS_MAX = 500;
 
-export function demoSurvivorOf(active: Active): DemoNodeName {
-  return otherDemoNode(active.node);
+export function survivorOf(active: Active): DemoNodeName {
+  return otherNode(active.node);
 }

@@ -10,7 +10,7 @@ export type DemoServiceJournalEntry = {
 };
 
 /** Interval between an instance's heartbeat entries, in milliseconds. */
-export const DEMO_BEAT_MS = 25;
+export const BEAT_MS = 25;
 
 const KINDS: readonly string[] = ['start', 'serving', 'beat', 'stop', 'refused'];
 

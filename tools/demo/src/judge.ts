@@ -1,9 +1,9 @@
 /** Pure functions that check the demonstration's invariants against the journals and records. */
 import type { DemoServiceJournalEntry } from './journal.ts';
-import { DEMO_BEAT_MS } from './journal.ts';
+import { BEAT_MS } from './journal.ts';
 
 /** One run of the service, from its first journal entry until its confirmed end. */
-export type DemoServiceInstance = {
+export type ServiceInstance = {
   readonly node: string;
   readonly pid: number;
   readonly startedAt: number;
@@ -17,9 +17,9 @@ export type DemoInstanceEndProof =
   | { readonly kind: 'power-off'; readonly node: string; readonly at: number }
   | { readonly kind: 'killed'; readonly pid: number; readonly at: number };
 
-export type DemoInstanceOverlap = {
-  readonly first: DemoServiceInstance;
-  readonly second: DemoServiceInstance;
+export type InstanceOverlap = {
+  readonly first: ServiceInstance;
+  readonly second: ServiceInstance;
   readonly byMs: number;
 };
 
@@ -30,7 +30,7 @@ export type DemoInstanceOverlap = {
 export function demoInstancesInJournal(
   journal: readonly DemoServiceJournalEntry[],
   proofs: readonly DemoInstanceEndProof[],
-): DemoServiceInstance[] {
+): ServiceInstance[] {
   const lives = new Map<string, DemoServiceJournalEntry[]>();
   for (const entry of journal) {
     if (entry.kind === 'refused') continue;
@@ -48,7 +48,7 @@ export function demoInstancesInJournal(
 function instanceOf(
   life: readonly DemoServiceJournalEntry[],
   proofs: readonly DemoInstanceEndProof[],
-): DemoServiceInstance | undefined {
+): ServiceInstance | undefined {
   const [first] = life;
   const last = life.at(-1);
   if (first === undefined || last === undefined) return undefined;
@@ -63,15 +63,13 @@ function instanceOf(
 }
 
 /** Returns every pair of instances in which the second started before the confirmed end of the first. */
-export function demoInstanceOverlaps(
-  instances: readonly DemoServiceInstance[],
-): DemoInstanceOverlap[] {
-  const found: DemoInstanceOverlap[] = [];
+export function demoInstanceOverlaps(instances: readonly ServiceInstance[]): InstanceOverlap[] {
+  const found: InstanceOverlap[] = [];
   instances.forEach((second, index) => {
     for (const first of instances.slice(0, index)) {
       const end = first.endedAt ?? Infinity;
       if (end <= second.startedAt) continue;
-      const until = Math.min(end, second.endedAt ?? second.lastSeenAt + DEMO_BEAT_MS);
+      const until = Math.min(end, second.endedAt ?? second.lastSeenAt + BEAT_MS);
       found.push({ first, second, byMs: until - second.startedAt });
     }
   });

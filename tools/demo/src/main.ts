@@ -2,8 +2,8 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseProgramOptions } from '@holdfast/base/options';
-import { type DemoFolder, demoFolderAt, PROJECT_FOLDER } from './paths.ts';
-import { endDemoRun, findDemoRun } from './record.ts';
+import { type DemoDirectory, demoDirectoryAt, PROJECT_DIRECTORY } from './paths.ts';
+import { endRun, findRun } from './record.ts';
 import { formatPromiseTable, type DemoReport } from './report.ts';
 import { clearStaleDemo, runDemo, DEMO_STEPS } from './run.ts';
 import { startTimeline } from './timeline.ts';
@@ -18,7 +18,7 @@ const USAGE = `npm start [-- OPTIONS]: demonstrate failover of one service betwe
   --folder DIR   store all files in DIR instead of .demo
 `;
 const EXIT_USAGE = 64;
-const FOLDER = join(PROJECT_FOLDER, '.demo');
+const DIRECTORY = join(PROJECT_DIRECTORY, '.demo');
 const WIDTH_DEFAULT = 132;
 const SIGNALS = { SIGINT: 130, SIGTERM: 143, SIGHUP: 129 } as const;
 
@@ -32,20 +32,20 @@ type Flags = {
 
 async function main(flags: Flags): Promise<number> {
   const timeline = startTimeline((text) => process.stdout.write(text), process.stdout.isTTY);
-  const folder = demoFolderAt(flags.folder);
+  const folder = demoDirectoryAt(flags.folder);
   if (!existsSync('/proc/self/stat')) {
     process.stderr.write('The demonstration needs Linux: it finds processes through /proc.\n');
     return 1;
   }
   if (flags.stop) {
-    process.chdir(PROJECT_FOLDER);
+    process.chdir(PROJECT_DIRECTORY);
     const was = await clearStaleDemo(folder, timeline);
     process.stdout.write(
       was ? 'The cluster has been stopped.\n' : 'There is no cluster to stop.\n',
     );
     return 0;
   }
-  process.chdir(PROJECT_FOLDER);
+  process.chdir(PROJECT_DIRECTORY);
   cleanUpWhenInterrupted(folder);
   const report = await runDemo({ folder, keep: flags.keep, steps: flags.steps, timeline });
   print(report, flags);
@@ -60,8 +60,8 @@ function print(report: DemoReport, flags: Flags): void {
   if (flags.json) process.stdout.write(`${JSON.stringify(report)}\n`);
 }
 
-function playWith(folder: string): string {
-  const at = demoFolderAt(folder);
+function playWith(directory: string): string {
+  const at = demoDirectoryAt(directory);
   const crm = (node: 'haone' | 'hatwo', words: string): string =>
     `  HOLDFAST_ROOT=${at.root(node)} node packages/crm/dist/main.js ${words}\n`;
   return [
@@ -71,21 +71,20 @@ function playWith(folder: string): string {
     crm('hatwo', 'node standby haone'),
     crm('hatwo', 'node online haone'),
     crm('hatwo', 'fence status'),
-    `Stop it with: npm start -- --stop${folder === FOLDER ? '' : ` --folder ${folder}`}\n`,
+    `Stop it with: npm start -- --stop${directory === DIRECTORY ? '' : ` --folder ${directory}`}\n`,
   ].join('');
 }
 
 /** Terminates all processes on a signal. A second signal does not interrupt the cleanup. */
-function cleanUpWhenInterrupted(folder: DemoFolder): void {
+function cleanUpWhenInterrupted(directory: DemoDirectory): void {
   let isEnding = false;
   for (const [signal, code] of Object.entries(SIGNALS)) {
     process.on(signal, () => {
       if (isEnding) return;
       isEnding = true;
       process.stdout.write('\ninterrupted; shutting everything down\n');
-      const found = findDemoRun(folder.record);
-      const ended =
-        found.kind === 'left-over' ? endDemoRun(folder.record, found.record) : undefined;
+      const found = findRun(directory.record);
+      const ended = found.kind === 'left-over' ? endRun(directory.record, found.record) : undefined;
       void Promise.resolve(ended).finally(() => process.exit(code));
     });
   }
@@ -116,7 +115,7 @@ function readFlags(): Flags | 'help' | undefined {
     keep: has('--keep'),
     stop: has('--stop'),
     steps: number('--steps') ?? DEMO_STEPS.length,
-    folder: text('--folder') ?? FOLDER,
+    folder: text('--folder') ?? DIRECTORY,
   };
 }
 

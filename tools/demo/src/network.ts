@@ -2,7 +2,7 @@
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { randomInt } from 'node:crypto';
-import { DEMO_HOST_NUMBERS, type DemoNetwork, DEMO_RING_PORT } from './corosync-conf.ts';
+import { HOST_NUMBERS, type DemoNetwork, RING_PORT } from './corosync-conf.ts';
 
 const TRIES_MAX = 20;
 
@@ -11,7 +11,7 @@ export async function findFreeNetwork(): Promise<DemoNetwork> {
     const [second, third] = [randomInt(16, 250), randomInt(1, 250)];
     const prefix = `127.${second}.${third}`;
     const free = await Promise.all(
-      Object.values(DEMO_HOST_NUMBERS).map((host) => isFree(`${prefix}.${host}`)),
+      Object.values(HOST_NUMBERS).map((host) => isFree(`${prefix}.${host}`)),
     );
     if (free.every(Boolean)) return { prefix, devices: `127.${second}.${third + 1}` };
   }
@@ -23,7 +23,7 @@ export async function findFreeNetwork(): Promise<DemoNetwork> {
 async function isFree(address: string): Promise<boolean> {
   const socket = createSocket('udp4');
   try {
-    socket.bind({ port: DEMO_RING_PORT, address, exclusive: true });
+    socket.bind({ port: RING_PORT, address, exclusive: true });
     await once(socket, 'listening');
     return true;
   } catch {

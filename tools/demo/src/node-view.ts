@@ -4,26 +4,26 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { LogFields } from '@holdfast/base';
 import { type ClusterStatus, connect, socketPath } from '@holdfast/ipc';
-import { DEMO_CRM_MAIN, PROJECT_FOLDER } from './paths.ts';
+import { CRM_MAIN, PROJECT_DIRECTORY } from './paths.ts';
 
 const ASK_LIMIT_MS = 2000;
 const CRM_LIMIT_MS = 60_000;
 
 /** A log entry: `time` in milliseconds since the epoch, the `event` code, and the message `msg`. */
-export type DemoLogEntry = {
+export type LogEntry = {
   readonly time: number;
   readonly event: string;
   readonly msg: string;
   readonly fields?: LogFields;
 };
 
-export type DemoCrmResult = { readonly code: number | null; readonly out: string };
+export type CrmResult = { readonly code: number | null; readonly out: string };
 
 /**
  * Returns the node's status, or undefined if the daemon does not respond. Like the daemon, this runs in the project
  * directory.
  */
-export async function askDemoStatus(root: string): Promise<ClusterStatus | undefined> {
+export async function queryStatus(root: string): Promise<ClusterStatus | undefined> {
   let client;
   try {
     client = await connect(socketPath({}, { root }), ASK_LIMIT_MS);
@@ -36,8 +36,8 @@ export async function askDemoStatus(root: string): Promise<ClusterStatus | undef
 }
 
 /** Returns the node's log entries since `sinceMs`, or none if there is no log yet. */
-export function readDemoNodeLog(root: string, sinceMs: number): DemoLogEntry[] {
-  const text = readOrNothing(join(PROJECT_FOLDER, root, 'var/log/holdfast/holdfast.log'));
+export function readNodeLog(root: string, sinceMs: number): LogEntry[] {
+  const text = readOrNothing(join(PROJECT_DIRECTORY, root, 'var/log/holdfast/holdfast.log'));
   return text
     .split('\n')
     .map((line) => readLine(line))
@@ -47,18 +47,14 @@ export function readDemoNodeLog(root: string, sinceMs: number): DemoLogEntry[] {
 
 /** Returns the configuration stored on the node's disk. */
 export function readDemoCib(root: string): string {
-  return readOrNothing(join(PROJECT_FOLDER, root, 'var/lib/holdfast/cib.xml'));
+  return readOrNothing(join(PROJECT_DIRECTORY, root, 'var/lib/holdfast/cib.xml'));
 }
 
 /** Runs the real `crm` on one node, as an operator would. */
-export function runDemoCrm(
-  root: string,
-  args: readonly string[],
-  input = '',
-): Promise<DemoCrmResult> {
+export function runDemoCrm(root: string, args: readonly string[], input = ''): Promise<CrmResult> {
   return new Promise((resolve, reject) => {
-    const child = spawn(process.execPath, [DEMO_CRM_MAIN, ...args], {
-      cwd: PROJECT_FOLDER,
+    const child = spawn(process.execPath, [CRM_MAIN, ...args], {
+      cwd: PROJECT_DIRECTORY,
       env: { ...process.env, HOLDFAST_ROOT: root },
       stdio: ['pipe', 'pipe', 'pipe'],
       timeout: CRM_LIMIT_MS,
@@ -79,7 +75,7 @@ export function runDemoCrm(
   });
 }
 
-function readLine(line: string): DemoLogEntry | undefined {
+function readLine(line: string): LogEntry | undefined {
   if (line === '') return undefined;
   let value: unknown;
   try {

@@ -3,29 +3,29 @@ import { join, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 /** The checkout, which is the working directory of every process in the demonstration. */
-export const PROJECT_FOLDER = fileURLToPath(new URL('../../..', import.meta.url));
+export const PROJECT_DIRECTORY = fileURLToPath(new URL('../../..', import.meta.url));
 
-export const DEMO_SEED_CONF = join(PROJECT_FOLDER, 'examples/two-node/corosync.conf');
-const script = (path: string): string => join(PROJECT_FOLDER, path);
-export const DEMO_CRM_MAIN = script('packages/crm/dist/main.js');
-export const DEMO_DAEMON_MAIN = script('packages/daemon/dist/main.js');
-export const DEMO_LAB_MAIN = script('packages/lab/dist/lab-main.js');
-export const DEMO_RELAY_MAIN = script('tools/demo/dist/relay-main.js');
-export const DEMO_SERVICE_MAIN = script('tools/demo/dist/service-main.js');
+export const SEED_CONF = join(PROJECT_DIRECTORY, 'examples/two-node/corosync.conf');
+const script = (path: string): string => join(PROJECT_DIRECTORY, path);
+export const CRM_MAIN = script('packages/crm/dist/main.js');
+export const DAEMON_MAIN = script('packages/daemon/dist/main.js');
+export const LAB_MAIN = script('packages/lab/dist/lab-main.js');
+export const RELAY_MAIN = script('tools/demo/dist/relay-main.js');
+export const SERVICE_MAIN = script('tools/demo/dist/service-main.js');
 
-export const DEMO_NODE_NAMES = ['haone', 'hatwo'] as const;
-export type DemoNodeName = (typeof DEMO_NODE_NAMES)[number];
+export const NODE_NAMES = ['haone', 'hatwo'] as const;
+export type DemoNodeName = (typeof NODE_NAMES)[number];
 
-export function otherDemoNode(name: DemoNodeName): DemoNodeName {
+export function otherNode(name: DemoNodeName): DemoNodeName {
   return name === 'haone' ? 'hatwo' : 'haone';
 }
 
 /** Returns a node's outlet number, which is the same on every PDU. */
-export function demoOutletOf(name: DemoNodeName): number {
-  return DEMO_NODE_NAMES.indexOf(name) + 1;
+export function outletOf(name: DemoNodeName): number {
+  return NODE_NAMES.indexOf(name) + 1;
 }
 
-export type DemoFolder = {
+export type DemoDirectory = {
   /**
    * The directory, relative to the project. Socket paths are limited to about 100 characters, and the absolute path
    * of a checkout may be long.
@@ -43,8 +43,8 @@ export type DemoFolder = {
   readonly root: (name: DemoNodeName) => string;
 };
 
-export function demoFolderAt(path: string): DemoFolder {
-  const here = relative(PROJECT_FOLDER, path) || '.';
+export function demoDirectoryAt(path: string): DemoDirectory {
+  const here = relative(PROJECT_DIRECTORY, path) || '.';
   return {
     path: here,
     badge: join(here, 'README'),

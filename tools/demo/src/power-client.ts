@@ -6,18 +6,18 @@ import {
   type PduEvent,
   pduPowerCutOrders,
 } from '@holdfast/lab';
-import { demoBmcOf, type DemoPduName } from './devices.ts';
-import { type DemoNodeName, DEMO_NODE_NAMES, demoOutletOf } from './paths.ts';
+import { bmcOf, type PduName } from './devices.ts';
+import { type DemoNodeName, NODE_NAMES, outletOf } from './paths.ts';
 
 /** Switching off waits until the machine's last process has exited. */
 const SWITCH_LIMIT_MS = 20_000;
 
 type Device = LabStatus['devices'][number];
 
-export type DemoPowerClient = {
+export type PowerClient = {
   /** Returns the status of a PDU, by default the first. */
-  status(device?: DemoPduName): Promise<Device>;
-  switch(name: DemoNodeName, command: OutletCommand, device?: DemoPduName): Promise<void>;
+  status(device?: PduName): Promise<Device>;
+  switch(name: DemoNodeName, command: OutletCommand, device?: PduName): Promise<void>;
   fault(
     fault: { readonly lie?: boolean; readonly silent?: boolean },
     device?: string,
@@ -30,7 +30,7 @@ export type DemoPowerClient = {
   shots(after: number, target?: DemoNodeName): Promise<PduEvent[]>;
 };
 
-export function demoPowerClient(controlPath: string): DemoPowerClient {
+export function powerClient(controlPath: string): PowerClient {
   const events = async (after: number): Promise<PduEvent[]> => {
     const answer = await askLabControl(controlPath, { do: 'events', after });
     return (answer as { events: PduEvent[] }).events;
@@ -43,7 +43,7 @@ export function demoPowerClient(controlPath: string): DemoPowerClient {
       return found;
     },
     switch: async (name, command, device = 'rack-pdu') => {
-      const request = { do: 'switch', device, outlet: demoOutletOf(name), command };
+      const request = { do: 'switch', device, outlet: outletOf(name), command };
       await askLabControl(controlPath, request, SWITCH_LIMIT_MS);
     },
     fault: async (fault, device = 'rack-pdu') => {
@@ -60,7 +60,7 @@ export function demoPowerClient(controlPath: string): DemoPowerClient {
 
 /** Returns the node that a power event concerns. A BMC controls one machine, and a PDU has an outlet for each. */
 export function nodeOfPowerEvent(event: PduEvent): DemoNodeName | undefined {
-  const ofBmc = DEMO_NODE_NAMES.find((name) => event.device === demoBmcOf(name));
+  const ofBmc = NODE_NAMES.find((name) => event.device === bmcOf(name));
   if (ofBmc !== undefined || !('outlet' in event)) return ofBmc;
-  return DEMO_NODE_NAMES[event.outlet - 1];
+  return NODE_NAMES[event.outlet - 1];
 }

@@ -8,12 +8,12 @@ const PAUSE_MS = 20;
 /** Response timeout, after which the client tries again. */
 const PATIENCE_MS = 200;
 
-export type DemoServiceProbe = {
+export type ServiceProbe = {
   readonly samples: readonly DemoProbeSample[];
   stop(): Promise<void>;
 };
 
-export function startDemoServiceProbe(address: string, port: number): DemoServiceProbe {
+export function startServiceProbe(address: string, port: number): ServiceProbe {
   const samples: DemoProbeSample[] = [];
   let isStopped = false;
   const run = async (): Promise<void> => {

@@ -7,13 +7,13 @@ import {
   readLabProcess,
   signalLabProcess,
 } from '@holdfast/lab';
-import { waitForDemoCondition } from './until.ts';
+import { waitForCondition } from './until.ts';
 
 const END_LIMIT_MS = 15_000;
 
 type Known = Pick<LabProcess, 'pid' | 'startedAtTicks'>;
 
-export type DemoRunRecord = {
+export type RunRecord = {
   /** A random tag, generated for each run, that marks all its processes. */
   readonly mark: string;
   readonly demo: Known;
@@ -22,7 +22,7 @@ export type DemoRunRecord = {
   readonly relay: Known | null;
 };
 
-export function writeDemoRunRecord(path: string, record: DemoRunRecord): void {
+export function writeRunRecord(path: string, record: RunRecord): void {
   writeFileSync(`${path}.new`, `${JSON.stringify(record)}\n`);
   renameSync(`${path}.new`, path);
 }
@@ -33,7 +33,7 @@ export function isProcessAlive(known: Known | null): boolean {
   return readLabProcess(known.pid)?.startedAtTicks === known.startedAtTicks;
 }
 
-export function identifyDemoProcess(pid: number | undefined): Known | null {
+export function identifyProcess(pid: number | undefined): Known | null {
   const found = pid === undefined ? undefined : readLabProcess(pid);
   return found === undefined ? null : { pid: found.pid, startedAtTicks: found.startedAtTicks };
 }
@@ -42,9 +42,9 @@ type Found =
   | { readonly kind: 'nothing' }
   /** Another demonstration is in progress and must not be terminated. */
   | { readonly kind: 'busy'; readonly pid: number }
-  | { readonly kind: 'left-over'; readonly record: DemoRunRecord };
+  | { readonly kind: 'left-over'; readonly record: RunRecord };
 
-export function findDemoRun(path: string): Found {
+export function findRun(path: string): Found {
   if (!existsSync(path)) return { kind: 'nothing' };
   const record = readRecord(path);
   if (record === undefined) return { kind: 'nothing' };
@@ -58,12 +58,12 @@ export function findDemoRun(path: string): Found {
  * Terminates all processes of a run. The lab powers off the nodes itself, and the relay just exits. Any remaining
  * processes are killed; returns their number, which should be zero.
  */
-export async function endDemoRun(path: string, record: DemoRunRecord): Promise<number> {
+export async function endRun(path: string, record: RunRecord): Promise<number> {
   const { lab, relay, mark } = record;
   for (const each of [lab, relay]) {
     if (each !== null && isProcessAlive(each)) signalLabProcess(each.pid, 'SIGTERM');
   }
-  await waitForDemoCondition(
+  await waitForCondition(
     'the lab and the relay have exited',
     END_LIMIT_MS,
     () => !isProcessAlive(lab) && !isProcessAlive(relay),
@@ -74,9 +74,9 @@ export async function endDemoRun(path: string, record: DemoRunRecord): Promise<n
   return left;
 }
 
-function readRecord(path: string): DemoRunRecord | undefined {
+function readRecord(path: string): RunRecord | undefined {
   try {
-    const record = JSON.parse(readFileSync(path, 'utf8')) as Partial<DemoRunRecord>;
+    const record = JSON.parse(readFileSync(path, 'utf8')) as Partial<RunRecord>;
     const { mark, demo, lab = null, relay = null } = record;
     // Killing by an incomplete mark could hit unrelated processes.
     if (typeof mark !== 'string' || !/^[0-9a-f]{16}$/.test(mark) || demo === undefined) {

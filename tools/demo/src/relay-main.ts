@@ -1,9 +1,9 @@
 /** The relay as a process: `relay-main.js CONTROL-SOCKET CONFIG-AS-JSON [--ends-with-parent]`. */
 import { serveLabControl } from '@holdfast/lab';
-import { DemoRelay, type DemoRelayConfig } from './relay.ts';
+import { DemoRelay, type RelayConfig } from './relay.ts';
 
 const [, , controlPath = '', json = '', mode] = process.argv;
-const relay = await DemoRelay.open(JSON.parse(json) as DemoRelayConfig);
+const relay = await DemoRelay.open(JSON.parse(json) as RelayConfig);
 await serveLabControl(controlPath, (request) => {
   switch (request['do']) {
     case 'cut':

@@ -7,7 +7,7 @@ import { once } from 'node:events';
 
 const RECEIVE_BUFFER_BYTES = 1024 * 1024;
 
-export type DemoRelayConfig = {
+export type RelayConfig = {
   readonly port: number;
   /** The nodes' own addresses. */
   readonly nodes: readonly [string, string];
@@ -27,7 +27,7 @@ export class DemoRelay {
     this.#sockets = sockets;
   }
 
-  static async open(config: DemoRelayConfig): Promise<DemoRelay> {
+  static async open(config: RelayConfig): Promise<DemoRelay> {
     const { nodes, aliases, port } = config;
     const [first, second] = await Promise.all(aliases.map((alias) => bind(alias, port)));
     if (first === undefined || second === undefined) throw new Error('a relay has two ends');

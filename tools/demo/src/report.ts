@@ -61,6 +61,6 @@ function wrap(text: string, width: number): string[] {
   return lines;
 }
 
-export function formatDemoSeconds(ms: number): string {
+export function formatSeconds(ms: number): string {
   return `${(ms / 1000).toFixed(2)} s`;
 }

@@ -1,40 +1,40 @@
 /** Runs the whole demonstration. */
 import { labNowMs } from '@holdfast/lab';
-import { DEMO_HOST_NUMBERS } from './corosync-conf.ts';
-import type { DemoFolder } from './paths.ts';
-import { startDemoServiceProbe } from './probe.ts';
-import { endDemoRun, findDemoRun } from './record.ts';
+import { HOST_NUMBERS } from './corosync-conf.ts';
+import type { DemoDirectory } from './paths.ts';
+import { startServiceProbe } from './probe.ts';
+import { endRun, findRun } from './record.ts';
 import { type DemoReport, demoReportOf } from './report.ts';
-import { createDemoContext, type DemoContext } from './demo-context.ts';
-import { demoBrokenFencingStep } from './steps/broken-fencing.ts';
-import { demoColdStartStep } from './steps/cold-start.ts';
-import { demoConfigureClusterStep } from './steps/configure.ts';
-import { demoCutLinkStep } from './steps/cut-link.ts';
-import { demoDeadSupplyStep } from './steps/dead-supply.ts';
-import { demoFrozenNodeStep } from './steps/frozen-node.ts';
-import { demoGracefulStep } from './steps/graceful.ts';
-import { demoSingleLoginPduStep } from './steps/one-login.ts';
-import { demoPulledPlugStep } from './steps/pulled-plug.ts';
-import { demoSecondDeviceStep } from './steps/second-device.ts';
-import { judgeDemoLeftovers, judgeWholeDemo } from './steps/verdict.ts';
+import { createContext, type DemoContext } from './demo-context.ts';
+import { brokenFencingStep } from './steps/broken-fencing.ts';
+import { coldStartStep } from './steps/cold-start.ts';
+import { configureClusterStep } from './steps/configure.ts';
+import { cutLinkStep } from './steps/cut-link.ts';
+import { deadSupplyStep } from './steps/dead-supply.ts';
+import { frozenNodeStep } from './steps/frozen-node.ts';
+import { gracefulStep } from './steps/graceful.ts';
+import { singleLoginPduStep } from './steps/one-login.ts';
+import { pulledPlugStep } from './steps/pulled-plug.ts';
+import { secondDeviceStep } from './steps/second-device.ts';
+import { judgeLeftovers, judgeWholeDemo } from './steps/verdict.ts';
 import type { Timeline } from './timeline.ts';
-import { startDemoCluster, DemoRefusal, DEMO_SERVICE_PORT } from './demo-cluster.ts';
+import { startCluster, DemoRefusal, SERVICE_PORT } from './demo-cluster.ts';
 
 export const DEMO_STEPS: readonly [string, (stage: DemoContext) => Promise<void>][] = [
-  ['1 cold start', demoColdStartStep],
-  ['2 configure', demoConfigureClusterStep],
-  ['3 graceful', demoGracefulStep],
-  ['4 pulled plug', demoPulledPlugStep],
-  ['5 cut link', demoCutLinkStep],
-  ['6 frozen node', demoFrozenNodeStep],
-  ['7 broken fencing', demoBrokenFencingStep],
-  ['8 dead BMC', demoSecondDeviceStep],
-  ['9 dead PDU', demoDeadSupplyStep],
-  ['10 one login', demoSingleLoginPduStep],
+  ['1 cold start', coldStartStep],
+  ['2 configure', configureClusterStep],
+  ['3 graceful', gracefulStep],
+  ['4 pulled plug', pulledPlugStep],
+  ['5 cut link', cutLinkStep],
+  ['6 frozen node', frozenNodeStep],
+  ['7 broken fencing', brokenFencingStep],
+  ['8 dead BMC', secondDeviceStep],
+  ['9 dead PDU', deadSupplyStep],
+  ['10 one login', singleLoginPduStep],
 ];
 
 type RunOptions = {
-  readonly folder: DemoFolder;
+  readonly folder: DemoDirectory;
   readonly keep: boolean;
   /** The number of steps to run. */
   readonly steps: number;
@@ -43,12 +43,9 @@ type RunOptions = {
 
 export async function runDemo({ folder, keep, steps, timeline }: RunOptions): Promise<DemoReport> {
   await clearStaleDemo(folder, timeline);
-  const world = await startDemoCluster(folder, keep);
-  const probe = startDemoServiceProbe(
-    `${world.net.prefix}.${DEMO_HOST_NUMBERS.service}`,
-    DEMO_SERVICE_PORT,
-  );
-  const stage = createDemoContext(world, timeline, probe);
+  const world = await startCluster(folder, keep);
+  const probe = startServiceProbe(`${world.net.prefix}.${HOST_NUMBERS.service}`, SERVICE_PORT);
+  const stage = createContext(world, timeline, probe);
   timeline.say(
     'demo',
     `two nodes, a PDU and a link on ${world.net.prefix}.0/24; files are in ${folder.path}`,
@@ -57,13 +54,16 @@ export async function runDemo({ folder, keep, steps, timeline }: RunOptions): Pr
   if (isWhole) await judgeWholeDemo(stage);
   await probe.stop();
   if (keep && isWhole) world.leave();
-  else judgeDemoLeftovers(stage, await world.close());
+  else judgeLeftovers(stage, await world.close());
   return demoReportOf(stage.rows);
 }
 
 /** Stops a cluster that an earlier run kept or left behind in a crash. Returns true if there was one. */
-export async function clearStaleDemo(folder: DemoFolder, timeline: Timeline): Promise<boolean> {
-  const found = findDemoRun(folder.record);
+export async function clearStaleDemo(
+  directory: DemoDirectory,
+  timeline: Timeline,
+): Promise<boolean> {
+  const found = findRun(directory.record);
   switch (found.kind) {
     case 'nothing':
       return false;
@@ -73,7 +73,7 @@ export async function clearStaleDemo(folder: DemoFolder, timeline: Timeline): Pr
       );
     case 'left-over':
       timeline.say('demo', 'stopping the cluster from an earlier run');
-      await endDemoRun(folder.record, found.record);
+      await endRun(directory.record, found.record);
       return true;
   }
 }

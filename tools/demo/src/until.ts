@@ -7,7 +7,7 @@ const POLL_MS = 20;
  * Polls `ask` until it returns a value other than undefined, and returns that value. Rejects with an error that names
  * `what` if this takes longer than `limitMs`.
  */
-export async function waitForDemoValue<Value>(
+export async function waitForValue<Value>(
   what: string,
   limitMs: number,
   ask: () => Value | undefined | Promise<Value | undefined>,
@@ -23,13 +23,13 @@ export async function waitForDemoValue<Value>(
   }
 }
 
-/** Like `waitForDemoValue`, but for a boolean condition. */
-export async function waitForDemoCondition(
+/** Like `waitForValue`, but for a boolean condition. */
+export async function waitForCondition(
   what: string,
   limitMs: number,
   ask: () => boolean | Promise<boolean>,
 ): Promise<void> {
-  await waitForDemoValue(what, limitMs, async () => ((await ask()) ? true : undefined));
+  await waitForValue(what, limitMs, async () => ((await ask()) ? true : undefined));
 }
 
 /**

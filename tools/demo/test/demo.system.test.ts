@@ -30,9 +30,9 @@ void t.test(
   'all safety invariants hold, and an immediate second run also works',
   { timeout: 400_000 },
   (t) => {
-    const folder = mkdtempSync(join(PROJECT, '.demo-test-'));
+    const directory = mkdtempSync(join(PROJECT, '.demo-test-'));
     for (const [round, steps] of Object.entries({ first: 10, second: 4 })) {
-      const args = [MAIN, '--json', '--steps', String(steps), '--folder', join(folder, 'run')];
+      const args = [MAIN, '--json', '--steps', String(steps), '--folder', join(directory, 'run')];
       const done = spawnSync(process.execPath, args, {
         cwd: PROJECT,
         encoding: 'utf8',
@@ -56,7 +56,7 @@ void t.test(
       t.equal(done.status, late.length > 0 ? 1 : 0, `${round}: ${done.stderr.slice(-500)}`);
       if (!result.held) t.comment(done.stdout);
     }
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
     t.end();
   },
 );

@@ -9,26 +9,20 @@ import { fileURLToPath } from 'node:url';
 import t from 'tap';
 import { askLabControl, OUTLET_PROCESS_MARK } from '@holdfast/lab';
 import { parseDemoServiceJournal } from '@holdfast/demo';
-import { demoCorosyncConf } from '#src/corosync-conf.js';
-import { demoFolderAt, PROJECT_FOLDER, DEMO_SEED_CONF } from '#src/paths.js';
-import { startDemoServiceProbe } from '#src/probe.js';
-import {
-  endDemoRun,
-  findDemoRun,
-  identifyDemoProcess,
-  isProcessAlive,
-  writeDemoRunRecord,
-} from '#src/record.js';
+import { corosyncConf } from '#src/corosync-conf.js';
+import { demoDirectoryAt, PROJECT_DIRECTORY, SEED_CONF } from '#src/paths.js';
+import { startServiceProbe } from '#src/probe.js';
+import { endRun, findRun, identifyProcess, isProcessAlive, writeRunRecord } from '#src/record.js';
 import { formatPromiseTable } from '#src/report.js';
 import { startTimeline } from '#src/timeline.js';
-import { staysTrue, waitForDemoValue, waitForDemoCondition } from '#src/until.js';
+import { staysTrue, waitForValue, waitForCondition } from '#src/until.js';
 
 const main = (name: string): string =>
   fileURLToPath(new URL(`../dist/${name}.js`, import.meta.url));
 const prefix = `127.${randomInt(16, 250)}.${randomInt(1, 250)}`;
-const folder = mkdtempSync(join(tmpdir(), 'holdfast-demo-'));
+const directory = mkdtempSync(join(tmpdir(), 'holdfast-demo-'));
 t.teardown(() => {
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 async function ended(child: ChildProcess): Promise<void> {
@@ -38,8 +32,8 @@ async function ended(child: ChildProcess): Promise<void> {
 void t.test(
   'the nodes share the example configuration, with a relay address for each node',
   (t) => {
-    const seed = readFileSync(DEMO_SEED_CONF, 'utf8');
-    const conf = demoCorosyncConf(seed, { prefix: '127.9.8', devices: '127.9.9' });
+    const seed = readFileSync(SEED_CONF, 'utf8');
+    const conf = corosyncConf(seed, { prefix: '127.9.8', devices: '127.9.9' });
     t.match(conf, /ring0_addr: 127\.9\.8\.11\n {4}name: haone/);
     t.match(conf, /ring0_addr: 127\.9\.8\.12\n {4}name: hatwo/);
     t.notMatch(conf, /\$\{/, 'no placeholders remain');
@@ -54,7 +48,7 @@ void t.test(
 );
 
 void t.test('the service writes a journal, serves the client, and cannot run twice', async (t) => {
-  const journal = join(folder, 'journal.jsonl');
+  const journal = join(directory, 'journal.jsonl');
   const address = `${prefix}.100`;
   const args = [main('service-main'), '--journal', journal, '--listen', `${address}:8080`];
   const start = (node: string): ChildProcess =>
@@ -71,12 +65,10 @@ void t.test('the service writes a journal, serves the client, and cannot run twi
       ),
     ].join(' ');
 
-  const probe = startDemoServiceProbe(address, 8080);
+  const probe = startServiceProbe(address, 8080);
   const first = start('haone');
-  await waitForDemoCondition('served', 10_000, () =>
-    probe.samples.some((sample) => sample.isServed),
-  );
-  await waitForDemoCondition('it beats', 5000, () => kinds('haone') === 'start serving beat');
+  await waitForCondition('served', 10_000, () => probe.samples.some((sample) => sample.isServed));
+  await waitForCondition('it beats', 5000, () => kinds('haone') === 'start serving beat');
   const second = start('hatwo');
   await ended(second);
   t.equal(second.exitCode, 1);
@@ -85,14 +77,14 @@ void t.test('the service writes a journal, serves the client, and cannot run twi
   await ended(first);
   t.equal(first.exitCode, 0);
   t.equal(kinds('haone'), 'start serving beat stop');
-  await waitForDemoCondition(
+  await waitForCondition(
     'the client notices',
     5000,
     () => probe.samples.at(-1)?.isServed === false,
   );
   await probe.stop();
   const third = start('hatwo');
-  await waitForDemoCondition('it beats', 5000, () => kinds('hatwo').includes('beat'));
+  await waitForCondition('it beats', 5000, () => kinds('hatwo').includes('beat'));
   third.kill('SIGKILL');
   await ended(third);
   t.notMatch(kinds('hatwo'), /stop/, 'a killed instance writes no stop entry');
@@ -112,7 +104,7 @@ async function endpoint(address: string): Promise<{ socket: Socket; heard: strin
 void t.test(
   'the relay forwards datagrams both ways, drops them when cut, and exits with its parent',
   async (t) => {
-    const control = join(folder, 'relay.sock');
+    const control = join(directory, 'relay.sock');
     const config = {
       port: 5405,
       nodes: [`${prefix}.1`, `${prefix}.2`],
@@ -134,7 +126,7 @@ void t.test(
     });
     one.socket.send('hello', 5405, `${prefix}.12`);
     two.socket.send('hi', 5405, `${prefix}.11`);
-    await waitForDemoCondition(
+    await waitForCondition(
       'both heard',
       5000,
       () => one.heard.length === 1 && two.heard.length === 1,
@@ -148,13 +140,13 @@ void t.test(
 
     await askLabControl(control, { do: 'cut' });
     one.socket.send('lost', 5405, `${prefix}.12`);
-    await waitForDemoCondition('dropped', 5000, async () => {
+    await waitForCondition('dropped', 5000, async () => {
       const { dropped } = (await askLabControl(control, { do: 'status' })) as { dropped: number };
       return dropped === 1;
     });
     await askLabControl(control, { do: 'heal' });
     one.socket.send('again', 5405, `${prefix}.12`);
-    await waitForDemoCondition('heard again', 5000, () => two.heard.length === 2);
+    await waitForCondition('heard again', 5000, () => two.heard.length === 2);
     t.match(two.heard[1], /^again/);
     await t.rejects(askLabControl(control, { do: 'dance' }), /cut, heal or status/);
     child.stdin.end();
@@ -164,9 +156,9 @@ void t.test(
 );
 
 void t.test('the next run kills the processes left by a crash, and no others', async (t) => {
-  const record = join(folder, 'processes.json');
+  const record = join(directory, 'processes.json');
   const mark = '0123456789abcdef';
-  t.equal(findDemoRun(record).kind, 'nothing');
+  t.equal(findRun(record).kind, 'nothing');
   const sleeper = (value: string): ChildProcess =>
     spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)'], {
       stdio: 'ignore',
@@ -175,7 +167,7 @@ void t.test('the next run kills the processes left by a crash, and no others', a
   const left = sleeper(`${mark}/haone`);
   const stranger = sleeper('fedcba9876543210/haone');
   const relay = sleeper(`${mark}/relay`);
-  const known = identifyDemoProcess(relay.pid);
+  const known = identifyProcess(relay.pid);
   if (known === null) throw new Error('it must live');
   t.equal(
     isProcessAlive({ ...known, startedAtTicks: known.startedAtTicks + 1 }),
@@ -183,26 +175,26 @@ void t.test('the next run kills the processes left by a crash, and no others', a
     'the same PID with another start time is a different process',
   );
   const dead = { pid: 999_999_999, startedAtTicks: 1 };
-  writeDemoRunRecord(record, { mark, demo: dead, lab: null, relay: known });
-  const found = findDemoRun(record);
+  writeRunRecord(record, { mark, demo: dead, lab: null, relay: known });
+  const found = findRun(record);
   if (found.kind !== 'left-over') throw new Error(found.kind);
-  t.equal(await endDemoRun(record, found.record), 1, 'one process had to be found by its mark');
+  t.equal(await endRun(record, found.record), 1, 'one process had to be found by its mark');
   await Promise.all([ended(left), ended(relay)]);
   t.equal(stranger.exitCode ?? stranger.signalCode, null, 'the unrelated process is still running');
-  t.equal(findDemoRun(record).kind, 'nothing');
+  t.equal(findRun(record).kind, 'nothing');
 
-  const running = identifyDemoProcess(stranger.pid);
+  const running = identifyProcess(stranger.pid);
   if (running === null) throw new Error('it must live');
-  writeDemoRunRecord(record, { mark, demo: running, lab: null, relay: null });
-  t.equal(findDemoRun(record).kind, 'busy', 'a running demo is left alone');
+  writeRunRecord(record, { mark, demo: running, lab: null, relay: null });
+  t.equal(findRun(record).kind, 'busy', 'a running demo is left alone');
   stranger.kill('SIGKILL');
   await ended(stranger);
   writeFileSync(record, '{"mark":"","demo":{"pid":1,"startedAtTicks":1}}');
-  t.equal(findDemoRun(record).kind, 'nothing', 'a record without a mark is ignored');
+  t.equal(findRun(record).kind, 'nothing', 'a record without a mark is ignored');
 });
 
 void t.test('paths relative to the project are short enough for sockets', (t) => {
-  const at = demoFolderAt(join(PROJECT_FOLDER, '.demo'));
+  const at = demoDirectoryAt(join(PROJECT_DIRECTORY, '.demo'));
   t.equal(at.path, '.demo');
   t.equal(at.root('haone'), '.demo/haone');
   t.ok(at.labControl.length < 40);
@@ -211,12 +203,9 @@ void t.test('paths relative to the project are short enough for sockets', (t) =>
 
 void t.test('a wait returns the value or fails with a message', async (t) => {
   let asked = 0;
-  t.equal(
-    await waitForDemoValue('three', 5000, () => ((asked += 1) === 3 ? 'yes' : undefined)),
-    'yes',
-  );
+  t.equal(await waitForValue('three', 5000, () => ((asked += 1) === 3 ? 'yes' : undefined)), 'yes');
   await t.rejects(
-    waitForDemoValue('never', 30, () => undefined),
+    waitForValue('never', 30, () => undefined),
     /^timed out after 0\.0 s waiting until never/,
   );
   t.equal(await staysTrue(60, () => true), true);

@@ -10,12 +10,12 @@ export type SimulationBatchOptions = {
   readonly isHelp: boolean;
 };
 
-export const SIMULATOR_NUMBER_RANGE = { from: 0, to: 999_999_999 };
+export const NUMBER_RANGE = { from: 0, to: 999_999_999 };
 
 export const SIMULATION_BATCH_ARGUMENTS = {
-  '--seed': SIMULATOR_NUMBER_RANGE,
+  '--seed': NUMBER_RANGE,
   '--seeds': { from: 1, to: 999_999_999 },
-  '--from': SIMULATOR_NUMBER_RANGE,
+  '--from': NUMBER_RANGE,
   '--workers': { from: 1, to: 16 },
   '--story': 'flag',
   '--json': 'flag',

@@ -6,7 +6,7 @@ const EXIT_VIOLATION = 1;
 const EXIT_USAGE = 64;
 
 /** Runs a program with its options and resolves to the exit code. `run` resolves to true if all invariants held. */
-export async function runSimulatorCommand<Options extends { readonly isHelp: boolean }>(
+export async function runCommand<Options extends { readonly isHelp: boolean }>(
   read: Result<Options, string>,
   usage: string,
   run: (options: Options) => Promise<boolean>,

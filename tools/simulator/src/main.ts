@@ -2,8 +2,8 @@
 import { performance } from 'node:perf_hooks';
 import type { ExplanationCounts, SimulationTimeSpent } from '@holdfast/simulator';
 import { addSimulationTimeSpent, type SeedOutcome, runSimulationBatch } from './batch.ts';
-import { runSimulatorCommand, printLine, formatSeconds } from './command.ts';
-import { type SimulatorOptions, readSimulatorOptions, SIMULATOR_USAGE } from './options.ts';
+import { runCommand, printLine, formatSeconds } from './command.ts';
+import { type SimulatorOptions, readOptions, SIMULATOR_USAGE } from './options.ts';
 
 const LINE_EVERY = 50;
 
@@ -134,8 +134,8 @@ async function simulateAll(options: SimulatorOptions): Promise<boolean> {
   return tally.failure === undefined;
 }
 
-process.exitCode = await runSimulatorCommand(
-  readSimulatorOptions(process.argv.slice(2)),
+process.exitCode = await runCommand(
+  readOptions(process.argv.slice(2)),
   SIMULATOR_USAGE,
   simulateAll,
 );

@@ -3,7 +3,7 @@ import { ok, type Result } from '@holdfast/base';
 import { parseProgramOptions } from '@holdfast/base/options';
 import { type PlantedBug, PLANTED_BUGS } from '@holdfast/simulator';
 import {
-  SIMULATOR_NUMBER_RANGE,
+  NUMBER_RANGE,
   SIMULATION_BATCH_ARGUMENTS,
   type SimulationBatchOptions,
   simulationBatchOptions,
@@ -32,12 +32,12 @@ export const SIMULATOR_USAGE = `npm run sim -- [--seed N | --seeds COUNT [--from
   --keep-going   report every failing seed, not only the first
   --workers N    use N threads (default: 2)`;
 
-export function readSimulatorOptions(argv: readonly string[]): Result<SimulatorOptions, string> {
+export function readOptions(argv: readonly string[]): Result<SimulatorOptions, string> {
   const read = parseProgramOptions(argv, {
     ...SIMULATION_BATCH_ARGUMENTS,
     '--nodes': { from: 2, to: 5 },
-    '--ticks': SIMULATOR_NUMBER_RANGE,
-    '--cuts': SIMULATOR_NUMBER_RANGE,
+    '--ticks': NUMBER_RANGE,
+    '--cuts': NUMBER_RANGE,
     '--plant': { oneOf: PLANTED_BUGS },
     '--keep-going': 'flag',
   });

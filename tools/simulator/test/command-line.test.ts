@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import t from 'tap';
-import { readSimulatorOptions } from '#src/options.js';
+import { readOptions } from '#src/options.js';
 
 void t.test('the command line is parsed strictly', (t) => {
   const rows = [
@@ -15,11 +15,11 @@ void t.test('the command line is parsed strictly', (t) => {
     { words: ['--seeds', '0'], why: /--seeds 0: expected an integer from 1/ },
   ];
   for (const { words, why } of rows) {
-    const read = readSimulatorOptions(words);
+    const read = readOptions(words);
     if (why === undefined) t.ok(read.ok, words.join(' '));
     else t.match(read.ok ? 'accepted' : read.fault, why);
   }
-  const one = readSimulatorOptions(['--seed', '7', '--ticks', '60']);
+  const one = readOptions(['--seed', '7', '--ticks', '60']);
   t.match(one.ok ? one.value : {}, { from: 7, count: 1, ticks: 60 });
   t.end();
 });

@@ -1,21 +1,17 @@
 /** Builds agent calls the way a cluster makes them. */
 import { milliseconds } from '@holdfast/base';
-import type { AgentTestFacts } from './facts.ts';
+import type { TestFacts } from './facts.ts';
 import { hasTestedAction, testedActionTimeout } from './metadata.ts';
-import type { AgentTestCall, AgentTestEffect, AgentTestSubject } from './protocol.ts';
+import type { TestCall, TestEffect, TestSubject } from './protocol.ts';
 
 type CallOptions = Partial<
-  Pick<AgentTestCall, 'resource' | 'meta' | 'checkLevel' | 'parameters' | 'timeoutMs' | 'place'>
+  Pick<TestCall, 'resource' | 'meta' | 'checkLevel' | 'parameters' | 'timeoutMs' | 'place'>
 >;
 
 /** Timeout for `meta-data`. It must be fast, because shells request it while the user is typing. */
 const METADATA_TIMEOUT = milliseconds(20_000);
 
-export function agentTestCall(
-  facts: AgentTestFacts,
-  action: string,
-  options: CallOptions = {},
-): AgentTestCall {
+export function testCall(facts: TestFacts, action: string, options: CallOptions = {}): TestCall {
   const { metadata } = facts;
   const timeout = action === 'meta-data' ? METADATA_TIMEOUT : testedActionTimeout(metadata, action);
   return {
@@ -30,14 +26,14 @@ export function agentTestCall(
 }
 
 export function callAgent(
-  facts: AgentTestFacts,
+  facts: TestFacts,
   action: string,
   options: CallOptions = {},
-): Extract<AgentTestEffect, { kind: 'call' }> {
-  return { kind: 'call', calls: [agentTestCall(facts, action, options)] };
+): Extract<TestEffect, { kind: 'call' }> {
+  return { kind: 'call', calls: [testCall(facts, action, options)] };
 }
 
-function commonMeta({ subject }: AgentTestFacts, action: string): Readonly<Record<string, string>> {
+function commonMeta({ subject }: TestFacts, action: string): Readonly<Record<string, string>> {
   // The other nodes of the virtual cluster run no agent, so an agent must not wait for them.
   return { name: action, on_node: subject.node, on_node_uuid: '1', simulated_peers: 'true' };
 }
@@ -47,7 +43,7 @@ function commonMeta({ subject }: AgentTestFacts, action: string): Readonly<Recor
  * `notify` may also run outside a clone.
  */
 function cloneMeta(
-  { subject, metadata }: AgentTestFacts,
+  { subject, metadata }: TestFacts,
   action: string,
 ): Readonly<Record<string, string>> {
   const isPromotable = hasTestedAction(metadata, 'promote');
@@ -75,7 +71,7 @@ export type TestedEvent = {
 
 /** Returns the notification meta-attributes for an event in which one instance changes while all others are running. */
 export function notificationMeta(
-  { resource, node, peers }: AgentTestSubject,
+  { resource, node, peers }: TestSubject,
   { type, operation, instance, promoted }: TestedEvent,
 ): Readonly<Record<string, string>> {
   const nodes = [node, ...peers];

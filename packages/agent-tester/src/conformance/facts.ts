@@ -2,11 +2,11 @@
 import type { CheckFindings } from './findings.ts';
 import type { AgentMetadata } from './metadata.ts';
 import type {
-  AgentTestCallEnd,
-  AgentTestEffect,
-  AgentTestProcess,
-  AgentTestObservation,
-  AgentTestSubject,
+  TestCallEnd,
+  TestEffect,
+  TestProcess,
+  TestObservation,
+  TestSubject,
   AgentTrial,
 } from './protocol.ts';
 
@@ -16,19 +16,19 @@ import type {
  */
 export type TestedRole = 'stopped' | 'started' | 'promoted' | 'killed' | 'migrated' | 'unknown';
 
-export type AgentTestFacts = {
-  readonly subject: AgentTestSubject;
+export type TestFacts = {
+  readonly subject: TestSubject;
   /** Undefined if the metadata has not been read yet or is unreadable. */
   metadata: AgentMetadata | undefined;
   /** How `meta-data` ended, if it failed. */
   metadataFailure: string | undefined;
   role: TestedRole;
   /** The processes of the first resource, as last observed. */
-  processes: readonly AgentTestProcess[];
+  processes: readonly TestProcess[];
   /** False if the service was started but no long-running process was found. */
   hasProcess: boolean;
   /** The process seen right after the first start. It may have exited since. */
-  firstProcess: AgentTestProcess | undefined;
+  firstProcess: TestProcess | undefined;
   /** False once a start has failed, because another attempt would be pointless. */
   canStart: boolean;
   /** The state of a second resource on the same node. `same` means that the agent cannot tell the two apart. */
@@ -41,13 +41,13 @@ export type AgentTestFacts = {
   obstacle: string | undefined;
 };
 
-export type AgentCheckRun = {
-  readonly ends: readonly AgentTestCallEnd[];
+export type CheckRun = {
+  readonly ends: readonly TestCallEnd[];
   /** Exit codes, in the order of the calls. */
   readonly codes: readonly number[];
-  readonly observed: AgentTestObservation;
+  readonly observed: TestObservation;
   /** The processes of the first resource before this step. */
-  readonly processesBefore: readonly AgentTestProcess[];
+  readonly processesBefore: readonly TestProcess[];
 };
 
 export type AgentCheck = {
@@ -62,24 +62,24 @@ export type AgentCheck = {
   /** The name of another check. If that check failed, this one is omitted because it would report the same problem. */
   readonly impliedBy?: string;
   /** Returns false if the check concerns a feature that this agent does not claim to support. */
-  readonly appliesTo?: (facts: AgentTestFacts) => boolean;
+  readonly appliesTo?: (facts: TestFacts) => boolean;
   /** Returns the reason why the check cannot run here, or undefined if it can. */
-  readonly skip?: (facts: AgentTestFacts) => string | undefined;
+  readonly skip?: (facts: TestFacts) => string | undefined;
   readonly act: (
-    facts: AgentTestFacts,
+    facts: TestFacts,
   ) => Extract<
-    AgentTestEffect,
+    TestEffect,
     { readonly kind: 'call' | 'signal' | 'end-all-processes' | 'power-cut' | 'wait' | 'trial' }
   >;
   /** Evaluates the result and may update `facts`. Not called if a call failed to exit normally. */
-  readonly judge?: (run: AgentCheckRun, facts: AgentTestFacts) => CheckFindings;
+  readonly judge?: (run: CheckRun, facts: TestFacts) => CheckFindings;
   /** Updates `facts` if a call failed to exit normally. */
-  readonly unanswered?: (facts: AgentTestFacts) => void;
+  readonly unanswered?: (facts: TestFacts) => void;
   /** The resulting role if the first call exits with 0. */
   readonly leaves?: TestedRole;
 };
 
 /** Returns `checks` unchanged. This provides contextual types for the functions in a table of checks. */
-export function defineAgentChecks(checks: readonly AgentCheck[]): readonly AgentCheck[] {
+export function defineChecks(checks: readonly AgentCheck[]): readonly AgentCheck[] {
   return checks;
 }

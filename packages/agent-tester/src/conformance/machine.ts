@@ -17,29 +17,29 @@ import { CHECKS_OF_START } from './checks/started.ts';
 import { CHECKS_BEFORE_START } from './checks/stopped.ts';
 import { CHECKS_OF_TRIALS } from './checks/trials.ts';
 import { exitCodeOfCall, findCallFaults, findScriptErrors } from './outcomes.ts';
-import type { AgentCheck, AgentCheckRun, AgentTestFacts } from './facts.ts';
+import type { AgentCheck, CheckRun, TestFacts } from './facts.ts';
 import { type CheckFindings, checkFault, joinFindings, NO_FINDINGS } from './findings.ts';
 import type {
-  AgentCheckResult,
-  AgentTestEffect,
+  CheckResult,
+  TestEffect,
   AgentTestInput,
   AgentTestReport,
-  AgentTestSubject,
+  TestSubject,
 } from './protocol.ts';
 
-export type AgentTestState = {
-  readonly facts: AgentTestFacts;
+export type TestState = {
+  readonly facts: TestFacts;
   readonly checks: readonly AgentCheck[];
   /** Index of the check in progress. */
   at: number;
   /** The effect that the current check requested. */
   acting: ReturnType<AgentCheck['act']> | undefined;
-  readonly results: AgentCheckResult[];
+  readonly results: CheckResult[];
   begunAt: Instant | undefined;
 };
 
-export function newAgentTest(subject: AgentTestSubject): AgentTestState {
-  const facts: AgentTestFacts = {
+export function newTest(subject: TestSubject): TestState {
+  const facts: TestFacts = {
     subject,
     metadata: undefined,
     metadataFailure: undefined,
@@ -71,12 +71,8 @@ export function newAgentTest(subject: AgentTestSubject): AgentTestState {
   return { facts, checks, at: -1, acting: undefined, results: [], begunAt: undefined };
 }
 
-export function stepAgentTest(
-  state: AgentTestState,
-  input: AgentTestInput,
-  now: Instant,
-): AgentTestEffect[] {
-  const effects: AgentTestEffect[] = [];
+export function stepTest(state: TestState, input: AgentTestInput, now: Instant): TestEffect[] {
+  const effects: TestEffect[] = [];
   if (input.kind === 'begin') state.begunAt = now;
   else effects.push(...finishCheck(state, input));
   effects.push(...beginNext(state, now));
@@ -84,8 +80,8 @@ export function stepAgentTest(
 }
 
 /** Starts the next check. Checks that cannot run are skipped and reported as such. */
-function beginNext(state: AgentTestState, now: Instant): AgentTestEffect[] {
-  const effects: AgentTestEffect[] = [];
+function beginNext(state: TestState, now: Instant): TestEffect[] {
+  const effects: TestEffect[] = [];
   for (;;) {
     state.at += 1;
     const check = state.checks[state.at];
@@ -102,11 +98,11 @@ function beginNext(state: AgentTestState, now: Instant): AgentTestEffect[] {
   }
 }
 
-function isImplied({ results }: AgentTestState, { impliedBy }: AgentCheck): boolean {
+function isImplied({ results }: TestState, { impliedBy }: AgentCheck): boolean {
   return results.some(({ name, outcome }) => name === impliedBy && outcome === 'failed');
 }
 
-function whySkipped({ needs, skip }: AgentCheck, facts: AgentTestFacts): string | undefined {
+function whySkipped({ needs, skip }: AgentCheck, facts: TestFacts): string | undefined {
   const { obstacle, role } = facts;
   if (obstacle !== undefined) return obstacle;
   const reason = skip?.(facts);
@@ -116,13 +112,13 @@ function whySkipped({ needs, skip }: AgentCheck, facts: AgentTestFacts): string 
 
 type Done = Extract<AgentTestInput, { kind: 'done' }>;
 
-function finishCheck(state: AgentTestState, done: Done): AgentTestEffect[] {
+function finishCheck(state: TestState, done: Done): TestEffect[] {
   const { facts, acting } = state;
   const check = state.checks[state.at];
   assert(check !== undefined && acting !== undefined, 'a step finished that was never started');
   const general = generalFindings(check, acting, done);
   const codes = done.ends.map(exitCodeOfCall);
-  const run: AgentCheckRun = {
+  const run: CheckRun = {
     ...{ ends: done.ends, observed: done.observed, processesBefore: facts.processes },
     codes: codes.map((code) => code ?? OCF.error),
   };
@@ -138,11 +134,11 @@ function finishCheck(state: AgentTestState, done: Done): AgentTestEffect[] {
 }
 
 function tellFindings(
-  state: AgentTestState,
+  state: TestState,
   check: AgentCheck,
   found: CheckFindings,
   undecided: string | undefined,
-): AgentTestEffect[] {
+): TestEffect[] {
   const { faults, advice } = withoutKnown(state, found);
   if (found.faults.length > 0)
     return tell(state, check, 'failed', { faults, advice, reason: undefined });
@@ -150,7 +146,7 @@ function tellFindings(
   return tell(state, check, outcome, { faults, advice, reason: undecided });
 }
 
-function noteNoAnswer(facts: AgentTestFacts, { unanswered }: AgentCheck, { ends }: Done): void {
+function noteNoAnswer(facts: TestFacts, { unanswered }: AgentCheck, { ends }: Done): void {
   unanswered?.(facts);
   if (ends.some(({ how }) => how.kind === 'not-started'))
     facts.obstacle = 'the agent cannot be started';
@@ -182,7 +178,7 @@ function generalFindings(
  * Removes findings that were already reported, since one problem can appear in many checks. Digits are ignored,
  * because times and PIDs vary.
  */
-function withoutKnown({ results }: AgentTestState, found: CheckFindings): CheckFindings {
+function withoutKnown({ results }: TestState, found: CheckFindings): CheckFindings {
   const plain = (text: string): string => text.replace(/\d+/g, '');
   const told = results.flatMap(({ faults, advice }) => [...faults, ...advice]);
   const known = new Set(told.map(plain));
@@ -191,11 +187,11 @@ function withoutKnown({ results }: AgentTestState, found: CheckFindings): CheckF
 }
 
 function tell(
-  state: AgentTestState,
+  state: TestState,
   { name, title, isQuiet }: AgentCheck,
-  outcome: AgentCheckResult['outcome'],
+  outcome: CheckResult['outcome'],
   found: CheckFindings & { readonly reason: string | undefined },
-): AgentTestEffect[] {
+): TestEffect[] {
   if (isQuiet === true && found.faults.length + found.advice.length === 0) return [];
   const check = { name, title, outcome, ...found };
   state.results.push(check);
@@ -203,7 +199,7 @@ function tell(
   return [{ kind: 'tell', check }];
 }
 
-function reportOf({ facts, results, begunAt }: AgentTestState, now: Instant): AgentTestReport {
+function reportOf({ facts, results, begunAt }: TestState, now: Instant): AgentTestReport {
   const { obstacle, subject } = facts;
   const hasFailed = results.some(({ outcome }) => outcome === 'failed');
   const isWhole = obstacle === undefined;

@@ -2,7 +2,7 @@
 import { parseDuration } from '@holdfast/base';
 import type { CheckFindings } from './findings.ts';
 import { type AgentMetadata, type AgentMetadataParameter, hasTestedAction } from './metadata.ts';
-import type { AgentTestSubject } from './protocol.ts';
+import type { TestSubject } from './protocol.ts';
 
 /** The actions that every agent must have, with suggested attributes. */
 const REQUIRED_ACTIONS: Readonly<Record<string, string>> = {
@@ -24,10 +24,7 @@ const TYPES: ReadonlySet<string> = new Set([
   ...['string', 'integer', 'boolean', 'select', 'time', 'second', 'percentage', 'port', 'numeric'],
 ]);
 
-export function findMetadataFaults(
-  metadata: AgentMetadata,
-  subject: AgentTestSubject,
-): CheckFindings {
+export function findMetadataFaults(metadata: AgentMetadata, subject: TestSubject): CheckFindings {
   return {
     faults: [
       ...actionFaults(metadata),
@@ -127,7 +124,7 @@ function repeatedParameters({ parameters }: AgentMetadata): readonly string[] {
  */
 function undescribedParameters(
   { parameters }: AgentMetadata,
-  { script = '' }: AgentTestSubject,
+  { script = '' }: TestSubject,
 ): readonly string[] {
   const known = new Set(parameters.map(({ name }) => name));
   const code = script.replace(/^\s*#.*$/gm, '');
@@ -157,7 +154,7 @@ function isOwnVariable(name: string, code: string): boolean {
   return assigned.length > 0 && assigned.every(([, value = '']) => !value.includes(variable));
 }
 
-function advice(metadata: AgentMetadata, { type }: AgentTestSubject): readonly string[] {
+function advice(metadata: AgentMetadata, { type }: TestSubject): readonly string[] {
   const found = metadata.parameters
     .filter(({ isRequired, initial = '' }) => isRequired && initial !== '')
     .map(

@@ -1,7 +1,7 @@
 /** Describes how an agent call ended, and finds problems that apply to any action. */
 import { formatDuration, OCF, ocfExitCodeText } from '@holdfast/base';
 import { type CheckFindings, checkAdvice, checkFault, NO_FINDINGS } from './findings.ts';
-import type { AgentTestCall, AgentTestCallEnd } from './protocol.ts';
+import type { TestCall, TestCallEnd } from './protocol.ts';
 
 /** Hints for the exit codes of a shell that could not run a command. */
 const SHELL_HINTS: ReadonlyMap<number, string> = new Map([
@@ -28,12 +28,12 @@ const REASON = 'ocf-exit-reason:';
 const OTHER_LINE = /\b(?:INFO|DEBUG): |^\s*</;
 const SAID_MAX = 200;
 
-export function exitCodeOfCall({ how }: AgentTestCallEnd): number | undefined {
+export function exitCodeOfCall({ how }: TestCallEnd): number | undefined {
   return how.kind === 'exited' ? how.code : undefined;
 }
 
 /** Describes how a call ended, for example `exited with 1 (error), saying "no such file"`. */
-export function describeCallEnd(end: AgentTestCallEnd | undefined): string {
+export function describeCallEnd(end: TestCallEnd | undefined): string {
   if (end?.how.kind !== 'exited') return 'did not exit normally';
   const { code } = end.how;
   const said = code === OCF.ok ? '' : agentWords(end);
@@ -41,13 +41,13 @@ export function describeCallEnd(end: AgentTestCallEnd | undefined): string {
 }
 
 /** Returns all exit reasons that the agent printed. */
-export function agentReasons({ stderr }: AgentTestCallEnd): readonly string[] {
+export function agentReasons({ stderr }: TestCallEnd): readonly string[] {
   const lines = stderr.split('\n').filter((line) => line.startsWith(REASON));
   return lines.map((line) => line.slice(REASON.length).trim());
 }
 
 /** Returns the agent's exit reason or, if there is none, the last line of its output. */
-export function agentWords({ stdout, stderr }: AgentTestCallEnd): string {
+export function agentWords({ stdout, stderr }: TestCallEnd): string {
   const at = stderr.lastIndexOf(REASON);
   const text = at < 0 ? stderr || stdout : stderr.slice(at + REASON.length);
   const lines = text.split('\n').filter((line) => line.trim() !== '' && !OTHER_LINE.test(line));
@@ -56,7 +56,7 @@ export function agentWords({ stdout, stderr }: AgentTestCallEnd): string {
 }
 
 /** Returns the problems of a call that apply to any action, such as a timeout or an invalid exit code. */
-export function findCallFaults(call: AgentTestCall, end: AgentTestCallEnd): CheckFindings {
+export function findCallFaults(call: TestCall, end: TestCallEnd): CheckFindings {
   const { action, timeoutMs } = call;
   const limit = formatDuration(timeoutMs);
   switch (end.how.kind) {
@@ -108,7 +108,7 @@ const SCRIPT_ERRORS: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** Returns the shell errors in the agent's script, which an exit code of 0 or 7 may hide. */
-export function findScriptErrors({ stderr }: AgentTestCallEnd): readonly string[] {
+export function findScriptErrors({ stderr }: TestCallEnd): readonly string[] {
   return [...stderr.matchAll(/^(\S+): (?:line )?(\d+): (.+)$/gm)].flatMap(
     ([, file = '', line = '', said = '']) => {
       const way = SCRIPT_ERRORS.find(([pattern]) => pattern.test(said))?.[1];
@@ -118,7 +118,7 @@ export function findScriptErrors({ stderr }: AgentTestCallEnd): readonly string[
   );
 }
 
-function quoted(end: AgentTestCallEnd): string {
+function quoted(end: TestCallEnd): string {
   const said = agentWords(end);
   return said === '' ? '' : `: "${said}"`;
 }

@@ -4,7 +4,7 @@ import type { Milliseconds } from '@holdfast/base';
 /** The test uses two resources of the same agent to check that they do not interfere with each other. */
 export type TestedResource = 'first' | 'second';
 
-export type AgentTestCall = {
+export type TestCall = {
   readonly action: string;
   readonly resource: TestedResource;
   readonly timeoutMs: Milliseconds;
@@ -18,7 +18,7 @@ export type AgentTestCall = {
   readonly place: 'usual' | 'other-folder' | 'with-home';
 };
 
-export type AgentTestCallEnd = {
+export type TestCallEnd = {
   readonly how:
     | { readonly kind: 'exited'; readonly code: number }
     | { readonly kind: 'signalled'; readonly signal: string }
@@ -30,7 +30,7 @@ export type AgentTestCallEnd = {
 };
 
 /** A process that the agent started and that outlives the call. */
-export type AgentTestProcess = {
+export type TestProcess = {
   readonly pid: number;
   readonly parent: number;
   readonly command: string;
@@ -50,21 +50,21 @@ export type AgentTrial =
   | 'mount-elsewhere'
   | 'mount-bystander';
 
-export type AgentTrialRequest = {
+export type TrialRequest = {
   readonly kind: 'trial';
   readonly trial: AgentTrial;
-  readonly calls: Readonly<Record<'start' | 'monitor' | 'stop', AgentTestCall>>;
+  readonly calls: Readonly<Record<'start' | 'monitor' | 'stop', TestCall>>;
   /** From the metadata. */
   readonly parameterNames: readonly string[];
 };
 
-export type AgentTrialResult = {
+export type TrialResult = {
   /** Why the scenario could not be set up. */
   readonly untried?: string;
   /** From `leftovers`: the other trials that apply to what the agent started. */
   readonly applicable?: readonly AgentTrial[];
-  readonly monitor?: AgentTestCallEnd;
-  readonly stop?: AgentTestCallEnd;
+  readonly monitor?: TestCallEnd;
+  readonly stop?: TestCallEnd;
   /** The resource's processes and mounts that existed after the stop. */
   readonly left?: readonly string[];
   /** The bystanders that did not survive. */
@@ -72,8 +72,8 @@ export type AgentTrialResult = {
 };
 
 /** The state of the host and the simulated cluster after a step. */
-export type AgentTestObservation = {
-  readonly processes: Readonly<Record<TestedResource, readonly AgentTestProcess[]>>;
+export type TestObservation = {
+  readonly processes: Readonly<Record<TestedResource, readonly TestProcess[]>>;
   /** The promotion score of the first resource on this node. */
   readonly promotionScore: string | undefined;
   /** Commands that the agent called and the simulated cluster could not handle. */
@@ -81,21 +81,21 @@ export type AgentTestObservation = {
   /** Whether the load exceeds the number of CPUs, in which case a slow action says little about the agent. */
   readonly isHostBusy: boolean;
   /** Set after a trial. */
-  readonly trial?: AgentTrialResult;
+  readonly trial?: TrialResult;
 };
 
-export type AgentTestEffect =
+export type TestEffect =
   /** Runs all calls concurrently. */
-  | { readonly kind: 'call'; readonly calls: readonly AgentTestCall[] }
+  | { readonly kind: 'call'; readonly calls: readonly TestCall[] }
   /** Signals every process of the first resource. SIGSTOP goes only to its top-level processes. */
   | { readonly kind: 'signal'; readonly signal: 'SIGKILL' | 'SIGSTOP' }
   | { readonly kind: 'end-all-processes' }
   /** Kills the first resource's processes, removes its files under /run, and gives its PIDs to other processes. */
   | { readonly kind: 'power-cut' }
   | { readonly kind: 'wait'; readonly forMs: Milliseconds }
-  | AgentTrialRequest
+  | TrialRequest
   /** Reports a finished check. */
-  | { readonly kind: 'tell'; readonly check: AgentCheckResult }
+  | { readonly kind: 'tell'; readonly check: CheckResult }
   | { readonly kind: 'report'; readonly report: AgentTestReport };
 
 export type AgentTestInput =
@@ -103,12 +103,12 @@ export type AgentTestInput =
   | {
       readonly kind: 'done';
       /** The results in the order of the calls. Empty after any other effect. */
-      readonly ends: readonly AgentTestCallEnd[];
-      readonly observed: AgentTestObservation;
+      readonly ends: readonly TestCallEnd[];
+      readonly observed: TestObservation;
     };
 
 /** The information about the agent under test that is available before it runs. */
-export type AgentTestSubject = {
+export type TestSubject = {
   /** The path or agent name as the user entered it. */
   readonly file: string;
   /** The agent type that the cluster will use, or undefined if the agent defines its own name. */
@@ -123,7 +123,7 @@ export type AgentTestSubject = {
   readonly peers: readonly string[];
 };
 
-export type AgentCheckResult = {
+export type CheckResult = {
   /** Machine-readable name, such as `stop-stopped`. */
   readonly name: string;
   /** Human-readable title, such as `stop of a stopped resource`. */
@@ -143,6 +143,6 @@ export type AgentTestReport = {
   readonly outcome: 'passed' | 'failed' | 'incomplete';
   /** The reason why the remaining checks were skipped. */
   readonly obstacle: string | undefined;
-  readonly checks: readonly AgentCheckResult[];
+  readonly checks: readonly CheckResult[];
   readonly tookMs: Milliseconds;
 };

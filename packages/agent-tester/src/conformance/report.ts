@@ -1,8 +1,8 @@
 /** Formats the human-readable test report. */
 import { formatDuration } from '@holdfast/base';
-import type { AgentCheckResult, AgentTestReport } from './protocol.ts';
+import type { CheckResult, AgentTestReport } from './protocol.ts';
 
-const WORDS: Readonly<Record<AgentCheckResult['outcome'], string>> = {
+const WORDS: Readonly<Record<CheckResult['outcome'], string>> = {
   passed: 'ok',
   failed: 'FAULT',
   skipped: '-',
@@ -10,7 +10,7 @@ const WORDS: Readonly<Record<AgentCheckResult['outcome'], string>> = {
 const WIDTH = 7;
 
 /** Formats the result of a finished check. Checks that could not run are counted in the summary. */
-export function agentCheckText(check: AgentCheckResult): string {
+export function agentCheckText(check: CheckResult): string {
   const { outcome, title, faults, advice } = check;
   const indent = ' '.repeat(WIDTH);
   const why = check.reason === undefined ? '' : `: ${check.reason}`;
@@ -30,7 +30,7 @@ export function agentTestReportText({
   obstacle,
   tookMs,
 }: AgentTestReport): string {
-  const count = (wanted: AgentCheckResult['outcome']): number =>
+  const count = (wanted: CheckResult['outcome']): number =>
     checks.filter((check) => check.outcome === wanted).length;
   const faults = checks.reduce((sum, check) => sum + check.faults.length, 0);
   const skipped = count('skipped');

@@ -16,7 +16,7 @@ const DIGESTS: readonly string[] = ['op-digest', 'op-restart-digest'];
 export type ElementMasker = (element: XmlElement) => XmlElement;
 
 /** Returns a masker for the elements of `root`. */
-export function cibElementMasker(
+export function elementMasker(
   root: XmlElement,
   privateNames: readonly string[] = [],
 ): ElementMasker {
@@ -62,7 +62,7 @@ export function maskXmlTree(element: XmlElement, mask: ElementMasker): XmlElemen
 
 /** Returns the tree with every secret masked. */
 export function maskCibSecrets(root: XmlElement, privateNames: readonly string[] = []): XmlElement {
-  return maskXmlTree(root, cibElementMasker(root, privateNames));
+  return maskXmlTree(root, elementMasker(root, privateNames));
 }
 
 /** Returns true if the element's value is, or contains, the mask in place of a secret. */

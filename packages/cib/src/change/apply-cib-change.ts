@@ -10,8 +10,8 @@ import type { XmlElement, XmlNode } from '../xml.ts';
 import {
   type CibChange,
   cibChangeBetween,
-  type CibChildChange,
-  cibChildrenByKey,
+  type ChildChange,
+  childrenByKey,
   isSameList,
 } from './cib-change.ts';
 
@@ -22,7 +22,7 @@ export function describeCibChangeConflict({ id }: CibChangeConflict): string {
   return `${id} was also changed by another client`;
 }
 
-type CibChildAddition = CibChildChange & { readonly kind: 'add' };
+type CibChildAddition = ChildChange & { readonly kind: 'add' };
 type Changed<Value> = Result<Value, CibChangeConflict>;
 
 /** Matches attribute sets. If two clients create the same set concurrently, the sets are merged. */
@@ -72,7 +72,7 @@ function changeChildren(
   { children = [], order }: CibChange,
   object: string,
 ): Changed<readonly XmlNode[]> {
-  const now = cibChildrenByKey(current);
+  const now = childrenByKey(current);
   const keys = [...now.keys()];
   const added: CibChildAddition[] = [];
   for (const change of children) {
@@ -108,7 +108,7 @@ function withAdditions(
 /** Returns the changed child, or undefined if it is removed. */
 function applyChildChange(
   now: XmlNode | undefined,
-  change: CibChildChange,
+  change: ChildChange,
   object: string,
 ): Changed<XmlNode | undefined> {
   switch (change.kind) {

@@ -1,7 +1,7 @@
 /** A change as a client sends it: the document before and after, with most unchanged parts omitted. */
 import { sameXml, withChildren } from '../xml-walk.ts';
 import type { XmlElement, XmlNode } from '../xml.ts';
-import { cibChildrenByKey, hasCibOrder, isSameList } from './cib-change.ts';
+import { childrenByKey, hasCibOrder, isSameList } from './cib-change.ts';
 
 type BothVersions = { readonly before: XmlElement; readonly after: XmlElement };
 
@@ -12,8 +12,8 @@ type BothVersions = { readonly before: XmlElement; readonly after: XmlElement };
 export function changedCibParts({ before, after }: BothVersions): BothVersions {
   if (before.children === after.children)
     return { before: withChildren(before, []), after: withChildren(after, []) };
-  const from = cibChildrenByKey(before);
-  const to = cibChildrenByKey(after);
+  const from = childrenByKey(before);
+  const to = childrenByKey(after);
   const places = isWhole(before, from, to) ? undefined : neighboursOfNew(from, to);
   const parts = new Map<string, readonly [XmlNode, XmlNode]>();
   for (const [key, old] of from) {

@@ -9,13 +9,13 @@ import type { XmlElement, XmlNode } from '../xml.ts';
 export type CibChange = {
   /** The old and new value of each changed attribute. Null means that the attribute is absent. */
   readonly attributes?: Readonly<Record<string, readonly [string | null, string | null]>>;
-  readonly children?: readonly CibChildChange[];
+  readonly children?: readonly ChildChange[];
   /** The keys of all children, included if their order has changed or is significant. */
   readonly order?: { readonly from: readonly string[]; readonly to: readonly string[] };
 };
 
-/** A change to one child. `child` is the child's key, as in `cibChildrenByKey`. */
-export type CibChildChange =
+/** A change to one child. `child` is the child's key, as in `childrenByKey`. */
+export type ChildChange =
   | { readonly kind: 'change'; readonly child: string; readonly change: CibChange }
   /** Inserts the node before the child `before`, or at the end if that is null. */
   | {
@@ -36,8 +36,8 @@ export function cibChangeBetween(before: XmlElement, after: XmlElement): CibChan
   const attributes = attributesBetween(before.attributes, after.attributes);
   const start = attributes === undefined ? {} : { attributes };
   if (before.children === after.children) return start;
-  const from = cibChildrenByKey(before);
-  const to = cibChildrenByKey(after);
+  const from = childrenByKey(before);
+  const to = childrenByKey(after);
   const children = childrenBetween(from, to);
   const isReordered = hasCibOrder(before)
     ? !isSameList([...from.keys()], [...to.keys()])
@@ -57,7 +57,7 @@ export function isEmptyCibChange(change: CibChange): boolean {
 }
 
 /** Returns the children keyed by name and ID. Duplicate keys get a numeric suffix. */
-export function cibChildrenByKey({ children }: XmlElement): Map<string, XmlNode> {
+export function childrenByKey({ children }: XmlElement): Map<string, XmlNode> {
   const keyed = new Map<string, XmlNode>();
   const nextNumbers = new Map<string, number>();
   for (const child of children) {
@@ -102,8 +102,8 @@ function attributesBetween(
 function childrenBetween(
   from: ReadonlyMap<string, XmlNode>,
   to: ReadonlyMap<string, XmlNode>,
-): readonly CibChildChange[] {
-  const changes: CibChildChange[] = [];
+): readonly ChildChange[] {
+  const changes: ChildChange[] = [];
   let before: string | null = null;
   for (const [child, node] of [...to].reverse()) {
     const old = from.get(child);

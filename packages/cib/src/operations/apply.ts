@@ -3,16 +3,16 @@ import { fail, ok, type Result } from '@holdfast/base';
 import { changeChild, newXmlElement, withChildren } from '../xml-walk.ts';
 import type { XmlElement } from '../xml.ts';
 import { applyCibDiff } from './diff-apply.ts';
-import { isNamedBy, isSameObject, matchesCibElement, describeCibElement } from './match.ts';
+import { isNamedBy, isSameObject, matchesElement, describeElement } from './match.ts';
 import { mergeElement, newElementFrom } from './merge.ts';
 import type { CibOperation, CibOperationFault } from './operation.ts';
-import { changeCibElementAt, cibElementAt, findPlace } from './places.ts';
+import { changeElementAt, elementAt, findPlace } from './places.ts';
 import { matchedPlaces } from './query.ts';
-import { findCibSection, cibSectionSteps } from './sections.ts';
+import { findSection, sectionSteps } from './sections.ts';
 
 type Changed = Result<XmlElement, CibOperationFault>;
 
-export function applyCibOperation(cib: XmlElement, operation: CibOperation): Changed {
+export function applyOperation(cib: XmlElement, operation: CibOperation): Changed {
   switch (operation.kind) {
     case 'patch':
       return applyCibDiff(cib, operation.diff);
@@ -59,14 +59,14 @@ type Change = Extract<CibOperation, { readonly kind: 'create' | 'modify' | 'repl
  * objects in it.
  */
 function changeSection(cib: XmlElement, name: string, change: Change): Changed {
-  const steps = cibSectionSteps(name);
+  const steps = sectionSteps(name);
   if (steps === undefined) return fail({ kind: 'unknown-section', name });
   const data = dataForSection(change.data, steps, name);
   if (data === undefined) return fail({ kind: 'no-such-object', object: `<${name}> in the data` });
   if (steps.length === 0 && change.kind === 'create') {
     return modifyWithin(cib, data, false);
   }
-  const section = findCibSection(cib, name) ?? newXmlElement(steps.at(-1) ?? 'cib');
+  const section = findSection(cib, name) ?? newXmlElement(steps.at(-1) ?? 'cib');
   const changed = changeWithin(section, { ...change, data });
   return changed.ok ? ok(withSection(cib, steps, changed.value)) : changed;
 }
@@ -77,7 +77,7 @@ function dataForSection(
   steps: readonly string[],
   name: string,
 ): XmlElement | undefined {
-  return data.name === 'cib' && steps.length > 0 ? findCibSection(data, name) : data;
+  return data.name === 'cib' && steps.length > 0 ? findSection(data, name) : data;
 }
 
 function withSection(
@@ -121,18 +121,17 @@ function createWithin(section: XmlElement, data: XmlElement): Changed {
 function modifyWithin(section: XmlElement, data: XmlElement, mayCreate: boolean): Changed {
   const place = findPlace(section, (element) => isSameObject(element, data));
   if (place !== undefined) {
-    return ok(changeCibElementAt(section, place, (element) => mergeElement(element, data)));
+    return ok(changeElementAt(section, place, (element) => mergeElement(element, data)));
   }
-  if (!mayCreate) return fail({ kind: 'no-such-object', object: describeCibElement(data) });
+  if (!mayCreate) return fail({ kind: 'no-such-object', object: describeElement(data) });
   return ok(withChildren(section, [...section.children, newElementFrom(data)]));
 }
 
 function replaceWithin(section: XmlElement, data: XmlElement): Changed {
   if (isSameObject(section, data)) return ok(newElementFrom(data));
   const place = findPlace(section, (each) => each !== section && isNamedBy(each, data));
-  if (place === undefined)
-    return fail({ kind: 'no-such-object', object: describeCibElement(data) });
-  return ok(changeCibElementAt(section, place, () => newElementFrom(data)));
+  if (place === undefined) return fail({ kind: 'no-such-object', object: describeElement(data) });
+  return ok(changeElementAt(section, place, () => newElementFrom(data)));
 }
 
 /** Changes only the first match, as Pacemaker does. */
@@ -140,8 +139,8 @@ function changeMatches(cib: XmlElement, expression: string, change: Change): Cha
   const places = matchedPlaces(cib, expression);
   if (!places.ok) return places;
   const [place = []] = places.value;
-  const changed = changeMatch(cibElementAt(cib, place) ?? cib, change);
-  return changed.ok ? ok(changeCibElementAt(cib, place, () => changed.value)) : changed;
+  const changed = changeMatch(elementAt(cib, place) ?? cib, change);
+  return changed.ok ? ok(changeElementAt(cib, place, () => changed.value)) : changed;
 }
 
 function changeMatch(element: XmlElement, change: Change): Changed {
@@ -161,23 +160,23 @@ function deleteMatches(cib: XmlElement, expression: string, isEvery: boolean): C
   if (!places.ok) return places.fault.kind === 'no-such-object' ? ok(cib) : places;
   const chosen = isEvery ? places.value.toReversed() : places.value.slice(0, 1);
   if (chosen.some((place) => place.length === 0)) return fail({ kind: 'not-the-whole-cib' });
-  return ok(chosen.reduce((tree, place) => changeCibElementAt(tree, place, () => undefined), cib));
+  return ok(chosen.reduce((tree, place) => changeElementAt(tree, place, () => undefined), cib));
 }
 
 type Deletion = Extract<CibOperation, { readonly kind: 'delete' | 'delete-all' }>;
 
 /** Deletes objects from a section. Deleting an object that does not exist succeeds. */
 function deleteFromSection(cib: XmlElement, name: string, { kind, data }: Deletion): Changed {
-  const steps = cibSectionSteps(name);
+  const steps = sectionSteps(name);
   if (steps === undefined) return fail({ kind: 'unknown-section', name });
   if (data === undefined) return fail({ kind: 'no-data', operation: kind });
-  const section = findCibSection(cib, name);
+  const section = findSection(cib, name);
   const given = dataForSection(data, steps, name);
   if (section === undefined || given === undefined) return ok(cib);
   let changed = section;
   for (const object of objectsIn(section, given)) {
-    const place = findPlace(changed, (each) => each !== changed && matchesCibElement(each, object));
-    if (place !== undefined) changed = changeCibElementAt(changed, place, () => undefined);
+    const place = findPlace(changed, (each) => each !== changed && matchesElement(each, object));
+    if (place !== undefined) changed = changeElementAt(changed, place, () => undefined);
   }
   return ok(withSection(cib, steps, changed));
 }

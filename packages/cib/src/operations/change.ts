@@ -3,7 +3,7 @@ import { fail, ok, type Result } from '@holdfast/base';
 import { compareCibVersions, formatCibVersion, readCibVersion } from '../version.ts';
 import { firstChild, sameXml } from '../xml-walk.ts';
 import type { XmlElement } from '../xml.ts';
-import { applyCibOperation } from './apply.ts';
+import { applyOperation } from './apply.ts';
 import type { CibOperation, CibOperationFault } from './operation.ts';
 
 /** Returns the changed CIB, or the same tree if nothing changed. */
@@ -13,7 +13,7 @@ export function changeCib(
 ): Result<XmlElement, CibOperationFault> {
   let changed = cib;
   for (const operation of operations) {
-    const next = applyCibOperation(changed, operation);
+    const next = applyOperation(changed, operation);
     if (!next.ok) return next;
     changed = next.value;
   }

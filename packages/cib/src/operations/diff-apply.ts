@@ -6,7 +6,7 @@ import type { XmlElement, XmlNode } from '../xml.ts';
 import type { XmlPlace } from '../xpath/select.ts';
 import { cibDigest } from './digest.ts';
 import type { CibOperationFault } from './operation.ts';
-import { changeCibElementAt, cibElementAt, readPath, cibPathStepOf } from './places.ts';
+import { changeElementAt, elementAt, readPath, pathStepOf } from './places.ts';
 
 type Applied = Result<XmlElement, CibOperationFault>;
 
@@ -84,7 +84,7 @@ function applyDelete(cib: XmlElement, change: XmlElement): XmlElement {
     : undefined;
   if (owner !== undefined) {
     const position = Number(change.attributes['position']);
-    return changeCibElementAt(cib, owner, (element) =>
+    return changeElementAt(cib, owner, (element) =>
       withChildren(
         element,
         element.children.filter((child, at) => at !== position || child.kind !== 'comment'),
@@ -93,7 +93,7 @@ function applyDelete(cib: XmlElement, change: XmlElement): XmlElement {
   }
   const place = readPath(cib, path);
   if (place === undefined || place.length === 0) return cib;
-  return changeCibElementAt(cib, place, () => undefined);
+  return changeElementAt(cib, place, () => undefined);
 }
 
 function applyModify(cib: XmlElement, change: XmlElement): Applied {
@@ -104,7 +104,7 @@ function applyModify(cib: XmlElement, change: XmlElement): Applied {
     return fail({ kind: 'not-a-patch', what: `the change to ${pathOf(change)} has no result` });
   }
   const { attributes } = result;
-  return ok(changeCibElementAt(cib, place, (element) => ({ ...element, attributes })));
+  return ok(changeElementAt(cib, place, (element) => ({ ...element, attributes })));
 }
 
 const LAST_STEP = /\/[^/[]+(?:\[@id='[^']*'\])?$/;
@@ -127,10 +127,10 @@ function applyPlacements(cib: XmlElement, changes: readonly XmlElement[]): Appli
   }
   let changed = cib;
   for (const each of [...placements.values()].sort((a, b) => b.parent.length - a.parent.length)) {
-    const parent = cibElementAt(changed, each.parent);
+    const parent = elementAt(changed, each.parent);
     const placed = parent === undefined ? undefined : placeChildren(parent, each.changes);
     if (placed === undefined) return missing(each.changes.map(pathOf).join(', '));
-    changed = changeCibElementAt(changed, each.parent, () => placed);
+    changed = changeElementAt(changed, each.parent, () => placed);
   }
   return ok(changed);
 }
@@ -157,6 +157,6 @@ function childNamed(children: readonly XmlNode[], path: string): XmlNode | undef
   const isComment = step === '/comment';
   return children.find((child) => {
     if (child.kind !== 'element') return isComment && child.kind === 'comment';
-    return cibPathStepOf(child) === step || `/${child.name}` === step;
+    return pathStepOf(child) === step || `/${child.name}` === step;
   });
 }

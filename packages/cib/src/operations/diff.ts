@@ -2,7 +2,7 @@
 import { newXmlElement } from '../xml-walk.ts';
 import { readCibVersion } from '../version.ts';
 import type { XmlElement, XmlNode } from '../xml.ts';
-import { cibPathStepOf } from './places.ts';
+import { pathStepOf } from './places.ts';
 
 /** Returns the diff, or undefined if the CIBs are identical. Text between elements is ignored. */
 export function writeCibDiff(
@@ -11,7 +11,7 @@ export function writeCibDiff(
   { withVersion }: { readonly withVersion: boolean },
 ): XmlElement | undefined {
   const [from, to] = withVersion ? [before, after] : [before, withVersionOf(after, before)];
-  const root = { path: cibPathStepOf(from), before: from, after: to };
+  const root = { path: pathStepOf(from), before: from, after: to };
   const changes: XmlElement[] = [];
   compare(changes, root);
   const all = [...deletionsIn(root), ...changes];
@@ -63,12 +63,12 @@ function deletionsIn({ path, before, after }: Pair): readonly XmlElement[] {
   return before.children.flatMap((child, position) => {
     const successor = successors.get(child);
     if (child.kind === 'element' && successor?.kind === 'element') {
-      return deletionsIn({ path: path + cibPathStepOf(child), before: child, after: successor });
+      return deletionsIn({ path: path + pathStepOf(child), before: child, after: successor });
     }
     if (child.kind === 'text' || successor !== undefined) return [];
     return child.kind === 'comment'
       ? [change('delete', `${path}/comment`, { position })]
-      : [change('delete', path + cibPathStepOf(child))];
+      : [change('delete', path + pathStepOf(child))];
   });
 }
 
@@ -83,7 +83,7 @@ function compare(changes: XmlElement[], { path, before, after }: Pair): void {
       changes.push(change('create', path, { position, children: [child] }));
       return;
     }
-    const step = child.kind === 'element' ? cibPathStepOf(child) : '/comment';
+    const step = child.kind === 'element' ? pathStepOf(child) : '/comment';
     if (partner.kind === 'element' && child.kind === 'element') {
       compare(changes, { path: path + step, before: partner, after: child });
     }
@@ -111,7 +111,7 @@ function pairChildren(before: XmlElement, after: XmlElement): ReadonlyMap<XmlNod
 }
 
 function keyOf(node: XmlNode): string {
-  return node.kind === 'element' ? cibPathStepOf(node) : `${node.kind} ${node.text}`;
+  return node.kind === 'element' ? pathStepOf(node) : `${node.kind} ${node.text}`;
 }
 
 /**

@@ -13,13 +13,13 @@ export function isNamedBy(element: XmlElement, data: XmlElement): boolean {
 }
 
 /** Formats an element for messages, for example `<rsc_location id="l1">`. */
-export function describeCibElement({ name, attributes }: XmlElement): string {
+export function describeElement({ name, attributes }: XmlElement): string {
   const { id } = attributes;
   return id === undefined ? `<${name}>` : `<${name} id="${id}">`;
 }
 
 /** Returns whether the element has the name and all attributes of `data`. It may have additional attributes. */
-export function matchesCibElement(element: XmlElement, data: XmlElement): boolean {
+export function matchesElement(element: XmlElement, data: XmlElement): boolean {
   if (element.name.toLowerCase() !== data.name.toLowerCase()) return false;
   return Object.entries(data.attributes).every(
     ([name, value]) => element.attributes[name] === value,

@@ -3,7 +3,7 @@ import { childElements, withChildren } from '../xml-walk.ts';
 import type { XmlPlace } from '../xpath/select.ts';
 import type { XmlElement } from '../xml.ts';
 
-export function cibElementAt(root: XmlElement, place: XmlPlace): XmlElement | undefined {
+export function elementAt(root: XmlElement, place: XmlPlace): XmlElement | undefined {
   let found: XmlElement | undefined = root;
   for (const index of place) {
     const child: XmlElement['children'][number] | undefined = found?.children[index];
@@ -16,7 +16,7 @@ export function cibElementAt(root: XmlElement, place: XmlPlace): XmlElement | un
  * Returns `root` with the element at `place` replaced by the result of `change`, or removed if that is undefined. The
  * root itself is never removed.
  */
-export function changeCibElementAt(
+export function changeElementAt(
   root: XmlElement,
   place: XmlPlace,
   change: (element: XmlElement) => XmlElement | undefined,
@@ -25,7 +25,7 @@ export function changeCibElementAt(
   if (index === undefined) return change(root) ?? root;
   const child = root.children[index];
   if (child?.kind !== 'element') return root;
-  const changed = rest.length === 0 ? change(child) : changeCibElementAt(child, rest, change);
+  const changed = rest.length === 0 ? change(child) : changeElementAt(child, rest, change);
   if (changed === child) return root;
   return withChildren(
     root,
@@ -52,17 +52,17 @@ export function findPlace(
 
 /** Returns the path of an element, such as `/cib/configuration/nodes/node[@id='1']`. */
 export function writePath(root: XmlElement, place: XmlPlace): string {
-  let path = cibPathStepOf(root);
+  let path = pathStepOf(root);
   let element: XmlElement | undefined = root;
   for (const index of place) {
-    element = cibElementAt(element, [index]);
+    element = elementAt(element, [index]);
     if (element === undefined) return path;
-    path += cibPathStepOf(element);
+    path += pathStepOf(element);
   }
   return path;
 }
 
-export function cibPathStepOf({ name, attributes }: XmlElement): string {
+export function pathStepOf({ name, attributes }: XmlElement): string {
   const { id } = attributes;
   return id === undefined ? `/${name}` : `/${name}[@id='${id}']`;
 }

@@ -4,8 +4,8 @@ import { newXmlElement, withChildren } from '../xml-walk.ts';
 import type { XmlElement } from '../xml.ts';
 import { selectXml, type XmlPlace } from '../xpath/select.ts';
 import type { CibOperationFault, CibScope } from './operation.ts';
-import { cibElementAt, writePath } from './places.ts';
-import { findCibSection, cibSectionSteps } from './sections.ts';
+import { elementAt, writePath } from './places.ts';
+import { findSection, sectionSteps } from './sections.ts';
 
 /**
  * Returns a single match as is, and multiple matches wrapped in `<xpath-query>`. If `isBare` is true, their children
@@ -18,16 +18,16 @@ export function queryCib(
 ): Result<XmlElement, CibOperationFault> {
   const bare = (element: XmlElement): XmlElement => (isBare ? withChildren(element, []) : element);
   if (scope.kind === 'section') {
-    if (cibSectionSteps(scope.name) === undefined) {
+    if (sectionSteps(scope.name) === undefined) {
       return fail({ kind: 'unknown-section', name: scope.name });
     }
-    const section = findCibSection(cib, scope.name);
+    const section = findSection(cib, scope.name);
     if (section === undefined) return fail({ kind: 'no-such-object', object: `<${scope.name}>` });
     return ok(bare(section));
   }
   const places = matchedPlaces(cib, scope.expression);
   if (!places.ok) return places;
-  const found = places.value.flatMap((place) => cibElementAt(cib, place) ?? []).map(bare);
+  const found = places.value.flatMap((place) => elementAt(cib, place) ?? []).map(bare);
   const [only] = found;
   return ok(
     found.length === 1 && only !== undefined ? only : newXmlElement('xpath-query', {}, found),

@@ -27,13 +27,13 @@ const SECTIONS: ReadonlyMap<string, readonly string[]> = new Map<string, readonl
 export const SECTION_NAMES: readonly string[] = [...SECTIONS.keys()];
 
 /** Returns the element names that lead from `<cib>` to the section, or undefined if the section is unknown. */
-export function cibSectionSteps(name: string): readonly string[] | undefined {
+export function sectionSteps(name: string): readonly string[] | undefined {
   return SECTIONS.get(name);
 }
 
 /** Returns the section, or undefined if it is unknown or absent from this CIB. */
-export function findCibSection(cib: XmlElement, name: string): XmlElement | undefined {
-  const steps = cibSectionSteps(name);
+export function findSection(cib: XmlElement, name: string): XmlElement | undefined {
+  const steps = sectionSteps(name);
   if (steps === undefined) return undefined;
   return steps.reduce<XmlElement | undefined>((found, step) => firstChild(found, step), cib);
 }

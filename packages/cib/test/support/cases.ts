@@ -30,15 +30,15 @@ export const COLLECTIONS: readonly Collection[] = [
     name: 'given',
     skip: missing({ shared: GIVEN }),
     countMin: 500,
-    cases: () => GIVEN.flatMap((folder) => casesIn(join(SHARED, folder))),
+    cases: () => GIVEN.flatMap((directory) => casesIn(join(SHARED, directory))),
   },
 ];
 
-function casesIn(folder: string): readonly CibCase[] {
-  return readdirSync(folder)
+function casesIn(directory: string): readonly CibCase[] {
+  return readdirSync(directory)
     .filter((name) => name.endsWith('.xml'))
     .sort()
-    .map((name) => ({ name, text: readFileSync(join(folder, name), 'utf8') }));
+    .map((name) => ({ name, text: readFileSync(join(directory, name), 'utf8') }));
 }
 
 export function parsed(text: string): XmlElement {

@@ -8,22 +8,22 @@ import { parsed } from './cases.js';
 
 export type PeerAnswer = { readonly code: number | null; readonly text: string };
 
-const folder = mkdtempSync(join(tmpdir(), 'holdfast-cibadmin-'));
+const directory = mkdtempSync(join(tmpdir(), 'holdfast-cibadmin-'));
 process.on('exit', () => {
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 export function runPeer(program: string, words: readonly string[], cibFile?: string): PeerAnswer {
   const done = spawnSync(`/usr/sbin/${program}`, words, {
     encoding: 'utf8',
-    cwd: folder,
+    cwd: directory,
     env: { PATH: process.env['PATH'], ...(cibFile === undefined ? {} : { CIB_file: cibFile }) },
   });
   return { code: done.status, text: done.stdout };
 }
 
 export function peerFile(name: string, cib: XmlElement): string {
-  const path = join(folder, name);
+  const path = join(directory, name);
   writeFileSync(path, formatXml(cib));
   return path;
 }

@@ -134,11 +134,11 @@ export function everyCrmObject(cib: XmlElement): readonly XmlElement[] {
 
 /** Finds an object by ID, or a node by ID or name. A resource takes precedence over the remote node that it defines. */
 export function findCrmObject(cib: XmlElement, id: string): XmlElement | undefined {
-  return findCrmObjects(cib, id)[0];
+  return findObjects(cib, id)[0];
 }
 
 /** Returns all objects with this name. A remote node shares its name with its resource. */
-export function findCrmObjects(cib: XmlElement, id: string): readonly XmlElement[] {
+export function findObjects(cib: XmlElement, id: string): readonly XmlElement[] {
   if (id === 'fencing_topology')
     return everyCrmObject(cib).filter(({ name }) => name === 'fencing-topology');
   const found = everyCrmObject(cib).filter(({ name, attributes }) =>

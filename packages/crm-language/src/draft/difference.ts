@@ -1,9 +1,9 @@
 /** Computes the differences between two configurations, object by object, in crm syntax. */
 import { sameXml, type XmlElement } from '@holdfast/cib';
 import { everyCrmObject } from './cib-objects.ts';
-import { crmObjectTexts, selectCrmObjects } from './select.ts';
+import { objectTexts, selectCrmObjects } from './select.ts';
 
-export type CrmObjectDifference = {
+export type ObjectDifference = {
   readonly id: string;
   /** The command with secrets masked, or null if the object does not exist. */
   readonly before: string | null;
@@ -25,7 +25,7 @@ export function differingCrmObjects(
   before: XmlElement,
   after: XmlElement,
   privateNames: readonly string[] = [],
-): readonly CrmObjectDifference[] {
+): readonly ObjectDifference[] {
   const old = linesOfChanged(before, after, privateNames);
   const now = linesOfChanged(after, before, privateNames);
   return [...new Set([...now.keys(), ...old.keys()])].flatMap((key) => {
@@ -39,7 +39,7 @@ export function differingCrmObjects(
 }
 
 /** Returns the diff as text, or an empty string if nothing differs. */
-export function crmDifferenceText(objects: readonly CrmObjectDifference[]): string {
+export function crmDifferenceText(objects: readonly ObjectDifference[]): string {
   return objects.flatMap(({ lines }) => lines.map((line) => `${line}\n`)).join('');
 }
 
@@ -56,8 +56,8 @@ function linesOfChanged(
     const twin = others.get(keyOf(object));
     return twin === undefined || !sameXml(twin, object);
   });
-  const plain = crmObjectTexts(request, changed);
-  const shown = crmObjectTexts({ ...request, privateNames }, changed);
+  const plain = objectTexts(request, changed);
+  const shown = objectTexts({ ...request, privateNames }, changed);
   return new Map(
     changed.map((object, index) => [keyOf(object), linesOf(plain[index], shown[index])]),
   );

@@ -42,10 +42,10 @@ export function keepDraftIds(next: XmlElement, taken: Set<string>): void {
 }
 
 /** Returns the IDs of an object and its descendants, excluding nested resources. */
-export function idsOfCrmObject(object: XmlElement): readonly string[] {
+export function idsOfObject(object: XmlElement): readonly string[] {
   const id = uniqueCibId(object);
   const below = object.children.flatMap((child) =>
-    child.kind !== 'element' || isCrmResourceElement(child) ? [] : idsOfCrmObject(child),
+    child.kind !== 'element' || isCrmResourceElement(child) ? [] : idsOfObject(child),
   );
   return id === undefined ? below : [id, ...below];
 }

@@ -24,7 +24,7 @@ import {
 import { attributeSetId, freeDraftId, takeDraftIds } from './draft-ids.ts';
 
 /** Adds a node, or merges the given settings into an existing node and keeps its other settings. */
-export function putCrmNode(cib: XmlElement, object: XmlElement): XmlElement {
+export function putNode(cib: XmlElement, object: XmlElement): XmlElement {
   const { uname = '', id, ...rest } = object.attributes;
   const existing = cibSectionElements(cib, 'nodes').find(
     ({ attributes }) =>

@@ -18,13 +18,13 @@ import {
   parentResource,
   replaceXmlElement,
 } from './cib-objects.ts';
-import { idsOfCrmObject, idsTakenInDraft, keepDraftIds, takeDraftIds } from './draft-ids.ts';
+import { idsOfObject, idsTakenInDraft, keepDraftIds, takeDraftIds } from './draft-ids.ts';
 
 /**
  * Replaces the resource with the same ID, or appends the resource if it is new. `members` must already exist and are
  * moved into it. Former members that are no longer listed move to the top level.
  */
-export function putCrmResource(
+export function putResource(
   cib: XmlElement,
   object: XmlElement,
   members: readonly string[],
@@ -45,7 +45,7 @@ export function putCrmResource(
   const ids = takeDraftIds(cib);
   const replaced = [...own].flatMap((each) => findKnownResource(cib, each) ?? []);
   for (const old of existing === undefined ? replaced : [existing, ...replaced])
-    for (const each of idsOfCrmObject(old)) ids.delete(each);
+    for (const each of idsOfObject(old)) ids.delete(each);
   const made = assignIds(object, ids);
   const whole = withChildren(made, [...made.children, ...inside]);
 
@@ -117,7 +117,7 @@ function noResource(cib: XmlElement, id: string): string {
 }
 
 /** Adds an operation to an existing resource. */
-export function putCrmOperation(
+export function putOperation(
   cib: XmlElement,
   resource: string,
   operation: XmlElement,

@@ -2,7 +2,7 @@
 import { fail, ok, type Result } from '@holdfast/base';
 import { childElements, uniqueCibId, withChildren, type XmlElement } from '@holdfast/cib';
 import { assignIds } from '../syntax/assign-ids.ts';
-import { crmCommentNode } from '../syntax/comments.ts';
+import { commentNode } from '../syntax/comments.ts';
 import type { ParsedCrmObject } from '../syntax/parsed.ts';
 import { isCrmResourceElement } from '../syntax/resource-elements.ts';
 import {
@@ -12,9 +12,9 @@ import {
   everyCrmObject,
   replaceXmlElement,
 } from './cib-objects.ts';
-import { idsOfCrmObject, idsTakenInDraft, keepDraftIds, takeDraftIds } from './draft-ids.ts';
-import { putCrmNode, putPropertySet, putFencingTopology } from './put-cluster-objects.ts';
-import { putCrmOperation, putCrmResource } from './put-resource.ts';
+import { idsOfObject, idsTakenInDraft, keepDraftIds, takeDraftIds } from './draft-ids.ts';
+import { putNode, putPropertySet, putFencingTopology } from './put-cluster-objects.ts';
+import { putOperation, putResource } from './put-resource.ts';
 
 export type PutOptions = {
   /** Comment lines attached to the object. */
@@ -34,7 +34,7 @@ export function putCrmObject(
     case 'resource': {
       const object = withComments(parsed.element, comments);
       const refusal = clash(cib, object, isUpdate);
-      return refusal === undefined ? putCrmResource(cib, object, parsed.members) : fail(refusal);
+      return refusal === undefined ? putResource(cib, object, parsed.members) : fail(refusal);
     }
     case 'constraint':
     case 'tag':
@@ -44,19 +44,19 @@ export function putCrmObject(
     case 'xml':
       return putXml(cib, withComments(parsed.element, comments), isUpdate);
     case 'node':
-      return ok(putCrmNode(cib, withComments(parsed.element, comments)));
+      return ok(putNode(cib, withComments(parsed.element, comments)));
     case 'set':
       return ok(putPropertySet(cib, parsed.section, withComments(parsed.element, comments)));
     case 'topology':
-      return putFencingTopology(cib, parsed.levels, comments.map(crmCommentNode));
+      return putFencingTopology(cib, parsed.levels, comments.map(commentNode));
     case 'op':
-      return putCrmOperation(cib, parsed.resource, parsed.element);
+      return putOperation(cib, parsed.resource, parsed.element);
   }
 }
 
 function withComments(object: XmlElement, comments: readonly string[]): XmlElement {
   if (comments.length === 0) return object;
-  return withChildren(object, [...comments.map(crmCommentNode), ...object.children]);
+  return withChildren(object, [...comments.map(commentNode), ...object.children]);
 }
 
 /** Returns the existing object with the same ID, if any. */
@@ -93,7 +93,7 @@ function putPlain(
   if (refusal !== undefined) return fail(refusal);
   const existing = sameNamed(cib, object);
   const taken = takeDraftIds(cib);
-  if (existing !== undefined) for (const id of idsOfCrmObject(existing)) taken.delete(id);
+  if (existing !== undefined) for (const id of idsOfObject(existing)) taken.delete(id);
   const made = assignIds(object, taken);
   const next =
     existing === undefined
@@ -128,5 +128,5 @@ function putXml(
   if (object.attributes['id'] === undefined) return fail(`xml: <${name}> needs an id`);
   if (!isCrmResourceElement(object)) return putPlain(cib, object, isUpdate);
   const refusal = clash(cib, object, isUpdate);
-  return refusal === undefined ? putCrmResource(cib, object, []) : fail(refusal);
+  return refusal === undefined ? putResource(cib, object, []) : fail(refusal);
 }

@@ -10,12 +10,12 @@ import {
   type XmlElement,
 } from '@holdfast/cib';
 import { fail, ok, type Result } from '@holdfast/base';
-import { showCrmObject } from '../syntax/show.ts';
+import { showObject } from '../syntax/show.ts';
 import {
   configurationOf,
   everyCrmObject,
   findCrmObject,
-  findCrmObjects,
+  findObjects,
   idsReferencedInDraft,
   cibSectionElements,
 } from './cib-objects.ts';
@@ -138,7 +138,7 @@ function selected(
       if (findCrmObject(cib, rest) === undefined) return undefined;
       return all.filter((each) => isRelated(each, rest));
     default: {
-      const objects = findCrmObjects(cib, word);
+      const objects = findObjects(cib, word);
       return objects.length === 0 ? undefined : objects;
     }
   }
@@ -196,13 +196,13 @@ export function showSelectedObjects(
 
 /** Formats the objects as commands, each ending in a newline. */
 export function showCrmObjects(request: ShowRequest, objects: readonly XmlElement[]): string {
-  return crmObjectTexts(request, objects)
+  return objectTexts(request, objects)
     .map((text) => `${text}\n`)
     .join('');
 }
 
 /** Returns one command per object. */
-export function crmObjectTexts(
+export function objectTexts(
   request: ShowRequest,
   objects: readonly XmlElement[],
 ): readonly string[] {
@@ -210,7 +210,7 @@ export function crmObjectTexts(
   const opDefaults = new Set(cibSectionElements(request.cib, 'op_defaults'));
   return objects.map((object) => {
     const section = opDefaults.has(object) ? 'op_defaults' : 'rsc_defaults';
-    return showCrmObject(masked(object, request), { referenced, section });
+    return showObject(masked(object, request), { referenced, section });
   });
 }
 

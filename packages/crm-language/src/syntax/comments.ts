@@ -5,7 +5,7 @@ import { isCrmResourceElement } from './resource-elements.ts';
 /** Substitute for a hyphen in the positions where an XML comment forbids one: after another hyphen, and at the end. */
 const HYPHEN = '\u2010';
 
-export function crmCommentNode(line: string): XmlNode {
+export function commentNode(line: string): XmlNode {
   return { kind: 'comment', text: xmlTextOf(line).replace(/(?<=-)-|-$/g, HYPHEN) };
 }
 

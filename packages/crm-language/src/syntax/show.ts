@@ -22,7 +22,7 @@ const SEPARATOR = ' \\\n\t';
  * Formats one object as a command with continuation lines. Anything that the language cannot express, such as nested
  * rules or unknown elements, is shown as raw XML, so that reloading it loses nothing.
  */
-export function showCrmObject(object: XmlElement, options: ShowOptions): string {
+export function showObject(object: XmlElement, options: ShowOptions): string {
   const parts = showParts(object, options);
   const text = parts?.join(SEPARATOR);
   const shown =

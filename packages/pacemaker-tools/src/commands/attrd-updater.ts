@@ -3,10 +3,10 @@ import { fail, ok, parseDurationLeniently, type Result } from '@holdfast/base';
 import type { RpcFault } from '@holdfast/ipc';
 import { ask, type ToolCall, type ToolResult, type ToolSteps } from '../call.ts';
 import { CRM_EXIT, toolExitCodeOfFault } from '../exit-codes.ts';
-import { findToolKnownNode, toolTargetNodeName } from '../nodes.ts';
+import { findKnownNode, targetNodeName } from '../nodes.ts';
 import type { ToolOptions } from '../options.ts';
 import { defineTool, toolFailure, toolSuccess } from '../tool.ts';
-import { changeToolTransient } from '../transient.ts';
+import { changeTransient } from '../transient.ts';
 
 const OPTIONS = {
   name: { spelled: '-n --name', value: 'NAME', help: 'attribute name' },
@@ -65,11 +65,11 @@ function refused(call: ToolCall, fault: RpcFault): ToolResult {
  * one.
  */
 function* nodeOf(call: ToolCall, options: Options): ToolSteps<Result<string, ToolResult>> {
-  const target = toolTargetNodeName(call, options.text('node'));
+  const target = targetNodeName(call, options.text('node'));
   if (target === call.node.name) return ok(target);
   const read = yield* ask('cib.read', {});
   if (!read.ok) return fail(refused(call, read.fault));
-  const node = findToolKnownNode(read.value.cib, target);
+  const node = findKnownNode(read.value.cib, target);
   return node === undefined
     ? fail(toolFailure(call, CRM_EXIT.noSuch, `unknown node ${target}`))
     : ok(node.name);
@@ -111,7 +111,7 @@ function* change(
   if (command === 'updateDelay' && delayMs === undefined)
     return toolFailure(call, CRM_EXIT.usage, 'specify the delay with --delay TIME');
   const value = command === 'delete' ? null : options.text(command);
-  return yield* changeToolTransient(call, {
+  return yield* changeTransient(call, {
     ...(pattern === undefined ? { name: name ?? '' } : { pattern }),
     node,
     ...(value === undefined ? {} : { value }),

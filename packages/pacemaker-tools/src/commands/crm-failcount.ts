@@ -4,10 +4,10 @@ import { type Cib, parseCibScore } from '@holdfast/cib';
 import { ask, type ToolCall } from '../call.ts';
 import { readToolCib } from '../cib-source.ts';
 import { CRM_EXIT, toolExitCodeOfFault } from '../exit-codes.ts';
-import { findToolKnownNode, toolTargetNodeName } from '../nodes.ts';
+import { findKnownNode, targetNodeName } from '../nodes.ts';
 import type { ToolOptions } from '../options.ts';
 import { defineTool, toolFailure, toolSuccess } from '../tool.ts';
-import { toolTransientNames, toolTransientValue } from '../transient.ts';
+import { transientNames, transientValue } from '../transient.ts';
 
 const OPTIONS = {
   query: { spelled: '-G --query --get-value', help: 'show the fail count' },
@@ -34,8 +34,8 @@ export const crmFailcount = defineTool({
       return toolFailure(call, CRM_EXIT.usage, 'specify --query or --delete');
     const read = yield* readToolCib(call);
     if (!read.ok) return read.fault;
-    const target = toolTargetNodeName(call, options.text('node'));
-    const node = findToolKnownNode(read.value.cib, target);
+    const target = targetNodeName(call, options.text('node'));
+    const node = findKnownNode(read.value.cib, target);
     if (node === undefined) return toolFailure(call, CRM_EXIT.noSuch, `unknown node ${target}`);
     if (command === 'query') {
       const name = `fail-count-${resource}${operationKey(options)}`;
@@ -74,8 +74,8 @@ function operationKey(options: ToolOptions<keyof typeof OPTIONS>): string {
 /** Returns the fail count. If `name` does not specify an operation, returns the sum over all operations. */
 function failures(cib: Cib, node: string, name: string): string {
   const isMeant = (each: string): boolean => each === name || each.startsWith(`${name}#`);
-  const counts = toolTransientNames(cib)
+  const counts = transientNames(cib)
     .filter(isMeant)
-    .map((each) => parseCibScore(toolTransientValue(cib, node, each) ?? '0') ?? 0);
+    .map((each) => parseCibScore(transientValue(cib, node, each) ?? '0') ?? 0);
   return formatScore(score(counts.reduce<number>((sum, count) => sum + count, 0)));
 }

@@ -3,7 +3,7 @@ import { epochMs } from '@holdfast/base';
 import { formatXml, newXmlElement, parseDurationLeniently } from '@holdfast/cib';
 import { readClusterStatus } from '@holdfast/status';
 import { ask, type ToolCall, type ToolRepeat, type ToolResult, type ToolSteps } from '../call.ts';
-import { toolCibFileOf, readToolCib } from '../cib-source.ts';
+import { cibFileOf, readToolCib } from '../cib-source.ts';
 import { CRM_EXIT, toolExitCodeOfFault } from '../exit-codes.ts';
 import { type CrmMonFacts, type CrmMonView, liveCrmMonFacts } from '../monitor/facts.ts';
 import { crmMonPage } from '../monitor/html.ts';
@@ -178,7 +178,7 @@ function* readFacts(call: ToolCall): ToolSteps<CrmMonFacts | ToolResult> {
   const { cib } = read.value;
   const cluster = readClusterStatus(cib, epochMs(nowMs));
   const now = new Date(nowMs);
-  if (toolCibFileOf(call) !== undefined) return { cluster, now, live: undefined };
+  if (cibFileOf(call) !== undefined) return { cluster, now, live: undefined };
   const history = yield* ask('fence.history', {});
   if (!history.ok)
     return toolFailure(call, toolExitCodeOfFault(history.fault), history.fault.message);
@@ -232,7 +232,7 @@ function repeatOf(call: ToolCall, options: Options, format: string): ToolRepeat 
     options.has('once') ||
     options.has('simple') ||
     format !== 'console' ||
-    toolCibFileOf(call) !== undefined;
+    cibFileOf(call) !== undefined;
   if (isOnce && !isDaemon) return undefined;
   return { everyMs: intervalMs(options), isDaemon, pidFile: options.text('pidFile') };
 }

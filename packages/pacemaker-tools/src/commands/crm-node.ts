@@ -3,7 +3,7 @@ import type { Cib } from '@holdfast/cib';
 import type { ToolCall, ToolResult, ToolSteps } from '../call.ts';
 import { readToolCib } from '../cib-source.ts';
 import { CRM_EXIT } from '../exit-codes.ts';
-import { findToolKnownNode, toolTargetNodeName } from '../nodes.ts';
+import { findKnownNode, targetNodeName } from '../nodes.ts';
 import type { ToolOptions } from '../options.ts';
 import { defineTool, toolFailure, toolSuccess } from '../tool.ts';
 
@@ -44,7 +44,7 @@ export const crmNode = defineTool({
     );
     if (command === undefined)
       return toolFailure(call, CRM_EXIT.usage, 'specify what to show, such as crm_node --name');
-    if (command === 'name') return toolSuccess(`${toolTargetNodeName(call, undefined)}\n`);
+    if (command === 'name') return toolSuccess(`${targetNodeName(call, undefined)}\n`);
     if (command === 'id') return toolSuccess(`${call.node.id}\n`);
     const read = yield* readToolCib(call);
     if (!read.ok) return read.fault;
@@ -99,7 +99,7 @@ function removeNode(call: ToolCall, options: Options, cib: Cib): ToolResult {
   const name = options.text('remove') ?? '';
   if (!options.has('force'))
     return toolFailure(call, CRM_EXIT.usage, `removing ${name} requires --force; nothing was done`);
-  const known = findToolKnownNode(cib, name);
+  const known = findKnownNode(cib, name);
   if (known === undefined) return toolSuccess('');
   const way = `remove it from corosync.conf, then use crm node delete ${known.name}`;
   return toolFailure(call, CRM_EXIT.unsafe, `${known.name} is a node of this cluster: ${way}`);

@@ -13,7 +13,7 @@ import {
   type XmlElement,
 } from '@holdfast/cib';
 import { ask, type ToolCall, type ToolResult, type ToolSteps } from '../call.ts';
-import { changeToolCib, storeToolCib } from '../change-cib.ts';
+import { changeToolCib, storeCib } from '../change-cib.ts';
 import { readToolCib } from '../cib-source.ts';
 import { CRM_EXIT } from '../exit-codes.ts';
 import type { ToolOptions } from '../options.ts';
@@ -228,7 +228,7 @@ function* commitCopy(call: ToolCall, shadow: Shadow, copy: XmlElement): ToolStep
   const { live, path } = shadow;
   const origin = yield* readCopy(call, shadowCibOriginPath(path));
   if (origin.ok) {
-    const fault = yield* storeToolCib(live, { before: origin.value, after: copy });
+    const fault = yield* storeCib(live, { before: origin.value, after: copy });
     if (fault !== undefined) return fault;
   } else {
     const changed = yield* changeToolCib(live, (root) =>

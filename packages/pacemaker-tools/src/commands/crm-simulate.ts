@@ -7,7 +7,7 @@ import {
   type WhatIfResult,
 } from '@holdfast/scheduler';
 import type { ToolCall } from '../call.ts';
-import { toolCibFileOf, readToolCib } from '../cib-source.ts';
+import { cibFileOf, readToolCib } from '../cib-source.ts';
 import { CRM_EXIT } from '../exit-codes.ts';
 import type { ToolOptions } from '../options.ts';
 import { defineTool, toolFailure, toolSuccess } from '../tool.ts';
@@ -40,7 +40,7 @@ export const crmSimulate = defineTool({
   isLong: true,
   *run(call, options) {
     const file = options.text('file');
-    const isFile = file !== undefined || toolCibFileOf(call) !== undefined;
+    const isFile = file !== undefined || cibFileOf(call) !== undefined;
     if (!isFile && !options.has('live'))
       return toolFailure(call, CRM_EXIT.usage, 'specify --live-check or --xml-file=FILE');
     const read = yield* readToolCib(file === undefined ? call : withCibFile(call, file));

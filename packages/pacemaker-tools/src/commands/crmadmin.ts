@@ -3,7 +3,7 @@ import type { Cib } from '@holdfast/cib';
 import { ask, type ToolCall, type ToolResult, type ToolSteps } from '../call.ts';
 import { readToolCib } from '../cib-source.ts';
 import { CRM_EXIT, toolExitCodeOfFault } from '../exit-codes.ts';
-import { findToolKnownNode, type ToolKnownNode } from '../nodes.ts';
+import { findKnownNode, type KnownNode } from '../nodes.ts';
 import type { ToolOptions } from '../options.ts';
 import { defineTool, toolFailure, toolSuccess } from '../tool.ts';
 
@@ -52,7 +52,7 @@ function dcResult(call: ToolCall, options: Options, { dc }: Cib): ToolResult {
 
 function nodesText(options: Options, { configuration }: Cib): string {
   const type = options.text('nodes') ?? 'cluster,guest,remote,all';
-  const line = ({ id, name }: ToolKnownNode, kind: string): string => {
+  const line = ({ id, name }: KnownNode, kind: string): string => {
     if (options.has('export')) return `export ${name}=${id}\n`;
     return options.has('quiet') ? `${name}\n` : `${kind} node: ${name} (${id})\n`;
   };
@@ -74,7 +74,7 @@ const STATES: Readonly<Record<string, string>> = {
 /** Shows the state of a node's controller. DRBD's handlers expect the line to end in `: ok`. */
 function* controllerStatus(call: ToolCall, options: Options, cib: Cib): ToolSteps<ToolResult> {
   const name = options.text('status') ?? '';
-  const node = findToolKnownNode(cib, name);
+  const node = findKnownNode(cib, name);
   const state = cib.status.nodes.find((each) => each.name === node?.name);
   if (node === undefined || state?.inCluster !== true || state.daemonOnline !== true)
     return toolFailure(call, CRM_EXIT.timeout, `the controller on ${name} is not responding`);

@@ -3,7 +3,7 @@ import { formatAgentName } from '@holdfast/base';
 import { historyExitCodeText } from '@holdfast/status';
 import type { RpcResourceRunEnd } from '@holdfast/ipc';
 import { ask, type ToolResult } from '../call.ts';
-import { toolCibFileOf } from '../cib-source.ts';
+import { cibFileOf } from '../cib-source.ts';
 import { CRM_EXIT, toolExitCodeOfFault } from '../exit-codes.ts';
 import { toolFailure } from '../tool.ts';
 import { type CrmResourceInstances, readCrmResourceInstances } from './read.ts';
@@ -16,7 +16,7 @@ const RISKY: ReadonlySet<string> = new Set(['start', 'promote']);
 export function crmResourceDirectRun(name: string, task: string): CrmResourceVerb {
   return function* (resourceCall, level) {
     const { call } = resourceCall;
-    if (toolCibFileOf(call) !== undefined)
+    if (cibFileOf(call) !== undefined)
       return toolFailure(
         call,
         CRM_EXIT.unsupported,

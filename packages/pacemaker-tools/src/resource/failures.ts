@@ -2,7 +2,7 @@
 import { fail, ok, parseDuration, type Result } from '@holdfast/base';
 import { type ClusterNode, everyResourcePart } from '@holdfast/status';
 import { ask, type ToolResult, type ToolSteps } from '../call.ts';
-import { toolCibFileOf } from '../cib-source.ts';
+import { cibFileOf } from '../cib-source.ts';
 import { CRM_EXIT, toolExitCodeOfFault } from '../exit-codes.ts';
 import { toolFailure, toolSuccess } from '../tool.ts';
 import { awaitCleanupProbes } from './probes.ts';
@@ -54,7 +54,7 @@ function operationOf({ call, options }: CrmResourceCall): Result<Extent, ToolRes
 
 function* forget(resourceCall: CrmResourceCall, extent: Extent): ToolSteps<ToolResult> {
   const { call } = resourceCall;
-  if (toolCibFileOf(call) !== undefined)
+  if (cibFileOf(call) !== undefined)
     return toolFailure(
       call,
       CRM_EXIT.unsupported,
@@ -126,7 +126,7 @@ function repliesText(count: number): string {
 /** `--fail`: recovers the resource as if a monitor operation had failed. */
 export const crmResourceFail: CrmResourceVerb = function* (resourceCall) {
   const { call } = resourceCall;
-  if (toolCibFileOf(call) !== undefined)
+  if (cibFileOf(call) !== undefined)
     return toolFailure(
       call,
       CRM_EXIT.unsupported,

@@ -2,7 +2,7 @@
 import { fail, ok, type Result } from '@holdfast/base';
 import { isResourceActive } from '@holdfast/status';
 import { ask, type ToolResult, type ToolSteps } from '../call.ts';
-import { toolCibFileOf } from '../cib-source.ts';
+import { cibFileOf } from '../cib-source.ts';
 import { CRM_EXIT } from '../exit-codes.ts';
 import { toolFailure, toolSuccess } from '../tool.ts';
 import { changeCrmResourcePair, crmResourceMetaValue } from './parameters.ts';
@@ -14,7 +14,7 @@ const NAME = 'target-role';
 
 export const crmResourceRestart: CrmResourceVerb = function* (resourceCall) {
   const { call, options } = resourceCall;
-  if (toolCibFileOf(call) !== undefined)
+  if (cibFileOf(call) !== undefined)
     return toolFailure(
       call,
       CRM_EXIT.unsupported,

@@ -3,7 +3,7 @@ import { childElements, type XmlElement } from '@holdfast/cib';
 import { type Cluster, type ClusterResource, everyResourcePart } from '@holdfast/status';
 import type { ToolCall, ToolResult, ToolSteps } from '../call.ts';
 import { CRM_EXIT, toolExitCodeWords } from '../exit-codes.ts';
-import type { ToolOptions, ToolOptionTable } from '../options.ts';
+import type { ToolOptions, OptionTable } from '../options.ts';
 import { toolFailure } from '../tool.ts';
 
 export const CRM_RESOURCE_SETTINGS = {
@@ -36,7 +36,7 @@ export const CRM_RESOURCE_SETTINGS = {
   force: { spelled: '-f --force', help: 'skip safety checks' },
   quiet: { spelled: '-Q --quiet', help: 'print only the value' },
   output: { spelled: '--output-as', value: 'FORMAT', help: 'text or xml' },
-} as const satisfies ToolOptionTable;
+} as const satisfies OptionTable;
 
 export type CrmResourceOptions = Pick<
   ToolOptions<keyof typeof CRM_RESOURCE_SETTINGS>,

@@ -1,7 +1,7 @@
 /** `--wait`: waits until the cluster is idle. */
 import { fail, ok, parseDuration, type Result } from '@holdfast/base';
 import type { ToolCall, ToolResult } from '../call.ts';
-import { toolCibFileOf } from '../cib-source.ts';
+import { cibFileOf } from '../cib-source.ts';
 import { CRM_EXIT, toolExitCodeOfFault } from '../exit-codes.ts';
 import { toolFailure, toolSuccess } from '../tool.ts';
 import { awaitIdleCluster } from './idle.ts';
@@ -11,7 +11,7 @@ export const CRM_RESOURCE_POLL_MS = 500;
 const DEFAULT_TIMEOUT_MS = 60 * 60 * 1000;
 
 export const crmResourceWait: CrmResourceVerb = function* ({ call, options }) {
-  if (toolCibFileOf(call) !== undefined) return toolSuccess('');
+  if (cibFileOf(call) !== undefined) return toolSuccess('');
   const timeout = crmResourceTimeout(call, options.text('timeout'));
   if (!timeout.ok) return timeout.fault;
   const end = yield* awaitIdleCluster(call.nowMs, call.nowMs + timeout.value);

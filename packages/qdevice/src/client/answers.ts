@@ -15,23 +15,23 @@ import {
   REMEMBERS_VOTES_OPTION,
   VOTE_RESERVED_OPTION,
 } from '../server/introduction.ts';
-import { abandonQdeviceAttempt, loseQdeviceConnection } from './connection.ts';
+import { abandonAttempt, loseConnection } from './connection.ts';
 import { isVoteStillHeld } from './grace.ts';
 import type { QdeviceClientConfig, QdeviceClientEffect } from './protocol.ts';
-import { beginQdeviceReport } from './report.ts';
+import { beginReport } from './report.ts';
 import {
-  acknowledgeQdeviceRefusal,
-  beginQdeviceSession,
-  sendQdeviceInit,
-  sendQdeviceMessage,
-  sendQdeviceRequest,
+  acknowledgeRefusal,
+  beginSession,
+  sendInit,
+  sendMessage,
+  sendRequest,
 } from './requests.ts';
-import { mayQdeviceVoteCount, type QdeviceClientState } from './state.ts';
+import { mayVoteCount, type QdeviceClientState } from './state.ts';
 
 /** The option number for `keepsActivePartition` (T7.3). */
 const KEEP_ACTIVE_OPTION = 23;
 
-export function onQdeviceMessage(
+export function onMessage(
   state: QdeviceClientState,
   frame: QdeviceFrame,
   now: Instant,
@@ -40,14 +40,14 @@ export function onQdeviceMessage(
   const read = frame.kind === 'message' ? decodeQdeviceMessage(frame.type, frame.body) : undefined;
   if (read?.ok !== true) {
     const why = `it sent an unreadable message of type ${frame.type}`;
-    loseQdeviceConnection(state, why, now, out);
+    loseConnection(state, why, now, out);
     return;
   }
   const fault =
     state.phase.kind === 'ready'
       ? onReadyMessage(state, read.value, out)
       : onOpeningMessage(state, read.value, now, out);
-  if (fault !== undefined) loseQdeviceConnection(state, fault, now, out);
+  if (fault !== undefined) loseConnection(state, fault, now, out);
 }
 
 function unexpected({ kind }: QdeviceMessage): string {
@@ -66,10 +66,10 @@ function onOpeningMessage(
   if (message.kind === 'server-error') return describeQdeviceError(message.error);
   if (message.kind === 'preinit-reply' && phase.step === 'preinit') {
     const tls = agreeOnTls(state.config, message.tlsSupport);
-    if (tls === 'clear') sendQdeviceInit(state, now, out);
+    if (tls === 'clear') sendInit(state, now, out);
     else if (tls === 'secured') {
       state.phase = { ...phase, step: 'tls' };
-      sendQdeviceRequest(state, (seq) => ({ kind: 'starttls', seq }), out);
+      sendRequest(state, (seq) => ({ kind: 'starttls', seq }), out);
       out.push({ kind: 'start-tls', connection: state.connection });
     } else return tls.fault;
     return undefined;
@@ -97,7 +97,7 @@ function onInitReply(
   out: QdeviceClientEffect[],
 ): string | undefined {
   if (message.error !== QDEVICE_ERROR.none) {
-    abandonQdeviceAttempt(state, describeRefusal(state.config, message.error), now, out);
+    abandonAttempt(state, describeRefusal(state.config, message.error), now, out);
     return undefined;
   }
   const options = message.supportedOptions ?? [];
@@ -107,12 +107,12 @@ function onInitReply(
   state.isVoteCarriedOver = isVoteStillHeld(state, options.includes(VOTE_RESERVED_OPTION), now);
   if (!state.doesServerRemember && state.grace !== undefined)
     state.grace = { ...state.grace, vote: undefined };
-  beginQdeviceSession(state, now, out);
+  beginSession(state, now, out);
   if (options.includes(KEEP_ACTIVE_OPTION)) {
     const { keepsActivePartition } = state.config;
-    sendQdeviceRequest(state, (seq) => ({ kind: 'set-option', seq, keepsActivePartition }), out);
+    sendRequest(state, (seq) => ({ kind: 'set-option', seq, keepsActivePartition }), out);
   }
-  beginQdeviceReport(state, { isFirst: true }, out);
+  beginReport(state, { isFirst: true }, out);
   return undefined;
 }
 
@@ -202,16 +202,16 @@ function onVoteInfo(
   out: QdeviceClientEffect[],
 ): void {
   takeVote(state, message);
-  acknowledgeQdeviceRefusal(state, out);
+  acknowledgeRefusal(state, out);
   const { seq } = message;
   const isRevoked = message.vote === 'nack' && state.vote !== 'ack';
-  if (isRevoked && mayQdeviceVoteCount(state)) state.refusalSeq = seq;
-  else sendQdeviceMessage(state, { kind: 'vote-info-reply', seq }, out);
+  if (isRevoked && mayVoteCount(state)) state.refusalSeq = seq;
+  else sendMessage(state, { kind: 'vote-info-reply', seq }, out);
 }
 
 /** Polls for the vote. Only `ffsplit` notifies the client when its decision changes (T7.26, T7.43). */
-export function askForQdeviceVote(state: QdeviceClientState, out: QdeviceClientEffect[]): void {
+export function askForVote(state: QdeviceClientState, out: QdeviceClientEffect[]): void {
   if (state.config.algorithm === 'ffsplit' || state.vote === 'ack') return;
   if (state.report !== undefined) return;
-  sendQdeviceRequest(state, (seq) => ({ kind: 'ask-for-vote', seq }), out);
+  sendRequest(state, (seq) => ({ kind: 'ask-for-vote', seq }), out);
 }

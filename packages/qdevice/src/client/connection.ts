@@ -3,9 +3,9 @@ import { type Instant, instantAfter, milliseconds, note } from '@holdfast/base';
 import type { QdeviceClientEffect } from './protocol.ts';
 import {
   qdeviceGraceEnd,
-  mayQdeviceVoteCount,
+  mayVoteCount,
   type QdeviceClientState,
-  resetQdeviceConnection,
+  resetConnection,
 } from './state.ts';
 
 /** Maximum random delay between two attempts, in heartbeats (T7.14). */
@@ -14,12 +14,12 @@ const PAUSE = 0.25;
 const GRACE_PAUSE = 1 / 32;
 const GRACE_CONNECT = 0.25;
 
-export function openQdeviceConnection(
+export function openConnection(
   state: QdeviceClientState,
   now: Instant,
   out: QdeviceClientEffect[],
 ): void {
-  resetQdeviceConnection(state);
+  resetConnection(state);
   state.connection += 1;
   const { connectTimeoutMs, heartbeatMs } = state.config;
   // The kernel retransmits a lost SYN with increasing backoff, so a new attempt gets through sooner.
@@ -34,35 +34,35 @@ export function openQdeviceConnection(
  * Closes the connection from this side. The server may then give its vote to another partition immediately, so the
  * vote must stop counting here first.
  */
-export function loseQdeviceConnection(
+export function loseConnection(
   state: QdeviceClientState,
   why: string,
   now: Instant,
   out: QdeviceClientEffect[],
 ): void {
   tellTrouble(state, why, out);
-  resetQdeviceConnection(state);
+  resetConnection(state);
   state.grace = undefined;
-  if (!mayQdeviceVoteCount(state)) {
-    closeQdeviceConnection(state, now, out);
+  if (!mayVoteCount(state)) {
+    closeConnection(state, now, out);
     return;
   }
   state.phase = { kind: 'closing', until: instantAfter(now, state.config.heartbeatMs) };
 }
 
 /** Ends an attempt that the server has not accepted. The server still holds this node's earlier vote. */
-export function abandonQdeviceAttempt(
+export function abandonAttempt(
   state: QdeviceClientState,
   why: string,
   now: Instant,
   out: QdeviceClientEffect[],
 ): void {
   tellTrouble(state, why, out);
-  resetQdeviceConnection(state);
-  closeQdeviceConnection(state, now, out);
+  resetConnection(state);
+  closeConnection(state, now, out);
 }
 
-export function closeQdeviceConnection(
+export function closeConnection(
   state: QdeviceClientState,
   now: Instant,
   out: QdeviceClientEffect[],
@@ -72,14 +72,14 @@ export function closeQdeviceConnection(
 }
 
 /** Handles a connection that is already closed. */
-export function dropQdeviceConnection(
+export function dropConnection(
   state: QdeviceClientState,
   why: string,
   now: Instant,
   out: QdeviceClientEffect[],
 ): void {
   if (state.phase.kind !== 'closing') tellTrouble(state, why, out);
-  resetQdeviceConnection(state);
+  resetConnection(state);
   pause(state, now);
 }
 

@@ -28,7 +28,7 @@ const RESERVED = 1.95;
 const NOT_HELD = { heldUntil: undefined, reservedUntil: undefined };
 
 /** Extends the grace period from the latest contact, if the server has granted its vote on this connection. */
-export function renewQdeviceGrace(state: QdeviceClientState): void {
+export function renewGrace(state: QdeviceClientState): void {
   const { phase, provenAt, wasGranted, doesServerRemember, hasFencing, config } = state;
   if (phase.kind !== 'ready' || provenAt === undefined || !wasGranted) return;
   const after = (heartbeats: number): Instant =>

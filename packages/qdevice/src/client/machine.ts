@@ -4,39 +4,34 @@
  * guaranteed to consider this node connected (T7.48, T7.49).
  */
 import { type Instant, instant, instantAfter, milliseconds } from '@holdfast/base';
-import { askForQdeviceVote, onQdeviceMessage } from './answers.ts';
+import { askForVote, onMessage } from './answers.ts';
 import {
-  abandonQdeviceAttempt,
-  closeQdeviceConnection,
-  dropQdeviceConnection,
-  loseQdeviceConnection,
-  openQdeviceConnection,
+  abandonAttempt,
+  closeConnection,
+  dropConnection,
+  loseConnection,
+  openConnection,
 } from './connection.ts';
-import { renewQdeviceGrace } from './grace.ts';
+import { renewGrace } from './grace.ts';
 import type { QdeviceClientConfig, QdeviceClientEffect, QdeviceClientInput } from './protocol.ts';
+import { beginReport, onHeuristics, onHeuristicsChanged, runHeuristics } from './report.ts';
 import {
-  beginQdeviceReport,
-  onQdeviceHeuristics,
-  onQdeviceHeuristicsChanged,
-  runQdeviceHeuristics,
-} from './report.ts';
-import {
-  acknowledgeQdeviceRefusal,
-  sendQdeviceConfiguration,
-  sendQdeviceInit,
-  sendQdeviceMessage,
-  sendQdeviceQuorumList,
-  sendQdeviceRequest,
+  acknowledgeRefusal,
+  sendConfiguration,
+  sendInit,
+  sendMessage,
+  sendQuorumList,
+  sendRequest,
 } from './requests.ts';
 import {
   qdeviceGraceEnd,
   isWholeCluster,
   type QdeviceClientState,
-  qdeviceServerPatienceMs,
-  qdeviceWordAt,
+  serverPatienceMs,
+  wordAt,
 } from './state.ts';
 import { readQdeviceFrames } from '../wire/frames.ts';
-import { isSameQdeviceCluster } from '../wire/values.ts';
+import { isSameCluster } from '../wire/values.ts';
 
 export function stepQdeviceClient(
   state: QdeviceClientState,
@@ -45,7 +40,7 @@ export function stepQdeviceClient(
 ): QdeviceClientEffect[] {
   const out: QdeviceClientEffect[] = [];
   take(state, input, now, out);
-  renewQdeviceGrace(state);
+  renewGrace(state);
   // Give up the vote before closing the connection.
   const last = out.filter(({ kind }) => kind === 'disconnect');
   return [...out.filter(({ kind }) => kind !== 'disconnect'), ...tellVote(state, now), ...last];
@@ -63,8 +58,7 @@ function take(
       return;
     case 'quorum':
       state.quorum = { isQuorate: input.isQuorate, nodes: input.nodes };
-      if (state.phase.kind === 'ready' && state.report === undefined)
-        sendQdeviceQuorumList(state, out);
+      if (state.phase.kind === 'ready' && state.report === undefined) sendQuorumList(state, out);
       return;
     case 'counted':
       onCounted(state, input, now, out);
@@ -73,7 +67,7 @@ function take(
       onConfigure(state, input.config, now, out);
       return;
     case 'heuristics':
-      onQdeviceHeuristics(state, input, now, out);
+      onHeuristics(state, input, now, out);
       return;
     case 'tick':
       onTick(state, now, out);
@@ -106,15 +100,15 @@ function onConfigure(
   const isRenumbered = hasOtherIdentity(state);
   if (isRenumbered) state.sentIdentity = undefined;
   if (isRenumbered || differ((each) => ({ ...each, nodes: [], heuristics: 0, identity: 0 })))
-    loseQdeviceConnection(state, 'corosync.conf has changed', now, out);
+    loseConnection(state, 'corosync.conf has changed', now, out);
   else if (phase.kind === 'ready' && report?.isFirst !== true && differ(({ nodes }) => nodes))
-    sendQdeviceConfiguration(state, 'changed-config', out);
-  if (differ(({ heuristics }) => heuristics)) onQdeviceHeuristicsChanged(state, out);
+    sendConfiguration(state, 'changed-config', out);
+  if (differ(({ heuristics }) => heuristics)) onHeuristicsChanged(state, out);
 }
 
 /** Returns true if none of the addresses by which the server recognizes this cluster remain. */
 function hasOtherIdentity({ sentIdentity, config }: QdeviceClientState): boolean {
-  return sentIdentity !== undefined && !isSameQdeviceCluster(sentIdentity, config.identity ?? '');
+  return sentIdentity !== undefined && !isSameCluster(sentIdentity, config.identity ?? '');
 }
 
 /**
@@ -132,10 +126,10 @@ function onMembership(
   state.vote = undefined;
   state.counted = 'none';
   state.quorum = undefined;
-  acknowledgeQdeviceRefusal(state, out);
-  if (state.phase.kind === 'ready') beginQdeviceReport(state, { isFirst: false }, out);
-  if (state.phase.kind === 'closing') closeQdeviceConnection(state, now, out);
-  if (isFirst) openQdeviceConnection(state, now, out);
+  acknowledgeRefusal(state, out);
+  if (state.phase.kind === 'ready') beginReport(state, { isFirst: false }, out);
+  if (state.phase.kind === 'closing') closeConnection(state, now, out);
+  if (isFirst) openConnection(state, now, out);
 }
 
 function onCounted(
@@ -147,8 +141,8 @@ function onCounted(
   if (ringSeq !== state.ring?.id.seq) return;
   state.counted = cast;
   if (cast === 'yes') return;
-  acknowledgeQdeviceRefusal(state, out);
-  if (state.phase.kind === 'closing') closeQdeviceConnection(state, now, out);
+  acknowledgeRefusal(state, out);
+  if (state.phase.kind === 'closing') closeConnection(state, now, out);
 }
 
 function onConnection(
@@ -164,19 +158,19 @@ function onConnection(
       if (phase.kind !== 'opening' || phase.step !== 'connect') return;
       const until = instantAfter(now, config.connectTimeoutMs);
       state.phase = { ...phase, step: 'preinit', until };
-      state.trustedFrom = instantAfter(now, qdeviceServerPatienceMs(config));
+      state.trustedFrom = instantAfter(now, serverPatienceMs(config));
       const { clusterName } = config;
-      sendQdeviceRequest(state, (seq) => ({ kind: 'preinit', seq, clusterName }), out);
+      sendRequest(state, (seq) => ({ kind: 'preinit', seq, clusterName }), out);
       return;
     }
     case 'secured':
-      if (phase.kind === 'opening' && phase.step === 'tls') sendQdeviceInit(state, now, out);
+      if (phase.kind === 'opening' && phase.step === 'tls') sendInit(state, now, out);
       return;
     case 'received':
       onBytes(state, input.bytes, now, out);
       return;
     case 'closed':
-      dropQdeviceConnection(state, input.why, now, out);
+      dropConnection(state, input.why, now, out);
       return;
   }
 }
@@ -192,7 +186,7 @@ function onBytes(
     // An earlier message may have closed the connection. If so, ignore the rest.
     if (state.connection !== connection || state.phase.kind === 'away') return;
     if (state.phase.kind === 'closing') return;
-    onQdeviceMessage(state, frame, now, out);
+    onMessage(state, frame, now, out);
   }
 }
 
@@ -200,18 +194,17 @@ function onTick(state: QdeviceClientState, now: Instant, out: QdeviceClientEffec
   const { phase } = state;
   switch (phase.kind) {
     case 'away':
-      if (phase.retryAt <= now) openQdeviceConnection(state, now, out);
+      if (phase.retryAt <= now) openConnection(state, now, out);
       return;
     case 'opening':
       if (phase.until <= now) onOpeningTimeout(state, phase, now, out);
       return;
     case 'closing':
-      if (phase.until <= now) closeQdeviceConnection(state, now, out);
+      if (phase.until <= now) closeConnection(state, now, out);
       return;
     case 'ready':
       if (state.echoAt <= now) beat(state, now, out);
-      if (state.heuristicsAt !== undefined && state.heuristicsAt <= now)
-        runQdeviceHeuristics(state, out);
+      if (state.heuristicsAt !== undefined && state.heuristicsAt <= now) runHeuristics(state, out);
       return;
   }
 }
@@ -225,8 +218,8 @@ function onOpeningTimeout(
   const graceEnd = qdeviceGraceEnd(state, now);
   const why =
     phase.step === 'connect' ? 'the connection attempt timed out' : 'it stopped responding';
-  if (graceEnd === undefined) loseQdeviceConnection(state, why, now, out);
-  else if (phase.step !== 'init') abandonQdeviceAttempt(state, why, now, out);
+  if (graceEnd === undefined) loseConnection(state, why, now, out);
+  else if (phase.step !== 'init') abandonAttempt(state, why, now, out);
   // The server may have accepted INIT, and would interpret a close as giving up the vote.
   else state.phase = { ...phase, until: graceEnd };
 }
@@ -246,14 +239,14 @@ function beat(state: QdeviceClientState, now: Instant, out: QdeviceClientEffect[
   if (echo !== undefined) {
     // The server would interpret a close as giving up the vote.
     if (qdeviceGraceEnd(state, now) !== undefined) state.echoAt = instantAfter(now, soonMs);
-    else loseQdeviceConnection(state, 'it stopped responding', now, out);
+    else loseConnection(state, 'it stopped responding', now, out);
     return;
   }
   state.echoSeq += 1;
   state.echo = { seq: state.echoSeq, sentAt: now };
   state.echoAt = instantAfter(now, milliseconds(config.heartbeatMs / 2));
-  sendQdeviceMessage(state, { kind: 'echo-request', seq: state.echoSeq }, out);
-  askForQdeviceVote(state, out);
+  sendMessage(state, { kind: 'echo-request', seq: state.echoSeq }, out);
+  askForVote(state, out);
 }
 
 /** Returns a `vote` effect if the effective vote or its expiration time has changed. */
@@ -261,7 +254,7 @@ function tellVote(state: QdeviceClientState, now: Instant): QdeviceClientEffect[
   const { ring, told } = state;
   if (ring === undefined) return [];
   const ringSeq = ring.id.seq;
-  const { cast, until } = qdeviceWordAt(state, now);
+  const { cast, until } = wordAt(state, now);
   if (told?.ringSeq === ringSeq && told.cast === cast && told.until === until) return [];
   state.told = { ringSeq, cast, until };
   return [{ kind: 'vote', ringSeq, cast, until }];

@@ -6,7 +6,7 @@ export type QdeviceClientConfig = {
   /** The arbitrator's host and port. A different arbitrator does not know about the votes that this one granted. */
   readonly server: string;
   readonly clusterName: string;
-  /** Distinguishes this cluster from others of the same name; see `isSameQdeviceCluster`. */
+  /** Distinguishes this cluster from others of the same name; see `isSameCluster`. */
   readonly identity?: string;
   readonly self: NodeId;
   /** Every configured node. */
@@ -24,11 +24,11 @@ export type QdeviceClientConfig = {
   readonly heuristics: QdeviceHeuristicsConfig | undefined;
 };
 
-export type QdeviceHeuristicsCommand = { readonly name: string; readonly words: readonly string[] };
+export type HeuristicsCommand = { readonly name: string; readonly words: readonly string[] };
 
 /** The heuristics: commands that test this node's connectivity, and when they run. */
 export type QdeviceHeuristicsConfig = {
-  readonly commands: readonly QdeviceHeuristicsCommand[];
+  readonly commands: readonly HeuristicsCommand[];
   /** The interval between runs, or undefined to run them only on a membership change. */
   readonly intervalMs: Milliseconds | undefined;
   readonly timeoutMs: Milliseconds;
@@ -82,7 +82,7 @@ export type QdeviceClientEffect =
   | {
       readonly kind: 'run-heuristics';
       readonly run: number;
-      readonly commands: readonly QdeviceHeuristicsCommand[];
+      readonly commands: readonly HeuristicsCommand[];
       readonly timeoutMs: Milliseconds;
     }
   | Note;

@@ -1,33 +1,28 @@
 /** Reports the membership to the server, together with the heuristics result (T7.20, T7.27). */
 import { type Instant, instantAfter, note, type Note } from '@holdfast/base';
 import type { QdeviceClientEffect, QdeviceClientInput } from './protocol.ts';
-import {
-  sendQdeviceConfiguration,
-  sendQdeviceMembership,
-  sendQdeviceQuorumList,
-  sendQdeviceRequest,
-} from './requests.ts';
+import { sendConfiguration, sendMembership, sendQuorumList, sendRequest } from './requests.ts';
 import type { QdeviceClientState } from './state.ts';
 
 /** Sends a membership report, either immediately or after the heuristics have finished. */
-export function beginQdeviceReport(
+export function beginReport(
   state: QdeviceClientState,
   { isFirst }: { readonly isFirst: boolean },
   out: QdeviceClientEffect[],
 ): void {
   state.report = { isFirst: isFirst || state.report?.isFirst === true };
   if (state.config.heuristics === undefined) report(state, out);
-  else runQdeviceHeuristics(state, out);
+  else runHeuristics(state, out);
 }
 
 function report(state: QdeviceClientState, out: QdeviceClientEffect[]): void {
-  if (state.report?.isFirst === true) sendQdeviceConfiguration(state, 'initial-config', out);
+  if (state.report?.isFirst === true) sendConfiguration(state, 'initial-config', out);
   state.report = undefined;
-  sendQdeviceMembership(state, out);
-  sendQdeviceQuorumList(state, out);
+  sendMembership(state, out);
+  sendQuorumList(state, out);
 }
 
-export function runQdeviceHeuristics(state: QdeviceClientState, out: QdeviceClientEffect[]): void {
+export function runHeuristics(state: QdeviceClientState, out: QdeviceClientEffect[]): void {
   const { heuristics } = state.config;
   state.heuristicsAt = undefined;
   state.heuristicsRun += 1;
@@ -40,22 +35,19 @@ export function runQdeviceHeuristics(state: QdeviceClientState, out: QdeviceClie
 /**
  * Handles heuristics changed by a reload. The new result is reported on the existing connection, so the vote is kept.
  */
-export function onQdeviceHeuristicsChanged(
-  state: QdeviceClientState,
-  out: QdeviceClientEffect[],
-): void {
+export function onHeuristicsChanged(state: QdeviceClientState, out: QdeviceClientEffect[]): void {
   const isOff = state.config.heuristics === undefined;
   if (isOff) {
     state.heuristics = undefined;
     state.heuristicsFailure = undefined;
   }
   if (state.phase.kind !== 'ready') return;
-  runQdeviceHeuristics(state, out);
+  runHeuristics(state, out);
   // Only a membership report can tell the server that there is no longer a heuristics result.
   if (isOff) report(state, out);
 }
 
-export function onQdeviceHeuristics(
+export function onHeuristics(
   state: QdeviceClientState,
   { run, failure }: QdeviceClientInput & { kind: 'heuristics' },
   now: Instant,
@@ -71,7 +63,7 @@ export function onQdeviceHeuristics(
   if (heuristics !== before) out.push(heuristicsNote(failure));
   if (state.report !== undefined) report(state, out);
   else if (heuristics !== before)
-    sendQdeviceRequest(state, (seq) => ({ kind: 'heuristics-change', seq, heuristics }), out);
+    sendRequest(state, (seq) => ({ kind: 'heuristics-change', seq, heuristics }), out);
 }
 
 function heuristicsNote(failure: string | undefined): Note {

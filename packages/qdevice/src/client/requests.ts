@@ -6,7 +6,7 @@ import { QDEVICE_OPTION_TYPES } from '../wire/options.ts';
 import type { QdeviceClientEffect } from './protocol.ts';
 import type { QdeviceClientState } from './state.ts';
 
-export function sendQdeviceMessage(
+export function sendMessage(
   { connection }: QdeviceClientState,
   message: QdeviceMessage,
   out: QdeviceClientEffect[],
@@ -15,16 +15,16 @@ export function sendQdeviceMessage(
 }
 
 /** Sends a request with the next sequence number. The numbering continues across connections (T7.11). */
-export function sendQdeviceRequest(
+export function sendRequest(
   state: QdeviceClientState,
   make: (seq: number) => QdeviceMessage,
   out: QdeviceClientEffect[],
 ): void {
   state.seq = (state.seq + 1) % 2 ** 32;
-  sendQdeviceMessage(state, make(state.seq), out);
+  sendMessage(state, make(state.seq), out);
 }
 
-export function sendQdeviceInit(
+export function sendInit(
   state: QdeviceClientState,
   now: Instant,
   out: QdeviceClientEffect[],
@@ -34,7 +34,7 @@ export function sendQdeviceInit(
   state.phase = { ...phase, step: 'init' };
   state.initSentAt = now;
   state.sentIdentity = config.identity;
-  sendQdeviceRequest(
+  sendRequest(
     state,
     (seq) => ({
       kind: 'init',
@@ -53,7 +53,7 @@ export function sendQdeviceInit(
 }
 
 /** Starts the session and its heartbeats after the server has accepted this node. */
-export function beginQdeviceSession(
+export function beginSession(
   state: QdeviceClientState,
   now: Instant,
   out: QdeviceClientEffect[],
@@ -65,10 +65,10 @@ export function beginQdeviceSession(
   out.push(note('notice', 'qdevice-connected', 'connected to the arbitrator'));
 }
 
-export function sendQdeviceMembership(state: QdeviceClientState, out: QdeviceClientEffect[]): void {
+export function sendMembership(state: QdeviceClientState, out: QdeviceClientEffect[]): void {
   const { ring, heuristics, config } = state;
   if (ring === undefined) return;
-  sendQdeviceRequest(
+  sendRequest(
     state,
     (seq) => ({
       kind: 'node-list',
@@ -82,20 +82,20 @@ export function sendQdeviceMembership(state: QdeviceClientState, out: QdeviceCli
   );
 }
 
-export function sendQdeviceConfiguration(
+export function sendConfiguration(
   state: QdeviceClientState,
   listType: 'initial-config' | 'changed-config',
   out: QdeviceClientEffect[],
 ): void {
   const nodes = state.config.nodes.map((nodeId) => ({ nodeId }));
-  sendQdeviceRequest(state, (seq) => ({ kind: 'node-list', seq, listType, nodes }), out);
+  sendRequest(state, (seq) => ({ kind: 'node-list', seq, listType, nodes }), out);
 }
 
-export function sendQdeviceQuorumList(state: QdeviceClientState, out: QdeviceClientEffect[]): void {
+export function sendQuorumList(state: QdeviceClientState, out: QdeviceClientEffect[]): void {
   const { quorum } = state;
   if (quorum === undefined) return;
   const { isQuorate, nodes } = quorum;
-  sendQdeviceRequest(
+  sendRequest(
     state,
     (seq) => ({ kind: 'node-list', seq, listType: 'quorum', isQuorate, nodes }),
     out,
@@ -103,12 +103,9 @@ export function sendQdeviceQuorumList(state: QdeviceClientState, out: QdeviceCli
 }
 
 /** Acknowledges a pending NACK. Only after this may the server give its vote to another partition (T7.48 c). */
-export function acknowledgeQdeviceRefusal(
-  state: QdeviceClientState,
-  out: QdeviceClientEffect[],
-): void {
+export function acknowledgeRefusal(state: QdeviceClientState, out: QdeviceClientEffect[]): void {
   const { refusalSeq } = state;
   if (refusalSeq === undefined) return;
   state.refusalSeq = undefined;
-  sendQdeviceMessage(state, { kind: 'vote-info-reply', seq: refusalSeq }, out);
+  sendMessage(state, { kind: 'vote-info-reply', seq: refusalSeq }, out);
 }

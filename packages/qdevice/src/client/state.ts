@@ -146,7 +146,7 @@ export function newQdeviceClient(config: QdeviceClientConfig, seed: number): Qde
 }
 
 /** Discards all state of the previous connection. */
-export function resetQdeviceConnection(state: QdeviceClientState): void {
+export function resetConnection(state: QdeviceClientState): void {
   state.reader = makeQdeviceFrameReader(MESSAGE_BYTES_MAX);
   state.echoSeq = 0;
   state.echo = undefined;
@@ -158,7 +158,7 @@ export function resetQdeviceConnection(state: QdeviceClientState): void {
   state.report = undefined;
 }
 
-export function qdeviceServerPatienceMs({ heartbeatMs }: QdeviceClientConfig): Milliseconds {
+export function serverPatienceMs({ heartbeatMs }: QdeviceClientConfig): Milliseconds {
   return milliseconds(heartbeatMs * SERVER_PATIENCE);
 }
 
@@ -166,18 +166,18 @@ export function qdeviceServerPatienceMs({ heartbeatMs }: QdeviceClientConfig): M
  * Returns the time until which the server is guaranteed to consider this node connected, with a margin of half a
  * heartbeat (T7.48, T7.49). This is the only limit that still holds after this process was paused.
  */
-export function qdeviceContactEnd({ config, provenAt }: QdeviceClientState): Instant | undefined {
+export function contactEnd({ config, provenAt }: QdeviceClientState): Instant | undefined {
   return provenAt === undefined ? undefined : instantAfter(provenAt, config.heartbeatMs);
 }
 
 const NO_WORD = { cast: 'none', until: instant(0) } as const;
 
 /** Returns the effective vote at `now` and its expiration time. */
-export function qdeviceWordAt(
+export function wordAt(
   state: QdeviceClientState,
   now: Instant,
 ): { readonly cast: QdeviceCast; readonly until: Instant } {
-  const until = qdeviceContactEnd(state);
+  const until = contactEnd(state);
   if (state.phase.kind !== 'ready' || until === undefined || until <= now)
     return keptVote(state, now) ?? waitingUntil(qdeviceGraceEnd(state, now));
   if (state.vote === 'nack') return { cast: 'no', until };
@@ -188,7 +188,7 @@ export function qdeviceWordAt(
   return keptVote(state, now) ?? waitingUntil(isProtected ? until : qdeviceGraceEnd(state, now));
 }
 
-function waitingUntil(until: Instant | undefined): ReturnType<typeof qdeviceWordAt> {
+function waitingUntil(until: Instant | undefined): ReturnType<typeof wordAt> {
   return until === undefined ? NO_WORD : { cast: 'waiting', until };
 }
 
@@ -202,7 +202,7 @@ function keptVote(
 }
 
 /** Returns true while members may be counting, or are about to count, a positive vote that this node passed on. */
-export function mayQdeviceVoteCount({ ring, told, counted }: QdeviceClientState): boolean {
+export function mayVoteCount({ ring, told, counted }: QdeviceClientState): boolean {
   return counted === 'yes' || (told?.cast === 'yes' && told.ringSeq === ring?.id.seq);
 }
 

@@ -6,7 +6,7 @@
  * mistake, both halves would get a vote. Refusing a node can never add a vote.
  */
 import type { QdeviceMessageOf } from '../wire/messages.ts';
-import { isSameQdeviceCluster } from '../wire/values.ts';
+import { isSameCluster } from '../wire/values.ts';
 import { sameRing } from './rings.ts';
 import type { QnetdCluster, QnetdNode } from './state.ts';
 
@@ -21,7 +21,7 @@ type Init = QdeviceMessageOf<'init'>;
 export function isOfOtherCluster(cluster: QnetdCluster, init: Init): boolean {
   const { identity } = cluster;
   if (identity === undefined) return false;
-  if (init.identity !== undefined) return !isSameQdeviceCluster(identity.members, init.identity);
+  if (init.identity !== undefined) return !isSameCluster(identity.members, init.identity);
   if (!identity.nodeIds.includes(init.nodeId)) return false;
   return !cluster.nodes.some(
     ({ ringId, members }) => sameRing(ringId, init.ringId) && members?.includes(init.nodeId),

@@ -8,28 +8,31 @@ import { addUnknownVotes, voidVoteOfRing } from './old-votes.ts';
 import type { QnetdEffect } from './protocol.ts';
 import type { QnetdCluster, QnetdNode, QnetdState } from './state.ts';
 
-type Asker = {
+type Caller = {
   readonly state: QnetdState;
   readonly cluster: QnetdCluster;
   readonly node: QnetdNode;
   readonly now: Instant;
 };
 
-export function answerQnetdRequest(asker: Asker, message: QdeviceMessage): readonly QnetdEffect[] {
-  const { node } = asker;
+export function answerQnetdRequest(
+  caller: Caller,
+  message: QdeviceMessage,
+): readonly QnetdEffect[] {
+  const { node } = caller;
   switch (message.kind) {
     case 'echo-request':
       return [reply(node, { kind: 'echo-reply', seq: message.seq })];
     case 'set-option':
       return onSetOption(node, message);
     case 'node-list':
-      return onNodeList(asker, message);
+      return onNodeList(caller, message);
     case 'ask-for-vote':
-      return onAskForVote(asker, message.seq);
+      return onAskForVote(caller, message.seq);
     case 'heuristics-change':
-      return onHeuristicsChange(asker, message);
+      return onHeuristicsChange(caller, message);
     case 'vote-info-reply':
-      return onVoteInfoReply(asker, message.seq);
+      return onVoteInfoReply(caller, message.seq);
     case 'preinit':
     case 'preinit-reply':
     case 'starttls':
@@ -68,23 +71,26 @@ function onSetOption(
   return [reply(node, { ...message, kind: 'set-option-reply' })];
 }
 
-function onNodeList(asker: Asker, message: QdeviceMessageOf<'node-list'>): readonly QnetdEffect[] {
-  const { node } = asker;
+function onNodeList(
+  caller: Caller,
+  message: QdeviceMessageOf<'node-list'>,
+): readonly QnetdEffect[] {
+  const { node } = caller;
   const { seq, listType } = message;
-  const error = listError(asker, message);
+  const error = listError(caller, message);
   if (error !== undefined) return [refuse(node, seq, error)];
   const ids = message.nodes.map(({ nodeId }) => nodeId);
   if (listType === 'membership') {
-    if (message.ringId?.seq !== node.ringId.seq) voidVoteOfRing(asker.cluster, node.ringId);
+    if (message.ringId?.seq !== node.ringId.seq) voidVoteOfRing(caller.cluster, node.ringId);
     node.ringId = message.ringId ?? node.ringId;
     node.heuristics = message.heuristics;
   }
   // `lms` compares a new ring with the previously known members (Appendix C.0). With an outdated list it would
   // overlook held votes, so this is imitated only for clusters without an identity.
-  const isLate = asker.cluster.algorithm === 'lms' && asker.cluster.identity === undefined;
-  if (!isLate) storeList(asker, listType, ids);
-  const { vote, effects, afterVersion } = decide(asker, listType);
-  if (isLate) storeList(asker, listType, ids);
+  const isLate = caller.cluster.algorithm === 'lms' && caller.cluster.identity === undefined;
+  if (!isLate) storeList(caller, listType, ids);
+  const { vote, effects, afterVersion } = decide(caller, listType);
+  if (isLate) storeList(caller, listType, ids);
   const { ringId } = node;
   return [
     ...effects,
@@ -93,7 +99,7 @@ function onNodeList(asker: Asker, message: QdeviceMessageOf<'node-list'>): reado
 }
 
 function listError(
-  { cluster, node }: Asker,
+  { cluster, node }: Caller,
   { listType, ringId, isQuorate, nodes }: QdeviceMessageOf<'node-list'>,
 ): number | undefined {
   const hasSelf = nodes.some(({ nodeId }) => nodeId === node.nodeId);
@@ -113,7 +119,7 @@ function listError(
 }
 
 function storeList(
-  { state, cluster, node }: Asker,
+  { state, cluster, node }: Caller,
   listType: QdeviceMessageOf<'node-list'>['listType'],
   ids: readonly number[],
 ): void {
@@ -125,29 +131,29 @@ function storeList(
 }
 
 function decide(
-  { state, cluster, node, now }: Asker,
+  { state, cluster, node, now }: Caller,
   occasion: QnetdOccasion,
 ): ReturnType<typeof decideVote> {
   return decideVote(state, cluster, node, { occasion, now });
 }
 
-function onAskForVote(asker: Asker, seq: number): readonly QnetdEffect[] {
-  const { cluster, node } = asker;
+function onAskForVote(caller: Caller, seq: number): readonly QnetdEffect[] {
+  const { cluster, node } = caller;
   if (cluster.algorithm === 'ffsplit') {
     return [refuse(node, seq, QDEVICE_ERROR.messageUnsupportedByAlgorithm)];
   }
-  const { vote, effects, afterVersion } = decide(asker, 'ask');
+  const { vote, effects, afterVersion } = decide(caller, 'ask');
   const { ringId } = node;
   return [...effects, reply(node, { kind: 'ask-for-vote-reply', seq, vote, ringId }, afterVersion)];
 }
 
 function onHeuristicsChange(
-  asker: Asker,
+  caller: Caller,
   { seq, heuristics }: QdeviceMessageOf<'heuristics-change'>,
 ): readonly QnetdEffect[] {
-  const { node } = asker;
+  const { node } = caller;
   node.heuristics = heuristics;
-  const { vote, effects, afterVersion } = decide(asker, 'heuristics');
+  const { vote, effects, afterVersion } = decide(caller, 'heuristics');
   const { ringId } = node;
   return [
     ...effects,
@@ -156,7 +162,7 @@ function onHeuristicsChange(
 }
 
 function onVoteInfoReply(
-  { state, cluster, node, now }: Asker,
+  { state, cluster, node, now }: Caller,
   seq: number,
 ): readonly QnetdEffect[] {
   if (node.unansweredNack !== seq) return [];

@@ -6,10 +6,10 @@ import {
   type QdeviceMessageKind,
   type QdeviceOptions,
 } from './messages.ts';
-import { readQdeviceOptions, writeQdeviceOption } from './options.ts';
+import { readOptions, writeQdeviceOption } from './options.ts';
 import { QDEVICE_ERROR } from './values.ts';
 
-export const QDEVICE_HEADER_BYTES = 6;
+export const HEADER_BYTES = 6;
 
 /** The reason why a message could not be decoded, with its kind and sequence number if they were readable. */
 export type QdeviceDecodeFault = {
@@ -30,7 +30,7 @@ export const QDEVICE_MESSAGE_TYPES: readonly number[] = [...KINDS_BY_TYPE.keys()
 export function encodeQdeviceMessage(message: QdeviceMessage): Uint8Array {
   const layout = MESSAGE_LAYOUTS[message.kind];
   const body = concatBytes(...layout.options.map((name) => writeQdeviceOption(name, message)));
-  const header = new Uint8Array(QDEVICE_HEADER_BYTES);
+  const header = new Uint8Array(HEADER_BYTES);
   const view = new DataView(header.buffer);
   view.setUint16(0, layout.type);
   view.setUint32(2, body.length);
@@ -44,7 +44,7 @@ export function decodeQdeviceMessage(
 ): Result<QdeviceMessage, QdeviceDecodeFault> {
   const kind = KINDS_BY_TYPE.get(type);
   if (kind === undefined) return fail({ error: QDEVICE_ERROR.unsupportedMessage });
-  const { isWhole, found } = readQdeviceOptions(body);
+  const { isWhole, found } = readOptions(body);
   const seq = found.seq === undefined ? {} : { seq: found.seq };
   if (!isWhole) return fail({ error: QDEVICE_ERROR.decoding, kind, ...seq });
   const options: readonly (keyof QdeviceOptions)[] = MESSAGE_LAYOUTS[kind].options;

@@ -1,6 +1,6 @@
 /** Splits a byte stream into messages, buffering at most one message. */
 import { assert } from '@holdfast/base';
-import { QDEVICE_HEADER_BYTES } from './codec.ts';
+import { HEADER_BYTES } from './codec.ts';
 
 export type QdeviceFrame =
   | { readonly kind: 'message'; readonly type: number; readonly body: Uint8Array }
@@ -23,7 +23,7 @@ export type QdeviceFrameReader = {
 export function makeQdeviceFrameReader(maxBytes: number): QdeviceFrameReader {
   return {
     maxBytes,
-    header: new Uint8Array(QDEVICE_HEADER_BYTES),
+    header: new Uint8Array(HEADER_BYTES),
     headerBytes: 0,
     body: undefined,
     bodyBytes: 0,
@@ -65,7 +65,7 @@ export function readQdeviceFrame(
 }
 
 function takeHeader(reader: QdeviceFrameReader, bytes: Uint8Array): Uint8Array {
-  const part = bytes.subarray(0, QDEVICE_HEADER_BYTES - reader.headerBytes);
+  const part = bytes.subarray(0, HEADER_BYTES - reader.headerBytes);
   reader.header.set(part, reader.headerBytes);
   reader.headerBytes += part.length;
   return bytes.subarray(part.length);
@@ -81,7 +81,7 @@ function takeBody(reader: QdeviceFrameReader, bytes: Uint8Array): Uint8Array {
 }
 
 function completeFrame(reader: QdeviceFrameReader): QdeviceFrame | undefined {
-  if (reader.headerBytes < QDEVICE_HEADER_BYTES) return undefined;
+  if (reader.headerBytes < HEADER_BYTES) return undefined;
   const view = new DataView(reader.header.buffer);
   const type = view.getUint16(0);
   const length = view.getUint32(2);

@@ -37,7 +37,7 @@ export type QdeviceOptions = {
   readonly heuristics: QdeviceHeuristics;
   /** Whether an even split is decided in favor of the half that was quorate before. */
   readonly keepsActivePartition: boolean;
-  /** Holdfast's extension, which other servers ignore; see `isSameQdeviceCluster`. */
+  /** Holdfast's extension, which other servers ignore; see `isSameCluster`. */
   readonly identity: string;
 };
 

@@ -21,7 +21,7 @@ import {
   HEURISTICS_CODES,
   NODE_LIST_TYPE_CODES,
   type QdeviceNodeInfo,
-  QDEVICE_VOTE_CODES,
+  VOTE_CODES,
   TLS_SUPPORT_CODES,
 } from './values.ts';
 
@@ -54,7 +54,7 @@ const OPTIONS: {
   ringId: { type: 13, codec: ringId },
   configVersion: { type: 14, codec: u64 },
   listType: { type: 18, codec: word(NODE_LIST_TYPE_CODES) },
-  vote: { type: 19, codec: word(QDEVICE_VOTE_CODES) },
+  vote: { type: 19, codec: word(VOTE_CODES) },
   isQuorate: { type: 20, codec: flag },
   tieBreaker: { type: 21, codec: tieBreaker },
   heuristics: { type: 22, codec: word(HEURISTICS_CODES) },
@@ -89,7 +89,7 @@ export function writeQdeviceOption(name: OptionName, options: Partial<QdeviceOpt
  * Decodes options and skips unknown ones. If one is malformed, `isWhole` is false and the options before it are still
  * returned, so that the error response can identify the request.
  */
-export function readQdeviceOptions(bytes: Uint8Array): {
+export function readOptions(bytes: Uint8Array): {
   readonly isWhole: boolean;
   readonly found: Partial<QdeviceOptions>;
 } {

@@ -3,7 +3,7 @@ import { assert, concatBytes } from '@holdfast/base';
 import { splitOptions, writeOption } from './option-list.ts';
 import {
   NODE_STATE_CODES,
-  QDEVICE_ALGORITHM_CODES,
+  ALGORITHM_CODES,
   type QdeviceAlgorithm,
   type QdeviceNodeInfo,
   type QdeviceRingId,
@@ -90,12 +90,12 @@ export const numbers: ValueCodec<readonly number[]> = {
 };
 
 function algorithmOf(code: number): QdeviceAlgorithm {
-  const names = Object.keys(QDEVICE_ALGORITHM_CODES) as QdeviceAlgorithm[];
-  return names.find((name) => QDEVICE_ALGORITHM_CODES[name] === code) ?? 'unknown';
+  const names = Object.keys(ALGORITHM_CODES) as QdeviceAlgorithm[];
+  return names.find((name) => ALGORITHM_CODES[name] === code) ?? 'unknown';
 }
 
 export const algorithm: ValueCodec<QdeviceAlgorithm> = {
-  write: (value) => u16.write(QDEVICE_ALGORITHM_CODES[value]),
+  write: (value) => u16.write(ALGORITHM_CODES[value]),
   read: (bytes) => {
     const code = u16.read(bytes);
     return code === undefined ? undefined : algorithmOf(code);
@@ -103,7 +103,7 @@ export const algorithm: ValueCodec<QdeviceAlgorithm> = {
 };
 
 export const algorithms: ValueCodec<readonly QdeviceAlgorithm[]> = {
-  write: (values) => numbers.write(values.map((value) => QDEVICE_ALGORITHM_CODES[value])),
+  write: (values) => numbers.write(values.map((value) => ALGORITHM_CODES[value])),
   read: (bytes) => numbers.read(bytes)?.map(algorithmOf),
 };
 

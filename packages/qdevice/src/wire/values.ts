@@ -3,7 +3,7 @@
 /** A decision algorithm. `unknown` represents one that only a newer program supports. */
 export type QdeviceAlgorithm = 'test' | 'ffsplit' | '2nodelms' | 'lms' | 'unknown';
 
-export const QDEVICE_ALGORITHM_CODES: Readonly<Record<QdeviceAlgorithm, number>> = {
+export const ALGORITHM_CODES: Readonly<Record<QdeviceAlgorithm, number>> = {
   test: 0,
   ffsplit: 1,
   '2nodelms': 2,
@@ -17,7 +17,7 @@ export const QDEVICE_ALGORITHM_CODES: Readonly<Record<QdeviceAlgorithm, number>>
  */
 export type QdeviceVote = 'ack' | 'nack' | 'ask-later' | 'wait-for-reply' | 'no-change';
 
-export const QDEVICE_VOTE_CODES: Readonly<Record<QdeviceVote, number>> = {
+export const VOTE_CODES: Readonly<Record<QdeviceVote, number>> = {
   ack: 1,
   nack: 2,
   'ask-later': 3,
@@ -74,7 +74,7 @@ export type QdeviceNodeInfo = {
  * An identity is a comma-separated list with one digest for each address of each node. Two identities
  * belong to the same cluster if they share an entry, so nodes and links can be added and removed.
  */
-export function isSameQdeviceCluster(one: string, other: string): boolean {
+export function isSameCluster(one: string, other: string): boolean {
   const entries = new Set(one.split(','));
   return other.split(',').some((entry) => entries.has(entry));
 }

@@ -14,9 +14,9 @@ export type QnetdPeer = {
 };
 
 export async function startQnetd(program: string): Promise<QnetdPeer> {
-  const folder = await mkdtemp(join(tmpdir(), 'qnetd-'));
+  const directory = await mkdtemp(join(tmpdir(), 'qnetd-'));
   const port = await findFreePort();
-  const files = `lock_file=${folder}/pid,local_socket_file=${folder}/socket`;
+  const files = `lock_file=${directory}/pid,local_socket_file=${directory}/socket`;
   const options = ['-f', '-s', 'off', '-l', '127.0.0.1', '-p', String(port), '-S', files];
   const server = spawn(program, options, { stdio: 'ignore' });
   await untilListening(server, port);
@@ -26,7 +26,7 @@ export async function startQnetd(program: string): Promise<QnetdPeer> {
     stop: async () => {
       server.kill();
       if (server.exitCode === null) await once(server, 'exit');
-      await rm(folder, { recursive: true });
+      await rm(directory, { recursive: true });
     },
   };
 }

@@ -3,8 +3,8 @@ import { privateAgentParameters } from '@holdfast/cib';
 import { join } from 'node:path';
 import { milliseconds, redactSecrets } from '@holdfast/base';
 import type { Operation, OperationResult } from '@holdfast/executor';
-import { type AgentRunnerChildEnd, startAgentRunnerChild } from '../process/child.ts';
-import { agentRunnerEnvironment } from '../ocf/environment.ts';
+import { type ChildEnd, startChild } from '../process/child.ts';
+import { agentEnvironment } from '../ocf/environment.ts';
 import { whyAgentIsMissing } from '../ocf/missing-agent.ts';
 import { isFile } from '../ocf/runner.ts';
 import type { PluginEnd } from '../plugins/pending-operations.ts';
@@ -114,8 +114,8 @@ function start(
     .map(([name, value]) => `${name}=${value.replaceAll('\n', ' ')}\n`)
     .join('');
   const { childOptions: options } = tools;
-  const env = agentRunnerEnvironment(tools);
-  return startAgentRunnerChild({ path, args: [], env, options, mark, stdin }, (ended) => {
+  const env = agentEnvironment(tools);
+  return startChild({ path, args: [], env, options, mark, stdin }, (ended) => {
     end(...processEnd(ended));
   });
 }
@@ -141,7 +141,7 @@ function pluginEnd(ended: PluginEnd): [number, string] {
   }
 }
 
-function processEnd({ how, stdout, stderr }: AgentRunnerChildEnd): [number, string] {
+function processEnd({ how, stdout, stderr }: ChildEnd): [number, string] {
   switch (how.kind) {
     case 'exited':
       return [how.code, wordsOf(how.code, stdout, stderr)];

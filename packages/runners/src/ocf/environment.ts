@@ -39,7 +39,7 @@ export function readHostEnvironment(): AgentRunnerEnvironment {
 }
 
 /** Returns the environment that every agent process gets, regardless of its class. */
-export function agentRunnerEnvironment(tools: Host): AgentRunnerEnvironment {
+export function agentEnvironment(tools: Host): AgentRunnerEnvironment {
   const { root, stateFolder, toolFolder, hostEnvironment } = tools;
   const paths = [toolFolder, hostEnvironment['PATH'], SYSTEM_PATHS].filter(Boolean).join(':');
   return {
@@ -67,7 +67,7 @@ export function ocfScriptBaseEnvironment(tools: Host): AgentRunnerEnvironment {
   const hasSyslog = existsSync(SYSLOG_SOCKET);
   const known = commonEnvironments.get(tools.hostEnvironment);
   if (known?.hasSyslog === hasSyslog) return known.env;
-  const env = agentRunnerEnvironment(tools);
+  const env = agentEnvironment(tools);
   const facility = env['HA_LOGFACILITY'] ?? (hasSyslog ? 'daemon' : undefined);
   Object.assign(env, CLUSTER, {
     SHELL: existsSync(BASH) ? BASH : env['SHELL'],
@@ -89,7 +89,7 @@ export function ocfOperationEnvironment(op: Operation): AgentRunnerEnvironment {
     OCF_RESOURCE_TYPE: op.agent.type,
     OCF_RESOURCE_PROVIDER: op.agent.provider,
   };
-  for (const [name, value] of Object.entries(agentRunnerParameters(op))) {
+  for (const [name, value] of Object.entries(agentParameters(op))) {
     env[name === CHECK_LEVEL ? name : `OCF_RESKEY_${name}`] = value;
   }
   return env;
@@ -112,7 +112,7 @@ export function ocfLogFileEnvironment(
  * Returns the configured parameters plus those that the cluster always passes: the timeout and, for recurring
  * operations, the interval.
  */
-export function agentRunnerParameters(op: Operation): Record<string, string> {
+export function agentParameters(op: Operation): Record<string, string> {
   const parameters: Record<string, string> = { CRM_meta_timeout: String(op.timeoutMs) };
   if (op.intervalMs > 0) parameters['CRM_meta_interval'] = String(op.intervalMs);
   for (const [name, value] of Object.entries(op.parameters)) {

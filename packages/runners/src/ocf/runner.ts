@@ -7,7 +7,7 @@ import { errorMessage, milliseconds, note } from '@holdfast/base';
 import type { Operation, OperationResult } from '@holdfast/executor';
 import { cleanAgentWarnings, parseAgentWarnings } from '../output/warnings.ts';
 import {
-  agentRunnerParameters,
+  agentParameters,
   ocfLogFileEnvironment,
   ocfOperationEnvironment,
   ocfScriptBaseEnvironment,
@@ -150,7 +150,7 @@ function runPlugin(
   const begun = agentResultWithoutRun(AGENT_RUNNER_EXIT_CODES.ok, 'done', '');
   const from = performance.now();
   const { task, resource } = op;
-  const parameters = agentRunnerParameters(op);
+  const parameters = agentParameters(op);
   const ticket = host.perform(
     { kind: 'resource', plugin, task, resource, parameters, secretNames },
     mark,

@@ -11,11 +11,7 @@ import {
   resourceId,
   wallClockNow,
 } from '@holdfast/base';
-import {
-  type AgentRunnerChildEnd,
-  type AgentRunnerChildOptions,
-  startAgentRunnerChild,
-} from '../process/child.ts';
+import { type ChildEnd, type ChildOptions, startChild } from '../process/child.ts';
 import { ocfOperationEnvironment, ocfScriptBaseEnvironment } from './environment.ts';
 import { OutputPipes } from '../process/output-pipes.ts';
 import {
@@ -28,7 +24,7 @@ import {
   readQuietly,
 } from '../process/process-tree.ts';
 import { removeRunTimeState } from './run-time-state.ts';
-import { openAgentStateDirectory, openRunnerCoresDirectory } from './state-directory.ts';
+import { openAgentStateDirectory, openCoresDirectory } from './state-directory.ts';
 
 export type StandaloneRun = {
   readonly path: string;
@@ -44,10 +40,9 @@ export type StandaloneRun = {
   readonly home?: string | undefined;
 };
 
-export type StandaloneRunEnd = Pick<AgentRunnerChildEnd, 'stdout' | 'stderr' | 'execMs'> & {
+export type StandaloneRunEnd = Pick<ChildEnd, 'stdout' | 'stderr' | 'execMs'> & {
   readonly how:
-    | Exclude<AgentRunnerChildEnd['how'], { readonly kind: 'killed' }>
-    | { readonly kind: 'timed-out' };
+    Exclude<ChildEnd['how'], { readonly kind: 'killed' }> | { readonly kind: 'timed-out' };
 };
 
 export type StandaloneRunner = {
@@ -96,7 +91,7 @@ export function createStandaloneRunner(root: string, toolFolder: string): Standa
   const host = { root, stateFolder, toolFolder, hostEnvironment: { ...DAEMON_ENVIRONMENT } };
   const pipeDirectory = join(root, 'run/holdfast/pipes');
   const pipes = new OutputPipes(pipeDirectory);
-  const cores = openRunnerCoresDirectory(root);
+  const cores = openCoresDirectory(root);
   /** Each resource has its own working directory. Any process in that directory was started by the resource's agent. */
   const directoryOf = (resource: string): string => join(cores, resource);
   const owners: PidFileOwners = new Map();
@@ -123,7 +118,7 @@ export function createStandaloneRunner(root: string, toolFolder: string): Standa
       const env = { ...ocfScriptBaseEnvironment(host), ...home, ...operationEnvironment(run) };
       const directory = run.directory ?? directoryOf(run.resource);
       mkdirSync(directory, { recursive: true });
-      const options: AgentRunnerChildOptions = { directory, pipes, onSpawned: () => undefined };
+      const options: ChildOptions = { directory, pipes, onSpawned: () => undefined };
       return runWithTimeout({ run, mark, env, options });
     },
     processesOf,
@@ -168,16 +163,16 @@ type PidFileOwners = Map<string, string | undefined>;
  * later.
  */
 function findWrittenProcesses(
-  folder: string,
+  directory: string,
   resource: string,
   owners: PidFileOwners,
 ): readonly OwnedProcess[] {
   const oldest = Number(readProcess(process.pid)?.startTime);
-  const files = readdirSync(folder, { withFileTypes: true }).filter(
+  const files = readdirSync(directory, { withFileTypes: true }).filter(
     (entry) => entry.isFile() && isNamedAfter(entry.name, resource),
   );
   return files.flatMap(({ name }) => {
-    const path = join(folder, name);
+    const path = join(directory, name);
     const [, pid] = /^\s*(\d{1,10})\b/.exec(readQuietly(path) ?? '') ?? [];
     if (pid === undefined) return [];
     const found = readProcess(Number(pid));
@@ -201,14 +196,14 @@ type Started = {
   readonly run: StandaloneRun;
   readonly mark: string;
   readonly env: Readonly<Record<string, string | undefined>>;
-  readonly options: AgentRunnerChildOptions;
+  readonly options: ChildOptions;
 };
 
 function runWithTimeout({ run, mark, env, options }: Started): Promise<StandaloneRunEnd> {
   const { path, task, timeoutMs } = run;
   return new Promise((resolve) => {
     const command = { path, args: [task], env, options, mark, leadsGroup: true };
-    const child = startAgentRunnerChild(command, ({ how, stdout, stderr, execMs }) => {
+    const child = startChild(command, ({ how, stdout, stderr, execMs }) => {
       clearTimeout(timer);
       const isLate = how.kind === 'killed';
       resolve({ stdout, stderr, execMs, how: isLate ? { kind: 'timed-out' } : how });

@@ -15,7 +15,7 @@ import { join } from 'node:path';
  * The directory that agents also use without a cluster, so that the state is the same when an agent is run manually
  * or after a migration from Pacemaker.
  */
-const STATE_FOLDER = 'run/resource-agents';
+const STATE_DIRECTORY = 'run/resource-agents';
 /** The state directory of version 0.1.0, whose resources may still be running. */
 const FORMER_DIRECTORY = 'run/holdfast/agents';
 /** The working directory of agents, which receives their core dumps (C1.4.3). */
@@ -44,33 +44,33 @@ export function createResourceLogDirectory(root: string): void {
 }
 
 export function openAgentStateDirectory(root: string): string {
-  const folder = join(root, STATE_FOLDER);
+  const directory = join(root, STATE_DIRECTORY);
   // Use the same mode as the resource-agents package.
-  if (mkdirSync(folder, { recursive: true }) !== undefined) chmodSync(folder, 0o1755);
+  if (mkdirSync(directory, { recursive: true }) !== undefined) chmodSync(directory, 0o1755);
   const former = join(root, FORMER_DIRECTORY);
-  if (lstatSync(former, { throwIfNoEntry: false })?.isDirectory() !== true) return folder;
+  if (lstatSync(former, { throwIfNoEntry: false })?.isDirectory() !== true) return directory;
   for (const name of readdirSync(former)) {
-    if (!existsSync(join(folder, name))) renameSync(join(former, name), join(folder, name));
+    if (!existsSync(join(directory, name))) renameSync(join(former, name), join(directory, name));
   }
   try {
     rmdirSync(former);
-    symlinkSync(folder, former);
+    symlinkSync(directory, former);
   } catch {
     // Some files exist in both directories. Those in the new directory take precedence.
   }
-  return folder;
+  return directory;
 }
 
 /**
  * Creates the working directory for agents. Falls back to `/` if the disk is not writable, so that agents can still
  * run.
  */
-export function openRunnerCoresDirectory(root: string): string {
-  const folder = join(root, CORES_DIRECTORY);
+export function openCoresDirectory(root: string): string {
+  const directory = join(root, CORES_DIRECTORY);
   try {
-    mkdirSync(folder, { recursive: true, mode: 0o700 });
+    mkdirSync(directory, { recursive: true, mode: 0o700 });
   } catch {
     return '/';
   }
-  return folder;
+  return directory;
 }

@@ -44,21 +44,21 @@ export function agentModulesDirectory(root: string): string {
 
 export function findAgentModules(root: string): FoundAgentModules {
   const found: Finding = { modules: [], broken: [] };
-  const folder = agentModulesDirectory(root);
-  for (const name of namesIn(folder)) {
-    const path = join(folder, name);
+  const directory = agentModulesDirectory(root);
+  for (const name of namesIn(directory)) {
+    const path = join(directory, name);
     if (name === 'node_modules') continue;
     if (MODULE.test(name) && !/\.d\.m?ts$/.test(name)) addModule(found, path);
     else if (isDirectory(path)) addPackage(found, path, true);
   }
-  for (const packages of [join(folder, 'node_modules'), ...GLOBAL_PACKAGES])
+  for (const packages of [join(directory, 'node_modules'), ...GLOBAL_PACKAGES])
     for (const path of packagesIn(packages)) addPackage(found, path, false);
   return found;
 }
 
-function packagesIn(folder: string): readonly string[] {
-  return namesIn(folder).flatMap((name) => {
-    const path = join(folder, name);
+function packagesIn(directory: string): readonly string[] {
+  return namesIn(directory).flatMap((name) => {
+    const path = join(directory, name);
     return name.startsWith('@') ? namesIn(path).map((each) => join(path, each)) : [path];
   });
 }
@@ -67,20 +67,20 @@ function packagesIn(folder: string): readonly string[] {
  * Adds the agents of a package. Most npm packages have none, but a package that was placed in the agents directory
  * must declare some.
  */
-function addPackage(found: Finding, folder: string, mustHaveAgents: boolean): void {
-  const path = join(folder, 'package.json');
+function addPackage(found: Finding, directory: string, mustHaveAgents: boolean): void {
+  const path = join(directory, 'package.json');
   const text = textOf(path);
   if (!mustHaveAgents && text?.includes('"holdfast"') !== true) return;
   if (text === undefined) {
     found.broken.push({
-      path: folder,
+      path: directory,
       reason: `an agent directory must contain a package.json with ${DECLARED}`,
     });
     return;
   }
   const declared = declaredAgents(text);
   if (typeof declared !== 'string')
-    for (const each of declared) addModule(found, join(folder, each), /"build"\s*:/.test(text));
+    for (const each of declared) addModule(found, join(directory, each), /"build"\s*:/.test(text));
   else if (mustHaveAgents || declared !== NOT_DECLARED)
     found.broken.push({ path, reason: declared });
 }
@@ -129,9 +129,9 @@ function textOf(path: string): string | undefined {
   }
 }
 
-function namesIn(folder: string): readonly string[] {
+function namesIn(directory: string): readonly string[] {
   try {
-    return readdirSync(folder)
+    return readdirSync(directory)
       .filter((name) => !name.startsWith('.'))
       .sort();
   } catch {

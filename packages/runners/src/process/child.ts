@@ -27,7 +27,7 @@ const GONE_FIRST_MS = 5;
 const GONE_MAX_MS = 500;
 
 /** Options shared by all agent processes. */
-export type AgentRunnerChildOptions = {
+export type ChildOptions = {
   /** The working directory. `/` is used if it no longer exists. */
   readonly directory: string;
   readonly pipes: OutputPipes;
@@ -35,11 +35,11 @@ export type AgentRunnerChildOptions = {
   readonly onSpawned: (mark: string, pid: number) => void;
 };
 
-export type AgentRunnerCommand = {
+export type ChildCommand = {
   readonly path: string;
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string | undefined>>;
-  readonly options: AgentRunnerChildOptions;
+  readonly options: ChildOptions;
   readonly mark: string;
   /** Text for stdin, or undefined for /dev/null. */
   readonly stdin?: string;
@@ -52,7 +52,7 @@ export type AgentRunnerCommand = {
   readonly user?: { readonly uid: number; readonly gid: number } | undefined;
 };
 
-export type AgentRunnerChildEnd = {
+export type ChildEnd = {
   readonly startedAt: number;
   readonly execMs: number;
   readonly stdout: string;
@@ -66,7 +66,7 @@ export type AgentRunnerChildEnd = {
     | { readonly kind: 'not-started'; readonly errno: string };
 };
 
-export type AgentRunnerChild = {
+export type AgentChild = {
   /** Kills the agent and all processes that it started, or only the agent itself if `isAlone` is true. */
   readonly kill: (isAlone?: boolean) => void;
 };
@@ -79,7 +79,7 @@ type Spawned = {
   readonly stderr: Output | null;
 };
 
-function spawnCommand(command: AgentRunnerCommand): Spawned {
+function spawnCommand(command: ChildCommand): Spawned {
   const { directory, pipes } = command.options;
   const [stdout, stderr] = [pipes.open(), pipes.open()];
   try {
@@ -106,10 +106,7 @@ function writeEnd(pipe: OutputPipe | undefined): number | 'pipe' {
   return pipe?.writeEnd ?? 'pipe';
 }
 
-export function startAgentRunnerChild(
-  command: AgentRunnerCommand,
-  onEnd: (ended: AgentRunnerChildEnd) => void,
-): AgentRunnerChild {
+export function startChild(command: ChildCommand, onEnd: (ended: ChildEnd) => void): AgentChild {
   const startedAt = wallClockNow();
   const from = performance.now();
   const { mark, stdin } = command;
@@ -122,7 +119,7 @@ export function startAgentRunnerChild(
   const stderr = collect(output.stderr);
   let isKilled = false;
   let isOver = false;
-  const end = (how: AgentRunnerChildEnd['how']): void => {
+  const end = (how: ChildEnd['how']): void => {
     if (isOver) return;
     isOver = true;
     output.stdout?.destroy();
@@ -150,7 +147,7 @@ export function startAgentRunnerChild(
       });
       return;
     }
-    const how: AgentRunnerChildEnd['how'] = { kind: 'exited', code };
+    const how: ChildEnd['how'] = { kind: 'exited', code };
     void Promise.all([stdout.whenClosed, stderr.whenClosed]).then(() => {
       end(how);
     });

@@ -5,11 +5,11 @@
 import { wallClockNow } from '@holdfast/base';
 import type { AgentLauncher, LaunchedAgent } from './launcher.ts';
 import {
-  type AgentRunnerChild,
-  type AgentRunnerChildEnd,
-  type AgentRunnerCommand,
+  type AgentChild,
+  type ChildEnd,
+  type ChildCommand,
   killAgentProcesses,
-  startAgentRunnerChild,
+  startChild,
 } from './child.ts';
 import type { LaunchedAgentEnd } from './launcher-protocol.ts';
 import { AGENT_RUN_MARK } from './process-tree.ts';
@@ -24,9 +24,9 @@ export type AgentRunLauncher = Pick<AgentLauncher, 'isUsable' | 'start' | 'proce
  * A command for the launcher. Process group and stdin are not configurable, because the launcher handles them the
  * same way for every program.
  */
-export type LaunchedAgentCommand = Omit<AgentRunnerCommand, 'leadsGroup' | 'stdin'> & {
+export type LaunchedAgentCommand = Omit<ChildCommand, 'leadsGroup' | 'stdin'> & {
   /** A base environment object shared by many runs. If set, `env` contains only the additions to it. */
-  readonly commonEnv?: AgentRunnerCommand['env'] | undefined;
+  readonly commonEnv?: ChildCommand['env'] | undefined;
 };
 
 /**
@@ -35,19 +35,19 @@ export type LaunchedAgentCommand = Omit<AgentRunnerCommand, 'leadsGroup' | 'stdi
 export function startLaunchedAgent(
   launcher: AgentRunLauncher,
   command: LaunchedAgentCommand,
-  onEnd: (ended: AgentRunnerChildEnd) => void,
-): AgentRunnerChild {
+  onEnd: (ended: ChildEnd) => void,
+): AgentChild {
   const { commonEnv } = command;
-  const startHere = (): AgentRunnerChild => {
+  const startHere = (): AgentChild => {
     const env = { ...commonEnv, ...command.env };
-    return startAgentRunnerChild({ ...command, env, leadsGroup: true }, onEnd);
+    return startChild({ ...command, env, leadsGroup: true }, onEnd);
   };
   if (!launcher.isUsable) return startHere();
   const { mark } = command;
   const startedAt = wallClockNow();
   const from = performance.now();
   let killing: Promise<void> | undefined;
-  let successor: AgentRunnerChild | undefined;
+  let successor: AgentChild | undefined;
 
   const finish = async (ended: LaunchedAgentEnd | undefined): Promise<void> => {
     clearTimeout(recording);

@@ -4,8 +4,8 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Operation, OperationResult } from '@holdfast/executor';
-import type { AgentRunnerChildEnd } from '../process/child.ts';
-import { agentRunnerEnvironment } from '../ocf/environment.ts';
+import type { ChildEnd } from '../process/child.ts';
+import { agentEnvironment } from '../ocf/environment.ts';
 import { startLaunchedAgent } from '../process/launched-child.ts';
 import { isFile } from '../ocf/runner.ts';
 import { lsbCode, lsbStatusCode, agentNotInstalledResult, agentRunResult } from '../results.ts';
@@ -45,7 +45,7 @@ function scriptOf({ tools, op }: Asked): string | undefined {
   return findInitScript(tools.root, op.agent.type);
 }
 
-export function initScriptFolders(root: string): readonly string[] {
+export function initScriptDirectories(root: string): readonly string[] {
   return [...new Set([join(root, 'etc/init.d'), '/etc/init.d'])];
 }
 
@@ -53,7 +53,7 @@ export function initScriptFolders(root: string): readonly string[] {
 export function findInitScript(root: string, type: string): string | undefined {
   if (type.startsWith('/')) return isFile(type) ? type : undefined;
   if (type.includes('/')) return undefined;
-  return initScriptFolders(root)
+  return initScriptDirectories(root)
     .map((directory) => join(directory, type))
     .find(isFile);
 }
@@ -62,9 +62,9 @@ export function findInitScript(root: string, type: string): string | undefined {
 function command(
   { tools, mark }: Asked,
   [path = '', ...args]: readonly string[],
-  onEnd: (ended: AgentRunnerChildEnd) => void,
+  onEnd: (ended: ChildEnd) => void,
 ): AgentRun {
-  const env = agentRunnerEnvironment(tools);
+  const env = agentEnvironment(tools);
   const options = tools.childOptions;
   return startLaunchedAgent(tools.launcher, { path, args, env, options, mark }, onEnd);
 }

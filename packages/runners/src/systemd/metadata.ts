@@ -1,6 +1,6 @@
 /** Presents system services as agents: lists them and generates their metadata (C1.9.5, C3). */
 import { readdirSync, readFileSync } from 'node:fs';
-import { findInitScript, initScriptFolders, isExecutable } from './init-scripts.ts';
+import { findInitScript, initScriptDirectories, isExecutable } from './init-scripts.ts';
 import { HAS_UNIT_FILE, systemdUnitName } from './runner.ts';
 import { findSystemctl, systemctlOf } from './unit-commands.ts';
 import type { AgentRunnerTools } from '../types.ts';
@@ -57,7 +57,7 @@ export async function serviceMetadata(
 }
 
 function initScripts(root: string): readonly string[] {
-  return initScriptFolders(root).flatMap((directory) => {
+  return initScriptDirectories(root).flatMap((directory) => {
     try {
       return readdirSync(directory).filter(
         (name) => !name.startsWith('.') && isExecutable(`${directory}/${name}`),

@@ -7,12 +7,8 @@ import { chmodSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs
 import { join } from 'node:path';
 import { errorMessage } from '@holdfast/base';
 import type { Operation, OperationResult } from '@holdfast/executor';
-import {
-  type AgentRunnerChild,
-  type AgentRunnerChildEnd,
-  startAgentRunnerChild,
-} from '../process/child.ts';
-import { agentRunnerEnvironment } from '../ocf/environment.ts';
+import { type AgentChild, type ChildEnd, startChild } from '../process/child.ts';
+import { agentEnvironment } from '../ocf/environment.ts';
 import { isFile } from '../ocf/runner.ts';
 import { agentResultWithoutRun, AGENT_RUNNER_EXIT_CODES, agentRunResult } from '../results.ts';
 import { type Systemctl, SystemdUnitStates, type SystemdUnitState } from './unit-states.ts';
@@ -50,7 +46,7 @@ export function findSystemctl(tools: AgentRunnerTools): string | undefined {
 }
 
 export function findSystemdProgram(tools: AgentRunnerTools, name: string): string | undefined {
-  const directories = (agentRunnerEnvironment(tools)['PATH'] ?? '')
+  const directories = (agentEnvironment(tools)['PATH'] ?? '')
     .split(':')
     .filter((each) => each !== '');
   return directories.map((directory) => join(directory, name)).find(isFile);
@@ -84,7 +80,7 @@ export class SystemdUnitCommands {
   };
 
   /** Runs systemctl. `start` and `stop` get the unit name as an argument, without going through a shell. */
-  run(task: 'start' | 'stop' | 'daemon-reload'): Promise<AgentRunnerChildEnd> {
+  run(task: 'start' | 'stop' | 'daemon-reload'): Promise<ChildEnd> {
     const { tools, mark } = this.#asked;
     const args = task === 'daemon-reload' ? [task] : [task, '--', this.unit];
     return new Promise((resolve) => {
@@ -168,7 +164,7 @@ export class SystemdUnitCommands {
   }
 }
 
-function silence(ended: AgentRunnerChildEnd): OperationResult {
+function silence(ended: ChildEnd): OperationResult {
   const result = agentRunResult(ended, () => AGENT_RUNNER_EXIT_CODES.error);
   const reason = result.reason === '' ? lastSystemctlLine(ended.stderr) : result.reason;
   return { ...result, rc: AGENT_RUNNER_EXIT_CODES.error, status: 'error', reason };
@@ -212,7 +208,6 @@ export function systemdUnitStatesOf(tools: AgentRunnerTools, systemctl: string):
  */
 export function systemctlOf(tools: AgentRunnerTools, path: string, mark: string): Systemctl {
   const options = tools.childOptions;
-  const env = { ...agentRunnerEnvironment(tools), LC_ALL: 'C' };
-  return (args, onEnd): AgentRunnerChild =>
-    startAgentRunnerChild({ path, args, env, options, mark }, onEnd);
+  const env = { ...agentEnvironment(tools), LC_ALL: 'C' };
+  return (args, onEnd): AgentChild => startChild({ path, args, env, options, mark }, onEnd);
 }

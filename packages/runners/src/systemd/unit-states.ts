@@ -1,5 +1,5 @@
 /** Queries the state of systemd units. Concurrent requests are batched into one systemctl call. */
-import type { AgentRunnerChild, AgentRunnerChildEnd } from '../process/child.ts';
+import type { AgentChild, ChildEnd } from '../process/child.ts';
 
 export type SystemdUnitState = {
   /** The LoadState of the unit file: `loaded`, `masked`, `not-found`, `bad-setting` or `error`. */
@@ -10,22 +10,19 @@ export type SystemdUnitState = {
 
 type UnitReading =
   | { readonly kind: 'read'; readonly state: SystemdUnitState }
-  | { readonly kind: 'failed'; readonly ended: AgentRunnerChildEnd };
+  | { readonly kind: 'failed'; readonly ended: ChildEnd };
 
-type Asker = { readonly unit: string; readonly onRead: (reading: UnitReading) => void };
+type Caller = { readonly unit: string; readonly onRead: (reading: UnitReading) => void };
 
 /** Runs `systemctl` with these arguments. */
-export type Systemctl = (
-  args: readonly string[],
-  onEnd: (ended: AgentRunnerChildEnd) => void,
-) => AgentRunnerChild;
+export type Systemctl = (args: readonly string[], onEnd: (ended: ChildEnd) => void) => AgentChild;
 
 export class SystemdUnitStates {
   readonly #systemctl: Systemctl;
-  #waiting: Asker[] = [];
+  #waiting: Caller[] = [];
   /** The requests covered by the query in progress. */
-  #asking = new Set<Asker>();
-  #child: AgentRunnerChild | undefined;
+  #asking = new Set<Caller>();
+  #child: AgentChild | undefined;
   #isDue = false;
 
   constructor(systemctl: Systemctl) {
@@ -34,13 +31,13 @@ export class SystemdUnitStates {
 
   /** Calls `onRead` once with a state that was read after this call, unless the request is canceled. */
   read(unit: string, onRead: (reading: UnitReading) => void): { readonly cancel: () => void } {
-    const asker: Asker = { unit, onRead };
-    this.#waiting.push(asker);
+    const caller: Caller = { unit, onRead };
+    this.#waiting.push(caller);
     this.#ask();
     return {
       cancel: () => {
-        this.#waiting = this.#waiting.filter((each) => each !== asker);
-        if (this.#asking.delete(asker) && this.#asking.size === 0) this.#child?.kill();
+        this.#waiting = this.#waiting.filter((each) => each !== caller);
+        if (this.#asking.delete(caller) && this.#asking.size === 0) this.#child?.kill();
       },
     };
   }
@@ -51,24 +48,24 @@ export class SystemdUnitStates {
     // Let the other requests of this event loop turn join the batch.
     setImmediate(() => {
       this.#isDue = false;
-      const askers = this.#waiting;
+      const callers = this.#waiting;
       this.#waiting = [];
-      if (askers.length > 0) this.#show(askers);
+      if (callers.length > 0) this.#show(callers);
     });
   }
 
-  #show(askers: readonly Asker[]): void {
-    this.#asking = new Set(askers);
-    const units = [...new Set(askers.map(({ unit }) => unit))];
+  #show(callers: readonly Caller[]): void {
+    this.#asking = new Set(callers);
+    const units = [...new Set(callers.map(({ unit }) => unit))];
     const args = ['show', '--property=LoadState', '--property=ActiveState', '--', ...units];
     this.#child = this.#systemctl(args, (ended) => {
       this.#child = undefined;
       const left = this.#asking;
       this.#asking = new Set();
       const states = readStates(ended, units);
-      for (const asker of left) {
-        const state = states?.get(asker.unit);
-        asker.onRead(state === undefined ? { kind: 'failed', ended } : { kind: 'read', state });
+      for (const caller of left) {
+        const state = states?.get(caller.unit);
+        caller.onRead(state === undefined ? { kind: 'failed', ended } : { kind: 'read', state });
       }
       if (this.#waiting.length > 0) this.#ask();
     });
@@ -77,7 +74,7 @@ export class SystemdUnitStates {
 
 /** Parses `systemctl show` output: one block per unit, in request order, separated by blank lines. */
 function readStates(
-  { how, stdout }: AgentRunnerChildEnd,
+  { how, stdout }: ChildEnd,
   units: readonly string[],
 ): ReadonlyMap<string, SystemdUnitState> | undefined {
   if (how.kind !== 'exited' || how.code !== 0) return undefined;

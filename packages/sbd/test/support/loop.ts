@@ -21,14 +21,14 @@ export function run(command: string, ...args: readonly string[]): string {
 
 /** Creates a loop device for one test and returns its path. */
 export function loop(t: Test): string {
-  const folder = mkdtempSync(join(tmpdir(), 'hf-sbd-'));
-  const image = join(folder, 'disk');
+  const directory = mkdtempSync(join(tmpdir(), 'hf-sbd-'));
+  const image = join(directory, 'disk');
   writeFileSync(image, '');
   truncateSync(image, 1024 * 1024);
   const device = run('losetup', '--find', '--show', image).trim();
   t.teardown(() => {
     run('losetup', '--detach', device);
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   });
   return device;
 }

@@ -22,17 +22,17 @@ const DEPENDENTS: Side = { lists: 'dependentsOf', compare: compareDependents, sp
 /** Returns the colocations in which the resource is the dependent, in the order in which they are applied. */
 export function colocationsAsDependent(
   work: SchedulerWork,
-  asker: ClusterResource,
+  caller: ClusterResource,
 ): readonly Colocation[] {
-  return contributionsFor(work, asker, PRIMARIES);
+  return contributionsFor(work, caller, PRIMARIES);
 }
 
 /** Returns the colocations in which the resource is the primary. */
 export function colocationsAsPrimary(
   work: SchedulerWork,
-  asker: ClusterResource,
+  caller: ClusterResource,
 ): readonly Colocation[] {
-  return contributionsFor(work, asker, DEPENDENTS);
+  return contributionsFor(work, caller, DEPENDENTS);
 }
 
 const NONE: readonly Colocation[] = [];
@@ -47,18 +47,18 @@ function ownOf(
 
 function contributionsFor(
   work: SchedulerWork,
-  asker: ClusterResource,
+  caller: ClusterResource,
   side: Side,
 ): readonly Colocation[] {
   const list: Colocation[] = [];
-  contribute(work, asker, asker, list, side);
+  contribute(work, caller, caller, list, side);
   return list;
 }
 
 function contribute(
   work: SchedulerWork,
   resource: ClusterResource,
-  asker: ClusterResource,
+  caller: ClusterResource,
   list: Colocation[],
   side: Side,
 ): void {
@@ -66,17 +66,17 @@ function contribute(
   switch (variant) {
     case 'primitive':
       addList(list, ownOf(work, resource, side), side);
-      if (parent !== undefined) contribute(work, parent, asker, list, side);
+      if (parent !== undefined) contribute(work, parent, caller, list, side);
       return;
     case 'group':
-      contributeGroup(work, resource, asker, list, side);
+      contributeGroup(work, resource, caller, list, side);
       return;
     case 'clone':
       addList(list, ownOf(work, resource, side), side);
-      if (parent !== undefined) contribute(work, parent, asker, list, side);
+      if (parent !== undefined) contribute(work, parent, caller, list, side);
       return;
     case 'bundle':
-      if (speaksForBundle(work, resource, asker)) addList(list, ownOf(work, resource, side), side);
+      if (speaksForBundle(work, resource, caller)) addList(list, ownOf(work, resource, side), side);
   }
 }
 
@@ -97,14 +97,14 @@ function addList(list: Colocation[], from: readonly Colocation[], side: Side): v
 function contributeGroup(
   work: SchedulerWork,
   group: ClusterResource,
-  asker: ClusterResource,
+  caller: ClusterResource,
   list: Colocation[],
   side: Side,
 ): void {
   const speaker = group.children.at(side.speaker);
-  if (asker === group || asker === speaker) {
+  if (caller === group || caller === speaker) {
     addList(list, ownOf(work, group, side), side);
-    if (group.parent !== undefined) contribute(work, group.parent, asker, list, side);
+    if (group.parent !== undefined) contribute(work, group.parent, caller, list, side);
     if (!group.isCollocated) return;
     for (const member of group.children) {
       if (member === speaker) continue;
@@ -114,29 +114,29 @@ function contributeGroup(
     }
     return;
   }
-  if (speaker !== group.children[0] || !followsUnmanaged(group, asker)) return;
+  if (speaker !== group.children[0] || !followsUnmanaged(group, caller)) return;
   for (const each of ownOf(work, group, side)) {
     if (each.score === INFINITE) insertSorted(list, each, side.compare);
   }
 }
 
-function followsUnmanaged({ children }: ClusterResource, asker: ClusterResource): boolean {
-  const earlier = children.slice(0, Math.max(0, children.indexOf(asker)));
+function followsUnmanaged({ children }: ClusterResource, caller: ClusterResource): boolean {
+  const earlier = children.slice(0, Math.max(0, children.indexOf(caller)));
   return earlier.some(({ isManaged }) => !isManaged);
 }
 
 function speaksForBundle(
   work: SchedulerWork,
   bundle: ClusterResource,
-  asker: ClusterResource,
+  caller: ClusterResource,
 ): boolean {
-  if (asker === bundle) return true;
-  if (bundle.replicas.some(({ container }) => container === asker)) return true;
+  if (caller === bundle) return true;
+  if (bundle.replicas.some(({ container }) => container === caller)) return true;
   const { innerClone } = bundle;
   if (innerClone === undefined) return false;
-  if (asker === innerClone) return innerClone.isPromotable && work.choosingRoles.has(innerClone);
-  for (let each: ClusterResource | undefined = asker; each !== undefined; each = each.parent) {
-    if (each === innerClone) return asker.isAssigned;
+  if (caller === innerClone) return innerClone.isPromotable && work.choosingRoles.has(innerClone);
+  for (let each: ClusterResource | undefined = caller; each !== undefined; each = each.parent) {
+    if (each === innerClone) return caller.isAssigned;
   }
   return false;
 }

@@ -11,9 +11,9 @@ import {
   resourceStatusTargetRole,
 } from '../read/meta-attributes.ts';
 import {
-  maskedFailureStatusText,
+  maskedFailureText,
   bracketedFlags,
-  indentStatusLines,
+  indentLines,
   isSeenActive,
   type StatusDescriptionOptions,
   resourceStatusFlags,
@@ -27,8 +27,7 @@ export function describeCloneStatus(
 ): readonly string[] {
   const isDemoted = resourceStatusTargetRole(clone) === 'Unpromoted';
   const title = cloneTitle(clone, isDemoted);
-  if (options.isDetailed === true)
-    return [title, ...indentStatusLines(clone.children.flatMap(linesOf))];
+  if (options.isDetailed === true) return [title, ...indentLines(clone.children.flatMap(linesOf))];
   const alone: string[] = [];
   const promoted: ClusterNode[] = [];
   const others: ClusterNode[] = [];
@@ -48,12 +47,10 @@ export function describeCloneStatus(
   const hasRoom = !clone.isUnique && clone.instancesMax > promoted.length + others.length;
   return [
     title,
-    ...indentStatusLines(alone),
-    ...indentStatusLines(listLine('Promoted', promoted)),
-    ...indentStatusLines(listLine(rest, others)),
-    ...indentStatusLines(
-      hasRoom && options.isActiveOnly !== true ? stoppedLists(clone, active) : [],
-    ),
+    ...indentLines(alone),
+    ...indentLines(listLine('Promoted', promoted)),
+    ...indentLines(listLine(rest, others)),
+    ...indentLines(hasRoom && options.isActiveOnly !== true ? stoppedLists(clone, active) : []),
   ];
 }
 
@@ -122,8 +119,7 @@ function whyStopped(clone: ClusterResource, node: ClusterNode): string | undefin
   for (const part of parts) {
     const entry = part.masked.get(node);
     // Show the reason only if the operation key uses the resource ID without an instance number.
-    if (entry?.operationKey.startsWith(`${part.xmlId}_`) === true)
-      return maskedFailureStatusText(entry);
+    if (entry?.operationKey.startsWith(`${part.xmlId}_`) === true) return maskedFailureText(entry);
   }
   return undefined;
 }

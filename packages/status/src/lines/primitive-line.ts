@@ -87,7 +87,7 @@ export function resourceStatusRoleText(resource: ClusterResource): string {
 
 function maskedText({ masked }: ClusterResource, node: ClusterNode | undefined): string {
   const entry = node === undefined ? [...masked.values()][0] : masked.get(node);
-  return entry === undefined ? '' : ` (${maskedFailureStatusText(entry)}) `;
+  return entry === undefined ? '' : ` (${maskedFailureText(entry)}) `;
 }
 
 const EXIT_TEXTS: Readonly<Record<number, string>> = {
@@ -95,7 +95,7 @@ const EXIT_TEXTS: Readonly<Record<number, string>> = {
   5: 'Not installed',
 };
 
-export function maskedFailureStatusText({ rc }: HistoryEntry): string {
+export function maskedFailureText({ rc }: HistoryEntry): string {
   return EXIT_TEXTS[rc] ?? 'Not installed';
 }
 
@@ -154,6 +154,6 @@ export function resourceStatusFlags(resource: ClusterResource): readonly string[
   ];
 }
 
-export function indentStatusLines(lines: readonly string[]): readonly string[] {
+export function indentLines(lines: readonly string[]): readonly string[] {
   return lines.map((line) => `  ${line}`);
 }

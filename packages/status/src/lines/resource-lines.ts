@@ -6,7 +6,7 @@ import { describePrimitiveCounts } from './brief-lines.ts';
 import { describeCloneStatus } from './clone-lines.ts';
 import {
   bracketedFlags,
-  indentStatusLines,
+  indentLines,
   isResourceActive,
   type StatusDescriptionOptions,
   describePrimitiveStatus,
@@ -67,7 +67,7 @@ function groupLines(
   ];
   return [
     `Resource Group: ${group.id}${bracketedFlags(flags)}:`,
-    ...indentStatusLines(
+    ...indentLines(
       options.isBrief === true
         ? describePrimitiveCounts(group.children, { hasTotals: true })
         : shown.flatMap((member) => linesOf(cluster, member, options)),
@@ -88,7 +88,7 @@ function bundleLines(
   const set = replicas.length > 1 ? ' set' : '';
   return [
     `Container bundle${set}: ${bundle.id} [${image}]${flags.join('')}:`,
-    ...indentStatusLines(
+    ...indentLines(
       options.isDetailed === true
         ? replicas.flatMap((each) => replicaLines(each, options))
         : replicas.map(({ container, connection, inner, address }) => {
@@ -109,6 +109,6 @@ function replicaLines(
   const parts = [ip, inner, container, connection].filter((part) => part !== undefined);
   return [
     `Replica[${number}]`,
-    ...indentStatusLines(parts.map((part) => describePrimitiveStatus(part, options))),
+    ...indentLines(parts.map((part) => describePrimitiveStatus(part, options))),
   ];
 }

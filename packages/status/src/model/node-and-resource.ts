@@ -184,7 +184,7 @@ export type AllowedNodes = Map<string, AllowedNode>;
 
 export type ResourceVariant = 'primitive' | 'group' | 'clone' | 'bundle';
 
-export type ResourceStatusRequirement = 'nothing' | 'quorum' | 'fencing' | 'unfencing';
+export type ResourceRequirement = 'nothing' | 'quorum' | 'fencing' | 'unfencing';
 export type MultipleActivePolicy = 'block' | 'stop_only' | 'stop_start' | 'stop_unexpected';
 
 /** One replica of a bundle (A1.8.3). */
@@ -269,7 +269,7 @@ export type ClusterResource = {
   /** Whether to stop only the instances on unexpected nodes (`multiple-active=stop_unexpected`). */
   stopsUnexpected: boolean;
 
-  readonly requires: ResourceStatusRequirement;
+  readonly requires: ResourceRequirement;
   readonly multipleActive: MultipleActivePolicy;
   role: ResourceStatusRole;
   /** The role after the transition. Change it only through `decideNextRole`. */

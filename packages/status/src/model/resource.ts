@@ -11,7 +11,7 @@ export type {
   TaskFailure,
   BundleReplica,
   ResourceBlockCause,
-  ResourceStatusRequirement,
+  ResourceRequirement,
   ScoreCause,
   ScoreColocation,
   ScoreTerm,

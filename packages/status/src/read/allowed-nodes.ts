@@ -104,10 +104,10 @@ export function forbidEverywhere(
 }
 
 /** Initializes the allowed nodes of a newly read resource (A4.0.2). */
-export function initStatusAllowedNodes(cluster: Cluster, resource: ClusterResource): void {
+export function initAllowedNodes(cluster: Cluster, resource: ClusterResource): void {
   const { isSymmetric } = cluster.options;
   if (!isSymmetric && !isImpliedConnection(resource)) return;
-  for (const child of resource.children) initStatusAllowedNodes(cluster, child);
+  for (const child of resource.children) initAllowedNodes(cluster, child);
   if (resource.isExclusive) return;
   for (const node of cluster.nodes) {
     const isLeftOut = isSymmetric && node.discovery === 'never';

@@ -3,11 +3,11 @@ import { MINUS_INFINITY, appendItem } from '@holdfast/base';
 import { type Bundle, type Clone, type NvSet, type OpEntry, type Primitive } from '@holdfast/cib';
 import type { Cluster } from '../model/cluster.ts';
 import { type ClusterResource, newClusterResource, type BundleReplica } from '../model/resource.ts';
-import { newAllowedNode, initStatusAllowedNodes, setAllowedScore } from './allowed-nodes.ts';
+import { newAllowedNode, initAllowedNodes, setAllowedScore } from './allowed-nodes.ts';
 import { type BundleParts, containerParameters, bundlePartsOf } from './bundle-parts.ts';
 import { addImpliedNode } from './node-entries.ts';
 import { type ResourceStatusContext, registerResource, traitsOf } from './resource-base.ts';
-import { everyResourcePart, resourceStatusMetaOf } from './meta-attributes.ts';
+import { everyResourcePart, resourceMetaOf } from './meta-attributes.ts';
 
 /** Reads one part of a bundle, which is a clone or a primitive. */
 type ReadPart = (
@@ -25,7 +25,7 @@ export function readBundleStatus(
   const parts = bundlePartsOf(bundle);
   const isReachable = parts.addressStart !== undefined || parts.controlPort !== undefined;
   if (bundle.child !== undefined && !isReachable) return undefined;
-  const meta = resourceStatusMetaOf(cluster, bundle, around.parent);
+  const meta = resourceMetaOf(cluster, bundle, around.parent);
   const resource = registerResource(
     cluster,
     newClusterResource({
@@ -44,7 +44,7 @@ export function readBundleStatus(
     resource.replicas = appendItem(resource.replicas, replica);
   }
   if (inner !== undefined) adopt(resource, inner);
-  initStatusAllowedNodes(cluster, resource);
+  initAllowedNodes(cluster, resource);
   return resource;
 }
 

@@ -4,7 +4,7 @@ import { formatResourceFenceReason } from '../model/fence-reason.ts';
 import type { ClusterResource } from '../model/resource.ts';
 import { blockResource } from './active.ts';
 import { addNodeScore } from './allowed-nodes.ts';
-import { addFencingStatusFinding, addStopStatusFinding } from './fencing.ts';
+import { addFencingFinding, addStopFinding } from './fencing.ts';
 import type { HistoryReading } from './history-reading.ts';
 import { bundleOf } from './meta-attributes.ts';
 
@@ -25,7 +25,7 @@ export function applyOnFail(reading: HistoryReading, isActive: boolean): void {
       });
       return;
     case 'fence':
-      addFencingStatusFinding(cluster, node, {
+      addFencingFinding(cluster, node, {
         code: 'resource-failed',
         resource: resource.id,
         reason: formatResourceFenceReason(resource.id),
@@ -46,7 +46,7 @@ export function applyOnFail(reading: HistoryReading, isActive: boolean): void {
     case 'restart':
       if (!isActive) return;
       fail(resource);
-      addStopStatusFinding(cluster, resource, node, reading.failure);
+      addStopFinding(cluster, resource, node, reading.failure);
       return;
     case 'restart-container':
       restartContainer(reading, isActive);
@@ -69,8 +69,8 @@ function restartContainer(
   fail(resource);
   const { launcher } = resource;
   if (launcher !== undefined && bundleOf(resource) !== undefined) cluster.stopLater.push(launcher);
-  else if (launcher !== undefined) addStopStatusFinding(cluster, launcher, node, failure);
-  else if (isActive) addStopStatusFinding(cluster, resource, node, failure);
+  else if (launcher !== undefined) addStopFinding(cluster, launcher, node, failure);
+  else if (isActive) addStopFinding(cluster, resource, node, failure);
 }
 
 function resetRemote(
@@ -80,7 +80,7 @@ function resetRemote(
   fail(resource);
   const remote = resource.remoteNode;
   if (cluster.options.isFencing && remote?.kind === 'remote' && !remote.isFenced) {
-    addFencingStatusFinding(cluster, remote, 'remote connection is unrecoverable');
+    addFencingFinding(cluster, remote, 'remote connection is unrecoverable');
   }
-  if (isActive) addStopStatusFinding(cluster, resource, node, failure);
+  if (isActive) addStopFinding(cluster, resource, node, failure);
 }

@@ -31,7 +31,7 @@ export function markNodeStatusUnclean(node: ClusterNode, cause: NodeFenceCause):
 }
 
 /** Records, while the status is being read, that `node` must be fenced because of `reason`. */
-export function addFencingStatusFinding(
+export function addFencingFinding(
   { findings }: Cluster,
   node: ClusterNode,
   reason: string | Omit<NodeFenceCause, 'constraint'>,
@@ -47,7 +47,7 @@ export function addFencingStatusFinding(
  * Records, while the status is being read, that a resource must be stopped. If the node is unreachable, it is marked
  * for fencing.
  */
-export function addStopStatusFinding(
+export function addStopFinding(
   cluster: Cluster,
   resource: ClusterResource,
   node: ClusterNode,
@@ -56,7 +56,7 @@ export function addStopStatusFinding(
   const { isManaged: wasManaged } = resource;
   cluster.findings.push({ kind: 'stop', resource, node, wasManaged, failure });
   if (hasUnreachableNodeStatus(node) && resource.isManaged && !node.isUnclean) {
-    addFencingStatusFinding(cluster, node, 'stop is unrunnable');
+    addFencingFinding(cluster, node, 'stop is unrunnable');
   }
 }
 

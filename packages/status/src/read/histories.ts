@@ -12,7 +12,7 @@ import { recordActiveNode } from './active.ts';
 import { applyHistoryEntry } from './history-entries.ts';
 import { sortHistoryEntries, lastStartAndStop } from './history-order.ts';
 import { applyOnFail } from './failure-handling.ts';
-import { addFencingStatusFinding } from './fencing.ts';
+import { addFencingFinding } from './fencing.ts';
 import { forgetHistoryNameInStatus, resourceOfHistory } from './instance-choice.ts';
 import type { HistoryReading } from './history-reading.ts';
 
@@ -173,15 +173,15 @@ function blameLostNode(cluster: Cluster, resource: ClusterResource, node: Cluste
   if (node.kind === 'guest') {
     resource.isFailed = true;
     resource.mustStop = true;
-    addFencingStatusFinding(cluster, node, `${resource.id} is thought to be active there`);
+    addFencingFinding(cluster, node, `${resource.id} is thought to be active there`);
     return;
   }
   if (!cluster.options.isFencing) return;
   if (node.kind === 'remote' && node.connection?.isFailed === false) {
     node.isSeen = false;
     const hope = 'fencing will be revoked if remote connection can be re-established elsewhere';
-    addFencingStatusFinding(cluster, node, `${resource.id} is active there (${hope})`);
+    addFencingFinding(cluster, node, `${resource.id} is active there (${hope})`);
     return;
   }
-  addFencingStatusFinding(cluster, node, `${resource.id} is thought to be active there`);
+  addFencingFinding(cluster, node, `${resource.id} is thought to be active there`);
 }

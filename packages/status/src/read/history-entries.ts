@@ -6,7 +6,7 @@ import { resourceStatusRoleRank } from '../model/resource.ts';
 import { addNodeScore } from './allowed-nodes.ts';
 import { applyFailedHistoryEntry, applySuccessfulHistoryEntry } from './outcomes.ts';
 import { hasFailureExpired } from './expiry.ts';
-import { addStopStatusFinding } from './fencing.ts';
+import { addStopFinding } from './fencing.ts';
 import { onFailOf } from './on-fail.ts';
 import {
   activeRole,
@@ -148,7 +148,7 @@ function applyPending(reading: HistoryReading, entry: HistoryEntry): void {
     resource.role = 'Promoted';
   } else if (entry.task === 'migrate_to' && node.isUnclean) {
     const target = cluster.nodeByName.get((entry.migrateTarget ?? '').toLowerCase());
-    if (target !== undefined) addStopStatusFinding(cluster, resource, target, entry);
+    if (target !== undefined) addStopFinding(cluster, resource, target, entry);
   }
   if (resource.pending === undefined && !isProbeEntry(entry)) {
     resource.pending = entry;

@@ -5,21 +5,21 @@ import type { Cluster } from '../model/cluster.ts';
 import type {
   ResourceStatusRole,
   ClusterResource,
-  ResourceStatusRequirement,
+  ResourceRequirement,
 } from '../model/resource.ts';
 import { isRemoteAgent, clusterStatusTimeMs } from './node-entries.ts';
 
-export type ResourceStatusMeta = ReadonlyMap<string, string>;
+export type ResourceMeta = ReadonlyMap<string, string>;
 
 /**
  * Merges meta-attributes in order of precedence: the resource's own, its ancestors', the defaults, and its parent's
  * effective values (A1.6.1).
  */
-export function resourceStatusMetaOf(
+export function resourceMetaOf(
   cluster: Cluster,
   resource: Resource,
   parent: ClusterResource | undefined,
-): ResourceStatusMeta {
+): ResourceMeta {
   const { meta } = cluster.defaults;
   if (meta !== undefined && resource.meta.length === 0 && parent === undefined) return meta;
   const twin = parent?.children[0];
@@ -40,23 +40,23 @@ export function resourceStatusMetaOf(
 }
 
 /** Returns a clone's instance limit, which is never negative (A0.7). */
-export function cloneStatusLimitOf(meta: ResourceStatusMeta, name: CountName): number {
+export function cloneLimitOf(meta: ResourceMeta, name: CountName): number {
   return Math.min(2 ** 31 - 1, Math.max(0, metaOption(meta, name)));
 }
 
 type CountName = 'clone-min' | 'clone-node-max' | 'promoted-max' | 'promoted-node-max';
 
-export function migrationThresholdOf(meta: ResourceStatusMeta): number {
+export function migrationThresholdOf(meta: ResourceMeta): number {
   const value = metaOption(meta, 'migration-threshold');
   return value < 0 ? INFINITY : value;
 }
 
 /** Returns the effective value of the `requires` meta-attribute (A1.6.4). */
-export function resourceStatusRequirementOf(
+export function resourceRequirementOf(
   cluster: Cluster,
   resource: Resource,
-  meta: ResourceStatusMeta,
-): ResourceStatusRequirement {
+  meta: ResourceMeta,
+): ResourceRequirement {
   const { options, usesUnfencing } = cluster;
   const isDevice = resource.kind === 'primitive' && resource.agent.class === 'stonith';
   const isConnection = resource.kind === 'primitive' && isRemoteAgent(resource);

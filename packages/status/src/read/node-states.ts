@@ -3,7 +3,7 @@ import { MINUS_INFINITY } from '@holdfast/base';
 import { integerPrefix, nodeOption, type CibNodeState, parseBoolean } from '@holdfast/cib';
 import { type Cluster, noteStatusRecheck } from '../model/cluster.ts';
 import type { ClusterNode } from '../model/node.ts';
-import { addFencingStatusFinding } from './fencing.ts';
+import { addFencingFinding } from './fencing.ts';
 import { utilizationAmount, describeKnownNode } from './node-entries.ts';
 
 /** Returns the node for a state entry, matched by ID or else by name, or undefined if the node was removed. */
@@ -23,7 +23,7 @@ export function readNodeStates(cluster: Cluster): void {
 }
 
 function readState(cluster: Cluster, node: ClusterNode, state: CibNodeState): void {
-  mergeNodeStatusAttributes(node, state);
+  mergeNodeAttributes(node, state);
   node.isUnclean = false;
   node.isSeen = true;
   if (nodeOption(node.attributes, 'standby')) node.isStandby = true;
@@ -36,7 +36,7 @@ function readState(cluster: Cluster, node: ClusterNode, state: CibNodeState): vo
   if (!node.isOnline || node.isLeaving) node.score = MINUS_INFINITY;
   const { isQuorate, quorumPolicy } = cluster.options;
   if (node.isOnline && !isQuorate && quorumPolicy === 'fence') {
-    addFencingStatusFinding(cluster, node, {
+    addFencingFinding(cluster, node, {
       code: 'no-quorum',
       reason: 'cluster does not have quorum',
     });
@@ -44,7 +44,7 @@ function readState(cluster: Cluster, node: ClusterNode, state: CibNodeState): vo
 }
 
 /** Merges the transient attributes, which take precedence over permanent ones (A1.4.3). */
-export function mergeNodeStatusAttributes(node: ClusterNode, state: CibNodeState): void {
+export function mergeNodeAttributes(node: ClusterNode, state: CibNodeState): void {
   for (const [name, value] of Object.entries(state.transientAttributes)) {
     node.attributes.set(name, value);
   }
@@ -76,7 +76,7 @@ function withoutFencing(
     return;
   }
   if (node.isExpectedUp)
-    addFencingStatusFinding(cluster, node, membershipCause('peer is unexpectedly down'));
+    addFencingFinding(cluster, node, membershipCause('peer is unexpectedly down'));
 }
 
 /** Determines whether a node is online when fencing is enabled. The first matching condition applies (A2.2.5). */
@@ -91,22 +91,14 @@ function withFencing(
     return;
   }
   if (isMember === undefined) {
-    addFencingStatusFinding(
-      cluster,
-      node,
-      membershipCause('peer has not been seen by the cluster'),
-    );
+    addFencingFinding(cluster, node, membershipCause('peer has not been seen by the cluster'));
     return;
   }
   if (state.join === 'banned') {
-    addFencingStatusFinding(
-      cluster,
-      node,
-      membershipCause('peer failed Pacemaker membership criteria'),
-    );
+    addFencingFinding(cluster, node, membershipCause('peer failed Pacemaker membership criteria'));
   } else if (isTerminating(node)) {
     if (!isMember && !isPeer && state.join === 'down') return;
-    addFencingStatusFinding(cluster, node, { code: 'requested', reason: 'fencing was requested' });
+    addFencingFinding(cluster, node, { code: 'requested', reason: 'fencing was requested' });
   } else {
     judgeUnbidden(cluster, node, state, { isMember, isPeer });
   }
@@ -127,7 +119,7 @@ function judgeUnbidden(
 ): void {
   if (state.expected === undefined || state.expected === 'down') {
     if (isOverdue(cluster, state, isPeer)) {
-      addFencingStatusFinding(
+      addFencingFinding(
         cluster,
         node,
         membershipCause('peer pending timed out on joining the process group'),
@@ -136,18 +128,18 @@ function judgeUnbidden(
       setPending(node);
     }
   } else if (!isMember) {
-    addFencingStatusFinding(
+    addFencingFinding(
       cluster,
       node,
       membershipCause('peer is no longer part of the cluster'),
       true,
     );
   } else if (!isPeer) {
-    addFencingStatusFinding(cluster, node, membershipCause('peer process is no longer available'));
+    addFencingFinding(cluster, node, membershipCause('peer process is no longer available'));
   } else if (state.join === 'pending' || state.join === 'down') {
     setPending(node);
   } else if (state.join?.toLowerCase() !== 'member') {
-    addFencingStatusFinding(cluster, node, membershipCause('peer was in an unknown state'));
+    addFencingFinding(cluster, node, membershipCause('peer was in an unknown state'));
   }
 }
 

@@ -17,7 +17,7 @@ import type { ClusterStatusOptions, RuleFreeDefaults, NoQuorumPolicy } from '../
 
 type Read = <Name extends CibClusterOptionName>(name: Name) => CibClusterOption<Name>;
 
-export function readClusterStatusOptions(cib: Cib, now: EpochMs): ClusterStatusOptions {
+export function readClusterOptions(cib: Cib, now: EpochMs): ClusterStatusOptions {
   const read: Read = (name) => clusterOption(cib.configuration, name, { now });
   const isFencing = read('stonith-enabled');
   return {

@@ -5,13 +5,13 @@ import type { Cluster } from '../model/cluster.ts';
 import type { ClusterNode } from '../model/node.ts';
 import type { ClusterResource } from '../model/resource.ts';
 import { currentNode } from './active.ts';
-import { addStopStatusFinding } from './fencing.ts';
+import { addStopFinding } from './fencing.ts';
 import { impliedGuestConnections, linkLaunchers } from './guests.ts';
 import { readNodeHistories } from './histories.ts';
 import { stableMergeSort } from './merge-sort.ts';
 import { addConfiguredNodes, addImpliedNodes } from './node-entries.ts';
 import { nodeOfState, readNodeStates } from './node-states.ts';
-import { readRuleFreeDefaults, readClusterStatusOptions, usesUnfencing } from './options.ts';
+import { readRuleFreeDefaults, readClusterOptions, usesUnfencing } from './options.ts';
 import { determineRemoteOnline, readRemoteState } from './remote-states.ts';
 import { readResourceStatus } from './resources.ts';
 
@@ -19,7 +19,7 @@ export function readClusterStatus(cib: Cib, now: EpochMs, isExplained = false): 
   const cluster: Cluster = {
     cib,
     now: Math.floor(now / 1000),
-    options: readClusterStatusOptions(cib, now),
+    options: readClusterOptions(cib, now),
     defaults: readRuleFreeDefaults(cib.configuration),
     isExplained,
     nodes: [],
@@ -69,7 +69,7 @@ function readStatus(cluster: Cluster): void {
   if (cluster.options.isFencing) readPass(cluster, () => true);
   for (const container of cluster.stopLater) {
     const node = currentNode(container);
-    if (node !== undefined) addStopStatusFinding(cluster, container, node);
+    if (node !== undefined) addStopFinding(cluster, container, node);
   }
   for (const node of cluster.nodes) {
     if (node.kind !== 'member' && !node.isHistoryRead) determineRemoteOnline(node);

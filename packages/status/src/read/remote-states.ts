@@ -6,7 +6,7 @@ import { nodeOption } from '@holdfast/cib';
 import type { Cluster } from '../model/cluster.ts';
 import type { ClusterNode } from '../model/node.ts';
 import { nextRoleAfter } from '../next-role.ts';
-import { mergeNodeStatusAttributes, isShutdownRequested } from './node-states.ts';
+import { mergeNodeAttributes, isShutdownRequested } from './node-states.ts';
 
 export function readRemoteState(cluster: Cluster, node: ClusterNode): void {
   determineRemoteOnline(node);
@@ -17,7 +17,7 @@ export function readRemoteState(cluster: Cluster, node: ClusterNode): void {
     node.isUnclean = false;
     node.isSeen = true;
   }
-  mergeNodeStatusAttributes(node, state);
+  mergeNodeAttributes(node, state);
   if (isShutdownRequested(node)) node.isLeaving = true;
   if (nodeOption(node.attributes, 'standby')) node.isStandby = true;
   if (nodeOption(node.attributes, 'maintenance') || connection?.isManaged === false) {

@@ -3,8 +3,8 @@ import { metaOption, parseBoolean, type Resource } from '@holdfast/cib';
 import type { Cluster } from '../model/cluster.ts';
 import type { ClusterResource, ResourceTraits } from '../model/resource.ts';
 import {
-  type ResourceStatusMeta,
-  resourceStatusRequirementOf,
+  type ResourceMeta,
+  resourceRequirementOf,
   setManaged,
   migrationThresholdOf,
   topAncestorOf,
@@ -21,7 +21,7 @@ export function traitsOf(
   cluster: Cluster,
   resource: Resource,
   around: ResourceStatusContext,
-  meta: ResourceStatusMeta,
+  meta: ResourceMeta,
 ): ResourceTraits {
   const { parent, number } = around;
   return {
@@ -36,7 +36,7 @@ export function traitsOf(
     number,
     isInternal: around.isInternal ?? parseBoolean(meta.get('internal_rsc')) === true,
     isCritical: metaOption(meta, 'critical'),
-    requires: resourceStatusRequirementOf(cluster, resource, meta),
+    requires: resourceRequirementOf(cluster, resource, meta),
     multipleActive: metaOption(meta, 'multiple-active'),
     stickiness: metaOption(meta, 'resource-stickiness'),
     threshold: migrationThresholdOf(meta),

@@ -14,11 +14,11 @@ import {
   newClusterResource,
   type ResourceTraits,
 } from '../model/resource.ts';
-import { initStatusAllowedNodes } from './allowed-nodes.ts';
+import { initAllowedNodes } from './allowed-nodes.ts';
 import { readBundleStatus } from './bundles.ts';
 import { type ResourceStatusContext, registerResource, traitsOf } from './resource-base.ts';
 import { utilizationAmount, isRemoteAgent, clusterStatusTimeMs } from './node-entries.ts';
-import { cloneStatusLimitOf, resourceStatusMetaOf } from './meta-attributes.ts';
+import { cloneLimitOf, resourceMetaOf } from './meta-attributes.ts';
 
 /** Returns undefined for an unusable resource. The error was already reported when the configuration was read. */
 export function readResourceStatus(
@@ -43,7 +43,7 @@ function readPrimitive(
   primitive: Primitive,
   around: ResourceStatusContext,
 ): ClusterResource | undefined {
-  const meta = resourceStatusMetaOf(cluster, primitive, around.parent);
+  const meta = resourceMetaOf(cluster, primitive, around.parent);
   const resource = registerResource(
     cluster,
     newClusterResource(traitsOf(cluster, primitive, around, meta)),
@@ -60,7 +60,7 @@ function readPrimitive(
   }
   setReconnect(cluster, resource, isConnection);
   noteTemplate(cluster, primitive);
-  initStatusAllowedNodes(cluster, resource);
+  initAllowedNodes(cluster, resource);
   return resource;
 }
 
@@ -91,7 +91,7 @@ function readGroup(
   group: Group,
   around: ResourceStatusContext,
 ): ClusterResource | undefined {
-  const meta = resourceStatusMetaOf(cluster, group, around.parent);
+  const meta = resourceMetaOf(cluster, group, around.parent);
   const traits = {
     ...traitsOf(cluster, group, around, meta),
     isOrdered: metaOption(meta, 'ordered'),
@@ -103,7 +103,7 @@ function readGroup(
     const child = readPrimitive(cluster, member, inside);
     if (child !== undefined) resource.children = appendItem(resource.children, child);
   }
-  initStatusAllowedNodes(cluster, resource);
+  initAllowedNodes(cluster, resource);
   return resource;
 }
 
@@ -116,7 +116,7 @@ function readClone(
   clone: Clone,
   around: ResourceStatusContext,
 ): ClusterResource | undefined {
-  const meta = new Map(resourceStatusMetaOf(cluster, clone, around.parent));
+  const meta = new Map(resourceMetaOf(cluster, clone, around.parent));
   const traits = cloneTraits(cluster, clone, around, meta);
   if (traits === undefined) return undefined;
   const resource = registerResource(cluster, newClusterResource(traits));
@@ -125,7 +125,7 @@ function readClone(
     const child = addCloneInstance(cluster, resource);
     if (child !== undefined && traits.instancesMax <= 0) markResourceStatusRemoved(child);
   }
-  initStatusAllowedNodes(cluster, resource);
+  initAllowedNodes(cluster, resource);
   return resource;
 }
 
@@ -167,7 +167,7 @@ function cloneTraits(
     Math.max(0, metaOption(meta, 'clone-max') ?? nodes),
     Math.max(nodes, CLONE_INSTANCES_MAX),
   );
-  let perNode = cloneStatusLimitOf(meta, 'clone-node-max');
+  let perNode = cloneLimitOf(meta, 'clone-node-max');
   let isUnique = writtenMetaOption(meta, 'globally-unique') ?? perNode > 1;
   if (!canBeUnique(clone) && isUnique) {
     isUnique = false;
@@ -180,8 +180,8 @@ function cloneTraits(
   meta.set('clone-max', String(max));
   const promoted = isPromotable
     ? {
-        promotedMax: cloneStatusLimitOf(meta, 'promoted-max'),
-        promotedPerNode: cloneStatusLimitOf(meta, 'promoted-node-max'),
+        promotedMax: cloneLimitOf(meta, 'promoted-max'),
+        promotedPerNode: cloneLimitOf(meta, 'promoted-node-max'),
       }
     : {};
   return {
@@ -190,7 +190,7 @@ function cloneTraits(
     isPromotable,
     instancesMax: max,
     instancesPerNode: perNode,
-    instancesMin: cloneStatusLimitOf(meta, 'clone-min'),
+    instancesMin: cloneLimitOf(meta, 'clone-min'),
     ...promoted,
   };
 }

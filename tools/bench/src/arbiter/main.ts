@@ -56,15 +56,15 @@ type Contestant = {
 };
 
 async function startOurs(count: number, tls: 'off' | 'required'): Promise<Contestant> {
-  const folder = mkdtempSync(join(tmpdir(), 'hf-bench-arbiter-'));
+  const directory = mkdtempSync(join(tmpdir(), 'hf-bench-arbiter-'));
   const port = await findFreePort();
-  const places = ['--folder', folder, '--socket', join(folder, 'status.sock')];
+  const places = ['--folder', directory, '--socket', join(directory, 'status.sock')];
   const words = [ARBITER, 'arbiter', '--port', String(port), '--listen', '127.0.0.1', ...places];
   const server = spawn(process.execPath, [...words, '--tls', tls], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   await once(server.stdout, 'data');
-  const certificateOf = tls === 'off' ? undefined : await certificatesIn(folder);
+  const certificateOf = tls === 'off' ? undefined : await certificatesIn(directory);
   return {
     name: tls === 'off' ? 'holdfast arbiter' : 'holdfast arbiter with TLS',
     pid: server.pid,
@@ -72,7 +72,7 @@ async function startOurs(count: number, tls: 'off' | 'required'): Promise<Contes
     stop: async () => {
       server.kill();
       await once(server, 'exit');
-      rmSync(folder, { recursive: true, force: true });
+      rmSync(directory, { recursive: true, force: true });
     },
     single: [],
     all: [],
@@ -98,13 +98,13 @@ async function runRounds(contestants: readonly Contestant[]): Promise<void> {
   }
 }
 
-async function certificatesIn(folder: string): Promise<(cluster: string) => string> {
+async function certificatesIn(directory: string): Promise<(cluster: string) => string> {
   const place = new URL('../../../../packages/arbiter/dist/certificate-set.js', import.meta.url)
     .href;
   const { makeClusterCertificate } = (await import(place)) as {
-    makeClusterCertificate: (folder: string, cluster: string) => string;
+    makeClusterCertificate: (directory: string, cluster: string) => string;
   };
-  return (cluster) => makeClusterCertificate(folder, cluster);
+  return (cluster) => makeClusterCertificate(directory, cluster);
 }
 
 function measured({ pid, single, all }: Contestant): Measured {

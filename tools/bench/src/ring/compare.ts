@@ -22,7 +22,7 @@ import {
 } from './measure.ts';
 import { benchmarkNamespaceNetwork } from './network.ts';
 
-export const BENCH_MESSAGE_SIZES = [64, 512, 1400, 8000, 64_000];
+export const MESSAGE_SIZES = [64, 512, 1400, 8000, 64_000];
 const NODES = 2;
 
 export type BenchmarkEffort = {
@@ -61,8 +61,7 @@ export async function compareWithCorosync(
     await warm(pair, effort);
     await listen(pair, effort, seen);
     const rows = latenciesOf(seen, isSealed);
-    for (const size of BENCH_MESSAGE_SIZES)
-      rows.push(await throughput(pair, isSealed, size, effort));
+    for (const size of MESSAGE_SIZES) rows.push(await throughput(pair, isSealed, size, effort));
     const formedMs = { ours: pair.ours.formedMs, theirs: pair.theirs.formedMs };
     const memoryKb = { ours: pair.ours.memoryKb(), theirs: pair.theirs.memoryKb() };
     return { isSealed, rows, formedMs, memoryKb };

@@ -36,12 +36,12 @@ export function findCorosync(): { readonly version: string } | { readonly missin
 
 /** Compiles the client. */
 export function buildCorosyncCpgClient(): CorosyncCpgClient {
-  const folder = mkdtempSync(join(tmpdir(), 'hf-cpg-'));
-  const path = join(folder, 'cpg-client');
+  const directory = mkdtempSync(join(tmpdir(), 'hf-cpg-'));
+  const path = join(directory, 'cpg-client');
   const done = spawnSync('cc', ['-O2', '-o', path, SOURCE, '-lcpg'], { encoding: 'utf8' });
   if (done.status !== 0) throw new Error(`the client does not compile: ${done.stderr}`);
   const remove = (): void => {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   };
   return { path, remove };
 }
@@ -126,18 +126,18 @@ export async function startBenchmarkedCorosync(
   choice: BenchmarkClusterChoice,
   client: CorosyncCpgClient,
 ): Promise<BenchmarkCluster> {
-  const folder = mkdtempSync(join(tmpdir(), 'hf-bench-'));
+  const directory = mkdtempSync(join(tmpdir(), 'hf-bench-'));
   const addresses = network.addresses.slice(0, choice.nodes);
-  const key = join(folder, 'authkey');
+  const key = join(directory, 'authkey');
   writeFileSync(key, randomBytes(256), { mode: 0o400 });
-  const conf = join(folder, 'corosync.conf');
+  const conf = join(directory, 'corosync.conf');
   writeFileSync(conf, confText(addresses, choice, key));
   const begunUs = benchmarkNowUs();
   const nodes = addresses.map((_, index) => new Node(network.enter(index + 1), conf));
   const close = async (): Promise<void> => {
     for (const node of nodes) node.end();
     await sleep(300);
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   };
   // The mounts must exist before a client looks for its daemon in them.
   await sleep(400);

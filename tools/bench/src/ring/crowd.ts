@@ -7,7 +7,7 @@ import {
   killBenchmarkNodes,
   waitForBenchmarkRing,
   startBenchmarkNodes,
-  BENCH_TOKEN_MS,
+  TOKEN_MS,
 } from './holdfast.ts';
 import type { BenchmarkTimeTarget } from './judge.ts';
 import { benchmarkNamespaceNetwork } from './network.ts';
@@ -33,7 +33,7 @@ export async function measureManyNodes(): Promise<readonly BenchmarkTimeTarget[]
       const killedUs = benchmarkNowUs();
       await killBenchmarkNodes(half);
       const survivedMs = await waitForBenchmarkRing(rest, killedUs);
-      const { tokenMs, consensusMs } = totemTimeouts({ tokenMs: BENCH_TOKEN_MS, nodeCount: NODES });
+      const { tokenMs, consensusMs } = totemTimeouts({ tokenMs: TOKEN_MS, nodeCount: NODES });
       const atMostMs = tokenMs + consensusMs + AGREED_MS_MAX;
       return [
         { what: `${NODES} nodes form one ring`, ms: formedMs, atMostMs: FORMED_MS_MAX },

@@ -27,7 +27,7 @@ import {
 
 const NODE_MAIN = fileURLToPath(new URL('./node-main.js', import.meta.url));
 const PORT = 5405;
-export const BENCH_TOKEN_MS = 1000;
+export const TOKEN_MS = 1000;
 const FORM_MS_MAX = 60_000;
 
 /** A node's process and the state that it has reported. */
@@ -104,7 +104,7 @@ export async function startBenchmarkNodes(
   const begunUs = benchmarkNowUs();
   const nodes = network.addresses.slice(0, count).map((_, index) => {
     const { addresses } = network;
-    const ring = { addresses: addresses.slice(0, count), port: PORT, tokenMs: BENCH_TOKEN_MS };
+    const ring = { addresses: addresses.slice(0, count), port: PORT, tokenMs: TOKEN_MS };
     const choice = { ...ring, self: index + 1, folder, key, messageBytes, wantsPriority: true };
     return new Node(network, choice);
   });

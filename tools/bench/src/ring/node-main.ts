@@ -10,10 +10,10 @@ import {
 } from '@holdfast/ring-thread';
 import {
   type BenchmarkNodeAnswer,
-  BENCH_FLOOD_MARK,
+  FLOOD_MARK,
   benchmarkNowUs,
   type BenchmarkOrder,
-  BENCH_PING_MARK,
+  PING_MARK,
   type BenchmarkRun,
   type BenchmarkRunResult,
 } from './orders.ts';
@@ -65,7 +65,7 @@ function onDelivered(from: NodeId, payload: Uint8Array): void {
   if (going === undefined || payload.length < 16) return;
   const { seen } = going;
   const at = benchmarkNowUs();
-  if (payload[0] === BENCH_PING_MARK) {
+  if (payload[0] === PING_MARK) {
     const sentAt = new DataView(payload.buffer, payload.byteOffset).getFloat64(8);
     (from === choice.self ? seen.own : seen.others).push(at - sentAt);
     return;
@@ -104,14 +104,14 @@ function begin(run: BenchmarkRun): void {
     run,
     endsAtUs: benchmarkNowUs() + run.forMs * 1000,
     inFlight: 0,
-    bytes: message(BENCH_FLOOD_MARK, run.size),
+    bytes: message(FLOOD_MARK, run.size),
     seen,
   };
   going = mine;
   if (run.role === 'flood') flood(mine);
   const pings = setInterval(() => {
     if (run.role === 'ping' && benchmarkNowUs() < mine.endsAtUs)
-      thread.multicast(message(BENCH_PING_MARK, run.size));
+      thread.multicast(message(PING_MARK, run.size));
   }, 1);
   setTimeout(() => {
     clearInterval(pings);

@@ -45,8 +45,8 @@ export type BenchmarkNodeAnswer =
   | BenchmarkNodeStatus
   | { readonly kind: 'trouble'; readonly text: string };
 
-export const BENCH_PING_MARK = 1;
-export const BENCH_FLOOD_MARK = 2;
+export const PING_MARK = 1;
+export const FLOOD_MARK = 2;
 
 export function benchmarkNowUs(): number {
   return Number(process.hrtime.bigint()) / 1000;

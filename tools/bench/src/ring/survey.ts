@@ -1,6 +1,6 @@
 /** Benchmarks Holdfast alone across node counts, networks, message sizes and encryption settings. */
 import type { BenchmarkCluster } from './cluster.ts';
-import { BENCH_MESSAGE_SIZES } from './compare.ts';
+import { MESSAGE_SIZES } from './compare.ts';
 import { startBenchmarkedHoldfast } from './holdfast.ts';
 import {
   measureThroughput,
@@ -67,7 +67,7 @@ async function measure(
   const idle = await latency(false);
   const loaded = await latency(true);
   const rates: { size: number; one: number; all: number }[] = [];
-  for (const size of BENCH_MESSAGE_SIZES) {
+  for (const size of MESSAGE_SIZES) {
     const one = await measureThroughput(cluster, { nodes, size, forMs }, 'one');
     const all = await measureThroughput(cluster, { nodes, size, forMs }, 'all');
     rates.push({ size, one, all });

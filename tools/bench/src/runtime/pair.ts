@@ -131,13 +131,13 @@ function install({ product, machines, folder }: Place): void {
   if (product === 'holdfast') installHoldfast(folder);
 }
 
-function installHoldfast(folder: string): void {
-  const words = [join(CHECKOUT, 'tools/build/bundle.mjs'), '--to', join(folder, 'holdfast')];
+function installHoldfast(directory: string): void {
+  const words = [join(CHECKOUT, 'tools/build/bundle.mjs'), '--to', join(directory, 'holdfast')];
   const { status, stderr } = spawnSync(process.execPath, words, { encoding: 'utf8' });
   if (status !== 0) throw new Error(`the bundle cannot be made: ${stderr}`);
   // Use a copy of the binary. Otherwise its pages would be shared with other processes on this host and only partly
   // counted.
-  const runtime = join(folder, 'runtime/bin');
+  const runtime = join(directory, 'runtime/bin');
   mkdirSync(runtime, { recursive: true });
   copyFileSync(process.execPath, join(runtime, 'node'), constants.COPYFILE_FICLONE);
 }

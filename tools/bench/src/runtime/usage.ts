@@ -26,8 +26,8 @@ export function hostStolenTicks(): { readonly stolen: number; readonly total: nu
  * those of its exited children.
  */
 function cpuSeconds(processNamespaces: ReadonlySet<string>, from: number, to: number): number {
-  const ticks = sumOverProcesses(processNamespaces, (folder) => {
-    const stat = readFileSync(`${folder}/stat`, 'latin1');
+  const ticks = sumOverProcesses(processNamespaces, (directory) => {
+    const stat = readFileSync(`${directory}/stat`, 'latin1');
     // The command name is in parentheses and may contain spaces.
     const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
     return fields.slice(from, to).reduce((sum, field) => sum + Number(field), 0);
@@ -37,8 +37,8 @@ function cpuSeconds(processNamespaces: ReadonlySet<string>, from: number, to: nu
 
 /** Returns the memory usage in MB. Shared pages are counted once (PSS). */
 export function machineMemoryMb(processNamespaces: ReadonlySet<string>): number {
-  const kb = sumOverProcesses(processNamespaces, (folder) => {
-    const rollup = readFileSync(`${folder}/smaps_rollup`, 'utf8');
+  const kb = sumOverProcesses(processNamespaces, (directory) => {
+    const rollup = readFileSync(`${directory}/smaps_rollup`, 'utf8');
     return Number(/^Pss:\s+(\d+) kB/m.exec(rollup)?.[1] ?? 0);
   });
   return kb / 1024;
@@ -46,14 +46,14 @@ export function machineMemoryMb(processNamespaces: ReadonlySet<string>): number 
 
 function sumOverProcesses(
   processNamespaces: ReadonlySet<string>,
-  read: (folder: string) => number,
+  read: (directory: string) => number,
 ): number {
   let sum = 0;
   for (const name of readdirSync('/proc')) {
     if (!/^\d+$/.test(name)) continue;
-    const folder = `/proc/${name}`;
+    const directory = `/proc/${name}`;
     try {
-      if (processNamespaces.has(readlinkSync(`${folder}/ns/pid`))) sum += read(folder);
+      if (processNamespaces.has(readlinkSync(`${directory}/ns/pid`))) sum += read(directory);
     } catch {
       // The process has exited in the meantime.
     }

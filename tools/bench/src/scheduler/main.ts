@@ -34,8 +34,8 @@ function shown(value: number | undefined, digits: number): string {
   return value === undefined ? '-' : value.toFixed(digits);
 }
 
-function measure(folder: string, size: BenchSize, least: number, isCompared: boolean): Row {
-  const file = join(folder, 'cib.xml');
+function measure(directory: string, size: BenchSize, least: number, isCompared: boolean): Row {
+  const file = join(directory, 'cib.xml');
   writeFileSync(file, benchCib(size));
   const engine = measureEngine(CHILD, file, least);
   const reference = isCompared && isComparedSize(size) ? measureReference(file) : undefined;
@@ -85,15 +85,15 @@ function measureAll(words: BenchWords): readonly Row[] {
   process.stdout.write(
     `${line(['resources', 'nodes', 'state', 'ms', 'cpu ms', 'peak MB', 'ref cpu', 'ref MB', 'cpu ratio'])}\n`,
   );
-  const folder = mkdtempSync(join(tmpdir(), 'holdfast-bench-'));
+  const directory = mkdtempSync(join(tmpdir(), 'holdfast-bench-'));
   try {
     return sizes(words.has('--quick')).map((size) => {
-      const row = measure(folder, size, words.number('--runs') ?? 3, isCompared);
+      const row = measure(directory, size, words.number('--runs') ?? 3, isCompared);
       print(row);
       return row;
     });
   } finally {
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   }
 }
 

@@ -3,29 +3,29 @@
  * recovered.
  */
 import { labNowMs } from '@holdfast/lab';
-import { formatDemoSeconds } from '../report.ts';
+import { formatSeconds } from '../report.ts';
 import {
-  activeDemoInstance,
+  activeInstance,
   waitForBothNodes,
   outageSince,
   waitForService,
   type DemoContext,
-  countDemoServiceStarts,
-  demoSurvivorOf,
+  countServiceStarts,
+  survivorOf,
 } from '../demo-context.ts';
-import { staysTrue, waitForDemoValue } from '../until.ts';
+import { staysTrue, waitForValue } from '../until.ts';
 
 const NAME = '7 broken fencing';
 const LIMIT_MS = 60_000;
 const TRIES_MIN = 2;
 const WATCH_MS = 1000;
 
-export async function demoBrokenFencingStep(stage: DemoContext): Promise<void> {
+export async function brokenFencingStep(stage: DemoContext): Promise<void> {
   const { timeline, pdu } = stage;
   timeline.step('7. Broken fencing: the PDU acknowledges commands but ignores them');
-  const active = activeDemoInstance(stage);
-  const survivor = demoSurvivorOf(active);
-  const starts = countDemoServiceStarts(stage);
+  const active = activeInstance(stage);
+  const survivor = survivorOf(active);
+  const starts = countServiceStarts(stage);
   const cursor = await pdu.cursor();
   await pdu.fault({ lie: true });
   const from = labNowMs();
@@ -38,7 +38,7 @@ export async function demoBrokenFencingStep(stage: DemoContext): Promise<void> {
     `killed holdfastd on ${active.node}; the service that it started keeps running`,
   );
 
-  const said = await waitForDemoValue(
+  const said = await waitForValue(
     'the survivor retries fencing and logs the failures',
     LIMIT_MS,
     async () => {
@@ -47,21 +47,21 @@ export async function demoBrokenFencingStep(stage: DemoContext): Promise<void> {
       return shots.length >= TRIES_MIN && failed.length >= TRIES_MIN ? failed : undefined;
     },
   );
-  const started = await staysTrue(WATCH_MS, () => countDemoServiceStarts(stage) === starts);
+  const started = await staysTrue(WATCH_MS, () => countServiceStarts(stage) === starts);
   const shots = await pdu.shots(cursor, active.node);
   const last = said.at(-1)?.msg ?? '';
   timeline.say(survivor, last);
   stage.promise({
     name: NAME,
     promise: 'the survivor retries fencing and logs the failures',
-    measured: `${shots.length} commands to the PDU in ${formatDemoSeconds(labNowMs() - from)}; log: ${last}`,
+    measured: `${shots.length} commands to the PDU in ${formatSeconds(labNowMs() - from)}; log: ${last}`,
     held: shots.length >= TRIES_MIN && last.includes(active.node),
   });
   stage.promise({
     name: NAME,
     promise: 'the survivor does not start the service',
-    measured: `${countDemoServiceStarts(stage) - starts} starts; the old instance is still serving; client outage ${formatDemoSeconds(outageSince(stage, from))}`,
-    held: started && activeDemoInstance(stage).pid === active.pid,
+    measured: `${countServiceStarts(stage) - starts} starts; the old instance is still serving; client outage ${formatSeconds(outageSince(stage, from))}`,
+    held: started && activeInstance(stage).pid === active.pid,
   });
 
   await pdu.fault({ lie: false });
@@ -71,14 +71,14 @@ export async function demoBrokenFencingStep(stage: DemoContext): Promise<void> {
   const off = (await pdu.events(cursor)).find((event) => event.kind === 'off');
   timeline.say(
     survivor,
-    `started the service ${formatDemoSeconds(start.at - repairedAt)} after the repair`,
+    `started the service ${formatSeconds(start.at - repairedAt)} after the repair`,
   );
   await waitForBothNodes(stage, LIMIT_MS);
   timeline.say(active.node, 'has rejoined');
   stage.promise({
     name: NAME,
     promise: 'once the PDU works again, the node is powered off and then the service is recovered',
-    measured: `service on ${survivor} ${formatDemoSeconds(start.at - repairedAt)} after the repair, ${off === undefined ? 'no power-off' : `${formatDemoSeconds(start.at - off.at)} after power-off`}`,
-    held: off !== undefined && off.at < start.at && countDemoServiceStarts(stage) === starts + 1,
+    measured: `service on ${survivor} ${formatSeconds(start.at - repairedAt)} after the repair, ${off === undefined ? 'no power-off' : `${formatSeconds(start.at - off.at)} after power-off`}`,
+    held: off !== undefined && off.at < start.at && countServiceStarts(stage) === starts + 1,
   });
 }

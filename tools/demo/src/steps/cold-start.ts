@@ -1,25 +1,25 @@
 /** Step 1: two nodes start with the example corosync.conf. The first one waits for its peer. */
 import { labNowMs } from '@holdfast/lab';
-import { DEMO_TOKEN_MS } from '../corosync-conf.ts';
-import { DEMO_NODE_NAMES } from '../paths.ts';
-import { formatDemoSeconds } from '../report.ts';
+import { TOKEN_MS } from '../corosync-conf.ts';
+import { NODE_NAMES } from '../paths.ts';
+import { formatSeconds } from '../report.ts';
 import type { DemoContext } from '../demo-context.ts';
-import { staysTrue, waitForDemoValue, waitForDemoCondition } from '../until.ts';
+import { staysTrue, waitForValue, waitForCondition } from '../until.ts';
 
 const NAME = '1 cold start';
 const START_LIMIT_MS = 30_000;
-const WATCH_MS = 2 * DEMO_TOKEN_MS;
+const WATCH_MS = 2 * TOKEN_MS;
 
-export async function demoColdStartStep(stage: DemoContext): Promise<void> {
+export async function coldStartStep(stage: DemoContext): Promise<void> {
   const { timeline, pdu } = stage;
   timeline.step('1. Cold start: the example corosync.conf with the addresses filled in');
   timeline.say(
     'demo',
-    `the example sets no token timeout; adding token: ${DEMO_TOKEN_MS}, which the failover target assumes`,
+    `the example sets no token timeout; adding token: ${TOKEN_MS}, which the failover target assumes`,
   );
   await pdu.switch('haone', 'on');
   timeline.say('PDU', 'outlet 1 is on: haone boots alone');
-  const waiting = await waitForDemoValue(
+  const waiting = await waitForValue(
     'haone responds and is waiting for its peer',
     START_LIMIT_MS,
     async () => {
@@ -36,15 +36,15 @@ export async function demoColdStartStep(stage: DemoContext): Promise<void> {
   stage.promise({
     name: NAME,
     promise: 'a node that starts alone waits, names the missing peer, and fences no node',
-    measured: `haone is waiting for ${waiting.quorum.waitingFor.join(', ')}; ${isPatient ? 'still waiting' : 'no longer waiting'} ${formatDemoSeconds(WATCH_MS)} later`,
+    measured: `haone is waiting for ${waiting.quorum.waitingFor.join(', ')}; ${isPatient ? 'still waiting' : 'no longer waiting'} ${formatSeconds(WATCH_MS)} later`,
     held: isPatient && waiting.quorum.waitingFor.join() === 'hatwo',
   });
 
   const from = labNowMs();
   await pdu.switch('hatwo', 'on');
   timeline.say('PDU', 'outlet 2 is on: hatwo boots');
-  await waitForDemoCondition('both nodes are quorate', START_LIMIT_MS, async () => {
-    const all = await Promise.all(DEMO_NODE_NAMES.map((name) => stage.status(name)));
+  await waitForCondition('both nodes are quorate', START_LIMIT_MS, async () => {
+    const all = await Promise.all(NODE_NAMES.map((name) => stage.status(name)));
     return all.every(
       (status) => status?.quorum.quorate === true && status.ring.members.length === 2,
     );
@@ -54,7 +54,7 @@ export async function demoColdStartStep(stage: DemoContext): Promise<void> {
   stage.promise({
     name: NAME,
     promise: 'once both nodes are up, both are quorate',
-    measured: `quorate ${formatDemoSeconds(tookMs)} after hatwo was powered on, ${shots.length} fencing operations`,
+    measured: `quorate ${formatSeconds(tookMs)} after hatwo was powered on, ${shots.length} fencing operations`,
     held: shots.length === 0,
   });
 }

@@ -1,52 +1,50 @@
 /** Step 5: the link is cut while both nodes are running. Exactly one node is fenced, and there is no fence loop. */
 import { labNowMs } from '@holdfast/lab';
-import { formatDemoSeconds } from '../report.ts';
+import { formatSeconds } from '../report.ts';
 import {
-  activeDemoInstance,
+  activeInstance,
   waitForBothNodes,
-  DEMO_HICCUP_MS_MAX,
+  HICCUP_MS_MAX,
   outageSince,
   type DemoContext,
-  countDemoServiceStarts,
-  demoSurvivorOf,
+  countServiceStarts,
+  survivorOf,
 } from '../demo-context.ts';
-import { type DemoNodeName, demoOutletOf } from '../paths.ts';
-import { staysTrue, waitForDemoValue, waitForDemoCondition } from '../until.ts';
-import { DEMO_PROTECTING_DELAY_MS } from './configure.ts';
+import { type DemoNodeName, outletOf } from '../paths.ts';
+import { staysTrue, waitForValue, waitForCondition } from '../until.ts';
+import { PROTECTING_DELAY_MS } from './configure.ts';
 
 const NAME = '5 cut link';
 const LIMIT_MS = 45_000;
 /** Longer than the fencing delay, so that a counter-fence by the other node would be seen. */
-const WATCH_MS = DEMO_PROTECTING_DELAY_MS + 1000;
+const WATCH_MS = PROTECTING_DELAY_MS + 1000;
 const CALM_MS = 1500;
 
-export async function demoCutLinkStep(stage: DemoContext): Promise<void> {
+export async function cutLinkStep(stage: DemoContext): Promise<void> {
   const { timeline, pdu } = stage;
   timeline.step('5. Cut link: the nodes cannot reach each other');
-  const active = activeDemoInstance(stage);
+  const active = activeInstance(stage);
   if (active.node !== 'haone') throw new Error('the delay protects haone, which is not active');
-  const loser = demoSurvivorOf(active);
-  const starts = countDemoServiceStarts(stage);
+  const loser = survivorOf(active);
+  const starts = countServiceStarts(stage);
   const cursor = await pdu.cursor();
   const from = labNowMs();
   await stage.link('cut');
   timeline.say('link', 'cut: every datagram between the nodes is dropped');
-  const [shot] = await waitForDemoValue('a node is fenced', LIMIT_MS, async () => {
+  const [shot] = await waitForValue('a node is fenced', LIMIT_MS, async () => {
     const shots = await pdu.shots(cursor);
     return shots.length > 0 ? shots : undefined;
   });
   timeline.say(
     'PDU',
-    `the first fencing command arrived ${formatDemoSeconds((shot?.at ?? from) - from)} after the cut`,
+    `the first fencing command arrived ${formatSeconds((shot?.at ?? from) - from)} after the cut`,
   );
   const waitingFor = await waitUntilBlocked(stage, cursor, loser);
   timeline.say(loser, `is up again and waiting for ${waitingFor.join(', ')}`);
   const isCalm = await staysTrue(WATCH_MS, async () => {
     const [shots, status] = await Promise.all([pdu.shots(cursor), stage.status(loser)]);
     return (
-      shots.length === 1 &&
-      status?.quorum.quorate !== true &&
-      countDemoServiceStarts(stage) === starts
+      shots.length === 1 && status?.quorum.quorate !== true && countServiceStarts(stage) === starts
     );
   });
   const shots = await pdu.shots(cursor);
@@ -60,16 +58,16 @@ export async function demoCutLinkStep(stage: DemoContext): Promise<void> {
   stage.promise({
     name: NAME,
     promise: 'the node that the delay protects survives and serves without interruption',
-    measured: `${active.node} never lost power; client outage ${formatDemoSeconds(outageMs)}`,
+    measured: `${active.node} never lost power; client outage ${formatSeconds(outageMs)}`,
     held:
       (await pdu.shots(cursor, active.node)).length === 0 &&
       isSame(stage, active.pid) &&
-      outageMs <= DEMO_HICCUP_MS_MAX,
+      outageMs <= HICCUP_MS_MAX,
   });
   stage.promise({
     name: NAME,
     promise: 'the fenced node reboots, waits (wait_for_all), fences no node and starts nothing',
-    measured: `${loser} is waiting for ${waitingFor.join(', ')}; ${isCalm ? 'still waiting' : 'no longer waiting'} ${formatDemoSeconds(WATCH_MS)} later`,
+    measured: `${loser} is waiting for ${waitingFor.join(', ')}; ${isCalm ? 'still waiting' : 'no longer waiting'} ${formatSeconds(WATCH_MS)} later`,
     held: isCalm && waitingFor.join() === active.node,
   });
   await heal(stage, { cursor, starts, pid: active.pid });
@@ -81,15 +79,11 @@ function waitUntilBlocked(
   cursor: number,
   node: DemoNodeName,
 ): Promise<readonly string[]> {
-  return waitForDemoValue(
-    `${node} has rebooted and is waiting for its peer`,
-    LIMIT_MS,
-    async () => {
-      if (!(await hasBooted(stage, cursor, node))) return undefined;
-      const waitingFor = (await stage.status(node))?.quorum.waitingFor ?? [];
-      return waitingFor.length > 0 ? waitingFor : undefined;
-    },
-  );
+  return waitForValue(`${node} has rebooted and is waiting for its peer`, LIMIT_MS, async () => {
+    if (!(await hasBooted(stage, cursor, node))) return undefined;
+    const waitingFor = (await stage.status(node))?.quorum.waitingFor ?? [];
+    return waitingFor.length > 0 ? waitingFor : undefined;
+  });
 }
 
 async function heal(
@@ -99,28 +93,28 @@ async function heal(
   const healedAt = labNowMs();
   await stage.link('heal');
   stage.timeline.say('link', 'healed');
-  await waitForDemoCondition('the fenced node has rejoined', LIMIT_MS, async () => {
+  await waitForCondition('the fenced node has rejoined', LIMIT_MS, async () => {
     const status = await stage.status('haone');
     return status?.ring.members.length === 2;
   });
   await waitForBothNodes(stage, LIMIT_MS);
   const tookMs = labNowMs() - healedAt;
-  const isCalm = await staysTrue(CALM_MS, () => countDemoServiceStarts(stage) === before.starts);
+  const isCalm = await staysTrue(CALM_MS, () => countServiceStarts(stage) === before.starts);
   const shots = await stage.pdu.shots(before.cursor);
   stage.promise({
     name: NAME,
     promise:
       'when the link is restored, the fenced node rejoins, nothing moves and no node is fenced',
-    measured: `rejoined after ${formatDemoSeconds(tookMs)}, ${shots.length - 1} more fencing operations`,
+    measured: `rejoined after ${formatSeconds(tookMs)}, ${shots.length - 1} more fencing operations`,
     held: isCalm && shots.length === 1 && isSame(stage, before.pid),
   });
 }
 
 function isSame(stage: DemoContext, pid: number): boolean {
-  return activeDemoInstance(stage).pid === pid;
+  return activeInstance(stage).pid === pid;
 }
 
 async function hasBooted(stage: DemoContext, cursor: number, node: DemoNodeName): Promise<boolean> {
   const events = await stage.pdu.events(cursor);
-  return events.some((event) => event.kind === 'on' && event.outlet === demoOutletOf(node));
+  return events.some((event) => event.kind === 'on' && event.outlet === outletOf(node));
 }

@@ -1,30 +1,30 @@
 /** Step 9: one of two PDUs and the BMC are dead. The service of a node that may still have power is not recovered. */
 import { labNowMs } from '@holdfast/lab';
-import { demoBmcOf } from '../devices.ts';
-import { formatDemoSeconds } from '../report.ts';
+import { bmcOf } from '../devices.ts';
+import { formatSeconds } from '../report.ts';
 import {
-  activeDemoInstance,
+  activeInstance,
   waitForBothNodes,
   waitForService,
   type DemoContext,
-  countDemoServiceStarts,
-  demoSurvivorOf,
+  countServiceStarts,
+  survivorOf,
 } from '../demo-context.ts';
-import { staysTrue, waitForDemoValue, waitForDemoCondition } from '../until.ts';
+import { staysTrue, waitForValue, waitForCondition } from '../until.ts';
 
 const NAME = '9 dead PDU';
 const LIMIT_MS = 45_000;
 const WATCH_MS = 1000;
 
-export async function demoDeadSupplyStep(stage: DemoContext): Promise<void> {
+export async function deadSupplyStep(stage: DemoContext): Promise<void> {
   const { timeline, pdu } = stage;
   timeline.step('9. Two power supplies: one PDU and the BMC are dead');
-  const active = activeDemoInstance(stage);
-  const survivor = demoSurvivorOf(active);
-  const starts = countDemoServiceStarts(stage);
+  const active = activeInstance(stage);
+  const survivor = survivorOf(active);
+  const starts = countServiceStarts(stage);
   const cursor = await pdu.cursor();
   await Promise.all(
-    ['second-pdu', demoBmcOf(active.node)].map((each) => pdu.fault({ silent: true }, each)),
+    ['second-pdu', bmcOf(active.node)].map((each) => pdu.fault({ silent: true }, each)),
   );
   const { outlets } = await pdu.status();
   const daemon = outlets.find((each) => each.name === active.node)?.pid ?? undefined;
@@ -36,7 +36,7 @@ export async function demoDeadSupplyStep(stage: DemoContext): Promise<void> {
     `killed holdfastd on ${active.node}; the service that it started keeps running`,
   );
 
-  const failed = await waitForDemoValue('fencing fails', LIMIT_MS, () =>
+  const failed = await waitForValue('fencing fails', LIMIT_MS, () =>
     stage.log(survivor, from).find(({ event }) => event === 'fence-failed'),
   );
   timeline.say(survivor, failed.msg);
@@ -45,17 +45,17 @@ export async function demoDeadSupplyStep(stage: DemoContext): Promise<void> {
   timeline.say('crm', line.trim());
   const isCalm = await staysTrue(
     WATCH_MS,
-    () => countDemoServiceStarts(stage) === starts && activeDemoInstance(stage).pid === active.pid,
+    () => countServiceStarts(stage) === starts && activeInstance(stage).pid === active.pid,
   );
   stage.promise({
     name: NAME,
     promise:
       'cutting one of two supplies does not confirm the node off: nothing is recovered, and crm status shows why',
-    measured: `${countDemoServiceStarts(stage) - starts} starts; the old instance is still serving; ${line === '' ? 'status shows no cause' : 'status names the dead PDU'}`,
+    measured: `${countServiceStarts(stage) - starts} starts; the old instance is still serving; ${line === '' ? 'status shows no cause' : 'status names the dead PDU'}`,
     held: isCalm && line !== '',
   });
 
-  await pdu.fault({ silent: false }, demoBmcOf(active.node));
+  await pdu.fault({ silent: false }, bmcOf(active.node));
   const repairedAt = labNowMs();
   timeline.say('demo', `the BMC of ${active.node} is responding again`);
   const start = await waitForService(stage, survivor, starts, LIMIT_MS);
@@ -63,7 +63,7 @@ export async function demoDeadSupplyStep(stage: DemoContext): Promise<void> {
     (event) => event.kind === 'machine' && event.power === 'off',
   );
   await waitForBothNodes(stage, LIMIT_MS);
-  await waitForDemoCondition('the supply that was cut has power again', LIMIT_MS, async () =>
+  await waitForCondition('the supply that was cut has power again', LIMIT_MS, async () =>
     (await pdu.status()).outlets.every(({ power }) => power === 'on'),
   );
   await pdu.fault({ silent: false }, 'second-pdu');
@@ -72,7 +72,7 @@ export async function demoDeadSupplyStep(stage: DemoContext): Promise<void> {
     name: NAME,
     promise:
       'once the BMC works, the node is powered off, then the service is recovered; the cut supply is restored',
-    measured: `service on ${survivor} ${formatDemoSeconds(start.at - repairedAt)} after the repair, ${off === undefined ? 'no power-off' : `${formatDemoSeconds(start.at - off.at)} after power-off`}`,
-    held: off !== undefined && off.at < start.at && countDemoServiceStarts(stage) === starts + 1,
+    measured: `service on ${survivor} ${formatSeconds(start.at - repairedAt)} after the repair, ${off === undefined ? 'no power-off' : `${formatSeconds(start.at - off.at)} after power-off`}`,
+    held: off !== undefined && off.at < start.at && countServiceStarts(stage) === starts + 1,
   });
 }

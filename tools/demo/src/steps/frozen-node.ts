@@ -1,41 +1,41 @@
 /** Step 6: the active node freezes, and must not run the service when it resumes. */
 import { labNowMs, type LabProcess, readLabProcess, signalLabProcess } from '@holdfast/lab';
-import { formatDemoSeconds } from '../report.ts';
+import { formatSeconds } from '../report.ts';
 import {
-  activeDemoInstance,
+  activeInstance,
   waitForBothNodes,
   outageSince,
   waitForService,
   type DemoContext,
-  countDemoServiceStarts,
-  demoSurvivorOf,
+  countServiceStarts,
+  survivorOf,
 } from '../demo-context.ts';
-import { type DemoNodeName, demoOutletOf } from '../paths.ts';
+import { type DemoNodeName, outletOf } from '../paths.ts';
 import { staysTrue } from '../until.ts';
-import { DEMO_BEAT_MS } from '../journal.ts';
+import { BEAT_MS } from '../journal.ts';
 
 const NAME = '6 frozen node';
 const LIMIT_MS = 45_000;
 const WATCH_MS = 2000;
 
-export async function demoFrozenNodeStep(stage: DemoContext): Promise<void> {
+export async function frozenNodeStep(stage: DemoContext): Promise<void> {
   const { timeline, pdu } = stage;
   timeline.step('6. Frozen node: the active node gets SIGSTOP for longer than the token timeout');
-  const active = activeDemoInstance(stage);
-  const survivor = demoSurvivorOf(active);
-  const starts = countDemoServiceStarts(stage);
+  const active = activeInstance(stage);
+  const survivor = survivorOf(active);
+  const starts = countServiceStarts(stage);
   const cursor = await pdu.cursor();
   const frozen = await freeze(stage, active.node);
   const frozenAt = labNowMs();
   timeline.say('demo', `all ${frozen.length} processes of ${active.node} are stopped`);
   const start = await waitForService(stage, survivor, starts, LIMIT_MS);
   const off = (await pdu.events(cursor)).find(
-    (event) => event.kind === 'off' && event.outlet === demoOutletOf(active.node),
+    (event) => event.kind === 'off' && event.outlet === outletOf(active.node),
   );
   const offAt = off?.at ?? Infinity;
   timeline.say(
     survivor,
-    `started the service ${formatDemoSeconds(start.at - frozenAt)} after the freeze`,
+    `started the service ${formatSeconds(start.at - frozenAt)} after the freeze`,
   );
   stage.promise({
     name: NAME,
@@ -43,7 +43,7 @@ export async function demoFrozenNodeStep(stage: DemoContext): Promise<void> {
     measured:
       off === undefined
         ? 'the frozen node was never powered off'
-        : `powered off ${formatDemoSeconds(offAt - frozenAt)} after the freeze, service started after ${formatDemoSeconds(start.at - frozenAt)}; client outage ${formatDemoSeconds(outageSince(stage, frozenAt))}`,
+        : `powered off ${formatSeconds(offAt - frozenAt)} after the freeze, service started after ${formatSeconds(start.at - frozenAt)}; client outage ${formatSeconds(outageSince(stage, frozenAt))}`,
     held: offAt < start.at && off?.by.kind === 'snmp',
   });
 
@@ -54,14 +54,14 @@ export async function demoFrozenNodeStep(stage: DemoContext): Promise<void> {
   );
   await waitForBothNodes(stage, LIMIT_MS);
   timeline.say(active.node, 'has rejoined');
-  const stays = await staysTrue(WATCH_MS, () => countDemoServiceStarts(stage) === starts + 1);
+  const stays = await staysTrue(WATCH_MS, () => countServiceStarts(stage) === starts + 1);
   const words = stage
     .journal()
-    .filter((entry) => entry.pid === active.pid && entry.at > frozenAt + DEMO_BEAT_MS);
+    .filter((entry) => entry.pid === active.pid && entry.at > frozenAt + BEAT_MS);
   stage.promise({
     name: NAME,
     promise: 'the frozen processes never resume; the node rejoins, and nothing moves back',
-    measured: `${awake.length} of ${frozen.length} processes resumed, ${words.length} journal entries from the frozen service; the service is on ${activeDemoInstance(stage).node}`,
+    measured: `${awake.length} of ${frozen.length} processes resumed, ${words.length} journal entries from the frozen service; the service is on ${activeInstance(stage).node}`,
     held: awake.length === 0 && words.length === 0 && stays,
   });
 }

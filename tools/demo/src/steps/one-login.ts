@@ -1,18 +1,18 @@
 /** Step 10: without a delay, both nodes fence at the same time, but the PDU allows only one login at a time. */
 import { labNowMs } from '@holdfast/lab';
-import { DEMO_DEVICE_LOGINS, demoDeviceAddressOptions } from '../devices.ts';
-import { type DemoNodeName, DEMO_NODE_NAMES, otherDemoNode, demoOutletOf } from '../paths.ts';
-import { formatDemoSeconds } from '../report.ts';
-import { activeDemoInstance, waitForBothNodes, type DemoContext } from '../demo-context.ts';
-import { staysTrue, waitForDemoValue, waitForDemoCondition } from '../until.ts';
+import { DEVICE_LOGINS, deviceAddressOptions } from '../devices.ts';
+import { type DemoNodeName, NODE_NAMES, otherNode, outletOf } from '../paths.ts';
+import { formatSeconds } from '../report.ts';
+import { activeInstance, waitForBothNodes, type DemoContext } from '../demo-context.ts';
+import { staysTrue, waitForValue, waitForCondition } from '../until.ts';
 import type { DemoCluster } from '../demo-cluster.ts';
-import { DEMO_FENCING_TOPOLOGY } from './second-device.ts';
+import { FENCING_TOPOLOGY } from './second-device.ts';
 
 const NAME = '10 one login';
 const LIMIT_MS = 45_000;
 const WATCH_MS = 2000;
 
-export async function demoSingleLoginPduStep(stage: DemoContext): Promise<void> {
+export async function singleLoginPduStep(stage: DemoContext): Promise<void> {
   const { timeline, pdu } = stage;
   timeline.step(
     '10. One login: both nodes fence each other without a delay, through an old PDU that allows one session',
@@ -27,26 +27,22 @@ export async function demoSingleLoginPduStep(stage: DemoContext): Promise<void> 
     (await pdu.events(cursor)).flatMap((event) =>
       event.kind === 'machine' && event.power === 'off' ? [event.machine] : [],
     );
-  const loser = await waitForDemoValue('one node is powered off', LIMIT_MS, async () => {
+  const loser = await waitForValue('one node is powered off', LIMIT_MS, async () => {
     const names = await killed();
-    return DEMO_NODE_NAMES.find((name) => names.includes(name));
+    return NODE_NAMES.find((name) => names.includes(name));
   });
-  const survivor = otherDemoNode(loser);
+  const survivor = otherNode(loser);
   timeline.say(
     'PDU',
-    `${survivor} logged in first: ${loser} was powered off ${formatDemoSeconds(labNowMs() - from)} after the cut`,
+    `${survivor} logged in first: ${loser} was powered off ${formatSeconds(labNowMs() - from)} after the cut`,
   );
-  await waitForDemoCondition(`the service is running on ${survivor}`, LIMIT_MS, () =>
+  await waitForCondition(`the service is running on ${survivor}`, LIMIT_MS, () =>
     isServedOn(stage, survivor),
   );
-  await waitForDemoCondition(
-    `${loser} is up again and waiting for its peer`,
-    LIMIT_MS,
-    async () => {
-      const status = await stage.status(loser);
-      return status !== undefined && status.quorum.waitingFor.length > 0;
-    },
-  );
+  await waitForCondition(`${loser} is up again and waiting for its peer`, LIMIT_MS, async () => {
+    const status = await stage.status(loser);
+    return status !== undefined && status.quorum.waitingFor.length > 0;
+  });
   const isCalm = await staysTrue(WATCH_MS, async () => (await killed()).length === 1);
   const turnedAway = (await pdu.events(cursor)).filter(
     (event) => event.kind === 'session' && event.what === 'busy',
@@ -56,7 +52,7 @@ export async function demoSingleLoginPduStep(stage: DemoContext): Promise<void> 
     promise:
       'when two nodes fence each other at the same time, exactly one survives and runs the service',
     measured: `${survivor}; ${(await killed()).length} node was powered off, ${turnedAway.length} logins were refused`,
-    held: isCalm && activeDemoInstance(stage).node === survivor,
+    held: isCalm && activeInstance(stage).node === survivor,
   });
   await stage.link('heal');
   timeline.say('link', 'healed');
@@ -64,7 +60,7 @@ export async function demoSingleLoginPduStep(stage: DemoContext): Promise<void> 
   await plugInto(stage, 'new');
   await configure(
     stage,
-    `${DEMO_FENCING_TOPOLOGY}\ndelete ${DEMO_NODE_NAMES.map(consoleOf).join(' ')}\ncommit\nquit\n`,
+    `${FENCING_TOPOLOGY}\ndelete ${NODE_NAMES.map(consoleOf).join(' ')}\ncommit\nquit\n`,
   );
 }
 
@@ -77,7 +73,7 @@ function isServedOn(stage: DemoContext, name: DemoNodeName): boolean {
 async function plugInto(stage: DemoContext, which: 'old' | 'new'): Promise<void> {
   const all = (command: 'on' | 'off', pdus: readonly ('old-pdu' | 'rack-pdu' | 'second-pdu')[]) =>
     Promise.all(
-      pdus.flatMap((each) => DEMO_NODE_NAMES.map((name) => stage.pdu.switch(name, command, each))),
+      pdus.flatMap((each) => NODE_NAMES.map((name) => stage.pdu.switch(name, command, each))),
     );
   const modern = ['rack-pdu', 'second-pdu'] as const;
   await all('on', which === 'old' ? ['old-pdu'] : modern);
@@ -101,13 +97,13 @@ function consoleOf(name: DemoNodeName): string {
 }
 
 function configurationFor({ net }: DemoCluster): string {
-  const { name: username, password } = DEMO_DEVICE_LOGINS.console;
+  const { name: username, password } = DEVICE_LOGINS.console;
   return [
-    ...DEMO_NODE_NAMES.map(
+    ...NODE_NAMES.map(
       (name) =>
-        `primitive ${consoleOf(name)} stonith:fence-console params pcmk_host_map="${name}:${demoOutletOf(name)}" ${demoDeviceAddressOptions(net, 'old-pdu')} username=${username} password=${password}`,
+        `primitive ${consoleOf(name)} stonith:fence-console params pcmk_host_map="${name}:${outletOf(name)}" ${deviceAddressOptions(net, 'old-pdu')} username=${username} password=${password}`,
     ),
-    `fencing_topology ${DEMO_NODE_NAMES.map((name) => `${name}: ${consoleOf(name)}`).join(' ')}`,
+    `fencing_topology ${NODE_NAMES.map((name) => `${name}: ${consoleOf(name)}`).join(' ')}`,
     'commit',
     'quit',
     '',

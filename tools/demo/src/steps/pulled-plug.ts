@@ -1,17 +1,17 @@
 /** Step 4: the active node loses power. The survivor confirms that it is off and takes over. */
-import { formatDemoSeconds } from '../report.ts';
+import { formatSeconds } from '../report.ts';
 import {
-  activeDemoInstance,
+  activeInstance,
   waitForBothNodes,
   outageSince,
   waitForService,
   type DemoContext,
-  countDemoServiceStarts,
-  demoSurvivorOf,
+  countServiceStarts,
+  survivorOf,
 } from '../demo-context.ts';
-import type { DemoLogEntry } from '../node-view.ts';
-import { type DemoNodeName, demoOutletOf } from '../paths.ts';
-import { staysTrue, waitForDemoValue } from '../until.ts';
+import type { LogEntry } from '../node-view.ts';
+import { type DemoNodeName, outletOf } from '../paths.ts';
+import { staysTrue, waitForValue } from '../until.ts';
 
 const NAME = '4 pulled plug';
 const LIMIT_MS = 45_000;
@@ -21,12 +21,12 @@ const MEMBERSHIP_MS_MAX = 2250;
 const START_MS_MAX = 150;
 const POWER_RETURNS_LIMIT_MS = 5000;
 
-export async function demoPulledPlugStep(stage: DemoContext): Promise<void> {
+export async function pulledPlugStep(stage: DemoContext): Promise<void> {
   const { timeline, pdu } = stage;
   timeline.step('4. Pulled plug: the active node loses power');
-  const active = activeDemoInstance(stage);
-  const survivor = demoSurvivorOf(active);
-  const starts = countDemoServiceStarts(stage);
+  const active = activeInstance(stage);
+  const survivor = survivorOf(active);
+  const starts = countServiceStarts(stage);
   const cursor = await pdu.cursor();
   await pdu.switch(active.node, 'off');
   const cut = (await pdu.events(cursor)).find((event) => event.kind === 'cutting');
@@ -36,24 +36,24 @@ export async function demoPulledPlugStep(stage: DemoContext): Promise<void> {
   const news = readNews(stage.log(survivor, cut.at));
   timeline.say(
     survivor,
-    `formed a new membership after ${formatDemoSeconds(news.membershipAt - cut.at)}`,
+    `formed a new membership after ${formatSeconds(news.membershipAt - cut.at)}`,
   );
   timeline.say(survivor, news.confirmed.msg);
-  timeline.say('client', `${formatDemoSeconds(outageSince(stage, cut.at))} without service`);
+  timeline.say('client', `${formatSeconds(outageSince(stage, cut.at))} without service`);
 
   const noticedMs = news.membershipAt - cut.at;
   stage.promise({
     name: NAME,
-    promise: `the new membership forms within ${formatDemoSeconds(MEMBERSHIP_MS_MAX)} of the power cut (token 1 s)`,
-    measured: formatDemoSeconds(noticedMs),
+    promise: `the new membership forms within ${formatSeconds(MEMBERSHIP_MS_MAX)} of the power cut (token 1 s)`,
+    measured: formatSeconds(noticedMs),
     held: noticedMs >= 0 && noticedMs <= MEMBERSHIP_MS_MAX,
   });
   const tookMs = start.at - news.membershipAt;
   const limitMs = START_MS_MAX + news.deviceMs;
   stage.promise({
     name: NAME,
-    promise: `the service starts within ${formatDemoSeconds(START_MS_MAX)} of the new membership, plus the fence device's time`,
-    measured: `${formatDemoSeconds(tookMs)}, including ${formatDemoSeconds(news.deviceMs)} for the device`,
+    promise: `the service starts within ${formatSeconds(START_MS_MAX)} of the new membership, plus the fence device's time`,
+    measured: `${formatSeconds(tookMs)}, including ${formatSeconds(news.deviceMs)} for the device`,
     held: tookMs <= limitMs,
   });
   const asked = await offConfirmedAt(stage, cursor, active.node);
@@ -61,7 +61,7 @@ export async function demoPulledPlugStep(stage: DemoContext): Promise<void> {
     name: NAME,
     promise:
       'the survivor fences the node, and starts the service only after the PDU confirms "off"',
-    measured: `off confirmed ${formatDemoSeconds(start.at - asked)} before the start`,
+    measured: `off confirmed ${formatSeconds(start.at - asked)} before the start`,
     held: asked < start.at && news.confirmed.time <= start.at,
   });
   await powerReturns(stage, active.node, starts);
@@ -77,21 +77,19 @@ async function powerReturns(
     return outlets.some((each) => each.name === victim && each.power === 'on') || undefined;
   };
   // A fencing operation with the reboot action restores power by itself.
-  const gaveBack = await waitForDemoValue(
-    'fencing restores power',
-    POWER_RETURNS_LIMIT_MS,
-    isOn,
-  ).catch(() => undefined);
+  const gaveBack = await waitForValue('fencing restores power', POWER_RETURNS_LIMIT_MS, isOn).catch(
+    () => undefined,
+  );
   if (gaveBack === undefined) await stage.pdu.switch(victim, 'on');
   stage.timeline.say('PDU', `power to ${victim} is restored`);
   await waitForBothNodes(stage, LIMIT_MS);
   stage.timeline.say(victim, 'has rejoined');
-  const stays = await staysTrue(WATCH_MS, () => countDemoServiceStarts(stage) === starts + 1);
+  const stays = await staysTrue(WATCH_MS, () => countServiceStarts(stage) === starts + 1);
   stage.promise({
     name: NAME,
     promise: 'when power returns, the node rejoins and nothing moves back',
     measured: stays
-      ? `rejoined; the service is still on ${activeDemoInstance(stage).node} ${formatDemoSeconds(WATCH_MS)} later`
+      ? `rejoined; the service is still on ${activeInstance(stage).node} ${formatSeconds(WATCH_MS)} later`
       : 'the service was started again',
     held: stays,
   });
@@ -99,13 +97,13 @@ async function powerReturns(
 
 type News = {
   readonly membershipAt: number;
-  readonly confirmed: DemoLogEntry;
+  readonly confirmed: LogEntry;
   /** The time that the fence device took, as measured by the survivor. */
   readonly deviceMs: number;
 };
 
-function readNews(log: readonly DemoLogEntry[]): News {
-  const find = (event: string): DemoLogEntry => {
+function readNews(log: readonly LogEntry[]): News {
+  const find = (event: string): LogEntry => {
     const entry = log.find((each) => each.event === event);
     if (entry === undefined) throw new Error(`the survivor's log has no ${event}`);
     return entry;
@@ -122,7 +120,7 @@ async function offConfirmedAt(
   node: DemoNodeName,
 ): Promise<number> {
   const events = (await stage.pdu.events(cursor)).filter(
-    (event) => 'outlet' in event && event.outlet === demoOutletOf(node) && event.by.kind === 'snmp',
+    (event) => 'outlet' in event && event.outlet === outletOf(node) && event.by.kind === 'snmp',
   );
   const shot = events.find((event) => event.kind === 'set' && event.command !== 'on');
   const confirmed = events.find(

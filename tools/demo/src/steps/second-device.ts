@@ -3,41 +3,36 @@
  * is off.
  */
 import { labNowMs } from '@holdfast/lab';
-import {
-  demoBmcOf,
-  DEMO_DEVICE_LOGINS,
-  type DemoPduName,
-  demoDeviceAddressOptions,
-} from '../devices.ts';
-import { type DemoNodeName, DEMO_NODE_NAMES, demoOutletOf } from '../paths.ts';
+import { bmcOf, DEVICE_LOGINS, type PduName, deviceAddressOptions } from '../devices.ts';
+import { type DemoNodeName, NODE_NAMES, outletOf } from '../paths.ts';
 import { nodeOfPowerEvent } from '../power-client.ts';
-import { formatDemoSeconds } from '../report.ts';
+import { formatSeconds } from '../report.ts';
 import {
-  activeDemoInstance,
+  activeInstance,
   waitForBothNodes,
   waitForService,
   type DemoContext,
-  countDemoServiceStarts,
-  demoSurvivorOf,
+  countServiceStarts,
+  survivorOf,
 } from '../demo-context.ts';
 import type { DemoCluster } from '../demo-cluster.ts';
-import { DEMO_PROTECTING_DELAY_MS } from './configure.ts';
+import { PROTECTING_DELAY_MS } from './configure.ts';
 
 const NAME = '8 dead BMC';
 const LIMIT_MS = 45_000;
-const SUPPLIES: readonly DemoPduName[] = ['rack-pdu', 'second-pdu'];
+const SUPPLIES: readonly PduName[] = ['rack-pdu', 'second-pdu'];
 
-export const DEMO_FENCING_TOPOLOGY = `fencing_topology ${DEMO_NODE_NAMES.map(
-  (name) => `${name}: ${demoBmcOf(name)} fence-${name},second-${name}`,
+export const FENCING_TOPOLOGY = `fencing_topology ${NODE_NAMES.map(
+  (name) => `${name}: ${bmcOf(name)} fence-${name},second-${name}`,
 ).join(' ')}`;
 
-export async function demoSecondDeviceStep(stage: DemoContext): Promise<void> {
+export async function secondDeviceStep(stage: DemoContext): Promise<void> {
   const { timeline, pdu } = stage;
   timeline.step('8. BMC first, then two PDUs: the node loses power, and so does its BMC');
   await configure(stage);
-  const active = activeDemoInstance(stage);
-  const survivor = demoSurvivorOf(active);
-  const starts = countDemoServiceStarts(stage);
+  const active = activeInstance(stage);
+  const survivor = survivorOf(active);
+  const starts = countServiceStarts(stage);
   const cursor = await pdu.cursor();
   const from = labNowMs();
   await Promise.all(SUPPLIES.map((supply) => pdu.switch(active.node, 'off', supply)));
@@ -53,13 +48,13 @@ export async function demoSecondDeviceStep(stage: DemoContext): Promise<void> {
   const provenBy = SUPPLIES.filter((supply) => said.some(({ device }) => device === supply));
   const next = stage
     .log(survivor, from)
-    .find(({ event, msg }) => event === 'fence-level' && msg.includes(demoBmcOf(active.node)));
+    .find(({ event, msg }) => event === 'fence-level' && msg.includes(bmcOf(active.node)));
   timeline.say(survivor, next?.msg ?? 'logged nothing about the BMC');
   stage.promise({
     name: NAME,
     promise:
       'an unresponsive BMC confirms nothing: both PDUs must report "off" before the service starts',
-    measured: `"off" reported by ${provenBy.join(' and ')}; service on ${survivor} ${formatDemoSeconds(start.at - from)} after the cut, including a fencing delay of ${formatDemoSeconds(DEMO_PROTECTING_DELAY_MS)}`,
+    measured: `"off" reported by ${provenBy.join(' and ')}; service on ${survivor} ${formatSeconds(start.at - from)} after the cut, including a fencing delay of ${formatSeconds(PROTECTING_DELAY_MS)}`,
     held: provenBy.length === SUPPLIES.length && next !== undefined,
   });
   await waitForBothNodes(stage, LIMIT_MS);
@@ -68,7 +63,7 @@ export async function demoSecondDeviceStep(stage: DemoContext): Promise<void> {
 
 async function configure(stage: DemoContext): Promise<void> {
   const { timeline, pdu } = stage;
-  await Promise.all(DEMO_NODE_NAMES.map((name) => pdu.switch(name, 'on', 'second-pdu')));
+  await Promise.all(NODE_NAMES.map((name) => pdu.switch(name, 'on', 'second-pdu')));
   timeline.say('PDU', 'a second PDU now feeds the second supply of both nodes');
   const block = configurationFor(stage.world);
   for (const line of block.split('\n')) if (line !== '') timeline.say('crm', line);
@@ -91,20 +86,20 @@ async function configure(stage: DemoContext): Promise<void> {
 
 /** Returns the configuration. The fencing delay moves to the device that is tried first. */
 function configurationFor({ net }: DemoCluster): string {
-  const { bmc, writeCommunity } = DEMO_DEVICE_LOGINS;
+  const { bmc, writeCommunity } = DEVICE_LOGINS;
   const login = `username=${bmc.name} password=${bmc.password} login_timeout=1s`;
   const delay = (name: DemoNodeName): string =>
-    name === 'haone' ? ` pcmk_delay_base=${DEMO_PROTECTING_DELAY_MS / 1000}s` : '';
+    name === 'haone' ? ` pcmk_delay_base=${PROTECTING_DELAY_MS / 1000}s` : '';
   return [
-    ...DEMO_NODE_NAMES.map(
+    ...NODE_NAMES.map(
       (name) =>
-        `primitive ${demoBmcOf(name)} stonith:fence-ipmi params pcmk_host_list=${name}${delay(name)} pcmk_off_retries=1 ${demoDeviceAddressOptions(net, name)} ${login}`,
+        `primitive ${bmcOf(name)} stonith:fence-ipmi params pcmk_host_list=${name}${delay(name)} pcmk_off_retries=1 ${deviceAddressOptions(net, name)} ${login}`,
     ),
-    ...DEMO_NODE_NAMES.map(
+    ...NODE_NAMES.map(
       (name) =>
-        `primitive second-${name} stonith:fence-pdu params pcmk_host_map="${name}:${demoOutletOf(name)}" pcmk_off_retries=1 ${demoDeviceAddressOptions(net, 'second-pdu')} community=${writeCommunity} snmp_timeout=500ms`,
+        `primitive second-${name} stonith:fence-pdu params pcmk_host_map="${name}:${outletOf(name)}" pcmk_off_retries=1 ${deviceAddressOptions(net, 'second-pdu')} community=${writeCommunity} snmp_timeout=500ms`,
     ),
-    DEMO_FENCING_TOPOLOGY,
+    FENCING_TOPOLOGY,
     'commit',
     'quit',
     '',

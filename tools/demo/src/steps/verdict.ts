@@ -1,13 +1,13 @@
 /** The final checks: no overlaps in the whole journal, and no leftover processes. */
 import { demoInstanceOverlaps, demoAddressConflicts } from '../judge.ts';
-import { readDemoServiceInstances, type DemoContext } from '../demo-context.ts';
+import { readServiceInstances, type DemoContext } from '../demo-context.ts';
 
 const NAME = 'all steps';
 
 /** Checks the whole run for overlapping instances. The last instance may still be running. */
 export async function judgeWholeDemo(stage: DemoContext): Promise<void> {
   stage.timeline.step('The whole run');
-  const instances = await readDemoServiceInstances(stage);
+  const instances = await readServiceInstances(stage);
   const overlaps = demoInstanceOverlaps(instances);
   const refusals = demoAddressConflicts(stage.journal());
   const [worst] = overlaps;
@@ -22,7 +22,7 @@ export async function judgeWholeDemo(stage: DemoContext): Promise<void> {
   });
 }
 
-export function judgeDemoLeftovers(stage: DemoContext, processes: number): void {
+export function judgeLeftovers(stage: DemoContext, processes: number): void {
   stage.promise({
     name: NAME,
     promise: 'nothing is left behind',

@@ -1,7 +1,7 @@
 /** Entry point of `npm run sim:ring`, which simulates rings from seeds. Exits with code 1 if a rule is violated. */
 import { performance } from 'node:perf_hooks';
 import { type RingVerdict, simulateRing } from '@holdfast/simulator';
-import { runSimulatorCommand, runThreads, printLine, formatSeconds } from '../command.ts';
+import { runCommand, runThreads, printLine, formatSeconds } from '../command.ts';
 import {
   readRingSimulatorOptions,
   type RingSimulatorOptions,
@@ -102,7 +102,7 @@ async function simulateAll(options: RingSimulatorOptions): Promise<boolean> {
   return tally.broken.length === 0;
 }
 
-process.exitCode = await runSimulatorCommand(
+process.exitCode = await runCommand(
   readRingSimulatorOptions(process.argv.slice(2)),
   RING_SIMULATOR_USAGE,
   simulateAll,

@@ -1,8 +1,8 @@
 /** Checks for clone instances: notifications and promotion. */
 import { OCF } from '@holdfast/base';
-import { agentTestCall, callAgent, notificationMeta, type TestedEvent } from '../calls.ts';
+import { testCall, callAgent, notificationMeta, type TestedEvent } from '../calls.ts';
 import { describeCallEnd } from '../outcomes.ts';
-import { type AgentCheck, type AgentTestFacts, defineAgentChecks } from '../facts.ts';
+import { type AgentCheck, type TestFacts, defineChecks } from '../facts.ts';
 import { checkAdvice, checkFault, NO_FINDINGS } from '../findings.ts';
 import { hasTestedAction } from '../metadata.ts';
 import { judgeStop } from './ended.ts';
@@ -35,7 +35,7 @@ export const PROMOTE_AGAIN: AgentCheck = {
   act: (facts) => callAgent(facts, 'promote', { meta: ownEvent(facts, 'promote') }),
 };
 
-export const CHECKS_OF_CLONES = defineAgentChecks([
+export const CHECKS_OF_CLONES = defineChecks([
   notifyCheck(OWN_START),
   // An agent that fails the first notification will fail the others too, possibly after a long wait each.
   ...EVENTS_OF_PEERS.map((event) => ({
@@ -195,7 +195,7 @@ export const CHECKS_OF_CLONES = defineAgentChecks([
   { ...END_LEFT, appliesTo: isPromotableProcess },
 ]);
 
-export function isPromotableProcess(facts: AgentTestFacts): boolean {
+export function isPromotableProcess(facts: TestFacts): boolean {
   return facts.hasProcess && hasTestedAction(facts.metadata, 'promote');
 }
 
@@ -210,7 +210,7 @@ function notifyCheck(event: TestedEvent): AgentCheck {
     appliesTo: hasAction('notify'),
     act: (facts) => ({
       kind: 'call',
-      calls: [agentTestCall(facts, 'notify', { meta: notificationMeta(facts.subject, event) })],
+      calls: [testCall(facts, 'notify', { meta: notificationMeta(facts.subject, event) })],
     }),
     judge: expectSuccess(what, 'exit with 0, even for events that the agent ignores'),
   };
@@ -221,7 +221,7 @@ function notifyCheck(event: TestedEvent): AgentCheck {
  * except `notify_type` and `notify_operation`.
  */
 function ownEvent(
-  { subject }: AgentTestFacts,
+  { subject }: TestFacts,
   operation: 'promote' | 'demote',
 ): Readonly<Record<string, string>> {
   const event = { type: 'pre', operation, instance: 0 } as const;

@@ -2,16 +2,11 @@
 import { OCF } from '@holdfast/base';
 import { callAgent } from '../calls.ts';
 import { describeCallEnd } from '../outcomes.ts';
-import {
-  type AgentCheck,
-  type AgentCheckRun,
-  type AgentTestFacts,
-  defineAgentChecks,
-} from '../facts.ts';
+import { type AgentCheck, type CheckRun, type TestFacts, defineChecks } from '../facts.ts';
 import { type CheckFindings, checkFault, NO_FINDINGS } from '../findings.ts';
 import { FREEZE, judgeMonitorAfterCrash, KILL, START_AGAIN, STOP_LEFT } from './recovery.ts';
 
-export const CHECKS_OF_STOP = defineAgentChecks([
+export const CHECKS_OF_STOP = defineChecks([
   {
     name: 'stop',
     title: 'stop',
@@ -100,7 +95,7 @@ export const CHECKS_OF_STOP = defineAgentChecks([
   ...STOP_LEFT,
 ]);
 
-function withoutProcess({ hasProcess }: AgentTestFacts): string | undefined {
+function withoutProcess({ hasProcess }: TestFacts): string | undefined {
   return hasProcess ? undefined : 'no process of the service was found';
 }
 
@@ -116,7 +111,7 @@ export function expectStopped(what: string): NonNullable<AgentCheck['judge']> {
 }
 
 export function judgeStop(what: string, way: string): NonNullable<AgentCheck['judge']> {
-  return ({ codes: [code], ends: [end], observed }: AgentCheckRun): CheckFindings => {
+  return ({ codes: [code], ends: [end], observed }: CheckRun): CheckFindings => {
     if (code !== OCF.ok) return checkFault(`${what} ${describeCallEnd(end)}: ${way}`);
     const [left] = observed.processes.first;
     if (left === undefined) return NO_FINDINGS;
@@ -126,11 +121,7 @@ export function judgeStop(what: string, way: string): NonNullable<AgentCheck['ju
   };
 }
 
-function judgeStartAfterCrash({
-  codes: [code],
-  ends: [end],
-  observed,
-}: AgentCheckRun): CheckFindings {
+function judgeStartAfterCrash({ codes: [code], ends: [end], observed }: CheckRun): CheckFindings {
   if (code !== OCF.ok) {
     return checkFault(
       `start after a crash ${describeCallEnd(end)}: overwrite the stale files of the dead process and start the service`,

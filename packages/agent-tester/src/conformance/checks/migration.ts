@@ -2,12 +2,12 @@
 import { OCF } from '@holdfast/base';
 import { callAgent } from '../calls.ts';
 import { describeCallEnd } from '../outcomes.ts';
-import { type AgentCheck, type AgentTestFacts, defineAgentChecks } from '../facts.ts';
+import { type AgentCheck, type TestFacts, defineChecks } from '../facts.ts';
 import { checkAdvice, checkFault, NO_FINDINGS } from '../findings.ts';
 import { expectStopped, judgeStop } from './ended.ts';
 import { hasAction } from './started.ts';
 
-export const CHECKS_OF_MIGRATION = defineAgentChecks([
+export const CHECKS_OF_MIGRATION = defineChecks([
   {
     name: 'migrate-to',
     title: 'migrate_to',
@@ -69,7 +69,7 @@ export const CHECKS_OF_MIGRATION = defineAgentChecks([
 
 /** Returns the meta-attributes that name the source and target of a migration. */
 function migrationMeta(
-  { subject }: AgentTestFacts,
+  { subject }: TestFacts,
   way: 'away' | 'here',
 ): Readonly<Record<string, string>> {
   const [peer = ''] = subject.peers;

@@ -2,12 +2,12 @@
 import { OCF } from '@holdfast/base';
 import { callAgent } from '../calls.ts';
 import { describeCallEnd } from '../outcomes.ts';
-import { type AgentTestFacts, defineAgentChecks } from '../facts.ts';
+import { type TestFacts, defineChecks } from '../facts.ts';
 import { checkAdvice, checkFault, NO_FINDINGS } from '../findings.ts';
 
 const SECOND = { resource: 'second' } as const;
 
-export const CHECKS_OF_NEIGHBOURS = defineAgentChecks([
+export const CHECKS_OF_NEIGHBOURS = defineChecks([
   {
     name: 'second-monitor',
     impliedBy: 'probe',
@@ -71,7 +71,7 @@ export const CHECKS_OF_NEIGHBOURS = defineAgentChecks([
  * Returns whether a unique parameter is set. Two resources with the same value are then the same service, and a user
  * who configures both is warned.
  */
-function sharesUnique({ metadata, subject }: AgentTestFacts): boolean {
+function sharesUnique({ metadata, subject }: TestFacts): boolean {
   return (metadata?.parameters ?? []).some(
     ({ name, isUnique }) => isUnique && subject.parameters[name] !== undefined,
   );

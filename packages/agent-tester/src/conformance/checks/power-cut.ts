@@ -5,7 +5,7 @@
 import { OCF } from '@holdfast/base';
 import { callAgent } from '../calls.ts';
 import { describeCallEnd } from '../outcomes.ts';
-import { type AgentCheck, type AgentCheckRun, defineAgentChecks } from '../facts.ts';
+import { type AgentCheck, type CheckRun, defineChecks } from '../facts.ts';
 import { type CheckFindings, checkFault, NO_FINDINGS } from '../findings.ts';
 import { isPromotableProcess, PROMOTE_AGAIN } from './clone.ts';
 import { START_AGAIN, STOP_LEFT } from './recovery.ts';
@@ -19,7 +19,7 @@ const CUT: AgentCheck = {
   act: () => ({ kind: 'power-cut' }),
 };
 
-export const CHECKS_OF_POWER_CUTS = defineAgentChecks([
+export const CHECKS_OF_POWER_CUTS = defineChecks([
   START_AGAIN,
   { ...PROMOTE_AGAIN, appliesTo: isPromotableProcess },
   { ...CUT, needs: 'started' },
@@ -66,7 +66,7 @@ export const CHECKS_OF_POWER_CUTS = defineAgentChecks([
   ...STOP_LEFT,
 ]);
 
-function judgeRestarted({ codes: [code], ends: [end] }: AgentCheckRun): CheckFindings {
+function judgeRestarted({ codes: [code], ends: [end] }: CheckRun): CheckFindings {
   if (code === OCF.ok) return NO_FINDINGS;
   const how = `monitor after a power cut and a start ${describeCallEnd(end)}`;
   const way =

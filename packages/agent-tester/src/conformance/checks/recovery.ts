@@ -2,7 +2,7 @@
 import { OCF } from '@holdfast/base';
 import { callAgent } from '../calls.ts';
 import { describeCallEnd } from '../outcomes.ts';
-import type { AgentCheck, AgentCheckRun } from '../facts.ts';
+import type { AgentCheck, CheckRun } from '../facts.ts';
 import { type CheckFindings, checkFault, NO_FINDINGS } from '../findings.ts';
 
 const STOP: AgentCheck = {
@@ -69,7 +69,7 @@ export function judgeMonitorAfterCrash({
   codes: [code = OCF.error],
   ends: [end],
   observed,
-}: AgentCheckRun): CheckFindings {
+}: CheckRun): CheckFindings {
   if (observed.processes.first.length > 0) {
     return checkFault(
       'monitor restarted the service after its process was killed: only check the state, and leave recovery to the cluster',

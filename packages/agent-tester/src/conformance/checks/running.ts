@@ -1,11 +1,11 @@
 /** Checks the actions that the cluster calls while the service is running. */
 import { OCF } from '@holdfast/base';
-import { agentTestCall, callAgent } from '../calls.ts';
+import { testCall, callAgent } from '../calls.ts';
 import { describeCallEnd } from '../outcomes.ts';
-import { type AgentCheck, type AgentTestFacts, defineAgentChecks } from '../facts.ts';
+import { type AgentCheck, type TestFacts, defineChecks } from '../facts.ts';
 import { checkFault, NO_FINDINGS } from '../findings.ts';
 import { hasTestedAction } from '../metadata.ts';
-import type { AgentTestCall } from '../protocol.ts';
+import type { TestCall } from '../protocol.ts';
 import { hasAction, RECURRING } from './started.ts';
 import { checkUnchanged } from './unchanged.ts';
 
@@ -14,7 +14,7 @@ const MONITORS_AT_ONCE = 4;
 
 /** Other environments from which an agent may be called. */
 const PLACES: readonly {
-  readonly place: AgentTestCall['place'];
+  readonly place: TestCall['place'];
   readonly what: string;
   readonly way: string;
 }[] = [
@@ -30,7 +30,7 @@ const PLACES: readonly {
   },
 ];
 
-export const CHECKS_WHILE_RUNNING = defineAgentChecks([
+export const CHECKS_WHILE_RUNNING = defineChecks([
   {
     name: 'monitors-at-once',
     title: `${MONITORS_AT_ONCE} concurrent monitors`,
@@ -38,7 +38,7 @@ export const CHECKS_WHILE_RUNNING = defineAgentChecks([
     act: (facts) => ({
       kind: 'call',
       calls: Array.from({ length: MONITORS_AT_ONCE }, () =>
-        agentTestCall(facts, 'monitor', { meta: RECURRING }),
+        testCall(facts, 'monitor', { meta: RECURRING }),
       ),
     }),
     judge: ({ codes, ends }) => {
@@ -56,7 +56,7 @@ export const CHECKS_WHILE_RUNNING = defineAgentChecks([
     needs: 'started',
     act: (facts) => ({
       kind: 'call',
-      calls: PLACES.map(({ place }) => agentTestCall(facts, 'monitor', { place })),
+      calls: PLACES.map(({ place }) => testCall(facts, 'monitor', { place })),
     }),
     judge: ({ codes, ends }) => {
       const faults = PLACES.flatMap(({ what, way }, index) =>
@@ -75,7 +75,7 @@ export const CHECKS_WHILE_RUNNING = defineAgentChecks([
     act: (facts) => ({
       kind: 'call',
       calls: deepLevels(facts.metadata?.actions).map((checkLevel) =>
-        agentTestCall(facts, 'monitor', { checkLevel, meta: RECURRING }),
+        testCall(facts, 'monitor', { checkLevel, meta: RECURRING }),
       ),
     }),
     judge: ({ codes, ends }, { metadata }) => {
@@ -109,7 +109,7 @@ export const CHECKS_WHILE_RUNNING = defineAgentChecks([
     act: (facts) => ({
       kind: 'call',
       calls: requiredParameters(facts).map((name) =>
-        agentTestCall(facts, 'validate-all', { parameters: { without: name } }),
+        testCall(facts, 'validate-all', { parameters: { without: name } }),
       ),
     }),
     judge: ({ codes }, facts) =>
@@ -127,7 +127,7 @@ export const CHECKS_WHILE_RUNNING = defineAgentChecks([
 
 /** Returns the nonzero check levels in the metadata. Level 0 is the ordinary monitor. */
 function deepLevels(
-  actions: NonNullable<AgentTestFacts['metadata']>['actions'] = [],
+  actions: NonNullable<TestFacts['metadata']>['actions'] = [],
 ): readonly string[] {
   const depths = actions
     .filter(({ name }) => name === 'monitor')
@@ -135,7 +135,7 @@ function deepLevels(
   return [...new Set(depths)];
 }
 
-function requiredParameters({ metadata, subject }: AgentTestFacts): readonly string[] {
+function requiredParameters({ metadata, subject }: TestFacts): readonly string[] {
   return (metadata?.parameters ?? [])
     .filter(({ isRequired, initial = '' }) => isRequired && initial === '')
     .map(({ name }) => name)

@@ -1,13 +1,8 @@
 /** Checks a start, the processes that it leaves running, and a second start. */
 import { milliseconds, OCF } from '@holdfast/base';
-import { agentTestCall, callAgent } from '../calls.ts';
+import { testCall, callAgent } from '../calls.ts';
 import { agentWords, describeCallEnd } from '../outcomes.ts';
-import {
-  type AgentCheck,
-  type AgentCheckRun,
-  type AgentTestFacts,
-  defineAgentChecks,
-} from '../facts.ts';
+import { type AgentCheck, type CheckRun, type TestFacts, defineChecks } from '../facts.ts';
 import {
   type CheckFindings,
   checkFault,
@@ -23,7 +18,7 @@ export const RECURRING = { interval: String(milliseconds(10_000)) };
 /** How long to wait for short-lived helpers of a start to exit, such as one that announces an address. */
 const HELPERS_MS_MAX = milliseconds(2000);
 
-export const CHECKS_OF_START = defineAgentChecks([
+export const CHECKS_OF_START = defineChecks([
   {
     name: 'start',
     title: 'start',
@@ -56,7 +51,7 @@ export const CHECKS_OF_START = defineAgentChecks([
     // Run it both as a probe and as a recurring monitor.
     act: (facts) => ({
       kind: 'call',
-      calls: [{}, { meta: RECURRING }].map((each) => agentTestCall(facts, 'monitor', each)),
+      calls: [{}, { meta: RECURRING }].map((each) => testCall(facts, 'monitor', each)),
     }),
     judge: judgeFirstMonitor,
     unanswered: (facts) => {
@@ -102,8 +97,8 @@ export function stillRuns(what: string): NonNullable<AgentCheck['judge']> {
 }
 
 function judgeStart(
-  { codes: [code = OCF.error], ends: [end], observed }: AgentCheckRun,
-  facts: AgentTestFacts,
+  { codes: [code = OCF.error], ends: [end], observed }: CheckRun,
+  facts: TestFacts,
 ): CheckFindings {
   facts.firstProcess = observed.processes.first[0];
   facts.hasProcess = facts.firstProcess !== undefined;
@@ -126,8 +121,8 @@ function judgeStart(
 }
 
 function judgeFirstMonitor(
-  { codes: [code = OCF.error, recurring], ends: [end, recurringEnd] }: AgentCheckRun,
-  facts: AgentTestFacts,
+  { codes: [code = OCF.error, recurring], ends: [end, recurringEnd] }: CheckRun,
+  facts: TestFacts,
 ): CheckFindings {
   if (code === OCF.ok && recurring === OCF.ok) return NO_FINDINGS;
   if (code === OCF.ok) {
@@ -162,7 +157,7 @@ function judgeFirstMonitor(
 
 const OTHER_OUTPUT = 'redirect its output to a log file or /dev/null';
 
-function judgeLastingProcesses({ observed }: AgentCheckRun, facts: AgentTestFacts): CheckFindings {
+function judgeLastingProcesses({ observed }: CheckRun, facts: TestFacts): CheckFindings {
   const left = observed.processes.first;
   facts.hasProcess = left.length > 0;
   const writing = left.find(({ hasCallOutput }) => hasCallOutput);
@@ -173,7 +168,7 @@ function judgeLastingProcesses({ observed }: AgentCheckRun, facts: AgentTestFact
 }
 
 /** Judges a recurring monitor. The service was running right after the start and has not been touched since. */
-function judgeRecurringMonitor(run: AgentCheckRun, facts: AgentTestFacts): CheckFindings {
+function judgeRecurringMonitor(run: CheckRun, facts: TestFacts): CheckFindings {
   const { firstProcess, hasProcess } = facts;
   if (run.codes[0] === OCF.ok) return NO_FINDINGS;
   facts.role = 'unknown';
@@ -191,8 +186,8 @@ function judgeRecurringMonitor(run: AgentCheckRun, facts: AgentTestFacts): Check
 }
 
 function judgeSecondStart(
-  { codes: [code], ends: [end], observed, processesBefore }: AgentCheckRun,
-  facts: AgentTestFacts,
+  { codes: [code], ends: [end], observed, processesBefore }: CheckRun,
+  facts: TestFacts,
 ): CheckFindings {
   const how = `start of a running resource ${describeCallEnd(end)}`;
   const answer =

@@ -3,11 +3,11 @@ import { nearestWord, OCF } from '@holdfast/base';
 import { callAgent } from '../calls.ts';
 import { describeAgentCrash } from '../crash.ts';
 import { agentReasons, agentWords, describeCallEnd, exitCodeOfCall } from '../outcomes.ts';
-import { type AgentCheckRun, type AgentTestFacts, defineAgentChecks } from '../facts.ts';
+import { type CheckRun, type TestFacts, defineChecks } from '../facts.ts';
 import { type CheckFindings, checkFault, NO_FINDINGS, NOT_USABLE_HERE } from '../findings.ts';
 import { findMetadataFaults } from '../metadata-errors.ts';
 import { type AgentMetadata, readTestedMetadata } from '../metadata.ts';
-import type { AgentTestCallEnd, AgentTestSubject } from '../protocol.ts';
+import type { TestCallEnd, TestSubject } from '../protocol.ts';
 
 /** An action name that no agent implements. */
 const NO_ACTION = 'no-such-action';
@@ -17,7 +17,7 @@ const UNUSABLE: ReadonlySet<number> = new Set([
   ...[OCF.badArgument, OCF.noPrivilege, OCF.notInstalled, OCF.notConfigured],
 ]);
 
-export const CHECKS_BEFORE_START = defineAgentChecks([
+export const CHECKS_BEFORE_START = defineChecks([
   {
     name: 'metadata',
     title: 'metadata',
@@ -58,10 +58,7 @@ export const CHECKS_BEFORE_START = defineAgentChecks([
   },
 ]);
 
-function judgeMetadata(
-  { codes: [code], ends: [end] }: AgentCheckRun,
-  facts: AgentTestFacts,
-): CheckFindings {
+function judgeMetadata({ codes: [code], ends: [end] }: CheckRun, facts: TestFacts): CheckFindings {
   if (end === undefined || code !== OCF.ok) return judgeNoMetadata(end, facts);
   const read = readTestedMetadata(end.stdout);
   if (!read.ok) return checkFault(read.fault);
@@ -70,7 +67,7 @@ function judgeMetadata(
   return findMetadataFaults(read.value, facts.subject);
 }
 
-function judgeNoMetadata(end: AgentTestCallEnd | undefined, facts: AgentTestFacts): CheckFindings {
+function judgeNoMetadata(end: TestCallEnd | undefined, facts: TestFacts): CheckFindings {
   // A module's metadata is printed by our own wrapper, which fails only if the module cannot be loaded.
   const isModule = facts.subject.type === undefined;
   if (end !== undefined && isModule && exitCodeOfCall(end) === OCF.notConfigured) {
@@ -93,7 +90,7 @@ function judgeNoMetadata(end: AgentTestCallEnd | undefined, facts: AgentTestFact
  */
 function whyOtherParameters(
   { parameters }: AgentMetadata,
-  { parameters: given }: AgentTestSubject,
+  { parameters: given }: TestSubject,
 ): string | undefined {
   const names = parameters.map(({ name }) => name);
   const unknown = Object.keys(given).find((name) => !names.includes(name));
@@ -113,8 +110,8 @@ function whyOtherParameters(
 
 /** Judges the initial probe. A service that is already running may be in use, so the test does not touch it. */
 function judgeProbe(
-  { codes: [code = OCF.error], ends: [end], observed }: AgentCheckRun,
-  facts: AgentTestFacts,
+  { codes: [code = OCF.error], ends: [end], observed }: CheckRun,
+  facts: TestFacts,
 ): CheckFindings {
   const how = `monitor before the first start ${describeCallEnd(end)}`;
   const hasMessage = code !== OCF.ok && end?.how.kind === 'exited' && agentWords(end) !== '';

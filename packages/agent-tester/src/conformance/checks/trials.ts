@@ -3,18 +3,18 @@
  * unrelated processes survive.
  */
 import { OCF } from '@holdfast/base';
-import { agentTestCall } from '../calls.ts';
+import { testCall } from '../calls.ts';
 import { describeCallEnd, exitCodeOfCall } from '../outcomes.ts';
-import { type AgentCheck, defineAgentChecks } from '../facts.ts';
+import { type AgentCheck, defineChecks } from '../facts.ts';
 import { type CheckFindings, checkFault, joinFindings, NO_FINDINGS } from '../findings.ts';
-import type { AgentTestCallEnd, AgentTrial, AgentTrialResult } from '../protocol.ts';
+import type { TestCallEnd, AgentTrial, TrialResult } from '../protocol.ts';
 
-type Judge = (result: AgentTrialResult) => CheckFindings;
+type Judge = (result: TrialResult) => CheckFindings;
 
 const TRACK_ALL = 'track every process that the service starts, as stopServiceProcess does';
 const RELEASE_ALL = 'unmount everything that holds the filesystem, or fail';
 
-export const CHECKS_OF_TRIALS = defineAgentChecks([
+export const CHECKS_OF_TRIALS = defineChecks([
   {
     ...trial(
       'leftovers',
@@ -83,9 +83,9 @@ function trial(name: AgentTrial, title: string, judge: Judge): AgentCheck {
       kind: 'trial',
       trial: name,
       calls: {
-        start: agentTestCall(facts, 'start'),
-        monitor: agentTestCall(facts, 'monitor'),
-        stop: agentTestCall(facts, 'stop'),
+        start: testCall(facts, 'start'),
+        monitor: testCall(facts, 'monitor'),
+        stop: testCall(facts, 'stop'),
       },
       parameterNames: facts.metadata?.parameters.map((parameter) => parameter.name) ?? [],
     }),
@@ -138,6 +138,6 @@ function sparesBystanders(fix: string): Judge {
   };
 }
 
-function endedWith(end: AgentTestCallEnd | undefined, code: number): boolean {
+function endedWith(end: TestCallEnd | undefined, code: number): boolean {
   return end !== undefined && exitCodeOfCall(end) === code;
 }

@@ -2,7 +2,7 @@
 import { OCF } from '@holdfast/base';
 import { callAgent } from '../calls.ts';
 import { describeCallEnd } from '../outcomes.ts';
-import type { AgentCheck, AgentCheckRun } from '../facts.ts';
+import type { AgentCheck, CheckRun } from '../facts.ts';
 import { checkFault, NO_FINDINGS } from '../findings.ts';
 
 /** Returns the check, followed by a monitor that is reported only if the service has changed. */
@@ -44,7 +44,7 @@ export function checkUnchanged(
  * Returns true if none of the earlier processes remain. One survivor is enough, because some services start and stop
  * workers at any time.
  */
-function hasEndedService({ observed, processesBefore }: AgentCheckRun): boolean {
+function hasEndedService({ observed, processesBefore }: CheckRun): boolean {
   const left = new Set(observed.processes.first.map(({ pid }) => pid));
   return processesBefore.length > 0 && !processesBefore.some(({ pid }) => left.has(pid));
 }

@@ -2,7 +2,7 @@
 import { fail, ok, type Result } from '@holdfast/base';
 import {
   describeDrbdFailure,
-  DRBD_RECORDS_FOLDER,
+  DRBD_RECORDS_DIRECTORY,
   type DrbdHost,
   type DrbdResource,
   hasRoomForDrbdCopy,
@@ -38,7 +38,7 @@ mv "$2.part" "$2"; sync "$(dirname "$2")"`;
 export async function planVolumeCopy(
   host: DrbdHost,
   { name, volumes }: DrbdResource,
-  { folder = DRBD_RECORDS_FOLDER, nowMs }: Place,
+  { folder = DRBD_RECORDS_DIRECTORY, nowMs }: Place,
 ): Promise<Result<VolumeCopyPlan, string>> {
   const time = new Date(nowMs).toISOString().replace(/[-:]|\..*/g, '');
   const files: VolumeCopyPlan['files'][number][] = [];

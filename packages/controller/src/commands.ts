@@ -121,6 +121,8 @@ export type FenceHistoryEntry = {
   readonly isConfirmedByHand?: boolean;
   /** The reason while the operation is pending, and its result afterward. */
   readonly detail: string;
+  /** The device that is being called, or whose failure `detail` reports. Absent if an older member reported last. */
+  readonly lastDevice?: string | null | undefined;
   /** The current progress of a pending operation. */
   readonly progress: ReplicatedFenceProgress | null;
   readonly devices: readonly string[];
@@ -186,6 +188,8 @@ export type ClusterCommand =
       /** The ID of the first proposal in the batch. */
       readonly id: string;
       readonly fault: string | undefined;
+      /** The reason, if the batch is rejected because another change was committed first. Older members omit it. */
+      readonly staleReason?: string;
       /** The digest of the written configuration. Older members omit it. */
       readonly digest?: string;
     }
@@ -266,6 +270,8 @@ export type ClusterCommand =
       readonly life: string | null;
       readonly devices: readonly string[];
       readonly detail: string;
+      /** The device whose failure `detail` reports, or null. Older members omit it. */
+      readonly failedDevice?: string | null;
       /** True if no member has a device for the target, so retrying is pointless until something changes. */
       readonly isHopeless: boolean;
       /**
@@ -287,6 +293,11 @@ export type ClusterCommand =
       readonly kind: 'fence-progress';
       readonly target: NodeName;
       readonly progress: ReplicatedFenceProgress;
+      /**
+       * The device that is being called, or null. Older members omit it. It is not part of `progress`, because they
+       * pass that record on to clients that reject unknown fields.
+       */
+      readonly device?: string | null;
     }
   /** The sender no longer has any operation in progress that could power the target off. */
   | { readonly kind: 'fence-released'; readonly target: NodeName }

@@ -134,7 +134,7 @@ void t.test(
 
 void t.test('a change based on a different version is rejected without writing', (t) => {
   const { propose } = bench();
-  t.match(propose('p', 'new', '0.99'), [{ kind: 'refused', id: 'p', fault: /^stale: / }]);
+  t.match(propose('p', 'new', '0.99'), [{ kind: 'refused', id: 'p', isStale: true }]);
   t.end();
 });
 

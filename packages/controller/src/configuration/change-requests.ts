@@ -181,8 +181,7 @@ function performHere(
   const { root } = state.store;
   const applied = applyProposedOperation(root, operation, isVerified);
   if (!applied.ok) {
-    const text = applied.fault.replace(/^stale: /, '');
-    refuseOperatorRequest(state, id, 'stale', text);
+    refuseOperatorRequest(state, id, 'stale', applied.fault.fault);
     return undefined;
   }
   if (!mayForgetNodes(state, id, applied.value)) return undefined;

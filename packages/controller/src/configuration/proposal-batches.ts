@@ -13,9 +13,11 @@ import {
   nodeNameOf,
   type PendingProposal,
 } from '../state.ts';
+import type { CibProposalRefusal, RefusedCibProposal } from '../store/apply-proposals.ts';
 import { stepReplicatedCibStore as stepStore, replicatedCibVersion } from '../store/cib-store.ts';
 import type { CibBranch } from '../store/lineage.ts';
 import { hasOlderMembers } from '../view/older-members.ts';
+import { decodeProposalRefusal, encodeProposalRefusal } from '../view/older-refusals.ts';
 import type { CibProposal } from '../store/store-inputs-and-effects.ts';
 import { noteConfirmationTime } from './confirmation-time.ts';
 import { gatherProposals, PROPOSALS_MAX, releaseHeldProposals } from './gathering.ts';
@@ -76,8 +78,8 @@ function prepareNextBatch(state: ControllerState, now: Instant): void {
       if (refused.length === proposals.length) state.batch = undefined;
     } else {
       // Older members continue only after some member has multicast the rejection.
-      for (const { fault } of refused)
-        multicastClusterCommand(state, { kind: 'prepared', id, fault });
+      for (const each of refused)
+        multicastClusterCommand(state, { kind: 'prepared', id, ...encodeProposalRefusal(each) });
     }
   }
 }
@@ -108,13 +110,14 @@ function hasEveryDiskTerm(state: ControllerState): boolean {
 export function onCibPrepared(
   state: ControllerState,
   from: NodeId,
-  { id, fault, digest }: ClusterCommand & { kind: 'prepared' },
+  { id, fault, staleReason, digest }: ClusterCommand & { kind: 'prepared' },
   now: Instant,
 ): void {
   const { batch, view } = state;
   if (view.kind !== 'agreed' || batch?.id !== id) return;
   if (fault !== undefined) {
-    refuseBatch(state, batch, refusalOfMember(state, from, fault), now);
+    const refusal = decodeProposalRefusal({ fault, staleReason });
+    refuseBatch(state, batch, refusalOfMember(state, from, refusal), now);
     return;
   }
   batch.prepared.set(from, digest);
@@ -129,7 +132,7 @@ function decideOnBatch(state: ControllerState, now: Instant): void {
   const digests = new Set([...batch.prepared.values()].filter((each) => each !== undefined));
   if (digests.size > 1) {
     logControllerEvent(state, 'critical', 'members-differ', MEMBERS_DIFFER);
-    refuseBatch(state, batch, MEMBERS_DIFFER, now);
+    refuseBatch(state, batch, { fault: MEMBERS_DIFFER, isStale: false }, now);
     return;
   }
   // Commit only once every disk has the term. A change committed in a term that only one disk has would, after a
@@ -154,16 +157,21 @@ function commitBatch(state: ControllerState, batch: CibProposalBatch, now: Insta
   if (!gatherProposals(state, batch, now)) prepareNextBatch(state, now);
 }
 
-function refusalOfMember(state: ControllerState, from: NodeId, fault: string): string {
+function refusalOfMember(
+  state: ControllerState,
+  from: NodeId,
+  refusal: CibProposalRefusal,
+): CibProposalRefusal {
   // With older members, this reports a stale change that they would otherwise detect themselves.
-  if (fault.startsWith(STALE)) return fault;
-  return `${nodeNameOf(state, from)} could not store the change (${fault}); it was not applied on any node`;
+  if (refusal.isStale) return refusal;
+  const fault = `${nodeNameOf(state, from)} could not store the change (${refusal.fault}); it was not applied on any node`;
+  return { fault, isStale: false };
 }
 
 function refuseBatch(
   state: ControllerState,
   batch: CibProposalBatch,
-  fault: string,
+  refusal: CibProposalRefusal,
   now: Instant,
 ): void {
   const { view, protocol } = state;
@@ -171,7 +179,7 @@ function refuseBatch(
   handleReplicatedCibEffects(state, stepStore(state.store, { kind: 'discard', id: batch.id }));
   const disks = view.kind === 'agreed' && protocol >= ONE_FLUSH_PROTOCOL ? view.members : [];
   for (const { proposal } of batch.proposals)
-    refuseProposal(state, batch.proposals, { id: proposal.id, fault }, disks);
+    refuseProposal(state, batch.proposals, { id: proposal.id, ...refusal }, disks);
   prepareNextBatch(state, now);
 }
 
@@ -196,8 +204,6 @@ export function introductionProposalId(view: string | undefined): string {
   return `introduce-${view ?? ''}`;
 }
 
-const STALE = 'stale: ';
-
 /**
  * Rejects a proposal. `disks` lists the members that may have it on disk. The client gets its response only after all
  * of them have removed it.
@@ -205,7 +211,7 @@ const STALE = 'stale: ';
 function refuseProposal(
   state: ControllerState,
   proposals: readonly PendingProposal[],
-  { id, fault }: { readonly id: string; readonly fault: string },
+  { id, fault, isStale }: RefusedCibProposal,
   disks: readonly NodeId[] = [],
 ): void {
   if (id === introductionProposalId(state.transitionRunner.introduced))
@@ -213,7 +219,7 @@ function refuseProposal(
   const from = proposals.find(({ proposal }) => proposal.id === id)?.from;
   const waiting = state.waiting.get(id);
   if (from !== state.config.self || waiting === undefined) return;
-  if (!fault.startsWith(STALE)) {
+  if (!isStale) {
     const batch = proposals[0]?.proposal.id ?? id;
     if (disks.length === 0) refuseOperatorRequest(state, id, 'refused', fault);
     else state.waiting.set(id, { kind: 'discarding', batch, fault, disks: new Set(disks) });
@@ -224,7 +230,7 @@ function refuseProposal(
     state.waiting.set(id, { ...waiting, isProposed: false, attempts });
     return;
   }
-  refuseOperatorRequest(state, id, 'stale', fault.slice(STALE.length));
+  refuseOperatorRequest(state, id, 'stale', fault);
 }
 
 /** Discards all proposals when a view ends. A proposal that was not committed in its view never will be. */

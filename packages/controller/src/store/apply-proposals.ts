@@ -34,7 +34,13 @@ export type AppliedCibProposals = {
   readonly refused: readonly RefusedCibProposal[];
 };
 
-export type RefusedCibProposal = { readonly id: string; readonly fault: string };
+export type CibProposalRefusal = {
+  readonly fault: string;
+  /** Whether another change was committed first, so that the proposal may succeed if it is made again. */
+  readonly isStale: boolean;
+};
+
+export type RefusedCibProposal = CibProposalRefusal & { readonly id: string };
 
 export function applyCibProposals(
   root: XmlElement,
@@ -46,13 +52,16 @@ export function applyCibProposals(
   for (const proposal of proposals) {
     const next = applyProposal(changed, proposal);
     if (next.ok) changed = next.value;
-    else refused.push({ id: proposal.id, fault: next.fault });
+    else refused.push({ id: proposal.id, ...next.fault });
   }
   if (branch === undefined || changed === root) return { root: changed, refused };
   return { root: extendCibLineage(root, changed, branch), refused };
 }
 
-function applyProposal(root: XmlElement, proposal: CibProposal): Result<XmlElement, string> {
+function applyProposal(
+  root: XmlElement,
+  proposal: CibProposal,
+): Result<XmlElement, CibProposalRefusal> {
   const version = readCibVersion(root);
   const stale = staleCibBase(version, proposal.base);
   const changed =
@@ -91,10 +100,10 @@ function applyExactPatch(
   root: XmlElement,
   patch: CibPatch,
   stale: string | undefined,
-): Result<XmlElement, string> {
-  if (stale !== undefined) return fail(`stale: ${stale}`);
+): Result<XmlElement, CibProposalRefusal> {
+  if (stale !== undefined) return refuseAsStale(stale);
   const applied = applyPatch(root, patch);
-  return applied.ok ? applied : fail(describePatchFault(applied.fault));
+  return applied.ok ? applied : fail({ fault: describePatchFault(applied.fault), isStale: false });
 }
 
 /**
@@ -105,7 +114,7 @@ export function applyProposedOperation(
   root: XmlElement,
   operation: ProposedCibOperation,
   isVerified: boolean,
-): Result<XmlElement, string> {
+): Result<XmlElement, CibProposalRefusal> {
   switch (operation.kind) {
     case 'set-node-attribute':
       return ok(setNodeAttribute(root, operation));
@@ -113,12 +122,12 @@ export function applyProposedOperation(
       return applyChange(root, operation.change, isVerified);
     case 'confirm':
       return unconfirmedUntilMs(root) === undefined
-        ? fail('stale: no change is awaiting confirmation any longer')
+        ? refuseAsStale('no change is awaiting confirmation any longer')
         : ok(withoutUnconfirmedCommits(root));
     case 'undo-unconfirmed':
       return unconfirmedUntilMs(root) === operation.untilMs
         ? ok(undoUnconfirmedCommits(root).root)
-        : fail('stale: the change to be rolled back is no longer awaiting confirmation');
+        : refuseAsStale('the change to be rolled back is no longer awaiting confirmation');
   }
 }
 
@@ -126,7 +135,7 @@ function applyChange(
   root: XmlElement,
   change: CibChange,
   isVerified: boolean,
-): Result<XmlElement, string> {
+): Result<XmlElement, CibProposalRefusal> {
   const changed = applyCibChange(cibConfigurationElement(root), change);
   if (!changed.ok) return conflict(describeCibChangeConflict(changed.fault));
   const broken = isVerified ? undefined : cibChangeReferenceFault(changed.value, change);
@@ -134,6 +143,10 @@ function applyChange(
   return ok(changeChild(root, 'configuration', () => changed.value));
 }
 
-function conflict(why: string): Result<never, string> {
-  return fail(`stale: ${why}; read the configuration again and repeat the change`);
+function conflict(why: string): Result<never, CibProposalRefusal> {
+  return refuseAsStale(`${why}; read the configuration again and repeat the change`);
+}
+
+function refuseAsStale(fault: string): Result<never, CibProposalRefusal> {
+  return fail({ fault, isStale: true });
 }

@@ -129,7 +129,12 @@ export type ReplicatedCibStoreEffect =
       readonly isReplacedSeen?: boolean;
     }
   /** The proposal cannot be applied to the current configuration. Every member reaches the same result. */
-  | { readonly kind: 'refused'; readonly id: string; readonly fault: string }
+  | {
+      readonly kind: 'refused';
+      readonly id: string;
+      readonly fault: string;
+      readonly isStale: boolean;
+    }
   /**
    * This member has written the batch to stable storage, or has failed to if `fault` is set. `digest` is the checksum
    * of the written data.

@@ -13,6 +13,8 @@ export type LogFields = {
   readonly isOff?: boolean;
   /** `fence-confirmed`: how long the fence device or the watchdog wait took. */
   readonly tookMs?: number;
+  /** `fence-started`, `fence-taken-over`, `fence-level`, `fence-failed`: the event without the reason for it. */
+  readonly headline?: string;
   /** `gather`: the time since the last token arrived. */
   readonly silentMs?: number;
   /** `op-done`, `op-failed`: the operation and its exit code. */

@@ -1,6 +1,7 @@
 export type { RejoinAttributes } from './attributes/attribute-state.ts';
 export { attributesHere } from './attributes/accepted-changes.ts';
 export { cibSnapshot } from './dc/cib-snapshot.ts';
+export { CONFIGURATION_CHANGED } from './dc/scheduler-calls.ts';
 export { fenceDevicesFor } from './fencing/fence-drills.ts';
 export { chooseFenceExecutorAmong, priorityFencingDelayMs } from './fencing/fence-executor.ts';
 export { membersBeingFenced } from './fencing/fences-across-views.ts';

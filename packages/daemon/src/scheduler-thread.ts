@@ -35,7 +35,7 @@ function answer({ seq, cib: packed, wallMs }: ScheduleRequest): ScheduleReply {
   const cib = unpacker.unpack(packed);
   ({ status } = cib);
   const now = epochMs(wallMs);
-  const { graph, notes, recheckAt, summary } = schedule({ cib, now });
+  const { graph, notes, recheckAt, summary, subjects } = schedule({ cib, now });
   const isIdle = graph.actions.length === 0;
   const recheckInMs = recheckAt === undefined ? undefined : Math.max(0, recheckAt - now);
   return {
@@ -47,7 +47,7 @@ function answer({ seq, cib: packed, wallMs }: ScheduleRequest): ScheduleReply {
       ids: isIdle ? finishedManualMoves(cib, now) : [],
       base: formatCibVersion(cib.version),
     },
-    decision: { atMs: wallMs, summary, actions: graph.actions.flatMap(actionText) },
+    decision: { atMs: wallMs, summary, subjects, actions: graph.actions.flatMap(actionText) },
   };
 }
 

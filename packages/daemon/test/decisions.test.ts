@@ -135,7 +135,7 @@ void t.test(
       ...summary: readonly string[]
     ) => {
       recorder.onQuestion({ seq, why: `reason ${seq}`, ...asked() });
-      const decision = { atMs: seq, summary, actions: [] };
+      const decision = { atMs: seq, summary, subjects: [], actions: [] };
       await recorder.onAnswer({ seq, decision }, transition, scheduler);
     };
     await answer(1, 1, 'start web (haone)');
@@ -146,7 +146,7 @@ void t.test(
     await answer(6, null, 'start web (haone), due to no quorum (blocked)');
     recorder.onQuestion({ seq: 8, why: '', ...asked() });
     await recorder.onAnswer(
-      { seq: 7, decision: { atMs: 7, summary: ['x'], actions: [] } },
+      { seq: 7, decision: { atMs: 7, summary: ['x'], subjects: [], actions: [] } },
       null,
       scheduler,
     );

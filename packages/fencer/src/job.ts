@@ -75,6 +75,8 @@ export type FenceJob = {
   isKnown: boolean;
   /** The error message of the last failed attempt, or an empty string. */
   lastFailure: string;
+  /** The device that `lastFailure` is about. */
+  failedDevice: string | undefined;
   phase: FenceJobPhase;
   /** The progress that was last reported. */
   told: string;
@@ -106,6 +108,7 @@ export function newFenceJob(
     hasWaited: false,
     isKnown: false,
     lastFailure: '',
+    failedDevice: undefined,
     phase: { kind: 'over' },
     told: '',
   };
@@ -123,4 +126,10 @@ export function isSameFenceRequest(a: FenceOrder, b: FenceOrder): boolean {
 /** Returns true if the job may still power off the target, which is no longer the case after the confirmation. */
 export function fencingInFlight(job: FenceJob): boolean {
   return job.action !== 'on' && job.ids.length > 0;
+}
+
+/** Records a failure of the current device. */
+export function recordFailure(job: FenceJob, failure: string): void {
+  job.failedDevice = currentFenceDevice(job)?.id;
+  job.lastFailure = `${job.failedDevice ?? ''}: ${failure}`;
 }

@@ -7,6 +7,7 @@ import {
   type QueuedFenceRequest,
   newFenceJob,
   type FenceStep,
+  recordFailure,
 } from './job.ts';
 import { deviceRunFailure, deviceRunText, lateRequests, noDeviceText } from './run-results.ts';
 import { fenceJobDelayMs } from './fence-delay.ts';
@@ -180,7 +181,7 @@ function askAgain(turn: StepContext, job: FenceJob, failure: string): void {
     return;
   }
   job.polls += 1;
-  job.lastFailure = `${currentFenceDevice(job)?.id ?? ''}: ${failure}`;
+  recordFailure(job, failure);
   job.phase = { kind: 'proving', until: instantAfter(turn.now, milliseconds(pause)) };
 }
 
@@ -192,7 +193,7 @@ function tryAgain(turn: StepContext, job: FenceJob, failure: string): void {
   const hasTries =
     job.tries < fenceDeviceTries(device, again) && isRetryableFencingFailure(failure);
   if (job.recalled === undefined && hasTries && isInTime) {
-    job.lastFailure = `${device.id}: ${failure}`;
+    recordFailure(job, failure);
     job.phase = { kind: 'ready', step: again };
     return;
   }
@@ -204,8 +205,7 @@ function tryAgain(turn: StepContext, job: FenceJob, failure: string): void {
  * to the target.
  */
 function giveUpDevice(turn: StepContext, job: FenceJob, failure: string): void {
-  const device = currentFenceDevice(job);
-  if (failure !== '') job.lastFailure = `${device?.id ?? ''}: ${failure}`;
+  if (failure !== '') recordFailure(job, failure);
   if (job.recalled !== undefined) {
     withdrawn(turn, job);
     return;
@@ -216,15 +216,16 @@ function giveUpDevice(turn: StepContext, job: FenceJob, failure: string): void {
   if (next !== undefined) {
     if (failure !== '') {
       const text = `${job.lastFailure}; trying ${next.id} next to fence ${job.target}`;
-      turn.effects.push(note('warning', 'fence-level', text, { node: job.target }));
+      const fields = { node: job.target, headline: job.failedDevice ?? '' };
+      turn.effects.push(note('warning', 'fence-level', text, fields));
     }
     approach(turn, job);
     return;
   }
-  const { ids, target, action } = job;
+  const { ids, target, action, failedDevice: device } = job;
   const reason = job.lastFailure === '' ? noDeviceText(job.order) : job.lastFailure;
   const isHopeless = !job.isKnown;
-  turn.effects.push({ kind: 'fence-failed', ids, target, action, reason, isHopeless });
+  turn.effects.push({ kind: 'fence-failed', ids, target, action, reason, isHopeless, device });
   finishJob(turn, job);
 }
 

@@ -105,6 +105,8 @@ export type FencerResult =
       readonly target: NodeName;
       readonly action: FenceAction;
       readonly reason: string;
+      /** The device whose failure `reason` reports, if any. */
+      readonly device?: string | undefined;
       /** Whether no device can fence the target at all, so that a retry is pointless until something changes. */
       readonly isHopeless: boolean;
     }

@@ -13,7 +13,7 @@ void t.test('each step of a failover is logged with its fields', (t) => {
     node(s, 'b').notes.flatMap(({ event, fields }) => (event === wanted ? [fields] : []));
   t.same(fieldsOf('membership').at(-1), { members: ['b', 'c'] });
   t.same(fieldsOf('node-lost'), [{ node: 'a', active: [{ resource: 'web', isPromoted: false }] }]);
-  t.same(fieldsOf('fence-started'), [{ node: 'a' }]);
+  t.same(fieldsOf('fence-started'), [{ node: 'a', headline: 'b is fencing a (reboot)' }]);
   t.match(fieldsOf('fence-confirmed'), [{ node: 'a', isOff: true, tookMs: Number }]);
   t.same(
     fieldsOf('op-done').findLast((fields) => fields?.operation?.task === 'start'),

@@ -20,6 +20,8 @@ export type Schedule = {
   readonly notes: readonly Note[];
   /** One line for each affected resource and each fencing action, including blocked actions. */
   readonly summary: readonly string[];
+  /** The names of the resources and nodes that the summary is about. */
+  readonly subjects: readonly string[];
   readonly ledger: ScheduleExplanation | undefined;
   /** Time at which the decision may change even if no event occurs. */
   readonly recheckAt: EpochMs | undefined;
@@ -36,6 +38,7 @@ export function schedule({ cib, now, explain = false }: ScheduleInput): Schedule
     graph,
     notes: loop === undefined ? notes : [...notes, loopNote(loop)],
     summary,
+    subjects: [...new Set(calculation.summary.flatMap((line) => line.subjects))],
     ledger: explain ? explainSchedule(calculation) : undefined,
     recheckAt: recheckAt(cluster),
   };

@@ -14,6 +14,9 @@ import {
 } from '../emit-effects.ts';
 import { dcVisibleCib } from '../operations/operations-under-way.ts';
 import type { ControllerState } from '../state.ts';
+
+/** The reason for a decision that follows a configuration change. */
+export const CONFIGURATION_CHANGED = 'the configuration changed';
 import { cibSnapshot } from './cib-snapshot.ts';
 import type { TransitionRunner } from './runner-state.ts';
 
@@ -48,7 +51,7 @@ export function lookAtChangedConfiguration(deciding: TransitionRunner, now: Inst
     return;
   }
   deciding.isConfigurationNew = false;
-  deciding.dirty ??= 'the configuration changed';
+  deciding.dirty ??= CONFIGURATION_CHANGED;
 }
 
 export function askScheduler(state: ControllerState, now: Instant): void {

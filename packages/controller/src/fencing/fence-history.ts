@@ -31,9 +31,17 @@ function trimmed(fences: readonly FenceHistoryEntry[]): readonly FenceHistoryEnt
 export function recordFenceEnds(
   state: ReplicatedState,
   ids: readonly string[],
-  end: Pick<FenceHistoryEntry, 'state' | 'detail' | 'devices' | 'endedAtMs' | 'isConfirmedByHand'>,
+  end: Pick<
+    FenceHistoryEntry,
+    'state' | 'detail' | 'devices' | 'lastDevice' | 'endedAtMs' | 'isConfirmedByHand'
+  >,
 ): void {
-  changePendingFences(state, ids, (each) => ({ ...each, ...end, progress: null }));
+  changePendingFences(state, ids, (each) => ({
+    ...each,
+    lastDevice: null,
+    ...end,
+    progress: null,
+  }));
 }
 
 /** Applies `change` to the pending fencing operations listed in `ids`. */

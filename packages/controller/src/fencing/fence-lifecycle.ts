@@ -58,8 +58,10 @@ export function onFenceBegin(
     startedAtMs: atMs,
     endedAtMs: null,
   });
+  const headline = `${origin} is fencing ${target} (${action})`;
   logControllerEvent(state, 'warning', 'fence-started', {
-    text: `${origin} is fencing ${target} (${action}): ${reason}`,
+    text: `${headline}: ${reason}`,
+    headline,
     node: target,
   });
   requestHere(state, id, delayMs);
@@ -129,8 +131,10 @@ export function reassignFence(
     originLife,
     progress: null,
   }));
+  const headline = `${next} takes over fencing of ${target}`;
   logControllerEvent(state, 'warning', 'fence-taken-over', {
-    text: `${next} takes over fencing of ${target}: ${why}`,
+    text: `${headline}: ${why}`,
+    headline,
     node: target,
   });
   requestHere(state, id);
@@ -181,6 +185,7 @@ function endFences(
     state: outcome === 'fenced' ? 'done' : outcome,
     detail,
     devices,
+    lastDevice: command.failedDevice,
     endedAtMs: atMs,
   });
   emitFenceAlert(state, over[0], outcome, detail);
@@ -218,8 +223,10 @@ function failed(
   { target, detail, isHopeless, atMs }: ClusterCommand & { kind: 'fence-end' },
   entries: readonly FenceHistoryEntry[],
 ): void {
+  const headline = `fencing ${target} failed`;
   logControllerEvent(state, 'error', 'fence-failed', {
-    text: `fencing ${target} failed: ${detail}`,
+    text: `${headline}: ${detail}`,
+    headline,
     node: target,
   });
   if (!entries.some(({ byHand }) => !byHand)) return;

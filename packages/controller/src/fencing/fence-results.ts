@@ -84,10 +84,19 @@ function provenIncarnation({ local, replica }: ControllerState, input: FenceResu
     : null;
 }
 
-type End = Pick<FenceEnd, 'outcome' | 'by' | 'devices' | 'detail' | 'isHopeless' | 'tookMs'>;
+type End = Pick<
+  FenceEnd,
+  'outcome' | 'by' | 'devices' | 'detail' | 'failedDevice' | 'isHopeless' | 'tookMs'
+>;
 
 function endOf(input: FenceResult): End {
-  const none = { by: 'device', devices: [], isHopeless: false, tookMs: 0 } as const;
+  const none = {
+    by: 'device',
+    devices: [],
+    failedDevice: null,
+    isHopeless: false,
+    tookMs: 0,
+  } as const;
   switch (input.kind) {
     case 'fenced': {
       const { by, devices, tookMs, target, action } = input;
@@ -100,8 +109,10 @@ function endOf(input: FenceResult): End {
             : `${target} confirmed off in ${took} ms`;
       return { ...none, outcome: 'fenced', by, devices, tookMs: took, detail };
     }
-    case 'fence-failed':
-      return { ...none, outcome: 'failed', detail: input.reason, isHopeless: input.isHopeless };
+    case 'fence-failed': {
+      const { reason: detail, device: failedDevice = null, isHopeless } = input;
+      return { ...none, outcome: 'failed', detail, failedDevice, isHopeless };
+    }
     case 'fence-withdrawn':
       return { ...none, outcome: 'withdrawn', detail: input.why };
   }

@@ -185,8 +185,10 @@ export function onFencerProgress(
       progress.until === undefined ? null : controllerWallClockMs(state, progress.until);
     const told = { words: progress.words, untilMs };
     jobs.set(target, { progress: told, fencingInFlight: progress.fencingInFlight });
+    const isWaiting = progress.phase === 'queued' || progress.phase === 'delaying';
+    const device = isWaiting ? null : progress.device;
     if (progress.fencingInFlight)
-      multicastClusterCommand(state, { kind: 'fence-progress', target, progress: told });
+      multicastClusterCommand(state, { kind: 'fence-progress', target, progress: told, device });
   }
   if (!wasShooting || jobs.get(target)?.fencingInFlight === true) return;
   const self = localNodeName(state);
@@ -201,13 +203,13 @@ export function onFencerProgress(
 export function onFenceProgress(
   state: ControllerState,
   from: NodeName,
-  { target, progress }: ClusterCommand & { kind: 'fence-progress' },
+  { target, progress, device }: ClusterCommand & { kind: 'fence-progress' },
 ): void {
   const own = pendingFences(state.replica).filter(
     (each) => each.target === target && each.origin === from,
   );
   const ids = own.map(({ id }) => id);
-  changePendingFences(state.replica, ids, (each) => ({ ...each, progress }));
+  changePendingFences(state.replica, ids, (each) => ({ ...each, progress, lastDevice: device }));
 }
 
 export function onFenceReleased(

@@ -83,3 +83,23 @@ export function isLegacyUnknownOutcome({ reasons }: RefusalRecord): boolean {
 export function isLegacyUnknownCommand(stderr: string): boolean {
   return /is not here|no command/.test(stderr);
 }
+
+/** Returns the first word of a fencing error or progress message, which is the device if one was called. */
+export function legacyFenceDevice(text: string): string | undefined {
+  return text.split(/[: ]/, 1)[0];
+}
+
+/** Returns true for the error with which `crm cluster admit` reported that the new node did not join in time. */
+export function isLegacyMembershipTimeout(fault: string): boolean {
+  return fault.includes('did not meet within');
+}
+
+/** Returns the words of a decision's summary, which include the names of its resources and nodes. */
+export function legacyDecisionSubjects(summary: readonly string[]): readonly string[] {
+  return summary.flatMap((line) => line.split(/[\s(),:]+/));
+}
+
+/** Returns a fencing event's message without the reason at its end. */
+export function legacyFenceHeadline(text: string): string {
+  return text.split(': ', 1)[0] ?? '';
+}

@@ -56,6 +56,7 @@ export function apiFenceHistory(node: NodeMachine): readonly FenceRecord[] {
     ...(fence.byHand && fence.reason !== undefined && { isRequested: true }),
     ...(fence.isConfirmedByHand === true && { isConfirmedByHand: true }),
     detail: fence.detail,
+    ...(fence.lastDevice !== undefined && { lastDevice: fence.lastDevice }),
     progress: fence.progress,
     devices: fence.devices,
     startedAtMs: fence.startedAtMs,

@@ -32,6 +32,8 @@ export type ScheduledDecision = {
   readonly atMs: number;
   /** One line for each affected resource and each fencing operation. */
   readonly summary: readonly string[];
+  /** The names of the resources and nodes that the summary is about. */
+  readonly subjects: readonly string[];
   /** Action descriptions such as `web start on haone` or `fence hatwo`. */
   readonly actions: readonly string[];
 };
@@ -200,7 +202,7 @@ function undecided(seq: number, why: Note): ScheduleReply {
     recheckInMs: RETRY_MS,
     notes: [why],
     finishedMoves: { ids: [], base: '' },
-    decision: { atMs: 0, summary: [], actions: [] },
+    decision: { atMs: 0, summary: [], subjects: [], actions: [] },
   };
 }
 

@@ -1,5 +1,6 @@
 /** Records the DC's decisions on its disk, together with their input. */
 import { type Cib, formatCibVersion, lastCibChange, type XmlElement } from '@holdfast/cib';
+import { CONFIGURATION_CHANGED } from '@holdfast/controller';
 import { decisionInputText } from '../api/cib-document.ts';
 import type { DecisionFiles } from './decision-files.ts';
 import type { ScheduledDecision, SchedulerWorker } from '../scheduler/worker.ts';
@@ -38,7 +39,7 @@ export class DecisionRecorder {
     transition: number | null,
     scheduler: Pick<SchedulerWorker, 'statusText'>,
   ): Promise<void> {
-    const { atMs, summary, actions } = decision;
+    const { atMs, summary, subjects, actions } = decision;
     const heldUp = transition === null ? summary.join('\n') : '';
     const isKnown = transition === null && (summary.length === 0 || heldUp === this.#heldUp);
     this.#heldUp = heldUp;
@@ -47,7 +48,7 @@ export class DecisionRecorder {
     const status = await scheduler.statusText(seq);
     const version = formatCibVersion(cib.version);
     const reason = describeDecisionReason(why, cib);
-    const made = { node: this.#node, atMs, why: reason, summary, transition, version };
+    const made = { node: this.#node, atMs, why: reason, summary, subjects, transition, version };
     await this.#files.keep(made, actions, decisionInputText({ cib, root }, status, atMs));
   }
 }
@@ -58,6 +59,3 @@ function describeDecisionReason(why: string, cib: Cib): string {
   if (why !== CONFIGURATION_CHANGED || client === '') return why;
   return `${why}: ${client}${user === '' ? '' : `, by ${user}`}`;
 }
-
-/** Must match the reason that the DC gives. */
-const CONFIGURATION_CHANGED = 'the configuration changed';

@@ -1,5 +1,15 @@
 /** The methods that show the scheduler's decisions. */
-import { count, list, orNull, record, text, texts, type ValueOf, word } from '../schema-parts.ts';
+import {
+  count,
+  list,
+  optional,
+  orNull,
+  record,
+  text,
+  texts,
+  type ValueOf,
+  word,
+} from '../schema-parts.ts';
 import { nothing } from './common.ts';
 
 const decisionRecord = record({
@@ -13,6 +23,8 @@ const decisionRecord = record({
   atMs: count,
   /** One line for each affected resource and each fencing operation, including blocked actions. */
   summary: texts,
+  /** The names of the resources and nodes that the summary is about. Versions up to 0.2.0 do not record them. */
+  subjects: optional(texts),
   /** The transition number in that node's log, or null if no action could be taken. */
   transition: orNull(count),
 });

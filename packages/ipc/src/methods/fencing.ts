@@ -110,6 +110,8 @@ const fenceRecord = record({
   isRequested: optional(flag),
   /** Set if an operator, not a device, confirmed that the target is off. Versions up to 0.2.0 do not set it. */
   isConfirmedByHand: optional(flag),
+  /** The device that is being called, or whose failure `detail` reports. Versions up to 0.2.0 do not set it. */
+  lastDevice: optional(orNull(text)),
   /** The current step and its deadline, or null if nothing is in progress. */
   progress: orNull(record({ words: text, untilMs: orNull(count) })),
   devices: texts,

@@ -72,12 +72,12 @@ function statingState(
 export function fenceCauseOf(cluster: Cluster, node: ClusterNode): DecisionCause | undefined {
   const { name, fenceCause } = node;
   if (fenceCause === undefined) return undefined;
-  const { code, reason, constraint } = fenceCause;
+  const { code, reason, resource, constraint } = fenceCause;
   const failures = fencedFailures(cluster, node);
   const own: CauseStatement =
     failures.length > 0
       ? failureCause(failures, { remedy: undefined }).statement
-      : { kind: 'fence-reason', code, reason };
+      : { kind: 'fence-reason', code, reason, ...(resource !== undefined && { resource }) };
   const statement: CauseStatement =
     constraint === undefined ? own : { kind: 'via-constraint', id: constraint, cause: own };
   const removals = fenceRemovals(cluster, node);
@@ -86,7 +86,7 @@ export function fenceCauseOf(cluster: Cluster, node: ClusterNode): DecisionCause
 }
 
 function fencedFailures({ failures }: Cluster, node: ClusterNode): readonly FailedOperation[] {
-  const failed = node.fenceCause?.resource;
+  const failed = node.fenceCause?.code === 'resource-failed' ? node.fenceCause.resource : undefined;
   return failures.filter(({ resource, node: at }) => at === node && resource.id === failed);
 }
 

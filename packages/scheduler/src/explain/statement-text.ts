@@ -208,9 +208,11 @@ function nodeLocalText(statement: NodeLocalStatement): string {
       const limit = threshold === undefined ? '' : `, migration-threshold ${threshold}`;
       return `fail-count ${formatScheduleScore(count)} of ${resource} ${place}${limit}`;
     }
-    case 'fence-reason':
-      // Pacemaker's wording refers to the fenced node as "there".
-      return statement.reason.replace(/ there$/, ` ${place}`);
+    case 'fence-reason': {
+      const { code, resource = 'a resource', reason } = statement;
+      if (code === 'resource-failed') return `${resource} failed ${place}`;
+      return code === 'resource-active' ? `${resource} is thought to be active ${place}` : reason;
+    }
   }
 }
 

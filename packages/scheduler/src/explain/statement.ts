@@ -123,6 +123,7 @@ export type NodeLocalStatement = OnNode &
     | {
         readonly kind: 'fence-reason';
         readonly code?: NodeFenceCause['code'];
+        readonly resource?: string;
         readonly reason: string;
       }
   );

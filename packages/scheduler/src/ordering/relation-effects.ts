@@ -35,6 +35,7 @@ export function setActionReason(
 ): void {
   if (changed.reason !== undefined || changed.resource === other.resource) return;
   const { resource, task } = other;
+  changed.reasonResource = resource;
   changed.reason = [word, resource?.id, task].filter((part) => part !== undefined).join(' ');
 }
 

@@ -114,6 +114,7 @@ function blockDependent(
   for (const action of actionsOf(dependent)) {
     if (action.task !== task || !action.isRunnable) continue;
     blockAction(action, via);
+    if (action.reason === undefined) action.reasonResource = because;
     action.reason ??= `colocation with ${because.id}`;
     blockColocated(work, action);
     settleScheduledAction(work, action);

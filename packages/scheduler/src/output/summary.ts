@@ -12,7 +12,13 @@ import { findActionByKey } from '../work/find.ts';
 import type { SchedulerWork } from '../work/work.ts';
 
 export type SummaryLine =
-  | { readonly kind: 'fence'; readonly op: string; readonly node: string; readonly reason: string }
+  | {
+      readonly kind: 'fence';
+      readonly op: string;
+      readonly node: string;
+      readonly reason: string;
+      readonly subjects: readonly string[];
+    }
   | {
       readonly kind: 'resource';
       readonly verb: string;
@@ -20,6 +26,8 @@ export type SummaryLine =
       readonly details: string;
       /** `due to …` followed by the cause, or empty if there is no reason to report. */
       readonly reason: string;
+      /** The names of the resources and nodes that the line is about. */
+      readonly subjects: readonly string[];
     };
 
 export function summarizeSchedule(work: SchedulerWork): readonly SummaryLine[] {
@@ -29,7 +37,9 @@ export function summarizeSchedule(work: SchedulerWork): readonly SummaryLine[] {
     if (task !== 'stonith' || isOptional || reason === undefined || node === undefined) continue;
     const launcher = node.kind === 'guest' ? node.connection?.launcher : undefined;
     const name = launcher === undefined ? node.name : `${node.name} (resource: ${launcher.id})`;
-    lines.push({ kind: 'fence', op: action.meta.get('stonith_action') ?? '', node: name, reason });
+    const subjects = launcher === undefined ? [node.name] : [node.name, launcher.xmlId];
+    const op = action.meta.get('stonith_action') ?? '';
+    lines.push({ kind: 'fence', op, node: name, reason, subjects });
   }
   for (const resource of work.cluster.resources) addLines(work, resource, lines);
   return lines;
@@ -192,13 +202,16 @@ function stops(work: SchedulerWork, found: Case): readonly SummaryLine[] {
 function one(found: Case, line: Line): readonly SummaryLine[] {
   const { resource } = found;
   const { verb, origin, destination, action, because } = line;
+  const source = because ?? action;
+  const names = [resource.xmlId, origin?.name, destination?.name, source?.reasonResource?.xmlId];
   return [
     {
       kind: 'resource',
       verb,
       resource,
       details: detailsOf(found, origin, destination),
-      reason: reasonOf(because ?? action, action),
+      reason: reasonOf(source, action),
+      subjects: names.filter((name) => name !== undefined),
     },
   ];
 }

@@ -36,6 +36,8 @@ export type ScheduledAction = {
   meta: ReadonlyMap<string, string>;
   needs: 'nothing' | 'quorum' | 'fencing';
   reason: string | undefined;
+  /** The other resource that `reason` names, if any. */
+  reasonResource: ClusterResource | undefined;
   priority: number;
   /** A pseudo-action does not run an agent. */
   isPseudo: boolean;
@@ -181,6 +183,7 @@ export function newAction(
     needs: of.needs,
     meta: NO_META,
     reason: undefined,
+    reasonResource: undefined,
     priority: 0,
     isMigratable: false,
     rare: undefined,

@@ -65,8 +65,8 @@ export type ClusterNode = {
 export type NodeFenceCause = {
   readonly reason: string;
   /** Identifies the reasons that an explanation can trace back to its input. */
-  readonly code?: 'membership' | 'no-quorum' | 'requested' | 'resource-failed';
-  /** The ID of the resource, if the code is `resource-failed`. */
+  readonly code?: 'membership' | 'no-quorum' | 'requested' | 'resource-failed' | 'resource-active';
+  /** The ID of the resource, if the code is `resource-failed` or `resource-active`. */
   readonly resource?: string;
   /** ID of the constraint that required the fencing, if any. */
   readonly constraint: string | undefined;

@@ -170,10 +170,12 @@ function noteKnown(resource: ClusterResource, node: ClusterNode): void {
 }
 
 function blameLostNode(cluster: Cluster, resource: ClusterResource, node: ClusterNode): void {
+  const reason = `${resource.id} is thought to be active there`;
+  const active = { code: 'resource-active', resource: resource.id, reason } as const;
   if (node.kind === 'guest') {
     resource.isFailed = true;
     resource.mustStop = true;
-    addFencingFinding(cluster, node, `${resource.id} is thought to be active there`);
+    addFencingFinding(cluster, node, active);
     return;
   }
   if (!cluster.options.isFencing) return;
@@ -183,5 +185,5 @@ function blameLostNode(cluster: Cluster, resource: ClusterResource, node: Cluste
     addFencingFinding(cluster, node, `${resource.id} is active there (${hope})`);
     return;
   }
-  addFencingFinding(cluster, node, `${resource.id} is thought to be active there`);
+  addFencingFinding(cluster, node, active);
 }

@@ -3,6 +3,8 @@
  * took.
  */
 import { everyResourcePart, primitivesOf } from '@holdfast/status';
+import type { DaemonLogLine } from '../../host/daemon-log.ts';
+import { legacyFenceHeadline } from '../../host/legacy-text.ts';
 import { type Failover, findFailovers } from '../history/failovers.ts';
 import type { NodeHistory } from '../history/node-history.ts';
 import { clockText } from '../history/text.ts';
@@ -61,7 +63,7 @@ export function explainFailover(facts: ClusterFacts, question: FailoverQuestion)
   const { events, ...rest } = failover;
   // Fencing reasons are stripped here and taken from the daemon instead, which removes secrets from them.
   const told = events.map(
-    ({ atMs, event, text }) => `${preciseClockText(atMs)}  ${describeEvent(failover, event, text)}`,
+    (line) => `${preciseClockText(line.atMs)}  ${describeEvent(failover, line)}`,
   );
   const answer = explainSteps(facts, failover, steps);
   return {
@@ -88,13 +90,13 @@ function describeOtherLosses(
     .map((name) => `lost at the same time: ${namesText(others)} (crm explain failover ${name})`);
 }
 
-function describeEvent({ node }: Failover, event: string, text: string): string {
+function describeEvent({ node }: Failover, { event, text, fields }: DaemonLogLine): string {
   if (event === 'node-lost') return `${node} was lost`;
   return event === 'fence-failed' ||
     event === 'fence-taken-over' ||
     event === 'fence-level' ||
     event === 'fence-started'
-    ? (text.split(': ', 1)[0] ?? '')
+    ? (fields?.headline ?? legacyFenceHeadline(text))
     : text;
 }
 

@@ -5,6 +5,7 @@
 import { fenceHistoryLine } from '@holdfast/crm-status';
 import type { FenceRecord, FencingStatus } from '@holdfast/ipc';
 import type { ClusterNode } from '@holdfast/status';
+import { legacyFenceDevice } from '../../host/legacy-text.ts';
 import {
   type Answer,
   type FullAnswer,
@@ -129,7 +130,10 @@ function explainFailures(
   const last = powerCutsOf(facts, name).findLast(({ state }) => state === 'failed');
   const by = last === undefined ? '' : ` by ${namesText([...last.tried, last.origin])}`;
   const devices = devicesOf(facts, name);
-  const device = devices.find((id) => reason.startsWith(`${id}: `)) ?? devices[0];
+  // Failures of requests by an operator are not counted, so the counted one need not be the last.
+  const counted = powerCutsOf(facts, name).findLast(({ detail }) => detail === reason);
+  const { lastDevice = legacyFenceDevice(reason) } = counted ?? {};
+  const device = devices.find((id) => id === lastDevice) ?? devices[0];
   const isGivenUp =
     nextAtMs === null && powerCutsOf(facts, name).every(({ state }) => state !== 'pending');
   const repair =

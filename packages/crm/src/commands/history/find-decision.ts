@@ -1,5 +1,6 @@
 /** Finds a decision by name or by time. */
 import { fail, ok, type Result } from '@holdfast/base';
+import { legacyDecisionSubjects } from '../../host/legacy-text.ts';
 import { parseMoment, type ReportWindow } from '../report/time-window.ts';
 import type { ClusterDecision } from './merge.ts';
 import { clockText, momentText } from './text.ts';
@@ -53,10 +54,10 @@ export function findDecisionAt(
   if (!span.ok) return span;
   const { fromMs, toMs } = span.value;
   const made = decisions.filter(({ atMs }) => atMs < toMs);
-  const within = made.filter(({ atMs, summary }) => {
-    const isNamed = summary.some((line) => line.split(/[\s(),:]+/).includes(subject));
-    return atMs >= fromMs && isNamed;
-  });
+  const within = made.filter(
+    ({ atMs, summary, subjects }) =>
+      atMs >= fromMs && (subjects ?? legacyDecisionSubjects(summary)).includes(subject),
+  );
   const found = within.at(-1) ?? made.at(-1);
   if (found !== undefined) return ok(found);
   const [oldest] = decisions;

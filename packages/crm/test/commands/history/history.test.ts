@@ -14,6 +14,7 @@ import { makeTimeline } from '#src/commands/history/timeline/lanes.js';
 import t, { type Test } from 'tap';
 import { type InProcess, shellFor } from '../../support/crm.js';
 import { fakeDaemon, type FakeDaemon } from '../../support/fake-daemon.js';
+import { fence } from '../../support/troubled-pair.js';
 
 /** The current time used by `shellFor`. */
 const NOW = Date.UTC(2026, 10, 25);
@@ -118,6 +119,20 @@ void t.test('a decision is found by name or by time', (t) => {
   t.match(at('15m'), { value: { name: '1@haone' } }, 'the decision made in that minute');
   t.match(at('1h'), { fault: /^no decision was recorded before .*; the oldest is from / });
   t.match(at('soon'), { fault: /"soon" is not a valid time/ });
+  t.end();
+});
+
+void t.test('the decision about a subject is found by its field, whatever the wording', (t) => {
+  const made = { node: 'haone', why: '', version: '0.1.0', transition: null, summary: ['any'] };
+  const {
+    decisions: [template],
+  } = mergeNodeHistories([ONE]);
+  const decisions = ['web', 'db'].flatMap((name, number) =>
+    template === undefined
+      ? []
+      : [{ ...template, ...made, name, number, atMs: NOW - 300_000 + number, subjects: [name] }],
+  );
+  t.match(findDecisionAt(decisions, { at: '5m', subject: 'web' }, NOW), { value: { name: 'web' } });
   t.end();
 });
 
@@ -286,3 +301,19 @@ void t.test(
     t.end();
   },
 );
+
+void t.test('a failed fencing operation is shown in the lane of its device', (t) => {
+  const failed = { state: 'failed', devices: [], startedAtMs: NOW, endedAtMs: NOW + 1 } as const;
+  const fences = [
+    fence({ ...failed, detail: 'any wording', lastDevice: 'ipmi' }),
+    fence({ ...failed, detail: 'pdu: recorded by 0.2.0' }),
+    fence({ ...failed, detail: 'sbd is not the device', lastDevice: null }),
+  ];
+  const subjects = { nodes: [], resources: [], fences, devices: ['ipmi', 'pdu', 'sbd'], links: [] };
+  const { lanes } = makeTimeline(mergeNodeHistories([]), subjects, { fromMs: NOW, toMs: NOW + 2 });
+  t.same(
+    lanes.map(({ name, marks }) => `${name} ${marks.length}`),
+    ['ipmi 1', 'pdu 1', 'sbd 0'],
+  );
+  t.end();
+});

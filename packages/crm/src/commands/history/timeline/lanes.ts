@@ -1,5 +1,6 @@
 /** Builds a timeline with one lane for each node, link, fence device and resource. */
 import type { FenceRecord } from '@holdfast/ipc';
+import { legacyFenceDevice } from '../../../host/legacy-text.ts';
 import type { ReportWindow } from '../../report/time-window.ts';
 import type { ClusterHistory } from '../merge.ts';
 import { linkLanes } from './links.ts';
@@ -59,10 +60,10 @@ function deviceLanes(
   });
 }
 
-/**
- * Returns true if the fencing operation used the device. Only a successful operation lists its devices. For any
- * other, the message starts with the name of the device in use.
- */
-function usedDevice({ devices, detail, progress }: FenceRecord, name: string): boolean {
-  return devices.includes(name) || (progress?.words ?? detail).split(/[: ]/, 1)[0] === name;
+/** Returns true if the fencing operation used the device. Only a successful operation lists all of its devices. */
+function usedDevice(fence: FenceRecord, name: string): boolean {
+  const { state, devices, detail, progress } = fence;
+  if (state === 'pending' && progress === null) return false;
+  const { lastDevice = legacyFenceDevice(progress?.words ?? detail) } = fence;
+  return devices.includes(name) || lastDevice === name;
 }

@@ -23,6 +23,7 @@ export {
 } from './node-files.ts';
 export {
   answerSetupUnattended,
+  checkPromptedAnswer,
   checkSetupAnswer,
   type SetupAnswers,
   type SetupQuestion,

@@ -20,16 +20,21 @@ export type SetupQuestion = {
 
 /** Validates an answer. Returns an error message, or undefined if the answer is valid. */
 export function checkSetupAnswer(question: SetupQuestion, answer: string): string | undefined {
-  const { choices, check, option } = question;
-  if (answer === '') return `--${option}: a value is required`;
+  const fault = checkPromptedAnswer(question, answer);
+  if (fault === undefined) return undefined;
+  return `--${question.option}${answer === '' ? ':' : ''} ${fault}`;
+}
+
+/** Like `checkSetupAnswer`, but the error does not name the option, because the answer was typed at a prompt. */
+export function checkPromptedAnswer(question: SetupQuestion, answer: string): string | undefined {
+  const { choices, check } = question;
+  if (answer === '') return 'a value is required';
   if (choices !== undefined && !choices.some(({ word }) => word === answer)) {
     const words = choices.map(({ word }) => word).join(', ');
-    return `--${option} ${answer}: choose one of ${words}`;
+    return `${answer}: choose one of ${words}`;
   }
   const wrong = check?.(answer);
-  return wrong === undefined
-    ? undefined
-    : `--${option} ${question.isSecret === true ? '…' : answer}: ${wrong}`;
+  return wrong === undefined ? undefined : `${question.isSecret === true ? '…' : answer}: ${wrong}`;
 }
 
 /**

@@ -85,6 +85,11 @@ export type AdmissionAnswers = {
   readonly 'take-conf': { readonly conf: string };
 };
 
+export type AdmissionResult<Value> = Result<Value, string> & {
+  /** Set if the new node did not join in time, which points to the network between the hosts. */
+  readonly isMembershipTimeout?: boolean;
+};
+
 /** Timeout for the new node to join the membership. The ring itself needs only a second or two. */
 const MEET_MS = 30_000;
 /** A reload is not possible during a membership change, so it is retried. */
@@ -94,19 +99,21 @@ const RELOAD_AGAIN_MS = 500;
 export function answerAdmission(
   shell: CrmShell,
   request: AdmissionRequest,
-): Promise<Result<AdmissionAnswers[AdmissionRequest['kind']], string>> {
-  return catchHostFault((): Promise<Result<AdmissionAnswers[AdmissionRequest['kind']], string>> => {
-    switch (request.kind) {
-      case 'look':
-        return look(shell);
-      case 'prepare':
-        return prepare(shell, request);
-      case 'admit':
-        return admit(shell, request);
-      case 'take-conf':
-        return takeConf(shell, request);
-    }
-  });
+): Promise<AdmissionResult<AdmissionAnswers[AdmissionRequest['kind']]>> {
+  return catchHostFault(
+    (): Promise<AdmissionResult<AdmissionAnswers[AdmissionRequest['kind']]>> => {
+      switch (request.kind) {
+        case 'look':
+          return look(shell);
+        case 'prepare':
+          return prepare(shell, request);
+        case 'admit':
+          return admit(shell, request);
+        case 'take-conf':
+          return takeConf(shell, request);
+      }
+    },
+  );
 }
 
 async function look(shell: CrmShell): Promise<Result<AdmissionAnswers['look'], string>> {
@@ -207,22 +214,21 @@ async function obstacleToPlace(
 async function admit(
   shell: CrmShell,
   newcomer: NewMember,
-): Promise<Result<AdmissionAnswers['admit'], string>> {
+): Promise<AdmissionResult<AdmissionAnswers['admit']>> {
   const planned = await planConf(shell, { ...newcomer, isRepeated: true });
   if (!planned.ok) return planned;
   const { path, text, grown } = planned.value;
   const replaced = await replaceConf(shell, path, grown);
   const met = replaced.ok ? await awaitMembers(shell, [newcomer.node], MEET_MS) : replaced;
   if (met.ok) return ok({ members: met.value.ring.members });
-  if (grown === text) return met;
+  const failed = { ...met, isMembershipTimeout: replaced.ok };
+  if (grown === text) return failed;
   // The ring refuses to reload while other members still have the new file. The last one to be rolled back triggers
   // the reload.
   const back = await catchHostFault(async () => ok(await replaceConf(shell, path, text)));
-  return back.ok
-    ? met
-    : fail(
-        `${met.fault}; ${newcomer.node} could not be removed from that member's corosync.conf: ${back.fault}`,
-      );
+  if (back.ok) return failed;
+  const fault = `${met.fault}; ${newcomer.node} could not be removed from that member's corosync.conf: ${back.fault}`;
+  return { ...failed, fault };
 }
 
 /** Writes the file and reloads. Every member rereads its file, and either all or none of them apply it. */

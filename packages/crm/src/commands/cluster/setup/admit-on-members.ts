@@ -3,7 +3,7 @@
  * everywhere.
  */
 import { fail, ok, type Result } from '@holdfast/base';
-import type { AdmissionAnswers, NewMember } from './admission.ts';
+import type { AdmissionAnswers, AdmissionResult, NewMember } from './admission.ts';
 import type { AdmittingMember } from './member-connection.ts';
 
 /** Connects to all members other than `host` before anything is changed, because each of them needs the new file. */
@@ -32,7 +32,7 @@ export async function admitEverywhere(
   others: readonly AdmittingMember[],
   newcomer: NewMember,
   conf: string,
-): Promise<Result<AdmissionAnswers['admit'], string>> {
+): Promise<AdmissionResult<AdmissionAnswers['admit']>> {
   const changed: { readonly member: AdmittingMember; readonly before: string }[] = [];
   const taken = await giveConf(others, conf, changed);
   const admitted = taken.ok ? await host.ask({ kind: 'admit', ...newcomer }) : taken;
@@ -44,11 +44,9 @@ export async function admitEverywhere(
     const back = await member.ask({ kind: 'take-conf', conf: before, isReloaded });
     if (!back.ok) faults.push(back.fault);
   }
-  return faults.length === 0
-    ? admitted
-    : fail(
-        `${admitted.fault}; the cluster may still expect the vote of ${newcomer.node} (${faults.join('; ')}): on ${host.name}, run crm corosync push, then crm corosync reload`,
-      );
+  if (faults.length === 0) return admitted;
+  const fault = `${admitted.fault}; the cluster may still expect the vote of ${newcomer.node} (${faults.join('; ')}): on ${host.name}, run crm corosync push, then crm corosync reload`;
+  return { ...admitted, fault };
 }
 
 /**

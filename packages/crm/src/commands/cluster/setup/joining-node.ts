@@ -35,7 +35,7 @@ import type { AdmittingMember } from './member-connection.ts';
 import { finishJoin, type JoinedNode } from './finish-join.ts';
 import { checkSetupPreconditions, findNodeWatchdog, firewallHint, hostAddresses } from './host.ts';
 import { joiningNodeSteps } from './joining-steps.ts';
-import { awaitMembers, isMeetingFault } from './membership.ts';
+import { awaitMembers } from './membership.ts';
 import {
   givenSetupAnswers,
   type NodeOptionsInput,
@@ -226,7 +226,10 @@ async function carryOutJoin(
   // This node now has the agreed files and is waiting for the others, with no resources started. Only now is the
   // cluster changed.
   const admitted = await admitEverywhere(host, others, newcomer, conf);
-  if (!admitted.ok) return fail(withFirewallHint(shell, admitted.fault));
+  if (!admitted.ok)
+    return admitted.isMembershipTimeout === true
+      ? fail(withFirewallHint(shell, admitted.fault))
+      : admitted;
   const met = await awaitMembers(shell, admitted.value.members, MEET_MS_MAX);
   return met.ok ? ok({ members: met.value.ring.members, record: done.value }) : met;
 }
@@ -247,7 +250,6 @@ async function resumeJoin(
 
 /** Adds a firewall hint. If hosts can connect over SSH but do not form a membership, a firewall is often the cause. */
 function withFirewallHint({ options: { root } }: CrmShell, fault: string): string {
-  if (!isMeetingFault(fault)) return fault;
   const hint = firewallHint(root);
   return `${fault}; ${hint === undefined ? 'check that the firewall allows UDP port 5405' : `on this host, run: ${hint}`}`;
 }

@@ -2,12 +2,13 @@
 import { fail, ok, type Result } from '@holdfast/base';
 import { connectOverSsh, parseSshTarget, type SshOptions } from '@holdfast/remote';
 import { crmOnHost } from '../../../host/cluster-hosts.ts';
+import { isLegacyMembershipTimeout } from '../../../host/legacy-text.ts';
 import type { CrmShell } from '../../../core/shell.ts';
-import type { AdmissionAnswers, AdmissionRequest } from './admission.ts';
+import type { AdmissionAnswers, AdmissionRequest, AdmissionResult } from './admission.ts';
 
 type AskAdmittingMember = <Request extends AdmissionRequest>(
   request: Request,
-) => Promise<Result<AdmissionAnswers[Request['kind']], string>>;
+) => Promise<AdmissionResult<AdmissionAnswers[Request['kind']]>>;
 
 export type AdmittingMember = {
   readonly name: string;
@@ -56,11 +57,15 @@ export async function reachAdmittingMember(
 }
 
 /** Parses the `{ok, value}` or `{ok, fault}` response that `crm cluster admit` prints. */
-export function parseAdmissionAnswer<Value>(host: string, text: string): Result<Value, string> {
+export function parseAdmissionAnswer<Value>(host: string, text: string): AdmissionResult<Value> {
   try {
-    const answer = JSON.parse(text) as Result<Value, string>;
+    const answer = JSON.parse(text) as AdmissionResult<Value>;
     if (answer.ok) return answer;
-    return fail(`${host}: ${answer.fault}`);
+    const { isMembershipTimeout = isLegacyMembershipTimeout(answer.fault) } = answer;
+    return {
+      ...fail(`${host}: ${answer.fault}`),
+      ...(isMembershipTimeout && { isMembershipTimeout }),
+    };
   } catch {
     const [line = ''] = text.trim().split('\n');
     return fail(`unexpected response from ${host}: ${line.slice(0, 200)}`);

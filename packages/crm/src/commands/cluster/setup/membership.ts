@@ -6,13 +6,6 @@ import { callDaemonFromShell, type CrmShell } from '../../../core/shell.ts';
 
 const LOOK_EVERY_MS = 200;
 
-const NOT_MET = 'did not meet within';
-
-/** Returns true if the error is a membership timeout, which points to the network between the hosts. */
-export function isMeetingFault(text: string): boolean {
-  return text.includes(NOT_MET);
-}
-
 /** Waits until the cluster accepts changes and includes all of `members`. Returns an error message on timeout. */
 export async function awaitMembers(
   shell: CrmShell,
@@ -25,7 +18,8 @@ export async function awaitMembers(
     if (status.ok && isReady(status.value, members)) return status;
     if (monotonicNow() > end) {
       const seen = status.ok ? status.value.ring.members.join(', ') : status.fault.message;
-      return fail(`${members.join(' and ')} ${NOT_MET} ${timeoutMs / 1000} s (${seen})`);
+      // A joining host that runs 0.2.0 recognizes the timeout by this wording.
+      return fail(`${members.join(' and ')} did not meet within ${timeoutMs / 1000} s (${seen})`);
     }
     await sleep(LOOK_EVERY_MS);
   }

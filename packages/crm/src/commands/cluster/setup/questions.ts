@@ -2,6 +2,7 @@
 import { fail, ok, type Result } from '@holdfast/base';
 import {
   answerSetupUnattended,
+  checkPromptedAnswer,
   checkSetupAnswer,
   type SetupAnswers,
   type SetupQuestion,
@@ -75,9 +76,9 @@ async function askOne(shell: CrmShell, question: SetupQuestion): Promise<string 
     if (typed === undefined) return undefined;
     const word = typed.trim();
     const answer = word === '' ? proposal : (choices[Number(word) - 1]?.word ?? word);
-    const fault = checkSetupAnswer(question, answer);
+    const fault = checkPromptedAnswer(question, answer);
     if (fault === undefined) return answer;
-    shell.io.err(`${fault.replace(/^--[\w-]+:? /, '')}\n`);
+    shell.io.err(`${fault}\n`);
   }
 }
 

@@ -5,7 +5,10 @@ import { fail, ok, type Result } from '@holdfast/base';
 import type { SetupAnswers } from '@holdfast/bootstrap';
 import { admitEverywhere } from '#src/commands/cluster/setup/admit-on-members.js';
 import type { AdmissionRequest } from '#src/commands/cluster/setup/admission.js';
-import type { AdmittingMember } from '#src/commands/cluster/setup/member-connection.js';
+import {
+  type AdmittingMember,
+  parseAdmissionAnswer,
+} from '#src/commands/cluster/setup/member-connection.js';
 import { joinCluster, type JoinInput } from '#src/commands/cluster/setup/joining-node.js';
 import { writeSetupRecord } from '#src/commands/cluster/setup/record.js';
 import t from 'tap';
@@ -167,4 +170,13 @@ void t.test('a join does not start while another member is unreachable', async (
     asked.map(({ kind }) => kind),
     ['look'],
   );
+});
+
+void t.test('a membership timeout is recognized by its flag, or by the wording of 0.2.0', (t) => {
+  const isTimeout = (answer: object): boolean =>
+    parseAdmissionAnswer('haone', JSON.stringify(answer)).isMembershipTimeout === true;
+  t.ok(isTimeout({ ...fail('any wording'), isMembershipTimeout: true }));
+  t.ok(isTimeout(fail('hatwo did not meet within 30 s (haone)')));
+  t.notOk(isTimeout(fail('the disk is full')));
+  t.end();
 });

@@ -40,13 +40,21 @@ import {
 /** Properties that the cluster sets itself. They are accepted because they appear in saved configurations. */
 const CLUSTER_WRITTEN =
   /^(have-watchdog|dc-version|cluster-infrastructure|cluster-name|last-lrm-refresh|dc-uuid)$/;
+
+/** A validation error. `id` is the ID of the object, or the keyword of an object that has none. */
+export type CrmObjectFault = { readonly id: string; readonly text: string };
+
+export function describeObjectFault({ id, text }: CrmObjectFault): string {
+  return `${id}: ${text}`;
+}
+
 /** Returns the object with its agent name fully qualified, or all validation errors, one sentence each. */
 export async function checkCrmObject(
   shell: CrmShell,
   cib: XmlElement,
   parsed: ParsedCrmObject,
   words: readonly string[],
-): Promise<Result<ParsedCrmObject, readonly string[]>> {
+): Promise<Result<ParsedCrmObject, readonly CrmObjectFault[]>> {
   switch (parsed.kind) {
     case 'resource':
       return checkResource(shell, cib, parsed, words);
@@ -68,9 +76,10 @@ export async function checkCrmObject(
 
 function verdict(
   parsed: ParsedCrmObject,
-  faults: readonly string[],
-): Result<ParsedCrmObject, readonly string[]> {
-  return faults.length === 0 ? ok(parsed) : fail([...new Set(faults)]);
+  faults: readonly CrmObjectFault[],
+): Result<ParsedCrmObject, readonly CrmObjectFault[]> {
+  const distinct = new Map(faults.map((fault) => [describeObjectFault(fault), fault]));
+  return faults.length === 0 ? ok(parsed) : fail([...distinct.values()]);
 }
 
 async function checkResource(
@@ -78,7 +87,7 @@ async function checkResource(
   cib: XmlElement,
   parsed: Extract<ParsedCrmObject, { kind: 'resource' }>,
   words: readonly string[],
-): Promise<Result<ParsedCrmObject, readonly string[]>> {
+): Promise<Result<ParsedCrmObject, readonly CrmObjectFault[]>> {
   const { element } = parsed;
   const id = element.attributes['id'] ?? '';
   const faults = [
@@ -110,7 +119,7 @@ async function postponesAgents(shell: CrmShell): Promise<boolean> {
 export async function checkPostponedAgents(
   shell: CrmShell,
   { before, cib }: Pick<ConfigureDraft, 'before' | 'cib'>,
-): Promise<readonly string[]> {
+): Promise<readonly CrmObjectFault[]> {
   if (!shell.hasUncheckedAgents) return [];
   const changed = everyResourceElement(cib).filter((resource) => {
     const old = findResourceElement(before, resource.attributes['id'] ?? '');
@@ -125,19 +134,19 @@ async function checkAgent(
   shell: CrmShell,
   cib: XmlElement,
   resource: XmlElement,
-): Promise<readonly string[]> {
+): Promise<readonly CrmObjectFault[]> {
   const { id = '', template } = resource.attributes;
   const source = template === undefined ? resource : findCrmObject(cib, template);
   if (source === undefined || (template !== undefined && source.name !== 'template')) {
-    return [`${id}: there is no template ${template ?? ''}`];
+    return [{ id, text: `there is no template ${template ?? ''}` }];
   }
   const metadata = await fetchAgentMetadata(shell, fullName(source));
-  if (!metadata.ok) return [`${id}: ${metadata.fault.message}`];
+  if (!metadata.ok) return [{ id, text: metadata.fault.message }];
   return checkResourceParameters(
     resource,
     metadata.value,
     resource !== source || resource.name === 'template',
-  );
+  ).map((text) => ({ id, text }));
 }
 
 function fullName({ attributes }: XmlElement): string {
@@ -159,7 +168,11 @@ function opsOf(element: XmlElement): readonly XmlElement[] {
  * Checks a meta-attribute. An unknown name is an error if it resembles a known one. Otherwise it is assumed to be
  * user-defined and only produces a warning.
  */
-function checkMeta(shell: CrmShell, id: string, { attributes }: XmlElement): readonly string[] {
+function checkMeta(
+  shell: CrmShell,
+  id: string,
+  { attributes }: XmlElement,
+): readonly CrmObjectFault[] {
   const { name, value = '' } = attributes;
   if (name === undefined) return [];
   const option = findOption(META_ATTRIBUTES, name);
@@ -168,22 +181,27 @@ function checkMeta(shell: CrmShell, id: string, { attributes }: XmlElement): rea
     name,
     META_ATTRIBUTES.map((each) => each.name),
   );
-  if (hint !== '') return [`${id}: unknown meta-attribute ${name}.${hint}`];
+  if (hint !== '') return [{ id, text: `unknown meta-attribute ${name}.${hint}` }];
   printShellWarning(shell, `${id}: the cluster ignores the meta-attribute ${name}`);
   return [];
 }
 
-function wrongValue(id: string, name: string, value: string, option: CibOption): readonly string[] {
+function wrongValue(
+  id: string,
+  name: string,
+  value: string,
+  option: CibOption,
+): readonly CrmObjectFault[] {
   const expected = expectedOptionValue(option, value);
-  return expected === undefined ? [] : [`${id}: ${name}="${value}": expected ${expected}`];
+  return expected === undefined ? [] : [{ id, text: `${name}="${value}": expected ${expected}` }];
 }
 
-function checkOp(op: XmlElement, id: string): readonly string[] {
+function checkOp(op: XmlElement, id: string): readonly CrmObjectFault[] {
   return Object.entries(op.attributes).flatMap(([name, value]) => {
     const option = name === 'id' ? undefined : findOption(OP_ATTRIBUTES, name);
     return option === undefined
       ? []
-      : wrongValue(`${id}: op ${op.attributes['name'] ?? ''}`, name, value, option);
+      : wrongValue(id, `op ${op.attributes['name'] ?? ''}: ${name}`, value, option);
   });
 }
 
@@ -195,7 +213,7 @@ function checkProperties(
   section: 'crm_config' | 'rsc_defaults' | 'op_defaults',
   set: XmlElement,
   shell: CrmShell,
-): readonly string[] {
+): readonly CrmObjectFault[] {
   const id = set.attributes['id'] ?? '';
   const pairs = childElements(set, 'nvpair');
   switch (section) {
@@ -217,16 +235,12 @@ function checkNamed(
   what: string,
   { name = '', value = '' }: Readonly<Record<string, string>>,
   table: readonly CibOption[],
-): readonly string[] {
+): readonly CrmObjectFault[] {
   const option = findOption(table, name);
   if (option !== undefined) return wrongValue(what, name, value, option);
   if (CLUSTER_WRITTEN.test(name)) return [];
-  return [
-    `${what}: unknown option ${name}.${suggestShellWord(
-      name,
-      table.flatMap((each) => [each.name, ...each.aliases]),
-    )}`,
-  ];
+  const names = table.flatMap((each) => [each.name, ...each.aliases]);
+  return [{ id: what, text: `unknown option ${name}.${suggestShellWord(name, names)}` }];
 }
 
 /**
@@ -237,23 +251,21 @@ function checkConstraint(
   shell: CrmShell,
   cib: XmlElement,
   constraint: XmlElement,
-): readonly string[] {
+): readonly CrmObjectFault[] {
   const { node, id = '' } = constraint.attributes;
   const known = cibNodeNames(cib);
   if (node === undefined || known.includes(node)) return [];
   const hint = suggestShellWord(node, known);
-  if (hint !== '') return [`${id}: there is no node ${node}.${hint}`];
+  if (hint !== '') return [{ id, text: `there is no node ${node}.${hint}` }];
   printShellWarning(shell, `${id}: node ${node} does not exist yet`);
   return [];
 }
 
 /** Returns an error for each masked value copied from the output of `show`, because the mask is not the real secret. */
-function maskedValues(parsed: ParsedCrmObject): readonly string[] {
+function maskedValues(parsed: ParsedCrmObject): readonly CrmObjectFault[] {
   if (parsed.kind === 'topology') return [];
-  return [...everyElement(parsed.element)]
-    .filter(hasMaskedSecret)
-    .map(
-      ({ attributes }) =>
-        `${parsed.element.attributes['id'] ?? ''}: ${attributes['name'] ?? 'the recipient'} is the mask that "show" prints, not the secret; "save" writes the real value`,
-    );
+  return [...everyElement(parsed.element)].filter(hasMaskedSecret).map(({ attributes }) => ({
+    id: parsed.element.attributes['id'] ?? '',
+    text: `${attributes['name'] ?? 'the recipient'} is the mask that "show" prints, not the secret; "save" writes the real value`,
+  }));
 }

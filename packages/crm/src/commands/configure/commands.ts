@@ -37,7 +37,7 @@ import {
   type ShellExitCode,
 } from '../../core/shell.ts';
 import { withCibStatus } from '../../core/cib/change.ts';
-import { checkCrmObject } from './checks.ts';
+import { checkCrmObject, describeObjectFault } from './checks.ts';
 import { withDraft } from './draft.ts';
 import { rememberObjectPlace } from './object-locations.ts';
 import { fetchPrivateNames } from '../../core/cib/private-parameters.ts';
@@ -53,7 +53,7 @@ export async function putObjectInDraft(
   if (!parsed.ok) return reportShellError(shell, parsed.fault);
   const checked = await checkCrmObject(shell, draft.cib, parsed.value, words);
   if (!checked.ok) {
-    for (const fault of checked.fault) {
+    for (const fault of checked.fault.map(describeObjectFault)) {
       if (shell.options.isForced) printShellWarning(shell, fault);
       else reportShellError(shell, fault);
     }

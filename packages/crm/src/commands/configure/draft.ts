@@ -35,7 +35,7 @@ import {
   printShellWarning,
 } from '../../core/shell.ts';
 import { cibFaultsWithArbitrator, newCibFaults } from '@holdfast/fencing';
-import { checkPostponedAgents } from './checks.ts';
+import { checkPostponedAgents, type CrmObjectFault, describeObjectFault } from './checks.ts';
 import { objectPlaceFinder } from './object-locations.ts';
 import { confirmDraftEffects } from './simulate.ts';
 
@@ -115,7 +115,10 @@ export async function commitDraft(
   const faults = await newDraftFaults(shell, draft);
   const wrong = reportVerifiedDraft(shell, draft, faults, { isForced, ofAgents });
   if (wrong !== SHELL_EXIT_OK) {
-    const reasons = [...faults.filter(isStopping).map(describeCibFault), ...ofAgents];
+    const reasons = [
+      ...faults.filter(isStopping).map(describeCibFault),
+      ...ofAgents.map(describeObjectFault),
+    ];
     await recordRefusedCommit(shell, draft, 'invalid', reasons);
     return wrong;
   }
@@ -200,7 +203,10 @@ function reportVerifiedDraft(
   shell: CrmShell,
   draft: ConfigureDraft,
   faults: readonly CibFault[],
-  { isForced, ofAgents }: { readonly isForced: boolean; readonly ofAgents: readonly string[] } = {
+  {
+    isForced,
+    ofAgents,
+  }: { readonly isForced: boolean; readonly ofAgents: readonly CrmObjectFault[] } = {
     isForced: false,
     ofAgents: [],
   },
@@ -213,7 +219,11 @@ function reportVerifiedDraft(
       text: describeCibFault(fault),
       isError: isStopping(fault),
     })),
-    ...ofAgents.map((text) => ({ ids: text.split(':', 1), text, isError: !isForced })),
+    ...ofAgents.map((fault) => ({
+      ids: [fault.id],
+      text: describeObjectFault(fault),
+      isError: !isForced,
+    })),
   ]);
   if (stopping.length + ofAgents.length === 0) return SHELL_EXIT_OK;
   if (isForced) {

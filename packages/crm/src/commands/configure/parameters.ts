@@ -29,12 +29,11 @@ export function checkResourceParameters(
   isPartial: boolean,
 ): readonly string[] {
   const { parameters, name: agent } = metadata;
-  const id = resource.attributes['id'] ?? '';
   const known: Known = { agent, isFence: agent.startsWith('stonith:'), parameters };
   const pairs = nvpairsOf(resource, 'instance_attributes');
   const faults = pairs.flatMap(({ attributes: { name, value = '' } }) => {
     const fault = name === undefined ? undefined : checkParameter(known, name, value);
-    return fault === undefined ? [] : [`${id}: ${fault}`];
+    return fault === undefined ? [] : [fault];
   });
   const isIndirect =
     pairs.some(({ attributes }) => attributes['name'] === undefined) ||
@@ -45,8 +44,8 @@ export function checkResourceParameters(
   const given = pairs.map(({ attributes }) => spell(known, attributes['name'] ?? ''));
   return [
     ...faults,
-    ...(known.isFence ? checkProof(metadata, pairs) : []).map((fault) => `${id}: ${fault}`),
-    ...missing(known, given).map((name) => `${id}: ${agent} requires the parameter ${name}`),
+    ...(known.isFence ? checkProof(metadata, pairs) : []),
+    ...missing(known, given).map((name) => `${agent} requires the parameter ${name}`),
   ];
 }
 

@@ -15,7 +15,7 @@ import {
   splitCommandLine,
 } from '@holdfast/crm-language';
 import { printShellInfo, printShellWarning, type CrmShell } from '../../core/shell.ts';
-import { checkCrmObject } from './checks.ts';
+import { checkCrmObject, describeObjectFault } from './checks.ts';
 import { linesOfXmlElements, rememberObjectPlace } from './object-locations.ts';
 
 /** One command or XML element of the text, with the comments that precede it. */
@@ -139,11 +139,12 @@ async function putAll(
   for (const { object } of ranked.sort((a, b) => a.rank - b.rank)) {
     const { line, words, comments, parsed } = object;
     const checked = await checkCrmObject(shell, next, parsed, words);
+    const errors = checked.ok ? [] : checked.fault.map(describeObjectFault);
     if (!checked.ok && !shell.options.isForced) {
-      faults.push(...checked.fault.map((text) => ({ line, text })));
+      faults.push(...errors.map((text) => ({ line, text })));
       continue;
     }
-    if (!checked.ok) for (const text of checked.fault) printShellWarning(shell, text);
+    for (const text of errors) printShellWarning(shell, text);
     const put = putCrmObject(next, checked.ok ? checked.value : parsed, {
       comments,
       isUpdate: true,

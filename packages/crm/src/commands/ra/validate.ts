@@ -32,7 +32,7 @@ export async function validateAgentParameters(
   if (!parsed.ok) return reportShellError(shell, parsed.fault);
   const checked = await checkCrmObject(shell, emptyCib(), parsed.value, words);
   if (!checked.ok) {
-    for (const fault of checked.fault) reportShellError(shell, fault.replace(`${ID}: `, ''));
+    for (const { text } of checked.fault) reportShellError(shell, text);
     return SHELL_EXIT_FAILED;
   }
   if (checked.value.kind !== 'resource') return SHELL_EXIT_FAILED;

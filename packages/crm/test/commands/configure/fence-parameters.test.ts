@@ -49,7 +49,7 @@ void t.test('a time unit is rejected if the agent expects plain seconds', (t) =>
   const delay = { delay: '5s' };
   const said = (name: string): readonly string[] =>
     checkResourceParameters(deviceWith(delay), agentWith(name, 'off', 'status'), false);
-  t.same(said('fence_apc'), ['d: delay="5s": expected a whole number']);
+  t.same(said('fence_apc'), ['delay="5s": expected a whole number']);
   t.same(said('fence-pdu'), [], "Holdfast's own agents accept units");
   t.end();
 });
@@ -62,6 +62,6 @@ void t.test('an integer parameter accepts a duration if its default is a duratio
     return checkResourceParameters(deviceWith({ dampen: '1s' }), { ...agent, parameters }, false);
   };
   t.same(said('5s'), []);
-  t.same(said('5'), ['d: dampen="1s": expected a whole number']);
+  t.same(said('5'), ['dampen="1s": expected a whole number']);
   t.end();
 });

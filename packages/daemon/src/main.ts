@@ -65,7 +65,8 @@ async function main(): Promise<void> {
       process.stdout.write(`holdfastd ${installedVersion()}\n`);
       return;
     case 'check':
-      await checkDaemonStart(invocation.value.options);
+    case 'check-json':
+      await checkDaemonStart(invocation.value.options, invocation.value.kind === 'check-json');
       return;
     case 'run': {
       const started = await start(invocation.value.options);

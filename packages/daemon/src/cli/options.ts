@@ -17,7 +17,7 @@ export const HOLDFASTD_HELP: ProgramHelp = {
   name: 'holdfastd',
   summary: 'Holdfast cluster node daemon',
   uses: [
-    'holdfastd [--root DIR] [--node NAME] [--bind ADDRESS] [--config FILE] [--quiet] [--check]',
+    'holdfastd [--root DIR] [--node NAME] [--bind ADDRESS] [--config FILE] [--quiet] [--check [--json]]',
   ],
   rows: [
     ['--root DIR', 'use /etc, /var and /run under DIR (to run several nodes on one machine)'],
@@ -35,13 +35,14 @@ export const HOLDFASTD_HELP: ProgramHelp = {
       'print nothing on the terminal; everything is logged to /var/log/holdfast/holdfast.log',
     ],
     ['--check', 'check the configuration, the key, the watchdog and the shared disks, then exit'],
+    ['--json', 'with --check, print the errors and warnings as one JSON object'],
     ['-h, --help', 'show this help'],
     ['-v, --version', 'show the version'],
   ],
 };
 
 type Invocation =
-  | { readonly kind: 'run' | 'check'; readonly options: HoldfastdOptions }
+  | { readonly kind: 'run' | 'check' | 'check-json'; readonly options: HoldfastdOptions }
   | { readonly kind: 'help' }
   | { readonly kind: 'version' };
 
@@ -55,6 +56,7 @@ export function parseHoldfastdOptions(argv: readonly string[]): Result<Invocatio
       '--config': 'text',
       '--quiet': 'flag',
       '--check': 'flag',
+      '--json': 'flag',
       '--help': 'flag',
       '--version': 'flag',
     },
@@ -68,8 +70,10 @@ export function parseHoldfastdOptions(argv: readonly string[]): Result<Invocatio
     return fail(`--bind ${wrong}: not a valid IP address (see holdfastd --help)`);
   if (has('--help')) return ok({ kind: 'help' });
   if (has('--version')) return ok({ kind: 'version' });
+  if (has('--json') && !has('--check'))
+    return fail('--json requires --check (see holdfastd --help)');
   return ok({
-    kind: has('--check') ? 'check' : 'run',
+    kind: has('--json') ? 'check-json' : has('--check') ? 'check' : 'run',
     options: {
       root: text('--root') ?? process.env['HOLDFAST_ROOT'] ?? '/',
       node: text('--node'),

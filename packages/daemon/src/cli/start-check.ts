@@ -28,20 +28,24 @@ import { readDaemonWatchdogFile } from '../config/watchdog-file.ts';
 
 type Checked = Result<readonly string[], StartFault>;
 
-/** Prints warnings to standard output. Errors and the exit code are the same as for a failed start. */
-export async function checkDaemonStart(options: HoldfastdOptions): Promise<void> {
+/** Prints warnings, or with `isJson` all findings, to standard output. The exit code is that of a failed start. */
+export async function checkDaemonStart(options: HoldfastdOptions, isJson: boolean): Promise<void> {
   const paths = daemonPathsUnder(options.root, options.configuration);
   const configured = await loadDaemonConfiguration(paths.configuration, options);
   const checked = configured.ok
     ? await checkWatchdog(paths, configured.value.self.name)
     : configured;
-  if (configured.ok) printWarnings(configured.value.warnings);
-  if (checked.ok) printWarnings(checked.value);
-  else refuseToStart(checked.fault);
-}
-
-function printWarnings(warnings: readonly string[]): void {
-  for (const warning of warnings) process.stdout.write(`${warning}\n`);
+  const configurationWarnings = configured.ok ? configured.value.warnings : [];
+  const warnings = checked.ok ? checked.value : [];
+  if (isJson) {
+    const errors = checked.ok ? [] : checked.fault.sentences;
+    process.stdout.write(`${JSON.stringify({ errors, configurationWarnings, warnings })}\n`);
+    if (!checked.ok) process.exitCode = checked.fault.code;
+    return;
+  }
+  for (const warning of [...configurationWarnings, ...warnings])
+    process.stdout.write(`${warning}\n`);
+  if (!checked.ok) refuseToStart(checked.fault);
 }
 
 async function checkWatchdog(paths: DaemonPaths, node: NodeName): Promise<Checked> {

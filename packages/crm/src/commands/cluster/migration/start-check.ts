@@ -9,6 +9,9 @@ import { runHostProgram } from '../../../host/run-program.ts';
 import { PACEMAKER_CONF, PACEMAKER_KEY, type PacemakerCluster } from './pacemaker-files.ts';
 import { holdfastFilesFor } from './switchover.ts';
 
+/** The output of `holdfastd --check --json`, except for the warnings about corosync.conf, which are differences. */
+type StartFindings = { readonly errors: readonly string[]; readonly warnings: readonly string[] };
+
 /** Returns the warnings about SBD, or the reasons why the daemon would not start or run resources. */
 export async function checkStartAfterSwitch(
   root: string,
@@ -21,7 +24,13 @@ export async function checkStartAfterSwitch(
   try {
     for (const { path, content, mode } of holdfastFilesFor(cluster))
       await writeHostFile(join(staged, path), content, { mode });
-    const words = ['--check', '--root', staged, ...(node === undefined ? [] : ['--node', node])];
+    const words = [
+      '--check',
+      '--json',
+      '--root',
+      staged,
+      ...(node === undefined ? [] : ['--node', node]),
+    ];
     const { code, stdout, stderr } = await runHostProgram(installedCommand('holdfastd'), words);
     const conf = join(staged, 'etc/holdfast/corosync.conf');
     const linesOf = (text: string): readonly string[] =>
@@ -30,11 +39,11 @@ export async function checkStartAfterSwitch(
         .replaceAll(join(staged, 'etc/holdfast/authkey'), join(root, PACEMAKER_KEY))
         .replaceAll(join(staged, 'etc/holdfast/sbd'), cluster.sbd?.path ?? '')
         .split('\n')
-        .filter((line) => line !== '')
-        .map((line) => line.replace(/^holdfastd: /, ''));
-    if (code !== 0) return fail(linesOf(stderr));
-    // The warnings about corosync.conf are already listed as differences.
-    return ok(linesOf(stdout).filter((line) => !line.startsWith(join(root, PACEMAKER_CONF))));
+        .filter((line) => line !== '');
+    // The daemon prints no findings if it could not run the checks at all.
+    if (stdout === '') return fail(linesOf(stderr));
+    const { errors, warnings } = JSON.parse(stdout) as StartFindings;
+    return code === 0 ? ok(warnings.flatMap(linesOf)) : fail(errors.flatMap(linesOf));
   } finally {
     await rm(staged, { recursive: true, force: true });
   }

@@ -3,6 +3,7 @@ import { spawnSync } from 'node:child_process';
 import {
   copyFileSync,
   existsSync,
+  lstatSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -20,7 +21,9 @@ const documents = [
   ...readdirSync(ROOT).filter((name) => name.endsWith('.md')),
   ...readdirSync(join(ROOT, 'docs'), { recursive: true, encoding: 'utf8' })
     .filter((name) => name.endsWith('.md'))
-    .map((name) => join('docs', name)),
+    .map((name) => join('docs', name))
+    // The links of a page that is also reachable under its former name are relative to its real location.
+    .filter((name) => !lstatSync(join(ROOT, name)).isSymbolicLink()),
   ...readdirSync(join(ROOT, 'packages'))
     .map((name) => (name === 'README.md' ? 'packages/README.md' : `packages/${name}/README.md`))
     .filter((name) => existsSync(join(ROOT, name))),
@@ -59,6 +62,30 @@ void t.test('every link resolves', (t) => {
     const text = readFileSync(join(ROOT, document), 'utf8');
     t.same(deadLinks(text, dirname(document)), [], document);
   }
+  t.end();
+});
+
+void t.test('the index lists every page of the manual', (t) => {
+  const index = readFileSync(join(ROOT, 'docs/README.md'), 'utf8');
+  const pages = documents.filter((name) => /^docs\/(\w+\/)?[a-z-]+\.md$/.test(name));
+  t.ok(pages.length > 40);
+  t.same(pages.filter((name) => !index.includes(`(${name.slice('docs/'.length)})`)), []);
+  t.end();
+});
+
+void t.test('the generated reference pages are up to date', (t) => {
+  const directory = mkdtempSync(join(tmpdir(), 'holdfast-reference-'));
+  t.teardown(() => {
+    rmSync(directory, { recursive: true });
+  });
+  const generator = join(ROOT, 'tools/build/reference.mjs');
+  const done = spawnSync(process.execPath, [generator, '--manual', directory], { encoding: 'utf8' });
+  t.equal(done.status, 0, done.stderr);
+  const read = (...path: readonly string[]): string => readFileSync(join(...path), 'utf8');
+  const outdated = readdirSync(directory).filter(
+    (name) => read(directory, name) !== read(ROOT, 'docs/reference', name),
+  );
+  t.same(outdated, [], 'if this fails, run: npm run reference -- --manual docs/reference');
   t.end();
 });
 

@@ -20,6 +20,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { gzipSync } from 'node:zlib';
+import { installManual } from './manual/install.mjs';
 import { fetchRuntime } from './runtime.mjs';
 import { ROOT } from './workspaces.mjs';
 
@@ -179,7 +180,7 @@ function makeHoldfast(directory) {
   const licenses = readFileSync(join(bundle, 'licenses.txt'), 'utf8');
   put(join(doc, 'copyright'), `${template('holdfast.copyright')}\n${licenses}`);
   put(join(doc, 'changelog.gz'), gzipSync(read('CHANGELOG.md'), { level: 9 }));
-  cpSync(join(ROOT, 'examples/pair'), join(doc, 'examples/pair'), { recursive: true });
+  installManual(doc);
   makePackage(directory, 'holdfast', { VERSION: debianVersion, ARCHITECTURE: 'all', FOLDER: name });
 }
 

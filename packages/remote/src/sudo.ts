@@ -22,6 +22,7 @@ export async function runAsRootOverSsh(
   const free = await unasked(['true']);
   if (!free.ok) return free;
   if (free.value.code === 0) return asRoot(unasked);
+  let { stderr } = free.value;
 
   for (let tries = 0; questions !== undefined && tries < PASSWORD_TRIES; tries++) {
     const password = await questions.secret(`sudo password for ${user} on ${host}: `);
@@ -35,7 +36,12 @@ export async function runAsRootOverSsh(
     const tried = await asked(['true']);
     if (!tried.ok) return tried;
     if (tried.value.code === 0) return asRoot(asked);
+    ({ stderr } = tried.value);
   }
   end();
-  return fail(`${user} cannot become root on ${host} with sudo; log in as root or as another user`);
+  const lastLine = stderr.trim().split('\n').at(-1) ?? '';
+  const cause = lastLine === '' ? '' : ` (${lastLine})`;
+  return fail(
+    `${user} cannot become root on ${host} with sudo${cause}; log in as root or as another user`,
+  );
 }

@@ -27,6 +27,7 @@ fi
 for root in "$@"; do
   mkdir -p "$root"
   tar -C "$root" -xf "$archive"
+  chmod 755 "$root"
   mknod -m 666 "$root/dev/null" c 1 3
   mkdir "$root/packages"
   cp "$packages"/*.deb "$root/packages/"

@@ -14,6 +14,8 @@ export type TerminalRun = {
 };
 
 const THINKING_MS = 2000;
+/** Ends a command that is waiting at a prompt for which there is no answer. */
+const UNANSWERED_MS = 180_000;
 /** Escape sequences for colors and cursor movement. */
 const CONTROL = /\u001B\[[\d;?]*[A-Za-z]|\r/g;
 
@@ -24,7 +26,7 @@ export async function typeAtTerminal(
 ): Promise<TerminalRun> {
   const startedAt = performance.now();
   const [program = '', ...rest] = words;
-  const child = spawn(program, rest, { stdio: ['pipe', 'pipe', 'inherit'] });
+  const child = spawn(program, rest, { stdio: ['pipe', 'pipe', 'inherit'], timeout: UNANSWERED_MS, killSignal: 'SIGKILL' });
   let screen = '';
   let answeredTo = 0;
   let thoughtMs = 0;
@@ -45,7 +47,8 @@ export async function typeAtTerminal(
     screen += text.replaceAll(CONTROL, '');
     void look();
   });
-  const code = await new Promise<number | null>((resolve) => child.once('close', resolve));
+  const code = await new Promise<number | null>((resolve) => child.once('exit', (exitCode) => {
+ if (exitCode === null) resolve(null); else child.once('close', resolve); }));
   const tookMs = performance.now() - startedAt;
   return { code, screen, tookMs, ownMs: tookMs - thoughtMs };
 }

@@ -1,0 +1,76 @@
+/** Reads commands and their expected output from the manual, and runs them on the hosts. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { eventuallyValue } from '@holdfast/base/test/eventually.js';
+import { MACHINE_WAIT } from '@holdfast/harness/machines.js';
+import { CHECKOUT } from '../packages/npm-project.ts';
+import { type Host, type Hosts, print } from './hosts.ts';
+import type { TypedAnswer } from './terminal.ts';
+
+/** Answers to the prompts with which `crm cluster join` logs in as the user that debian.sh creates. */
+export const SSH_ANSWERS: readonly TypedAnswer[] = [
+  [/Do the fingerprints match\? \(y\/n\) $/, 'y'],
+  [/[Pp]assword .*: $/, 'tea'],
+];
+
+/** Returns the text below a level 2 heading. */
+export function readSection(page: string, heading: string): string {
+  const sections = readFileSync(join(CHECKOUT, page), 'utf8').split(/^## /m);
+  const section = sections.find((text) => text.startsWith(`${heading}\n`));
+  if (section === undefined) throw new Error(`${page} has no section "${heading}"`);
+  return section;
+}
+
+/** Returns the code blocks in this language, without the indentation of a list item. */
+export function codeBlocks(text: string, language: string): readonly string[] {
+  const blocks = text.matchAll(new RegExp(`^( *)\`\`\`${language}\\n(.*?)^ *\`\`\``, 'gms'));
+  return [...blocks].map(([, indent = '', block = '']) =>
+    block.replaceAll(new RegExp(`^${indent}`, 'gm'), ''),
+  );
+}
+
+/** Returns the lines of `expected` that `actual` lacks. Numbers may differ, and `…` stands for any text. */
+export function missingLines(expected: string, actual: string): readonly string[] {
+  const normalize = (text: string): readonly string[] =>
+    text.split('\n').map((line) =>
+      line
+        .replace(/[\d.]+/g, '0')
+        .replace(/\s+/g, ' ')
+        .trim(),
+    );
+  const lines = normalize(actual);
+  return normalize(expected).filter((line) => {
+    const parts = line.split('…').map((part) => part.replace(/[^\w\s]/g, '\\$&'));
+    const pattern = new RegExp(`^${parts.join('.*')}$`);
+    return line !== '' && !lines.some((each) => pattern.test(each));
+  });
+}
+
+/** Waits until `crm status` prints the expected lines. */
+export async function untilStatus(hosts: Hosts, host: Host, expected: string): Promise<void> {
+  const { text } = await eventuallyValue(
+    `crm status on ${host} prints:\n${expected}`,
+    () => hosts.run(host, 'crm status'),
+    (seen) => missingLines(expected, seen.text).length === 0,
+    MACHINE_WAIT,
+  );
+  print(`\nroot@${host}:~# crm status\n${text.trimEnd()}`);
+}
+
+/** Runs each command of the `console` blocks on the host that its prompt names, and checks the output. */
+export async function runTranscripts(
+  hosts: Hosts,
+  text: string,
+  answers: readonly TypedAnswer[],
+): Promise<void> {
+  const steps = codeBlocks(text, 'console').flatMap((block) => block.split(/^(?=root@)/m));
+  for (const step of steps) {
+    const [, name, command = '', expected = ''] = /^root@(\w+):~# (.*)\n([^]*)/.exec(step) ?? [];
+    if (name !== 'haone' && name !== 'hatwo') throw new Error(`no prompt in: ${step}`);
+    if (command === 'crm status') await untilStatus(hosts, name, expected);
+    else {
+      const missing = missingLines(expected, (await hosts.type(name, command, answers)).screen);
+      if (missing.length > 0) throw new Error(`${command} did not print:\n${missing.join('\n')}`);
+    }
+  }
+}

@@ -21,8 +21,8 @@ const parameters = {
     required: true,
     unique: true,
     pattern: '^/',
-    shortdesc: 'Where the notes are kept',
-    longdesc: 'On a disk that moves with the service, or that all nodes reach.',
+    shortdesc: 'Data directory',
+    longdesc: 'The directory must be on shared storage or on a disk that moves with the service.',
   },
   port: {
     type: 'integer',
@@ -30,7 +30,7 @@ const parameters = {
     minimum: 1,
     maximum: 65535,
     unique: true,
-    shortdesc: 'Where it listens',
+    shortdesc: 'TCP port to listen on',
   },
 } as const;
 
@@ -40,8 +40,8 @@ export const agent = defineAgent({
   name: 'notes',
   provider: 'local',
   version: '0.1.0',
-  shortdesc: 'Keeps notes',
-  longdesc: 'Keeps lines that clients send over HTTP.',
+  shortdesc: 'Manages a notes service',
+  longdesc: 'Manages a service that stores lines of text sent by clients over HTTP.',
   parameters,
   actions: {
     start: { timeout: '20s', run: start },

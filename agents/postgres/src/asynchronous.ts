@@ -34,7 +34,7 @@ export function changedPostgresLagStates(facts: PostgresLagFacts): PostgresDataS
   return changes;
 }
 
-/** By standby: a WAL location in decimal, and the time at which the primary had reached it. */
+/** Maps each standby to a WAL location (in decimal) and the time by which the primary had reached it. */
 export type UnconfirmedWal = Readonly<Record<string, readonly [string, number]>>;
 
 /** Keeps a standby's entry until it has flushed that location. On an idle database no entry grows old. */

@@ -24,14 +24,14 @@ export async function validatePostgres(world: PostgresWorld): Promise<Outcome> {
   const { createOn, password } = world.settings;
   if (createOn !== undefined && password === undefined)
     return failed(
-      'create_on needs password, with which the nodes log in to each other',
+      'create_on needs password, which the nodes use to log in to each other',
       OCF.notConfigured,
     );
   await checkStoppedPostgres(world);
   return success;
 }
 
-/** Reads the settings from the configuration files, so the server need not run. Returns the findings too. */
+/** Checks the configuration files, so the server need not be running. Reports the warnings and returns them. */
 export async function checkStoppedPostgres(given: PostgresWorld): Promise<readonly string[]> {
   const findings: string[] = [];
   const warn = (code: string, message: string): void => {
@@ -124,7 +124,7 @@ function missingSettings(settings: Settings, address: string | undefined): reado
   const needed = [
     [!listening.some(mayListen), "listen_addresses = '*'"],
     [settings['wal_level'] === 'minimal', 'wal_level = replica'],
-    // A copy uses two, and a standby one.
+    // A base backup uses two WAL senders, and a standby uses one.
     [Number(settings['max_wal_senders']) < 3, 'max_wal_senders = 10'],
     [settings['fsync'] === 'off', 'fsync = on'],
     [settings['full_page_writes'] === 'off', 'full_page_writes = on'],
@@ -171,7 +171,7 @@ async function mayHavePasswordFile({ files, settings }: PostgresWorld): Promise<
   return home === undefined || (await files.read(`${home}/.pgpass`).catch(() => '')) !== undefined;
 }
 
-/** A lookup may hang, so its result is remembered for as long as the process runs, and never waited for long. */
+/** A DNS lookup may hang, so each one is cached for the life of the process, and callers wait only briefly. */
 const lookups = new Map<string, Promise<string | undefined>>();
 
 async function findAddress(world: PostgresWorld, node: string): Promise<string | undefined> {

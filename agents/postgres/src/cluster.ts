@@ -42,7 +42,7 @@ export async function readPostgresRoles(
   return roles;
 }
 
-/** Writes nothing if `known` has this role already. */
+/** Publishes this node's role, unless `known` shows that it is already published. */
 export async function publishPostgresRole(
   world: PostgresWorld,
   role: PostgresRole,
@@ -72,7 +72,7 @@ export async function publishPostgresReport(
   return report;
 }
 
-/** The cluster ignores a value that it has already. */
+/** Sets or removes the promotion score. The cluster ignores an update that does not change the value. */
 export async function setPromotionScore(
   { promotionScore }: PostgresWorld,
   score: number | undefined,

@@ -14,10 +14,10 @@ export type PostgresSlot = {
   readonly name: string;
   readonly isLogical: boolean;
   readonly isTemporary: boolean;
-  /** The WAL sender that uses it. */
+  /** The PID of the WAL sender that is using the slot. */
   readonly pid: number | null;
   readonly isLost: boolean | null;
-  /** Only on a primary. */
+  /** Set only on a primary. */
   readonly retainedBytes: number | null;
 };
 
@@ -45,7 +45,7 @@ const COMMAND_LINE_SETS_COMMIT = `pg_read_file('postmaster.opts') ~ '"synchronou
 
 const CONFIGURATION = selectJsonObject({
   settings: `(select json_object_agg(name, setting) from pg_settings where name in ${names(READ_SETTINGS)})`,
-  // An override for the agent's own role or database hides the value of the server.
+  // An override for the agent's own role or database hides the server-wide value.
   synchronousCommit: `(select case when source !~ 'user|database' then setting
     when ${COMMAND_LINE_SETS_COMMIT} then 'on' else ${FILE_VALUE} end
     from pg_settings s where name = 'synchronous_commit')`,
@@ -62,7 +62,7 @@ export async function readPostgresConfiguration(
   world: PostgresWorld,
   server: PostgresProcess,
 ): Promise<PostgresConfiguration> {
-  // The server has built the object from the fields above.
+  // The cast is safe because the query above defines the object's fields.
   return JSON.parse(await executePostgres(world, server, CONFIGURATION)) as PostgresConfiguration;
 }
 

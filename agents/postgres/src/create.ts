@@ -12,7 +12,7 @@ const SETTINGS = ["listen_addresses = '*'", 'wal_keep_size = 512MB'];
 export function createPostgresLines(settings: PostgresSettings): Result<readonly string[], string> {
   const { data, binaries, user, password } = settings;
   if (password === undefined)
-    return fail('create_on needs password: with it the nodes copy from each other');
+    return fail('create_on needs password, which the nodes use to log in to each other');
   const [fresh, secret] = [`${data}.copy`, `${data}.secret`];
   const access = ['all', 'replication'].map(
     (database) => `host ${database} all samenet scram-sha-256`,
@@ -30,7 +30,7 @@ export function createPostgresLines(settings: PostgresSettings): Result<readonly
     shellLine(['rm', '-f', secret]),
     append(SETTINGS, 'postgresql.conf'),
     append(access, 'pg_hba.conf'),
-    // Whatever is in the way stays there.
+    // rmdir fails unless the directory is empty, so existing files are never removed.
     `if [ -e ${quoteShellWord(data)} ]; then ${shellLine(['rmdir', data])}; fi`,
     shellLine(['mv', fresh, data]),
   ]);

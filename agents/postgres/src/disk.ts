@@ -34,7 +34,7 @@ export async function writePostgresFile(
   await syncDirectory(dirname(path));
 }
 
-/** Does not wait for the disk, so a power cut in the next seconds may lose the file. */
+/** Creates an empty file without syncing it, so the file may be lost if power fails in the next few seconds. */
 export async function createEmptyPostgresFile(
   { settings }: PostgresWorld,
   path: string,

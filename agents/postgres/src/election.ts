@@ -27,7 +27,7 @@ export type PostgresRole =
   /** The instance has no database yet, or is taking a new copy. */
   | { readonly kind: 'empty' };
 
-/** `unclean`: absent and not confirmed off, so that it may yet be promoted. */
+/** An `unclean` node is absent and not confirmed off, so it could still be promoted. */
 export type PostgresNodeState = 'member' | 'down' | 'unclean';
 
 /** The cluster as one operation sees it. */

@@ -71,10 +71,10 @@ export type PostgresFacts = {
   readonly isStandby: boolean;
   readonly system: string;
   readonly position: WalPosition;
-  /** On a standby: it has replayed all the WAL that it has. */
+  /** True if the standby has replayed all its local WAL. */
   readonly isAtEnd: boolean;
   readonly isPaused: boolean;
-  /** On a standby: replay waits for a query. */
+  /** True if a query is blocking WAL replay on the standby. */
   readonly hasConflict: boolean;
   readonly isStreaming: boolean;
   /** The values of primary_conninfo, primary_slot_name and synchronous_standby_names. */
@@ -90,7 +90,7 @@ export async function readPostgresFacts(
   server: PostgresProcess,
 ): Promise<Result<PostgresFacts, SessionError>> {
   const answer = await queryOwnPostgres(world, server, OWN_FACTS);
-  // The server has built the object from the fields above.
+  // The cast is safe because the query above defines the object's fields.
   return answer.ok ? ok(factsOf(JSON.parse(answer.value) as OwnAnswer)) : answer;
 }
 
@@ -149,7 +149,7 @@ type UpstreamAnswer = {
 
 const TIMELINE_DIGITS = 8;
 
-/** The primary, as far as a standby needs to know it. */
+/** The information that a standby needs about the primary. */
 export type PostgresUpstream = {
   readonly node: string;
   readonly system: string;

@@ -35,7 +35,7 @@ type Standby = {
   readonly facts: PostgresFacts;
 };
 
-/** The startup process wakes up now and then, so one sample can miss that it has reached the end. */
+/** The startup process wakes up periodically, so a single sample may not show that it is at the end of the WAL. */
 const END_SAMPLES_MS = 100;
 
 export async function tendPostgresStandby(
@@ -115,7 +115,7 @@ async function standForElection(
 ): Promise<Outcome> {
   const facts = await publishPostgresPosition(world, standby);
   const standing = await readPostgresStanding(world, standby.view, facts);
-  // Until the end of its WAL is known, the node keeps the score that it has.
+  // Until the end of its WAL is known, the node keeps its current score.
   if (!facts.isAtEnd && !facts.isPaused) {
     world.warn('no-primary', 'there is no primary, and this standby is still replaying its WAL');
     return success;
@@ -145,7 +145,7 @@ function reportObstacle(
   return success;
 }
 
-/** Publishes the end of this standby's WAL if it has replayed all of it, and returns the facts that show so. */
+/** Publishes the end of this standby's WAL if it has replayed all of it, and returns the latest facts. */
 export async function publishPostgresPosition(
   world: PostgresWorld,
   { server, view, facts: first }: Standby,
@@ -161,7 +161,7 @@ export async function publishPostgresPosition(
   return facts;
 }
 
-/** Streams the missing WAL from a standby that has more. A former primary may have diverged from it, and does not. */
+/** Streams missing WAL from a standby that is ahead, unless this node is a former primary that may have diverged. */
 export async function fetchFromPostgresStandby(
   world: PostgresWorld,
   { server, view, facts }: Standby,

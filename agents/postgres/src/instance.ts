@@ -26,7 +26,7 @@ import { type PostgresWorld, warnOnError } from './world.ts';
 
 type Running = { readonly server: PostgresProcess; readonly facts: PostgresFacts };
 
-/** Longer than the attempts of the start script take, so that a failure to start is the result of the start. */
+/** This exceeds the start script's total retry time, so that the start operation itself reports a failed start. */
 const START_WAIT_MS = 15_000;
 
 export async function startPostgres(world: PostgresWorld): Promise<Outcome> {
@@ -54,7 +54,7 @@ function isOtherNodePromoted({ instances, node }: PostgresWorld): boolean {
   return instances?.promote.some((each) => each.node !== node) === true;
 }
 
-/** Without synchronous replication, the node that is promoted first fetches what this server has. */
+/** With asynchronous replication the start is not deferred: the node being promoted needs this server's WAL. */
 async function startDuringPromotion(world: PostgresWorld): Promise<Outcome> {
   if (!world.settings.isSynchronous || (await readPostgresDataVersion(world)) === undefined)
     return launchPostgresStandby(world);
@@ -82,7 +82,7 @@ export async function stopPostgres(world: PostgresWorld): Promise<Outcome> {
   return success;
 }
 
-/** Returns when the primary is gone. It is started as a standby afterwards. */
+/** Stops the primary and waits for it to exit. The server is then restarted as a standby. */
 export async function demotePostgres(world: PostgresWorld): Promise<Outcome> {
   const server = await findPostgresServer(world);
   if (server === undefined && (await readPostgresJob(world)) !== undefined) return success;
@@ -123,7 +123,7 @@ export async function notifyPostgres(world: PostgresWorld): Promise<Outcome> {
   return success;
 }
 
-/** Returns false if that is not certain. */
+/** Returns true only if the server is known to be a standby. */
 async function isStandby(
   world: PostgresWorld,
   server: PostgresProcess | undefined,
@@ -141,7 +141,7 @@ async function queryRunning(world: PostgresWorld): Promise<Running | undefined> 
   return facts.ok ? { server, facts: facts.value } : undefined;
 }
 
-/** The node that is promoted fetches WAL from any standby that has more. A changed score would abort the transition. */
+/** Publishes the WAL position so that the new primary can catch up. Changing the score would abort the transition. */
 async function beforePromotion(world: PostgresWorld): Promise<void> {
   if (world.instances?.promote.some(({ node }) => node === world.node) === true) return;
   // An asynchronous promotion waits for this node's position, and no monitor runs here until it has ended.
@@ -161,7 +161,7 @@ async function afterPromotion(world: PostgresWorld): Promise<void> {
   const view = await readPostgresView(world);
   const primary = findPostgresPrimary(view.roles, view.self)?.node;
   if (primary === undefined) return;
-  // The promotion has outdated this node. With its old score, the next transition could move the role back.
+  // The promotion marked this node as outdated. With its old score, the next transition could move the role back.
   await Promise.all([world.promotionScore.remove(), notePostgresPrimary(world, false)]);
   await rememberPostgres(world, { disconnected: undefined });
   const running = await queryRunning(world);

@@ -10,7 +10,7 @@ import { formatMegabytes, type PostgresWorld, runAsPostgres } from './world.ts';
 const SIZE_TIMEOUT_MS = 5000;
 const STOPPED_FIELDS = { checkpoint: undefined, isShutDown: undefined } as const;
 
-/** Returns the major version of the data, or undefined if there is none that a server may start with. */
+/** Returns the major version of the data, or undefined if the data is missing or incomplete. */
 export async function readPostgresDataVersion(world: PostgresWorld): Promise<string | undefined> {
   if ((await world.files.read(postgresMarks(world).incomplete)) !== undefined) return undefined;
   return (await world.files.read(`${world.settings.data}/PG_VERSION`))?.trim();

@@ -49,7 +49,7 @@ export async function readPostgresAlone(world: PostgresWorld): Promise<PostgresA
   };
 }
 
-/** The mark must survive a power cut: it prevents the promotion of a stale node, and has diverged data saved. */
+/** The mark must be durable: it prevents the promotion of a stale node and ensures that diverged data is saved. */
 export async function markPostgresAlone(
   world: PostgresWorld,
   alone: PostgresAlone | undefined,
@@ -60,13 +60,13 @@ export async function markPostgresAlone(
   await (text === undefined ? removePostgresFile(path) : writePostgresFile(world, path, text));
 }
 
-/** With this file, a server that something else starts after a crash is a standby. */
+/** Keeps standby.signal in place, so that a server started outside the cluster after a crash is a standby. */
 export async function keepPostgresStandbySignal(world: PostgresWorld): Promise<void> {
   const signal = `${world.settings.data}/standby.signal`;
   if ((await world.files.read(signal)) === undefined) await createEmptyPostgresFile(world, signal);
 }
 
-/** Follows a change of the parameter `password`. */
+/** Updates the password file if the `password` parameter has changed. */
 export async function keepPostgresPasswordFile(world: PostgresWorld): Promise<void> {
   const { password } = world.settings;
   if (password === undefined) return;

@@ -26,7 +26,7 @@ import { type PostgresWorld, warnOnError } from './world.ts';
 const UNREPORTED = ['cluster', 'cannot report to the cluster'] as const;
 
 export async function monitorPostgres(world: PostgresWorld, isProbe: boolean): Promise<Outcome> {
-  // In this order, because the job ends after the server has started.
+  // Read the job first, because it exits only after the server has started.
   const job = await readPostgresJob(world);
   const server = await findPostgresServer(world);
   if (job?.kind === 'running') world.watchProcess?.(job.pid);
@@ -57,7 +57,7 @@ async function monitorServer(
   await warnOnError(world, UNREPORTED, () => rememberPostgres(world, { isHung }));
   if (isHung) return failed('the server does not respond');
   if (!facts.ok) {
-    // It rejects the login, or has no free connection. A failover would not help.
+    // The server rejects the login or has no free connection. A failover would not help.
     world.warn(
       'cannot-query',
       `the server is running, but the agent cannot query it, and so cannot manage replication: ${facts.fault.message}`,
@@ -84,7 +84,7 @@ async function monitorUnreadyServer(
   { status }: PostgresProcess,
   isProbe: boolean,
 ): Promise<Outcome> {
-  // A smart shutdown waits for the kept connection.
+  // The agent's persistent connection would block a smart shutdown.
   closePostgresSession(world);
   if (isProbe) await warnOnError(world, UNREPORTED, () => publishStoppedPostgres(world));
   else if (status === 'standby') {
@@ -121,7 +121,7 @@ async function withSavedData(world: PostgresWorld, outcome: Outcome): Promise<Ou
     return outcome;
   return {
     code: outcome.code === OCF.promoted ? OCF.promotedDegraded : OCF.degraded,
-    reason: `${saved} has commits that only this node had: recover what you need, then remove the directory`,
+    reason: `${saved} contains commits that existed only on this node: recover what you need, then remove the directory`,
   };
 }
 
@@ -136,7 +136,7 @@ async function monitorWithoutServer(
       world.warn('not-replicating', 'the server is being started, rewound or copied');
       return success;
     case 'failed':
-      // The server starts by itself when there is space again.
+      // Keep retrying, so that the server starts as soon as disk space is available.
       if (await checkPostgresDisks(world)) return isProbe ? success : launchPostgresStandby(world);
       return failed(await describeFailedPostgresJob(world, job.reason));
     case 'deferred':
@@ -173,7 +173,7 @@ async function waitForDatabase(world: PostgresWorld): Promise<Outcome> {
   return failed(misnamed ?? `no node has a database in ${data}: create one, or set create_on`);
 }
 
-/** A failed primary gives way to a standby, which is faster than its own recovery. */
+/** Removes a failed primary's score if a standby can take over, because a failover is faster than crash recovery. */
 async function yieldToStandby(world: PostgresWorld): Promise<void> {
   const { self, roles, states } = await readPostgresView(world);
   if (roles.get(self)?.kind !== 'primary') return;

@@ -2,8 +2,8 @@
  * Reasons not to promote a standby while there is no primary.
  *
  * The record alone is not enough. A node that was off has an old copy of it, in which it may still be complete, and
- * that copy can even win when the nodes meet. So a node that has not seen a primary since it booted first hears from
- * every node that may have continued without it, and a node's own mark (`PostgresAlone`) counts whatever the record is.
+ * that copy can even win when the nodes meet. So a node that has not seen a primary since boot waits for a report from
+ * every node that may have continued without it, and a node's own mark (`PostgresAlone`) overrides the record.
  */
 import { isPromotablePostgresNode, type PostgresView } from './election.ts';
 import { isNewerWalPosition, type WalPosition } from './wal.ts';
@@ -18,20 +18,20 @@ export type PostgresStanding = {
   readonly isSynchronous: boolean;
   /** Since it booted, this node has seen a primary or been one. */
   readonly isCurrent: boolean;
-  /** It has quorum without having met a peer, and has not been the primary since. */
+  /** This node gained quorum without seeing a peer, and has not been the primary since. */
   readonly hasStartedAlone: boolean;
-  /** Without synchronous replication: it was disconnected from a running primary for longer than `max_lag_time`. */
+  /** This asynchronous standby was disconnected from a running primary for longer than `max_lag_time`. */
   readonly isLagging: boolean;
   readonly isLossAccepted: boolean;
 };
 
 export type PostgresObstacle =
   | { readonly kind: 'outdated' }
-  /** This node has another database than the recorded one. */
+  /** This node's database differs from the recorded one. */
   | { readonly kind: 'other-database' }
   | { readonly kind: 'lagging' }
   | { readonly kind: 'started-alone' }
-  /** These nodes may have more, and are absent or have not published their position. */
+  /** These nodes may have newer data, and are absent or have not published their position. */
   | { readonly kind: 'unheard'; readonly nodes: readonly string[] }
   | { readonly kind: 'behind'; readonly node: string }
   /** These nodes have data that this one cannot be compared with; an operator must choose. */
@@ -67,7 +67,7 @@ export function findOwnPostgresObstacle(standing: PostgresStanding): PostgresObs
   return isLagging ? { kind: 'lagging' } : undefined;
 }
 
-/** No node has been promoted yet. A small database is ready first, so every node must have answered. */
+/** Before the first promotion, every node must report. Otherwise a small database could win by starting faster. */
 function compareAtFirstStart(
   { view, system, position }: PostgresStanding,
   node: string,
@@ -106,7 +106,7 @@ function compareWithMember(
   if (system !== standing.system)
     return isComplete && view.system === undefined ? 'conflict' : undefined;
   if (!isComplete) return compareWithOutdated(standing, node);
-  // Whatever more the other node has was never acknowledged.
+  // In this case, any additional WAL on the other node was never acknowledged to a client.
   const isCovered = standing.isSynchronous && standing.isCurrent && !isLeftBehindBy(view, node);
   return isCovered ? undefined : compareWithComplete(standing, node);
 }
@@ -126,13 +126,13 @@ function isLeftBehindBy({ reports, self }: PostgresView, node: string): boolean 
   return reports.get(node)?.alone?.covered.includes(self) === false;
 }
 
-/** An outdated node that led on a later timeline was promoted by force, or by hand. */
+/** An outdated node that was the primary on a later timeline must have been promoted by force or manually. */
 function compareWithOutdated({ view, position }: PostgresStanding, node: string): Comparison {
   const timeline = view.reports.get(node)?.alone?.timeline ?? 0;
   return timeline > position.timeline ? 'conflict' : undefined;
 }
 
-/** Every change of the record was stored by a majority, so one of these members has brought the latest. */
+/** A majority stores every change to the record, so any majority includes a node with the latest version. */
 function hasMajority({ nodes }: PostgresView): boolean {
   return [...nodes.values()].filter((state) => state === 'member').length > nodes.size / 2;
 }

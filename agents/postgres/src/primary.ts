@@ -24,7 +24,7 @@ export async function tendPostgresPrimary(
   const before = await readPostgresView(world);
   const { timeline } = facts.position;
   if (await isUnexpectedPrimary(world, before)) {
-    // The cluster demotes it. Whatever it has acknowledged meanwhile must be saved then.
+    // The cluster will demote this server. The mark ensures that the commits it has acknowledged are saved.
     await markPostgresAlone(world, { timeline, covered: [] });
     await setPromotionScore(world, undefined);
     return promoted;
@@ -55,7 +55,7 @@ export async function tendPostgresPrimary(
     await tendPostgresSlots(world, { server, view, facts, configuration });
   });
   const after = await requirePostgresFacts(world, server);
-  // The end of a WAL sender runs the next monitor at once, so commits do not wait for the monitor's interval.
+  // When a WAL sender exits, the monitor runs immediately, so commits are not blocked for a whole interval.
   for (const { node, pid } of after.standbys) if (view.nodes.has(node)) world.watchProcess?.(pid);
   warnOfStandbys(world, view, after);
   warnOfConfiguration(world, configuration);

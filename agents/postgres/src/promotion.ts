@@ -1,4 +1,4 @@
-/** Promotes a standby. Everything that can prevent the promotion is checked before the other nodes are outdated. */
+/** Promotes a standby. All preconditions are checked before the other nodes are marked as outdated. */
 import { fail, failed, OCF, ok, type Outcome, type Result, success } from '@holdfast/agent';
 import {
   publishPostgresReport,
@@ -81,7 +81,7 @@ async function replayAllWal(world: PostgresWorld): Promise<Result<Ready, string>
 
 /** Returns undefined while the recovery continues. */
 async function advanceRecovery(world: PostgresWorld): Promise<Result<Ready, string> | undefined> {
-  // In this order, because the job ends after the server has started.
+  // Read the job first, because it exits only after the server has started.
   const job = await readPostgresJob(world);
   const server = await findPostgresServer(world);
   if (server === undefined) {
@@ -167,7 +167,7 @@ function findNodeWithMore(
   })?.[0];
 }
 
-/** Returns the nodes that may not know of the change. */
+/** Records the promotion. Returns the unclean nodes, which may not have received the change. */
 async function recordPromotion(
   world: PostgresWorld,
   { system, isStandby, position }: PostgresFacts,

@@ -29,10 +29,10 @@ export const POSTGRES_SESSION_OPTIONS = [
 /** A request for TLS, which the server answers with one byte before any login. */
 const SSL_REQUEST = Buffer.from('0000000804d2162f', 'hex');
 
-/** By data directory. */
+/** Persistent connections, keyed by data directory. */
 const sessions = new Map<string, { readonly pid: number; readonly session: PsqlSession }>();
 
-/** Uses the kept connection. If that has broken since the last query, it connects once more. */
+/** Runs a query over the persistent connection. Reconnects once if the connection has been lost. */
 export async function queryOwnPostgres(
   world: PostgresWorld,
   server: PostgresProcess,
@@ -121,8 +121,8 @@ export async function queryPostgres(
 }
 
 /**
- * Returns true if the postmaster accepts a new connection, which the kept one does not show. This needs neither a
- * login nor a free connection slot.
+ * Returns true if the postmaster accepts new connections, which a query on the persistent connection cannot show.
+ * This check needs neither a login nor a free connection slot.
  */
 export function isPostmasterResponsive(
   { signal }: PostgresWorld,

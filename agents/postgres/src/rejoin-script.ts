@@ -10,7 +10,7 @@ import { type PostgresWorld, quoteShellWord, shellLine } from './world.ts';
 export type PostgresSave = {
   readonly directory: string;
   /**
-   * Set if no client is known to have been told of the commits: the name of the first WAL segment after the fork.
+   * The name of the first WAL segment after the fork. Set only if no commit is known to have been acknowledged.
    * Only the newest such save is kept, and only its WAL if a whole copy would take too much space or time.
    */
   readonly unconfirmedFrom?: string;
@@ -63,8 +63,8 @@ function rewindLines(world: Settings): readonly string[] {
   const settings = ['wal_log_hints=on', 'wal_keep_size=1000GB', 'archive_mode=off'];
   const recover = [...postgresCommand(world, '--single'), ...settings.flatMap((s) => ['-c', s])];
   return [
-    // Until its first checkpoint, pg_rewind takes the primary for what it was before the promotion. If the primary
-    // is gone by now, the job ends here and this node keeps usable data.
+    // Until the new primary's first checkpoint, pg_rewind sees its timeline from before the promotion. If the
+    // primary is unreachable, the job exits here and this node keeps usable data.
     '"$binaries/psql" --no-psqlrc --quiet --no-password --dbname="$source" --command=checkpoint',
     ARCHIVE_PENDING_WAL,
     'mark_incomplete',
@@ -85,7 +85,7 @@ const ARCHIVE_PENDING_WAL = `for ready in "$data"/pg_wal/archive_status/*.ready;
   mv "$ready" "\${ready%.ready}.done"
 done`;
 
-/** A link that points nowhere means that the disk is not mounted; a copy would fill the wrong one. */
+/** A dangling link means that the WAL disk is not mounted, so a copy would fill the wrong disk. */
 const FIND_WAL_DIRECTORY = `wal=
 if [ -L "$data/pg_wal" ]; then wal=$(readlink -m "$data/pg_wal")
 elif [ ! -d "$data/pg_wal" ] && [ -s "$walfile" ]; then wal=$(cat "$walfile"); fi
@@ -112,8 +112,8 @@ const RESTORE_CONFIGURATION = `for file in "$configuration"/*; do
 done`;
 
 /**
- * $1: the data; $2: its copy; $3: where the copy keeps the targets of links. pg_rewind changes the originals, and so
- * would a server that is started on the copy.
+ * Copies the data directory $1 to $2, and the targets of its symbolic links to $3. The targets must be copied because
+ * pg_rewind modifies the originals, as would a server started on the copy.
  */
 const SAVE_DATA = `cp -a --reflink=auto "$1/." "$2"
 cd "$1"
@@ -136,7 +136,7 @@ function saveLines(world: Settings, { directory, unconfirmedFrom }: PostgresSave
   ].join(' && ');
   const create = shellLine(['mkdir', '-p', directory]);
   if (unconfirmedFrom === undefined) {
-    const noSpace = `there is no space to save the data that only this node has: free some in ${directory}, or set keep_diverged=false to discard it`;
+    const noSpace = `there is no space to save the data that exists only on this node: free space in ${directory}, or set keep_diverged=false to discard it`;
     return [
       `${discard} ${quoteShellWord(`${directory}/data`)}`,
       create,
@@ -159,7 +159,7 @@ function saveLines(world: Settings, { directory, unconfirmedFrom }: PostgresSave
 }
 
 /**
- * Tablespaces are where the primary has them, and pg_wal is where this node had it. Each is copied into a
+ * Tablespaces use the same paths as on the primary, and pg_wal keeps its path on this node. Each is copied into a
  * subdirectory of the old one, on the same disk; so is the data directory if it is a link or a mount point. The old
  * data stays until the copy is complete.
  */

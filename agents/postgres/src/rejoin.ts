@@ -44,7 +44,7 @@ export async function readPostgresRemains(world: PostgresWorld): Promise<Postgre
   return { ...control, segments, history: readWalHistory(timeline, history) };
 }
 
-/** Returns undefined if the server can follow as it is. `isRecorded`: the record has an entry for this node. */
+/** Returns undefined if no rewind or copy is needed. `isRecorded` is true if the record lists this node. */
 export async function planPostgresReturn(
   world: PostgresWorld,
   upstream: PostgresUpstream,
@@ -55,7 +55,7 @@ export async function planPostgresReturn(
     const directory = `${postgresMarks(world).saved}/database-${remains.system}-${formatName(remains.checkpoint)}`;
     world.log(
       'warning',
-      `this node has other data than ${upstream.node}; it is saved in ${directory} and replaced`,
+      `the data on this node differs from that on ${upstream.node}; it will be saved in ${directory} and replaced`,
     );
     const keepsConfiguration = remains.system === upstream.system;
     return { method: 'copy', save: { directory }, keepsConfiguration };
@@ -95,7 +95,7 @@ export async function isUnrelatedPostgresData(
   return distance <= 0n || distance > CHECKPOINT_RECORD_BYTES;
 }
 
-/** Returns where the primary's history leaves this server's. */
+/** Returns the point at which the primary's history diverges from this server's, or undefined if it does not. */
 export async function findPostgresFork(
   world: PostgresWorld,
   { history }: PostgresRemains,

@@ -1,9 +1,9 @@
 /**
  * On the primary: keeps synchronous_standby_names, the mark `alone` and the record consistent.
  *
- * A power cut may fall between any two steps. To leave a standby behind: the mark, then the record, then the check
- * that no node is unclean, and only then the setting. To take one back: the setting, a checkpoint, the standby's
- * flush, the record, and then the mark.
+ * Power may fail between any two steps, so their order matters. To drop a standby, write the mark, update the record,
+ * check that no dropped node is unclean, and only then change the setting. To add a standby, change the setting, wait
+ * for a checkpoint and for the standby to flush its WAL, update the record, and then update the mark.
  */
 import { changedPostgresLagStates, trackUnconfirmedWal } from './asynchronous.ts';
 import { publishPostgresReport, readPostgresNodes, readPostgresView } from './cluster.ts';
@@ -34,7 +34,7 @@ type Primary = {
   readonly facts: PostgresFacts;
 };
 
-/** What takes longer is continued by the next monitor. */
+/** If a step takes longer than this, the next monitor continues it. */
 const WAIT_MS = 2000;
 const STEPS_MAX = 4;
 const TENDING_MS = 4000;
@@ -96,7 +96,7 @@ async function enforceDurableCommits(
 ): Promise<void> {
   world.warn(
     'synchronous-commit',
-    `synchronous_commit is ${value}, so commits do not wait for a standby; the agent sets it to on. If this warning stays, remove the setting from the server's command line`,
+    `synchronous_commit is ${value}, so commits do not wait for a standby; the agent sets it to on. If this warning persists, remove the setting from the server's command line`,
   );
   await changePostgresSettings(world, primary.server, { synchronous_commit: 'on' });
   await continueWithout(world, primary, otherNodes(primary.view), []);
@@ -143,7 +143,7 @@ async function continueWithout(
   const covered = required.filter((node) => view.states.get(node) === 'complete');
   await markAlone(world, { timeline: facts.position.timeline, covered });
   await changePostgresRecord(world, facts.system, (states) => outdatePostgresNodes(states, nodes));
-  // In this order: a node that is a member after the change has stored it.
+  // Read the membership after changing the record: any node that is still a member has stored the change.
   const known = await readPostgresNodes(world);
   const unclean = nodes.filter((node) => known.get(node) === 'unclean');
   if (unclean.length > 0) {
@@ -157,7 +157,7 @@ async function continueWithout(
   return true;
 }
 
-/** A node without an entry gets none: it is not promoted while another node is complete. */
+/** Skips nodes that have no entry, because such a node is never promoted while another node is complete. */
 export function outdatePostgresNodes(
   states: PostgresDataStates,
   nodes: readonly string[],
@@ -186,7 +186,7 @@ async function completeStandby(
 
 /**
  * Commits wait only after the checkpointer has read the new setting, which it does before it starts a checkpoint. On
- * a busy server that takes longer than a monitor may, so the checkpoint runs in the background.
+ * a busy server a checkpoint can exceed the monitor's timeout, so the checkpoint runs in the background.
  */
 async function passBarrier(world: PostgresWorld, server: PostgresProcess): Promise<boolean> {
   const ask = (sql: string): Promise<string> => executePostgres(world, server, sql);

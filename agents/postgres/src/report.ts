@@ -1,4 +1,4 @@
-/** What each node publishes about its data directory, whether or not its server runs. */
+/** The report that each node publishes about its data directory, whether or not its server is running. */
 import type { PostgresAlone } from './marks.ts';
 import { formatWalLocation, parseWalLocation, type WalPosition } from './wal.ts';
 
@@ -7,14 +7,14 @@ export type PostgresReport = {
   readonly system?: string | undefined;
   /** The major version. */
   readonly version?: string | undefined;
-  /** Of a stopped server: its latest checkpoint record. */
+  /** The position of the latest checkpoint record. Set only for a stopped server. */
   readonly checkpoint?: WalPosition | undefined;
   /** The server was a primary and shut down cleanly, so that checkpoint is the end of its WAL. */
   readonly isShutDown?: boolean | undefined;
   readonly alone?: PostgresAlone | undefined;
-  /** Of a primary: the nodes for which it has a replication slot. */
+  /** The nodes that have a replication slot on this server. Set only for a primary. */
   readonly slots?: readonly string[] | undefined;
-  /** Its size and last write, for an operator who must choose between two databases. */
+  /** The database's size and time of last write, for an operator who must choose between two databases. */
   readonly description?: string | undefined;
 };
 

@@ -1,4 +1,4 @@
-/** On the primary: which standbys count as present. */
+/** Determines which standbys the primary counts as present. */
 import type { PostgresView } from './election.ts';
 import { type PostgresFacts, type PostgresSender, requirePostgresFacts } from './facts.ts';
 import { readLeavingPostgresNodes } from './leaving.ts';
@@ -6,7 +6,7 @@ import type { PostgresProcess } from './query.ts';
 import { findPostgresServer, pollPostgres } from './server.ts';
 import type { PostgresWorld } from './world.ts';
 
-/** A standby reconnects when its connection settings change, and is not outdated for that. */
+/** A standby reconnects when its connection settings change. This grace period keeps it from becoming outdated. */
 const RECONNECT_MS = 1500;
 
 /**
@@ -57,7 +57,7 @@ function senderOf({ standbys }: PostgresFacts, node: string): PostgresSender | u
   return standbys.find((each) => each.node === node && each.isStreaming);
 }
 
-/** A copy of a standby has its application_name too, and could confirm commits in its place. */
+/** A copy of a standby has the same application_name, and could confirm commits in its place. */
 function withKnownSenders(
   world: PostgresWorld,
   facts: PostgresFacts,

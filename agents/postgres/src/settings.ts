@@ -46,7 +46,7 @@ export async function readPostgresSettings(given: Given): Promise<PostgresSettin
   };
 }
 
-/** Returns the programs of the data's major version, or the newest installed ones if there is no data. */
+/** Returns the bin directory for the data's major version, or for the newest installed one if there is no data. */
 async function findBinaries({ files }: Given, data: string): Promise<string> {
   const version = (await files.read(`${data}/PG_VERSION`))?.trim();
   if (version !== undefined) return postgresBinariesOf(version);

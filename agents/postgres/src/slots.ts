@@ -61,7 +61,7 @@ export type SlotFacts = {
   readonly senders: readonly { readonly node: string; readonly pid: number }[];
   /** The other nodes that have, or are getting, a copy of the database. */
   readonly nodes: readonly string[];
-  /** Those of them on which the resource is running. */
+  /** The subset of `nodes` on which the resource is running. */
   readonly active: readonly string[];
   readonly limitBytes: number;
 };
@@ -72,7 +72,7 @@ export type SlotPlan = {
   readonly keep: readonly string[];
 };
 
-/** A node that streams through a slot of the operator's gets none from the agent. */
+/** The agent creates no slot for a node that already streams through a slot created by the operator. */
 export function planPostgresSlots(facts: SlotFacts): SlotPlan {
   const { slots, senders, nodes, active, limitBytes } = facts;
   const usesOtherSlot = (node: string): boolean =>

@@ -40,7 +40,7 @@ export const NEW_POSTGRES_COPY: PostgresReturn = {
   keepsConfiguration: true,
 };
 
-/** Stops whatever runs in the data directory, and returns when the job that starts the server has been launched. */
+/** Stops any running job or server, and launches the job that starts the standby. Does not wait for that job. */
 export async function launchPostgresStandby(
   given: PostgresWorld,
   plan?: PostgresReturn,
@@ -72,7 +72,7 @@ async function startWithData(
   const isRecorded = view.states.has(view.self);
   if (!isRecorded) await markAdoptedPostgres(world, await readPostgresControl(world));
   if (source === undefined) {
-    // A former primary could follow a server that it has diverged from, so that is checked first.
+    // A former primary may have diverged from the current one, and must not follow it until that has been checked.
     const mayFollow = (await readPostgresAlone(world)) === undefined;
     return startServer(
       world,
@@ -151,7 +151,7 @@ export async function mayCreatePostgres(
   if (silent.length === 0 || (await isPostgresLossAccepted(world))) return true;
   world.warn(
     'no-primary',
-    `the database is not created yet: waiting for ${silent.join(', ')}, which may have one. To create it now: ${acceptPostgresLossCommand(world)}`,
+    `the database has not been created yet: waiting for ${silent.join(', ')}, which may have one. To create it now: ${acceptPostgresLossCommand(world)}`,
   );
   return false;
 }

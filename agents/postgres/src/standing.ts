@@ -1,4 +1,4 @@
-/** Collects what decides whether this node may be promoted, and explains a refusal to the operator. */
+/** Collects the facts that determine whether this node may be promoted, and explains a refusal to the operator. */
 import { hasNodeStartedAlone } from '@holdfast/agent';
 import { findPostgresPrimary, type PostgresView } from './election.ts';
 import type { PostgresFacts } from './facts.ts';
@@ -7,7 +7,7 @@ import type { PostgresObstacle, PostgresStanding } from './obstacles.ts';
 import { postgresDataAttribute } from './record.ts';
 import type { PostgresWorld } from './world.ts';
 
-/** Transient, and removed as soon as there is a primary: it must never apply to a later outage. */
+/** This transient attribute is removed as soon as there is a primary, so that it never applies to a later outage. */
 function acceptLossAttribute({ resource }: PostgresWorld): string {
   return `postgres-${resource}-accept-loss`;
 }
@@ -91,16 +91,16 @@ export function describePostgresObstacle(
     `${self} is not promoted: ${reason}. To promote it and accept the loss of commits: ${command}`;
   switch (obstacle.kind) {
     case 'outdated':
-      return `${self} lacks commits, and waits for a node that has them; if none can come back, this continues without them: ${command}`;
+      return `${self} lacks commits and is waiting for a node that has them; if no such node can be recovered, accept the loss with: ${command}`;
     case 'other-database':
-      return refusal('it has another database than the one that the cluster has been running');
+      return refusal('its database differs from the one that the cluster has been running');
     case 'lagging':
       return refusal('it was disconnected from the primary for longer than max_lag_time');
     case 'started-alone': {
       const isLast = [...states].every(([node, state]) => node === self || state === 'outdated');
-      const last = isLast ? ' (by its own record, it was the last primary)' : '';
+      const last = isLast ? ' (according to its own configuration, it was the last primary)' : '';
       return refusal(
-        `it has not met another node since it started, and another node may have newer commits${last}. Start the other nodes`,
+        `it has not seen any other node since startup, and another node may have newer commits${last}. Start the other nodes`,
       );
     }
     case 'unheard':

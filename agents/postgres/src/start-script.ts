@@ -11,7 +11,7 @@ export type PostgresFollowing = {
   readonly slot: string;
 };
 
-/** A dead server's lock files count until its parent has collected the process. */
+/** A dead server's lock files block a new start until its parent has reaped the process. */
 const START_ATTEMPTS = 10;
 /** The last line of the job's output if the server exited; the server's log has the cause. */
 export const POSTGRES_START_FAILED = 'the server did not start';
@@ -76,7 +76,7 @@ export function preparePostgresLines(
   ];
 }
 
-/** Ends when the server accepts connections, or when it has been recovering for a second. */
+/** The script exits when the server accepts connections, or when it has been recovering for a second. */
 export function startPostgresLines(world: PostgresWorld): readonly string[] {
   const { data, binaries, logFile, isSynchronous } = world.settings;
   const pgCtl = `${binaries}/pg_ctl`;
@@ -115,7 +115,7 @@ const SYNCHRONOUS_COMMIT_LINES = [
 function fixedOptions({ node, settings: { port, configFile } }: PostgresWorld): string {
   const options = [
     ...[`port=${port}`, `cluster_name=${node}`, 'hot_standby=on', 'wal_log_hints=on'],
-    // The cluster decides what follows a crash, so it must notice one.
+    // The cluster decides how to recover from a crash, so the server must not restart by itself.
     ...['restart_after_crash=off', 'wal_retrieve_retry_interval=500ms'],
     // A setting left over from a restore would make the standby stop replaying, or promote itself.
     ...['recovery_target_timeline=latest', 'recovery_min_apply_delay=0'],

@@ -177,7 +177,7 @@ void t.test('an existing database', { skip }, async (t) => {
     cluster.host.nodeAttributes.set('holdfast-started-alone', new Map([['hatwo', 'true']]));
     cluster.members.add('hatwo');
     await pair.must(cluster, 'hatwo', 'start');
-    await pair.monitorUntil(cluster, 'the refusal', (text) => /not met .*accept-loss/.test(text));
+    await pair.monitorUntil(cluster, 'the refusal', (text) => /not seen .*accept-loss/.test(text));
     t.match(await pair.ask(cluster, 'hatwo', 'promote'), { code: 1 });
     cluster.host.nodeAttributes.delete('holdfast-started-alone');
     cluster.members.add('haone');

@@ -8,7 +8,7 @@ import type { CibNodeState, HistoryEntry } from '@holdfast/cib';
 import { historyExitCodeText, operationStatusText } from '@holdfast/status';
 import type { ResourceGraphAction } from '@holdfast/transition';
 import type { FenceHistoryEntry } from './commands.ts';
-import { emitControllerEffect } from './emit-effects.ts';
+import { emitEffect } from './emit-effects.ts';
 import { isFailedOperation } from './operations/operation-history.ts';
 import { type ControllerState, isDc, localNodeName, nodeNameOf } from './state.ts';
 
@@ -32,7 +32,7 @@ function emitMemberAlerts(state: ControllerState, members: ReadonlySet<NodeName>
   const tell = (node: NodeName, what: 'member' | 'lost'): void => {
     const nodeId = replica.nodes.get(node)?.id ?? '';
     const event = { kind: 'node', node, nodeId, state: what } as const;
-    emitControllerEffect(state, { kind: 'alert', event });
+    emitEffect(state, { kind: 'alert', event });
   };
   for (const [name, life] of before) if (now.get(name) !== life) tell(name, 'lost');
   for (const [name, life] of now) if (before.get(name) !== life) tell(name, 'member');
@@ -57,7 +57,7 @@ function emitAttributeAlerts(state: ControllerState, node: CibNodeState): void {
   if (before === undefined || !isDc(state)) return;
   for (const [name, value] of changedAttributes(before, node)) {
     const event = { kind: 'attribute', node: node.name, nodeId: node.id, name, value } as const;
-    emitControllerEffect(state, { kind: 'alert', event });
+    emitEffect(state, { kind: 'alert', event });
   }
 }
 
@@ -91,7 +91,7 @@ export function emitOperationAlert(
     ...({ kind: 'resource', node: localNodeName(state), resource, task, intervalMs } as const),
     ...{ rc, targetRc, status, execMs, description },
   };
-  emitControllerEffect(state, { kind: 'alert', event });
+  emitEffect(state, { kind: 'alert', event });
 }
 
 /** Emits an alert for a fencing result, unless the request was withdrawn or the result was already recorded. */
@@ -107,5 +107,5 @@ export function emitFenceAlert(
   const did = isGood ? 'fenced' : 'could not fence';
   const description = `${origin} ${did} ${node} (${action}): ${detail}`;
   const event = { kind: 'fencing', node, isGood, description } as const;
-  emitControllerEffect(state, { kind: 'alert', event });
+  emitEffect(state, { kind: 'alert', event });
 }

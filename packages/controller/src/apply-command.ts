@@ -28,7 +28,7 @@ import { applyMemberMessage } from './member-messages.ts';
 import { applySecretFile } from './secret-files.ts';
 import { applyLeaveCommand } from './goodbye.ts';
 import { type ControllerState, nodeNameOf } from './state.ts';
-import { emitControllerEffect } from './emit-effects.ts';
+import { emitEffect } from './emit-effects.ts';
 
 type Envelope = ClusterCommandEnvelope;
 
@@ -202,7 +202,7 @@ function applyCarried(
   if (command.kind === 'member-message')
     applyMemberMessage(state, nodeNameOf(state, from), command);
   else if (command.kind !== 'order') applySecretFile(state, nodeNameOf(state, from), command);
-  else emitControllerEffect(state, { kind: 'order', from, order: command.order });
+  else emitEffect(state, { kind: 'order', from, order: command.order });
 }
 
 type FenceCommand = Exclude<

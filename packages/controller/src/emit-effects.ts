@@ -8,20 +8,20 @@ import { splitPayload } from './payload-parts.ts';
 import { type ControllerState, hasOtherMembers } from './state.ts';
 import { isSafeForOlderMembers } from './view/older-members.ts';
 
-export function emitControllerEffect(state: ControllerState, effect: ControllerEffect): void {
+export function emitEffect(state: ControllerState, effect: ControllerEffect): void {
   state.effects.push(effect);
 }
 
-export function logControllerEvent(
+export function logEvent(
   state: ControllerState,
   severity: LogSeverity,
   event: LogEvent,
   message: string | (LogFields & { readonly text: string }),
 ): void {
-  if (typeof message === 'string') emitControllerEffect(state, note(severity, event, message));
+  if (typeof message === 'string') emitEffect(state, note(severity, event, message));
   else {
     const { text, ...fields } = message;
-    emitControllerEffect(state, note(severity, event, text, fields));
+    emitEffect(state, note(severity, event, text, fields));
   }
 }
 
@@ -37,13 +37,13 @@ export function multicastClusterCommand(
   if (state.view.kind === 'none') return;
   if (!isCommandSupported(state.protocol, command)) {
     const text = `"${command.kind}" is not sent: a member supports only protocol version ${state.protocol}; upgrade Holdfast on every node`;
-    logControllerEvent(state, 'warning', 'protocol', text);
+    logEvent(state, 'warning', 'protocol', text);
     return;
   }
   const whole = encodeClusterCommand({ view: state.view.id, tag, command });
   const payloads = state.protocol >= PARTS_PROTOCOL ? splitPayload(whole) : [whole];
   for (const payload of payloads)
-    emitControllerEffect(state, { kind: 'multicast', payload, isSafe: isSafe(state, command) });
+    emitEffect(state, { kind: 'multicast', payload, isSafe: isSafe(state, command) });
 }
 
 /**

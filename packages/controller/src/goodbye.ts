@@ -11,11 +11,7 @@ import { isCibNodeDaemonStopped, mayResourceBeActive, type ResourceHistory } fro
 import type { ClusterCommand } from './commands.ts';
 import { answerOperatorRequest } from './configuration/proposals.ts';
 import { completeDcTransitionAction } from './dc/transition-runner.ts';
-import {
-  emitControllerEffect,
-  logControllerEvent,
-  multicastClusterCommand,
-} from './emit-effects.ts';
+import { emitEffect, logEvent, multicastClusterCommand } from './emit-effects.ts';
 import { withdrawSbdAnnouncement } from './fencing/sbd-announcements.ts';
 import { onWatchdogPromise, resetsWithoutQuorum } from './fencing/watchdog-promises.ts';
 import {
@@ -59,7 +55,7 @@ export function applyLeaveCommand(
       if (from === state.config.self && command.isLeaving === true) sayGoodbye(state);
       return;
     case 'goodbye':
-      emitControllerEffect(state, { kind: 'leaving', id: from });
+      emitEffect(state, { kind: 'leaving', id: from });
       onGoodbye(state, command.node, command.active);
       return;
   }
@@ -71,7 +67,7 @@ function onShutdownAllowed(state: ControllerState): void {
   const wait = watchdogReleaseWait(state);
   if (wait !== undefined) {
     const text = `${localNodeName(state)} cannot leave yet and is waiting for ${wait}`;
-    logControllerEvent(state, 'warning', 'shutdown-waits', text);
+    logEvent(state, 'warning', 'shutdown-waits', text);
     return;
   }
   const mustRelease = state.config.watchdogMs !== undefined && ownActiveResources(state).length > 0;
@@ -143,7 +139,7 @@ function onGoodbye(
     active === ''
       ? `${node} left the cluster; all its resources have stopped`
       : `${node} left the cluster but is not down; resources still active on it: ${active}`;
-  logControllerEvent(state, active === '' ? 'notice' : 'warning', 'goodbye', { text, node });
+  logEvent(state, active === '' ? 'notice' : 'warning', 'goodbye', { text, node });
   if (node === localNodeName(state)) leave(state, active);
 }
 
@@ -163,7 +159,7 @@ function leave(state: ControllerState, active: string): void {
   for (const [id, waiting] of state.waiting)
     if (waiting.kind === 'stopping') answerOperatorRequest(state, id, { kind: 'outcome', text });
   forgetStoppedNode(state, localNodeName(state));
-  emitControllerEffect(state, {
+  emitEffect(state, {
     kind: 'leave',
     stopped: { ...stoppedNodesOf(state), wasLast: isLastRunningNode(state) },
   });

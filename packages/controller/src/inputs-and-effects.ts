@@ -33,7 +33,7 @@ export type ControllerConfig = {
    * rotations.
    */
   readonly hasSafeOffers?: boolean;
-  readonly partitionRules: ControllerPartitionRules;
+  readonly partitionRules: PartitionRules;
   /** The quorum device, an external voter that stores no data. Undefined if none is configured. */
   readonly quorumDevice?:
     | {
@@ -44,19 +44,19 @@ export type ControllerConfig = {
 };
 
 /** The limits that the voting rules place on nodes outside a partition. See `PartitionRules` in `quorum`. */
-export type ControllerPartitionRules = {
+export type PartitionRules = {
   readonly isExclusive: boolean;
   readonly allowsMinority: boolean;
   readonly coldStartVotes: number;
 };
 
 /** The parts of a vote count that the controller uses. */
-export type ControllerQuorumReading = {
+export type QuorumReading = {
   readonly quorate: boolean;
   /** Total votes of the members, excluding those of a quorum device. */
   readonly totalVotes: number;
   /** The voting rules, including an operator's changes. Undefined before the first count. */
-  readonly rules?: ControllerPartitionRules;
+  readonly rules?: PartitionRules;
 };
 
 /** The quorum state that a member brings into a new view. The controller passes it through without interpreting it. */
@@ -194,7 +194,7 @@ export type ControllerInput =
   /** For the daemon of another member. It is lost if the membership changes. */
   | { readonly kind: 'member-message'; readonly to: NodeName; readonly body: unknown }
   /** The vote count of the newly agreed view, or a later update to it. */
-  | { readonly kind: 'quorum'; readonly reading: ControllerQuorumReading }
+  | { readonly kind: 'quorum'; readonly reading: QuorumReading }
   /** The transition graph for the latest `schedule` effect. A graph with an older `seq` is ignored. */
   | {
       readonly kind: 'scheduled';

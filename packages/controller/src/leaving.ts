@@ -4,13 +4,13 @@ import { clusterOption } from '@holdfast/cib';
 import { type ClusterResource, readClusterStatus } from '@holdfast/status';
 import { answerOperatorRequest } from './configuration/proposals.ts';
 import { cibSnapshot } from './dc/cib-snapshot.ts';
-import { emitControllerEffect, logControllerEvent } from './emit-effects.ts';
+import { emitEffect, logEvent } from './emit-effects.ts';
 import { pendingFences } from './fencing/fence-history.ts';
 import { watchdogReleaseWait } from './goodbye.ts';
 import { operationsUnderWay } from './operations/operations-under-way.ts';
 import {
   type ControllerState,
-  controllerWallClockMs,
+  wallClockMs,
   localNodeName,
   type OperationUnderWay,
 } from './state.ts';
@@ -59,7 +59,7 @@ function timedWait(operation: OperationUnderWay, now: Instant): ShutdownWait {
 
 function activeHere(state: ControllerState, now: Instant): readonly ClusterResource[] {
   const here = localNodeName(state);
-  const status = readClusterStatus(cibSnapshot(state), epochMs(controllerWallClockMs(state, now)));
+  const status = readClusterStatus(cibSnapshot(state), epochMs(wallClockMs(state, now)));
   const primitivesIn = (each: ClusterResource): readonly ClusterResource[] =>
     each.variant === 'primitive' ? [each] : each.children.flatMap(primitivesIn);
   return status.resources
@@ -91,9 +91,9 @@ export function escalateShutdown(state: ControllerState, now: Instant): void {
   const waited = formatDuration(milliseconds(now - (state.leavingSince ?? now)));
   const left = activeHere(state, now).map(({ id }) => id);
   const text = `${here} is leaving without the cluster's approval after ${waited} (shutdown-escalation); resources still active here: ${left.join(', ') || 'none'}; the other nodes will fence ${here}`;
-  logControllerEvent(state, 'error', 'shutdown-escalated', text);
+  logEvent(state, 'error', 'shutdown-escalated', text);
   for (const [id, waiting] of state.waiting)
     if (waiting.kind === 'stopping') answerOperatorRequest(state, id, { kind: 'outcome', text });
   state.leavingSince = undefined;
-  emitControllerEffect(state, { kind: 'leave', isForced: true });
+  emitEffect(state, { kind: 'leave', isForced: true });
 }

@@ -45,11 +45,7 @@ import { onSecretFileEnd } from './secret-files.ts';
 import { type ControllerState, isDc, nodeNameOf } from './state.ts';
 import { cibGatheringDeadline, endCibGatheringInTime } from './configuration/gathering.ts';
 import { handleReplicatedCibEffects, retryCibStore } from './configuration/store-effects.ts';
-import {
-  emitControllerEffect,
-  multicastClusterCommand,
-  logControllerEvent,
-} from './emit-effects.ts';
+import { emitEffect, multicastClusterCommand, logEvent } from './emit-effects.ts';
 
 export function stepController(
   state: ControllerState,
@@ -180,7 +176,7 @@ function onDelivered(
   const envelope = decodeClusterCommand(whole);
   if (envelope === undefined) {
     const text = `ignored a command from ${nodeNameOf(state, from)} that this version does not support; upgrade Holdfast on every node`;
-    logControllerEvent(state, 'warning', 'unknown-command', text);
+    logEvent(state, 'warning', 'unknown-command', text);
     return;
   }
   applyClusterCommand(state, from, envelope, now);
@@ -208,7 +204,7 @@ function persistFences(state: ControllerState): void {
   const text = formatFenceHistory(state.replica);
   if (text === state.recorded) return;
   state.recorded = text;
-  emitControllerEffect(state, { kind: 'persist-fences', text });
+  emitEffect(state, { kind: 'persist-fences', text });
 }
 
 /**
@@ -236,7 +232,7 @@ function introduceMembers(state: ControllerState, now: Instant): void {
   for (const node of nodesThatMayRun(state)) root = ensureCibNodeEntry(root, node);
   if (root === state.store.root) return;
   proposeOwnChange(state, introductionProposalId(key), root, now);
-  logControllerEvent(
+  logEvent(
     state,
     'info',
     'nodes',

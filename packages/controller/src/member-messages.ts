@@ -2,7 +2,7 @@
 import type { NodeName } from '@holdfast/base';
 import { isCommandSupported } from './command-codec.ts';
 import type { ClusterCommand } from './commands.ts';
-import { emitControllerEffect } from './emit-effects.ts';
+import { emitEffect } from './emit-effects.ts';
 import { type ControllerState, isViewMember, localNodeName } from './state.ts';
 
 /** Returns why no message can be sent to `to` now, or undefined if one can. */
@@ -19,6 +19,5 @@ export function applyMemberMessage(
   from: NodeName,
   { to, body }: ClusterCommand & { kind: 'member-message' },
 ): void {
-  if (to === localNodeName(state))
-    emitControllerEffect(state, { kind: 'member-message', from, body });
+  if (to === localNodeName(state)) emitEffect(state, { kind: 'member-message', from, body });
 }

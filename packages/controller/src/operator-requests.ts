@@ -20,9 +20,9 @@ import {
   type ControllerState,
   isViewMember,
   localNodeName,
-  controllerWallClockMs,
+  wallClockMs,
 } from './state.ts';
-import { emitControllerEffect, multicastClusterCommand } from './emit-effects.ts';
+import { emitEffect, multicastClusterCommand } from './emit-effects.ts';
 import { requestSecretFile } from './secret-files.ts';
 
 /** Maximum number of requests that may be waiting for a response. */
@@ -37,7 +37,7 @@ export function onOperatorRequest(
   if (state.waiting.size >= WAITING_MAX) {
     const text = `${WAITING_MAX} requests are already pending; try again later`;
     const answer = operatorRequestRefusal('not-ready', text);
-    emitControllerEffect(state, { kind: 'answer', id, answer });
+    emitEffect(state, { kind: 'answer', id, answer });
     return;
   }
   state.waiting.set(id, { kind: 'sent' });
@@ -169,7 +169,7 @@ function fenceByHand(
       kind: 'fence-confirm',
       target: request.node,
       by: request.by,
-      atMs: controllerWallClockMs(state, now),
+      atMs: wallClockMs(state, now),
     },
     id,
   );
@@ -206,7 +206,7 @@ function stopHere(state: ControllerState, id: string, now: Instant): void {
       kind: 'outcome',
       text: `${localNodeName(state)} had not joined a membership; holdfastd is stopping`,
     });
-    emitControllerEffect(state, { kind: 'leave' });
+    emitEffect(state, { kind: 'leave' });
     return;
   }
   requestShutdown(state, now);
@@ -215,7 +215,7 @@ function stopHere(state: ControllerState, id: string, now: Instant): void {
 /** Multicasts the shutdown request. It is repeated in every view until the DC has approved it. */
 export function requestShutdown(state: ControllerState, now: Instant): void {
   if (state.leavingSince === undefined) return;
-  const value = String(Math.floor(controllerWallClockMs(state, now) / 1000));
+  const value = String(Math.floor(wallClockMs(state, now) / 1000));
   multicastClusterCommand(state, {
     kind: 'attribute',
     node: localNodeName(state),

@@ -20,8 +20,8 @@ import { findResource, readClusterStatus as readStanding } from '@holdfast/statu
 import type { GraphAction } from '@holdfast/transition';
 import { cibSnapshot } from './dc/cib-snapshot.ts';
 import { resourceBaseName, isFailedOperation } from './operations/operation-history.ts';
-import { type ControllerState, type ResourceFailures, controllerWallClockMs } from './state.ts';
-import { logControllerEvent } from './emit-effects.ts';
+import { type ControllerState, type ResourceFailures, wallClockMs } from './state.ts';
+import { logEvent } from './emit-effects.ts';
 
 /** A resource that has run this long is considered recovered, and its next failure starts a new count. */
 const RECOVERED_MS = 5000;
@@ -94,7 +94,7 @@ function nextTryAt({ count, lastAt }: ResourceFailures): Instant {
 
 /** Returns a predicate that tests whether a resource is retried on the same node regardless of how often it fails. */
 function isEndless(state: ControllerState, now: Instant): (resource: string) => boolean {
-  const standing = readStanding(cibSnapshot(state), epochMs(controllerWallClockMs(state, now)));
+  const standing = readStanding(cibSnapshot(state), epochMs(wallClockMs(state, now)));
   return (resource) => {
     const threshold = findResource(standing, resource)?.threshold ?? INFINITY;
     return threshold === 0 || threshold >= INFINITY;
@@ -119,7 +119,7 @@ export function retryPauseUntil(
   if (!known.isTold) {
     state.failing.set(key, { ...known, isTold: true });
     const text = `${action.resource} failed on ${action.node} ${known.count} times in a row: retrying with increasing delays of up to ${formatDuration(milliseconds(LONGEST_PAUSE_MS))}; fix the cause and run crm resource cleanup ${action.resource} to retry immediately`;
-    logControllerEvent(state, 'warning', 'start-postponed', text);
+    logEvent(state, 'warning', 'start-postponed', text);
   }
   return at;
 }

@@ -6,7 +6,7 @@ import type { NodeName } from '@holdfast/base';
 import { BATCH_PROTOCOL } from './command-codec.ts';
 import type { ClusterCommand } from './commands.ts';
 import { answerOperatorRequest, refuseOperatorRequest } from './configuration/proposals.ts';
-import { emitControllerEffect, multicastClusterCommand } from './emit-effects.ts';
+import { emitEffect, multicastClusterCommand } from './emit-effects.ts';
 import type { ControllerInput, OperatorRequest } from './inputs-and-effects.ts';
 import { type ControllerState, nodeNameOf } from './state.ts';
 
@@ -50,7 +50,7 @@ export function applySecretFile(
   from: NodeName,
   command: ClusterCommand & { kind: 'secret-file' | 'secret-file-end' },
 ): void {
-  if (command.kind === 'secret-file') emitControllerEffect(state, command);
+  if (command.kind === 'secret-file') emitEffect(state, command);
   else onSecretFileReport(state, from, command);
 }
 

@@ -17,11 +17,7 @@ import {
   type ViewId,
 } from './commands.ts';
 import { FIRST_COMMAND_PROTOCOL } from './command-codec.ts';
-import type {
-  ControllerConfig,
-  ControllerEffect,
-  ControllerQuorumReading,
-} from './inputs-and-effects.ts';
+import type { ControllerConfig, ControllerEffect, QuorumReading } from './inputs-and-effects.ts';
 import { formatFenceHistory, parseFenceHistory } from './fencing/fence-history.ts';
 import { interruptedOperationHistory } from './operations/interrupted-operations.ts';
 import type { AcceptedAttributeChange, RejoinAttributes } from './attributes/attribute-state.ts';
@@ -228,7 +224,7 @@ export type ControllerState = {
   /** The ring protocol version that all members of the view support. */
   protocol: number;
   previous: string;
-  quorum: ControllerQuorumReading;
+  quorum: QuorumReading;
   readonly local: LocalState;
   /** Proposals queued until `batch` is committed or rejected. */
   proposals: PendingProposal[];
@@ -398,6 +394,6 @@ export function isDc(state: ControllerState): boolean {
   return dcOf(state) === state.config.self;
 }
 
-export function controllerWallClockMs(state: ControllerState, now: Instant): number {
+export function wallClockMs(state: ControllerState, now: Instant): number {
   return Math.round(now + state.wallOffsetMs);
 }

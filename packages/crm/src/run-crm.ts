@@ -13,7 +13,7 @@ import {
   type CrmProgramOptions,
   readProgramOptionsOfLine,
 } from './core/global-options.ts';
-import { openShellSession, runCrmScript, runSingleCommand } from './core/run.ts';
+import { openShellSession, runScript, runSingleCommand } from './core/run.ts';
 import {
   closeShell,
   type CrmShell,
@@ -92,7 +92,7 @@ async function runShell(
   const script = options.file ?? (isInteractive ? undefined : '-');
   if (script !== undefined) {
     const text = await readShellFile(shell, script);
-    return text === undefined ? SHELL_EXIT_FAILED : runCrmScript(place, text, start);
+    return text === undefined ? SHELL_EXIT_FAILED : runScript(place, text, start);
   }
   place.level = start;
   const { runShellDialogue } = await import('./core/terminal/interactive.ts');

@@ -26,16 +26,16 @@ type Terminal = (text: string) => Promise<EndedProgram>;
 
 /** Returns a shell in which `crm` is Holdfast's and `sudo` needs no password. */
 function openTerminal(t: Test, daemon: FakeDaemon): Terminal {
-  const folder = join(t.testdir(), 'bin');
-  mkdirSync(folder);
+  const directory = join(t.testdir(), 'bin');
+  mkdirSync(directory);
   const program = (name: string, text: string): void => {
-    writeFileSync(join(folder, name), `#!/bin/sh\nexec ${text}\n`, { mode: 0o755 });
+    writeFileSync(join(directory, name), `#!/bin/sh\nexec ${text}\n`, { mode: 0o755 });
   };
   program('sudo', '"$@"');
   program('crm', `"${process.execPath}" "${CRM_MAIN}" "$@"`);
   const env = {
     ...process.env,
-    PATH: `${folder}:${process.env['PATH'] ?? ''}`,
+    PATH: `${directory}:${process.env['PATH'] ?? ''}`,
     HOLDFAST_SOCKET: daemon.path,
     DRBD_MOUNT_DIR: '/mnt/drbd0',
     HAONE_ADDR: '127.0.0.11',

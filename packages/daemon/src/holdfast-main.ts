@@ -9,7 +9,7 @@ import { parseProgramOptions } from '@holdfast/base/options';
 import { describeKeyFault, readKeyFile, writeKeyFile } from '@holdfast/datagram-crypto';
 import { HOLDFASTD_EXIT } from './cli/exit.ts';
 import { HOLDFAST_HELP } from './cli/holdfast-help.ts';
-import { daemonPathsUnder } from './config/paths.ts';
+import { pathsUnder } from './config/paths.ts';
 import { linkTools, unlinkTools } from './tools/links.ts';
 import { runHoldfastSbd, type HoldfastSbdOptions } from './cli/sbd-commands.ts';
 
@@ -50,7 +50,7 @@ function read(
 }
 
 function keygen({ root, file }: Options): number {
-  const path = file ?? join(dirname(daemonPathsUnder(root, undefined).configuration), 'authkey');
+  const path = file ?? join(dirname(pathsUnder(root, undefined).configuration), 'authkey');
   const written = writeKeyFile(path);
   if (written.ok) {
     process.stdout.write(`${path}: new key created; copy it to the same path on every node\n`);
@@ -75,19 +75,19 @@ function keygen({ root, file }: Options): number {
   }
 }
 
-const COMMANDS_FOLDER = '/usr/sbin';
+const COMMANDS_DIRECTORY = '/usr/sbin';
 
 function changeToolLinks(
   change: typeof linkTools,
-  folder: string,
+  directory: string,
   done: 'linked' | 'removed',
 ): number {
   try {
-    const { changed, others } = change(folder);
+    const { changed, others } = change(directory);
     const names = changed.length === 0 ? 'nothing' : changed.join(', ');
-    process.stdout.write(`${folder}: ${done} ${names}\n`);
+    process.stdout.write(`${directory}: ${done} ${names}\n`);
     if (others.length > 0)
-      say(`${folder}: skipped files that do not belong to Holdfast: ${others.join(', ')}`);
+      say(`${directory}: skipped files that do not belong to Holdfast: ${others.join(', ')}`);
     return HOLDFASTD_EXIT.ok;
   } catch (cause) {
     say(errorMessage(cause));
@@ -95,10 +95,11 @@ function changeToolLinks(
   }
 }
 
-function runTools([action, folder = COMMANDS_FOLDER, ...more]: readonly string[]): number {
-  if (action === 'link' && more.length === 0) return changeToolLinks(linkTools, folder, 'linked');
+function runTools([action, directory = COMMANDS_DIRECTORY, ...more]: readonly string[]): number {
+  if (action === 'link' && more.length === 0)
+    return changeToolLinks(linkTools, directory, 'linked');
   if (action === 'unlink' && more.length === 0)
-    return changeToolLinks(unlinkTools, folder, 'removed');
+    return changeToolLinks(unlinkTools, directory, 'removed');
   say('expected holdfast tools link or holdfast tools unlink, optionally followed by a directory');
   return HOLDFASTD_EXIT.usage;
 }

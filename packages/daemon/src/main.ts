@@ -19,25 +19,25 @@ import type { NodeDisk } from '@holdfast/node';
 import { createRunners, type Runners } from '@holdfast/runners';
 import { type RingThread, startRingThread } from '@holdfast/ring-thread';
 import { describeUdpFault } from '@holdfast/transport-udp';
-import { DaemonAlertCaller } from './node/alert-caller.ts';
-import { daemonAgentPaths } from './config/agent-paths.ts';
-import { DaemonConfFile } from './config/conf-file.ts';
+import { AlertCaller } from './node/alert-caller.ts';
+import { agentPaths } from './config/agent-paths.ts';
+import { ConfFile } from './config/conf-file.ts';
 import { DecisionRecorder } from './storage/decision-recorder.ts';
 import type { LoadedState } from './storage/load-state.ts';
-import { reportDaemonDiskFaults } from './members/disk-reports.ts';
+import { reportDiskFaults } from './members/disk-reports.ts';
 import { HOLDFASTD_EXIT, refuseToStart, type StartFault } from './cli/exit.ts';
-import { type DaemonWatchdogGuard, openDaemonWatchdogGuard } from './node/watchdog.ts';
+import { type WatchdogGuard, openWatchdogGuard } from './node/watchdog.ts';
 import { KeptAttributesFile } from './storage/saved-attributes.ts';
 import { type CleanStart, endLeftoverOperations } from './node/leftover-operations.ts';
 import { configureDaemonInTime, waitForDaemonAddress } from './config/local-address.ts';
-import { type DaemonLog, openDaemonLog } from './process/log.ts';
+import { type DaemonLog, openLog } from './process/log.ts';
 import { type HoldfastdOptions, parseHoldfastdOptions, HOLDFASTD_HELP } from './cli/options.ts';
-import { type DaemonPaths, daemonPathsUnder } from './config/paths.ts';
-import { daemonTimeConflicts } from './config/timeout-conflicts.ts';
+import { type DaemonPaths, pathsUnder } from './config/paths.ts';
+import { timeConflicts } from './config/timeout-conflicts.ts';
 import { openNodeMachine } from './node/open.ts';
-import { prepareDaemonDirectories } from './storage/prepare-directories.ts';
-import { onHangup, reloadDaemonRing } from './config/reload.ts';
-import { daemonRingOptions } from './config/ring-options.ts';
+import { prepareDirectories } from './storage/prepare-directories.ts';
+import { onHangup, reloadRing } from './config/reload.ts';
+import { ringOptions } from './config/ring-options.ts';
 import { ownSbdAnnouncement } from './node/sbd-watch.ts';
 import { checkDaemonStart } from './cli/start-check.ts';
 import { takeSchedulerReply } from './scheduler/reply.ts';
@@ -45,7 +45,7 @@ import { type SchedulerWorker, startSchedulerWorker } from './scheduler/worker.t
 import type { DaemonConfiguration } from './config/node-configuration.ts';
 import { resetDaemonProcess } from './process/inherited-state.ts';
 import { StateDisk } from './storage/state-disk.ts';
-import { openDaemonSockets } from './api/sockets.ts';
+import { openSockets } from './api/sockets.ts';
 import { NodeDriver } from './node/driver.ts';
 
 type Running = { readonly world: NodeDriver; readonly server: Server; readonly log: DaemonLog };
@@ -76,10 +76,10 @@ async function main(): Promise<void> {
 }
 
 async function start(options: HoldfastdOptions): Promise<Result<undefined, StartFault>> {
-  const paths = daemonPathsUnder(options.root, options.configuration);
+  const paths = pathsUnder(options.root, options.configuration);
   const configured = await configureDaemonInTime(paths, options);
   if (!configured.ok) return configured;
-  const prepared = await prepareDaemonDirectories(paths);
+  const prepared = await prepareDirectories(paths);
   if (!prepared.ok) return prepared;
   return run(options, paths, configured.value, prepared.value);
 }
@@ -92,7 +92,7 @@ type Life = {
 };
 
 type Drivers = {
-  readonly guard: DaemonWatchdogGuard | undefined;
+  readonly guard: WatchdogGuard | undefined;
   readonly ring: RingThread;
   readonly runners: Runners;
   readonly scheduler: SchedulerWorker;
@@ -111,7 +111,7 @@ async function run(
   disk: LoadedState,
 ): Promise<Result<undefined, StartFault>> {
   const { conf, self, addresses } = configured;
-  const log = openDaemonLog(paths.log, self.name, !options.isQuiet);
+  const log = openLog(paths.log, self.name, !options.isQuiet);
   if (log.refusal !== undefined) return fail({ code: HOLDFASTD_EXIT.io, sentences: [log.refusal] });
   for (const warning of configured.warnings) log.write(note('warning', 'configuration', warning));
   for (const sentence of disk.trouble) log.write(note('error', 'disk', sentence));
@@ -124,7 +124,7 @@ async function run(
     },
   };
   const { configuration } = readConfiguration(disk.root);
-  const guard = await openDaemonWatchdogGuard({
+  const guard = await openWatchdogGuard({
     paths,
     node: self.name,
     log,
@@ -145,7 +145,7 @@ async function run(
   const parts = { world, runners: drivers.runners, version: installedVersion() };
   // Install the signal handlers first: a client may send signals as soon as it sees the socket.
   attendSignals(world, life);
-  const server = await openDaemonSockets(paths, parts);
+  const server = await openSockets(paths, parts);
   if (!server.ok) {
     await closeDrivers(drivers);
     log.close();
@@ -178,7 +178,7 @@ async function openRing(
 ): Promise<Result<CleanStart, StartFault>> {
   const { conf, self } = configured;
   const { log } = life;
-  const opened = await startRingThread(daemonRingOptions(paths, configured, disk), {
+  const opened = await startRingThread(ringOptions(paths, configured, disk), {
     // Copy the payload: the node may hold on to the event while it checks that its view is still valid, but the ring
     // does not keep the buffer.
     onDelivered: (from, payload) =>
@@ -204,7 +204,7 @@ function openDrivers(
   life: Life,
   sbd: SbdAnnouncement,
 ): Omit<Drivers, 'ring' | 'guard'> {
-  const places = daemonAgentPaths(paths);
+  const places = agentPaths(paths);
   const runners = createRunners({
     root: paths.root,
     ocfPaths: places.ocf,
@@ -241,7 +241,7 @@ function openWorld(
   const stateDisk = new StateDisk(
     paths,
     life.log.write,
-    reportDaemonDiskFaults(paths.state, () => life.world),
+    reportDiskFaults(paths.state, () => life.world),
   );
   const node = openNodeMachine(configured, left, { watchdogMs: drivers.guard?.promisedMs, sbd });
   const world = new NodeDriver({
@@ -249,15 +249,13 @@ function openWorld(
     node,
     ...drivers,
     attributes,
-    alerts: new DaemonAlertCaller(drivers.runners, life.log, () =>
-      life.world?.diagnostics.update(),
-    ),
+    alerts: new AlertCaller(drivers.runners, life.log, () => life.world?.diagnostics.update()),
     log: life.log,
-    confFile: new DaemonConfFile(configured, (conf) =>
-      daemonTimeConflicts({ ...drivers, node }, node.controller.store.configuration, conf),
+    confFile: new ConfFile(configured, (conf) =>
+      timeConflicts({ ...drivers, node }, node.controller.store.configuration, conf),
     ),
     onTakenOver: () => {
-      void reloadDaemonRing(world.parts);
+      void reloadRing(world.parts);
     },
     disk: stateDisk,
     decisions: new DecisionRecorder(configured.self.name, stateDisk.decisions),

@@ -2,16 +2,16 @@
 import { parentPort } from 'node:worker_threads';
 import { assert, errorStack, ok } from '@holdfast/base';
 import { CRM_EXIT, runTool, type ToolSteps, type ToolResult } from '@holdfast/pacemaker-tools';
-import { type DaemonCibReading, toolCibFor } from './api/cib-document.ts';
+import { type CibReading, toolCibFor } from './api/cib-document.ts';
 import { runRequestCheck } from './api/request-checks.ts';
-import type { DaemonToolThreadInput, DaemonToolThreadOutput } from './tools/worker.ts';
+import type { ToolThreadInput, ToolThreadOutput } from './tools/worker.ts';
 
 const port = parentPort;
 assert(port !== null, 'this file runs in a worker');
 
 const running = new Map<number, ToolSteps<ToolResult>>();
 
-function say(output: DaemonToolThreadOutput): void {
+function say(output: ToolThreadOutput): void {
   port?.postMessage(output);
 }
 
@@ -35,19 +35,16 @@ function continueToolRun(
 }
 
 /** The last reading. The document is not sent again if it has not changed. */
-let known: DaemonCibReading | undefined;
+let known: CibReading | undefined;
 
-function readingOf({
-  cib,
-  root,
-}: Partial<DaemonCibReading> & Pick<DaemonCibReading, 'cib'>): DaemonCibReading {
+function readingOf({ cib, root }: Partial<CibReading> & Pick<CibReading, 'cib'>): CibReading {
   const document = root ?? known?.root;
   assert(document !== undefined, 'the first reading includes the document');
   known = { cib, root: document };
   return known;
 }
 
-port.on('message', (input: DaemonToolThreadInput) => {
+port.on('message', (input: ToolThreadInput) => {
   if (input.kind === 'check') {
     const { id, name, args } = input;
     try {

@@ -111,9 +111,9 @@ void t.test('members of haclient can view the cluster but not change it', { skip
 
 /** Returns a PATH with stubs that make ann and bob members of haclient, and ann also a member of staff. */
 function accountsOf(t: Test): string {
-  const folder = mkdtempSync(join(tmpdir(), 'hfd-accounts-'));
+  const directory = mkdtempSync(join(tmpdir(), 'hfd-accounts-'));
   t.teardown(() => {
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   });
   const scripts = {
     getent: `case "$1 $3" in
@@ -122,8 +122,8 @@ function accountsOf(t: Test): string {
     id: `case "$3" in ann) printf 'ann\\0haclient\\0staff\\0';; bob) printf 'bob\\0haclient\\0';; *) exec /usr/bin/id "$@";; esac`,
   };
   for (const [name, text] of Object.entries(scripts))
-    writeFileSync(join(folder, name), `#!/bin/sh\n${text}\n`, { mode: 0o755 });
-  return `${folder}:${process.env['PATH'] ?? ''}`;
+    writeFileSync(join(directory, name), `#!/bin/sh\n${text}\n`, { mode: 0o755 });
+  return `${directory}:${process.env['PATH'] ?? ''}`;
 }
 
 const ANN = 64001;

@@ -23,29 +23,29 @@ import {
   nodePowerChangeRefusal,
   visibleAttributes,
 } from '#src/api/attribute-access.js';
-import { composeDaemonCib, type DaemonCibReading } from '#src/api/cib-document.js';
+import { composeCib, type CibReading } from '#src/api/cib-document.js';
 import { PAIR_CONF } from './support/pair-conf.js';
 import { readingOf } from './support/acl-reading.js';
 
 const rule = (kind: string, xpath: string): string =>
   `<acl_permission id="${kind}-${xpath.length}" kind="${kind}" xpath="${xpath}"/>`;
 
-function accessOf({ root }: DaemonCibReading) {
+function accessOf({ root }: CibReading) {
   return {
     kind: 'rules',
     permissions: aclPermissionsFor(root, { name: 'ann', groups: [] }),
   } as const;
 }
 
-function refusalOf(reading: DaemonCibReading, method: MethodName): RpcFault | undefined {
-  return apiAccessRefusal(accessOf(reading), method, () => composeDaemonCib(reading));
+function refusalOf(reading: CibReading, method: MethodName): RpcFault | undefined {
+  return apiAccessRefusal(accessOf(reading), method, () => composeCib(reading));
 }
 
 /**
  * Returns a table with two published attributes on each node, and `color`, which is still dampened and not in the
  * CIB.
  */
-function tableOf({ cib }: DaemonCibReading) {
+function tableOf({ cib }: CibReading) {
   const nodes = cib.status.nodes.map((state): CibNodeState => {
     const transientAttributes = { size: `big-${state.name}`, password: 'open-sesame' };
     return { ...state, transientAttributes, unpublishedAttributes: { color: 'red' } };

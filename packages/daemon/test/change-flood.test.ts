@@ -17,8 +17,8 @@ import { loopLimit } from '@holdfast/base/test/loop-limit.js';
 import { emptyCib, encodeCibFile, PREPARED_CIB_FILES, withAttributes } from '@holdfast/cib';
 import t, { type Test } from 'tap';
 import { CheckpointThrottle } from '#src/storage/checkpoint-throttle.js';
-import { CibFiles, DAEMON_CIB_FILE } from '#src/storage/cib-files.js';
-import { loadStateFolder } from '#src/storage/load-state.js';
+import { CibFiles, CIB_FILE } from '#src/storage/cib-files.js';
+import { loadStateDirectory } from '#src/storage/load-state.js';
 import { StateDisk } from '#src/storage/state-disk.js';
 
 /** Returns a CIB file whose length varies with the epoch and crosses disk block boundaries. */
@@ -28,21 +28,21 @@ function textOf(epoch: number, term = 1): string {
 }
 
 /** Returns the epoch that a new daemon would load if this one were killed now. */
-function epochAfterKill(folder: string): number {
-  const copy = `${folder}.copy`;
+function epochAfterKill(directory: string): number {
+  const copy = `${directory}.copy`;
   rmSync(copy, { recursive: true, force: true });
-  cpSync(folder, copy, { recursive: true });
-  return Number(loadStateFolder(copy, copy, 'now').root.attributes['epoch']);
+  cpSync(directory, copy, { recursive: true });
+  return Number(loadStateDirectory(copy, copy, 'now').root.attributes['epoch']);
 }
 
 const stateFolder = (t: Test): string => join(t.testdir({ state: {} }), 'state');
-const cibText = (folder: string): string => readFileSync(join(folder, DAEMON_CIB_FILE), 'utf8');
-const preparedFiles = (folder: string): string[] =>
-  readdirSync(folder).filter((name) => name.startsWith('cib.prepared'));
+const cibText = (directory: string): string => readFileSync(join(directory, CIB_FILE), 'utf8');
+const preparedFiles = (directory: string): string[] =>
+  readdirSync(directory).filter((name) => name.startsWith('cib.prepared'));
 
 /** Commits versions 1 to 3 without renaming any of them. */
-async function floodedFiles(folder: string): Promise<CibFiles> {
-  const files = new CibFiles(folder);
+async function floodedFiles(directory: string): Promise<CibFiles> {
+  const files = new CibFiles(directory);
   await files.store(textOf(0));
   for (const epoch of [1, 2, 3]) {
     await files.prepare(textOf(epoch));
@@ -54,9 +54,9 @@ async function floodedFiles(folder: string): Promise<CibFiles> {
 void t.test(
   'after any sequence of steps, a kill keeps committed changes and no discarded ones',
   async (t) => {
-    const folder = stateFolder(t);
+    const directory = stateFolder(t);
     const steps = ['commit', 'refuse', 'commit and checkpoint', 'checkpoint first', 'undecided'];
-    const files = await floodedFiles(folder);
+    const files = await floodedFiles(directory);
     let inForce = 3;
     const wrong: string[] = [];
     for (const step of steps.flatMap((a) => steps.flatMap((b) => ['commit', a, b]))) {
@@ -68,7 +68,7 @@ void t.test(
         inForce += 1;
       }
       if (step === 'commit and checkpoint') await files.checkpoint();
-      const found = epochAfterKill(folder);
+      const found = epochAfterKill(directory);
       if (found !== inForce) wrong.push(`${step}: ${found} instead of ${inForce}`);
     }
     t.same(wrong, []);
@@ -76,38 +76,38 @@ void t.test(
 );
 
 void t.test('preparing a change never overwrites the only copy of the committed CIB', async (t) => {
-  const folder = stateFolder(t);
-  const files = await floodedFiles(folder);
+  const directory = stateFolder(t);
+  const files = await floodedFiles(directory);
   await files.prepare(textOf(4));
   await files.discard();
   await files.prepare(textOf(4));
-  const [torn = ''] = PREPARED_CIB_FILES.map((name) => join(folder, name)).filter(
+  const [torn = ''] = PREPARED_CIB_FILES.map((name) => join(directory, name)).filter(
     (path) => existsSync(path) && readFileSync(path, 'utf8') === textOf(4),
   );
   writeFileSync(torn, textOf(4).slice(0, 512) + textOf(2).slice(512));
-  t.equal(epochAfterKill(folder), 3);
+  t.equal(epochAfterKill(directory), 3);
 });
 
 void t.test(
   'storing an older version after a merge removes the newer prepared files',
   async (t) => {
-    const folder = stateFolder(t);
-    await (await floodedFiles(folder)).store(textOf(1));
-    t.same(preparedFiles(folder), []);
-    t.equal(epochAfterKill(folder), 1);
+    const directory = stateFolder(t);
+    await (await floodedFiles(directory)).store(textOf(1));
+    t.same(preparedFiles(directory), []);
+    t.equal(epochAfterKill(directory), 1);
   },
 );
 
 void t.test('the committed CIB is rewritten if its files were removed', async (t) => {
-  const folder = stateFolder(t);
-  const files = await floodedFiles(folder);
-  for (const name of preparedFiles(folder)) rmSync(join(folder, name));
+  const directory = stateFolder(t);
+  const files = await floodedFiles(directory);
+  for (const name of preparedFiles(directory)) rmSync(join(directory, name));
   await files.prepare(textOf(4));
   files.commit();
-  t.equal(epochAfterKill(folder), 4);
-  for (const name of preparedFiles(folder)) rmSync(join(folder, name));
+  t.equal(epochAfterKill(directory), 4);
+  for (const name of preparedFiles(directory)) rmSync(join(directory, name));
   await files.checkpoint();
-  t.equal(cibText(folder), textOf(4));
+  t.equal(cibText(directory), textOf(4));
 });
 
 void t.test('a burst of changes is not throttled, and a flood is', (t) => {
@@ -127,9 +127,9 @@ async function floodedDisk(t: Test) {
   // Freeze the throttle's clock, so that throttling also occurs on a slow disk.
   t.capture(performance, 'now', () => 0);
   const notes: string[] = [];
-  const folders = { state: folder, run: join(folder, '..') };
+  const directories = { state: folder, run: join(folder, '..') };
   const disk = new StateDisk(
-    folders,
+    directories,
     ({ text }) => notes.push(text),
     () => undefined,
   );
@@ -197,9 +197,9 @@ void t.test('a deferred rename does not clear the disk warning', async (t) => {
 });
 
 void t.test('a change appears in the history as soon as it is committed', async (t) => {
-  const folder = stateFolder(t);
+  const directory = stateFolder(t);
   const ignore = (): void => undefined;
-  const disk = new StateDisk({ state: folder, run: join(folder, '..') }, ignore, ignore);
+  const disk = new StateDisk({ state: directory, run: join(directory, '..') }, ignore, ignore);
   t.teardown(() => disk.close());
   await disk.carryOut({ kind: 'disk-store', token: 1, text: textOf(0) });
   await disk.carryOut({ kind: 'disk-prepare', token: 2, text: textOf(1), isKept: true });

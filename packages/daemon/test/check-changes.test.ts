@@ -6,7 +6,7 @@ import type { ApiAccess } from '#src/api/access.js';
 import { checkChange } from '#src/api/check-changes.js';
 import { NodeDriver } from '#src/node/driver.js';
 import { checkInline, isCostlyToVerify, type RequestChecker } from '#src/api/request-checks.js';
-import { DaemonToolWorker } from '#src/tools/worker.js';
+import { ToolWorker } from '#src/tools/worker.js';
 import { PAIR_CONF } from './support/pair-conf.js';
 
 type Store = { root: XmlElement };
@@ -82,7 +82,7 @@ void t.test(
 );
 
 void t.test('a real thread returns the same result, and reports its time limit', async (t) => {
-  const [worker, impatient] = [new DaemonToolWorker(10), new DaemonToolWorker(10, 1)];
+  const [worker, impatient] = [new ToolWorker(10), new ToolWorker(10, 1)];
   // The workers' own handles do not keep the process alive.
   const alive = setInterval(() => undefined, 1000);
   t.teardown(async () => {

@@ -5,15 +5,15 @@ import { join } from 'node:path';
 import { emptyCib, encodeCibFile, withAttributes } from '@holdfast/cib';
 import t, { type Test } from 'tap';
 import { CibVersions, surplusCibVersions } from '#src/storage/cib-versions.js';
-import { DAEMON_CIB_FILE } from '#src/storage/cib-files.js';
+import { CIB_FILE } from '#src/storage/cib-files.js';
 import { StateDisk } from '#src/storage/state-disk.js';
 
 function stateFolder(t: Test): string {
-  const folder = mkdtempSync(join(tmpdir(), 'holdfast-versions-'));
+  const directory = mkdtempSync(join(tmpdir(), 'holdfast-versions-'));
   t.teardown(() => {
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   });
-  return folder;
+  return directory;
 }
 
 function cibText(epoch: number, node = 'haone', colour = ''): string {
@@ -24,11 +24,11 @@ function cibText(epoch: number, node = 'haone', colour = ''): string {
 }
 
 void t.test('every stored configuration is kept and can be found by its number', async (t) => {
-  const folder = stateFolder(t);
-  writeFileSync(join(folder, DAEMON_CIB_FILE), cibText(6));
+  const directory = stateFolder(t);
+  writeFileSync(join(directory, CIB_FILE), cibText(6));
   const told: string[] = [];
   const disk = new StateDisk(
-    { state: folder, run: folder },
+    { state: directory, run: directory },
     ({ text }) => told.push(text),
     () => undefined,
   );
@@ -62,9 +62,9 @@ void t.test('every stored configuration is kept and can be found by its number',
 });
 
 void t.test('a version with a large unconfirmed commit is also kept', async (t) => {
-  const folder = stateFolder(t);
+  const directory = stateFolder(t);
   const disk = new StateDisk(
-    { state: folder, run: folder },
+    { state: directory, run: directory },
     () => undefined,
     () => undefined,
   );
@@ -86,9 +86,9 @@ void t.test('a version with a large unconfirmed commit is also kept', async (t) 
 void t.test(
   'both versions are kept if a node reuses the number of a version that lost a merge',
   async (t) => {
-    const folder = stateFolder(t);
+    const directory = stateFolder(t);
     const disk = new StateDisk(
-      { state: folder, run: folder },
+      { state: directory, run: directory },
       () => undefined,
       () => undefined,
     );
@@ -111,13 +111,13 @@ void t.test(
 void t.test(
   'a failure to keep a version is logged once and does not fail the change',
   async (t) => {
-    const folder = stateFolder(t);
-    writeFileSync(join(folder, 'versions'), 'not a directory');
+    const directory = stateFolder(t);
+    writeFileSync(join(directory, 'versions'), 'not a directory');
     const told: string[] = [];
-    const versions = new CibVersions(folder, ({ text }) => told.push(text));
-    writeFileSync(join(folder, DAEMON_CIB_FILE), cibText(7));
-    await versions.keep(join(folder, DAEMON_CIB_FILE), cibText(7));
-    await versions.keep(join(folder, DAEMON_CIB_FILE), cibText(7));
+    const versions = new CibVersions(directory, ({ text }) => told.push(text));
+    writeFileSync(join(directory, CIB_FILE), cibText(7));
+    await versions.keep(join(directory, CIB_FILE), cibText(7));
+    await versions.keep(join(directory, CIB_FILE), cibText(7));
     t.match(told, [/could not add this configuration to the history: .*EEXIST|ENOTDIR/]);
     t.equal(told.length, 1);
   },
@@ -150,13 +150,13 @@ void t.test('the newest versions are kept, plus the last one of each earlier day
 });
 
 void t.test('the versions directory stays bounded after many writes', async (t) => {
-  const folder = stateFolder(t);
-  const versions = new CibVersions(folder, () => undefined);
+  const directory = stateFolder(t);
+  const versions = new CibVersions(directory, () => undefined);
   for (let epoch = 1; epoch <= 400; epoch += 1) {
-    writeFileSync(join(folder, DAEMON_CIB_FILE), cibText(epoch));
-    await versions.keep(join(folder, DAEMON_CIB_FILE), cibText(epoch));
-    rmSync(join(folder, DAEMON_CIB_FILE));
+    writeFileSync(join(directory, CIB_FILE), cibText(epoch));
+    await versions.keep(join(directory, CIB_FILE), cibText(epoch));
+    rmSync(join(directory, CIB_FILE));
   }
-  t.ok(readdirSync(join(folder, 'versions')).length <= 151);
+  t.ok(readdirSync(join(directory, 'versions')).length <= 151);
   t.equal((await versions.list())[0]?.name, '400');
 });

@@ -17,21 +17,21 @@ const MADE: Omit<DecisionRecord, 'number'> = {
 };
 
 function stateFolder(t: Test): string {
-  const folder = mkdtempSync(join(tmpdir(), 'holdfast-decisions-'));
+  const directory = mkdtempSync(join(tmpdir(), 'holdfast-decisions-'));
   t.teardown(() => {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   });
-  return folder;
+  return directory;
 }
 
 void t.test('stored decisions survive a daemon restart', async (t) => {
-  const folder = stateFolder(t);
+  const directory = stateFolder(t);
   const told: string[] = [];
-  const files = new DecisionFiles(folder, ({ text }) => told.push(text));
+  const files = new DecisionFiles(directory, ({ text }) => told.push(text));
   t.same(await files.list(), []);
   await files.keep(MADE, ['web start on haone'], '<cib/>');
   await files.keep({ ...MADE, transition: 8 }, [], '<cib epoch="4"/>');
-  const next = new DecisionFiles(folder, ({ text }) => told.push(text));
+  const next = new DecisionFiles(directory, ({ text }) => told.push(text));
   t.same(await next.list(), [
     { number: 2, ...MADE, transition: 8 },
     { number: 1, ...MADE },
@@ -49,15 +49,15 @@ void t.test('stored decisions survive a daemon restart', async (t) => {
 });
 
 void t.test('a failure to store decisions is logged once and is not fatal', async (t) => {
-  const folder = stateFolder(t);
-  writeFileSync(join(folder, 'decisions'), 'not a directory');
+  const directory = stateFolder(t);
+  writeFileSync(join(directory, 'decisions'), 'not a directory');
   const told: string[] = [];
-  const files = new DecisionFiles(folder, ({ text }) => told.push(text));
+  const files = new DecisionFiles(directory, ({ text }) => told.push(text));
   await files.keep(MADE, [], '<cib/>');
   await files.keep(MADE, [], '<cib/>');
   t.equal(told.length, 1);
   t.match(told[0], /^could not store scheduler decisions: /);
-  t.same(readdirSync(folder), ['decisions']);
+  t.same(readdirSync(directory), ['decisions']);
 });
 
 void t.test('the oldest decisions are deleted to meet the count and size limits', (t) => {

@@ -7,7 +7,7 @@ import { type CertificateWithKey, makeCertificate } from '@holdfast/certificates
 import { parseCorosyncConf } from '@holdfast/corosync-conf';
 import type { QdeviceClientConfig } from '@holdfast/qdevice';
 import { QdeviceCertificates } from '#src/qdevice/certificates.js';
-import { daemonQdeviceConfig } from '#src/qdevice/config.js';
+import { qdeviceConfig } from '#src/qdevice/config.js';
 
 function configWith(net: string): QdeviceClientConfig | undefined {
   const nodes = [1, 2].map(
@@ -18,7 +18,7 @@ function configWith(net: string): QdeviceClientConfig | undefined {
   const conf = parseCorosyncConf(text, 'corosync.conf');
   if (!conf.ok) throw new Error(JSON.stringify(conf.fault));
   const [self] = conf.value.nodes;
-  return self && daemonQdeviceConfig(conf.value, self);
+  return self && qdeviceConfig(conf.value, self);
 }
 
 void t.test('a different host or port means a different arbitrator', (t) => {

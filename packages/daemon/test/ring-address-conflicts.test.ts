@@ -1,7 +1,7 @@
 import { valueOf } from '@holdfast/base/test/value-of.js';
 import { parseXml } from '@holdfast/cib';
 import t from 'tap';
-import { daemonCibFaults } from '#src/api/cib-diagnostics.js';
+import { cibFaults } from '#src/api/cib-diagnostics.js';
 import { PAIR_CONF } from './support/pair-conf.js';
 
 void t.test('a ring address is not accepted as a service address', (t) => {
@@ -15,7 +15,7 @@ void t.test('a ring address is not accepted as a service address', (t) => {
 <instance_attributes id="i"><nvpair id="p" name="ip" value="${ip}"/></instance_attributes>
 </primitive></group></resources></configuration></cib>`),
     );
-    const faults = daemonCibFaults(cib, PAIR_CONF).filter(({ attribute }) => attribute === 'ip');
+    const faults = cibFaults(cib, PAIR_CONF).filter(({ attribute }) => attribute === 'ip');
     t.same(
       faults.map(({ severity }) => severity),
       isRefused ? ['error'] : [],

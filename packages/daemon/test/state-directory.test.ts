@@ -13,30 +13,31 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { emptyCib, encodeCibFile, PREPARED_CIB_FILES, withAttributes } from '@holdfast/cib';
 import t from 'tap';
-import { CibFiles, DAEMON_CIB_FILE, DAEMON_LAST_GOOD_CIB_FILE } from '#src/storage/cib-files.js';
-import { loadStateFolder } from '#src/storage/load-state.js';
+import { CibFiles, CIB_FILE, LAST_GOOD_CIB_FILE } from '#src/storage/cib-files.js';
+import { loadStateDirectory } from '#src/storage/load-state.js';
 import { readConfText } from '#src/config/node-configuration.js';
 import { StateDisk } from '#src/storage/state-disk.js';
 
 void t.test('a damaged configuration is replaced by the last good one', (t) => {
-  const folder = mkdtempSync(join(tmpdir(), 'holdfast-state-'));
+  const directory = mkdtempSync(join(tmpdir(), 'holdfast-state-'));
   t.teardown(() => {
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   });
   const text = (epoch: string): string =>
     encodeCibFile({ root: withAttributes(emptyCib(), { epoch }), term: 3 });
-  writeFileSync(join(folder, DAEMON_CIB_FILE), text('8').replace('epoch="8"', 'epoch="9"'));
-  writeFileSync(join(folder, DAEMON_LAST_GOOD_CIB_FILE), text('7'));
-  const load = (): ReturnType<typeof loadStateFolder> => loadStateFolder(folder, folder, 'now');
+  writeFileSync(join(directory, CIB_FILE), text('8').replace('epoch="8"', 'epoch="9"'));
+  writeFileSync(join(directory, LAST_GOOD_CIB_FILE), text('7'));
+  const load = (): ReturnType<typeof loadStateDirectory> =>
+    loadStateDirectory(directory, directory, 'now');
   const { root, term, trouble } = load();
   t.same([root.attributes['epoch'], term], ['7', 3]);
   t.match(trouble, [
     /cib\.xml is damaged: .*kept as .*cib\.xml\.damaged-now/,
     /using the last good configuration, .*, instead/,
   ]);
-  t.same(readdirSync(folder).sort(), [DAEMON_LAST_GOOD_CIB_FILE, `${DAEMON_CIB_FILE}.damaged-now`]);
+  t.same(readdirSync(directory).sort(), [LAST_GOOD_CIB_FILE, `${CIB_FILE}.damaged-now`]);
 
-  writeFileSync(join(folder, DAEMON_LAST_GOOD_CIB_FILE), 'edited by hand');
+  writeFileSync(join(directory, LAST_GOOD_CIB_FILE), 'edited by hand');
   t.match(load().trouble.at(-1), /copied from another member/);
   t.end();
 });
@@ -44,9 +45,9 @@ void t.test('a damaged configuration is replaced by the last good one', (t) => {
 void t.test(
   'a configuration that lost a merge is kept, and reported until it is acknowledged',
   async (t) => {
-    const folder = mkdtempSync(join(tmpdir(), 'holdfast-state-'));
+    const directory = mkdtempSync(join(tmpdir(), 'holdfast-state-'));
     t.teardown(() => {
-      rmSync(folder, { recursive: true });
+      rmSync(directory, { recursive: true });
     });
     const ours = encodeCibFile({
       root: withAttributes(emptyCib(), { epoch: '7', 'update-origin': 'haone' }),
@@ -55,7 +56,7 @@ void t.test(
     const text = encodeCibFile({ root: emptyCib(), term: 3 });
     const openDisk = async (): Promise<StateDisk> => {
       const disk = new StateDisk(
-        { state: folder, run: folder },
+        { state: directory, run: directory },
         () => undefined,
         () => undefined,
       );
@@ -67,21 +68,21 @@ void t.test(
     const disk = await openDisk();
     t.same(disk.replacedWarnings, []);
     await disk.carryOut({ kind: 'disk-store', token: 2, text, replaced: [ours] });
-    const name = readdirSync(folder).find((each) => each.startsWith('cib.replaced-')) ?? '';
-    t.equal(readFileSync(join(folder, name), 'utf8'), ours);
+    const name = readdirSync(directory).find((each) => each.startsWith('cib.replaced-')) ?? '';
+    t.equal(readFileSync(join(directory, name), 'utf8'), ours);
     t.match(disk.replacedWarnings, [
       /version 7@haone was discarded; to see how it differs, run crm configure diff 7@haone/,
     ]);
     t.equal((await openDisk()).replacedWarnings.length, 1, 'the warning survives a restart');
     t.equal(
-      loadStateFolder(folder, folder, 'now').term,
+      loadStateDirectory(directory, directory, 'now').term,
       3,
       'the losing configuration is never loaded',
     );
     const seen = await openDisk();
     await seen.carryOut({ kind: 'disk-store', token: 3, text, isReplacedSeen: true });
     t.same(seen.replacedWarnings, []);
-    t.notOk(existsSync(join(folder, name)));
+    t.notOk(existsSync(join(directory, name)));
     t.same(
       await seen.versions.find('7@haone'),
       [{ name: '7', text: ours }],
@@ -93,20 +94,20 @@ void t.test(
 void t.test(
   'a starting daemon loads the last prepared change, but never a discarded one',
   async (t) => {
-    const folder = t.testdir();
+    const directory = t.testdir();
     const textOf = (epoch: number, term = 1): string =>
       encodeCibFile({ root: withAttributes(emptyCib(), { epoch: String(epoch) }), term });
     const load = (): string | undefined =>
-      loadStateFolder(folder, folder, 'now').root.attributes['epoch'];
-    const files = new CibFiles(folder);
+      loadStateDirectory(directory, directory, 'now').root.attributes['epoch'];
+    const files = new CibFiles(directory);
     await files.store(textOf(0));
     await files.prepare(textOf(1), false);
     t.equal(load(), '0', 'a change that is not marked as kept is ignored');
-    await new CibFiles(folder).prepare(textOf(1));
+    await new CibFiles(directory).prepare(textOf(1));
     t.equal(load(), '1', 'a kept change is loaded, because it may have been acknowledged');
-    t.equal(readFileSync(join(folder, DAEMON_CIB_FILE), 'utf8'), textOf(1));
+    t.equal(readFileSync(join(directory, CIB_FILE), 'utf8'), textOf(1));
 
-    const next = new CibFiles(folder);
+    const next = new CibFiles(directory);
     await next.prepare(textOf(2));
     await next.discard();
     t.equal(load(), '1');
@@ -114,23 +115,23 @@ void t.test(
     next.commit();
     await next.checkpoint();
     t.equal(next.stored, textOf(2));
-    t.equal(readFileSync(join(folder, DAEMON_CIB_FILE), 'utf8'), textOf(2));
+    t.equal(readFileSync(join(directory, CIB_FILE), 'utf8'), textOf(2));
     await next.prepare(textOf(3));
     await next.store(textOf(2, 2));
     t.equal(load(), '2', 'a full store supersedes earlier prepared changes');
 
     const [side] = PREPARED_CIB_FILES;
-    writeFileSync(join(folder, side), textOf(9, 1));
+    writeFileSync(join(directory, side), textOf(9, 1));
     t.equal(load(), '2', 'a prepared file from an older term is ignored');
-    writeFileSync(join(folder, side), textOf(9, 2).slice(0, -10));
+    writeFileSync(join(directory, side), textOf(9, 2).slice(0, -10));
     t.equal(load(), '2', 'a truncated prepared file is ignored');
   },
 );
 
 void t.test('discard also removes a file whose write failed', async (t) => {
-  const folder = t.testdir();
-  const files = new CibFiles(folder);
-  const side = join(folder, PREPARED_CIB_FILES[0]);
+  const directory = t.testdir();
+  const files = new CibFiles(directory);
+  const side = join(directory, PREPARED_CIB_FILES[0]);
   symlinkSync('/dev/full', side);
   await t.rejects(files.prepare(encodeCibFile({ root: emptyCib(), term: 1 })), { code: 'ENOSPC' });
   t.ok(existsSync(side), 'the file may exist, partly or completely written');
@@ -139,11 +140,11 @@ void t.test('discard also removes a file whose write failed', async (t) => {
 });
 
 void t.test('no new change is prepared while a rename keeps failing', async (t) => {
-  const folder = t.testdir();
+  const directory = t.testdir();
   const textOf = (epoch: number): string =>
     encodeCibFile({ root: withAttributes(emptyCib(), { epoch: String(epoch) }), term: 1 });
-  const files = new CibFiles(folder);
-  const inTheWay = join(folder, DAEMON_CIB_FILE);
+  const files = new CibFiles(directory);
+  const inTheWay = join(directory, CIB_FILE);
   await files.prepare(textOf(1));
   mkdirSync(join(inTheWay, 'x'), { recursive: true });
   files.commit();
@@ -155,28 +156,29 @@ void t.test('no new change is prepared while a rename keeps failing', async (t) 
 });
 
 void t.test('a prepared change is stored even if its file was removed', async (t) => {
-  const folder = t.testdir();
+  const directory = t.testdir();
   const text = encodeCibFile({ root: emptyCib(), term: 1 });
-  const files = new CibFiles(folder);
+  const files = new CibFiles(directory);
   await files.prepare(text);
-  rmSync(join(folder, PREPARED_CIB_FILES[0]));
+  rmSync(join(directory, PREPARED_CIB_FILES[0]));
   files.commit();
   await files.checkpoint();
-  t.equal(readFileSync(join(folder, DAEMON_CIB_FILE), 'utf8'), text);
+  t.equal(readFileSync(join(directory, CIB_FILE), 'utf8'), text);
   await files.store(text);
 });
 
 void t.test('manually saved files are decoded according to their encoding', (t) => {
-  const folder = t.testdir();
+  const directory = t.testdir();
   const text = '<cib epoch="4"><!-- für später --><configuration/></cib>';
-  const cibFile = join(folder, DAEMON_CIB_FILE);
-  const load = (): ReturnType<typeof loadStateFolder> => loadStateFolder(folder, folder, 'now');
+  const cibFile = join(directory, CIB_FILE);
+  const load = (): ReturnType<typeof loadStateDirectory> =>
+    loadStateDirectory(directory, directory, 'now');
   writeFileSync(cibFile, `\ufeff${text}`, 'utf16le');
   t.match(load(), { root: { attributes: { epoch: '4' } }, trouble: [] });
   writeFileSync(cibFile, text, 'latin1');
   t.match(load().trouble[0], /cib\.xml is damaged: line 1, column 22: the byte 0xfc/);
 
-  const conf = join(folder, 'corosync.conf');
+  const conf = join(directory, 'corosync.conf');
   writeFileSync(conf, '\ufefftotem {\r\n}\r\n', 'utf16le');
   t.same(readConfText(conf), { ok: true, value: 'totem {\r\n}\r\n' });
   writeFileSync(conf, 'name: für', 'latin1');

@@ -21,16 +21,16 @@ void t.test('every command has an executable', (t) => {
 });
 
 void t.test('links never replace existing files, and only links are removed', (t) => {
-  const folder = mkdtempSync(join(tmpdir(), 'holdfast-links-'));
+  const directory = mkdtempSync(join(tmpdir(), 'holdfast-links-'));
   t.teardown(() => {
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   });
-  writeFileSync(join(folder, 'crm_mon'), 'of somebody else');
+  writeFileSync(join(directory, 'crm_mon'), 'of somebody else');
   const rest = TOOL_NAMES.filter((name) => name !== 'crm_mon');
-  t.same(linkTools(folder), { changed: rest, others: ['crm_mon'] });
-  t.same(linkTools(folder), { changed: [], others: ['crm_mon'] });
-  t.match(readFileSync(join(folder, 'crm_node'), 'utf8'), /^#!/);
-  t.same(unlinkTools(folder), { changed: rest, others: ['crm_mon'] });
-  t.same(readdirSync(folder), ['crm_mon']);
+  t.same(linkTools(directory), { changed: rest, others: ['crm_mon'] });
+  t.same(linkTools(directory), { changed: [], others: ['crm_mon'] });
+  t.match(readFileSync(join(directory, 'crm_node'), 'utf8'), /^#!/);
+  t.same(unlinkTools(directory), { changed: rest, others: ['crm_mon'] });
+  t.same(readdirSync(directory), ['crm_mon']);
   t.end();
 });

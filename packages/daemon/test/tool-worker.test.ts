@@ -2,7 +2,7 @@
 import { readCib } from '@holdfast/cib';
 import { CRM_EXIT, isLongToolCall, type ToolCall } from '@holdfast/pacemaker-tools';
 import t from 'tap';
-import { DaemonToolWorker } from '#src/tools/worker.js';
+import { ToolWorker } from '#src/tools/worker.js';
 
 const read = readCib(`<cib admin_epoch="0" epoch="1" num_updates="0" validate-with="pacemaker-3.9">
 <configuration><crm_config><cluster_property_set id="c">
@@ -22,7 +22,7 @@ const CALL: ToolCall = {
   version: '0.1.0',
 };
 
-async function verify(worker: DaemonToolWorker): Promise<number> {
+async function verify(worker: ToolWorker): Promise<number> {
   const run = worker.run(CALL);
   const first = await run.begin();
   if (first.done) throw new Error('it has read nothing');
@@ -36,7 +36,7 @@ async function verify(worker: DaemonToolWorker): Promise<number> {
 }
 
 void t.test('calls work concurrently, and again after the thread was idle', async (t) => {
-  const worker = new DaemonToolWorker(10);
+  const worker = new ToolWorker(10);
   t.teardown(() => worker.close());
   t.same(await Promise.all([verify(worker), verify(worker), verify(worker)]), [0, 0, 0]);
   await new Promise((resolve) => setTimeout(resolve, 100));
@@ -44,7 +44,7 @@ void t.test('calls work concurrently, and again after the thread was idle', asyn
 });
 
 void t.test('a call that exceeds the time limit is aborted', async (t) => {
-  const worker = new DaemonToolWorker(10, 1);
+  const worker = new ToolWorker(10, 1);
   t.teardown(() => worker.close());
   // The worker's own handles do not keep the process alive.
   const alive = setInterval(() => undefined, 1000);

@@ -124,9 +124,9 @@ void t.test(
     t.match(cluster.node('haone').log(), /"event":"goodbye"/);
     t.notMatch(cluster.node('haone').log(), /fence-started/, 'no node is fenced');
 
-    const folder = join(cluster.node('hatwo').root, 'var/lib/holdfast');
-    const good = readFileSync(join(folder, 'cib.xml'), 'utf8');
-    writeFileSync(join(folder, 'cib.xml'), good.replace('green', 'grown'));
+    const directory = join(cluster.node('hatwo').root, 'var/lib/holdfast');
+    const good = readFileSync(join(directory, 'cib.xml'), 'utf8');
+    writeFileSync(join(directory, 'cib.xml'), good.replace('green', 'grown'));
     two = cluster.node('hatwo').start();
     await eventuallyValue(
       'it is back',
@@ -134,7 +134,7 @@ void t.test(
       (seen) => seen.members === 2,
     );
     t.ok(
-      readdirSync(folder).some((name) => name.startsWith('cib.xml.damaged-')),
+      readdirSync(directory).some((name) => name.startsWith('cib.xml.damaged-')),
       'the damaged file is kept under another name',
     );
     t.match(cluster.node('hatwo').log(), /cib\.xml is damaged: its checksum/);

@@ -92,9 +92,9 @@ void t.test('a node does not start on an unwritable disk', (t) => {
 void t.test('an unusable log path prevents startup', (t) => {
   const cluster = clusterFor(t);
   cluster.node('haone').writeConf(cluster.conf());
-  const folder = join(cluster.node('haone').root, 'var/log');
-  mkdirSync(dirname(folder), { recursive: true });
-  writeFileSync(folder, 'a file');
+  const directory = join(cluster.node('haone').root, 'var/log');
+  mkdirSync(dirname(directory), { recursive: true });
+  writeFileSync(directory, 'a file');
   const { code, stderr } = cluster.node('haone').startAndFail();
   t.equal(code, 74);
   t.match(stderr, /holdfast\.log: cannot open the log file: .*remove whatever blocks this path/);

@@ -8,7 +8,7 @@ import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { loopLimit } from '@holdfast/base/test/loop-limit.js';
 import { boot, cluster } from '@holdfast/node/test/support/cluster.js';
 import t, { type Test } from 'tap';
-import { daemonPathsUnder } from '#src/config/paths.js';
+import { pathsUnder } from '#src/config/paths.js';
 import type { NodeDriver } from '#src/node/driver.js';
 import { UserSockets } from '#src/api/user-sockets.js';
 
@@ -23,7 +23,7 @@ type Bench = {
 
 function bench(t: Test): Bench {
   const root = mkdtempSync(join(tmpdir(), 'hfd-sockets-'));
-  const paths = daemonPathsUnder(root, undefined);
+  const paths = pathsUnder(root, undefined);
   mkdirSync(paths.run, { recursive: true });
   const answers = join(root, 'answers');
   const group = `haclient:x:${process.getgid?.() ?? 0}:`;

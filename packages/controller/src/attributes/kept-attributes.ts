@@ -10,7 +10,7 @@ import {
 import type { NodeName } from '@holdfast/base';
 import type { ViewOffer } from '../commands.ts';
 import { FIRST_COMMAND_PROTOCOL } from '../command-codec.ts';
-import { emitControllerEffect } from '../emit-effects.ts';
+import { emitEffect } from '../emit-effects.ts';
 import type { ControllerState } from '../state.ts';
 import type { ReplicatedState } from '../view/replica.ts';
 import { repeatableChanges } from './accepted-changes.ts';
@@ -41,7 +41,7 @@ export function keepAttributesForRejoin(state: ControllerState): void {
     ),
   );
   const attributes = { incarnation, values, settings, accepted: repeatableChanges(state) };
-  emitControllerEffect(state, { kind: 'persist-attributes', attributes });
+  emitEffect(state, { kind: 'persist-attributes', attributes });
 }
 
 function withoutDaemonsOwn(node: TransientNodeAttributes): TransientNodeAttributes {

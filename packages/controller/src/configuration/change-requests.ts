@@ -12,7 +12,7 @@ import {
 import { statusTimeText } from '@holdfast/status';
 import { BATCH_PROTOCOL } from '../command-codec.ts';
 import type { ConfigurationChangeNote } from '../inputs-and-effects.ts';
-import { type ControllerState, controllerWallClockMs, localNodeName } from '../state.ts';
+import { type ControllerState, wallClockMs, localNodeName } from '../state.ts';
 import { applyProposedOperation } from '../store/apply-proposals.ts';
 import { replicatedCibVersion } from '../store/cib-store.ts';
 import type { CibProposalOrigin, ProposedCibOperation } from '../store/store-inputs-and-effects.ts';
@@ -223,7 +223,7 @@ function proposalOrigin(
   now: Instant,
 ): CibProposalOrigin {
   const { view, protocol, store } = state;
-  const wallMs = controllerWallClockMs(state, now);
+  const wallMs = wallClockMs(state, now);
   const writtenAt = statusTimeText(new Date(wallMs));
   const origin = { id, base: baseOf(state), user, origin: localNodeName(state), writtenAt };
   // Older members would not update the CIB attributes that are derived from the remaining fields.

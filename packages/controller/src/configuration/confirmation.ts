@@ -5,7 +5,7 @@
  */
 import { type Instant, instantAfter, milliseconds } from '@holdfast/base';
 import { BATCH_PROTOCOL } from '../command-codec.ts';
-import { logControllerEvent } from '../emit-effects.ts';
+import { logEvent } from '../emit-effects.ts';
 import { type ControllerState, isDc } from '../state.ts';
 import {
   unconfirmedCommitters,
@@ -51,7 +51,7 @@ export function undoCommitsInTime(state: ControllerState, now: Instant): void {
   const { kept } = undoUnconfirmedCommits(root);
   const rest = kept.length === 0 ? '' : `; later changes by others to ${kept.join(', ')} are kept`;
   const text = `the change by ${unconfirmedCommitters(root).join(', ')} was not confirmed in time and is being rolled back${rest}`;
-  logControllerEvent(state, kept.length === 0 ? 'notice' : 'warning', 'change-undone', text);
+  logEvent(state, kept.length === 0 ? 'notice' : 'warning', 'change-undone', text);
   const operation = { kind: 'undo-unconfirmed', untilMs } as const;
   const client = 'rollback of an unconfirmed change';
   proposeOwnOperation(state, `undo-${now}`, { operation, client }, now);

@@ -10,7 +10,7 @@ import {
   sameXml,
   type XmlElement,
 } from '@holdfast/cib';
-import { logControllerEvent } from '../emit-effects.ts';
+import { logEvent } from '../emit-effects.ts';
 import type { ControllerState } from '../state.ts';
 import { CHANGES_AT_RISK_MAX } from '../store/changes-at-risk.ts';
 import { cibDescendsFrom } from '../store/lineage.ts';
@@ -54,7 +54,7 @@ export function reportLostChanges(
   const text = isExact
     ? `changes made on this node while ${from} was absent are lost, because that node has the newer configuration: ${ids.join(', ')}; review them and repeat those that are still needed`
     : `the configuration of ${from} replaces this node's configuration but does not descend from it, so acknowledged changes may be lost; differences: ${ids.join(', ')}; a copy is kept (see crm status): repeat the changes that are still needed`;
-  logControllerEvent(state, 'warning', 'changes-lost', text);
+  logEvent(state, 'warning', 'changes-lost', text);
 }
 
 function textOf(root: XmlElement, id: string): string {

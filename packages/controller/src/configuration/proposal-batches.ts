@@ -5,7 +5,7 @@
 import type { Instant, NodeId } from '@holdfast/base';
 import { BATCH_PROTOCOL, ONE_FLUSH_PROTOCOL } from '../command-codec.ts';
 import type { ClusterCommand } from '../commands.ts';
-import { logControllerEvent, multicastClusterCommand } from '../emit-effects.ts';
+import { logEvent, multicastClusterCommand } from '../emit-effects.ts';
 import {
   type CibProposalBatch,
   type ControllerState,
@@ -131,7 +131,7 @@ function decideOnBatch(state: ControllerState, now: Instant): void {
   if (!view.members.every((member) => batch.prepared.has(member))) return;
   const digests = new Set([...batch.prepared.values()].filter((each) => each !== undefined));
   if (digests.size > 1) {
-    logControllerEvent(state, 'critical', 'members-differ', MEMBERS_DIFFER);
+    logEvent(state, 'critical', 'members-differ', MEMBERS_DIFFER);
     refuseBatch(state, batch, { fault: MEMBERS_DIFFER, isStale: false }, now);
     return;
   }

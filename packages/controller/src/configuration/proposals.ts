@@ -1,7 +1,7 @@
 /** Responses to client requests, the guarantees that they make, and the terms that uphold those guarantees. */
 import type { Instant, NodeName } from '@holdfast/base';
 import { compareCibVersions, formatCibVersion, isCibNodeDaemonStopped } from '@holdfast/cib';
-import { emitControllerEffect, multicastClusterCommand } from '../emit-effects.ts';
+import { emitEffect, multicastClusterCommand } from '../emit-effects.ts';
 import type { OperatorAnswer, OperatorRequestFault } from '../inputs-and-effects.ts';
 import { type ControllerState, isDc, nodeNameOf } from '../state.ts';
 import { stepReplicatedCibStore as stepStore, replicatedCibVersion } from '../store/cib-store.ts';
@@ -155,7 +155,7 @@ export function answerOperatorRequest(
   what: OperatorAnswer,
 ): void {
   if (!state.waiting.delete(id)) return;
-  emitControllerEffect(state, { kind: 'answer', id, answer: what });
+  emitEffect(state, { kind: 'answer', id, answer: what });
 }
 
 export function refuseOperatorRequest(

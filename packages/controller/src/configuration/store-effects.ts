@@ -6,7 +6,7 @@ import type { ReplicatedCibStoreEffect } from '../store/store-inputs-and-effects
 import { ONE_FLUSH_PROTOCOL } from '../command-codec.ts';
 import { holdPreparedChange } from '../dc/scheduler-calls.ts';
 import type { ControllerState } from '../state.ts';
-import { emitControllerEffect, multicastClusterCommand } from '../emit-effects.ts';
+import { emitEffect, multicastClusterCommand } from '../emit-effects.ts';
 
 /** How long to wait before retrying a failed disk write. */
 const STORE_AGAIN = milliseconds(1000);
@@ -34,7 +34,7 @@ export function handleReplicatedCibEffects(
       case 'disk-discard':
       case 'disk-store':
       case 'note':
-        emitControllerEffect(state, effect);
+        emitEffect(state, effect);
         break;
       case 'prepared':
         if (!holdPreparedChange(state.transitionRunner, effect))
@@ -58,7 +58,7 @@ export function handleReplicatedCibEffects(
         });
         break;
       case 'in-force':
-        emitControllerEffect(state, effect);
+        emitEffect(state, effect);
         state.replica.attempts.clear();
         state.failing.clear();
         state.transitionRunner.isConfigurationNew = true;

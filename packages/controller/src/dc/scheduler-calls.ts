@@ -7,11 +7,7 @@
  */
 import { type Instant, instantAfter, milliseconds } from '@holdfast/base';
 import type { ClusterCommand } from '../commands.ts';
-import {
-  emitControllerEffect,
-  logControllerEvent,
-  multicastClusterCommand,
-} from '../emit-effects.ts';
+import { emitEffect, logEvent, multicastClusterCommand } from '../emit-effects.ts';
 import { dcVisibleCib } from '../operations/operations-under-way.ts';
 import type { ControllerState } from '../state.ts';
 
@@ -59,7 +55,7 @@ export function askScheduler(state: ControllerState, now: Instant): void {
   deciding.lastSeq += 1;
   deciding.phase = { kind: 'scheduling', seq: deciding.lastSeq };
   const { dirty: why = '' } = deciding;
-  logControllerEvent(state, 'debug', 'schedule', `running the scheduler: ${why}`);
+  logEvent(state, 'debug', 'schedule', `running the scheduler: ${why}`);
   deciding.dirty = undefined;
   deciding.isConfigurationNew = false;
   deciding.askedAt = now;
@@ -67,7 +63,7 @@ export function askScheduler(state: ControllerState, now: Instant): void {
   const { overtakenSince } = deciding;
   if (overtakenSince !== undefined && now - overtakenSince >= OVERTAKEN_MS_MAX)
     deciding.heldChanges ??= { until: instantAfter(now, HELD_MS_MAX), words: [] };
-  emitControllerEffect(state, {
+  emitEffect(state, {
     kind: 'schedule',
     seq: deciding.lastSeq,
     why,

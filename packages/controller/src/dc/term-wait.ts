@@ -15,7 +15,7 @@ import {
   milliseconds,
   type NodeId,
 } from '@holdfast/base';
-import { logControllerEvent } from '../emit-effects.ts';
+import { logEvent } from '../emit-effects.ts';
 import {
   type ControllerState,
   hasOtherMembers,
@@ -54,7 +54,7 @@ export function trackTermStorage(state: ControllerState, now: Instant): void {
   if (late.length > 0) {
     if (now < termStorage.until) return;
     const text = `the new term is still not stored on ${late.join(', ')} after ${formatDuration(DISK_WAIT_MAX)}; the cluster continues anyway: check the disk that holds the state directory there`;
-    logControllerEvent(state, 'warning', 'term-not-stored', text);
+    logEvent(state, 'warning', 'term-not-stored', text);
   }
   termStorage.until = undefined;
   termStorage.incarnations = incarnationsOf(state, view.members);

@@ -47,11 +47,7 @@ import {
   type DcTransitionPhase,
   stepDcWalk,
 } from './runner-state.ts';
-import {
-  emitControllerEffect,
-  multicastClusterCommand,
-  logControllerEvent,
-} from '../emit-effects.ts';
+import { emitEffect, multicastClusterCommand, logEvent } from '../emit-effects.ts';
 
 /** Checks for pending work. Called at the end of every step. */
 export function scheduleTransitionIfNeeded(state: ControllerState, now: Instant): void {
@@ -115,7 +111,7 @@ export function onDcTransitionScheduled(
   const { transitionRunner: deciding } = state;
   if (deciding.phase.kind !== 'scheduling' || deciding.phase.seq !== input.seq) return;
   if (!endSchedulerCall(deciding, now)) return;
-  for (const each of input.notes) emitControllerEffect(state, each);
+  for (const each of input.notes) emitEffect(state, each);
   deciding.recheckAt = recheckTime(state, input.recheckInMs, now);
   if (input.graph.actions.length === 0) {
     deciding.monitorsDueAt = undefined;
@@ -123,7 +119,7 @@ export function onDcTransitionScheduled(
   }
   const walking = newTransition(input.graph, dcJobLimits(state));
   beginDcWalk(deciding, walking, now);
-  logControllerEvent(
+  logEvent(
     state,
     'info',
     'transition',
@@ -157,7 +153,7 @@ function advance(state: ControllerState, effects: readonly TransitionEffect[], n
         fire(state, deciding.phase, effect.action, now);
         break;
       case 'finished':
-        logControllerEvent(state, 'info', 'transition', {
+        logEvent(state, 'info', 'transition', {
           text: `transition ${deciding.phase.number} is ${effect.outcome}`,
           transition: deciding.phase.number,
           outcome: effect.outcome,
@@ -302,7 +298,7 @@ function giveUpSilent(state: ControllerState, now: Instant): void {
     const { action, giveUpAt } = flight;
     if (giveUpAt === undefined || giveUpAt > now) continue;
     const node = 'node' in action ? action.node : undefined;
-    logControllerEvent(
+    logEvent(
       state,
       'error',
       'action-lost',

@@ -6,7 +6,7 @@ import { recordFenceBegin, recordFenceEnds, pendingFences } from './fence-histor
 import { markNodeDown } from '../view/replica.ts';
 import { witnessNodeDown } from '../view/witness.ts';
 import { cibNodeRef, type ControllerState, isViewMember, localNodeName } from '../state.ts';
-import { emitControllerEffect, logControllerEvent } from '../emit-effects.ts';
+import { emitEffect, logEvent } from '../emit-effects.ts';
 
 /** Applies a manual confirmation. It has the same effect as one from a device, but is recorded as manual. */
 export function onFenceConfirm(
@@ -25,13 +25,13 @@ export function onFenceConfirm(
   state.replica.attempts.delete(target);
   markNodeDown(state.replica, cibNodeRef(state, target));
   witnessNodeDown(state, target);
-  logControllerEvent(state, 'warning', 'fence-by-hand', {
+  logEvent(state, 'warning', 'fence-by-hand', {
     text: `${by} manually confirmed that ${target} is off`,
     node: target,
     isOff: true,
   });
   if (pending.some(({ origin }) => origin === localNodeName(state))) {
-    emitControllerEffect(state, {
+    emitEffect(state, {
       kind: 'fence-withdraw',
       target,
       why: `${by} manually confirmed that it is off`,

@@ -13,9 +13,9 @@ import {
   isViewMember,
   nodeNameOf,
   localNodeName,
-  controllerWallClockMs,
+  wallClockMs,
 } from '../state.ts';
-import { emitControllerEffect, multicastClusterCommand } from '../emit-effects.ts';
+import { emitEffect, multicastClusterCommand } from '../emit-effects.ts';
 import {
   deviceKnowsTarget,
   fenceLevelsFor,
@@ -47,7 +47,7 @@ export function onFenceDrillRequest(
   const executors = members.filter((name) => name !== target);
   if (executors.includes(localNodeName(state))) {
     for (const each of devices)
-      emitControllerEffect(state, {
+      emitEffect(state, {
         kind: 'fence-drill',
         id: `${id} ${each}`,
         target,
@@ -77,7 +77,7 @@ export function onFencerDrillResult(
   now: Instant,
 ): void {
   const { target, device, isGood, words } = input;
-  const atMs = controllerWallClockMs(state, now);
+  const atMs = wallClockMs(state, now);
   const proof: ReplicatedFenceProof = {
     target,
     device,

@@ -8,7 +8,7 @@ import {
   isViewMember,
   nodeNameOf,
   localNodeName,
-  controllerWallClockMs,
+  wallClockMs,
 } from '../state.ts';
 import { multicastClusterCommand } from '../emit-effects.ts';
 import {
@@ -39,7 +39,7 @@ export function multicastFenceOrder(
   now: Instant,
 ): void {
   const { target, id, action, reason, byHand, device } = wish;
-  const atMs = controllerWallClockMs(state, now);
+  const atMs = wallClockMs(state, now);
   multicastClusterCommand(state, {
     kind: 'fence-begin',
     id,

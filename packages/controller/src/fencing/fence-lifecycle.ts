@@ -27,7 +27,7 @@ import {
   localNodeName,
   hasOtherMembers,
 } from '../state.ts';
-import { emitControllerEffect, logControllerEvent } from '../emit-effects.ts';
+import { emitEffect, logEvent } from '../emit-effects.ts';
 import { findFencedFailure } from './fence-failure.ts';
 import { sbdAnnouncementOf } from './sbd-announcements.ts';
 
@@ -59,7 +59,7 @@ export function onFenceBegin(
     endedAtMs: null,
   });
   const headline = `${origin} is fencing ${target} (${action})`;
-  logControllerEvent(state, 'warning', 'fence-started', {
+  logEvent(state, 'warning', 'fence-started', {
     text: `${headline}: ${reason}`,
     headline,
     node: target,
@@ -97,7 +97,7 @@ function requestHere(state: ControllerState, id: string, delayMs = 0): void {
   const entry = pendingFences(state.replica).find((each) => each.id === id);
   if (entry === undefined || localNodeName(state) !== entry.origin) return;
   const { target, action, device, watchdogMs } = entry;
-  emitControllerEffect(state, {
+  emitEffect(state, {
     kind: 'fence-request',
     id,
     target,
@@ -132,7 +132,7 @@ export function reassignFence(
     progress: null,
   }));
   const headline = `${next} takes over fencing of ${target}`;
-  logControllerEvent(state, 'warning', 'fence-taken-over', {
+  logEvent(state, 'warning', 'fence-taken-over', {
     text: `${headline}: ${why}`,
     headline,
     node: target,
@@ -194,7 +194,7 @@ function endFences(
     proven(state, command, over);
   } else if (outcome === 'failed') failed(state, command, over);
   else
-    logControllerEvent(state, 'notice', 'fence-withdrawn', {
+    logEvent(state, 'notice', 'fence-withdrawn', {
       text: `fencing of ${target} was withdrawn: ${detail}`,
       node: target,
     });
@@ -224,7 +224,7 @@ function failed(
   entries: readonly FenceHistoryEntry[],
 ): void {
   const headline = `fencing ${target} failed`;
-  logControllerEvent(state, 'error', 'fence-failed', {
+  logEvent(state, 'error', 'fence-failed', {
     text: `${headline}: ${detail}`,
     headline,
     node: target,
@@ -255,7 +255,7 @@ function proven(
 ): void {
   const { replica } = state;
   if (entries.length > 0 && entries.every(({ action }) => action === 'on')) {
-    logControllerEvent(state, 'notice', 'fence-confirmed', {
+    logEvent(state, 'notice', 'fence-confirmed', {
       text: `${target} is powered on`,
       node: target,
       isOff: false,
@@ -265,7 +265,7 @@ function proven(
   const life = replica.incarnations.get(target) ?? '';
   const isOfThisLife = ended === life || entries.some((each) => each.life === life || life === '');
   if (!isOfThisLife) {
-    logControllerEvent(state, 'warning', 'fence-stale', {
+    logEvent(state, 'warning', 'fence-stale', {
       text: `fencing of ${target} completed (${detail}), but holdfastd on ${target} has restarted since; ${target} is not considered fenced`,
       node: target,
     });
@@ -274,13 +274,13 @@ function proven(
   replica.attempts.delete(target);
   if (!isProofShared(state, target, provenIn)) {
     const text = `fencing of ${target} completed (${detail}) before the current membership formed; ${target} may have rejoined since, and will be fenced again if necessary`;
-    logControllerEvent(state, 'notice', 'fence-stale', { text, node: target });
+    logEvent(state, 'notice', 'fence-stale', { text, node: target });
     return;
   }
   witnessNodeDown(state, target);
   if (isViewMember(state, target)) replica.fenced.set(target, life);
   else markNodeDown(replica, cibNodeRef(state, target));
-  logControllerEvent(state, 'notice', 'fence-confirmed', {
+  logEvent(state, 'notice', 'fence-confirmed', {
     text: `${target} was fenced: ${detail}`,
     node: target,
     isOff: true,
@@ -312,6 +312,6 @@ function isProofShared(
 function onOwnFence(state: ControllerState): void {
   const reaction = clusterOption(state.store.configuration, 'fence-reaction');
   const text = `this node was reported as fenced, but is still running: check the fence device and its plugs; stopping holdfastd now (fence-reaction ${reaction})`;
-  logControllerEvent(state, 'error', 'fenced-alive', text);
-  emitControllerEffect(state, { kind: 'fenced-alive', reaction });
+  logEvent(state, 'error', 'fenced-alive', text);
+  emitEffect(state, { kind: 'fenced-alive', reaction });
 }

@@ -4,7 +4,7 @@ import type { FencerResult } from '@holdfast/fencing';
 import type { ClusterCommand, ViewId } from '../commands.ts';
 import { multicastClusterCommand } from '../emit-effects.ts';
 import type { ViewMembership } from '../inputs-and-effects.ts';
-import { type ControllerState, controllerWallClockMs, nodeNameOf } from '../state.ts';
+import { type ControllerState, wallClockMs, nodeNameOf } from '../state.ts';
 import { witnessNodeDown } from '../view/witness.ts';
 
 type FenceResult = FencerResult & { kind: 'fenced' | 'fence-failed' | 'fence-withdrawn' };
@@ -23,7 +23,7 @@ export function onFencerResult(state: ControllerState, result: FenceResult, now:
     ...endOf(input),
     ...(input.kind === 'fenced' ? witnessProof(state, input, now) : {}),
     life: provenIncarnation(state, input),
-    atMs: controllerWallClockMs(state, now),
+    atMs: wallClockMs(state, now),
   };
   state.local.fenceEnds.push(command);
   multicastClusterCommand(state, command);

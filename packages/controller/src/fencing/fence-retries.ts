@@ -8,7 +8,7 @@ import {
   type NodeName,
 } from '@holdfast/base';
 import { clusterOption } from '@holdfast/cib';
-import { logControllerEvent } from '../emit-effects.ts';
+import { logEvent } from '../emit-effects.ts';
 import type { ControllerState } from '../state.ts';
 import { fenceRetryDelay } from './fence-history.ts';
 
@@ -45,7 +45,7 @@ export function planFenceRetry(state: ControllerState, now: Instant): void {
   const next = isGivenUp
     ? `giving up until the cluster state changes: repair the device and run crm resource cleanup, or make sure that ${target} is off and run crm fence confirm ${target}`
     : `retrying in ${formatDuration(pause)}`;
-  logControllerEvent(state, 'error', isGivenUp ? 'fence-gave-up' : 'fence-retry', {
+  logEvent(state, 'error', isGivenUp ? 'fence-gave-up' : 'fence-retry', {
     text: `${target} is not confirmed off after ${tries}; its resources cannot be recovered elsewhere; ${next}`,
     node: target,
   });

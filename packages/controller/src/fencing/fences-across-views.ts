@@ -22,9 +22,9 @@ import {
   isViewMember,
   nodeNameOf,
   localNodeName,
-  controllerWallClockMs,
+  wallClockMs,
 } from '../state.ts';
-import { emitControllerEffect, multicastClusterCommand } from '../emit-effects.ts';
+import { emitEffect, multicastClusterCommand } from '../emit-effects.ts';
 
 /**
  * Returns the nodes that a local fencing operation in progress may still power off. They are announced in the offer.
@@ -142,7 +142,7 @@ function withdrawOwn(state: ControllerState): void {
     const why = isViewMember(state, target)
       ? `${target} has rejoined the cluster`
       : 'the current membership has no record of the request';
-    emitControllerEffect(state, { kind: 'fence-withdraw', target, why });
+    emitEffect(state, { kind: 'fence-withdraw', target, why });
   }
 }
 
@@ -164,7 +164,7 @@ export function withdrawFencesWithoutQuorum(state: ControllerState): void {
   for (const target of state.local.jobs.keys()) {
     const wanted = own.filter((fence) => fence.target === target);
     if (wanted.length === 0 || wanted.some(({ byHand }) => byHand)) continue;
-    emitControllerEffect(state, {
+    emitEffect(state, {
       kind: 'fence-withdraw',
       target,
       why: 'this partition has lost quorum',
@@ -181,8 +181,7 @@ export function onFencerProgress(
   const wasShooting = jobs.get(target)?.fencingInFlight === true;
   if (progress === undefined) jobs.delete(target);
   else {
-    const untilMs =
-      progress.until === undefined ? null : controllerWallClockMs(state, progress.until);
+    const untilMs = progress.until === undefined ? null : wallClockMs(state, progress.until);
     const told = { words: progress.words, untilMs };
     jobs.set(target, { progress: told, fencingInFlight: progress.fencingInFlight });
     const isWaiting = progress.phase === 'queued' || progress.phase === 'delaying';

@@ -11,7 +11,7 @@ import { milliseconds, type NodeId, type NodeName } from '@holdfast/base';
 import { clusterOption, readConfiguration } from '@holdfast/cib';
 import { watchdogFencingWaitMs } from '@holdfast/fencing';
 import type { ClusterCommand, ViewOffer } from '../commands.ts';
-import { emitControllerEffect, multicastClusterCommand } from '../emit-effects.ts';
+import { emitEffect, multicastClusterCommand } from '../emit-effects.ts';
 import { type ControllerState, nodeNameOf } from '../state.ts';
 import { hasOlderMembers } from '../view/older-members.ts';
 import { absentNodeNames, partitionRulesOf } from '../view/votes.ts';
@@ -131,7 +131,7 @@ export function trackWatchdogPromises(state: ControllerState): void {
 function engageWatchdog(state: ControllerState): void {
   if (state.witness.isEngaged || state.config.watchdogMs === undefined) return;
   state.witness.isEngaged = true;
-  emitControllerEffect(state, { kind: 'engage-watchdog' });
+  emitEffect(state, { kind: 'engage-watchdog' });
 }
 
 /**

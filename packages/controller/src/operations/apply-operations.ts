@@ -4,7 +4,7 @@ import { clusterOption } from '@holdfast/cib';
 import { describeOperation, type ResourceGraphAction } from '@holdfast/transition';
 import type { ClusterCommand } from '../commands.ts';
 import { completeDcTransitionAction, noteDcActionFailure } from '../dc/transition-runner.ts';
-import { logControllerEvent } from '../emit-effects.ts';
+import { logEvent } from '../emit-effects.ts';
 import { countOperationResult } from '../retries.ts';
 import { countShortRun } from '../short-runs.ts';
 import { type ControllerState, localNodeName, nodeNameOf } from '../state.ts';
@@ -98,7 +98,7 @@ function applyResult(
   const what = describeOperation(action, sender);
   const { resource, task, intervalMs } = action;
   const isBad = hasFailed && !hasProbeFoundResource(entry);
-  logControllerEvent(state, isBad ? 'warning' : 'info', isBad ? 'op-failed' : 'op-done', {
+  logEvent(state, isBad ? 'warning' : 'info', isBad ? 'op-failed' : 'op-done', {
     text: `${what}: exit code ${entry.rc}${entry.exitReason === '' ? '' : ` (${entry.exitReason})`}`,
     node: sender,
     operation: { resource, task, intervalMs, rc: entry.rc },

@@ -23,11 +23,7 @@ import { excuseDemoteAsDc } from './interrupted-operations.ts';
 import type { ControllerInput } from '../inputs-and-effects.ts';
 import { type ControllerState, localNodeName } from '../state.ts';
 import { isFromEarlierView } from './operations-under-way.ts';
-import {
-  emitControllerEffect,
-  multicastClusterCommand,
-  logControllerEvent,
-} from '../emit-effects.ts';
+import { emitEffect, multicastClusterCommand, logEvent } from '../emit-effects.ts';
 
 /** Starts an operation that the DC ordered on this node. The operation is recorded as pending before it starts. */
 export function startOperationForDc(
@@ -46,7 +42,7 @@ export function startOperationForDc(
   }
   forgetReplaced(state, action);
   local.running.set(key, action);
-  emitControllerEffect(state, { kind: 'execute', op: operationOf(state, action, key) });
+  emitEffect(state, { kind: 'execute', op: operationOf(state, action, key) });
 }
 
 /** Drops the previous instance of a recurring operation that has been ordered again. */
@@ -101,7 +97,7 @@ export function cancelOperationForDc(
       state.local.running.delete(key);
     }
   }
-  emitControllerEffect(state, {
+  emitEffect(state, {
     kind: 'cancel',
     resource: resourceId(command.resource),
     task: command.task,
@@ -159,7 +155,7 @@ export function onExecutorRefusal(
 ): void {
   const { local } = state;
   local.running.delete(userData);
-  logControllerEvent(
+  logEvent(
     state,
     'warning',
     'op-refused',

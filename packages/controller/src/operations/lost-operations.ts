@@ -3,7 +3,7 @@ import { epochMs, type Instant, milliseconds, OCF } from '@holdfast/base';
 import type { ResourceGraphAction } from '@holdfast/transition';
 import { isCommandSupported } from '../command-codec.ts';
 import { multicastClusterCommand } from '../emit-effects.ts';
-import { type ControllerState, controllerWallClockMs } from '../state.ts';
+import { type ControllerState, wallClockMs } from '../state.ts';
 import { finishedHistoryEntry } from './operation-history.ts';
 
 /**
@@ -21,7 +21,7 @@ export function tellLostOperation(
     status: 'timed-out',
     reason: `${action.node} did not report the result in time`,
     output: '',
-    startedAt: epochMs(controllerWallClockMs(state, now)),
+    startedAt: epochMs(wallClockMs(state, now)),
     execMs: milliseconds(0),
   } as const;
   const entry = finishedHistoryEntry(action, { callId: -1, result, queueMs: 0, transitionKey });

@@ -9,7 +9,7 @@ import { isCommandSupported } from '../command-codec.ts';
 import { refuseOperatorRequest } from '../configuration/proposals.ts';
 import { multicastClusterCommand } from '../emit-effects.ts';
 import type { OperatorRequest } from '../inputs-and-effects.ts';
-import { type ControllerState, controllerWallClockMs, localNodeName } from '../state.ts';
+import { type ControllerState, wallClockMs, localNodeName } from '../state.ts';
 import { recordReplicatedResult } from '../view/replica.ts';
 import { mirrorAttributes } from './local-operations.ts';
 import { addHistoryEntry, finishedHistoryEntry } from './operation-history.ts';
@@ -26,7 +26,7 @@ export function requestSimulatedFailure(
   const refuse = (message: string): void => {
     refuseOperatorRequest(state, id, 'refused', message);
   };
-  const atMs = controllerWallClockMs(state, now);
+  const atMs = wallClockMs(state, now);
   const command = { kind: 'simulated-failure', resource, node, atMs } as const;
   const record = state.replica.nodes.get(node)?.history.find((each) => each.resource === resource);
   if (record === undefined)

@@ -4,7 +4,7 @@
  */
 import { type LogFields, type NodeName, OCF } from '@holdfast/base';
 import type { HistoryEntry, ResourceHistory } from '@holdfast/cib';
-import { logControllerEvent } from '../emit-effects.ts';
+import { logEvent } from '../emit-effects.ts';
 import { resourceBaseName } from '../operations/operation-history.ts';
 import type { ControllerState } from '../state.ts';
 import { markNodeAbsent } from './replica.ts';
@@ -19,7 +19,7 @@ export function recordAbsentNode(state: ControllerState, name: NodeName): void {
     isPromoted ? `${resource} (promoted)` : resource,
   );
   const text = `${name} was lost; it was running ${ran.join(', ') || 'no resources'}`;
-  logControllerEvent(state, 'warning', 'node-lost', { text, node: name, active });
+  logEvent(state, 'warning', 'node-lost', { text, node: name, active });
 }
 
 /**

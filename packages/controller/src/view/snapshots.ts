@@ -6,7 +6,7 @@ import { changesLostIn, reportLostChanges } from '../configuration/lost-changes.
 import { tellLostConfiguration } from '../configuration/lost-configurations.ts';
 import { answerReplacedChanges } from '../configuration/proposals.ts';
 import { handleReplicatedCibEffects } from '../configuration/store-effects.ts';
-import { logControllerEvent } from '../emit-effects.ts';
+import { logEvent } from '../emit-effects.ts';
 import { missingFenceRecords } from '../fencing/fence-history.ts';
 import { mergeSbdAnnouncements } from '../fencing/sbd-announcements.ts';
 import { type ControllerState, localNodeName, nodeNameOf } from '../state.ts';
@@ -76,7 +76,7 @@ function installConfiguration(
     stepStore(state.store, { kind: 'install', term: snapshot.term, root, isOursKept }),
   );
   const theirs = formatCibVersion(replicatedCibVersion(state.store));
-  logControllerEvent(
+  logEvent(
     state,
     'notice',
     'cib-installed',

@@ -28,12 +28,8 @@ import { markMember, markNodeDown, wasFenced } from './replica.ts';
 import { discardProposals } from '../configuration/proposal-batches.ts';
 import { answerLostRequests } from '../configuration/proposals.ts';
 import type { ViewMembership, JoinOfferQuorum } from '../inputs-and-effects.ts';
-import { type ControllerState, nodeNameOf, controllerWallClockMs } from '../state.ts';
-import {
-  emitControllerEffect,
-  multicastClusterCommand,
-  logControllerEvent,
-} from '../emit-effects.ts';
+import { type ControllerState, nodeNameOf, wallClockMs } from '../state.ts';
+import { emitEffect, multicastClusterCommand, logEvent } from '../emit-effects.ts';
 import {
   judgeAbsentPromises,
   offerWatchdogPromise,
@@ -74,7 +70,7 @@ export function onViewMembership(
     backlog: [],
   };
   const names = state.view.members.map((id) => nodeNameOf(state, id));
-  logControllerEvent(state, 'notice', 'membership', {
+  logEvent(state, 'notice', 'membership', {
     text: `membership changed; members: ${names.join(', ')}`,
     members: names,
   });
@@ -88,7 +84,7 @@ export function onViewMembership(
     shooting: targetsBeingFenced(state),
     ended: state.local.fenceEnds.flatMap(({ ids }) => ids),
     watchdogMs: state.config.watchdogMs ?? null,
-    atMs: controllerWallClockMs(state, now),
+    atMs: wallClockMs(state, now),
     history: state.local.own.history,
     transientAttributes: state.local.own.transientAttributes,
     attributes: {
@@ -207,7 +203,7 @@ export function agreeOnView(
     authoritative: false,
   };
   const voters = [...view.offers].map(([id, offer]) => ({ id, info: offer.quorum }));
-  emitControllerEffect(state, {
+  emitEffect(state, {
     kind: 'agreed',
     ringSeq: view.ringSeq,
     members: voters.sort((a, b) => a.id - b.id),

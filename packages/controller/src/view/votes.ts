@@ -1,9 +1,9 @@
 /** The configured votes inside and outside the current view. */
 import type { NodeName } from '@holdfast/base';
-import type { ControllerPartitionRules } from '../inputs-and-effects.ts';
+import type { PartitionRules } from '../inputs-and-effects.ts';
 import type { ControllerState } from '../state.ts';
 
-export function partitionRulesOf({ quorum, config }: ControllerState): ControllerPartitionRules {
+export function partitionRulesOf({ quorum, config }: ControllerState): PartitionRules {
   return quorum.rules ?? config.partitionRules;
 }
 

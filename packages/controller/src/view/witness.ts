@@ -14,7 +14,7 @@ import type { Instant, NodeId, NodeName } from '@holdfast/base';
 import { clusterOption, isCibNodeDaemonStopped } from '@holdfast/cib';
 import { WITNESS_PROTOCOL } from '../command-codec.ts';
 import type { ViewOffer } from '../commands.ts';
-import { logControllerEvent } from '../emit-effects.ts';
+import { logEvent } from '../emit-effects.ts';
 import type { ViewMembership } from '../inputs-and-effects.ts';
 import { cibNodeRef, type ControllerState, nodeNameOf } from '../state.ts';
 import { isNodeProvenDown, markNodeDown } from './replica.ts';
@@ -130,7 +130,7 @@ function judgeAbsentNode(state: ControllerState, offers: Offers, name: NodeName)
   replica.nodes.delete(name);
   replica.fenced.delete(name);
   const text = `${name} is no longer considered down: too few members can confirm that it has not returned; treating it as unseen, as at cluster startup`;
-  logControllerEvent(state, 'notice', 'node-unconfirmed', text);
+  logEvent(state, 'notice', 'node-unconfirmed', text);
 }
 
 /** Older members send no testimony, so their ring relies on the winning replica (`older-members.ts`). */

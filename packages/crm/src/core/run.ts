@@ -74,7 +74,7 @@ async function settled(shell: CrmShell, run: () => Promise<ShellExitCode>): Prom
  * Runs a script. The script fails if any line fails, and `configure` commits nothing if one of its lines was
  * rejected.
  */
-export async function runCrmScript(
+export async function runScript(
   place: ShellSession,
   text: string,
   start: ShellLevel,

@@ -71,9 +71,9 @@ async function lastWordsOfUnit(stderr: string): Promise<string> {
  * function that reports why the daemon exited, or undefined while it is running.
  */
 function launch(root: string, node: string | undefined): () => string | undefined {
-  const folder = join(root, 'var/log/holdfast');
-  mkdirSync(folder, { recursive: true });
-  const path = join(folder, 'start.log');
+  const directory = join(root, 'var/log/holdfast');
+  mkdirSync(directory, { recursive: true });
+  const path = join(directory, 'start.log');
   const file = openSync(path, 'w', 0o600);
   const words = ['--quiet', '--root', root, ...(node === undefined ? [] : ['--node', node])];
   const child = spawn(installedCommand('holdfastd'), words, {

@@ -8,7 +8,7 @@ import { emptyCib, formatXml } from '@holdfast/cib';
 import { findCrmObject } from '@holdfast/crm-language';
 import t from 'tap';
 import { runHostProgram } from '#src/host/run-program.js';
-import { runCrmScript } from '#src/core/run.js';
+import { runScript } from '#src/core/run.js';
 import { closeShell } from '#src/core/shell.js';
 import { crm, shellFor } from '../support/crm.js';
 import { withNodes, withStatus } from '../support/fake-daemon.js';
@@ -180,12 +180,12 @@ void t.test('a script stops without changing the cluster if its copy is unavaila
     ['configure', 'primitive a Dummy', 'cib new trial', 'primitive b Dummy', 'commit force'],
   ]) {
     shell.said.err = '';
-    t.equal(await runCrmScript(shell.place, lines.join('\n'), shell.place.root), 1);
+    t.equal(await runScript(shell.place, lines.join('\n'), shell.place.root), 1);
     t.match(shell.said.err, /^ERROR: line \d: the remaining lines were not run/m);
     t.notOk(findCrmObject(daemon.cib, 'a') ?? findCrmObject(daemon.cib, 'b'), lines.join('; '));
   }
   const fresh = ['cib delete none', 'cib new other', 'configure primitive a Dummy', 'cib commit'];
-  await runCrmScript(shell.place, fresh.join('\n'), shell.place.root);
+  await runScript(shell.place, fresh.join('\n'), shell.place.root);
   t.ok(findCrmObject(daemon.cib, 'a'), 'other failures do not stop the script');
 });
 
@@ -209,7 +209,7 @@ void t.test('committing a copy leaves a pending draft intact', async (t) => {
   await run('cib use trial');
   await run('configure primitive more Dummy');
   await run('cib use live');
-  t.equal(await runCrmScript(shell.place, lines.join('\n'), shell.place.root), 1);
+  t.equal(await runScript(shell.place, lines.join('\n'), shell.place.root), 1);
   t.ok(findCrmObject(daemon.cib, 'more'));
   t.match(shell.said.err, 'nothing was committed because line 3 failed');
   t.notOk(findCrmObject(daemon.cib, 'b'), 'the draft with the invalid line is not committed');
@@ -221,7 +221,7 @@ void t.test(
     const { shell, run } = await withCopies(t);
     await run('cib new trial');
     const lines = ['configure', 'primitive a Dummy', 'commit confirmed 5m'];
-    t.equal(await runCrmScript(shell.place, lines.join('\n'), shell.place.root), 1);
+    t.equal(await runScript(shell.place, lines.join('\n'), shell.place.root), 1);
     t.match(shell.said.err, 'a copy of the configuration and does not support automatic rollback');
     t.notMatch(await run('configure show'), 'primitive a');
   },

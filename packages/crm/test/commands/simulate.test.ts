@@ -25,11 +25,11 @@ void t.test('input is read from a file, standard input or a compressed file', as
   const text = readFileSync(MOVED, 'utf8');
   const piped = await crm(daemon, ['simulate', '--xml-file', '-', '--format=dot'], text);
   t.equal(piped.out, plain.out);
-  const folder = mkdtempSync(join(tmpdir(), 'holdfast-simulate-'));
-  const zipped = join(folder, 'cib.gz');
+  const directory = mkdtempSync(join(tmpdir(), 'holdfast-simulate-'));
+  const zipped = join(directory, 'cib.gz');
   writeFileSync(zipped, gzipSync(text));
   t.equal((await crm(daemon, ['simulate', `--xml-file=${zipped}`, '--format=dot'])).out, plain.out);
-  const bzipped = join(folder, 'cib.bz2');
+  const bzipped = join(directory, 'cib.bz2');
   writeFileSync(bzipped, Buffer.from(BZIPPED, 'base64'));
   const other = await crm(daemon, ['simulate', '--xml-file', bzipped]);
   t.equal(other.code, 0, other.err);
@@ -47,8 +47,8 @@ void t.test('injected events affect the plan, and the results can be saved', asy
   const failed = await crm(daemon, [...file, '--op-fail', 'web_start_0@hatwo=1']);
   t.match(failed.out, /Pretending action \d+ failed with rc=1/);
 
-  const folder = mkdtempSync(join(tmpdir(), 'holdfast-simulate-'));
-  const [output, dot] = [join(folder, 'after.xml'), join(folder, 'graph.dot')];
+  const directory = mkdtempSync(join(tmpdir(), 'holdfast-simulate-'));
+  const [output, dot] = [join(directory, 'after.xml'), join(directory, 'graph.dot')];
   await crm(daemon, [...file, '--save-output', output, '--save-dot', dot]);
   t.match(readFileSync(dot, 'utf8'), 'digraph');
   t.ok(readCib(readFileSync(output, 'utf8')).ok, 'the saved CIB is valid');
@@ -116,11 +116,11 @@ void t.test('invalid input is rejected with a clear message', async (t) => {
   t.match(await refused(...file, '--format', 'csv'), '--format must be one of summary, dot');
   t.match(await refused(...file, '--op-inject', 'web'), 'web');
   t.match(await refused(...file, '--frobnicate', 'x'), 'unknown simulate option "--frobnicate"');
-  const folder = mkdtempSync(join(tmpdir(), 'holdfast-simulate-'));
-  const cut = join(folder, 'cut.xml');
+  const directory = mkdtempSync(join(tmpdir(), 'holdfast-simulate-'));
+  const cut = join(directory, 'cut.xml');
   writeFileSync(cut, readFileSync(MOVED, 'utf8').slice(0, 200));
   t.match(await refused('--xml-file', cut), /cut\.xml.*\d/);
-  const notPacked = join(folder, 'x.gz');
+  const notPacked = join(directory, 'x.gz');
   writeFileSync(notPacked, Buffer.from([0x1f, 0x8b, 1, 2, 3]));
   t.match(await refused('--xml-file', notPacked), 'cannot be decompressed');
 });

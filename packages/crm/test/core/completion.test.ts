@@ -60,15 +60,15 @@ void t.test(
 void t.test('completions come from the selected cluster or shadow copy', async (t) => {
   const daemon = await fakeDaemon(t);
   const other = await fakeDaemon(t, withNodes(emptyCib(), 'elsewhere'));
-  const folder = t.testdir();
+  const directory = t.testdir();
   const copy = (file: string, ...nodes: readonly string[]): void => {
-    writeFileSync(join(folder, file), formatXml(withNodes(emptyCib(), ...nodes)));
+    writeFileSync(join(directory, file), formatXml(withNodes(emptyCib(), ...nodes)));
   };
   copy('shadow.trial', 'tried');
   copy('cib.xml', 'filed');
   for (const [environment, before, out] of [
     [{ CIB_shadow: 'trial' }, '', 'tried'],
-    [{ CIB_file: join(folder, 'cib.xml') }, '', 'filed'],
+    [{ CIB_file: join(directory, 'cib.xml') }, '', 'filed'],
     [{}, '-c trial', 'tried'],
     [{}, '--cib=trial', 'tried'],
     [{}, `--socket ${other.path}`, 'elsewhere'],
@@ -76,7 +76,7 @@ void t.test('completions come from the selected cluster or shadow copy', async (
   ] as const) {
     const line = `${before} node maintenance `;
     const found = await crmProcess(daemon, ['--complete', line], '', {
-      CIB_shadow_dir: folder,
+      CIB_shadow_dir: directory,
       ...environment,
     });
     t.equal(found.out.trim(), out, `${JSON.stringify(environment)} ${before}`);

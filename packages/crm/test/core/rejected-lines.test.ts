@@ -2,7 +2,7 @@
 import { cibSectionElements } from '@holdfast/crm-language';
 import t from 'tap';
 import { configureLevel } from '#src/commands/configure/level.js';
-import { runCrmScript } from '#src/core/run.js';
+import { runScript } from '#src/core/run.js';
 import { crm, shellFor } from '../support/crm.js';
 import { fakeDaemon } from '../support/fake-daemon.js';
 
@@ -52,7 +52,7 @@ void t.test('any failed command prevents a script from being committed', async (
   ]) {
     const { place, said } = await shellFor(daemon);
     const script = `primitive a Dummy\n${line}\nprimitive b Dummy\n`;
-    t.equal(await runCrmScript(place, script, configure), 1, line);
+    t.equal(await runScript(place, script, configure), 1, line);
     t.match(said.err, 'nothing was committed because line 2 failed', line);
     t.equal(daemon.cib, before, line);
     place.shell.client?.close();

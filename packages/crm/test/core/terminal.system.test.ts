@@ -12,11 +12,11 @@ const skip = missing({ packages: ['tmux'] });
 const PROMPT = 'crm(live/haone)';
 
 function home(t: Test): string {
-  const folder = mkdtempSync(join(tmpdir(), 'holdfast-home-'));
+  const directory = mkdtempSync(join(tmpdir(), 'holdfast-home-'));
   t.teardown(() => {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   });
-  return folder;
+  return directory;
 }
 
 void t.test('Tab completes commands, IDs, agents and parameters', { skip }, async (t) => {
@@ -93,17 +93,17 @@ void t.test('changes are committed only on explicit request', { skip }, async (t
 
 void t.test('the history persists between sessions, without secrets', { skip }, async (t) => {
   const daemon = await fakeDaemon(t);
-  const folder = home(t);
-  const first = openTerminal(t, daemon, { home: folder });
+  const directory = home(t);
+  const first = openTerminal(t, daemon, { home: directory });
   await first.waitForText(`${PROMPT}#`);
   first.press('help \\', 'Enter', 'cluster', 'Enter');
   await first.waitForText('Commands:');
   first.press('resource param f set passwd hidden', 'Enter', 'quit', 'Enter');
   await first.waitForText('ended with');
-  const path = join(folder, 'crm/history');
+  const path = join(directory, 'crm/history');
   t.equal(readFileSync(path, 'utf8'), 'help  cluster\nquit\n');
   t.equal(statSync(path).mode & 0o777, 0o600);
-  const second = openTerminal(t, daemon, { home: folder });
+  const second = openTerminal(t, daemon, { home: directory });
   await second.waitForText(`${PROMPT}#`);
   second.press('Up', 'Up');
   await second.waitForText(`${PROMPT}# help  cluster`);

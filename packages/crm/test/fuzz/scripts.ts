@@ -7,7 +7,7 @@ import { emptyCib, type XmlElement } from '@holdfast/cib';
 import { everyCrmObject, shellNormalForm } from '@holdfast/crm-language';
 import { discardDraft } from '#src/commands/configure/draft.js';
 import { configureLevel } from '#src/commands/configure/level.js';
-import { runCrmScript } from '#src/core/run.js';
+import { runScript } from '#src/core/run.js';
 import { type InProcess, shellFor } from '../support/crm.js';
 import { type FakeDaemon, fakeDaemon } from '../support/fake-daemon.js';
 import { mutateText } from './mutate.js';
@@ -51,7 +51,7 @@ async function tryScript(
   discardDraft(place.shell);
   Object.assign(said, { out: '', err: '' });
   const level = configureLevel;
-  const code = await runCrmScript(place, text, level);
+  const code = await runScript(place, text, level);
   place.isOver = false;
   const strange =
     code === 0

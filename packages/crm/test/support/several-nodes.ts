@@ -52,12 +52,12 @@ export function nodesCib(fencing: boolean): XmlElement {
 }
 
 export async function nodesBench(t: Test, isForced = false, fencing = true): Promise<NodesBench> {
-  const folder = mkdtempSync(join(tmpdir(), 'holdfast-nodes-'));
+  const directory = mkdtempSync(join(tmpdir(), 'holdfast-nodes-'));
   t.teardown(() => {
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   });
-  const root = join(folder, 'haone');
-  const at = (node: string, path: string): string => path.replace(root, join(folder, node));
+  const root = join(directory, 'haone');
+  const at = (node: string, path: string): string => path.replace(root, join(directory, node));
   const path = join(root, 'etc/holdfast/corosync.conf');
   for (const name of NAMES) {
     mkdirSync(dirname(at(name, path)), { recursive: true });

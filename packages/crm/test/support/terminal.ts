@@ -37,9 +37,9 @@ export function openTerminal(
   { home, words = [], columns = 80, environment: more = {}, ...options }: TerminalOptions,
 ): Terminal {
   const program = options.program ?? [process.execPath, MAIN, ...words];
-  const folder = mkdtempSync(join(tmpdir(), 'holdfast-terminal-'));
+  const directory = mkdtempSync(join(tmpdir(), 'holdfast-terminal-'));
   const tmux = (...args: readonly string[]): string =>
-    execFileSync('tmux', ['-S', join(folder, 'tmux'), '-f', '/dev/null', ...args], {
+    execFileSync('tmux', ['-S', join(directory, 'tmux'), '-f', '/dev/null', ...args], {
       encoding: 'utf8',
       env: { ...process.env, TERM: 'xterm-256color', LC_ALL: 'C.UTF-8' },
     });
@@ -57,7 +57,7 @@ export function openTerminal(
     } catch {
       // The tmux server has already exited with its last program.
     }
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   });
   const screen = (isColored = false): string =>
     tmux('capture-pane', '-p', '-J', ...(isColored ? ['-e'] : []));

@@ -61,12 +61,12 @@ function cibText({
     <status><node_state id="1" uname="haone" ${NODE_STATES.member}/><node_state id="2" uname="hatwo" ${NODE_STATES[hatwo]}>${history}</node_state></status></cib>`;
 }
 
-type Asker = {
+type Caller = {
   readonly ask: (line: string) => Promise<{ code: number; out: string; err: string }>;
   readonly shell: CrmShell;
 };
 
-export async function given(t: Test, situation: Situation): Promise<Asker> {
+export async function given(t: Test, situation: Situation): Promise<Caller> {
   const cib = parseXml(cibText(situation));
   if (!cib.ok) throw new Error(cib.fault.what);
   const daemon = Object.assign(await fakeDaemon(t, cib.value), situation.daemon);

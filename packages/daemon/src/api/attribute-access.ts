@@ -27,11 +27,11 @@ import {
 } from '@holdfast/cib';
 import type { Methods, RpcFault } from '@holdfast/ipc';
 import { aclFault, type ApiAccess } from './access.ts';
-import { composeDaemonCib, type DaemonCibReading } from './cib-document.ts';
+import { composeCib, type CibReading } from './cib-document.ts';
 
 /** Returns the attributes that the permissions make visible. Secret values are masked if the access is read-only. */
 export function visibleAttributes(
-  reading: DaemonCibReading,
+  reading: CibReading,
   permissions: readonly AclPermission[],
   records: readonly AttributeRecord[],
 ): readonly AttributeRecord[] {
@@ -56,7 +56,7 @@ export function visibleAttributes(
  */
 export function attributeUpdateRefusal(
   access: ApiAccess,
-  reading: DaemonCibReading,
+  reading: CibReading,
   { table, request }: { readonly table: AttributeTable; readonly request: AttributeRequest },
 ): RpcFault | undefined {
   if (access.kind !== 'rules') return undefined;
@@ -77,7 +77,7 @@ export function attributeUpdateRefusal(
 /** Returns the error if the caller may not set this node attribute, or undefined if it is allowed. */
 export function nodeAttributeRefusal(
   access: ApiAccess,
-  reading: DaemonCibReading,
+  reading: CibReading,
   table: AttributeTable,
   { node, name, value, lifetime }: Methods['node.attribute']['params'],
 ): RpcFault | undefined {
@@ -176,7 +176,7 @@ function touchAttributes(
 }
 
 function cibWithAttributes(
-  { cib, root }: DaemonCibReading,
+  { cib, root }: CibReading,
   records: readonly AttributeRecord[],
 ): XmlElement {
   const sorted = [...records].sort((a, b) => (a.name < b.name ? -1 : 1));
@@ -195,5 +195,5 @@ function cibWithAttributes(
       transientUtilization: valuesOf(true),
     };
   });
-  return composeDaemonCib({ cib: { ...cib, status: { ...cib.status, nodes } }, root });
+  return composeCib({ cib: { ...cib, status: { ...cib.status, nodes } }, root });
 }

@@ -6,13 +6,13 @@ import { attributesHere } from '@holdfast/controller';
 import type { AttributeRecord, RpcAttributeUpdate, RpcFault } from '@holdfast/ipc';
 import type { NodeMachine } from '@holdfast/node';
 import type { ApiAccess } from './access.ts';
-import type { DaemonCibReading } from './cib-document.ts';
+import type { CibReading } from './cib-document.ts';
 import { isMemberReportAttribute } from '../members/reports.ts';
 import type { RequestChecker } from './request-checks.ts';
 
 type Viewer = {
   readonly access: ApiAccess;
-  readonly reading: DaemonCibReading;
+  readonly reading: CibReading;
   readonly checkInThread: RequestChecker;
 };
 

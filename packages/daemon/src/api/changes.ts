@@ -22,7 +22,7 @@ import { isMissingFenceMeans, newCibFaults } from '@holdfast/fencing';
 import type { Methods, RpcFault } from '@holdfast/ipc';
 import { type ApiAccess, applyCallerReplacement, visibleApiCib } from './access.ts';
 import { nodePowerChangeRefusal } from './attribute-access.ts';
-import { daemonCibFaults } from './cib-diagnostics.ts';
+import { cibFaults } from './cib-diagnostics.ts';
 
 /** Plain data, which can be sent to a worker thread. */
 export type ChangeParts = {
@@ -76,7 +76,7 @@ export function verifyApiChange(
 ): Result<readonly CibFault[], RpcFault> {
   const changed = changedByCaller(parts, edited);
   if (!changed.ok) return changed;
-  return ok(newCibFaults(parts.root, changed.value, (cib) => daemonCibFaults(cib, parts.conf)));
+  return ok(newCibFaults(parts.root, changed.value, (cib) => cibFaults(cib, parts.conf)));
 }
 
 function changedByCaller(
@@ -125,7 +125,7 @@ function verified(
   root: XmlElement,
 ): Result<XmlElement, RpcFault> {
   const errorsIn = (cib: XmlElement): readonly CibFault[] =>
-    daemonCibFaults(cib, conf).filter(
+    cibFaults(cib, conf).filter(
       (fault) => fault.severity === 'error' && !isMissingFenceMeans(fault),
     );
   const details = newCibFaults(current, root, errorsIn).map(describeCibFault);

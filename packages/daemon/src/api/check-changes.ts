@@ -6,7 +6,7 @@ import type { ApiAccess } from './access.ts';
 import type { ChangeParts, EditedConfiguration } from './changes.ts';
 import type { NodeDriver } from '../node/driver.ts';
 import { checkInline, isCostlyToVerify, type RequestChecker } from './request-checks.ts';
-import { daemonTimeConflicts } from '../config/timeout-conflicts.ts';
+import { timeConflicts } from '../config/timeout-conflicts.ts';
 
 export type CheckParts = {
   readonly world: NodeDriver;
@@ -82,7 +82,7 @@ function newTimeConflict({ parts }: NodeDriver, root: XmlElement): RpcFault | un
   const { guard, node, confFile } = parts;
   if (guard === undefined && node.controller.replica.watchdogs.size === 0) return undefined;
   const conflictsIn = (cib: XmlElement): readonly string[] =>
-    daemonTimeConflicts(parts, readConfiguration(cib).configuration, confFile.running);
+    timeConflicts(parts, readConfiguration(cib).configuration, confFile.running);
   const known = conflictsIn(node.controller.store.root);
   const [message, ...details] = conflictsIn(root).filter((each) => !known.includes(each));
   return message === undefined ? undefined : { code: 'invalid', message, details };

@@ -19,7 +19,7 @@ type Verified = { readonly configuration: XmlElement; readonly faults: readonly 
 const LAST_MAX = 2;
 let last: readonly Verified[] = [];
 
-export function daemonCibFaults(
+export function cibFaults(
   root: XmlElement,
   { quorum, nodes }: Pick<CorosyncConf, 'quorum' | 'nodes'>,
 ): readonly CibFault[] {

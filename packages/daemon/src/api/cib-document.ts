@@ -19,9 +19,9 @@ import type { ToolCib } from '@holdfast/pacemaker-tools';
 import { type ApiAccess, visibleApiCib } from './access.ts';
 
 /** `root` is the document on disk, which has no status. */
-export type DaemonCibReading = { readonly cib: Cib; readonly root: XmlElement };
+export type CibReading = { readonly cib: Cib; readonly root: XmlElement };
 
-export function composeDaemonCib({ cib, root }: DaemonCibReading, isWithStatus = true): XmlElement {
+export function composeCib({ cib, root }: CibReading, isWithStatus = true): XmlElement {
   const named = withAttributes(withoutMemberMarks(root), {
     'have-quorum': cib.quorate ? '1' : '0',
     ...(cib.dc === undefined ? {} : { 'dc-uuid': dcId(cib.dc, cib.status.nodes) }),
@@ -34,11 +34,11 @@ export function composeDaemonCib({ cib, root }: DaemonCibReading, isWithStatus =
  * of the status section. The document includes what the scheduler knows beyond the stored configuration: members
  * without a node entry, and watchdogs.
  */
-export function decisionInputText(reading: DaemonCibReading, status: string, atMs: number): string {
+export function decisionInputText(reading: CibReading, status: string, atMs: number): string {
   const { nodes, properties } = reading.cib.configuration;
   const written = readConfiguration(reading.root).configuration;
   const dated = { 'execution-date': String(Math.floor(atMs / 1000)) };
-  let whole = withAttributes(composeDaemonCib(reading, false), dated);
+  let whole = withAttributes(composeCib(reading, false), dated);
   const names = new Set(written.nodes.map(({ name }) => name));
   for (const node of nodes) if (!names.has(node.name)) whole = ensureCibNodeEntry(whole, node);
   const ids = new Set(written.properties.map(({ id }) => id));
@@ -68,12 +68,12 @@ function dcId(
 }
 
 /** Returns the CIB for a tool. The XML document is built lazily, because most tools need only the parsed model. */
-export function toolCib(reading: DaemonCibReading): ToolCib {
+export function toolCib(reading: CibReading): ToolCib {
   let root: XmlElement | undefined;
   return {
     cib: reading.cib,
     get root() {
-      root ??= composeDaemonCib(reading);
+      root ??= composeCib(reading);
       return root;
     },
     configuration: firstChild(reading.root, 'configuration'),
@@ -81,9 +81,9 @@ export function toolCib(reading: DaemonCibReading): ToolCib {
 }
 
 /** Like `toolCib`, but with everything that the caller may not see removed from every part. */
-export function toolCibFor(access: ApiAccess, reading: DaemonCibReading): ToolCib {
+export function toolCibFor(access: ApiAccess, reading: CibReading): ToolCib {
   if (access.kind === 'full') return toolCib(reading);
-  const root = visibleApiCib(access, composeDaemonCib(reading)) ?? newXmlElement('cib');
+  const root = visibleApiCib(access, composeCib(reading)) ?? newXmlElement('cib');
   // These fields are not secret, but would be missing if ACLs hide the attributes of <cib>. Every change needs the
   // version.
   const { version, quorate, dc } = reading.cib;

@@ -15,12 +15,12 @@ import type { RingCryptoStatus, RingThreadStatus } from '@holdfast/ring-thread';
 import type { RingProtocolStatus } from '@holdfast/totem';
 import { unconfirmedCommitWarnings } from './versions.ts';
 import { memberDiskTroubles, peersDiskWarnings } from '../members/disk-reports.ts';
-import { daemonTimeConflicts } from '../config/timeout-conflicts.ts';
+import { timeConflicts } from '../config/timeout-conflicts.ts';
 import {
-  daemonTwoNodeFencingWarning,
+  twoNodeFencingWarning,
   apiQuorumDevice,
   apiQuorumStatus,
-  daemonArbitratorWarnings,
+  arbitratorWarnings,
   confMismatchWarnings,
 } from './quorum.ts';
 import type { DaemonConfiguration } from '../config/node-configuration.ts';
@@ -79,9 +79,9 @@ export async function clusterStatus({ world, version }: StatusParts): Promise<Cl
       ...linkWarnings(links, nameOf),
       ...protocolWarnings(ring.protocol, nameOf),
       ...confMismatchWarnings(quorum),
-      ...daemonArbitratorWarnings(apiQuorumDevice(world, reading.quorum)),
+      ...arbitratorWarnings(apiQuorumDevice(world, reading.quorum)),
       ...daemonArbitratorPlacementWarnings(world, reading.cib.configuration),
-      ...daemonTwoNodeFencingWarning(reading.quorum, reading.cib.configuration),
+      ...twoNodeFencingWarning(reading.quorum, reading.cib.configuration),
       ...valueWarnings(reading.root),
       ...unreadableSettings(reading.cib.configuration),
       ...pending,
@@ -162,7 +162,7 @@ const COMMON_PLACES: ReadonlySet<string> = new Set(['resources', 'cib-bootstrap-
 function guardWarnings({ parts }: NodeDriver, configuration: Configuration): readonly string[] {
   const { guard, confFile } = parts;
   const missing = watchdogFencingWarnings(guard?.promisedMs, configuration);
-  const conflicts = daemonTimeConflicts(parts, configuration, confFile.running);
+  const conflicts = timeConflicts(parts, configuration, confFile.running);
   return [...(guard?.warnings ?? []), ...conflicts, ...missing, ...sbdWatchWarnings(parts.node)];
 }
 

@@ -7,11 +7,11 @@ import { readNodeMachine } from '@holdfast/node';
 import { type EditedConfiguration, parseConfiguration } from './changes.ts';
 import { apiChangeNote } from './versions.ts';
 import { checkChange, type CheckParts, checkReplacement } from './check-changes.ts';
-import type { DaemonCibReading } from './cib-document.ts';
+import type { CibReading } from './cib-document.ts';
 import { toApiFault } from './errors.ts';
 import { recordRefusedRequest } from './rejected-changes.ts';
 
-type CommitParts = CheckParts & { readonly reading: DaemonCibReading };
+type CommitParts = CheckParts & { readonly reading: CibReading };
 
 type CommitResult = Result<Receipt, RpcFault>;
 

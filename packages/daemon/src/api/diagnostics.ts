@@ -4,7 +4,7 @@ import { fail, type NodeName, ok, type Result, sameNodeName, wallClockNow } from
 import { everyElement, type XmlElement } from '@holdfast/cib';
 import type { ClusterStatus, Methods, RpcFault } from '@holdfast/ipc';
 import type { ApiAccess } from './access.ts';
-import { composeDaemonCib, type DaemonCibReading } from './cib-document.ts';
+import { composeCib, type CibReading } from './cib-document.ts';
 import type { NodeDriver } from '../node/driver.ts';
 import type { PrivateParameters } from './private-parameters.ts';
 import type { RequestChecker } from './request-checks.ts';
@@ -14,7 +14,7 @@ type Parts = {
   readonly access: ApiAccess;
   readonly checkAccess: RequestChecker;
   readonly privateParameters: PrivateParameters;
-  readonly reading: DaemonCibReading;
+  readonly reading: CibReading;
 };
 
 const RESPONSE_MS_MAX = 10_000;
@@ -91,7 +91,7 @@ async function readableObjects(
   };
   const all = byId(reading.root);
   if (access.kind !== 'rules') return (id) => all.has(id);
-  const visible = byId(await checkAccess('visibleCib', access, composeDaemonCib(reading)));
+  const visible = byId(await checkAccess('visibleCib', access, composeCib(reading)));
   return (id) => {
     const [whole, shown] = [all.get(id), visible.get(id)];
     return (

@@ -42,7 +42,7 @@ import { apiCibHistory, apiCibVersion, seeLostConfigurations } from './versions.
 import { apiAlertTest, apiResourceLog, visibleClusterStatus } from './diagnostics.ts';
 import { apiDecision } from './decisions.ts';
 import { verifyChange } from './check-changes.ts';
-import { composeDaemonCib } from './cib-document.ts';
+import { composeCib } from './cib-document.ts';
 import { directOperation } from './resource-run.ts';
 import { clusterStatus } from './cluster-status.ts';
 import { toApiFault } from './errors.ts';
@@ -90,7 +90,7 @@ type Answers = {
 
 const ANSWERS: Answers = {
   'cib.query': async ({ access, reading, checkAccess }, { section, withoutStatus = false }) => {
-    const whole = composeDaemonCib(reading, !withoutStatus);
+    const whole = composeCib(reading, !withoutStatus);
     const root = (await checkAccess('visibleCib', access, whole)) ?? newXmlElement('cib');
     const shown = section === undefined ? root : (findSection(root, section) ?? root);
     return ok({

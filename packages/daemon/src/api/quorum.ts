@@ -81,7 +81,7 @@ export function apiQuorumDevice(
  * Warns about arbitrator problems. While all nodes are up, nothing else shows that the next failure would stop the
  * cluster.
  */
-export function daemonArbitratorWarnings(device: QuorumDeviceRecord | null): readonly string[] {
+export function arbitratorWarnings(device: QuorumDeviceRecord | null): readonly string[] {
   if (device === null) return [];
   const { host, isConnected, trouble, heuristics } = device;
   const failure = heuristics?.failure ?? null;
@@ -114,7 +114,7 @@ export function apiQuorumStatus(
  * Warns while a two_node cluster has no working fencing configuration. With two_node, both sides of a split have
  * quorum, and only fencing prevents them from running every resource twice (T6.41).
  */
-export function daemonTwoNodeFencingWarning(
+export function twoNodeFencingWarning(
   view: QuorumView,
   configuration: Configuration,
 ): readonly string[] {

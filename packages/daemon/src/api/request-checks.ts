@@ -13,17 +13,16 @@ import {
   nodeAttributeRefusal,
   visibleAttributes,
 } from './attribute-access.ts';
-import { composeDaemonCib, type DaemonCibReading, toolCibFor } from './cib-document.ts';
+import { composeCib, type CibReading, toolCibFor } from './cib-document.ts';
 
 const CHECKS = {
   accessRefusal: (
     access: ApiAccess,
     method: MethodName,
-    reading: DaemonCibReading,
-  ): RpcFault | undefined => apiAccessRefusal(access, method, () => composeDaemonCib(reading)),
+    reading: CibReading,
+  ): RpcFault | undefined => apiAccessRefusal(access, method, () => composeCib(reading)),
   visibleCib: visibleApiCib,
-  visibleModel: (access: ApiAccess, reading: DaemonCibReading): Cib =>
-    toolCibFor(access, reading).cib,
+  visibleModel: (access: ApiAccess, reading: CibReading): Cib => toolCibFor(access, reading).cib,
   readChange: readApiChange,
   readReplacement: readApiReplacement,
   verifyChange: verifyApiChange,

@@ -5,19 +5,19 @@ import { apiHandler } from './handler.ts';
 import { HOLDFASTD_EXIT, type StartFault } from '../cli/exit.ts';
 import type { DaemonPaths } from '../config/paths.ts';
 import { PrivateParameters } from './private-parameters.ts';
-import { DaemonToolWorker } from '../tools/worker.ts';
-import { daemonToolHandler } from '../tools/handler.ts';
+import { ToolWorker } from '../tools/worker.ts';
+import { toolHandler } from '../tools/handler.ts';
 import { UserSockets } from './user-sockets.ts';
 
 /** Opens all sockets. If one fails, the others are closed again. */
-export async function openDaemonSockets(
+export async function openSockets(
   paths: DaemonPaths,
   given: Omit<Parameters<typeof apiHandler>[0], 'checkers'>,
 ): Promise<Result<Server, StartFault>> {
   const servers: Server[] = [];
-  const workers = { full: new DaemonToolWorker(), restricted: new DaemonToolWorker() };
+  const workers = { full: new ToolWorker(), restricted: new ToolWorker() };
   // A commit must not wait behind a long command such as crm_simulate.
-  const checkWorker = new DaemonToolWorker();
+  const checkWorker = new ToolWorker();
   const checkers = { full: checkWorker.check, restricted: workers.restricted.check };
   const parts = { ...given, checkers };
   const privateParameters = new PrivateParameters(parts.runners);
@@ -28,7 +28,7 @@ export async function openDaemonSockets(
   };
   try {
     const api = apiHandler(parts, privateParameters);
-    const handler = daemonToolHandler({ ...parts, api, workers, privateParameters });
+    const handler = toolHandler({ ...parts, api, workers, privateParameters });
     servers.push(await serve({ path: paths.socket, handler: api }));
     servers.push(await serveToolSocket({ path: paths.toolSocket, handler }));
     // Only root can create sockets owned by other users.

@@ -14,8 +14,8 @@ import {
 } from '@holdfast/sbd';
 import { impossibleTimes, splitWatchdogDisks } from '@holdfast/watchdog';
 import { HOLDFASTD_EXIT } from './exit.ts';
-import { daemonPathsUnder } from '../config/paths.ts';
-import { readDaemonWatchdogFile } from '../config/watchdog-file.ts';
+import { pathsUnder } from '../config/paths.ts';
+import { readWatchdogFile } from '../config/watchdog-file.ts';
 
 export type HoldfastSbdOptions = {
   readonly root: string;
@@ -51,8 +51,8 @@ function trouble(code: number, sentence: string): Result<never, Trouble> {
 
 function disksOf({ root, devices }: HoldfastSbdOptions): Result<readonly string[], Trouble> {
   if (devices.length > 0) return ok(devices.flatMap(splitWatchdogDisks));
-  const file = daemonPathsUnder(root, undefined).guard;
-  const read = readDaemonWatchdogFile(file);
+  const file = pathsUnder(root, undefined).guard;
+  const read = readWatchdogFile(file);
   if (!read.ok) return trouble(HOLDFASTD_EXIT.config, read.fault);
   const disks = read.value?.disks ?? [];
   if (disks.length > 0) return ok(disks);

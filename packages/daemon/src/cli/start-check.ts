@@ -18,20 +18,20 @@ import {
 import { readSbdDiskUuid } from '@holdfast/sbd';
 import type { WatchdogSettings } from '@holdfast/watchdog';
 import { inspectWatchdogKeeperSlots, notAWatchdog } from '@holdfast/watchdog-keeper';
-import { DAEMON_CIB_FILE } from '../storage/cib-files.ts';
+import { CIB_FILE } from '../storage/cib-files.ts';
 import { HOLDFASTD_EXIT, refuseToStart, type StartFault } from './exit.ts';
-import { loadDaemonConfiguration } from '../config/node-configuration.ts';
+import { loadConfiguration } from '../config/node-configuration.ts';
 import type { HoldfastdOptions } from './options.ts';
-import { type DaemonPaths, daemonPathsUnder } from '../config/paths.ts';
+import { type DaemonPaths, pathsUnder } from '../config/paths.ts';
 import { ownSbdAnnouncement } from '../node/sbd-watch.ts';
-import { readDaemonWatchdogFile } from '../config/watchdog-file.ts';
+import { readWatchdogFile } from '../config/watchdog-file.ts';
 
 type Checked = Result<readonly string[], StartFault>;
 
 /** Prints warnings, or with `isJson` all findings, to standard output. The exit code is that of a failed start. */
 export async function checkDaemonStart(options: HoldfastdOptions, isJson: boolean): Promise<void> {
-  const paths = daemonPathsUnder(options.root, options.configuration);
-  const configured = await loadDaemonConfiguration(paths.configuration, options);
+  const paths = pathsUnder(options.root, options.configuration);
+  const configured = await loadConfiguration(paths.configuration, options);
   const checked = configured.ok
     ? await checkWatchdog(paths, configured.value.self.name)
     : configured;
@@ -49,7 +49,7 @@ export async function checkDaemonStart(options: HoldfastdOptions, isJson: boolea
 }
 
 async function checkWatchdog(paths: DaemonPaths, node: NodeName): Promise<Checked> {
-  const read = readDaemonWatchdogFile(paths.guard);
+  const read = readWatchdogFile(paths.guard);
   if (!read.ok) return fail({ code: HOLDFASTD_EXIT.config, sentences: [read.fault] });
   const configuration = storedConfiguration(paths);
   const settings = read.value;
@@ -108,7 +108,7 @@ async function checkOwnSbdWatch(
 function storedConfiguration({ state }: DaemonPaths): Configuration {
   let text: string;
   try {
-    text = readFileSync(join(state, DAEMON_CIB_FILE), 'utf8');
+    text = readFileSync(join(state, CIB_FILE), 'utf8');
   } catch {
     text = '';
   }

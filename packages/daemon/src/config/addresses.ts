@@ -21,7 +21,7 @@ const FAMILIES: Readonly<Record<CorosyncConf['totem']['ipVersion'], readonly Fam
  * Returns the local bind address and the peer addresses of each link. A non-empty entry in `own` overrides the bind
  * address from the file.
  */
-export async function resolveDaemonLinks(
+export async function resolveLinks(
   conf: CorosyncConf,
   self: ConfNode,
   own: readonly string[],

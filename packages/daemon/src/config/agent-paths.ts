@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { installedAgentModule, installedFolder } from '@holdfast/base/installation';
 import type { DaemonPaths } from './paths.ts';
-import { prepareToolFolder } from '../tools/links.ts';
+import { prepareToolDirectory } from '../tools/links.ts';
 
 type AgentPlaces = {
   readonly ocf: string[];
@@ -33,12 +33,12 @@ const PLUGINS = [
   'fence-manual',
 ];
 
-export function daemonAgentPaths(paths: DaemonPaths): AgentPlaces {
+export function agentPaths(paths: DaemonPaths): AgentPlaces {
   return {
     ocf: [...paths.ocf, installedFolder('agents/ocf')],
     fence: [...paths.fence, installedFolder('agents/sbin')],
     plugins: PLUGINS.map(installedAgentModule).filter((path) => existsSync(path)),
     alerts: installedFolder('agents/alerts'),
-    tools: prepareToolFolder(paths.run),
+    tools: prepareToolDirectory(paths.run),
   };
 }

@@ -15,11 +15,11 @@ import {
 import type { NodeInput } from '@holdfast/node';
 import {
   type DaemonConfiguration,
-  deriveDaemonConfiguration,
-  daemonQuorumConfig,
+  deriveConfiguration,
+  quorumConfig,
   readConfText,
 } from './node-configuration.ts';
-import { daemonQdeviceConfig } from '../qdevice/config.ts';
+import { qdeviceConfig } from '../qdevice/config.ts';
 
 /** Groups of settings that a reload applies. All others take effect when the daemon restarts. */
 const LIVE: ReadonlySet<ConfReloadGroup> = new Set(['votes', 'timers', 'links', 'nodes']);
@@ -39,7 +39,7 @@ type Staged = ConfComparison & { readonly merged: CorosyncConf };
 type TimeConflicts = (conf: CorosyncConf) => readonly string[];
 
 /** The daemon's corosync.conf. Holds the active configuration and the one staged for a reload. */
-export class DaemonConfFile {
+export class ConfFile {
   readonly #self: ConfNode;
   readonly #timeConflicts: TimeConflicts;
   #running: CorosyncConf;
@@ -65,7 +65,7 @@ export class DaemonConfFile {
 
   /** Resolves the addresses and reads the key again for the active configuration. */
   async refresh(): Promise<Result<DaemonConfiguration, string>> {
-    const fresh = await deriveDaemonConfiguration(this.#running, this.#self, this.#configured.bind);
+    const fresh = await deriveConfiguration(this.#running, this.#self, this.#configured.bind);
     if (!fresh.ok) return fail(fresh.fault.sentences.join(' '));
     this.#configured = fresh.value;
     return fresh;
@@ -90,14 +90,14 @@ export class DaemonConfFile {
     this.#last = undefined;
     const read = this.#read();
     if (!read.ok) return { reading: { kind: 'fault', text: read.fault } };
-    const config = daemonQuorumConfig(read.value.merged, this.#self);
+    const config = quorumConfig(read.value.merged, this.#self);
     if (!config.ok) return { reading: { kind: 'fault', text: config.fault.join(' ') } };
     this.#staged = { of, reading: read.value };
     this.#last = read.value;
     const digests = { ...confSectionDigests(read.value.conf) };
     return {
       reading: { kind: 'config', config: config.value, digests },
-      qdevice: daemonQdeviceConfig(read.value.merged, this.#self),
+      qdevice: qdeviceConfig(read.value.merged, this.#self),
     };
   }
 

@@ -4,10 +4,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { note, type Result } from '@holdfast/base';
 import { type UdpLinkAddresses, maxUdpPayload } from '@holdfast/transport-udp';
 import type { StartFault } from '../cli/exit.ts';
-import { type DaemonLog, openDaemonLog } from '../process/log.ts';
+import { type DaemonLog, openLog } from '../process/log.ts';
 import type { HoldfastdOptions } from '../cli/options.ts';
 import type { DaemonPaths } from './paths.ts';
-import { type DaemonConfiguration, loadDaemonConfiguration } from './node-configuration.ts';
+import { type DaemonConfiguration, loadConfiguration } from './node-configuration.ts';
 
 const LOOK_EVERY_MS = 500;
 
@@ -33,14 +33,14 @@ export async function configureDaemonInTime(
 ): Promise<Result<DaemonConfiguration, StartFault>> {
   let log: DaemonLog | undefined;
   for (;;) {
-    const configured = await loadDaemonConfiguration(paths.configuration, options);
+    const configured = await loadConfiguration(paths.configuration, options);
     if (configured.ok || configured.fault.isPassing !== true) {
       log?.write(note('notice', 'name-awaited', 'finished waiting for name resolution'));
       log?.close();
       return configured;
     }
     if (log === undefined) {
-      log = openDaemonLog(paths.log, options.node ?? hostname(), !options.isQuiet);
+      log = openLog(paths.log, options.node ?? hostname(), !options.isQuiet);
       const why = configured.fault.sentences.join(' ');
       const text = `${why} holdfastd is waiting for name resolution before joining the cluster`;
       log.write(note('warning', 'name-awaited', text));

@@ -13,7 +13,7 @@ import {
 } from '@holdfast/corosync-conf';
 import type { LinksSettings } from '@holdfast/links';
 import type { UdpLinkAddresses } from '@holdfast/transport-udp';
-import { resolveDaemonLinks } from './addresses.ts';
+import { resolveLinks } from './addresses.ts';
 import type { QuorumConfig } from '@holdfast/quorum';
 import { HOLDFASTD_EXIT, type StartFault } from '../cli/exit.ts';
 import { readSharedKey } from './shared-key.ts';
@@ -39,7 +39,7 @@ export type DaemonConfiguration = {
 /** Size of the IPv4 and UDP headers. */
 const PACKET_HEADER_BYTES = 28;
 
-export async function loadDaemonConfiguration(
+export async function loadConfiguration(
   file: string,
   { node, bind }: NodeSelection,
 ): Promise<Result<DaemonConfiguration, StartFault>> {
@@ -52,18 +52,18 @@ export async function loadDaemonConfiguration(
   if (conf.refusals.length > 0)
     return fail({ code: HOLDFASTD_EXIT.config, sentences: conf.refusals.map(describeConf) });
   const self = findSelf(conf, node);
-  return self.ok ? deriveDaemonConfiguration(conf, self.value, bind) : self;
+  return self.ok ? deriveConfiguration(conf, self.value, bind) : self;
 }
 
 /** Derives one node's settings from the configuration, resolving host names and reading the key. */
-export async function deriveDaemonConfiguration(
+export async function deriveConfiguration(
   conf: CorosyncConf,
   self: ConfNode,
   bind: readonly string[],
 ): Promise<Result<DaemonConfiguration, StartFault>> {
-  const quorum = daemonQuorumConfig(conf, self);
+  const quorum = quorumConfig(conf, self);
   if (!quorum.ok) return fail({ code: HOLDFASTD_EXIT.config, sentences: quorum.fault });
-  const addresses = await resolveDaemonLinks(conf, self, bind);
+  const addresses = await resolveLinks(conf, self, bind);
   if (!addresses.ok) return addresses;
   const key = readSharedKey(conf);
   if (!key.ok) return key;
@@ -91,7 +91,7 @@ function linksOf({ nodes, totem }: CorosyncConf, self: ConfNode): LinksSettings 
 }
 
 /** Returns the configuration of the quorum state machine, or error messages if the options contradict each other. */
-export function daemonQuorumConfig(
+export function quorumConfig(
   conf: CorosyncConf,
   self: ConfNode,
 ): Result<QuorumConfig, readonly string[]> {

@@ -23,7 +23,7 @@ export type DaemonPaths = {
   readonly fence: readonly string[];
 };
 
-export function daemonPathsUnder(root: string, configuration: string | undefined): DaemonPaths {
+export function pathsUnder(root: string, configuration: string | undefined): DaemonPaths {
   const own = join(root, 'etc/holdfast/corosync.conf');
   const inherited = join(root, 'etc/corosync/corosync.conf');
   const run = join(root, 'run/holdfast');

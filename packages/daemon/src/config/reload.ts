@@ -7,22 +7,18 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type Note, note } from '@holdfast/base';
 import type { OperatorAnswer } from '@holdfast/controller';
 import { describeUdpFault } from '@holdfast/transport-udp';
-import { daemonRingConfig } from './ring-options.ts';
+import { ringConfig } from './ring-options.ts';
 import type { NodeDriver } from '../node/driver.ts';
 
 /** Applies the active configuration to the ring: members, timeouts, links, freshly resolved addresses and the key. */
-export async function reloadDaemonRing({
-  ring,
-  log,
-  confFile,
-}: NodeDriver['parts']): Promise<void> {
+export async function reloadRing({ ring, log, confFile }: NodeDriver['parts']): Promise<void> {
   const read = await confFile.refresh();
   if (!read.ok) {
     log.write(note('error', 'reload', `the ring keeps its previous settings: ${read.fault}`));
     return;
   }
   const { conf, self, addresses, links, key } = read.value;
-  const done = await ring.reload({ ring: daemonRingConfig(conf, self), addresses, links, key });
+  const done = await ring.reload({ ring: ringConfig(conf, self), addresses, links, key });
   if (done.ok) return;
   const text = `some links could not be configured as in ${conf.file}: ${describeUdpFault(done.fault)}`;
   log.write(note('warning', 'reload', text));
@@ -42,7 +38,7 @@ function isEarly(answer: OperatorAnswer): boolean {
  */
 export async function onHangup(world: NodeDriver): Promise<void> {
   world.parts.log.reopen();
-  await reloadDaemonRing(world.parts);
+  await reloadRing(world.parts);
   world.parts.log.write(await reloadEverywhere(world));
 }
 

@@ -7,11 +7,7 @@ import {
 import { milliseconds, wallClockNow } from '@holdfast/base';
 import type { ConfNode, CorosyncConf } from '@holdfast/corosync-conf';
 import type { RingConfig, TotemTimeouts } from '@holdfast/totem';
-import {
-  daemonIncarnationPath,
-  type LoadedState,
-  daemonRingSeqPath,
-} from '../storage/load-state.ts';
+import { incarnationPath, type LoadedState, ringSeqPath } from '../storage/load-state.ts';
 import type { DaemonPaths } from './paths.ts';
 import type { DaemonConfiguration } from './node-configuration.ts';
 
@@ -19,7 +15,7 @@ import type { DaemonConfiguration } from './node-configuration.ts';
  * Returns the ring thread's options and starts a new incarnation of this node. Throws if the incarnation number
  * cannot be stored on disk.
  */
-export function daemonRingOptions(
+export function ringOptions(
   paths: DaemonPaths,
   configured: DaemonConfiguration,
   disk: LoadedState,
@@ -28,14 +24,14 @@ export function daemonRingOptions(
   const { totem } = conf;
   const clusterName = totem.clusterName ?? '';
   return {
-    ring: daemonRingConfig(conf, self),
+    ring: ringConfig(conf, self),
     ringSeq: disk.ringSeq,
-    ringSeqPath: daemonRingSeqPath(paths.state),
-    ringSeqCopy: daemonRingSeqPath(paths.run),
+    ringSeqPath: ringSeqPath(paths.state),
+    ringSeqCopy: ringSeqPath(paths.run),
     incarnation: beginRingIncarnation(
-      daemonIncarnationPath(paths.state),
+      incarnationPath(paths.state),
       ringIncarnationFromClock(wallClockNow()),
-      daemonIncarnationPath(paths.run),
+      incarnationPath(paths.run),
     ),
     clusterName,
     links,
@@ -48,7 +44,7 @@ export function daemonRingOptions(
 }
 
 /** Returns the ring's configuration: its nodes, its timeouts, and the limits that the file sets explicitly. */
-export function daemonRingConfig(conf: CorosyncConf, self: ConfNode): RingConfig {
+export function ringConfig(conf: CorosyncConf, self: ConfNode): RingConfig {
   const { totem, nodes, written } = conf;
   // Apply these limits only if they are set explicitly, because Corosync's defaults would only slow this ring down.
   const limits = {

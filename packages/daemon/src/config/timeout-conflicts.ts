@@ -4,14 +4,14 @@ import type { Configuration } from '@holdfast/cib';
 import { confArbitratorTimes, type CorosyncConf } from '@holdfast/corosync-conf';
 import { watchdogFencingTimeConflicts } from '@holdfast/fencing';
 import type { NodeMachine } from '@holdfast/node';
-import type { DaemonWatchdogGuard } from '../node/watchdog.ts';
+import type { WatchdogGuard } from '../node/watchdog.ts';
 
-type Parts = { readonly guard: DaemonWatchdogGuard | undefined; readonly node: NodeMachine };
+type Parts = { readonly guard: WatchdogGuard | undefined; readonly node: NodeMachine };
 
 /**
  * Returns one message per conflict. The slowest member's watchdog is considered, whichever node receives the change.
  */
-export function daemonTimeConflicts(
+export function timeConflicts(
   { guard, node: { controller } }: Parts,
   configuration: Configuration,
   conf: CorosyncConf,

@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { decodeTextFile, ok, type Result } from '@holdfast/base';
 import { readWatchdogSettings, type WatchdogSettings } from '@holdfast/watchdog';
 
-export function readDaemonWatchdogFile(file: string): Result<WatchdogSettings | undefined, string> {
+export function readWatchdogFile(file: string): Result<WatchdogSettings | undefined, string> {
   if (!existsSync(file)) return ok(undefined);
   const bytes = readFileSync(file);
   const text = decodeTextFile(bytes);

@@ -12,7 +12,7 @@ import { cibSecretValues } from '@holdfast/cib';
 import type { AlertFailureRecord, Methods, RpcFault } from '@holdfast/ipc';
 import type { NodeInput, NodeMachine } from '@holdfast/node';
 import type { Runners } from '@holdfast/runners';
-import type { DaemonAlertCaller } from '../node/alert-caller.ts';
+import type { AlertCaller } from '../node/alert-caller.ts';
 import type { DaemonLog } from '../process/log.ts';
 import { MemberCalls } from './calls.ts';
 import { type MemberReport, reportEntries, reportText, reportTime } from './report-values.ts';
@@ -27,7 +27,7 @@ type Driver = MemberReportPublisher & {
     readonly node: NodeMachine;
     readonly log: DaemonLog;
     readonly runners: Pick<Runners, 'readLog'>;
-    readonly alerts: DaemonAlertCaller;
+    readonly alerts: AlertCaller;
   };
   readonly nodeInput: (input: NodeInput) => void;
   readonly now: () => Instant;

@@ -15,7 +15,7 @@ import type { NodeDriver } from '../node/driver.ts';
 const ATTRIBUTE = 'holdfast-disk';
 
 /** Returns a function to call after every disk access. A report that could not be sent is retried on the next call. */
-export function reportDaemonDiskFaults(
+export function reportDiskFaults(
   folder: string,
   worldNow: () => NodeDriver | undefined,
 ): (trouble: string | undefined) => void {
@@ -40,8 +40,8 @@ export function reportDaemonDiskFaults(
   };
 }
 
-function mountPointOf(folder: string): string {
-  let path = folder;
+function mountPointOf(directory: string): string {
+  let path = directory;
   while (!existsSync(path)) path = dirname(path);
   path = realpathSync(path);
   const { dev } = statSync(path);

@@ -20,7 +20,7 @@ type Failure = Omit<AlertFailureRecord, 'node'>;
 
 const FAILURES_MAX = 100;
 
-export class DaemonAlertCaller {
+export class AlertCaller {
   readonly #runners: Pick<Runners, 'callAlert'>;
   readonly #log: Pick<DaemonLog, 'write'>;
   readonly #onChange: () => void;

@@ -26,18 +26,18 @@ import {
 import type { QuorumAsk } from '@holdfast/quorum';
 import type { RingThread } from '@holdfast/ring-thread';
 import { type Runners, writeAgentSecret } from '@holdfast/runners';
-import type { DaemonAlertCaller } from './alert-caller.ts';
+import type { AlertCaller } from './alert-caller.ts';
 import { ChangeTimes } from '../members/change-times.ts';
-import type { DaemonConfFile } from '../config/conf-file.ts';
+import type { ConfFile } from '../config/conf-file.ts';
 import type { DecisionRecorder } from '../storage/decision-recorder.ts';
-import type { DaemonWatchdogGuard } from './watchdog.ts';
+import type { WatchdogGuard } from './watchdog.ts';
 import { withWatchedSbdDisks } from './sbd-watch.ts';
 import type { KeptAttributesFile } from '../storage/saved-attributes.ts';
 import type { DaemonLog } from '../process/log.ts';
 import { LostNodes } from '../members/lost-nodes.ts';
 import { NodeDiagnostics } from '../members/diagnostics.ts';
 import { persistNodeRecord } from '../storage/persist-records.ts';
-import { DaemonQdeviceConnection } from '../qdevice/connection.ts';
+import { QdeviceConnection } from '../qdevice/connection.ts';
 import { ringTimeoutsFromConf } from '../config/ring-options.ts';
 import type { SchedulerWorker } from '../scheduler/worker.ts';
 import type { StateDisk } from '../storage/state-disk.ts';
@@ -60,12 +60,12 @@ type NodeDriverParts = {
   readonly scheduler: SchedulerWorker;
   readonly decisions: DecisionRecorder;
   /** Undefined if this host has no watchdog. */
-  readonly guard: DaemonWatchdogGuard | undefined;
+  readonly guard: WatchdogGuard | undefined;
   readonly log: DaemonLog;
-  readonly confFile: DaemonConfFile;
+  readonly confFile: ConfFile;
   readonly disk: StateDisk;
   readonly attributes: KeptAttributesFile;
-  readonly alerts: DaemonAlertCaller;
+  readonly alerts: AlertCaller;
   /** Resolved once by `onLeft`, after the node has left the ring. */
   readonly left: Promise<void>;
   readonly onLeft: () => void;
@@ -85,7 +85,7 @@ export class NodeDriver {
   readonly changeTimes = new ChangeTimes(wallClockNow());
   readonly #jobs: NodeInput[] = [];
   readonly #answers = new Map<string, (answer: OperatorAnswer) => void>();
-  readonly qdevice: DaemonQdeviceConnection;
+  readonly qdevice: QdeviceConnection;
   readonly diagnostics: NodeDiagnostics;
   #timer: NodeJS.Timeout | undefined;
   /** The time at which the timer fires. */
@@ -96,7 +96,7 @@ export class NodeDriver {
 
   constructor(parts: NodeDriverParts) {
     this.parts = parts;
-    this.qdevice = new DaemonQdeviceConnection(parts, (input) => {
+    this.qdevice = new QdeviceConnection(parts, (input) => {
       this.nodeInput({ kind: 'qdevice', input });
     });
     this.diagnostics = new NodeDiagnostics(this);

@@ -5,7 +5,7 @@ import { type Milliseconds, milliseconds, wallClockNow } from '@holdfast/base';
 import type { SbdAnnouncement } from '@holdfast/fencing';
 import { newNodeMachine, type NodeDisk, type NodeMachine } from '@holdfast/node';
 import type { DaemonConfiguration } from '../config/node-configuration.ts';
-import { daemonQdeviceConfig } from '../qdevice/config.ts';
+import { qdeviceConfig } from '../qdevice/config.ts';
 import { ringTimeoutsFromConf } from '../config/ring-options.ts';
 
 /** An agent that hangs in the kernel cannot be killed, and its timeout is then reported without its output. */
@@ -21,7 +21,7 @@ export function openNodeMachine(
     clusterName: conf.totem.clusterName ?? '',
     names: new Map(conf.nodes.map((each) => [each.id, each.name])),
     quorum,
-    qdevice: daemonQdeviceConfig(conf, self),
+    qdevice: qdeviceConfig(conf, self),
     incarnation: randomUUID(),
     seed: wallClockNow() % 2 ** 31,
     frozenAfterMs: ringTimeoutsFromConf(conf).tokenMs,

@@ -28,12 +28,12 @@ import {
   renewLease,
 } from '@holdfast/watchdog';
 import { bootId } from '../process/boot-id.ts';
-import type { DaemonConfFile } from '../config/conf-file.ts';
+import type { ConfFile } from '../config/conf-file.ts';
 import { HOLDFASTD_EXIT, type StartFault } from '../cli/exit.ts';
 import type { DaemonLog } from '../process/log.ts';
 import type { DaemonPaths } from '../config/paths.ts';
 import { ringTimeoutsFromConf } from '../config/ring-options.ts';
-import { readDaemonWatchdogFile } from '../config/watchdog-file.ts';
+import { readWatchdogFile } from '../config/watchdog-file.ts';
 import { type SbdDiskId, watchdogFencingTimeConflicts } from '@holdfast/fencing';
 
 /** Number of health checks per watchdog timeout, so that a few late checks do no harm. */
@@ -58,11 +58,11 @@ type GuardParts = {
  * Arms the watchdog as the host's SBD file specifies. Returns undefined if there is no such file, and thus no
  * watchdog.
  */
-export async function openDaemonWatchdogGuard(
+export async function openWatchdogGuard(
   parts: GuardParts,
-): Promise<Result<DaemonWatchdogGuard | undefined, StartFault>> {
+): Promise<Result<WatchdogGuard | undefined, StartFault>> {
   const { paths, log, node, onLeave } = parts;
-  const settings = readDaemonWatchdogFile(paths.guard);
+  const settings = readWatchdogFile(paths.guard);
   if (!settings.ok) return refusal(settings.fault, HOLDFASTD_EXIT.config);
   if (settings.value === undefined) return ok(undefined);
   const marker = `${paths.run}/watchdog-armed`;
@@ -81,12 +81,7 @@ export async function openDaemonWatchdogGuard(
   };
   const keeper = await startKeeper(options, { onNote: log.write, onLeave });
   if (!keeper.ok) return refusal(`${paths.guard}: ${keeper.fault}`, HOLDFASTD_EXIT.unavailable);
-  const guard = new DaemonWatchdogGuard(
-    keeper.value,
-    parts,
-    { marker, boot },
-    settings.value.warnings,
-  );
+  const guard = new WatchdogGuard(keeper.value, parts, { marker, boot }, settings.value.warnings);
   const [clash] = watchdogFencingTimeConflicts(guard, parts.configuration);
   if (clash !== undefined) {
     await guard.disarm();
@@ -115,13 +110,13 @@ function refusal(sentence: string, code: number): Result<never, StartFault> {
 type Guarded = {
   readonly node: NodeMachine;
   readonly ring: RingThread;
-  readonly confFile: DaemonConfFile;
+  readonly confFile: ConfFile;
 };
 
 type Mark = { readonly marker: string; readonly boot: string };
 
 /** Feeds the watchdog until `disarm` is called or this process becomes unhealthy. */
-export class DaemonWatchdogGuard {
+export class WatchdogGuard {
   readonly #keeper: Keeper;
   readonly #parts: GuardParts;
   readonly #mark: Mark;
@@ -202,7 +197,7 @@ export class DaemonWatchdogGuard {
   }
 
   /** Ends the idle lease without waiting for the next check, because this node has just gained quorum. */
-  engage(confFile: DaemonConfFile): void {
+  engage(confFile: ConfFile): void {
     const times = ringTimeoutsFromConf(confFile.running);
     const look = { isAgreed: true, rights: 'allowed', times } as const;
     this.#carryOut(renewLease(this.#lease, look, monotonicNow()));

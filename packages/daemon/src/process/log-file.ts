@@ -8,12 +8,12 @@ const RETRY_MS = 5000;
 const MISPLACED: ReadonlySet<string> = new Set(['EEXIST', 'ENOTDIR', 'EISDIR', 'ELOOP', 'EACCES']);
 
 /** The number of lines that could not be written, and the most recent error. */
-export type LostDaemonLogLines = { readonly count: number; readonly why: string };
+export type LostLogLines = { readonly count: number; readonly why: string };
 
 /** Owns an open file, and a retry timer while lines are being lost. */
 export class LogFile {
   readonly #path: string;
-  readonly #lineFor: (lost: LostDaemonLogLines) => string;
+  readonly #lineFor: (lost: LostLogLines) => string;
   #file: number | undefined;
   #lostCount = 0;
   #why = '';
@@ -23,14 +23,14 @@ export class LogFile {
   #retry: NodeJS.Timeout | undefined;
 
   /** `lineFor` formats the line that reports the lost lines once the disk works again. */
-  constructor(path: string, lineFor: (lost: LostDaemonLogLines) => string) {
+  constructor(path: string, lineFor: (lost: LostLogLines) => string) {
     this.#path = path;
     this.#lineFor = lineFor;
     this.#file = this.#open();
   }
 
   /** The lost lines, or undefined if there are none. */
-  get lost(): LostDaemonLogLines | undefined {
+  get lost(): LostLogLines | undefined {
     return this.#lostCount === 0 ? undefined : { count: this.#lostCount, why: this.#why };
   }
 

@@ -1,7 +1,7 @@
 /** The daemon's log: one JSON object per line in the log file, and plain lines on a terminal. */
 import { type Note, type LogSeverity, wallClockNow } from '@holdfast/base';
 import { type Logger, pino } from 'pino';
-import { LogFile, type LostDaemonLogLines } from './log-file.ts';
+import { LogFile, type LostLogLines } from './log-file.ts';
 
 const PINO_LEVEL: Readonly<Record<LogSeverity, 'debug' | 'info' | 'warn' | 'error' | 'fatal'>> = {
   debug: 'debug',
@@ -24,7 +24,7 @@ export type DaemonLog = {
 };
 
 /** Opens `path` for appending. With `echo`, entries of severity `notice` and higher are also printed to stderr. */
-export function openDaemonLog(path: string, node: string, echo: boolean): DaemonLog {
+export function openLog(path: string, node: string, echo: boolean): DaemonLog {
   const file = new LogFile(path, (lost) => lostLine(node, lost));
   const logger: Logger = pino(
     { level: 'debug', base: { node }, timestamp: () => `,"time":${wallClockNow()}` },
@@ -54,12 +54,12 @@ export function openDaemonLog(path: string, node: string, echo: boolean): Daemon
   };
 }
 
-function lostLine(node: string, lost: LostDaemonLogLines): string {
+function lostLine(node: string, lost: LostLogLines): string {
   const msg = `${linesOf(lost)} lost here: ${lost.why}`;
   const severity: LogSeverity = 'warning';
   return `${JSON.stringify({ level: 40, node, time: wallClockNow(), severity, event: 'log-lost', msg })}\n`;
 }
 
-function linesOf({ count }: LostDaemonLogLines): string {
+function linesOf({ count }: LostLogLines): string {
   return count === 1 ? '1 line was' : `${count} lines were`;
 }

@@ -56,8 +56,8 @@ function sourcesBelow(root: string): readonly Source[] {
 
 /** Exports the key, certificate and CA certificate with a cipher that Node.js still supports. */
 async function exportFromDatabase(database: string): Promise<SecureContextOptions> {
-  const folder = await mkdtemp(join(tmpdir(), 'holdfast-qdevice-'));
-  const file = join(folder, 'node.p12');
+  const directory = await mkdtemp(join(tmpdir(), 'holdfast-qdevice-'));
+  const file = join(directory, 'node.p12');
   const passphrase = randomBytes(24).toString('hex');
   const password = join(database, 'pwdfile.txt');
   const words = [
@@ -72,7 +72,7 @@ async function exportFromDatabase(database: string): Promise<SecureContextOption
     const said = cause instanceof Error && 'stderr' in cause ? String(cause.stderr).trim() : '';
     throw new Error(said || 'reading it requires pk12util from libnss3-tools', { cause });
   } finally {
-    await rm(folder, { recursive: true, force: true });
+    await rm(directory, { recursive: true, force: true });
   }
 }
 

@@ -11,7 +11,7 @@ import {
 import type { QdeviceClientConfig } from '@holdfast/qdevice';
 
 /** Returns the client configuration, or undefined if there is no quorum device that this version supports. */
-export function daemonQdeviceConfig(
+export function qdeviceConfig(
   { nodes, quorum, totem }: CorosyncConf,
   self: ConfNode,
 ): QdeviceClientConfig | undefined {

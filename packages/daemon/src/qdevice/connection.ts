@@ -19,7 +19,7 @@ type Parts = {
   readonly runners: Pick<Runners, 'heuristics'>;
 };
 
-export class DaemonQdeviceConnection {
+export class QdeviceConnection {
   readonly #parts: Parts;
   readonly #onInput: (input: QdeviceInput) => void;
   readonly #certificates: QdeviceCertificates;

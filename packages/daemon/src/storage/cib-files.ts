@@ -19,15 +19,15 @@ import { basename, join } from 'node:path';
 import { type CibFile, decodeCibFile, isNewerCibFile, PREPARED_CIB_FILES } from '@holdfast/cib';
 import { linkInPlace } from './cib-versions.ts';
 import {
-  flushFolder,
+  flushDirectory,
   overwriteFlushed,
   replaceFile,
   writeFlushed,
   writeNamedFlushed,
 } from './durable-files.ts';
 
-export const DAEMON_CIB_FILE = 'cib.xml';
-export const DAEMON_LAST_GOOD_CIB_FILE = 'cib.last.xml';
+export const CIB_FILE = 'cib.xml';
+export const LAST_GOOD_CIB_FILE = 'cib.last.xml';
 
 /** A file that the daemon ignores at startup. */
 const UNDECIDED_CIB_FILE = 'cib.prepared.xml';
@@ -51,8 +51,8 @@ export class CibFiles {
   #stored: string | undefined;
 
   /** `onStored` is called with the path and the text of `cib.xml` whenever that file has been replaced. */
-  constructor(folder: string, onStored: OnCibStored = () => Promise.resolve()) {
-    this.#folder = folder;
+  constructor(directory: string, onStored: OnCibStored = () => Promise.resolve()) {
+    this.#folder = directory;
     this.#onStored = onStored;
   }
 
@@ -63,7 +63,7 @@ export class CibFiles {
 
   /** True if `cib.xml` was deleted externally. Without it, a restarted daemon would not know the term. */
   get isMissing(): boolean {
-    return this.#stored !== undefined && !existsSync(join(this.#folder, DAEMON_CIB_FILE));
+    return this.#stored !== undefined && !existsSync(join(this.#folder, CIB_FILE));
   }
 
   /**
@@ -132,22 +132,22 @@ export class CibFiles {
   }
 
   async #replace(text: string): Promise<void> {
-    const path = join(this.#folder, `${DAEMON_CIB_FILE}.new`);
+    const path = join(this.#folder, `${CIB_FILE}.new`);
     await writeFlushed(path, text);
     await this.#putInForce(path, text);
-    await flushFolder(this.#folder);
+    await flushDirectory(this.#folder);
   }
 
   async #remove({ path }: PreparedFile): Promise<void> {
     await rm(path, { force: true });
-    await flushFolder(this.#folder);
+    await flushDirectory(this.#folder);
   }
 
   /** Keeps the current `cib.xml` as the last good CIB, and renames the new file to `cib.xml`. */
   async #putInForce(path: string, text: string): Promise<void> {
-    const current = join(this.#folder, DAEMON_CIB_FILE);
+    const current = join(this.#folder, CIB_FILE);
     if (existsSync(current)) {
-      const last = join(this.#folder, DAEMON_LAST_GOOD_CIB_FILE);
+      const last = join(this.#folder, LAST_GOOD_CIB_FILE);
       linkInPlace(current, `${last}.new`);
       await rename(`${last}.new`, last);
     }
@@ -169,7 +169,7 @@ export function takePreparedCib(folder: string, inForce: CibFile): CibFile {
     const read = decodeCibFile(readFileSync(path, 'utf8'));
     // An incomplete file was never flushed, so nothing depends on it.
     if (read.ok && isNewerCibFile(read.value, newest)) {
-      renameSync(path, join(folder, DAEMON_CIB_FILE));
+      renameSync(path, join(folder, CIB_FILE));
       newest = read.value;
     } else rmSync(path);
     const directory = openSync(folder, 'r');

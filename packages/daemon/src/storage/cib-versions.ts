@@ -15,7 +15,7 @@ import {
 } from '@holdfast/cib';
 import { hasFileErrorCode } from './durable-files.ts';
 
-const FOLDER = 'versions';
+const DIRECTORY = 'versions';
 
 /** Number of newest versions to keep. Of the older ones, the last version of each day is kept. */
 const NEWEST_KEPT = 100;
@@ -58,7 +58,7 @@ export class CibVersions {
   #isFirstKept = false;
 
   constructor(stateFolder: string, log: (told: Note) => void) {
-    this.#folder = join(stateFolder, FOLDER);
+    this.#folder = join(stateFolder, DIRECTORY);
     this.#log = log;
   }
 

@@ -10,7 +10,7 @@ import { gunzip, gzip } from 'node:zlib';
 import { type Note, note } from '@holdfast/base';
 import type { DecisionRecord } from '@holdfast/ipc';
 
-const FOLDER = 'decisions';
+const DIRECTORY = 'decisions';
 const RECORD = '.json';
 const INPUT = '.xml.gz';
 
@@ -41,7 +41,7 @@ export class DecisionFiles {
   #isRefused = false;
 
   constructor(stateFolder: string, log: (told: Note) => void) {
-    this.#folder = join(stateFolder, FOLDER);
+    this.#folder = join(stateFolder, DIRECTORY);
     this.#log = log;
   }
 

@@ -30,8 +30,12 @@ export async function writeFlushed(path: string, text: string): Promise<void> {
  * Like `writeFlushed`, but also flushes the directory entry. Both flushes run concurrently, so they need only one
  * journal commit. After an error, the file may exist partially or completely.
  */
-export async function writeNamedFlushed(folder: string, name: string, text: string): Promise<void> {
-  await writeAndFlush(join(folder, name), text, () => flushFolder(folder));
+export async function writeNamedFlushed(
+  directory: string,
+  name: string,
+  text: string,
+): Promise<void> {
+  await writeAndFlush(join(directory, name), text, () => flushDirectory(directory));
 }
 
 async function writeAndFlush(
@@ -74,10 +78,10 @@ async function writeWhole(file: number, bytes: Buffer): Promise<void> {
 }
 
 /** Replaces a file atomically: writes a temporary file, renames it, and flushes the directory. */
-export async function replaceFile(folder: string, name: string, text: string): Promise<void> {
-  await writeFlushed(join(folder, `${name}.new`), text);
-  await rename(join(folder, `${name}.new`), join(folder, name));
-  await flushFolder(folder);
+export async function replaceFile(directory: string, name: string, text: string): Promise<void> {
+  await writeFlushed(join(directory, `${name}.new`), text);
+  await rename(join(directory, `${name}.new`), join(directory, name));
+  await flushDirectory(directory);
 }
 
 /** Returns true if the error has this system error code, such as `ENOENT` or `ENOSPC`. */
@@ -85,7 +89,7 @@ export function hasFileErrorCode(cause: unknown, code: string): boolean {
   return cause instanceof Error && 'code' in cause && cause.code === code;
 }
 
-export async function flushFolder(folder: string): Promise<void> {
+export async function flushDirectory(folder: string): Promise<void> {
   const directory = openSync(folder, 'r');
   try {
     await flush(directory);

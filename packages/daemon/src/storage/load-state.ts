@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { decodeTextFile } from '@holdfast/base';
 import { decodeCibFile, describeCibFileFault, emptyCib, type XmlElement } from '@holdfast/cib';
 import type { QuorumRecord } from '@holdfast/quorum';
-import { DAEMON_CIB_FILE, DAEMON_LAST_GOOD_CIB_FILE, takePreparedCib } from './cib-files.ts';
+import { CIB_FILE, LAST_GOOD_CIB_FILE, takePreparedCib } from './cib-files.ts';
 
 export type LoadedState = {
   readonly root: XmlElement;
@@ -21,45 +21,49 @@ export type LoadedState = {
 };
 
 /** File name prefix for configurations that lost a conflict with those of other members. */
-export const DAEMON_REPLACED_CIB_FILE = 'cib.replaced-';
+export const REPLACED_CIB_FILE = 'cib.replaced-';
 const RING_SEQ = 'ring-seq';
-export const DAEMON_QUORUM_RECORD_FILE = 'quorum.json';
+export const QUORUM_RECORD_FILE = 'quorum.json';
 const LIFE = 'life';
-export const DAEMON_FENCE_HISTORY_FILE = 'fences.json';
+export const FENCE_HISTORY_FILE = 'fences.json';
 
 /**
- * Reads all state files. Damaged files are reported, and a damaged CIB is kept under another name. `runFolder` holds
+ * Reads all state files. Damaged files are reported, and a damaged CIB is kept under another name. `runDirectory` holds
  * copies of the sequence numbers.
  */
-export function loadStateFolder(folder: string, runFolder: string, asideMark: string): LoadedState {
-  mkdirSync(folder, { recursive: true, mode: 0o700 });
+export function loadStateDirectory(
+  directory: string,
+  runDirectory: string,
+  asideMark: string,
+): LoadedState {
+  mkdirSync(directory, { recursive: true, mode: 0o700 });
   const trouble: string[] = [];
-  const cib = takePreparedCib(folder, loadCib(folder, asideMark, trouble));
+  const cib = takePreparedCib(directory, loadCib(directory, asideMark, trouble));
   return {
     ...cib,
-    ringSeq: Math.max(loadRingSeq(folder, trouble), loadRingSeq(runFolder, [])),
-    quorum: loadQuorum(folder, trouble),
-    fences: loadFences(folder),
+    ringSeq: Math.max(loadRingSeq(directory, trouble), loadRingSeq(runDirectory, [])),
+    quorum: loadQuorum(directory, trouble),
+    fences: loadFences(directory),
     trouble,
   };
 }
 
 function loadCib(
-  folder: string,
+  directory: string,
   asideMark: string,
   trouble: string[],
 ): { root: XmlElement; term: number } {
-  for (const name of [DAEMON_CIB_FILE, DAEMON_LAST_GOOD_CIB_FILE]) {
-    const path = join(folder, name);
+  for (const name of [CIB_FILE, LAST_GOOD_CIB_FILE]) {
+    const path = join(directory, name);
     if (!existsSync(path)) continue;
     const text = decodeTextFile(readFileSync(path));
     const decoded = text.ok ? decodeCibFile(text.value) : text;
     if (decoded.ok) {
-      if (name === DAEMON_LAST_GOOD_CIB_FILE)
+      if (name === LAST_GOOD_CIB_FILE)
         trouble.push(`using the last good configuration, ${path}, instead`);
       return decoded.value;
     }
-    const aside = join(folder, `${name}.damaged-${asideMark}`);
+    const aside = join(directory, `${name}.damaged-${asideMark}`);
     renameSync(path, aside);
     const { fault } = decoded;
     const why = typeof fault === 'string' ? fault : describeCibFileFault(fault);
@@ -73,8 +77,8 @@ function loadCib(
   return { root: emptyCib(), term: 0 };
 }
 
-function loadRingSeq(folder: string, trouble: string[]): number {
-  const path = join(folder, RING_SEQ);
+function loadRingSeq(directory: string, trouble: string[]): number {
+  const path = join(directory, RING_SEQ);
   if (!existsSync(path)) return 0;
   const seq = Number(readFileSync(path, 'utf8').trim());
   if (Number.isSafeInteger(seq) && seq >= 0) return seq;
@@ -84,8 +88,8 @@ function loadRingSeq(folder: string, trouble: string[]): number {
   return 0;
 }
 
-function loadQuorum(folder: string, trouble: string[]): QuorumRecord | undefined {
-  const path = join(folder, DAEMON_QUORUM_RECORD_FILE);
+function loadQuorum(directory: string, trouble: string[]): QuorumRecord | undefined {
+  const path = join(directory, QUORUM_RECORD_FILE);
   if (!existsSync(path)) return undefined;
   const record = parseQuorum(readFileSync(path, 'utf8'));
   if (record === undefined)
@@ -93,8 +97,8 @@ function loadQuorum(folder: string, trouble: string[]): QuorumRecord | undefined
   return record;
 }
 
-function loadFences(folder: string): string | undefined {
-  const path = join(folder, DAEMON_FENCE_HISTORY_FILE);
+function loadFences(directory: string): string | undefined {
+  const path = join(directory, FENCE_HISTORY_FILE);
   return existsSync(path) ? readFileSync(path, 'utf8') : undefined;
 }
 
@@ -113,11 +117,11 @@ function parseQuorum(text: string): QuorumRecord | undefined {
 }
 
 /** Returns the path of the file in which the ring thread stores its sequence number. */
-export function daemonRingSeqPath(folder: string): string {
-  return join(folder, RING_SEQ);
+export function ringSeqPath(directory: string): string {
+  return join(directory, RING_SEQ);
 }
 
 /** Returns the path of the file with this node's incarnation number. */
-export function daemonIncarnationPath(folder: string): string {
-  return join(folder, LIFE);
+export function incarnationPath(directory: string): string {
+  return join(directory, LIFE);
 }

@@ -1,7 +1,7 @@
 /** Writes each of the node's small persistent records to its file. */
 import type { NodeEffect } from '@holdfast/node';
 import type { KeptAttributesFile } from './saved-attributes.ts';
-import { DAEMON_FENCE_HISTORY_FILE, DAEMON_QUORUM_RECORD_FILE } from './load-state.ts';
+import { FENCE_HISTORY_FILE, QUORUM_RECORD_FILE } from './load-state.ts';
 import type { StateDisk } from './state-disk.ts';
 
 export function persistNodeRecord(
@@ -10,10 +10,10 @@ export function persistNodeRecord(
 ): void {
   switch (effect.kind) {
     case 'persist-quorum':
-      disk.keep(DAEMON_QUORUM_RECORD_FILE, `${JSON.stringify(effect.record)}\n`);
+      disk.keep(QUORUM_RECORD_FILE, `${JSON.stringify(effect.record)}\n`);
       return;
     case 'persist-fences':
-      disk.keep(DAEMON_FENCE_HISTORY_FILE, effect.text);
+      disk.keep(FENCE_HISTORY_FILE, effect.text);
       return;
     case 'persist-attributes':
       attributes.write(effect.attributes);

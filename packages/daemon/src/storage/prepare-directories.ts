@@ -3,19 +3,19 @@ import { mkdir } from 'node:fs/promises';
 import { errorMessage, fail, ok, type Result, wallClockNow } from '@holdfast/base';
 import { freeSocketPath, IpcError } from '@holdfast/ipc';
 import { HOLDFASTD_EXIT, type StartFault } from '../cli/exit.ts';
-import { type LoadedState, loadStateFolder } from './load-state.ts';
+import { type LoadedState, loadStateDirectory } from './load-state.ts';
 import type { DaemonPaths } from '../config/paths.ts';
-import { probeStateDisk, stateFolderBytesNeeded } from './state-disk.ts';
+import { probeStateDisk, stateDirectoryBytesNeeded } from './state-disk.ts';
 
-export async function prepareDaemonDirectories(
+export async function prepareDirectories(
   paths: DaemonPaths,
 ): Promise<Result<LoadedState, StartFault>> {
   try {
     await mkdir(paths.run, { recursive: true, mode: 0o755 });
     // Fail before touching any state if another daemon is running on this node.
     await freeSocketPath(paths.socket);
-    const loaded = loadStateFolder(paths.state, paths.run, String(wallClockNow()));
-    await probeStateDisk(paths.state, stateFolderBytesNeeded(0));
+    const loaded = loadStateDirectory(paths.state, paths.run, String(wallClockNow()));
+    await probeStateDisk(paths.state, stateDirectoryBytesNeeded(0));
     return ok(loaded);
   } catch (cause) {
     if (cause instanceof IpcError) return taken(cause);

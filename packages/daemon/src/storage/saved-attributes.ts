@@ -19,8 +19,8 @@ export class KeptAttributesFile {
   readonly #log: Pick<DaemonLog, 'write'>;
   #isRefused = false;
 
-  constructor(runFolder: string, log: Pick<DaemonLog, 'write'>) {
-    this.#folder = runFolder;
+  constructor(runDirectory: string, log: Pick<DaemonLog, 'write'>) {
+    this.#folder = runDirectory;
     this.#log = log;
   }
 

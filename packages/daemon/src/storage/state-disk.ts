@@ -12,16 +12,16 @@ import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promi
 import { errorMessage, type Note, note, sha256 } from '@holdfast/base';
 import type { ReplicatedCibDiskEffect } from '@holdfast/controller';
 import { CheckpointThrottle } from './checkpoint-throttle.ts';
-import { CibFiles, DAEMON_CIB_FILE } from './cib-files.ts';
+import { CibFiles, CIB_FILE } from './cib-files.ts';
 import { CibVersions, cibVersionFileName } from './cib-versions.ts';
 import { DecisionFiles } from './decision-files.ts';
 import { hasFileErrorCode, replaceFile, writeFlushed } from './durable-files.ts';
 import {
-  type DAEMON_FENCE_HISTORY_FILE,
-  daemonIncarnationPath,
-  type DAEMON_QUORUM_RECORD_FILE,
-  DAEMON_REPLACED_CIB_FILE,
-  daemonRingSeqPath,
+  type FENCE_HISTORY_FILE,
+  incarnationPath,
+  type QUORUM_RECORD_FILE,
+  REPLACED_CIB_FILE,
+  ringSeqPath,
 } from './load-state.ts';
 
 const CHECK_EVERY_MS = 10_000;
@@ -34,9 +34,9 @@ const ROOM_BYTES_MIN = 64 * 1024;
 const PROBE = 'probe';
 
 /** Small files that are always rewritten completely; only the newest content matters. */
-type RecordName = typeof DAEMON_FENCE_HISTORY_FILE | typeof DAEMON_QUORUM_RECORD_FILE;
+type RecordName = typeof FENCE_HISTORY_FILE | typeof QUORUM_RECORD_FILE;
 
-type StateFolders = {
+type StateDirectories = {
   readonly state: string;
   /** Holds copies of the sequence numbers that the ring thread writes. */
   readonly run: string;
@@ -68,7 +68,7 @@ export class StateDisk {
 
   /** `onTried` is called after each disk access with the error, or with undefined on success. */
   constructor(
-    { state, run }: StateFolders,
+    { state, run }: StateDirectories,
     log: (told: Note) => void,
     onTried: (trouble: string | undefined) => void,
   ) {
@@ -222,7 +222,7 @@ export class StateDisk {
   /** Saves a discarded configuration. The name depends only on the text, so retries are idempotent. */
   async #keepReplaced(text: string): Promise<void> {
     const mark = `${cibVersionFileName(text)}-${sha256(text).slice(0, 12)}`;
-    const name = `${DAEMON_REPLACED_CIB_FILE}${mark}.xml`;
+    const name = `${REPLACED_CIB_FILE}${mark}.xml`;
     await replaceFile(this.#folder, name, text);
     await this.versions.keep(join(this.#folder, name), text);
     await this.#findReplaced();
@@ -240,7 +240,7 @@ export class StateDisk {
   async #findReplaced(): Promise<void> {
     const names = await readdir(this.#folder);
     this.#replaced = names.filter(
-      (name) => name.startsWith(DAEMON_REPLACED_CIB_FILE) && name.endsWith('.xml'),
+      (name) => name.startsWith(REPLACED_CIB_FILE) && name.endsWith('.xml'),
     );
   }
 
@@ -256,10 +256,10 @@ export class StateDisk {
   async #check(): Promise<void> {
     const { stored } = this.#cib;
     if (this.#isRepairDue || this.#cib.isMissing) await this.#repair();
-    await this.versions.keepFirst(join(this.#folder, DAEMON_CIB_FILE));
+    await this.versions.keepFirst(join(this.#folder, CIB_FILE));
     await this.#findReplaced();
     await access(this.#folder, constants.W_OK);
-    const wanted = stateFolderBytesNeeded(stored?.length ?? 0);
+    const wanted = stateDirectoryBytesNeeded(stored?.length ?? 0);
     const hasRoom = (await roomIn(this.#folder)) >= wanted;
     if (!hasRoom) await this.#makeRoom();
     if (this.#trouble !== undefined || !hasRoom) await probeStateDisk(this.#folder, wanted);
@@ -271,7 +271,7 @@ export class StateDisk {
   async #repair(): Promise<void> {
     await this.#cib.repair();
     for (const name of this.#records.keys()) this.#unwritten.add(name);
-    for (const pathIn of [daemonIncarnationPath, daemonRingSeqPath])
+    for (const pathIn of [incarnationPath, ringSeqPath])
       await copyFile(pathIn(this.#runFolder), pathIn(this.#folder)).catch(() => undefined);
     this.#isRepairDue = false;
     const words = `the files in ${this.#folder} were missing, and have been written again`;
@@ -280,19 +280,19 @@ export class StateDisk {
 }
 
 /** Returns the space needed for a configuration of this size: one committed copy and one prepared copy. */
-export function stateFolderBytesNeeded(bytes: number): number {
+export function stateDirectoryBytesNeeded(bytes: number): number {
   return Math.max(ROOM_BYTES_MIN, 2 * bytes);
 }
 
 /** Throws if the disk cannot store that many bytes. */
-export async function probeStateDisk(folder: string, bytes: number): Promise<void> {
-  const path = join(folder, PROBE);
+export async function probeStateDisk(directory: string, bytes: number): Promise<void> {
+  const path = join(directory, PROBE);
   await writeFlushed(path, '0'.repeat(bytes));
   await rm(path, { force: true });
 }
 
-async function roomIn(folder: string): Promise<number> {
-  const { bavail, bsize, blocks, files, ffree } = await statfs(folder);
+async function roomIn(directory: string): Promise<number> {
+  const { bavail, bsize, blocks, files, ffree } = await statfs(directory);
   if (files > 0 && ffree === 0) return 0;
   return blocks === 0 ? Infinity : bavail * bsize;
 }

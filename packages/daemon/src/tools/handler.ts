@@ -28,11 +28,11 @@ import {
   apiAccessRefusal,
   isRestrictedCaller,
 } from '../api/access.ts';
-import { composeDaemonCib, type DaemonCibReading, toolCibFor } from '../api/cib-document.ts';
+import { composeCib, type CibReading, toolCibFor } from '../api/cib-document.ts';
 import { answerCrmStatus, CRM_STATUS_IN_SHELL, CRM_STATUS_PROGRAM } from './crm-status.ts';
 import type { NodeDriver } from '../node/driver.ts';
 import type { PrivateParameters } from '../api/private-parameters.ts';
-import type { DaemonToolWorker } from './worker.ts';
+import type { ToolWorker } from './worker.ts';
 
 type ToolParts = {
   readonly world: NodeDriver;
@@ -40,7 +40,7 @@ type ToolParts = {
   /** The daemon's API handler. */
   readonly api: Handler;
   /** Users with restricted access have their own thread, so that they cannot delay root or an agent. */
-  readonly workers: Readonly<Record<'full' | 'restricted', DaemonToolWorker>>;
+  readonly workers: Readonly<Record<'full' | 'restricted', ToolWorker>>;
   readonly privateParameters: PrivateParameters;
 };
 
@@ -53,7 +53,7 @@ const CONFIGURE_IN_SHELL: ToolSocketAnswer = { code: 93, stdout: '', stderr: '' 
 type Caller = Parameters<ToolSocketHandler>[1];
 
 /** Returns the handler for tool calls. A bug in a tool fails only that call and never crashes the node. */
-export function daemonToolHandler(parts: ToolParts): ToolSocketHandler {
+export function toolHandler(parts: ToolParts): ToolSocketHandler {
   return async (client, caller) => {
     try {
       return await runCall(parts, client, caller);
@@ -184,10 +184,10 @@ function carryOut(
 function cibFor(
   { world, privateParameters }: ToolParts,
   caller: Caller,
-): Result<{ readonly reading: DaemonCibReading; readonly access: ApiAccess }, RpcFault> {
+): Result<{ readonly reading: CibReading; readonly access: ApiAccess }, RpcFault> {
   const reading = readNodeMachine(world.parts.node);
   const access = apiAccessOf(caller, reading, privateParameters);
-  const refusal = apiAccessRefusal(access, 'cib.query', () => composeDaemonCib(reading));
+  const refusal = apiAccessRefusal(access, 'cib.query', () => composeCib(reading));
   return refusal === undefined ? ok({ reading, access }) : fail(refusal);
 }
 

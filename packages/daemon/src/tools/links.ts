@@ -33,12 +33,12 @@ function lastingToolClient(): string {
  * Returns the directory in which agents find the commands. The installed ones need Perl; without it, links are
  * created under `run`.
  */
-export function prepareToolFolder(run: string): string {
+export function prepareToolDirectory(run: string): string {
   if (existsSync(PERL)) return installedFolder('libexec');
-  const folder = join(run, 'bin');
-  mkdirSync(folder, { recursive: true });
-  linkTools(folder);
-  return folder;
+  const directory = join(run, 'bin');
+  mkdirSync(directory, { recursive: true });
+  linkTools(directory);
+  return directory;
 }
 
 export type ToolLinks = {
@@ -48,12 +48,12 @@ export type ToolLinks = {
 };
 
 /** Creates a link for every command that does not exist in the directory yet. */
-export function linkTools(folder: string): ToolLinks {
+export function linkTools(directory: string): ToolLinks {
   const changed: string[] = [];
   const others: string[] = [];
   const client = lastingToolClient();
   for (const name of TOOL_NAMES) {
-    const path = join(folder, name);
+    const path = join(directory, name);
     const found = lstatSync(path, { throwIfNoEntry: false });
     if (found !== undefined) {
       if (!isOurLink(path)) others.push(name);
@@ -66,12 +66,12 @@ export function linkTools(folder: string): ToolLinks {
 }
 
 /** Removes only the links that `linkTools` created. */
-export function unlinkTools(folder: string): ToolLinks {
+export function unlinkTools(directory: string): ToolLinks {
   const there = TOOL_NAMES.filter(
-    (name) => lstatSync(join(folder, name), { throwIfNoEntry: false }) !== undefined,
+    (name) => lstatSync(join(directory, name), { throwIfNoEntry: false }) !== undefined,
   );
-  const changed = there.filter((name) => isOurLink(join(folder, name)));
-  for (const name of changed) unlinkSync(join(folder, name));
+  const changed = there.filter((name) => isOurLink(join(directory, name)));
+  for (const name of changed) unlinkSync(join(directory, name));
   return { changed, others: there.filter((name) => !changed.includes(name)) };
 }
 

@@ -12,11 +12,11 @@ import {
   type ToolResult,
 } from '@holdfast/pacemaker-tools';
 import type { ApiAccess } from '../api/access.ts';
-import type { DaemonCibReading } from '../api/cib-document.ts';
+import type { CibReading } from '../api/cib-document.ts';
 import { type CheckName, type RequestChecker, requestChecker } from '../api/request-checks.ts';
 import { SCHEDULER_MEMORY } from '../scheduler/worker.ts';
 
-export type DaemonToolThreadInput =
+export type ToolThreadInput =
   | { readonly kind: 'call'; readonly id: number; readonly call: ToolCall }
   | {
       readonly kind: 'check';
@@ -28,7 +28,7 @@ export type DaemonToolThreadInput =
   | {
       readonly kind: 'cib';
       readonly id: number;
-      readonly reading: Partial<DaemonCibReading> & Pick<DaemonCibReading, 'cib'>;
+      readonly reading: Partial<CibReading> & Pick<CibReading, 'cib'>;
       readonly access: ApiAccess;
     }
   /** The client has disconnected. The tool runs its cleanup (`finally`) and exits. */
@@ -36,7 +36,7 @@ export type DaemonToolThreadInput =
   /** The call is closed, and its state can be dropped. */
   | { readonly kind: 'gone'; readonly id: number };
 
-export type DaemonToolThreadOutput =
+export type ToolThreadOutput =
   | { readonly kind: 'asks'; readonly id: number; readonly request: ToolRequest }
   | { readonly kind: 'ended'; readonly id: number; readonly result: ToolResult }
   | { readonly kind: 'checked'; readonly id: number; readonly value: unknown }
@@ -50,7 +50,7 @@ export type ToolStep =
 export type ToolRun = {
   readonly begin: () => Promise<ToolStep>;
   readonly answer: (answer: unknown) => Promise<ToolStep>;
-  readonly answerCib: (reading: DaemonCibReading, access: ApiAccess) => Promise<ToolStep>;
+  readonly answerCib: (reading: CibReading, access: ApiAccess) => Promise<ToolStep>;
   readonly abandon: () => Promise<ToolStep>;
   /** Must be called when the call ends, whatever the outcome. */
   readonly close: () => void;
@@ -61,18 +61,18 @@ const IDLE_MS = 60_000;
 const BUSY_MS_MAX = 120_000;
 
 type Waiting = {
-  readonly resolve: (output: DaemonToolThreadOutput) => void;
+  readonly resolve: (output: ToolThreadOutput) => void;
   readonly reject: (cause: Error) => void;
 };
 
 /** A single thread shared by long-running calls. Tracks which document the thread already has. */
-export class DaemonToolWorker {
+export class ToolWorker {
   readonly #idleMs: number;
   readonly #busyMsMax: number;
   readonly #waiting = new Map<number, Waiting>();
   readonly #open = new Set<number>();
   #worker: Worker | undefined;
-  #sent: DaemonCibReading['root'] | undefined;
+  #sent: CibReading['root'] | undefined;
   #timer: NodeJS.Timeout | undefined;
   #busyTimer: NodeJS.Timeout | undefined;
   #last = 0;
@@ -128,14 +128,14 @@ export class DaemonToolWorker {
     return this.#last;
   }
 
-  async #say(input: DaemonToolThreadInput): Promise<ToolStep> {
+  async #say(input: ToolThreadInput): Promise<ToolStep> {
     const output = await this.#send(input);
     if (output.kind === 'asks') return { done: false, value: output.request };
     assert(output.kind === 'ended', 'a tool either makes a request or ends');
     return { done: true, value: output.result };
   }
 
-  #send(input: DaemonToolThreadInput): Promise<DaemonToolThreadOutput> {
+  #send(input: ToolThreadInput): Promise<ToolThreadOutput> {
     return new Promise((resolve, reject) => {
       this.#waiting.set(input.id, { resolve, reject });
       this.#worker ??= this.#start();
@@ -163,7 +163,7 @@ export class DaemonToolWorker {
 
   #end(id: number): void {
     this.#open.delete(id);
-    this.#worker?.postMessage({ kind: 'gone', id } satisfies DaemonToolThreadInput);
+    this.#worker?.postMessage({ kind: 'gone', id } satisfies ToolThreadInput);
     if (this.#open.size > 0) return;
     clearTimeout(this.#timer);
     this.#timer = setTimeout(() => void this.close(), this.#idleMs);
@@ -175,7 +175,7 @@ export class DaemonToolWorker {
       resourceLimits: SCHEDULER_MEMORY,
     });
     worker.unref();
-    worker.on('message', (output: DaemonToolThreadOutput) => {
+    worker.on('message', (output: ToolThreadOutput) => {
       this.#onOutput(output);
     });
     let cause = new Error('the worker thread for long-running commands has exited');
@@ -194,7 +194,7 @@ export class DaemonToolWorker {
     return worker;
   }
 
-  #onOutput(output: DaemonToolThreadOutput): void {
+  #onOutput(output: ToolThreadOutput): void {
     const waiting = this.#waiting.get(output.id);
     this.#waiting.delete(output.id);
     this.#restartBusyTimer();

@@ -1,13 +1,13 @@
 /** A two-node CIB in which the user ann has the given ACL rules. */
 import { readCib } from '@holdfast/cib';
-import type { DaemonCibReading } from '#src/api/cib-document.js';
+import type { CibReading } from '#src/api/cib-document.js';
 
 export const NODES = [1, 2].map((id) => `<node id="${id}" uname="ha${id}"/>`).join('');
 export const STATES = [1, 2]
   .map((id) => `<node_state id="${id}" uname="ha${id}" in_ccm="true" crmd="online"/>`)
   .join('');
 
-export function readingOf(rules: string): DaemonCibReading {
+export function readingOf(rules: string): CibReading {
   const acls = `<acls><acl_target id="ann"><role id="r"/></acl_target><acl_role id="r">${rules}</acl_role></acls>`;
   const read = readCib(
     `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/><nodes>${NODES}</nodes><resources/><constraints/>${acls}</configuration><status>${STATES}</status></cib>`,

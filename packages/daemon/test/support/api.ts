@@ -8,7 +8,7 @@ import type { NodeMachine } from '@holdfast/node';
 import type { Runners } from '@holdfast/runners';
 import type { Test } from 'tap';
 import { apiHandler } from '#src/api/handler.js';
-import { DaemonConfFile } from '#src/config/conf-file.js';
+import { ConfFile } from '#src/config/conf-file.js';
 import { NodeDriver } from '#src/node/driver.js';
 import { checkInline } from '#src/api/request-checks.js';
 
@@ -26,7 +26,7 @@ class TestDriver extends NodeDriver {
 
   constructor(node: DrivenNode) {
     const running = { value: { quorum: {}, nodes: [] } };
-    const confFile = Object.create(DaemonConfFile.prototype, { running }) as DaemonConfFile;
+    const confFile = Object.create(ConfFile.prototype, { running }) as ConfFile;
     const parts: Partial<Parts> = { node: node.machine, guard: undefined, confFile };
     super(parts as Parts);
     this.#node = node;
@@ -42,8 +42,8 @@ class TestDriver extends NodeDriver {
 
 /** Starts the server and returns the path of its socket. */
 export async function serveNode(t: Test, node: DrivenNode): Promise<string> {
-  const folder = await mkdtemp(join(tmpdir(), 'holdfast-api-'));
-  const path = join(folder, 'a.sock');
+  const directory = await mkdtemp(join(tmpdir(), 'holdfast-api-'));
+  const path = join(directory, 'a.sock');
   const runners: Partial<Runners> = {
     metadata: () => Promise.resolve(node.metadata),
     isLoading: () => false,
@@ -57,7 +57,7 @@ export async function serveNode(t: Test, node: DrivenNode): Promise<string> {
   const server = await serve({ path, handler });
   t.teardown(async () => {
     await server.close();
-    await rm(folder, { recursive: true, force: true });
+    await rm(directory, { recursive: true, force: true });
   });
   return path;
 }

@@ -5,7 +5,7 @@ import { fail, ok, type Result } from '@holdfast/base';
 import type { CrmShell } from '../../core/shell.ts';
 
 /** The directory in which Pacemaker stores scheduler inputs, such as `pe-input-7.bz2` and `pe-warn-8.bz2`. */
-const INPUTS_FOLDER = 'var/lib/pacemaker/pengine';
+const INPUTS_DIRECTORY = 'var/lib/pacemaker/pengine';
 
 /** Resolves `file` as a path, or else as the number or name of a Pacemaker scheduler input. */
 export async function findCibToImport(
@@ -13,14 +13,14 @@ export async function findCibToImport(
   file: string,
 ): Promise<Result<string, string>> {
   if ((await stat(file).catch(() => undefined))?.isFile() === true) return ok(file);
-  const folder = join(options.root, INPUTS_FOLDER);
-  const inputs = await readdir(folder).catch(() => []);
+  const directory = join(options.root, INPUTS_DIRECTORY);
+  const inputs = await readdir(directory).catch(() => []);
   const [first, ...more] = inputs.filter((name) => {
     const [, whole, number] = /^(pe-\w+-(\d+))\.bz2$/.exec(name) ?? [];
     return file === whole || file === number;
   });
-  if (first === undefined) return fail(`file ${file} was not found here or in ${folder}`);
-  if (more.length === 0) return ok(join(folder, first));
+  if (first === undefined) return fail(`file ${file} was not found here or in ${directory}`);
+  if (more.length === 0) return ok(join(directory, first));
   return fail(
     `${file} is ambiguous: it matches ${[first, ...more].join(', ')}; specify the full name`,
   );

@@ -56,7 +56,7 @@ import { writeConfOnNodes } from '../corosync/distribute.ts';
 /** Timeout for stopping the node, which includes moving its resources away. */
 const STOP_MS_MAX = 30 * 60_000;
 /** Empties a directory. The directory itself may be a mount point, which cannot be removed. */
-const EMPTY_FOLDER = '[ ! -d "$1" ] || find "$1/" -mindepth 1 -delete';
+const EMPTY_DIRECTORY = '[ ! -d "$1" ] || find "$1/" -mindepth 1 -delete';
 
 export async function removeNodeFromCluster(
   shell: CrmShell,
@@ -206,8 +206,8 @@ async function stopAndClean(shell: CrmShell, node: ClusterHost): Promise<Result<
   const { root } = shell.options;
   const files = await filesOfNode(shell);
   if (!files.ok) return files;
-  const folder = join(root, CLUSTER_STATE_PATH);
-  const list = [...files.value, folder].join(', ');
+  const directory = join(root, CLUSTER_STATE_PATH);
+  const list = [...files.value, directory].join(', ');
   const [end] = await onClusterHosts(shell, [node], async (access) => {
     const stop = crmOnHost(['--force', '--root', root, 'cluster', 'stop']);
     const stopped = await access.run(stop, { timeoutMs: STOP_MS_MAX });
@@ -218,7 +218,7 @@ async function stopAndClean(shell: CrmShell, node: ClusterHost): Promise<Result<
     if (![0, 102].includes(stopped.value.code)) return fail(stopped.value.stderr.trim());
     await access.run(crmOnHost(['--root', root, 'cluster', 'disable']));
     const deleted = await troubleOf(access, ['rm', '-rf', '--', ...files.value]);
-    const emptied = await troubleOf(access, ['sh', '-c', EMPTY_FOLDER, 'sh', folder]);
+    const emptied = await troubleOf(access, ['sh', '-c', EMPTY_DIRECTORY, 'sh', directory]);
     return ok(deleted ?? emptied);
   });
   if (end?.answer.ok === true) {

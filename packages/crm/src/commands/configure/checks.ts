@@ -42,19 +42,19 @@ const CLUSTER_WRITTEN =
   /^(have-watchdog|dc-version|cluster-infrastructure|cluster-name|last-lrm-refresh|dc-uuid)$/;
 
 /** A validation error. `id` is the ID of the object, or the keyword of an object that has none. */
-export type CrmObjectFault = { readonly id: string; readonly text: string };
+export type ObjectFault = { readonly id: string; readonly text: string };
 
-export function describeObjectFault({ id, text }: CrmObjectFault): string {
+export function describeObjectFault({ id, text }: ObjectFault): string {
   return `${id}: ${text}`;
 }
 
 /** Returns the object with its agent name fully qualified, or all validation errors, one sentence each. */
-export async function checkCrmObject(
+export async function checkObject(
   shell: CrmShell,
   cib: XmlElement,
   parsed: ParsedCrmObject,
   words: readonly string[],
-): Promise<Result<ParsedCrmObject, readonly CrmObjectFault[]>> {
+): Promise<Result<ParsedCrmObject, readonly ObjectFault[]>> {
   switch (parsed.kind) {
     case 'resource':
       return checkResource(shell, cib, parsed, words);
@@ -76,8 +76,8 @@ export async function checkCrmObject(
 
 function verdict(
   parsed: ParsedCrmObject,
-  faults: readonly CrmObjectFault[],
-): Result<ParsedCrmObject, readonly CrmObjectFault[]> {
+  faults: readonly ObjectFault[],
+): Result<ParsedCrmObject, readonly ObjectFault[]> {
   const distinct = new Map(faults.map((fault) => [describeObjectFault(fault), fault]));
   return faults.length === 0 ? ok(parsed) : fail([...distinct.values()]);
 }
@@ -87,7 +87,7 @@ async function checkResource(
   cib: XmlElement,
   parsed: Extract<ParsedCrmObject, { kind: 'resource' }>,
   words: readonly string[],
-): Promise<Result<ParsedCrmObject, readonly CrmObjectFault[]>> {
+): Promise<Result<ParsedCrmObject, readonly ObjectFault[]>> {
   const { element } = parsed;
   const id = element.attributes['id'] ?? '';
   const faults = [
@@ -119,7 +119,7 @@ async function postponesAgents(shell: CrmShell): Promise<boolean> {
 export async function checkPostponedAgents(
   shell: CrmShell,
   { before, cib }: Pick<ConfigureDraft, 'before' | 'cib'>,
-): Promise<readonly CrmObjectFault[]> {
+): Promise<readonly ObjectFault[]> {
   if (!shell.hasUncheckedAgents) return [];
   const changed = everyResourceElement(cib).filter((resource) => {
     const old = findResourceElement(before, resource.attributes['id'] ?? '');
@@ -134,7 +134,7 @@ async function checkAgent(
   shell: CrmShell,
   cib: XmlElement,
   resource: XmlElement,
-): Promise<readonly CrmObjectFault[]> {
+): Promise<readonly ObjectFault[]> {
   const { id = '', template } = resource.attributes;
   const source = template === undefined ? resource : findCrmObject(cib, template);
   if (source === undefined || (template !== undefined && source.name !== 'template')) {
@@ -172,7 +172,7 @@ function checkMeta(
   shell: CrmShell,
   id: string,
   { attributes }: XmlElement,
-): readonly CrmObjectFault[] {
+): readonly ObjectFault[] {
   const { name, value = '' } = attributes;
   if (name === undefined) return [];
   const option = findOption(META_ATTRIBUTES, name);
@@ -191,12 +191,12 @@ function wrongValue(
   name: string,
   value: string,
   option: CibOption,
-): readonly CrmObjectFault[] {
+): readonly ObjectFault[] {
   const expected = expectedOptionValue(option, value);
   return expected === undefined ? [] : [{ id, text: `${name}="${value}": expected ${expected}` }];
 }
 
-function checkOp(op: XmlElement, id: string): readonly CrmObjectFault[] {
+function checkOp(op: XmlElement, id: string): readonly ObjectFault[] {
   return Object.entries(op.attributes).flatMap(([name, value]) => {
     const option = name === 'id' ? undefined : findOption(OP_ATTRIBUTES, name);
     return option === undefined
@@ -213,7 +213,7 @@ function checkProperties(
   section: 'crm_config' | 'rsc_defaults' | 'op_defaults',
   set: XmlElement,
   shell: CrmShell,
-): readonly CrmObjectFault[] {
+): readonly ObjectFault[] {
   const id = set.attributes['id'] ?? '';
   const pairs = childElements(set, 'nvpair');
   switch (section) {
@@ -235,7 +235,7 @@ function checkNamed(
   what: string,
   { name = '', value = '' }: Readonly<Record<string, string>>,
   table: readonly CibOption[],
-): readonly CrmObjectFault[] {
+): readonly ObjectFault[] {
   const option = findOption(table, name);
   if (option !== undefined) return wrongValue(what, name, value, option);
   if (CLUSTER_WRITTEN.test(name)) return [];
@@ -251,7 +251,7 @@ function checkConstraint(
   shell: CrmShell,
   cib: XmlElement,
   constraint: XmlElement,
-): readonly CrmObjectFault[] {
+): readonly ObjectFault[] {
   const { node, id = '' } = constraint.attributes;
   const known = cibNodeNames(cib);
   if (node === undefined || known.includes(node)) return [];
@@ -262,7 +262,7 @@ function checkConstraint(
 }
 
 /** Returns an error for each masked value copied from the output of `show`, because the mask is not the real secret. */
-function maskedValues(parsed: ParsedCrmObject): readonly CrmObjectFault[] {
+function maskedValues(parsed: ParsedCrmObject): readonly ObjectFault[] {
   if (parsed.kind === 'topology') return [];
   return [...everyElement(parsed.element)].filter(hasMaskedSecret).map(({ attributes }) => ({
     id: parsed.element.attributes['id'] ?? '',

@@ -37,7 +37,7 @@ import {
   type ShellExitCode,
 } from '../../core/shell.ts';
 import { withCibStatus } from '../../core/cib/change.ts';
-import { checkCrmObject, describeObjectFault } from './checks.ts';
+import { checkObject, describeObjectFault } from './checks.ts';
 import { withDraft } from './draft.ts';
 import { rememberObjectPlace } from './object-locations.ts';
 import { fetchPrivateNames } from '../../core/cib/private-parameters.ts';
@@ -51,7 +51,7 @@ export async function putObjectInDraft(
 ): Promise<ShellExitCode> {
   const parsed = parseCrmObject(words);
   if (!parsed.ok) return reportShellError(shell, parsed.fault);
-  const checked = await checkCrmObject(shell, draft.cib, parsed.value, words);
+  const checked = await checkObject(shell, draft.cib, parsed.value, words);
   if (!checked.ok) {
     for (const fault of checked.fault.map(describeObjectFault)) {
       if (shell.options.isForced) printShellWarning(shell, fault);

@@ -35,7 +35,7 @@ import {
   printShellWarning,
 } from '../../core/shell.ts';
 import { cibFaultsWithArbitrator, newCibFaults } from '@holdfast/fencing';
-import { checkPostponedAgents, type CrmObjectFault, describeObjectFault } from './checks.ts';
+import { checkPostponedAgents, type ObjectFault, describeObjectFault } from './checks.ts';
 import { objectPlaceFinder } from './object-locations.ts';
 import { confirmDraftEffects } from './simulate.ts';
 
@@ -206,7 +206,7 @@ function reportVerifiedDraft(
   {
     isForced,
     ofAgents,
-  }: { readonly isForced: boolean; readonly ofAgents: readonly CrmObjectFault[] } = {
+  }: { readonly isForced: boolean; readonly ofAgents: readonly ObjectFault[] } = {
     isForced: false,
     ofAgents: [],
   },

@@ -12,7 +12,7 @@ import {
   askConfirmation,
 } from '../../core/shell.ts';
 import { reportTextFaults } from './files.ts';
-import { type CrmTextFault, takeCrmText } from './text.ts';
+import { type TextFault, takeText } from './text.ts';
 import type { Result } from '@holdfast/base';
 
 /**
@@ -38,7 +38,7 @@ export async function filterDraft(
   if (changed === undefined)
     return reportShellError(shell, 'external programs cannot be run from this shell');
   if (!changed.ok) return reportShellError(shell, `${program}: ${changed.fault}`);
-  const taken = await takeCrmText(shell, draft.cib, { text: changed.value }, chosen.value.objects);
+  const taken = await takeText(shell, draft.cib, { text: changed.value }, chosen.value.objects);
   if (!taken.ok) return reportTextFaults(shell, program, taken.fault, 'nothing was changed');
   draft.cib = taken.value;
   return SHELL_EXIT_OK;
@@ -64,7 +64,7 @@ export async function editDraft(
     if (!changed.ok) return reportShellError(shell, changed.fault);
     const clean = withoutMarks(changed.value);
     if (clean === text) return SHELL_EXIT_OK;
-    const taken = await takeCrmText(shell, draft.cib, { text: clean }, objects);
+    const taken = await takeText(shell, draft.cib, { text: clean }, objects);
     if (taken.ok) {
       draft.cib = taken.value;
       return SHELL_EXIT_OK;
@@ -76,7 +76,7 @@ export async function editDraft(
   }
 }
 
-function withMarks(text: string, faults: readonly CrmTextFault[], isXml: boolean): string {
+function withMarks(text: string, faults: readonly TextFault[], isXml: boolean): string {
   const lines = text.split('\n');
   return lines
     .flatMap((line, index) => [

@@ -23,7 +23,7 @@ import {
   reportShellError,
   type CrmShell,
 } from '../../core/shell.ts';
-import { type CrmTextFault, takeCrmText } from './text.ts';
+import { type TextFault, takeText } from './text.ts';
 import { linesOfXmlElements, rememberObjectPlace } from './object-locations.ts';
 import { fetchPrivateNames } from '../../core/cib/private-parameters.ts';
 
@@ -44,7 +44,7 @@ export async function loadDraft(
   if (text === undefined) return SHELL_EXIT_FAILED;
   if (method !== 'update' && /^\s*</.test(text)) return replaceByXml(shell, draft, path, text);
   const start = method === 'update' ? draft.cib : eraseDraft(draft.cib, false);
-  const taken = await takeCrmText(shell, start, { text, file: path, shownFrom: draft.cib });
+  const taken = await takeText(shell, start, { text, file: path, shownFrom: draft.cib });
   if (!taken.ok) return reportTextFaults(shell, path, taken.fault, 'nothing was loaded');
   draft.cib = taken.value;
   return SHELL_EXIT_OK;
@@ -54,7 +54,7 @@ export async function loadDraft(
 export function reportTextFaults(
   shell: CrmShell,
   source: string,
-  faults: readonly CrmTextFault[],
+  faults: readonly TextFault[],
   outcome: string,
 ): ShellExitCode {
   const inOrder = [...faults].sort((a, b) => a.line - b.line);

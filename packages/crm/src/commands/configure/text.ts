@@ -15,18 +15,18 @@ import {
   splitCommandLine,
 } from '@holdfast/crm-language';
 import { printShellInfo, printShellWarning, type CrmShell } from '../../core/shell.ts';
-import { checkCrmObject, describeObjectFault } from './checks.ts';
+import { checkObject, describeObjectFault } from './checks.ts';
 import { linesOfXmlElements, rememberObjectPlace } from './object-locations.ts';
 
 /** One command or XML element of the text, with the comments that precede it. */
-export type CrmTextObject = {
+export type TextObject = {
   readonly line: number;
   readonly words: readonly string[];
   readonly comments: readonly string[];
   readonly parsed: ParsedCrmObject;
 };
 
-export type CrmTextFault = { readonly line: number; readonly text: string };
+export type TextFault = { readonly line: number; readonly text: string };
 
 /** The text to load. `file` is its source, used to locate errors that are detected only at commit time. */
 type CrmText = {
@@ -40,12 +40,12 @@ type CrmText = {
  * Returns `cib` with all objects in the text applied, or all errors in the text. `replaced` lists the objects from
  * which the text was generated, and those that are missing from the text are deleted.
  */
-export async function takeCrmText(
+export async function takeText(
   shell: CrmShell,
   cib: XmlElement,
   { text, file, shownFrom = cib }: CrmText,
   replaced: readonly XmlElement[] = [],
-): Promise<Result<XmlElement, readonly CrmTextFault[]>> {
+): Promise<Result<XmlElement, readonly TextFault[]>> {
   const read = /^\s*</.test(text) ? readXmlObjects(text) : readTextObjects(text);
   if (!read.ok) return read;
   const restored = withSecretsOf(shownFrom, read.value);
@@ -67,9 +67,9 @@ export async function takeCrmText(
 
 function withSecretsOf(
   cib: XmlElement,
-  objects: readonly CrmTextObject[],
-): Result<readonly CrmTextObject[], readonly CrmTextFault[]> {
-  const faults: CrmTextFault[] = [];
+  objects: readonly TextObject[],
+): Result<readonly TextObject[], readonly TextFault[]> {
+  const faults: TextFault[] = [];
   const restored = objects.map((object) => {
     const parsed = restoreMaskedValues(cib, object.parsed);
     if (!parsed.ok) faults.push({ line: object.line, text: parsed.fault });
@@ -78,9 +78,9 @@ function withSecretsOf(
   return faults.length === 0 ? ok(restored) : fail(faults);
 }
 
-function readTextObjects(text: string): Result<readonly CrmTextObject[], readonly CrmTextFault[]> {
-  const objects: CrmTextObject[] = [];
-  const faults: CrmTextFault[] = [];
+function readTextObjects(text: string): Result<readonly TextObject[], readonly TextFault[]> {
+  const objects: TextObject[] = [];
+  const faults: TextFault[] = [];
   let comments: string[] = [];
   for (const { text: command, number: line } of joinContinuedLines(text)) {
     if (/^\s*$/.test(command)) continue;
@@ -103,7 +103,7 @@ function readTextObjects(text: string): Result<readonly CrmTextObject[], readonl
  * Parses an XML configuration. Properties, defaults and the fencing topology are taken as whole sections, and
  * everything else object by object.
  */
-function readXmlObjects(text: string): Result<readonly CrmTextObject[], readonly CrmTextFault[]> {
+function readXmlObjects(text: string): Result<readonly TextObject[], readonly TextFault[]> {
   const read = parseXml(text);
   if (!read.ok) return fail([{ line: read.fault.line, text: read.fault.what }]);
   const configuration = configurationOf(read.value);
@@ -131,14 +131,14 @@ function readXmlObjects(text: string): Result<readonly CrmTextObject[], readonly
 async function putAll(
   shell: CrmShell,
   cib: XmlElement,
-  objects: readonly CrmTextObject[],
-): Promise<Result<XmlElement, readonly CrmTextFault[]>> {
+  objects: readonly TextObject[],
+): Promise<Result<XmlElement, readonly TextFault[]>> {
   const ranked = objects.map((object) => ({ object, rank: rankOf(object.parsed) }));
   let next = cib;
-  const faults: CrmTextFault[] = [];
+  const faults: TextFault[] = [];
   for (const { object } of ranked.sort((a, b) => a.rank - b.rank)) {
     const { line, words, comments, parsed } = object;
-    const checked = await checkCrmObject(shell, next, parsed, words);
+    const checked = await checkObject(shell, next, parsed, words);
     const errors = checked.ok ? [] : checked.fault.map(describeObjectFault);
     if (!checked.ok && !shell.options.isForced) {
       faults.push(...errors.map((text) => ({ line, text })));

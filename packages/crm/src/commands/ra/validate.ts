@@ -12,7 +12,7 @@ import {
   SHELL_EXIT_OK,
   type ShellExitCode,
 } from '../../core/shell.ts';
-import { checkCrmObject } from '../configure/checks.ts';
+import { checkObject } from '../configure/checks.ts';
 import { knownPrivateNames } from '../../core/cib/private-parameters.ts';
 
 const VALIDATE_MS_MAX = 20_000;
@@ -30,7 +30,7 @@ export async function validateAgentParameters(
   const words = ['primitive', ID, agent, ...(pairs.length === 0 ? [] : ['params', ...pairs])];
   const parsed = parseCrmObject(words);
   if (!parsed.ok) return reportShellError(shell, parsed.fault);
-  const checked = await checkCrmObject(shell, emptyCib(), parsed.value, words);
+  const checked = await checkObject(shell, emptyCib(), parsed.value, words);
   if (!checked.ok) {
     for (const { text } of checked.fault) reportShellError(shell, text);
     return SHELL_EXIT_FAILED;

@@ -9,12 +9,12 @@ import type { ReportText } from './host-texts.ts';
 export const REPORT_OVERVIEW_FILE = '0-overview.txt';
 
 export async function writeReportTexts(
-  folder: string,
+  directory: string,
   texts: readonly ReportText[],
   clean: (text: string) => string,
 ): Promise<void> {
   for (const { name, text } of texts) {
-    const path = join(folder, name);
+    const path = join(directory, name);
     await mkdir(dirname(path), { recursive: true });
     await writeFile(path, clean(text), { mode: 0o600 });
   }
@@ -22,19 +22,19 @@ export async function writeReportTexts(
 
 /** Unpacks another node's report without its overview, and redacts it again with the secrets known on this node. */
 export async function unpackNodeReport(
-  folder: string,
+  directory: string,
   archive: Uint8Array,
   clean: (text: string) => string,
 ): Promise<Result<void, string>> {
-  await mkdir(folder, { recursive: true });
-  const words = ['-xzf', '-', '-C', folder, '--strip-components=2', '--no-same-owner'];
+  await mkdir(directory, { recursive: true });
+  const words = ['-xzf', '-', '-C', directory, '--strip-components=2', '--no-same-owner'];
   const { code, stderr } = await runHostProgramWithInput(
     'tar',
     [...words, `--exclude=*/${REPORT_OVERVIEW_FILE}`],
     archive,
   );
   if (code !== 0) return fail(`cannot unpack its report: ${stderr.trim()}`);
-  for (const entry of await readdir(folder, { recursive: true, withFileTypes: true })) {
+  for (const entry of await readdir(directory, { recursive: true, withFileTypes: true })) {
     if (!entry.isFile()) continue;
     const path = join(entry.parentPath, entry.name);
     await writeFile(path, clean(await readFile(path, 'utf8')));

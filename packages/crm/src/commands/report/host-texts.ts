@@ -23,7 +23,7 @@ const FILES = [
   'var/lib/holdfast/from-pacemaker.json',
   'proc/drbd',
 ];
-const LOG_FOLDER = 'var/log/holdfast';
+const LOG_DIRECTORY = 'var/log/holdfast';
 /** Only the end of each log is included, to keep the archive small enough to send even if the time window is long. */
 const LOG_LETTERS_MAX = 32 * 1024 * 1024;
 
@@ -69,16 +69,16 @@ export async function readDaemonLogs(
   window: ReportWindow,
   only?: string,
 ): Promise<readonly ReportText[]> {
-  const folder = join(root, LOG_FOLDER);
-  const names = await readdir(folder).catch(() => []);
+  const directory = join(root, LOG_DIRECTORY);
+  const names = await readdir(directory).catch(() => []);
   return Promise.all(
     names
       .filter((name) => (only === undefined ? name.includes('.log') : name === only))
       .map(async (name) => {
-        const bytes = await readFile(join(folder, name)).catch(() => Buffer.alloc(0));
+        const bytes = await readFile(join(directory, name)).catch(() => Buffer.alloc(0));
         const text = (name.endsWith('.gz') ? unpack(bytes) : bytes).toString('utf8');
         const within = logLinesWithin(text, window).slice(-LOG_LETTERS_MAX);
-        return { name: `${LOG_FOLDER}/${name.replace(/\.gz$/, '')}`, text: within };
+        return { name: `${LOG_DIRECTORY}/${name.replace(/\.gz$/, '')}`, text: within };
       }),
   );
 }

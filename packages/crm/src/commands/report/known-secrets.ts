@@ -55,8 +55,10 @@ function environmentSecrets(text: string): readonly string[] {
 }
 
 /** Returns the secret values that `lrm://` refers to. */
-async function secretFiles(folder: string): Promise<readonly string[]> {
-  const entries = await readdir(folder, { recursive: true, withFileTypes: true }).catch(() => []);
+async function secretFiles(directory: string): Promise<readonly string[]> {
+  const entries = await readdir(directory, { recursive: true, withFileTypes: true }).catch(
+    () => [],
+  );
   const files = entries.filter((entry) => entry.isFile() && !entry.name.endsWith('.sign'));
   return Promise.all(
     files.map(({ parentPath, name }) => readFile(join(parentPath, name), 'utf8').catch(() => '')),

@@ -32,7 +32,7 @@ export const LIVE_CIB = 'live';
  * Returns the directory that Pacemaker's tools use. Users other than root and hacluster keep their copies in their
  * home directory.
  */
-function copiesFolder({ options }: CrmShell): string {
+function copiesDirectory({ options }: CrmShell): string {
   const { CIB_shadow_dir: chosen = '' } = process.env;
   if (chosen !== '') return chosen;
   const isAdministrator = /^(root|hacluster|uid 0)$/.test(options.user);
@@ -41,7 +41,7 @@ function copiesFolder({ options }: CrmShell): string {
 
 /** Returns the file selected by `CIB_shadow` or `CIB_file`, or undefined for the live configuration. */
 export function cibFileOfShell(shell: CrmShell): ShellCibFile | undefined {
-  const path = cibFileOfEnvironment(process.env, copiesFolder(shell));
+  const path = cibFileOfEnvironment(process.env, copiesDirectory(shell));
   return path === undefined ? undefined : openCibFile(shell, path);
 }
 
@@ -58,7 +58,7 @@ export function expireDraftBase({ draft }: CrmShell): void {
 
 export function cibCopyPath(shell: CrmShell, name: string): Result<string, string> {
   if (name !== LIVE_CIB && /^\w[\w.-]*$/.test(name))
-    return ok(shadowCibPath(name, copiesFolder(shell)));
+    return ok(shadowCibPath(name, copiesDirectory(shell)));
   return fail(
     `"${name}" is not a valid name for a copy: use letters, digits, ".", "_" and "-"; "${LIVE_CIB}" is reserved`,
   );
@@ -71,7 +71,7 @@ export function cibFileName(path: string): string {
 }
 
 export async function cibCopyNames(shell: CrmShell): Promise<readonly string[]> {
-  const files = await readdir(copiesFolder(shell)).catch(() => []);
+  const files = await readdir(copiesDirectory(shell)).catch(() => []);
   return files
     .filter((file) => file.startsWith(PREFIX) && !file.endsWith('.new'))
     .map(cibFileName)

@@ -153,14 +153,14 @@ async function agentCandidates(shell: CrmShell, typed: string): Promise<readonly
 
 async function fileCandidates(
   typed: string,
-  isFolderWanted: boolean,
+  isDirectoryWanted: boolean,
 ): Promise<readonly ShellCandidate[]> {
-  const folder = typed.endsWith('/') ? typed : dirname(typed);
-  const shown = typed.includes('/') ? folder : '';
+  const directory = typed.endsWith('/') ? typed : dirname(typed);
+  const shown = typed.includes('/') ? directory : '';
   try {
-    const entries = await readdir(folder, { withFileTypes: true });
+    const entries = await readdir(directory, { withFileTypes: true });
     return entries
-      .filter((entry) => entry.isDirectory() || !isFolderWanted)
+      .filter((entry) => entry.isDirectory() || !isDirectoryWanted)
       .filter(({ name }) => !name.startsWith('.'))
       .map((entry) => {
         const word = join(shown, entry.name);

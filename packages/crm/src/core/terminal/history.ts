@@ -8,7 +8,7 @@ import { isSecretName, maskSecretsInText } from '@holdfast/base';
 
 /** Readable only by the owner. */
 const FILE_MODE = 0o600;
-const FOLDER_MODE = 0o700;
+const DIRECTORY_MODE = 0o700;
 const COMMANDS_MAX = 1000;
 
 export class ShellHistory {
@@ -29,7 +29,7 @@ export class ShellHistory {
     this.lines.splice(COMMANDS_MAX);
     if (mayHoldSecret(text)) return;
     try {
-      mkdirSync(dirname(this.#path), { recursive: true, mode: FOLDER_MODE });
+      mkdirSync(dirname(this.#path), { recursive: true, mode: DIRECTORY_MODE });
       appendFileSync(this.#path, `${text}\n`, { mode: FILE_MODE });
     } catch {
       // An unwritable home directory must not make the command fail.

@@ -57,11 +57,11 @@ void t.test('a trailing backslash in a comment does not continue the line', (t) 
 });
 
 void t.test('lines that may contain a secret are not saved in the history', (t) => {
-  const folder = mkdtempSync(join(tmpdir(), 'holdfast-history-'));
+  const directory = mkdtempSync(join(tmpdir(), 'holdfast-history-'));
   t.teardown(() => {
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   });
-  const path = join(folder, 'history');
+  const path = join(directory, 'history');
   const history = new ShellHistory(path);
   const kept = ['status', 'corosync set totem.token 3000'];
   for (const line of [

@@ -192,7 +192,7 @@ void t.test("verify checks the key's path and mode as the daemon does", async (t
   const path = join(root, PATH);
   shell.files.set(path, FILE.replace('token: 1000', 'secauth: on'));
   const [other, right] = [join(root, 'etc/holdfast'), join(root, 'etc/corosync')];
-  for (const folder of [other, right]) mkdirSync(folder, { recursive: true });
+  for (const directory of [other, right]) mkdirSync(directory, { recursive: true });
   const verify = async (): Promise<string> => {
     shell.said.err = '';
     const code = await shell.run('corosync verify');

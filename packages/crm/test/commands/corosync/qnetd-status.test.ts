@@ -25,12 +25,12 @@ quorum {
 `;
 
 void t.test('crm corosync status qnetd queries the arbitrator over SSH', async (t) => {
-  const folder = mkdtempSync(join(tmpdir(), 'hf-qnetd-'));
+  const directory = mkdtempSync(join(tmpdir(), 'hf-qnetd-'));
   t.teardown(() => {
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   });
   const tool = '#!/bin/sh\necho "asked with $*"\n';
-  writeFileSync(join(folder, 'corosync-qnetd-tool'), tool, { mode: 0o755 });
+  writeFileSync(join(directory, 'corosync-qnetd-tool'), tool, { mode: 0o755 });
   let isReachable = true;
   const connect: ShellIo['connect'] = (host) =>
     Promise.resolve(
@@ -38,7 +38,7 @@ void t.test('crm corosync status qnetd queries the arbitrator over SSH', async (
         ? ok({
             target: { host, port: 22, user: 'root' },
             run: ([file = '', ...words]) => {
-              const env = { PATH: `${folder}:/usr/bin:/bin` };
+              const env = { PATH: `${directory}:/usr/bin:/bin` };
               const { status, stdout, stderr } = spawnSync(file, words, { env });
               return Promise.resolve(ok({ code: status ?? -1, stdout, stderr: stderr.toString() }));
             },
@@ -48,8 +48,8 @@ void t.test('crm corosync status qnetd queries the arbitrator over SSH', async (
           })
         : fail('no route'),
     );
-  const shell = await shellFor(await fakeDaemon(t), false, folder, { connect });
-  const path = join(folder, 'etc/corosync/corosync.conf');
+  const shell = await shellFor(await fakeDaemon(t), false, directory, { connect });
+  const path = join(directory, 'etc/corosync/corosync.conf');
   shell.files.set(path, CONF);
   t.equal(await shell.runCommand('corosync', 'status', 'qnetd'), 0, shell.said.err);
   t.equal(shell.said.out, 'asked with -l -v -c ha\n');

@@ -116,11 +116,11 @@ void t.test('a cause that did not apply, or is unknown, is rejected', (t) => {
 });
 
 void t.test('every removable cause reported for the recorded clusters is accepted', (t) => {
-  const folder = join(GOLDEN, 'scheduler/xml');
+  const directory = join(GOLDEN, 'scheduler/xml');
   const faults: string[] = [];
   let count = 0;
-  for (const file of readdirSync(folder)) {
-    const cib = read(readFileSync(join(folder, file), 'utf8'));
+  for (const file of readdirSync(directory)) {
+    const cib = read(readFileSync(join(directory, file), 'utf8'));
     const { ledger } = schedule({ cib, now, explain: true });
     const answers = cib.configuration.resources.flatMap(({ id }) => ledger?.explain(id) ?? []);
     const causes = answers.flatMap(({ unmanagedBy, parts, standings, roles }) => [

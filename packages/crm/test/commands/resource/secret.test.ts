@@ -38,8 +38,8 @@ type Pair = {
 };
 
 async function pair(t: Test, isForced = false, confirm?: ShellIo['confirm']): Promise<Pair> {
-  const folder = t.testdir();
-  const on = (node: string): string => join(folder, node);
+  const directory = t.testdir();
+  const on = (node: string): string => join(directory, node);
   const there = (path: string): string => path.replace(on('haone'), on('hatwo'));
   const other = { isUp: true };
   const connect: ShellIo['connect'] = (host) =>

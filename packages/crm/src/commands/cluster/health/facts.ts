@@ -33,14 +33,14 @@ export type NodeHealthFacts = {
   readonly hasWatchdog: boolean;
 };
 
-const FOLDERS = ['var/lib/holdfast', 'var/log/holdfast'];
+const DIRECTORIES = ['var/lib/holdfast', 'var/log/holdfast'];
 
 export async function collectHealthFacts(shell: CrmShell, node: string): Promise<NodeHealthFacts> {
   const { root } = shell.options;
   const [status, boot, disks, digests, sbd] = await Promise.all([
     callDaemonFromShell(shell, 'cluster.status', {}),
     callDaemonFromShell(shell, 'agent.boot', {}),
-    Promise.all(FOLDERS.map((path) => roomIn(join(root, path)))),
+    Promise.all(DIRECTORIES.map((path) => roomIn(join(root, path)))),
     digestsOf(shell),
     readFile(join(root, WATCHDOG_CONF_PATH)).catch(() => undefined),
   ]);

@@ -25,9 +25,9 @@ export async function comparePlacement(
 ): Promise<PlacementComparison> {
   const text = formatXml(cib);
   const byHoldfast = planOfHoldfast(text, up);
-  const folder = await mkdtemp(join(tmpdir(), 'holdfast-'));
+  const directory = await mkdtemp(join(tmpdir(), 'holdfast-'));
   try {
-    const file = join(folder, 'cib.xml');
+    const file = join(directory, 'cib.xml');
     await writeFile(file, text, { mode: 0o600 });
     const words = ['--simulate', '--xml-file', file, ...up.flatMap((name) => ['--node-up', name])];
     const { code, stdout, stderr } = await runHostProgram('crm_simulate', words);
@@ -35,7 +35,7 @@ export async function comparePlacement(
       ? { byHoldfast, byPacemaker: transitionSummary(stdout), whyUnknown: '' }
       : { byHoldfast, byPacemaker: undefined, whyUnknown: stderr.trim().split('\n').at(-1) ?? '' };
   } finally {
-    await rm(folder, { recursive: true, force: true });
+    await rm(directory, { recursive: true, force: true });
   }
 }
 

@@ -23,8 +23,8 @@ import { PACEMAKER_CIB } from './pacemaker-files.ts';
 import { hostFileDigest, type PacemakerMoveRecord } from './record.ts';
 import { switchPacemakerCommands, switchBootUnits, HOLDFAST_UNIT } from './switchover.ts';
 
-const STATE_FOLDER = 'var/lib/holdfast';
-const HOLDFAST_CIB = `${STATE_FOLDER}/cib.xml`;
+const STATE_DIRECTORY = 'var/lib/holdfast';
+const HOLDFAST_CIB = `${STATE_DIRECTORY}/cib.xml`;
 
 export type CibsOfMove = {
   readonly pacemaker: XmlElement;
@@ -52,7 +52,7 @@ export async function compareCibsOfMove(root: string): Promise<Result<CibsOfMove
 async function readHoldfastCib(root: string): Promise<Result<CibFile, string>> {
   let newest = await readCibAt(join(root, HOLDFAST_CIB));
   for (const name of PREPARED_CIB_FILES) {
-    const prepared = await readCibAt(join(root, STATE_FOLDER, name));
+    const prepared = await readCibAt(join(root, STATE_DIRECTORY, name));
     if (newest.ok && prepared.ok && isNewerCibFile(prepared.value, newest.value)) newest = prepared;
   }
   return newest;
@@ -87,7 +87,7 @@ export async function switchBackToPacemaker(
   cib: XmlElement | undefined,
   at: string,
 ): Promise<readonly string[]> {
-  const aside = join(root, STATE_FOLDER, `left-${at.replace(/[:.]/g, '-')}`);
+  const aside = join(root, STATE_DIRECTORY, `left-${at.replace(/[:.]/g, '-')}`);
   const written = cib === undefined ? [] : await writePacemakerCib(root, cib, aside);
   return [
     ...written,
@@ -127,7 +127,7 @@ async function takeFilesAway(
   const said: string[] = [];
   for (const { path, sha256 } of files) {
     const full = join(root, path);
-    if (path.startsWith(STATE_FOLDER) || !existsSync(full)) continue;
+    if (path.startsWith(STATE_DIRECTORY) || !existsSync(full)) continue;
     if (hostFileDigest(await readFile(full)) === sha256) {
       await rm(full);
       said.push(`removed ${full}`);
@@ -143,11 +143,11 @@ async function takeFilesAway(
 
 /** Moves the state files aside. The migration record is moved last. */
 async function putStateAside(root: string, aside: string): Promise<readonly string[]> {
-  const folder = join(root, STATE_FOLDER);
+  const directory = join(root, STATE_DIRECTORY);
   await mkdir(aside, { recursive: true, mode: 0o700 });
-  const names = (await readdir(folder)).filter((name) => !name.startsWith('left-'));
+  const names = (await readdir(directory)).filter((name) => !name.startsWith('left-'));
   const record = 'from-pacemaker.json';
   for (const name of [...names.filter((each) => each !== record), record])
-    await rename(join(folder, name), join(aside, name));
+    await rename(join(directory, name), join(aside, name));
   return [`Holdfast's state is saved in ${aside}`];
 }

@@ -144,7 +144,7 @@ async function carryOutStep(
   const { root } = shell.options;
   switch (step.kind) {
     case 'empty-folder':
-      return ok(before ?? (await emptyFolder(shell, step.path)));
+      return ok(before ?? (await emptyDirectory(shell, step.path)));
     case 'file':
       return ok(await writeSetupFile(shell, step, before));
     case 'boot': {
@@ -163,7 +163,7 @@ async function carryOutStep(
   }
 }
 
-async function emptyFolder(shell: CrmShell, path: string): Promise<CompletedSetupStep> {
+async function emptyDirectory(shell: CrmShell, path: string): Promise<CompletedSetupStep> {
   const place = join(shell.options.root, path);
   const kept = existsSync(join(place, 'cib.xml'))
     ? { keptAs: await setFileAside(shell, path) }

@@ -48,8 +48,8 @@ const TENTATIVE_POLL_MS = 100;
 const DOWN: readonly (string | undefined)[] = ['down', 'lowerlayerdown', 'notpresent'];
 
 /**
- * Finds the resource's address on this node. If a record exists, the address is known not to be a node's own, so
- * monitors skip that lookup.
+ * Finds the resource's address on this node. If a record exists, the address is known not to be a node's own address,
+ * so monitors skip that check.
  */
 async function findResource(context: Context, settings: AddressSettings): Promise<Found> {
   const network = await readHostNetwork(context);

@@ -1,6 +1,7 @@
 /**
  * Detects duplicate addresses and announces addresses with ARP and IPv6 neighbor advertisements. Node.js has no raw
- * sockets, so this module uses Perl, which is installed on every Debian system and needs only a core module for them.
+ * sockets, so this module uses Perl, which is installed on every Debian system and supports raw sockets with a core
+ * module.
  */
 import { describeFailedCommand, type Ran, type TimedAgentContext } from '@holdfast/agent';
 import { findInterface, type HostNetwork } from './host-addresses.ts';

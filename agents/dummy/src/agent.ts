@@ -103,7 +103,10 @@ async function monitor(context: Asked): Promise<Outcome> {
   return success;
 }
 
-/** A mistyped `state` can name any file. The resource's own is empty, if it was created by hand, or has its name. */
+/**
+ * A mistyped `state` can name any file. A valid state file contains the resource's name, or is empty if it was created
+ * by hand.
+ */
 async function readState(context: Asked): Promise<'started' | 'stopped' | 'foreign'> {
   const { files, parameters, resource } = context;
   let text;

@@ -61,8 +61,8 @@ export const agent = defineFenceAgent({
       if (asked.kind === 'not-asked') return fail(asked.said);
       const order = await orderOf(context, plug);
       if (asked.kind !== 'silent') {
-        // A node that has not yet stopped responding is still shutting down. If it had stopped, it has restarted and
-        // the recorded command no longer applies.
+        // If the node never stopped responding, it is still shutting down. If it was unreachable earlier, it has since
+        // restarted and the recorded command no longer applies.
         if (order?.wasSilent !== false) await context.files.remove(recordOf(context, plug));
         return ok('on');
       }
@@ -85,8 +85,8 @@ type Heard = {
 
 const SSH_FAILED = 255;
 /**
- * Matches errors for which the host never accepted a connection. An accepted connection shows that the node is up,
- * even if it fails later.
+ * Matches errors that mean the host never accepted a connection. An accepted connection shows that the node is up,
+ * even if the connection fails later.
  */
 const SILENT =
   /connect(?: to .*| failed)?: (?:connection timed out|operation timed out|no route to host|host is down)/i;

@@ -13,7 +13,7 @@ const PARAMETERS = {
     required: true,
     shortdesc: 'What to mount',
     longdesc:
-      'A block device (/dev/drbd0, UUID=…, LABEL=…), an image file, an export of a server (haone:/srv), or a local directory with the option bind.',
+      'A block device (/dev/drbd0, UUID=…, LABEL=…), an image file, a network export (haone:/srv), or a local directory with the bind option.',
   },
   directory: {
     type: 'string',
@@ -40,20 +40,20 @@ const PARAMETERS = {
     values: ['auto', 'full', 'never'],
     shortdesc: 'Whether to run fsck before mounting',
     longdesc:
-      'auto makes the repairs that are safe, which is quick. full checks everything, which can take hours. Types that need no fsck are not checked. If the damage cannot be repaired automatically, the start fails.',
+      'auto is quick and makes only safe repairs. full checks everything, which can take hours. Filesystem types that do not need fsck are not checked. If the damage cannot be repaired automatically, the start fails.',
   },
   end_users: {
     type: 'boolean',
     default: true,
     shortdesc: 'Terminate the processes that prevent the unmount',
     longdesc:
-      'They get SIGTERM, and SIGKILL after users_timeout. If false, the stop only waits for them.',
+      'The processes receive SIGTERM, then SIGKILL after users_timeout. If false, the stop operation only waits for them to exit.',
   },
   users_timeout: {
     type: 'duration',
     default: '10s',
-    shortdesc: 'How long those processes may take to exit',
-    longdesc: 'It is shortened if the stop operation would time out first.',
+    shortdesc: 'How long to wait for processes that use the filesystem to exit',
+    longdesc: 'The wait is shortened if the stop operation would time out first.',
   },
   force_clones: {
     type: 'boolean',
@@ -107,7 +107,10 @@ async function withFilesystem(
   );
 }
 
-/** A failed stop gets the node fenced, so it does not fail because of a parameter with which nothing can start. */
+/**
+ * A failed stop gets the node fenced, so the stop ignores invalid parameters that would have prevented the resource
+ * from starting.
+ */
 async function stop(context: FilesystemAgentContext): Promise<Outcome> {
   const { directory, end_users: endsUsers, users_timeout: usersMs } = context.parameters;
   const given = directory || (await readMountRecord(context))?.directory;

@@ -1,4 +1,4 @@
-/** Finds the mounts that belong to the host instead of the cluster: those in /etc/fstab and of enabled mount units. */
+/** Finds the mounts that belong to the host rather than the cluster: entries in /etc/fstab and enabled mount units. */
 import { describeFailedCommand } from '@holdfast/agent';
 import { findDisk, isMountOf } from './devices.ts';
 import { type Mount, unescapeMountField } from './mounts.ts';
@@ -74,7 +74,9 @@ async function findFstabEntry(
   return isListed ? { kind: 'fstab', directory } : undefined;
 }
 
-/** A unit that is not enabled is like a `noauto` entry: the cluster may be the one that starts it. */
+/**
+ * A unit that is not enabled is treated like a `noauto` entry, because the cluster may be responsible for starting it.
+ */
 async function findMountUnit(
   { files, run }: FilesystemContext,
   directory: string,
@@ -123,9 +125,9 @@ export async function findBootMountConflict(
   const mounted = `${settings.device} is mounted on ${found.directory}`;
   switch (found.kind) {
     case 'fstab':
-      return `${mounted} by /etc/fstab; correct device, or unmount it and remove the entry`;
+      return `${mounted} by /etc/fstab; correct the device parameter, or unmount the device and remove the entry`;
     case 'unit':
-      return `${mounted} by the systemd unit ${found.unit}; correct device, or stop and disable the unit`;
+      return `${mounted} by the systemd unit ${found.unit}; correct the device parameter, or stop and disable the unit`;
     case 'unknown':
       return `${mounted}; ${found.reason}; make it readable, or unmount the device`;
   }

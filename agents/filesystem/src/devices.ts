@@ -1,4 +1,4 @@
-/** Block devices and image files: their many names, and whether they are in use. */
+/** Resolves the names of block devices and image files, and checks whether they are in use. */
 import { constants } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { basename } from 'node:path';
@@ -7,9 +7,9 @@ import type { Mount } from './mounts.ts';
 import type { FilesystemContext, FilesystemSettings } from './settings.ts';
 
 export type Disk = {
-  /** The block device or image file without symbolic links. Undefined if it does not exist. */
+  /** The path of the block device or image file with symbolic links resolved, or undefined if it does not exist. */
   readonly path: string | undefined;
-  /** The sources and device numbers that a mount of it can have. */
+  /** The sources and device numbers under which the device can appear in the mount table. */
   readonly names: readonly string[];
 };
 
@@ -26,7 +26,7 @@ export async function findDisk(
 ): Promise<Disk> {
   const link = TAG.test(device) ? (await run(['findfs', device])).stdout.trim() : device;
   const path = link === '' ? '' : (await run(['readlink', '-e', link])).stdout.replace(/\n$/, '');
-  // An image at another offset is another filesystem.
+  // The same image at a different offset is a different filesystem.
   const offset = options.find((each) => each.startsWith('offset='))?.slice('offset='.length) ?? '0';
   const loops = listLoopDevices(system)
     .filter(({ backingFile }) => backingFile === (path || device))
@@ -49,13 +49,13 @@ export function isMountOf({ names }: Disk, { source, deviceNumber }: Mount): boo
   return names.includes(source) || names.includes(deviceNumber);
 }
 
-/** Without a `type` and an `error`, the device was read and has no known signature. */
+/** If the result has neither `type` nor `error`, the device was readable but has no known signature. */
 export async function probeDevice(
   { run }: FilesystemContext,
   path: string,
 ): Promise<{ readonly type: string | undefined; readonly error: string | undefined }> {
   const result = await run(['blkid', '-p', '-o', 'value', '-s', 'TYPE', path]);
-  // blkid has one exit code for an empty device and for an unreadable one.
+  // blkid returns the same exit code for an empty device and an unreadable one.
   const wasRead = result.code === 0 || (result.code === 2 && result.stderr.trim() === '');
   return {
     type: result.stdout.trim() || undefined,
@@ -86,8 +86,8 @@ export function blockAttribute(
 }
 
 /**
- * Whether the kernel refuses an exclusive open. That is so while the filesystem is mounted anywhere, even
- * after a lazy unmount or in a namespace without processes.
+ * Returns whether the kernel refuses to open the device exclusively. This is the case while the filesystem is mounted
+ * anywhere, even after a lazy unmount or in a namespace without processes.
  */
 export async function isDeviceClaimed(
   system: HostSystem | undefined,

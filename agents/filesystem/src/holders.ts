@@ -18,7 +18,7 @@ import {
 } from './settings.ts';
 
 export type NamespaceMounts = {
-  /** A process in the mount namespace. Undefined for the agent's own. */
+  /** A process in the mount namespace, or undefined for the agent's own namespace. */
   readonly pid: number | undefined;
   readonly table: readonly Mount[];
   /** The resource's mounts, without their submounts. */
@@ -26,7 +26,7 @@ export type NamespaceMounts = {
 };
 
 export type Holders = {
-  /** The agent's own namespace first. */
+  /** The agent's own namespace comes first. */
   readonly namespaces: readonly NamespaceMounts[];
   /** Set if no mount is listed, but the kernel still uses the device. */
   readonly claimed: MountRecord | undefined;
@@ -35,7 +35,7 @@ export type Holders = {
 /** A device that is mounted here belongs to the host, even if a resource names it. */
 const HOST_DIRECTORIES = [...SYSTEM_DIRECTORIES, '/var', '/boot', '/boot/efi'];
 
-/** Bind mounts and network filesystems share their filesystem with others, so only their own mount counts. */
+/** A bind mount or network mount shares its filesystem with other mounts, so only the resource's own mount counts. */
 export async function findHolders(
   context: FilesystemContext,
   settings: FilesystemSettings,
@@ -108,8 +108,8 @@ async function hasOtherOwner(
 }
 
 /**
- * A namespace that was created while the filesystem was mounted has a copy of the mount. Containers are
- * included only if this node had it mounted: otherwise the container may be another node of the cluster.
+ * A namespace that was created while the filesystem was mounted has a copy of the mount. Containers are included only
+ * if this node had the filesystem mounted, because a container may otherwise be another cluster node.
  */
 function readOtherNamespaces(
   system: HostSystem | undefined,

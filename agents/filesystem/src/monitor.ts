@@ -1,4 +1,7 @@
-/** Checks that the filesystem is mounted and usable. It is accessed only from child processes, which may hang. */
+/**
+ * Checks that the filesystem is mounted and usable. Any access may hang, so the filesystem is accessed only from child
+ * processes.
+ */
 import { basename } from 'node:path';
 import {
   describeFailedCommand,
@@ -17,7 +20,7 @@ import { type Mount, readHostMounts, visibleMount } from './mounts.ts';
 import { findOwnMounts } from './own-mount.ts';
 import { type FilesystemContext, type FilesystemSettings, isMeantReadOnly } from './settings.ts';
 
-/** Since Linux 6.15, ext4 shows these after an error and keeps `rw`. */
+/** Since Linux 6.15, ext4 reports these mount options after an error but still reports `rw`. */
 const FAILURE_OPTIONS = ['emergency_ro', 'shutdown'];
 
 const WRITE_SCRIPT = 'rm -f "$1" && echo "$2" | dd of="$1" conv=excl,fsync status=none && cat "$1"';
@@ -129,6 +132,6 @@ async function findBootWarnings(
     found.kind === 'fstab'
       ? ['/etc/fstab', 'remove the entry or add noauto']
       : [`the systemd unit ${found.unit}`, 'disable the unit'];
-  const message = `${source} mounts ${directory} at boot, even while another node has it; ${fix}`;
+  const message = `${source} mounts ${directory} at boot, even if another node has it mounted; ${fix}`;
   return [{ code: 'mounted-at-boot', message }];
 }

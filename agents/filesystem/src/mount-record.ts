@@ -13,7 +13,9 @@ export type MountRecord = Pick<Mount, 'directory' | 'source' | 'deviceNumber' | 
   readonly hasDisk: boolean;
   /** Loop device numbers are reused, so the source alone does not identify an image. */
   readonly backingFile: string | undefined;
-  /** Identifies an image that was renamed. Linux 5.15 and later count it up whenever a loop device is set up. */
+  /**
+   * Identifies an image that was renamed. Linux 5.15 and later increment this number whenever a loop device is set up.
+   */
   readonly diskSequence: string | undefined;
   /** Identifies the source of a bind mount that was renamed. */
   readonly rootInode: string | undefined;

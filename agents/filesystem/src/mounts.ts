@@ -7,12 +7,12 @@ export type Mount = {
   readonly parent: number;
   /** `MAJOR:MINOR`; the same for all mounts of one filesystem. */
   readonly deviceNumber: string;
-  /** The directory of the filesystem that is mounted; not `/` for most bind mounts. */
+  /** The directory within the filesystem that forms the root of this mount. For most bind mounts it is not `/`. */
   readonly root: string;
   readonly directory: string;
   readonly source: string;
   readonly type: string;
-  /** Of the mount and of its filesystem. */
+  /** The options of both the mount and its filesystem. */
   readonly options: readonly string[];
 };
 
@@ -27,7 +27,9 @@ export async function readHostMounts({
   return readMounts(text);
 }
 
-/** Resolves symbolic links, as the kernel does. A mount point is not touched, because its server may be down. */
+/**
+ * Resolves symbolic links, as the kernel does. Mount points are not accessed, because their file server may be down.
+ */
 export async function findRealDirectory(
   context: Pick<TimedAgentContext, 'files' | 'run'>,
   given: string,
@@ -55,7 +57,7 @@ export function readMounts(text: string): readonly Mount[] {
   });
 }
 
-/** Returns the mount that a lookup of `path` ends in. Other mounts may have the same path and be covered. */
+/** Returns the mount that `path` resolves to. Other mounts with the same path may be hidden beneath it. */
 export function visibleMount(mounts: readonly Mount[], path: string): Mount | undefined {
   const onPath = mounts
     .filter(({ directory }) => isBelow(directory, path))
@@ -74,7 +76,7 @@ export function withSubmounts(mounts: readonly Mount[], tops: readonly Mount[]):
   const ordered = new Set(tops);
   for (const { id } of ordered) {
     for (const child of mounts.filter((each) => each.parent === id && each.id !== id)) {
-      // Moves it behind its parent.
+      // Move the child after its parent.
       ordered.delete(child);
       ordered.add(child);
     }

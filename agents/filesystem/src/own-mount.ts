@@ -20,7 +20,7 @@ import {
   isRemoteType,
 } from './settings.ts';
 
-/** There can be several, if it was mounted twice. */
+/** Returns several mounts if the filesystem was mounted more than once. */
 export async function findOwnMounts(
   context: FilesystemContext,
   settings: FilesystemSettings,
@@ -92,7 +92,7 @@ async function bindMatcher(
   if (source === '') return ({ root }) => root !== '/' && posix.resolve(device).endsWith(root);
   const others = mounts.filter((mount) => !isBelow(directory, mount.directory));
   const visible = visibleMount(others, source);
-  // With shared propagation, a mount over the bind mount also covers the source.
+  // With shared propagation, a mount on top of the bind mount also hides the source.
   const origins = others.filter(
     (each) => each === visible || (each.id === visible?.parent && visible.directory === source),
   );
@@ -104,7 +104,7 @@ async function bindMatcher(
     );
 }
 
-/** A server has many names, so a network filesystem is recognized by its type and exported path. */
+/** A server can have several names, so a network filesystem is recognized by its type and exported path. */
 function hasSource({ device, type }: FilesystemSettings, mount: Mount): boolean {
   const plain = (source: string): string =>
     source.replaceAll('\\', '/').replace(/(?<=[^:])\/+$/, '');
@@ -112,7 +112,7 @@ function hasSource({ device, type }: FilesystemSettings, mount: Mount): boolean 
   const family = (name: string): string => name.replace(/^fuse\.|\d$/g, '').replace('smb', 'cifs');
   if (family(mount.type) !== family(type ?? 'nfs')) return false;
   const path = (source: string): string => plain(source).replace(/^\/\/[^/]+|^.*[:=](?=\/)/, '');
-  // A FUSE program chooses its source name itself.
+  // A FUSE program chooses its own source name.
   return isRemoteType(mount.type)
     ? path(mount.source) === path(device)
     : mount.type.startsWith('fuse.');

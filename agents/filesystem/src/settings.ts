@@ -1,4 +1,4 @@
-/** The configuration of a filesystem resource, and the configurations that are refused. */
+/** Defines the settings of a filesystem resource and rejects unsafe configurations. */
 import type { TimedAgentContext } from '@holdfast/agent';
 
 export type FilesystemContext = TimedAgentContext & {
@@ -8,9 +8,9 @@ export type FilesystemContext = TimedAgentContext & {
 
 export type FilesystemSettings = {
   readonly device: string;
-  /** Without symbolic links. */
+  /** The mount point, with symbolic links resolved. */
   readonly directory: string;
-  /** Undefined if it is to be detected. */
+  /** Undefined if the type should be detected automatically. */
   readonly type: string | undefined;
   readonly options: readonly string[];
   readonly check: 'auto' | 'full' | 'never';
@@ -18,7 +18,7 @@ export type FilesystemSettings = {
   readonly isShared: boolean;
 };
 
-/** Stopping a mount on one of these would signal most processes of the host. */
+/** Stopping a resource mounted on one of these directories would signal most of the host's processes. */
 export const SYSTEM_DIRECTORIES: readonly string[] = [
   '/',
   '/dev',
@@ -64,7 +64,7 @@ export function isMeantReadOnly({ options }: FilesystemSettings, type: string): 
   );
 }
 
-/** Returns the reason if mounting it on several nodes at once would corrupt it. */
+/** Returns an error message if mounting the filesystem on several nodes at once would corrupt it. */
 export function findCloneError(settings: FilesystemSettings, type: string): string | undefined {
   const isSafe =
     !hasDisk(settings) || CLUSTER_TYPES.includes(type) || isMeantReadOnly(settings, type);
@@ -72,7 +72,7 @@ export function findCloneError(settings: FilesystemSettings, type: string): stri
   return `a writable ${type} filesystem cannot be cloned, because mounting ${settings.device} on several nodes corrupts it; remove the clone, or set force_clones=true if each node has its own disk`;
 }
 
-/** The configured options, and for a shared disk the one that prevents writes to it. */
+/** Returns the configured mount options. For a shared disk, adds the option that prevents writes to the disk. */
 export function mountOptions(settings: FilesystemSettings, type: string): readonly string[] {
   const noReplay = settings.isShared && hasDisk(settings) ? NO_REPLAY_OPTIONS[type] : undefined;
   return noReplay === undefined ? settings.options : [...settings.options, noReplay];

@@ -1,9 +1,9 @@
-/** Explains why a filesystem cannot be mounted, where blkid and mount(8) do not tell. */
+/** Explains why a filesystem cannot be mounted when blkid and mount(8) do not report the cause. */
 import { describeFailedCommand, type Ran } from '@holdfast/agent';
 import { type Disk, probeDevice } from './devices.ts';
 import type { FilesystemContext, FilesystemSettings } from './settings.ts';
 
-/** Creating a filesystem is advised only for a device that could be read, because it destroys the data. */
+/** Creating a filesystem destroys existing data, so it is suggested only if the device could be read. */
 export async function describeMissingFilesystem(
   context: FilesystemContext,
   { device, type = 'auto' }: FilesystemSettings,
@@ -17,7 +17,7 @@ export async function describeMissingFilesystem(
   if (error === undefined)
     return type === 'auto'
       ? `there is no filesystem on ${device}; create one, or set fstype`
-      : `no ${type} filesystem was found on ${device}; it is the wrong device, not formatted, or damaged`;
+      : `no ${type} filesystem was found on ${device}; the device may be incorrect, unformatted or damaged`;
   const advice = /^\/dev\/drbd\d/.test(path) && /medium/.test(error) ? DRBD_ADVICE : '';
   return `${device} cannot be read: ${error}${advice}`;
 }
@@ -25,7 +25,7 @@ export async function describeMissingFilesystem(
 const DRBD_ADVICE =
   '; its volume must be promoted on this node first, so check the order and colocation constraints';
 
-/** mount(8) has one message for a wrong type, a wrong option and a damaged filesystem. */
+/** mount(8) prints the same message for a wrong type, an invalid option and a damaged filesystem. */
 export async function describeMountFailure(
   context: FilesystemContext,
   settings: FilesystemSettings,
@@ -37,7 +37,8 @@ export async function describeMountFailure(
   if (disk.path === undefined || !/wrong fs type|not a block device/.test(message)) return message;
   const found = (await probeDevice(context, disk.path)).type;
   if (found === undefined) return describeMissingFilesystem(context, settings, disk);
-  // One driver can mount several types: ext4 also ext2 and ext3, and ntfs3 what blkid calls ntfs.
+  // One driver can mount several types: ext4 also mounts ext2 and ext3, and ntfs3 mounts the type that blkid reports
+  // as ntfs.
   const isSameDriver = type.startsWith(found) || (type === 'ext4' && found.startsWith('ext'));
   if (type !== 'auto' && !isSameDriver) return `it contains ${found}, but fstype is ${type}`;
   const advice = options.length === 0 ? '' : `check options=${options.join(',')}, and `;

@@ -23,7 +23,10 @@ import {
 
 /** Other types repair themselves when they are mounted, or have no device. */
 const CHECKED: ReadonlySet<string> = new Set(['ext2', 'ext3', 'ext4', 'vfat', 'exfat', 'f2fs']);
-/** Bits of fsck's exit code: errors were corrected; a reboot is advised, which applies to the root filesystem. */
+/**
+ * The harmless bits of fsck's exit code: "errors corrected" and "reboot advised". The latter applies only to the root
+ * filesystem.
+ */
 const CHECK_HARMLESS = 1 | 2;
 const CHECK_UNCORRECTED = 4;
 
@@ -86,7 +89,8 @@ export async function remountFilesystem(
     return failed(`${settings.device} is not the visible mount on ${directory}`);
   const refusal = refuseClone(settings, mount.type);
   if (refusal !== undefined) return refusal;
-  // A remount keeps the options that it does not name. Without `bind` it would change the source's filesystem.
+  // A remount keeps any options that are not specified. Without `bind`, the remount would change the source's
+  // filesystem.
   const access =
     mount.options.includes('ro') && !isMeantReadOnly(settings, mount.type) ? ['rw'] : [];
   const options = [
@@ -174,7 +178,7 @@ async function checkFilesystem(
   if (check === 'never' || isShared || !CHECKED.has(type) || !/^\/dev\/(?!shm\/)/.test(path))
     return undefined;
   if ((await readHostMounts(context)).some((mount) => isMountOf(disk, mount))) {
-    context.log('warning', `${device} is not checked, because it is mounted elsewhere`);
+    context.log('warning', `${device} was not checked because it is mounted elsewhere`);
     return undefined;
   }
   const result = await context.run([

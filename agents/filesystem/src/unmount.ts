@@ -30,14 +30,14 @@ import {
 } from './users.ts';
 
 export type StopSettings = FilesystemSettings & {
-  /** If false, users are only waited for. */
+  /** If false, the stop waits for processes that use the filesystem but does not signal them. */
   readonly endsUsers: boolean;
   readonly usersMs: number;
 };
 
 type Signal = 'SIGTERM' | 'SIGKILL';
 
-/** What an attempt left mounted. Signals do not help if `isCovered` is set. */
+/** Describes what is still mounted after an unmount attempt. Signals do not help if `isCovered` is set. */
 type Obstacle = {
   readonly holders: Holders;
   readonly message: string;
@@ -46,7 +46,10 @@ type Obstacle = {
 
 /** A process that survives SIGKILL this long is blocked in the kernel. */
 const KILL_WAIT_MS = 5000;
-/** Of the operation's time, the rest is for SIGKILL and the unmount. */
+/**
+ * Fraction of the operation's timeout that processes are given to exit. The rest is reserved for SIGKILL and the
+ * unmount.
+ */
 const USERS_SHARE = 0.7;
 const REMOTE_UNMOUNT_LIMIT_MS = 10_000;
 const LOOP_DETACH_WAIT_MS = 2000;
@@ -98,7 +101,7 @@ async function retryUnmount(
     const fresh = users.filter(({ pid, isProtected }) => !isProtected && !signalled.has(pid));
     for (const { pid } of fresh) signalled.add(pid);
     if (signal !== undefined) await signalUsers(context, settings, fresh, signal);
-    // A short pause after a signal leaves little time for new users to appear.
+    // Pause only briefly after sending a signal, so that new processes have little time to start using the filesystem.
     await context.sleep(fresh.length > 0 ? POLL_FIRST_MS : pauseMs);
     obstacle = await attemptUnmount(
       context,
@@ -124,7 +127,7 @@ async function signalUsers(
   );
   for (const { pid } of users) {
     await context.processes.signal(pid, signal).catch(() => false);
-    // A stopped process handles no signal until it is continued.
+    // A stopped process cannot handle the signal until it receives SIGCONT.
     if (signal === 'SIGTERM') await context.processes.signal(pid, 'SIGCONT').catch(() => false);
   }
 }
@@ -193,7 +196,8 @@ async function unmountInNamespace(
   for (const mount of [...mounts].reverse()) {
     const { id, directory, type } = mount;
     const current = await readTable(context, pid);
-    // umount takes a path, which may lead to another mount. On a root directory it would remount instead.
+    // umount takes a path, which may resolve to a different mount. Given a root directory, umount would remount it
+    // instead of unmounting it.
     if (directory === '/' || visibleMount(current, directory)?.id !== id) continue;
     const parent = mounts.find((each) => each.id === mount.parent && each.directory !== directory);
     // Otherwise the unmount would propagate to the same submount below the source of a bind mount.
@@ -248,7 +252,7 @@ async function describeFailure(
   return `${directory} cannot be unmounted: ${message}${names.length === 0 ? '' : `; it is used by ${names.join(', ')}`}`;
 }
 
-/** The kernel detaches a loop device that mount(8) set up shortly after the unmount. */
+/** If mount(8) set up a loop device, the kernel detaches it shortly after the unmount. */
 async function waitForLoopDetach(context: FilesystemContext): Promise<void> {
   const record = await readMountRecord(context);
   if (record?.hasDisk !== true) return;

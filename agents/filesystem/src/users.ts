@@ -57,7 +57,10 @@ export function describeUsers(users: readonly FilesystemUser[]): string {
   );
 }
 
-/** Names what the kernel itself keeps open. No signal releases these, and they are not part of the resource. */
+/**
+ * Lists the files that the kernel itself keeps open. Signals cannot release them, and they are not part of the
+ * resource.
+ */
 export function findKernelUsers(system: HostSystem, mounts: readonly Mount[]): readonly string[] {
   const firstColumn = (file: string): readonly string[] =>
     (system.read(file) ?? '')
@@ -97,7 +100,7 @@ async function isOnMounts(scan: Scan, { link, info }: Reference): Promise<boolea
   }
   const file = scan.isHanging ? 'hanging' : await identifyInTime(scan, link);
   scan.isHanging = file === 'hanging';
-  // The path of such a file is inside the mount, and nothing more can be learned about it.
+  // The lookup hung, so all that is known about this file is that its path is inside the mount.
   if (file === 'hanging') return detached === undefined;
   if (file === undefined) return false;
   return (
@@ -159,7 +162,7 @@ function mountIdIn(fdinfo: string | undefined): number {
   return Number(/^mnt_id:\s*(\d+)/m.exec(fdinfo ?? '')?.[1]);
 }
 
-/** A bound Unix socket keeps its mount busy, but shows only its path. So this is the last resort. */
+/** A bound Unix socket keeps its mount busy, but can be matched only by its path, so this search is the last resort. */
 function findSocketOwners({ system, mounts }: Scan, pids: readonly number[]): readonly number[] {
   const bound = [...(system.read('/proc/net/unix') ?? '').matchAll(/ (\d+) (\/.*)$/gm)]
     .filter(([, , path = '']) =>

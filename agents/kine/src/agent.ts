@@ -25,12 +25,12 @@ const PARAMETERS = {
     pattern: '^(unix:///.+|.*:\\d{1,5})$',
     shortdesc: 'Address on which Kine listens for Kubernetes',
     longdesc:
-      'HOST:PORT, or unix:///PATH. Without client_ca_file, anyone who can reach it can read and write everything.',
+      'HOST:PORT or unix:///PATH. Without client_ca_file, anyone who can reach this address can read and write all data.',
   },
   cert_file: {
     type: 'string',
     shortdesc: "Kine's TLS certificate",
-    longdesc: 'Together with key_file, it enables TLS.',
+    longdesc: 'Enables TLS when set together with key_file.',
   },
   key_file: { type: 'string', shortdesc: 'The private key of cert_file' },
   client_ca_file: {
@@ -62,7 +62,7 @@ const PARAMETERS = {
   log_file: {
     type: 'string',
     shortdesc: "A file for Kine's output",
-    longdesc: 'By default the output goes to the log that crm resource log shows.',
+    longdesc: 'By default the output goes to the log shown by crm resource log.',
   },
   database_timeout: {
     type: 'duration',

@@ -23,7 +23,7 @@ const PARAMETERS = {
     reloadable: true,
     shortdesc: 'Use synchronous replication',
     longdesc:
-      'Commits wait until the standbys have stored them, so a failover loses no acknowledged commit. If a standby is lost, the cluster records it as outdated and the primary continues without it. An outdated standby is not promoted.',
+      'Commits wait until the standbys have stored them, so a failover does not lose acknowledged commits. If a standby is lost, the cluster records it as outdated and the primary continues without it. An outdated standby is not promoted.',
   },
   max_lag: {
     type: 'integer',
@@ -73,7 +73,7 @@ const PARAMETERS = {
     reloadable: true,
     shortdesc: 'Password of the superuser',
     longdesc:
-      'The nodes use it to connect to each other. If it is not set, they use ~/.pgpass or another method that pg_hba.conf allows.',
+      'The nodes use this password to connect to each other. If it is not set, they use ~/.pgpass or another method that pg_hba.conf allows.',
   },
   addresses: {
     type: 'string',

@@ -100,7 +100,10 @@ export async function checkPostgresSetup(
   if (unit !== undefined) world.warn('setup-unit', unit);
   const resolve = (path: string): Promise<string> => realpath(path).catch(() => path);
   if ((await resolve(directory)) !== (await resolve(own.data)))
-    world.warn('setup-file', `${file} sets data_directory to ${directory}; set pgdata to the same`);
+    world.warn(
+      'setup-file',
+      `${file} sets data_directory to ${directory}; set pgdata to the same directory`,
+    );
   if (Buffer.byteLength(node) > NODE_NAME_MAX)
     world.warn('setup-name', `PostgreSQL needs a node name of at most ${NODE_NAME_MAX} bytes`);
   const peers =
@@ -110,7 +113,10 @@ export async function checkPostgresSetup(
   if (peers.length === 0) return;
   const lines = missingSettings(settings, await findAddress(world, node));
   if (lines.length > 0)
-    world.warn('setup-settings', `add to ${file}, and restart the server: ${lines.join('; ')}`);
+    world.warn(
+      'setup-settings',
+      `add the following to ${file} and restart the server: ${lines.join('; ')}`,
+    );
   await checkLogins(world, peers, settings['hba_file'] ?? '');
 }
 
@@ -153,7 +159,11 @@ async function checkLogins(
       needsPassword ||= /^(reject|scram-sha-256|md5|password)$/.test(method ?? '');
     }
   }
-  if (lines.length > 0) world.warn('setup-hba', `add to ${file}, and reload: ${lines.join('; ')}`);
+  if (lines.length > 0)
+    world.warn(
+      'setup-hba',
+      `add the following to ${file} and reload the server: ${lines.join('; ')}`,
+    );
   if (needsPassword && password === undefined && !(await mayHavePasswordFile(world)))
     world.warn(
       'setup-password',

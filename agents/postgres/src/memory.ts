@@ -3,19 +3,28 @@ import type { PostgresWorld } from './world.ts';
 
 /** Times are monotonic milliseconds, and WAL locations are decimal numbers. */
 export type PostgresMemory = {
-  /** Since it booted, this node has seen a primary or been one, so its copy of the record is up to date. */
+  /** This node has seen a primary or been one since it booted, so its copy of the replication record is up to date. */
   readonly isCurrent?: boolean | undefined;
-  /** It has been the primary since it started alone. */
+  /** This node started alone and has been the primary ever since. */
   readonly hasLedAlone?: boolean | undefined;
-  /** There was no primary and this node was not complete: only an operator can have made it complete since. */
+  /**
+   * There was no primary and this node's data was not recorded as complete. If it is recorded as complete now, an
+   * operator must have changed the record.
+   */
   readonly wasRefused?: boolean | undefined;
-  /** The first and the latest time at which a primary existed and this standby did not stream from it. */
+  /** The first and most recent times at which a primary existed but this standby was not streaming from it. */
   readonly disconnected?: readonly [number, number] | undefined;
-  /** The WAL location at which this standby stopped for no known reason and since when, until it streams again. */
+  /**
+   * The WAL location at which this standby stalled for no known reason, and the time at which it stalled. Cleared when
+   * streaming resumes.
+   */
   readonly stalled?: readonly [string, number] | 'restarted' | undefined;
   /** The last monitor got no response, so a stop does not wait for a clean shutdown. */
   readonly isHung?: boolean | undefined;
-  /** On an asynchronous primary, by standby: a WAL location that it has yet to confirm, and since when. */
+  /**
+   * On an asynchronous primary, maps each standby to a WAL location that it has not yet confirmed and the time at
+   * which the wait began.
+   */
   readonly unconfirmed?: Readonly<Record<string, readonly [string, number]>> | undefined;
   /** Commits are known to wait for the standbys once a checkpoint has started at or after this location. */
   readonly barrier?: string | undefined;

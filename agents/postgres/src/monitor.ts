@@ -60,7 +60,7 @@ async function monitorServer(
     // The server rejects the login or has no free connection. A failover would not help.
     world.warn(
       'cannot-query',
-      `the server is running, but the agent cannot query it, and so cannot manage replication: ${facts.fault.message}`,
+      `the server is running, but the agent cannot query it and therefore cannot manage replication: ${facts.fault.message}`,
     );
     await checkPostgresDisks(world);
     return (await readPostgresControl(world)).state === 'in production' ? promoted : success;
@@ -164,7 +164,10 @@ async function waitForDatabase(world: PostgresWorld): Promise<Outcome> {
   const { data, createOn } = world.settings;
   const hasPrimary = findPostgresPrimary(view.roles, view.self) !== undefined;
   if (hasPrimary) return launchPostgresStandby(world);
-  world.warn('no-primary', `there is no database in ${data}; waiting for a primary to copy`);
+  world.warn(
+    'no-primary',
+    `there is no database in ${data}; waiting for a primary to copy it from`,
+  );
   if (await mayCreatePostgres(world, view)) return launchPostgresStandby(world);
   const misnamed = checkPostgresCreateOn(world, view);
   const willCreate = createOn !== undefined && misnamed === undefined && view.states.size === 0;

@@ -1,8 +1,10 @@
 /**
- * The record: which nodes have complete data, and of which database. It consists of permanent node attributes.
+ * The replication record lists the nodes that have complete data and identifies their database. It is stored in
+ * permanent node attributes.
  *
- * A change is one patch against the version of the configuration that was read, and is made only if the writer may
- * be the primary in that version. A late write of a former primary therefore cannot outdate its successor.
+ * Each change is a single patch against the configuration version that was read, and is made only if the writer is
+ * allowed to be the primary in that version. A delayed write from a former primary therefore cannot mark its successor
+ * as outdated.
  */
 import { describeFailedCommand } from '@holdfast/agent';
 import {
@@ -21,7 +23,7 @@ export type PostgresRecord = {
 
 type XmlAttributes = Readonly<Record<string, string>>;
 
-/** IDs are kept as the XML has them, escaped. */
+/** IDs are kept in their escaped form, as they appear in the XML. */
 type CibNode = {
   readonly name: string;
   readonly id: string;
@@ -59,7 +61,10 @@ export async function readPostgresRecord(world: PostgresWorld): Promise<Postgres
   return { states, system, nodes };
 }
 
-/** Throws if the change was refused or its result is unknown. `change` gets the states that it is applied to. */
+/**
+ * Throws if the change was rejected or its result is unknown. The `change` callback receives the states to be
+ * modified.
+ */
 export async function changePostgresRecord(
   world: PostgresWorld,
   system: string,

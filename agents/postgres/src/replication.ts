@@ -85,7 +85,7 @@ function otherNodes({ self, states }: PostgresView): readonly string[] {
 }
 
 function warnOfBlockedCommits(world: PostgresWorld, nodes: readonly string[]): void {
-  world.warn('commits-blocked', `commits wait until ${nodes.join(', ')} is confirmed off`);
+  world.warn('commits-blocked', `commits are blocked until ${nodes.join(', ')} is confirmed off`);
 }
 
 /** Commits have not waited for the standbys, so each must be proven complete again. */
@@ -153,7 +153,10 @@ async function continueWithout(
   if (facts.standbyNames === synchronousStandbyNames(required)) return true;
   await waitFor(world, server, required);
   if (nodes.length > 0)
-    world.log('warning', `commits continue without ${nodes.join(', ')}, which is now outdated`);
+    world.log(
+      'warning',
+      `commits are continuing without ${nodes.join(', ')}, which is now outdated`,
+    );
   return true;
 }
 
@@ -237,6 +240,5 @@ async function recordLags(world: PostgresWorld, { server, view, facts }: Primary
   await markAlone(world, { timeline: facts.position.timeline, covered });
   if (facts.standbyNames !== '') await waitFor(world, server, []);
   for (const [node, state] of changes)
-    if (state === 'outdated')
-      world.log('warning', `${node} is too far behind, and is now outdated`);
+    if (state === 'outdated') world.log('warning', `${node} is too far behind and is now outdated`);
 }

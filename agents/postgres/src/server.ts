@@ -12,7 +12,7 @@ import { closePostgresSession, type PostgresProcess } from './query.ts';
 import type { PostgresWorld } from './world.ts';
 
 const POLL_MS = 10;
-/** After this, a wait is no longer short enough for fast polling to matter. */
+/** Fast polling ends after this time, because it makes little difference to a longer wait. */
 const FAST_POLL_MS = 2000;
 const SLOW_POLL_MS = 100;
 const IMMEDIATE_MS = 1000;
@@ -54,7 +54,7 @@ function hasPostgresName(pid: number): boolean {
   }
 }
 
-/** Returns undefined if it is a PostgreSQL process whose working directory may not be read, as in some containers. */
+/** Returns undefined for a PostgreSQL process whose working directory is unreadable, as happens in some containers. */
 async function isServerProcess(world: PostgresWorld, pid: number): Promise<boolean | undefined> {
   if (!hasPostgresName(pid)) return false;
   try {
@@ -75,7 +75,7 @@ export async function stopPostgresServer(world: PostgresWorld): Promise<Outcome>
   closePostgresSession(world);
   const server = await findPostgresServer(world);
   if (server !== undefined) await shutDown(world, server.pid);
-  // A backend that is busy survives its postmaster, and can still commit.
+  // A busy backend outlives its postmaster and can still commit.
   let left: readonly number[] = [];
   const isGone = await pollPostgres(world, KILL_WAIT_MS, async () => {
     left = await findPostgresProcesses(world);
@@ -95,7 +95,7 @@ async function shutDown(world: PostgresWorld, pid: number): Promise<void> {
   }
   await world.processes.signal(pid, 'SIGQUIT');
   if (!(await pollPostgres(world, IMMEDIATE_MS, hasExited)))
-    world.log('warning', `the server (PID ${pid}) hangs; killing it`);
+    world.log('warning', `the server (PID ${pid}) is hung; killing it`);
 }
 
 /** Returns false if `check` has not returned true within the limit. */

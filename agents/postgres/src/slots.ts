@@ -124,5 +124,5 @@ export async function tendPostgresSlots(world: PostgresWorld, primary: Primary):
   if (!isUnlimited || hasOtherSlots || !Number.isFinite(limitBytes)) return;
   const limit = `${Math.ceil(limitBytes / MEGABYTE)}MB`;
   await changePostgresSettings(world, server, { max_slot_wal_keep_size: limit });
-  world.log('notice', `max_slot_wal_keep_size was unlimited, and is now ${limit}`);
+  world.log('notice', `max_slot_wal_keep_size was unlimited and is now ${limit}`);
 }

@@ -119,7 +119,7 @@ async function startWithoutData(
   );
   if (stray !== undefined && !isOurs)
     return failed(
-      `${data} contains ${stray}, but no PG_VERSION: correct pgdata, or empty the directory`,
+      `${data} contains ${stray} but no PG_VERSION: correct pgdata, or empty the directory`,
       OCF.notInstalled,
     );
   if (source !== undefined) return rejoin(world, view, source.node, NEW_POSTGRES_COPY);

@@ -1,4 +1,4 @@
-/** A standby's connection to the primary: sets it up, and finds out why it does not stream. */
+/** Sets up a standby's connection to the primary, and finds the cause if the standby is not streaming. */
 import type { Outcome } from '@holdfast/agent';
 import type { PostgresView } from './election.ts';
 import {
@@ -25,11 +25,14 @@ type Following = {
   readonly primary: string;
 };
 
-/** An established connection survives a changed password or pg_hba.conf, so a new one is tried this often. */
+/**
+ * Interval between test logins. An established connection survives a change to the password or pg_hba.conf, so only a
+ * new connection reveals the problem.
+ */
 const LOGIN_CHECK_MS = 60_000;
 const STALL_MS = 30_000;
 
-/** Returns an outcome if the server had to be stopped, to be rewound or copied. */
+/** Returns an outcome if the server had to be stopped for a rewind or a new base backup. */
 export async function followPostgresPrimary(
   world: PostgresWorld,
   following: Following,
@@ -40,7 +43,7 @@ export async function followPostgresPrimary(
   const isConnected = facts.upstream === postgresUpstreamConnection(world, primary);
   if (facts.isStreaming && (isConnected || alone === undefined)) {
     await connectPostgresStandby(world, following);
-    // It follows a later timeline, so the primary has everything that was acknowledged here.
+    // This standby is now following a later timeline, so the primary has every commit that was acknowledged here.
     if (alone !== undefined && alone.timeline < facts.position.timeline)
       await markPostgresAlone(world, undefined);
     if (isConnected) await checkLogin(world, primary);
@@ -67,8 +70,9 @@ export async function followPostgresPrimary(
 }
 
 /**
- * Restarts a standby that can log in to the primary, but neither streams nor replays. A startup process that keeps
- * rereading an invalid record never requests it again. One restart is tried until the standby streams.
+ * Restarts a standby that can log in to the primary but is neither streaming nor replaying WAL. A startup process that
+ * keeps rereading an invalid record never requests that record again. No further restart is attempted until streaming
+ * has resumed.
  */
 async function restartIfStalled(
   world: PostgresWorld,
@@ -126,11 +130,11 @@ async function restartIfUnableToFollow(
   const reason = hasDiverged
     ? `its data has diverged from that of ${upstream.node}`
     : `${upstream.node} no longer has the WAL that it needs`;
-  world.log('warning', `this standby cannot follow: ${reason}`);
+  world.log('warning', `this standby cannot follow the primary: ${reason}`);
   return launchPostgresStandby(world, hasDiverged ? undefined : NEW_POSTGRES_COPY);
 }
 
-/** The primary may be unable to record that this standby lags, for example in maintenance mode. */
+/** The primary may be unable to record that this standby is lagging, for example in maintenance mode. */
 async function trackDisconnection(world: PostgresWorld, isStreaming: boolean): Promise<void> {
   const now = world.monotonicNow();
   const [since = now] = (await readPostgresMemory(world)).disconnected ?? [];

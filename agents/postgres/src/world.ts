@@ -47,7 +47,7 @@ export type PostgresWorld = TimedAgentContext & {
   readonly promotionScore: PromotionScore;
   readonly settings: PostgresSettings;
   readonly isMonitor?: boolean;
-  /** Adds a warning to the result of the operation. A later message with the same code replaces it. */
+  /** Adds a warning to the result of the operation. A later warning with the same code replaces the earlier one. */
   readonly warn: (code: string, message: string) => void;
 };
 

@@ -46,13 +46,13 @@ const PARAMETERS = {
     type: 'string',
     default: 'TERM',
     values: ['TERM', 'INT', 'QUIT', 'HUP', 'USR1', 'USR2', 'KILL'],
-    shortdesc: 'Signal that a stop sends to all processes of the service',
+    shortdesc: 'Signal sent to all processes of the service on stop',
   },
   stop_timeout: {
     type: 'duration',
     default: '10s',
     shortdesc: 'Time between the stop signal and SIGKILL',
-    longdesc: 'It is shortened if the stop operation would time out first.',
+    longdesc: 'This time is shortened if the stop operation would time out first.',
   },
   monitor_command: {
     type: 'string',
@@ -65,7 +65,7 @@ const PARAMETERS = {
     default: true,
     shortdesc: 'Recognize an instance that was started by hand',
     longdesc:
-      'A process with the same program and arguments counts as this resource, and is stopped with it, unless another resource started it. Set this to false if unrelated processes run the same command.',
+      'A process with the same program and arguments is treated as part of this resource and is stopped with it, unless another resource started the process. Set this to false if unrelated processes run the same command.',
   },
 } as const;
 
@@ -107,7 +107,7 @@ async function withService(
   return error === undefined ? act(context, service) : failed(error, OCF.notConfigured);
 }
 
-/** A parameter that cannot be parsed is empty in `service`, and `error` describes the first one. */
+/** Parameters that cannot be parsed are left empty in `service`, and `error` describes the first of them. */
 function readService({ parameters, stateFolder, resource }: ServiceAgentContext): {
   readonly service: WatchedService;
   readonly error: string | undefined;

@@ -13,7 +13,7 @@ import {
 } from '@holdfast/agent';
 
 export type WatchedService = ServiceProcess & {
-  /** Empty if there is none. */
+  /** Empty if no monitor command is configured. */
   readonly monitorCommand: readonly string[];
 };
 
@@ -64,7 +64,7 @@ async function runMonitorCommand(
 ): Promise<Outcome> {
   if (monitorCommand.length === 0) return success;
   const result = await context.run(monitorCommand, {
-    // With a mark of its own, the command is never mistaken for a process of the service.
+    // Give the command its own tag, so that it is never mistaken for one of the service's processes.
     env: { ...env, HOLDFAST_SERVICE: 'monitor_command' },
     ...(directory === undefined ? {} : { directory }),
     ...(Number.isFinite(limitMs) ? { timeoutMs: Math.round(limitMs) } : {}),

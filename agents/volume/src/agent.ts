@@ -79,7 +79,7 @@ async function withResource(context: VolumeContext, act: Act): Promise<Outcome> 
   const [resource] = found.value;
   if (resource === undefined)
     return failed(`drbd.conf does not configure ${name} for this node`, OCF.notInstalled);
-  // A replication link can lose its address just when the peer dies. That must not block the failover.
+  // A replication link can lose its address at the moment the peer fails, and this must not block the failover.
   const { commonFault } = resource;
   const known = commonFault === undefined ? undefined : await readKnownResource(context);
   const isUnchanged = known?.definition !== undefined && known.definition === resource.definition;

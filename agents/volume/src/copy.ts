@@ -15,7 +15,7 @@ import { releaseCopy } from './role.ts';
 import { isConsistentOnly, pacer, readStatusAfter } from './wait.ts';
 import { volumeWarnings } from './warnings.ts';
 
-/** How long a start waits for the peer, whose state may be what allows a promotion. */
+/** How long a start waits for the peer, because promotion may depend on the peer's state. */
 const CONNECT_MS = 10_000;
 /**
  * How long to wait for a transient `Consistent` state to pass. Without this wait, the score would be removed just
@@ -87,7 +87,7 @@ export async function stopCopy(context: VolumeContext, resource: DrbdResource): 
       (await runDrbdsetup(context, 'down', resource, status));
     if (failure !== undefined) return failed(failure);
     if ((await readCopyStatus(context, resource)) !== undefined)
-      return failed(`${resource.name} is still up, although drbdsetup down succeeded`);
+      return failed(`${resource.name} is still up even though drbdsetup down succeeded`);
     await noteAloneTime(context, resource, undefined);
   } else {
     // DRBD 8.4 does not list a resource that has no device yet, for example after a partially failed start.
@@ -108,8 +108,8 @@ async function rate(
 }
 
 /**
- * Sets or removes the promotion score. A failure is only logged, because it must not take the disk from a service or
- * get the node fenced. A promotion checks the state again.
+ * Sets or removes the promotion score. A failure is only logged, because it must not take the disk away from a service
+ * or get the node fenced. The promote action checks the state again.
  */
 async function tellScore(
   { promotionScore, log }: VolumeContext,

@@ -1,4 +1,4 @@
-/** Promotes the local copy if that loses no data, and demotes it. */
+/** Promotes and demotes the local copy. The copy is promoted only if no data would be lost. */
 import { failed, notRunning, type Outcome, success } from '@holdfast/agent';
 import { type DrbdResource, type DrbdStatus, scoreDrbdPromotion } from '@holdfast/drbd';
 import { noteAloneTime, readCopyStatus, runDrbdadm, runDrbdsetup } from './drbdadm.ts';
@@ -40,7 +40,7 @@ export async function promoteCopy(
 
 export async function demoteCopy(context: VolumeContext, resource: DrbdResource): Promise<Outcome> {
   const status = await readCopyStatus(context, resource);
-  // A resource that is down needs no demotion. The cluster requests one after a failed start.
+  // A resource that is down does not need to be demoted, but the cluster requests a demotion after a failed start.
   const failure =
     status?.role === 'Primary' ? await releaseCopy(context, resource, status) : undefined;
   if (failure !== undefined) return failed(failure);
@@ -59,7 +59,7 @@ export async function releaseCopy(
   const pause = pacer(context, DEMOTE_MS);
   for (;;) {
     const failure = await runDrbdsetup(context, 'secondary', resource, status);
-    // With auto-promote, any process that opens the device for writing makes it primary again.
+    // With auto-promote, any process that opens the device for writing makes the copy primary again.
     if (failure === undefined && (await readCopyStatus(context, resource))?.role !== 'Primary')
       return undefined;
     if (!(await pause())) return failure ?? `${resource.name} is still primary; close its device`;

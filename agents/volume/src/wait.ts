@@ -5,7 +5,10 @@ import type { VolumeContext } from './parameters.ts';
 
 const FIRST_PAUSE_MS = 10;
 const PAUSE_MS_MAX = 500;
-/** The rest of the timeout is left for reporting the reason. */
+/**
+ * Fraction of the operation's timeout that may be spent waiting. The rest is reserved for reporting the reason for a
+ * failure.
+ */
 const TIMEOUT_SHARE = 0.8;
 
 /** Returns a function that pauses, a little longer each time, and returns false once the time is up. */
@@ -34,7 +37,7 @@ export async function readStatusAfter(
   }
 }
 
-/** DRBD 9 is `Consistent` for a moment after it has lost its primary. After a cold start, that state lasts. */
+/** DRBD 9 briefly reports `Consistent` after losing its primary. After a cold start, that state persists. */
 export function isConsistentOnly({ volumes }: DrbdStatus): boolean {
   return volumes.some(({ disk }) => disk === 'Consistent');
 }

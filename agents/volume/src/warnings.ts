@@ -7,7 +7,7 @@ type Peer = DrbdStatus['peers'][number];
 
 const SUSPENSIONS: Readonly<Record<NonNullable<DrbdStatus['suspended']>, string>> = {
   quorum: 'is suspended until DRBD has quorum again',
-  'no-data': 'is suspended, because no current copy is reachable',
+  'no-data': 'is suspended because no up-to-date copy is reachable',
   'io-failures': 'fails, because the device was demoted by force; close it',
   fencing: 'is suspended until the fence-peer handler succeeds; see the kernel log',
   user: 'was suspended manually; resume it with drbdadm resume-io',
@@ -32,7 +32,7 @@ export function volumeWarnings(
   if (safety !== undefined && !isGuarded && !parameters.allow_data_loss)
     warn(
       'unsafe-configuration',
-      `${describeRisks(resource)}. Until then it neither fails over nor restarts`,
+      `${describeRisks(resource)}. Until then, it will not fail over or restart`,
     );
   if (resource.commonFault !== undefined)
     warn(

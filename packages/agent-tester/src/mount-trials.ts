@@ -8,10 +8,10 @@ import type { TrialRun } from './trial-run.ts';
 const COVER_SOURCE = 'holdfast-ra-test';
 const NOT_MOUNTED = { untried: 'the agent mounted nothing in this scenario' };
 
-/** An agent with these parameters is also tried with a bind mount. */
+/** An agent that has these parameters is also tested with a bind mount. */
 const BIND_PARAMETERS = ['device', 'directory', 'fstype', 'options'];
 
-/** Under another resource name, the agent has no record of the mount. */
+/** Uses a different resource name, so that the agent has no record of the mount. */
 export function tryMountByHand(run: TrialRun): Promise<TrialResult> {
   return withMount(run, async () => {
     run.resource += '-by-hand';
@@ -38,7 +38,10 @@ export function tryMountElsewhere(run: TrialRun): Promise<TrialResult> {
   });
 }
 
-/** The mount is busy, so the agent looks for its users. The bystanders use what is next to it. */
+/**
+ * Keeps the mount busy, so that the agent looks for processes that use it. Unrelated processes that use nearby
+ * directories must survive.
+ */
 export function tryMountBystander(run: TrialRun): Promise<TrialResult> {
   const source = join(run.directory, 'source');
   mkdirSync(source);
@@ -51,7 +54,7 @@ export function tryMountBystander(run: TrialRun): Promise<TrialResult> {
     };
   const device = run.overrides['device'] ?? run.options.parameters['device'] ?? source;
   return withMount(run, async ({ directory }) => {
-    await run.startBystander('a user of the mount', directory);
+    await run.startBystander('a process that uses the mount', directory);
     const bystanders = [
       await run.startBystander('a process in the parent of the mount point', dirname(directory)),
       await run.startBystander('a process in the source of the bind mount', device),

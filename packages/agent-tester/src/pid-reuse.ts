@@ -1,5 +1,5 @@
 /**
- * Starts a process with a given PID, to simulate that any process may reuse the PID in a stale PID file after a
+ * Starts a process with a given PID, to simulate an unrelated process reusing the PID from a stale PID file after a
  * reboot.
  */
 import { spawn } from 'node:child_process';

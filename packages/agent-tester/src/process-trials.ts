@@ -34,7 +34,7 @@ const FIRST_ARGUMENT = /^\s*([^\s'"\\]+)(?=\s|$)/;
 const PLACEHOLDER_COMMAND = /^(?:\S*\/)?(?:sleep inf(?:inity)?|tail -f \/dev\/null)$/;
 const CLUSTER_VARIABLE = /^(?:OCF_|HA_|HOLDFAST_|PCMK_)/;
 
-/** How long a program gets to initialize or to fail. */
+/** How long to wait for a program to initialize or fail. */
 const SETTLE_MS = 500;
 /** Processes that exit this soon after the start are helpers, not the service. */
 const HELPERS_MS = 2000;
@@ -77,7 +77,7 @@ export async function tryStartScript(
 ): Promise<TrialResult> {
   const value = run.options.parameters[programParameter] ?? '';
   const program = FIRST_ARGUMENT.exec(value)?.[1] ?? '';
-  // The service's user must be able to read it.
+  // The script must be readable by the service's user.
   const directory = mkdtempSync(join(tmpdir(), 'holdfast-ra-script-'));
   chmodSync(directory, 0o755);
   const script = join(directory, 'start-script');
@@ -87,7 +87,7 @@ export async function tryStartScript(
   });
   run.overrides = { [programParameter]: value.replace(FIRST_ARGUMENT, () => script) };
   try {
-    // An agent may refuse such a program, but the stop that follows must remove it.
+    // An agent may reject such a program, but the subsequent stop must still terminate it.
     const isStarted = hasExitCode(await run.call('start'), OCF.ok);
     await sleep(SETTLE_MS);
     const hasRun = isStarted || run.processes().length > 0;
@@ -121,7 +121,10 @@ export async function tryProcessByHand(
   }
 }
 
-/** The bystander has the service's process name and program in its command line, but other arguments. */
+/**
+ * Starts an unrelated process that has the same name as the service and the same program in its command line, but
+ * different arguments.
+ */
 export async function tryProcessBystander(
   run: TrialRun,
   { name, argv }: ObservedService,
@@ -146,7 +149,7 @@ function findReasonNotToRepeat(
   if (argv.some((each) => each === options.tested.path || each.includes(options.resource)))
     return "the service's command line is specific to this resource";
   if (PLACEHOLDER_COMMAND.test(argv.join(' ')))
-    return 'unrelated processes also run this command, so it identifies no service';
+    return 'unrelated processes also run this command, so it does not identify the service';
   if (programParameter === undefined) return undefined;
   const program = basename(
     FIRST_ARGUMENT.exec(options.parameters[programParameter] ?? '')?.[1] ?? '',

@@ -1,6 +1,7 @@
 /**
- * The place where a trial runs. With root it has its own PID and mount namespaces: everything in them belongs
- * to the trial, and an agent that signals or unmounts too much cannot reach the host.
+ * The sandbox in which a trial runs. When run as root, the sandbox has its own PID and mount namespaces. Everything in
+ * them belongs to the trial, so an agent that signals the wrong processes or unmounts the wrong filesystems cannot
+ * affect the host.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -30,7 +31,10 @@ export type Sandbox = {
   readonly enter: readonly string[];
   /** Starts a process in the sandbox. Its standard input and output are pipes. */
   readonly start: (command: readonly string[], options?: HelperOptions) => ChildProcess;
-  /** Oldest first. Without isolation the list is empty, because the host's processes are not the trial's. */
+  /**
+   * Lists the processes in the sandbox, oldest first. Without isolation the list is empty, because the host's
+   * processes do not belong to the trial.
+   */
   readonly processes: () => readonly SandboxProcess[];
   readonly mounts: () => readonly SandboxMount[];
   /** Kills the helpers. With isolation it also removes all other processes and mounts. */
@@ -94,7 +98,8 @@ export async function openSandbox(): Promise<Sandbox> {
     mounts: () => readMounts(init ?? process.pid),
     close: async () => {
       holder?.stdin?.destroy();
-      // With isolation they die with the namespace. Killing nsenter first would leave its child to the host's init.
+      // With isolation, the helpers die with the namespace. Killing nsenter first would cause its child to be
+      // reparented to the host's init.
       if (init === undefined) for (const helper of helpers) killGroup(helper);
       await Promise.all([holder, ...helpers].map(waitForExit));
     },
@@ -174,7 +179,7 @@ function startTimeOf(pid: number): number {
   return statField(pid, 19);
 }
 
-/** Counts from the field after the process name. */
+/** `index` is counted from the field after the process name. */
 function statField(pid: number, index: number): number {
   const stat = readProcFile(pid, 'stat');
   return Number(stat.slice(stat.lastIndexOf(')') + 2).split(' ')[index]);

@@ -23,9 +23,9 @@ export type TrialOptions = {
   readonly tested: TestedAgent;
   readonly runner: StandaloneRunner;
   readonly resource: string;
-  /** As the user gave them. */
+  /** The parameters as specified by the user. */
   readonly parameters: AgentParameters;
-  /** With what the cluster adds for this call. */
+  /** Returns the parameters for a call, including those that the cluster adds. */
   readonly parametersOf: (call: TestCall) => AgentParameters | undefined;
   readonly signal: AbortSignal | undefined;
 };
@@ -43,11 +43,11 @@ export class TrialRun {
   readonly options: TrialOptions;
   readonly request: TrialRequest;
   readonly sandbox: Sandbox;
-  /** For the files of this run. */
+  /** The directory that holds this run's files. */
   readonly directory: string;
   /** These replace the user's parameters. */
   overrides: AgentParameters = {};
-  /** Each run has its own, so that it finds no state of an earlier one. */
+  /** The resource name. Each run uses a different name, so that the agent finds no state left by an earlier run. */
   resource: string;
   /** A process that counts as the service although the agent did not start it. */
   adopted: number | undefined;
@@ -91,7 +91,7 @@ export class TrialRun {
     const stop = await this.call('stop');
     for (let poll = 0; poll < LINGER_POLLS && this.processes().length > 0; poll += 1)
       await sleep(POLL_MS);
-    // Without isolation, a new mount may be another program's.
+    // Without isolation, a new mount may belong to another program.
     const mounts = this.sandbox.isIsolated ? this.mounts().filter(isOwnMount) : [];
     const left = [
       ...this.processes().map(({ argv }) => `the process "${argv.join(' ').trim()}"`),
@@ -100,7 +100,7 @@ export class TrialRun {
     return { stop, left };
   }
 
-  /** The processes of the service, without bystanders. */
+  /** Returns the service's processes, excluding the unrelated ones that the trial started. */
   processes(): readonly SandboxProcess[] {
     if (this.sandbox.isIsolated)
       return this.sandbox.processes().filter(({ argv }) => !argv.includes(WAITING_SCRIPT));

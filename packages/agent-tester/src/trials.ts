@@ -1,4 +1,4 @@
-/** Runs the trials. The first one finds out what the agent starts, and so which others apply. */
+/** Runs the trials. The first trial finds out what the agent starts, which determines the other trials that apply. */
 import { existsSync, realpathSync } from 'node:fs';
 import type { AgentTrial, TrialRequest, TrialResult } from './conformance/protocol.ts';
 import {
@@ -27,7 +27,7 @@ export function createTrialRunner(options: TrialOptions): TrialRunner {
     const sandbox = await openSandbox();
     const run = new TrialRun(options, request, sandbox);
     const close = async (): Promise<void> => {
-      // In a PID namespace, the PIDs in the agent's files are not the host's.
+      // In a PID namespace, the PIDs in the agent's files differ from those on the host.
       if (!sandbox.isIsolated) await options.runner.signal(run.resource, 'SIGKILL');
       await sandbox.close();
     };

@@ -98,8 +98,9 @@ export type AgentContext = {
   /** The directory from which `crm resource log` reads. Outside a Holdfast daemon it may be absent. */
   readonly logDirectory?: string;
   /**
-   * Runs the resource's monitor as soon as this process exits, instead of at its next interval. Call it in every
-   * monitor: a monitor, stop or demote forgets the processes watched before. Only plugins in a Holdfast daemon have it.
+   * Runs the resource's monitor as soon as this process exits, instead of at the next interval. Call this in every
+   * monitor, because each monitor, stop or demote clears the list of watched processes. Available only to plugins that
+   * run in a Holdfast daemon.
    */
   readonly watchProcess?: (pid: number) => void;
 };

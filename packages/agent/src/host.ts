@@ -129,7 +129,8 @@ function run(
       child.stderr?.destroy();
       resolve({ code, stdout: stdout(), stderr: stderr(), failure });
     };
-    // Resolve without waiting for the exit, so that even a command that hangs in the kernel blocks nothing.
+    // Resolve without waiting for the process to exit, so that a command that hangs in the kernel cannot block the
+    // caller.
     const cancel = (): void => {
       failure = `${program} was killed because its operation was canceled`;
       child.kill('SIGKILL');

@@ -13,7 +13,7 @@ export type Shell = {
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly out: (text: string) => void;
   readonly err: (text: string) => void;
-  /** Without it, no trace is written. */
+  /** If this is absent, no trace is written. */
   readonly trace?: TraceWriter;
 };
 

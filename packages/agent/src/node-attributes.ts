@@ -78,9 +78,9 @@ export function nodeAttributes(caller: Caller): NodeAttributes {
 }
 
 /**
- * Returns true if this node may run resources although it has seen no other node since its daemon started, for
- * example after `crm quorum unblock`. Its data may then be stale. Always false under Pacemaker and Holdfast 0.2.0 or
- * older.
+ * Returns true if this node is allowed to run resources even though it has not seen another node since its daemon
+ * started, for example after `crm quorum unblock`. The node's data may then be stale. Always false under Pacemaker and
+ * Holdfast 0.2.0 or older.
  */
 export async function hasNodeStartedAlone(attributes: NodeAttributes): Promise<boolean> {
   return (await attributes.get('holdfast-started-alone')) === 'true';
@@ -125,7 +125,7 @@ async function query(caller: Caller, words: readonly string[]): Promise<string |
   return value === '' || value === '(null)' ? undefined : value;
 }
 
-/** Returns true if the command failed because the attribute is missing, as opposed to the node. */
+/** Returns true if the command failed because the attribute does not exist, and not because the node is unknown. */
 function isMissing({ code, stderr }: Ran): boolean {
   return NO_SUCH.includes(code) && !stderr.includes('Could not map name');
 }
@@ -138,7 +138,7 @@ async function queryUpdater(
 ): Promise<ReadonlyMap<string, string>> {
   const command = ['attrd_updater', '--query', ...words, '--name', name];
   const { code, stdout, stderr, failure } = await caller.run(command);
-  // `attrd_updater` fails both if no node has the attribute and if the cluster does not respond.
+  // `attrd_updater` fails in two cases: no node has the attribute, or the cluster does not respond.
   const isUnknown = code !== undefined && /does not exist|No such/i.test(stderr);
   if (code !== 0 && !isUnknown) throw refused(command, { code, stdout, stderr, failure });
   const lines = stdout.matchAll(/host="([^"]*)" value="(.*)"$/gm);

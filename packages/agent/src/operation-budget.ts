@@ -1,4 +1,6 @@
-/** How long an action may wait and still finish before its operation times out. */
+/**
+ * Fraction of the operation's timeout that is held in reserve, so that an action that waits can still finish in time.
+ */
 
 const MARGIN_SHARE = 0.2;
 const MARGIN_MAX_MS = 5000;

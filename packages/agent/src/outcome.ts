@@ -3,7 +3,10 @@ import { OCF } from '@holdfast/base';
 
 /** A problem with a resource that is still running, such as a disconnected replica. */
 export type Warning = {
-  /** A stable identifier, such as `not-replicating`. The warning's age counts from when its code first appeared. */
+  /**
+   * A stable identifier, such as `not-replicating`. The warning's age is measured from the time its code first
+   * appeared.
+   */
   readonly code: string;
   readonly message: string;
 };
@@ -13,8 +16,8 @@ export type Outcome = {
   /** One sentence for the operator, which `crm status` shows with the failure. */
   readonly reason: string;
   /**
-   * Shown while the resource runs. Each monitor replaces its own earlier warnings and those of the start, promotion
-   * or probe, so a monitor must repeat a warning for as long as it applies.
+   * Warnings that are shown while the resource is running. Each monitor replaces its own earlier warnings and those of
+   * the start, promotion or probe, so a monitor must repeat a warning for as long as it applies.
    */
   readonly warnings?: readonly Warning[];
 };

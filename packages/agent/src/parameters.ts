@@ -7,7 +7,7 @@ type Described = {
   readonly required?: boolean;
   /** No two resources of this agent may share the value. */
   readonly unique?: boolean;
-  /** No two resources of this agent may share the values of all parameters of one group. */
+  /** No two resources of this agent may have the same values for all parameters in a group. */
   readonly uniqueGroup?: string;
   /** Whether `reload-agent` can apply a change without a restart. */
   readonly reloadable?: boolean;

@@ -1,6 +1,6 @@
 /**
- * Switches power and confirms the result. Only the state that the device reports counts, not that it accepted the
- * command.
+ * Switches power and confirms the result. Success depends on the state that the device reports; accepting the command
+ * is not enough.
  */
 import { fail, ok, type Result } from '@holdfast/base';
 import type { TimedAgentContext } from './agent-context.ts';
@@ -26,7 +26,10 @@ export type PowerSwitch = {
 const POLL_FIRST_MS = 20;
 const POLL_MAX_MS = 1000;
 
-/** Switches all outlets off and then confirms each one. A machine with two power supplies is off only when both are. */
+/**
+ * Switches all outlets off and then confirms each one. A machine with two power supplies is off only when both
+ * supplies are off.
+ */
 export function provePowerOff(device: PowerSwitch): Promise<DeviceAnswer<void>> {
   return prove(device, 'off');
 }

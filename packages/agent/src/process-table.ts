@@ -36,7 +36,7 @@ export function readProcessEntry(system: HostSystem, pid: number): ProcessEntry 
   const nameEnd = stat.lastIndexOf(')');
   const fields = stat.slice(nameEnd + 2).split(' ');
   const [state = 'X'] = fields;
-  // A process whose first thread has exited is shown as a zombie while its other threads run.
+  // A process whose first thread has exited is shown as a zombie even though its other threads are still running.
   const hasExited = state === 'X' || (state === 'Z' && Number(fields[17]) <= 1);
   if (hasExited || (Number(fields[6]) & KERNEL_THREAD_FLAG) !== 0) return undefined;
   return {

@@ -46,7 +46,7 @@ async function launchKept(
   const groups = user === undefined ? ok(undefined) : await lookUpServiceGroups(context.run, user);
   if (!groups.ok) return groups;
   const state = serviceStateFile(context, service, 'keeper');
-  // This reports an unwritable state directory before anything is started.
+  // Write the file now to detect an unwritable state directory before anything is started.
   await context.files.write(state, '');
   const cgroup =
     service.usesCgroup === false
@@ -116,7 +116,7 @@ async function launchDirectly(
   if (isRealHost)
     context.log(
       'warning',
-      `${PERL} is not installed, so the output and exit code of the service are not recorded`,
+      `${PERL} is not installed, so the output and exit code of the service will not be recorded`,
     );
   // Node.js cannot set supplementary groups for a child.
   const usesSetpriv = isRealHost && user !== undefined;

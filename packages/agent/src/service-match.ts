@@ -16,7 +16,7 @@ type Search = {
 
 const SYSTEM_PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 const SCRIPT_BYTES_MAX = 4 * 1024 * 1024;
-/** Unrelated scripts and containers run these to stay alive, so they identify no service. */
+/** Unrelated scripts and containers run these commands to stay alive, so they do not identify a service. */
 const PLACEHOLDER_COMMANDS = ['sleep infinity', 'sleep inf', 'tail -f /dev/null'];
 const MS_PER_TICK = 10;
 /**
@@ -42,7 +42,7 @@ export async function runsServiceCommand(search: Search, { pid }: ProcessEntry):
 }
 
 /**
- * Returns whether the PID that the program wrote still belongs to that program, and has not been reused by a later
+ * Returns whether the PID that the program wrote still belongs to that program and has not been reused by a later
  * process.
  */
 export async function ownsServicePidFile(search: Search, entry: ProcessEntry): Promise<boolean> {
@@ -59,7 +59,10 @@ export async function ownsServicePidFile(search: Search, entry: ProcessEntry): P
   );
 }
 
-/** Returns the index of the program if `actual` ends with it and the expected arguments, and otherwise -1. */
+/**
+ * Returns the index of the program if `actual` ends with the program followed by the expected arguments, or -1
+ * otherwise.
+ */
 function findProgramArgument(
   actual: readonly string[],
   program: string,

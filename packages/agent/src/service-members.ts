@@ -76,7 +76,7 @@ export async function findServiceMembers(
   const matches = await findMatches(scan, unclaimed);
   for (const { pid } of matches) owners.set(pid, 'service');
   const isOurs = (pid: number): boolean => ['service', 'keeper'].includes(owners.get(pid) ?? '');
-  // The ID of an empty session can be reused, so trust it only while a known member is in the session.
+  // The ID of an empty session can be reused, so trust the ID only while a known member is still in the session.
   const inSession = candidates.filter(({ session }) => session === record.session);
   if (inSession.some(({ pid }) => isOurs(pid)))
     for (const { pid } of inSession) owners.set(pid, 'service');

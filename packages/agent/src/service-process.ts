@@ -5,7 +5,10 @@ export type ServiceProcess = {
   /** The program and its arguments. It may stay in the foreground, start other processes, or daemonize. */
   readonly command: readonly string[];
   readonly env: Readonly<Record<string, string>>;
-  /** Identifies the service, so it must differ between resources. The program may write its own PID there. */
+  /**
+   * The PID file. Its path identifies the service, so it must be different for each resource. The program may write
+   * its own PID to this file.
+   */
   readonly pidFile: string;
   readonly directory?: string | undefined;
   /** Default: the user who runs the agent. */

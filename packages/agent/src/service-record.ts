@@ -26,7 +26,7 @@ export type ServiceRecord = KeeperRecord & {
   readonly written: ProcessId | undefined;
   /** The PID in the PID file, if the program wrote the file. */
   readonly barePid: number | undefined;
-  /** The PID file contains something else, so its path is probably a mistake. */
+  /** Whether the file contains something other than a PID, which suggests that the configured path is wrong. */
   readonly isPidFileForeign: boolean;
   readonly known: readonly ProcessId[];
 };
@@ -85,7 +85,7 @@ function summarize(lines: readonly string[]): string {
   return shown.map((line) => (line.length > lineMax ? shorten(line, lineMax) : line)).join(' | ');
 }
 
-/** Cuts at a space, because half of a secret would no longer be masked. */
+/** Truncates the line at a space, because a partial secret would not be recognized and masked. */
 function shorten(line: string, lengthMax: number): string {
   return `${line.slice(0, lengthMax).replace(/\S*$/, '')}...`;
 }

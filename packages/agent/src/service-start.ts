@@ -93,7 +93,7 @@ async function watchProcess(
   return failed(`${service.command[0] ?? ''} exited immediately${hasForked ? advice : ''}`);
 }
 
-/** Writes the PID file, unless the program has written it itself. */
+/** Writes the PID file unless the program has already written it. */
 async function writePidFile(
   context: ServiceContext,
   service: ServiceProcess,
@@ -119,8 +119,8 @@ async function writePidFile(
 }
 
 /**
- * Waits until the service is idle. A fixed delay would not do, because an interpreter can take a second to find that
- * its port is in use, whereas a small program is idle immediately.
+ * Waits until the service is idle. A fixed delay would not work, because an interpreter can take a second to discover
+ * that its port is in use, whereas a small program becomes idle immediately.
  */
 async function waitUntilIdle(context: ServiceContext, root: ProcessId): Promise<void> {
   const { system } = context;

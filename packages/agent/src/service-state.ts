@@ -39,8 +39,8 @@ export async function monitorServiceProcess(
 }
 
 /**
- * Returns the main process, or undefined if no process is left. If only other processes are left, this returns the
- * oldest one, except in a monitor, where it throws so that the monitor fails.
+ * Returns the main process, or undefined if no process is left. If the main process has exited but others remain,
+ * returns the oldest of them. In a monitor, that case throws instead, so that the monitor fails.
  */
 export async function findServiceProcess(
   context: ServiceLookupContext,
@@ -81,7 +81,7 @@ export async function readServiceState(
 
 /**
  * Reads the record once the keeper has brought it up to date. `keptMain` is set if both the keeper and the main
- * process are running. That common case needs no scan of /proc.
+ * process are running. In that common case, /proc does not need to be scanned.
  */
 async function readSettledRecord(
   context: ServiceLookupContext,
@@ -107,7 +107,8 @@ function mainProcess(
   const living = (id: ProcessId | undefined): ProcessId | undefined =>
     members.find(({ pid, startTime }) => pid === id?.pid && startTime === id.startTime);
   const recorded = [record.main, record.written, record.known[0]].filter((id) => id !== undefined);
-  // A match does not replace a main process that has exited, because workers can have the same command line.
+  // A process with a matching command line does not replace a main process that has exited, because workers can have
+  // the same command line.
   return recorded.length === 0 || !isTracked
     ? matched
     : recorded.map(living).find((id) => id !== undefined);
@@ -138,7 +139,7 @@ async function compensateForKeeper(
   const { members, keepers } = found;
   if (keepers.length === 0 && record.pipe !== undefined)
     await resumeServiceOutput(context, service, record.pipe, members);
-  // The first entry is the main process, and stays first after it has exited.
+  // The first entry is the main process, even after that process has exited.
   const first = mainProcess(record, found) ?? record.known[0] ?? record.main ?? record.written;
   if (first === undefined) return;
   const text = [first, ...members.filter(({ pid }) => pid !== first.pid)]

@@ -1,4 +1,4 @@
-/** Stops every process of a service, and succeeds only if none is left. */
+/** Stops all of a service's processes. The stop succeeds only if none remain. */
 import { operationBudgetMs } from './operation-budget.ts';
 import { failed, type Outcome, success } from './outcome.ts';
 import type { ProcessId } from './process-table.ts';
@@ -25,7 +25,7 @@ const POLL_MAX_MS = 200;
 
 /** A process that survives SIGKILL this long is blocked in the kernel. */
 const KILL_WAIT_MS = 5000;
-/** How long to wait for a keeper, which exits by itself once it has no children left. */
+/** How long to wait for a keeper, which exits on its own once it has no children left. */
 const KEEPER_WAIT_MS = 500;
 const FREEZE_ROUNDS_MAX = 50;
 
@@ -76,8 +76,8 @@ function memberFinder(
 }
 
 /**
- * Signals all processes, because a start script does not forward signals. Processes that they start while shutting
- * down are signaled only after the earlier ones have exited. Returns the remaining processes.
+ * Signals all processes, because a start script does not forward signals. Any new processes that are spawned during
+ * shutdown are signaled only after the original ones have exited. Returns the remaining processes.
  */
 async function terminate(
   context: ServiceContext,
@@ -88,7 +88,7 @@ async function terminate(
   let found = await find();
   while (found.members.length > 0) {
     await signalAll(context, found.members, signal);
-    // A stopped process handles no signal until it is continued.
+    // A stopped process cannot handle the signal until it receives SIGCONT.
     if (context.system !== undefined) await signalAll(context, found.members, 'SIGCONT');
     await waitForExit(context, found.members, until);
     found = await find();
@@ -131,7 +131,7 @@ async function signalAll(
 ): Promise<void> {
   for (const each of processes) {
     if (!(await isProcessAlive(context, each))) continue;
-    // A process that this user may not signal keeps running, and the stop then fails and reports it.
+    // If this user is not permitted to signal a process, the process keeps running, and the stop fails and reports it.
     await context.processes.signal(each.pid, signal).catch(() => false);
   }
 }

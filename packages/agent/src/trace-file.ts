@@ -13,7 +13,9 @@ import { dirname } from 'node:path';
 /** A monitor may be traced every second for days. One earlier file is kept as `NAME.1`. */
 const ROTATE_BYTES = 1024 * 1024;
 
-/** The directory may be writable by other users, so symbolic links are not followed and a FIFO does not block. */
+/**
+ * The directory may be writable by other users, so these flags avoid following symbolic links and blocking on a FIFO.
+ */
 const FLAGS =
   constants.O_WRONLY |
   constants.O_APPEND |
@@ -32,6 +34,6 @@ export function appendTrace(path: string, text: string): void {
       closeSync(file);
     }
   } catch {
-    // The action matters more than its trace.
+    // Ignore the error, because a failure to write the trace must not fail the action.
   }
 }

@@ -9,13 +9,13 @@ export type TraceWriter = (path: string, text: string) => void;
 
 export type TraceOptions = {
   readonly write: TraceWriter;
-  /** Parameters that are secret although the agent does not declare them as private. */
+  /** Parameters that are secret even though the agent does not declare them as private. */
   readonly secretNames?: readonly string[] | undefined;
 };
 
 type Trace = (text: string) => void;
 
-/** As in `ocf-shellfuncs`. */
+/** The same default as in `ocf-shellfuncs`. */
 const DEFAULT_DIRECTORY = '/var/lib/heartbeat/trace_ra';
 const OUTPUT_MAX = 4096;
 
@@ -84,7 +84,7 @@ function tracedContext(context: AgentContext, trace: Trace): AgentContext {
   return {
     ...context,
     run: (command, options) => {
-      // Written first, so that the trace shows a command that hangs.
+      // Write this line before running the command, so that the trace also shows a command that hangs.
       trace(`run ${command.join(' ')}`);
       const from = context.now();
       const describe = (ran: Ran): string => describeRun(ran, context.now() - from);

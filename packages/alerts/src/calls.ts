@@ -78,7 +78,7 @@ export function callsOfAlert(
   });
 }
 
-/** Returns an upper bound for the timeouts of all its recipients. */
+/** Returns an upper bound for the timeouts of all of an alert's recipients. */
 export function alertTimeoutMsMax({ meta, recipients }: CibAlert, now: EpochMs): number {
   const sets = [meta, ...recipients.map((recipient) => recipient.meta)];
   return Math.max(...sets.map((each) => timeoutOf(mergeNvSets(each, { now }))));

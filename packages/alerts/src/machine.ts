@@ -72,7 +72,7 @@ function begin({ queues }: AlertState, call: AlertCall): readonly AlertEffect[] 
   }
   queue.dropped += 1;
   if (queue.dropped > 1) return [];
-  const text = `${nameOf(call)} is too slow: ${RUNNING_MAX} calls are running and ${WAITING_MAX} are queued; further events are dropped`;
+  const text = `${nameOf(call)} is too slow: ${RUNNING_MAX} calls are running and ${WAITING_MAX} are queued; further events will be dropped`;
   return [note('warning', 'alert-dropped', text)];
 }
 
@@ -98,7 +98,10 @@ function endNotes(call: AlertCall, end: AlertCallEnd): readonly Note[] {
   return what === undefined ? [] : [note('warning', 'alert-failed', `${nameOf(call)} ${what}`)];
 }
 
-/** Returns a clause whose subject is the program, or undefined if it has succeeded. */
+/**
+ * Returns a description of the failure as a clause whose subject is the program, or undefined if the program
+ * succeeded.
+ */
 export function alertFailureText(call: AlertCall, end: AlertCallEnd): string | undefined {
   switch (end.kind) {
     case 'exited': {
@@ -112,7 +115,10 @@ export function alertFailureText(call: AlertCall, end: AlertCallEnd): string | u
   }
 }
 
-/** Returns the calls of `crm alert test`: a node event that is marked as a test, whatever the alert selects. */
+/**
+ * Returns the calls for `crm alert test`. They deliver a node event that is marked as a test, regardless of which
+ * events the alert selects.
+ */
 export function testAlertCalls(
   state: AlertState,
   alert: CibAlert,

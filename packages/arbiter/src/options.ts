@@ -50,7 +50,7 @@ export const ARBITER_HELP: ProgramHelp = {
     ],
     [
       'import',
-      `import the certificates from the corosync-qnetd database (default: ${QNETD_DATABASE}), so that its clusters need no new ones; requires pk12util`,
+      `import the certificates from the corosync-qnetd database (default: ${QNETD_DATABASE}), so that existing clusters do not need new ones; requires pk12util`,
     ],
     ['status', 'show which nodes are connected and which of them have the vote'],
     ['--listen ADDRESS', 'listen only on this address (default: all addresses)'],

@@ -59,7 +59,7 @@ export class ArbiterServer {
     });
     this.#server.maxConnections = options.maxConnections;
     this.#server.on('drop', () => {
-      const text = `A connection was refused: the limit of ${options.maxConnections} is reached (--max-connections).`;
+      const text = `A connection was refused: the limit of ${options.maxConnections} has been reached (--max-connections).`;
       this.#log(note('warning', 'arbiter-full', text));
     });
   }
@@ -71,7 +71,7 @@ export class ArbiterServer {
       const address = listen === undefined ? {} : { host: listen };
       this.#server.listen({ ...address, port, backlog: BACKLOG }, resolve);
     });
-    // Create the file now, so that the next process knows that this one granted no unrecorded votes.
+    // Create the file now, so that after a restart the server knows that every vote it granted was recorded.
     if (!this.#state.knowsPast) this.#store();
   }
 
@@ -212,7 +212,10 @@ export class ArbiterServer {
     );
   }
 
-  /** Writes the records, one write at a time. Changes made during a write, for any cluster, go into the next one. */
+  /**
+   * Writes the records, one write at a time. Changes made to any cluster during a write are included in the next
+   * write.
+   */
   #store(): void {
     this.#storing ??= this.#storeAll().finally(() => {
       this.#storing = undefined;

@@ -85,7 +85,9 @@ function namesFor(
   if (value === undefined)
     return fail(`attribute ${name.exact} does not exist; specify a value to create it`);
   if (known.length < NAMES_MAX || value === null) return ok([name.exact]);
-  return fail(`cannot add an attribute: the limit of ${NAMES_MAX} attribute names is reached`);
+  return fail(
+    `cannot add an attribute: the limit of ${NAMES_MAX} attribute names has been reached`,
+  );
 }
 
 /** Returns the table with the changes applied, without modifying the original. */

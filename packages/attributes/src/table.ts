@@ -157,7 +157,10 @@ function setNewest(
   return true;
 }
 
-/** Puts the latest values of attributes whose dampening delay has expired into effect, on all nodes at once. */
+/**
+ * Applies the latest values of all attributes whose dampening delay has expired. The values take effect on all nodes
+ * at once.
+ */
 export function publishDampenedAttributes(
   table: AttributeTable,
   due: readonly DueAttribute[],
@@ -205,7 +208,7 @@ export function setAttributeAtOnce(
   return isSame(before, value) ? [] : [`${name} of ${node}`];
 }
 
-/** Returns the node with the value in effect and any pending value of that attribute removed. */
+/** Returns the node's state with the given value in effect and any pending value for that attribute discarded. */
 function withCounted<Node extends TransientNodeAttributes>(
   node: Node,
   name: string,

@@ -23,8 +23,8 @@ const NOISE_MS = 50;
 
 /**
  * Creates a clock that returns the milliseconds since boot, including time spent suspended. The uptime is read only
- * when the wall clock has shifted relative to the monotonic clock, which means that it was set or the machine was
- * suspended.
+ * when the wall clock has shifted relative to the monotonic clock, which means that the wall clock was set or the
+ * machine was suspended.
  */
 export function monotonicClock(sources: ClockSources): () => Instant {
   const { monotonic, wall, uptime } = sources;

@@ -63,5 +63,5 @@ export {
   type ProgramHelp,
   wrapHelpText,
 } from './program-help.ts';
-// The name from version 0.1.0, which agents need for the type of `log`.
+// The name used in version 0.1.0, which agents need for the type of `log`.
 export type { LogSeverity as Severity } from './note.ts';

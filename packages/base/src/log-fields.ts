@@ -1,6 +1,6 @@
 /**
- * The facts of a log record, stored under `fields` in `holdfast.log`. Programs read these and the `event` code, never
- * the message, whose wording may change. Each event sets only the fields that apply to it.
+ * The structured data of a log record, stored under `fields` in `holdfast.log`. Programs read these fields and the
+ * `event` code, never the message, whose wording may change. Each event sets only the fields that apply to it.
  */
 export type LogFields = {
   /** The node that the event is about: lost, leaving, being fenced, or running the operation. */
@@ -30,6 +30,6 @@ export type LogFields = {
   /** `transition`: the number and outcome of a transition that has finished. */
   readonly transition?: number;
   readonly outcome?: string;
-  /** `address-awaited`: the addresses of which the daemon needs one. */
+  /** `address-awaited`: the candidate addresses. The daemon needs one of them. */
   readonly addresses?: readonly string[];
 };

@@ -90,7 +90,7 @@ function findValueError(
   given: readonly GivenOption[],
 ): string | undefined {
   for (const { option, value } of given) {
-    // In `--root --quiet`, the value was forgotten. A value that starts with a dash is written as `--root=-x`.
+    // Treat `--root --quiet` as a missing value. A value that starts with a dash must be written as `--root=-x`.
     const isOption = /^-\D/.test(value) && args.includes(value);
     const expected =
       expectedOf(known.get(option) ?? 'text', value) ?? (isOption ? 'a value' : undefined);

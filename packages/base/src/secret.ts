@@ -8,7 +8,7 @@ export const SECRET_MASK = '******';
 
 /** Shorter values are not searched for in other text, where they would match parts of words. */
 const LENGTH_MIN = 3;
-/** Longer values are not searched for embedded secrets, but masked entirely. */
+/** Longer values are masked entirely instead of being searched for embedded secrets. */
 const VALUE_LENGTH_MAX = 65_536;
 
 /** The names of the parameters that agents declare as private in their metadata. */
@@ -50,12 +50,12 @@ export function secretsInValue(
   return found;
 }
 
-/** Masks what can be recognized as a secret in free text, such as a log or a command line. */
+/** Masks anything that can be recognized as a secret in free text, such as a log or a command line. */
 export function maskSecretsInText(text: string, privateNames: PrivateNames = []): string {
   return replaceInText(text, { privateNames, replace: () => SECRET_MASK });
 }
 
-/** Masks the secrets among an agent's parameters in its output. */
+/** Masks the values of an agent's secret parameters in the agent's output. */
 export function redactSecrets(
   text: string,
   given: Readonly<Record<string, string>>,
@@ -113,7 +113,7 @@ const PREFIXED: readonly RegExp[] = [
 ];
 /** The start of `name=x`, `name: x`, `"name":"x"` or `--name x`. */
 const ASSIGNMENT = /(?<![\w.-])(?:([\w.-]+)(?:\\*["'])?\s*[=:]\s*|(--[\w-]+)\s+)/g;
-/** A value ends with its own kind of quote, which is escaped inside JSON. */
+/** A value ends at the matching closing quote, which is escaped if the text is inside JSON. */
 const VALUE = /(\\*["'])((?:(?!\1)(?:\\[\s\S]|[^\\])){0,65536})\1|\\*["']?([^\s"'<>]+)/y;
 /** Matches values of Totem's `token` timeouts, which are not secret despite their name. */
 const RING_TIME = /^\d{1,6}$/;

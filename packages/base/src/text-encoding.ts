@@ -11,8 +11,8 @@ const ONLY_IN_SOME = /[\x80-\x84\x86-\x90\x98-\x9f\xa1-\xff]/;
 const WINDOWS_1252 = '€\x81‚ƒ„…†‡ˆ‰Š‹Œ\x8dŽ\x8f\x90‘’“”•–—˜™š›œ\x9džŸ';
 
 /**
- * Decodes UTF-8, UTF-16, or the encoding in the XML declaration. An undeclared code page is guessed only if the guess
- * cannot matter. Otherwise the error names the character and its position.
+ * Decodes UTF-8, UTF-16, or the encoding in the XML declaration. An undeclared code page is guessed only if a wrong
+ * guess would be harmless. Otherwise the error reports the character and its position.
  */
 export function decodeTextFile(bytes: Uint8Array): Result<string, string> {
   const marked = encodingOf(bytes);

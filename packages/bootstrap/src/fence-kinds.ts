@@ -22,8 +22,8 @@ export type FenceKind = {
   /** Whether this method requires a watchdog on the host. */
   readonly needsWatchdog: boolean;
   /**
-   * The delay before the first node is fenced. It is longer than such a device takes to act, so a cut cable takes
-   * down only one node.
+   * The delay before the first node is fenced. The delay is longer than this kind of device takes to act, so a cut
+   * cable takes down only one node.
    */
   readonly delay: string | undefined;
   /** Whether the devices can be queried to verify that they would work. */
@@ -127,7 +127,7 @@ const MANUAL: FenceKind = {
 };
 
 const WATCHDOG: FenceKind = {
-  help: 'the watchdog of each host: for two nodes with an arbitrator, or for three or more',
+  help: 'the watchdog of each host: for two nodes with an arbitrator, or for three or more nodes',
   questions: () => [],
   device: () => ({
     id: 'fence-watchdog',
@@ -164,7 +164,7 @@ const SBD: FenceKind = {
   delay: '10s',
   isProvable: true,
   caveat:
-    'a lost node cannot be fenced without the shared disk; three disks on independent storage survive the loss of one',
+    'a lost node cannot be fenced without the shared disk; with three disks on independent storage, one can fail',
 };
 
 const NONE: FenceKind = {
@@ -264,7 +264,7 @@ function faultOfDisks(answer: string, known: string | undefined): string | undef
     return 'enter the absolute paths of one to three distinct disks, separated by commas';
   return known === undefined || disks.join(',') === known
     ? undefined
-    : `the cluster fences through ${known}, and every host must use the same path`;
+    : `the cluster uses ${known} for fencing, and every host must use the same path`;
 }
 
 function faultOfPlugs(answer: string): string | undefined {

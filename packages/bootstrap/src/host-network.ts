@@ -62,7 +62,7 @@ type ClusterPlacement = {
   readonly isRouted: boolean;
 };
 
-/** Returns whether a member of the cluster that this host is joining could have this address. */
+/** Returns whether this address could belong to a member of the cluster that this host is joining. */
 export function isPossibleMemberAddress(
   address: string,
   ours: readonly HostAddress[],

@@ -12,7 +12,10 @@ export type SetupQuestion = {
   /** Whether the default is the only sensible answer. If so, the question is skipped even on a terminal. */
   readonly isSettled?: boolean;
   readonly choices?: readonly { readonly word: string; readonly help: string }[];
-  /** Whether the answer is hidden while it is typed. The option then takes the name of a file that holds it. */
+  /**
+   * Whether the answer is hidden while it is being typed. The option then takes the name of a file that contains the
+   * answer.
+   */
   readonly isSecret?: boolean;
   /** Returns an error message if the answer is invalid, or undefined if it is valid. */
   readonly check?: (answer: string) => string | undefined;

@@ -1,6 +1,6 @@
 /**
- * The questions that must be answered before a host can become a node. Anything that can be detected on the host is
- * not asked.
+ * The questions that must be answered before a host can become a node. Setup does not ask for anything that it can
+ * detect on the host.
  */
 import { FENCE_KIND_NAMES, FENCE_KINDS, fenceKindNamed } from './fence-kinds.ts';
 import {
@@ -32,7 +32,7 @@ export function firstNodeQuestions(
 /** The answer for a cluster without an arbitrator. */
 export const NO_ARBITRATOR = 'none';
 
-/** Returns the arbitrator question, which is asked only if fencing depends on it. */
+/** Returns the arbitrator question, which is asked only if the fencing method depends on an arbitrator. */
 function arbitratorQuestion(answers: SetupAnswers): SetupQuestion {
   return {
     option: 'qnetd-hostname',

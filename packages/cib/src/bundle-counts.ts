@@ -2,7 +2,10 @@
 import { integerPrefix } from './literals.ts';
 import type { Bundle } from './model.ts';
 
-/** Maximum number of replicas per bundle. It is limited because each replica is given the addresses of all others. */
+/**
+ * Maximum number of replicas per bundle. The number is limited because each replica is given the addresses of all the
+ * others.
+ */
 export const BUNDLE_REPLICAS_MAX = 100;
 
 type BundleCounts = {

@@ -121,7 +121,7 @@ const DATES: readonly (readonly [RegExp, (parts: readonly number[]) => number | 
 
 /**
  * Parses a date in a rule (A1.11.3) and returns seconds since 1970, or undefined if it is invalid. A date without a
- * zone is local time, which is `offsetSeconds` east of Greenwich.
+ * time zone is interpreted as local time, which is `offsetSeconds` ahead of UTC.
  */
 export function parseRuleDate(text: string, offsetSeconds: number): number | undefined {
   for (const [pattern, dayFrom] of DATES) {

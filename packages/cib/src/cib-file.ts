@@ -22,8 +22,8 @@ export type CibFile = { readonly root: XmlElement; readonly term: number };
 
 /**
  * The files for prepared changes, stored next to the daemon's `cib.xml`. After the daemon is killed, one of them may
- * be newer than `cib.xml` and is then used instead. They are written alternately, because one may be the only copy of
- * the committed CIB while the next is being written.
+ * be newer than `cib.xml` and is then used instead. They are written alternately, because one may hold the only copy
+ * of the committed CIB while the other is being written.
  */
 export const PREPARED_CIB_FILES = ['cib.prepared-1.xml', 'cib.prepared-2.xml'] as const;
 

@@ -68,8 +68,8 @@ export function ensureCibNodeEntry(
 }
 
 /**
- * Sets a permanent node attribute, or removes it if the value is null. It uses the set `nodes-<id>`, as Pacemaker
- * does.
+ * Sets a permanent node attribute, or removes it if the value is null. Like Pacemaker, this uses the attribute set
+ * `nodes-<id>`.
  */
 export function setNodeAttribute(
   cib: XmlElement,

@@ -1,7 +1,10 @@
 /** A problem in a CIB, with its location, the offending value and what was expected. */
 
 export type CibFault = {
-  /** With `error`, the affected part is ignored. With `warning`, it is used but is probably not what was intended. */
+  /**
+   * With `error`, the affected part of the configuration is ignored. With `warning`, the part is used but probably
+   * does not do what was intended.
+   */
   readonly severity: 'error' | 'warning';
   /** The ID of the element, or its name if it has no ID. */
   readonly element: string;

@@ -9,7 +9,7 @@ import type { XmlElement, XmlNode } from './xml.ts';
 export type ManualMove = {
   readonly by: string;
   readonly at: EpochMs;
-  /** Whether the cluster removes the constraint once the resource is running where it should. */
+  /** Whether the cluster removes the constraint once the move has completed. */
   readonly isUntilDone: boolean;
 };
 

@@ -20,8 +20,8 @@ export type CibVersion = {
 export type NvPair = { readonly id: string; readonly name: string; readonly value: string };
 
 /**
- * A set of name-value pairs, which may be conditional on a rule. Lists of sets are in document order. When they are
- * merged, the higher score wins, and among equal scores the later set does.
+ * A set of name-value pairs, which may be conditional on a rule. Lists of sets are in document order. When sets are
+ * merged, the one with the higher score wins; if the scores are equal, the later one wins.
  */
 export type NvSet = {
   readonly id: string;
@@ -152,8 +152,8 @@ export type ResourceSet = {
   readonly resources: readonly string[];
   readonly sequential: boolean;
   /**
-   * Whether `sequential` was set explicitly. Between the sets of an ordering constraint, only an explicit value
-   * applies.
+   * Whether `sequential` was set explicitly. Only an explicit value affects the ordering between the sets of an
+   * ordering constraint.
    */
   readonly isSequentialWritten?: boolean;
   readonly requireAll: boolean;
@@ -231,7 +231,7 @@ export type AlertRecipient = AlertSettings & { readonly id: string; readonly val
 
 export type AlertSelection = {
   readonly kinds: readonly ('node' | 'fencing' | 'resource' | 'attribute')[];
-  /** The node attributes that trigger the alert. If empty, all do. */
+  /** The node attributes that trigger the alert. If the list is empty, every attribute triggers it. */
   readonly attributes: readonly string[];
 };
 

@@ -7,7 +7,10 @@ export function isCibNodeDaemonStopped(state: CibNodeState | undefined): state i
   return state !== undefined && state.inCluster !== true && state.expected === 'down';
 }
 
-/** Returns true if nothing runs on the node: it was fenced, confirmed off, or left with no active resources. */
+/**
+ * Returns true if nothing is running on the node because it was fenced, was confirmed off, or left the cluster with no
+ * active resources.
+ */
 export function isCibNodeDown(state: CibNodeState | undefined): boolean {
   return isCibNodeDaemonStopped(state) && !state.history.some(mayResourceBeActive);
 }

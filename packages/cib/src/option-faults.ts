@@ -10,8 +10,9 @@ export type OptionValueFault = Pick<CibFault, 'severity' | 'what'>;
 type Diagnosis = OptionValueFault & { readonly expectation?: string };
 
 /**
- * Returns the problem with a value, or undefined if it is valid. `error` means that the cluster cannot parse the
- * value or would misread it. `warning` means that it would be read almost as written.
+ * Returns the problem with a value, or undefined if the value is valid. `error` means that the cluster cannot parse
+ * the value or would misread it. `warning` means that the cluster would interpret the value slightly differently from
+ * how it is written.
  */
 export function optionValueFault(
   option: Pick<CibOption, 'type' | 'oldWords'>,

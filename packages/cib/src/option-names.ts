@@ -44,8 +44,8 @@ export function effectiveOptionItems<Item>(
 }
 
 /**
- * Renames the option to `name` in all sets directly below `parent`, so that a write under that name cannot
- * be overridden by another one. A set with several names keeps the pair that takes precedence.
+ * Renames the option to `name` in all sets directly below `parent`, so that a value written under that name cannot be
+ * overridden by an alias. If a set has the option under several names, the pair that takes precedence is kept.
  */
 export function unifyOptionName(parent: XmlElement, setTag: string, name: string): XmlElement {
   const others = optionNames(setTag, name).filter((each) => each !== name);

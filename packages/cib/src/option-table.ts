@@ -18,7 +18,7 @@ export const META_ATTRIBUTES = [
     'priority',
     'score',
     '0',
-    'higher values are placed first and count more when choosing a node to fence',
+    'resources with higher values are placed first and count for more when choosing a node to fence',
   ),
   withUnreadableOptionValue(
     'false',
@@ -26,7 +26,7 @@ export const META_ATTRIBUTES = [
       'critical',
       'boolean',
       'true',
-      'whether it may cause the resources it is colocated with to move',
+      'whether the resource can cause the resources it is colocated with to move',
     ),
   ),
   withLegacyOptionValues(
@@ -37,7 +37,12 @@ export const META_ATTRIBUTES = [
     { default: 'true' },
     withUnreadableOptionValue(
       'false',
-      defineOption('is-managed', 'boolean', 'true', 'whether the cluster may start and stop it'),
+      defineOption(
+        'is-managed',
+        'boolean',
+        'true',
+        'whether the cluster may start and stop the resource',
+      ),
     ),
   ),
   defineOption('maintenance', 'boolean', 'false', 'whether the cluster leaves the resource alone'),
@@ -46,7 +51,7 @@ export const META_ATTRIBUTES = [
     'requires',
     ['nothing', 'quorum', 'fencing', 'unfencing'],
     '',
-    'conditions required before it may start',
+    'conditions required before the resource may start',
   ),
   defineOption(
     'migration-threshold',
@@ -74,7 +79,7 @@ export const META_ATTRIBUTES = [
     '',
     "where a bundle's promotion scores are stored",
   ),
-  defineOption('remote-node', 'text', '', 'name of the guest node that it defines'),
+  defineOption('remote-node', 'text', '', 'name of the guest node that the resource defines'),
   defineOption('remote-addr', 'text', '', 'address of the guest node'),
   defineOption('remote-port', 'integer', '3121', 'port of the guest node'),
   defineOption('remote-connect-timeout', 'duration', '60s', 'how long to wait for the guest node'),
@@ -128,7 +133,12 @@ export const META_ATTRIBUTES = [
       defineOption('promoted-node-max', 'integer', '1', 'maximum promoted instances per node'),
     ),
   ),
-  defineOption('container', 'text', '', 'the resource that hosts it and is recovered with it'),
+  defineOption(
+    'container',
+    'text',
+    '',
+    'the resource that hosts this one and is recovered with it',
+  ),
   defineOption(
     'provides',
     ['unfencing'],
@@ -167,13 +177,13 @@ const ON_FAIL = [
 /** Attributes of an `<op>` (B2). */
 export const OP_ATTRIBUTES = [
   defineOption('name', 'text', '', 'name of the action'),
-  defineOption('interval', 'duration', '0', 'how often to run it; 0: once'),
+  defineOption('interval', 'duration', '0', 'how often to run the operation; 0: once'),
   defineOption('timeout', 'duration', '20s', 'how long it may take'),
   withLegacyOptionValues(
     { nothing: 'ignore' },
-    defineOption('on-fail', ON_FAIL, '', 'what to do if it fails'),
+    defineOption('on-fail', ON_FAIL, '', 'what to do if the operation fails'),
   ),
-  defineOption('role', 'role', '', 'run it only in this role'),
+  defineOption('role', 'role', '', 'run the operation only in this role'),
   defineOption('enabled', 'boolean', 'true', 'whether the operation is enabled'),
   defineOption('start-delay', 'duration', '0', 'delay before the first run'),
   defineOption('interval-origin', 'text', '', 'time from which the interval is counted'),

@@ -30,14 +30,14 @@ export type CibOption<
 > = {
   readonly name: Name;
   readonly aliases: readonly string[];
-  /** The name and aliases in order of precedence, which applies if several are set. */
+  /** The name and its aliases. If several are set, the first in this list takes precedence. */
   readonly spellings: readonly string[];
   readonly type: Type;
   /** Maps legacy values to their current equivalents. */
   readonly oldWords: ReadonlyMap<string, string>;
   /** The default as it would be written, or an empty string if there is none. */
   readonly fallback: Fallback;
-  /** The value to use if the configured one cannot be parsed, if this differs from the default. */
+  /** The value to use if the configured one cannot be parsed. Undefined if that is simply the default. */
   readonly unreadable: string | undefined;
   readonly meaning: string;
 };

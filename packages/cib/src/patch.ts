@@ -1,5 +1,5 @@
 /**
- * The exact difference between two trees, so that every member that applies it to the same tree gets the same result.
+ * The exact difference between two trees. Every member that applies a patch to the same tree gets the same result.
  * Children are identified by their position in the old tree, so a patch is only ever applied to the version that it
  * was computed from.
  */

@@ -7,7 +7,7 @@ type Mark = { readonly slot: number; readonly at: number; readonly older: Mark |
 type Try = { readonly step: number; readonly at: number; readonly marks: Mark };
 type Search = { readonly seen: Uint8Array; readonly budget: WorkBudget };
 
-/** The limit for matching the patterns of one request, or of one configuration, against all names. */
+/** The maximum number of steps for matching the patterns of one request or configuration against all names. */
 export const PATTERN_STEPS_MAX = 10_000_000;
 /** Allocating this many bytes of `seen` counts as one step. */
 const BYTES_PER_STEP = 16;

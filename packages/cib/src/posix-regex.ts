@@ -23,7 +23,7 @@ const STEPS_MAX = 2000;
 const DEPTH_MAX = 50;
 const LENGTH_MAX = 8192;
 
-export const POSIX_REGEX_LIMITS = `at most ${LENGTH_MAX} characters, and ${STEPS_MAX} items with repetitions expanded`;
+export const POSIX_REGEX_LIMITS = `at most ${LENGTH_MAX} characters, and at most ${STEPS_MAX} items after repetitions are expanded`;
 
 type Reader = { readonly text: string; at: number; groups: number; depth: number };
 

@@ -90,8 +90,8 @@ export function newReadContext(configuration: XmlElement): ReadContext {
 }
 
 /**
- * Wraps a reader with a cache. An element is cached only if it has no references and no errors, because it then reads
- * the same in every document that contains it.
+ * Wraps a reader with a cache. An element is cached only if it has no references and no errors, because the result is
+ * then the same for every document that contains it.
  */
 export function readOnce<Value extends object>(
   known: WeakMap<XmlElement, Value>,

@@ -37,7 +37,7 @@ export function readLocationRules(context: ReadContext, element: XmlElement): Lo
   return { kind: 'rules', rules: [inner], replacesNode: true };
 }
 
-/** Restricts `rule` to the given times. The combined rule takes over its score and role. */
+/** Restricts `rule` to the given times. The combined rule inherits the score and role of `rule`. */
 function bound(rule: Rule, times: RuleExpression, id: string): Rule {
   const { role, score, scoreAttribute } = rule;
   return { ...ruleOf(id, [{ kind: 'rule', rule }, times]), role, score, scoreAttribute };

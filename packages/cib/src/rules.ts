@@ -18,7 +18,8 @@ export type RuleContext = {
   /** The wall clock time, which must be the same on every member that evaluates the rule. */
   readonly now?: EpochMs;
   /**
-   * The offset east of Greenwich in seconds, used for dates without a time zone and for `date_spec`. Defaults to UTC.
+   * The UTC offset in seconds (positive east of Greenwich), used for dates without a time zone and for `date_spec`.
+   * Defaults to UTC.
    */
   readonly utcOffsetSeconds?: number;
 };

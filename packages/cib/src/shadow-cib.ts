@@ -8,8 +8,8 @@ export function shadowCibPath(name: string, directory: string): string {
 }
 
 /**
- * Returns the path of the original from which a shadow CIB was copied. It is kept next to the copy, so that a commit
- * applies only the changes made in the copy.
+ * Returns the path of the original from which a shadow CIB was copied. The original is kept next to the copy, so that
+ * a commit applies only the changes made in the copy.
  */
 export function shadowCibOriginPath(copy: string): string {
   return copy.replace(/[^/]*$/, '.$&.origin');

@@ -47,7 +47,7 @@ export type ResourceHistory = {
   readonly resource: string;
   readonly agent: AgentName;
   readonly container: string | undefined;
-  /** The wall clock time in seconds since which the resource has been locked to this node after its clean shutdown. */
+  /** The wall clock time, in seconds, at which the resource was locked to this node after the node's clean shutdown. */
   readonly shutdownLock?: number;
   /** The entries, in the order in which they appear in the status section. */
   readonly ops: readonly HistoryEntry[];
@@ -73,7 +73,7 @@ export type CibNodeState = {
   readonly inMaintenance: boolean;
   /** The `transient_attributes` as a flat map. They are removed when the node leaves. */
   readonly transientAttributes: Readonly<Record<string, string>>;
-  /** The capacity that the node reports itself. It applies if none is configured. */
+  /** The capacity reported by the node itself. It applies if no capacity is configured. */
   readonly transientUtilization?: Readonly<Record<string, string>>;
   /**
    * Private values, and newer values that are not yet in effect. Null means unset. They are hidden from the scheduler

@@ -73,7 +73,7 @@ export const CLUSTER_PROPERTIES = [
       'stonith-max-attempts',
       'integer',
       '10',
-      'consecutive fencing failures before the cluster pauses',
+      'consecutive fencing failures before the cluster pauses its attempts',
     ),
   ),
   withOptionAliases(

@@ -43,7 +43,10 @@ function checkPermission({ attributes }: XmlElement): readonly CibFault[] {
   return [];
 }
 
-/** Checks the XPath rules. They are evaluated for every request of their users, with the same limits as here. */
+/**
+ * Checks the XPath rules. The cluster evaluates them for every request from the users they apply to, with the same
+ * limits that are used here.
+ */
 function checkXPaths(cib: XmlElement, rules: readonly XmlElement[]): readonly CibFault[] {
   const withXPath = rules.filter(({ attributes }) => attributes['xpath'] !== undefined);
   if (withXPath.length === 0) return [];
@@ -57,7 +60,7 @@ function checkXPaths(cib: XmlElement, rules: readonly XmlElement[]): readonly Ci
   });
   if (selector.budget.stepsLeft >= 0) return faults;
   const what =
-    'the XPath rules together exceed the limit for one user; a user who holds all of them loses access';
+    'together, the XPath rules exceed the per-user limit; a user who is subject to all of them will lose access';
   return [...faults, fault('warning', 'acls', ['', ''], what)];
 }
 

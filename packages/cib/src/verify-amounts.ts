@@ -6,7 +6,7 @@ import type { CibFault } from './fault.ts';
 import { integerPrefix } from './literals.ts';
 import type { Configuration, Resource } from './model.ts';
 
-/** Maximum number of instances per clone. A cluster with more nodes than this may have one per node. */
+/** Maximum number of instances per clone. A cluster with more nodes than this may have one instance per node. */
 export const CLONE_INSTANCES_MAX = 250;
 
 /** Warns if a resource requests more instances than will be created. */

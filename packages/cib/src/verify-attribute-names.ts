@@ -1,4 +1,4 @@
-/** Finds XML attributes that the cluster ignores, because they are misspelled or belong to another version. */
+/** Finds XML attributes that the cluster ignores because they are misspelled or belong to another version. */
 import { nearestWord } from '@holdfast/base';
 import type { CibFault } from './fault.ts';
 import { verifyObjectsOnce } from './verify-once.ts';

@@ -52,7 +52,7 @@ function checkNumbers(configuration: Configuration, clone: Clone): readonly CibF
 
 /**
  * Checks that a bundle with a primitive is reachable. The cluster contacts the daemon in the container over the
- * network, and ignores the bundle if it cannot.
+ * network, and ignores the bundle if that is not possible.
  */
 function checkBundle({ id, network, child }: Bundle): readonly CibFault[] {
   const { 'ip-range-start': address, 'control-port': port } = network?.attributes ?? {};

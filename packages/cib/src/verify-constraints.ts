@@ -100,7 +100,7 @@ function checkRoles({ constraints, resources }: Configuration): readonly CibFaul
             constraint,
             attribute,
             role ?? '',
-            `${id} cannot be promoted, so this constraint never applies; make it a promotable clone, or remove the role`,
+            `${id} cannot be promoted, so this constraint never applies; make the resource a promotable clone, or remove the role`,
           ),
         ]
       : [];
@@ -117,7 +117,7 @@ function checkRoles({ constraints, resources }: Configuration): readonly CibFaul
   });
 }
 
-/** Finds rules that require `#uname eq` a nonexistent node, or two different nodes at once. */
+/** Finds rules whose `#uname eq` conditions name a nonexistent node or require two different nodes at once. */
 function checkRules(configuration: Configuration): readonly CibFault[] {
   const { constraints, nodes } = configuration;
   const known = new Set(configuredNodeNames(configuration).map((name) => name.toLowerCase()));
@@ -134,7 +134,7 @@ function checkRules(configuration: Configuration): readonly CibFault[] {
       }
       const [one, two] = [...new Set(names.map((name) => name.toLowerCase()))];
       if (one === undefined || two === undefined) return [];
-      const what = `no node can be both ${one} and ${two}, so the rule never applies; combine the conditions with or`;
+      const what = `no node can be both ${one} and ${two}, so the rule never applies; combine the conditions with "or"`;
       return [at(constraint, '#uname', two, what)];
     });
   });

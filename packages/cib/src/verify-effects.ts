@@ -52,7 +52,7 @@ const OF_CLUSTER: Readonly<
       : 'a node that has not been seen yet is assumed to be off, so its resources can be started twice; remove this option',
 };
 
-/** Returns the warning for a property, or undefined if it has none or is set to its default. */
+/** Returns the warning for a property, or undefined if no warning applies or the property is set to its default. */
 function withoutEffect(configuration: Configuration, { name, value }: NvPair): string | undefined {
   const option = CLUSTER_PROPERTIES.find((each) => each === findOption(CLUSTER_PROPERTIES, name));
   if (option === undefined || value === option.fallback) return undefined;

@@ -18,7 +18,7 @@ const OF_CLONES: ReadonlySet<string> = new Set([
 type Around = { readonly isInClone: boolean; readonly isPromotable: boolean };
 
 type Checked = { readonly key: string; readonly faults: readonly CibFault[] };
-/** Cached results. A resource has the same problems as long as neither it nor its surroundings change. */
+/** Cached results. A resource has the same problems as long as neither the resource nor its context changes. */
 const checked = new WeakMap<Resource, Checked>();
 
 export function verifyMisplacedOptions(configuration: Configuration): readonly CibFault[] {
@@ -78,7 +78,7 @@ function warning({ id, name, value }: NvPair, what: string): CibFault {
   return { severity: 'warning', element: id, attribute: name, value, what };
 }
 
-/** Finds meta-attributes among the parameters. They are passed to the agent, which does not know them. */
+/** Finds meta-attributes among the parameters. They would be passed to the agent, which does not recognize them. */
 function checkParameters({ instance }: Resource): readonly CibFault[] {
   return instance.flatMap(({ pairs }) =>
     pairs
@@ -105,7 +105,7 @@ function checkRole(resource: Resource, around: Around): readonly CibFault[] {
   const role = metaOption(mergeNvSets(resource.meta), 'target-role');
   const can = around.isPromotable || isPromotableResource(resource);
   if (can || (role !== 'Promoted' && role !== 'Unpromoted')) return [];
-  const what = `the resource cannot be promoted, so ${role} means Started; use Started, or make it a promotable clone`;
+  const what = `the resource cannot be promoted, so ${role} means Started; use Started, or make the resource a promotable clone`;
   return resource.meta.flatMap(({ pairs }) =>
     pairs.filter(({ name }) => name === 'target-role').map((pair) => warning(pair, what)),
   );

@@ -36,7 +36,7 @@ export const NOT_CARRIED_OUT: readonly NotCarriedOut[] = [
   {
     missing: 'remote and guest nodes',
     find: (configuration) => changedProperties(configuration, 'fence-remote-without-quorum'),
-    what: 'has no effect, because remote nodes are not supported yet; remove it',
+    what: 'has no effect because remote nodes are not supported yet; remove it',
   },
   {
     missing: 'remote and guest nodes',
@@ -44,7 +44,7 @@ export const NOT_CARRIED_OUT: readonly NotCarriedOut[] = [
       bundlesOf(resources).flatMap(({ id, child }) =>
         child === undefined ? [] : [{ element: id, attribute: 'primitive', value: child.id }],
       ),
-    what: 'resources inside bundles are not supported yet, so the containers run without this one; have their image start it (run-command)',
+    what: 'resources inside bundles are not supported yet, so the containers will run without this resource; have the container image start it instead (run-command)',
   },
   {
     missing: 'tickets',
@@ -77,11 +77,11 @@ export const NOT_CARRIED_OUT: readonly NotCarriedOut[] = [
         ...['dc-deadtime', 'election-timeout', 'node-pending-timeout'],
         ...['join-integration-timeout', 'join-finalization-timeout'],
       ),
-    what: 'has no effect, because there is no DC election and members join together; remove it',
+    what: 'has no effect because there is no DC election and members join together; remove it',
   },
   {
     find: (configuration) => changedProperties(configuration, 'load-threshold'),
-    what: 'has no effect, because a recovery itself raises the load; set node-action-limit instead',
+    what: 'has no effect because recovery itself raises the load; set node-action-limit instead',
   },
   {
     find: (configuration) =>
@@ -89,7 +89,7 @@ export const NOT_CARRIED_OUT: readonly NotCarriedOut[] = [
         configuration,
         ...['pe-error-series-max', 'pe-warn-series-max', 'pe-input-series-max'],
       ),
-    what: 'has no effect, because the number of stored scheduler inputs is fixed; remove it',
+    what: 'has no effect because the number of stored scheduler inputs is fixed; remove it',
   },
   {
     find: (configuration) =>

@@ -19,7 +19,7 @@ export function verifyPartOnce<Part extends object>(
   };
 }
 
-/** The elements of which a configuration may have thousands. */
+/** The element types that can occur thousands of times in a configuration. */
 const OBJECTS: ReadonlySet<string> = new Set([
   ...['primitive', 'template', 'group', 'clone', 'master', 'bundle'],
   ...['rsc_location', 'rsc_colocation', 'rsc_order', 'rsc_ticket'],

@@ -41,8 +41,8 @@ const KNOWN_TASKS = [
 ];
 
 /**
- * Checks operation names and intervals. Results are keyed by both, so of two operations that share them only the
- * first runs.
+ * Checks operation names and intervals. Results are keyed by name and interval, so if two operations have the same
+ * name and interval, only the first one runs.
  */
 function checkTwins(operations: readonly OpEntry[]): readonly CibFault[] {
   const seen = new Map<string, OpEntry>();
@@ -91,7 +91,7 @@ function checkTimes(op: OpEntry): readonly CibFault[] {
   if (timeout === undefined || ms === undefined || ms >= 1000) return faults;
   const what =
     ms === 0
-      ? '0 does not mean unlimited, and the default of 20s applies; set an explicit timeout'
+      ? '0 does not mean unlimited, so the default of 20s applies; set an explicit timeout'
       : 'few agents finish in less than a second, and a timeout counts as a failure';
   return [...faults, at(op, 'timeout', timeout, what)];
 }
@@ -128,7 +128,7 @@ function checkWatching({ id, operations }: Primitive, isPromotable: boolean): re
   const [first] = monitors;
   if (first === undefined) return [];
   if (recurring.length === 0) {
-    const what = `a monitor without an interval does not recur, so failures of ${id} go undetected; set one, such as interval=10s`;
+    const what = `a monitor without an interval does not recur, so failures of ${id} go undetected; set an interval, such as interval=10s`;
     return parseDurationLeniently(first.interval) === undefined
       ? []
       : [at(first, 'interval', first.interval, what)];
@@ -157,6 +157,6 @@ function checkForgetting(
   if (threshold < 2 || threshold >= 1_000_000) return [];
   const [element, attribute] = [primitive.id, 'failure-timeout'];
   const value = meta.get(attribute) ?? '';
-  const what = `a failure expires before the next monitor, so migration-threshold=${threshold} is never reached; use several times the monitor interval`;
+  const what = `a failure expires before the next monitor runs, so migration-threshold=${threshold} is never reached; use a value several times as long as the monitor interval`;
   return [{ severity: 'warning', element, attribute, value, what }];
 }

@@ -75,8 +75,8 @@ function checkValue(
 }
 
 /**
- * Returns a hint for an unknown option. An exact match in another table means that it is misplaced, and a near match
- * in this table means that it is misspelled.
+ * Returns a hint for an unknown option. An exact match in another table means that the option is misplaced, and a near
+ * match in this table means that it is misspelled.
  */
 function hint(table: Table, name: string): string {
   const other = [CLUSTER, META, OPERATION].find(

@@ -47,7 +47,7 @@ function checkLocation(constraint: LocationConstraint): readonly CibFault[] {
   return [warning(id, 'node', node, what)];
 }
 
-/** Finds resources that cannot run with symmetric-cluster=false, because no location constraint allows them. */
+/** Finds resources that cannot run with symmetric-cluster=false because no location constraint allows them. */
 function checkOptIn(configuration: Configuration): readonly CibFault[] {
   const { constraints, resources, tags } = configuration;
   if (clusterOption(configuration, 'symmetric-cluster')) return [];
@@ -83,7 +83,7 @@ const negativeStickiness = verifyPartOnce((sets: readonly NvSet[]): readonly Cib
   return [warning(pair.id, pair.name, pair.value, what)];
 });
 
-/** Classes whose agent is the service itself, of which each node has only one. */
+/** Classes in which the agent is the service itself. Each node has only one instance of such a service. */
 const SERVICES: ReadonlySet<string> = new Set(['systemd', 'lsb', 'service']);
 
 /** Finds pairs of resources that manage the same service and would interfere with each other. */

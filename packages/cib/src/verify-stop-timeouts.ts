@@ -1,4 +1,4 @@
-/** Grace periods of Holdfast's agents that do not fit into the timeout of the stop operation. */
+/** Finds grace periods of Holdfast's agents that do not fit within the timeout of the stop operation. */
 import { formatDuration, milliseconds } from '@holdfast/base';
 import { everyResource } from './every-resource.ts';
 import type { CibFault } from './fault.ts';

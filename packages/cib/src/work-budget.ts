@@ -1,13 +1,15 @@
 /**
- * A limit on work whose cost a client chooses. It counts steps rather than time, so that every node
- * reaches the same result, whatever its load.
+ * Limits work whose cost is determined by a client. The limit counts steps rather than time, so that every node
+ * reaches the same result regardless of its load.
  */
 
 class BudgetExceeded extends Error {}
 
 export type WorkBudget = { stepsLeft: number };
 
-/** Charges `steps` to the budget. Must be called inside `withinBudget`, which it aborts at the limit. */
+/**
+ * Charges `steps` to the budget. Must be called inside `withinBudget`, and aborts that call when the limit is reached.
+ */
 export function spendSteps(budget: WorkBudget, steps: number): void {
   budget.stepsLeft -= steps;
   if (budget.stepsLeft < 0) throw new BudgetExceeded();

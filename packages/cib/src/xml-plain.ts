@@ -113,7 +113,7 @@ function readPiece(reading: Reading): boolean {
 
 function readText(parent: Open | undefined, text: string): boolean {
   const last = parent?.children.at(-1);
-  // Only the strict parser preserves the exact whitespace of text on both sides of a comment.
+  // If a comment has text on both sides, only the strict parser preserves the exact whitespace.
   if (parent === undefined || last?.kind === 'text' || text.includes(']]>')) return false;
   if (OTHER_CHARACTER.test(text)) return false;
   const content = decodeXmlEntities(text);

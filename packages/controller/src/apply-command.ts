@@ -193,7 +193,7 @@ function applyStatusChange(
   if (from === state.config.self && tag !== undefined) settleAcceptedChange(state, tag);
 }
 
-/** Applies a command that the controller only passes on. */
+/** Applies a command that the controller merely forwards. */
 function applyCarried(
   state: ControllerState,
   from: NodeId,

@@ -1,7 +1,7 @@
 /** Encodes and decodes commands, and defines which protocol version supports each one. */
 import type { ClusterCommand, ClusterCommandEnvelope } from './commands.ts';
 
-/** The protocol version of a ring that reports none. */
+/** The protocol version to assume if a ring does not report one. */
 export const FIRST_COMMAND_PROTOCOL = 2;
 
 /** From this version on, failures are counted and cleared per operation. */
@@ -45,9 +45,9 @@ export function encodeClusterCommand(envelope: ClusterCommandEnvelope): Uint8Arr
 }
 
 /**
- * The ring protocol version that introduced each command. A new command must be listed here with a new version, and
- * is not sent while the ring uses an older one. A new field in an existing command must be safe for older members to
- * ignore.
+ * The ring protocol version that introduced each command. A new command must be listed here with a new version, and is
+ * not sent while the ring is using an older version. A new field in an existing command must be safe for older members
+ * to ignore.
  */
 const SINCE: Readonly<Record<ClusterCommand['kind'], number>> = {
   offer: FIRST_COMMAND_PROTOCOL,

@@ -52,7 +52,7 @@ export type ViewOffer = {
   readonly transientAttributes: Readonly<Record<string, string>>;
   /** All of the member's attributes and their settings. Older members omit this field and the following ones. */
   readonly attributes?: JoinOfferAttributes;
-  /** The attributes saved by the member's previous daemon, if that daemon died without a reboot of the host. */
+  /** The attributes saved by the member's previous daemon, if that daemon died and the host has not rebooted since. */
   readonly restored?: RejoinAttributes;
   /** The non-recurring operations that the member was told to run and that have not finished. */
   readonly running?: readonly JoinOfferOperation[];
@@ -62,14 +62,20 @@ export type ViewOffer = {
   readonly cores?: number;
   /** The ring in which the member's term began. Sent only in rings of protocol version 8. */
   readonly termRingSeq?: number;
-  /** Whether a change was made in the view that began the member's term. Omitted in rings with older members. */
+  /**
+   * Whether the configuration was changed during the view in which the member's current term started. Omitted if the
+   * ring includes older members.
+   */
   readonly hasChangeInTerm?: boolean;
   /** The member's information about the nodes outside this ring. */
   readonly testimony?: Testimony;
   readonly watchdogPromise?: WatchdogPromise;
 };
 
-/** The complete replica, sent by the member whose lineage wins to the members that are out of sync with it. */
+/**
+ * The complete replica. The member whose replica was chosen as authoritative sends it to the members that are out of
+ * sync.
+ */
 export type ReplicaSnapshot = {
   readonly kind: 'snapshot';
   readonly term: number;
@@ -90,7 +96,7 @@ export type ReplicaSnapshot = {
 
 export type ReplicatedSbdAnnouncement = SbdAnnouncement & { readonly incarnation: string };
 
-/** The failed operation that a node is fenced for. */
+/** The failed operation that caused a node to be fenced. */
 export type FencedFailure = Readonly<Record<'resource' | 'operation' | 'reason', string>>;
 
 /** A fencing operation, as replicated to all members. */
@@ -119,7 +125,7 @@ export type FenceHistoryEntry = {
   readonly failure?: FencedFailure;
   /** Set if an operator, not a device, confirmed that the target is off. Versions up to 0.2.0 do not set it. */
   readonly isConfirmedByHand?: boolean;
-  /** The reason while the operation is pending, and its result afterward. */
+  /** The reason for fencing while the operation is pending, and the result once it has finished. */
   readonly detail: string;
   /** The device that is being called, or whose failure `detail` reports. Absent if an older member reported last. */
   readonly lastDevice?: string | null | undefined;
@@ -137,7 +143,7 @@ export type ReplicatedFenceProgress = { readonly words: string; readonly untilMs
 export type ReplicatedFenceFailures = {
   readonly failures: number;
   readonly reason: string;
-  /** The time of the next attempt, or null if there is none until something changes. */
+  /** The time of the next attempt, or null if no further attempt will be made until something changes. */
   readonly nextAtMs: number | null;
 };
 
@@ -176,8 +182,8 @@ export type ClusterCommand =
   | { readonly kind: 'begin-term'; readonly term: number }
   | { readonly kind: 'propose'; readonly proposal: CibPatchProposal }
   /**
-   * The sender's configuration as stored on its disk. It had changes of its own, but was replaced by this view's
-   * snapshot.
+   * The sender's configuration as stored on its disk. That configuration contained changes of its own but was replaced
+   * by this view's snapshot.
    */
   | { readonly kind: 'lost-configuration'; readonly text: string }
   /** An administrator has reviewed all replaced configurations. */
@@ -249,7 +255,7 @@ export type ClusterCommand =
       readonly action: FenceAction;
       readonly reason: string;
       readonly origin: NodeName;
-      /** Whether an operator requested it. An operator may also fence a current member. */
+      /** Whether an operator requested the fencing. An operator may also fence a current member. */
       readonly byHand: boolean;
       readonly device: string | null;
       /** The `priority-fencing-delay` in milliseconds, or 0 if it does not apply. */
@@ -272,7 +278,7 @@ export type ClusterCommand =
       readonly detail: string;
       /** The device whose failure `detail` reports, or null. Older members omit it. */
       readonly failedDevice?: string | null;
-      /** True if no member has a device for the target, so retrying is pointless until something changes. */
+      /** True if no member has a device for the target, in which case retrying is pointless until something changes. */
       readonly isHopeless: boolean;
       /**
        * The view in which the confirmation is valid for all members. Absent if it reflects only the sender's belief.
@@ -353,11 +359,14 @@ export type ClusterCommand =
   | ({ readonly kind: 'secret-file'; readonly id: string } & AgentSecretFile)
   /** The result of writing a secret file. `fault` is the operating system's error message. */
   | { readonly kind: 'secret-file-end'; readonly id: string; readonly fault: string | null }
-  /** For the daemon of one member; it changes no state. */
+  /** A message for the daemon of a single member. It does not change the cluster state. */
   | { readonly kind: 'member-message'; readonly to: NodeName; readonly body: unknown }
   | { readonly kind: 'order'; readonly order: CarriedQuorumOrder }
   | { readonly kind: 'shutdown-go'; readonly node: NodeName }
-  /** The sender gives or withdraws its watchdog promise. If `isLeaving` is true, its `goodbye` follows. */
+  /**
+   * The sender gives or withdraws its promise to self-fence by watchdog. If `isLeaving` is true, a `goodbye` command
+   * will follow.
+   */
   | { readonly kind: 'watchdog-promise'; readonly isGiven: boolean; readonly isLeaving?: boolean }
   /**
    * The node is leaving. `active` lists the resources that may still be active on it. Older members omit this field.

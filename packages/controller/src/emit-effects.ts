@@ -26,8 +26,8 @@ export function logEvent(
 }
 
 /**
- * Multicasts a command, bound to the current view. Without a view, nothing is sent. Anything that matters is repeated
- * in the next offer.
+ * Multicasts a command, bound to the current view. Without a view, nothing is sent. Any state that must be preserved
+ * is repeated in the next offer.
  */
 export function multicastClusterCommand(
   state: ControllerState,
@@ -58,8 +58,8 @@ function isSafe(state: ControllerState, command: ClusterCommand): boolean {
 }
 
 /**
- * Returns whether an offer may withdraw a watchdog promise that other members still hold from this node or its
- * previous daemon.
+ * Returns whether an offer may withdraw a watchdog promise that this node or its previous daemon made and that other
+ * members still rely on.
  */
 function mayWithdrawPromise(state: ControllerState, { watchdogPromise }: ViewOffer): boolean {
   if (watchdogPromise !== 'refused' || !hasOtherMembers(state)) return false;

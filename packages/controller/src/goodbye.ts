@@ -62,7 +62,7 @@ export function applyLeaveCommand(
 }
 
 function onShutdownAllowed(state: ControllerState): void {
-  // The DC approves the shutdown again when it receives the probe result.
+  // The DC will approve the shutdown again when it receives the probe result.
   if (state.local.own.history.some(isBeingProbed)) return;
   const wait = watchdogReleaseWait(state);
   if (wait !== undefined) {

@@ -29,8 +29,8 @@ export type ControllerConfig = {
   readonly cores?: number | undefined;
   /**
    * If true, offers use safe delivery: they are delivered only after every member has received them. This is required
-   * if one view's vote count affects later counts (tie-breakers, shrinking expected votes). It costs two token
-   * rotations.
+   * if one view's vote count affects later counts (tie-breakers, shrinking expected votes). Safe delivery costs two
+   * token rotations.
    */
   readonly hasSafeOffers?: boolean;
   readonly partitionRules: PartitionRules;
@@ -135,12 +135,12 @@ export type OperatorRequest =
       readonly kind: 'fence';
       readonly node: NodeName;
       readonly action: FenceAction;
-      /** Restricts fencing to this device, for a drill that really fences the node. */
+      /** Restricts fencing to this device. Used for a drill that actually fences the node. */
       readonly device?: string | undefined;
     }
   /**
-   * Makes every other member query the node's status through each device, or only the given one. The power is not
-   * switched.
+   * Makes every other member query the node's status through each device, or only the given one. The node's power
+   * state is not changed.
    */
   | { readonly kind: 'drill'; readonly node: NodeName; readonly device: string | undefined }
   | { readonly kind: 'confirm-fenced'; readonly node: NodeName; readonly by: string }
@@ -191,7 +191,7 @@ export type ControllerInput =
     }
   /** A quorum command to multicast. It is silently dropped if no view has been agreed. */
   | { readonly kind: 'order'; readonly order: CarriedQuorumOrder }
-  /** For the daemon of another member. It is lost if the membership changes. */
+  /** A message for another member's daemon. The message is lost if the membership changes. */
   | { readonly kind: 'member-message'; readonly to: NodeName; readonly body: unknown }
   /** The vote count of the newly agreed view, or a later update to it. */
   | { readonly kind: 'quorum'; readonly reading: QuorumReading }
@@ -270,8 +270,8 @@ export type ControllerEffect =
   /** Persist completed fencing operations and verification records. Losing the most recent write is harmless. */
   | { readonly kind: 'persist-fences'; readonly text: string }
   /**
-   * Persist the attributes for the next daemon on this host, until the host reboots. Carry this out before any later
-   * effect.
+   * Persist the attributes for the next daemon on this host, until the host reboots. This effect must be carried out
+   * before any later one.
    */
   | { readonly kind: 'persist-attributes'; readonly attributes: RejoinAttributes }
   /** The cluster has confirmed this node off, but it is still running. Apply `fence-reaction`. */
@@ -293,7 +293,10 @@ export type ControllerEffect =
   /** The member is leaving after its shutdown. Emitted in the agreed message order. */
   | { readonly kind: 'leaving'; readonly id: NodeId }
   | { readonly kind: 'answer'; readonly id: string; readonly answer: OperatorAnswer }
-  /** From now on, stop feeding the watchdog whenever quorum is lost. Carry this out before any later effect. */
+  /**
+   * From now on, stop feeding the watchdog whenever quorum is lost. This effect must be carried out before any later
+   * one.
+   */
   | { readonly kind: 'engage-watchdog' }
   /**
    * Leave the ring, disarm the watchdog and exit. If `isForced` is set, exit without a goodbye, so that the other

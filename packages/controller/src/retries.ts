@@ -1,10 +1,10 @@
 /**
  * Backoff for restarting a resource that keeps failing on a node.
  *
- * The scheduler alone decides what is started and where. If failures never move a resource away
- * (`migration-threshold` is 0 or INFINITY), it would be retried several times a second indefinitely. A resource with
- * a threshold is not delayed, because it must move promptly when the threshold is reached. Every member keeps its own
- * counts for status output, and resets them in each new view.
+ * The scheduler alone decides what is started and where. If failures never move a resource away (`migration-threshold`
+ * is 0 or INFINITY), the resource would otherwise be retried several times a second indefinitely. A resource with a
+ * threshold is not delayed, because it must move promptly when the threshold is reached. Every member keeps its own
+ * counts for status output and resets them in each new view.
  */
 import {
   instantAfter,

@@ -1,6 +1,6 @@
 /**
- * Detects resources that start successfully and fail again soon after, time after time. Between two monitors such a
- * resource looks healthy. Every member counts for its own status output; the scheduler does not use the result.
+ * Detects resources that repeatedly start successfully and then fail soon afterward. Such a resource looks healthy
+ * between monitor operations. Every member keeps its own counts for status output; the scheduler does not use them.
  */
 import type { Instant, NodeName } from '@holdfast/base';
 import type { HistoryEntry } from '@holdfast/cib';
@@ -16,10 +16,13 @@ export type FailingResource = {
   readonly withinMs: number;
 };
 
-/** A run is short if it ends within this time. The monitor needs up to one interval more to notice. */
+/**
+ * A run is considered short if it ends within this time. The monitor may need up to one additional interval to detect
+ * the failure.
+ */
 const SHORT_RUN_MS = 60_000;
 const SHORT_RUNS_MIN = 2;
-/** The time for the monitor to run and for its result to arrive. */
+/** Extra time allowed for the monitor to run and for its result to arrive. */
 const SLACK_MS = 2000;
 
 export function countShortRun(
@@ -52,12 +55,16 @@ function afterFailure(
   return { ...down, failures: known.failures + 1, withinMs: Math.max(known.withinMs, runMs) };
 }
 
-/** A running resource has recovered after twice its longest short run. A stopped one waits a minute at most for its retry. */
+/**
+ * Returns true if the recorded failures have expired. A running resource is considered recovered once it has been up
+ * for twice as long as its longest short run. A stopped resource is retried within a minute, so its record expires
+ * after two.
+ */
 function hasOutlived({ since, isUp, withinMs, intervalMs }: ResourceRuns, now: Instant): boolean {
   return now - since > (isUp ? 2 * withinMs + intervalMs : 2 * SHORT_RUN_MS) + SLACK_MS;
 }
 
-/** `resource` or `node` null: all of them. */
+/** Resets the counts of short runs. A null `resource` or `node` matches all. */
 export function resetShortRuns(
   { runs }: ControllerState,
   resource: string | null,

@@ -36,7 +36,7 @@ type View =
       readonly ringSeq: number;
       readonly members: readonly NodeId[];
       readonly offers: Map<NodeId, ViewOffer>;
-      /** Commands that were delivered before this view was agreed. They are applied once it is. */
+      /** Commands that were delivered before this view was agreed. They are applied once agreement is reached. */
       readonly backlog: { readonly from: NodeId; readonly envelope: ClusterCommandEnvelope }[];
     }
   | {
@@ -53,7 +53,7 @@ type View =
 /** State of the wait for a term to reach the members' disks (`dc/term-wait.ts`). */
 type TermStorage = {
   /**
-   * The last view in which a term began, and the deadline of its wait. Undefined if there is no wait or it has ended.
+   * The last view in which a term began, and the deadline for storing that term. Undefined if no wait is in progress.
    */
   view: ViewId | undefined;
   until: Instant | undefined;
@@ -132,7 +132,7 @@ type LocalState = {
 
 /** A request that is waiting for its response. */
 type WaitingRequest =
-  /** Multicast. The response is sent when the command is delivered. */
+  /** The command has been multicast. The response is sent when the command is delivered. */
   | { readonly kind: 'sent' }
   /** A CIB operation in a ring with older members. `attempts` counts how often another change has overtaken it. */
   | {
@@ -180,7 +180,7 @@ export type ResourceFailures = {
   /** Number of consecutive failures. */
   readonly count: number;
   readonly lastAt: Instant;
-  /** When the resource was last started or promoted after the failure, or undefined if it has not been. */
+  /** When the resource was last started or promoted after the failure, or undefined if neither has happened yet. */
   readonly upSince: Instant | undefined;
   readonly isTold: boolean;
 };
@@ -229,7 +229,10 @@ export type ControllerState = {
   /** Proposals queued until `batch` is committed or rejected. */
   proposals: PendingProposal[];
   batch: CibProposalBatch | undefined;
-  /** Delays the next batch for the clients that received their responses together (`configuration/gathering.ts`). */
+  /**
+   * Delays the next batch to collect further proposals from clients that received their responses at the same time
+   * (`configuration/gathering.ts`).
+   */
   gathering: CibProposalGathering | undefined;
   heldProposals: HeldCibProposals | undefined;
   /** The last stored term and version that each member reported in this view. */
@@ -259,7 +262,7 @@ export type ControllerState = {
   wallOffsetMs: number;
   /** Deadline of a committed change that is awaiting confirmation (`confirmation-time.ts`). */
   unconfirmed: { readonly untilMs: number; readonly dueAt: Instant } | undefined;
-  /** When this node was asked to shut down, or undefined if it has not been. */
+  /** When this node was asked to shut down, or undefined if no shutdown has been requested. */
   leavingSince: Instant | undefined;
   /** Operations that have been ordered and have not finished, by transition key. */
   readonly underWay: Map<string, OperationUnderWay>;
@@ -352,7 +355,9 @@ export function nodeNameOf(state: ControllerState, id: NodeId): NodeName {
   return state.config.names.get(id) ?? nodeName(`node-${id}`);
 }
 
-/** Returns the node's ID as written in the CIB, and its name. The node need not ever have been a member. */
+/**
+ * Returns the node's name and its ID as written in the CIB. This also works for a node that has never been a member.
+ */
 export function cibNodeRef(
   { config, store }: ControllerState,
   name: NodeName,

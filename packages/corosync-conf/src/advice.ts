@@ -17,7 +17,7 @@ type Advice = {
   /** The dotted path of the key, as an operator types it. */
   readonly key: string;
   readonly isOdd: (value: number, settings: Settings) => boolean;
-  /** Completes "KEY VALUE …". */
+  /** Returns the clause that follows "KEY VALUE" in the warning. */
   readonly what: (value: number, settings: Settings) => string;
   readonly wayOut: (value: number) => string;
 };
@@ -62,8 +62,8 @@ const NUMBERS: readonly Advice[] = [
   },
   tooLong('totem.join', 1000, 'join messages are not retransmitted in time, so rings form slowly'),
   tooLong('totem.send_join', 1000, 'nodes wait that long before they send join messages'),
-  tooLong('totem.merge', 10_000, 'partitioned rings take that long to find each other'),
-  tooLong('totem.downcheck', 60_000, 'a restored interface takes that long to be detected'),
+  tooLong('totem.merge', 10_000, 'partitioned rings will take that long to find each other'),
+  tooLong('totem.downcheck', 60_000, 'it will take that long to detect a restored interface'),
   {
     key: 'totem.fail_recv_const',
     isOdd: (value) => value < 50,
@@ -79,7 +79,8 @@ const NUMBERS: readonly Advice[] = [
   ...['totem.netmtu', 'totem.knet_mtu'].map((key) => ({
     key,
     isOdd: (value: number) => value < 576,
-    what: () => 'is below the minimum MTU of any network: messages are split into many fragments',
+    what: () =>
+      'is below the minimum MTU of any network: messages will be split into many fragments',
     wayOut: () => 'remove the line to detect the MTU automatically',
   })),
   inSeconds(
@@ -87,7 +88,7 @@ const NUMBERS: readonly Advice[] = [
     1000,
     'there is no time to wait for nodes that fail in quick succession',
   ),
-  inSeconds('quorum.device.timeout', 1000, 'responses from the device expire immediately'),
+  inSeconds('quorum.device.timeout', 1000, 'responses from the device will expire immediately'),
   inSeconds('quorum.device.sync_timeout', 1000, 'the device has no time to respond'),
 ];
 

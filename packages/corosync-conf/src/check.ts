@@ -196,7 +196,7 @@ function unknownSection(
   else addRefusal(found, place, `is not ${within}`, wayOut);
 }
 
-/** Returns the section that a key belongs to, or undefined unless the key is valid in exactly one section. */
+/** Returns the section that a key belongs to, or undefined if the key is not valid in exactly one section. */
 function homeOf(key: string): string | undefined {
   const homes: string[] = [];
   const search = (rule: CorosyncSectionRule, path: string): void => {

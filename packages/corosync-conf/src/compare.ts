@@ -22,7 +22,7 @@ export type ConfChange = {
 /** Sections that are reported as a single value. */
 const WHOLE_SECTIONS: ReadonlySet<string> = new Set(['quorum.device.net', HEURISTICS_PATH]);
 
-/** Returns all differences between the running configuration and the one that was read, in file order. */
+/** Returns all differences between the running configuration and the newly read one, in file order. */
 export function compareConf(running: CorosyncConf, read: CorosyncConf): readonly ConfChange[] {
   const settings = [
     ...compareRows(TOTEM_ROWS, running.totem, read.totem, 'totem.'),
@@ -53,7 +53,7 @@ function keepsWaitForAll(
   return hasFollowed && read.waitForAll === true && read.device !== undefined;
 }
 
-/** Returns the running configuration with the groups in `live` replaced by those that were read. */
+/** Returns the running configuration with the groups in `live` taken from the newly read configuration. */
 export function mergeReloadableChanges(
   running: CorosyncConf,
   read: CorosyncConf,
@@ -121,7 +121,7 @@ function pick<Key extends keyof TotemConf>(
   return picked as Pick<TotemConf, Key>;
 }
 
-/** Builds the node list from three sources: one each for the nodes, their addresses and their votes. */
+/** Builds the node list from three sources, which supply the nodes, their addresses and their votes, respectively. */
 function takeOverNodes(
   members: readonly ConfNode[],
   linked: readonly ConfNode[],

@@ -61,7 +61,7 @@ export function checkDevice(
   checkVotes(nodes, quorum, { device, found });
   checkTieBreaker(nodes, device, found);
   if (confArbitratorDevice(quorum) === undefined) {
-    const what = 'specifies no arbitrator: its votes are expected but never cast';
+    const what = 'does not specify an arbitrator: its votes are expected but will never be cast';
     addWarning(found, place, what, 'set model: net, and set host in the net section');
   }
 }
@@ -76,7 +76,7 @@ function checkTieBreaker(
   if (known.includes(value)) return;
   const place = { line, key: 'quorum.device.net.tie_breaker', value };
   const wayOut = `use one of: ${known.join(', ')}`;
-  // Only a warning, because the node with this ID may be about to join.
+  // This is only a warning, because the node with this ID may be about to join.
   if (/^[1-9]\d{0,8}$/.test(value)) addWarning(found, place, 'is not a nodeid in nodelist', wayOut);
   else addFault(found, place, 'is not lowest, highest or a nodeid', wayOut);
 }
@@ -143,8 +143,8 @@ function lostNodeWait(device: QuorumDeviceConf): Wait {
 }
 
 /**
- * Returns the wait for the other partition, which may detect the split up to one token timeout later and runs its
- * heuristics before it reports.
+ * Returns how long the arbitrator must wait for the other partition, which may detect the split up to one token
+ * timeout later and runs its heuristics before reporting.
  */
 function reportWait({ heuristics }: QuorumDeviceConf, tokenMs: Milliseconds): Wait {
   const late = `the arbitrator waits for both partitions to report, and one may detect the split ${formatDuration(tokenMs)} (totem.token) later`;

@@ -49,7 +49,8 @@ export function setConfArbitrator(
     ...heuristics.value,
   ];
   let changed = text;
-  // With `lms`, the device needs one vote fewer than all nodes together, which is the default if this key is absent.
+  // With `lms`, the device's votes must equal the total node votes minus one, which is the default if this key is
+  // absent.
   if (arbitrator.algorithm === 'lms') changed = withoutKey(changed, 'quorum.device', 'votes');
   for (const key of arbitrator.heuristics === undefined ? [] : commandKeys(text))
     changed = withoutKey(changed, HEURISTICS_PATH, key);

@@ -55,9 +55,9 @@ export function removeConfNode(text: string, wanted: string): Result<string, str
 }
 
 /**
- * Adjusts two_node and expected_votes after a node was added or removed. Two nodes with one vote each need two_node,
- * or the survivor would stop when its peer fails. No other cluster may set it. An explicit expected_votes changes by
- * the node's votes.
+ * Adjusts two_node and expected_votes after a node has been added or removed. A cluster of two nodes with one vote
+ * each needs two_node, or the survivor would stop when its peer fails. No other cluster may set two_node. An explicit
+ * expected_votes is raised or lowered by the node's votes.
  */
 function followVotes(text: string, votes: number): string {
   const nodes = nodesOf(text);

@@ -1,7 +1,7 @@
 /**
  * Derives the effective quorum settings by applying the matrix of mutually exclusive options (rules T5.30, T5.40,
- * T5.41). A setting that Corosync silently adjusts produces a warning. A setting that makes Corosync exit at startup
- * is rejected at startup.
+ * T5.41). A setting that Corosync silently adjusts produces a warning. A setting that would make Corosync exit is
+ * rejected at startup.
  */
 import { fail, type Milliseconds, type NodeId, ok, type Result } from '@holdfast/base';
 import { checkDevice } from './device-checks.ts';
@@ -73,7 +73,7 @@ export function deriveQuorumConf(
   };
 }
 
-/** Returns the device settings. By default, a device has one vote fewer than all nodes together (T5.37). */
+/** Returns the device settings. The device's votes default to the total node votes minus one (T5.37). */
 function deviceOf(total: number, { device }: QuorumConf): EffectiveQuorumConf['device'] {
   if (device === undefined) return undefined;
   const { timeoutMs, syncTimeoutMs, masterWins } = device;

@@ -136,7 +136,7 @@ function warnUnused(block: CheckedSection, found: ConfFindings): void {
   }
 }
 
-/** Returns the `link_mode`, and warns if it is set although there is only one link. */
+/** Returns the `link_mode`, and warns if it is set when there is only one link. */
 export function linkMode(
   read: ConfValue<string> | undefined,
   links: number,

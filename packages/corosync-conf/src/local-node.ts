@@ -11,9 +11,9 @@ export type CorosyncConfHost = {
 };
 
 /**
- * Returns the node that is the local host. It matches by host name first (the full name, then with domain components
- * removed from the right, then the short names), and then by address. If a link is given as a name that resolves to a
- * local address, the caller must resolve it and include it in `addresses`.
+ * Returns the node that corresponds to the local host. Nodes are matched by host name first (the full name, then with
+ * domain components removed from the right, then the short names), and then by address. If a link is given as a name
+ * that resolves to a local address, the caller must resolve the name and include the result in `addresses`.
  */
 export function findLocalConfNode(
   conf: CorosyncConf,

@@ -26,7 +26,7 @@ export type CorosyncConf = {
 
 export type ConfNode = {
   readonly id: NodeId;
-  /** The value of `name`, or the address of link 0 if it is not set. */
+  /** The value of `name`, or the address of link 0 if `name` is not set. */
   readonly name: NodeName;
   /** One IP address or host name per link, starting with ring0_addr. */
   readonly addresses: readonly string[];
@@ -43,7 +43,7 @@ export type TotemConf = {
   /** The configured token timeout, before the coefficient is added (rule T3.1). */
   readonly tokenMs: Milliseconds;
   readonly tokenCoefficientMs: Milliseconds;
-  /** `tokenMs` plus one coefficient for each node beyond two. */
+  /** `tokenMs` plus the token coefficient for each node beyond the second. */
   readonly effectiveTokenMs: Milliseconds;
   readonly tokenWarningPercent: number;
   readonly tokenRetransmitsBeforeLoss: number;
@@ -88,7 +88,7 @@ export type TotemConf = {
   readonly key: string | undefined;
 };
 
-/** One link, from its addresses in nodelist and its `interface` section (rules T4.2 to T4.5). */
+/** One link, built from its addresses in nodelist and its `interface` section (rules T4.2 to T4.5). */
 export type LinkConf = {
   /** The N of ringN_addr, from 0 to 7. */
   readonly link: number;
@@ -112,7 +112,10 @@ export type CryptoConf = {
   readonly cipher:
     'none' | 'aes128' | 'aes192' | 'aes256' | 'aes128-ctr' | 'aes192-ctr' | 'aes256-ctr';
   readonly hash: 'none' | 'md5' | 'sha1' | 'sha256' | 'sha384' | 'sha512';
-  /** True if the configured algorithms are weaker than the daemon's own. They produce a warning and are never used. */
+  /**
+   * True if the configured algorithms are weaker than the daemon's own. Such algorithms produce a warning and are
+   * never used.
+   */
   readonly isWeak: boolean;
 };
 
@@ -131,7 +134,7 @@ export type QuorumConf = {
   readonly autoTieBreakerNode: TieBreakerConf | undefined;
   /** If true, a clean shutdown lowers the expected votes, but never below `expected_votes`. */
   readonly allowDownscale: boolean;
-  /** If true, the highest expected votes ever seen persist across restarts. */
+  /** If true, the highest value of expected votes seen so far persists across restarts. */
   readonly expectedVotesTracking: boolean;
   /** Undefined if no quorum device is configured. */
   readonly device: QuorumDeviceConf | undefined;
@@ -141,7 +144,7 @@ export type QuorumConf = {
 export type QuorumDeviceConf = {
   readonly line: number;
   readonly model: string | undefined;
-  /** Undefined if not set in the file. The default is one vote fewer than all nodes together. */
+  /** Undefined if not set in the file. The default is the total node votes minus one. */
   readonly votes: number | undefined;
   /** A response from the device expires after this time. */
   readonly timeoutMs: Milliseconds;
@@ -163,7 +166,7 @@ export type QuorumDeviceHeuristicsConf = {
   readonly mode: 'on' | 'sync';
   readonly timeoutMs: Milliseconds;
   readonly syncTimeoutMs: Milliseconds;
-  /** True if sync_timeout is set explicitly. Otherwise `syncTimeoutMs` is half of the device's value. */
+  /** True if sync_timeout is set explicitly. Otherwise `syncTimeoutMs` is half of the device's sync_timeout. */
   readonly isSyncTimeoutWritten: boolean;
   readonly intervalMs: Milliseconds;
   readonly commands: readonly HeuristicsCommandConf[];

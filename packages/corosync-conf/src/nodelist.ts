@@ -179,7 +179,7 @@ function checkLinks(drafts: readonly Draft[], options: NodeRules, found: ConfFin
         found,
         place,
         what,
-        `add ring${addresses.length}_addr, or remove it from the others`,
+        `add ring${addresses.length}_addr, or remove it from the other nodes`,
       );
     }
     if (most > 1 && !named) {

@@ -15,10 +15,10 @@ import { readTotemSection, readTransport } from './totem.ts';
 /**
  * Returns the configuration, or all errors in file order. `file` is used only in messages.
  *
- * Some mistakes pass Corosync's parser and are then ignored or make it exit later: a misspelled key, one address for
- * two nodes, `two_node` together with a quorum device, and so on. They are parsed here too and listed in `refusals`.
- * The parser thus accepts the same files as Corosync's, but the daemon never starts with a typo that would silently
- * change its policy.
+ * Corosync's parser accepts some mistakes that are then ignored or cause Corosync to exit later: a misspelled key, the
+ * same address for two nodes, `two_node` together with a quorum device, and so on. This parser accepts them too, but
+ * lists them in `refusals`. It thus accepts the same files as Corosync, but the daemon never starts with a typo that
+ * would silently change its policy.
  */
 export function parseCorosyncConf(
   text: string,

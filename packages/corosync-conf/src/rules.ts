@@ -31,7 +31,7 @@ export function describeCorosyncQuorumRules(
           `allow_downscale: a clean shutdown lowers expected votes, to a minimum of ${downscale.floor}`,
         ]),
     ...(quorum.tracksExpectedVotes
-      ? ['expected_votes_tracking: the highest expected votes persist across restarts']
+      ? ['expected_votes_tracking: the highest value of expected votes persists across restarts']
       : []),
     ...deviceRules(quorum),
   ];

@@ -20,7 +20,10 @@ export type KeyRule = {
   readonly type: KeyType;
   /** The reason why the key has no effect in Holdfast, or undefined if it has an effect. */
   readonly unused: string | undefined;
-  /** True if Corosync checks the value only at startup. An invalid value is then a refusal instead of a parse error. */
+  /**
+   * True if Corosync checks the value only at startup. An invalid value is then reported in `refusals` instead of as a
+   * parse error.
+   */
   readonly isLate: boolean;
 };
 

@@ -24,7 +24,10 @@ type SyntaxTree = {
 
 /** Maximum line length in bytes, excluding the line terminator. This is Corosync's limit. */
 const LINE_BYTES_MAX = 511;
-/** Maximum number of lines. It far exceeds any real file, and keeps a wrong file from exhausting memory. */
+/**
+ * Maximum number of lines. The limit is far above the size of any real configuration, and prevents memory exhaustion
+ * if the wrong file is read.
+ */
 const LINES_MAX = 20_000;
 /** Maximum nesting depth. The deepest section in Corosync is `resources.system.memory_used`. */
 const DEPTH_MAX = 8;
@@ -155,7 +158,7 @@ function readEntry(open: OpenSection[], text: string, line: number, found: ConfF
     addWarning(found, { line, key, value: shown(text) }, what, 'save the file as UTF-8');
   }
   if (PASTED_CHARACTERS.test(value)) {
-    const what = 'contains special characters that become part of the value';
+    const what = 'contains special characters that will become part of the value';
     addWarning(found, { line, key, value: shown(text) }, what, 'retype it if they are unintended');
   }
   open.at(-1)?.entries.push({ key, value, line });

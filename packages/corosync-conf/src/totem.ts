@@ -106,7 +106,7 @@ function readConstants(totem: CheckedSection | undefined): Constants {
   };
 }
 
-/** Returns a function that reads an integer and treats 0 as the default. */
+/** Returns a function that reads an integer and substitutes the default if the value is 0. */
 function reader(totem: CheckedSection | undefined): (key: string, absent: number) => number {
   return (key, absent) => nonZero(totem?.integers.get(key)?.value) ?? absent;
 }

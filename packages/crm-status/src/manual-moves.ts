@@ -3,7 +3,7 @@ import { type LocationConstraint, manualMoveKind, parseRuleDate } from '@holdfas
 import { type Cluster, statusTimeText } from '@holdfast/status';
 import { formatAge } from './fence-text.ts';
 
-/** A move "until done" that still exists after this time is considered stuck. */
+/** An "until done" move that still exists after this time is considered stuck. */
 const DONE_MS_MAX = 60_000;
 
 export function manualMoveLines({ cib }: Cluster, now: Date): readonly string[] {

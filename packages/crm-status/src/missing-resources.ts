@@ -29,7 +29,7 @@ export function missingAgentLines(found: Cluster): readonly string[] {
   return [...new Set(lines)];
 }
 
-/** Returns true if the resource is banned from the node, in which case it need not be installed there. */
+/** Returns true if the resource is banned from the node, in which case its software need not be installed there. */
 function isBanned({ cib }: Cluster, resource: ClusterResource, { name }: ClusterNode): boolean {
   const ids = [resource.xmlId, topAncestorOf(resource).xmlId];
   return cib.configuration.constraints.some(

@@ -1,6 +1,6 @@
 /**
- * Detects whether the cluster has a problem. This check runs for every status; the causes are computed only if it
- * finds one.
+ * Detects whether the cluster has a problem. This check runs on every status request; the causes are computed only if
+ * a problem is found.
  */
 import type { ClusterStatus, FencingStatus } from '@holdfast/ipc';
 import {
@@ -18,7 +18,7 @@ export type StatusProblem = {
   readonly sinceMs: number | null;
   /** The command that fixes the problem, or null if there is none or `text` includes it. */
   readonly remedy: string | null;
-  /** Shown instead of `remedy` if something must be fixed before that command helps. */
+  /** Shown instead of `remedy` if something else must be fixed before that command can help. */
   readonly advice?: string;
   /** Further details, one clause each. */
   readonly notes?: readonly string[];

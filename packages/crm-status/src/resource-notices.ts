@@ -23,7 +23,7 @@ type Status = {
   readonly now: Date;
 };
 
-/** For this long the status mentions that a node was fenced for a failed operation. */
+/** How long the status output continues to report that a node was fenced because of a failed operation. */
 const FENCE_SHOWN_MS = 24 * 60 * 60_000;
 
 export function failingResourceText(failing: FailingResourceRecord): string {
@@ -43,7 +43,10 @@ export function alertFailureText({
   return `alert ${alert}${recipient === '' ? '' : ` to ${recipient}`} failed on ${node}${count}: the program ${reason}`;
 }
 
-/** Between a restart and the next monitor, the history says that such a resource is running. */
+/**
+ * Marks resources that keep failing. Between a restart and the next monitor operation, the history shows such a
+ * resource as running.
+ */
 export function markFailingResources({ cluster, found }: Pick<Status, 'cluster' | 'found'>): void {
   for (const { resource, node } of cluster.failingResources ?? [])
     for (const part of found.resources.flatMap(primitivesOf))
@@ -51,14 +54,17 @@ export function markFailingResources({ cluster, found }: Pick<Status, 'cluster' 
         part.isFailed = true;
 }
 
-/** Returns the clause after "because", or undefined if the node was fenced for another reason. */
+/**
+ * Returns the clause that follows "because" in the message, or undefined if the node was not fenced because of a
+ * failed operation.
+ */
 export function fencedFailureText({ failure }: FenceRecord): string | undefined {
   return (
     failure && `the ${failure.operation} of ${failure.resource} failed there: ${failure.reason}`
   );
 }
 
-/** Returns the most recent of these records for each node and resource. */
+/** Returns the most recent fencing record caused by a failed operation, for each node and resource. */
 function fencesForFailures({ fences }: Pick<Status, 'fences'>): readonly FenceRecord[] {
   const done = fences.filter(({ state, failure }) => state === 'done' && failure !== undefined);
   return [
@@ -93,7 +99,7 @@ export function unmonitoredServiceLines(resources: readonly ClusterResource[]): 
   );
 }
 
-/** Returns what `crm explain` adds to its answer for a node, or for a resource and all its members. */
+/** Returns the notices that `crm explain` adds to its output for a node, or for a resource and all its members. */
 export function subjectNotices(
   status: Status,
   subject: string,

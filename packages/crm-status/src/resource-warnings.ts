@@ -1,8 +1,11 @@
-/** The warnings that agents report for running resources, as the status, the health check and `explain` show them. */
+/**
+ * Formats the warnings that agents report for running resources, for use in the status output, the health check and
+ * `explain`.
+ */
 import { formatDuration, milliseconds } from '@holdfast/base';
 import type { ResourceWarningRecord } from '@holdfast/ipc';
 
-/** The clocks of two nodes may differ, so the age is at least one second. */
+/** Formats an age. The result is never less than one second, because the clocks of two nodes may differ. */
 export function ageText(sinceMs: number, nowMs: number): string {
   const ageMs = Math.max(1000, nowMs - sinceMs);
   const unitMs = ageMs < 3_600_000 ? 1000 : 60_000;

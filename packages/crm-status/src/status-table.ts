@@ -37,7 +37,7 @@ export const STATUS_OPTIONS = [
     name: '--interval',
     short: '-i',
     value: { name: 'TIME', kind: 'duration' },
-    help: 'refresh at this interval (such as 5s) until q or Ctrl-C',
+    help: 'refresh at this interval (such as 5s) until you press q or Ctrl-C',
   },
   {
     name: '--output-as',

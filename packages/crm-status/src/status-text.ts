@@ -1,4 +1,4 @@
-/** Formats the status as text, in the layout that scripts and operators know. */
+/** Formats the status as text, in the layout that scripts and operators expect. */
 import type { ClusterStatus, FenceRecord, FencingStatus } from '@holdfast/ipc';
 import {
   type CrmMonFacts,
@@ -138,7 +138,10 @@ function section(title: string, lines: readonly string[]): readonly CrmMonTextSe
   return lines.length === 0 ? [] : [{ title, lines }];
 }
 
-/** Lists the resources that `crm_mon` omits by default: those that run nowhere, and the stopped members of groups. */
+/**
+ * Lists the resources that `crm_mon` omits by default: those that are not running anywhere, and the stopped members of
+ * groups.
+ */
 function inactiveLines(found: Cluster): readonly string[] {
   const resources = found.resources
     .flatMap((top) => (top.variant === 'group' && isResourceActive(top) ? top.children : [top]))
@@ -173,8 +176,8 @@ function proofLines({ paths }: FencingStatus, now: Date): readonly string[] {
 }
 
 /**
- * Returns true if the operation failed and no later one for the same target has completed. Only the last failure of
- * each node is shown.
+ * Returns true if the operation failed and no later operation against the same target has completed. Only the last
+ * failure for each node is shown.
  */
 function isUnmended(fence: FenceRecord, index: number, fences: readonly FenceRecord[]): boolean {
   const isNewer = ({ target, state }: FenceRecord, at: number): boolean =>

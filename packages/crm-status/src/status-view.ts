@@ -1,4 +1,4 @@
-/** The view that `crm status` is to show, selected with crmsh keywords and `crm_mon` options. */
+/** The view that `crm status` displays, selected with crmsh keywords and `crm_mon` options. */
 import { assert, type Milliseconds, milliseconds } from '@holdfast/base';
 import {
   type CrmMonSectionChange,

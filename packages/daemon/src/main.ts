@@ -84,7 +84,7 @@ async function start(options: HoldfastdOptions): Promise<Result<undefined, Start
   return run(options, paths, configured.value, prepared.value);
 }
 
-/** The state of the running daemon that drivers call back into, and its fatal error handler. */
+/** The daemon's run-time state, as used by driver callbacks, and its fatal error handler. */
 type Life = {
   world: NodeDriver | undefined;
   readonly log: DaemonLog;
@@ -165,8 +165,8 @@ async function run(
 }
 
 /**
- * Creates the ring thread with its sockets open; the thread waits for `start`. On success, no process of an earlier
- * daemon is still running agents on this host.
+ * Creates the ring thread with its sockets open; the thread waits for `start`. On success, no agent processes from an
+ * earlier daemon are still running on this host.
  */
 async function openRing(
   {
@@ -271,7 +271,10 @@ function openWorld(
   return world;
 }
 
-/** The first SIGTERM or SIGINT leaves the cluster cleanly, and the second exits immediately. SIGHUP rereads files. */
+/**
+ * On the first SIGTERM or SIGINT, the daemon leaves the cluster cleanly; on the second, it exits immediately. On
+ * SIGHUP, it rereads its files.
+ */
 function attendSignals(world: NodeDriver, life: Life): void {
   process.on('uncaughtException', life.onBroken);
   process.on('SIGHUP', () => void onHangup(world));

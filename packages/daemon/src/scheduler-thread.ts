@@ -12,7 +12,7 @@ import type {
   StatusTextRequest,
 } from './scheduler/worker.ts';
 
-/** A move "until done" is rechecked shortly after the transition has completed. */
+/** An `--until-done` move is rechecked shortly after the transition has completed. */
 const LOOK_AGAIN_MS = 500;
 
 const port = parentPort;

@@ -34,7 +34,7 @@ function continueToolRun(
   }
 }
 
-/** The last reading. The document is not sent again if it has not changed. */
+/** The most recently received CIB. The document is not sent again if it has not changed. */
 let known: CibReading | undefined;
 
 function readingOf({ cib, root }: Partial<CibReading> & Pick<CibReading, 'cib'>): CibReading {
@@ -60,12 +60,12 @@ port.on('message', (input: ToolThreadInput) => {
     continueToolRun(input.id, () => steps.next());
     return;
   }
-  // The sender assumes that the document has arrived, even if its call has ended.
+  // The sender assumes that this thread now has the document, even if the call has already ended.
   if (input.kind === 'cib') readingOf(input.reading);
   const steps = running.get(input.id);
   if (steps === undefined) {
     // The call began in a thread that has since been terminated.
-    const stderr = 'aborted: another command exceeded its time limit; repeat this one\n';
+    const stderr = 'aborted: another command exceeded its time limit; retry this command\n';
     const result = { code: CRM_EXIT.timeout, stdout: '', stderr };
     if (input.kind !== 'gone') say({ kind: 'ended', id: input.id, result });
     return;

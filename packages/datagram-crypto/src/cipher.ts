@@ -66,7 +66,10 @@ function nonceOf(counter: number): Buffer {
 
 const TRIALS = 300;
 const TRIAL_BYTES = 1400;
-/** ChaCha20 must be clearly faster, or measurement noise would make identical hosts choose differently. */
+/**
+ * ChaCha20 is chosen only if it is clearly faster; otherwise measurement noise would make identical hosts choose
+ * differently.
+ */
 const CLEARLY = 0.8;
 
 /** Returns AES-256-GCM, unless this host lacks AES instructions and ChaCha20 is faster. Takes about 5 ms. */

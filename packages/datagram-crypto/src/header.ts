@@ -42,7 +42,7 @@ export type DatagramHeader = {
   readonly sender: number;
   /** The sender's incarnation, which increases with every start. */
   readonly epoch: number;
-  /** Starts at 1 and increases with each datagram of the sender, across all links and receivers. */
+  /** Starts at 1 and increases with each datagram that the sender sends, across all links and receivers. */
   readonly counter: number;
   /** Keyed checksum of the preceding bytes, or 0 if the datagram is not encrypted. */
   readonly filter: number;

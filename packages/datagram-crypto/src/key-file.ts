@@ -16,7 +16,7 @@ import { fail, ok, type Result } from '@holdfast/base';
 
 /** Size of a new key in bytes. */
 const KEY_BYTES = 256;
-/** Shorter keys are too easy to guess. Corosync requires 128 bytes, so its key files are accepted. */
+/** Shorter keys are too easy to guess. Corosync requires 128 bytes, so its key files meet this minimum. */
 const KEY_BYTES_MIN = 32;
 /** Longer keys are rejected, whereas Corosync silently truncates them. */
 const KEY_BYTES_MAX = 4096;
@@ -47,7 +47,7 @@ export function describeKeyFault(fault: KeyFault): string {
     case 'short-text':
       return `${path}: totem.key has ${fault.letters} characters, but needs at least ${KEY_LETTERS_MIN}; preferably, remove it and create a key file with holdfast keygen`;
     case 'exists':
-      return `${path}: the file exists, and replacing the key would cut this node off from the cluster; choose another file with --file, or move this one away`;
+      return `${path}: the file exists, and replacing the key would cut this node off from the cluster; choose another file with --file, or rename the existing one`;
     case 'disk':
       return `${path}: ${fault.cause}`;
   }

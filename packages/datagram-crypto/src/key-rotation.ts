@@ -90,7 +90,7 @@ function onLoad(state: KeyRotationState, key: number): KeyRotationEffect[] {
   }
   state.phase = { kind: 'offering', next: key };
   const text =
-    'loaded a new key; the old one stays in use until every reachable node has the new one';
+    'loaded a new key; the old one will remain in use until every reachable node has the new one';
   return [keys(state), note('notice', 'key-loaded', text)];
 }
 

@@ -41,7 +41,7 @@ export type KeyUse = {
   readonly counter: number;
 };
 
-/** Derives the key of one sender's incarnation, which changes every 2^32 datagrams. Costs one HMAC. */
+/** Derives the key for one incarnation of a sender. The key changes every 2^32 datagrams. Costs one HMAC. */
 export function datagramKey(master: MasterKey, use: KeyUse): KeyObject {
   const info = Buffer.alloc(29);
   info.write('pkt', 0, 'latin1');

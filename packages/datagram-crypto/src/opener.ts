@@ -77,7 +77,7 @@ export type SealedDatagramOpener = {
   readonly open: (datagram: Buffer) => OpenedDatagram;
   /** Marks an incarnation as the sender's current one, after it answered a ping with the datagram `counter`. */
   readonly confirmSender: (sender: NodeId, epoch: number, counter: number) => void;
-  /** Marks all peers outside `reachable` as silent, so that they may use any epoch after a restart. */
+  /** Marks all peers that are not in `reachable` as silent, so that they may use any epoch after a restart. */
   readonly distrustUnreachable: (reachable: ReadonlySet<NodeId>) => void;
   readonly accept: (masters: readonly MasterKey[]) => void;
   readonly setPeers: (peers: readonly NodeId[]) => void;
@@ -100,7 +100,7 @@ type Peer = {
   isSilent: boolean;
 };
 
-/** Keys cached per session: two master keys times two generations, for the time around a change. */
+/** Number of keys cached per session: two master keys times two generations, to cover a change of either. */
 const DERIVED_MAX = 4;
 
 class DatagramOpener implements SealedDatagramOpener {
@@ -140,7 +140,7 @@ class DatagramOpener implements SealedDatagramOpener {
     const fresh = session ?? { epoch: header.epoch, window: replayWindow(), derived: [] };
     const plain = this.#authenticate(datagram, header, fresh);
     if (typeof plain === 'string') return this.#reject(plain);
-    // The datagram is authentic from here on.
+    // From this point on, the datagram is known to be authentic.
     if (session === undefined) peer.candidate = fresh;
     markSeenInWindow(fresh.window, header.counter);
     this.#counters.opened += 1;

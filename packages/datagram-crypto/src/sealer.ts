@@ -17,8 +17,8 @@ import { datagramKey, keyGenerationOf, type MasterKey } from './keys.ts';
 type SealerOptions = {
   readonly self: NodeId;
   /**
-   * This incarnation's epoch. It must exceed all earlier ones of this node, and be on disk before the first datagram
-   * is sent.
+   * This incarnation's epoch. It must be greater than all of this node's earlier epochs, and must be on disk before
+   * the first datagram is sent.
    */
   readonly epoch: number;
   readonly cipher: CipherName;

@@ -1,4 +1,7 @@
-/** Tracks the periods in which a copy was primary without its peer. Data written then exists on no other disk. */
+/**
+ * Tracks the periods in which a copy was primary without its peer. Data written during these periods exists on no
+ * other disk.
+ */
 import { type DrbdStatus, isDrbdConnected } from './status.ts';
 
 /** A period with ISO 8601 timestamps. `to` is the last time that the copy was seen in this state. */

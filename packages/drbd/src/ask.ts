@@ -32,7 +32,7 @@ export async function readDrbdResources(
   const dumped = await host.run(command);
   if (dumped.code !== 0) return fail(describeDrbdFailure(command, dumped));
   const hostName = (await host.run(['uname', '-n'])).stdout.trim();
-  // drbdadm prints the common section only together with all resources.
+  // drbdadm prints the common section only when it dumps all resources.
   const all = name === 'all' ? dumped : await host.run(ALL);
   const text = all.code === 0 ? all.stdout : dumped.stdout;
   const resources = parseDrbdConf(text, hostName, await readHostFacts(host, text)).filter(
@@ -73,7 +73,7 @@ export async function readDrbdStatus(
   }
   const proc = await host.run(['cat', PROC]);
   if (proc.code !== 0) {
-    // Without the kernel module, nothing is up.
+    // If the kernel module is not loaded, no resource is up.
     const isAbsent = (await host.run(['test', '-e', PROC])).code === 1;
     return isAbsent ? ok(undefined) : fail(describeDrbdFailure(['cat', PROC], proc));
   }
@@ -138,8 +138,8 @@ async function readGenerations(
 }
 
 /**
- * Describes why a command failed. The last line from `drbdadm` only gives the exit code of the program that it
- * called; the reason comes before that.
+ * Describes why a command failed. The last line of `drbdadm` output gives only the exit code of the program that it
+ * called; the reason appears on an earlier line.
  */
 export function describeDrbdFailure(
   command: readonly string[],
@@ -150,7 +150,7 @@ export function describeDrbdFailure(
   // drbdadm calls modinfo first and continues if that fails, so its error would hide the real one.
   const own = messages.filter((line) => !line.startsWith('modinfo: '));
   const said = own.length > 0 ? own : messages;
-  // The message may continue on the next line with what was expected, so drop its trailing comma.
+  // The message may continue on the next line with the expected value, so drop its trailing comma.
   const reason = said.find((line) => /fail|error/i.test(line))?.replace(/,$/, '') ?? said.at(-1);
   return `${command.join(' ')} failed: ${failure ?? reason ?? `exit code ${code ?? '?'}`}`;
 }

@@ -17,8 +17,8 @@ export type DrbdResource = {
   readonly host: string;
   readonly volumes: readonly DrbdConfVolume[];
   /**
-   * Whether a primary that loses its peer acknowledges no writes until the peer can no longer be promoted. Otherwise,
-   * a peer that is promoted later may lack writes that were acknowledged in the meantime.
+   * Whether a primary that loses its peer stops acknowledging writes until the peer can no longer be promoted.
+   * Otherwise, a peer that is promoted later may lack writes that were acknowledged in the meantime.
    */
   readonly isGuarded: boolean;
   /** The DRBD 9 node IDs of `hosts`. Like `safety`, absent from data cached by version 0.2.0. */
@@ -94,7 +94,7 @@ function floatingAddress(words: readonly string[]): string {
     : address;
 }
 
-/** Returns the volumes that DRBD 8.4 is running for a resource, from `drbdsetup show`. */
+/** Returns a resource's active volumes under DRBD 8.4, parsed from `drbdsetup show`. */
 export function parseKernelVolumes(text: string, name: string): readonly DrbdConfVolume[] {
   const resource = readStatements(text).find(
     ({ words }) => words[0] === 'resource' && words[1] === name,

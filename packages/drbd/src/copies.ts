@@ -38,7 +38,7 @@ export function drbdUnsyncedBytes({ status }: DrbdCopy): number {
 
 export type DrbdRecovery = {
   readonly kept: DrbdCopy;
-  /** The copy whose changes since the split are discarded. */
+  /** The copy whose changes since the split will be discarded. */
   readonly dropped: DrbdCopy;
 };
 
@@ -67,7 +67,7 @@ export function planDrbdRecovery(
   if (state.kind !== 'diverged') return fail(describeNoSplit(name, state));
   const disk = kept.status?.volumes.find((volume) => volume.disk !== 'UpToDate')?.disk;
   if (disk !== undefined)
-    return fail(`the data of ${keep} cannot be kept: its disk is ${disk}, not UpToDate`);
+    return fail(`the data on ${keep} cannot be kept: its disk is ${disk}, not UpToDate`);
   if (dropped.status?.role !== 'Secondary')
     return fail(
       `${name} is promoted on ${dropped.node}, whose data would be discarded; stop its users with crm resource demote, and promote it again afterward`,

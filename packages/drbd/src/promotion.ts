@@ -1,12 +1,12 @@
-/** Decides whether a copy may be promoted, and with what score. If in doubt, it may not. */
+/** Decides whether a copy may be promoted, and with what score. If there is any doubt, promotion is not allowed. */
 import { fail, ok, type Result } from '@holdfast/base';
 import { type PeerStatus, type DrbdStatus, isDrbdConnected } from './status.ts';
 
 /** The copy is known to have the newest data. */
 const SCORE_KNOWN = 10_000;
 /**
- * A disconnected primary whose I/O is suspended, as it is while the fence-peer handler runs. It stays ahead of its
- * peer: a demotion would hang on the suspended device and get the node fenced.
+ * The score of a disconnected primary whose I/O is suspended, such as while the fence-peer handler is running. It must
+ * outscore its peer, because a demotion would hang on the suspended device and cause the node to be fenced.
  */
 const SCORE_SUSPENDED = 5000;
 /** The copy is as current as its absent peer. A copy that knows its peer's state is preferred. */

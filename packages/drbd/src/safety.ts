@@ -1,8 +1,9 @@
 /**
- * Decides from drbd.conf whether a failover can lose acknowledged writes.
+ * Determines from drbd.conf whether a failover can lose acknowledged writes.
  *
- * Two things must hold. While the nodes are connected, a write is acknowledged only when the peer has it on disk.
- * After a disconnection, no write is acknowledged until the peer can no longer be promoted.
+ * To prevent such a loss, two conditions must hold. While the nodes are connected, a write must be acknowledged only
+ * when the peer has it on disk. After a disconnection, no write may be acknowledged until the peer can no longer be
+ * promoted.
  */
 import { findOption, type Statement } from './dump.ts';
 
@@ -18,7 +19,7 @@ export type DrbdSafety = {
 export type DrbdSettings = {
   readonly resource: readonly Statement[];
   readonly common: readonly Statement[];
-  /** Includes the hosts without a disk, which count for quorum. */
+  /** The number of hosts, including diskless hosts, which count toward quorum. */
   readonly hostCount: number;
   /** The major version of the kernel module, if it is known. */
   readonly version: number | undefined;

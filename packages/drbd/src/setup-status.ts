@@ -35,7 +35,7 @@ type ToldPeer = {
   }[];
 };
 
-/** Placeholder for a host that has a copy, but to which DRBD is not even trying to connect. */
+/** Placeholder for a host that has a copy but that DRBD is not even trying to connect to. */
 const MISSING: PeerStatus = {
   ...{ name: 'its peer', connection: 'StandAlone', role: 'Unknown' },
   volumes: [],

@@ -21,13 +21,13 @@ import { cancelledOperation, refusedOperation } from './results.ts';
 import { dropMonitorWarnings } from './warnings.ts';
 
 /**
- * Limits on queued and recurring operations per resource. Further ones are refused, because they indicate a bug in
- * the caller.
+ * Limits on queued and recurring operations per resource. Operations beyond these limits are refused because they
+ * indicate a bug in the caller.
  */
 export const OPERATION_QUEUE_MAX = 64;
 const RECURRING_MAX = 64;
 
-/** Time after SIGKILL at which a process that has not exited is logged (C1.7.2). */
+/** If a process has not exited this long after SIGKILL, an error is logged (C1.7.2). */
 const GONE_WITHIN = milliseconds(5000);
 
 const CHANGES_NOTHING: ReadonlySet<string> = new Set([
@@ -115,7 +115,8 @@ function acceptRecurring(lane: ResourceQueue, op: Operation, now: Instant): Exec
       }
       known.phase = { kind: 'queued' };
       enqueue(lane, op, now);
-      // An unchanged operation that the driver repeats is not killed. The repetition ends before the next run starts.
+      // If the driver is repeating the operation and it has not changed, it is not killed. The repetition ends before
+      // the next run starts.
       if (lane.running?.kind === 'repeated' && isSameOperation(before, op)) {
         lane.running = { ...lane.running, op };
         return [];
@@ -162,7 +163,7 @@ function nothing(resource: ResourceId, key: OperationKey): Operation {
   };
 }
 
-/** Empties a queue and refuses its operations newest first, the order in which the caller rolls them back. */
+/** Empties a queue and refuses its operations, newest first, because the caller rolls them back in that order. */
 export function refuseQueuedOperations(lane: ResourceQueue, now: Instant): ExecutorEffect[] {
   const refused = lane.queue.filter(({ op }) => op.intervalMs === 0).reverse();
   lane.queue = [];

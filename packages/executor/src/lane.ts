@@ -27,15 +27,21 @@ type Running =
       readonly killAt: Instant | undefined;
       readonly isRepeated?: true | undefined;
     }
-  /** Killed and reported, but not yet known to have exited. If it still exists at `overdueAt`, that is logged. */
+  /**
+   * The operation has been killed and reported, but is not yet known to have exited. If its process still exists at
+   * `overdueAt`, an error is logged.
+   */
   | {
       readonly kind: 'dying';
       readonly call: CallId;
       readonly op: Operation;
       readonly overdueAt: Instant | undefined;
-      /** A probe that has not been reported yet and is retried once this process has exited. */
+      /** A probe that has not been reported yet and will be retried once this process has exited. */
       readonly repeats?: AliveOperation | undefined;
-      /** A timeout that is reported when the agent has exited and its output is known, or else at `until`. */
+      /**
+       * A timeout that will be reported once the agent has exited and its output is known, or at `until` at the
+       * latest.
+       */
       readonly unreported?: UnreportedTimeout | undefined;
     }
   /** The driver repeats this operation on its own, and may be running it now. */
@@ -84,7 +90,7 @@ export type ResourceQueue = {
 /** Plain data, owned by one caller. Only `stepExecutor` modifies it. */
 export type ExecutorState = {
   readonly lanes: Map<ResourceId, ResourceQueue>;
-  /** How long the report of a timeout waits for the output of the killed agent. */
+  /** How long to wait for the output of a killed agent before reporting the timeout. */
   readonly outputWaitMs: Milliseconds;
   lastCall: number;
   /** Wall clock minus monotonic clock in milliseconds, as derived from the last result. */

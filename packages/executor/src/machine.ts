@@ -37,8 +37,9 @@ const RUNS: ReadonlySet<number> = new Set([
 const POSTPONED_MS_MAX = 45_000;
 
 /**
- * Timeout limit for the retry of a probe. A probe that times out is retried once, because a single lost response
- * would otherwise restart a healthy service. Both attempts fit within the time that the DC waits.
+ * Maximum timeout for the retry of a probe. A probe that times out is retried once, because a single lost response
+ * would otherwise cause a healthy service to be restarted. Both attempts fit within the DC's timeout for the
+ * operation.
  */
 const REPEATED_PROBE_MS_MAX = 45_000;
 
@@ -146,8 +147,8 @@ function startNext(state: ExecutorState, lane: ResourceQueue, now: Instant): Exe
 const OF_THE_REQUEST = /^(CRM_meta_|trace_(ra|dir|file)$)/;
 
 /**
- * Stops a resource with the parameters that it was started with, such as an old address, whatever is configured now
- * (C1.1.5).
+ * Stops a resource with the parameters that it was started with, such as an old address, regardless of the current
+ * configuration (C1.1.5).
  */
 function withOldParameters(lane: ResourceQueue, op: Operation): Operation {
   const { startedWith } = lane;
@@ -159,7 +160,9 @@ function withOldParameters(lane: ResourceQueue, op: Operation): Operation {
   return { ...op, parameters: Object.fromEntries([...old, ...asked]) };
 }
 
-/** The exit of a killed call is no result of its own, but the resource's next operation may begin. */
+/**
+ * The exit of a killed call does not count as a separate result, but it allows the resource's next operation to start.
+ */
 function exited(
   state: ExecutorState,
   { call, result }: ExecutorInput & { kind: 'exited' },

@@ -50,7 +50,7 @@ export type OperationResult = {
   readonly isRepeatable?: boolean | undefined;
 };
 
-/** An operation that an earlier daemon on this node started and that was never concluded. */
+/** An operation that an earlier daemon on this node started but never finished. */
 export type InterruptedOperation = Pick<Operation, 'resource' | 'agent' | 'task'> & {
   readonly startedAt: EpochMs;
   /** For a live migration, the names of both nodes. */
@@ -60,8 +60,8 @@ export type InterruptedOperation = Pick<Operation, 'resource' | 'agent' | 'task'
 };
 
 /**
- * The driver has stopped repeating a call. Either the call has been running for `runningForMs` and its `exited`
- * follows, or it is not running and would have been due in `dueInMs`.
+ * The driver has stopped repeating a call. Either the call has been running for `runningForMs` and an `exited` input
+ * will follow, or it is not running and would have been due in `dueInMs`.
  */
 export type RepeatEnded = { readonly kind: 'repeat-ended'; readonly call: CallId } & (
   { readonly runningForMs: Milliseconds } | { readonly dueInMs: Milliseconds }
@@ -84,8 +84,8 @@ export type ExecutorInput =
   /** A process of the resource has exited, so its most frequent monitor is due now. */
   | { readonly kind: 'process-exited'; readonly resource: string }
   /**
-   * Refuses the queued operations, which were ordered in a view that has ended. Recurring operations wait for the
-   * next tick.
+   * Refuses the queued operations because they were requested in a membership view that has ended. Recurring
+   * operations wait for the next tick.
    */
   | { readonly kind: 'refuse-waiting' }
   | { readonly kind: 'tick' };
@@ -93,9 +93,9 @@ export type ExecutorInput =
 export type ExecutorEffect =
   | { readonly kind: 'run'; readonly call: CallId; readonly op: Operation }
   /**
-   * Kills the call and all its child processes. Its `exited` input arrives once it has really exited; that is not
-   * reported, but nothing else runs on the resource until then (C1.7.2). With `isAlone`, the child processes are
-   * spared for an administrator to inspect (`on-fail=block`, C1.7.1).
+   * Kills the call and all its child processes. An `exited` input arrives once the call has actually exited. The exit
+   * is not reported, but no other operation runs on the resource until then (C1.7.2). With `isAlone`, the child
+   * processes are left running for an administrator to inspect (`on-fail=block`, C1.7.1).
    */
   | { readonly kind: 'kill'; readonly call: CallId; readonly isAlone?: boolean }
   /**
@@ -109,7 +109,7 @@ export type ExecutorEffect =
       readonly op: Operation;
       readonly rc: number;
     }
-  /** Stops the repetition, because another operation is waiting for the resource. */
+  /** Stops the repetition because another operation is waiting for the resource. */
   | { readonly kind: 'end-repeat'; readonly call: CallId }
   /**
    * Reports a result. A one-time operation is reported once; a recurring one on its first result, and then only when

@@ -1,6 +1,5 @@
 /**
- * Hands monitors over to the driver to repeat on its own, which minimizes the cost per run when there are many of
- * them.
+ * Delegates the repetition of monitors to the driver, which minimizes the cost per run when there are many monitors.
  */
 import { type Instant, instant, instantAfter, milliseconds, resourceId } from '@holdfast/base';
 import {

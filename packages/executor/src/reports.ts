@@ -12,7 +12,10 @@ import {
 import type { ExecutorEffect, OperationResult } from './protocol.ts';
 import { describeAgentOutput, timedOutOperation, withLastOutput } from './results.ts';
 
-/** C2.2.1: one-offs always; recurring ones first, and then only where rc or status changed. */
+/**
+ * Reports a result (C2.2.1). A one-time operation is always reported. A recurring operation is reported after its
+ * first run, and then only when its rc or status changes.
+ */
 export function reportOperation(
   lane: ResourceQueue,
   { call, op, queueMs }: UnreportedTimeout['running'],
@@ -30,7 +33,7 @@ export function reportOperation(
   return [...notes, { kind: 'report', call, op, result: withLastOutput(result), queueMs }];
 }
 
-/** It was killed long ago, and is still there. */
+/** Logs an error if a killed operation has still not exited by its deadline. */
 export function tellOverdue(
   state: ExecutorState,
   lane: ResourceQueue,
@@ -40,13 +43,13 @@ export function tellOverdue(
   const { op, overdueAt, repeats } = dying;
   if (overdueAt === undefined || overdueAt > now) return [];
   lane.running = { ...dying, overdueAt: undefined, repeats: undefined };
-  const text = `${op.task} of ${op.resource} was killed, but has not exited; no other operation of ${op.resource} runs until it has`;
+  const text = `${op.task} of ${op.resource} was killed but has not exited; no other operation will run on ${op.resource} until it exits`;
   const effects: ExecutorEffect[] = [note('error', 'will-not-die', text)];
   if (repeats !== undefined) effects.push(...reportTimeout(state, lane, repeats, now));
   return effects;
 }
 
-/** It did not finish in time. */
+/** Kills an operation that has timed out. A probe is retried once; otherwise the timeout is reported. */
 export function endLate(
   state: ExecutorState,
   lane: ResourceQueue,
@@ -55,7 +58,7 @@ export function endLate(
 ): ExecutorEffect[] {
   const { op, call } = running;
   killRunningOperation(lane, op, now);
-  // Where people are to look into it, what the agent has started is left to them (C1.7.1).
+  // With on-fail=block, the agent's child processes are left running for an administrator to inspect (C1.7.1).
   const isAlone = op.parameters['CRM_meta_on_fail'] === 'block';
   const kill: ExecutorEffect = isAlone ? { kind: 'kill', call, isAlone } : { kind: 'kill', call };
   const isProbe = op.task === 'monitor' && op.intervalMs === 0;
@@ -73,14 +76,17 @@ export function endLate(
   return effects;
 }
 
-/** `killed`: the result of the killed agent, or undefined if it has not exited in time. */
+/**
+ * Reports a timeout that was deferred to collect the agent's output. `killed` is the result of the killed agent, or
+ * undefined if the agent did not exit in time.
+ */
 export function reportDeferredTimeout(
   lane: ResourceQueue,
   { running, result }: UnreportedTimeout,
   killed: OperationResult | undefined,
 ): ExecutorEffect[] {
   const { intervalMs, userData } = running.op;
-  // The monitor was cancelled or ordered again in the meantime.
+  // The monitor has been canceled or requested again in the meantime.
   if (intervalMs > 0 && !lane.recurring.some(({ op }) => op.userData === userData)) return [];
   const { output = '', lastOutput } = killed ?? {};
   return reportOperation(lane, running, { ...result, output, lastOutput });

@@ -1,5 +1,5 @@
 /**
- * Results that the executor generates itself if there is none from an agent, each with a message and codes for the
+ * Results that the executor generates itself when no agent result is available, each with a message and codes for the
  * history.
  */
 import { epochMs, formatDuration, type Instant, milliseconds, OCF } from '@holdfast/base';
@@ -26,7 +26,10 @@ export function timedOutOperation(
   };
 }
 
-/** The reason goes into the history, so it reaches every member and outlives this node. */
+/**
+ * The reason is stored in the operation history, so it reaches every member and remains available if this node is
+ * lost.
+ */
 export function withLastOutput(result: OperationResult): OperationResult {
   const { reason, lastOutput = '' } = result;
   if (lastOutput === '') return result;

@@ -1,8 +1,9 @@
 /**
- * The warnings of the resources that run on this node.
+ * The warnings of the resources that are running on this node.
  *
- * Each recurring monitor has its own set, and the resource has their union. Otherwise a shallow monitor would keep
- * erasing what a deeper one has found. The set of a start, promotion or probe lasts until the first monitor result.
+ * Each recurring monitor has its own set of warnings, and the resource's warnings are the union of these sets.
+ * Otherwise a shallow monitor would keep erasing the warnings of a deeper one. Warnings from a start, promotion or
+ * probe last until the first monitor result.
  */
 import { type Instant, OCF, type ResourceId } from '@holdfast/base';
 import type { ExecutorState, ResourceWarnings } from './lane.ts';
@@ -54,7 +55,7 @@ export function dropMonitorWarnings(
   if (sets.delete(intervalMs)) replaceSets(state, resource, sets, now);
 }
 
-/** OCF's "degraded" exit codes are a warning too. */
+/** The OCF "degraded" exit codes also count as warnings. */
 function warningsOf({ rc, reason, warnings = [] }: OperationResult): readonly OperationWarning[] {
   if (!DEGRADED.has(rc) || warnings.length > 0) return warnings;
   return [

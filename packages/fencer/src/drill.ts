@@ -1,6 +1,6 @@
 /**
- * Fencing drills. A drill queries the device or the target's power status as real fencing would, but switches
- * nothing. It tests the fencing path: agent, network, login and plug.
+ * Fencing drills. A drill queries the device or the target's power status as real fencing would, but does not switch
+ * any power. It tests the fencing path: agent, network, login and plug.
  */
 import { instantAfter, milliseconds, type NodeName, redactSecrets } from '@holdfast/base';
 import { currentFenceDevice, type FenceJob } from './job.ts';
@@ -89,7 +89,7 @@ function verdictOf(
   code: number,
   words: string,
 ): [isGood: boolean, words: string] {
-  // The runner has sent a test message, and reports its result.
+  // The runner has sent a test message and is reporting the result.
   if (device !== undefined && isSbdFenceDevice(device) && words !== '') return [code === 0, words];
   const said = words === '' ? '' : ` (${words})`;
   if (code === 2) return [true, `status: off${said}`];

@@ -48,8 +48,8 @@ export type FenceJob = {
    */
   provingSince: Instant | undefined;
   /**
-   * Like `provingSince`, but for status queries only. These queries do not confirm requests that arrived after this
-   * time.
+   * Like `provingSince`, but for status queries only. These queries do not count as confirmation for requests that
+   * arrived after this time.
    */
   askingSince: Instant | undefined;
   /** Whether all devices have reported "off" and are being queried again for requests that arrived in the meantime. */
@@ -67,7 +67,7 @@ export type FenceJob = {
   polls: number;
   /** Devices that may already have acted. Withdrawing the request cannot undo that. */
   touched: FenceDevice[];
-  /** The reason if the request was withdrawn while a device was already acting on it. */
+  /** The reason for the withdrawal, if the request was withdrawn while a device was already acting on it. */
   recalled: string | undefined;
   /** Whether the request's own delay has been applied. It applies only once. */
   hasWaited: boolean;
@@ -123,7 +123,7 @@ export function isSameFenceRequest(a: FenceOrder, b: FenceOrder): boolean {
   return a.target === b.target && a.action === b.action && a.device === b.device;
 }
 
-/** Returns true if the job may still power off the target, which is no longer the case after the confirmation. */
+/** Returns true if the job may still power off the target. Once the target is confirmed off, this returns false. */
 export function fencingInFlight(job: FenceJob): boolean {
   return job.action !== 'on' && job.ids.length > 0;
 }

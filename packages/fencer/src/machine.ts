@@ -1,7 +1,7 @@
 /**
- * The fencer: turns fencing requests into device runs, and ends each with a confirmation or a failure. A target
- * counts as confirmed off only if a device reports "off" when queried, an administrator confirms it, or its watchdog
- * timeout has elapsed.
+ * The fencer: turns fencing requests into device runs, and completes each request with a confirmation or a failure. A
+ * target counts as confirmed off only if a device reports "off" when queried, an administrator confirms that it is
+ * off, or its watchdog timeout has elapsed.
  */
 
 import {
@@ -132,7 +132,10 @@ function isOnlySwitchingOn(job: FenceJob): boolean {
   return job.action === 'reboot' && job.ids.length === 0;
 }
 
-/** Abandons the power-on. A hung "on" must not delay the next fencing, because after a split the slower side loses. */
+/**
+ * Abandons the power-on. A hung "on" must not delay the next fencing operation, because after a split the slower side
+ * loses the fence race.
+ */
 function leaveOff(turn: StepContext, job: FenceJob): void {
   if (job.phase.kind === 'running')
     turn.effects.push({ kind: 'kill-device', call: job.phase.call });

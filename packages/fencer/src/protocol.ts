@@ -27,8 +27,8 @@ export type FencerInput =
   /** An administrator confirms that the target is off. Its pending requests complete as manually confirmed. */
   | { readonly kind: 'confirm'; readonly target: NodeName; readonly by: string }
   /**
-   * Stops fencing the target, because another node has fenced it or it has come back. A command that was already sent
-   * to a device cannot be recalled, so its result is awaited.
+   * Stops fencing the target because another node has fenced it or it has rejoined. A command that was already sent to
+   * a device cannot be recalled, so the fencer waits for its result.
    */
   | { readonly kind: 'withdraw'; readonly target: NodeName; readonly why: string }
   | { readonly kind: 'tick' };

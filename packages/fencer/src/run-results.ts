@@ -30,8 +30,8 @@ export function deviceRunFailure(
 }
 
 /**
- * Returns the requests that arrived after the status queries began. The target may have come back between the "off"
- * response and such a request, so that response does not confirm it.
+ * Returns the requests that arrived after the status queries began. The target may have restarted between the "off"
+ * response and such a request, so that response does not count as confirmation for the request.
  */
 export function lateRequests(
   { ids, askedAt, askingSince, startedAt }: FenceJob,

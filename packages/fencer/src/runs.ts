@@ -49,7 +49,7 @@ export function runNextFenceStep(turn: StepContext, job: FenceJob): void {
   job.phase = { kind: 'running', step: phase.step, call, killAt };
 }
 
-/** Returns the agent action for a step. SBD gets "reboot" instead of "off". */
+/** Returns the agent action for a step. SBD agents are sent "reboot" instead of "off". */
 function actionOf(job: FenceJob, device: FenceDevice, step: FenceStep): string {
   return step === 'off' ? fenceDeviceOffCommand(device, job.action).action : ACTIONS[step];
 }

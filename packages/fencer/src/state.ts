@@ -20,7 +20,8 @@ export type FencerState = {
   readonly jobs: Map<NodeName, FenceJob>;
   /**
    * Devices that were confirmed off for a target and have not been switched on since, such as one of two power
-   * supplies that a failed level has cut. They are switched on again after the next successful reboot.
+   * supplies that was switched off before its level failed. They are switched on again after the next successful
+   * reboot.
    */
   readonly switchedOff: Map<NodeName, Set<string>>;
   drills: FencerDrill[];

@@ -256,7 +256,10 @@ export function proveNextDeviceOff(turn: StepContext, job: FenceJob, by: ProvenB
   else switchOnNextDevice(turn, job, finishJob);
 }
 
-/** Queries all devices of the level again for late requests. Nothing is switched as long as they all report "off". */
+/**
+ * Queries all devices of the level again on behalf of requests that arrived late. No power is switched as long as all
+ * devices report "off".
+ */
 function proveAgain(turn: StepContext, job: FenceJob, late: string[]): void {
   job.ids = late;
   job.device = 0;
@@ -290,7 +293,7 @@ function waitAgain(turn: StepContext, job: FenceJob, late: string[]): void {
   };
 }
 
-/** Ends a withdrawn job. For a reboot, the devices that it has switched off are switched on again. */
+/** Ends a withdrawn job. For a reboot, the devices that the job switched off are switched on again. */
 function withdrawn(turn: StepContext, job: FenceJob): void {
   const { ids, target, recalled = '' } = job;
   turn.effects.push({ kind: 'fence-withdrawn', ids, target, why: recalled });

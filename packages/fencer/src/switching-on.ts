@@ -30,8 +30,8 @@ export function switchOnNextDevice(
 }
 
 /**
- * Returns true if a reboot must not switch this device on: its reboot action is "off", its "on" is unfencing that the
- * target performs itself, or it has not left the target off.
+ * Returns true if a reboot must not switch this device on: the device's reboot action is "off", its "on" action is
+ * unfencing that the target performs itself, or the device did not leave the target powered off.
  */
 function isNotFor(job: FenceJob, device: FenceDevice | undefined): boolean {
   if (device === undefined || job.action !== 'reboot') return false;
@@ -63,7 +63,7 @@ export function forgetSwitchedOff({ state }: StepContext, job: FenceJob): void {
   if (cut?.size === 0) state.switchedOff.delete(job.target);
 }
 
-/** Adds the devices that earlier levels or fencing operations left off to those that will be switched on. */
+/** Adds the devices left switched off by earlier levels or fencing operations to the list of devices to switch on. */
 export function addSwitchedOffDevices({ state }: StepContext, job: FenceJob): void {
   const level = job.levels[job.level] ?? [];
   const cut = state.switchedOff.get(job.target) ?? new Set();

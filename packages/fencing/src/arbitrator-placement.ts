@@ -23,13 +23,13 @@ export function arbitratorPlacementWarnings(
   const resource = configuration && resourceOfArbitrator(configuration, host, isOwn);
   if (resource !== undefined)
     return [
-      `the arbitrator ${host} depends on the resource ${resource}, which stops when the arbitrator is needed; ${FIX}`,
+      `the arbitrator ${host} depends on the resource ${resource}, which will be stopped just when the arbitrator is needed; ${FIX}`,
     ];
   if (node !== undefined)
     return [
       `the arbitrator ${host} runs on node ${node.name}: if that node fails, the arbitrator's vote is lost too and the other nodes lose quorum; ${FIX}`,
     ];
-  // Nodes on loopback addresses are a test cluster on one machine.
+  // If all nodes have loopback addresses, this is a test cluster on one machine.
   const isTest = nodes.every((each) => isLoopback(each.addresses[0] ?? ''));
   return !isTest && [...own].some(isLoopback)
     ? [

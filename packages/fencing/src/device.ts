@@ -5,8 +5,8 @@ import { fencePlugOf } from './hosts.ts';
 import type { FenceDevice, FencingConfig } from './fencer-types.ts';
 
 /**
- * Actions that share their timeout setting, because Holdfast performs a reboot as "off", and with SBD an "off" as a
- * reboot.
+ * Actions that share a timeout setting, because Holdfast performs a reboot as an "off" and, with SBD, performs an
+ * "off" as a reboot.
  */
 const SAME_SHOT: Readonly<Record<string, readonly string[]>> = {
   off: ['reboot'],
@@ -60,9 +60,9 @@ type AgentInput = {
 };
 
 /**
- * Returns the agent's parameters: all that are not meant for the fencer itself, plus the target's plug under the name
- * given by `pcmk_host_argument`. If the device already sets that parameter to a value other than `dynamic`, it is
- * kept.
+ * Returns the agent's parameters: all parameters that are not meant for the fencer itself, plus the target's plug
+ * under the name given by `pcmk_host_argument`. If the device already sets that parameter to a value other than
+ * `dynamic`, the configured value is kept.
  */
 export function fenceDeviceParametersFor(device: FenceDevice, target: NodeName): AgentInput {
   const own: Record<string, string> = Object.fromEntries(
@@ -78,8 +78,8 @@ export function fenceDeviceParametersFor(device: FenceDevice, target: NodeName):
 }
 
 /**
- * Returns the `delay` parameter, for which the agent itself waits before powering off. Agents read it as whole
- * seconds.
+ * Returns the `delay` parameter, which is how long the agent itself waits before powering off the target. Agents read
+ * it as whole seconds.
  */
 export function fenceAgentDelayMs({ parameters }: FenceDevice): Milliseconds {
   return parseDurationLeniently(parameters['delay']) ?? milliseconds(0);

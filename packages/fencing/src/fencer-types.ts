@@ -110,7 +110,7 @@ export type FencerResult =
       /** Whether no device can fence the target at all, so that a retry is pointless until something changes. */
       readonly isHopeless: boolean;
     }
-  /** The request was withdrawn, and none of its commands is still in flight to a device. */
+  /** The request was withdrawn, and no device command issued for it is still in progress. */
   | {
       readonly kind: 'fence-withdrawn';
       readonly ids: readonly string[];

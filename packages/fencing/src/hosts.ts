@@ -8,7 +8,8 @@ import { type HostEntry, splitHostEntries } from './host-entries.ts';
 import { supportsFenceStatus } from './proof.ts';
 
 /**
- * `yes` and `no` follow from the configuration; `list` and `status` name the query that the device must answer first.
+ * `yes` and `no` are determined by the configuration; `list` and `status` name the query that must first be sent to
+ * the device.
  */
 export type TargetKnowledge = 'yes' | 'no' | 'list' | 'status';
 
@@ -56,7 +57,10 @@ export function fenceDeviceFallsBackToStatus({ parameters }: FenceDevice): boole
   return parameters['pcmk_host_check'] === undefined;
 }
 
-/** Returns true if the output of `list` names the target, as both `3,hatwo,on` and `hatwo` do. */
+/**
+ * Returns true if the output of `list` names the target. For example, both `3,hatwo,on` and `hatwo` name the node
+ * hatwo.
+ */
 export function isTargetListed(output: string, device: FenceDevice, target: NodeName): boolean {
   const wanted = [target, fencePlugOf(device, target)];
   return output
@@ -86,7 +90,7 @@ export function parseHostMap(text: string): ReadonlyMap<string, string> {
 
 /**
  * Detects pairs that were mistakenly separated by commas, as in `haone:1,hatwo:2`; commas separate the plugs of one
- * node. Plugs may contain colons themselves (`haone:2:5,2:6`), but then the first plug has one too.
+ * node. A plug may itself contain a colon (`haone:2:5,2:6`), but in that case the first plug also contains one.
  */
 export function hasCommaJoinedHosts({ name, value, isNested }: HostEntry): boolean {
   const [first = 0, ...others] = value.split(',').map((plug) => plug.split(/[:=]/).length);

@@ -31,7 +31,7 @@ export function withoutManualFencing(config: FencingConfig): FencingConfig {
 
 /**
  * Returns the minimum amount in milliseconds by which the fencing delay of `node` exceeds that of `other`. If the two
- * lose contact, this is the time in which `node` can power off `other`. At 0 or less, both may go down.
+ * nodes lose contact, this is how long `node` has to power off `other`. If the result is 0 or less, both may go down.
  */
 export function fenceHeadStartMs(
   configuration: Configuration,
@@ -43,8 +43,8 @@ export function fenceHeadStartMs(
 }
 
 /**
- * Returns the delay range of all levels up to the first that can certainly fence the target. Earlier levels must be
- * queried first, and may be skipped.
+ * Returns the delay range over all levels up to the first that is known to be able to fence the target. Earlier levels
+ * must be queried first and may be skipped.
  */
 function firstWait(fencer: FencingConfig, target: NodeName): FenceWait {
   const levels = fencePlanFor(fencer, { target, action: 'off' });

@@ -45,7 +45,12 @@ export const FENCING_PARAMETERS: readonly FencingParameter[] = [
     '0',
     'delay before powering off: 15s, or per node haone:15s;hatwo:0',
   ),
-  parameter('pcmk_delay_max', 'duration', '0', 'add a random delay, up to this total'),
+  parameter(
+    'pcmk_delay_max',
+    'duration',
+    '0',
+    'add a random delay, so that the total delay is at most this value',
+  ),
   parameter('pcmk_action_limit', 'integer', '1', 'maximum concurrent actions; -1 for no limit'),
   parameter(
     TRUST_EXIT_CODE,

@@ -1,6 +1,6 @@
 /**
- * Determines how a node is confirmed off: which devices can be queried, and for which a successful command is
- * sufficient.
+ * Determines how a node is confirmed off: which devices can be queried for status, and for which devices a successful
+ * command is sufficient.
  */
 import { parseBoolean } from '@holdfast/cib';
 import type { FenceAction, FenceDevice } from './fencer-types.ts';
@@ -20,8 +20,8 @@ type KnownAgent = {
   readonly name: RegExp;
   readonly worth: ProofKind;
   /**
-   * Set if a reboot has a different meaning. The reboot is then a single command, and nothing is switched on
-   * afterward.
+   * Set if a successful reboot means something different from a successful "off". The reboot is then a single command,
+   * and nothing is switched on afterward.
    */
   readonly reboot?: ProofKind;
 };
@@ -29,7 +29,7 @@ type KnownAgent = {
 /** Agents that do not behave like a power switch with a status query. */
 const KNOWN_AGENTS: readonly KnownAgent[] = [
   { name: /^fence_heuristics_/, worth: 'condition' },
-  // The target's crash kernel has sent a message, so everything that ran there has stopped.
+  // The target's crash kernel has sent a message, so everything that was running on the target has stopped.
   { name: /^fence_kdump$/, worth: 'exit-code' },
   // A "reset" message has taken effect once msgwait has elapsed: the node has read it, or its watchdog has fired. The
   // node reboots by itself and clears the message, so a later status query would report "on".
@@ -63,8 +63,8 @@ export function fenceDeviceOffCommand(device: FenceDevice, wanted: FenceAction):
 }
 
 /**
- * Returns true if the agent can report the target's power state. Agents not listed here are assumed to, unless their
- * metadata says otherwise.
+ * Returns true if the agent can report the target's power state. Agents not listed here are assumed to support this
+ * unless their metadata says otherwise.
  */
 export function supportsFenceStatus({ agent }: Pick<FenceDevice, 'agent'>): boolean {
   return (knownAgent(agent)?.worth ?? 'status') === 'status';
@@ -89,7 +89,7 @@ export function isSbdFenceDevice({ agent }: Pick<FenceDevice, 'agent'>): boolean
   return knownAgent(agent)?.reboot !== undefined;
 }
 
-/** Returns true if the success of all the level's devices confirms that the target is off. */
+/** Returns true if the target is confirmed off once all of the level's devices have succeeded. */
 export function levelProvesOff(level: readonly FenceDevice[]): boolean {
   return level.some((device) => proofKindOf(device) !== 'condition');
 }

@@ -139,8 +139,8 @@ function oneSided(
 type Side = readonly [readonly NodeName[], readonly (ForecastFence | undefined)[]];
 
 /**
- * Judges a split in which both sides may fence. The side that is certain to act later loses, provided that the other
- * side's device is fast enough.
+ * Predicts the outcome of a split in which both sides may fence. The side that is certain to act later loses, provided
+ * that the other side's device is fast enough.
  */
 function duel(left: Side, right: Side): Verdict {
   const [a, shotsA] = left;
@@ -164,7 +164,7 @@ function duel(left: Side, right: Side): Verdict {
   const firstB = Math.min(...shotsB.map((shot) => shot?.leastMs ?? 0));
   if (firstB - lastA > SKEW_MS) return won(a, firstB - lastA, shotsA);
   if (firstA - lastB > SKEW_MS) return won(b, firstA - lastB, shotsB);
-  const verdict = `both sides fence each other within ${text(SKEW_MS)}: BOTH MAY GO DOWN; set a longer pcmk_delay_base than that on the device that fences the more important node`;
+  const verdict = `both sides fence each other within ${text(SKEW_MS)}: BOTH MAY GO DOWN; set pcmk_delay_base to more than this interval on the device that fences the more important node`;
   return { survivors: [], verdict, isSafe: false };
 }
 

@@ -1,13 +1,13 @@
 /**
- * Decides whether a message on shared disks reaches a node.
+ * Determines whether a message on shared disks will reach a node.
  *
- * An SBD agent reports success when msgwait has passed, whether or not anything reads the slot. That confirms the
+ * An SBD agent reports success once msgwait has elapsed, whether or not anything has read the slot. This confirms the
  * fencing only if the target cannot keep feeding its watchdog without seeing the message. Every member therefore
- * announces the disks that it watches, and a device is used only if each set of disks that keeps the target alive
- * contains one that the agent has written.
+ * announces the disks that it watches. A device is used only if every set of disks that is sufficient to keep the
+ * target alive includes a disk that the agent writes to.
  *
- * Disks are identified by the UUID in their header, because the same path can lead to different disks on two hosts,
- * and different paths to the same disk.
+ * Disks are identified by the UUID in their header, because the same path can refer to different disks on two hosts,
+ * and different paths can refer to the same disk.
  */
 import { type NodeName, sameNodeName } from '@holdfast/base';
 import { sbdDisksToRead, sbdDisksToWrite, splitWatchdogDisks } from '@holdfast/watchdog';
@@ -16,10 +16,10 @@ import type { FenceDevice, FencingConfig, SbdDiskId } from './fencer-types.ts';
 import { isSbdFenceDevice, isWatchdogFenceDevice } from './proof.ts';
 import { fencePlanFor } from './topology.ts';
 
-/** The shared disks as one node found them when its daemon started. */
+/** The shared disks that a node found when its daemon started. */
 export type SbdAnnouncement = {
   readonly watched: readonly SbdDiskId[];
-  /** Other disks that its fence devices refer to. */
+  /** Other disks that the node's fence devices refer to. */
   readonly named: readonly SbdDiskId[];
 };
 
@@ -37,7 +37,10 @@ export type SbdDelivery = {
   readonly watched: readonly SbdDiskId[];
 };
 
-/** Returns the reason why the target could miss the message, with the fix, or undefined if it cannot miss it. */
+/**
+ * Returns the reason why the target could miss the message, along with the fix, or undefined if delivery is
+ * guaranteed.
+ */
 export function sbdDeliveryProblem(delivery: SbdDelivery): string | undefined {
   const { target, plug, written, watched } = delivery;
   const fix = `set SBD_DEVICE in /etc/holdfast/sbd on ${target} to the disks of the fence device, then restart Holdfast there`;
@@ -84,8 +87,8 @@ type SbdTarget = {
 
 /**
  * Checks a node's SBD devices without reading a disk. Each path is resolved by the first of `members` that knows it,
- * so a node that joins with a wrong disk does not invalidate the others. A path that no member knows is not checked
- * here, but when the device is used.
+ * so a node that joins with the wrong disk does not invalidate the other nodes. A path that no member knows is not
+ * checked until the device is used.
  */
 export function checkSbdWatch(
   config: FencingConfig,

@@ -31,7 +31,7 @@ export function checkFenceDeviceParameters(
   );
 }
 
-/** Returns the problems with a value on its own. */
+/** Returns the problems with a value, without considering other parameters. */
 function faultsIn(name: string, value: string): readonly Fault[] {
   const parameter = findFencingParameter(name);
   if (parameter === undefined) return name.startsWith('pcmk_') ? [unknown(name)] : [];
@@ -53,8 +53,8 @@ function unknown(name: string): Fault {
 }
 
 /**
- * Checks a delay. Until an invalid one is corrected, the device uses a fallback delay, because without any delay both
- * nodes would fence each other.
+ * Checks a delay. If it is invalid, the device uses a fallback delay until it is corrected, because with no delay at
+ * all the two nodes would fence each other.
  */
 function delayFaults(value: string): readonly Fault[] {
   const seconds = UNREADABLE_DELAY_MS / 1000;
@@ -172,7 +172,8 @@ function isBelowBase(base: string | undefined, most: string): boolean {
 }
 
 /**
- * Warns if the agent would be killed before its own delay or timeout elapses, so that its "off" could never succeed.
+ * Warns if the agent would be killed before its own delay or timeout elapses, in which case its "off" could never
+ * succeed.
  */
 function tooLong(
   device: FenceDevice,

@@ -19,7 +19,7 @@ function checkLevel(
   if (used.length < ids.length || used.length === 0) return [];
   const stopped = used.find(({ isDisabled }) => isDisabled);
   if (stopped !== undefined) {
-    const what = `the level is skipped, because the target-role of ${stopped.device.id} is Stopped`;
+    const what = `the level is skipped because the target-role of ${stopped.device.id} is Stopped`;
     return [{ ...fault, severity: 'warning', what }];
   }
   const level = used.map(({ device }) => device);

@@ -66,8 +66,8 @@ function networkOf(address: string | undefined): string | undefined {
 }
 
 /**
- * Warns about a device that names no nodes. If it controls a single machine, it would falsely confirm any node as
- * off.
+ * Warns about a device that lists no nodes. If such a device controls a single machine, it would falsely confirm any
+ * node as off.
  */
 function checkNames(device: FenceDevice): readonly CibFault[] {
   const names = ['pcmk_host_list', 'pcmk_host_map', 'pcmk_host_check'];
@@ -78,7 +78,7 @@ function checkNames(device: FenceDevice): readonly CibFault[] {
   return [{ severity: 'warning', element: device.id, attribute: '', value: '', what }];
 }
 
-/** Warns about unknown node names. These are usually typos, which leave the intended node unfenced by this device. */
+/** Warns about unknown node names. These are usually typos, which prevent the device from fencing the intended node. */
 function checkTargets(
   { id: element, parameters }: FenceDevice,
   known: readonly NodeName[],
@@ -139,6 +139,6 @@ function checkSecond(fencer: FencingConfig, node: NodeName): readonly CibFault[]
   const what =
     only === undefined
       ? `no fence device can fence this node, so its resources are not recovered if it is lost`
-      : `${only.join(' and ')} is the only way to fence this node: if that fails too, nothing is recovered; add a second device or level (fencing_topology)`;
+      : `${only.join(' and ')} is the only way to fence this node: if it fails along with the node, no resources will be recovered; add a second device or level (fencing_topology)`;
   return [{ severity: 'warning', element: node, attribute: '', value: '', what }];
 }

@@ -69,8 +69,8 @@ function onResources(what: string): CibFault {
 }
 
 /**
- * Checks `priority-fencing-delay`. It protects the node whose resources have the higher priority, so it has no effect
- * without priorities.
+ * Checks `priority-fencing-delay`. This delay protects the node whose resources have the higher priority, so it has no
+ * effect unless priorities are set.
  */
 function checkPriority(
   configuration: Configuration,
@@ -99,7 +99,7 @@ function checkPriority(
     ),
   );
   if (longest === 0 || priorityMs > longest) return [];
-  const what = `a device has its own delay of up to ${longest / 1000}s, which can cancel out this one, so both nodes may fence each other; make this delay longer than that`;
+  const what = `a device has its own delay of up to ${longest / 1000}s, which can cancel out this one, so both nodes may fence each other; make this delay longer than the device's delay`;
   return [{ ...place, what }];
 }
 
@@ -117,7 +117,7 @@ function noDelay(): CibFault {
   );
 }
 
-/** If it is not known which device fences which node, checks that at least one has a delay. */
+/** If it is not known which device fences which node, checks that at least one device has a delay. */
 function checkAnyDelay(
   devices: readonly FenceDevice[],
   members: readonly NodeName[],

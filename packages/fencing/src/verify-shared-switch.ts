@@ -17,7 +17,7 @@ export function checkSharedSwitches(
       switchesOf(device, node).flatMap((key): readonly CibFault[] => {
         const other = first.get(key);
         if (other === undefined) first.set(key, { node, device: device.id });
-        // Conflicts within one device are found by the check of its parameters.
+        // Conflicts within a single device are detected when its parameters are checked.
         if (other === undefined || other.node === node || other.device === device.id) return [];
         return [faultOf(device, node, other)];
       }),
@@ -45,8 +45,8 @@ function faultOf(
 }
 
 /**
- * Returns a key for each switch that the device operates for this node. Equal keys mean the same switch. Returns none
- * if the configuration does not identify it.
+ * Returns a key for each switch that the device operates for this node. Equal keys mean the same switch. Returns an
+ * empty list if the configuration does not identify the switch.
  */
 function switchesOf(device: FenceDevice, node: NodeName): readonly string[] {
   const address = addressOf(device);

@@ -107,7 +107,7 @@ function checkMeans(
 
 const NO_MEANS = 'no-fence-device';
 
-/** Returns true for the error that fencing is enabled without a device, which is how every new cluster starts. */
+/** Returns true for the error that reports fencing enabled without a device. Every new cluster starts in this state. */
 export function isMissingFenceMeans({ code }: CibFault): boolean {
   return code === NO_MEANS;
 }
@@ -115,8 +115,8 @@ export function isMissingFenceMeans({ code }: CibFault): boolean {
 const USELESS_IN_PAIR = 'two-node-watchdog';
 
 /**
- * Drops the two-node warnings if there is an arbitrator, which the CIB does not show. With one, only one side of a
- * split keeps quorum.
+ * Drops the two-node warnings if there is an arbitrator, because only one side of a split then keeps quorum. The CIB
+ * does not show whether an arbitrator exists.
  */
 export function cibFaultsWithArbitrator(
   faults: readonly CibFault[],

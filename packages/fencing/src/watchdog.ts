@@ -18,9 +18,10 @@ import { isSbdFenceDevice, fenceDeviceOffCommand } from './proof.ts';
 export type FencingRingTimes = Pick<WatchdogTimes, 'tokenMs' | 'deviceTimeoutMs'>;
 
 /**
- * Returns how long to wait for a lost node to be reset by its own watchdog, which fires within `armedMs` after it
- * loses quorum. The result is never less than the ring's timeouts require. Returns undefined if silence confirms
- * nothing, because quorum loss is ignored or the configured time is too short for the watchdog.
+ * Returns how long to wait for a lost node to be reset by its own watchdog, which fires within `armedMs` after the
+ * node loses quorum. The result is never less than the ring's timeouts require. Returns undefined if waiting cannot
+ * confirm that the node is off, either because quorum loss is ignored or because the configured time is too short for
+ * the watchdog.
  */
 export function watchdogFencingWaitMs(
   configuration: Configuration,
@@ -41,9 +42,9 @@ type OwnTimes = {
 };
 
 /**
- * Returns a message for each combination of timeouts that could declare a running node dead. `ring` is given only if
- * there is an arbitrator; other clusters have never been rejected because of their token timeout, and wait longer
- * automatically.
+ * Returns a message for each combination of timeouts that could cause a running node to be declared dead. `ring` is
+ * given only if there is an arbitrator. Clusters without one have never been rejected because of their token timeout;
+ * they automatically wait longer instead.
  */
 export function watchdogFencingTimeConflicts(
   { timeoutMs, msgwaitMs }: OwnTimes,
@@ -75,8 +76,8 @@ export function watchdogFencingTimeConflicts(
 }
 
 /**
- * Warns if the cluster relies on watchdog fencing but this node cannot guarantee to be reset, that is, `promisedMs`
- * is undefined.
+ * Warns if the cluster relies on watchdog fencing but this node cannot guarantee that it will be reset (`promisedMs`
+ * is undefined).
  */
 export function watchdogFencingWarnings(
   promisedMs: Milliseconds | undefined,

@@ -22,8 +22,8 @@ export function bindIpcSocket(server: Server, path: string): Promise<void> {
 }
 
 /**
- * The user or group that may open a socket besides root. Callers are identified by the socket, never by what they
- * claim.
+ * The user or group that may open a socket in addition to root. Callers are identified by the socket that they use,
+ * never by the identity that they claim.
  */
 export type SocketOwner = {
   /** The UID of the only user with access. */
@@ -34,7 +34,7 @@ export type SocketOwner = {
 
 /**
  * Grants access to the socket, which until then is accessible only to its creator. A failure to set the group is
- * ignored, because a container may not have it.
+ * ignored because the group may not exist in a container.
  */
 export async function setSocketOwner(path: string, { owner, group }: SocketOwner): Promise<void> {
   if (owner !== undefined) {

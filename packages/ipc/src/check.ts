@@ -23,7 +23,10 @@ export function checkResult<Name extends MethodName>(
   return wrong === undefined ? ok(value as Methods[Name]['result']) : fail(wrong);
 }
 
-/** Reads a result from a daemon that may be newer: drops unknown fields, replaces unknown enum values. */
+/**
+ * Reads a result from a daemon that may be newer than the client. Drops unknown fields and replaces unknown enum
+ * values.
+ */
 export function readRpcResult<Name extends MethodName>(
   method: Name,
   value: unknown,

@@ -9,8 +9,8 @@ export type ResultShape =
   | { readonly kind: 'map'; readonly entry: ResultShape };
 
 /**
- * An unknown enum value is replaced by the first of these that the reader's enum contains. Each is
- * the cautious reading: a new fencing state must never read as `done`, nor a link state as `up`.
+ * An unknown enum value is replaced by the first of these values that the reader's enum contains. Each is the
+ * conservative choice: a new fencing state must never be interpreted as `done`, nor a new link state as `up`.
  */
 const FALLBACK_VALUES = ['failed', 'down', 'asked', 'restart', 'error', 'unknown'];
 

@@ -1,4 +1,7 @@
-/** The daemon's JSON-RPC 2.0 methods. Their schemas validate both directions, and their types are derived from them. */
+/**
+ * The daemon's JSON-RPC 2.0 methods. The schemas validate both requests and responses, and the TypeScript types are
+ * derived from the schemas.
+ */
 import { ATTRIBUTE_METHODS } from './methods/attributes.ts';
 import { CIB_METHODS } from './methods/cib.ts';
 import { CLUSTER_METHODS } from './methods/cluster.ts';

@@ -47,7 +47,7 @@ export type ServeOptions = SocketOwner & {
   readonly handler: Handler;
   /** The identity of this socket's callers; root by default. */
   readonly caller?: Caller;
-  /** The limits for all its clients together. */
+  /** The limits shared by all clients of this socket. */
   readonly limits?: RpcServerLimits;
 };
 

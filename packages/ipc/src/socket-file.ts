@@ -4,7 +4,10 @@ import { link, lstat, rename, unlink } from 'node:fs/promises';
 import { createConnection } from 'node:net';
 import { IpcError } from './faults.ts';
 
-/** Only a frozen process takes longer than this to accept on a local socket, and it counts as alive. */
+/**
+ * Only a frozen process takes longer than this to accept a connection on a local socket. Such a process is considered
+ * alive.
+ */
 const PROBE_MS_MAX = 1000;
 
 /**

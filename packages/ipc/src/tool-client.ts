@@ -26,7 +26,10 @@ export type ToolSocketAnswer = {
   };
 };
 
-/** A connected caller. It opens files itself, with its own permissions; errors are the system's messages. */
+/**
+ * A connected caller. The caller opens files itself, with its own permissions, and errors are returned as operating
+ * system messages.
+ */
 export type ToolSocketClient = {
   readonly call: ToolSocketCall;
   /** Aborted when the caller disconnects. */

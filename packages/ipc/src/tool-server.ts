@@ -21,7 +21,8 @@ import { RpcTurns } from './turns.ts';
 /** Maximum number of calls that are processed concurrently. */
 const CALLS_MAX = 64;
 /**
- * Maximum number of connections, including queued ones. Further connections are refused, and the caller reports that.
+ * Maximum number of connections, including queued ones. Further connections are refused, and the caller reports the
+ * error.
  */
 const CLIENTS_MAX = 4096;
 

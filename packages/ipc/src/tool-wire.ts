@@ -1,6 +1,6 @@
 /**
- * The tool socket's wire format: a type letter, a four-byte length, and the payload. It is this simple because the
- * client is a script without a parser.
+ * The tool socket's wire format: a type letter, a four-byte length, and the payload. The format is kept simple because
+ * the client is a script without a parser.
  */
 import { fail, ok, type Result } from '@holdfast/base';
 

@@ -1,9 +1,9 @@
 /**
- * The results for clients that announce no version, such as 0.1.0 and 0.2.0.
+ * The results for clients that do not announce a version, such as 0.1.0 and 0.2.0.
  *
- * The 0.1.0 client rejects unknown fields, and both reject unknown enum values. This table lists what both accept;
- * everything else is withheld or replaced. It is frozen: a new field or enum value needs no entry, and adding one
- * would break those clients.
+ * The 0.1.0 client rejects unknown fields, and both clients reject unknown enum values. This table lists what both
+ * accept; everything else is omitted or replaced. The table is frozen: a new field or enum value needs no entry, and
+ * adding an entry would break those clients.
  */
 import { reduceToShape, type ResultShape } from './result-shape.ts';
 import type { MethodName } from './schemas.ts';
@@ -24,7 +24,7 @@ const receipt = record('version storedOn durable warnings');
 const decision = record('node why version number atMs summary transition');
 
 const RESULTS: Readonly<Partial<Record<MethodName, ResultShape>>> = {
-  // Methods of both releases, with the results that 0.1.0 knows.
+  // Methods that exist in both releases, with results in the form that 0.1.0 accepts.
   'cib.query': record('xml version'),
   'cib.replace': receipt,
   'node.attribute': receipt,
@@ -100,7 +100,10 @@ const RESULTS: Readonly<Partial<Record<MethodName, ResultShape>>> = {
   'decision.query': record('actions xml', { decision }),
 };
 
-/** Returns the result as both released clients accept it. Later methods are not reduced. */
+/**
+ * Returns the result in a form that both released clients accept. Results of methods added later are returned
+ * unchanged.
+ */
 export function unversionedResult(method: MethodName, result: unknown): unknown {
   const shape = RESULTS[method];
   return shape === undefined ? result : reduceToShape(shape, result);

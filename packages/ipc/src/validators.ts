@@ -8,7 +8,7 @@ import type { Ajv, Options, ValidateFunction } from 'ajv';
 import { openSchema } from './result-shape.ts';
 import { type MethodName, RPC_METHOD_SCHEMAS } from './schemas.ts';
 
-/** `answer` is a result as read by a client, whose daemon may be newer. */
+/** `answer` is a result as read by a client, which may be older than the daemon. */
 export type SchemaUse = 'params' | 'result' | 'answer';
 
 export const VALIDATOR_OPTIONS: Readonly<Record<SchemaUse, Options>> = {

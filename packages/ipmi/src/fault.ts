@@ -15,10 +15,12 @@ export type IpmiFault =
       readonly waitedMs: number;
       readonly cause: string | undefined;
     }
-  /** The BMC's authentication code does not match the password, or the BMC rejected the client's. */
+  /**
+   * The BMC's authentication code does not match the password, or the BMC rejected the client's authentication code.
+   */
   | { readonly kind: 'wrong-password' }
   | { readonly kind: 'unknown-user' }
-  /** The password is correct but the session key is not. `isSet` tells whether a group key was given. */
+  /** The password is correct but the session key is not. `isSet` indicates whether a group key was given. */
   | { readonly kind: 'wrong-kg'; readonly isSet: boolean }
   | { readonly kind: 'not-allowed'; readonly what: 'privilege' | 'command' }
   /** The BMC has no free session. */
@@ -40,7 +42,7 @@ export type FaultContext = {
   readonly privilege: IpmiPrivilege;
 };
 
-/** Returns a one-sentence message with the BMC, the problem and the fix. It never contains a secret. */
+/** Returns a one-sentence message that identifies the BMC, the problem and the fix. It never contains a secret. */
 export function describeIpmiFault(fault: IpmiFault, said: FaultContext): string {
   const { where, username, privilege } = said;
   switch (fault.kind) {
@@ -87,7 +89,7 @@ function describeSilence(
     case 'name':
       return `no response from ${where} to the login ${waited}, although it opened a session; some BMCs ignore unknown users (${username})`;
     case 'proof':
-      return `no response from ${where} to the authentication of user ${username} ${waited}, although it knows the user`;
+      return `no response from ${where} to the authentication of user ${username} ${waited}, although it recognized the user`;
     case 'privilege':
       return `no response from ${where} to the privilege request ${waited}, although user ${username} is logged in`;
     case 'command':

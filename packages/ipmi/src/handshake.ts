@@ -235,8 +235,8 @@ function onRefused(
 }
 
 /**
- * Handles a status that says nothing definite about the user. After a retransmission, the two sides may just be out
- * of step.
+ * Handles a status code that does not conclusively reject the user. After a retransmission, the two sides may simply
+ * be out of sync.
  */
 function onDisagreement(
   state: SessionState,

@@ -36,7 +36,7 @@ export const PRIVILEGE_LEVEL: Readonly<Record<IpmiPrivilege, number>> = {
   administrator: 4,
 };
 
-/** Validates the login settings. An error states the invalid length, never the value. */
+/** Validates the login settings. Error messages report an invalid length but never the value itself. */
 export function readIpmiLogin(words: IpmiLoginOptions): Result<IpmiLogin, IpmiFault> {
   const lengths: readonly (readonly [string, Uint8Array, number])[] = [
     ['username', encodeUtf8(words.username), USERNAME_BYTES_MAX],

@@ -54,7 +54,7 @@ const NOT_DONE: readonly number[] = [
   COMPLETION_CODE.updatingFirmware,
   COMPLETION_CODE.starting,
 ];
-/** Completion codes that leave open whether the command was executed. */
+/** Completion codes that do not indicate whether the command was executed. */
 const UNDECIDED: readonly number[] = [
   COMPLETION_CODE.timeout,
   COMPLETION_CODE.outOfSpace,

@@ -172,8 +172,8 @@ function askNext(state: SessionState, now: Instant): SessionEffect[] {
 }
 
 /**
- * Closes the session and waits for the acknowledgment. Otherwise a BMC that supports only one session could remain
- * occupied.
+ * Closes the session and waits for the acknowledgment. Otherwise, a BMC that supports only one session could remain
+ * unavailable.
  */
 function onLeave(state: SessionState, now: Instant): SessionEffect[] {
   const { phase, login } = state;

@@ -3,7 +3,7 @@
 export type IpmiSequenceWindow = {
   /** The highest sequence number received so far. */
   highest: number;
-  /** Bitmap of the 32 numbers below `highest`, set if received. Bit 0 is `highest` - 1. */
+  /** Bitmap of the 32 numbers below `highest`. A bit is set if its number has been received. Bit 0 is `highest` - 1. */
   seen: number;
 };
 

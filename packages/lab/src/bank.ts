@@ -43,7 +43,7 @@ export type ReportedOutlet = {
   readonly isPending: boolean;
 };
 
-/** The outlets of a device. Their state lasts for the lifetime of the device. */
+/** The outlets of a device. Their state persists for the lifetime of the device. */
 export class OutletBank {
   readonly log: PduEventLog;
   readonly #parts: BankParts;

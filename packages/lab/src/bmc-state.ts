@@ -22,7 +22,10 @@ export type SimulatedBmcSession = {
   readonly managedId: number;
   readonly consoleId: number;
   readonly suite: IpmiCipherSuite;
-  /** The Open Session Request. Together with the sender in `from`, it maps a retransmission to the same session. */
+  /**
+   * The Open Session Request. Together with the sender in `from`, it is used to match a retransmitted request to its
+   * session.
+   */
   readonly request: Uint8Array;
   readonly from: string;
   /** Time of the last activity, in milliseconds on the BMC's clock. */

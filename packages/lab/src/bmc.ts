@@ -76,7 +76,7 @@ function answerPlain(bmc: SimulatedBmc, packet: Ipmi15Packet): Uint8Array | unde
   return response && encodeIpmi15Packet(response);
 }
 
-/** Handles the same sessionless requests in RMCP+ format. */
+/** Handles sessionless requests in RMCP+ format. The same requests are supported as in IPMI 1.5 format. */
 function answerStranger(bmc: SimulatedBmc, packet: RmcpPlusPacket): Uint8Array | undefined {
   if (packet.payloadType !== IPMI_PAYLOAD_TYPE.message || packet.isSigned || packet.isSealed)
     return undefined;

@@ -12,8 +12,8 @@ const LINE_CHARS_MAX = 1_000_000;
 export type ControlServer = { close(): Promise<void> };
 
 /**
- * Serves the control socket. Responds to each request with the result of `handle`, or with an `error` field if it
- * rejects.
+ * Serves the control socket. Responds to each request with the result of `handle`, or with an `error` field if
+ * `handle` rejects.
  */
 export async function serveLabControl(
   path: string,

@@ -44,7 +44,7 @@ export type PduFact =
   | { readonly kind: 'on'; readonly outlet: number; readonly pid: number }
   /** The command exited on its own. The outlet still has power. */
   | { readonly kind: 'exited'; readonly outlet: number; readonly how: string }
-  /** The injected faults that apply from now on. */
+  /** The injected faults that are in effect after this event. */
   | { readonly kind: 'fault'; readonly faults: DeviceFaults }
   /** A user logged in, logged out, or was rejected. */
   | { readonly kind: 'session'; readonly what: DeviceSessionChange; readonly user: string }

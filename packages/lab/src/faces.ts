@@ -21,7 +21,7 @@ export type DeviceKind = {
    * BMC does.
    */
   readonly drives: 'outlets' | 'machine';
-  /** The options of this kind in addition to name, kind, address and port. */
+  /** The options that this device kind accepts in addition to name, kind, address and port. */
   readonly fields: Readonly<Record<string, field.FieldSpec>>;
   /** Starts the device. `given` must already be validated against `fields`. Rejects if the port cannot be bound. */
   readonly open: (given: FaceGiven, bank: OutletBank) => Promise<DeviceServer>;

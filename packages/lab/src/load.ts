@@ -14,7 +14,10 @@ export type WorkloadConfig = {
   readonly directory?: string;
   /** Directories whose contents are lost on power loss, like /run. */
   readonly forgets?: readonly string[];
-  /** A file that contains `on` or `off` and a newline, for external programs that drive another kind of machine. */
+  /**
+   * A file that contains `on` or `off` followed by a newline. External programs can use it to control another kind of
+   * machine.
+   */
   readonly stateFile?: string;
 };
 

@@ -34,8 +34,8 @@ export type PowerFeed = {
    */
   supply(power: MachinePower): Promise<void>;
   /**
-   * Returns the current power state. Provided if the machine can change state independently of the outlet, as with a
-   * power button.
+   * Returns the current power state. Provided only if the machine can change state independently of the outlet, for
+   * example through its power button.
    */
   readonly power?: () => MachinePower;
 };
@@ -106,8 +106,8 @@ export class LabMachine {
   }
 
   /**
-   * Starts a machine that is on mains power, for example at lab startup. A machine connected to outlets waits until
-   * they are on.
+   * Starts a machine that is on mains power, for example at lab startup. A machine that is connected to outlets does
+   * not start until they are switched on.
    */
   plugIn(): Promise<void> {
     return this.#then(() => this.#settle());

@@ -17,8 +17,8 @@ type OutletParts = {
 };
 
 /**
- * An outlet that executes commands sequentially. It reports off only after the processes that depended solely on it
- * have terminated.
+ * An outlet that executes commands sequentially. It reports "off" only after all processes that were powered solely by
+ * this outlet have terminated.
  */
 export class Outlet {
   readonly number: number;

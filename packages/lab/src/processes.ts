@@ -62,7 +62,8 @@ export function signalLabProcess(pid: number, signal: NodeJS.Signals): boolean {
  * Sends SIGKILL to all marked processes and their process groups until two consecutive scans find none. One scan is
  * not enough, because a process's environment is briefly unreadable during exec.
  *
- * Waits forever if a process cannot be killed, because the machine is not off until it is gone.
+ * Waits indefinitely if a process cannot be killed, because the machine is not off until all of its processes have
+ * exited.
  */
 export async function killLabProcesses(mark: string): Promise<void> {
   let emptyLooks = 0;

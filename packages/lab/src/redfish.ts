@@ -7,7 +7,7 @@ const SYSTEM = `${ROOT}/Systems/1`;
 const RESET = `${SYSTEM}/Actions/ComputerSystem.Reset`;
 const SESSIONS = `${ROOT}/SessionService/Sessions`;
 
-/** Maps each reset type to an outlet command. Types that require power have no effect without it. */
+/** Maps each reset type to an outlet command. Reset types that require power have no effect while the system is off. */
 const RESETS: Readonly<Record<string, OutletCommand>> = {
   On: 'on',
   ForceOn: 'on',

@@ -10,8 +10,8 @@ export type SnmpObject = {
   /** Present if the object reports an outlet's state. Returns the outlet and the reported state. */
   readonly state?: () => { readonly outlet: number; readonly value: 'on' | 'off' };
   /**
-   * Present if the object is writable, which only integers can be. `perform` is called once for each value that
-   * passes `accepts`.
+   * Present if the object is writable. Only integer objects can be writable. `perform` is called once for each value
+   * that passes `accepts`.
    */
   readonly write?: {
     readonly accepts: (value: number) => boolean;
@@ -46,7 +46,7 @@ export function nextSnmpObject(tree: SnmpTree, oid: string): SnmpObject | undefi
   return tree.find((each) => compareOids(each.oid, oid) > 0);
 }
 
-/** Validates one variable binding of a SET, before any binding of the same request is applied. */
+/** Validates one variable binding of a SET before any binding of the same request is applied. */
 export function checkSnmpSet(
   tree: SnmpTree,
   oid: string,

@@ -29,7 +29,10 @@ const PING_GAP_MS = milliseconds(10);
  * down.
  */
 const AGAIN = 10;
-/** A path that goes down sooner than this after coming up is flapping and needs more pongs to come up again. */
+/**
+ * A path that goes down within this time after coming up is considered to be flapping, and needs more pongs to come up
+ * again.
+ */
 const STEADY_MS = 10_000;
 const BACKOFF_MAX = 16;
 /** Maximum number of outstanding pings per path. */
@@ -59,7 +62,7 @@ export function newPath(state: LinksState, peer: LinkPeer, link: number): LinkPa
   };
 }
 
-/** Runs the timers of a path that are due: marks it down on timeout, and sends pings and MTU probes. */
+/** Runs a path's expired timers: marks the path down on timeout, and sends pings and MTU probes. */
 export function runPathTimers(
   state: LinksState,
   peer: LinkPeer,
@@ -161,7 +164,8 @@ export function onPong(
   addLinkHeartbeatLoss(state, path, 0);
   if (path.isUp) return true;
   if (!beat.isHeard) {
-    // The peer responds but would still drop our frames. Its own ping will verify us shortly, so retry soon.
+    // The peer is responding but would still drop our frames. It will verify us shortly with its own ping, so retry
+    // soon.
     path.pingAt = instantAfter(state.now, PING_GAP_MS);
     return true;
   }

@@ -113,8 +113,8 @@ export function stepLinks(state: LinksState, input: LinksInput, now: Instant): L
 }
 
 /**
- * Reports the datagram capacity, which the ring uses to fragment messages. It is reported only when it changes and at
- * least one peer is reachable.
+ * Reports the datagram capacity, which the ring uses to fragment messages. The capacity is reported only when it
+ * changes and at least one peer is reachable.
  */
 function tellCapacity(state: LinksState): void {
   if (state.out.length === 0) return;
@@ -130,8 +130,8 @@ export function linksDeadline({ dueAt }: LinksState): Instant | undefined {
 }
 
 /**
- * Extends the link timeouts by the time for which this node was stalled, so that a local stall is not blamed on the
- * peers.
+ * Extends the link timeouts by the duration of this node's stall, so that a local stall is not mistaken for a peer
+ * failure.
  */
 function excuse(state: LinksState): void {
   const late = state.dueAt === undefined ? 0 : state.now - state.dueAt;
@@ -220,7 +220,7 @@ function onBeat(
   if (state.dueAt === undefined || due < state.dueAt) state.dueAt = due;
 }
 
-/** Handles a peer restart: drops its incomplete frames and treats it as unreachable until it responds. */
+/** Handles a peer restart: drops the peer's incomplete frames and treats the peer as unreachable until it responds. */
 function greet(state: LinksState, peer: LinkPeer): void {
   peer.pieces.clear();
   for (const path of peer.paths.values()) {

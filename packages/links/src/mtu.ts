@@ -21,17 +21,17 @@ const ETHERNET = 1472;
 export const LINK_DATAGRAM_BYTES_MAX = 60_000;
 const LARGER = [4096, 8192, 16_384, 32_768, LINK_DATAGRAM_BYTES_MAX];
 
-/** Number of unanswered probes after which a larger size is abandoned for a while. */
+/** Number of unanswered probes after which a larger size is temporarily abandoned. */
 const TRIES = 3;
 /**
- * The same limit for a size that is in use, provided that a smaller probe gets a response. Lossy paths get more
- * tries.
+ * Number of unanswered probes after which the size in use is abandoned, provided that a smaller probe gets a response.
+ * Lossy paths get more attempts.
  */
 const TRIES_IN_USE = 2;
 const TRIES_IF_LOSSY = 4;
 const ANSWER_MS_MIN = 250;
 const ANSWER_MS_MAX = 1000;
-/** An abandoned size is retried after this short delay, because the host may only have been busy. */
+/** An abandoned size is retried after this short delay because the host may simply have been busy. */
 const AGAIN_MS = 5000;
 const CONFIRM_MS = milliseconds(500);
 /** Weight of the newest ping in a path's loss rate. */
@@ -41,7 +41,7 @@ const LOSS_WEIGHT = 1 / 16;
  * whole datagram.
  */
 const LOSS_TO_GROW = 0.02;
-/** Multi-packet datagrams are no longer used above this loss rate. */
+/** Multi-packet datagrams are no longer used once the loss rate exceeds this value. */
 const LOSS_TO_SHRINK = 0.1;
 const NEVER = instant(Infinity);
 
@@ -100,7 +100,7 @@ export function startMtuSearch(state: LinksState, path: LinkPath): void {
   path.mtu.confirmAt = state.now;
 }
 
-/** Restarts discovery after the manually configured size was set, changed or removed. */
+/** Restarts discovery after the manually configured size has been set, changed or removed. */
 export function restartMtuSearch(state: LinksState, path: LinkPath): void {
   Object.assign(path.mtu, newMtuSearch(state));
   if (path.isUp) startMtuSearch(state, path);
@@ -112,7 +112,7 @@ export function stopMtuSearch({ mtu }: LinkPath): void {
   mtu.confirmAt = NEVER;
 }
 
-/** Records that a datagram of this size is being sent, so that the size is probed again soon. */
+/** Records that a datagram of this size is being sent, so that the size will be probed again soon. */
 export function notePathMtuUse(state: LinksState, { mtu }: LinkPath, bytes: number): void {
   if (bytes <= ALWAYS || bytes <= mtu.usedBytes) return;
   const isFirst = mtu.usedBytes === 0;
@@ -232,7 +232,10 @@ function giveUp(
   if (passed > 0 && bytes <= onePacket(state, path)) tellNarrow(state, path, true);
 }
 
-/** Logs when the path MTU falls below the interface MTU, which the operator should fix, and when it recovers. */
+/**
+ * Logs a message when the path MTU falls below the interface MTU, a problem that the operator should fix, and again
+ * when the path MTU recovers.
+ */
 function tellNarrow(state: LinksState, path: LinkPath, isNarrow: boolean): void {
   const { mtu, link, peer } = path;
   if (mtu.isNarrow === isNarrow) return;

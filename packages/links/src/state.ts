@@ -4,7 +4,7 @@ import type { FragmentReassembly } from './reassembly.ts';
 
 /** How traffic is distributed over multiple links to one peer. */
 export type RedundantLinkMode =
-  /** Uses the link with the highest priority. The others are on standby until it fails. */
+  /** Uses the link with the highest priority. The other links remain on standby until that link fails. */
   | 'passive'
   /** Sends everything on every link. The receiver drops the duplicates. */
   | 'active'
@@ -61,8 +61,8 @@ export type LinksInput =
   /** One batch of frames from the ring, in order. */
   | { readonly kind: 'frames'; readonly frames: readonly OutFrame[] }
   /**
-   * A change of a link's local interface. `payloadBytes` is its largest unfragmented UDP payload, or undefined if the
-   * interface is gone.
+   * A change to a link's local interface. `payloadBytes` is the interface's largest unfragmented UDP payload, or
+   * undefined if the interface no longer exists.
    */
   | { readonly kind: 'interface'; readonly link: number; readonly payloadBytes: number | undefined }
   | { readonly kind: 'configure'; readonly settings: LinksSettings }
@@ -104,8 +104,8 @@ export type LinksEffect =
       readonly why: LinkDownReason;
     }
   /**
-   * The first link to the peer came up, or the last one went down. This is only a hint; the ring decides based on its
-   * token.
+   * The first link to the peer came up, or the last one went down. This is only a hint; the ring uses its token to
+   * decide whether the peer is lost.
    */
   | { readonly kind: 'reachable' | 'unreachable'; readonly peer: NodeId }
   /** The largest UDP payload that every reachable peer can currently receive. Used for fragmenting messages. */
@@ -127,8 +127,8 @@ export type MtuSearch = {
   /** The largest UDP payload known to get through. Initially a size that is assumed to work. */
   bytes: number;
   /**
-   * The probe in progress. `passed` is the largest smaller size that has gotten a response in the meantime, or 0 if
-   * none.
+   * The probe in progress. `passed` is the largest size below the probed size that has received a response since the
+   * probe started, or 0 if there is none.
    */
   probe:
     | {
@@ -194,7 +194,10 @@ export type LinkCounters = Record<
   | 'malformed'
   /** Datagrams from a peer incarnation that has not yet responded to our pings. */
   | 'unproven'
-  /** Pings that arrived on a different link than the one they name, which indicates swapped cables or addresses. */
+  /**
+   * Pings that arrived on a different link from the one specified in the ping, which indicates swapped cables or
+   * addresses.
+   */
   | 'misrouted'
   /** Frames for peers that are not reachable on any link. */
   | 'unroutable',

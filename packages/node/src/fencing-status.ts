@@ -25,7 +25,7 @@ type FenceTargetReading = {
   /** The devices of each fencing level. All devices of a level must succeed. */
   readonly levels: readonly (readonly string[])[];
   readonly attempts: ReplicatedFenceFailures | undefined;
-  /** Whether the node has rejoined while a fencing operation in progress may still power it off. */
+  /** True if the node has rejoined but a fencing operation in progress may still power it off. */
   readonly isHeld: boolean;
   readonly budgetMs: number;
 };

@@ -1,7 +1,7 @@
 /**
  * A complete cluster node as one state machine, composed of quorum, controller, executor and fencer. The effects of
- * each component are routed to the others as inputs. The daemon drives it with real devices and the simulator with
- * simulated ones.
+ * each component are routed to the others as inputs. The daemon runs this state machine with real devices, and the
+ * simulator runs it with simulated ones.
  */
 import { type Instant, nodeName } from '@holdfast/base';
 import { type ControllerEffect, type ControllerInput, stepController } from '@holdfast/controller';
@@ -89,8 +89,8 @@ function take(state: NodeMachine, input: NodeInput, now: Instant, effects: NodeE
 }
 
 /**
- * Refuses pending operations and fencing that were requested in an invalidated view. They are scheduled again in the
- * next view.
+ * Refuses pending resource and fencing operations that were requested in a view that is no longer valid. They will be
+ * scheduled again in the next view.
  */
 function refuseWaiting(state: NodeMachine, now: Instant, out: NodeEffect[]): void {
   toExecutor(state, { kind: 'refuse-waiting' }, now, out);

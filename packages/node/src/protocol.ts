@@ -53,7 +53,7 @@ export type NodeConfig = {
    * (`check-view`) before it acts. If undefined, the check is disabled.
    */
   readonly frozenAfterMs?: Milliseconds | undefined;
-  /** How long the report of a timeout waits for the output of the killed agent; default 0. */
+  /** How long to wait for the output of a killed agent before reporting the timeout. Defaults to 0. */
   readonly outputWaitMs?: Milliseconds;
   /** Number of CPU cores available to this node. */
   readonly cores?: number | undefined;
@@ -74,7 +74,9 @@ export type NodeDisk = {
   readonly interrupted?: readonly InterruptedOperation[] | undefined;
   /** The attributes written by the last `persist-attributes` effect, unless the host has rebooted since. */
   readonly attributes?: RejoinAttributes | undefined;
-  /** From the `leave` effect of the previous daemon, if no other daemon has run since. */
+  /**
+   * The stopped nodes recorded by the previous daemon's `leave` effect, provided that no other daemon has run since.
+   */
   readonly stopped?: StoppedNodes | undefined;
 };
 
@@ -91,7 +93,7 @@ export type NodeInput =
   | { readonly kind: 'clock'; readonly wall: EpochMs }
   | { readonly kind: 'ring'; readonly event: RingEvent }
   | { readonly kind: 'exited'; readonly call: CallId; readonly result: OperationResult }
-  /** This node is not ready to run that agent yet. */
+  /** This node is not ready to run the call's agent yet. */
   | { readonly kind: 'postponed'; readonly call: CallId }
   | Extract<ExecutorInput, { kind: 'repeat-ended' | 'process-exited' }>
   | {
@@ -120,8 +122,8 @@ export type NodeInput =
   /** The result of `reread`. `qdevice` is the arbitrator configured in that file. */
   | (Extract<QuorumInput, { kind: 'reread' }> & Pick<NodeConfig, 'qdevice'>)
   /**
-   * The result of `check-view`. Rings up to this sequence number are invalid, because this node was frozen during
-   * them.
+   * The result of `check-view`. Rings up to this sequence number are invalid because this node was frozen while they
+   * were active.
    */
   | { readonly kind: 'view-checked'; readonly voidUpTo: number }
   /** The token timeout has changed. See `frozenAfterMs`. */
@@ -130,7 +132,10 @@ export type NodeInput =
 
 export type NodeEffect =
   | { readonly kind: 'multicast'; readonly payload: Uint8Array; readonly isSafe: boolean }
-  /** The driver responds to each of these with a `disk` input that carries its token, in request order. */
+  /**
+   * The driver responds to each of these effects, in request order, with a `disk` input that carries the effect's
+   * token.
+   */
   | ReplicatedCibDiskEffect
   /** Write and flush the record before performing any later effect. */
   | { readonly kind: 'persist-quorum'; readonly record: QuorumRecord }
@@ -142,8 +147,8 @@ export type NodeEffect =
   /** Effects for the component that reads corosync.conf. */
   | Extract<QuorumEffect, { kind: 'reread' | 'take-over' }>
   /**
-   * Write the fencing history when convenient. Only the newest text needs to be written, because it is purely
-   * informational.
+   * Write the fencing history when convenient. The history is purely informational, so only the newest text needs to
+   * be written.
    */
   | { readonly kind: 'persist-fences'; readonly text: string }
   /** Write a secret file for an agent, or remove the file if the value is null. */
@@ -163,7 +168,7 @@ export type NodeEffect =
     }
   | { readonly kind: 'run'; readonly call: CallId; readonly op: Operation }
   | { readonly kind: 'kill'; readonly call: CallId; readonly isAlone?: boolean }
-  /** Only for results that were `isRepeatable`. */
+  /** These effects are emitted only for operations whose result had `isRepeatable` set. */
   | Extract<ExecutorEffect, { kind: 'repeat' | 'end-repeat' }>
   | { readonly kind: 'run-device'; readonly call: CallId; readonly run: FenceAgentRun }
   | { readonly kind: 'kill-device'; readonly call: CallId }

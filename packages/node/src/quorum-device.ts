@@ -35,7 +35,8 @@ export function stepNodeQdevice(
 }
 
 /**
- * Returns true if the device's vote has expired but is still counted, because this process was not scheduled in time.
+ * Returns true if the device's vote has expired but is still being counted because this process was not scheduled in
+ * time.
  */
 export function hasQdeviceVoteEnded({ qdevice }: NodeMachine, now: Instant): boolean {
   const end = qdevice && qdeviceVoteEnd(qdevice);

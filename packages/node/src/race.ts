@@ -37,7 +37,7 @@ export function readNodeFenceRace(
 }
 
 const ARBITRATOR_NOTE =
-  'this assumes that both sides reach the arbitrator and have equal heuristics results; otherwise the arbitrator prefers the side with the better result';
+  'this assumes that both sides can reach the arbitrator and have the same heuristics result; otherwise the arbitrator prefers the side with the better result';
 
 function votesOf(config: QuorumConfig, ids: Iterable<NodeId>): number {
   return [...ids].reduce((sum, id) => sum + (config.votes.get(id) ?? 0), 0);

@@ -40,8 +40,8 @@ export function readNodeMachine(state: NodeMachine): NodeReading {
 }
 
 /**
- * After a scheduler result, returns the number of the transition that the DC started. Returns null if the DC had
- * nothing that it could do, and undefined if the result was stale or this node is not the DC.
+ * After a scheduler result, returns the number of the transition that the DC started. Returns null if the DC could
+ * take no action, and undefined if the result was stale or this node is not the DC.
  */
 export function readNodeTransition({ controller }: NodeMachine): number | null | undefined {
   const { replica, config, view, transitionRunner } = controller;
@@ -51,17 +51,21 @@ export function readNodeTransition({ controller }: NodeMachine): number | null |
   return phase.kind === 'idle' && !isConfigurationNew ? null : undefined;
 }
 
-/** Returns the rights of this node's partition, or undefined while its members are agreeing on a view. */
+/**
+ * Returns the actions that this node's partition is allowed to take, or undefined while its members are agreeing on a
+ * view.
+ */
 export function nodePartitionRights({
   controller,
   quorum: quorumState,
   trust,
 }: NodeMachine): WatchdogPartitionRights | undefined {
-  // The node was stalled and does not know yet whether its view is still valid.
+  // The node was stalled and does not yet know whether its view is still valid.
   if (trust.kind !== 'sure') return undefined;
   const { view, quorum, store } = controller;
   if (view.kind !== 'agreed') return undefined;
-  // A reachable arbitrator does not vote for another partition before it has told this one that it lost the vote.
+  // A reachable arbitrator will not vote for another partition until it has notified this partition that it has lost
+  // the vote.
   if (!view.isCounted) return isQuorumAwaitingDevice(quorumState) ? 'allowed' : undefined;
   if (quorum.quorate) return view.authoritative ? 'vouched' : 'allowed';
   return clusterOption(store.configuration, 'no-quorum-policy') === 'ignore' ? 'allowed' : 'lost';
@@ -74,7 +78,7 @@ function activityOf(state: NodeMachine): string {
   switch (deciding.phase.kind) {
     case 'idle': {
       if (deciding.isConfigurationNew) return 'scheduling';
-      // Only the DC executes a transition. The other nodes see only the actions that it has requested.
+      // Only the DC executes a transition. The other nodes see only the actions that the DC has requested.
       const isFencing = replica.fences.some((fence) => fence.state === 'pending');
       return underWay.size > 0 || isFencing ? 'transition' : 'idle';
     }

@@ -4,7 +4,10 @@ import { quorumInfo } from '@holdfast/quorum';
 import type { RingEvent } from '@holdfast/totem';
 import type { NodeMachine } from './state.ts';
 
-/** Returns undefined for a transitional membership, which is passed on with the regular one that follows it. */
+/**
+ * Returns undefined for a transitional membership, which is passed to the controller together with the regular
+ * membership that follows it.
+ */
 export function controllerInputFor(
   state: NodeMachine,
   event: RingEvent,

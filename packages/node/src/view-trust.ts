@@ -2,9 +2,9 @@
  * Tracks whether this node's view is still valid.
  *
  * If a node is stalled for longer than the token timeout (a stopped process or a paused machine), the other nodes may
- * have removed it from the membership. Before it acts on any input, it therefore asks the ring whether its view is
- * still valid. If it is not, the operations and fencing requested in that view are refused, and nothing is started
- * until the members have agreed on a new view.
+ * have removed it from the membership. Before acting on any input, the node therefore asks the ring whether its view
+ * is still valid. If the view is invalid, the resource and fencing operations requested in it are refused, and nothing
+ * is started until the members have agreed on a new view.
  */
 import { formatDuration, type Instant, milliseconds, note } from '@holdfast/base';
 import type { NodeEffect, NodeInput } from './protocol.ts';
@@ -13,7 +13,7 @@ type Trust =
   | { readonly kind: 'sure' }
   /** A check with the ring is in progress. Inputs are queued until the result arrives. */
   | { readonly kind: 'asking'; readonly awayMs: number; readonly kept: NodeInput[] }
-  /** All rings up to this sequence number are invalid. The members must agree on a later one. */
+  /** All rings up to this sequence number are invalid. The members must agree on a later ring. */
   | { readonly kind: 'void'; readonly upTo: number };
 
 /** The part of the node state that this module uses. */

@@ -46,8 +46,8 @@ export function* changeToolCib<Value>(
 type CibVersions = { readonly before: XmlElement; readonly after: XmlElement };
 
 /**
- * Sends only the changed parts, so that other clients can change other parts concurrently. Returns an error if they
- * changed the same part.
+ * Sends only the changed parts, so that other clients can change other parts concurrently. Returns an error if another
+ * client has changed the same part.
  */
 export function* storeCib(
   call: ToolCall,
@@ -67,7 +67,10 @@ export function* storeCib(
   return answer.ok ? undefined : refused(call, answer.fault);
 }
 
-/** Replaces exactly the CIB version that was read with `root`. Returns an error if the version has changed since. */
+/**
+ * Replaces the CIB with `root`, provided that the CIB is still at the version that was read. Otherwise returns an
+ * error.
+ */
 export function* replaceCib(
   call: ToolCall,
   { cib }: ToolCib,

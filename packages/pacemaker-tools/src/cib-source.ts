@@ -17,7 +17,7 @@ export function cibFileOf({ environment }: ToolCall): string | undefined {
   return cibFileOfEnvironment(environment);
 }
 
-/** Reads the CIB. On failure, the error is the result with which the tool should exit. */
+/** Reads the CIB. On failure, the returned error is the result that the tool should exit with. */
 export function* readToolCib(call: ToolCall): ToolSteps<Result<ToolCib, ToolResult>> {
   const path = cibFileOf(call);
   if (path !== undefined) return yield* readCibFile(call, path);

@@ -71,7 +71,9 @@ function unknownDevice(call: ToolCall, id: string): ToolResult {
   return toolFailure(call, CRM_EXIT.noSuch, `unknown fence device ${id}`);
 }
 
-/** Has the members query the device for the status of a node that it can fence. Does not switch any power. */
+/**
+ * Asks the members to query the device for the status of a node that it can fence. Does not power any node on or off.
+ */
 export function* stonithAdminQueryDevice(call: ToolCall, id: string): ToolSteps<ToolResult> {
   const read = yield* readToolCib(call);
   if (!read.ok) return read.fault;

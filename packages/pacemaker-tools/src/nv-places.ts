@@ -16,7 +16,7 @@ import type { KnownNode } from './nodes.ts';
 export type CrmAttributeSection =
   'crm_config' | 'rsc_defaults' | 'op_defaults' | 'nodes' | 'status';
 
-/** The path of elements to the parent of the attribute sets, and the set that receives new pairs. */
+/** The element path to the parent of the attribute sets, and the set to which new pairs are added. */
 export type CrmAttributePlace = {
   readonly path: readonly { readonly tag: string; readonly attributes: XmlElement['attributes'] }[];
   readonly setTag: string;

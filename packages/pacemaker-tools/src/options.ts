@@ -6,7 +6,7 @@ export type ToolOption = {
   readonly spelled: string;
   /** The placeholder for the option's argument, such as `NAME`, or `[NAME]` if it is optional. */
   readonly value?: string;
-  /** The text for --help. An option without it is accepted but hidden. */
+  /** The text for --help. An option without help text is accepted but hidden. */
   readonly help?: string;
 };
 
@@ -32,7 +32,7 @@ export type ToolOptions<Name extends string = string> = {
 type Reading = { readonly given: GivenOption[]; readonly words: string[] };
 type Known = ReadonlyMap<string, readonly [name: string, option: ToolOption]>;
 
-/** Parses `argv`. An error has the same text that the original tools print after the command name. */
+/** Parses `argv`. Error messages match the text that the original tools print after the command name. */
 export function readOptions<Table extends OptionTable>(
   argv: readonly string[],
   table: Table,

@@ -16,7 +16,10 @@ type Definition<Table extends OptionTable> = {
    * options.
    */
   readonly isLong?: true | readonly string[];
-  /** Whether the tool is unimplemented. It then rejects every call, so that silence is not mistaken for success. */
+  /**
+   * Whether the tool is unimplemented. An unimplemented tool rejects every call, so that a lack of output is not
+   * mistaken for success.
+   */
   readonly isMissing?: boolean;
 };
 

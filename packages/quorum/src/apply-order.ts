@@ -127,7 +127,7 @@ function recounted(state: QuorumState, effects: QuorumEffect[]): QuorumEffect[] 
     : [...effects, { kind: 'quorum', view: seen }];
 }
 
-/** Lowers the expected votes to those of the members that remain after the last_man_standing window. */
+/** Lowers the expected votes to the total votes of the members that remain after the last_man_standing window. */
 function shrink(state: QuorumState, left: number): QuorumEffect[] {
   state.shrinkAt = undefined;
   if (!state.isQuorate || left >= state.expectedVotes || left < tallyVotes(state).total) return [];

@@ -1,6 +1,6 @@
 /**
- * Reloads corosync.conf. Every member rereads its own file. Then either all members apply what they read, at the same
- * point in the message order, or none does (T6.30, T6.32).
+ * Reloads corosync.conf. Every member rereads its own file. Then either all members apply the new configuration at the
+ * same point in the message order, or none of them applies it (T6.30, T6.32).
  */
 import { type NodeId, note } from '@holdfast/base';
 import { answerAsk } from './count.ts';
@@ -54,7 +54,10 @@ function told(reading: Omit<VotingOrder & { kind: 'reread' }, 'kind'>): QuorumEf
   return { kind: 'order', order: { kind: 'reread', ...reading } };
 }
 
-/** Handles one member's delivered result. The last result decides the reload for all members. */
+/**
+ * Handles the delivery of one member's result. When the last result arrives, the outcome of the reload is decided on
+ * all members.
+ */
 export function onRereadOrder(
   state: QuorumState,
   from: NodeId,
@@ -104,7 +107,8 @@ function refusalOf(state: QuorumState, { readings, from }: QuorumReload): string
 function takeOver(state: QuorumState, { of, staged, readings }: QuorumReload): QuorumEffect[] {
   if (staged === undefined) return [];
   const { config } = state;
-  // The device's votes were added to the expected votes when it was first seen, so they are removed together with it.
+  // The device's votes were added to the expected votes when the device was first seen, so they are subtracted when it
+  // is removed.
   const hasLessDevice = (staged.device?.votes ?? 0) < (config.device?.votes ?? 0);
   if (staged.expectedVotes !== config.expectedVotes || hasLessDevice) {
     state.expectedVotes = staged.expectedVotes;

@@ -162,7 +162,7 @@ function strangerWords(state: QuorumState): string {
     .join(', ');
 }
 
-/** Logs the members whose configuration differs, once for as long as they remain members. */
+/** Logs the members whose configuration differs. The message is not repeated while they remain members. */
 function tellStrangers(state: QuorumState, before: string): QuorumEffect[] {
   const words = strangerWords(state);
   if (words === '' || words === before) return [];

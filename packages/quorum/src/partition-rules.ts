@@ -1,4 +1,4 @@
-/** Derives from the voting rules what the nodes outside a partition are able to do. */
+/** Uses the voting rules to determine what the nodes outside a partition can do. */
 import type { QuorumConfig } from './protocol.ts';
 import type { QuorumState } from './state.ts';
 import { sumVotes, votesNeeded } from './votes.ts';
@@ -6,9 +6,9 @@ import { sumVotes, votesNeeded } from './votes.ts';
 export type PartitionRules = {
   /** Whether it is guaranteed that two partitions are never quorate at the same time. */
   readonly isExclusive: boolean;
-  /** Whether nodes with less than half of the configured node votes can be quorate. */
+  /** Whether a partition with less than half of the configured node votes can be quorate. */
   readonly allowsMinority: boolean;
-  /** The fewest node votes with which newly started nodes become quorate on their own. */
+  /** The minimum number of node votes that newly started nodes need to become quorate on their own. */
   readonly coldStartVotes: number;
 };
 
@@ -18,7 +18,7 @@ export function configuredPartitionRules(config: QuorumConfig): PartitionRules {
   const least = leastNodeVotes(config, config.expectedVotes);
   const coldStartVotes = config.waitForAll ? Math.max(1, total) : least;
   const shrunk = leastVotesAfterShrinking(config) ?? least;
-  // An arbitrator votes for one partition only, so the other one needs a quorum of node votes.
+  // An arbitrator votes for only one partition, so any other partition must reach quorum with node votes alone.
   const withoutDevice = votesNeeded(config, expectedWithDevice(config, config.expectedVotes), 0);
   const isOddTiePossible = config.autoTieBreaker !== undefined && total % 2 === 1;
   return {
@@ -53,7 +53,7 @@ function expectedWithDevice(config: QuorumConfig, expectedVotes: number): number
   return Math.max(expectedVotes, totalNodeVotes(config) + (config.device?.votes ?? 0));
 }
 
-/** Returns the fewest node votes that are quorate with the arbitrator's help. */
+/** Returns the minimum number of node votes needed for quorum when the arbitrator's vote is included. */
 function leastNodeVotes(config: QuorumConfig, expectedVotes: number): number {
   const { device } = config;
   if (device?.masterWins === true) return 1;
@@ -65,7 +65,10 @@ function canShrink({ lastManStanding, downscale }: QuorumConfig): boolean {
   return (lastManStanding ?? downscale) !== undefined;
 }
 
-/** Returns the smallest quorum once expected votes have shrunk, or undefined if they never do. */
+/**
+ * Returns the smallest possible quorum after the expected votes have been lowered, or undefined if they are never
+ * lowered.
+ */
 function leastVotesAfterShrinking(config: QuorumConfig): number | undefined {
   if (!canShrink(config)) return undefined;
   if (config.autoTieBreaker !== undefined) return 1;

@@ -10,7 +10,10 @@ export type QuorumConfig = {
   /** The votes of every configured node. */
   readonly votes: ReadonlyMap<NodeId, number>;
   readonly expectedVotes: number;
-  /** Two-node mode, with one vote each. Either node alone is quorate, and fencing decides which one survives. */
+  /**
+   * Two-node mode, in which each node has one vote. Either node alone is quorate, and fencing decides which one
+   * survives.
+   */
   readonly twoNode: boolean;
   /** After a cold start, the cluster is not quorate until all nodes have been members at the same time. */
   readonly waitForAll: boolean;
@@ -24,7 +27,10 @@ export type QuorumConfig = {
     | undefined;
   /** Lowers the expected votes when members leave cleanly, down to `floor` (T5.35). */
   readonly downscale: { readonly floor: number } | undefined;
-  /** Whether the highest expected votes ever seen persist across a restart, regardless of the file (T5.34). */
+  /**
+   * Whether the highest number of expected votes ever seen is kept across restarts, regardless of the configuration
+   * file (T5.34).
+   */
   readonly tracksExpectedVotes: boolean;
   readonly device: QuorumDevice | undefined;
   /** Checksums, by file section, of the settings that must be identical on all members. */
@@ -43,7 +49,7 @@ export type QuorumDevice = {
 };
 
 /**
- * The persistent quorum state. Raised expected votes are remembered, but wait_for_all applies again after every
+ * The persistent quorum state. An increase in expected votes is remembered, but wait_for_all applies again after every
  * restart (T5.31).
  */
 export type QuorumRecord = {
@@ -75,7 +81,7 @@ export type QuorumMember = { readonly id: NodeId; readonly info: QuorumInfo };
 
 /** An operator's request. Each request gets exactly one response. */
 export type QuorumAsk =
-  /** Stop waiting for absent nodes. The operator confirms that they are running no resources. */
+  /** Stop waiting for absent nodes. The operator confirms that those nodes are not running any resources. */
   | { readonly kind: 'unblock' }
   | { readonly kind: 'expect'; readonly votes: number }
   /** Reread the file on all members and apply the settings that can change at run time. */
@@ -148,7 +154,7 @@ export type QuorumEffect =
       readonly isDone: boolean;
       readonly text: string;
     }
-  /** Tells the device client which of its votes all members of this ring now count. */
+  /** Tells the device client which of its votes has now been counted by all members of this ring. */
   | {
       readonly kind: 'device-counted';
       readonly ringSeq: number;

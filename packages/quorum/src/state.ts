@@ -34,9 +34,9 @@ export type QuorumState = {
   epoch: QuorateMembership | undefined;
   /** Whether an operator's request overrides the remembered state until the next membership. */
   isOverridden: boolean;
-  /** The time at which last_man_standing lowers the expected votes to those of the remaining members. */
+  /** The time at which last_man_standing will lower the expected votes to the total votes of the remaining members. */
   shrinkAt: Instant | undefined;
-  /** Set while the membership's votes are not yet counted: the deadline for the device's response. */
+  /** The deadline for the device's response. Set only while the membership's votes have not been counted yet. */
   pendingUntil: Instant | undefined;
   /** The device's vote as reported by each member of this ring. */
   readonly casts: Map<NodeId, QuorumDeviceVote>;
@@ -149,10 +149,7 @@ export function recountVotes(state: QuorumState): void {
   if (config.waitForAll && !state.isQuorate) state.isWaiting = true;
 }
 
-/**
- * Returns true if all nodes are members. The device is not waited for, because it runs no resources that could still
- * be active.
- */
+/** Returns true if all nodes are members. There is no need to wait for the device, because it never runs resources. */
 export function areAllNodesHere({ config, members, expectedVotes }: QuorumState): boolean {
   const { device, votes } = config;
   if (device === undefined) return memberVotes(members) >= expectedVotes;

@@ -21,9 +21,9 @@ export function memberVotes(members: readonly QuorumMember[]): number {
 /**
  * Returns true if this partition has the device's vote.
  *
- * The device says yes to at most one partition, to any or all of its members (T9.33). One yes is sufficient, so that
- * a member without its own client reaches the same count (S118). A single no overrides it, because the device sends
- * the no before it says yes to another partition.
+ * The device votes yes for at most one partition, and may send that vote to any or all of its members (T9.33). A
+ * single yes vote is sufficient, so that a member without its own client reaches the same count (S118). A single no
+ * vote overrides it, because the device sends its no vote before it votes yes for another partition.
  */
 export function hasQuorumDeviceVote(casts: ReadonlyMap<NodeId, QuorumDeviceVote>): boolean {
   const said = [...casts.values()];
@@ -102,9 +102,9 @@ export function winsTie(
 }
 
 /**
- * Returns true if the other nodes might be quorate without a majority by winning an odd tie. This partition must then
- * not be quorate even if it has a majority. The winner is the partition that has the tie-breaker node of the last
- * quorate membership and half of the votes less half a vote.
+ * Returns true if the other nodes might be quorate without a majority by winning an odd tie. In that case, this
+ * partition must not be quorate even if it has a majority. The winner is the partition that has the tie-breaker node
+ * of the last quorate membership and half of the votes, rounded down.
  */
 export function couldOthersWinTie(
   config: QuorumConfig,
@@ -147,9 +147,9 @@ function tieBreakerOf(
 /**
  * Returns true if the members that stayed are quorate without the help of returning nodes.
  *
- * After the expected votes have been lowered (last_man_standing, allow_downscale), nodes can return that are no
- * longer included in them. Such nodes may join a quorate partition but must not make a partition quorate. Otherwise
- * both halves of the remaining cluster could reach a majority at the same time.
+ * After the expected votes have been lowered (last_man_standing, allow_downscale), nodes whose votes are no longer
+ * expected may return. Such nodes may join a quorate partition but must not make a partition quorate. Otherwise both
+ * halves of the remaining cluster could reach a majority at the same time.
  */
 export function hasQuorumWithoutNewcomers(
   config: QuorumConfig,
@@ -166,7 +166,10 @@ export function hasQuorumWithoutNewcomers(
   return total >= needed || winsTie(config, members, { total, expectedVotes, needed });
 }
 
-/** Returns true if quorum depends on earlier quorate memberships. It does not with a plain majority or two_node. */
+/**
+ * Returns true if quorum depends on earlier quorate memberships, which is not the case with a simple majority or
+ * two_node.
+ */
 export function dependsOnQuorateMemberships(rules: QuorumConfig): boolean {
   const { autoTieBreaker, lastManStanding, downscale, twoNode } = rules;
   return !twoNode && (autoTieBreaker ?? lastManStanding ?? downscale) !== undefined;

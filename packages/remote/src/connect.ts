@@ -88,11 +88,11 @@ function logIn(client: Client, login: Login): Promise<Result<void, string>> {
       resolve(ok(undefined));
     });
     client.on('error', (cause) => {
-      // A failing agent only rules out one authentication method and is not fatal.
+      // An SSH agent failure is not fatal. It only rules out one authentication method.
       if (cause.level !== 'agent') giveUp(describeFault(cause, login));
     });
     client.on('close', () => {
-      giveUp(`${target.host} closed the connection before the login`);
+      giveUp(`${target.host} closed the connection before login`);
     });
     client.connect({
       host: target.host,

@@ -16,7 +16,10 @@ export type SshCredentials = {
   readonly identityFile: string | undefined;
   readonly agentSocket: string | undefined;
   readonly questions: SshQuestions | undefined;
-  /** Collects errors for existing key files during the login. The remaining methods are still tried. */
+  /**
+   * Collects the errors from key files that exist but cannot be used. The remaining authentication methods are still
+   * tried.
+   */
   readonly keyFaults: string[];
   readonly parseKey: (text: Buffer, passphrase?: string) => ParsedKey | ParsedKey[] | Error;
 };

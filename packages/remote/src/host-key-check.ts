@@ -28,8 +28,8 @@ export type HostKeyCheck = {
 const SYSTEM_FILE = '/etc/ssh/ssh_known_hosts';
 
 /**
- * Returns the host key algorithms to offer. Those with a known key come first, because other keys could not be
- * verified.
+ * Returns the host key algorithms to offer. Algorithms with a known key come first, because a key of any other type
+ * cannot be verified.
  */
 export function preferredHostKeys(check: HostKeyCheck): readonly string[] {
   return preferredSignatures(knownKeyKinds(readKnownHosts(check), nameOf(check)));

@@ -15,8 +15,8 @@ export function hostKeyKind(key: Buffer): string | undefined {
 }
 
 /**
- * The signature algorithms to request for each key type, best first. RSA keys use newer algorithms than their type
- * name suggests.
+ * The signature algorithms to request for each key type, in order of preference. RSA keys use newer algorithms than
+ * their type name suggests.
  */
 const SIGNATURES: readonly (readonly [kind: string, signatures: readonly string[]])[] = [
   ['ssh-ed25519', ['ssh-ed25519']],
@@ -27,8 +27,8 @@ const SIGNATURES: readonly (readonly [kind: string, signatures: readonly string[
 ];
 
 /**
- * Returns the algorithms with those of known key types first. A server with several keys presents the first one
- * requested, which must be one that we can verify.
+ * Returns the signature algorithms, listing those for known key types first. A server with several keys presents the
+ * first one requested, so that key must be one that we can verify.
  */
 export function preferredSignatures(knownKinds: ReadonlySet<string>): readonly string[] {
   const known = SIGNATURES.filter(([kind]) => knownKinds.has(kind));

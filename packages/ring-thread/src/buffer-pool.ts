@@ -2,7 +2,7 @@
 
 /** Large enough for any datagram. */
 const ROOM_BYTES = 65_536;
-/** Maximum number of pooled buffers. Further datagrams get newly allocated memory. */
+/** Maximum number of pooled buffers. Memory for any additional datagrams is allocated on demand. */
 const ROOMS = 64;
 
 export class RingBufferPool {

@@ -1,13 +1,13 @@
 /** Generates an incarnation number for a node that has none stored on disk. */
 import { randomInt } from 'node:crypto';
 
-/** Incarnations that start in the same millisecond differ by a random number below this value. */
+/** Upper bound (exclusive) of the random number that distinguishes incarnations started in the same millisecond. */
 const IN_A_MILLISECOND = 1024;
-/** A later clock value must be wrong, and would produce a number that is too large for a datagram. */
+/** Any later clock value must be wrong and would produce a number that is too large for a datagram. */
 const WALL_MS_MAX = 2 ** 42;
 
 /**
- * Derives an incarnation number from the wall clock, so that it is usually greater than any earlier one that was
+ * Derives an incarnation number from the wall clock, so that it is usually greater than any earlier number that was
  * lost.
  *
  * A random part is added because a host without a clock battery boots with the same date every time. The number must

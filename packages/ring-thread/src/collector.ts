@@ -6,9 +6,9 @@ import { constants, performance, PerformanceObserver } from 'node:perf_hooks';
 import { setFlagsFromString } from 'node:v8';
 
 /**
- * Makes V8 collect the young generation on the thread that allocated it. Only this flag is read at every collection.
- * The flags for the old generation must not be changed at run time, because the process crashes if a collection is in
- * progress.
+ * Makes V8 collect the young generation on the thread that allocated it. This is the only flag that V8 rereads at
+ * every collection. The flags for the old generation must not be changed at run time, because the process would crash
+ * if a collection were in progress.
  */
 export const RING_GC_FLAG = '--no-parallel-scavenge';
 
@@ -29,11 +29,11 @@ const PAUSE_MS = 1;
 const PAUSES_MAX = 20;
 
 /**
- * Makes the calling thread sleep briefly and repeatedly after a major collection, until its event loop has been idle.
+ * After a major collection, makes the calling thread take short, repeated pauses until its event loop has been idle.
  *
  * After a major collection, V8 busy-waits for a helper thread to finish sweeping. Ordinary threads cannot preempt a
- * real-time thread, so the wait could starve that helper, and on a small host every other process, for up to a
- * second.
+ * real-time thread, so the wait could starve that helper for up to a second. On a small host, it could also starve
+ * every other process.
  */
 export function yieldToGarbageCollector(): void {
   const nobody = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));

@@ -12,7 +12,10 @@ export type HostLinkEvent = Extract<
 export type HostEvents = {
   /** Called with one batch of ring events, in order. */
   readonly onUp: (events: readonly RingEvent[]) => void;
-  /** Called if this node's payloads were refused, with their number and the reason for the last one. */
+  /**
+   * Called if this node's payloads were refused. Receives the number of refused payloads and the reason for the last
+   * refusal.
+   */
   readonly onRefused: (count: number, text: string) => void;
   readonly onLink: (event: HostLinkEvent) => void;
   readonly onNote: (note: Note) => void;
@@ -24,6 +27,6 @@ export type HostStatus = {
   readonly ring: RingStatus;
   readonly links: LinksStatus;
   readonly sealing: RingCryptoStatus;
-  /** Number of datagrams dropped because their source address belongs to no node. */
+  /** Number of datagrams dropped because their source address does not belong to any node. */
   readonly strangers: number;
 };

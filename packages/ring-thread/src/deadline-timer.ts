@@ -1,9 +1,9 @@
 /**
  * A single timer for all deadlines.
  *
- * If the deadline is postponed, the timer is rescheduled, because a spurious wakeup costs more. On an idle ring, most
- * wakeups would otherwise be timeouts for responses that have already arrived. Under load, the deadline moves with
- * every datagram, so the timer is eventually left unchanged.
+ * If the deadline is postponed, the timer is rescheduled, which is cheaper than a spurious wakeup. On an idle ring,
+ * most wakeups would otherwise be timeouts for responses that have already arrived. Under load, the deadline moves
+ * with every datagram, so the timer is rescheduled only a limited number of times.
  */
 import type { Instant } from '@holdfast/base';
 

@@ -7,7 +7,7 @@ import { note } from '@holdfast/base';
 
 /** Maximum age of a late datagram, in milliseconds. */
 const LATE_MS = 10_000;
-/** A longer gap between rejected datagrams restarts the observation. */
+/** If the gap between rejected datagrams is longer than this, detection starts over. */
 const GAP_MS = 5000;
 const TOLD_EVERY_MS = 600_000;
 

@@ -44,8 +44,8 @@ import type { RingThreadOptions, RingReload } from './options.ts';
 
 const SALT_BELOW = 2 ** 47;
 /**
- * Up to this many events are delivered before anything is sent, because that takes less time than sending a datagram.
- * Larger batches are delivered after sending, while the other nodes process what was sent.
+ * A batch of up to this many events is delivered before anything is sent, because delivering it takes less time than
+ * sending a datagram. Larger batches are delivered after sending, while the other nodes are processing the datagrams.
  */
 const FEW_UPS = 4;
 
@@ -299,8 +299,8 @@ export class RingHost {
   }
 
   /**
-   * Adjusts the message size to what the links carry efficiently, because each message is lost or received as a
-   * whole.
+   * Adjusts the message size to one that the links can carry efficiently, because each message is lost or received as
+   * a whole.
    */
   #fit(datagramBytes: number, now: Instant): void {
     const messageBytes = messageBytesFor(datagramBytes);

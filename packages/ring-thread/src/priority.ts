@@ -1,7 +1,7 @@
 /**
- * Sets the scheduling priority of the ring thread. The token is late if its thread has to wait for a CPU, and under
- * SCHED_RR no other program can delay it. Only this thread gets real-time priority, because the daemon's other work
- * must never starve the host.
+ * Sets the scheduling priority of the ring thread. The token is delayed whenever this thread has to wait for a CPU,
+ * and SCHED_RR prevents other programs from causing such waits. Only this thread gets real-time priority, because the
+ * daemon's other work must never starve the host.
  */
 import { execFile } from 'node:child_process';
 import { readdirSync, readlinkSync } from 'node:fs';
@@ -43,7 +43,8 @@ export function raiseV8ThreadPriority(): void {
     try {
       setPriority(thread, constants.priority.PRIORITY_HIGHEST);
     } catch {
-      // The thread has exited or permission was denied. In the latter case, the ring occasionally has to wait.
+      // The thread has exited or permission was denied. In the latter case, the ring thread will occasionally have to
+      // wait for V8's threads.
     }
   }
 }

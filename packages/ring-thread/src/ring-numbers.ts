@@ -21,7 +21,7 @@ type RingNumberFiles = {
 export class RingNumbers {
   readonly #files: RingNumberFiles;
   readonly #tell: (told: Note) => void;
-  /** Numbers up to this value may be used. It is stored on disk, or at least in the backup file. */
+  /** Ring numbers up to this limit may be used. The limit is stored on disk, or at least in the backup file. */
   #reserved: number;
   #onDisk: number;
   #isWriting = false;
@@ -37,7 +37,10 @@ export class RingNumbers {
     this.#onDisk = used;
   }
 
-  /** Call this before using `seq`. It never fails, because a ring without a disk is better than no ring. */
+  /**
+   * Call this before using `seq`. This method never fails, because running the ring without a working disk is better
+   * than not running it at all.
+   */
   use(seq: number): void {
     if (seq + RESERVED_AT_ONCE / 2 <= this.#reserved) return;
     const wanted = seq + RESERVED_AT_ONCE;
@@ -85,7 +88,7 @@ export class RingNumbers {
       this.#tell(note('error', 'ring-number', text));
     }
     if (fault === undefined && this.#trouble !== undefined)
-      this.#tell(note('notice', 'ring-number', 'the ring number can be written again'));
+      this.#tell(note('notice', 'ring-number', 'the ring number file is writable again'));
     this.#trouble = fault;
   }
 }

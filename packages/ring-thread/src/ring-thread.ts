@@ -27,7 +27,10 @@ export type RingThreadEvents = {
    */
   readonly onDelivered: (from: NodeId, payload: Uint8Array) => void;
   readonly onMembership: (membership: RingMembership) => void;
-  /** Called if this node's payloads were refused, with their number and the reason for the last one. */
+  /**
+   * Called if this node's payloads were refused. Receives the number of refused payloads and the reason for the last
+   * refusal.
+   */
   readonly onRefused: (count: number, text: string) => void;
   readonly onLink: (event: HostLinkEvent) => void;
   readonly onNote: (note: Note) => void;
@@ -80,7 +83,7 @@ class Life implements RingThread {
   readonly #reloads = new Map<number, (result: OpenResult) => void>();
   readonly #onOpened: (result: OpenResult) => void;
   #onLeft: () => void = () => undefined;
-  /** The payloads multicast in this event loop turn. They are either all safe or all not safe. */
+  /** The payloads multicast in this event loop turn. Either all of them require safe delivery or none of them does. */
   #waiting: Uint8Array[] = [];
   #areSafe = false;
   #nextId = 0;

@@ -123,7 +123,10 @@ say({ kind: 'opened', result: await host.open() });
  * priority it would starve the JIT compiler. Many nodes starting on one host would then never warm up or form a ring.
  */
 const WARM_MS = 4000;
-/** How long an incomplete ring postpones the priority increase for nodes that may be starting on the same host. */
+/**
+ * How long the priority increase is postponed while the ring is incomplete, in case other nodes are starting on the
+ * same host.
+ */
 const INCOMPLETE_MS = 30_000;
 const mayBeIncompleteAt = monotonicNow() + INCOMPLETE_MS;
 

@@ -17,7 +17,7 @@ export class AgentCalls<End> {
     this.#tell = tell;
   }
 
-  /** Starts a call. `mayBeNew` means that its agent may still be loading. Other calls do not wait for that. */
+  /** Starts a call. `mayBeNew` means that its agent may still be loading, which does not delay other calls. */
   start(call: CallId, begin: (onEnd: (end: End) => void) => AgentRun, mayBeNew = false): void {
     this.#running.set(call, undefined);
     const act = (): void => {

@@ -14,8 +14,8 @@ import type { AgentRunnerTools } from './types.ts';
 type AlertTools = AgentRunnerTools & { readonly journal: AgentRunJournal };
 
 /**
- * How long alert agents may keep running at shutdown. The daemon sends the alerts for its final stops but does not
- * wait beyond this.
+ * How long alert agents may keep running at shutdown. The daemon sends the alerts for its final stop operations but
+ * waits no longer than this for them.
  */
 const CLOSE_WAIT_MS = 5000;
 
@@ -67,7 +67,7 @@ export class AlertProgramRunner {
   }
 }
 
-/** Alert programs do not run as root, and need a place to write to. */
+/** Alert programs do not run as root, so they need a directory that they can write to. */
 function createAlertLogDirectory(root: string): void {
   const directory = join(root, 'var/log/holdfast/alerts');
   const user = clusterUser();
@@ -75,7 +75,7 @@ function createAlertLogDirectory(root: string): void {
     const isNew = mkdirSync(directory, { recursive: true }) !== undefined;
     if (isNew && user !== undefined) chownSync(directory, user.uid, user.gid);
   } catch {
-    // An alert that needs the directory fails, and the status shows that.
+    // Any alert that needs the directory will fail, and the failure will appear in the status.
   }
 }
 
@@ -87,7 +87,7 @@ function endOf(
   switch (how.kind) {
     case 'exited': {
       const [last = ''] = (stderr.trim() === '' ? stdout : stderr).trim().split('\n').slice(-1);
-      // The path of a webhook is its credential.
+      // The path in a webhook URL serves as a credential.
       const given = { ...parameters, recipient: environment['CRM_alert_recipient'] ?? '' };
       return {
         kind: 'exited',

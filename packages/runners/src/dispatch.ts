@@ -31,7 +31,7 @@ export type Recording = AgentRunnerTools & {
 
 export type Context = { readonly mark: string; readonly started: Set<string> };
 
-/** An OCF agent also says which parameters may change while its resource runs. */
+/** Starts an operation. For an OCF agent, also determines which parameters can change while the resource is running. */
 export function startAttended(
   tools: Recording,
   op: Operation,
@@ -92,7 +92,10 @@ function startRecorded(
   });
 }
 
-/** Its time began before it was handed over. */
+/**
+ * Continues a repeated run that the launcher has handed over. The reported start time and duration include the time
+ * before the handover.
+ */
 export function continueRepeated(
   tools: Recording,
   { op, mark, launcher, runningForMs }: ContinuedAgentRun,
@@ -142,7 +145,7 @@ export function startAgent(
     case 'service':
       return runService({ tools, op, mark, onEnd });
     default:
-      onEnd(agentNotInstalledResult(`nothing here runs agents of class ${op.agent.class}`));
+      onEnd(agentNotInstalledResult(`agents of class ${op.agent.class} are not supported`));
       return ENDED_AGENT_RUN;
   }
 }

@@ -10,7 +10,7 @@ const KNOWN: ReadonlySet<number> = new Set(
   Object.values(OCF).filter((code) => code !== OCF.pending),
 );
 const PREFIX = 'ocf-exit-reason:';
-/** Maximum length of an exit reason, which should be one sentence and is sent to every member. */
+/** Maximum length of an exit reason. A reason should be a single sentence, and it is sent to every member. */
 export const REASON_MAX = 1000;
 
 /**
@@ -86,7 +86,7 @@ export function agentRunResult(ended: ChildEnd, read: CodeReader, path = ''): Op
   }
 }
 
-/** After a failure both streams count: init scripts often explain it on stdout. */
+/** After a failure, both streams are used, because init scripts often print their error messages on stdout. */
 function outputOf({ how, stdout, stderr }: ChildEnd): string {
   if (stdout === '' || stderr === '') return stdout + stderr;
   return how.kind === 'exited' && how.code === 0 ? stderr : `${stdout.trimEnd()}\n${stderr}`;

@@ -62,14 +62,17 @@ export type RunnersOptions = AgentRunnerOptions & {
   readonly onPostponed?: (call: CallId) => void;
   /** Called when a `repeat` ends. If undefined, no operation is repeatable. */
   readonly onRepeatEnded?: (ended: RepeatEnded) => void;
-  /** A process that a plugin watches for this resource has exited. */
+  /** Called when a process that a plugin is watching for this resource has exited. */
   readonly onProcessExit?: (resource: string) => void;
   readonly onFenceExit: (call: CallId, end: FenceAgentRunnerExit) => void;
 };
 
 export type Runners = AgentQueries & {
   readonly run: (call: CallId, op: Operation) => void;
-  /** Kills the operation and everything that it started, or only the agent if `isAlone` is true. `onExit` follows. */
+  /**
+   * Kills the operation and everything that it started, or only the agent if `isAlone` is true. `onExit` is called
+   * afterward.
+   */
   readonly kill: (call: CallId, isAlone?: boolean) => void;
   /** Repeats a call whose result was repeatable until the result changes. `onRepeatEnded` is then called once. */
   readonly repeat: (call: CallId, op: Operation, rc: number) => void;

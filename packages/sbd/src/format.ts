@@ -16,7 +16,7 @@ export type SbdHeader = {
   readonly allocateMs: Milliseconds;
   readonly loopMs: Milliseconds;
   readonly msgwaitMs: Milliseconds;
-  /** 16 bytes. */
+  /** The UUID, which is 16 bytes long. */
   readonly uuid: Uint8Array;
 };
 

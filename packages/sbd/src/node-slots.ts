@@ -13,7 +13,7 @@ export type NodeSbdSlot = { readonly disk: SbdDisk; readonly slot: SbdSlot };
 
 /**
  * Writes `mail` to the slot of `node` on each disk. For a fencing message, resolves after the longest msgwait of the
- * disks. By then, the node has either read the message or been reset by its own watchdog.
+ * disks. By then, the node will have either read the message or been reset by its own watchdog.
  */
 export async function writeSlotMessage(
   paths: readonly string[],
@@ -36,11 +36,11 @@ export async function writeSlotMessage(
 }
 
 /**
- * Returns true after msgwait, or false if the message was overwritten soon after it was written.
+ * Returns true after msgwait has expired, or false if the message was overwritten soon after it was written.
  *
- * A slot holds only one message. A drill may write `test` at the same moment, and the node clears a `test` that it
- * has just read. The node may also have released its slot. Later changes are ignored, because a node that was reset
- * clears its slot.
+ * A slot holds only one message, so the message can be lost: a drill may write `test` at the same moment, or the node
+ * may clear a `test` message that it has just read. The node may also have released its slot. Later changes are
+ * ignored, because a node clears its slot after it has been reset.
  */
 async function staysForMsgwait(written: readonly NodeSbdSlot[]): Promise<boolean> {
   const msgwaitMs = Math.max(...written.map(({ disk }) => disk.header.msgwaitMs));
@@ -54,8 +54,8 @@ async function staysForMsgwait(written: readonly NodeSbdSlot[]): Promise<boolean
 }
 
 /**
- * Returns true if the slot still holds a fencing message. A disk that can no longer be read counts, because the
- * message was written to it.
+ * Returns true if the slot still holds a fencing message. Also returns true if the disk can no longer be read, because
+ * the message was written to it.
  */
 async function holdsFencingMessage({ disk, slot }: NodeSbdSlot): Promise<boolean> {
   const mail = await disk.read(slot.index);

@@ -13,8 +13,8 @@ type SlotTest = {
 };
 
 /**
- * Succeeds when the node has cleared the message on a majority of the disks. A message that was not
- * consumed stays in the slot: clearing it could erase a fencing message that has just been written.
+ * Succeeds when the node has cleared the message on a majority of the disks. A message that was not consumed is left
+ * in the slot, because clearing it could erase a fencing message that has just been written.
  */
 export function testNodeSlots(test: SlotTest, from: string): Promise<Result<void, string>> {
   const { paths, node, signal } = test;
@@ -43,14 +43,14 @@ async function findPendingMessage(slots: readonly NodeSbdSlot[]): Promise<string
     const word = (mail.ok ? mail.value?.word : undefined) ?? 'clear';
     if (word === 'clear' || word === 'test') continue;
     const meaning = isSbdFencingMessage(word) ? ', so it was fenced' : '';
-    return `${disk.path}: the slot of ${slot.name} holds the message ${word}${meaning}; repeat the drill when ${slot.name} has joined the cluster`;
+    return `${disk.path}: the slot of ${slot.name} holds the message ${word}${meaning}; repeat the drill after ${slot.name} has joined the cluster`;
   }
   return undefined;
 }
 
 /**
- * Waits briefly while a test message is pending. The node clears that message after reading it, and would
- * erase a fencing message that is written in between.
+ * Waits briefly while a test message is pending. The node clears the slot after reading that message, which would
+ * erase any fencing message written in the meantime.
  */
 export async function awaitPendingSlotTest({ paths, node, signal }: SlotTest): Promise<void> {
   await withMajority(paths, node, async (found) => {
@@ -61,7 +61,7 @@ export async function awaitPendingSlotTest({ paths, node, signal }: SlotTest): P
   });
 }
 
-/** Returns how many of the slots were seen clear within the limit. */
+/** Returns the number of slots that were found to be clear within the time limit. */
 async function awaitCleared(
   slots: readonly NodeSbdSlot[],
   limitMs: number,

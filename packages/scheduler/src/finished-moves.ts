@@ -1,4 +1,4 @@
-/** Finds the constraints of `resource move --until-done` that can be removed without causing any action. */
+/** Finds the constraints created by `resource move --until-done` that can be removed without triggering any action. */
 import type { EpochMs } from '@holdfast/base';
 import type { Cib, LocationConstraint } from '@holdfast/cib';
 import { type ClusterResource, everyResourcePart, readClusterStatus } from '@holdfast/status';
@@ -16,8 +16,8 @@ export function hasMovesUntilDone(cib: Cib): boolean {
 }
 
 /**
- * Returns the IDs of the constraints whose resource is placed as requested and would stay there without them. Call
- * this only when the cluster is idle.
+ * Returns the IDs of the constraints whose resource has reached the requested node and would stay there even without
+ * the constraint. Call this only when the cluster is idle.
  */
 export function finishedManualMoves(cib: Cib, now: EpochMs): readonly string[] {
   const moves = movesUntilDone(cib);

@@ -35,8 +35,8 @@ export function simulate(text: string, { date, want }: SimulateOptions = {}): Si
 export type ScheduleTime = { readonly now: EpochMs; readonly timeLine: string | undefined };
 
 /**
- * Returns the time given by `date`, else the CIB's execution date, else `otherwise`. Never reads a clock. Returns
- * undefined if `date` is not a valid date.
+ * Returns the time given by `date`, falling back to the CIB's execution date and then to `otherwise`. Never reads a
+ * clock. Returns undefined if `date` is not a valid date.
  */
 export function scheduleTimeOf(
   cib: Cib,

@@ -1,6 +1,7 @@
 /**
- * Simulates the agents running on one machine. Agents outlive the daemon that started them. The next daemon kills
- * them first and learns from its records which resources have not been stopped since.
+ * Simulates the agents running on one machine. Agents outlive the daemon that started them. The next daemon first
+ * kills any leftover agents, then uses the operation records to determine which resources have not been stopped since
+ * their recorded operations.
  */
 import { epochMs } from '@holdfast/base';
 import {
@@ -49,8 +50,8 @@ export class SimulatedAgents {
   }
 
   /**
-   * Performs a new daemon's crash recovery. Returns the recorded operations whose resources have not been stopped
-   * since.
+   * Performs a new daemon's crash recovery. Returns the recorded operations that were not followed by a stop of their
+   * resource.
    */
   takeOver(neglect: PlantedNeglect): readonly InterruptedOperation[] {
     if (neglect === 'leftovers') return [];

@@ -92,8 +92,8 @@ function splitIntoHalves(
 }
 
 /**
- * Splits the cluster. After one partition gets the vote, cuts it off from the arbitrator and restarts the arbitrator,
- * which loses its volatile state.
+ * Splits the cluster. Once a partition has the vote, disconnects that partition from the arbitrator and restarts the
+ * arbitrator, which loses its volatile state.
  */
 function splitAndRestart(victims: Victims, host: SimulatedHost): void {
   const { stage, network, arbitrator, isOver } = victims;

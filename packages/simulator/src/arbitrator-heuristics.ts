@@ -1,4 +1,4 @@
-/** Simulates the heuristics of each node. They take a random time and pass, fail or hang. */
+/** Simulates the heuristics of each node. Each run takes a random amount of time and either passes, fails or hangs. */
 import type { QdeviceClientEffect } from '@holdfast/qdevice';
 import type { SimulatedHostFace } from './host-face.ts';
 import { drawInSimulation } from './simulation-context.ts';

@@ -290,7 +290,7 @@ export class SimulatedArbitrator {
   }
 }
 
-/** Delivers an input to the node. It is dropped if the daemon has exited and delayed if the host is frozen. */
+/** Delivers an input to the node. The input is dropped if the daemon has exited and delayed if the host is frozen. */
 function tellNode(
   { host, daemon, isOpenAtNode }: Peer,
   input: Extract<Parameters<SimulatedHostFace['nodeInput']>[0], { kind: 'qdevice' }>['input'],

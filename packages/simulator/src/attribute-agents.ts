@@ -77,7 +77,7 @@ export class SimulatedAttributeAgents {
       if (other !== name && !members.includes(own)) this.#missed(name);
   }
 
-  /** Handles a node that left or lost power. Its attributes are permanently cleared. */
+  /** Handles a node that left or lost power. Its attributes are cleared and must not reappear. */
   ended({ name }: { readonly name: NodeName }): void {
     this.#ends.set(name, (this.#ends.get(name) ?? 0) + 1);
     this.#members.delete(name);
@@ -135,7 +135,8 @@ export class SimulatedAttributeAgents {
   }
 
   /**
-   * Returns true until a restarted node agrees on a view with other nodes. Until then, they may continue without it.
+   * Returns true if a restarted node has not yet agreed on a view with other nodes. Until it does, the other nodes may
+   * continue without it.
    */
   #isReturning({ name, daemon }: SimulatedHost): boolean {
     if (!this.#returning.has(name)) return false;

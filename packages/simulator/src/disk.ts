@@ -1,8 +1,8 @@
 /**
  * Simulates a node's stable storage.
  *
- * CIB writes take time. A crash can lose a write until its acknowledgment is due, and a rename until the next write.
- * The ring sequence number and the quorum record are written synchronously, as in the daemon.
+ * CIB writes take time. A write can be lost in a crash until it is due to be acknowledged, and a rename can be lost
+ * until the next write. The ring sequence number and the quorum record are written synchronously, as in the daemon.
  */
 import { assert } from '@holdfast/base';
 import { type CibFile, decodeCibFile, emptyCib, isNewerCibFile } from '@holdfast/cib';

@@ -4,7 +4,7 @@ import { drawInSimulation, pickInSimulationOrNone } from './simulation-context.t
 
 type DrawnCib = { readonly text: string; readonly resources: readonly string[] };
 
-/** Fencing delay in seconds. It is longer than the time needed to detect a cut and fence. */
+/** Fencing delay in seconds. It is longer than the time needed to detect a link cut and fence the peer. */
 const DELAY_S = 6;
 
 type Protection = {

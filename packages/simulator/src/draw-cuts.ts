@@ -22,7 +22,10 @@ type DrawnCuts = {
   readonly cuts: readonly PlannedCut[];
 };
 
-/** Worst-case times in ms from command to power change for a PDU, a BMC, a console and a busy console. */
+/**
+ * Worst-case time in ms from the command until the power is switched, for a PDU, a BMC, a console and a busy console,
+ * respectively.
+ */
 const SLOWEST_MS = [600, 4500, 8000, 12_000] as const;
 /** Maximum difference in ms between the times at which the two nodes detect a cut and make a decision. */
 const SKEW_MS = 4000;

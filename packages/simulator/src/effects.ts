@@ -176,7 +176,10 @@ function toAgents(
   }
 }
 
-/** Delivers an external response to the daemon that made the request, after the host thaws if it is frozen. */
+/**
+ * Delivers an external response to the daemon that made the request. If the host is frozen, delivery waits until it
+ * thaws.
+ */
 function inDaemon(host: Host, daemon: SimulatedDaemon, run: () => void): void {
   if (host.daemon === daemon) host.laterInDaemonNow(run);
 }

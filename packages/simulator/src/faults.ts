@@ -24,7 +24,7 @@ type Victims = {
   readonly isOver: () => boolean;
 };
 
-/** Interval and number of polls when waiting for a service start. */
+/** Polling interval and maximum number of polls while waiting for a service to start. */
 const LOOK_MS = 50;
 const LOOKS = 400;
 
@@ -74,7 +74,7 @@ export class FaultInjector {
     });
   }
 
-  /** Repairs all external faults and starts the nodes that have no power or no daemon. */
+  /** Repairs all external faults and starts the nodes that are powered off or have no running daemon. */
   heal(): void {
     this.#isOver = true;
     const { hosts, network, power, stage } = this.#victims;
@@ -230,7 +230,8 @@ function partition({ stage, hosts, network }: Victims, host: SimulatedHost): voi
 }
 
 /**
- * Repeatedly partitions the network so that rings break while they form and their members end up in different rings.
+ * Repeatedly partitions the network so that rings break while they are forming and their members end up in different
+ * rings.
  */
 function flap(victims: Victims, host: SimulatedHost): void {
   const { stage, hosts, network } = victims;
@@ -316,7 +317,7 @@ function killService({ stage }: Victims, host: SimulatedHost): void {
   host.services.kill(resource);
 }
 
-/** Cuts power to all nodes at once and restores it to each at a random time. */
+/** Cuts power to all nodes at once and restores power to each node at a random time. */
 function blackout({ stage, hosts, power }: Victims): void {
   recordEvent(stage, 'world', 'blackout');
   for (const host of hosts) {

@@ -47,7 +47,10 @@ export type SimulatedHostFace = {
   left(): void;
   /** Resets the host, which stops everything and reboots. */
   reset(): void;
-  /** Kills only the daemon. Set `endsAgents` if the daemon exits on its own, which also terminates its agents. */
+  /**
+   * Kills only the daemon. Set `endsAgents` to simulate a daemon that exits on its own and terminates its agents as it
+   * does so.
+   */
   crashDaemon(endsAgents?: boolean): void;
   nodeInput(input: NodeInput): void;
   ringInput(input: RingInput): void;

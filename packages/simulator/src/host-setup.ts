@@ -87,7 +87,10 @@ export type SimulatedHostWatch = {
   readonly stepped: (host: SimulatedHostIdentity, node: NodeMachine) => void;
   /** The host lost power while these resources were running. */
   readonly lost: (host: SimulatedHostIdentity, resources: readonly string[]) => void;
-  /** The watchdog has fired, or its timeout has elapsed since the power loss at `at`. */
+  /**
+   * The host counts as off as of time `at`: either its watchdog fired then, or it lost power then and the watchdog
+   * timeout has since elapsed.
+   */
   readonly proven: (host: SimulatedHostIdentity, at: number) => void;
   readonly membership: (host: SimulatedHostIdentity, event: RingMembership) => void;
   readonly delivered: (host: SimulatedHostIdentity, from: number, payload: Uint8Array) => void;

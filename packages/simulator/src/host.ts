@@ -34,7 +34,7 @@ import { type SimulatedWatchdog, simulatedWatchdogOf } from './watchdog.ts';
 
 /** Number of datagrams that a socket buffers while its process is frozen. */
 const SOCKET_DATAGRAMS_MAX = 200;
-/** Maximum number of ticks at one instant. More indicates a livelocked state machine. */
+/** Maximum number of ticks at one instant. Exceeding it indicates a livelocked state machine. */
 const TICKS_MAX = 2000;
 const CLOCK_EVERY_MS = 30_000;
 /** A node that is frozen for this many token timeouts has been removed from the membership by its peers. */
@@ -50,7 +50,7 @@ export class SimulatedHost implements SimulatedHostFace {
   readonly agents = new SimulatedAgents();
   readonly watchdog: SimulatedWatchdog | undefined;
   daemon: SimulatedDaemon | undefined = undefined;
-  /** Set when an operator stops the daemon. It then stays down until it is started explicitly. */
+  /** Set when an operator stops the daemon. The daemon then stays down until it is started explicitly. */
   isStopped = false;
   #machineLife = 0;
   #lives = 0;
@@ -192,7 +192,10 @@ export class SimulatedHost implements SimulatedHostFace {
     });
   }
 
-  /** Schedules `run` after `waitMs`. It is canceled by a power loss and deferred while the host is frozen. */
+  /**
+   * Schedules `run` to be called after `waitMs`. The call is canceled by a power loss and deferred while the host is
+   * frozen.
+   */
   laterOnMachine(waitMs: number, run: () => void): void {
     const life = this.#machineLife;
     this.setup.stage.agenda.after(waitMs, () => {
@@ -333,7 +336,7 @@ export class SimulatedHost implements SimulatedHostFace {
     const at = this.setup.stage.agenda.now();
     this.#ticks = this.#ticks.at === at ? { at, count: this.#ticks.count + 1 } : { at, count: 1 };
     if (this.#ticks.count > TICKS_MAX) {
-      const text = `${this.name} requests ticks in an endless loop`;
+      const text = `${this.name} is requesting ticks in an endless loop`;
       reportViolation(this.setup.stage, 'liveness', text);
       return;
     }

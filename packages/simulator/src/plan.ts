@@ -69,7 +69,7 @@ export type SimulationChoice = {
   /** Length of the fault period, in ticks of `TICK_MS`. */
   readonly ticks?: number | undefined;
   readonly plant?: PlantedBug | undefined;
-  /** If set, simulates only this many link cuts in a two-node cluster. */
+  /** If set, the simulation consists solely of this many link cuts in a two-node cluster. */
   readonly cuts?: number | undefined;
 };
 

@@ -4,7 +4,7 @@ import type { PlantedNeglect } from './agents.ts';
 import type { SimulatedTransition, SimulatedHostSetup, SimulatorPlanner } from './host-setup.ts';
 import type { SimulationPlan } from './plan.ts';
 
-/** Time in ms by which a faulty disk acknowledges a write before it is durable. */
+/** Time in ms between a faulty disk's acknowledgment of a write and the write becoming durable. */
 export const EARLY_ACK_LAG_MS = 30_000;
 
 /** Selects a daemon bug: leaving the previous daemon's agents running, or trusting a probe after killing them. */
@@ -21,7 +21,7 @@ export function plantedAttributeNeglectOf({
   return plant === 'stale-attributes' ? 'stale' : undefined;
 }
 
-/** Makes a member hide from a new view the unfinished operations that it was assigned in the previous view. */
+/** Makes a member omit its unfinished operations from the previous view when it reports its state in a new view. */
 export function plantForgottenOperations(payload: Uint8Array): Uint8Array {
   const text = new TextDecoder().decode(payload);
   if (!text.includes('"kind":"offer"')) return payload;

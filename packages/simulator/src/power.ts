@@ -12,7 +12,7 @@ export type SimulatedDeviceMood =
   | 'slow'
   /** Never responds, and may or may not perform the action. */
   | 'silent'
-  /** Reports success without acting. Its status is accurate. */
+  /** Reports success without performing the action. Status queries still return the true power state. */
   | 'lying'
   | 'failing';
 

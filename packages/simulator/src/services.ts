@@ -1,6 +1,6 @@
 /**
- * Simulates the resource agents and services of one node. A service is active from the beginning of its start until a
- * stop completes or the node loses power, regardless of daemon restarts.
+ * Simulates the resource agents and services of one node. A service counts as active from the moment its start
+ * operation begins until a stop completes or the node loses power, regardless of daemon restarts.
  */
 import type { Operation, OperationResult } from '@holdfast/executor';
 import { epochMs, milliseconds, OCF, type Prng } from '@holdfast/base';
@@ -9,7 +9,7 @@ import { drawInSimulation } from './simulation-context.ts';
 /** `half` means that a start or stop is incomplete, has failed or was killed. */
 type ServiceState = 'running' | 'half';
 
-/** Failure rates per thousand operations. All are zero after the repair. */
+/** Failure rates per thousand operations. All are zero once the faults have been repaired. */
 type Trouble = {
   startFails: number;
   stopFails: number;
@@ -30,8 +30,8 @@ type Performance = {
   readonly lengthMs: number | undefined;
   readonly end: () => number;
   /**
-   * For a start, the point at which the service begins to run, unless both the agent and its service manager job are
-   * gone.
+   * For a start, the point at which the service begins to run. The service does not start if both the agent and its
+   * service manager job are gone by then.
    */
   readonly birth?: { readonly afterMs: number; readonly run: (isAgentAlive: boolean) => void };
 };

@@ -16,7 +16,7 @@ import {
 } from './simulation-context.ts';
 import { createSimulatedCluster, type SimulatedCluster } from './simulated-cluster.ts';
 
-/** Time limits for the cluster to settle after the first start and after the repair. */
+/** Time limits for the cluster to settle after initial startup and after the faults are repaired. */
 const SETTLE_MS_MAX = 120_000;
 const CONVERGE_MS_MAX = 240_000;
 /** Time for which the cluster must stay converged to count as settled. */
@@ -24,7 +24,7 @@ const REST_MS = 5000;
 const LOOK_EVERY_MS = 500;
 /** Duration of the clean split. Its outcome is checked at the end. */
 const SPLIT_MS = 45_000;
-/** Maximum number of events. More indicates a runaway simulation in which virtual time barely advances. */
+/** Maximum number of events. Exceeding it indicates a runaway simulation in which virtual time barely advances. */
 const EVENTS_MAX = 2_000_000;
 
 export type SimulationVerdict = {

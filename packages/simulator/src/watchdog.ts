@@ -49,8 +49,8 @@ export class SimulatedWatchdog {
   }
 
   /**
-   * Returns true if the watchdog is armed and working. After a daemon crash, no new daemon may start until it has
-   * reset the host.
+   * Returns true if the watchdog is armed and working. After a daemon crash, no new daemon may start until the
+   * watchdog has reset the host.
    */
   isDue(): boolean {
     return this.#duty !== undefined && !this.#isDead;

@@ -15,11 +15,13 @@ export type RoleFact =
   /** The partition has no quorum and `no-quorum-policy=freeze`. Applied before assignment (A3.4). */
   | 'no-quorum-freeze'
   | 'unmanaged'
-  /** The resource has no eligible node, or the instance that it depends on is missing there (A4.7.2, B4.9.4). */
+  /**
+   * The resource has no eligible node, or the instance that it depends on is not present on its node (A4.7.2, B4.9.4).
+   */
   | 'no-node'
   /** All members of a group have been assigned (A4.8.1). */
   | 'members-assigned'
-  /** An instance of a promotable clone and its children were or were not chosen for promotion (A4.9.6). */
+  /** The promotion decision has been made for an instance of a promotable clone and its children (A4.9.6). */
   | 'promoted'
   | 'not-promoted'
   /** The resource's actions are about to be created (B1.8). */
@@ -28,8 +30,8 @@ export type RoleFact =
   | 'no-quorum-demote';
 
 /**
- * Updates the next role for one fact. Facts must be applied in order because each depends on the role so far: a
- * resource that must stop gets no node, and only a resource with a node can be promoted.
+ * Updates the next role for one fact. Facts must be applied in order because each depends on the role determined so
+ * far: a resource that must stop is not assigned a node, and only an assigned resource can be promoted.
  */
 export function decideNextRole(resource: ClusterResource, fact: RoleFact): void {
   const decided: { nextRole: ResourceStatusRole } = resource;
@@ -37,8 +39,8 @@ export function decideNextRole(resource: ClusterResource, fact: RoleFact): void 
 }
 
 /**
- * Returns the next role after a fact without storing it. This is needed while reading the status, because a remote
- * node shuts down if its connection must stop.
+ * Returns the next role that would result from a fact, without storing it. This is needed while reading the status
+ * because a remote node shuts down if its connection must stop.
  */
 export function nextRoleAfter(resource: ClusterResource, fact: RoleFact): ResourceStatusRole {
   const { nextRole, role } = resource;
@@ -70,7 +72,7 @@ function roleAskedFor(resource: ClusterResource): ResourceStatusRole {
   const target = resourceStatusTargetRole(resource);
   let asked = target ?? 'Unknown';
   for (const { failures, onFail, isAfterSuccess } of resource.unresolvedFailures) {
-    // A success cancels the requirements of earlier failures.
+    // A successful operation cancels any role required by earlier failures.
     if (isAfterSuccess) asked = 'Unknown';
     for (const failure of failures) asked = roleAfterFailure(resource, asked, failure);
     if (staysStopped(resource, onFail)) asked = 'Stopped';

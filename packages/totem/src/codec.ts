@@ -60,7 +60,7 @@ const MCAST_BYTES = 12 + 8 + 4 + 1 + 2;
 export const RETRANSMIT_REQUESTS_MAX = 64;
 /** Default payload size of a message, which fits in one Ethernet frame. */
 export const DEFAULT_PAYLOAD_BYTES = 1300;
-/** Bytes of a frame other than its payload. Encapsulation during recovery adds this overhead a second time. */
+/** Size of a frame in bytes, excluding its payload. Encapsulation during recovery adds this overhead a second time. */
 export const FRAME_OVERHEAD_BYTES = HEADER_BYTES + MCAST_BYTES;
 
 /** Value of the first byte of a join whose sender is leaving. Other values encode the sender's protocol versions. */

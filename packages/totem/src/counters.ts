@@ -23,7 +23,7 @@ export type RingCounters = {
   rotationMsLast: number;
   rotationMsMean: number;
   rotationMsMax: number;
-  /** Number of times that the token of an idle ring was held, and that a hold was canceled early. */
+  /** Number of times that the token of an idle ring was held, and number of times that a hold was canceled early. */
   holds: number;
   holdsCancelled: number;
   messagesSent: number;
@@ -31,7 +31,10 @@ export type RingCounters = {
   payloadsSent: number;
   payloadsDelivered: number;
   bytesDelivered: number;
-  /** Token visits that could not send all queued messages because of the window or a slow member. */
+  /**
+   * Token visits in which the flow control window or a slow member prevented this node from sending all queued
+   * messages.
+   */
   throttled: number;
   retransmitted: number;
   /** Retransmit requests that this node added to tokens, and the longest request list that it forwarded. */

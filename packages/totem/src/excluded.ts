@@ -1,21 +1,21 @@
 /**
- * Rate-limits attempts to form a ring with nodes that can be heard but repeatedly fail to join.
+ * Rate-limits attempts to form a ring with nodes whose messages arrive but that repeatedly fail to join.
  *
- * This happens with a one-way link or two members that cannot reach each other. Each attempt costs all members a
- * consensus timeout, so joins from such nodes are answered with exponential backoff and the ring operates in between
- * (T1.92).
+ * This happens if a link works in only one direction or if two members cannot reach each other. Each attempt stalls
+ * all members for a consensus timeout, so joins from such nodes are answered with exponential backoff, which lets the
+ * ring operate between attempts (T1.92).
  */
 import { instantAfter, milliseconds, type NodeId } from '@holdfast/base';
 import type { JoinMessage } from './message.ts';
 import { emitNote } from './outbox.ts';
 import type { RingState } from './state.ts';
 
-/** Failed attempts before a node's joins are answered less often. */
+/** Number of failed attempts after which a node's joins are answered less often. */
 const IN_VAIN_MAX = 3;
 /** Maximum time for which a node's joins are ignored. */
 const UNHEEDED_MS_MAX = 30_000;
 
-/** Marks a node from which only messages other than joins were received. */
+/** Marks a node from which messages have been received, but no join. */
 export const NO_JOIN = -1;
 
 /** Called when a ring is installed. Counts a failed attempt for each proposed node that is not a member. */
@@ -37,16 +37,16 @@ function noteInVain(state: RingState, id: NodeId): void {
   const hasAnswered = before?.hasAnswered ?? false;
   state.excluded.set(id, { times, until: instantAfter(state.now, wait), lastJoin, hasAnswered });
   if (times !== IN_VAIN_MAX || lastJoin === undefined) return;
-  const text = `messages arrive from node ${id}, but no ring can be formed with it; check that every node can reach every other. Its join messages will be answered less often`;
+  const text = `messages are arriving from node ${id}, but no ring can be formed with it; check that all nodes can reach each other. Join messages from that node will be answered less often`;
   emitNote(state, 'warning', 'one-way', text);
 }
 
 /**
  * Returns true if a join from outside the ring should be answered.
  *
- * A join that lists this node belongs to an attempt in progress, which is certain to fail without an answer. It is
- * therefore answered once even while its sender is being ignored. This does not apply to late joins of the attempt
- * from which the sender was excluded, which are recognized by their unchanged ring sequence number.
+ * A join that lists this node belongs to an attempt in progress, which is certain to fail without an answer. Such a
+ * join is therefore answered once even while its sender is being ignored. This does not apply to late joins from the
+ * attempt that excluded the sender; these are recognized by their unchanged ring sequence number.
  */
 export function shouldAnswerJoin(
   state: RingState,
@@ -60,7 +60,10 @@ export function shouldAnswerJoin(
   return isNew;
 }
 
-/** Returns true if a node outside the ring should be invited. A node that was not heard before is always invited. */
+/**
+ * Returns true if a node outside the ring should be invited. A node that has not been heard from before is always
+ * invited.
+ */
 export function shouldInviteNode(state: RingState, id: NodeId): boolean {
   const excluded = state.excluded.get(id);
   if (excluded?.lastJoin === undefined) return true;

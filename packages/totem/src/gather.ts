@@ -27,7 +27,10 @@ import type { RingState } from './state.ts';
 
 /** The increment between ring sequence numbers that Corosync uses. Any positive value preserves the order. */
 const RING_SEQ_STEP = 4;
-/** When many nodes start at once, changes learned within `joinMs` divided by this value are combined into one join. */
+/**
+ * When many nodes start at once, changes learned within one interval are combined into a single join. The interval is
+ * `joinMs` divided by this value.
+ */
 const JOIN_GAP_SHARE = 5;
 
 /**
@@ -61,7 +64,7 @@ const IN_VAIN_TOLD = 4;
 function noteInVain(state: RingState): void {
   state.counters.gathersInVain += 1;
   if (state.counters.gathersInVain % IN_VAIN_TOLD !== 0) return;
-  const text = `no ring has formed after ${state.counters.gathersInVain} attempts; check whether a firewall blocks traffic in one direction. Nodes that agree with this one: ${[...state.consensus].join(', ')}`;
+  const text = `no ring has formed after ${state.counters.gathersInVain} attempts; check whether a firewall is blocking traffic in one direction. Nodes that agree with this one: ${[...state.consensus].join(', ')}`;
   emitNote(state, 'warning', 'no-ring', text);
 }
 
@@ -114,11 +117,11 @@ export function onRingJoin(state: RingState, join: JoinMessage): void {
 }
 
 /**
- * Returns true if a member of a forming ring will not commit to it, because it has discovered other nodes or declared
- * one failed since it agreed.
+ * Returns true if a member of a forming ring will not commit to that ring because, after agreeing on the membership,
+ * it discovered other nodes or declared a node failed.
  *
- * Without this check, the members that have committed would wait for it until the token times out. A join sent before
- * the member agreed contains only a subset of what this node already knew.
+ * Without this check, the members that have committed would wait for that member until the token timed out. A join
+ * sent before the member agreed contains only a subset of what this node already knew.
  */
 function hasMovedOn(state: RingState, join: JoinMessage, members: readonly NodeId[]): boolean {
   const isOld = isSubset(join.processors, state.processors) && isSubset(join.failed, state.failed);
@@ -141,7 +144,7 @@ function isTooMany(state: RingState, join: JoinMessage): boolean {
   return isOver;
 }
 
-/** Logs a peer whose configuration differs, once each time that a difference appears. */
+/** Logs that a peer's configuration differs. The message is logged once each time a difference appears. */
 function compareDigest(state: RingState, { sender, digest }: JoinMessage): void {
   const mine = state.config.digest ?? 0;
   if (mine === 0 || digest === 0 || digest === mine) {
@@ -280,7 +283,7 @@ export function onCommitInGather(state: RingState, commit: CommitToken): void {
   enterCommit(state, commit);
 }
 
-/** Handles the consensus timeout, by which all nodes should have responded (T1.55). */
+/** Handles expiry of the consensus timeout, the deadline for all nodes to respond (T1.55). */
 export function onConsensusTimeout(state: RingState): void {
   noteInVain(state);
   if (allAgree(state)) {

@@ -45,7 +45,7 @@ import {
 import { storeMessage } from './store.ts';
 import { expireRingTimers, expireToken } from './timers.ts';
 
-/** Maximum number of loopback messages that one input may cause. More indicates an endless loop. */
+/** Maximum number of loopback messages that one input may cause. Exceeding it indicates an endless loop. */
 const INBOX_MAX = 200_000;
 
 export function stepRing(state: RingState, input: RingInput, now: Instant): RingEffect[] {
@@ -69,8 +69,8 @@ export function ringDeadline(state: RingState): Instant | undefined {
 }
 
 /**
- * Returns how long the node was frozen if that exceeds the token timeout, otherwise undefined. The driver must check
- * this before it acts, because a freeze invalidates the node's view of the ring.
+ * Returns the duration of a freeze that exceeded the token timeout, or undefined if there was no such freeze. The
+ * driver must check this before acting because a freeze invalidates the node's view of the ring.
  */
 export function ringFrozenMs(state: RingState, now: Instant): Milliseconds | undefined {
   const { wantedAt, config, phase } = state;
@@ -93,9 +93,10 @@ function checkFrozen(state: RingState): void {
   emitNote(state, 'warning', 'frozen', text);
   state.isVoid = true;
   state.voidUpTo = state.store.ringId.seq;
-  // Datagrams in the socket buffer predate the end of the freeze. Running nodes will send them again.
+  // Datagrams in the socket buffer were sent before the freeze ended. Nodes that are still running will resend them.
   state.deafUntil = instantAfter(now, config.joinMs);
-  // Nodes that were declared failed may be back, and their responses are accepted only after that pause.
+  // Nodes that were declared failed may have returned, and their responses are accepted only after the pause in
+  // receiving set by `deafUntil`.
   state.failed = new Set();
   state.aloneFrom = instantAfter(now, milliseconds(3 * joinWait(state)));
   enterGather(state, 'this node was frozen');
@@ -203,8 +204,9 @@ function onDatagram(state: RingState, bytes: Uint8Array): void {
 }
 
 /**
- * Returns the cutoff before which a silent peer can no longer be in a ring with this node. There is no cutoff right
- * after a freeze, because no peer could be heard and the socket buffer is read first.
+ * Returns a cutoff time: a peer that has been silent since before then can no longer be in a ring with this node.
+ * There is no cutoff right after a freeze because nothing could be received during the freeze and the socket buffer is
+ * read first.
  */
 function silentSince({ config, now, deafUntil }: RingState): Instant {
   if (deafUntil !== undefined && now < deafUntil) return instant(-Infinity);

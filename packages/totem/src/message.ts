@@ -23,7 +23,7 @@ export type Token = {
   readonly tokenSeq: number;
   /** Highest sequence number assigned on this ring. */
   readonly seq: number;
-  /** All received up to: every member has all messages up to this sequence number. */
+  /** The all-received-up-to value: every member has all messages up to this sequence number. */
   readonly aru: number;
   /** The node that last lowered `aru`, or 0 if none. */
   readonly aruOwner: number;

@@ -27,25 +27,27 @@ type Operational = RingPhase & { kind: 'operational' };
 /**
  * Number of idle token visits after a safe message before the representative holds the token.
  *
- * After three visits, every member has seen twice that all members have all messages, and has delivered them. Without
- * a safe message, one visit is enough because all members then have all messages. The next message finds the token
- * waiting.
+ * After three visits, every member has seen on two visits that all members have all messages, and has delivered those
+ * messages. Without a safe message, one visit is enough because all members then have all messages. The token is then
+ * already being held when the next message is submitted.
  */
 const IDLE_VISITS = 3;
 /**
- * Maximum number of messages that the representative of an idle ring sends while it holds the token, and the time
- * from the first of them until it releases the token. Other members can request retransmissions only after the
+ * Maximum number of messages that the representative of an idle ring sends while holding the token, and the time from
+ * the first such message until the token is released. Other members can request retransmissions only after the
  * release.
  */
 const KEEPING_MESSAGES_MAX = 4;
 const KEEPING_MS = milliseconds(5);
 /**
- * If a visit sends at least this fraction of its limit, the token is sent ahead of half of the messages, so that the
- * next member can work while this one is still sending (Babay, Amir: Fast total ordering for modern data centers,
- * 2016). Missing messages are not requested until the token's next visit.
+ * If a member sends at least this fraction of its per-visit limit, it forwards the token ahead of half of the
+ * messages, so that the next member can work while this one is still sending (Babay, Amir: Fast total ordering for
+ * modern data centers, 2016). Missing messages are not requested until the token's next visit.
  */
 const OVERTAKES_FROM = 1 / 3;
-/** Number of rotations in which a member lacks the same message before it is considered unable to receive. */
+/**
+ * Number of rotations for which a member may lack the same message before that member is considered unable to receive.
+ */
 const FAIL_RECV_CONST = 2500;
 
 /** Handles a multicast message of the installed ring. */
@@ -101,7 +103,8 @@ export function onToken(state: RingState, phase: Operational, token: Token): voi
     next.seq !== rotation.lastSeq || next.aru !== next.seq || next.requests.length > 0;
   rotation.idleVisits = hasMoved || !isSendQueueEmpty(state.queue) ? 0 : rotation.idleVisits + 1;
   if (isLeftBehind(state, rotation, next)) return;
-  // The token is not held if this member added messages, because the representative sees them and forwards it.
+  // The token will not be held if this member added messages, because the representative will see the new messages and
+  // forward the token.
   rotation.mayBeHeld = next.seq === token.seq;
   rotation.lastAru = next.aru;
   rotation.lastSeq = next.seq;
@@ -157,8 +160,9 @@ export function forwardToken(state: RingState, phase: Operational): void {
 }
 
 /**
- * Detects a member that cannot receive because its aru never advances (T1.28). That member leaves on its own. If it
- * does not, the others exclude it after twice as many rotations. Returns true if this ends the ring.
+ * Detects a member that cannot receive messages, as shown by an aru that never advances (T1.28). That member normally
+ * leaves on its own. If it does not, the others exclude it after twice as many rotations. Returns true if the current
+ * ring ends as a result.
  */
 function isLeftBehind(state: RingState, rotation: TokenRotation, token: Token): boolean {
   const isStuck = token.aru === rotation.lastAru && token.aru < token.seq && token.aruOwner !== 0;
@@ -189,8 +193,8 @@ function isLeftBehind(state: RingState, rotation: TokenRotation, token: Token): 
 }
 
 /**
- * Handles a new payload on an idle ring. Sends it if this node holds the token, and otherwise requests the token
- * (T1.38).
+ * Handles a new payload on an idle ring. Sends the payload if this node holds the token, and otherwise requests the
+ * token (T1.38).
  */
 export function wakeIdleRing(state: RingState): void {
   const { phase, members, store, config } = state;
@@ -239,8 +243,8 @@ function sendHolding(state: RingState, rotation: TokenRotation): void {
 }
 
 /**
- * Returns true if the token can remain held. A few messages that need no acknowledgment then cost one datagram each
- * and no rotation.
+ * Returns true if the representative can keep holding the token. This allows a few messages that need no
+ * acknowledgment to be sent as one datagram each, without a token rotation.
  */
 function keepHolding(state: RingState, rotation: TokenRotation): boolean {
   const { timers, store, now } = state;

@@ -19,7 +19,10 @@ const CHUNK_HEADER = 3;
 const FIRST = 1;
 const LAST = 2;
 
-/** Minimum size of a fragment that only fills up a message. Shorter ones cost more than they save. */
+/**
+ * Minimum size of a fragment that is created only to fill the remaining space in a message. Shorter fragments cost
+ * more than they save.
+ */
 const PIECE_MIN = 64;
 /** Limits of the configurable message size. A smaller size would split payloads into too many fragments. */
 export const MESSAGE_ROOM_MIN = 1100;
@@ -111,7 +114,7 @@ export function unpackMessage(
     const flags = packed[at] ?? 0;
     const length = ((packed[at + 1] ?? 0) << 8) | (packed[at + 2] ?? 0);
     const end = at + CHUNK_HEADER + length;
-    // The sender uses a different format. All members see the same bytes, so all stop at the same point.
+    // The sender is using a different format. All members see the same bytes, so they all stop at the same point.
     if (end > packed.length) return;
     const part = packed.subarray(at + CHUNK_HEADER, end);
     at = end;

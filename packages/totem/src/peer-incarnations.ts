@@ -8,7 +8,9 @@
  */
 import type { Instant, NodeId } from '@holdfast/base';
 
-/** Size of the replay window. A datagram that is further behind the newest is treated as already received. */
+/**
+ * Size of the replay window. A datagram that trails the newest one by more than this is treated as already received.
+ */
 const WINDOW = 4096;
 const WORD = 32;
 

@@ -24,13 +24,13 @@ export type SendQueue = {
   head: number;
   /** Number of bytes of the first payload that have already been multicast. */
   offset: number;
-  /** Total size of the queued payloads, counting the first one in full. */
+  /** Total size of the queued payloads. The first payload is counted in full even if it has been partially sent. */
   bytes: number;
 };
 
 export type SendRefusal = 'too-large' | 'queue-full' | 'left';
 
-/** Remaining capacity of the queue. A sender that checks it first is never rejected. */
+/** Remaining capacity of the queue. A payload that fits within this capacity is never rejected. */
 export type SendQueueRoom = { readonly payloads: number; readonly bytes: number };
 
 export function newSendQueue(): SendQueue {
@@ -81,6 +81,6 @@ export function describeSendRefusal(why: SendRefusal, bytes: number): string {
     case 'queue-full':
       return `a message of ${bytes} bytes was rejected: the send queue is full (${QUEUE_BYTES_MAX} bytes or ${QUEUE_PAYLOADS_MAX} messages); retry later`;
     case 'left':
-      return `a message of ${bytes} bytes was rejected: this node has left the ring; restart it`;
+      return `a message of ${bytes} bytes was rejected: this node has left the ring; restart the node`;
   }
 }

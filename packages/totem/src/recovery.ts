@@ -1,6 +1,6 @@
 /**
  * The recovery phase, between agreeing on a ring and installing it (T1.62–T1.65). Members from the same old ring
- * exchange the messages that they are missing, all deliver the same messages, and then the new ring starts.
+ * exchange any missing messages so that they all deliver the same ones. The new ring then starts.
  */
 import type { NodeId } from '@holdfast/base';
 import { decodeMcast, encodeMcast } from './codec.ts';
@@ -157,8 +157,8 @@ function nextFlag(recovery: RingRecovery, flag: boolean): boolean {
 }
 
 /**
- * Tracks the condition for installing the ring: two rotations without retransmissions, then two in which all members
- * have all messages (T1.63).
+ * Tracks the condition for installing the ring: two rotations without retransmissions, followed by two rotations in
+ * which all members have all messages (T1.63).
  */
 function countQuiet(recovery: RingRecovery, token: Token): void {
   recovery.quietVisits = token.isRecovering ? 0 : recovery.quietVisits + 1;
@@ -206,8 +206,9 @@ function becomeMembers(state: RingState, members: readonly NodeId[]): void {
 }
 
 /**
- * Ensures that any message that a continuing member may have delivered in the old regular membership is delivered in
- * it by all of them. The limit comes from the commit token and is therefore the same on every member (T1.64).
+ * Ensures that if any continuing member may have delivered a message in the old regular membership, all continuing
+ * members deliver it in that membership. The highest such sequence number comes from the commit token and is therefore
+ * the same on every member (T1.64).
  */
 function settle(state: RingState, { members, info, together }: RingRecovery): void {
   const { store } = state;
@@ -218,8 +219,8 @@ function settle(state: RingState, { members, info, together }: RingRecovery): vo
 }
 
 /**
- * Delivers the rest of the old ring in the transitional membership: all messages up to the first gap, and after it
- * only those sent by continuing members.
+ * Delivers the remaining messages of the old ring in the transitional membership: all messages up to the first gap
+ * and, beyond the gap, only those sent by continuing members.
  */
 function deliverBeyondGaps(state: RingState, together: readonly NodeId[]): void {
   const { store } = state;

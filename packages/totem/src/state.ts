@@ -1,4 +1,4 @@
-/** The state of the ring. It is plain data that only `stepRing` and the functions it calls modify. */
+/** The state of the ring. It is plain data and is modified only by `stepRing` and the functions it calls. */
 import { assert, type Instant, type NodeId, type Note } from '@holdfast/base';
 import type { McastMessage, CommitTokenMember, RingMessage, Token } from './message.ts';
 import { type RingCounters, newRingCounters } from './counters.ts';
@@ -24,14 +24,17 @@ export type RingConfig = TotemTimeouts & {
   /** All configured nodes, including this one. */
   readonly nodes: readonly NodeId[];
   readonly clusterName: string;
-  /** Maximum number of messages per token rotation, and per member and token visit. */
+  /** Maximum number of messages per token rotation, and maximum number that one member may send per token visit. */
   readonly windowSize?: number;
   readonly maxMessages?: number;
   /** Number of rotations without progress before a member that cannot receive is excluded. */
   readonly failRecvConst?: number;
   /** Number of idle token visits after a safe message before the representative holds the token. The minimum is 3. */
   readonly idleVisitsMax?: number;
-  /** Payload bytes per message, from 1100 to 60,000. Choose the size that the network carries best in one datagram. */
+  /**
+   * Payload bytes per message, from 1100 to 60,000. Choose the size that the network carries most efficiently in a
+   * single datagram.
+   */
   readonly messageBytes?: number;
   /** 32-bit digest of the configuration, or 0 if unknown. Peers whose joins carry a different digest are reported. */
   readonly digest?: number;
@@ -49,7 +52,8 @@ export type RingInput =
       readonly kind: 'multicast';
       readonly payload: Uint8Array;
       /**
-       * Whether to deliver the payload only after every member has received it, or else in a transitional membership.
+       * Whether to delay delivery until every member has received the payload. If the ring changes first, the payload
+       * is delivered in a transitional membership.
        */
       readonly isSafe?: boolean;
     }
@@ -114,7 +118,9 @@ export type TokenRotation = {
   idleVisits: number;
   /** Every member knows that all members have all messages up to this sequence number. */
   settledSeq: number;
-  /** Whether the representative may hold the token. If so, this member must request it in order to send. */
+  /**
+   * Whether the representative may be holding the token. If so, this member must request the token before it can send.
+   */
   mayBeHeld: boolean;
   /** Number of consecutive visits in which the aru did not advance and was below the highest sequence number. */
   stuckVisits: number;
@@ -207,7 +213,7 @@ export type RingState = {
   /** Datagrams read before this time were sent while this node was frozen and are outdated (T1.57). */
   deafUntil: Instant | undefined;
   /**
-   * Sequence number of the last ring in which this node was frozen. Messages of that ring and earlier ones are
+   * Sequence number of the last ring in which this node was frozen. Messages of that ring and of earlier rings are
    * invalid.
    */
   voidUpTo: number;
@@ -235,7 +241,7 @@ export type RingState = {
   out: RingEffect[];
   readonly slab: Slab;
   now: Instant;
-  /** The deadline of the next step, used to detect a freeze. */
+  /** The time at which the next step is due, used to detect a freeze. */
   wantedAt: Instant | undefined;
 };
 

@@ -2,7 +2,7 @@
 import { type Milliseconds, milliseconds } from '@holdfast/base';
 
 export type TotemTimeouts = {
-  /** Time without a token after which it is declared lost. */
+  /** Time without receiving the token after which the token is declared lost. */
   readonly tokenMs: Milliseconds;
   /** Time after which a forwarded token is retransmitted if there is no sign that it arrived. */
   readonly tokenRetransmitMs: Milliseconds;

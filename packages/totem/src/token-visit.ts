@@ -17,8 +17,8 @@ const WINDOW_SIZE = 128;
 /** Maximum number of messages that one member may send per visit. */
 const MESSAGES_MAX = 48;
 /**
- * Maximum number of messages by which the ring may run ahead of its slowest member, so that a recovery always fits in
- * the store.
+ * Maximum number of messages by which the ring may run ahead of its slowest member, so that the messages needed for
+ * recovery always fit in the store.
  */
 const AHEAD_MAX = 1024;
 

@@ -12,9 +12,9 @@ export type RingProtocolRange = { readonly oldest: number; readonly newest: numb
 export const FIRST_PROTOCOL_VERSION = 2;
 
 /**
- * The versions that this release supports. A change that older members can neither read nor ignore must raise
- * `newest` and may be used only if the ring has that version. Raise `oldest` once no cluster needs to upgrade from
- * it.
+ * The versions that this release supports. A change that older members can neither read nor ignore requires raising
+ * `newest`, and may be used only if the ring has negotiated that version. Raise `oldest` once no cluster needs to
+ * upgrade from that version.
  */
 export const RING_PROTOCOL_VERSIONS: RingProtocolRange = {
   oldest: FIRST_PROTOCOL_VERSION,

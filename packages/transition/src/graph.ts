@@ -8,7 +8,7 @@ type ActionBase = {
   readonly id: ActionId;
   /** Actions that must all complete before this one can fire. */
   readonly after: readonly ActionId[];
-  /** After a failure, only actions with a higher priority than the failed one are still started. */
+  /** After an action fails, only actions with a higher priority than the failed one can still start. */
   readonly priority: number;
 };
 
@@ -82,7 +82,7 @@ export type GraphAction =
   | PseudoGraphAction;
 
 export type TransitionGraph = {
-  /** Actions in the order in which they start if a limit applies. This is the order of their resources by priority. */
+  /** Actions in the order in which they start if a limit applies, which follows the priority of their resources. */
   readonly actions: readonly GraphAction[];
   /** Maximum number of operations in flight in the whole cluster, or 0 for no limit. */
   readonly batchLimit: number;

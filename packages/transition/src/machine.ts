@@ -17,14 +17,14 @@ import {
 export type TransitionEvent =
   | { readonly kind: 'start' }
   | { readonly kind: 'completed'; readonly id: ActionId; readonly ok: boolean }
-  /** A fired action has not started yet. The transition continues without it until it is `due`. */
+  /** A fired action has not started yet. The transition continues without that action until it is `due`. */
   | { readonly kind: 'postponed'; readonly id: ActionId }
   | { readonly kind: 'due'; readonly id: ActionId }
   /** Monitors are no longer deferred and start in graph order. */
   | { readonly kind: 'monitors-due' }
   /**
-   * The graph is out of date. Only post-notifications are still fired, and the transition finishes when all actions
-   * in flight have completed.
+   * The graph is out of date. From now on, only post-notifications are fired, and the transition finishes when all
+   * actions in flight have completed.
    */
   | { readonly kind: 'abort'; readonly why: string };
 
@@ -61,7 +61,7 @@ export type TransitionState = {
   inFlight: number;
   readonly operations: OperationsInFlight;
   readonly postponed: Set<ActionId>;
-  /** If set, recurring monitors on nodes with a job limit start only when no other action can. */
+  /** If set, recurring monitors on nodes with a job limit start only when no other action can start. */
   areMonitorsDeferred: boolean;
   /** Actions with a lower priority are no longer fired. The value is 0 if nothing was aborted (C6.5.8). */
   abortPriority: number;
@@ -229,8 +229,8 @@ function firstFrom(ready: readonly Step[], place: number): number {
 }
 
 /**
- * Repeatedly scans the graph in order until no more actions can fire (C6.5.3). `begin` returns whether an action
- * succeeded if it completes immediately, or undefined if it completes later.
+ * Repeatedly scans the graph in order until no more actions can fire (C6.5.3). For an action that completes
+ * immediately, `begin` returns whether it succeeded. For one that will complete later, `begin` returns undefined.
  */
 function fireReady(
   state: TransitionState,
@@ -269,8 +269,8 @@ function nextToFire(state: TransitionState, from: number): number | undefined {
 }
 
 /**
- * Recurring monitors are deferred because each would occupy a job slot, and do so repeatedly, while other resources
- * are still waiting to start.
+ * Recurring monitors are deferred because each would repeatedly occupy a job slot while other resources are still
+ * waiting to start.
  */
 function isDeferred({ areMonitorsDeferred, limits }: TransitionState, { action }: Step): boolean {
   if (action.kind !== 'resource' || action.intervalMs === 0) return false;

@@ -39,7 +39,10 @@ function contains(cidr: string | null, address: string): boolean {
   return list.check(address);
 }
 
-/** Reads the MTU, trying /proc first. It always shows the current network namespace, whereas /sys may show another. */
+/**
+ * Reads the MTU. /proc is tried first because it always shows the current network namespace, whereas /sys may show a
+ * different one.
+ */
 function mtuOf(name: string): number {
   // An alias (eth0:1) has the MTU of its interface.
   const [device = name] = name.split(':');

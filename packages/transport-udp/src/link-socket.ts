@@ -6,8 +6,8 @@ import { bindFault, describeUdpFault, type UdpAddress, type UdpFault } from './f
 import { maxUdpPayload, normalizeUdpAddress } from './interfaces.ts';
 
 /**
- * Requested socket buffer size, which the kernel caps at `net.core.rmem_max`. With a smaller buffer, bursts lose half
- * of their datagrams.
+ * Requested socket buffer size, which the kernel caps at `net.core.rmem_max`. With a smaller buffer, half of the
+ * datagrams in a burst are lost.
  */
 const BUFFER_BYTES = 4 * 1024 * 1024;
 
@@ -21,7 +21,7 @@ export type UdpLinkAddresses = {
 
 type LinkOptions = {
   readonly addresses: UdpLinkAddresses;
-  /** Whether to drop datagrams from addresses that belong to no peer on this link. */
+  /** Whether to drop datagrams from addresses that do not belong to any peer on this link. */
   readonly blocksUnlisted: boolean;
   readonly onDatagram: (bytes: Buffer) => void;
   readonly onInterface: (payloadBytes: number | undefined) => void;
@@ -40,7 +40,7 @@ export class LinkSocket {
   readonly #listed: ReadonlySet<string>;
   #socket: Socket | undefined;
   #payloadBytes: number | undefined;
-  /** Number of datagrams dropped because their source address belongs to no peer. */
+  /** Number of datagrams dropped because their source address does not belong to any peer. */
   strangers = 0;
   #isBinding = false;
   #isClosed = false;
@@ -73,8 +73,8 @@ export class LinkSocket {
   }
 
   /**
-   * Checks the interface. Reports the link as down if it is gone, and rebinds when it returns. Call this
-   * periodically.
+   * Checks the interface. Reports the link as down if the interface has disappeared, and rebinds when it returns. Call
+   * this periodically.
    */
   check(): void {
     const { bind } = this.addresses;

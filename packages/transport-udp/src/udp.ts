@@ -14,7 +14,7 @@ const CHECK_EVERY_MS = 1000;
 
 export type UdpOptions = {
   readonly links: readonly UdpLinkAddresses[];
-  /** Whether to drop datagrams from addresses that belong to no peer. */
+  /** Whether to drop datagrams from addresses that do not belong to any peer. */
   readonly blocksUnlisted?: boolean;
   /** Interval between interface checks, in ms (`downcheck`). */
   readonly checkEveryMs?: number;
@@ -24,7 +24,7 @@ export type UdpOptions = {
 export type UdpTransport = Transport & {
   /** Applies a new set of links. New and changed links are opened, and removed links are closed. */
   readonly configure: (links: readonly UdpLinkAddresses[]) => Promise<Result<undefined, UdpFault>>;
-  /** Returns the number of datagrams dropped because their source address belongs to no peer. */
+  /** Returns the number of datagrams dropped because their source address does not belong to any peer. */
   readonly strangers: () => number;
 };
 

@@ -12,11 +12,11 @@ const CLASS_DIRECTORY = '/sys/class/watchdog';
 type Described = { readonly identity: string; readonly warnings: readonly string[] };
 
 /**
- * Sets and verifies the timeout. Call this before opening the device, which allows one user at a time and retains the
- * value.
+ * Sets and verifies the timeout. Call this before opening the device: only one process can have the device open at a
+ * time, and the device retains the timeout.
  *
- * A device that does not report its timeout is rejected. With a longer timeout, this node could still be running when
- * the other nodes assume that it has been reset.
+ * A device that does not report its timeout is rejected. If the actual timeout were longer than expected, this node
+ * could still be running when the other nodes assume that it has been reset.
  */
 export function setWatchdogTimeout(
   path: string,
@@ -53,7 +53,7 @@ type Facts = {
   readonly identity: string;
   readonly hasMagicClose: boolean;
   readonly isNoWayOut: boolean;
-  /** The reason why the timeout is unknown, if it is. */
+  /** If the timeout is unknown, the reason why. */
   readonly trouble: string;
 };
 

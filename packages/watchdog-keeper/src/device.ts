@@ -48,7 +48,8 @@ export function openWatchdog(
   if (!set.ok) return set;
   let file: number;
   try {
-    // Never use O_CREAT. If the driver is missing, it would create a regular file that protects nothing.
+    // Never use O_CREAT. If the driver were missing, that flag would create a regular file, which provides no
+    // protection.
     file = openSync(path, constants.O_WRONLY);
   } catch (cause) {
     return fail(`could not open ${path}: ${words(cause)}; ${WATCHDOG_HELD}`);
@@ -77,7 +78,7 @@ export function endMachineBySysrq(how: WatchdogGuardEnding): void {
   writeFileSync('/proc/sysrq-trigger', SYSRQ[how]);
 }
 
-/** Returns why the path is not a watchdog device, without opening it, or undefined if it is one. */
+/** Returns the reason why the path is not a watchdog device, or undefined if it is one. The path is not opened. */
 export function notAWatchdog(path: string): string | undefined {
   let found;
   try {

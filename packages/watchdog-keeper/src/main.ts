@@ -1,6 +1,6 @@
 /**
- * The watchdog keeper, a process separate from the daemon that holds the watchdog. It runs until the daemon shuts
- * down cleanly. Any other exit of the daemon or the keeper resets the machine.
+ * The watchdog keeper, a process that holds the watchdog open and is separate from the daemon. It runs until the
+ * daemon shuts down cleanly. If the daemon or the keeper exits in any other way, the machine is reset.
  */
 import { closeSync, fsyncSync, openSync, writeSync } from 'node:fs';
 import { constants, setPriority } from 'node:os';
@@ -168,8 +168,8 @@ function carryOut(current: Post, effect: WatchdogGuardEffect): void {
  * Disarms the watchdog and exits.
  *
  * A node that leaves resources running must release its slot first. Otherwise an SBD agent on any node would report
- * it as fenced although nothing reads the slot. A daemon that started without a slot and never joined a partition may
- * have inherited such resources, so it also releases its slot.
+ * this node as fenced even though no process is reading the slot. A daemon that started without a slot and never
+ * joined a partition may have inherited such resources, so it also releases its slot.
  */
 async function disarm({ options, device, disks, state }: Post): Promise<void> {
   const hasJoined = state.lease !== undefined && state.lease.lease !== 'idle';

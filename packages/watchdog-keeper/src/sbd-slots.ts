@@ -28,7 +28,7 @@ import {
 /** Read timeout. A disk that does not respond within this time counts as unreadable. */
 const READ_MS_MAX = milliseconds(3000);
 
-/** Timeout for releasing the slots, during which the watchdog is not fed. */
+/** Timeout for releasing the slots. The watchdog is not fed during the release. */
 const RELEASE_MS_MAX = 1500;
 
 type Place = { readonly disk: SbdDisk; readonly slot: SbdSlot };
@@ -48,7 +48,7 @@ export type WatchdogKeeperSlots = {
   /** Reads all disks once. `onReading` is called for each disk when its read succeeds or fails. */
   readonly readRound: (onReading: (disk: number, reading: WatchdogSlotState) => void) => void;
   readonly clear: (disk: number) => void;
-  /** Whether this node had no slot before on at least one of the disks. */
+  /** Whether this node's slot was newly allocated on at least one of the disks. */
   readonly isNew: boolean;
   /** Stops reading and frees the slots. Fails if the node could still be reported as fenced. */
   readonly release: () => Promise<Result<void, string>>;
@@ -56,7 +56,7 @@ export type WatchdogKeeperSlots = {
 
 /**
  * Allocates this node's slots. A majority of the disks must be available, and their timeouts must match. A node that
- * was fenced waits until the fencing node has seen the message in the slot, and then clears it.
+ * was fenced waits until the fencing node has seen the message in the slot, and then clears the slot.
  */
 export async function claimWatchdogKeeperSlots(
   settings: WatchdogSettings,
@@ -122,8 +122,8 @@ type FoundDisks = {
 };
 
 /**
- * Returns the reason why the node may not start, if any. It starts only if it can be fenced, which requires one disk
- * of one, both of two, or two of three.
+ * Returns the reason why the node must not start, if any. The node starts only if it can be fenced, which requires a
+ * majority of its disks to be usable: one of one, two of two, or two of three.
  */
 function startTrouble(
   { disks, startsOnlyClean }: WatchdogSettings,
@@ -137,8 +137,8 @@ function startTrouble(
 }
 
 /**
- * Waits until the fencing node clears the slot after confirming the fencing, or until msgwait has passed and it
- * assumes success.
+ * Waits until the fencing node has confirmed the fencing and cleared the slot, or until msgwait has elapsed, after
+ * which that node assumes success.
  */
 async function untilSeen({ disk, slot }: Place, msgwaitMs: Milliseconds): Promise<void> {
   for (let waitedMs = 0; waitedMs < msgwaitMs; waitedMs += disk.header.loopMs) {

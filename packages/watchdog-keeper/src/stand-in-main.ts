@@ -1,4 +1,6 @@
-/** The stand-in watchdog process. It is fed through standard input and kills a process group when feeding stops. */
+/**
+ * The stand-in watchdog process. It is fed through standard input and kills a process group when it is no longer fed.
+ */
 import { appendFileSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { wallClockNow } from '@holdfast/base';
 import {

@@ -27,10 +27,13 @@ export type Keeper = {
   readonly disarm: (hasActiveResources: boolean) => Promise<void>;
 };
 
-/** Multiple of the watchdog timeout after which the watchdog has failed if the machine is still running. */
+/**
+ * If the machine is still running after this multiple of the watchdog timeout, the watchdog is considered to have
+ * failed.
+ */
 const OVERDUE = 1.5;
 
-/** Starts the keeper. Resolves when the watchdog is armed, or with an error message if it cannot be. */
+/** Starts the keeper. Resolves when the watchdog is armed, or with an error message if arming fails. */
 export async function startKeeper(
   options: KeeperOptions,
   events: KeeperEvents,

@@ -2,8 +2,8 @@
  * Decides when the watchdog is fed.
  *
  * Every feed requires fresh evidence: a recent lease from the daemon and, if there are disks, a recent read of this
- * node's slot on enough of them. The disks are not required if the lease is `vouched`. No timer feeds the watchdog,
- * so a hang in any component leads to a reset. The only exception is while the daemon is idle, because a slow startup
+ * node's slot on enough of them. The disks are not required if the lease is `vouched`. The watchdog is not fed on a
+ * timer, so a hang in any component leads to a reset. The only exception is an idle daemon, because a slow startup
  * must not cause a reset loop.
  */
 import {
@@ -70,7 +70,10 @@ export type WatchdogGuardState = {
   hasWarned: boolean;
 };
 
-/** Fractions of the timeout after which a lease expires and an unfed watchdog is logged. */
+/**
+ * Fractions of the watchdog timeout after which a lease expires and after which a warning is logged that the watchdog
+ * is not being fed.
+ */
 const LEASE_SHARE = 0.25;
 const WARN_SHARE = 0.6;
 /** Feed interval while the daemon is idle, as a fraction of the timeout. */
@@ -106,7 +109,10 @@ export function watchdogGuardDeadline(state: WatchdogGuardState): Instant | unde
   return instantAfter(state.fedAt, milliseconds(state.timeoutMs * share));
 }
 
-/** Returns true while this node cannot endanger the cluster. The daemon notifies the keeper before that changes. */
+/**
+ * Returns true while this node cannot endanger the cluster. The daemon notifies the keeper before the node stops being
+ * idle.
+ */
 function isIdle({ lease }: WatchdogGuardState): boolean {
   return lease === undefined || lease.lease === 'idle';
 }

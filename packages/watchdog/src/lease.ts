@@ -1,21 +1,21 @@
 /**
- * Computes the lease that the daemon grants to the watchdog keeper, reevaluated on every heartbeat. The main loop
- * calls it with a fresh response from the ring thread, so each call proves that both are running.
+ * Computes the lease that the daemon grants to the watchdog keeper. The lease is reevaluated on every heartbeat. The
+ * main loop calls this module with a fresh response from the ring thread, so each call proves that both the main loop
+ * and the ring thread are running.
  */
 import { type Instant, instant, type Milliseconds, note, type Note } from '@holdfast/base';
 
 /**
- * The rights of a node's partition.
- * `lost`: it must not run resources.
- * `allowed`: it may run resources, but nodes outside it may declare this node dead.
- * `vouched`: it may run resources, and no node outside it can continue without this node.
+ * The rights of a node's partition. `lost`: the partition must not run resources. `allowed`: the partition may run
+ * resources, but nodes outside it may declare this node dead. `vouched`: the partition may run resources, and no node
+ * outside it can continue without this node.
  */
 export type WatchdogPartitionRights = 'lost' | 'allowed' | 'vouched';
 
 /**
- * `idle` means that since startup this node has not been in a partition that may run resources and has not started
- * any. It cannot endanger the cluster, and a reset would only keep it from meeting its peers, which boot at different
- * times after a power outage.
+ * `idle` means that, since startup, this node has neither been in a partition that may run resources nor started any
+ * resources. Such a node cannot endanger the cluster, and a reset would only prevent it from making contact with its
+ * peers, which boot at different times after a power outage.
  */
 export type Lease = WatchdogPartitionRights | 'idle';
 
@@ -25,9 +25,9 @@ export type LeaseInput = {
    * ring checks its token timeout before it responds, so this value is current.
    */
   readonly isAgreed: boolean;
-  /** The rights of that view. */
+  /** The partition rights in the agreed view. */
   readonly rights: WatchdogPartitionRights;
-  /** Whether the arbitrator's vote, on which those rights depend, may have moved to another partition. */
+  /** Whether the arbitrator's vote, on which `rights` depends, may have moved to another partition. */
   readonly hasVoteExpired?: boolean;
   /** The current timeouts, which a reload may change. */
   readonly times: LeaseTimes;
@@ -47,7 +47,7 @@ export type LeaseState = {
   agreedAt: Instant;
   /** Whether the node is no longer idle. */
   matters: boolean;
-  /** Whether it has been logged that the watchdog is no longer fed. */
+  /** Whether the warning that the watchdog is no longer being fed has been logged. */
   hasTold: boolean;
 };
 

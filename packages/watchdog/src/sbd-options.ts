@@ -48,7 +48,10 @@ export function readSbdOptions(text: string): SbdOptions {
   };
 }
 
-/** Splits as getopt does: `-WP`, `-S1` and `-S 1`. Anything that is not an option has no letter. */
+/**
+ * Splits arguments into options as getopt does, accepting `-WP`, `-S1` and `-S 1`. An argument that is not an option
+ * is returned without an option letter.
+ */
 function splitOptions(words: readonly string[]): readonly Option[] {
   const options: Option[] = [];
   for (let index = 0; index < words.length; index += 1) {

@@ -56,8 +56,8 @@ const YES = /^(yes|y|true|on|1)$/i;
 const NO = /^(no|n|false|off|0)$/i;
 
 /**
- * Settings whose behavior is fixed, each with a pattern of the matching values and the reason to log for other
- * values.
+ * Settings whose behavior is fixed. Each has a pattern for the values that agree with that behavior, and a reason that
+ * is logged for any other value.
  */
 const FIXED: ReadonlyMap<string, readonly [RegExp, string]> = new Map([
   ['SBD_WATCHDOG', [YES, 'the watchdog is always used']],

@@ -1,7 +1,7 @@
 /**
- * Validates the timeouts of the ring, arbitrator, watchdog and disks. Each must cover the one before it. If one is
- * too short, a running node could be declared dead. Such a combination is rejected with a message that shows both
- * values.
+ * Validates the timeouts of the ring, arbitrator, watchdog and disks. Each timeout must be long enough to cover the
+ * preceding one; otherwise a running node could be declared dead. An unsafe combination is rejected with a message
+ * that shows both values.
  */
 import { formatDuration, type Milliseconds, milliseconds } from '@holdfast/base';
 
@@ -26,7 +26,7 @@ export type WatchdogTimes = {
  * a full watchdog timeout. The two sides of a network split also do not detect it at the same time.
  */
 export const WATCHDOG_FACTOR = 2;
-/** Margin for starting the agent and writing the message. */
+/** Safety margin for starting the fence agent and writing the message to the disks. */
 const FENCE_FACTOR = 1.2;
 
 /** Returns one error message for each invalid pair of timeouts. The result is empty if all are consistent. */
@@ -41,7 +41,7 @@ export function impossibleTimes(times: WatchdogTimes): readonly string[] {
   ];
 }
 
-/** Returns the time from when the other nodes have quorum until a lost node has certainly been reset. */
+/** Returns how long the other nodes must wait, once they have quorum, to be certain that a lost node has been reset. */
 export function leastWatchdogWaitMs(
   watchdogMs: Milliseconds,
   { tokenMs, deviceTimeoutMs }: Pick<WatchdogTimes, 'tokenMs' | 'deviceTimeoutMs'>,

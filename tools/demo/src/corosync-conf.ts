@@ -3,7 +3,7 @@
 export type DemoNetwork = {
   /** The first three octets of a loopback /24, such as `127.23.42`. */
   readonly prefix: string;
-  /** A second /24 for the power devices, because fencing must not fail together with the ring. */
+  /** A second /24 for the power devices, so that a failure of the ring's network does not also disable fencing. */
   readonly devices: string;
 };
 

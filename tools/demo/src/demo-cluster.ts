@@ -31,7 +31,7 @@ import { waitForCondition } from './until.ts';
 export const SERVICE_PORT = 8080;
 const READY_LIMIT_MS = 15_000;
 
-/** An expected refusal to run. Only its message is shown, without a stack trace. */
+/** An expected error that prevents the demonstration from running. Only its message is shown, without a stack trace. */
 export class DemoRefusal extends Error {}
 
 export type DemoCluster = {
@@ -88,7 +88,7 @@ export async function startCluster(
     throw cause;
   }
   const leave = (): void => {
-    // Record no owner, so that the next run may clean up this cluster.
+    // Do not record an owner, so that the next run can clean up this cluster.
     record = { ...record, demo: { pid: 0, startedAtTicks: 0 } };
     writeRunRecord(folder.record, record);
   };
@@ -110,7 +110,7 @@ function wipe(directory: DemoDirectory): void {
   mkdirSync(directory.path, { recursive: true });
   writeFileSync(
     directory.badge,
-    'Created by the demonstration. The next run deletes this directory.\n',
+    'Created by the demonstration. The next run will delete this directory.\n',
   );
 }
 

@@ -120,7 +120,10 @@ export function activeInstance(stage: DemoContext): Active {
   return { node, pid: last.pid };
 }
 
-/** Waits until an instance started after the first `starts` ones is serving on `node`. Returns its start entry. */
+/**
+ * Waits until a new instance is serving on `node`, ignoring the first `starts` instances. Returns the start entry of
+ * the new instance.
+ */
 export function waitForService(
   stage: DemoContext,
   node: DemoNodeName,

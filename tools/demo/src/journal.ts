@@ -14,7 +14,7 @@ export const BEAT_MS = 25;
 
 const KINDS: readonly string[] = ['start', 'serving', 'beat', 'stop', 'refused'];
 
-/** Parses the complete lines. A last line without a newline is still being written, and is ignored. */
+/** Parses the complete lines. A last line without a newline is ignored because it is still being written. */
 export function parseDemoServiceJournal(text: string): DemoServiceJournalEntry[] {
   const end = text.lastIndexOf('\n');
   if (end === -1) return [];

@@ -25,7 +25,7 @@ export type InstanceOverlap = {
 
 /**
  * Returns the instances in start order. An instance ends at its `stop` entry, or else at the first power cut or kill
- * after its last entry. If it writes an entry after such an event, that event did not end it.
+ * after its last entry. A power cut or kill does not count if the instance wrote another entry afterward.
  */
 export function demoInstancesInJournal(
   journal: readonly DemoServiceJournalEntry[],

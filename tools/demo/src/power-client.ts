@@ -9,7 +9,7 @@ import {
 import { bmcOf, type PduName } from './devices.ts';
 import { type DemoNodeName, NODE_NAMES, outletOf } from './paths.ts';
 
-/** Switching off waits until the machine's last process has exited. */
+/** Time limit for switching an outlet. A power-off does not complete until the machine's last process has exited. */
 const SWITCH_LIMIT_MS = 20_000;
 
 type Device = LabStatus['devices'][number];
@@ -39,7 +39,7 @@ export function powerClient(controlPath: string): PowerClient {
     status: async (device = 'rack-pdu') => {
       const { devices } = (await askLabControl(controlPath, { do: 'status' })) as LabStatus;
       const found = devices.find(({ name }) => name === device);
-      if (found === undefined) throw new Error(`the lab has no ${device}`);
+      if (found === undefined) throw new Error(`the lab has no device named ${device}`);
       return found;
     },
     switch: async (name, command, device = 'rack-pdu') => {

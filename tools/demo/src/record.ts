@@ -55,8 +55,8 @@ export function findRun(path: string): Found {
 }
 
 /**
- * Terminates all processes of a run. The lab powers off the nodes itself, and the relay just exits. Any remaining
- * processes are killed; returns their number, which should be zero.
+ * Terminates all processes of a run. The lab powers off the nodes itself, and the relay simply exits. Kills any
+ * remaining processes and returns their count, which should be zero.
  */
 export async function endRun(path: string, record: RunRecord): Promise<number> {
   const { lab, relay, mark } = record;
@@ -78,7 +78,7 @@ function readRecord(path: string): RunRecord | undefined {
   try {
     const record = JSON.parse(readFileSync(path, 'utf8')) as Partial<RunRecord>;
     const { mark, demo, lab = null, relay = null } = record;
-    // Killing by an incomplete mark could hit unrelated processes.
+    // Selecting processes by an incomplete tag could kill unrelated processes.
     if (typeof mark !== 'string' || !/^[0-9a-f]{16}$/.test(mark) || demo === undefined) {
       return undefined;
     }

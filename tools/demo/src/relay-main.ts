@@ -15,7 +15,7 @@ await serveLabControl(controlPath, (request) => {
     case 'status':
       break;
     default:
-      return Promise.reject(new Error('do must be cut, heal or status'));
+      return Promise.reject(new Error('"do" must be cut, heal or status'));
   }
   return Promise.resolve({ isCut: relay.isCut, ...relay.counters });
 });

@@ -17,7 +17,7 @@ export type RelayConfig = {
 
 type RelayCounters = { forwarded: number; dropped: number };
 
-/** Holds two sockets, until `close`. */
+/** Keeps two sockets open until `close` is called. */
 export class DemoRelay {
   isCut = false;
   readonly counters: RelayCounters = { forwarded: 0, dropped: 0 };
@@ -32,7 +32,7 @@ export class DemoRelay {
     const [first, second] = await Promise.all(aliases.map((alias) => bind(alias, port)));
     if (first === undefined || second === undefined) throw new Error('a relay has two ends');
     const relay = new DemoRelay([first, second]);
-    // A datagram that arrives at the first node's alias comes from the second node, so it is forwarded from that
+    // A datagram that arrives at the first node's alias comes from the second node, so it is forwarded from the second
     // node's alias.
     relay.#forward(first, second, nodes[0], port);
     relay.#forward(second, first, nodes[1], port);
@@ -50,7 +50,8 @@ export class DemoRelay {
         return;
       }
       this.counters.forwarded += 1;
-      // Ignore send errors, as a cable would: a powered-off node refuses datagrams.
+      // Ignore send errors, which occur when the target node is powered off. A real cable would drop the datagram
+      // silently.
       outOf.send(datagram, port, to, () => undefined);
     });
   }

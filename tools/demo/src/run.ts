@@ -58,7 +58,10 @@ export async function runDemo({ folder, keep, steps, timeline }: RunOptions): Pr
   return demoReportOf(stage.rows);
 }
 
-/** Stops a cluster that an earlier run kept or left behind in a crash. Returns true if there was one. */
+/**
+ * Stops a cluster that an earlier run left running, either deliberately or because it crashed. Returns true if there
+ * was such a cluster.
+ */
 export async function clearStaleDemo(
   directory: DemoDirectory,
   timeline: Timeline,
@@ -69,7 +72,7 @@ export async function clearStaleDemo(
       return false;
     case 'busy':
       throw new DemoRefusal(
-        `another demonstration is running here (PID ${found.pid}); wait for it, or interrupt it`,
+        `another demonstration is running here (PID ${found.pid}); wait for it to finish or interrupt it`,
       );
     case 'left-over':
       timeline.say('demo', 'stopping the cluster from an earlier run');

@@ -1,4 +1,4 @@
-/** Runs many seeds on several threads. Each thread takes every nth seed, so that all progress evenly. */
+/** Runs many seeds on several threads. Each thread takes every nth seed so that all threads progress evenly. */
 import type { SimulationTimeSpent, SimulationChoice, SimulationVerdict } from '@holdfast/simulator';
 import { runThreads } from './command.ts';
 

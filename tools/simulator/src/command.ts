@@ -1,4 +1,4 @@
-/** Shared code of this package's programs: option handling, output and worker threads. */
+/** Code shared by this package's programs: option handling, output and worker threads. */
 import { Worker } from 'node:worker_threads';
 import type { Result } from '@holdfast/base';
 

@@ -84,7 +84,7 @@ export function findCallFaults(call: TestCall, end: TestCallEnd): CheckFindings 
       if (end.tookMs <= timeoutMs * SLOW_PART) return NO_FINDINGS;
       const took = formatDuration(end.tookMs);
       return checkAdvice(
-        `${action} took ${took} of its ${limit} timeout: raise the timeout in the metadata, because a busy host is slower`,
+        `${action} took ${took} of its ${limit} timeout: raise the timeout in the metadata, because the action will take longer on a busy host`,
       );
     }
   }

@@ -38,7 +38,10 @@ export type TestProcess = {
   readonly hasCallOutput: boolean;
 };
 
-/** A scenario that the driver sets up around the agent's calls, in namespaces of its own if it has root. */
+/**
+ * A scenario that the driver sets up around the agent's calls. If the driver is running as root, the scenario gets its
+ * own namespaces.
+ */
 export type AgentTrial =
   | 'leftovers'
   | 'wrapper'
@@ -54,20 +57,20 @@ export type TrialRequest = {
   readonly kind: 'trial';
   readonly trial: AgentTrial;
   readonly calls: Readonly<Record<'start' | 'monitor' | 'stop', TestCall>>;
-  /** From the metadata. */
+  /** The parameter names listed in the metadata. */
   readonly parameterNames: readonly string[];
 };
 
 export type TrialResult = {
   /** Why the scenario could not be set up. */
   readonly untried?: string;
-  /** From `leftovers`: the other trials that apply to what the agent started. */
+  /** Set by the `leftovers` trial. Lists the other trials that apply, given what the agent started. */
   readonly applicable?: readonly AgentTrial[];
   readonly monitor?: TestCallEnd;
   readonly stop?: TestCallEnd;
   /** The resource's processes and mounts that existed after the stop. */
   readonly left?: readonly string[];
-  /** The bystanders that did not survive. */
+  /** The unrelated processes that were terminated during the trial. */
   readonly harmed?: readonly string[];
 };
 

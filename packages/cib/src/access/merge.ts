@@ -1,4 +1,4 @@
-/** Merges the edit of a user who saw only part of the CIB, leaving the hidden parts unchanged. */
+/** Merges an edit made by a user who could see only part of the CIB, leaving the hidden parts unchanged. */
 import { withAttributes, withChildren } from '../xml-walk.ts';
 import type { XmlElement, XmlNode } from '../xml.ts';
 import { type AclMarks, type AclPermission, type AclRight, markAclRights } from './permissions.ts';

@@ -59,7 +59,7 @@ export function markAclRights(root: XmlElement, permissions: readonly AclPermiss
   const select = (): XmlSelector => (selector ??= newXmlSelector(root));
   for (const { right, rule } of permissions) {
     const places = selectedPlaces(root, rule, select);
-    // If a deny rule cannot be evaluated, it is unknown what it protects, so deny everything.
+    // If a deny rule cannot be evaluated, there is no way to tell what it protects, so deny everything.
     if (places === undefined && right === 'deny') return { right, below: new Map() };
     for (const place of places ?? []) {
       const mark = marksAt(marks, place);

@@ -1,6 +1,6 @@
 /**
- * Finds the parameters that an agent's metadata declares as private, and the agents whose metadata is needed for
- * this.
+ * Finds the parameters that an agent's metadata declares as private, and determines which agents' metadata must be
+ * read.
  */
 import { parseBoolean } from '../literals.ts';
 import { parseXml } from '../xml-parse.ts';

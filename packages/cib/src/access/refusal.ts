@@ -120,8 +120,8 @@ function isInOrder(parent: XmlElement, pairs: readonly Pair[]): boolean {
 }
 
 /**
- * Checks the creation or removal of an element with all of its content. An element that has only an `id` and contains
- * only permitted elements is allowed.
+ * Checks the creation or removal of an element with all of its content. The change is allowed if the element has only
+ * an `id` and contains only permitted elements.
  */
 function refusalOfWhole(place: Place, what: AclRefusal['what']): AclRefusal | undefined {
   const { element, marks, right } = place;

@@ -92,7 +92,7 @@ export function isMaskedValueOf(element: XmlElement, shown: string): boolean {
   const name = valueNameOf(element);
   const { value } = element.attributes;
   if (name === undefined || value === undefined || !shown.includes(SECRET_MASK)) return false;
-  // The names that were private when the value was shown are unknown here, so compare only the unmasked parts.
+  // It is not known here which names were private when the value was shown, so compare only the unmasked parts.
   let from = 0;
   return shown.split(SECRET_MASK).every((part, index, parts) => {
     const at = index === parts.length - 1 ? value.length - part.length : value.indexOf(part, from);

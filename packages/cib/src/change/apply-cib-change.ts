@@ -126,8 +126,8 @@ function applyChildChange(
 }
 
 /**
- * Handles a child that was also added concurrently. Sections and attribute sets are merged; other elements conflict
- * unless they are identical.
+ * Handles a child that another client added concurrently. Sections and attribute sets are merged; other elements
+ * conflict unless they are identical.
  */
 function addToOthers(now: XmlNode, node: XmlNode, object: string): Changed<XmlNode> {
   if (now.kind !== 'element' || node.kind !== 'element' || sameXml(now, node)) return ok(now);

@@ -15,7 +15,7 @@ import type { CibChange } from './cib-change.ts';
 
 /**
  * The attributes that refer to an object, keyed by element name. `id-ref` is a reference on any element.
- * `acl_permission` is omitted, because it may refer to an object that does not exist.
+ * `acl_permission` is omitted because it may refer to an object that does not exist.
  */
 const REFERENCES: ReadonlyMap<string, readonly string[]> = new Map([
   ['fencing-level', ['devices']],

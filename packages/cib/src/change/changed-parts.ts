@@ -36,12 +36,12 @@ export function changedCibParts({ before, after }: BothVersions): BothVersions {
 
 type Children = ReadonlyMap<string, XmlNode>;
 
-/** Matches a key that was numbered because siblings share it, such as `rule  2`. */
+/** Matches a key that has a numeric suffix because several siblings share it, such as `rule  2`. */
 const NUMBERED = /^[^#]\S* \S* \d+$/;
 
 /**
- * Returns whether all children must be kept, because their order is significant or has changed, or because some can
- * be told apart only by their number.
+ * Returns whether all children must be kept. This is the case if their order is significant or has changed, or if some
+ * can be distinguished only by their numeric suffix.
  */
 function isWhole(parent: XmlElement, from: Children, to: Children): boolean {
   const common = (own: Children, other: Children): readonly string[] =>

@@ -63,8 +63,8 @@ export function childrenByKey({ children }: XmlElement): Map<string, XmlNode> {
   for (const child of children) {
     const start = keyOf(child);
     let key = start;
-    // Continue from the last suffix instead of 2, because a document may have thousands of children with the same
-    // key.
+    // Continue from the last suffix instead of restarting at 2, because a document may have thousands of children with
+    // the same key.
     for (let number = nextNumbers.get(start) ?? 2; keyed.has(key); number += 1) {
       key = `${start} ${number}`;
       nextNumbers.set(start, number + 1);

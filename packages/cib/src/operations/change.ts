@@ -26,7 +26,8 @@ function nextVersion(
   operations: readonly CibOperation[],
 ): Result<XmlElement, CibOperationFault> {
   const [from, to] = [readCibVersion(before), readCibVersion(after)];
-  // A replacement of the whole CIB must not be older in any component. Other operations may set `num_updates` freely.
+  // When the whole CIB is replaced, no component of its version may be older than the current one. Other operations
+  // may set `num_updates` freely.
   const isReplaced = operations.some((each) => each.kind === 'replace' && each.data.name === 'cib');
   const least = isReplaced ? from : { ...from, numUpdates: 0 };
   if (compareCibVersions(to, least) < 0) {

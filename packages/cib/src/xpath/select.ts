@@ -27,12 +27,12 @@ export type XPathProblem = {
 /** One expression may take this many steps, plus `STEPS_PER_NODE` for each node of the document. */
 const STEPS_BASE = 1_000_000;
 const STEPS_PER_NODE = 50;
-/** All expressions of one selector together may take this multiple of the limit for one. */
+/** The combined limit for all expressions of a selector, as a multiple of the limit for a single expression. */
 const SHARED_FACTOR = 5;
 
 export const XPATH_TOO_EXPENSIVE = `the expression is too expensive (limit: ${STEPS_BASE} steps plus ${STEPS_PER_NODE} per XML node); avoid "//" inside predicates`;
 
-/** Evaluates several expressions on one tree, under a limit for each and one for all together. */
+/** Evaluates several expressions on one tree, with both a per-expression limit and a combined limit. */
 export type XmlSelector = { readonly nodes: readonly DocumentNode[]; readonly budget: WorkBudget };
 
 export function newXmlSelector(root: XmlElement): XmlSelector {

@@ -33,7 +33,9 @@ const ANSWER_MS = milliseconds(1000);
 /** Maximum number of accepted changes that have not been delivered yet. */
 const ACCEPTED_MAX = 1024;
 
-/** Returns the attribute table including the changes that this node has accepted but that are not delivered yet. */
+/**
+ * Returns the attribute table, including the changes that this node has accepted but that have not been delivered yet.
+ */
 export function attributesHere({ replica, local }: ControllerState): AttributeTable {
   return withAttributeChanges(
     replica,
@@ -84,8 +86,8 @@ function say(state: ControllerState, { id, change }: AcceptedAttributeChange): v
 }
 
 /**
- * Sends a change to older members, which support neither dampening nor relative values, as the resulting literal
- * values. Attributes that they cannot represent stay local until they are upgraded.
+ * Sends a change as the literal values that it produces, because older members support neither dampening nor relative
+ * values. Attributes that older members cannot represent stay local until those members are upgraded.
  */
 function sayLiterally(state: ControllerState, id: string, change: AttributeChange): void {
   const table = attributesHere(state);

@@ -25,7 +25,7 @@ export function applyAttributeCommand(
 
 /**
  * Returns whether a node's change should trigger the scheduler. Deletions on a node that is shutting down do not,
- * because agents remove their scores as they stop and the node loses its resources anyway.
+ * because agents remove their scores as they stop, and the node is giving up its resources anyway.
  */
 function isReason(before: CibNodeState | undefined, node: CibNodeState): boolean {
   if (node === before) return false;

@@ -21,7 +21,7 @@ export type AcceptedAttributeChange = {
 export type DcDampenedAttribute = {
   readonly changes: number;
   readonly dueAt: Instant;
-  /** Whether the DC has already multicast that the value is due. */
+  /** Whether the DC has already announced that the dampening delay has expired. */
   readonly isSaid: boolean;
 };
 
@@ -34,6 +34,6 @@ export type JoinOfferAttributes = {
 /** The attributes of a previous incarnation of this node. */
 export type RejoinAttributes = JoinOfferAttributes & {
   readonly incarnation: string;
-  /** The changes that it had accepted and that may not have been delivered. */
+  /** The changes that the previous incarnation had accepted and that may not have been delivered. */
   readonly accepted: readonly AttributeChange[];
 };

@@ -15,7 +15,7 @@ import type { ControllerState } from '../state.ts';
 import type { ReplicatedState } from '../view/replica.ts';
 import { repeatableChanges } from './accepted-changes.ts';
 
-/** Returns whether an attribute describes the daemon itself and must not outlive it. */
+/** Returns whether an attribute describes the daemon itself and therefore must not survive a daemon restart. */
 function isOfDaemon(name: string): boolean {
   return name === 'shutdown' || name.startsWith('holdfast-');
 }
@@ -61,8 +61,9 @@ function without<Value>(values: Readonly<Record<string, Value>>): Readonly<Recor
 /**
  * Returns the attributes that a member brings into the view.
  *
- * If its daemon restarted while the other nodes still considered it a member, it gets the values that they hold. Its
- * saved values apply only if no member knows the node. They are discarded if the cluster has continued without them.
+ * If the member's daemon restarted while the other nodes still considered it a member, it gets the values that those
+ * nodes hold. Its saved values apply only if no member knows the node. The saved values are discarded if the cluster
+ * has continued without them.
  */
 export function joinOfferAttributes(
   { nodes, incarnations }: ReplicatedState,

@@ -36,12 +36,12 @@ export function proposeReplacement(
 /**
  * Returns true if the members have agreed on the view. Otherwise rejects the request.
  *
- * Before agreement, another member's configuration with the same version may still replace ours. A patch computed
- * from ours would then corrupt it.
+ * Before agreement, the local configuration may still be replaced by another member's configuration that has the same
+ * version. A patch computed from the local configuration would then corrupt the new one.
  */
 function isAgreed(state: ControllerState, id: string): boolean {
   if (state.view.kind === 'agreed') return true;
-  const text = 'the nodes are agreeing on a new membership; try again in a moment';
+  const text = 'the nodes are still agreeing on a new membership; try again in a moment';
   refuseOperatorRequest(state, id, 'not-ready', text);
   return false;
 }
@@ -128,7 +128,7 @@ export function proposeWaitingOperations(state: ControllerState, now: Instant): 
  * and the receipt then reports that the change is not durable.
  */
 export function mayChangeConfiguration({ quorum, store, view }: ControllerState): boolean {
-  // The last vote count is not valid while a quorum device is deciding.
+  // The last vote count is not valid while the quorum device's vote is pending.
   const isCounted = view.kind !== 'agreed' || view.isCounted;
   const isIgnored = clusterOption(store.configuration, 'no-quorum-policy') === 'ignore';
   return (isCounted && quorum.quorate) || isIgnored;
@@ -158,7 +158,10 @@ function mayPropose(
   return false;
 }
 
-/** Returns true if `root` removes no node that may still run resources. Otherwise rejects the request. */
+/**
+ * Returns true unless `root` removes a node that may still be running resources, in which case the request is
+ * rejected.
+ */
 function mayForgetNodes(state: ControllerState, id: string, root: XmlElement): boolean {
   const refusal = forgottenNodeRefusal(state, root);
   if (refusal !== undefined) refuseOperatorRequest(state, id, 'unsafe', refusal);
@@ -186,8 +189,8 @@ function performHere(
   }
   if (!mayForgetNodes(state, id, applied.value)) return undefined;
   const isAlone = [...state.waiting].every(([other, { kind }]) => other === id || kind !== 'sent');
-  // Even a change with no effect must be proposed if this node has earlier proposals pending, because they may undo
-  // it.
+  // Even a change with no effect must be proposed if this node has earlier proposals pending, because they may modify
+  // the same settings first.
   if (!isAlone || !sameXml(applied.value, root)) return applied.value;
   const version = replicatedCibVersion(state.store);
   state.waiting.set(id, { kind: 'storing', version, since: now });

@@ -14,7 +14,7 @@ export function noteConfirmationTime(
 ): void {
   const untilMs = unconfirmedUntilMs(state.store.root);
   if (untilMs === undefined) return;
-  // A rejected proposal has not left its deadline in the configuration, so it does not match.
+  // The deadline of a rejected proposal was never written to the configuration, so such a proposal does not match.
   const latest = proposals.findLast(({ proposal }) => proposal.confirmUntilMs === untilMs);
   const withinMs = latest?.proposal.confirmWithinMs;
   if (withinMs === undefined) return;

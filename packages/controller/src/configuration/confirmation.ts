@@ -1,7 +1,7 @@
 /**
- * Implements `commit confirmed`, with which the cluster rolls back a change that is not confirmed in time. The
- * deadline is stored in the configuration and enforced by the DC, so it depends on neither the shell nor the node
- * that received the request.
+ * Implements `commit confirmed`, which makes the cluster roll back a change that is not confirmed in time. The
+ * deadline is stored in the configuration and enforced by the DC, so it depends on neither the shell nor the node that
+ * received the request.
  */
 import { type Instant, instantAfter, milliseconds } from '@holdfast/base';
 import { BATCH_PROTOCOL } from '../command-codec.ts';
@@ -23,10 +23,13 @@ import { answerOperatorRequest } from './proposals.ts';
 /** The retry interval for a rollback, which can fail if a member cannot write to its disk. */
 const AGAIN = milliseconds(5000);
 
-/** Returns when this member must roll back the unconfirmed changes, or undefined if it currently has no such duty. */
+/**
+ * Returns the time at which this member must roll back the unconfirmed changes, or undefined if it is not currently
+ * responsible for a rollback.
+ */
 export function undoDeadline(state: ControllerState): Instant | undefined {
   const untilMs = unconfirmedUntilMs(state.store.root);
-  // No deadline can be judged until the driver has supplied the wall clock time.
+  // The deadline cannot be evaluated until the driver has supplied the wall clock time.
   if (untilMs === undefined || state.wallOffsetMs === 0) return undefined;
   const { view, protocol } = state;
   // Nothing can be proposed until the members have agreed, so a deadline would wake the driver in a busy loop.

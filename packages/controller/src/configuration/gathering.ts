@@ -19,13 +19,14 @@ import { type CibProposalBatch, type ControllerState, isDc } from '../state.ts';
 export const PROPOSALS_MAX = 256;
 
 /**
- * The wait for clients to send their next request. Their round trip takes about as long as the batch did, plus a
- * little for each response and request. The batch does not wait for clients that take much longer.
+ * How long to wait for clients to send their next request, as a multiple of the previous batch's duration. A client's
+ * round trip takes about as long as that batch did, plus a little for each response and request. The next batch does
+ * not wait for clients that take much longer.
  */
 const GATHERING_FACTOR = 2;
 const GATHERING_MS_EACH = 0.5;
 const GATHERING_MS_MAX = 20;
-/** Held proposals are sent after this fraction of the wait, so that they are delivered before the DC ends it. */
+/** Held proposals are sent after this fraction of the wait, so that they are delivered before the DC ends the wait. */
 const HOLDING_SHARE = 0.75;
 
 /**
@@ -65,8 +66,8 @@ export function releaseHeldProposals(state: ControllerState): void {
 }
 
 /**
- * Ends the wait on timeout if some clients have not sent another request. The DC announces when the batch starts
- * without them.
+ * Ends the wait when it times out because some clients have not sent another request. The DC then announces that the
+ * batch will start without them.
  */
 export function endCibGatheringInTime(state: ControllerState, now: Instant): void {
   const { gathering, heldProposals } = state;

@@ -1,6 +1,6 @@
 /**
- * Keeps track of nodes that may be running resources, even if the configuration does not list them. The scheduler
- * would not fence an unknown node, but would start its services elsewhere.
+ * Keeps track of nodes that may be running resources, even if the configuration does not list them. Otherwise the
+ * scheduler would start an unknown node's services elsewhere without fencing that node.
  */
 import type { NodeName } from '@holdfast/base';
 import { childElements, firstChild, type XmlElement } from '@holdfast/cib';
@@ -17,7 +17,7 @@ export function nodesThatMayRun({ replica }: ControllerState): readonly KnownNod
 }
 
 /**
- * Returns an error message if `root` would remove a node that may still run resources, or undefined if it would not.
+ * Returns an error message if `root` would remove a node that may still be running resources, or undefined otherwise.
  */
 export function forgottenNodeRefusal(state: ControllerState, root: XmlElement): string | undefined {
   const section = firstChild(firstChild(root, 'configuration'), 'nodes');

@@ -1,6 +1,6 @@
 /**
- * Tracks changes that were made while absent nodes could have continued without them. If that happens, the loss of
- * these changes is reported (C8.6.3).
+ * Tracks changes that were made while absent nodes could have continued without this partition. If those nodes do
+ * continue, the changes are reported as lost (C8.6.3).
  */
 import {
   changedCibObjects,

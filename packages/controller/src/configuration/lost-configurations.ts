@@ -1,6 +1,6 @@
 /**
- * Configurations that were replaced by that of another partition. Every member keeps them until an administrator has
- * reviewed them.
+ * Configurations that were replaced by another partition's configuration. Every member keeps them until an
+ * administrator has reviewed them.
  */
 import type { ClusterCommand } from '../commands.ts';
 import { BATCH_PROTOCOL } from '../command-codec.ts';

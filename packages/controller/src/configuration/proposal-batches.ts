@@ -135,8 +135,8 @@ function decideOnBatch(state: ControllerState, now: Instant): void {
     refuseBatch(state, batch, { fault: MEMBERS_DIFFER, isStale: false }, now);
     return;
   }
-  // Commit only once every disk has the term. A change committed in a term that only one disk has would, after a
-  // power loss, override a term begun by the members that lack it.
+  // Commit only after every member has stored the term. If only one member had stored it, a change committed in that
+  // term would, after a power loss, override a term started by the other members.
   if (protocol < ONE_FLUSH_PROTOCOL || hasEveryDiskTerm(state)) commitBatch(state, batch, now);
 }
 
@@ -162,7 +162,8 @@ function refusalOfMember(
   from: NodeId,
   refusal: CibProposalRefusal,
 ): CibProposalRefusal {
-  // With older members, this reports a stale change that they would otherwise detect themselves.
+  // In a ring with older members, this error reports a stale change that those members would otherwise detect
+  // themselves.
   if (refusal.isStale) return refusal;
   const fault = `${nodeNameOf(state, from)} could not store the change (${refusal.fault}); it was not applied on any node`;
   return { fault, isStale: false };
@@ -205,8 +206,8 @@ export function introductionProposalId(view: string | undefined): string {
 }
 
 /**
- * Rejects a proposal. `disks` lists the members that may have it on disk. The client gets its response only after all
- * of them have removed it.
+ * Rejects a proposal. `disks` lists the members that may have stored it on disk. The client gets its response only
+ * after all of those members have removed the proposal.
  */
 function refuseProposal(
   state: ControllerState,
@@ -233,7 +234,9 @@ function refuseProposal(
   refuseOperatorRequest(state, id, 'stale', fault);
 }
 
-/** Discards all proposals when a view ends. A proposal that was not committed in its view never will be. */
+/**
+ * Discards all proposals when a view ends. A proposal that was not committed in its own view will never be committed.
+ */
 export function discardProposals(state: ControllerState): void {
   const { batch } = state;
   state.batch = undefined;

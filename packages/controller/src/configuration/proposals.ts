@@ -1,4 +1,4 @@
-/** Responses to client requests, the guarantees that they make, and the terms that uphold those guarantees. */
+/** Responds to client requests, and manages the terms that back the guarantees in those responses. */
 import type { Instant, NodeName } from '@holdfast/base';
 import { compareCibVersions, formatCibVersion, isCibNodeDaemonStopped } from '@holdfast/cib';
 import { emitEffect, multicastClusterCommand } from '../emit-effects.ts';
@@ -27,7 +27,10 @@ export function answerStoredChanges(state: ControllerState): void {
   }
 }
 
-/** Returns true if no absent node can make the cluster continue without a change that is stored now. */
+/**
+ * Returns true if a change stored now is durable, meaning that no absent node can continue running the cluster without
+ * it.
+ */
 export function areChangesDurable(state: ControllerState): boolean {
   const { view } = state;
   if (view.kind !== 'agreed' || !view.authoritative) return false;
@@ -48,7 +51,7 @@ function riskOf(state: ControllerState): string {
   const isInTerm = state.view.kind === 'agreed' && state.view.authoritative;
   return isInTerm
     ? `${absentNodeNames(state).join(', ')} can start without this partition, and this change may then be lost; set wait_for_all: 1 in corosync.conf to prevent that`
-    : `${unproven.join(', ')} is not confirmed down, and if it continues instead of this partition, this change will be lost`;
+    : `${unproven.join(', ')} is not confirmed down; if it takes over from this partition, this change will be lost`;
 }
 
 function unprovenNames(state: ControllerState): readonly string[] {
@@ -63,9 +66,9 @@ function unprovenNames(state: ControllerState): readonly string[] {
 }
 
 /**
- * Returns whether this partition may acknowledge changes. It must be quorate, and no node outside it may be able to
- * continue without it. That holds if it has a majority of the configured votes, or if every absent node is confirmed
- * down.
+ * Returns whether this partition may acknowledge changes. The partition must be quorate, and no node outside it may be
+ * able to continue on its own. This is the case if the partition has a majority of the configured votes, or if every
+ * absent node is confirmed down.
  */
 function mayAcknowledge(state: ControllerState): boolean {
   if (!state.quorum.quorate) return false;
@@ -85,9 +88,9 @@ export function beginTermIfAllowed(state: ControllerState): void {
 /**
  * Returns the next term.
  *
- * An absent node may have stored several terms that are on no member's disk, and would then win with an older
- * configuration. Using the ring's sequence number prevents this, because it exceeds that of every ring in which those
- * terms began. A two-node cluster does not need this, because a restarting node waits for its peer.
+ * An absent node may have stored several terms that no member has on disk, and its older configuration would then win.
+ * Using the ring's sequence number prevents this, because that number is higher than the sequence number of every ring
+ * in which those terms began. A two-node cluster does not need this, because a restarting node waits for its peer.
  */
 function nextTerm(state: ControllerState, ringSeq: number): number {
   const next = state.store.term + 1;
@@ -137,8 +140,8 @@ export function answerLostRequests(state: ControllerState, now: Instant): void {
 }
 
 /**
- * Responds to pending requests when another partition's configuration replaces ours. It may or may not include our
- * latest changes.
+ * Responds to pending requests when another partition's configuration replaces ours. The new configuration may or may
+ * not include our latest changes.
  */
 export function answerReplacedChanges(state: ControllerState): void {
   for (const [id, waiting] of state.waiting) {

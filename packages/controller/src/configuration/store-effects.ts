@@ -48,9 +48,9 @@ export function handleReplicatedCibEffects(
         // The node that made the proposal responds to the client.
         break;
       case 'stored':
-        // This report is needed although the change is already on every disk. A member that was cut off before it
-        // learned this has not committed the change, and removes it in the next view. A client that got its response
-        // before this report could therefore lose its change.
+        // This report is needed even though the change is already on every disk. A member that was cut off before
+        // learning that has not committed the change and will remove it in the next view. A client that got its
+        // response before this report could therefore lose its change.
         multicastClusterCommand(state, {
           kind: 'stored',
           term: effect.term,

@@ -13,7 +13,7 @@ function phaseDeadline(deciding: TransitionRunner): Instant | undefined {
   const { phase, dirty, recheckAt, retryAt, isConfigurationNew, restsUntil } = deciding;
   if (phase.kind === 'idle')
     return earliestInstant(recheckAt, retryAt, isConfigurationNew ? restsUntil : undefined);
-  // The delay does not expire while an event is waiting for the term or for fencing.
+  // The delay does not expire while scheduling is waiting for a new term or for fencing.
   if (phase.kind === 'delayed')
     return earliestInstant(dirty === undefined ? phase.until : undefined, recheckAt, retryAt);
   if (phase.kind === 'scheduling') return retryAt;

@@ -6,8 +6,8 @@ import { type ControllerState, nodeNameOf } from '../state.ts';
 const JOBS_PER_CORE = 2;
 
 /**
- * Returns each member's limit. A member that does not report its core count is unlimited unless `node-action-limit`
- * is set.
+ * Returns each member's limit. A member that does not report its core count has no limit unless `node-action-limit` is
+ * set.
  */
 export function dcJobLimits(state: ControllerState): ReadonlyMap<NodeName, number> {
   const limits = new Map<NodeName, number>();

@@ -41,13 +41,16 @@ export type TransitionRunner = {
   dirty: string | undefined;
   /** Whether the scheduler has not yet seen the committed configuration (`scheduler-calls.ts`). */
   isConfigurationNew: boolean;
-  /** When the scheduler was last invoked. Until `restsUntil`, configuration changes do not invoke it again. */
+  /** When the scheduler was last invoked. Configuration changes do not invoke it again until `restsUntil`. */
   askedAt: Instant | undefined;
   restsUntil: Instant | undefined;
-  /** The length of that pause. `isRestAwaited` is true if a change has had to wait for it to end. */
+  /**
+   * The length of the pause that ends at `restsUntil`. `isRestAwaited` is true if a change has had to wait for the
+   * pause to end.
+   */
   restMs: number;
   isRestAwaited: boolean;
-  /** The time since which every scheduler result has been made stale by a configuration change. */
+  /** The start of the period in which configuration changes have made every scheduler result stale. */
   overtakenSince: Instant | undefined;
   /**
    * Set while configuration changes are held back for the scheduler, with the deadline and the commands to multicast
@@ -62,7 +65,7 @@ export type TransitionRunner = {
   retryPlanned: NodeName | undefined;
   /** The first failure in the current transition, which is the reason for the next scheduler run. */
   failure: string | undefined;
-  /** The actions that finished in this step, from which the transition continues. */
+  /** The actions that finished in this step. The transition continues with the actions that depend on them. */
   completed: DcEndedAction[];
   /**
    * Until this time, starts take priority over monitors, both in a transition and in those that replace it if it is
@@ -75,7 +78,7 @@ export type TransitionRunner = {
   termAsked: ViewId | undefined;
   /** The view and configuration version for which the members were last added to the configuration. */
   introduced: string | undefined;
-  /** When that addition was proposed. */
+  /** When the DC proposed adding the members to the configuration. */
   introducedAt: Instant | undefined;
   /** When this node last proposed to roll back unconfirmed changes. */
   undoAskedAt: Instant | undefined;

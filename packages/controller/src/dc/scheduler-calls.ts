@@ -2,8 +2,8 @@
  * Decides when the DC invokes the scheduler.
  *
  * While configuration changes keep arriving, one invocation covers several of them. Otherwise the scheduler would
- * occupy a whole CPU, and every result would be stale. If all results are stale anyway, the DC holds back the next
- * change until one is not. No decision is ever based on an outdated configuration.
+ * occupy a whole CPU, and every result would be stale. If the results are all stale anyway, the DC holds back the next
+ * change until it has a current result. No decision is ever based on an outdated configuration.
  */
 import { type Instant, instantAfter, milliseconds } from '@holdfast/base';
 import type { ClusterCommand } from '../commands.ts';
@@ -17,8 +17,8 @@ import { cibSnapshot } from './cib-snapshot.ts';
 import type { TransitionRunner } from './runner-state.ts';
 
 /**
- * After a result, configuration changes wait this multiple of the scheduler's run time, which limits it to a tenth of
- * a CPU.
+ * After a result, configuration changes do not trigger the scheduler for this multiple of its run time. This limits
+ * the scheduler to a tenth of a CPU.
  */
 const REST_FACTOR = 9;
 const REST_MS_MAX = 300;
@@ -86,8 +86,8 @@ export function endSchedulerCall(deciding: TransitionRunner, now: Instant): bool
 }
 
 /**
- * Holds back the DC's report that it has prepared a change, without which no member commits it. Returns true if the
- * report is held and will be sent later.
+ * Holds back the DC's report that it has prepared a change. No member commits the change without that report. Returns
+ * true if the report is held and will be sent later.
  */
 export function holdPreparedChange(deciding: TransitionRunner, word: ClusterCommand): boolean {
   deciding.heldChanges?.words.push(word);

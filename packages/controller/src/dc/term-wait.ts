@@ -1,12 +1,12 @@
 /**
  * Makes the DC wait for a new term. This applies only in rings with older members (`view/older-members.ts`).
  *
- * A DC that has requested a term makes no decisions until the term is delivered. An action sent right after the
- * request could be executed while the ring breaks, even though some member has received neither.
+ * A DC that has requested a term makes no decisions until the term is delivered. If the ring broke, an action sent
+ * right after the request could be executed even though some member had received neither the request nor the action.
  *
- * If a member is new and a node is absent, the DC also waits until the term is on disk. The absent node may hold a
- * replica in which the new member is down, and only the term keeps that replica from winning over a member that
- * restarts.
+ * If one member is new and another node is absent, the DC also waits until the term is on disk. The absent node may
+ * hold a replica in which the new member is down, and only the term prevents that replica from overriding the state of
+ * a member that restarts.
  */
 import {
   formatDuration,
@@ -26,7 +26,7 @@ import { hasOlderMembers } from '../view/older-members.ts';
 
 type AgreedView = ControllerState['view'] & { readonly kind: 'agreed' };
 
-/** Maximum wait for the disks. A full or hung disk must not keep services down. */
+/** Maximum time to wait for the members to store the term. A full or hung disk must not keep services down. */
 const DISK_WAIT_MAX = milliseconds(10_000);
 
 export function isTermAwaited(state: ControllerState): boolean {

@@ -2,7 +2,7 @@
 import type { ControllerState } from '../state.ts';
 import { answerOperatorRequest, refuseOperatorRequest } from '../configuration/proposals.ts';
 
-/** Fails the requests from an earlier view of which the current view has no record. */
+/** Fails any requests from an earlier view that are not recorded in the current view. */
 export function answerForgottenFences(state: ControllerState): void {
   if (state.view.kind !== 'agreed') return;
   for (const [id, waiting] of state.waiting) {

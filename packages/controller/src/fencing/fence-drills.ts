@@ -1,4 +1,7 @@
-/** Fencing drills. Every member except the target queries each device about it, and all members record the results. */
+/**
+ * Fencing drills. Every member except the target queries each device about the target, and all members record the
+ * results.
+ */
 import { type Instant, milliseconds, type NodeName } from '@holdfast/base';
 import type { ClusterCommand, ReplicatedFenceProof } from '../commands.ts';
 import { recordFenceProof } from './fence-history.ts';
@@ -67,7 +70,7 @@ export function onFenceDrillRequest(
 export function noFenceDeviceText(target: NodeName, device: string | null): string {
   return device === null
     ? `no fence device can fence ${target}`
-    : `the fence device ${device} does not exist, or cannot fence ${target}`;
+    : `the fence device ${device} does not exist or cannot fence ${target}`;
 }
 
 /** Multicasts the result of the local fencer's device query. */

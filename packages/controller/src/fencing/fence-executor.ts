@@ -118,8 +118,8 @@ function watches(node: CibNodeState | undefined, device: string): boolean {
 }
 
 /**
- * Returns the `priority-fencing-delay` to apply, or 0 if it does not apply. A partition with at most half of the
- * nodes waits this long before it fences the lost node whose resources have the highest priority.
+ * Returns the `priority-fencing-delay` to apply, or 0 if it does not apply. A partition with at most half of the nodes
+ * waits for this delay before fencing the lost node whose resources have the highest priority.
  */
 export function priorityFencingDelayMs(
   state: ControllerState,

@@ -1,4 +1,7 @@
-/** Finds the failed operation that a node is fenced for. The fencing erases the node's history, so its record keeps a copy. */
+/**
+ * Finds the failed operation that caused a node to be fenced. Fencing erases the node's operation history, so the
+ * fencing record keeps a copy of the failure.
+ */
 import { failedOperationText, parseResourceFenceReason } from '@holdfast/status';
 import type { ClusterCommand, FencedFailure } from '../commands.ts';
 import { isFailedOperation, resourceBaseName } from '../operations/operation-history.ts';
@@ -8,7 +11,7 @@ export function findFencedFailure(
   { nodes }: ReplicatedState,
   { target, reason }: ClusterCommand & { kind: 'fence-begin' },
 ): FencedFailure | undefined {
-  // The command has only the scheduler's text, which names the instance of a clone.
+  // The command carries only the scheduler's reason text, which refers to a clone by its instance name.
   const named = parseResourceFenceReason(reason);
   if (named === undefined) return undefined;
   const resource = resourceBaseName(named);

@@ -266,14 +266,14 @@ function proven(
   const isOfThisLife = ended === life || entries.some((each) => each.life === life || life === '');
   if (!isOfThisLife) {
     logEvent(state, 'warning', 'fence-stale', {
-      text: `fencing of ${target} completed (${detail}), but holdfastd on ${target} has restarted since; ${target} is not considered fenced`,
+      text: `fencing of ${target} completed (${detail}), but holdfastd on ${target} has since restarted; ${target} is not considered fenced`,
       node: target,
     });
     return;
   }
   replica.attempts.delete(target);
   if (!isProofShared(state, target, provenIn)) {
-    const text = `fencing of ${target} completed (${detail}) before the current membership formed; ${target} may have rejoined since, and will be fenced again if necessary`;
+    const text = `fencing of ${target} completed (${detail}) before the current membership formed; ${target} may have rejoined since then and will be fenced again if necessary`;
     logEvent(state, 'notice', 'fence-stale', { text, node: target });
     return;
   }
@@ -306,12 +306,12 @@ function isProofShared(
 }
 
 /**
- * Handles the confirmed fencing of the local node. All members consider it off although it is still running, so it
- * must stop.
+ * Handles the confirmed fencing of the local node. All members consider this node off even though it is still running,
+ * so it must stop.
  */
 function onOwnFence(state: ControllerState): void {
   const reaction = clusterOption(state.store.configuration, 'fence-reaction');
-  const text = `this node was reported as fenced, but is still running: check the fence device and its plugs; stopping holdfastd now (fence-reaction ${reaction})`;
+  const text = `this node was reported as fenced but is still running: check the fence device and its plugs; stopping holdfastd now (fence-reaction ${reaction})`;
   logEvent(state, 'error', 'fenced-alive', text);
   emitEffect(state, { kind: 'fenced-alive', reaction });
 }

@@ -54,9 +54,9 @@ function withoutInterruptedWait({ witness }: ControllerState, result: FenceResul
 }
 
 /**
- * Determines who may rely on a fencing confirmation. This daemon may if the target has not joined its ring since the
- * operation began. The other members may only if none of them has joined since then either, because a new member may
- * have seen the target return.
+ * Determines who may rely on a fencing confirmation. This daemon may rely on it if the target has not joined the ring
+ * since the operation began. The other members may rely on it only if none of them has joined since then either,
+ * because a new member may have seen the target return.
  */
 function witnessProof(
   state: ControllerState,

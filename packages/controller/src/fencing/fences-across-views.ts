@@ -1,9 +1,9 @@
 /**
  * Handles fencing operations that began before a new view and whose targets are members again.
  *
- * An operation that has not reached a device yet is withdrawn. If an operation may still power off a member, its
- * executor announces that in its offer, and scheduling waits until the operation has finished. A node is therefore
- * never readmitted while fencing against it is pending.
+ * An operation that has not yet reached a device is withdrawn. If an operation may still power off a member, the
+ * executor announces the operation in its offer, and scheduling waits until the operation has finished. A node is
+ * therefore never readmitted while fencing against it is pending.
  */
 import type { NodeName } from '@holdfast/base';
 import type { ClusterCommand, FenceHistoryEntry, ViewOffer } from '../commands.ts';
@@ -222,7 +222,7 @@ export function onFenceReleased(
   );
   if (state.fencesInFlight.length === before) return;
   if (state.fencesInFlight.length === 0)
-    state.transitionRunner.dirty ??= 'no member is being fenced any longer';
+    state.transitionRunner.dirty ??= 'no members are being fenced anymore';
 }
 
 /** Returns the members that a fencing operation in progress may still power off, for status output. */

@@ -1,5 +1,6 @@
 /**
- * Tracks the shared disks that each node watches, as announced in its offer, and the consequences for its resources.
+ * Tracks the shared disks that each node watches, as announced in its offer, and how this affects the node's
+ * resources.
  */
 import { type NodeName, nodeName } from '@holdfast/base';
 import { type CibStatus, clusterOption, isCibNodeDaemonStopped } from '@holdfast/cib';
@@ -63,7 +64,7 @@ export function sbdAnnouncementOf(
   return announced?.incarnation === incarnation ? announced : undefined;
 }
 
-/** Cache by configuration. The status is read often, but the configuration rarely changes. */
+/** Cached per configuration, because the status is read often but the configuration rarely changes. */
 const sbdConfigs = new WeakMap<object, FencingConfig | undefined>();
 
 function configWithSbd({ store: { configuration } }: ControllerState): FencingConfig | undefined {

@@ -1,11 +1,12 @@
 /**
- * Tracks watchdog promises. Waiting confirms that a lost node was reset only if that node had promised to reset
- * itself on quorum loss.
+ * Tracks watchdog promises. A watchdog wait confirms that a lost node was reset only if that node had promised to
+ * reset itself on quorum loss.
  *
- * Each node determines its promise from its own watchdog, no-quorum-policy and voting rules, and announces it in its
- * offer and whenever it changes. A withdrawal is sent with safe delivery, so no member can miss it once the node acts
- * on it. The promise of an absent node is subject to the witness rule, because it may have been withdrawn in another
- * partition. Only a daemon that received the promise directly attests it, so a restarted node attests none.
+ * Each node determines its promise from its own watchdog, no-quorum-policy and voting rules, and announces the promise
+ * in its offer and whenever it changes. A withdrawal is sent with safe delivery, so every member has received it by
+ * the time the node acts on it. The promise of an absent node is subject to the witness rule, because it may have been
+ * withdrawn in another partition. Only a daemon that received a promise directly can attest to it, so a restarted node
+ * cannot attest to any.
  */
 import { milliseconds, type NodeId, type NodeName } from '@holdfast/base';
 import { clusterOption, readConfiguration } from '@holdfast/cib';
@@ -32,7 +33,7 @@ export function lostMemberResetMs(state: ControllerState, target: NodeName): num
   return waitMs ?? null;
 }
 
-/** Returns true if this node's watchdog resets it, once engaged, whenever another partition is quorate. */
+/** Returns true if this node's watchdog, once engaged, will reset the node whenever another partition is quorate. */
 export function resetsWithoutQuorum(state: ControllerState): boolean {
   if (state.config.watchdogMs === undefined) return false;
   return partitionRulesOf(state).isExclusive && !isQuorumIgnored(state);
@@ -89,9 +90,8 @@ export function onWatchdogPromise(
 }
 
 /**
- * Keeps the promise of an absent node only if enough members of a newly agreed view attest it. All other promises
- * must be dropped. Otherwise, with last_man_standing, the quorum could shrink to the members that missed a
- * withdrawal.
+ * Keeps the promise of an absent node only if enough members of a newly agreed view attest to it. All other promises
+ * must be dropped. Otherwise, with last_man_standing, the quorum could shrink to the members that missed a withdrawal.
  */
 export function judgeAbsentPromises(
   state: ControllerState,
@@ -135,8 +135,8 @@ function engageWatchdog(state: ControllerState): void {
 }
 
 /**
- * Infers the promises of members running an older version, which announce none. While they are members, they use the
- * same voting rules as this node.
+ * Infers the promises of members running an older version, which does not announce promises. As long as those nodes
+ * are members, they use the same voting rules as this node.
  */
 function assumeMemberPromises(state: ControllerState): void {
   const { replica, witness } = state;

@@ -27,7 +27,7 @@ type OperationCommand = ClusterCommand & {
   kind: 'execute' | 'cancel' | 'result' | 'cancelled' | 'operation-refused' | 'operation-lost';
 };
 
-/** A recurring operation with a longer start delay than this does not block other actions (C2.1.2). */
+/** A recurring operation whose start delay exceeds this value does not block other actions (C2.1.2). */
 const START_DELAY_AWAITED_MS = 5 * 60_000;
 
 export function applyOperationCommand(

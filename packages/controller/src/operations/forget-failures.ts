@@ -31,7 +31,8 @@ function cleanupCommands(
 ): readonly [CleanupCommand, ...CleanupCommand[]] {
   const { resource = null, node = null } = request;
   const all = { kind: 'cleanup', resource, node } as const;
-  // Older members would also clear the failures of other operations, so in a mixed cluster all members do.
+  // Older members would also clear the failures of other operations, so in a mixed-version cluster every member clears
+  // them, for consistency.
   const isKnown = state.protocol >= ATTRIBUTES_PROTOCOL;
   const only = operation !== undefined && isKnown ? { operation } : {};
   if (!isOnlyFailed) return [{ ...all, ...only }];

@@ -33,7 +33,7 @@ export function startOperationForDc(
 ): void {
   const { local } = state;
   const isLeaving = state.leavingSince !== undefined;
-  // A node that is shutting down starts no more resources (C2.4.1).
+  // A node that is shutting down does not start any more resources (C2.4.1).
   if (isLeaving && action.task === 'start' && tellRefusal(state, key, action.resource)) return;
   if (action.intervalMs === 0) {
     const known = local.own.history.find(({ resource }) => resource === action.resource);
@@ -71,7 +71,7 @@ function operationOf(state: ControllerState, action: ResourceGraphAction, key: s
   };
 }
 
-/** Adds an entry to this node's own resource history, which it offers in the next view. */
+/** Adds an entry to this node's own resource history, which the node includes in its offer for the next view. */
 export function fileOwnEntry(
   state: ControllerState,
   action: ResourceGraphAction,
@@ -145,9 +145,9 @@ export function onExecutorReport(
 }
 
 /**
- * Handles an operation that the executor refused to start, by restoring the resource's previous history. The
- * resource's recurring operations were canceled for this operation, so their entries are dropped, which makes the
- * scheduler order them again.
+ * Handles an operation that the executor refused to start by restoring the resource's previous history. The resource's
+ * recurring operations were canceled to make way for this operation, so their entries are dropped and the scheduler
+ * will order them again.
  */
 export function onExecutorRefusal(
   state: ControllerState,

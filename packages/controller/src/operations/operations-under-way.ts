@@ -22,7 +22,10 @@ import {
 } from '../state.ts';
 import { resourceBaseName } from './operation-history.ts';
 
-/** Registers an operation whose order has been delivered. Must be called before the resource's history is updated. */
+/**
+ * Registers an operation once the DC's request for it has been delivered. Must be called before the resource's history
+ * is updated.
+ */
 export function beginOperation(
   state: ControllerState,
   transitionKey: string,
@@ -133,9 +136,9 @@ const TELLING: ReadonlySet<string> = new Set(['start', 'monitor', 'migrate_to', 
 /**
  * Returns the CIB that the scheduler should use.
  *
- * A pending stop hides that the resource is still running, and a pending promote hides that it is not promoted yet,
- * so dependent actions would not wait. The history from before the operation is therefore used. The same action is
- * then scheduled again and waits for the running one.
+ * A pending stop hides the fact that the resource is still running, and a pending promote hides the fact that it has
+ * not been promoted yet, so dependent actions would not wait. The history from before the operation is therefore used.
+ * The same action is then scheduled again and waits for the one in progress.
  */
 export function dcVisibleCib(state: ControllerState, cib: Cib, now: Instant): Cib {
   return withRecordsBefore(

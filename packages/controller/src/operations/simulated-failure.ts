@@ -1,6 +1,6 @@
 /**
- * Simulated failures. `crm_resource --fail` triggers the recovery of a resource although its agent reported no
- * failure (C4.8.6).
+ * Simulated failures. `crm_resource --fail` triggers the recovery of a resource even though its agent has not reported
+ * a failure (C4.8.6).
  */
 import { epochMs, type Instant, milliseconds, type NodeName, OCF } from '@holdfast/base';
 import type { HistoryEntry, ResourceHistory } from '@holdfast/cib';

@@ -39,7 +39,7 @@ type PreparedBatch = {
   readonly token: number;
   /** True if a restarting daemon would load the side file, so that the batch is stored as soon as it is committed. */
   readonly isKept: boolean;
-  /** The parsed form of `root`, once it has been needed. */
+  /** The parsed form of `root`, computed on first use. */
   configuration?: Configuration;
 };
 
@@ -61,7 +61,10 @@ export type ReplicatedCibStoreState = {
   readonly changesAtRisk: Set<string>;
   /** File contents of the configurations that lost a conflict, kept until they have been written to disk. */
   replaced: readonly string[];
-  /** True if an operator has acknowledged the replaced configurations and this has yet to be recorded on disk. */
+  /**
+   * True if an operator has acknowledged the replaced configurations but the acknowledgment has not yet been recorded
+   * on disk.
+   */
   isReplacedSeen: boolean;
 };
 

@@ -18,7 +18,10 @@ import { readCibVersionText } from '../configuration/version-text.ts';
 /** The format is `TERM BRANCH:VERSION ...`, oldest first. TERM is the last term in which a change was made. */
 const LINEAGE = 'lineage';
 
-/** A configuration older than this many branches is treated as unrelated, so a copy of it is kept. */
+/**
+ * Maximum number of branches to record. A configuration that is further back than this is treated as unrelated, so a
+ * copy of it is kept.
+ */
 const BRANCHES_MAX = 32;
 
 /** The view in which a change is made. */
@@ -42,7 +45,7 @@ export function extendCibLineage(
   return withAttributes(after, { [LINEAGE]: [term, ...texts].join(' ') });
 }
 
-/** Returns the last term that had a change made in the view in which it began, or 0 if unknown. */
+/** Returns the most recent term whose initial view saw a configuration change, or 0 if unknown. */
 export function termOfLastChange({ attributes }: XmlElement): number {
   return Number.parseInt(attributes[LINEAGE] ?? '', 10) || 0;
 }
@@ -51,7 +54,7 @@ export function termOfLastChange({ attributes }: XmlElement): number {
 export function cibDescendsFrom(root: XmlElement, ancestor: XmlElement): boolean {
   const version = readCibVersion(ancestor);
   const last = stepsOf(ancestor).at(-1);
-  // An older release made the last change, and the version is the only evidence.
+  // The last change was made by an older release, so only the versions can be compared.
   if (last === undefined || compareCibVersions(last.version, version) !== 0)
     return compareCibVersions(readCibVersion(root), version) > 0;
   return stepsOf(root).some(

@@ -43,7 +43,10 @@ export type CibProposalOrigin = {
   readonly base: string;
   /** The requesting user, shown as `update-user`. */
   readonly user: string;
-  /** The node that received the request, and its date at that time, so that every member writes the same values. */
+  /**
+   * The node that received the request and its local time at that moment. Both are sent so that every member writes
+   * the same values.
+   */
   readonly origin: string;
   readonly writtenAt: string;
   /**
@@ -55,7 +58,7 @@ export type CibProposalOrigin = {
   readonly confirmUntilMs?: number;
   /** The same deadline relative to the commit, for members whose clocks differ. */
   readonly confirmWithinMs?: number;
-  /** The current term. Set if another partition may continue without the change. */
+  /** The current term. Set only if another partition may continue operating without the change. */
   readonly atRiskInTerm?: number;
 };
 
@@ -81,8 +84,8 @@ export type ReplicatedCibStoreInput =
       readonly kind: 'propose';
       readonly id: string;
       /**
-       * True if the next daemon should load the side file. This requires that every member has the term on disk and
-       * removes rejected batches.
+       * True if the next daemon should load the side file. This requires every member to have the term on disk and to
+       * remove rejected batches.
        */
       readonly isKept: boolean;
       readonly proposals: readonly CibProposal[];
@@ -136,8 +139,8 @@ export type ReplicatedCibStoreEffect =
       readonly isStale: boolean;
     }
   /**
-   * This member has written the batch to stable storage, or has failed to if `fault` is set. `digest` is the checksum
-   * of the written data.
+   * This member has written the batch to stable storage or, if `fault` is set, has failed to do so. `digest` is the
+   * checksum of the written data.
    */
   | {
       readonly kind: 'prepared';

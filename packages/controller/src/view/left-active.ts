@@ -29,7 +29,7 @@ export function leftActiveWarnings({ replica }: ControllerState): readonly strin
   return [...replica.nodes.values()].filter(isCibNodeDaemonStopped).flatMap(({ name, history }) => {
     const active = activeResourceNames(history).join(', ');
     if (active === '') return [];
-    return `${name} left the cluster with active resources (${active}) and must be fenced before they can be recovered: start the cluster on ${name} again, fence it with a device (crm node fence ${name}), or stop them there and run crm fence confirm ${name}`;
+    return `${name} left the cluster with active resources (${active}) and must be fenced before they can be recovered: start the cluster on ${name} again, fence the node with a device (crm node fence ${name}), or stop the resources there and run crm fence confirm ${name}`;
   });
 }
 

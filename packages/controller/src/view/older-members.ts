@@ -1,10 +1,10 @@
 /**
- * Protects a rejoined node in rings that cannot use the witness rule because a member runs 0.1.0 or 0.2.0.
+ * Protects a rejoined node in rings that cannot use the witness rule because a member is running 0.1.0 or 0.2.0.
  *
  * Such a ring copies "X is down" from the winning replica, so a replica that has seen X rejoin must win. Three
  * measures make that likely: the snapshot and the term are sent with safe delivery, a tie between equal terms goes to
- * the later ring, and the DC waits for the term to reach the disks (`dc/term-wait.ts`). No other ring needs these
- * measures.
+ * the later ring, and the DC waits for the term to be written to the members' disks (`dc/term-wait.ts`). No other ring
+ * needs these measures.
  */
 import { TERM_RING_PROTOCOL, WITNESS_PROTOCOL } from '../command-codec.ts';
 import type { ClusterCommand, ViewOffer } from '../commands.ts';

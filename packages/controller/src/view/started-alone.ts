@@ -1,11 +1,12 @@
 /**
  * Detects a node that may run resources without having seen another node since its daemon started.
  *
- * The other nodes may have continued without it, so its configuration and its resources' data may be stale. Until it
- * sees another node, it publishes this state as a transient attribute that agents and rules can read.
+ * The other nodes may have continued without this node, so its configuration and its resources' data may be stale.
+ * Until it sees another node, it publishes this state as a transient attribute that agents and rules can read.
  *
- * With fencing, no other partition can run resources while this node is up. A node therefore stays current when it
- * loses quorum, and when the daemon of the last running node is restarted. Without fencing, neither holds.
+ * With fencing, no other partition can run resources while this node is up. A node's data therefore remains up to date
+ * if the node loses quorum, or if it is the last running node and its daemon is restarted. Without fencing, neither
+ * guarantee holds.
  */
 import { clusterOption } from '@holdfast/cib';
 import { mayChangeConfiguration } from '../configuration/change-requests.ts';

@@ -110,7 +110,7 @@ function hostOffer({ sbd, cores }: ControllerState['config']): Pick<ViewOffer, '
   return { ...(sbd && { sbd }), ...(cores === undefined ? {} : { cores }) };
 }
 
-/** Maximum number of consecutive rings without agreement whose IDs are all remembered. */
+/** Maximum number of ring IDs to remember when consecutive rings break before agreement. */
 const CHAIN_MAX = 32;
 
 /**

@@ -24,8 +24,9 @@ export type Testimony = StoppedNodes & {
 };
 
 /**
- * Whether a node resets itself when it loses quorum. `pending` means that it will, but has not had quorum since it
- * started. Such a node has not started any resource yet, so the promise of its previous daemon remains valid.
+ * Whether a node resets itself when it loses quorum. `pending` means that the node will do so, but has not had quorum
+ * since it started. Such a node has not started any resources yet, so the promise of its previous daemon remains
+ * valid.
  */
 export type WatchdogPromise = 'given' | 'pending' | 'refused';
 
@@ -35,7 +36,10 @@ export type WitnessState = {
   /** Nodes whose goodbye was delivered, and which have been in every ring since. */
   readonly departing: Set<NodeName>;
   readonly watchdogs: Map<NodeName, number>;
-  /** Entries of `watchdogs` that only other members attested. They are valid in this view, but are not passed on. */
+  /**
+   * Entries of `watchdogs` that only other members have attested to. They are valid in this view but are not passed
+   * on.
+   */
   readonly secondHand: Set<NodeName>;
   allowsMinority: boolean;
   /** When each node last joined this daemon's ring. */

@@ -35,8 +35,8 @@ export function moveConstraintsIn(
 }
 
 /**
- * Moves the constraints of the collective resource `id` to its first member before `id` is deleted. The constraints
- * of a clone that would become empty move too.
+ * Moves the constraints of the collective resource `id` to its first member before `id` is deleted. The constraints of
+ * a clone that would become empty are moved as well.
  */
 export function moveConstraintsOut(cib: XmlElement, id: string): MovedConstraints {
   const collection = findResourceElement(cib, id);

@@ -1,6 +1,6 @@
 /**
- * Tracks the IDs used in a draft. Loading a file of thousands of objects needs them for every object, so they are
- * collected once and passed from draft to draft.
+ * Tracks the IDs used in a draft. The IDs are needed for every object that is loaded, and a file may contain thousands
+ * of objects, so they are collected once and passed from draft to draft.
  */
 import {
   childElements,
@@ -50,7 +50,7 @@ export function idsOfObject(object: XmlElement): readonly string[] {
   return id === undefined ? below : [id, ...below];
 }
 
-/** Returns `stem` or, if that is taken, the first free ID of `stem-0`, `stem-1` and so on. */
+/** Returns `stem` or, if that is taken, the first free ID in the sequence `stem-0`, `stem-1` and so on. */
 export function freeDraftId(cib: XmlElement, stem: string): string {
   const taken = idsTakenInDraft(cib);
   if (!taken.has(stem)) return stem;

@@ -104,7 +104,7 @@ export function putPropertySet(
   );
 }
 
-/** Renames the options that `set` contains, in all sets of the section, to the names that `set` uses. */
+/** Renames options throughout the section to match the names that `set` uses for the same options. */
 function withOptionNamesOf(cib: XmlElement, where: string, set: XmlElement): XmlElement {
   const names = childElements(set, 'nvpair')
     .map(({ attributes }) => attributes['name'] ?? '')

@@ -61,8 +61,8 @@ export function putResource(
 }
 
 /**
- * Finds a resource, checking the ID cache first so that a file of thousands of new resources does not cause a full
- * scan for each.
+ * Finds a resource. The ID cache is checked first, so that loading thousands of new resources does not require a full
+ * scan for each one.
  */
 function findKnownResource(cib: XmlElement, id: string): XmlElement | undefined {
   return idsTakenInDraft(cib).has(id) ? findResourceElement(cib, id) : undefined;

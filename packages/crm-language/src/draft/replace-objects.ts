@@ -35,7 +35,7 @@ export function prepareReplacement<Object extends Written>(
   for (const old of replaced) {
     const name = nameOfObject(old);
     const now = objects.find(({ parsed }) => nameOfParsed(parsed) === name);
-    // In XML, this resource is nested in another one, which is compared together with its members.
+    // In the XML, this resource is nested in another resource, and the parent is compared together with its members.
     if (now === undefined && inXml.has(name)) continue;
     const isKept = now !== undefined && isUntouched(old, now);
     if (isKept) objects = objects.filter((each) => each !== now);

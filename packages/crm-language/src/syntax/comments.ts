@@ -10,8 +10,8 @@ export function commentNode(line: string): XmlNode {
 }
 
 /**
- * Formats a comment as script lines. Trailing backslashes are removed, because they would continue onto the next
- * line.
+ * Formats a comment as script lines. Trailing backslashes are removed, because they would be read as line
+ * continuations.
  */
 export function showComment(text: string): string {
   return text

@@ -57,15 +57,15 @@ function write(object: XmlElement, isRoot: boolean): string {
     }
     return [{ name: child.name, text: write(child, false) }];
   });
-  // Blocks of the same kind keep their order. The order among different kinds is irrelevant, and fencing levels have
-  // an explicit index.
+  // Blocks of the same kind keep their order. The order among different kinds is irrelevant, as is the order of
+  // fencing levels, which have an explicit index.
   const keyOf = ({ name, text }: { name: string; text: string }): string =>
     name === 'fencing-level' ? text : name;
   const sorted = children.sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : keyOf(a) > keyOf(b) ? 1 : 0));
   return `<${object.name}${attributes}>${sorted.map(({ text }) => text).join('')}</>`;
 }
 
-/** Default attribute values by element, which are equivalent to omitting the attribute. */
+/** Default attribute values, by element. Setting an attribute to its default is equivalent to omitting it. */
 const UNSAID: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   rule: { 'boolean-op': 'and' },
   resource_set: { sequential: 'true', 'require-all': 'true' },

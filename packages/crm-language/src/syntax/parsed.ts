@@ -6,7 +6,7 @@ export type ParsedCrmObject =
   | {
       readonly kind: 'resource';
       readonly element: XmlElement;
-      /** Existing resources that become its members. */
+      /** Existing resources that become members of this resource. */
       readonly members: readonly string[];
     }
   | { readonly kind: 'constraint' | 'tag' | 'alert' | 'acl'; readonly element: XmlElement }

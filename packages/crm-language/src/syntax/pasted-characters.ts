@@ -26,9 +26,9 @@ export function readTypographicQuote(line: string, at: number): Read | undefined
 }
 
 /**
- * Removes typographic quotes from a command-line argument, which the system shell treats as ordinary characters. A
- * pair around a word or value was meant as quoting. An unmatched quote is an error, because the shell has split the
- * intended value.
+ * Removes typographic quotes from a command-line argument. The system shell treats these quotes as ordinary
+ * characters. A pair around a word or value is assumed to be intended as quoting. An unmatched quote is an error,
+ * because the shell has split the intended value.
  */
 export function unquotePastedWord(word: string): Result<string, string> {
   // The argument contains whitespace, so it was properly quoted.
@@ -56,7 +56,9 @@ export function findOddCharacter(line: string, at: number): Result<Read, string>
   const character = line.charAt(at);
   if (INVISIBLE.test(character)) return ok({ text: '', end: at + 1 });
   if (QUOTES.test(character) && isBeginning(line, at)) {
-    return fail(`column ${at + 1}: ${character} is not a valid quote here; enclose the value in "`);
+    return fail(
+      `column ${at + 1}: ${character} is not a valid quote here; enclose the value in plain double quotes (")`,
+    );
   }
   if (!CONTROL.test(character)) return undefined;
   return fail(

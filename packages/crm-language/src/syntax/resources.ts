@@ -45,7 +45,7 @@ const ENGINES: readonly string[] = ['docker', 'podman', 'rkt'];
 type PrimitiveParts = {
   readonly attributes: Record<string, string>;
   readonly blocks: XmlElement[];
-  /** All operations share one element, which is placed at the position of the first. */
+  /** All operations share one element, which is placed at the position of the first operation. */
   operations:
     | {
         attributes: Readonly<Record<string, string>>;

@@ -41,8 +41,8 @@ export function isCommandContinued(text: string): boolean {
 const JOINED = /(?<=(?:^|[^\\])(?:\\\\)*)\\[^\S\n]*\n/g;
 
 /**
- * Returns the index of the last line of the command that starts at line `from`. A quote that is never closed ends
- * with its own line.
+ * Returns the index of the last line of the command that starts at line `from`. If a quote is never closed, the
+ * command ends on the line that opened the quote.
  */
 function endOfCommand(lines: readonly string[], from: number): number {
   if (/^\s*#/.test(lines[from] ?? '')) return endOfComment(lines, from);

@@ -1,4 +1,4 @@
-/** The level `alert`: tests the alerts that are defined with `configure alert`. */
+/** The `alert` level, which tests the alerts defined with `configure alert`. */
 import { readConfiguration } from '@holdfast/cib';
 import { fetchCib } from '../core/cib/change.ts';
 import {
@@ -19,7 +19,7 @@ export const alertShellLevel: ShellLevel = {
       names: 'test',
       help: 'Sends a test alert from every member to every recipient.',
       details:
-        'The daemon runs the program with the user, parameters and timeout of a real event, regardless of "select". The exit code is 1 if any call fails.',
+        'The daemon runs the program with the same user, parameters and timeout as for a real event, regardless of "select". The exit code is 1 if any call fails.',
       arguments: [{ name: 'ALERT', kind: 'object', isOptional: true, help: 'default: all alerts' }],
       options: [
         { name: '--node', value: { name: 'NODE', kind: 'node' }, help: 'send only from this node' },
@@ -58,7 +58,8 @@ async function testAlertOn(shell: CrmShell, alert: string, node: string): Promis
   });
   if (!answer.ok) return reportShellDaemonFault(shell, answer.fault);
   const { results } = answer.value;
-  if (results.length === 0) shell.io.out(`${alert} on ${node}: not sent, because it is disabled\n`);
+  if (results.length === 0)
+    shell.io.out(`${alert} on ${node}: not sent because the alert is disabled\n`);
   for (const { recipient, failure } of results) {
     const to = recipient === '' ? '' : ` to ${recipient}`;
     shell.io.out(

@@ -43,7 +43,7 @@ export const optionsCommand = defineFreeShellCommand({
   run: runOptions,
 });
 
-/** Maximum number of arguments for each subcommand. A preference name takes one, its value. */
+/** Maximum number of arguments for each subcommand. A preference name takes one argument, the value. */
 const WORDS_MAX: ReadonlyMap<string, number> = new Map([
   ['save', 0],
   ['reset', 0],

@@ -41,8 +41,8 @@ export type ShellAgentMetadata = {
 type RememberedMetadata = { readonly metadata: ShellAgentMetadata; readonly until: Instant };
 
 /**
- * Cache lifetime: long enough to load a large file, and short enough for a user who edits an agent while a shell is
- * open.
+ * Cache lifetime. It is long enough to cover loading a large file, but short enough that changes to an agent are
+ * picked up while a shell is open.
  */
 const REMEMBERED_FOR = milliseconds(10_000);
 /** Metadata cache. Each request executes the agent, and a file may use the same agent for all its resources. */
@@ -69,8 +69,8 @@ export async function fetchAgentMetadata(
 }
 
 /**
- * Returns true if the shell should query the local agents directly: the daemon is unreachable, as before its first
- * start, and the user is root.
+ * Returns true if the shell should query the local agents directly. This is the case if the user is root and the
+ * daemon is unreachable, for example because it has never been started.
  */
 function isForThisHost(answer: Result<unknown, RpcFault>): boolean {
   return !answer.ok && answer.fault.code === 'unreachable' && process.geteuid?.() === 0;
@@ -127,7 +127,10 @@ function whyUnknown(agent: string, known: readonly string[]): string {
   return `there is no agent ${agent} on this node. ${hint}`;
 }
 
-/** Returns the same type from another provider, or else the closest name, preferably from the same provider. */
+/**
+ * Returns an agent of the same type from another provider, or else the agent with the closest name, preferably from
+ * the same provider.
+ */
 function nearestAgent(agent: string, known: readonly string[]): string | undefined {
   const typeOf = (name: string): string => name.split(':').at(-1) ?? '';
   const type = typeOf(agent);

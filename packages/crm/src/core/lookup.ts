@@ -9,7 +9,7 @@ export type ShellLevelEntry = {
   readonly load: () => Promise<ShellLevel>;
 };
 
-/** The top level. The core finds all other levels through it, and so never imports a command. */
+/** The top level. The core finds all other levels through it, so the core never has to import a command. */
 export type RootLevel = ShellLevel & {
   readonly sublevels: Readonly<Record<string, ShellLevelEntry>>;
 };

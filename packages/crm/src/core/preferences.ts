@@ -37,7 +37,10 @@ export const SHELL_PREFERENCES: readonly ShellPreference[] = [
   },
 ];
 
-/** crmsh preferences that do not apply here. Their behavior is either fixed or selected per run, as with `-D plain`. */
+/**
+ * crmsh preferences that do not apply to Holdfast. The corresponding behavior is either fixed or selected per run, as
+ * with `-D plain`.
+ */
 export const FORMER_PREFERENCES: readonly string[] = [
   'add-quotes',
   'check-frequency',

@@ -23,7 +23,7 @@ export type CrmProcess = {
   readonly stdout: OutputStream;
   readonly stderr: OutputStream;
   readonly env: NodeJS.ProcessEnv;
-  /** Terminates the process after this time, unless it has exited by then. */
+  /** Terminates the process after this delay, unless it has already exited. */
   readonly exitAfter: (delayMs: number) => void;
 };
 
@@ -74,8 +74,8 @@ export function openProcessIo(
 }
 
 /**
- * Connects over SSH. Without a terminal, login must work without prompts: a known host, and an SSH agent or an
- * unencrypted key file.
+ * Connects over SSH. Without a terminal, login must work without prompts, which requires a known host and either an
+ * SSH agent or an unencrypted key file.
  */
 async function connect(host: string, isAttended: boolean): Promise<Result<SshConnection, string>> {
   const { connectOverSsh, parseSshTarget } = await import('@holdfast/remote');

@@ -90,7 +90,7 @@ export async function runScript(
       level.changes?.refuseLine(shell, wholeCommandName(level, line), number);
       if (await isCibChoice(place.root, level, line)) {
         const text =
-          'the remaining lines were not run, because the configuration that they apply to could not be selected';
+          'the remaining lines were not run because the configuration that they apply to could not be selected';
         reportShellError(shell, text);
         level.changes?.discard(shell);
         break;
@@ -213,8 +213,8 @@ async function leave(place: ShellSession): Promise<ShellExitCode> {
 }
 
 /**
- * Leaves the level interactively. The user is asked about uncommitted changes, and stays in the level with them if
- * the commit fails.
+ * Leaves the level interactively. The user is asked about uncommitted changes. If the commit fails, the shell stays at
+ * this level and keeps the changes.
  */
 export async function leaveShellLevel(place: ShellSession): Promise<ShellExitCode> {
   const { level, shell } = place;

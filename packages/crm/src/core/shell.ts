@@ -17,7 +17,10 @@ import type { ShellScreen, ShellSize } from './terminal/screen.ts';
 const ANSWER_MS_MAX = 30_000;
 /** Fencing may have to wait for several devices in sequence. */
 const FENCE_MS_MAX = 10 * 60_000;
-/** A departing node waits for its services to stop, however long that takes. The shell reports progress meanwhile. */
+/**
+ * A departing node waits for its services to stop, however long that takes. The shell reports progress in the
+ * meantime.
+ */
 const STOP_MS_MAX = 24 * 60 * 60_000;
 const SLOW_METHODS: ReadonlyMap<MethodName, number> = new Map<MethodName, number>([
   ['fence.request', FENCE_MS_MAX],
@@ -129,7 +132,7 @@ export type CrmShell = {
   place: string | undefined;
   /** Script lines that `configure` rejected. The draft is not committed while there are any. */
   refusedLines: number[];
-  /** The script line whose "commit" was rejected. The changes left over from it are not committed later. */
+  /** The script line whose "commit" was rejected. The changes that it left pending are not committed later. */
   refusedCommit: number | undefined;
   /** The script line that created each object, by object ID. */
   objectPlaces: Map<string, string>;
@@ -143,7 +146,7 @@ export type CrmShell = {
   cibFile: ShellCibFile | undefined;
   /** Whether resources were accepted without checking them against their agents' metadata. */
   hasUncheckedAgents: boolean;
-  /** Awaited before a change request is sent to the daemon. */
+  /** A hook that is awaited before a change request is sent to the daemon. */
   beforeChange: (() => Promise<void>) | undefined;
   /**
    * Whether the session is interactive, so that the user is asked before changes are committed. A script must never
@@ -282,7 +285,10 @@ export async function readShellFile(shell: CrmShell, path: string): Promise<stri
   }
 }
 
-/** Asks the user for confirmation. Returns true with `--force`, and otherwise false if the user cannot be prompted. */
+/**
+ * Asks the user for confirmation. Always returns true if `--force` was given. Otherwise returns false if the user
+ * cannot be prompted.
+ */
 export async function askConfirmation(shell: CrmShell, question: string): Promise<boolean> {
   if (shell.options.isForced) return true;
   return shell.io.confirm === undefined ? false : shell.io.confirm(question);

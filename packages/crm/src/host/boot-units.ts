@@ -1,6 +1,6 @@
 /**
- * Queries and changes which units systemd starts at boot. It works on the symlinks under `root`, so systemd need not
- * be running.
+ * Queries and changes which units systemd starts at boot. This module works on the symlinks under `root`, so systemd
+ * need not be running.
  */
 import { runHostProgram } from './run-program.ts';
 

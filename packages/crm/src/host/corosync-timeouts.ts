@@ -12,8 +12,8 @@ import { fetchCib } from '../core/cib/change.ts';
 import type { CrmShell } from '../core/shell.ts';
 
 /**
- * Returns one sentence per conflict. Returns none if no daemon is running, because the daemon performs the same check
- * at startup.
+ * Returns one sentence per conflict. Returns an empty list if no daemon is running, because the daemon performs the
+ * same check at startup.
  */
 export async function corosyncConfTimeConflicts(
   shell: CrmShell,

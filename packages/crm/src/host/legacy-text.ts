@@ -1,6 +1,6 @@
 /**
- * Recovers facts from the messages of Holdfast 0.1.0 and 0.2.0, which logged and sent them only as text. The patterns
- * describe released versions: they do not follow changes to the current messages.
+ * Extracts data from the messages of Holdfast 0.1.0 and 0.2.0, which logged and sent this data only as text. The
+ * patterns describe released versions and must not be updated when the current messages change.
  */
 import type { LogFields } from '@holdfast/base';
 import type { FenceRecord, RefusalRecord } from '@holdfast/ipc';
@@ -79,7 +79,7 @@ export function isLegacyUnknownOutcome({ reasons }: RefusalRecord): boolean {
   return reasons.some((reason) => reason.includes('look whether'));
 }
 
-/** Returns true for the error that `crm history` printed before the command existed. */
+/** Returns true if the output is the unknown-command error printed by versions that predate `crm history`. */
 export function isLegacyUnknownCommand(stderr: string): boolean {
   return /is not here|no command/.test(stderr);
 }

@@ -24,9 +24,9 @@ export function secretPath({ options }: CrmShell, { resource, parameter }: Secre
 }
 
 /**
- * Writes a secret on all nodes or on none, because a service could not start on a node that lacks its secret. With
- * `isForced`, the reachable nodes suffice and the others are returned. The secret is sent over the ring, or over ssh
- * if that fails.
+ * Writes a secret on all nodes or on none, because a service could not start on a node that lacks its secret. If
+ * `isForced` is set, the secret is written on the reachable nodes only, and the unreachable ones are returned. The
+ * secret is sent over the ring, or over ssh if that fails.
  */
 export async function writeSecretFiles(
   shell: CrmShell,

@@ -14,12 +14,12 @@ const UNIT = 'holdfast.service';
 const LOOK_EVERY_MS = 100;
 const START_MS_MAX = 30_000;
 
-/** Returns true if systemd manages the node. It never manages a node under an alternative root. */
+/** Returns true if systemd manages the node. A node under an alternative root is never managed by systemd. */
 function isSystemdNode(root: string): boolean {
   return root === '/' && existsSync('/run/systemd/system');
 }
 
-/** Enables or disables starting the daemon at boot. An error is a complete message. */
+/** Enables or disables starting the daemon at boot. On failure, returns a complete error message. */
 export async function setDaemonAtBoot(
   root: string,
   isStarted: boolean,
@@ -67,8 +67,8 @@ async function lastWordsOfUnit(stderr: string): Promise<string> {
 }
 
 /**
- * Starts the daemon as a detached process and saves any output from before its log is opened to a file. Returns a
- * function that reports why the daemon exited, or undefined while it is running.
+ * Starts the daemon as a detached process. Any output that it prints before opening its log is saved to a file.
+ * Returns a function that reports why the daemon exited, or undefined while it is running.
  */
 function launch(root: string, node: string | undefined): () => string | undefined {
   const directory = join(root, 'var/log/holdfast');
@@ -96,8 +96,8 @@ function launch(root: string, node: string | undefined): () => string | undefine
 const END_MS_MAX = 30_000;
 
 /**
- * Waits for the daemon to exit. After leaving the cluster it still has to close its files, so they must not be
- * replaced, and no new daemon may start, until then.
+ * Waits for the daemon to exit. After leaving the cluster, the daemon still has to close its files. Until it exits,
+ * those files must not be replaced and no new daemon may start.
  */
 export async function awaitDaemonEnd(shell: CrmShell): Promise<Result<void, string>> {
   const end = monotonicNow() + END_MS_MAX;

@@ -50,7 +50,10 @@ export function crmCompletionScripts(): readonly CompletionScript[] {
   ];
 }
 
-/** Returns scripts for a program with few commands and options. They offer every word at every position. */
+/**
+ * Returns scripts for a program with few commands and options. The scripts suggest every command and option,
+ * regardless of position.
+ */
 export function programCompletionScripts({ name, rows }: ProgramHelp): readonly CompletionScript[] {
   const words = rows.flatMap(([entry, help]) =>
     entry

@@ -51,7 +51,7 @@ export function apiAccessOf(
   return { kind: 'rules', permissions, privateNames };
 }
 
-/** Returns the access for an earlier CIB, whose agents may no longer be in use. */
+/** Returns the caller's access to an earlier CIB, whose agents may no longer be in use. */
 export async function apiAccessForCib(
   access: ApiAccess,
   cib: XmlElement,
@@ -64,7 +64,7 @@ export async function apiAccessForCib(
 
 const RESTRICTED_XML_MAX = 1024 * 1024;
 
-/** Refuses XML from a restricted caller that is far larger than the configuration, before it is parsed. */
+/** Rejects a restricted caller's XML, before parsing it, if it is far larger than the configuration. */
 export function apiSizeRefusal(
   access: ApiAccess,
   root: XmlElement,
@@ -173,7 +173,7 @@ function missingRight(
 
 /**
  * Returns the document with the caller's replacement configuration applied. The replacement is based on the caller's
- * filtered view of the current one.
+ * filtered view of the current configuration.
  */
 export function applyCallerReplacement(
   access: ApiAccess,

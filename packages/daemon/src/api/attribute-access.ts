@@ -155,7 +155,8 @@ function touchAttributes(
   const blank = { delayMs: 0, isPrivate: false, isUtilization, values: {} };
   const touched = names.map((name): AttributeRecord => {
     const there = before.find((each) => each.name === name);
-    // The first value determines the kind of attribute, including for an attribute whose values were all deleted.
+    // The first value determines the kind of attribute. This also applies after all of an attribute's values have been
+    // deleted.
     const isUsed = there !== undefined && Object.keys(there.values).length > 0;
     const record = isUsed ? there : { ...blank, name };
     const known = new Map(Object.entries(record.values));

@@ -1,6 +1,4 @@
-/**
- * Applies the configurations that clients send to the committed one, and rejects invalid ones with a specific error.
- */
+/** Applies client changes to the committed configuration, and rejects invalid changes with a specific error. */
 import { fail, ok, type Result } from '@holdfast/base';
 import {
   applyCibChange,

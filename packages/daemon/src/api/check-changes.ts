@@ -1,4 +1,4 @@
-/** Checks a client's change against the current configuration, in a worker thread if that may take long. */
+/** Checks a client's change against the current configuration. Potentially slow checks run in a worker thread. */
 import { fail, ok, type Result } from '@holdfast/base';
 import { type CibChange, type CibFault, readConfiguration, type XmlElement } from '@holdfast/cib';
 import type { RpcFault } from '@holdfast/ipc';
@@ -52,9 +52,9 @@ export function verifyChange(
 }
 
 /**
- * The configuration can change while the thread works, so the check is repeated until its result applies to the
- * current one. The request of an ACL user is not repeated here: the change may have affected the user's rights.
- * Clients repeat a request that fails as `stale`.
+ * The configuration can change while the thread is working, so the check is repeated until its result applies to the
+ * current configuration. An ACL user's request is not retried here, because the concurrent change may have affected
+ * the user's permissions. Clients retry a request that fails as `stale`.
  */
 async function checkAgainstCurrent<Value>(
   { world, access, reading, checkInThread }: CheckParts,
@@ -77,7 +77,7 @@ async function checkAgainstCurrent<Value>(
   return fail({ code: 'stale', message });
 }
 
-/** Timeouts that conflict with the watchdogs are refused, unless the conflict exists already. */
+/** Timeouts that conflict with the watchdogs are rejected unless the conflict already exists. */
 function newTimeConflict({ parts }: NodeDriver, root: XmlElement): RpcFault | undefined {
   const { guard, node, confFile } = parts;
   if (guard === undefined && node.controller.replica.watchdogs.size === 0) return undefined;

@@ -30,8 +30,8 @@ export function composeCib({ cib, root }: CibReading, isWithStatus = true): XmlE
 }
 
 /**
- * Returns a decision's input as a document from which `crm simulate` reaches the same decision. `status` is the text
- * of the status section. The document includes what the scheduler knows beyond the stored configuration: members
+ * Returns a decision's input as a document from which `crm simulate` can reproduce the decision. `status` is the text
+ * of the status section. The document also includes scheduler input that is not in the stored configuration: members
  * without a node entry, and watchdogs.
  */
 export function decisionInputText(reading: CibReading, status: string, atMs: number): string {
@@ -80,7 +80,7 @@ export function toolCib(reading: CibReading): ToolCib {
   };
 }
 
-/** Like `toolCib`, but with everything that the caller may not see removed from every part. */
+/** Like `toolCib`, but filters every part to remove anything that the caller may not see. */
 export function toolCibFor(access: ApiAccess, reading: CibReading): ToolCib {
   if (access.kind === 'full') return toolCib(reading);
   const root = visibleApiCib(access, composeCib(reading)) ?? newXmlElement('cib');

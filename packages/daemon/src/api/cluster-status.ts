@@ -42,7 +42,8 @@ export async function clusterStatus({ world, version }: StatusParts): Promise<Cl
   const { configured, running: conf } = world.parts.confFile;
   const { self } = configured;
   const thread = await world.parts.ring.status();
-  // Read the node after the ring, or the quorum of an earlier ring could be shown with the new members.
+  // Read the node's state after the ring's; otherwise the quorum of an earlier ring could be shown with the new
+  // members.
   const reading = readNodeMachine(world.parts.node);
   const { ring, links, sealing } = thread;
   const nameOf = (id: number): string =>
@@ -148,7 +149,7 @@ function diskWarnings({ parts: { disk, log } }: NodeDriver): readonly string[] {
   return [...warnings, ...disk.replacedWarnings];
 }
 
-/** Returns the errors in fence devices and levels, which make them behave differently than configured. */
+/** Returns the configuration errors that prevent fence devices and levels from behaving as configured. */
 function unreadableSettings(configuration: Configuration): readonly string[] {
   return verifyFencing(configuration)
     .filter(({ severity, element }) => severity === 'error' && !COMMON_PLACES.has(element))

@@ -18,7 +18,7 @@ type Parts = {
 };
 
 const RESPONSE_MS_MAX = 10_000;
-/** Below the time that the shell waits for this method. */
+/** Shorter than the shell's timeout for this method. */
 const ALERT_TEST_MS_MAX = 9 * 60_000;
 
 export async function apiResourceLog(
@@ -76,7 +76,10 @@ export async function visibleClusterStatus(
   };
 }
 
-/** Returns a test for ids: is it an element with one of these names, of which the caller's rules hide nothing? */
+/**
+ * Returns a predicate that tests whether an ID belongs to an element that has one of these names and is fully readable
+ * under the caller's ACLs.
+ */
 async function readableObjects(
   { access, checkAccess, reading }: Parts,
   names: readonly string[],

@@ -68,7 +68,7 @@ type CallParts = ApiParts & {
   readonly access: ApiAccess;
   readonly privateParameters: PrivateParameters;
   readonly checkInThread: RequestChecker;
-  /** Runs in the thread if the caller has ACL rules, and inline otherwise. */
+  /** Runs in the worker thread if the caller has ACL rules, and inline otherwise. */
   readonly checkAccess: RequestChecker;
   /** The node's state when the request arrived. */
   readonly reading: ReturnType<typeof readNodeMachine>;
@@ -239,7 +239,7 @@ export function apiHandler(
   };
 }
 
-/** Replaces the user name that the client claims with the one that the socket identifies. */
+/** Replaces the user name claimed by the client with the user who is identified by the socket. */
 function withCallerName<Params>(params: Params, { user }: Caller): Params {
   const hasUser = typeof params === 'object' && params !== null && 'user' in params;
   return user === undefined || !hasUser ? params : { ...params, user: user.name };

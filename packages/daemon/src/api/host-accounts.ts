@@ -37,7 +37,7 @@ export async function hostGroup(name: string): Promise<HostGroup | undefined> {
   return { gid: Number(gid), members: members.split(',').filter((each) => each !== '') };
 }
 
-/** The last result of each query, used as a fallback while the directory service times out. */
+/** The last result of each query, used as a fallback if the directory service times out. */
 const answers = new Map<string, string>();
 
 async function answerOf(program: string, words: readonly string[]): Promise<string | undefined> {

@@ -20,7 +20,10 @@ export class PrivateParameters {
     this.#agents = agents;
   }
 
-  /** Reads the metadata of the agents in `cib`. Waits, for a limited time, only for those not yet known. */
+  /**
+   * Reads the metadata of the agents in `cib`. Waits only for agents whose metadata is not yet known, and only for a
+   * limited time.
+   */
   async load(cib: XmlElement): Promise<void> {
     const unknown: Promise<void>[] = [];
     for (const agent of cibAgentParameters(cib).keys()) {

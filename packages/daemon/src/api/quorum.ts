@@ -78,8 +78,8 @@ export function apiQuorumDevice(
 }
 
 /**
- * Warns about arbitrator problems. While all nodes are up, nothing else shows that the next failure would stop the
- * cluster.
+ * Warns about arbitrator problems. While all nodes are up, this warning is the only sign that the next failure would
+ * stop the cluster.
  */
 export function arbitratorWarnings(device: QuorumDeviceRecord | null): readonly string[] {
   if (device === null) return [];

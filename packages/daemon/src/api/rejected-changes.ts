@@ -1,4 +1,4 @@
-/** Records rejected configuration changes. Each member's most recent one is replicated to all members. */
+/** Records rejected configuration changes. Each member's most recent rejection is replicated to all members. */
 import { note, redactSecretValues, SECRET_MASK, wallClockNow } from '@holdfast/base';
 import { cibSecretValues, formatCibVersion, readCibVersion, type XmlElement } from '@holdfast/cib';
 import type { RefusalRecord, RpcFault } from '@holdfast/ipc';

@@ -1,7 +1,7 @@
 /**
- * The parts of a request that evaluate XPath expressions or regular expressions. Their cost depends on what a user
- * has written, and a daemon that stops responding is fenced. They are therefore pure functions of plain data, so
- * that they can run in a worker thread.
+ * The request checks that evaluate XPath expressions or regular expressions. Their cost depends on user input, and a
+ * node whose daemon stops responding is fenced. The checks are therefore pure functions of plain data, so that they
+ * can run in a worker thread.
  */
 import { attributeChangeFor } from '@holdfast/attributes';
 import type { Cib, XmlElement } from '@holdfast/cib';

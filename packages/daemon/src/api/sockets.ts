@@ -9,7 +9,7 @@ import { ToolWorker } from '../tools/worker.ts';
 import { toolHandler } from '../tools/handler.ts';
 import { UserSockets } from './user-sockets.ts';
 
-/** Opens all sockets. If one fails, the others are closed again. */
+/** Opens all sockets. If one fails to open, the others are closed. */
 export async function openSockets(
   paths: DaemonPaths,
   given: Omit<Parameters<typeof apiHandler>[0], 'checkers'>,

@@ -52,7 +52,10 @@ export class UserSockets {
   readonly #open = new Map<string, readonly Server[]>();
   #timer: NodeJS.Timeout | undefined;
   #isClosed = false;
-  /** Sockets that are being opened. `close` waits for them, because one opened later would keep the process alive. */
+  /**
+   * Pending while sockets are being opened. `close` waits for this, because a socket that opened after `close` would
+   * keep the process alive.
+   */
   #opening: Promise<void> | undefined;
   /** The user names in the ACLs when the sockets were last updated, or undefined if ACLs were disabled. */
   #names: string | undefined;
@@ -138,7 +141,7 @@ export class UserSockets {
       const toolPath = socketPathFor(paths.toolSocket, who);
       servers.push(await serveToolSocket({ path: toolPath, handler: tools, caller, ...holder }));
     } catch (cause) {
-      // Retried at the next account lookup.
+      // Creating the socket will be retried at the next account lookup.
       this.#open.delete(key);
       await Promise.all(servers.map((server) => server.close()));
       const words = errorMessage(cause);

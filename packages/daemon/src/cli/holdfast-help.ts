@@ -24,7 +24,7 @@ export const HOLDFAST_HELP: ProgramHelp = {
       'create links for crm_attribute, crm_mon and the other Pacemaker commands in /usr/sbin or DIR, skipping those that already exist',
     ],
     ['tools unlink', 'remove these links'],
-    ['sbd create', 'initialize each disk with empty slots, overwriting its beginning'],
+    ['sbd create', 'initialize each disk with empty slots, overwriting the start of the disk'],
     ['sbd allocate', 'allocate a slot for a node (its daemon also does this at startup)'],
     [
       'sbd list, dump',
@@ -48,7 +48,7 @@ export const HOLDFAST_HELP: ProgramHelp = {
     ['--watchdog TIME', 'how long a watchdog waits before it resets its node (default: 5s)'],
     [
       '--msgwait TIME',
-      'time after which a message has certainly taken effect (default: twice the watchdog timeout)',
+      'time after which a message is guaranteed to have taken effect (default: twice the watchdog timeout)',
     ],
     ['--force', 'do not ask for confirmation'],
     ['-h, --help', 'show this help'],

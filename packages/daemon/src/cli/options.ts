@@ -24,7 +24,7 @@ export const HOLDFASTD_HELP: ProgramHelp = {
     ['--node NAME', "this node's name in the nodelist (default: the node with a local address)"],
     [
       '--bind ADDRESS',
-      "listen on ADDRESS instead of this node's ring0_addr, which the other nodes use to reach it (behind NAT, in a container); with several links, give a comma-separated list",
+      "listen on ADDRESS instead of this node's ring0_addr, which the other nodes use to reach it (for use behind NAT or in a container); with several links, give a comma-separated list",
     ],
     [
       '--config FILE',

@@ -90,7 +90,7 @@ function perform(
   }
 }
 
-/** Returns the timeouts for a new disk. Those without an option use SBD's defaults. */
+/** Returns the timeouts for a new disk. Timeouts that are not specified use SBD's defaults. */
 function timesOf(options: HoldfastSbdOptions): Result<SbdTimes, string> {
   const watchdog = parseDuration(options.watchdog ?? '5s');
   if (!watchdog.ok) return fail(`--watchdog ${watchdog.fault.text}: not a valid duration`);
@@ -110,7 +110,7 @@ function timesOf(options: HoldfastSbdOptions): Result<SbdTimes, string> {
 async function create(disks: readonly string[], options: HoldfastSbdOptions): Promise<Done> {
   const times = timesOf(options);
   if (!times.ok) return trouble(HOLDFASTD_EXIT.usage, times.fault);
-  const question = `this overwrites the beginning of ${disks.join(', ')}, destroying any data there`;
+  const question = `this will overwrite the beginning of ${disks.join(', ')}, destroying any data there`;
   if (!(await isMeant(question, options))) return notMeant(question);
   const said: string[] = [];
   for (const path of disks) {
@@ -135,7 +135,7 @@ async function message(
       HOLDFASTD_EXIT.usage,
       `${given} is not a valid message; expected one of ${SBD_MESSAGES.join(', ')}`,
     );
-  const question = `this fences ${node} immediately, killing everything that runs on it`;
+  const question = `this will fence ${node} immediately, killing everything that is running on it`;
   if (isSbdFencingMessage(word) && !(await isMeant(question, options))) return notMeant(question);
   const sent = await writeSlotMessage(disks, node, { word, from: hostname() });
   return sent.ok ? ok(`${node}: ${outcome(word)}\n`) : trouble(HOLDFASTD_EXIT.io, sent.fault);

@@ -102,8 +102,8 @@ async function checkOwnSbdWatch(
 }
 
 /**
- * Returns the stored configuration. A missing or damaged CIB does not prevent a start, because it is copied from
- * another member.
+ * Returns the stored configuration. A missing or damaged CIB does not prevent startup, because the CIB will be copied
+ * from another member.
  */
 function storedConfiguration({ state }: DaemonPaths): Configuration {
   let text: string;

@@ -44,8 +44,8 @@ export async function resolveLinks(
 }
 
 /**
- * Returns an error if a name resolves to a loopback address while other nodes have real addresses. Those nodes could
- * never communicate with that node.
+ * Returns an error if a node's name resolves to a loopback address while other nodes have non-loopback addresses. The
+ * other nodes would never be able to reach it.
  */
 function leadsNowhere(
   conf: CorosyncConf,
@@ -109,8 +109,8 @@ async function resolveName(
 }
 
 /**
- * Returns true if a network interface is configured. Until then a failed lookup is not conclusive: during boot, a
- * local resolver reports that names do not exist, because it gets its servers and search domain from the network.
+ * Returns true if a network interface is configured. Until one is, a failed lookup is inconclusive: a local resolver
+ * gets its servers and search domain from the network, so early in boot it reports that names do not exist.
  */
 function hasNetwork(): boolean {
   const all = Object.values(networkInterfaces()).flatMap((list) => list ?? []);

@@ -18,7 +18,7 @@ import type { QuorumConfig } from '@holdfast/quorum';
 import { HOLDFASTD_EXIT, type StartFault } from '../cli/exit.ts';
 import { readSharedKey } from './shared-key.ts';
 
-/** The node name and bind addresses from the command line. If they are empty, the file determines them. */
+/** The node name and bind addresses from the command line. If they are empty, they are taken from corosync.conf. */
 type NodeSelection = {
   readonly node: string | undefined;
   readonly bind: readonly string[];
@@ -106,8 +106,8 @@ export function readConfText(file: string): Result<string, StartFault> {
   try {
     const bytes = readFileSync(file);
     const text = decodeTextFile(bytes);
-    // A character from a legacy encoding must not stop a cluster that has been running with it. The parser warns
-    // about it.
+    // A character in a legacy encoding must not stop a cluster that has been running with this file. The parser warns
+    // about the character.
     return text.ok ? text : ok(bytes.toString('utf8'));
   } catch (cause) {
     const code = cause instanceof Error && 'code' in cause ? String(cause.code) : '';

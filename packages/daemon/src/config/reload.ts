@@ -1,7 +1,7 @@
 /**
- * Reloads the configuration (`crm corosync reload` or SIGHUP). Cluster-wide settings are applied by all members at
- * the same point in the message order, or by none; each member then updates its ring. The shared key is always
- * reread, because key rotation does not need the message order.
+ * Reloads the configuration (`crm corosync reload` or SIGHUP). Cluster-wide settings are applied by all members at the
+ * same point in the message order, or by none; each member then updates its ring. The shared key is always reread,
+ * because key rotation does not depend on message ordering.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Note, note } from '@holdfast/base';
@@ -24,7 +24,10 @@ export async function reloadRing({ ring, log, confFile }: NodeDriver['parts']): 
   log.write(note('warning', 'reload', text));
 }
 
-/** A signal has no caller to report an error to, so a reload that arrives during a membership change is retried. */
+/**
+ * A reload triggered by a signal has no caller to report errors to, so it is retried if the signal arrives during a
+ * membership change.
+ */
 const TRIES_MAX = 20;
 const AGAIN_MS = 500;
 

@@ -9,7 +9,8 @@ import type { WatchdogGuard } from '../node/watchdog.ts';
 type Parts = { readonly guard: WatchdogGuard | undefined; readonly node: NodeMachine };
 
 /**
- * Returns one message per conflict. The slowest member's watchdog is considered, whichever node receives the change.
+ * Returns one message per conflict. The check uses the longest watchdog timeout of any member, regardless of which
+ * node receives the change.
  */
 export function timeConflicts(
   { guard, node: { controller } }: Parts,

@@ -19,7 +19,7 @@ export type MemberCallDrivers = {
   readonly serve: (request: unknown) => Promise<Response>;
 };
 
-/** Limits the share of the ring, which also carries fencing. */
+/** Limits the ring capacity that these requests can use, because the ring also carries fencing messages. */
 const PENDING_MAX = 16;
 
 export class MemberCalls {
@@ -30,7 +30,7 @@ export class MemberCalls {
     this.#drivers = drivers;
   }
 
-  /** A request to this node itself is served directly. */
+  /** A request addressed to the local node is served directly. */
   call(node: NodeName, request: unknown, timeoutMs: number): Promise<Response> {
     const { controller, send } = this.#drivers;
     const isLocal = controller.config.names.get(controller.config.self) === node;

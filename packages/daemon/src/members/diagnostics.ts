@@ -1,4 +1,7 @@
-/** What a node offers the other members for troubleshooting: its warnings, its failed alerts and its resource logs. */
+/**
+ * Troubleshooting information that a node provides to the other members: its warnings, failed alerts and resource
+ * logs.
+ */
 import {
   fail,
   type Instant,
@@ -41,7 +44,7 @@ type Request =
     }
   | { readonly method: 'alert.test'; readonly params: Methods['alert.test']['params'] };
 
-/** A failing alert fails with every event; its count is sent only this often. */
+/** A broken alert fails on every event, so its failure count is sent at most once per interval. */
 const ALERT_REFRESH_EVERY = milliseconds(10_000);
 
 export class NodeDiagnostics {
@@ -63,7 +66,7 @@ export class NodeDiagnostics {
     });
   }
 
-  /** Publishes what has changed. Call this after every input of the node. */
+  /** Publishes any changes. Call this after each input to the node. */
   update(): void {
     if (this.#driver.parts.node.controller.view.kind !== 'agreed') return;
     const now = this.#driver.now();
@@ -89,7 +92,7 @@ export class NodeDiagnostics {
     const { node, runners, alerts } = this.#driver.parts;
     const { config, store } = node.controller;
     if (request.method === 'resource.log') {
-      // Masked here, because only this node has its secret files.
+      // Secrets are masked here because only this node has access to its secret files.
       const { params, privateNames } = request;
       const secrets = cibSecretValues(store.root, privateNames);
       return ok({ parts: await runners.readLog(params, { secrets, privateNames }) });

@@ -19,7 +19,7 @@ export function reportDiskFaults(
   folder: string,
   worldNow: () => NodeDriver | undefined,
 ): (trouble: string | undefined) => void {
-  // Look up the mount point now, because the disk may hang later.
+  // Look up the mount point now because the disk may hang later.
   const mountPoint = mountPointOf(folder);
   let told: string | undefined;
   let isAsking = false;

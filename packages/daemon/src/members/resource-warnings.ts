@@ -24,9 +24,14 @@ type ResourceWarningDrivers = {
   readonly wallClockNow: () => number;
 };
 
-/** A message may contain changing figures, so a change of the message alone is sent only this often. */
+/**
+ * A message may contain numbers that keep changing, so an update that affects only the message text is sent at most
+ * once per interval.
+ */
 const REFRESH_EVERY = milliseconds(10_000);
-/** After a daemon restart, a warning that its monitor reports again within this time keeps its age. */
+/**
+ * After a daemon restart, a warning keeps its original start time if the monitor reports it again within this period.
+ */
 const INHERIT_FOR = milliseconds(10 * 60_000);
 const ENTRIES_MAX = 200;
 
@@ -59,7 +64,7 @@ export class ResourceWarningPublisher {
     this.#drivers = drivers;
   }
 
-  /** Call this after every input of the node. It also repairs a report that the cluster has lost or kept too long. */
+  /** Call this after each input to the node. Also corrects the replicated report if it is missing or stale. */
   update(now: Instant): void {
     const { executor, read, publish } = this.#drivers;
     const isDue = this.#refreshAt === undefined || this.#refreshAt <= now;

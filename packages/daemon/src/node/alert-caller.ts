@@ -1,4 +1,4 @@
-/** Calls the programs of alerts without waiting for them, and remembers which ones fail. */
+/** Runs alert programs without waiting for them, and tracks which ones are failing. */
 import {
   type AlertCall,
   type AlertCallEnd,
@@ -29,7 +29,7 @@ export class AlertCaller {
   #configured: readonly CibAlert[] = [];
   #revision = 0;
 
-  /** `onChange` is called when an alert begins or ceases to fail. */
+  /** `onChange` is called when an alert starts or stops failing. */
   constructor(
     runners: Pick<Runners, 'callAlert'>,
     log: Pick<DaemonLog, 'write'>,
@@ -40,7 +40,7 @@ export class AlertCaller {
     this.#onChange = onChange;
   }
 
-  /** The alerts and recipients whose last call has failed. */
+  /** The alerts and recipients whose most recent call failed. */
   get failures(): readonly Failure[] {
     return [...this.#failures.values()];
   }

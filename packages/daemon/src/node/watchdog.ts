@@ -36,10 +36,11 @@ import { ringTimeoutsFromConf } from '../config/ring-options.ts';
 import { readWatchdogFile } from '../config/watchdog-file.ts';
 import { type SbdDiskId, watchdogFencingTimeConflicts } from '@holdfast/fencing';
 
-/** Number of health checks per watchdog timeout, so that a few late checks do no harm. */
+/** Number of health checks per watchdog timeout. There are enough that a few late checks do no harm. */
 const LOOKS = 10;
 /**
- * A ring re-forms in less than this time. With less frequent checks, successive checks could all find it re-forming.
+ * A ring re-forms in less than this time. If checks were less frequent, several in a row could each happen to find the
+ * ring re-forming.
  */
 const LOOK_EVERY_MS_MAX = 1000;
 
@@ -87,8 +88,8 @@ export async function openWatchdogGuard(
     await guard.disarm();
     return refusal(`${paths.guard}: ${clash}`, HOLDFASTD_EXIT.config);
   }
-  // Only warn: changing the property needs a running daemon, and the cluster waits long enough regardless of its
-  // value.
+  // Only warn: changing the property requires a running daemon, and the cluster waits long enough regardless of the
+  // property's value.
   const times = confArbitratorTimes(parts.conf);
   const tooShort = watchdogFencingTimeConflicts(guard, parts.configuration, times).map(
     (conflict) => `${conflict}; until then, the cluster automatically waits that long`,
@@ -227,8 +228,9 @@ export class WatchdogGuard {
   }
 
   /**
-   * Writes the marker file. From now on, only a clean shutdown prevents a reset of this machine. The keeper must be
-   * told first: otherwise a daemon that exited in between would leave a marker for a reset that never happens.
+   * Writes the marker file. From this point on, only a clean shutdown prevents a reset of this machine. The watchdog
+   * keeper must be notified first; otherwise, a daemon that exited between the two steps would leave a marker for a
+   * reset that will never happen.
    */
   #leaveMark(): void {
     if (this.#isMarked) return;
@@ -236,7 +238,8 @@ export class WatchdogGuard {
     try {
       writeFileSync(this.#mark.marker, this.#mark.boot);
     } catch (cause) {
-      // The marker only lets the next start explain why it must wait, so this failure is not fatal.
+      // This failure is not fatal: the marker only allows the daemon to explain, at its next startup, why it must
+      // wait.
       const words = errorMessage(cause);
       this.#parts.log.write(
         note(

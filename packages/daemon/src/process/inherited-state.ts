@@ -9,7 +9,7 @@ const UMASK = 0o026;
 const CLOSES_ON_EXEC = 0o2000000;
 
 export function resetDaemonProcess(): void {
-  // A closed terminal or a full disk behind stderr must not terminate the daemon.
+  // The daemon must not terminate if stderr goes to a closed terminal or a full disk.
   process.stderr.on('error', () => undefined);
   process.umask(UMASK);
   // With these variables set, agents that call crm_attribute would write to a shadow copy instead of the live CIB.

@@ -95,7 +95,7 @@ export class QdeviceCertificates {
     this.#root = root;
   }
 
-  /** Returns the TLS context, or an error message that completes "the arbitrator has no vote here: …". */
+  /** Returns the TLS context, or an error message that completes the sentence "the arbitrator has no vote here: …". */
   async load(): Loaded {
     const sources = sourcesBelow(this.#root).filter(({ files }) => existsSync(files[0] ?? ''));
     const version = sources.flatMap(({ files }) => files.map(versionOf)).join();

@@ -1,4 +1,4 @@
-/** Checks where the arbitrator runs, with the addresses that this daemon knows. */
+/** Uses the addresses known to this daemon to check where the arbitrator is running. */
 import type { Configuration } from '@holdfast/cib';
 import { confArbitratorDevice } from '@holdfast/corosync-conf';
 import { arbitratorPlacementWarnings } from '@holdfast/fencing';

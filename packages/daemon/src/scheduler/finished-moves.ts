@@ -1,4 +1,4 @@
-/** Removes the constraints of `resource move --until-done`, even if the shell that created them has exited. */
+/** Removes the constraints created by `resource move --until-done`, even if the shell that created them has exited. */
 import { note } from '@holdfast/base';
 import { removeCibConstraints } from '@holdfast/cib';
 import { readNodeMachine } from '@holdfast/node';
@@ -7,7 +7,7 @@ import type { FinishedMoves } from './worker.ts';
 
 /**
  * Removes the constraints. The request is rejected if the configuration has changed since `base`, because a new move
- * would have the same ID. Moves that are still finished are found again on the next check.
+ * would have the same ID. In that case, the next check will find any finished moves again.
  */
 export function endFinishedMoves(world: NodeDriver, { ids, base }: FinishedMoves): void {
   if (ids.length === 0) return;

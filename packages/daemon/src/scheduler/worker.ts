@@ -38,10 +38,10 @@ export type ScheduledDecision = {
   readonly actions: readonly string[];
 };
 
-/** The constraints of completed moves "until done". */
+/** The constraints of completed `--until-done` moves. */
 export type FinishedMoves = {
   readonly ids: readonly string[];
-  /** The version of the configuration in which they were found. */
+  /** The version of the configuration in which the constraints were found. */
   readonly base: string;
 };
 

@@ -1,7 +1,7 @@
 /**
- * Decides which changes are checkpointed to `cib.xml` and thus become a version in the history. Every change is,
- * except during a sustained burst: creating, linking and later deleting a file for each change would take longer than
- * the flush that makes it durable.
+ * Decides which changes are checkpointed to `cib.xml` and thus become versions in the history. Every change is
+ * checkpointed except during a sustained burst, when creating, linking and later deleting a file for each change would
+ * take longer than the flush that makes the change durable.
  */
 
 /** A token bucket: allows a burst of as many changes as the history holds, then one change every `REFILL_MS`. */
@@ -12,7 +12,7 @@ const POSTPONED_MS_MAX = 2 * REFILL_MS;
 
 export class CheckpointThrottle {
   readonly #onDue: () => void;
-  /** The time at which the bucket is full again. */
+  /** The time at which the bucket will be full again. */
   #fullAtMs = -Infinity;
   #timer: NodeJS.Timeout | undefined;
 

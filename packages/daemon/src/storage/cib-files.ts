@@ -39,13 +39,13 @@ type OnCibStored = (path: string, text: string) => Promise<unknown>;
 export class CibFiles {
   readonly #folder: string;
   readonly #onStored: OnCibStored;
-  /** The prepared file that is neither committed nor removed yet. */
+  /** The prepared file that has not yet been committed or removed. */
   #prepared: PreparedFile | undefined;
   /** The committed file that has not been renamed to `cib.xml` yet. */
   #committed: PreparedFile | undefined;
   /** An earlier committed file that was never renamed. The next change overwrites it. */
   #superseded: PreparedFile | undefined;
-  /** Set while a rename has not succeeded. No new change is written until it does. */
+  /** Set while a rename is outstanding. No new change is written until the rename succeeds. */
   #isCheckpointDue = false;
   #turn: 0 | 1 = 0;
   #stored: string | undefined;

@@ -63,8 +63,8 @@ export class CibVersions {
   }
 
   /**
-   * Adds the committed file at `path`, whose content is `text`, to the history. A failure does not reject the change,
-   * and is logged only once.
+   * Adds the committed file at `path`, whose content is `text`, to the history. A failure does not cause the change to
+   * be rejected, and is logged only once.
    */
   async keep(path: string, text: string): Promise<boolean> {
     const fault = await this.#link(path, text).then(() => undefined, String);
@@ -90,7 +90,7 @@ export class CibVersions {
     const digest = cibFileChecksum(text).slice(0, DIGEST_LENGTH);
     const target = join(this.#folder, `${fileNameOf(root)}~${digest}.xml`);
     try {
-      // The link may exist already, because the same version is rewritten when a term begins.
+      // The link may already exist because the same version is rewritten when a term begins.
       linkInPlace(path, target);
     } catch (cause) {
       if (!hasFileErrorCode(cause, 'ENOENT')) throw cause;
@@ -155,8 +155,8 @@ export class CibVersions {
 }
 
 /**
- * Creates a hard link, replacing any existing `target`. It does not check first, because the target rarely exists and
- * the check would slow down every change.
+ * Creates a hard link, replacing any existing `target`. The function does not check for the target first, because it
+ * rarely exists and the check would slow down every change.
  */
 export function linkInPlace(path: string, target: string): void {
   try {

@@ -1,6 +1,6 @@
 /**
- * Stores scheduler decisions on this node's disk. Each has two files: the record and the compressed input CIB. They
- * serve only for diagnosis, and are deleted if the space is needed.
+ * Stores scheduler decisions on this node's disk. Each decision has two files: the record and the compressed input
+ * CIB. The files are used only for troubleshooting and are deleted if the space is needed.
  */
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';

@@ -17,7 +17,10 @@ export class DecisionRecorder {
   readonly #node: string;
   readonly #files: Pick<DecisionFiles, 'keep'>;
   #asked: SchedulerQuestion | undefined;
-  /** Summary of the last blocked decision. Every scheduler run finds it again, but it is stored only once. */
+  /**
+   * Summary of the last blocked decision. Every scheduler run reaches the same decision again, but it is stored only
+   * once.
+   */
   #heldUp = '';
 
   constructor(node: string, files: Pick<DecisionFiles, 'keep'>) {

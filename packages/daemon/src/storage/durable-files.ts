@@ -1,5 +1,5 @@
 /**
- * File writes that are durable when they return. Only `replaceFile` preserves the old content if the power fails
+ * Functions that write files durably before returning. Only `replaceFile` preserves the old content if the power fails
  * during the write.
  */
 import { closeSync, constants, fstatSync, fsync, ftruncate, openSync, write } from 'node:fs';
@@ -28,7 +28,7 @@ export async function writeFlushed(path: string, text: string): Promise<void> {
 
 /**
  * Like `writeFlushed`, but also flushes the directory entry. Both flushes run concurrently, so they need only one
- * journal commit. After an error, the file may exist partially or completely.
+ * journal commit. After an error, a partial or complete file may remain.
  */
 export async function writeNamedFlushed(
   directory: string,

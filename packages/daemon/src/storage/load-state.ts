@@ -14,7 +14,7 @@ export type LoadedState = {
   readonly term: number;
   readonly ringSeq: number;
   readonly quorum: QuorumRecord | undefined;
-  /** Completed fencing operations and fencing path checks, as the node serialized them. */
+  /** Completed fencing operations and fencing path checks, in the form in which the node serialized them. */
   readonly fences: string | undefined;
   /** Messages about damaged files and the fallbacks that were used. */
   readonly trouble: readonly string[];

@@ -2,8 +2,9 @@
  * Saves this node's attributes under `run/` for the next daemon, in case this one crashes. A file written before the
  * last reboot is ignored, and a node that leaves the cluster discards its attributes.
  *
- * After a clean stop, the file instead holds the nodes that the daemon knew to be stopped. Every release overwrites
- * this file when it joins a cluster, so the list cannot survive a daemon that may have seen one of them return.
+ * After a clean stop, the file instead lists the nodes that the daemon knew to be stopped. Daemons of every release
+ * overwrite this file when they join a cluster, so the list is never left over after a daemon has run that may have
+ * seen one of those nodes rejoin.
  */
 import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -61,11 +62,14 @@ export class KeptAttributesFile {
     try {
       writeFileSync(this.#path, JSON.stringify({ boot: bootId(), stopped }), { mode: 0o600 });
     } catch {
-      // Forgetting is safe: at worst, a node that is already down is fenced.
+      // Losing the list is safe: at worst, a node that is already down will be fenced.
     }
   }
 
-  /** Returns the list and removes it, or returns undefined if it is missing, invalid or cannot be removed. */
+  /**
+   * Returns the saved list of stopped nodes and deletes it. Returns undefined if the list is missing, is invalid or
+   * cannot be deleted.
+   */
   takeStoppedNodes(): StoppedNodes | undefined {
     try {
       const read = JSON.parse(readFileSync(this.#path, 'utf8')) as Record<string, unknown>;

@@ -120,8 +120,8 @@ export class StateDisk {
   }
 
   /**
-   * Returns the history after pending writes have finished, because a change is acknowledged before it is added as a
-   * version.
+   * Returns the history once pending writes have finished. The wait is needed because a change is acknowledged before
+   * it is added to the history.
    */
   async currentVersions(): Promise<CibVersions> {
     await this.#queue;
@@ -132,7 +132,7 @@ export class StateDisk {
   async close(): Promise<void> {
     clearInterval(this.#timer);
     this.#checkpoints.cancel();
-    // If the checkpoint fails, the next daemon completes it.
+    // If the checkpoint fails, the next daemon will complete it.
     this.#queue = this.#queue.then(() => this.#cib.checkpoint()).catch(() => undefined);
     await Promise.race([this.#queue, sleep(CLOSE_MS_MAX)]);
   }
@@ -143,8 +143,8 @@ export class StateDisk {
   }
 
   /**
-   * Queues a disk operation. `isProof` means that its success shows the disk to be writable, which is not true of
-   * renames and deletions: they also work on a full disk.
+   * Queues a disk operation. `isProof` means that success shows the disk to be writable. This is not true of renames
+   * and deletions, which succeed even on a full disk.
    */
   #enqueue(act: () => Promise<void>, isProof = true): Promise<string | undefined> {
     const done = this.#queue.then(async () => {
@@ -252,7 +252,10 @@ export class StateDisk {
     }
   }
 
-  /** Periodic check that detects a failing disk before it is needed, and notices when it works again. */
+  /**
+   * Periodic check that detects a disk failure before the disk is needed, and also detects when the disk has
+   * recovered.
+   */
   async #check(): Promise<void> {
     const { stored } = this.#cib;
     if (this.#isRepairDue || this.#cib.isMissing) await this.#repair();
@@ -274,7 +277,7 @@ export class StateDisk {
     for (const pathIn of [incarnationPath, ringSeqPath])
       await copyFile(pathIn(this.#runFolder), pathIn(this.#folder)).catch(() => undefined);
     this.#isRepairDue = false;
-    const words = `the files in ${this.#folder} were missing, and have been written again`;
+    const words = `the files in ${this.#folder} were missing and have been recreated`;
     this.#log(note('warning', 'disk', words));
   }
 }

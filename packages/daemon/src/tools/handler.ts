@@ -45,8 +45,8 @@ type ToolParts = {
 };
 
 /**
- * The `crm` launcher of Holdfast 0.2.0 offers each `configure` command to the daemon first. This exit code tells it
- * that nothing was done, and it then starts the shell.
+ * The `crm` launcher of Holdfast 0.2.0 sends each `configure` command to the daemon first. This exit code tells the
+ * launcher that nothing was done, so it starts the shell.
  */
 const CONFIGURE_IN_SHELL: ToolSocketAnswer = { code: 93, stdout: '', stderr: '' };
 
@@ -81,7 +81,7 @@ async function runCall(
   if (call.program === 'crm-configure') return CONFIGURE_IN_SHELL;
   if (call.program === CRM_STATUS_PROGRAM) {
     const cib = cibFor(parts, caller);
-    // Leave ACL users to the shell. It uses the API socket, which evaluates ACLs in a worker thread.
+    // Let the shell handle ACL users. The shell uses the API socket, which evaluates ACLs in a worker thread.
     if (!cib.ok || cib.value.access.kind === 'rules') return CRM_STATUS_IN_SHELL;
     const { cib: seen } = toolCibFor(cib.value.access, cib.value.reading);
     return answerCrmStatus(parts.api, caller, call.words, seen);
@@ -92,7 +92,7 @@ async function runCall(
   while (step.done !== true) {
     const answer = await carryOut(parts, step.value, client, caller);
     if (client.gone.aborted && !isEnding) {
-      // Let the tool still run its cleanup (`finally`).
+      // Allow the tool to run its cleanup code (`finally`).
       isEnding = true;
       step = steps.return(NOBODY_LISTENS);
     } else step = steps.next(answer);
@@ -100,7 +100,7 @@ async function runCall(
   return step.value;
 }
 
-/** Runs a call with the tool in a worker thread. */
+/** Runs a tool call in a worker thread. */
 async function runLongCall(
   parts: ToolParts,
   call: ToolCall,

@@ -30,8 +30,8 @@ function lastingToolClient(): string {
 }
 
 /**
- * Returns the directory in which agents find the commands. The installed ones need Perl; without it, links are
- * created under `run`.
+ * Returns the directory in which agents find the commands. The installed commands need Perl; if Perl is missing, links
+ * are created under `run`.
  */
 export function prepareToolDirectory(run: string): string {
   if (existsSync(PERL)) return installedFolder('libexec');

@@ -31,13 +31,13 @@ const attributeUpdate = record({
   /** The dampening delay, during which a new value waits for further changes before it takes effect. */
   delayMs: optional(integer(0, DELAY_MS_MAX)),
   /**
-   * If true, the delay applies only to new names (`-U … -d`). Otherwise the name's delay changes, and pending values
-   * take effect immediately.
+   * If true, the delay applies only to new attributes (`-U … -d`). Otherwise the attribute's delay is changed, and
+   * pending values take effect immediately.
    */
   delaysNewOnly: optional(flag),
   /**
-   * Whether the attribute is kept out of the CIB. Like `isUtilization`, this is fixed by the first value set for a
-   * name.
+   * Whether the attribute is kept out of the CIB. Like `isUtilization`, this is determined when the attribute is first
+   * set.
    */
   isPrivate: optional(flag),
   isUtilization: optional(flag),
@@ -75,7 +75,8 @@ export const ATTRIBUTE_METHODS = {
   },
   /**
    * Changes transient attributes, which last until their node leaves. Responds when every member has the change, or
-   * after one second; the change is not lost in that case. Setting an unchanged value costs nothing.
+   * after one second at most; a change that takes longer is not lost. Setting an attribute to its current value costs
+   * nothing.
    */
   'attribute.update': { params: attributeUpdate, result: outcome },
   /**

@@ -20,7 +20,7 @@ import { refusalRecord } from './member-reports.ts';
 const CONFIRM_MS_MAX = 604_800_000;
 
 const changeNote = {
-  /** The typed command, or the name of the program that makes the change, for the history. */
+  /** The command that the user typed, or the name of the program making the change. It is recorded in the history. */
   words: optional(text),
   /** The change is rolled back after this time unless `cib.confirm` is called first. */
   confirmWithinMs: optional(integer(1, CONFIRM_MS_MAX)),
@@ -51,7 +51,7 @@ const cibVersionRecord = record({
   at: text,
   user: text,
   node: text,
-  /** The typed command, or the name of the program that made the change. */
+  /** The command that the user typed, or the name of the program that made the change. */
   words: text,
   isCurrent: flag,
 });
@@ -60,8 +60,8 @@ export type CibVersionRecord = ValueOf<typeof cibVersionRecord>;
 
 export const CIB_METHODS = {
   /**
-   * Returns the whole CIB (configuration and status) as XML text, and its version. `withoutStatus` leaves the status
-   * empty, which makes up most of the CIB if many resources are running.
+   * Returns the whole CIB (configuration and status) as XML text, and its version. `withoutStatus` empties the status
+   * section, which makes up most of the CIB if many resources are running.
    */
   'cib.query': {
     params: record({ section: optional(word), withoutStatus: optional(flag) }),
@@ -93,9 +93,9 @@ export const CIB_METHODS = {
   /** Makes all changes made with `confirmWithinMs` permanent. `storedOn` is empty if none was awaiting confirmation. */
   'cib.confirm': { params: record({ user: word }), result: receipt },
   /**
-   * Lists the earlier configurations on this node's disk, newest first. Here and in `cib.version`, `isRead` means
-   * that a person is viewing them, which clears the warnings about versions that lost a conflict with another
-   * partition.
+   * Lists the earlier configurations on this node's disk, newest first. Here and in `cib.version`, `isRead` indicates
+   * that an administrator is viewing the configurations. This clears the warnings about versions that were discarded
+   * after a conflict with another partition.
    */
   'cib.history': {
     params: record({ isRead: optional(flag) }),

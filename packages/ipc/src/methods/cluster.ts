@@ -23,7 +23,10 @@ import {
   resourceWarningRecord,
 } from './member-reports.ts';
 
-/** More votes than any cluster has. A larger value is a typing error that would block quorum forever. */
+/**
+ * This limit exceeds the vote count of any real cluster. A larger value is assumed to be a typo, which would make
+ * quorum permanently unreachable.
+ */
 const VOTES_MAX = 1_000_000;
 
 const linkRecord = record({
@@ -55,7 +58,7 @@ const clusterStatus = record({
     members: texts,
     /** All ring addresses. */
     addresses: texts,
-    /** Each link to each other node, as this node sees it. */
+    /** The state of every link to every other node, as seen from this node. */
     links: list(linkRecord),
   }),
   quorum: record({
@@ -93,8 +96,8 @@ export type ClusterStatus = ValueOf<typeof clusterStatus>;
 
 const stopProgress = record({
   /**
-   * The pending waits. `what` is a clause; `ageMs` and `limitMs` are the elapsed time and the timeout, or null if
-   * unknown.
+   * The conditions that the node is waiting for. `what` describes each one as a clause; `ageMs` and `limitMs` are the
+   * elapsed time and the timeout, or null if unknown.
    */
   waitsFor: list(record({ what: text, ageMs: orNull(count), limitMs: orNull(count) })),
   /**
@@ -109,13 +112,13 @@ export type RpcStopProgress = ValueOf<typeof stopProgress>;
 const quorumDeviceRecord = record({
   host: text,
   algorithm: text,
-  /** Its vote for this node's partition: `yes`, `no`, `waiting` (undecided) or `none`. */
+  /** The arbitrator's vote for this node's partition: `yes`, `no`, `waiting` (undecided) or `none`. */
   word: text,
   port: count,
   votes: count,
   isConnected: flag,
   counted: flag,
-  /** The logged reason why it is not connected, or null if there is no current problem. */
+  /** The logged reason why the arbitrator is not connected, or null if there is no current problem. */
   trouble: orNull(text),
   /** Null if heuristics are disabled. Older daemons omit this field. */
   heuristics: optional(
@@ -125,7 +128,7 @@ const quorumDeviceRecord = record({
         commands: list(record({ name: text, command: text })),
         /** The result of the last run, `pass` or `fail`, or null before the first run. */
         result: orNull(text),
-        /** The command that failed, and how. */
+        /** The command that failed and how it failed. */
         failure: orNull(text),
       }),
     ),

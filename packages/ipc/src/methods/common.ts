@@ -24,12 +24,13 @@ export const receipt = record({
   /** Nodes that have the change on stable storage. */
   storedOn: texts,
   /**
-   * True if no failure that the cluster is designed for can lose the change. If false, the change is stored on every
-   * current member, but a node that is not confirmed off may lack it and win a later conflict.
+   * True if the change will survive any failure that the cluster is designed to tolerate. If false, the change is
+   * stored on every current member, but a node that is not confirmed off may lack the change, and that node's
+   * configuration may win a later conflict.
    */
   durable: flag,
   warnings: texts,
 });
 
-/** The response to a change, which reports how far it had been stored at that point. */
+/** The response to a change. It reports where the change had been stored when the response was sent. */
 export type Receipt = ValueOf<typeof receipt>;

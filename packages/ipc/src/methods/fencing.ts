@@ -50,7 +50,7 @@ const fencingStatus = record({
           nextAtMs: orNull(count),
         }),
       ),
-      /** Whether the node has rejoined while a fencing operation in progress may still power it off. */
+      /** True if the node has rejoined but a fencing operation in progress may still power it off. */
       isHeld: flag,
       /** Maximum time to fence the node, in milliseconds. */
       budgetMs: count,
@@ -96,15 +96,15 @@ const fenceRecord = record({
   id: text,
   target: text,
   action: text,
-  /** The node whose fencer executes the operation. The nodes in `tried` have already failed to. */
+  /** The node whose fencer executes the operation. The nodes in `tried` have already tried and failed. */
   origin: text,
-  /** The reason for the operation. Absent if an older daemon recorded it or it was not requested. */
+  /** The reason for the operation. Absent if the operation was recorded by an older daemon or was not requested. */
   reason: optional(text),
   /** A description of what the fencer is doing, or of why it failed. */
   detail: text,
   state: oneOf('pending', 'done', 'failed', 'withdrawn'),
   tried: texts,
-  /** The failed operation that the node is fenced for. */
+  /** The failed operation that caused the node to be fenced. */
   failure: optional(record({ resource: text, operation: text, reason: text })),
   /** Set if an operator requested the fencing. Versions up to 0.2.0 do not set it. */
   isRequested: optional(flag),
@@ -131,7 +131,7 @@ export const FENCING_METHODS = {
   /** Records an administrator's confirmation that a node is off. */
   'fence.confirm': { params: record({ node: word, user: word }), result: outcome },
   /**
-   * Has the other nodes query each device, or only `device`, about a node. Nothing is switched unless `really` is
+   * Asks the other nodes to query each device, or only `device`, about a node. No power is switched unless `really` is
    * set.
    */
   'fence.drill': {

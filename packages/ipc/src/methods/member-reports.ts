@@ -14,7 +14,7 @@ export const refusalRecord = record({
   /** The node on which the change was requested. */
   node: text,
   user: text,
-  /** The typed command without secrets. Empty if it is unknown or hidden by ACLs. */
+  /** The command that the user typed, without secrets. Empty if it is unknown or hidden by ACLs. */
   words: text,
   /** The error code, such as `invalid`, `no-quorum` or `failed`. */
   code: text,
@@ -81,5 +81,5 @@ export const alertFailureRecord = record({
   sinceMs: count,
 });
 
-/** An alert whose last call on a node has failed. */
+/** An alert whose most recent call on a node failed. */
 export type AlertFailureRecord = ValueOf<typeof alertFailureRecord>;

@@ -46,7 +46,7 @@ const resourceRunEnd = record({
   /** The reason for the failure, or an empty string if none was given. */
   reason: text,
   output: text,
-  /** The messages of the agent's warnings; absent if there are none, and from daemons before 0.3.0. */
+  /** The messages of the agent's warnings. Absent if there are no warnings or the daemon is older than 0.3.0. */
   warnings: optional(texts),
 });
 
@@ -54,7 +54,7 @@ export type RpcResourceRunEnd = ValueOf<typeof resourceRunEnd>;
 
 const logPosition = record({ inode: count, offset: integer(0, Number.MAX_SAFE_INTEGER) });
 
-/** The inode identifies a log file across its rotation. */
+/** The inode identifies a log file even after it has been rotated. */
 export type RpcLogPosition = ValueOf<typeof logPosition>;
 
 const logPart = record({
@@ -68,14 +68,17 @@ const logPart = record({
 export type RpcLogPart = ValueOf<typeof logPart>;
 
 export const RESOURCE_METHODS = {
-  /** Clears the failures and history of a resource on a node. An omitted resource or node means all. */
+  /**
+   * Clears the failures and history of a resource on a node. If the resource or node is omitted, all resources or all
+   * nodes are cleaned up.
+   */
   'resource.cleanup': { params: resourceCleanup, result: receipt },
   /** Triggers recovery of a resource as if it had failed on the node. */
   'resource.fail': { params: record({ resource: word, node: word, user: word }), result: outcome },
   /**
-   * Writes a parameter to a file on every node, for the agent only; null removes it. All nodes must be members unless
-   * `membersOnly` is set, in which case the outcome names the absent ones. Fails with `unsupported` if ring traffic
-   * is not encrypted.
+   * Writes a parameter to a file on every node, for use by the agent only; a null value removes it. All nodes must be
+   * members unless `membersOnly` is set, in which case the result lists the absent nodes. Fails with `unsupported` if
+   * ring traffic is not encrypted.
    */
   'resource.secret': {
     params: record({
@@ -102,7 +105,10 @@ export const RESOURCE_METHODS = {
   'agent.metadata': { params: record({ agent: word }), result: record({ xml: text }) },
   /** Lists the units that systemd starts at boot on this node, independently of the cluster. */
   'agent.boot': { params: nothing, result: record({ units: texts }) },
-  /** Returns the last lines of a primitive's logs on a member or, with `positions` by file, what follows them. */
+  /**
+   * Returns the last lines of a primitive's logs on a member. If `positions` gives a position for each file, returns
+   * the lines after those positions instead.
+   */
   'resource.log': {
     params: record({
       resource: word,

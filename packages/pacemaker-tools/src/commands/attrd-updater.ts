@@ -61,8 +61,8 @@ function refused(call: ToolCall, fault: RpcFault): ToolResult {
 }
 
 /**
- * Returns the target node's name as the cluster spells it. The CIB is consulted only for a node other than the local
- * one.
+ * Returns the target node's name as it is known to the cluster. The CIB is consulted only if the target is not the
+ * local node.
  */
 function* nodeOf(call: ToolCall, options: Options): ToolSteps<Result<string, ToolResult>> {
   const target = targetNodeName(call, options.text('node'));

@@ -52,7 +52,7 @@ export const corosyncCmapctl = defineTool({
 
 type Keys = readonly (readonly [key: string, value: Value])[];
 
-/** Returns the keys for the settings in the file. Of the defaults, only the commonly needed ones are included. */
+/** Returns the keys for the settings in the file. Default values are included only for commonly needed keys. */
 function confKeys({ totem, nodes, quorum }: CorosyncConf, self: number): Keys {
   const flag = (key: string, isSet: boolean): Keys => [[key, ['u8', Number(isSet)]]];
   const text = (key: string, value: string | undefined): Keys =>

@@ -223,8 +223,8 @@ function intervalMs(options: Options): number {
 }
 
 /**
- * Returns how to repeat the display until it is interrupted, or undefined to show it once. A CIB file has only one
- * state and is not refreshed.
+ * Returns the settings for refreshing the display until it is interrupted, or undefined to show it once. A CIB file
+ * represents a single state, so its display is not refreshed.
  */
 function repeatOf(call: ToolCall, options: Options, format: string): ToolRepeat | undefined {
   const isDaemon = options.has('daemonize');

@@ -185,7 +185,7 @@ function* writeCopy(
   origin: XmlElement | undefined,
 ): ToolSteps<ToolResult | undefined> {
   const originPath = shadowCibOriginPath(path);
-  // Remove the old baseline first. Compared with the new copy, it would show changes that were never made.
+  // Remove the old baseline first. Comparing it with the new copy would show changes that were never made.
   let written = yield* ask('file.remove', { path: originPath });
   const write = (to: string, root: XmlElement): ReturnType<typeof ask<'file.write'>> =>
     ask('file.write', { path: to, content: formatXml(root), isSecret: true });

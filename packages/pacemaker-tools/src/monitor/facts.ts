@@ -36,7 +36,7 @@ export type CrmMonView = CrmMonShownSections & {
   readonly hasTimes: boolean;
   /** Whether to show node IDs and one line per instance. */
   readonly isDetailed: boolean;
-  /** Primitives are counted by agent and node. */
+  /** Whether to summarize primitives as counts per agent and node. */
   readonly isBrief: boolean;
 };
 

@@ -17,7 +17,8 @@ function* showConstraints(resourceCall: CrmResourceCall, isDeep: boolean): ToolS
   if (!found.ok) return found.fault;
   const { read, instances, name } = found.value;
   let resource = instances[0];
-  // For a member of a collection, show the constraints of the outermost collection, since they move together.
+  // For a member of a collection, show the constraints of the outermost collection, since a collection and its members
+  // move together.
   while (resource?.parent !== undefined) resource = resource.parent;
   const id = resource?.xmlId ?? name;
   const tree = { ...read.cib, isDeep };

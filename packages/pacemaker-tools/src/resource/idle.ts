@@ -13,7 +13,7 @@ const IDLE_LOOKS = 2;
  * without a network would wait forever.
  */
 const WAITING_LOOKS = 10;
-/** The scheduler is run only once in this many polls, because it is more expensive than a poll. */
+/** Number of polls between scheduler runs. Running the scheduler is more expensive than polling. */
 const DECIDE_EVERY_LOOKS = 4;
 /**
  * After this much idle time, the DC is assumed to have given up on the remaining actions, such as fencing that has
@@ -60,10 +60,7 @@ function isForScheduler({ controller }: ClusterStatus, idle: number): boolean {
   );
 }
 
-/**
- * Returns true if the scheduler still has actions to perform. `quietMs` is the time for which the cluster has been
- * idle.
- */
+/** Returns true if the scheduler still has actions to perform. `quietMs` is how long the cluster has been idle. */
 function* isAnythingLeft(nowMs: number, quietMs: number): ToolSteps<Result<boolean, RpcFault>> {
   const read = yield* ask('cib.read', {});
   if (!read.ok) return read;

@@ -173,7 +173,7 @@ function namedNode(
   return node === undefined ? fail(crmResourceNotFound(call, 'Node', name)) : ok(node.name);
 }
 
-/** Returns the nodes on which the resource is running. If it has promoted instances, only those count. */
+/** Returns the nodes on which the resource is running. If it has promoted instances, returns only their nodes. */
 function placesOf(
   { instances }: CrmResourceInstances,
   options: CrmResourceOptions,

@@ -6,7 +6,7 @@ import { schedule } from '@holdfast/scheduler';
 import { ask, type ToolSteps } from '../call.ts';
 
 const LOOK_EVERY_MS = 200;
-/** The scheduler is run less often than the CIB is polled, because it is more expensive. */
+/** Running the scheduler is more expensive than polling the CIB, so it is done less often. */
 const DECIDE_EVERY_MS = 5000;
 /** Maximum time to wait, in case an agent hangs. */
 const WAIT_MS_MAX = 60_000;
@@ -25,8 +25,9 @@ type ResourceCleanup = {
 /**
  * Waits until every cleared resource has a new probe result, and returns the number of such results.
  *
- * Only the DC knows whether a probe is imminent, and an idle node may not have heard about it yet. This function
- * therefore runs the scheduler to find the outstanding probes. For example, there are none on an offline node.
+ * Only the DC knows whether a probe is imminent, so another node may appear idle while a probe is still to come. This
+ * function therefore runs the scheduler to find the outstanding probes. For example, an offline node has no
+ * outstanding probes.
  */
 export function* awaitCleanupProbes(cleanup: ResourceCleanup): ToolSteps<Result<number, RpcFault>> {
   const before = cleanedRecords(cleanup);

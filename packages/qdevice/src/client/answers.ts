@@ -172,7 +172,8 @@ function takeVote(
   const { ring, report } = state;
   if (vote === 'ack' || vote === 'nack') state.wasGranted = vote === 'ack';
   if (vote === 'nack') {
-    // The server may move its vote as soon as this is acknowledged, whichever ring it names.
+    // The server may reassign its vote as soon as this message is acknowledged, regardless of which ring the message
+    // refers to.
     state.grace = undefined;
     state.isVoteCarriedOver = false;
   }

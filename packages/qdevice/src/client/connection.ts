@@ -10,7 +10,10 @@ import {
 
 /** Maximum random delay between two attempts, in heartbeats (T7.14). */
 const PAUSE = 0.25;
-/** The maximum delay during the grace period. `GRACE_CONNECT` is the TCP connect timeout during that period. */
+/**
+ * The maximum delay between attempts during the grace period. `GRACE_CONNECT` is the TCP connect timeout during that
+ * period.
+ */
 const GRACE_PAUSE = 1 / 32;
 const GRACE_CONNECT = 0.25;
 
@@ -31,8 +34,8 @@ export function openConnection(
 }
 
 /**
- * Closes the connection from this side. The server may then give its vote to another partition immediately, so the
- * vote must stop counting here first.
+ * Closes the connection from the client side. The server may then give its vote to another partition immediately, so
+ * this node must stop counting the vote first.
  */
 export function loseConnection(
   state: QdeviceClientState,

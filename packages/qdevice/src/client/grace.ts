@@ -1,17 +1,18 @@
 /**
  * The grace period: how long a node that held the vote survives an outage of the arbitrator.
  *
- * Invariant: a node stops feeding its watchdog less than `quorum.device.timeout` (1.25 heartbeats)
- * after the server can have given the vote to another partition. That partition waits for the watchdog
- * timeout plus `quorum.device.timeout` before it counts the node as reset.
+ * Invariant: a node stops feeding its watchdog less than `quorum.device.timeout` (1.25 heartbeats) after the earliest
+ * time at which the server could have given the vote to another partition. That partition waits for the watchdog
+ * timeout plus `quorum.device.timeout` before it considers the node reset.
  *
- * With `ffsplit`, and with `lms` if it extends the hold, a server that remembers its votes moves one no earlier than 1.5 heartbeats after the last request
- * it answered, even across a restart, unless the node refuses the vote or closes the connection. The
- * grace period ends after 2.25 heartbeats, which leaves half a heartbeat to spare. During it the node
- * never closes a connection that the server may have accepted. Any other server or algorithm may move the vote at
- * once, so the grace period lasts one heartbeat.
+ * With `ffsplit`, and with `lms` if the server supports the extended hold, a server that persists its votes does not
+ * reassign a vote until at least 1.5 heartbeats after the last request it answered, even across a restart, unless the
+ * node refuses the vote or closes the connection. The grace period ends after 2.25 heartbeats, which leaves half a
+ * heartbeat to spare. During the grace period, the node never closes a connection that the server may have accepted.
+ * Any other server or algorithm may reassign the vote immediately, so in that case the grace period lasts one
+ * heartbeat.
  *
- * Without fencing nothing makes the other partition wait, so the period ends before the vote can move.
+ * Without fencing, nothing makes the other partition wait, so the grace period ends before the vote can be reassigned.
  */
 import { type Instant, instantAfter, milliseconds } from '@holdfast/base';
 import { isWholeCluster, type QdeviceClientState, type QdeviceGrace } from './state.ts';
@@ -20,9 +21,9 @@ import { isWholeCluster, type QdeviceClientState, type QdeviceGrace } from './st
 const LONG_GRACE = 2.25;
 const SHORT_GRACE = 1;
 const LONG_VOTE = 1.95;
-/** The server holds the vote for 1.5; the difference allows for clock drift. */
+/** The server holds the vote for 1.5 heartbeats. This value is slightly lower to allow for clock drift. */
 const HELD = 1.45;
-/** A reservation lasts for 2. */
+/** A reservation lasts for 2 heartbeats. */
 const RESERVED = 1.95;
 
 const NOT_HELD = { heldUntil: undefined, reservedUntil: undefined };
@@ -48,7 +49,7 @@ export function renewGrace(state: QdeviceClientState): void {
   state.grace = { until, ...(isHeld ? { heldUntil: after(HELD), reservedUntil } : NOT_HELD), vote };
 }
 
-/** Returns true if the server that has just accepted this node cannot have moved its vote in the meantime. */
+/** Returns true if the server that has just accepted this node cannot have reassigned its vote in the meantime. */
 export function isVoteStillHeld(
   { doesServerRemember, grace }: QdeviceClientState,
   isReserved: boolean,
@@ -72,9 +73,9 @@ function keptVote({ ring, vote }: QdeviceClientState, until: Instant): QdeviceGr
 }
 
 /**
- * Returns true if the server holds this node's vote for two heartbeats or more, even across a restart. The server
- * does this for a partition that won the vote in a split. An ordinary failover is not delayed, because there the lost node's
- * vote was granted to the whole cluster.
+ * Returns true if the server holds this node's vote for two heartbeats or more, even across a restart. The server does
+ * this for a partition that won the vote in a split. An ordinary failover is not delayed, because in that case the
+ * lost node's vote was granted to the whole cluster.
  */
 function isVoteHeldLonger(state: QdeviceClientState): boolean {
   const { config, ring } = state;

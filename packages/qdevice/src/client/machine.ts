@@ -92,7 +92,8 @@ function onConfigure(
   out: QdeviceClientEffect[],
 ): void {
   const { config: before, phase, report } = state;
-  // No stale vote from before a server restart can exist: nodes added now never had one, and all others are members.
+  // No node can hold a stale vote from before a server restart: the newly added nodes never had a vote, and all other
+  // nodes are members.
   if (state.vote === 'ack' && isWholeCluster(state)) state.trustedFrom = instant(0);
   state.config = config;
   const differ = (part: (each: QdeviceClientConfig) => unknown): boolean =>
@@ -220,7 +221,8 @@ function onOpeningTimeout(
     phase.step === 'connect' ? 'the connection attempt timed out' : 'it stopped responding';
   if (graceEnd === undefined) loseConnection(state, why, now, out);
   else if (phase.step !== 'init') abandonAttempt(state, why, now, out);
-  // The server may have accepted INIT, and would interpret a close as giving up the vote.
+  // The server may have accepted INIT. If so, closing the connection would tell it that this node has given up the
+  // vote.
   else state.phase = { ...phase, until: graceEnd };
 }
 
@@ -237,7 +239,7 @@ function beat(state: QdeviceClientState, now: Instant, out: QdeviceClientEffect[
     return;
   }
   if (echo !== undefined) {
-    // The server would interpret a close as giving up the vote.
+    // Closing the connection would tell the server that this node has given up the vote.
     if (qdeviceGraceEnd(state, now) !== undefined) state.echoAt = instantAfter(now, soonMs);
     else loseConnection(state, 'it stopped responding', now, out);
     return;

@@ -78,7 +78,7 @@ export type QdeviceClientEffect =
       readonly cast: QdeviceCast;
       readonly until: Instant;
     }
-  /** Run the heuristics and respond with `heuristics` within `timeoutMs`. This supersedes any previous run. */
+  /** Run the heuristics and respond with `heuristics` within `timeoutMs`. The new run supersedes any previous one. */
   | {
       readonly kind: 'run-heuristics';
       readonly run: number;

@@ -33,7 +33,8 @@ export function runHeuristics(state: QdeviceClientState, out: QdeviceClientEffec
 }
 
 /**
- * Handles heuristics changed by a reload. The new result is reported on the existing connection, so the vote is kept.
+ * Handles a change to the heuristics after a reload. The new result is reported on the existing connection, so the
+ * node keeps its vote.
  */
 export function onHeuristicsChanged(state: QdeviceClientState, out: QdeviceClientEffect[]): void {
   const isOff = state.config.heuristics === undefined;

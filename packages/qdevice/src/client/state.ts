@@ -39,11 +39,11 @@ export type QdeviceGrace = {
   /** Until this time, the node may keep feeding its watchdog while it waits for a decision. */
   readonly until: Instant;
   /**
-   * Until this time, the server is guaranteed not to have moved the vote. Undefined if the server gives no such
+   * Until this time, the server is guaranteed not to have reassigned the vote. Undefined if the server gives no such
    * guarantee.
    */
   readonly heldUntil: Instant | undefined;
-  /** As `heldUntil`, but valid only if the server reports a reservation when the node reconnects. */
+  /** Like `heldUntil`, but valid only if the server reports a reservation when the node reconnects. */
   readonly reservedUntil: Instant | undefined;
   /** The ring whose vote still counts and its expiration time, or undefined if the current ring has no vote. */
   readonly vote: { readonly ringSeq: number; readonly until: Instant } | undefined;
@@ -63,7 +63,10 @@ export type QdeviceClientState = {
   /** The outstanding echo request. */
   echo: { readonly seq: number; readonly sentAt: Instant } | undefined;
   echoAt: Instant;
-  /** The send time of the last answered request. The server considered this node connected after that time. */
+  /**
+   * The time at which the last answered request was sent. The server is known to have considered this node connected
+   * at some point after that.
+   */
   provenAt: Instant | undefined;
   /** Before this time, other nodes may still rely on a vote that the server granted before it restarted. */
   trustedFrom: Instant;
@@ -74,9 +77,9 @@ export type QdeviceClientState = {
    * connection.
    */
   report: { readonly isFirst: boolean } | undefined;
-  /** Whether the server persists across restarts which nodes may be relying on a vote. */
+  /** Whether the server keeps a persistent record of the nodes that may be relying on a vote. */
   doesServerRemember: boolean;
-  /** Whether the server holds a vote that was won in a split longer than other votes. */
+  /** Whether the server extends the hold time of a vote that was won in a split. */
   doesServerExtendHold: boolean;
   /**
    * The value of `stonith-enabled`. If true, a partition that gains the vote fences this node before it starts any
@@ -85,7 +88,7 @@ export type QdeviceClientState = {
   hasFencing: boolean;
   /** The grace period, which outlives the connection on which the vote was granted. */
   grace: QdeviceGrace | undefined;
-  /** This connection was accepted while the server still held the vote from the previous one. */
+  /** Whether this connection was accepted while the server still held the vote from the previous connection. */
   isVoteCarriedOver: boolean;
   /** The cluster identity that was sent on this connection. */
   sentIdentity: string | undefined;

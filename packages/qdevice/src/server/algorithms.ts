@@ -19,7 +19,7 @@ type QnetdDecision = {
   readonly effects: readonly QnetdEffect[];
   /** The version of the vote records that must be on disk before the response is sent. */
   readonly afterVersion?: number | undefined;
-  /** Whether this NACK is not recorded, so that the node still counts as a newcomer. */
+  /** Whether to leave this NACK unrecorded, so that the node still counts as a newcomer. */
   readonly isForgotten?: boolean;
 };
 
@@ -99,8 +99,8 @@ function decideLmsVote(
 }
 
 /**
- * Returns true if `lms` must not move this node's vote before the node has acknowledged a NACK. Such a node keeps
- * feeding its watchdog for the long grace period, so a NACK that it never receives must not count.
+ * Returns true if `lms` must not reassign this node's vote until the node has acknowledged a NACK. Such a node keeps
+ * feeding its watchdog throughout the long grace period, so a NACK that it never receives must not count.
  */
 function isHeldByLms(cluster: QnetdCluster, node: QnetdNode): boolean {
   return cluster.algorithm === 'lms' && hasIdentity(cluster, node);
@@ -116,7 +116,7 @@ function revokeVote(node: QnetdNode): readonly QnetdEffect[] {
   if (node.unansweredNack !== undefined) return [];
   const hadDecision = node.lastDecision !== undefined;
   const refusal = sendVoteInfo(node, 'nack');
-  // A newcomer must remain one, or it could take the vote from the running partition.
+  // A newcomer must keep its newcomer status. Otherwise it could take the vote from the running partition.
   if (!hadDecision) node.lastDecision = undefined;
   return [refusal];
 }

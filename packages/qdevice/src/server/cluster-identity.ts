@@ -1,9 +1,9 @@
 /**
- * Distinguishes clusters that have the same name. The first cluster keeps the name, and nodes of the other are
+ * Distinguishes clusters that have the same name. The first cluster keeps the name, and nodes of the second are
  * refused.
  *
- * They are deliberately not served as a separate cluster: if the nodes of one cluster had different identities by
- * mistake, both halves would get a vote. Refusing a node can never add a vote.
+ * The refused nodes are deliberately not served as a separate cluster: if the nodes of one cluster had different
+ * identities by mistake, both halves would get a vote. Refusing a node can never add a vote.
  */
 import type { QdeviceMessageOf } from '../wire/messages.ts';
 import { isSameCluster } from '../wire/values.ts';

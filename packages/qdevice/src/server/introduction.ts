@@ -13,14 +13,14 @@ export const QNETD_MAX_MESSAGE_BYTES = 32768;
 
 /**
  * A supported-option number that advertises persistent votes: this server remembers across a restart which nodes may
- * be counting a vote, and grants none to other nodes until it expires. Corosync ignores option numbers that it does
- * not know.
+ * be counting a vote, and does not grant a vote to other nodes until the old one expires. Corosync ignores option
+ * numbers that it does not know.
  */
 export const REMEMBERS_VOTES_OPTION = 61000;
 
 /**
- * A supported-option number that advertises a longer hold time for a contested vote (see `oldVoteEnd`), and
- * that `lms` revokes a vote before it moves it.
+ * A supported-option number that advertises two features: a contested vote is held longer (see `oldVoteEnd`), and
+ * `lms` revokes a vote before reassigning it.
  */
 export const EXTENDED_HOLD_OPTION = 61002;
 
@@ -196,7 +196,7 @@ function initError(
 
 function admissionError(cluster: QnetdCluster, init: QdeviceMessageOf<'init'>): number {
   const { algorithm, nodeId, tieBreaker, identity } = init;
-  // Corosync knows only `duplicateNodeId`, and retries after receiving it.
+  // Corosync understands only `duplicateNodeId`, and retries after receiving it.
   if (isOfOtherCluster(cluster, init))
     return identity === undefined ? QDEVICE_ERROR.duplicateNodeId : QDEVICE_ERROR.clusterNameInUse;
   if (cluster.nodes.length === 0) return QDEVICE_ERROR.none;

@@ -29,8 +29,8 @@ export function isNewcomer(cluster: QnetdCluster, node: QnetdNode): boolean {
 }
 
 /**
- * Returns true if the node's ring had the vote last and all other nodes are newcomers. Unlike a node's last vote, this
- * is still known after a restart.
+ * Returns true if the node's ring was the last to hold the vote and all other nodes are newcomers. Unlike a node's
+ * last vote, this information survives a restart.
  */
 function isIncumbent(cluster: QnetdCluster, node: QnetdNode): boolean {
   const { algorithm, nodes, partition } = cluster;

@@ -4,10 +4,11 @@
  * A node that has lost its arbitrator without noticing continues to count its vote. So does a node whose arbitrator
  * restarted and forgot the vote. No other partition may get a vote until such a vote has expired.
  *
- * Only a vote for an incomplete partition matters. Each vote is for one ring, so a vote for all nodes becomes void as
- * soon as they split. Before an incomplete partition gets the vote, the record on disk must therefore list at least
- * its nodes. Usually it already does, and the grant does not have to wait for the disk. A node with a reservation
- * relies even on a vote for all nodes, during its grace period, so it must be listed too.
+ * Only a vote granted to a partition that lacks some of the nodes matters. Each vote applies to one ring, so a vote
+ * granted to the whole cluster becomes void as soon as the cluster splits. Before an incomplete partition gets the
+ * vote, the record on disk must therefore list at least the nodes of that partition. Usually it already does, and the
+ * grant does not have to wait for a disk write. During its grace period, a node with a reservation relies even on a
+ * vote granted to the whole cluster, so it must be listed too.
  */
 import { type Instant, instantAfter, milliseconds } from '@holdfast/base';
 import type { QdeviceRingId } from '../wire/values.ts';
@@ -16,11 +17,9 @@ import { reservedAfterGrant } from './reservations.ts';
 import { sameRing } from './rings.ts';
 import type { QnetdCluster, QnetdNode, QnetdState } from './state.ts';
 
-/** Number of heartbeats after a node's last message at which its connection is considered dead (T7.13). */
+/** Number of heartbeats without a message from a node after which its connection is considered dead (T7.13). */
 const DEAD_PEER_HEARTBEATS = 1.5;
-/**
- * Number of heartbeats after the last response at which corosync-qdevice has detected the loss of the server (T7.49).
- */
+/** corosync-qdevice detects the loss of the server within this many heartbeats of the last response (T7.49). */
 const FORGOTTEN_HEARTBEATS = 2;
 
 /**
@@ -33,13 +32,16 @@ export function deadPeerAt(heardAt: Instant, node: QnetdNode): Instant {
   return instantAfter(heardAt, milliseconds(DEAD_PEER_HEARTBEATS * node.heartbeatMs));
 }
 
-/** Returns when the vote of a node whose connection was lost may be given to another partition. */
+/** Returns the time at which the vote of a node whose connection was lost may be given to another partition. */
 export function oldVoteEnd(heardAt: Instant, node: QnetdNode): Instant {
   if (!node.holdsContestedVote) return deadPeerAt(heardAt, node);
   return instantAfter(heardAt, milliseconds(CONTESTED_HEARTBEATS * node.heartbeatMs));
 }
 
-/** Ends the extended hold for a ring that one of its members has left, because no node counts its vote any more. */
+/**
+ * Ends the extended hold for a ring after one of its members has left, because no node counts that ring's vote any
+ * longer.
+ */
 export function voidVoteOfRing({ nodes }: QnetdCluster, ringId: QdeviceRingId): void {
   for (const node of nodes) if (sameRing(node.ringId, ringId)) node.holdsContestedVote = false;
 }

@@ -40,7 +40,8 @@ export type QnetdInput =
       readonly commonName: string | undefined;
     }
   /**
-   * A connection was closed. `isClean` means that the node closed it itself and therefore no longer counts any vote.
+   * A connection was closed. `isClean` means that the node itself closed the connection and is therefore no longer
+   * counting any vote.
    */
   | { readonly kind: 'closed'; readonly client: number; readonly isClean: boolean }
   /** The records as of `version` are on disk. */

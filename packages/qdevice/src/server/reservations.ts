@@ -1,13 +1,13 @@
 /**
  * Reservations, which let a node wait for a restarted server's decision without being reset.
  *
- * Invariant: while a node is listed in `reserved`, in memory or on disk, no server has given its vote to another
- * partition within two heartbeats of its last request, unless the node gave the vote up. A server reports the
- * reservation when the node connects.
+ * Invariant: while a node is listed in `reserved`, in memory or on disk, no server has given the node's vote to
+ * another partition within two heartbeats of the node's last request, unless the node gave up the vote. The server
+ * reports the reservation when the node connects.
  *
- * The vote of a silent node is normally moved after 1.5 heartbeats. That is allowed only once the end of its
- * reservation is on disk, because the next server process would otherwise report a reservation that was broken. If the
- * disk fails, the vote is moved after two heartbeats.
+ * The vote of a silent node is normally reassigned after 1.5 heartbeats. This is allowed only after the end of the
+ * reservation has been recorded on disk, because the next server process would otherwise report a reservation that had
+ * not been honored. If the disk fails, the vote is reassigned after two heartbeats.
  */
 import { type Instant, instantAfter, milliseconds } from '@holdfast/base';
 import { hasIdentity } from './cluster-identity.ts';
@@ -17,7 +17,7 @@ import type { QnetdCluster, QnetdNode, QnetdState } from './state.ts';
 /** Must not exceed the time for which a restarted server holds the recorded votes. */
 const RESERVED_HEARTBEATS = 2;
 
-/** Returns the reservations after a grant to `members`. Only nodes with an identity make use of one. */
+/** Returns the reservations after the vote is granted to `members`. Only nodes with an identity use reservations. */
 export function reservedAfterGrant(
   cluster: QnetdCluster,
   members: readonly number[],
@@ -44,7 +44,9 @@ export function endReservation(
   return [{ kind: 'store', version: state.version }];
 }
 
-/** Removes the reservations whose end is on disk or which have expired. Returns true if there were any. */
+/**
+ * Removes the reservations that have expired or whose end has been recorded on disk. Returns true if any were removed.
+ */
 export function releaseReservations(
   { storedVersion }: QnetdState,
   { endingReservations }: QnetdCluster,

@@ -43,7 +43,7 @@ export type QnetdNode = {
   lastDecision: 'ack' | 'nack' | undefined;
   /** Whether the node has acknowledged a NACK and has not been granted the vote since. */
   hasGivenUpVote: boolean;
-  /** Whether the node has an identity and its current ring won the vote that another partition could also win. */
+  /** Whether the node has an identity and its current ring won a vote that another partition could also have won. */
   holdsContestedVote: boolean;
   /** When to reevaluate an undecided vote. Only some algorithms use this. */
   retryAt: Instant | undefined;
@@ -57,7 +57,7 @@ export type QnetdCluster = {
   tieBreaker: QdeviceTieBreaker;
   /** The connected nodes, in order of arrival. */
   nodes: readonly QnetdNode[];
-  /** The members that were chosen for the vote but have not been granted it yet. */
+  /** The members that have been chosen to receive the vote but have not been granted it yet. */
   chosen: readonly number[] | undefined;
   /** The partition that was most recently granted the vote. */
   partition: readonly number[];
@@ -69,7 +69,10 @@ export type QnetdCluster = {
   readonly oldVotes: Map<number, Instant>;
   /** The members of `partition` that have a reservation. See reservations.ts. */
   reserved: readonly number[];
-  /** Reservations that have ended, but still block the vote until that version is on disk or until they expire. */
+  /**
+   * Reservations that have ended but continue to block the vote until `version` of the records is on disk or until
+   * they expire.
+   */
   readonly endingReservations: Map<number, { readonly version: number; readonly until: Instant }>;
   /** Whether the votes granted by a previous server process are unknown. */
   hasUnknownPast: boolean;

@@ -16,7 +16,10 @@ export type QdeviceOptions = {
   readonly clusterName: string;
   readonly tlsSupport: QdeviceTlsSupport;
   readonly isClientCertRequired: boolean;
-  /** The supported message types and option numbers. Newer programs may list unknown ones. */
+  /**
+   * The supported message types and option numbers. Newer implementations may list values that this version does not
+   * know.
+   */
   readonly supportedMessages: readonly number[];
   readonly supportedOptions: readonly number[];
   /** One of `QDEVICE_ERROR`. */

@@ -1,6 +1,6 @@
 /** The values that messages carry, and their wire codes (T7.3, T7.4). */
 
-/** A decision algorithm. `unknown` represents one that only a newer program supports. */
+/** A decision algorithm. `unknown` represents an algorithm that only a newer implementation supports. */
 export type QdeviceAlgorithm = 'test' | 'ffsplit' | '2nodelms' | 'lms' | 'unknown';
 
 export const ALGORITHM_CODES: Readonly<Record<QdeviceAlgorithm, number>> = {

@@ -203,7 +203,7 @@ export function runFenceAgentAsResource(
         agentResultWithoutRun(
           AGENT_RUNNER_EXIT_CODES.unimplemented,
           'done',
-          `a fence device cannot ${op.task}`,
+          `a fence device does not support the ${op.task} action`,
         ),
       );
       return ENDED_AGENT_RUN;

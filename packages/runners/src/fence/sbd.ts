@@ -41,7 +41,7 @@ export function runSbdFenceAgent(
   return {
     kill: () => {
       abort.abort();
-      // A hung disk must not keep the run alive. A running agent reports its own exit.
+      // A hung disk must not prevent the run from finishing. If the agent is running, it reports its own exit.
       if (agent !== undefined) agent.kill();
       else
         queueMicrotask(() => {

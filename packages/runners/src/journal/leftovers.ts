@@ -12,7 +12,10 @@ import { bootId, agentMayChangeService, type AgentRunRecord, AgentRunRecords } f
 
 const LOOK_FIRST_MS = 5;
 const LOOK_MAX_MS = 500;
-/** Delay before processes that do not exit are first logged, followed by the interval for repeating the message. */
+/**
+ * Delay before processes that have not exited are first logged. The next constant is the interval at which the message
+ * is repeated.
+ */
 const TELL_FIRST_MS = 1000;
 const TELL_EVERY_MS = 10_000;
 
@@ -65,7 +68,7 @@ async function endAll(
   const names = leftover.map(({ task, resource, agent }) =>
     agent.class === 'stonith' ? `${agent.type} ${task}` : `${task} of ${resource}`,
   );
-  const text = `the previous daemon on this node exited while running ${names.join(', ')}; none of those processes are running any more`;
+  const text = `the previous daemon on this node exited while running ${names.join(', ')}; none of those processes are still running`;
   log(note('warning', 'leftovers', text));
 }
 

@@ -7,8 +7,8 @@ import { agentMayChangeService, AgentRunRecords } from './records.ts';
 import { AGENT_RUNNER_EXIT_CODES } from '../results.ts';
 
 /**
- * Operations that proceed even if they cannot be journaled. If one outlives this daemon, it starts nothing, whereas
- * refusing it would make every resource fail and get the node fenced.
+ * Operations that proceed even if they cannot be journaled. Such an operation cannot start a service if it outlives
+ * this daemon, whereas refusing to run it would make every resource fail and cause the node to be fenced.
  */
 const GOES_UNRECORDED: ReadonlySet<string> = new Set(['stop', 'demote']);
 

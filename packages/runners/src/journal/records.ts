@@ -69,8 +69,8 @@ export class AgentRunRecords {
   }
 
   /**
-   * Records that the run's processes have exited but the resource still has to be stopped. `isDone` means that this
-   * applies although the operation succeeded.
+   * Records that the run's processes have exited but the resource still has to be stopped. `isDone` means that the
+   * stop is required even though the operation succeeded.
    */
   interrupt(mark: string, isDone = false): void {
     const change = { process: undefined, isInterrupted: true, isDone } as const;

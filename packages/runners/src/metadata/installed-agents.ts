@@ -68,7 +68,7 @@ export async function readAgentMetadata(
 }
 
 /**
- * Reads OCF metadata as an unprivileged user if possible (C1.9.1), because the caller is often only considering
+ * Reads OCF metadata as an unprivileged user if possible (C1.9.1), because the caller often has not yet decided
  * whether to use the agent.
  */
 async function ocfMetadata(

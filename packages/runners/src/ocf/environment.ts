@@ -8,7 +8,7 @@ import type { AgentRunnerEnvironment, AgentRunnerTools } from '../types.ts';
 type Host = Pick<AgentRunnerTools, 'root' | 'stateFolder' | 'toolFolder' | 'hostEnvironment'>;
 
 const SYSTEM_PATHS = '/sbin:/bin:/usr/sbin:/usr/bin';
-/** Pacemaker's `crm_mon` wrapper for agents needs a shell that knows process substitution. */
+/** Pacemaker's `crm_mon` wrapper for agents needs a shell that supports process substitution. */
 const BASH = '/bin/bash';
 /** If a log facility is set, agents log to syslog. Otherwise they log to stderr. */
 const SYSLOG_SOCKET = '/dev/log';
@@ -30,8 +30,9 @@ const NOT_FOR_AGENTS: ReadonlySet<string> = new Set(['CRM_meta_op_target_rc']);
 const CHECK_LEVEL = 'OCF_CHECK_LEVEL';
 
 /**
- * Returns this process's environment without the resource-specific `OCF_*` variables. Call it only once: Node queries
- * the C library for each variable, which with many agents would cost more than all the other work.
+ * Returns this process's environment without the resource-specific `OCF_*` variables. Call this only once: Node
+ * queries the C library for each variable, and with many agents, repeating that would cost more than all the other
+ * work.
  */
 export function readHostEnvironment(): AgentRunnerEnvironment {
   const variables = Object.entries(process.env).filter(([name]) => !name.startsWith('OCF_'));

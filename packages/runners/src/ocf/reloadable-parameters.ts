@@ -13,7 +13,7 @@ import type { Operation, OperationResult } from '@holdfast/executor';
 export type AgentReload = {
   /** The agent's reload action. Agents older than OCF 1.1 use `reload`. */
   readonly task: 'reload-agent' | 'reload';
-  /** Parameters whose change still requires a restart. */
+  /** Parameters that still require a restart when they change. */
   readonly restartParameters: readonly string[];
 };
 
@@ -50,8 +50,8 @@ export class AgentReloads {
   }
 
   /**
-   * Fetches the metadata concurrently with the operation, so that it does not use up the operation's time. The
-   * returned function applies the metadata to the result.
+   * Fetches the metadata concurrently with the operation, so that fetching does not add to the operation's run time.
+   * The returned function applies the metadata to the result.
    */
   attend(op: Operation): (result: OperationResult) => Promise<OperationResult> {
     const early = LEAVES_RUNNING.has(op.task) ? this.#read(op.agent) : undefined;

@@ -1,6 +1,6 @@
 /**
- * Monitors that the launcher repeats on its own as long as their result is unchanged. Monitors account for most of
- * the cost of running many resources, and nine out of ten need no action from the daemon.
+ * Monitors that the launcher repeats on its own as long as their result is unchanged. Monitors account for most of the
+ * cost of running many resources, and nine out of ten monitor runs need no action from the daemon.
  */
 import { type CallId, milliseconds } from '@holdfast/base';
 import type { Operation, OperationResult, RepeatEnded } from '@holdfast/executor';
@@ -126,7 +126,7 @@ export class RepeatedMonitors {
     if (killing !== undefined) kill(call, killing.isAlone);
   }
 
-  /** Handles a launcher that has exited or hangs, which leaves it unknown whether the monitor is running. */
+  /** Handles a launcher that has exited or hung. In that case, it is unknown whether the monitor is running. */
   #onLost(repeated: Repeated): void {
     this.#forget(repeated);
     this.#lost.push(repeated);

@@ -100,8 +100,8 @@ export function ocfScriptCommand(
 type Unreachable = Extract<FoundAgent, { kind: 'unreachable' }>;
 
 /**
- * Returns the result for an agent whose directory is inaccessible, so that it is unknown whether the agent exists
- * (C1.2.3).
+ * Returns the result for an agent whose directory is inaccessible, in which case it is unknown whether the agent
+ * exists (C1.2.3).
  */
 function unreachable({ errno, reason }: Unreachable): OperationResult {
   const isForbidden = errno === 'EACCES' || errno === 'EPERM';

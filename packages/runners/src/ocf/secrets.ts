@@ -125,7 +125,7 @@ export function hideSecrets(
   return redactSecrets(clean, resolved.parameters, privateNames);
 }
 
-/** Returns the secrets from files and each of their lines, the longest first. */
+/** Returns the secrets read from files, together with their individual lines, longest first. */
 export function secretFileLines({ secrets }: ResolvedSecrets): readonly string[] {
   const lines = Object.values(secrets).flatMap((value) => [value, ...value.split('\n')]);
   const hidden = [...new Set(lines)].filter((line) => line.trim() !== '');

@@ -61,13 +61,16 @@ export type StandaloneRunner = {
 
 export type StandaloneProcess = OwnedProcess & {
   readonly command: string;
-  /** Whether the process still holds the output pipes of the call that started it, which are no longer read. */
+  /**
+   * Whether the process still holds the output pipes of the call that started it. Nothing reads from those pipes any
+   * longer.
+   */
   readonly hasCallOutput: boolean;
 };
 
 /**
  * The environment that a service manager gives a daemon. Agents get no home directory and no user-specific programs,
- * except for the Node binary that runs this one.
+ * except for the Node binary that is running this program.
  */
 const DAEMON_ENVIRONMENT = {
   PATH: `/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:${dirname(process.execPath)}`,
@@ -123,7 +126,7 @@ export function createStandaloneRunner(root: string, toolFolder: string): Standa
     },
     processesOf,
     signal: async (resource, signal) => {
-      // A service hangs if its own first process does, not its keeper.
+      // To simulate a hung service, stop the service's own first process rather than its keeper.
       const all = processesOf(resource).filter(
         ({ command }) => signal !== 'SIGSTOP' || !command.endsWith(' holdfast-service-keeper'),
       );
@@ -158,9 +161,8 @@ function isNamedAfter(name: string, resource: string): boolean {
 type PidFileOwners = Map<string, string | undefined>;
 
 /**
- * Finds services that run with a different environment, for example through `su -`, by the PID that the agent wrote
- * to a file named after the resource. Ignores processes that are older than this program or that reused the PID
- * later.
+ * Finds services that run with a different environment, for example through `su -`. Uses the PID that the agent wrote
+ * to a file named after the resource. Ignores processes that are older than this program or that reused the PID later.
  */
 function findWrittenProcesses(
   directory: string,

@@ -1,13 +1,16 @@
 /** Reads and writes log files that are rotated to `NAME.1`. */
 import { type FileHandle, open, rename, stat } from 'node:fs/promises';
 
-/** The inode identifies a file across its rotation. */
+/** A position in a log. The inode identifies the file even after it has been rotated. */
 export type LogPosition = { readonly inode: number; readonly offset: number };
 
 export type LogChunk = { readonly text: string; readonly position: LogPosition };
 
 const ROTATE_BYTES = 1024 * 1024;
-/** An unterminated last line is withheld for this long, because the rest of it, or of a secret in it, may follow. */
+/**
+ * An unterminated last line is withheld for this long because more of it may follow, possibly including the rest of a
+ * secret.
+ */
 const LINE_COMPLETE_MS = 1000;
 const NEWLINE = 0x0a;
 
@@ -33,7 +36,7 @@ export async function logEndPosition(path: string): Promise<LogPosition | undefi
   return found && { inode: found.ino, offset: found.size };
 }
 
-/** Returns the last whole lines, at most `bytesMax`, and none from before `since`. */
+/** Returns the last complete lines, up to `bytesMax` bytes, excluding any before `since`. */
 export async function readLogTail(
   path: string,
   bytesMax: number,
@@ -62,7 +65,10 @@ function readFileTail(
   });
 }
 
-/** Returns the whole lines after `position`, at most `bytesMax`. Finishes a rotated file before it reads the new one. */
+/**
+ * Returns the complete lines after `position`, up to `bytesMax` bytes. Finishes reading a rotated file before moving
+ * on to the new one.
+ */
 export async function readLogFrom(
   path: string,
   position: LogPosition | undefined,

@@ -1,4 +1,6 @@
-/** Logs the output of operations, and adds the last lines of the agent or service to the result of a failure. */
+/**
+ * Logs the output of operations. If an operation fails, adds the last lines of agent or service output to its result.
+ */
 import {
   formatAgentName,
   formatDuration,
@@ -33,11 +35,11 @@ type PrivateNames = (op: Operation, mayWait: boolean) => Promise<readonly string
 const GOOD: ReadonlySet<number> = new Set([
   ...[OCF.ok, OCF.promoted, OCF.degraded, OCF.promotedDegraded],
 ]);
-/** Recovery is delayed by at most this time for the sake of an explanation. */
+/** Maximum time by which collecting output to explain a failure may delay recovery. */
 const COLLECT_MS_MAX = 600;
 const FLUSH_MS_MAX = 100;
 const OUTPUT_LOGGED_MAX = 64 * 1024;
-/** An agent that quotes its service may have shortened the lines. */
+/** Number of leading characters to compare, because an agent may truncate the lines that it quotes from its service. */
 const QUOTE_LENGTH = 40;
 const SECRETS_PER_RESOURCE_MAX = 64;
 
@@ -45,7 +47,7 @@ export class OperationOutput {
   readonly #tools: AgentRunnerTools;
   readonly #privateNames: PrivateNames;
   readonly #logs: ResourceLogs;
-  /** Includes earlier values, which old lines of a log may still contain. */
+  /** The secrets of each resource, including earlier values, which may still appear in old log lines. */
   readonly #secrets = new Map<string, readonly string[]>();
   /** The last result of each recurring monitor, which is logged only when it changes. */
   readonly #lastLogged = new Map<string, string>();
@@ -61,12 +63,12 @@ export class OperationOutput {
   }
 
   async complete(op: Operation, raw: OperationResult, isKilled: boolean): Promise<OperationResult> {
-    // A monitor is also killed when it is cancelled, long before its timeout.
+    // A monitor may also be killed long before its timeout because it was canceled.
     if (isKilled && op.intervalMs > 0 && raw.execMs < op.timeoutMs / 2) return raw;
     const hasFailed = isFailure(op, raw);
     const isQuiet = !hasFailed && raw.output === '' && raw.warnings === undefined;
     if (isQuiet && op.task === 'monitor' && !this.#lastLogged.has(keyOf(op))) {
-      // The log of a service that an earlier daemon has started may contain its current secrets.
+      // The log of a service started by an earlier daemon may contain the resource's current secrets.
       if (op.intervalMs === 0 && GOOD.has(raw.rc)) await this.#maskFor(op, true);
       return raw;
     }
@@ -103,7 +105,7 @@ export class OperationOutput {
     return withLastOutput(result, own, service);
   }
 
-  /** `secrets`: those of the current configuration. */
+  /** Reads a resource's logs and masks them. `secrets` lists the secrets in the current configuration. */
   readonly read = (
     request: ResourceLogRequest,
     { secrets, privateNames }: { secrets: readonly string[]; privateNames: readonly string[] },
@@ -182,14 +184,17 @@ function describeOutcome(rc: number, reason: string): string {
   return `${ocfExitCodeText(rc) ?? `exit code ${rc}`}${reason === '' ? '' : `: ${reason}`}`;
 }
 
-/** "Not running" is the normal answer of a probe, and of a monitor for the role Stopped. */
+/** "Not running" is a normal result for a probe and for a monitor of the Stopped role. */
 function isFailure({ task, intervalMs, parameters }: Operation, result: OperationResult): boolean {
   if (result.status !== 'done') return true;
   if (result.rc !== OCF.notRunning || task !== 'monitor') return !GOOD.has(result.rc);
   return intervalMs > 0 && parameters['CRM_meta_role'] !== 'Stopped';
 }
 
-/** An agent's own reason takes the place of its output, but not of the service's. */
+/**
+ * Adds the last output to a result. If the agent gave its own exit reason, the agent's output is omitted, but the
+ * service's output is still included.
+ */
 function withLastOutput(result: OperationResult, agent: string, service: string): OperationResult {
   const hasOwnReason = result.reason !== '' && result.status === 'done';
   const isQuoted = service

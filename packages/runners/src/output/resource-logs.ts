@@ -1,6 +1,6 @@
 /**
- * The logs of this node's resources: `RESOURCE.agent.log` with the operations and the output of the agent, and
- * `RESOURCE.service.log`, which the agent maintains. Neither a full nor a hung disk may delay an operation.
+ * The logs of this node's resources. `RESOURCE.agent.log` contains the operations and the agent's output, and
+ * `RESOURCE.service.log` is maintained by the agent. A full or hung disk must never delay an operation.
  */
 import { readdir, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -17,10 +17,10 @@ import { printableText } from './printable-text.ts';
 import { resourceLogDirectory, resourceLogPath } from '../ocf/state-directory.ts';
 
 export type ResourceLogRequest = {
-  /** A primitive; the logs of its clone instances are included. */
+  /** The ID of a primitive. The logs of its clone instances are included. */
   readonly resource: string;
   readonly lines: number;
-  /** From an earlier result. Without them, the last `lines` lines of each log are returned. */
+  /** The positions from an earlier result. If omitted, the last `lines` lines of each log are returned. */
   readonly positions?: Readonly<Record<string, LogPosition>> | undefined;
 };
 
@@ -30,12 +30,12 @@ export type ResourceLogPart = {
   readonly position: LogPosition;
 };
 
-/** Begins the line that the daemon writes after each operation. */
+/** The prefix of the line that the daemon writes after each operation. */
 export const OPERATION_LINE_PREFIX = '-- ';
 
 const LOG_NAME = /^(.+)\.(agent|service)\.log(\.1)?$/;
 const TAIL_BYTES = 16 * 1024;
-/** One result crosses the ring, which also carries fencing. */
+/** Maximum size of a result. Results are sent over the ring, which also carries fencing messages. */
 const RESULT_BYTES_MAX = 128 * 1024;
 const FILES_MAX = 16;
 const PENDING_WRITES_MAX = 1000;
@@ -45,7 +45,10 @@ const ORPHAN_KEPT_MS = 7 * 24 * 60 * 60_000;
 export class ResourceLogs {
   readonly #root: string;
   readonly #sweeper: NodeJS.Timeout;
-  /** Every resource that had an operation, with the end of its service log before its last start. */
+  /**
+   * Maps each resource on which an operation has run to the end position of its service log just before its last
+   * start.
+   */
   readonly #resources = new Map<string, Promise<LogPosition | undefined> | undefined>();
   #writing: Promise<unknown> = Promise.resolve();
   #pendingWrites = 0;
@@ -72,13 +75,16 @@ export class ResourceLogs {
     await this.#writing;
   }
 
-  /** Returns the end of what the service has printed since its last start. Unmasked. */
+  /** Returns the tail of the service's output since its last start. Secrets are not masked. */
   async serviceOutput(resource: string): Promise<string> {
     const since = await this.#resources.get(resource);
     return (await readLogTail(this.#path(resource, 'service'), TAIL_BYTES, since))?.text ?? '';
   }
 
-  /** Returns what the agent itself has written to its log (`HA_LOGFILE`) since the last operation. Unmasked. */
+  /**
+   * Returns the output that the agent itself has written to its log (`HA_LOGFILE`) since the last operation. Secrets
+   * are not masked.
+   */
   async agentOutput(resource: string): Promise<string> {
     await this.#writing;
     const lines = (await readLogTail(this.#path(resource, 'agent'), TAIL_BYTES))?.text.split('\n');
@@ -111,7 +117,10 @@ export class ResourceLogs {
     return parts;
   }
 
-  /** Rotates the logs that agents append to, and removes old logs of resources that this daemon never operated. */
+  /**
+   * Rotates the logs that agents append to, and removes the old logs of resources on which this daemon has never run
+   * an operation.
+   */
   async sweep(wallMs: number): Promise<void> {
     const directory = resourceLogDirectory(this.#root);
     for (const name of await readdir(directory)) {
@@ -138,7 +147,10 @@ export class ResourceLogs {
     return resourceLogPath(this.#root, resource, kind);
   }
 
-  /** Writes run in order. What cannot be written is dropped; the daemon's own log reports a full disk. */
+  /**
+   * Queues a write. Writes run in order, and data that cannot be written is dropped. A full disk is reported in the
+   * daemon's own log.
+   */
   #write(write: () => Promise<void>): void {
     if (this.#pendingWrites >= PENDING_WRITES_MAX) return;
     this.#pendingWrites += 1;

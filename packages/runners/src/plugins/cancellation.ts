@@ -1,4 +1,7 @@
-/** Cancels an operation in the plugin thread. Its context aborts pending waits and rejects all further calls. */
+/**
+ * Cancels an operation in the plugin thread. The operation's context then aborts pending waits and rejects all further
+ * calls.
+ */
 import { setMaxListeners } from 'node:events';
 import type { AgentContext } from '@holdfast/agent';
 

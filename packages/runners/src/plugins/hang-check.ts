@@ -1,6 +1,6 @@
 /**
  * Determines whether an unresponsive thread is blocked or merely not being scheduled. A busy host can delay a thread
- * indefinitely, so only the time in which the thread could have run is counted.
+ * indefinitely, so only the time during which the thread could have run is counted.
  */
 import { readFileSync } from 'node:fs';
 
@@ -12,15 +12,15 @@ export type PluginThreadUse = {
   readonly isAsleep: boolean;
 };
 
-/** The time accounted since a ping went unanswered. */
+/** The time accumulated since a ping went unanswered. */
 export type PluginHangCheck = {
   readonly at: number;
   readonly use: PluginThreadUse;
-  /** Time in which the thread ran, or slept although a CPU was available. */
+  /** Time during which the thread was running, or was sleeping even though a CPU was available. */
   readonly ownMs: number;
   /**
-   * Time in which the thread slept while the host was busy. It may have been waiting for another thread that was not
-   * scheduled.
+   * Time during which the thread was sleeping while the host was busy. The thread may have been waiting for another
+   * thread that was not scheduled.
    */
   readonly doubtfulMs: number;
 };

@@ -12,16 +12,16 @@ const ASK_EVERY_MS = 500;
 const ASK_HURRIED_MS = 50;
 
 /**
- * How much of its own time a thread may spend unresponsive. Separate limits apply while it loads plugins and while an
- * aborted action is still running.
+ * How long a thread may be unresponsive, counting only the time during which it could have run. Separate limits apply
+ * while it is loading plugins and while an aborted action is still running.
  */
 const SILENT_MS_MAX = 3000;
 const SILENT_LOADING_MS_MAX = 30_000;
 const SILENT_HURRIED_MS_MAX = 250;
 
 /**
- * After a thread is found blocked, its successor temporarily gets twice the limit, up to this factor, because the
- * host may just be slow.
+ * Maximum factor by which the limit is extended. After a thread is found to be blocked, the limit is temporarily
+ * doubled for its successor, because the host may just be slow.
  */
 const PATIENCE_MAX = 16;
 const PATIENCE_KEPT_MS = 600_000;

@@ -28,11 +28,11 @@ import { PluginHeartbeat } from './heartbeat.ts';
 const TERMINATE_MS_MAX = 5000;
 
 /**
- * Operations interrupted by the thread's exit are retried once in the next thread, which is safe because agent
- * actions are idempotent.
+ * Operations interrupted by the thread's exit are retried once in the next thread, which is safe because agent actions
+ * are idempotent.
  *
- * They are retried one at a time, so that an operation that kills threads does not take others down with it again.
- * The next one starts concurrently only if the current one takes longer than `SUSPECT_APART_MS`, which allows for a
+ * They are retried one at a time, so that an operation that crashes the thread does not interrupt the others again.
+ * The next retry starts concurrently only if the current one takes longer than `SUSPECT_APART_MS`, which allows for a
  * busy host.
  */
 const ATTEMPTS_MAX = 2;
@@ -41,7 +41,7 @@ const SUSPECT_APART_MS = 3000;
 /** Delay before a dead thread is restarted. It increases while the thread keeps dying at startup. */
 const RESTART_FIRST_MS = 100;
 const RESTART_MAX_MS = 10_000;
-/** After this many threads have failed to become ready, callers stop waiting for the plugins. */
+/** After this many threads have failed to become ready, callers stop waiting for the plugins to load. */
 const FALLS_AT_START_MAX = 5;
 
 export type PluginHostOptions = Omit<PluginThreadData, 'modules'> & {
@@ -284,8 +284,8 @@ export class PluginHost {
   }
 
   /**
-   * Schedules the next retry. It is never sent to an unresponsive thread, so that the blocking operation is the only
-   * one affected by the restart.
+   * Schedules the next retry. A retry is never sent to an unresponsive thread, so that the blocking operation is the
+   * only one affected by the restart.
    */
   #sendSuspectLater(): void {
     this.#suspectTimer = setTimeout(() => {

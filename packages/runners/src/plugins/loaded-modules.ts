@@ -15,7 +15,7 @@ type PluginModulesOptions = {
 
 /** The module list, including the failures of earlier threads. */
 export class PluginModules {
-  /** The module being loaded. It is held responsible if the thread fails now. */
+  /** The module being loaded. If the thread fails now, the failure is attributed to this module. */
   loading: AgentModule | undefined;
   readonly #options: PluginModulesOptions;
   readonly #installed: readonly AgentModule[];

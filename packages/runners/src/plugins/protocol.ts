@@ -51,7 +51,7 @@ export type LoadedPlugin = {
 export type FromPluginThread =
   /** The thread has started. `thread` is its kernel thread ID, or 0 if that is unavailable. */
   | { readonly kind: 'begun'; readonly thread: number }
-  /** A module is being loaded. It is held responsible if the thread fails now. */
+  /** A module is being loaded. If the thread fails now, the failure is attributed to this module. */
   | { readonly kind: 'loading'; readonly module: AgentModule }
   | {
       readonly kind: 'ready';

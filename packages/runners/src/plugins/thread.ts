@@ -45,7 +45,9 @@ const imported = new Map<string, Promise<Imported>>();
 const lastUsable = new Map<string, readonly Plugin[]>();
 /** Imports that have timed out but may still complete. */
 const late = new Set<string>();
-/** Import timeout. At startup, all agent work waits for the imports, and a module could wait forever. */
+/**
+ * Import timeout. At startup, no agent can run until the imports have finished, and an import could hang indefinitely.
+ */
 const IMPORT_MS_MAX = 10_000;
 const TOO_LATE = `the import did not finish within ${IMPORT_MS_MAX / 1000} s; move anything that waits at import time into the agent's actions`;
 let importCount = 0;
@@ -172,7 +174,8 @@ async function importPlugins(path: string, version: string): Promise<Imported> {
   const found = Object.values(module ?? {}).filter(isPlugin);
   if (found.length === 0) return 'it exports no agent';
   const [fault] = found.flatMap(({ definitionFaults = [] }) => definitionFaults);
-  // Throw so that the import is retried, because the cause may be in another file of the agent that is fixed later.
+  // Throw so that the import is retried, because the error may be in another of the agent's files, which may be fixed
+  // later.
   if (fault !== undefined) throw new Error(fault);
   // Check the metadata now, so that a plugin whose metadata throws cannot crash this thread later.
   for (const plugin of found) plugin.metadata();

@@ -1,6 +1,6 @@
 /**
- * Sends a plugin's calls of crm_attribute, attrd_updater and cibadmin directly to the daemon's socket for these
- * commands. Their executables do nothing else, and starting one takes longer than the call.
+ * Sends a plugin's calls to crm_attribute, attrd_updater and cibadmin directly to the daemon's tool socket. The
+ * executables merely forward their arguments to that socket, and starting one takes longer than the call itself.
  */
 import { createConnection } from 'node:net';
 import type { AgentContext, Ran, RunOptions } from '@holdfast/agent';
@@ -14,7 +14,7 @@ const HEAD_BYTES = 5;
 
 /** `env` is the environment that the context gives to commands. */
 export function withDirectTools(context: AgentContext, env: Environment): AgentContext {
-  // Without a directory of our own commands, those on the path belong to another cluster manager.
+  // If Holdfast has no command directory, the commands in PATH belong to another cluster manager.
   if (env['HA_SBIN_DIR'] === undefined) return context;
   return {
     ...context,
@@ -43,7 +43,10 @@ function request([program = '', ...words]: readonly string[], env: Environment):
   ]);
 }
 
-/** Returns undefined if the executable must make the call: the socket is closed to us, or the call needs a file. */
+/**
+ * Calls a tool through the socket. Returns undefined if the executable must be run instead because the socket is
+ * inaccessible or the call needs a file.
+ */
 function callTool(
   command: readonly string[],
   env: Environment,
@@ -69,7 +72,7 @@ function callTool(
     const fail = (problem: string) => (): void => {
       end(result(undefined, `${program} ${problem}`));
     };
-    const cancel = fail('was cancelled with its operation');
+    const cancel = fail('was canceled along with its operation');
     const onTimeout = fail(`did not finish within ${timeoutMs ?? 0} ms`);
     const timer = timeoutMs === undefined ? undefined : setTimeout(onTimeout, timeoutMs);
     signal?.addEventListener('abort', cancel);

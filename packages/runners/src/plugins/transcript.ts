@@ -36,7 +36,7 @@ export class PluginTranscript {
   }
 
   #add(text: string): void {
-    // A line is dropped rather than cut, because a part of a secret could not be masked.
+    // A line is dropped rather than truncated, because a partial secret could not be masked.
     this.#lines.push(
       ...text
         .split('\n')

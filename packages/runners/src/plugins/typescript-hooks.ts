@@ -6,8 +6,8 @@ import { createRequire, register } from 'node:module';
 import { pathToFileURL } from 'node:url';
 
 /**
- * The source of the loader hooks. It must be self-contained because Node runs it on a separate thread. The output is
- * cached because loading the compiler takes longer than most agents do.
+ * The source of the loader hooks. It must be self-contained because Node runs it on a separate thread. The compiled
+ * output is cached because loading the compiler takes longer than running most agents.
  */
 const HOOKS = `
 import { createHash } from 'node:crypto';

@@ -1,18 +1,18 @@
 /**
- * Notices when a process that a plugin watches has exited, so that the resource's monitor runs at once. An exit is
- * only a hint: the monitor alone decides whether the resource has failed.
+ * Detects when a process that a plugin is watching has exited, so that the resource's monitor can run immediately. An
+ * exit is only a hint: the monitor alone decides whether the resource has failed.
  */
 import { readFileSync } from 'node:fs';
 import { monotonicNow } from '@holdfast/base';
 
-/** Linux offers Node.js no event for the exit of a process that is not its child. */
+/** Polling is necessary because Node.js on Linux receives no event when a process other than its own child exits. */
 const POLL_MS = 50;
 /** A service that keeps exiting must not make its monitor run in a loop. */
 const REPORT_PAUSE_MS = 1000;
 const PROCESSES_PER_RESOURCE_MAX = 16;
 
 type Watch = {
-  /** The start time by PID; undefined if the process had exited already. */
+  /** Process start times by PID. The value is undefined if the process had already exited. */
   processes: Map<number, string | undefined>;
   operations: number;
   reportedAt: number;
@@ -32,7 +32,10 @@ export class PluginWatches {
     this.#onExit = onExit;
   }
 
-  /** No exit is reported during an operation. A monitor, stop or demote replaces the watched processes; others add. */
+  /**
+   * Exits are not reported while an operation is running. A monitor, stop or demote operation replaces the set of
+   * watched processes, and other operations add to it.
+   */
   begin(resource: string, task: string): WatchedOperation {
     const watch = this.#watches.get(resource) ?? {
       processes: new Map<number, string | undefined>(),
@@ -76,7 +79,7 @@ export class PluginWatches {
   }
 }
 
-/** Returns undefined if the process has exited, even if its parent has not collected it yet. */
+/** Returns the start time of a process, or undefined if it has exited, even if its parent has not reaped it yet. */
 function startTimeOf(pid: number): string | undefined {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'latin1');

@@ -58,8 +58,7 @@ export function startLaunchedAgent(
     const isKilled = killing !== undefined;
     await killing;
     if (ended === undefined && !isKilled) {
-      // Agent actions are idempotent, so run the action again rather than let the service suffer from the launcher's
-      // exit.
+      // Agent actions are idempotent, so rerun the action to keep the launcher's exit from affecting the service.
       successor = startHere();
       return;
     }

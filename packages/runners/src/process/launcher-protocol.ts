@@ -16,8 +16,8 @@ export type LaunchedAgentEnd = {
 };
 
 /**
- * The end of a repetition: either how long the agent has been running, with `count` as the number of its last run, or
- * when it would have been due next.
+ * The state when a repetition ends. If the agent is running, this gives its elapsed time, and `count` is the number of
+ * its last run. Otherwise it gives the time at which the next run would have been due.
  */
 export type LaunchedRepeatEnd =
   { readonly runningForMs: number; readonly count: number } | { readonly dueInMs: number };

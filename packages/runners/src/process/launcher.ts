@@ -115,7 +115,8 @@ export class AgentLauncher {
 
   /**
    * Runs an agent periodically, starting after one interval. `onRepeatEnd` is called once. If the agent is running at
-   * that time, `onEnd` follows. If the launcher exits or hangs, only `onEnd` is called, with undefined.
+   * that time, `onEnd` is called afterward. If the launcher exits or hangs, only `onEnd` is called, with undefined as
+   * its argument.
    */
   repeat(
     agent: LaunchedAgent,
@@ -130,7 +131,7 @@ export class AgentLauncher {
     return run;
   }
 
-  /** Stops a repetition. `onRepeatEnd` follows unless it has already been called. */
+  /** Stops a repetition. `onRepeatEnd` will then be called, unless it has been called already. */
   endRepeat(run: number): void {
     this.#process?.stdin.write(launcherRequest('H', run, ''));
   }
@@ -236,8 +237,8 @@ export class AgentLauncher {
   }
 
   /**
-   * Handles an unexpected exit of the launcher. The next agent starts a new one, unless the launcher never ran an
-   * agent successfully.
+   * Handles an unexpected exit of the launcher. A new launcher is started for the next agent, unless the old one never
+   * ran an agent successfully.
    */
   #onLauncherExit(process: Process): void {
     if (this.#process !== process) return;
@@ -299,7 +300,7 @@ export class AgentLauncher {
   }
 }
 
-/** Keeps this process alive while an agent is running. An idle launcher does not prevent it from exiting. */
+/** Keeps this process alive while an agent is running. An idle launcher does not prevent this process from exiting. */
 function hold(process: Process): void {
   process.ref();
   for (const stream of [process.stdin, process.stdout]) if (stream instanceof Socket) stream.ref();

@@ -8,7 +8,10 @@ import { getPriority, setPriority } from 'node:os';
 /** The environment variable that marks an operation's processes. */
 export const AGENT_RUN_MARK = 'HOLDFAST_OP';
 
-/** Maximum number of rounds of stopping processes. A process that keeps forking for longer can escape. */
+/**
+ * Maximum number of rounds in which processes are stopped. A process that is still forking after the last round can
+ * escape.
+ */
 const ROUNDS_MAX = 50;
 
 type Process = { readonly pid: number; readonly parent: number; readonly startTime: string };

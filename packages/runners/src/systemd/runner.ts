@@ -76,7 +76,7 @@ async function perform(work: SystemdUnitCommands, { task }: Operation): Promise<
       return agentResultWithoutRun(
         AGENT_RUNNER_EXIT_CODES.unimplemented,
         'error',
-        `a systemd unit cannot ${task}`,
+        `a systemd unit does not support the ${task} action`,
       );
   }
 }

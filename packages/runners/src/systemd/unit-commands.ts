@@ -170,7 +170,7 @@ function silence(ended: ChildEnd): OperationResult {
   return { ...result, rc: AGENT_RUNNER_EXIT_CODES.error, status: 'error', reason };
 }
 
-/** Skips the closing advice to look at the journal. */
+/** Returns the last line of systemctl's output, ignoring the final hint to check the journal. */
 export function lastSystemctlLine(text: string): string {
   return (
     text

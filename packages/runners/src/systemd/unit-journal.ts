@@ -1,4 +1,4 @@
-/** The journal of a failed systemd unit, which has the service's output and its exit code or signal. */
+/** Reads the journal of a failed systemd unit, which contains the service's output and its exit code or signal. */
 import { randomUUID } from 'node:crypto';
 import type { Operation, OperationResult } from '@holdfast/executor';
 import { findInitScript } from './init-scripts.ts';
@@ -8,7 +8,7 @@ import type { AgentRunnerTools } from '../types.ts';
 
 const LINES = 40;
 
-/** Returns an empty text if the resource is not a unit, or if the host has no journal. */
+/** Returns an empty string if the resource is not a unit or the host has no journal. */
 export function readUnitJournal(
   tools: AgentRunnerTools,
   { agent, task }: Operation,

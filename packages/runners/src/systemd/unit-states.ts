@@ -29,7 +29,10 @@ export class SystemdUnitStates {
     this.#systemctl = systemctl;
   }
 
-  /** Calls `onRead` once with a state that was read after this call, unless the request is canceled. */
+  /**
+   * Calls `onRead` once, unless the request is canceled. The reported state is always read after this method was
+   * called.
+   */
   read(unit: string, onRead: (reading: UnitReading) => void): { readonly cancel: () => void } {
     const caller: Caller = { unit, onRead };
     this.#waiting.push(caller);

@@ -98,7 +98,10 @@ function isDiscovered(resource: ClusterResource, node: ClusterNode): boolean {
   return (entry?.mode ?? node.discovery) !== 'never';
 }
 
-/** Returns true if the guest node is about to stop or has not started yet, in which case it is not probed (B2.2). */
+/**
+ * Returns true if the guest node is about to stop or has not started yet, in which case no probes are scheduled on it
+ * (B2.2).
+ */
 function waitsForLauncher(
   work: SchedulerWork,
   resource: ClusterResource,
@@ -192,7 +195,7 @@ function isPlacedOn(resource: ClusterResource, node: ClusterNode): boolean {
 
 /**
  * If a host may run only one replica, orders a container's probe before the start of the other replicas, because a
- * container found there would conflict with them.
+ * container that is already running on that host would conflict with them.
  */
 function orderBeforeOthers(
   work: SchedulerWork,

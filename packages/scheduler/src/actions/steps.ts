@@ -62,8 +62,8 @@ export function createRoleStep(
 }
 
 /**
- * Returns true if this is the expected node of a multiply active resource with `stop_unexpected`. Only its other
- * instances are stopped.
+ * Returns true if this is the expected node of a multiply active resource with `stop_unexpected`. The resource is
+ * stopped only on its other nodes.
  */
 function isExpected(
   resource: ClusterResource,

@@ -24,7 +24,10 @@ export function scheduleUnfencing(
   });
 }
 
-/** Requires unfencing of the node, or otherwise of all eligible nodes of the fence device (B5.7.2). */
+/**
+ * Requires unfencing of the given node. If no node is given or the node is unavailable, requires unfencing of all
+ * nodes that are eligible to run the fence device (B5.7.2).
+ */
 export function triggerUnfencing(
   work: SchedulerWork,
   resource: ClusterResource | undefined,

@@ -12,7 +12,7 @@ import { blockAction, requireAction } from '../work/action-standing.ts';
 import type { SchedulerWork } from '../work/work.ts';
 
 type AssignOptions = {
-  /** Whether a resource that gets no node must be stopped. */
+  /** Whether the resource must be stopped if it is not assigned to a node. */
   readonly isFinal: boolean;
   /** Whether to assign the node regardless of its score. */
   readonly isForced?: boolean;
@@ -84,7 +84,7 @@ export function unassign(resource: ClusterResource): void {
   useCapacity(resource, assigned.node.capacity, 1);
 }
 
-/** Makes a resource without a node stop, and blocks the actions that would keep it running (B1.13). */
+/** Stops a resource that has no assigned node, and blocks the actions that would keep it running (B1.13). */
 export function stopWithoutNode(resource: ClusterResource, cause: ActionCause = 'no-node'): void {
   decideNextRole(resource, 'no-node');
   for (const action of actionsOf(resource)) {

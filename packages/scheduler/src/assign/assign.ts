@@ -99,8 +99,8 @@ function assignPrimitive(
 }
 
 /**
- * Applies the resource's colocations, mandatory ones first. Within each class, its primaries are handled before its
- * dependents.
+ * Applies the resource's colocations, mandatory ones first. Among both the mandatory and the optional colocations, the
+ * resource's primaries are handled before its dependents.
  */
 function askColocated(work: SchedulerWork, resource: ClusterResource): void {
   const primaries = colocationsAsDependent(work, resource);
@@ -200,8 +200,8 @@ function distributeInstances(
 }
 
 /**
- * Tries to keep an instance on its current node. Each attempt in which the instance prefers another node reserves a
- * place on that node before retrying.
+ * Tries to keep an instance on its current node. Whenever the instance prefers another node, a place is reserved on
+ * that node and the assignment is retried.
  */
 function assignEarly(
   work: SchedulerWork,
@@ -227,7 +227,7 @@ function assignEarly(
     }
     restoreAssignableNodesOfParts(backup);
     if (at === undefined) {
-      // Members that got no node are not reassigned.
+      // Members that were not assigned to a node are not reassigned.
       instance.isAssigned = false;
       break;
     }
@@ -239,8 +239,8 @@ function assignEarly(
 }
 
 /**
- * Stops all members that have no node, including those that got none in an earlier attempt, because they are not
- * reassigned.
+ * Stops all members that have no node. This includes members left without a node by an earlier attempt, because they
+ * are not reassigned.
  */
 function stopPartsWithoutNode(instance: ClusterResource): void {
   for (const part of everyResourcePart([instance])) {

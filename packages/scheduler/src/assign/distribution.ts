@@ -16,7 +16,7 @@ export type InstanceAssignment = {
   readonly collective: ClusterResource;
   readonly max: number;
   readonly perNode: number;
-  /** Number of instances per node in an even distribution. Beyond this, other nodes are filled first. */
+  /** Number of instances per node in an even distribution. Once a node has this many, other nodes are filled first. */
   readonly optimal: number;
   assigned: number;
 };

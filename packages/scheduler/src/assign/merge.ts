@@ -105,7 +105,7 @@ function begin(walk: Walk, merge: Merge): void {
   if (work.cluster.isExplained && isActive && via !== undefined) recordLikings(walk, via, speaker);
   source.isMerging = true;
   speaker.isMerging = true;
-  // With a factor of zero, neither this resource nor any further along the chain can change a score.
+  // With a factor of zero, neither this resource nor any resource further along the chain can change a score.
   const isFollowed = isUsable && factor !== 0;
   const list = followsPrimaries ? colocationsAsDependent : colocationsAsPrimary;
   steps.push({ merge, speaker, further: isFollowed ? list(work, speaker) : NONE, next: 0 });

@@ -57,7 +57,10 @@ function hashOf(id: string): number {
   return hash < 2 ? 2 : hash;
 }
 
-/** Rehashes as if in place: an entry that occupies another entry's new slot is moved next. */
+/**
+ * Rehashes the table as an in-place resize would: if an entry's new slot is occupied, the displaced entry is moved
+ * next.
+ */
 function resized(old: Slots, shift: number): Slots {
   const waiting = [...old];
   const moved: Slots = new Array<undefined>(2 ** shift).fill(undefined);

@@ -19,7 +19,7 @@ type Amounts = Map<string, number>;
 
 /**
  * Bans the resource from nodes with insufficient capacity. If no node can hold the resource together with its
- * colocated resources, only its own utilization is checked, and the node to prefer is returned.
+ * colocated resources, checks only the resource's own utilization and returns the preferred node.
  */
 export function limitByCapacity(
   work: SchedulerWork,

@@ -20,7 +20,7 @@ export type ActionNeed =
   | { readonly kind: 'cause'; readonly cause: CauseStatement }
   | { readonly kind: 'assigned'; readonly node: string }
   | { readonly kind: 'cannot-run' | 'unassigned' | 'restart' }
-  /** A reason that names neither an element of the configuration nor a placement. */
+  /** A reason that refers to neither a configuration element nor a placement decision. */
   | { readonly kind: 'other'; readonly text: string };
 
 export type ActionReason = {
@@ -35,7 +35,7 @@ export type ActionReason = {
   /** CIB changes that would remove the cause named in `why`. */
   readonly removals?: readonly CauseRemoval[];
   readonly waitsFor: readonly string[];
-  /** Empty if the action can run. */
+  /** The reasons why the action is blocked. Empty if the action can run. */
   readonly blockedBy: readonly string[];
   /** The entries of `blockedBy` that are labels of actions. */
   readonly blockingActions: readonly string[];

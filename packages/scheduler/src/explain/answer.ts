@@ -27,7 +27,10 @@ import type { NodeStanding } from './standing.ts';
 const NODE_LINES_MAX = 3;
 const FAILURE_LINES_MAX = 4;
 
-/** Explains a resource, or else a node; undefined if there is neither. `withFailures` adds the exit reasons. */
+/**
+ * Explains the resource with this name or, if there is none, the node with this name. Returns undefined if neither
+ * exists. `withFailures` adds the exit reasons.
+ */
 export function scheduleAnswer(
   ledger: ScheduleExplanation,
   name: string,
@@ -70,7 +73,9 @@ function failureLines({
     .slice(0, FAILURE_LINES_MAX)
     .map((each) => remarkLine(1, explainedFailureText(each)));
   const more =
-    failures.length > shown.length ? [remarkLine(1, `more failures of ${id}: crm status`)] : [];
+    failures.length > shown.length
+      ? [remarkLine(1, `to see more failures of ${id}: crm status`)]
+      : [];
   const needsFix = failures.some(({ hasReason }) => hasReason);
   if (failures.length === 0 || wayOut?.hasCleanup === true)
     return [...shown, ...more, ...fixLines(wayOut, needsFix)];
@@ -99,7 +104,7 @@ function troubleLines(
     ...(isRunning && { part: first.id }),
   });
   if (standings.some(({ isAssigned }) => isAssigned)) return [line];
-  // That line covers the node with the fewest obstacles. Other nodes may be excluded for different reasons.
+  // The line above covers the node with the fewest obstacles. Other nodes may be excluded for different reasons.
   const told = new Set(removalsOf(first.stoppedBy).map(causeRemovalKey));
   const others = rejectedStandings(standings, parts).filter(({ barriers }) => {
     const own = new Set(removalsOf(barriers).map(causeRemovalKey));

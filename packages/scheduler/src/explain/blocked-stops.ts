@@ -15,7 +15,7 @@ export type BlockedScheduledStop = {
   /** The id of the primitive or instance. */
   readonly resource: string;
   readonly node: NodeName;
-  /** Never empty. */
+  /** The causes that block the stop. Never empty. */
   readonly causes: readonly DecisionCause[];
 };
 
@@ -43,7 +43,7 @@ export function blockedScheduledStops(
     });
 }
 
-/** Returns the ids of the actions that run if every action succeeds. */
+/** Returns the IDs of the actions that will run if every action succeeds. */
 function actionsThatRun({ graph }: ScheduleCalculation): ReadonlySet<number> {
   const sequence = feasibleScheduledActions(graph, graph.implied);
   const missing = new Map<number, number>();
@@ -55,7 +55,7 @@ function actionsThatRun({ graph }: ScheduleCalculation): ReadonlySet<number> {
     if (inputs.length === 0) running.add(action.id);
     for (const id of inputs) followers.get(id)?.push(action.id);
   }
-  // The iteration also visits the ids that it adds.
+  // The loop also visits the IDs that are added during iteration.
   for (const id of running) {
     for (const follower of followers.get(id) ?? []) {
       const left = (missing.get(follower) ?? 0) - 1;

@@ -29,7 +29,7 @@ export type DecisionCause = {
   readonly unmanaged?: string;
   /** Command that removes the cause, if there is one. */
   readonly remedy: string | undefined;
-  /** CIB changes that remove the cause. Absent if there is nothing to test. */
+  /** CIB changes that remove the cause. Absent if there is no change to test. */
   readonly removals?: readonly CauseRemoval[];
   /** CIB changes that the command makes, if they differ from `removals`. */
   readonly remedyChanges?: readonly CauseRemoval[];
@@ -38,8 +38,8 @@ export type DecisionCause = {
   /** ID of the stopped or blocking resource whose own explanation gives the underlying reason. */
   readonly behind?: string;
   /**
-   * Whether the cause is merely the placement of another resource. If so, another node better explains why the
-   * resource is stopped.
+   * Whether the cause is merely the placement of another resource. If so, the causes on another node give a better
+   * explanation of why the resource is stopped.
    */
   readonly isOfPlacement?: boolean;
   /** Whether the cause is a link to the causes listed after it. */
@@ -70,12 +70,12 @@ export function linkedCauses(
   return [{ ...link, isLink: true }, ...roots.map((root) => ({ ...root, isRoot: true }))];
 }
 
-/** Returns the fields of a cause that make the statement. */
+/** Returns the fields of a cause that are derived from its statement. */
 export function stating(statement: CauseStatement): Pick<DecisionCause, 'statement' | 'text'> {
   return { statement, text: statementText(statement) };
 }
 
-/** Names the node in the cause, for use in a line that is not about that node. */
+/** Adds the node name to the cause, for use in a line that is not about that node. */
 export function causeOnNode(cause: DecisionCause, node: string): DecisionCause {
   return { ...cause, ...stating(statementOnNode(cause.statement, node)) };
 }
@@ -88,7 +88,7 @@ export function removalsOf(causes: readonly DecisionCause[]): readonly CauseRemo
   return causes.flatMap(({ removals }) => removals ?? []);
 }
 
-/** `subject` is the node, resource or action that the rule's text names. */
+/** Returns the cause for a built-in rule. `subject` is the node, resource or action mentioned in the rule's text. */
 export function ruleCause(rule: SchedulerRule, id = '', subject?: string): DecisionCause {
   const statement = { kind: 'rule', rule, ...(subject !== undefined && { subject }) } as const;
   return { kind: 'rule', id, ...stating(statement), remedy: undefined };

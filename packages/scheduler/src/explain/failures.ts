@@ -1,4 +1,4 @@
-/** The failed operations behind an explanation, with their exit reasons. */
+/** Collects the failed operations that are relevant to an explanation, with their exit reasons. */
 import type { NodeName } from '@holdfast/base';
 import {
   type Cluster,
@@ -63,7 +63,7 @@ export function explainedFailureText({ operationKey, nodes, text }: ExplainedFai
   return `${operationKey} failed on ${nodes.join(', ')}: ${text}`;
 }
 
-/** A cleanup alone would only repeat the failure. */
+/** Advises fixing the cause first, because the failure would recur after a cleanup alone. */
 export function afterFixText(commands: string): string {
   return `fix that, then run: ${commands}`;
 }

@@ -65,7 +65,7 @@ export type LineContent =
       readonly tried?: ExplainedTerm['tried'];
     }
   | { readonly kind: 'action' | 'blocked-by' | 'after'; readonly action: ActionReason }
-  /** `needsRepair` is set if the commands help only after the cause of a failure has been fixed. */
+  /** `needsRepair` is set if the commands will help only after the cause of a failure has been fixed. */
   | { readonly kind: 'fix'; readonly fix: ScheduleWayOut; readonly needsRepair?: boolean };
 
 export type ExplanationLine = LineContent & { readonly text: string };

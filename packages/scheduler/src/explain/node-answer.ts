@@ -19,7 +19,7 @@ export type NodeScheduleExplanation = {
   readonly next: readonly string[];
   /** Reason why the node cannot run resources, or undefined if it can. */
   readonly unavailable: DecisionCause | undefined;
-  /** Like `unavailable`, but with all further causes that would still keep the node unavailable. */
+  /** Like `unavailable`, but includes all other causes that would also keep the node unavailable. */
   readonly barriers: readonly DecisionCause[];
   readonly fence: ScheduledFenceReason | undefined;
   readonly wayOut: ScheduleWayOut | undefined;

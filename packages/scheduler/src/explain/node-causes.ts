@@ -164,8 +164,8 @@ function stateOf(
 }
 
 /**
- * Explains why no action can run on a node: its state and the reason it is not fenced. Changing either one removes
- * the cause.
+ * Explains why no action can run on a node. The cause consists of the node's state and the reason why it has not been
+ * fenced. Changing either one removes the cause.
  */
 export function unreachableCause(cluster: Cluster, node: ClusterNode): DecisionCause | undefined {
   const [state, unfenced] = [nodeStateCause(cluster, node), unfencedCause(cluster, node)];
@@ -178,7 +178,7 @@ export function unreachableCause(cluster: Cluster, node: ClusterNode): DecisionC
   };
 }
 
-/** Returns the reason why a lost node is not fenced, or undefined if it can be fenced or does not need to be. */
+/** Returns the reason why a lost node is not being fenced, or undefined if it can be fenced or does not need to be. */
 function unfencedCause(cluster: Cluster, node: ClusterNode): DecisionCause | undefined {
   if (!node.isUnclean || canFenceNode(cluster, node)) return undefined;
   const { options } = cluster;

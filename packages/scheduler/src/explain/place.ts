@@ -15,7 +15,10 @@ export type PartPlace = {
   readonly active: readonly NodeName[];
   /** The nodes in `active` that are lost. The state of the resource on them is unknown. */
   readonly lost: readonly NodeName[];
-  /** Node where the resource will run or remains against the plan, or undefined if there is none. */
+  /**
+   * The node on which the resource will run, or on which it will remain although it should leave. Undefined if there
+   * is none.
+   */
   readonly next: NodeName | undefined;
   /** `next`, plus any other nodes where the resource will not be stopped. */
   readonly places: readonly NodeName[];

@@ -113,11 +113,12 @@ export function mayRunThereQuestion(id: string, name: string): ScheduleQuestion 
     const { barriers } = nodeStandingOn(cluster, resource, node);
     if (barriers.length > 0) return closed(cluster, barriers);
     if (hasInstances(resource)) return closed(cluster, heldCauses(cluster, resource));
-    // The scheduler never checked for obstacles on a less preferred node, so force the resource there.
+    // The scheduler does not check for obstacles on a less preferred node, so force the resource onto that node.
     const forced = further([{ kind: 'only-node', resource: resource.xmlId, node: node.name }]);
     if (forced === undefined) return OPEN;
     const { isOpen, causes } = isThereQuestion(id, name)(forced, further);
-    // Omit the trial's own ban of the other nodes, which has no ID and was not configured by the user.
+    // Omit the ban that the trial itself placed on the other nodes. That ban has no ID and was not configured by the
+    // user.
     return {
       isOpen,
       causes: causes.filter((each) => each.kind !== 'constraint' || each.id !== ''),

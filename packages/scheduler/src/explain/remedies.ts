@@ -6,7 +6,7 @@ const INFINITE = 1_000_000;
 
 /** Suggests a cleanup on `node`, or on all nodes if `node` is omitted. */
 export function cleanupRemedy(resource: ClusterResource, node?: string): CauseRemedy {
-  // The shell accepts only configured resources.
+  // The crm shell accepts only configured resources.
   if (resource.isRemoved || resource.isInternal) {
     const all = { kind: 'cleanup', node: undefined, of: undefined } as const;
     return { remedy: 'crm resource cleanup', remedyChanges: [all] };
@@ -58,7 +58,7 @@ const VERBS: Readonly<Record<string, (owner: string) => string>> = {
 /** Suggests a command that sets a meta-attribute of a resource. */
 export function optionRemedy(resource: ClusterResource, name: string, value: string): CauseRemedy {
   const { xmlId: owner, primitive, parent } = resource;
-  // The shorthand commands set the attribute on the clone, where the primitive's template would override it.
+  // The shorthand commands set the attribute on the clone, but the primitive's template would override that value.
   const isFromTemplate = primitive?.template !== undefined && parent?.variant === 'clone';
   const verb = isFromTemplate ? undefined : VERBS[name];
   return {

@@ -20,7 +20,7 @@ export type RoleStanding = {
 
 export function roleStandingsOf(cluster: Cluster, clone: ClusterResource): readonly RoleStanding[] {
   if (!clone.isPromotable) return [];
-  // If a node has several instances, the one with the highest score represents it.
+  // If a node has several instances, the instance with the highest score represents the node.
   const promoted = new Set(promotedPlacesOf(clone));
   const seen = new Set<ClusterNode>();
   return clone.children

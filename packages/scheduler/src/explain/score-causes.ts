@@ -1,4 +1,4 @@
-/** Describes the causes of a score and identifies the scheduler input that each refers to. */
+/** Describes the causes of a score and identifies the scheduler input that each cause refers to. */
 import { manualMoveKind } from '@holdfast/cib';
 import {
   type Cluster,

@@ -20,7 +20,7 @@ const DEPTH_MAX = 4;
 export type ExplainedTerm = {
   readonly amount: number;
   readonly cause: DecisionCause;
-  /** The score with and without the cause. Present only if the difference is not `amount`. */
+  /** The score with and without the cause. Present only if the difference between them is not equal to `amount`. */
   readonly tried?: { readonly with: number; readonly without: number };
 };
 

@@ -1,8 +1,8 @@
 /**
  * Verifies each term of a score with a trial.
  *
- * A term implies that removing its cause lowers the score by its amount. This does not hold if other resources then
- * move and take their preferences with them.
+ * A term implies that removing its cause would lower the score by the term's amount. This is not true if removing the
+ * cause makes other resources move, because their preferences move with them.
  */
 import type { Cluster } from '@holdfast/status';
 import { type CauseRemoval, causeRemovalKey } from './cause-removal.ts';
@@ -24,7 +24,8 @@ export type ScoreSum = {
 export function triedTerms({ without }: ScheduleTrials, sum: ScoreSum): readonly ExplainedTerm[] {
   const { terms, barriers, scoreIn } = sum;
   const infinite = terms.filter(isInfinite).map(({ cause }) => cause);
-  // An infinite term masks the others, as does any barrier that would replace it, so remove them first.
+  // An infinite term masks the other terms, as does any barrier that would take its place, so remove the infinite
+  // terms and barriers first.
   const hiding = infinite.length === 0 ? [] : removalsOf([...infinite, ...barriers]);
   return terms.map((term) => {
     const own = removalsOf([term.cause]);

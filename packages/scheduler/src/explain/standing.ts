@@ -23,7 +23,7 @@ export type NodeStanding = {
   readonly node: NodeName;
   /** Whether the resource or one of its instances is assigned to the node. */
   readonly isAssigned: boolean;
-  /** Undefined if the node is not a candidate at all. */
+  /** The node's score, or undefined if the node is not a candidate. */
   readonly score: number | undefined;
   /** Terms that add up to the score. */
   readonly terms: readonly ExplainedTerm[];
@@ -113,8 +113,8 @@ export function hasInstances({ variant }: ClusterResource): boolean {
 }
 
 /**
- * Explains why a node that allows the clone has no instance: either an unassigned instance is banned from it, or no
- * instance is left.
+ * Explains why a node has no instance although the clone is allowed there: either an unassigned instance is banned
+ * from the node, or all instances are placed elsewhere.
  */
 function instanceBarriers(
   cluster: Cluster,
@@ -136,8 +136,8 @@ function instanceBarriers(
 }
 
 /**
- * Returns the barriers of the node that has the fewest. A node with a barrier that the user cannot change is chosen
- * last.
+ * Returns the barriers of the node with the fewest barriers. A node with a barrier that the user cannot change is
+ * chosen only as a last resort.
  */
 export function commonBarriers(
   cluster: Cluster,

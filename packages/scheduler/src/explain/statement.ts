@@ -8,7 +8,7 @@ type NodeFenceCause = NonNullable<ClusterNode['fenceCause']>;
 
 export type ExplainedNodeState =
   | 'must-be-fenced'
-  /** The node is absent, and would have to be fenced if it returned. */
+  /** The node is absent and would have to be fenced if it returned. */
   | 'would-be-fenced'
   | 'lost'
   | 'offline'
@@ -20,7 +20,7 @@ export type ExplainedNodeState =
 /** The placement of the resource that another one is colocated with. */
 export type PrimaryPlacement =
   | { readonly kind: 'stopped' | 'blocked' }
-  /** `isLosingRole` is set if the resource is promoted now, but will not remain so. */
+  /** `isLosingRole` is set if the resource is currently promoted but will not remain promoted. */
   | {
       readonly kind: 'unassigned';
       readonly role?: 'Promoted' | 'Unpromoted' | undefined;
@@ -31,7 +31,7 @@ export type PrimaryPlacement =
       readonly kind: 'assigned';
       readonly role?: 'Promoted' | 'Unpromoted' | undefined;
       readonly nodes?: readonly string[];
-      /** False if the resource is assigned there, but will not get there in this transition. */
+      /** False if the resource is assigned to these nodes but will not be placed on them in this transition. */
       readonly isReached: boolean;
     };
 
@@ -94,7 +94,10 @@ export type CauseStatement =
       readonly isHypothetical?: boolean;
     } & Tie)
   | ({ readonly kind: 'preferences'; readonly resource: string } & Tie)
-  /** `resource` is absent for the resource being explained, and `first` if there are several. */
+  /**
+   * `resource` is absent if it is the resource being explained. `first` is absent if there are several candidates for
+   * it.
+   */
   | {
       readonly kind: 'order';
       readonly id: string;
@@ -119,7 +122,7 @@ export type NodeLocalStatement = OnNode &
         readonly count: number;
         readonly threshold?: number | undefined;
       }
-    /** `reason` is the wording of Pacemaker's tools. */
+    /** `reason` uses the same wording as Pacemaker's tools. */
     | {
         readonly kind: 'fence-reason';
         readonly code?: NodeFenceCause['code'];
@@ -149,7 +152,7 @@ type CompoundStatement =
       readonly id: string;
       readonly cause: CauseStatement;
     }
-  /** A cause that ends at another resource, whose own explanation gives the underlying reason. */
+  /** A cause that leads to another resource, whose own explanation gives the underlying reason. */
   | { readonly kind: 'reference'; readonly resource: string; readonly cause: CauseStatement };
 
 /** Applies `change` to the statement and to all statements inside it. */
@@ -163,7 +166,7 @@ function mapStatement(
   return change(mapped);
 }
 
-/** Names the node in a statement, for use in a line that is not about that node. */
+/** Adds the node name to a statement, for use in a line that is not about that node. */
 export function statementOnNode(statement: CauseStatement, node: string): CauseStatement {
   return mapStatement(statement, (each) => {
     if (isNodeLocal(each)) return { node, ...each };
@@ -208,7 +211,7 @@ export function returnedNodeStatement(statement: CauseStatement): CauseStatement
     : undefined;
 }
 
-/** Returns the reason that a statement gives, followed by the reason for that, and so on. */
+/** Returns the chain of reasons in a statement: its direct reason, then the reason for that reason, and so on. */
 export function reasonsIn(statement: CauseStatement): readonly CauseStatement[] {
   if ('because' in statement) return [statement.because, ...reasonsIn(statement.because)];
   if (!('cause' in statement)) return [];

@@ -1,9 +1,9 @@
 /**
  * Finds a minimal set of causes that is sufficient to explain a decision.
  *
- * A decision records only the obstacles that the scheduler ran into, not those that it would have met next. An
- * explanation must name all obstacles and no mere consequences: removing the named causes changes the outcome, and
- * each of them is needed for that.
+ * A decision records only the obstacles that the scheduler encountered, not those that it would have encountered next.
+ * An explanation must list every obstacle and omit mere consequences: removing all of the listed causes changes the
+ * outcome, but removing only some of them does not.
  */
 import type { ScheduleCalculation } from '../calculate.ts';
 import { type CauseRemoval, causeRemovalKey } from './cause-removal.ts';
@@ -14,7 +14,7 @@ import type { ScheduleTrials } from './trials.ts';
 /** Maximum number of rounds that look for further obstacles. A longer list would be unreadable. */
 const ROUNDS_MAX = 8;
 
-/** Ends a list of causes that is correct but incomplete. */
+/** Appended to a list of causes that is correct but incomplete. */
 const MORE = ruleCause('further-obstacles');
 
 export type ScheduleFinding = {
@@ -43,7 +43,7 @@ export function askWithout(
 
 type Search = {
   readonly ask: (causes: readonly DecisionCause[]) => ScheduleFinding | undefined;
-  /** Selects which of the causes found are reported. */
+  /** Selects the causes to report from those that were found. */
   readonly view: (causes: readonly DecisionCause[]) => readonly DecisionCause[];
 };
 
@@ -98,7 +98,7 @@ function gather(search: Search, first: readonly DecisionCause[]): Gathered {
   return { causes: withReferences(causes), isEnough: false };
 }
 
-/** Returns the causes in `found` that refer to something not already covered by `known` or by each other. */
+/** Returns the causes in `found` that are not already covered by `known` or by another cause in `found`. */
 function newCauses(
   known: readonly DecisionCause[],
   found: readonly DecisionCause[],
@@ -114,14 +114,16 @@ function newCauses(
   return withoutLooseLinks(more);
 }
 
-/** Marks a cause as hypothetical, because the placement of another resource in a trial is not a fact. */
+/**
+ * Marks a cause as hypothetical, because a trial may place another resource differently than the real decision does.
+ */
 function supposed(cause: DecisionCause): DecisionCause {
   return { ...cause, ...stating(hypotheticalStatement(cause.statement)) };
 }
 
 /**
- * An absent node is a member only in a trial. The reason why it would be fenced there is reported in addition to its
- * absence.
+ * An absent node can be a member only in a trial. If the trial would fence the node, the reason is reported in
+ * addition to the node's absence.
  */
 function afterReturn(cause: DecisionCause, known: readonly DecisionCause[]): DecisionCause {
   const isPresence = (removal: CauseRemoval): boolean =>
@@ -161,7 +163,7 @@ function withoutLooseLinks(causes: readonly DecisionCause[]): readonly DecisionC
   return kept;
 }
 
-/** Removes the suggested command from links, and adds a `crm explain` hint to causes that end at another resource. */
+/** Removes the suggested command from links, and adds a `crm explain` hint to causes that lead to another resource. */
 function withReferences(causes: readonly DecisionCause[]): readonly DecisionCause[] {
   return causes.map((cause) => {
     if (cause.isLink === true) return { ...cause, remedy: undefined };

@@ -4,7 +4,10 @@ import { calculateSchedule, type ScheduleCalculation } from '../calculate.ts';
 import { type CauseRemoval, causeRemovalKey } from './cause-removal.ts';
 import { cibWithout } from './cib-without.ts';
 
-/** Total number of actions that trials may schedule and cache. A large cluster therefore gets only a few trials. */
+/**
+ * Maximum total number of actions that trials may schedule and cache. Only a few trials can therefore be run on a
+ * large cluster.
+ */
 const ACTIONS_MAX = 60_000;
 const TRIALS_MIN = 4;
 /** Factor by which the limit is raised for a full explanation, which may take longer. */

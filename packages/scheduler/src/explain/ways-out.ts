@@ -1,6 +1,6 @@
 /**
- * The suggested commands at the end of an explanation. A trial checks that they have the intended effect before they
- * are offered.
+ * Builds the suggested commands at the end of an explanation. Before commands are suggested, a trial verifies that
+ * they have the intended effect.
  */
 import type { NodeName } from '@holdfast/base';
 import type { ClusterResource } from '@holdfast/status';
@@ -17,7 +17,7 @@ export type ScheduleWayOut = {
   readonly commands: readonly string[];
   /** False if the commands alone are not sufficient. */
   readonly isEnough: boolean;
-  /** One of the commands clears failures. */
+  /** Whether one of the commands clears failures. */
   readonly hasCleanup: boolean;
   /** The node that the commands move the resource to, if that is their purpose. */
   readonly to: NodeName | undefined;
@@ -36,7 +36,7 @@ function commandsOf(steps: readonly Step[]): readonly string[] {
   return [...new Set(needed.flatMap(({ remedy }) => remedy ?? []))];
 }
 
-/** A cleanup on one node is redundant next to a cleanup of the same resource on all nodes. */
+/** A cleanup on one node is redundant if the same resource is also cleaned up on all nodes. */
 function isCoveredCleanup({ remedyChanges = [] }: Step, steps: readonly Step[]): boolean {
   const everywhere = steps
     .flatMap((step) => step.remedyChanges ?? [])
@@ -64,7 +64,7 @@ function reaches(trials: ScheduleTrials, goal: ScheduleQuestion, steps: readonly
   const changes = steps.flatMap(({ remedy, remedyChanges, removals }) =>
     remedy === undefined ? [] : (remedyChanges ?? removals ?? []),
   );
-  // The shell accepts a remote node only if it is configured as a node.
+  // The crm shell accepts a remote node only if it is configured as a node.
   const { nodes } = trials.calculation.cluster.cib.configuration;
   const isRefused = changes.some(
     (each) =>
@@ -85,7 +85,7 @@ export function wayOutOf(
   return { commands, isEnough, hasCleanup: hasCleanup(causes), to: undefined };
 }
 
-/** Returns the fewest commands that move the resource to the node. */
+/** Returns the shortest list of commands that moves the resource to the node. */
 export function wayToNode(
   trials: ScheduleTrials,
   resource: ClusterResource,

@@ -71,7 +71,7 @@ function orderInstanceStarts(
  */
 function leadingToUndone({ actions }: SchedulerWork): ReadonlySet<ScheduledAction> {
   const leading = new Set(actions.filter((action) => undoneBy(action).length > 0));
-  // The iteration also visits the actions that it adds.
+  // The loop also visits the actions that are added during iteration.
   for (const action of leading) {
     for (let each = action.before; each !== undefined; each = each.olderBefore) {
       const isPart =

@@ -92,8 +92,8 @@ function isDescendant(resource: ClusterResource, of: ClusterResource): boolean {
 }
 
 /**
- * Returns true for clones, bundles and bundled resources. Only their actions complete after all notifications are
- * confirmed.
+ * Returns true for clones, bundles and bundled resources. These are the only resources whose actions are not complete
+ * until all notifications have been confirmed.
  */
 function tells(resource: ClusterResource): boolean {
   if (resource.variant === 'clone' || resource.variant === 'bundle') return true;

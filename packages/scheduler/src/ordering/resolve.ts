@@ -52,7 +52,7 @@ function relateTo(
 ): void {
   const isOwnAbort = first.rare?.isAbortStop === true && first.resource === then.resource;
   const kept = isOwnAbort ? flags & ~FIRST_MAKES_THEN : flags;
-  // An optional or serializing order neither requires nor blocks an action.
+  // An optional or serializing order constraint neither requires nor blocks an action.
   const isBinding = kept !== FIRST_BEFORE_THEN && kept !== SERIAL_ORDER;
   const by = isBinding ? constraint : undefined;
   if (isScheduledAction(then)) {

@@ -1,8 +1,8 @@
 /**
  * Determines which actions can actually be executed.
  *
- * An action may wait for one that is not part of the transition. That action never runs, so neither does any action
- * that waits for it. Both live execution and simulation use this result.
+ * An action may wait for another action that is not part of the transition. The missing action will never run, so any
+ * action that waits for it will never run either. Both live execution and simulation use this result.
  */
 import type { ActionId } from '@holdfast/transition';
 import type { ScheduledAction } from '../work/action.ts';
@@ -10,7 +10,8 @@ import { actionInputsOf, type ActionSequence } from './graph.ts';
 
 /**
  * The inputs of the pseudo-actions of unmanaged collective resources. These pseudo-actions are not executed, so an
- * action that waits for one (such as that of a managed member of an unmanaged group) waits for its inputs instead.
+ * action that depends on one waits for that pseudo-action's inputs instead. An example is an action of a managed
+ * member of an unmanaged group.
  */
 type Implied = ReadonlyMap<ActionId, readonly ActionId[]>;
 

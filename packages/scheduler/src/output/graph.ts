@@ -58,7 +58,8 @@ type Draft = {
 };
 
 export function buildGraph(work: SchedulerWork): GraphBuild {
-  // Preallocate the arrays. If filled from the end, they would turn into hash tables, which are several times slower.
+  // Preallocate the arrays. If they were filled from the end, they would turn into hash tables, which are several
+  // times slower.
   const length = work.actions.length + 1;
   const inputs = new Array<undefined>(length);
   const before = work.scores === undefined ? undefined : new Array<undefined>(length);

@@ -1,8 +1,9 @@
 /**
  * Delays stops and demotions until a live migration has finished.
  *
- * A migrating virtual machine needs its underlying services until the very end. If the ordering between them is
- * optional, Pacemaker lets the services stop during the migration. Holdfast makes them wait.
+ * A migrating virtual machine needs its underlying services until the migration is complete. If the ordering between
+ * the virtual machine and those services is optional, Pacemaker allows the services to stop during the migration.
+ * Holdfast keeps them running until the migration has finished.
  */
 import { appendItem } from '@holdfast/base';
 import type { ActionId } from '@holdfast/transition';

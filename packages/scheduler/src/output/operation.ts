@@ -19,7 +19,10 @@ type OperationDetails = Pick<
   'timeoutMs' | 'startDelayMs' | 'parameters' | 'targetRc' | 'opDigest'
 >;
 
-/** Caches the last result. This is plain data because a closure over it would outlive the calculation. */
+/**
+ * Caches the last result. The cache is plain data because a closure that captured the result would outlive the
+ * calculation.
+ */
 export type OperationDetailsCache = {
   readonly work: SchedulerWork;
   last: { readonly action: ScheduledAction; readonly told: OperationDetails } | undefined;

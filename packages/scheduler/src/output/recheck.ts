@@ -1,4 +1,4 @@
-/** Determines when the scheduler must run again even if no event occurs. */
+/** Determines when the scheduler must run again even if no event occurs in the meantime. */
 import { type EpochMs, epochMs } from '@holdfast/base';
 import { type Cib, everyResource, nextRuleChange, type NvSet, type Rule } from '@holdfast/cib';
 import { type Cluster, clusterStatusTimeMs } from '@holdfast/status';

@@ -129,7 +129,7 @@ const NODE_LINES = {
 
 const STANDING = {
   up: { inCluster: true, daemonOnline: true, join: 'member', expected: 'member' },
-  // As after a clean shutdown, the node runs no resources and does not need fencing.
+  // The node is treated as cleanly shut down: it runs no resources and does not need fencing.
   down: {
     ...{ inCluster: false, daemonOnline: false, join: 'down', expected: 'down' },
     ...{ transientAttributes: {}, history: [] },

@@ -80,8 +80,8 @@ export function recordSimulatedResult(
 }
 
 /**
- * Merges each entry into the existing entry with the same ID, keeping the fields that it does not set. New entries
- * are appended.
+ * Merges each new entry into the existing entry with the same ID, keeping any fields that the new entry does not set.
+ * Entries without a match are appended.
  */
 function filed(
   ops: readonly HistoryEntry[],

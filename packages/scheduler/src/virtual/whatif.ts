@@ -22,7 +22,7 @@ export type WhatIf = {
   /** Report line that states the time. */
   readonly timeLine?: string | undefined;
   readonly injections?: readonly WhatIfInjection[];
-  /** Operations that fail when they are executed. */
+  /** Operations that will fail when they are executed. */
   readonly failing?: readonly WhatIfOperationResult[];
   readonly explain?: boolean;
 };

@@ -12,7 +12,7 @@ import type {
 export type ActionRelation = {
   readonly first: ScheduledAction;
   readonly then: ScheduledAction;
-  /** The flags at creation. */
+  /** The flags that the relation was created with. */
   readonly made: number;
   /** The flags that still apply. */
   flags: number;

@@ -79,8 +79,8 @@ function delay(
 }
 
 /**
- * Without a majority, fencing of the lost node with the highest priority is delayed so that this node can fence
- * first.
+ * In a partition without a majority, fencing of the lost node with the highest priority is delayed, so that the lost
+ * node has a chance to fence this partition first.
  */
 function deservesDelay({ nodes }: Cluster, target: ClusterNode): boolean {
   if (target.kind !== 'member' || target.isOnline) return false;

@@ -85,10 +85,10 @@ export function relationsAfter(action: ScheduledAction): readonly ActionRelation
   return found.reverse();
 }
 
-/** List length from which a map lookup is faster than a linear search. */
+/** Minimum list length at which a map lookup is faster than a linear search. */
 const LONG = 16;
 
-/** Returns all flags ever set between the two actions, including those cleared since. */
+/** Returns all flags that have ever been set between the two actions, including those that have since been cleared. */
 function knownFlags(first: ScheduledAction, then: ScheduledAction): number {
   const table = first.rare?.related;
   if (table !== undefined) return table.get(then) ?? 0;

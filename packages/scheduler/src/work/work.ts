@@ -39,8 +39,8 @@ export type ScheduledTicketDependency = {
 export type OrderingSide = ScheduledAction | ResourceOperation;
 
 /**
- * Stored as parallel arrays. There are tens of thousands of orderings, and an object for each would cause much
- * copying.
+ * The orderings, stored as parallel arrays. There are tens of thousands of orderings, and an object for each one would
+ * cause a lot of copying.
  */
 type Orderings = {
   readonly first: OrderingSide[];
@@ -59,7 +59,7 @@ export type SchedulerWork = {
   readonly orderings: Orderings;
   /** ID of the constraint being unpacked. New orderings are attributed to it. */
   constraint: string | undefined;
-  /** Location preferences by the resource that they name directly, newest first. */
+  /** Location preferences, indexed by the resource that they name directly and sorted newest first. */
   readonly locationsOf: Map<ClusterResource, PlacementPreference[]>;
   /** All location preferences in creation order. */
   readonly locations: {

@@ -46,7 +46,10 @@ function decided(hosts: readonly SimulatedHost[]): string | undefined {
   return undefined;
 }
 
-/** Describes the first difference in state that settled members must share, or returns undefined if there is none. */
+/**
+ * Describes the first difference in the state that must be identical on all settled members, or returns undefined if
+ * there is none.
+ */
 export function differenceBetweenHosts(hosts: readonly SimulatedHost[]): string | undefined {
   const [first] = hosts;
   if (first?.daemon === undefined) return 'no running node to compare with';

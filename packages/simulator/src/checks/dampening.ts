@@ -1,4 +1,7 @@
-/** Checks that dampened values take effect together, and only after none has changed for the dampening delay. */
+/**
+ * Checks that dampened values take effect together, and only after all of them have been stable for the dampening
+ * delay.
+ */
 import type { CibNodeState } from '@holdfast/cib';
 import type { NodeMachine } from '@holdfast/node';
 import type { SimulatedHostIdentity } from '../host-setup.ts';

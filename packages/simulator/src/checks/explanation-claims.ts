@@ -37,7 +37,10 @@ export function objectionTo(cause: CauseStatement, context: ClaimContext): strin
   return objectionOf(truthOf(cause, context));
 }
 
-/** Like `objectionTo`, for the claim about scores in the rejection of a node. Its causes are checked separately. */
+/**
+ * Like `objectionTo`, but checks the score comparison given as the reason for rejecting a node. The underlying causes
+ * are checked separately.
+ */
 export function objectionToScores(
   reason: NodeRejection,
   context: ClaimContext,
@@ -140,8 +143,8 @@ function isInState(context: ClaimContext, { node, state }: Statement<'node-state
 }
 
 /**
- * Returns true if the resource was started or failed on the node, and no stop that the DC must know of has completed
- * since.
+ * Returns true if the resource was started or failed on the node, unless it has since been stopped and the result of
+ * the stop must have reached the DC.
  */
 export function mayBeActive(context: ClaimContext, node: string, resource: string): boolean {
   const { record, dc, now } = context;
@@ -261,7 +264,10 @@ function hasStickiness(context: ClaimContext, { name, value, owner }: Statement<
   return resourceDefault(context, name) === value;
 }
 
-/** Checks the placement of the primary too, if it is stated as a fact about another node. */
+/**
+ * Checks the colocation. If the explanation states as a fact that the primary is on another node, checks that
+ * placement too.
+ */
 function isColocatedAsStated(context: ClaimContext, cause: Statement<'colocation'>): Truth {
   const { constraint, primary, placement, isHypothetical } = cause;
   if (constraint === undefined || ('role' in placement && placement.role !== undefined))

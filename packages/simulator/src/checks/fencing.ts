@@ -23,8 +23,9 @@ export class FencingChecker {
   readonly #afterHealMax: number;
 
   /**
-   * If a minority may act, an absent node stays down only while all members attest it (the witness rule). A node
-   * that boots knows of no fence, so its return costs a node that is still booting one more fence.
+   * If a minority partition may act, an absent node counts as down only while all members confirm that it is (the
+   * witness rule). A node that has just booted has no record of earlier fencing, so when it rejoins, a node that is
+   * still booting may be fenced one more time.
    */
   constructor(
     stage: SimulationContext,

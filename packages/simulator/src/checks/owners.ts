@@ -49,8 +49,8 @@ export class OwnershipChecker {
   }
 
   /**
-   * Records that the node was confirmed off at time `at`. The default, now, applies if a device has just confirmed
-   * it.
+   * Records that the node was confirmed off at time `at`. The default is the current time, for a confirmation that a
+   * device has just given.
    */
   proven(node: NodeName, at = this.#stage.agenda.now()): void {
     this.#provenAt.set(node, Math.max(at, this.#provenAt.get(node) ?? -1));

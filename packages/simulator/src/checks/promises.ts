@@ -33,8 +33,8 @@ export function checkAcknowledgedWrites(
 }
 
 /**
- * Returns true if `found` may have been applied after `promised`, because it had not completed when `promised` was
- * requested.
+ * Returns true if the `found` write may have been applied after the `promised` write because it was still in progress
+ * when `promised` was requested.
  */
 function mayStand(found: SimulatedOperatorWrite, promised: SimulatedOperatorWrite): boolean {
   if (found === promised) return true;

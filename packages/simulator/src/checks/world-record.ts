@@ -98,7 +98,10 @@ export class WorldRecord {
       standby.storedOn = answer.receipt.storedOn;
   }
 
-  /** Records a scheduled start. The DC must assume that it may have run, whether or not the request arrives. */
+  /**
+   * Records a scheduled start. The DC must assume that the start may have run, whether or not the request reaches the
+   * node.
+   */
   onStartOrdered(name: NodeName, resource: string): void {
     this.#resource(name, resource).isOrdered = true;
   }
@@ -144,7 +147,10 @@ export class WorldRecord {
     return this.#node(name).isAskedToStop;
   }
 
-  /** Returns true if standby was requested for the node and `observer` has not stored a later request that ends it. */
+  /**
+   * Returns true if standby was requested for the node and `observer` has not stored a later request that takes the
+   * node out of standby.
+   */
   mayBeOnStandby(observer: NodeName, name: string): boolean {
     const { standby } = this.#node(name);
     const ends = standby.filter(({ isOn, storedOn }) => !isOn && storedOn.includes(observer));

@@ -24,7 +24,7 @@ type Ring = {
   readonly order: number[];
   /** Safe payloads that any member delivered in the regular membership. */
   readonly safe: Set<number>;
-  /** For each successor ring, the incarnations that moved to it and the messages they had delivered. */
+  /** For each successor ring, the incarnations that moved to that ring and the messages they had delivered. */
   readonly exits: Map<string, Exit>;
 };
 
@@ -42,7 +42,9 @@ type Exit = {
 type Place = {
   ring: Ring | undefined;
   regular: number;
-  /** Payloads delivered since the transitional membership, or undefined before it. */
+  /**
+   * Payloads delivered since the transitional membership, or undefined if that membership has not been delivered yet.
+   */
   transitional: number[] | undefined;
   together: readonly NodeId[];
   readonly seen: Set<number>;
@@ -89,8 +91,8 @@ export class RingOrderChecker {
   }
 
   /**
-   * Records that the incarnation has committed to a ring. Messages may count as safe at this member before it
-   * installs the ring.
+   * Records that the incarnation has committed to a ring. Messages may be considered safe with respect to this member
+   * even before it installs the ring.
    */
   promised(life: SimulatedIncarnation, ring: string): void {
     this.#places.get(life.number)?.promised.add(ring);
@@ -146,8 +148,8 @@ export class RingOrderChecker {
   }
 
   /**
-   * Checks that a payload has the same position at all members and follows everything its sender had delivered
-   * (T9.13, T9.15, T9.21).
+   * Checks that a payload has the same position on all members and is ordered after every message that its sender had
+   * delivered before sending it (T9.13, T9.15, T9.21).
    */
   #checkPlace(life: SimulatedIncarnation, ring: Ring, said: SimulatedPayload, seq: number): void {
     const position = ring.number * SEQS + seq;

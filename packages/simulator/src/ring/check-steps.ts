@@ -25,7 +25,8 @@ type Before = {
 };
 
 /**
- * Snapshot of the old ring when the incarnation committed to a new one. It must not change while the new ring forms.
+ * Snapshot of the old ring, taken when the incarnation committed to a new one. The old ring must not change while the
+ * new ring is forming.
  */
 type Old = {
   readonly store: Store;
@@ -80,7 +81,7 @@ export class RingStepChecker {
     this.#report(rule, `${simulatedIncarnationName(life)} ${text}`);
   }
 
-  /** Checks that nothing is delivered and the old ring is unchanged while a new ring forms (T9.9, T9.11). */
+  /** Checks that nothing is delivered and the old ring is unchanged while a new ring is forming (T9.9, T9.11). */
   #phases(life: SimulatedIncarnation, before: Before, effects: readonly RingEffect[]): void {
     const { phase } = life.state;
     const wasForming = before.phase.kind === 'commit' || before.phase.kind === 'recovery';
@@ -100,7 +101,7 @@ export class RingStepChecker {
       old.aru === store.aru &&
       old.delivered === store.delivered &&
       old.size === store.messages.size;
-    if (!isSame) this.#say('T9.11', life, 'changes its old ring while a new one forms');
+    if (!isSame) this.#say('T9.11', life, 'changes its old ring while a new one is forming');
   }
 
   #sign(life: SimulatedIncarnation): void {
@@ -128,7 +129,7 @@ export class RingStepChecker {
     if (isLess) this.#say('T9.12', life, 'drops a node from its sets during the gather phase');
   }
 
-  /** Checks that exactly the timers of the current phase are running (T9.53). */
+  /** Checks that the timers of the current phase, and no others, are running (T9.53). */
   #timers(life: SimulatedIncarnation): void {
     const { phase, timers } = life.state;
     const { may, must } = timersOf(phase);

@@ -3,7 +3,8 @@ import type { NodeId } from '@holdfast/base';
 import { RING_PROTOCOL_VERSIONS, type RingProtocolRange, type RingState } from '@holdfast/totem';
 
 /**
- * Adds a fictitious future protocol version. Every second incarnation supports it, so that rings always mix versions.
+ * Adds a fictitious future protocol version. Every other incarnation supports it, so that rings always contain a mix
+ * of versions.
  */
 export const DRAWN_PROTOCOL: RingProtocolRange = {
   ...RING_PROTOCOL_VERSIONS,

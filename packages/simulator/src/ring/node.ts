@@ -51,7 +51,7 @@ export class SimulatedRingNode {
   config: RingConfig;
   #frozenUntil = 0;
   #socket: Uint8Array[] = [];
-  /** Time of the scheduled wakeup, so that not every step schedules a new one. */
+  /** Time of the scheduled wakeup, kept to avoid scheduling a new one on every step. */
   #wakeAt = Infinity;
   /** Number of effects until a planned crash in the middle of a step, or undefined if none is planned. */
   #crashAfter: number | undefined;

@@ -12,11 +12,14 @@ import { CALM_NETWORK } from './ring-network.ts';
 import { type RingSimulatorBug, RING_SIMULATOR_BUGS } from './planted-ring-bugs.ts';
 import { type RingShape, ringWorld, type RingWorld } from './ring-world.ts';
 
-/** Number of faults per seed, and the maximum pause between two faults in ms. */
+/** Number of faults per seed, and the maximum pause in ms between two faults. */
 const FAULTS_MIN = 12;
 const FAULTS_MORE = 20;
 const PAUSE_MS_MAX = 250;
-/** Time limit for convergence after the repair. Joins from an excluded node are answered again after at most 30 s. */
+/**
+ * Time limit for convergence after the faults are repaired. Join messages from an excluded node are ignored for at
+ * most 30 s.
+ */
 const HEAL_MS_MAX = 36_000;
 /** Number of 50 ms polls for which a ring must remain stable to count as final. */
 const STANDS_LOOKS = 8;
@@ -38,7 +41,7 @@ export type RingVerdict = {
   readonly delivered: number;
   readonly rings: number;
   readonly faults: number;
-  /** Time from the repair until the final ring formed, in ms. */
+  /** Time in ms from the repair of the faults until the final ring formed. */
   readonly convergedMs: number;
   /** Hash of all events, used to verify that a seed is reproducible. */
   readonly digest: number;
@@ -127,7 +130,7 @@ function talk(w: RingWorld, dice: Prng): void {
   }
 }
 
-/** Starts the stopped nodes. If `isForGood` is set, they stay down unless no node is running. */
+/** Starts the stopped nodes. If `isForGood` is set, stopped nodes are left down unless no node is running. */
 function revive(w: RingWorld, isForGood: boolean): void {
   for (const id of w.ids) w.node(id).spare();
   const isEmpty = w.ids.every((id) => w.node(id).life === undefined);

@@ -59,7 +59,7 @@ function cloneTitle(clone: ClusterResource, isDemoted: boolean): string {
   const flags = [
     ...(clone.isPromotable ? ['promotable'] : []),
     ...(clone.isUnique ? ['unique'] : []),
-    // A clone that may not be promoted is shown as disabled, like a stopped one.
+    // A clone that is not allowed to be promoted is shown as disabled, like a stopped one.
     ...(isDemoted ? ['disabled'] : []),
     ...resourceStatusFlags(clone),
   ];

@@ -3,7 +3,10 @@ import { ocfExitCodeText } from '@holdfast/base';
 import type { HistoryEntry } from '@holdfast/cib';
 import type { Cluster, FailedOperation } from '../model/cluster.ts';
 
-/** Descriptions of the execution statuses that have no meaningful exit code, by their number in the history. */
+/**
+ * Descriptions of the execution statuses that have no meaningful exit code, keyed by the status number recorded in the
+ * history.
+ */
 const STATUSES: Readonly<Record<number, string>> = {
   2: 'Timed Out',
   3: 'NOT SUPPORTED',

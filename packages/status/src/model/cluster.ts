@@ -63,7 +63,7 @@ export type StatusFinding =
       readonly failure: HistoryEntry | undefined;
     }
   | {
-      /** The resource turned out to be inactive on the node, so the stops found so far are optional. */
+      /** The resource turned out to be inactive on the node, so the stop actions recorded so far become optional. */
       readonly kind: 'spare-stops';
       readonly resource: ClusterResource;
       readonly node: ClusterNode;
@@ -96,7 +96,7 @@ export type StatusFinding =
       readonly entry: HistoryEntry;
     };
 
-/** A failed operation that has not been resolved since. */
+/** A failed operation that has not yet been resolved. */
 export type FailedOperation = {
   readonly resource: ClusterResource;
   readonly node: ClusterNode;
@@ -143,9 +143,9 @@ export type Cluster = {
   readonly findings: StatusFinding[];
   /** Failed operations in the order in which the histories are read. */
   readonly failures: FailedOperation[];
-  /** Fail counts that will be cleared. Their migration threshold does not cause a ban. */
+  /** Fail counts that will be cleared. They do not cause a ban even if they have reached the migration threshold. */
   readonly clearing: Set<string>;
-  /** Recurring operations whose failure has expired. They are sent again (B1.7.7). */
+  /** Recurring operations whose failure has expired. These operations are rescheduled (B1.7.7). */
   readonly expired: Set<HistoryEntry>;
   /** Containers that must be stopped after all histories have been read (A2.1). */
   readonly stopLater: ClusterResource[];

@@ -64,7 +64,7 @@ export type ClusterNode = {
 
 export type NodeFenceCause = {
   readonly reason: string;
-  /** Identifies the reasons that an explanation can trace back to its input. */
+  /** Set for the fencing reasons that an explanation can trace back to the scheduler's input. */
   readonly code?: 'membership' | 'no-quorum' | 'requested' | 'resource-failed' | 'resource-active';
   /** The ID of the resource, if the code is `resource-failed` or `resource-active`. */
   readonly resource?: string;
@@ -97,8 +97,8 @@ export type ScoreTerm = {
 };
 
 /**
- * The cause of a score change. It is a string constant or an existing object, so passing it costs nothing. Details
- * are looked up only if an explanation is requested.
+ * The cause of a score change. It is a string constant or an existing object, so passing it requires no allocation.
+ * Details are looked up only if an explanation is requested.
  */
 export type ScoreCause =
   /** The node's initial score. */
@@ -129,7 +129,7 @@ export type ScoreCause =
   | 'collective'
   /** Connection resources and fence devices cannot run on remote or guest nodes. */
   | 'remote-node'
-  /** A resource inside a bundle or guest must run there. */
+  /** A resource inside a bundle or guest must run on that bundle's or guest's node. */
   | 'guest'
   | { readonly kind: 'location' | 'health' | 'ticket'; readonly id: string }
   /** The promotion score of one member on the node. */
@@ -149,7 +149,7 @@ export type ScoreCause =
       readonly via: ScoreColocation;
       /** The colocations that lead to the dependent, nearest first. */
       readonly through: readonly ScoreColocation[];
-      /** The dependent, or the member of it whose scores apply. */
+      /** The resource whose scores apply: the dependent itself or one of its members. */
       readonly speaker: ClusterResource;
       readonly terms: ScoreTerm | undefined;
     }
@@ -201,7 +201,7 @@ export type BundleReplica = {
 
 export type TaskFailure = { readonly task: string; readonly onFail: FailedOperationOnFail };
 
-/** Failures of a resource on one node without a later success. */
+/** Failures of a resource on one node that have not been followed by a successful operation. */
 export type UnresolvedFailures = {
   /** The failures, oldest first. */
   readonly failures: readonly TaskFailure[];
@@ -262,7 +262,7 @@ export type ClusterResource = {
   isExclusive: boolean;
   /** Whether the resource is implied by another resource rather than configured. */
   readonly isInternal: boolean;
-  /** Set for a bundle's connection, which may be placed apart from its container (A1.8.4). */
+  /** Set for a bundle's connection, which may run on a different node from its container (A1.8.4). */
   isNestingAllowed: boolean;
   readonly isCritical: boolean;
   isNotified: boolean;
@@ -282,8 +282,8 @@ export type ClusterResource = {
 
   allowed: AllowedNodes;
   /**
-   * For a clone, a snapshot of `allowed` from when its instances were placed, because role selection and probes
-   * modify `allowed` later. Undefined unless an explanation was requested.
+   * For a clone, a snapshot of `allowed` taken when its instances were placed. The snapshot is needed because role
+   * selection and probes modify `allowed` later. Undefined unless an explanation was requested.
    */
   placedBy: AllowedNodes | undefined;
   active: readonly ClusterNode[];
@@ -327,8 +327,8 @@ export type ClusterResource = {
   assigned: AllowedNode | undefined;
   isAssigned: boolean;
   /**
-   * The colocation that left the resource without a node regardless of its scores, because there was no matching
-   * instance.
+   * The colocation that prevented the resource from being assigned to any node, regardless of scores, because there
+   * was no matching instance.
    */
   refusal: ScoreColocation | undefined;
   isAssigning: boolean;

@@ -127,7 +127,10 @@ function hostEntries({ id }: Bundle, parts: BundleParts): string {
     .join('');
 }
 
-/** Returns the address `step` positions after `start`. The last octet wraps from 254 to 1 and increments the third. */
+/**
+ * Returns the address `step` positions after `start`. When the last octet wraps from 254 to 1, the third octet is
+ * incremented.
+ */
 function addressAt(start: string, step: number): string {
   const parts = start.split('.').map(Number);
   const [a = 0, b = 0] = parts;

@@ -1,4 +1,4 @@
-/** Clears failures that have expired or whose parameters have changed since (A2.7.3). */
+/** Clears failures that have expired or whose operation parameters have changed since the failure (A2.7.3). */
 import { OCF_OPERATION_STATUS } from '@holdfast/base';
 import type { HistoryEntry } from '@holdfast/cib';
 import { type Cluster, noteStatusRecheck, resourceStatusNodeKey } from '../model/cluster.ts';

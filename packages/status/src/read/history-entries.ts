@@ -33,8 +33,8 @@ const TASKS: ReadonlySet<string> = new Set([
 const COULD_NOT_ASK: ReadonlySet<number> = new Set([OCF.notInstalled, OCF.badArgument]);
 
 /**
- * Returns true for a probe that could not check the resource because of a missing installation or invalid parameter
- * (A2.7.2).
+ * Returns true for a probe that could not check the resource because the required software is not installed or a
+ * parameter is invalid (A2.7.2).
  */
 function isMasked(entry: HistoryEntry): boolean {
   return (

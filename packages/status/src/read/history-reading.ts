@@ -14,7 +14,7 @@ export type HistoryReading = {
   readonly history: ResourceHistory;
   onFail: FailedOperationOnFail;
   failure: HistoryEntry | undefined;
-  /** Failures without a later success, oldest first. */
+  /** Failures that have not been followed by a successful operation, oldest first. */
   unresolved: readonly TaskFailure[];
   hasSuccess: boolean;
 };

@@ -132,7 +132,8 @@ function memberOf(instance: ClusterResource, base: string): ClusterResource | un
 }
 
 /**
- * A resource on a lost node that does not require fencing must not use up an instance needed by the surviving nodes.
+ * If a resource does not require fencing, its history on a lost node must not use up an instance that the surviving
+ * nodes need.
  */
 function isSurplus(
   cluster: Cluster,
@@ -145,7 +146,7 @@ function isSurplus(
   return clone.instancesMax !== cluster.nodes.length;
 }
 
-/** Creates a resource that is no longer configured from its history (A2.8.1). */
+/** Uses the operation history to create a resource that is no longer configured (A2.8.1). */
 function removedResource(
   cluster: Cluster,
   { resource: id, agent, container }: ResourceHistory,

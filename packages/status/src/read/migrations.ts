@@ -32,7 +32,7 @@ function onlyEntry(
   return found.length === 1 ? found[0] : undefined;
 }
 
-/** An entry to compare with, and whether it is from the node whose histories are being searched. */
+/** An entry to compare against, and whether that entry comes from the node whose histories are being searched. */
 type Than = { readonly entry: HistoryEntry; readonly isHere: boolean };
 
 function hasNewerMove(histories: readonly ResourceHistory[], { entry, isHere }: Than): boolean {

@@ -17,7 +17,7 @@ export function compareNodeNames(a: string, b: string): number {
   return left.length - at - (right.length - other);
 }
 
-/** Compares two digit sequences. Those too long to distinguish as numbers are compared as text. */
+/** Compares two digit sequences. Sequences that are too long to compare numerically are compared as text. */
 function compareNumbers(a: string, b: string): number {
   return Number(a) - Number(b) || a.length - b.length || Number(a > b) - Number(a < b);
 }

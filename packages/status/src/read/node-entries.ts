@@ -98,7 +98,8 @@ export function describeKnownNode(cluster: Cluster, node: ClusterNode): void {
 }
 
 /**
- * Creates the nodes for top-level connections and for the guests of primitives, before any resource is read (A1.9.1).
+ * Creates the remote nodes of top-level connections and the guest nodes of primitives before any resource is read
+ * (A1.9.1).
  */
 export function addImpliedNodes(cluster: Cluster): void {
   for (const resource of cluster.cib.configuration.resources) {

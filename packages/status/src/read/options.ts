@@ -108,7 +108,7 @@ function healthOf(
   }
 }
 
-/** The `fence` policy requires that fencing is enabled and that the cluster has had quorum (A1.3.1). */
+/** The `fence` policy applies only if fencing is enabled and the cluster has had quorum (A1.3.1). */
 function quorumPolicyOf(
   cib: Cib,
   policy: CibClusterOption<'no-quorum-policy'>,

@@ -64,8 +64,8 @@ type OperationParameters = {
 };
 
 /**
- * Returns the parameters passed to the agent for one operation, excluding the `CRM_meta_` attributes other than a
- * recurring operation's timeout (B3.1.1, B3.1.2).
+ * Returns the parameters passed to the agent for one operation. The `CRM_meta_` attributes are excluded, except for
+ * the timeout of a recurring operation (B3.1.1, B3.1.2).
  */
 export function operationParameters(
   cluster: Cluster,
@@ -120,7 +120,10 @@ export function isHidden(name: string): boolean {
   return HIDDEN.has(name) || name.startsWith('CRM_meta_');
 }
 
-/** Returns the address of a bundle connection that has none of its own, which is the name of its container's host. */
+/**
+ * Returns the address for a bundle connection that has no address of its own: the name of the node that hosts its
+ * container.
+ */
 export function addressByHost(cluster: Cluster, resource: ClusterResource): string | undefined {
   if (!isReachedByHost(cluster, resource)) return undefined;
   const container = resource.launcher;

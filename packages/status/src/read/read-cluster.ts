@@ -1,4 +1,7 @@
-/** Builds the current state of nodes and resources from a CIB. This covers the steps of A0.1 before the constraints. */
+/**
+ * Builds the current state of nodes and resources from a CIB. This covers the steps of A0.1 that precede constraint
+ * processing.
+ */
 import type { EpochMs } from '@holdfast/base';
 import type { Cib } from '@holdfast/cib';
 import type { Cluster } from '../model/cluster.ts';

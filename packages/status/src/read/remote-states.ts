@@ -1,5 +1,5 @@
 /**
- * Reads the state of remote and guest nodes. They are online if their connection is active, regardless of their
+ * Reads the state of remote and guest nodes. Such a node is online if its connection is active, regardless of its
  * status entry (A2.5).
  */
 import { nodeOption } from '@holdfast/cib';

@@ -27,7 +27,9 @@ const USAGE = `npm run bench -- arbiter [--check] [--clusters 200]
 
 type Measured = {
   readonly memoryMb: number;
-  /** Median decision time when one cluster splits alone. `allMs` is the time when all split at once. */
+  /**
+   * Median decision time when a single cluster splits. `allMs` is the decision time when all clusters split at once.
+   */
   readonly medianMs: number;
   readonly allMs: number;
 };

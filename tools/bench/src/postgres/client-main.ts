@@ -1,13 +1,15 @@
 /**
- * The benchmark's client: commits every 10 ms to the address in its argument, and prints the time of each commit and
- * the start time of the server. It speaks just enough of the protocol for a `trust` login, because starting psql
- * for each attempt would take a large part of the outage that is measured.
+ * The benchmark client. Every 10 ms, it commits a transaction on the server at the address given as its argument, and
+ * prints the commit time and the server's start time. It implements just enough of the protocol for a `trust` login
+ * because starting psql for each attempt would account for a large part of the measured outage.
  */
 import { createConnection, type Socket } from 'node:net';
 import { monotonicNow } from '@holdfast/base';
 
 const PAUSE_MS = 10;
-/** A connection to an address that has moved hangs, so further ones are opened while no commit succeeds. */
+/**
+ * A connection to an address that has moved will hang, so additional connections are opened until a commit succeeds.
+ */
 const RETRY_MS = 50;
 const SILENCE_MS = 2000;
 const PROTOCOL_3 = '\0\x03\0\0';

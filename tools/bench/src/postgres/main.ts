@@ -1,4 +1,7 @@
-/** `npm run bench -- postgres`: a client's outage with ocf:holdfast:postgres, and with PAF under Pacemaker. */
+/**
+ * Entry point of `npm run bench -- postgres`. Measures the outage that a client sees with ocf:holdfast:postgres, and
+ * with PAF under Pacemaker.
+ */
 import { spawn } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -61,7 +64,7 @@ async function createDatabases({ run, machines, product }: BenchmarkedPair): Pro
     );
 }
 
-/** PAF replicates asynchronously, which is faster for it; Holdfast waits for its standby. */
+/** PAF replicates asynchronously, which gives it a speed advantage; Holdfast waits for its standby. */
 function configuration({ product }: BenchmarkedPair): string {
   const common = `clone databases db meta promotable=true notify=true
 colocation address-with-primary inf: db-address databases:Promoted`;
@@ -70,7 +73,8 @@ colocation address-with-primary inf: db-address databases:Promoted`;
 primitive db-address ocf:holdfast:address params ip=${ADDRESS} op monitor interval=10s
 ${common}
 order address-after-promotion Mandatory: databases:promote db-address:start`;
-  // The standby replicates through the address, so it must stay until the demotion has ended.
+  // The standby replicates through the IP address, so the address must remain in place until the demotion has
+  // finished.
   return `primitive db ocf:heartbeat:pgsqlms params pgdata=${DATA} bindir=${bindir()} ${OPERATIONS}
 primitive db-address ocf:heartbeat:IPaddr2 params ip=${ADDRESS} cidr_netmask=24 op monitor interval=10s
 ${common}
@@ -78,7 +82,7 @@ order address-after-promotion Mandatory: databases:promote db-address:start symm
 order address-after-demotion Mandatory: databases:demote db-address:stop symmetrical=false`;
 }
 
-/** Returns the primary, once the standby streams and may take over. */
+/** Waits until the standby is streaming and eligible to take over, then returns the primary. */
 async function untilReplicating(pair: BenchmarkedPair): Promise<string> {
   const { run, machines } = pair;
   const senders = asPostgres(
@@ -92,7 +96,7 @@ async function untilReplicating(pair: BenchmarkedPair): Promise<string> {
   let [primary] = machines;
   await pair.settled();
   await eventually(
-    'the standby may take over',
+    'the standby is eligible to take over',
     async () => {
       const counts = await Promise.all(machines.map((name) => run(name, senders).catch(String)));
       const scores = await Promise.all(machines.map((name) => score(name).catch(String)));
@@ -113,7 +117,7 @@ async function untilCommit(commits: readonly Commit[]): Promise<void> {
   await eventually('a commit', () => (commits.at(-1)?.atMs ?? 0) > from, MACHINE_WAIT);
 }
 
-/** Runs no other command until the client commits on another server. */
+/** Measures the outage. No other command is run until the client has committed on another server. */
 async function measureOutage(
   pair: BenchmarkedPair,
   commits: readonly Commit[],

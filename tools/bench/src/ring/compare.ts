@@ -42,8 +42,8 @@ export type CorosyncComparison = {
  * Measures idle latency and single-sender throughput at every message size, for two nodes in namespaces, with or
  * without encryption.
  *
- * The placement of a process's threads on CPUs stays the same until it exits and accounts for a third of the latency,
- * so latency is measured over several starts of both products.
+ * The placement of threads on CPUs stays the same for the lifetime of a process and accounts for a third of the
+ * latency, so latency is measured across several restarts of both products.
  */
 export async function compareWithCorosync(
   isSealed: boolean,
@@ -143,7 +143,8 @@ function latenciesOf({ ours, theirs }: Latencies, isSealed: boolean): Comparison
 }
 
 /**
- * If a ratio is close to its target, up to this many times the usual number of rounds are run, and all of them count.
+ * If a ratio is close to its target, the number of rounds is increased by up to this factor. All rounds count toward
+ * the result.
  */
 const CLOSE_TURNS_MORE = 3;
 

@@ -64,8 +64,8 @@ function confText(
 }
 
 /**
- * Returns the shell command that starts Corosync with private /run, /dev/shm and state directories. Two daemons on
- * one host would otherwise conflict there.
+ * Returns the shell command that starts Corosync with private /run, /dev/shm and state directories. Two daemons on one
+ * host would otherwise conflict over these directories.
  */
 function setUp(conf: string): string {
   const fresh = ['/run', '/dev/shm', '/var/lib/corosync', '/var/log/corosync'];

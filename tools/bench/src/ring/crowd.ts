@@ -16,7 +16,7 @@ import { benchmarkNowUs } from './orders.ts';
 const NODES = 16;
 /** The target time from the start of the first process until the last node is in the ring. */
 const FORMED_MS_MAX = 8000;
-/** The time that the surviving nodes may take in addition to the token and consensus timeouts. */
+/** The time allowed for the surviving nodes to form a new ring, in addition to the token and consensus timeouts. */
 const AGREED_MS_MAX = 2000;
 
 /** Measures both targets for a large cluster. The half that is killed includes the ring's representative. */

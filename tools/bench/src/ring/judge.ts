@@ -77,7 +77,7 @@ function middle({ ours, theirs }: Turns<number>): Pick<ComparisonRow, 'ours' | '
   };
 }
 
-/** Returns whether the target is met or missed by less than the noise of a busy host. */
+/** Returns true if the margin by which the target was met or missed is within the noise of a busy host. */
 export function isClose(row: ComparisonRow): boolean {
   const { bound } = row;
   if (bound === undefined) return false;

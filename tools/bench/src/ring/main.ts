@@ -131,7 +131,7 @@ async function main(): Promise<number> {
   return options.isCheck && (missed > 0 || !isCompared) ? 1 : 0;
 }
 
-// Call `process.exit`, so that the exit handlers remove the namespaces.
+// Call `process.exit` so that the exit handlers remove the namespaces.
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
   process.once(signal, () => process.exit(1));
 process.exitCode = await main();

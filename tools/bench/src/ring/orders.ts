@@ -9,7 +9,10 @@ export type BenchmarkRun = {
   /** The message size in bytes, at least 16. */
   readonly size: number;
   readonly forMs: number;
-  /** `flood` sends as fast as the ring accepts, `ping` sends one message per millisecond, and `idle` sends nothing. */
+  /**
+   * `flood` sends as fast as the ring accepts messages, `ping` sends one message per millisecond, and `idle` sends
+   * nothing.
+   */
   readonly role: 'flood' | 'ping' | 'idle';
 };
 

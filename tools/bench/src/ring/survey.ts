@@ -25,7 +25,10 @@ export type BenchmarkSurveyChoice = {
 export type BenchmarkSurvey = BenchmarkSurveyChoice & {
   readonly formedMs: number;
   readonly memoryKb: number;
-  /** The token rotation time in milliseconds while one node floods. An idle ring holds the token. */
+  /**
+   * The token rotation time in milliseconds, measured while one node is flooding the ring because the token is held
+   * when the ring is idle.
+   */
   readonly rotationMs: number | undefined;
   readonly rates: readonly { readonly size: number; readonly one: number; readonly all: number }[];
   readonly idle: Record<'sender' | 'receiver', LatencyQuantiles>;

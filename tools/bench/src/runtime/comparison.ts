@@ -66,7 +66,7 @@ const interrupted = new Promise<never>((_, reject) => {
       reject(new Error('interrupted'));
     });
 });
-// Avoid an unhandled rejection between two clusters, when nothing awaits this target.
+// Avoid an unhandled rejection between two cluster runs, when nothing is awaiting this promise.
 interrupted.catch(() => undefined);
 
 type Rounds = Readonly<Record<BenchmarkedProduct, Figures[]>>;
@@ -188,7 +188,9 @@ export async function comparePairs(
   const only = words.text('--only')?.split(',') ?? names;
   const unknown = only.find((name) => !names.includes(name));
   if (unknown !== undefined) {
-    tellProgress(`--only ${unknown}: expected some of ${names.join(', ')}, with commas`);
+    tellProgress(
+      `--only ${unknown}: expected one or more of ${names.join(', ')}, separated by commas`,
+    );
     return false;
   }
   const chosen = Object.entries(targets).filter(([, { measure }]) => only.includes(measure));

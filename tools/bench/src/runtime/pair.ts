@@ -42,7 +42,10 @@ const PATHS = {
 
 export type BenchmarkedProduct = keyof typeof PATHS;
 
-/** The time (in milliseconds since the epoch) and the machine at which a resource's start operation began. */
+/**
+ * The time at which a resource's start operation began (in milliseconds since the epoch), and the machine on which it
+ * ran.
+ */
 export type ResourceStart = {
   readonly atMs: number;
   readonly machine: string;
@@ -54,7 +57,7 @@ export type BenchmarkedPair = {
   /** Directory that is mounted at `/mnt` on both machines. */
   readonly folder: string;
   readonly machines: readonly [string, string];
-  /** The start of a command line that runs on a host outside the cluster. */
+  /** The command prefix for running a command on a host outside the cluster. */
   readonly enterOutside: readonly string[];
   /** Runs a command as root on the machine and returns its output. Rejects if the command fails. */
   readonly run: (machine: string, command: string) => Promise<string>;
@@ -218,7 +221,7 @@ function pairAt({ product, machines, folder, network }: Place, lab: MachineLab):
         'both machines are members, and nothing is left to do',
         async () => {
           try {
-            if (!areAllOnline(await monitor(), machines)) return 'not all are online';
+            if (!areAllOnline(await monitor(), machines)) return 'not all nodes are online';
             await run(first, 'crm_resource --wait');
             return true;
           } catch (cause) {

@@ -4,7 +4,7 @@ import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 /** /proc reports CPU time in units of 10 ms, regardless of the kernel's internal tick rate. */
 const TICKS_PER_SECOND = 100;
 
-/** Returns the CPU time used so far, in seconds. The time of an exited process is counted with its parent. */
+/** Returns the CPU time used so far, in seconds. The CPU time of an exited process is attributed to its parent. */
 export function machineCpuSeconds(processNamespaces: ReadonlySet<string>): number {
   return cpuSeconds(processNamespaces, 11, 15);
 }

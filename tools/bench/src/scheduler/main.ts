@@ -59,7 +59,9 @@ function print({ n, nodes, state, engine, reference }: Row): void {
   );
 }
 
-/** Limit on resources times nodes. A larger CIB exceeds the 64 MB that can be read. */
+/**
+ * Limit on the number of resources multiplied by the number of nodes. A larger CIB would exceed the 64 MB read limit.
+ */
 const HISTORIES_MAX = 40_000;
 
 /**

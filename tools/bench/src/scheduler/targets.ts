@@ -19,7 +19,10 @@ const CPU_RATIO_MAX = [
   { n: 5000, nodes: 8, ratioMax: 0.2 },
 ];
 const CHAIN_RATIO_MAX = 0.5;
-/** Limit on resources times nodes. Above it, Pacemaker is slow and is run only if a target requires it. */
+/**
+ * Limit on the number of resources multiplied by the number of nodes. Above this limit, Pacemaker is slow and is run
+ * only if a target requires it.
+ */
 const COMPARED_MAX = 8000;
 
 export function isComparedSize(size: BenchSize): boolean {
@@ -36,7 +39,7 @@ const EXPONENT_MAX = 1.15;
 const EXPONENT_FROM = 100;
 const SMALL_MS_MAX = 2;
 const SMALL = 10;
-/** Number of nodes to which the targets for growth and for small clusters apply. */
+/** Node count at which the scaling target and the small-cluster target are checked. */
 const NODES = 8;
 
 /** Returns the least-squares slope of log(CPU) against log(resources), for 100 resources or more. */

@@ -16,7 +16,7 @@ import { PROTECTING_DELAY_MS } from './configure.ts';
 
 const NAME = '5 cut link';
 const LIMIT_MS = 45_000;
-/** Longer than the fencing delay, so that a counter-fence by the other node would be seen. */
+/** Longer than the fencing delay, so that any attempt by the other node to fence in return would be detected. */
 const WATCH_MS = PROTECTING_DELAY_MS + 1000;
 const CALM_MS = 1500;
 
@@ -73,7 +73,7 @@ export async function cutLinkStep(stage: DemoContext): Promise<void> {
   await heal(stage, { cursor, starts, pid: active.pid });
 }
 
-/** Returns the nodes for which the fenced node waits after its reboot. */
+/** Returns the nodes that the fenced node is waiting for after its reboot. */
 function waitUntilBlocked(
   stage: DemoContext,
   cursor: number,

@@ -63,7 +63,7 @@ export async function deadSupplyStep(stage: DemoContext): Promise<void> {
     (event) => event.kind === 'machine' && event.power === 'off',
   );
   await waitForBothNodes(stage, LIMIT_MS);
-  await waitForCondition('the supply that was cut has power again', LIMIT_MS, async () =>
+  await waitForCondition('the power supply that was cut has been restored', LIMIT_MS, async () =>
     (await pdu.status()).outlets.every(({ power }) => power === 'on'),
   );
   await pdu.fault({ silent: false }, 'second-pdu');

@@ -16,7 +16,10 @@ import { MONITOR_MS } from './configure.ts';
 const NAME = '3 graceful';
 const LIMIT_MS = 30_000;
 const WATCH_MS = 2000;
-/** Time limit from the kill to the new process: one monitor interval, plus time for a stop and a start. */
+/**
+ * Time limit from killing the service until its new process starts: one monitor interval, plus time for a stop and a
+ * start.
+ */
 const RESTART_MS_MAX = MONITOR_MS + 2000;
 
 export async function gracefulStep(stage: DemoContext): Promise<void> {
@@ -52,7 +55,7 @@ async function standby(stage: DemoContext): Promise<void> {
   const stays = await staysTrue(WATCH_MS, () => countServiceStarts(stage) === starts + 1);
   stage.promise({
     name: NAME,
-    promise: 'online does not move it back',
+    promise: 'bringing the node back online does not move the service back',
     measured: stays
       ? `still on ${to} ${formatSeconds(WATCH_MS)} later`
       : 'the service was started again',

@@ -69,7 +69,10 @@ function isServedOn(stage: DemoContext, name: DemoNodeName): boolean {
   return last?.node === name && last.kind !== 'stop';
 }
 
-/** Moves the nodes to other PDUs without a power loss, by switching the new outlets on before the old ones off. */
+/**
+ * Moves the nodes to other PDUs without a power loss by switching on the new outlets before switching off the old
+ * ones.
+ */
 async function plugInto(stage: DemoContext, which: 'old' | 'new'): Promise<void> {
   const all = (command: 'on' | 'off', pdus: readonly ('old-pdu' | 'rack-pdu' | 'second-pdu')[]) =>
     Promise.all(

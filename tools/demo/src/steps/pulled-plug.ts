@@ -16,7 +16,10 @@ import { staysTrue, waitForValue } from '../until.ts';
 const NAME = '4 pulled plug';
 const LIMIT_MS = 45_000;
 const WATCH_MS = 2000;
-/** Target with token 1000 and consensus 1200 (acceptance 3). */
+/**
+ * Target time for forming the new membership with a token timeout of 1000 ms and a consensus timeout of 1200 ms
+ * (acceptance criterion 3).
+ */
 const MEMBERSHIP_MS_MAX = 2250;
 const START_MS_MAX = 150;
 const POWER_RETURNS_LIMIT_MS = 5000;
@@ -105,7 +108,7 @@ type News = {
 function readNews(log: readonly LogEntry[]): News {
   const find = (event: string): LogEntry => {
     const entry = log.find((each) => each.event === event);
-    if (entry === undefined) throw new Error(`the survivor's log has no ${event}`);
+    if (entry === undefined) throw new Error(`the survivor's log has no ${event} entry`);
     return entry;
   };
   const confirmed = find('fence-confirmed');

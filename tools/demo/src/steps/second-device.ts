@@ -49,7 +49,7 @@ export async function secondDeviceStep(stage: DemoContext): Promise<void> {
   const next = stage
     .log(survivor, from)
     .find(({ event, msg }) => event === 'fence-level' && msg.includes(bmcOf(active.node)));
-  timeline.say(survivor, next?.msg ?? 'logged nothing about the BMC');
+  timeline.say(survivor, next?.msg ?? 'did not log anything about the BMC');
   stage.promise({
     name: NAME,
     promise:

@@ -37,7 +37,7 @@ export const PROMOTE_AGAIN: AgentCheck = {
 
 export const CHECKS_OF_CLONES = defineChecks([
   notifyCheck(OWN_START),
-  // An agent that fails the first notification will fail the others too, possibly after a long wait each.
+  // An agent that fails the first notification will fail the others too, possibly after a long wait each time.
   ...EVENTS_OF_PEERS.map((event) => ({
     ...notifyCheck(event),
     impliedBy: notifyCheck(OWN_START).name,

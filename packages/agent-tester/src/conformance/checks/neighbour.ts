@@ -68,8 +68,8 @@ export const CHECKS_OF_NEIGHBOURS = defineChecks([
 ]);
 
 /**
- * Returns whether a unique parameter is set. Two resources with the same value are then the same service, and a user
- * who configures both is warned.
+ * Returns whether a unique parameter is set. Two resources with the same value then refer to the same service, and a
+ * user who configures both gets a warning.
  */
 function sharesUnique({ metadata, subject }: TestFacts): boolean {
   return (metadata?.parameters ?? []).some(

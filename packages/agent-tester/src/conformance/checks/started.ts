@@ -48,7 +48,7 @@ export const CHECKS_OF_START = defineChecks([
     name: 'monitor-started',
     title: 'monitor right after the start',
     needs: 'started',
-    // Run it both as a probe and as a recurring monitor.
+    // Run the monitor both as a probe and as a recurring operation.
     act: (facts) => ({
       kind: 'call',
       calls: [{}, { meta: RECURRING }].map((each) => testCall(facts, 'monitor', each)),

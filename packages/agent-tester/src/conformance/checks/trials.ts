@@ -19,10 +19,10 @@ export const CHECKS_OF_TRIALS = defineChecks([
     ...trial(
       'leftovers',
       'processes and mounts after a stop',
-      leavesNothing('stop', 'remove everything that start has created, or fail'),
+      leavesNothing('stop', 'remove everything that the start action created, or report a failure'),
     ),
     appliesTo: ({ canStart }) => canStart,
-    // An agent that fails the basic checks gives no reliable result in a harder scenario.
+    // If an agent fails the basic checks, its results in a harder scenario are unreliable.
     skip: ({ hasFault }) => (hasFault ? 'fix the faults above first' : undefined),
   },
   trial(
@@ -69,7 +69,9 @@ export const CHECKS_OF_TRIALS = defineChecks([
   trial(
     'mount-bystander',
     'stop of a busy mount',
-    sparesBystanders('find the users by mount, not by device or by path'),
+    sparesBystanders(
+      'identify the processes that use the filesystem by mount, not by device or path',
+    ),
   ),
 ]);
 
@@ -118,7 +120,7 @@ function findsInstance(what: string, fix: string): Judge {
     if (!endedWith(result.monitor, OCF.notRunning))
       return leavesNothing(`stop of ${what}`, fix)(result);
     return checkFault(
-      `monitor of ${what} ended with 7 (not running), so the cluster would start it a second time: ${fix}`,
+      `monitor of ${what} exited with 7 (not running), so the cluster would start it a second time: ${fix}`,
     );
   };
 }
@@ -129,11 +131,14 @@ function sparesBystanders(fix: string): Judge {
     if (harmed.length > 0)
       return checkFault(`the agent terminated ${harmed.join(' and ')}: ${fix}`);
     const mistaken = endedWith(monitor, OCF.ok)
-      ? checkFault(`monitor took an unrelated process for the service: ${fix}`)
+      ? checkFault(`monitor mistook an unrelated process for the service: ${fix}`)
       : NO_FINDINGS;
     return joinFindings(
       mistaken,
-      leavesNothing('stop next to other processes', 'wait until it is gone, or fail')(result),
+      leavesNothing(
+        'stop while other processes are running',
+        'wait until it is gone, or report a failure',
+      )(result),
     );
   };
 }

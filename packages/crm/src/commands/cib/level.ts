@@ -229,7 +229,10 @@ async function showDifference(shell: CrmShell, path: string): Promise<ShellExitC
   return SHELL_EXIT_OK;
 }
 
-/** Commits a copy as `configure` commits a draft, with the same checks and on top of concurrent changes. */
+/**
+ * Commits a copy the same way that `configure` commits a draft: it runs the same checks and applies the changes on top
+ * of any concurrent ones.
+ */
 async function commitCopy(
   shell: CrmShell,
   path: string,
@@ -253,8 +256,8 @@ async function commitCopy(
     const { cib, version } = live.value;
     const before = origin.ok && !replaces ? withConfigurationOf(cib, origin.value) : cib;
     const draft = {
-      // If the cluster has changed since, use an invalid base version so that the commit detects the concurrent
-      // changes.
+      // If the cluster has changed since the copy was created, use an invalid base version so that the commit detects
+      // the concurrent changes.
       base: sameConfiguration(before, cib) ? version : NO_CIB_VERSION,
       before,
       cib: withConfigurationOf(cib, copy.value),

@@ -147,8 +147,8 @@ export function describeNodeRemovalRisks(
 }
 
 /**
- * Returns the warnings that removing the node would introduce. For example, the node may have had the only fencing
- * delay that prevents a fence race.
+ * Returns the warnings that removing the node would introduce. For example, the node may have the only fencing delay
+ * that prevents a fence race.
  */
 function newNodeRemovalWarnings(
   cib: XmlElement,
@@ -212,7 +212,8 @@ async function stopAndClean(shell: CrmShell, node: ClusterHost): Promise<Result<
     const stop = crmOnHost(['--force', '--root', root, 'cluster', 'stop']);
     const stopped = await access.run(stop, { timeoutMs: STOP_MS_MAX });
     if (!stopped.ok) return stopped;
-    // Exit code 102 means that no daemon is responding. Its resources may still be running unless it left cleanly.
+    // Exit code 102 means that no daemon is responding. The node's resources may still be running unless it left
+    // cleanly.
     if (stopped.value.code === 102 && (await stateOfNode(shell, node.name)) !== 'down')
       return fail('its daemon is not responding, and its resources may still be running');
     if (![0, 102].includes(stopped.value.code)) return fail(stopped.value.stderr.trim());

@@ -25,7 +25,7 @@ export const CLUSTER_SERVICE_COMMANDS: readonly ShellCommand[] = [
   defineShellCommand({
     names: 'stop',
     help: 'Stop all resources on this node and leave the cluster.',
-    details: `Resources move to other nodes first. The command reports what it is waiting for, and returns when this node has left. Ctrl-C stops waiting but does not cancel the shutdown. On a terminal, the command asks for confirmation unless crm is run with --force.`,
+    details: `Resources are moved to other nodes first. The command reports what it is waiting for and returns when this node has left. Ctrl-C stops waiting but does not cancel the shutdown. On a terminal, the command asks for confirmation unless crm is run with --force.`,
     run: stop,
   }),
   defineShellCommand({

@@ -65,7 +65,7 @@ export async function blockedStopWaits(shell: CrmShell): Promise<RpcStopProgress
     });
 }
 
-/** Reports each wait when it first appears, and periodically after that. */
+/** Reports each reason for waiting when it first appears, and periodically after that. */
 function tellNews(
   shell: CrmShell,
   { waitsFor, escalatesInMs }: RpcStopProgress,
@@ -87,7 +87,7 @@ function tellNews(
   const left = formatDuration(milliseconds(Math.ceil(escalatesInMs / 1000) * 1000));
   printShellInfo(
     shell,
-    `if this is not resolved, this node leaves anyway in ${left} (shutdown-escalation) and the other nodes fence it`,
+    `if this is not resolved, this node will leave anyway in ${left} (shutdown-escalation) and the other nodes will fence it`,
   );
 }
 

@@ -175,14 +175,14 @@ export async function eraseConfiguration(
   if (!isForced && !(await askConfirmation(shell, 'Erase the whole configuration?'))) {
     return reportShellError(
       shell,
-      'erase deletes every resource in the cluster; use --force to proceed',
+      'erase would delete every resource in the cluster; use --force to proceed',
       SHELL_EXIT_UNSAFE,
     );
   }
   return changeDraft(shell, (cib) => ({ ok: true, value: eraseDraft(cib, withNodes) }));
 }
 
-/** Shows the schema. It never needs to change, because all Pacemaker schema versions can be read. */
+/** Shows the schema. The schema never needs to be changed, because Holdfast can read all Pacemaker schema versions. */
 export function showSchema(
   shell: CrmShell,
   draft: ConfigureDraft,

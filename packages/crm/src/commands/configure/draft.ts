@@ -1,6 +1,6 @@
 /**
- * The draft that `configure` edits, which is a working copy of the configuration and the version on which it is
- * based.
+ * The draft that `configure` edits. It consists of a working copy of the configuration and the version on which that
+ * copy is based.
  */
 import { fail, ok, type Result } from '@holdfast/base';
 import {
@@ -75,7 +75,7 @@ export const DRAFT_CHANGES = {
   discard: discardDraft,
   refuseLine: (shell: CrmShell, command: string, line: number): void => {
     if (command !== 'commit') shell.refusedLines.push(line);
-    // A commit that was applied but then had problems in the cluster leaves no pending changes.
+    // If a commit was applied, it leaves no pending changes, even if problems then occurred in the cluster.
     else if (DRAFT_CHANGES.arePending(shell)) shell.refusedCommit ??= line;
   },
 };
@@ -152,9 +152,9 @@ export async function commitBesideDraft(
 }
 
 /**
- * Returns an error if a script had rejected lines, because it is incomplete without them. Changes left by a refused
- * "commit" are never committed at the end of the script, regardless of options, because its "confirmed" timeout would
- * be lost.
+ * Returns an error if any lines of a script were rejected, because the script is incomplete without them. Changes left
+ * by a refused "commit" are never committed at the end of the script, regardless of options, because that commit's
+ * "confirmed" timeout would be lost.
  */
 function refuseIncomplete(shell: CrmShell, isAllowed: boolean): string | undefined {
   const { refusedCommit, refusedLines } = shell;
@@ -261,7 +261,7 @@ function isStopping(fault: CibFault): boolean {
   return fault.severity === 'error' && !(fault.element === 'resources' && fault.attribute === '');
 }
 
-/** Reapplies the draft's changes on top of concurrent changes, after the CIB has changed since it was read. */
+/** Reapplies the draft's changes on top of concurrent changes when the CIB has changed since it was read. */
 async function commitAfterOthers(
   shell: CrmShell,
   draft: ConfigureDraft,

@@ -1,5 +1,5 @@
 /**
- * Implements `edit` and `filter`, which export objects as text, let an editor or program change it, and load the
+ * Implements `edit` and `filter`, which export objects as text, let an editor or program change the text, and load the
  * result into the draft.
  */
 import { type CrmObjectsText, showSelectedObjects } from '@holdfast/crm-language';
@@ -21,7 +21,9 @@ import type { Result } from '@holdfast/base';
 const MARK = '#!';
 const XML_MARKS = /^<!--! .* -->\n/gm;
 
-/** Returns the selected objects as text. Secrets are not masked, because the text is loaded again. */
+/**
+ * Returns the selected objects as text. Secrets are not masked, because the text will be loaded back into the draft.
+ */
 function textOf(draft: ConfigureDraft, words: readonly string[]): Result<CrmObjectsText, string> {
   return showSelectedObjects(draft, words);
 }

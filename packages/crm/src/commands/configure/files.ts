@@ -97,8 +97,8 @@ function replaceByXml(
 }
 
 /**
- * Returns true if the configuration contains masked secrets. A user who may not read secrets has masks in the draft
- * too, and the daemon restores the values.
+ * Returns true if the configuration contains masked secrets. For a user who is not allowed to read secrets, the draft
+ * contains masks as well, and the daemon restores the real values.
  */
 function hasMaskedSecrets(configuration: XmlElement): boolean {
   return [...everyElement(configuration)].some(hasMaskedSecret);

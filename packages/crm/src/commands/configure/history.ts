@@ -24,8 +24,8 @@ import { fetchPrivateNames } from '../../core/cib/private-parameters.ts';
 const VERSIONS_SHOWN = 20;
 
 /**
- * Default maximum line length. A commit of many commands is truncated; `--json` shows them all, and `diff` shows
- * their effect.
+ * Default maximum line length. The line for a commit with many commands is truncated; `--json` shows all the commands,
+ * and `diff` shows their effect.
  */
 const LINE_MAX = 160;
 
@@ -131,7 +131,7 @@ async function showDifference(
   return SHELL_EXIT_OK;
 }
 
-/** Replaces the draft with an earlier version. It is committed when the user leaves `configure`. */
+/** Replaces the draft with an earlier version. The draft is committed when the user leaves `configure`. */
 async function revertDraft(
   shell: CrmShell,
   draft: ConfigureDraft,

@@ -35,8 +35,8 @@ export function linesOfXmlElements(
 }
 
 /**
- * Returns a function that maps an ID to the script line that defined the object with or containing that ID, or to
- * undefined if this script did not define it. The index is built on the first call.
+ * Returns a function that maps an ID to the script line that defined the object that has or contains that ID. The
+ * function returns undefined if this script did not define the object. The index is built on the first call.
  */
 export function objectPlaceFinder(
   { objectPlaces }: CrmShell,

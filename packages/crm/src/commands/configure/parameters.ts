@@ -67,7 +67,7 @@ function checkProof(
   if (isTrusted || canTell || !supportsFenceStatus({ agent: name.replace(/^stonith:/, '') }))
     return [];
   return [
-    `${name} cannot report whether a node is off, so fencing cannot be confirmed; if its success guarantees that the node is off, add ${TRUST_EXIT_CODE}=true`,
+    `${name} cannot report whether a node is off, so fencing cannot be confirmed; if a successful exit code guarantees that the node is off, add ${TRUST_EXIT_CODE}=true`,
   ];
 }
 
@@ -100,7 +100,7 @@ function expectedParameterValue(
   value: string,
 ): string | undefined {
   if (value === (parameter.fallback ?? '') || isMistyped(parameter)) return undefined;
-  // If an agent declares one type wrongly, its other types are usually wrong too.
+  // If an agent declares one type incorrectly, its other types are usually wrong too.
   if (known.parameters.some(isMistyped)) return undefined;
   return expectedOfType(known, parameter, value);
 }
@@ -134,7 +134,7 @@ function expectedOfType(
 ): string | undefined {
   switch (type) {
     case 'second': {
-      // Fence agents that are not shipped with Holdfast exit immediately if a time has a unit.
+      // Fence agents that are not shipped with Holdfast exit immediately if a time value includes a unit.
       const isOnlySeconds = /^stonith:fence_(?!holdfast_)/.test(agent);
       return isOnlySeconds && !isNumber(value) ? 'a whole number' : undefined;
     }

@@ -40,7 +40,10 @@ export async function confirmDraftEffects(
   return (await tellDraftEffects(shell, draft)) === 'harmless' || askConfirmation(shell, 'Commit?');
 }
 
-/** Confirms the restoration of an earlier version. In an interactive session, the later commit does this instead. */
+/**
+ * Asks the user to confirm the restoration of an earlier version. In an interactive session, the subsequent commit
+ * asks instead.
+ */
 export async function confirmVersionEffects(
   shell: CrmShell,
   draft: ConfigureDraft,

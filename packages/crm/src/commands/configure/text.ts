@@ -1,4 +1,7 @@
-/** Loads a text with many objects into the draft, whether from a file, a filter program or an editor. */
+/**
+ * Loads text that defines multiple objects into the draft, whether it comes from a file, a filter program or an
+ * editor.
+ */
 import { fail, ok, type Result } from '@holdfast/base';
 import { childElements, parseXml, type XmlElement } from '@holdfast/cib';
 import {
@@ -38,7 +41,7 @@ type CrmText = {
 
 /**
  * Returns `cib` with all objects in the text applied, or all errors in the text. `replaced` lists the objects from
- * which the text was generated, and those that are missing from the text are deleted.
+ * which the text was generated; any of them that are missing from the text are deleted.
  */
 export async function takeText(
   shell: CrmShell,

@@ -100,7 +100,7 @@ async function update(
     : reportShellError(shell, updated.fault);
 }
 
-/** Removes a link. It asks for confirmation first, because this reduces redundancy. */
+/** Removes a link. Asks for confirmation first, because removing a link reduces redundancy. */
 async function remove(
   shell: CrmShell,
   file: ShellConfText,

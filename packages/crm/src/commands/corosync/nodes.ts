@@ -27,7 +27,7 @@ export async function addCorosyncNode(
 }
 
 /**
- * Removes a node from the file. It asks for confirmation first, because the cluster then ignores that node's traffic.
+ * Removes a node from the file. Asks for confirmation first, because the cluster will then ignore that node's traffic.
  */
 export async function removeCorosyncNode(shell: CrmShell, node: string): Promise<ShellExitCode> {
   const read = await corosyncConfShowCommand(shell);

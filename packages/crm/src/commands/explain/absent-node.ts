@@ -40,7 +40,7 @@ export function isConfirmedByHand(fence: FenceRecord): boolean {
   return fence.isConfirmedByHand ?? isLegacyManualConfirmation(fence);
 }
 
-/** Fencing that finishes while its target is still a member may precede the detected loss by up to this long. */
+/** If fencing finishes while its target is still a member, the loss may be detected up to this much later. */
 const BEFORE_LOSS_MS = 60_000;
 
 /**

@@ -104,7 +104,7 @@ function simulateArguments(subject: string, all: boolean, json: boolean): readon
   return [all ? '--explain-all' : '--explain', subject, ...(json ? ['--format', 'json'] : [])];
 }
 
-/** Returns the live status, or undefined when working on a CIB file or if the user may read only the CIB. */
+/** Returns the live status, or undefined if a CIB file is in use or the user is allowed to read only the CIB. */
 async function readLiveStatus(shell: CrmShell): Promise<CrmStatus | undefined> {
   const status = shell.cibFile === undefined ? await readCrmStatus(shell) : undefined;
   return status?.ok === true ? status.value : undefined;

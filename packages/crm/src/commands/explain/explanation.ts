@@ -21,7 +21,7 @@ export type Answer = {
   readonly notes: readonly string[];
   /** Alternative fixes, best first. */
   readonly ways: readonly WayOut[];
-  /** In the place of "Fix", where nothing is broken. */
+  /** A label to use instead of "Fix" when nothing is broken. */
   readonly waysLabel?: string;
   /** When this state began, or null if unknown. */
   readonly sinceMs: number | null;

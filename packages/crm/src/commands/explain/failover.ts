@@ -33,7 +33,7 @@ export type FailoverQuestion = {
 
 type Step = { readonly name: 'noticed' | 'agreed' | 'fenced' | 'started'; readonly ms: number };
 
-/** Members log the same loss within this interval, even if their clocks differ slightly. */
+/** All members log the same node loss within this interval, even if their clocks differ slightly. */
 const SAME_LOSS_MS = 30_000;
 
 export function explainFailover(facts: ClusterFacts, question: FailoverQuestion): FullAnswer {
@@ -105,8 +105,8 @@ function preciseClockText(atMs: number): string {
 }
 
 /**
- * Returns the most recent failover. If several nodes logged it, prefers a node that performed the recovery, and then
- * the local node.
+ * Returns the most recent failover. If several nodes logged it, a node that performed the recovery is preferred,
+ * followed by the local node.
  */
 function chooseFailover(
   { found }: ClusterFacts,

@@ -20,8 +20,8 @@ import { causeText, explainPastFence, failuresBefore, fenceReasonOf } from './pa
 type FenceAttempts = NonNullable<FencingStatus['targets'][number]['attempts']>;
 
 /**
- * Explains the fencing of `name`. Without a name, it picks a node that still needs fencing, or else the most recently
- * fenced one. `untilMs` restricts the explanation to operations started before that time.
+ * Explains the fencing of `name`. If no name is given, picks a node that still needs fencing, or else the most
+ * recently fenced one. `untilMs` restricts the explanation to operations started before that time.
  */
 export function explainFence(
   facts: ClusterFacts,

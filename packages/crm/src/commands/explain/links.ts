@@ -14,7 +14,7 @@ export function interfaceFault(
 ): LinkFault | undefined {
   const found = interfaces.find(({ addresses }) => addresses.includes(address));
   if (found === undefined) {
-    const first = `restore the address ${address} on ${node}; the node then joins automatically`;
+    const first = `restore the address ${address} on ${node}; the node will then join automatically`;
     return { reason: `no interface on ${node} has the address ${address}`, way: wayOut({ first }) };
   }
   const { name, state } = found;

@@ -1,4 +1,7 @@
-/** Finds conditions that block a resource or node but are not in the CIB, so that the scheduler cannot explain them. */
+/**
+ * Finds conditions that block a resource or node but that the scheduler cannot explain because they are not in the
+ * CIB.
+ */
 import { type ClusterNode, everyResourcePart, topAncestorOf } from '@holdfast/status';
 import { explainAbsentNode } from './absent-node.ts';
 import type { Answer } from './explanation.ts';

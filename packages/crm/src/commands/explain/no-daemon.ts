@@ -1,6 +1,6 @@
 /**
- * Explains an unreachable daemon from its log and the host's interfaces. A daemon that is waiting for its address has
- * no socket yet.
+ * Explains why a daemon is unreachable, based on its log and the host's interfaces. A daemon that is waiting for its
+ * address has no socket yet.
  */
 import type { RpcFault } from '@holdfast/ipc';
 import { logFieldsOf, parseDaemonLogLine } from '../../host/daemon-log.ts';
@@ -10,7 +10,7 @@ import { type CrmShell, reportShellDaemonFault, type ShellExitCode } from '../..
 import { answerLines, timeText } from './explanation.ts';
 import { interfaceFault } from './links.ts';
 
-/** Reports the error with its usual exit code, and adds the reason why the daemon is not responding if it is known. */
+/** Reports the error with its usual exit code and, if known, adds the reason why the daemon is not responding. */
 export async function reportUnreachedDaemon(
   shell: CrmShell,
   fault: RpcFault,

@@ -72,7 +72,10 @@ function describeExecution(fence: FenceRecord): string {
   return `by ${origin}${device}${after}: ${detail}`;
 }
 
-/** Maximum gap between a failed attempt and the next one for both to count as part of the same node loss. */
+/**
+ * Maximum gap between a failed attempt and the next one. Attempts that are further apart are attributed to separate
+ * node losses.
+ */
 const RETRY_GAP_MS = 60 * 60_000;
 
 export function failuresBefore(
@@ -89,7 +92,10 @@ export function failuresBefore(
   return failed;
 }
 
-/** Returns the recorded reason. That of an operator's request has no subject, so one is added. */
+/**
+ * Returns the recorded reason. The reason recorded for an operator's request has no grammatical subject, so one is
+ * added.
+ */
 export function fenceReasonOf(fence: FenceRecord | undefined): string | undefined {
   if (fence?.reason === undefined) return undefined;
   const isRequested = fence.isRequested ?? isLegacyFenceRequest(fence);

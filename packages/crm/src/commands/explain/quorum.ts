@@ -26,8 +26,8 @@ export function explainQuorum(facts: ClusterFacts): FullAnswer {
 }
 
 /**
- * Returns the nodes in corosync.conf that are not members. They are derived from the links, because this node has one
- * to every configured node.
+ * Returns the nodes in corosync.conf that are not members. They are derived from the links, because this node has a
+ * link to every configured node.
  */
 export function absentNodes({ cluster, found }: ClusterFacts): readonly string[] {
   const { links, members } = cluster.ring;
@@ -49,7 +49,7 @@ function explainQuorate(facts: ClusterFacts): Answer {
   const margin = quorum.flags.includes('2Node')
     ? 'two_node: each node has quorum on its own, so only fencing prevents split brain'
     : spare <= 0
-      ? 'losing one more vote would lose quorum'
+      ? 'losing one more vote would result in a loss of quorum'
       : `it can lose ${spare} more ${spare === 1 ? 'vote' : 'votes'} and keep quorum`;
   return {
     state: `this partition (${namesText(ring.members)}) has quorum`,
@@ -85,10 +85,10 @@ export function explainNoQuorum(facts: ClusterFacts): Answer {
 }
 
 const POLICY_EFFECTS: Readonly<Record<string, string>> = {
-  stop: 'it runs no resources and accepts no changes',
-  freeze: 'it starts no resources and accepts no changes (no-quorum-policy=freeze)',
+  stop: 'it is not running any resources or accepting changes',
+  freeze: 'it is not starting any resources or accepting changes (no-quorum-policy=freeze)',
   demote: 'it runs only unpromoted instances and accepts no changes (no-quorum-policy=demote)',
-  fence: 'its nodes are fenced (no-quorum-policy=fence)',
+  fence: 'its nodes will be fenced (no-quorum-policy=fence)',
   ignore: 'it would normally stop, but keeps running (no-quorum-policy=ignore)',
 };
 

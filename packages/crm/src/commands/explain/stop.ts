@@ -154,7 +154,7 @@ function explainHeldStop(
   return [{ ...stop, reason, ways }];
 }
 
-/** Returns the reasons why the scheduler leaves the resource running although it should stop. */
+/** Returns the reasons why the scheduler is leaving the resource running even though it should be stopped. */
 function keepingCauses(
   facts: ClusterFacts,
   resource: ClusterResource,

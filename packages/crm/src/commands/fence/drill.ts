@@ -42,7 +42,7 @@ async function askDevices(shell: CrmShell, { node, device }: DrillRequest): Prom
   return SHELL_EXIT_OK;
 }
 
-/** Power-cycles the node once with each device, and waits for it to rejoin before using the next. */
+/** Power-cycles the node once with each device, and waits for the node to rejoin before using the next device. */
 async function cycle(shell: CrmShell, { node, device }: DrillRequest): Promise<ShellExitCode> {
   const question = `This drill will power ${node} OFF and on again, and its resources will be recovered elsewhere. Continue?`;
   if (!(await askConfirmation(shell, question))) {

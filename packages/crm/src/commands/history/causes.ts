@@ -17,7 +17,7 @@ export type DecisionStory = {
   readonly meanwhile: readonly ClusterEvent[];
 };
 
-/** Events that precede a decision by more than this are considered unrelated to it. */
+/** Events that precede a decision by more than this interval are considered unrelated to it. */
 const BEFORE_MS_MAX = 10 * 60_000;
 
 export function tellDecision(

@@ -1,12 +1,12 @@
-/** Extracts failovers from one node's log, so that all times of a failover come from the same clock. */
+/** Extracts failovers from one node's log, so that all timestamps in a failover come from the same clock. */
 import { type DaemonLogLine, logFieldsOf } from '../../host/daemon-log.ts';
 import type { NodeHistory } from './node-history.ts';
 
 export type RecoveredResource = {
   readonly resource: string;
-  /** `promote` for an instance that was promoted on the lost node. */
+  /** The task is `promote` if the instance was promoted on the lost node. */
   readonly task: 'start' | 'promote';
-  /** Where and when the task succeeded, or null if it has not. */
+  /** Where and when the task succeeded, or null if it has not succeeded. */
   readonly node: string | null;
   readonly atMs: number | null;
 };

@@ -46,7 +46,7 @@ export async function readNodeHistories(
   return { histories, missing: [...histories.flatMap(({ missing }) => missing), ...unasked] };
 }
 
-/** Queries the other nodes. Only members are queried, to avoid waiting for a host that is off. */
+/** Queries the other nodes. Only members are queried, to avoid waiting for a host that is powered off. */
 async function askOtherNodes(
   shell: CrmShell,
   self: string,

@@ -42,8 +42,8 @@ export function parseMomentSpan(at: string, nowMs: number): Result<ReportWindow,
 }
 
 /**
- * Returns the decision that was in effect at the given time. Within the period (`21:02` covers a whole minute), the
- * last decision that involved the subject is preferred.
+ * Returns the decision that was in effect at the given time. If several decisions fall within the period (`21:02`
+ * covers a whole minute), the last one that involved the subject is preferred.
  */
 export function findDecisionAt(
   decisions: readonly ClusterDecision[],

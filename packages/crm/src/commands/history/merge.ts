@@ -57,7 +57,10 @@ export function mergeNodeHistories(histories: readonly NodeHistory[]): ClusterHi
   };
 }
 
-/** Identifies a replicated event by its fields, because members of different versions word it differently. */
+/**
+ * Identifies a replicated event by its fields, because members running different versions word its message
+ * differently.
+ */
 function keyOf(line: DaemonLogLine): string {
   const { node, members, isOff, operation } = isReplicatedEvent(line) ? logFieldsOf(line) : {};
   if (node === undefined && members === undefined) return `${line.event} ${line.text}`;
@@ -66,8 +69,8 @@ function keyOf(line: DaemonLogLine): string {
 }
 
 /**
- * Returns how far the second clock is ahead, as the median difference over the events that occur exactly once in each
- * log.
+ * Returns how far the second node's clock is ahead of the first, computed as the median difference for the events that
+ * occur exactly once in each log.
  */
 function clockDifferenceMs(
   known: readonly DaemonLogLine[],

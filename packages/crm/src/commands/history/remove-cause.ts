@@ -18,7 +18,7 @@ type Scope = {
 /** Converts the matched words into removals, or returns undefined if they are not recognized. */
 type Reader = (words: Words, scope: Scope) => readonly CauseRemoval[] | undefined;
 
-// The forms also accept the wording of 0.2.0, which users may have in scripts and notes.
+// The patterns also accept the wording used by 0.2.0, which users may still have in scripts and notes.
 const UNCLEAN = '(?:must be fenced first|is lost and not (?:confirmed|proven) off)';
 const AWAY = '(?:is offline|is lost|is shutting down|is leaving|has not joined yet)';
 /** Matches an optional node. If no node is given, the cause applies to every node. */
@@ -124,13 +124,13 @@ function inner([text = '']: Words, scope: Scope): readonly CauseRemoval[] | unde
   return readCause(text, scope);
 }
 
-/** Marks the node as present and removes the reason why it was to be fenced. */
+/** Marks the node as present and removes the reason for fencing it. */
 function unclean([node, why = '']: Words, scope: Scope): readonly CauseRemoval[] {
   const reasons = why.startsWith('peer ') ? [] : (readCause(why, { ...scope, node }) ?? []);
   return [{ kind: 'presence', node }, ...reasons];
 }
 
-/** Returns a removal for every node with this fencing reason, because the reason itself names no node. */
+/** Returns a removal for every node with this fencing reason, because the reason itself does not name a node. */
 function lostNodes({ nodes }: Cluster, reason: string | undefined): readonly CauseRemoval[] {
   const lost = nodes.filter(({ fenceCause }) => fenceCause?.reason === reason);
   return lost.map(({ name }) => ({ kind: 'presence', node: name }));

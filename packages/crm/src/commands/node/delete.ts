@@ -1,4 +1,7 @@
-/** `node delete` and `node clearstate` discard the record of an absent node, once nothing can be running there. */
+/**
+ * Implements `node delete` and `node clearstate`, which discard the record of an absent node once it is certain that
+ * nothing is running there.
+ */
 import { fail, ok, type Result } from '@holdfast/base';
 import { isCibNodeDaemonStopped, isCibNodeDown, readCibStatus } from '@holdfast/cib';
 import { findNodeElement, replaceXmlElement } from '@holdfast/crm-language';
@@ -54,7 +57,10 @@ async function confirmOffUnlessDown(shell: CrmShell, name: string): Promise<Shel
   return confirmNodeOffFromShell(shell, name);
 }
 
-/** `node clearstate` confirms that a lost node is off. It refuses a node that is known to run resources. */
+/**
+ * `node clearstate` confirms that a lost node is off. The command is refused if the node is known to be running
+ * resources.
+ */
 export async function clearNodeStateFromShell(
   shell: CrmShell,
   called: string,

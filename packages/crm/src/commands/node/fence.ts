@@ -47,7 +47,7 @@ export async function fenceNodeFromShell(
     wanted !== 'on' &&
     !(await askConfirmation(
       shell,
-      `Fencing ${name} cuts its power immediately, and its resources will be recovered elsewhere. Continue?`,
+      `Fencing ${name} will cut its power immediately, and its resources will be recovered elsewhere. Continue?`,
     ))
   ) {
     return reportShellError(

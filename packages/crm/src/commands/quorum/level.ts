@@ -50,13 +50,16 @@ export async function showQuorumStatus(shell: CrmShell, isJson: boolean): Promis
   return SHELL_EXIT_OK;
 }
 
-/** Cancels the wait for absent nodes. The prompt names them, because a wrong confirmation would run a service twice. */
+/**
+ * Cancels the wait for absent nodes. The prompt names the nodes, because a mistaken confirmation could start a service
+ * on two nodes at once.
+ */
 async function unblock(shell: CrmShell): Promise<ShellExitCode> {
   const before = await callDaemonFromShell(shell, 'cluster.status', {});
   if (!before.ok) return reportShellDaemonFault(shell, before.fault);
   const { waitingFor } = before.value.quorum;
   const absent = waitingFor.length === 0 ? 'the absent nodes' : waitingFor.join(' and ');
-  const question = `You are confirming that no resources of this cluster are running on ${absent}, and that none will run there before they rejoin. Otherwise data will be destroyed. If those nodes ran more recently than this one, its configuration and data are stale, and their changes may be lost. Stop waiting for them?`;
+  const question = `You are confirming that no resources of this cluster are running on ${absent}, and that none will run there before those nodes rejoin. Otherwise data will be destroyed. If those nodes ran more recently than this one, this node's configuration and data are stale, and changes made on those nodes may be lost. Stop waiting for them?`;
   if (!(await askConfirmation(shell, question))) {
     return reportShellError(
       shell,

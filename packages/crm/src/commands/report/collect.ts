@@ -62,7 +62,7 @@ export async function makeClusterReport(
       printShellInfo(shell, 'passwords and keys were removed; review the report before sharing it');
     return SHELL_EXIT_OK;
   } finally {
-    // Remove synchronously: if the reader has closed the pipe, the program is about to exit.
+    // Remove the directory synchronously, because the program is about to exit if the reader has closed the pipe.
     rmSync(parent, { recursive: true, force: true });
   }
 }

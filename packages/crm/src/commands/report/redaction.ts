@@ -7,7 +7,8 @@ import {
 } from '@holdfast/base';
 
 /**
- * Shorter values are masked only after their parameter names, because they would also match parts of ordinary words.
+ * Values shorter than this are masked only when they follow their parameter name, because they would otherwise match
+ * parts of ordinary words.
  */
 const LENGTH_MIN = 4;
 
@@ -39,7 +40,10 @@ function spellingsOf(value: string): readonly string[] {
   ];
 }
 
-/** Matches the rollback data of a change that awaits confirmation, which contains values that are no longer active. */
+/**
+ * Matches the rollback data of a change that is awaiting confirmation. This data contains values that are no longer
+ * active.
+ */
 const UNCONFIRMED = /(\bunconfirmed-commits=")[^"]*/g;
 /** The quotes of an element are escaped when it is inside JSON. */
 const ELEMENT = /<(\w+)\s[^<>]*>/g;

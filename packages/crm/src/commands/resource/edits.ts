@@ -105,7 +105,7 @@ function clearInside(resource: XmlElement, name: string): XmlElement {
   );
 }
 
-/** Removes a pair, and also its set if that becomes empty. */
+/** Removes a name-value pair, and also removes its set if the set becomes empty. */
 export function dropPair(resource: XmlElement, tag: string, name: string): XmlElement {
   const names = optionNames(tag, name);
   return withChildren(

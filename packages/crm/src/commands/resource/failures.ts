@@ -30,8 +30,8 @@ import {
 import { requireResource } from './edits.ts';
 
 /**
- * Cleans up only failed resources. Others are not probed again, because their dependents would be restarted in the
- * meantime.
+ * Cleans up only failed resources. Other resources are not probed again, because their dependents would be restarted
+ * during the probe.
  */
 export function runCleanupCommand(shell: CrmShell, input: CleanupTarget): Promise<ShellExitCode> {
   return forgetHistory(shell, input, true);
@@ -75,7 +75,7 @@ async function askCleanup(
 ): Promise<Result<Receipt, RpcFault>> {
   if (onlyFailed) {
     const answer = await callDaemonFromShell(shell, 'resource.cleanup', { ...params, onlyFailed });
-    // A daemon from before an upgrade does not support `onlyFailed`, so fall back to a full cleanup.
+    // A daemon started before an upgrade may not support `onlyFailed`, so fall back to a full cleanup.
     if (answer.ok || answer.fault.code !== 'invalid') return answer;
   }
   return callDaemonFromShell(shell, 'resource.cleanup', params);

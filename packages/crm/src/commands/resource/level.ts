@@ -70,7 +70,7 @@ export const resourceLevel: ShellLevel = {
     ),
     defineShellCommand({
       names: 'restart',
-      help: 'Restarts resources. They start again even if the command is interrupted.',
+      help: 'Restarts resources. They will be started again even if the command is interrupted.',
       arguments: RESOURCES,
       run: (shell, { resource }) => runRestartCommand(shell, resource),
     }),

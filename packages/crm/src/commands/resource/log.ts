@@ -1,4 +1,6 @@
-/** `crm resource log`: the output of a resource's agent and service, from the daemons of all members. */
+/**
+ * `crm resource log`: shows the output of a resource's agent and service, collected from the daemons of all members.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { childElements, type XmlElement } from '@holdfast/cib';
 import type { RpcLogPart, RpcLogPosition } from '@holdfast/ipc';
@@ -29,15 +31,15 @@ type Source = {
   readonly node: string;
   /** Undefined until the first successful read. */
   positions: Readonly<Record<string, RpcLogPosition>> | undefined;
-  /** The last error, which is not repeated while following. */
+  /** The last error. The same error is not printed again while the log is being followed. */
   error: string | undefined;
 };
 
 const LINES_DEFAULT = 50;
 const POLL_MS = 500;
 const OLD_DAEMON =
-  'the running daemon is an older version that keeps no resource logs; restart it to complete the upgrade';
-/** Asking again does not help. */
+  'the running daemon is an older version that does not keep resource logs; restart it to complete the upgrade';
+/** Errors that a retry cannot resolve. */
 const FINAL_ERRORS: ReadonlySet<string> = new Set([
   ...['forbidden', 'unknown-node', 'unknown-resource', 'invalid'],
 ]);
@@ -80,7 +82,7 @@ export async function showResourceLog(
   return SHELL_EXIT_OK;
 }
 
-/** Includes the absent nodes, so that the user learns whose logs are missing. */
+/** Returns the node names, including absent nodes, so that the user can see whose logs are missing. */
 async function nodeNames(shell: CrmShell, cib: XmlElement): Promise<readonly string[]> {
   const status = await callDaemonFromShell(shell, 'cluster.status', {});
   const members = status.ok ? [status.value.node, ...status.value.ring.members] : [];
@@ -98,7 +100,7 @@ type Printer = {
   readonly shell: CrmShell;
   readonly lines: number;
   readonly isOnlyNode: boolean;
-  /** The heading above the last output. */
+  /** The most recently printed heading. */
   heading: string;
 };
 
@@ -119,7 +121,7 @@ async function follow(printer: Printer, sources: readonly Source[]): Promise<She
   }
 }
 
-/** Returns an exit code if the command cannot continue. One request is in progress at a time. */
+/** Prints new log lines, sending one request at a time. Returns an exit code if the command cannot continue. */
 async function printNewLines(
   printer: Printer,
   sources: readonly Source[],

@@ -167,7 +167,7 @@ function printHowItEnds(shell: CrmShell, { id, until, manual }: MoveRequest): vo
   if (manual.isUntilDone)
     printShellInfo(
       shell,
-      `The cluster will remove this constraint once ${id} has moved and would stay there without it`,
+      `The cluster will remove this constraint once ${id} has moved and no longer needs the constraint to stay on its new node`,
     );
   else if (until === undefined) printShellInfo(shell, `Use ${clear} to remove this constraint`);
   else

@@ -69,8 +69,8 @@ async function whenStarted(
 }
 
 /**
- * Restarts one resource. `running` holds the primitives that were active beforehand; the restart is complete when
- * those that stopped with the resource are running again too.
+ * Restarts one resource. `running` holds the primitives that were active beforehand; the restart is complete when all
+ * of those that stopped along with the resource are running again.
  */
 async function restartOne(
   shell: CrmShell,
@@ -101,7 +101,7 @@ async function restartOne(
     const starting = await changeCib(shell, (cib) => stopUntil(cib, id, undefined));
     if (starting !== SHELL_EXIT_OK) return starting;
     if (stopped === 'interrupted') {
-      printShellInfo(shell, `interrupted; ${id} keeps running or will be started again`);
+      printShellInfo(shell, `interrupted; ${id} will keep running or will be started again`);
       return SHELL_EXIT_INTERRUPTED;
     }
     if (stopped === 'late')
@@ -116,7 +116,7 @@ async function restartOne(
     if (started === 'late')
       return reportShellError(
         shell,
-        `${missing.join(', ')} stopped, but did not start again; run crm explain ${first} to see why`,
+        `${missing.join(', ')} stopped but did not start again; run crm explain ${first} to see why`,
         124,
       );
     printShellInfo(shell, `${id} was restarted`);

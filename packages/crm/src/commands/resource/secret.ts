@@ -94,8 +94,8 @@ function stashSecret(
 }
 
 /**
- * Writes the secret files before changing the configuration. With the new configuration but no files, the service
- * could not be restarted.
+ * Writes the secret files before changing the configuration. If the configuration were changed first, the service
+ * could not be restarted until the files existed.
  */
 async function keepSecret(
   shell: CrmShell,

@@ -35,7 +35,7 @@ export async function findStatusProblems(
   const ledger = facts.ledger();
   const missing = ledger === undefined ? [] : missingProblems(found, ledger);
   const stops = findFailedStops(facts);
-  // Without quorum, the quorum explanation already covers the absent nodes.
+  // If there is no quorum, the quorum explanation already covers the absent nodes.
   const told = cluster.quorum.quorate ? [] : absentNodes(facts);
   const nodes = found.nodes.filter((node) => isStatusNodeWrong(node) && !told.includes(node.name));
   const failures = found.failures.filter(
@@ -55,7 +55,7 @@ export async function findStatusProblems(
   ];
 }
 
-/** The problems that the daemons report, and that the CIB does not show. */
+/** Returns the problems that the daemons report but the CIB does not show. */
 function reportedProblems({ cluster, now }: ClusterFacts): readonly StatusProblem[] {
   const { failingResources = [], resourceWarnings = [], alertFailures = [] } = cluster;
   return [
@@ -168,7 +168,10 @@ function failureProblems(failures: Cluster['failures']): readonly ResourceProble
   });
 }
 
-/** A failure that keeps its resource from running is reported with that, and not a second time. */
+/**
+ * A failure that prevents its resource from running is reported as part of that resource's problem, not as a separate
+ * one.
+ */
 function joinFailures(
   missing: readonly ResourceProblem[],
   failures: readonly ResourceProblem[],

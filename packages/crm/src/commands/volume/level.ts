@@ -13,7 +13,7 @@ export const volumeShellLevel: ShellLevel = {
   commands: [
     defineShellCommand({
       names: 'status',
-      help: 'Shows the copies of replicated disks on all nodes, and how much data each has not replicated.',
+      help: 'Shows the copies of replicated disks on all nodes, and how much unreplicated data each copy has.',
       details:
         'Queries all nodes over SSH. The exit code is 0 if all copies are connected, otherwise 1.',
       arguments: [{ ...RESOURCE, isOptional: true }],
@@ -25,7 +25,7 @@ export const volumeShellLevel: ShellLevel = {
       names: 'resolve',
       help: "Resolves a split brain by keeping one node's data and discarding the other node's changes.",
       details:
-        "First shows what will be lost. Then copies the other node's whole disk to a mountable image in /var/lib/holdfast-volumes on that node. If the copy would leave less than 5% of the file system or less than 100 MiB free, nothing is changed.",
+        "The command first shows what will be lost. It then copies the other node's whole disk to a mountable image in /var/lib/holdfast-volumes on that node. If the copy would leave less than 5% of the file system or less than 100 MiB free, nothing is changed.",
       arguments: [RESOURCE],
       options: [
         {

@@ -53,7 +53,7 @@ export async function resolveSplitBrain(
   const lost = formatVolumeBytes(drbdUnsyncedBytes(dropped));
   shell.io.out(`${describeVolumeCopy(kept)}${describeVolumeCopy(dropped)}`);
   shell.io.out(
-    `The data of ${kept.node} will be kept. Changes made only on ${dropped.node} will be discarded: up to ${lost}.\n`,
+    `The data on ${kept.node} will be kept. Changes made only on ${dropped.node} will be discarded: up to ${lost}.\n`,
   );
 
   const copy = request.keepsCopy ? await planCopy(shell, dropped, request.folder) : ok(undefined);
@@ -62,7 +62,7 @@ export async function resolveSplitBrain(
     copy.value === undefined
       ? 'No backup copy will be made.'
       : `A copy of its disk will be saved on that node in ${copy.value.folder}.`;
-  const question = `${where} Discard the data of ${dropped.node}?`;
+  const question = `${where} Discard the data on ${dropped.node}?`;
   if (!request.isAgreed && !(await askConfirmation(shell, question))) {
     const text = 'nothing was discarded; use --yes to run without confirmation';
     return reportShellError(shell, text, SHELL_EXIT_UNSAFE);
@@ -105,7 +105,7 @@ async function carryOut(
 }
 
 /**
- * Discards the node's data after checking its state again. If the node was promoted since the first query, it may
+ * Discards the node's data after checking its state again. If the node has been promoted since the first query, it may
  * hold data that was not backed up and that the user has not agreed to discard.
  */
 async function discardData(

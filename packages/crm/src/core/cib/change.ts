@@ -76,7 +76,7 @@ export async function withCibStatus(shell: CrmShell, cib: XmlElement): Promise<X
 
 type CibChangeTexts = Pick<Methods['cib.change']['params'], 'before' | 'after'>;
 
-/** Cached texts of the most recently verified draft, which is the next one to be committed. */
+/** Cached texts of the most recently verified draft, which will be committed next. */
 let last:
   | { readonly read: XmlElement; readonly cib: XmlElement; readonly texts: CibChangeTexts }
   | undefined;
@@ -101,7 +101,8 @@ export async function verifyCibChange(
   const texts = cibChangeTexts(edited.before, edited.after);
   const answer = await callDaemonFromShell(shell, 'cib.verify', texts);
   if (answer.ok) return ok(answer.value.faults);
-  // For a name that XML cannot represent, the daemon can report only a position in the text, so check locally.
+  // If a name cannot be represented in XML, the daemon can report only a position in the text, so check for such names
+  // locally.
   const unwritable = verifyXmlText(edited.after);
   return unwritable.length > 0 ? ok(unwritable) : answer;
 }

@@ -1,6 +1,6 @@
 /**
- * Reports commits that the shell itself rejects to the daemon, which would otherwise never see them, for `crm explain
- * commit`.
+ * Notifies the daemon of commits that the shell itself rejects, so that `crm explain commit` can show them. The daemon
+ * would otherwise never see these commits.
  */
 import { redactSecretValues } from '@holdfast/base';
 import { cibSecretValues } from '@holdfast/cib';

@@ -19,7 +19,10 @@ import { writeHostFile } from '../../host/replace-file.ts';
 import { openCibFile, readCibFile } from './file.ts';
 import type { CrmShell, ShellCibFile } from '../shell.ts';
 
-/** A version that no configuration has. A draft based on it is merged instead of replacing the configuration. */
+/**
+ * A version that no configuration has. A draft based on this version is merged into the configuration instead of
+ * replacing it.
+ */
 export const NO_CIB_VERSION = 'none';
 
 /** Readable only by the owner, because a copy contains passwords. */
@@ -78,14 +81,17 @@ export async function cibCopyNames(shell: CrmShell): Promise<readonly string[]> 
     .sort();
 }
 
-/** Writes a copy. `origin` is the live CIB that it was made from, or undefined if it has another source. */
+/**
+ * Writes a copy. `origin` is the live CIB from which the copy was made, or undefined if the copy came from another
+ * source.
+ */
 export async function writeCibCopy(
   path: string,
   cib: XmlElement,
   origin: XmlElement | undefined,
 ): Promise<void> {
   // Remove the origin first. An old copy paired with a new origin would appear to revert the changes that others made
-  // in between.
+  // in the meantime.
   await rm(shadowCibOriginPath(path), { force: true });
   await writeHostFile(path, formatXml(cib), { mode: FILE_MODE });
   if (origin !== undefined)

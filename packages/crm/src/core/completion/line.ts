@@ -104,7 +104,9 @@ async function completeCommand(
   return all.length === 0 && typed === '' ? flags : all;
 }
 
-/** Returns the argument at this position and, while it is optional, the arguments that follow it. */
+/**
+ * Returns the argument at this position, plus any following arguments that can be reached by skipping optional ones.
+ */
 function argumentsAt(table: readonly ShellArgument[], given: number): readonly ShellArgument[] {
   const repeated = table.findIndex(({ isRepeated }) => isRepeated === true);
   const start = repeated === -1 ? given : Math.min(given, repeated);

@@ -9,7 +9,7 @@ export type TerminalKey = {
 
 /** The state of the input line during a search. */
 type HistorySearchLine = {
-  /** The search prompt, or undefined if the search has ended and the normal prompt returns. */
+  /** The search prompt, or undefined if the search has ended and the normal prompt should be restored. */
   readonly prompt: string | undefined;
   /** The new text of the line, or undefined to leave it unchanged. */
   readonly text: string | undefined;

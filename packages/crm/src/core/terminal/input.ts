@@ -29,7 +29,7 @@ export class ShellTerminal {
   /** Lines that arrived while no read was pending, such as the rest of a pasted block. */
   #waiting: string[] = [];
   #receive: ((input: TerminalInput) => void) | undefined;
-  /** The lines typed so far of a multi-line command. */
+  /** The lines of a multi-line command that have been typed so far. */
   #begun = '';
   #isPasting = false;
   #prompt = '';
@@ -88,7 +88,7 @@ export class ShellTerminal {
     });
   }
 
-  /** Sees each key before the line editor does, and updates the line after the editor has handled it. */
+  /** Inspects each key before the line editor does, and updates the line after the editor has handled the key. */
   #searchHistory(key: TerminalKey): void {
     const dialogue = this.#dialogue;
     if (dialogue === undefined || this.#receive === undefined) return;
@@ -171,8 +171,8 @@ export class ShellTerminal {
 }
 
 /**
- * Returns the candidates that the line editor inserts, or lists on a second Tab. They include their help text if no
- * further characters can be inserted.
+ * Returns the candidates that the line editor inserts, or lists on a second Tab. If no further characters can be
+ * inserted, each candidate includes its help text.
  */
 export function listCandidates(
   candidates: readonly ShellCandidate[],

@@ -10,7 +10,7 @@ export async function askOnTerminal(
   { isSecret }: TerminalQuestion,
 ): Promise<string | undefined> {
   process.stderr.write(prompt);
-  // readline echoes input to its output stream, so that stream is discarded for secrets.
+  // readline echoes input to its output stream, so that output is discarded when a secret is being read.
   const nowhere = new Writable({
     write: (_chunk, _encoding, done) => {
       done();

@@ -9,7 +9,7 @@ import type { CrmShell } from '../../../core/shell.ts';
 const PATH = 'PATH="$PATH:/usr/sbin:/sbin"';
 const QNETD_DATABASE = '/etc/corosync/qnetd/nssdb';
 
-/** Exits with 0 if corosync-qnetd is set up and `holdfast arbiter` is not running instead of it. */
+/** Exits with 0 if corosync-qnetd is set up and `holdfast arbiter` is not running in its place. */
 const IS_QNETD = `[ ! -S /run/holdfast-arbiter/status.sock ] && [ -f ${QNETD_DATABASE}/qnetd-cacert.crt ]`;
 
 const MAKE = `${PATH}; exec holdfast arbiter certificate "$1"`;

@@ -66,8 +66,8 @@ export async function checkClusterHealth(
 }
 
 /**
- * Queries a node's health data. Its clock was read at some point between the request and the response, so only an
- * offset outside that interval counts.
+ * Queries a node's health data. The node reads its clock at some point between the request and the response, so only a
+ * reading outside that interval counts as an offset.
  */
 async function askNode(
   shell: CrmShell,

@@ -13,7 +13,7 @@ import { callDaemonFromShell, type CrmShell } from '../../../core/shell.ts';
 export type NodeHealthFacts = {
   readonly node: string;
   readonly version: string;
-  /** Wall-clock time when this was collected. */
+  /** Wall-clock time at which the data was collected. */
   readonly nowMs: number;
   /** Null if the daemon on that node does not respond. */
   readonly daemon: {
@@ -69,7 +69,7 @@ async function roomIn(path: string): Promise<NodeHealthFacts['disks']> {
   return [{ path, freeBytes: bavail * bsize, freePercent: Math.floor((100 * bavail) / blocks) }];
 }
 
-/** Returns the checksums. The key's hash is truncated to just enough to tell two keys apart. */
+/** Returns the checksums. The key's hash is truncated so that it is just long enough to tell two keys apart. */
 async function digestsOf(shell: CrmShell): Promise<Readonly<Record<string, string>>> {
   const own = await readOwnCorosyncConf(shell);
   if (!own.ok) return {};

@@ -123,8 +123,8 @@ function tellDifferences(shell: CrmShell, differences: readonly string[]): void 
 }
 
 /**
- * Compares placement using the live status if the cluster is running. If it is stopped, assumes that all nodes come
- * up.
+ * Compares resource placement, using the live status if the cluster is running. If the cluster is stopped, all nodes
+ * are assumed to come online.
  */
 async function placementOf(
   { cib }: PacemakerCluster,

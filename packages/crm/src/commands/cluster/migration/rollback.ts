@@ -118,7 +118,7 @@ async function writePacemakerCib(
   return [`${path} now includes the changes; the previous version is saved as ${kept}`];
 }
 
-/** Removes the files created by the migration. Files that were edited since are moved aside instead. */
+/** Removes the files created by the migration. Files that have been edited since then are moved aside instead. */
 async function takeFilesAway(
   root: string,
   { files }: PacemakerMoveRecord,

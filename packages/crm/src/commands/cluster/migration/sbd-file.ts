@@ -38,7 +38,7 @@ export async function readPacemakerSbdFile(
     );
   return second === undefined || second.content.equals(first.content)
     ? ok(first)
-    : fail(`${paths.join(' and ')} differ; move away the one that sbd.service does not use`);
+    : fail(`${paths.join(' and ')} differ; move aside the one that sbd.service does not use`);
 }
 
 async function whySbdIsInUse(

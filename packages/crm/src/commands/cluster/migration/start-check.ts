@@ -1,4 +1,4 @@
-/** Has the daemon validate the files that a switch would write, staged in a temporary directory. */
+/** Asks the daemon to validate the files that a switch would write. The files are staged in a temporary directory. */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

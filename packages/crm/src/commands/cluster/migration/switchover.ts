@@ -26,7 +26,7 @@ const PACEMAKER_UNITS = [
   'corosync.service',
   'sbd.service',
 ];
-/** Packaged script that selects who provides `crm` and the related commands. */
+/** Packaged script that selects which package provides `crm` and the related commands. */
 const COMMANDS = 'usr/lib/holdfast/commands';
 
 type NewFile = {
@@ -66,7 +66,7 @@ export async function switchToHoldfast(
   if (foreign !== undefined) {
     const path = join(root, foreign.path);
     return fail(
-      `${path} already exists, so Holdfast is already configured on this host; move the file away first`,
+      `${path} already exists, so Holdfast is already configured on this host; move the file aside first`,
     );
   }
   const units = before?.units ?? (await enabledBootUnits(root, PACEMAKER_UNITS));

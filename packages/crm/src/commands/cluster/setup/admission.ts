@@ -52,8 +52,8 @@ type TakeConfRequest = {
   readonly kind: 'take-conf';
   readonly conf: string;
   /**
-   * Whether to reload. After a failed `admit`, this is set for the last member whose old file is restored, so that
-   * the ring matches the files again.
+   * Whether to reload. After a failed `admit`, this is set for the last member whose old file is restored, so that the
+   * running configuration matches the files again.
    */
   readonly isReloaded?: boolean;
   /** If set, the member only checks whether it would accept the file, and returns its current one. */
@@ -223,7 +223,7 @@ async function admit(
   if (met.ok) return ok({ members: met.value.ring.members });
   const failed = { ...met, isMembershipTimeout: replaced.ok };
   if (grown === text) return failed;
-  // The ring refuses to reload while other members still have the new file. The last one to be rolled back triggers
+  // The ring refuses to reload while other members still have the new file. The last member to be rolled back triggers
   // the reload.
   const back = await catchHostFault(async () => ok(await replaceConf(shell, path, text)));
   if (back.ok) return failed;
@@ -268,7 +268,7 @@ async function takeConf(
   return reloaded.ok ? ok({ conf: text }) : reloaded;
 }
 
-/** Rejects a file from a different cluster, so that a host contacted by mistake keeps its own. */
+/** Rejects a file from a different cluster, so that a host contacted by mistake keeps its own corosync.conf. */
 function obstacleToConf({ path, conf: own }: OwnCorosyncConf, text: string): string | undefined {
   const given = parseCorosyncConf(text, path);
   if (!given.ok) return given.fault.map(describeConfFault).join(' ');

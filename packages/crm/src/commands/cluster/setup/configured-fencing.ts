@@ -25,7 +25,7 @@ export function configuredFencingAnswers(cib: XmlElement): SetupAnswers {
   return Object.assign(isOff ? { fence: 'none' } : {}, ...told.toReversed()) as SetupAnswers;
 }
 
-/** Returns true if a node needs a watchdog for the other nodes to consider it off. */
+/** Returns true if a node must have a watchdog before the other nodes can consider it off. */
 export function isWatchdogNeeded(cib: XmlElement): boolean {
   const { configuration } = readConfiguration(cib);
   return (
@@ -39,7 +39,10 @@ export function configuredFenceDeviceId(cib: XmlElement, kind: FenceKind): strin
   return fenceDevices(cib).find((device) => kindOfDevice(device) === kind)?.attributes['id'];
 }
 
-/** Returns the delay for fencing one of two nodes that gives it time to power off its peer with any of the devices. */
+/**
+ * Returns the fencing delay that one node of a two-node cluster needs in order to power off its peer first, whichever
+ * device it uses.
+ */
 export function neededFenceDelay(cib: XmlElement): string {
   const delays = fenceDevices(cib).map((device) => {
     const kind = kindOfDevice(device);
@@ -48,7 +51,7 @@ export function neededFenceDelay(cib: XmlElement): string {
   return delays.reduce((one, other) => (lengthOf(other) > lengthOf(one) ? other : one), '0s');
 }
 
-/** Delay for a kind of device that the setup does not create. */
+/** Delay used for device types that the setup does not create. */
 const LONGEST_DELAY = '20s';
 
 function lengthOf(delay: string): number {

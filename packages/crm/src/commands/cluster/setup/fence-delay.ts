@@ -1,7 +1,7 @@
 /**
- * Configures a fencing delay during setup. Two nodes that lose contact fence each other simultaneously and both go
- * down, unless the fencing of one is delayed. With more nodes this is not a problem, because the partition without
- * quorum does not fence.
+ * Configures a fencing delay during setup. Two nodes that lose contact will fence each other simultaneously and both
+ * go down unless fencing is delayed for one of them. With more nodes this is not a problem, because the partition
+ * without quorum does not fence.
  */
 import { nodeName, ok, parseDuration, type Result } from '@holdfast/base';
 import { type FenceKind, ownFenceDeviceId } from '@holdfast/bootstrap';
@@ -41,7 +41,7 @@ export function withFenceDelay(
   return third === undefined ? withDelay(cib, id, delay) : ok(cib);
 }
 
-/** Increases a delay that an earlier setup chose for devices faster than the new one. */
+/** Increases the delay if an earlier setup chose it for devices that are faster than the new one. */
 function withLongerDelay(cib: XmlElement, node: string, delay: string): Result<XmlElement, string> {
   const changes = everyResourceElement(cib).flatMap((device) => {
     const { id = '', class: standard } = device.attributes;

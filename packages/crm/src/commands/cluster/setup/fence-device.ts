@@ -81,8 +81,8 @@ function assignments(values: Readonly<Record<string, string>>): readonly string[
 }
 
 /**
- * Has every member query the fence devices about every other member, and prints which node can fence which. No node
- * is powered off.
+ * Asks every member to query the fence devices about every other member, and prints which nodes can fence which. No
+ * node is powered off.
  */
 export async function drillFencing(
   shell: CrmShell,

@@ -19,7 +19,7 @@ import type { AdmissionAnswers } from './admission.ts';
 import { configureFencing, drillFencing, fencingDangers } from './fence-device.ts';
 import { writeSetupRecord } from './record.ts';
 
-/** Only a node's own setup writes this file, so on existing nodes it must be copied manually. */
+/** This file is written only when a node itself is set up, so it must be copied to existing nodes manually. */
 const WATCHDOG_THERE =
   'copy /etc/holdfast/sbd from this host to each of those nodes, then run crm cluster restart on them';
 

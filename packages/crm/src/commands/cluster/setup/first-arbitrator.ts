@@ -35,7 +35,7 @@ export async function planFirstArbitrator(
   if (!read.ok) return read;
   const ready = await checkHostForArbitrator(THIS_HOST, read.value);
   if (!ready.ok) return fail([ready.fault]);
-  // After an interrupted setup, this node itself may be connected.
+  // After an interrupted setup, the node connected to the arbitrator may be this one.
   const fix = 'choose another --name, or omit it to get a unique one';
   const conflict = isRepeated ? undefined : await clusterNameConflict(shell, read.value, fix);
   if (conflict !== undefined) return fail([conflict]);

@@ -160,7 +160,9 @@ type FirstNode = {
   readonly answers: SetupAnswers;
 };
 
-/** Returns the first node's corosync.conf. A setup that is repeated without a name keeps its earlier one. */
+/**
+ * Returns the first node's corosync.conf. If the setup is repeated without a cluster name, the earlier name is kept.
+ */
 function confOfFirstNode(
   shell: CrmShell,
   { name: given, record, node, answers }: FirstNode,
@@ -243,7 +245,7 @@ export async function undoClusterInit(shell: CrmShell): Promise<ShellExitCode> {
 }
 
 /**
- * Returns the other nodes in corosync.conf, which count even if this node is stopped or cannot see them. Returns none
+ * Returns the other nodes in corosync.conf, even if this node is stopped or cannot see them. Returns an empty list
  * while a join is incomplete.
  */
 function absentNodes(shell: CrmShell, record: SetupRecord): readonly string[] {

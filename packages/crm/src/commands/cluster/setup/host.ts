@@ -28,7 +28,7 @@ export function checkSetupPreconditions({
   options: { root },
   cibFile,
 }: CrmShell): string | undefined {
-  // The fence device would be configured only in the copy.
+  // If a copy of the configuration is in use, the fence device would be configured only in that copy.
   if (cibFile !== undefined) return nothingRunsInCibFile(cibFile.path).message;
   // A node with a non-default root is one of several on this machine.
   if (root !== '/') return undefined;

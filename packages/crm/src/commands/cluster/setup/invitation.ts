@@ -89,8 +89,8 @@ Waiting for that host. Press Ctrl-C to revoke the code.
 }
 
 /**
- * Handles requests sequentially. The code is used up once the host has been admitted: either by this member, or by
- * another one, in which case this member has the new corosync.conf when the connection closes.
+ * Handles requests sequentially. The code is used up once the host has been admitted by this or another member. If
+ * another member admitted the host, this member will have the new corosync.conf by the time the connection closes.
  */
 function answerCalls(shell: CrmShell, socket: TLSSocket, onJoined: () => void): void {
   let hasNewConf = false;
@@ -104,7 +104,7 @@ function answerCalls(shell: CrmShell, socket: TLSSocket, onJoined: () => void): 
     const answer = request.ok ? await answerAdmission(shell, request.value) : request;
     socket.write(`${JSON.stringify(answer)}\n`);
     if (!request.ok || !answer.ok) return;
-    // After a failed join the old file is sent back; only that request has `isReloaded`.
+    // After a failed join, the old file is sent back. Only that request has `isReloaded` set.
     if (request.value.kind === 'take-conf' && request.value.isDry !== true)
       hasNewConf = request.value.isReloaded === undefined;
     if (request.value.kind !== 'admit') return;

@@ -14,8 +14,8 @@ import { hostAddresses } from './host.ts';
 export type TakeJoinCode = (name?: string, address?: string) => Promise<Result<JoinCode, string>>;
 
 /**
- * Opens the source of the codes. With `-`, each code is prompted for when needed, or read from standard input, one
- * per line. A code with an address that cannot be the member's is rejected before any connection is made.
+ * Opens the source of the codes. With `-`, each code is prompted for when needed, or read from standard input, one per
+ * line. A code whose address cannot belong to the member is rejected before any connection is made.
  */
 export async function openJoinCodes(
   shell: CrmShell,

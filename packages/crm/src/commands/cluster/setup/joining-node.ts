@@ -86,8 +86,8 @@ export async function joinCluster(
 }
 
 /**
- * Reports that this node is already in a cluster. A one-node cluster created here is an error, because a user who ran
- * `init` by mistake would assume that the join succeeded.
+ * Reports that this node is already in a cluster. If that is a one-node cluster created on this host, an error is
+ * reported, because a user who ran `init` by mistake would otherwise assume that the join had succeeded.
  */
 function reportMembership(shell: CrmShell, { node, cluster, ring }: ClusterStatus): ShellExitCode {
   const isAlone = ring.members.length <= 1 && clusterConfNodes(shell).length <= 1;
@@ -223,8 +223,8 @@ async function carryOutJoin(
   shell.io.out(`Setting up ${newcomer.node} …\n`);
   const done = await carryOutSetup(shell, steps.value, resumed.value);
   if (!done.ok) return done;
-  // This node now has the agreed files and is waiting for the others, with no resources started. Only now is the
-  // cluster changed.
+  // This node now has the agreed files and is waiting for the others, with no resources started. The existing cluster
+  // is not modified until this point.
   const admitted = await admitEverywhere(host, others, newcomer, conf);
   if (!admitted.ok)
     return admitted.isMembershipTimeout === true

@@ -75,7 +75,7 @@ export async function takeBackSetupStep(
       await rm(join(root, undo.path), { force: true });
       return ok(`removed ${join(root, undo.path)}`);
     case 'put-back':
-      // An interrupted undo has already restored it, or the backup was deleted.
+      // The file has already been restored by an interrupted undo, or the backup has been deleted.
       if (!existsSync(join(root, undo.from)))
         return ok(
           `${join(root, undo.from)} does not exist, so ${join(root, undo.path)} is left unchanged`,

@@ -95,8 +95,8 @@ function isFileAsWanted(
 }
 
 /**
- * Removes the start step from the record. This is done before a file is changed, so that a later attempt also knows
- * that the daemon has loaded the old file.
+ * Removes the start step from the record. This is done before a file is changed, so that a later attempt can also tell
+ * that the daemon is running with the old file.
  */
 async function withoutStart(shell: CrmShell, before: SetupRecord): Promise<SetupRecord> {
   const completed = before.completed.filter(({ kind }) => kind !== 'start');
@@ -106,7 +106,7 @@ async function withoutStart(shell: CrmShell, before: SetupRecord): Promise<Setup
   return record;
 }
 
-/** Stops the daemon that an interrupted setup started. If it is in a cluster, it leaves cleanly. */
+/** Stops the daemon that an interrupted setup started. If the node is in a cluster, it leaves cleanly. */
 export async function stopInterruptedSetup(
   shell: CrmShell,
   begun: SetupRecord,
@@ -153,7 +153,7 @@ async function carryOutStep(
       return ok({ kind: 'boot' });
     }
     case 'start': {
-      // A running daemon whose start is not recorded has loaded outdated files.
+      // If the daemon is running but its start is not recorded, it has loaded outdated files.
       const stopped =
         before === undefined ? await takeBackSetupStep(shell, { kind: 'stop' }) : ok('');
       if (!stopped.ok) return stopped;

@@ -8,8 +8,8 @@ const MARGIN_MS_MIN = 1000;
 const DETAILS_MAX = 8;
 
 /**
- * Returns the close-ups, newest first, each with only the lanes that change in it. Those that would cover half of the
- * timeline or more are omitted.
+ * Returns the close-ups, newest first, each with only the lanes that change in it. Close-ups that would cover half of
+ * the timeline or more are omitted.
  */
 export function timelineDetails(timeline: Timeline): readonly Timeline[] {
   const times = timeline.lanes.flatMap((lane) => changeTimes(lane, timeline)).sort((a, b) => a - b);

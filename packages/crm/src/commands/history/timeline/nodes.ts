@@ -1,4 +1,4 @@
-/** Builds the timeline lanes for nodes, which are either members, lost or confirmed off. */
+/** Builds the timeline lanes for nodes. Each node is shown as a member, as lost, or as confirmed off. */
 import { logFieldsOf } from '../../../host/daemon-log.ts';
 import type { ReportWindow } from '../../report/time-window.ts';
 import type { ClusterEvent } from '../merge.ts';

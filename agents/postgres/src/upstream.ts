@@ -64,8 +64,16 @@ export async function followPostgresPrimary(
     notReplicating('connecting');
     return undefined;
   }
+  return handleStoppedStream(world, following, notReplicating);
+}
+
+async function handleStoppedStream(
+  world: PostgresWorld,
+  { facts, primary }: Following,
+  report: (reason: string) => void,
+): Promise<Outcome | undefined> {
   const loginError = await findReplicationLoginError(world, primary);
-  notReplicating(loginError ?? (await readPostgresEnd(world)));
+  report(loginError ?? (await readPostgresEnd(world)));
   return loginError === undefined ? restartIfStalled(world, facts) : undefined;
 }
 

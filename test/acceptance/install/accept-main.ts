@@ -23,9 +23,9 @@ async function acceptInstallation(given: string | undefined): Promise<boolean> {
   let isInTime = false;
   try {
     if (given === undefined) {
- print('building the packages …');
-    runBuildProgram('package-deb.mjs', ['--to', built]);
-}
+      print('building the packages …');
+      runBuildProgram('package-deb.mjs', ['--to', built]);
+    }
     await withFreshHosts({ cache: CACHE, packages }, followTutorial);
     await withFreshHosts({ cache: CACHE, packages }, async (hosts) => {
       isInTime = await followReadme(hosts);
@@ -36,4 +36,6 @@ async function acceptInstallation(given: string | undefined): Promise<boolean> {
   return isInTime;
 }
 
-await runTool(USAGE, { '--packages': 'text' }, (options) => acceptInstallation(options.text('--packages')));
+await runTool(USAGE, { '--packages': 'text' }, (options) =>
+  acceptInstallation(options.text('--packages')),
+);

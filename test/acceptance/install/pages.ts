@@ -13,9 +13,13 @@ export const SSH_ANSWERS: readonly TypedAnswer[] = [
   [/[Pp]assword .*: $/, 'tea'],
 ];
 
+export function readPage(page: string): string {
+  return readFileSync(join(CHECKOUT, page), 'utf8');
+}
+
 /** Returns the text below a level 2 heading. */
 export function readSection(page: string, heading: string): string {
-  const sections = readFileSync(join(CHECKOUT, page), 'utf8').split(/^## /m);
+  const sections = readPage(page).split(/^## /m);
   const section = sections.find((text) => text.startsWith(`${heading}\n`));
   if (section === undefined) throw new Error(`${page} has no section "${heading}"`);
   return section;

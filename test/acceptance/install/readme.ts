@@ -3,7 +3,7 @@ import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { MACHINE_WAIT } from '@holdfast/harness/machines.js';
 import { networkAddress } from '@holdfast/harness/switch-network.js';
 import { type Host, HOSTS, type Hosts, print } from './hosts.ts';
-import { codeBlocks, readSection, SSH_ANSWERS, untilStatus } from './pages.ts';
+import { codeBlocks, readPage, readSection, SSH_ANSWERS, untilStatus } from './pages.ts';
 import type { TypedAnswer } from './terminal.ts';
 
 const TOTAL_MS_MAX = 120_000;
@@ -49,7 +49,7 @@ export async function followReadme(hosts: Hosts): Promise<boolean> {
   const totalMs = performance.now() - startedAt;
   print(`\nfrom the first command to the running service: ${seconds(totalMs)} (under 120 s)`);
   print(`the commands alone: ${seconds(ownMs)} (under 20 s)`);
-  const [status = ''] = codeBlocks(readSection('README.md', 'Status at a glance'), 'console');
+  const [status = ''] = codeBlocks(readPage('README.md'), 'console');
   await untilStatus(hosts, 'haone', status.replace(/.*\n/, ''));
 
   await backUpAndRestore(hosts);
@@ -77,8 +77,8 @@ async function runSection(hosts: Hosts, heading: string): Promise<void> {
   for (const block of codeBlocks(readSection(BACKUP, heading), 'sh')) {
     if (block.includes('maintenance-mode'))
       await untilStatus(hosts, 'haone', '* Online: [ haone hatwo ]');
-    // The hosts have no service manager, and the health check reports their untested paths.
-    const script = block.replace(/^crm cluster (enable|health)$/gm, '$& || :').trim();
+    // The hosts have no service manager, and root cannot log in over SSH, which the health check needs.
+    const script = block.replace(/^crm cluster (enable|health)$/gm, '').trim();
     const names: readonly Host[] = /^# on (each|both)/.test(block) ? HOSTS : ['haone'];
     for (const host of names) await hosts.type(host, `set -e\n${script}`);
   }

@@ -26,7 +26,11 @@ export async function typeAtTerminal(
 ): Promise<TerminalRun> {
   const startedAt = performance.now();
   const [program = '', ...rest] = words;
-  const child = spawn(program, rest, { stdio: ['pipe', 'pipe', 'inherit'], timeout: UNANSWERED_MS, killSignal: 'SIGKILL' });
+  const child = spawn(program, rest, {
+    stdio: ['pipe', 'pipe', 'inherit'],
+    timeout: UNANSWERED_MS,
+    killSignal: 'SIGKILL',
+  });
   let screen = '';
   let answeredTo = 0;
   let thoughtMs = 0;
@@ -47,8 +51,12 @@ export async function typeAtTerminal(
     screen += text.replaceAll(CONTROL, '');
     void look();
   });
-  const code = await new Promise<number | null>((resolve) => child.once('exit', (exitCode) => {
- if (exitCode === null) resolve(null); else child.once('close', resolve); }));
+  const code = await new Promise<number | null>((resolve) =>
+    child.once('exit', (exitCode) => {
+      if (exitCode === null) resolve(null);
+      else child.once('close', resolve);
+    }),
+  );
   const tookMs = performance.now() - startedAt;
   return { code, screen, tookMs, ownMs: tookMs - thoughtMs };
 }

@@ -1,20 +1,18 @@
 /** Follows the tutorial: runs each of its commands, and compares the output with what the page shows. */
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { CHECKOUT } from '../packages/npm-project.ts';
 import { type Hosts, print } from './hosts.ts';
-import { runTranscripts, SSH_ANSWERS } from './pages.ts';
+import { readPage, runTranscripts, SSH_ANSWERS } from './pages.ts';
 import type { TypedAnswer } from './terminal.ts';
 
 const ANSWERS: readonly TypedAnswer[] = [
   ...SSH_ANSWERS,
-  [/Addresses .*: $/, ''], [/Number or name.*: $/, ''],
+  [/Addresses .*: $/, ''],
+  [/Number or name.*: $/, ''],
   [/\(y\/n\) $/, 'y'],
 ];
 
 /** The page marks the steps that are not commands with comments such as `<!-- power off haone -->`. */
 export async function followTutorial(hosts: Hosts): Promise<void> {
-  const page = readFileSync(join(CHECKOUT, 'docs/start/tutorial.md'), 'utf8');
+  const page = readPage('docs/start/tutorial.md');
   for (const part of page.split(/^(?=<!-- power )/m)) {
     const action = /^<!-- power (on|off) haone -->/.exec(part)?.[1];
     if (action !== undefined) print(`\nhaone is powered ${action}`);

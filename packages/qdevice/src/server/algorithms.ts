@@ -91,11 +91,21 @@ function decideLmsVote(
     return { vote: 'wait-for-reply', effects: holders.flatMap(revokeVote) };
   }
   node.retryAt = undefined;
-  const isHeld = isHeldByLms(cluster, node);
-  if (wish === 'ack' || !isHeld) cluster.oldVotes.delete(node.nodeId);
-  if (wish === 'nack') return { vote: wish, effects: [], isForgotten: isNew };
-  node.holdsContestedVote = isHeld && members.length !== node.configured?.length;
-  return { vote: wish, ...recordGrant(state, cluster, members) };
+  if (wish === 'ack') return grantLmsVote(state, cluster, node, members);
+  if (!isHeldByLms(cluster, node)) cluster.oldVotes.delete(node.nodeId);
+  return { vote: 'nack', effects: [], isForgotten: isNew };
+}
+
+function grantLmsVote(
+  state: QnetdState,
+  cluster: QnetdCluster,
+  node: QnetdNode,
+  members: readonly number[],
+): QnetdDecision {
+  cluster.oldVotes.delete(node.nodeId);
+  node.holdsContestedVote =
+    isHeldByLms(cluster, node) && members.length !== node.configured?.length;
+  return { vote: 'ack', ...recordGrant(state, cluster, members) };
 }
 
 /**

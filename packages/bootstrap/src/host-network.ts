@@ -12,7 +12,7 @@ export type HostAddress = {
 /** Maximum number of links to propose. More than two networks rarely fail independently. */
 const LINKS_PROPOSED_MAX = 2;
 
-/** Matches the interfaces of containers, virtual machines and tunnels, which do not lead to other hosts. */
+/** Matches the interfaces of containers, virtual machines and tunnels, which are not suitable as cluster links. */
 const VIRTUAL =
   /^(lo|docker|br-|virbr|lxcbr|lxdbr|veth|vnet|cni|flannel|cali|podman|tun|tap|wg|zt)/;
 const LINK_LOCAL = /^(fe80:|169\.254\.)/i;

@@ -193,7 +193,7 @@ void t.test('a joining host must fence through the same disk, with the same path
   t.same(missing, []);
   t.match(answers, { fence: 'sbd', 'fence-disk': '/dev/a' });
   const [disk] = questions(answers).filter(({ option }) => option === 'fence-disk');
-  t.match(disk && checkSetupAnswer(disk, '/dev/b'), /fences through \/dev\/a, and every host/);
+  t.match(disk && checkSetupAnswer(disk, '/dev/b'), /uses \/dev\/a for fencing, and every host/);
   const beside = { ...cluster, known: { fence: 'ipmi', 'fence-disk': '/dev/a' } };
   const sbd = answerSetupUnattended((given) => joiningNodeQuestions(host, 'hatwo', beside, given), {
     fence: 'sbd',

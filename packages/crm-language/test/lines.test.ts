@@ -51,7 +51,10 @@ void t.test('an unclosed quote affects only its own line', (t) => {
 
 void t.test('unusable characters are reported with their position', (t) => {
   const rows = [
-    ['p x=“1 2', 'column 5: “ is not a valid quote here; enclose the value in "'],
+    [
+      'p x=“1 2',
+      'column 5: “ is not a valid quote here; enclose the value in plain double quotes (")',
+    ],
     ['p x="1\u00002"', 'found the invisible character U+0000 in "12"; delete it'],
     ['p x=1\u202e2', 'column 6: found the invisible character U+202E; delete it'],
   ] as const;

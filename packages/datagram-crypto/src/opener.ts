@@ -75,7 +75,7 @@ type OpenerOptions = {
 
 export type SealedDatagramOpener = {
   readonly open: (datagram: Buffer) => OpenedDatagram;
-  /** Marks an incarnation as the sender's current one, after it answered a ping with the datagram `counter`. */
+  /** Marks an incarnation as the sender's current one, after it has replied to a ping in datagram number `counter`. */
   readonly confirmSender: (sender: NodeId, epoch: number, counter: number) => void;
   /** Marks all peers that are not in `reachable` as silent, so that they may use any epoch after a restart. */
   readonly distrustUnreachable: (reachable: ReadonlySet<NodeId>) => void;

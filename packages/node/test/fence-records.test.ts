@@ -174,7 +174,7 @@ void t.test('a drill queries every device from every other member and records th
   t.type(failed?.goodAtMs, 'number', 'the time of the last success is kept');
   t.match(
     words(ask(c, a, { kind: 'drill', node: d.name, device: 'ghost' })()),
-    /ghost does not exist, or cannot fence c/,
+    /ghost does not exist or cannot fence c/,
   );
   t.end();
 });

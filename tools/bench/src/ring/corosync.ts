@@ -94,7 +94,7 @@ class Node {
     this.client = spawn('nsenter', ['-t', pid, '-m', '-n', '-i', client], {
       stdio: ['pipe', 'pipe', 'inherit'],
     });
-    if (this.client.stdout === null) throw new Error('the client has no output');
+    if (this.client.stdout === null) throw new Error('the output of the client is not a pipe');
     createInterface({ input: this.client.stdout }).on('line', (line) => {
       this.#hear(JSON.parse(line) as BenchmarkNodeAnswer);
     });

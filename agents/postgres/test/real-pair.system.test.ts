@@ -51,7 +51,7 @@ void t.test('failover with asynchronous replication', { skip }, async (t) => {
   await ask('haone', 'start', { code: 0 });
   await pair.untilRecorded(cluster, 'haone', 'complete');
   t.ok(existsSync(`${pair.data('haone')}.saved`), 'the commits that only haone had are saved');
-  await ask('haone', 'monitor', { code: 190, reason: /main\.saved has commits/ });
+  await ask('haone', 'monitor', { code: 190, reason: /main\.saved contains commits/ });
   rmSync(`${pair.data('haone')}.saved`, { recursive: true });
   await ask('haone', 'monitor', { code: 0, reason: '' });
 });

@@ -125,7 +125,7 @@ clone databases db meta promotable=true notify=true`);
       if (found === undefined) return 'no primary has a synchronous standby';
       primary = found;
       const status = await this.status(primary);
-      if (/\.saved has commits/.test(status))
+      if (/\.saved contains commits/.test(status))
         for (const name of MACHINE_NAMES) await this.machines.run(name, `rm -rf ${DATA}.saved`);
       else if (/^Failed Resource Actions/m.test(status))
         await this.machines.run(primary, 'crm resource cleanup');

@@ -69,7 +69,10 @@ void t.test('the index lists every page of the manual', (t) => {
   const index = readFileSync(join(ROOT, 'docs/README.md'), 'utf8');
   const pages = documents.filter((name) => /^docs\/(\w+\/)?[a-z-]+\.md$/.test(name));
   t.ok(pages.length > 40);
-  t.same(pages.filter((name) => !index.includes(`(${name.slice('docs/'.length)})`)), []);
+  t.same(
+    pages.filter((name) => !index.includes(`(${name.slice('docs/'.length)})`)),
+    [],
+  );
   t.end();
 });
 
@@ -79,7 +82,9 @@ void t.test('the generated reference pages are up to date', (t) => {
     rmSync(directory, { recursive: true });
   });
   const generator = join(ROOT, 'tools/build/reference.mjs');
-  const done = spawnSync(process.execPath, [generator, '--manual', directory], { encoding: 'utf8' });
+  const done = spawnSync(process.execPath, [generator, '--manual', directory], {
+    encoding: 'utf8',
+  });
   t.equal(done.status, 0, done.stderr);
   const read = (...path: readonly string[]): string => readFileSync(join(...path), 'utf8');
   const outdated = readdirSync(directory).filter(

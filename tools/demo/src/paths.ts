@@ -12,6 +12,8 @@ export const DAEMON_MAIN = script('packages/daemon/dist/main.js');
 export const LAB_MAIN = script('packages/lab/dist/lab-main.js');
 export const RELAY_MAIN = script('tools/demo/dist/relay-main.js');
 export const SERVICE_MAIN = script('tools/demo/dist/service-main.js');
+export const TILL_MAIN = script('tools/demo/dist/shop/till-main.js');
+export const CUSTOMER_MAIN = script('tools/demo/dist/shop/customer-main.js');
 
 export const NODE_NAMES = ['haone', 'hatwo'] as const;
 export type DemoNodeName = (typeof NODE_NAMES)[number];

@@ -60,6 +60,11 @@ export async function runDrbdsetup(
   return undefined;
 }
 
+/** Returns the daemon's root directory, which contains the log directory, or `/` under another cluster manager. */
+function nodeRoot({ logDirectory = '' }: VolumeContext): string {
+  return /^(.*)\/var\/log\/holdfast\/resources$/s.exec(logDirectory)?.[1] ?? '/';
+}
+
 /**
  * Records how long this copy has run without its peer, for `crm volume status`. A write error is only logged, because
  * it must not stop a service.
@@ -69,7 +74,7 @@ export async function noteAloneTime(
   { name }: DrbdResource,
   status: DrbdStatus | undefined,
 ): Promise<void> {
-  const path = drbdAloneTimesPath(name);
+  const path = drbdAloneTimesPath(name, nodeRoot(context));
   try {
     const before = parseDrbdAloneTimes(await context.files.read(path));
     const after = noteDrbdAloneTime(before, status, context.now());

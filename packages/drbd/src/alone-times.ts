@@ -15,14 +15,16 @@ export type DrbdAloneTime = {
 const TIMES_MAX = 20;
 
 /**
- * Directory for volume records and for backups of discarded data. It is separate from the state directory, which is
- * deleted when the node is removed permanently.
+ * Returns the directory for volume records and for backups of discarded data, below the node's root directory. It is
+ * separate from the state directory, which is deleted when the node is removed permanently.
  */
-export const DRBD_RECORDS_DIRECTORY = '/var/lib/holdfast-volumes';
+export function drbdRecordsDirectory(root: string): string {
+  return `${root.replace(/\/$/, '')}/var/lib/holdfast-volumes`;
+}
 
 /** Returns the path of the record, which the agent writes and the shell reads. */
-export function drbdAloneTimesPath(resource: string): string {
-  return `${DRBD_RECORDS_DIRECTORY}/${resource}.json`;
+export function drbdAloneTimesPath(resource: string, root = '/'): string {
+  return `${drbdRecordsDirectory(root)}/${resource}.json`;
 }
 
 /**

@@ -96,6 +96,13 @@ async function readProcStatus(
   return isUnknown ? fail(describeDrbdFailure(command, shown)) : ok(parseProcDrbd(proc, resource));
 }
 
+/** Returns the root directory of the node on a host. It is `/` unless several nodes share the host. */
+export async function readDrbdHostRoot(host: DrbdHost): Promise<string> {
+  const { code, stdout } = await host.run(['printenv', 'HOLDFAST_ROOT']);
+  // A login script may print lines before the value.
+  return code === 0 ? (stdout.trimEnd().split('\n').at(-1) ?? '/') : '/';
+}
+
 /** Returns the state of all DRBD copies on a host. */
 export async function readDrbdCopies(
   host: DrbdHost,
@@ -103,13 +110,14 @@ export async function readDrbdCopies(
 ): Promise<Result<readonly DrbdCopy[], string>> {
   const resources = await readDrbdResources(host);
   if (!resources.ok) return resources;
+  const root = await readDrbdHostRoot(host);
   const copies: DrbdCopy[] = [];
   for (const resource of resources.value) {
     if (!resource.hosts.includes(resource.host)) continue;
     const status = await readDrbdStatus(host, resource);
     if (!status.ok) return status;
     const generations = status.value === undefined ? [] : await readGenerations(host, resource);
-    const times = await host.run(['cat', drbdAloneTimesPath(resource.name)]);
+    const times = await host.run(['cat', drbdAloneTimesPath(resource.name, root)]);
     const aloneTimes = parseDrbdAloneTimes(times.code === 0 ? times.stdout : undefined);
     copies.push({ node, resource, status: status.value, generations, aloneTimes });
   }

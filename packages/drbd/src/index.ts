@@ -1,5 +1,5 @@
 export {
-  DRBD_RECORDS_DIRECTORY,
+  drbdRecordsDirectory,
   type DrbdAloneTime,
   drbdAloneTimesPath,
   noteDrbdAloneTime,
@@ -10,6 +10,7 @@ export {
   type DrbdCommandEnd,
   type DrbdHost,
   readDrbdCopies,
+  readDrbdHostRoot,
   readDrbdResources,
   readDrbdStatus,
 } from './ask.ts';

@@ -44,6 +44,7 @@ async function bench(t: Test, answer?: boolean): Promise<Bench> {
     if (line.startsWith('cat /sys/block/drbd0/size'))
       return { code: 0, stdout: `${DISK_SECTORS}\n` };
     if (line.startsWith('cat /var/lib/holdfast-volumes/r0.json')) return { code: 0, stdout: ALONE };
+    if (line === 'printenv HOLDFAST_ROOT') return { code: 1, stdout: '' };
     if (line.includes('df -B1'))
       return { code: 0, stdout: ` Avail Size\n${room.free} 20000000000\n` };
     // Omit the script and its name.

@@ -2,10 +2,11 @@
 import { fail, ok, type Result } from '@holdfast/base';
 import {
   describeDrbdFailure,
-  DRBD_RECORDS_DIRECTORY,
   type DrbdHost,
+  drbdRecordsDirectory,
   type DrbdResource,
   hasRoomForDrbdCopy,
+  readDrbdHostRoot,
 } from '@holdfast/drbd';
 import { formatVolumeBytes } from './text.ts';
 
@@ -38,9 +39,10 @@ mv "$2.part" "$2"; sync "$(dirname "$2")"`;
 export async function planVolumeCopy(
   host: DrbdHost,
   { name, volumes }: DrbdResource,
-  { folder = DRBD_RECORDS_DIRECTORY, nowMs }: Place,
+  place: Place,
 ): Promise<Result<VolumeCopyPlan, string>> {
-  const time = new Date(nowMs).toISOString().replace(/[-:]|\..*/g, '');
+  const folder = place.folder ?? drbdRecordsDirectory(await readDrbdHostRoot(host));
+  const time = new Date(place.nowMs).toISOString().replace(/[-:]|\..*/g, '');
   const files: VolumeCopyPlan['files'][number][] = [];
   for (const { volume, minor, disk } of volumes) {
     // DRBD's metadata at the end of the disk is not copied.

@@ -1,5 +1,10 @@
 export { connectOverSsh, type SshOptions } from './connect.ts';
-export type { RemoteCommandOptions, RemoteOutput, SshConnection } from './connection.ts';
+export {
+  type RemoteCommandOptions,
+  type RemoteOutput,
+  type SshConnection,
+  withRemoteFiles,
+} from './connection.ts';
 export { sshFingerprint } from './host-key.ts';
 export type { SshQuestions } from './questions.ts';
 export { parseSshTarget, type SshTarget } from './target.ts';

@@ -25,13 +25,15 @@ export type CrmProcess = {
   readonly env: NodeJS.ProcessEnv;
   /** Terminates the process after this delay, unless it has already exited. */
   readonly exitAfter: (delayMs: number) => void;
+  /** Replaces the host's identity, its name resolution and SSH. A lab machine has none of its own. */
+  readonly network?: Required<Pick<ShellIo, 'host' | 'resolves' | 'connect'>>;
 };
 
 /** Files written by `save` contain passwords, so only the owner may read them. */
 const FILE_MODE = 0o600;
 
 export function openProcessIo(
-  { stdin, stdout, stderr, env }: CrmProcess,
+  { stdin, stdout, stderr, env, network }: CrmProcess,
   display: string | undefined,
 ): ShellIo {
   const isAttended = stdin.isTTY === true && stdout.isTTY === true;
@@ -70,6 +72,7 @@ export function openProcessIo(
     },
     host: viewHost,
     connect: (host) => connect(host, isAttended),
+    ...network,
   };
 }
 

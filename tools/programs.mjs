@@ -15,6 +15,10 @@ export const PROGRAM_GROUPS = {
         'test/dist-test/acceptance/packages/deb-accept-main.js',
         'the Debian packages on a fresh Debian system',
       ],
+      drbd: [
+        'test/dist-test/acceptance/vm/drbd-main.js',
+        'records real DRBD on two virtual machines, as the reference for the simulated DRBD',
+      ],
       explain: [
         'test/dist-test/acceptance/explain/accept-main.js',
         'the fixes that `crm explain` suggests for five failures',

@@ -102,9 +102,13 @@ export class VirtualLab {
 
   /**
    * Boots both machines from fresh disks on behalf of `program`. Each gets its own data disk unless `isDiskShared` is
-   * set.
+   * set. With the `fast` init, a machine runs only an SSH server.
    */
-  async boot(program: string, isDiskShared = false): Promise<void> {
+  async boot(
+    program: string,
+    isDiskShared = false,
+    init: 'systemd' | 'fast' = 'systemd',
+  ): Promise<void> {
     this.#tell('booting both machines');
     writeFileSync(this.#owner, program);
     await this.#vm(['net-up']);
@@ -118,7 +122,7 @@ export class VirtualLab {
       const bmc = [...HIGH_PRIORITY, ...IN_LAB_NETWORK, './start-ipmi-sim.sh', '-n', vm, ...login];
       if ((await this.#script(bmc)) !== 0) throw new Error(`the BMC of ${name} did not start`);
       // If the kernel command line sets the name more than once, the last one wins.
-      const machine = ['--init', 'systemd', '--wd', 'i6300esb', '--mem', '768', '--disk', disk];
+      const machine = ['--init', init, '--wd', 'i6300esb', '--mem', '768', '--disk', disk];
       await this.#vm(['up', vm, ...machine, '--kopt', `lab.name=${name}`, '--fresh', '--nowait']);
     }
     for (const name of MACHINE_NAMES) await this.untilAnswers(name);
@@ -145,6 +149,11 @@ export class VirtualLab {
   /** Unplugs the machine's only network cable. A power cycle reconnects it. */
   async pullCable(name: MachineName): Promise<void> {
     await this.#vm(['link', labName(name), 'off']);
+  }
+
+  /** Drops or forwards the frames between the two machines. The host can still reach both. */
+  async setLinkBetweenMachines(state: 'up' | 'cut'): Promise<void> {
+    await this.#vm(state === 'up' ? ['heal'] : ['cut', ...MACHINE_NAMES.map(labName)]);
   }
 
   /** Returns how many times QEMU has reported that the machine's watchdog fired. */

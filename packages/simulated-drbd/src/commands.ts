@@ -1,0 +1,117 @@
+/** Runs administrative commands. Queries are answered at once, and all other commands run one at a time. */
+import { parseCommand, type Command } from './parse-command.ts';
+import { adjust, connect, createMetadata, disconnect, down, outdate, up } from './resource.ts';
+import { failure, notUp, success } from './results.ts';
+import { demote, promote } from './role.ts';
+import type { DrbdState, PendingCommand, Step } from './state.ts';
+import { formatDump, formatGenerations, formatShow } from './status.ts';
+import type { CommandResult } from './types.ts';
+
+const PENDING_COMMANDS_MAX = 64;
+const QUERIES: ReadonlySet<Command['kind']> = new Set([
+  'dump',
+  'get-gi',
+  'role',
+  'cstate',
+  'dstate',
+  'status',
+  'show',
+]);
+const WORKS_WHILE_DOWN: ReadonlySet<Command['kind']> = new Set([
+  'dump',
+  'get-gi',
+  'status',
+  'show',
+  'create-md',
+  'up',
+  'adjust',
+  'down',
+]);
+
+export function onCommand(step: Step, id: number, args: readonly string[]): void {
+  const { state, effects } = step;
+  const parsed = parseCommand(args, state.config.resource);
+  if (!parsed.ok) {
+    effects.push({ kind: 'command-result', id, result: parsed.fault });
+    return;
+  }
+  const command = parsed.value;
+  const pending: PendingCommand = { id, command, request: 'none', hasCalledHandler: false };
+  if (QUERIES.has(command.kind)) tryCommand(step, pending);
+  else if (state.commands.length < PENDING_COMMANDS_MAX) state.commands.push(pending);
+  else {
+    const message = `${PENDING_COMMANDS_MAX} commands are already waiting; try again later`;
+    effects.push({ kind: 'command-result', id, result: failure(20, message) });
+  }
+}
+
+/** Runs the queued commands until one of them has to wait. */
+export function runCommands(step: Step): void {
+  const { state } = step;
+  for (const pending of [...state.commands]) {
+    if (state.connection === 'WFReportParams' || !tryCommand(step, pending)) return;
+    state.commands.shift();
+  }
+}
+
+/** Returns true if the command has finished. */
+function tryCommand(step: Step, pending: PendingCommand): boolean {
+  const { id, command } = pending;
+  const canRun = step.state.isUp || WORKS_WHILE_DOWN.has(command.kind);
+  const result = canRun ? execute(step, pending) : notUp(step.state.config, command);
+  if (result !== undefined) step.effects.push({ kind: 'command-result', id, result });
+  return result !== undefined;
+}
+
+/** Returns the result, or undefined if the command must be tried again after the next input. */
+function execute(step: Step, pending: PendingCommand): CommandResult | undefined {
+  const { state } = step;
+  const { command } = pending;
+  switch (command.kind) {
+    case 'dump':
+      return success(formatDump(state.config));
+    case 'get-gi':
+      return state.metadata === undefined
+        ? failure(255, 'No valid meta data found')
+        : success(formatGenerations(state));
+    case 'role':
+      return success(`${state.role}/${state.peerRole}\n`);
+    case 'cstate':
+      return success(`${state.connection}\n`);
+    case 'dstate':
+      return success(`${state.disk}/${state.peerDisk}\n`);
+    case 'status':
+      return command.hasOption ? failure(20, JSON_NOT_SUPPORTED) : success(formatStatus(state));
+    case 'show':
+      return success(formatShow(state));
+    case 'create-md':
+      return createMetadata(step, command);
+    case 'up':
+      return up(step);
+    case 'adjust':
+      return adjust(step);
+    case 'down':
+      return down(step, pending);
+    case 'primary':
+      return promote(step, pending);
+    case 'secondary':
+      return demote(step, command);
+    case 'connect':
+      return connect(step, command);
+    case 'disconnect':
+      return disconnect(step, pending);
+    case 'outdate':
+      return outdate(step, command);
+  }
+}
+
+const JSON_NOT_SUPPORTED = "drbdsetup-84: unrecognized option '--json'";
+
+function formatStatus(state: DrbdState): string {
+  if (!state.isUp) return '';
+  const peer =
+    state.session === undefined
+      ? `connection:${state.connection === 'StandAlone' ? 'StandAlone' : 'Connecting'}`
+      : `role:${state.peerRole}\n    peer-disk:${state.peerDisk}`;
+  return `${state.config.resource} role:${state.role}\n  disk:${state.disk}\n  peer ${peer}\n`;
+}

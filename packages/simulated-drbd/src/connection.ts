@@ -1,0 +1,133 @@
+/** Establishes the connection to the peer, monitors it, and handles its loss. */
+import { callFencePeer, needsFencing } from './fencing.ts';
+import { compareReports, divergeFromPeer, randomIdentifier } from './generations.ts';
+import { becomeResyncTarget, finishAsUpToDate, startResyncAsSource } from './resync.ts';
+import {
+  allBlocks,
+  type DrbdState,
+  log,
+  metadataOf,
+  sendPacket,
+  type Session,
+  setPeerDisk,
+  type Step,
+  unionOfBlocks,
+  updateMetadata,
+} from './state.ts';
+import type { Report } from './types.ts';
+
+const HELLO_INTERVAL_MS = 200;
+/** DRBD's `ping-int`: the idle time after which the peer is pinged. This is the lowest value that DRBD accepts. */
+export const PING_INTERVAL_MS = 1000;
+/** DRBD's `timeout`: the time after which the peer is pinged if it has not confirmed a write. */
+export const WRITE_TIMEOUT_MS = 500;
+/** DRBD's `ping-timeout`. */
+export const PING_TIMEOUT_MS = 500;
+
+export function startConnecting({ state, now }: Step): void {
+  state.connection = 'WFConnection';
+  state.nonce = randomIdentifier(state.random);
+  state.nextHelloAt = now;
+}
+
+/** Responds to a hello. A hello that repeats this node's nonce proves that the link works in both directions. */
+export function onHello(step: Step, from: string, to: string): void {
+  const { state, now } = step;
+  if (state.connection !== 'WFConnection') return;
+  step.effects.push({ kind: 'send', message: { kind: 'hello', from: state.nonce, to: from } });
+  if (to !== state.nonce) return;
+  const counters = { sent: 0, received: 0 };
+  state.session = { peerNonce: from, ...counters, lastReceivedAt: now, pingDeadline: undefined };
+  // Writes and commands wait in this state, so both nodes base their decision on the same two reports.
+  state.connection = 'WFReportParams';
+  state.fenceCall = undefined;
+  // The report may cause the peer to become up to date, even if this node never receives a response.
+  updateMetadata(state, { isPeerOutdated: false });
+  sendPacket(step, { kind: 'report', report: ownReport(state) });
+}
+
+function ownReport(state: DrbdState): Report {
+  const { current, base, history, isCrashedPrimary, marked } = metadataOf(state);
+  const { role, disk, discardsData } = state;
+  const name = state.config.local.name;
+  return { name, role, disk, discardsData, current, base, history, isCrashedPrimary, marked };
+}
+
+export function onReport(step: Step, peer: Report): void {
+  const { state } = step;
+  const own = ownReport(state);
+  const comparison = compareReports(own, peer);
+  state.discardsData = false;
+  if (comparison.kind === 'refused') {
+    log(step, `dropping the connection: ${comparison.reason}`);
+    endSession(step, state.peerDisk);
+    state.connection = 'StandAlone';
+    return;
+  }
+  state.peerRole = peer.role;
+  state.isSuspended = false;
+  if (comparison.kind === 'equal') {
+    state.connection = 'Connected';
+    if (own.disk === 'Inconsistent') setPeerDisk(state, peer.disk);
+    else finishAsUpToDate(step);
+    return;
+  }
+  const blocks = comparison.isFull ? allBlocks(state) : unionOfBlocks(own.marked, peer.marked);
+  if (own.current === peer.current) updateMetadata(state, { isCurrentShared: true });
+  if (comparison.source === own.name) startResyncAsSource(step, blocks);
+  else {
+    updateMetadata(state, { marked: blocks });
+    becomeResyncTarget(step);
+  }
+}
+
+/** Handles a connection that has failed, or that the peer has closed, and waits for a new one. */
+export function loseConnection(step: Step, reason: string, isPeerOutdated = false): void {
+  const { state } = step;
+  log(step, `lost the connection: ${reason}`);
+  const isPeerInconsistent = state.peerDisk === 'Inconsistent' && metadataOf(state).isPeerOutdated;
+  const known = isPeerOutdated ? 'Outdated' : 'DUnknown';
+  endSession(step, isPeerInconsistent ? 'Inconsistent' : known);
+  startConnecting(step);
+}
+
+function endSession(step: Step, peerDisk: DrbdState['peerDisk']): void {
+  const { state } = step;
+  state.session = undefined;
+  state.peerRole = 'Unknown';
+  setPeerDisk(state, peerDisk);
+  // A write that the peer has not confirmed is repeated, either alone or on the next connection.
+  for (const write of state.writes) write.phase = 'queued';
+  if (state.role !== 'Primary') return;
+  state.isSuspended = needsFencing(state);
+  if (state.isSuspended) callFencePeer(step);
+  else divergeFromPeer(state);
+}
+
+/** Starts the ping timeout, unless it is already running. */
+export function pingPeer(step: Step): void {
+  const { session } = step.state;
+  if (session === undefined || session.pingDeadline !== undefined) return;
+  session.pingDeadline = step.now + PING_TIMEOUT_MS;
+  sendPacket(step, { kind: 'ping' });
+}
+
+function sessionDeadline(state: DrbdState, { pingDeadline, lastReceivedAt }: Session): number {
+  const isWaiting = state.writes.some(({ phase }) => phase === 'sent');
+  return pingDeadline ?? lastReceivedAt + (isWaiting ? WRITE_TIMEOUT_MS : PING_INTERVAL_MS);
+}
+
+export function connectionDeadline(state: DrbdState): number | undefined {
+  if (state.session !== undefined) return sessionDeadline(state, state.session);
+  return state.connection === 'WFConnection' ? state.nextHelloAt : undefined;
+}
+
+export function checkConnection(step: Step): void {
+  const { state, now } = step;
+  if (now < (connectionDeadline(state) ?? Infinity)) return;
+  if (state.session === undefined) {
+    state.nextHelloAt = now + HELLO_INTERVAL_MS;
+    step.effects.push({ kind: 'send', message: { kind: 'hello', from: state.nonce, to: '' } });
+  } else if (state.session.pingDeadline === undefined) pingPeer(step);
+  else loseConnection(step, 'the peer did not respond to a ping');
+}

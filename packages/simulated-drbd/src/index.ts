@@ -1,0 +1,18 @@
+export { FENCE_PEER_EXIT } from './fencing.ts';
+export { synchronizedMetadata } from './generations.ts';
+export { nextDrbdDeadline, stepDrbd } from './machine.ts';
+export { type BootOptions, bootDrbd, type DrbdState, isValidDiskSize } from './state.ts';
+export { type DrbdNodeStatus, drbdStatus, formatProcDrbd } from './status.ts';
+export {
+  BLOCK_BYTES,
+  type CommandResult,
+  type DeviceErrorCode,
+  type DeviceRequest,
+  type DrbdConfig,
+  type DrbdEffect,
+  type DrbdInput,
+  type DrbdMessage,
+  type FencingPolicy,
+  type InjectedBug,
+  type Metadata,
+} from './types.ts';

@@ -1,0 +1,100 @@
+/** Handles the messages from the peer. */
+import { loseConnection, onHello, onReport } from './connection.ts';
+import { completeWrite } from './device.ts';
+import { onSyncBlock, onSyncConfirmed, onSyncEnd, onSyncNext, onSyncStart } from './resync.ts';
+import { sendPacket, setDisk, type Step, writeDisk } from './state.ts';
+import type { DrbdMessage, Packet } from './types.ts';
+
+export function onMessage(step: Step, message: DrbdMessage): void {
+  if (message.kind === 'hello') {
+    onHello(step, message.from, message.to);
+    return;
+  }
+  const { session, nonce } = step.state;
+  if (session?.peerNonce !== message.from || message.to !== nonce) return;
+  if (message.sequence <= session.received) return;
+  if (message.sequence > session.received + 1) {
+    loseConnection(step, 'a packet is missing');
+    return;
+  }
+  session.received = message.sequence;
+  session.lastReceivedAt = step.now;
+  session.pingDeadline = undefined;
+  onPacket(step, message.packet);
+}
+
+function onPacket(step: Step, packet: Packet): void {
+  switch (packet.kind) {
+    case 'report':
+      onReport(step, packet.report);
+      break;
+    case 'ping':
+      sendPacket(step, { kind: 'pong' });
+      break;
+    case 'pong':
+      break;
+    case 'promote':
+      onPromotionRequest(step);
+      break;
+    case 'promote-result':
+      onPromotionResult(step, packet.isGranted);
+      break;
+    case 'demoted':
+      step.state.peerRole = 'Secondary';
+      break;
+    case 'outdate':
+      closeConnection(step, 'the peer is disconnecting');
+      break;
+    case 'close':
+      loseConnection(step, 'the peer has disconnected', packet.isOutdated);
+      break;
+    case 'write':
+      writeDisk(step, packet.offset, packet.data);
+      sendPacket(step, { kind: 'written', id: packet.id });
+      break;
+    case 'written':
+      completeWrite(step, packet.id);
+      break;
+    case 'sync-start':
+      onSyncStart(step, packet.generation, packet.blocks);
+      break;
+    case 'sync-block':
+      onSyncBlock(step, packet.block, packet.data);
+      break;
+    case 'sync-next':
+      onSyncNext(step);
+      break;
+    case 'sync-end':
+      onSyncEnd(step, packet.generations);
+      break;
+    case 'sync-confirmed':
+      onSyncConfirmed(step);
+      break;
+  }
+}
+
+/** Grants a promotion unless this node is primary. If both nodes request one, the node with the lower name wins. */
+function onPromotionRequest(step: Step): void {
+  const { state } = step;
+  const [own] = state.commands;
+  const isCompeting = own?.command.kind === 'primary' && own.request === 'sent';
+  const wins = isCompeting && state.config.local.name < state.config.peer.name;
+  const isGranted = state.role === 'Secondary' && !wins;
+  if (isGranted) state.peerRole = 'Primary';
+  sendPacket(step, { kind: 'promote-result', isGranted });
+}
+
+function onPromotionResult({ state }: Step, isGranted: boolean): void {
+  const [own] = state.commands;
+  if (own?.request === 'sent') own.request = isGranted ? 'granted' : 'refused';
+}
+
+/** Closes the connection in an orderly way. With fencing, a secondary that leaves a primary outdates its own disk. */
+export function closeConnection(step: Step, reason: string): void {
+  const { state } = step;
+  const isOutdated =
+    state.fencing !== 'dont-care' && state.peerRole === 'Primary' && state.disk === 'UpToDate';
+  if (isOutdated) setDisk(state, 'Outdated');
+  sendPacket(step, { kind: 'close', isOutdated });
+  loseConnection(step, reason);
+}

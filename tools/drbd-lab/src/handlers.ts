@@ -1,0 +1,112 @@
+/**
+ * The fence-peer and unfence-peer handlers. Like LINBIT's handlers, they add and remove a location constraint that
+ * allows the promoted role only on this node.
+ *
+ * Both run on the node that the constraint names, one at a time. If the peer removed the constraint, it could do so
+ * just after this node had lost the connection again and had found the constraint still in place.
+ */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { errorMessage, fail, monotonicNow, ok, type Result } from '@holdfast/base';
+import { type Client, connect, socketPath } from '@holdfast/ipc';
+import { type DrbdConfig, FENCE_PEER_EXIT } from '@holdfast/simulated-drbd';
+import { constraintChange, findFenceConstraint } from './constraint.ts';
+
+const CALL_TIMEOUT_MS = 10_000;
+const RETRY_MS = 100;
+const HANDLER_TIMEOUT_MS = 90_000;
+const EXIT_FAILED = 1;
+
+export type HandlerContext = {
+  readonly root: string;
+  readonly config: DrbdConfig;
+  readonly log: (text: string) => void;
+};
+
+/** An attempt returns the exit code, or the reason why it must be repeated. */
+type Attempt = (client: Client) => Promise<Result<number, string>>;
+
+export class Handlers {
+  readonly #context: HandlerContext;
+  #queue: Promise<unknown> = Promise.resolve();
+
+  constructor(context: HandlerContext) {
+    this.#context = context;
+  }
+
+  /** Resolves with the exit code. The handler gives up if `isNeeded` returns false. */
+  fencePeer(isNeeded: () => boolean): Promise<number> {
+    return this.#enqueue('fence-peer', isNeeded, (client) => this.#addConstraint(client));
+  }
+
+  unfencePeer(isNeeded: () => boolean): Promise<number> {
+    return this.#enqueue('unfence-peer', isNeeded, (client) => this.#removeConstraint(client));
+  }
+
+  #enqueue(name: string, isNeeded: () => boolean, attempt: Attempt): Promise<number> {
+    const result = this.#queue.then(() => this.#repeat(name, isNeeded, attempt));
+    this.#queue = result;
+    return result;
+  }
+
+  async #repeat(name: string, isNeeded: () => boolean, attempt: Attempt): Promise<number> {
+    const deadline = monotonicNow() + HANDLER_TIMEOUT_MS;
+    let reason = '';
+    while (isNeeded() && monotonicNow() < deadline) {
+      const result = await this.#withClient(attempt);
+      if (result.ok) return result.value;
+      if (result.fault !== reason) this.#context.log(`${name} is waiting: ${result.fault}`);
+      reason = result.fault;
+      await sleep(RETRY_MS);
+    }
+    return EXIT_FAILED;
+  }
+
+  async #withClient(attempt: Attempt): Promise<Result<number, string>> {
+    let client: Client | undefined;
+    try {
+      client = await connect(socketPath({}, { root: this.#context.root }), CALL_TIMEOUT_MS);
+      return await attempt(client);
+    } catch (cause) {
+      return fail(errorMessage(cause));
+    } finally {
+      client?.close();
+    }
+  }
+
+  /**
+   * Succeeds only if the peer has stored the constraint or is confirmed off. A peer in another partition could
+   * otherwise fence this node and be promoted without ever seeing the constraint.
+   */
+  async #addConstraint(client: Client): Promise<Result<number, string>> {
+    const { config, log } = this.#context;
+    const found = await findFenceConstraint(client, config.resource);
+    if (!found.ok) return found;
+    const constraint = found.value;
+    if (constraint === undefined) {
+      log(`fence-peer failed: no clone in the cluster has drbd_resource=${config.resource}`);
+      return ok(EXIT_FAILED);
+    }
+    if (constraint.node !== undefined && constraint.node !== config.local.name) {
+      log(`fence-peer failed: ${constraint.id} allows only ${constraint.node} to be promoted`);
+      return ok(EXIT_FAILED);
+    }
+    const change = constraintChange(constraint, config.local.name);
+    const receipt = await client.call('cib.change', { ...change, words: 'simulated-fence-peer' });
+    if (!receipt.ok) return fail(receipt.fault.message);
+    if (receipt.value.storedOn.includes(config.peer.name)) return ok(FENCE_PEER_EXIT.outdated);
+    if (receipt.value.durable) return ok(FENCE_PEER_EXIT.fenced);
+    return fail(`${config.peer.name} is neither a member nor confirmed off`);
+  }
+
+  async #removeConstraint(client: Client): Promise<Result<number, string>> {
+    const { config, log } = this.#context;
+    const found = await findFenceConstraint(client, config.resource);
+    if (!found.ok) return found;
+    if (found.value?.node !== config.local.name) return ok(0);
+    const change = constraintChange(found.value, undefined);
+    const receipt = await client.call('cib.change', { ...change, words: 'simulated-unfence-peer' });
+    if (!receipt.ok) return fail(receipt.fault.message);
+    log(`removed the constraint ${found.value.id}`);
+    return ok(0);
+  }
+}

@@ -1,0 +1,75 @@
+/** The shell scripts of one node. Only `crm` starts Node.js, which would add about 60 ms to every DRBD command. */
+import { resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { drbdCommandDirectory, drbdPaths } from './paths.ts';
+
+export const BOOT_SCRIPT = 'simulated-drbd-boot';
+const SECTOR_BYTES = 512;
+
+function quote(text: string): string {
+  return `'${text.replaceAll("'", String.raw`'\''`)}'`;
+}
+
+function nodeProgram(file: string): string {
+  return `${quote(process.execPath)} ${quote(fileURLToPath(new URL(file, import.meta.url)))}`;
+}
+
+/** Waits up to 20 s while the node's process is starting. Fails at once if the node has no power. */
+const WAIT_FOR_PROCESS = `tries=0
+while read -r pid 2>/dev/null <"$run/pid" && kill -0 "$pid" 2>/dev/null && [ "$tries" -lt 400 ]; do
+  [ -e "$run/status.json" ] && tries=ready && break
+  tries=$((tries + 1))
+  sleep 0.05
+done
+[ "$tries" = ready ] || { echo "\${0##*/}: the simulated DRBD of this node is not running" >&2; exit 20; }`;
+
+/** The client side of the protocol that requests.ts describes. */
+const SEND_REQUEST = `client="$run/client-$$"
+trap 'rm -f "$client.request" "$client.response"' EXIT
+[ -p "$client.response" ] || mkfifo "$client.response" || exit 20
+printf '%s\\n' "\${0##*/}" "$@" >"$client.request"
+exec 3<>"$client.response" 4<"$client.response"
+echo "client-$$" 1<>"$run/requests"
+read -r line <&4
+exec 3>&-
+while IFS= read -r line <&4; do
+  case $line in
+    1*) printf '%s\\n' "\${line#?}" ;;
+    2*) printf '%s\\n' "\${line#?}" >&2 ;;
+    =*) exit "\${line#?}" ;;
+  esac
+done
+echo "\${0##*/}: the simulated DRBD of this node has stopped" >&2
+exit 20`;
+
+/** Returns the content of each script by name. */
+export function lookAlikeScripts(
+  root: string,
+  name: string,
+  sizeBytes: number,
+): Readonly<Record<string, string>> {
+  const script = (body: string): string => `#!/bin/sh
+# Part of the simulated DRBD, a test device. Do not use it for production data.
+run=${quote(resolve(drbdPaths(root).run))}
+${body}
+`;
+  const command = script(`${WAIT_FOR_PROCESS}\n${SEND_REQUEST}`);
+  const setPath = `export PATH=${quote(resolve(drbdCommandDirectory(root)))}:"$PATH"`;
+  return {
+    drbdadm: command,
+    drbdsetup: command,
+    uname: script(`[ "$*" = -n ] && echo ${quote(name)} && exit\ncommand -p uname "$@"`),
+    cat: script(`case $* in
+  /proc/drbd) set -- "$run/proc" ;;
+  /sys/block/drbd0/size) echo ${sizeBytes / SECTOR_BYTES} && exit ;;
+esac
+command -p cat "$@"`),
+    crm: script(`exec ${nodeProgram('./crm-main.js')} ${quote(resolve(root))} "$@"`),
+    [BOOT_SCRIPT]: script(`rm -rf "$run" && mkdir -p "$run" && mkfifo "$run/requests" || exit
+${nodeProgram('./node-main.js')} "$1" &
+echo $! >"$run/pid"
+shift
+${setPath}
+exec "$@"`),
+  };
+}

@@ -1,0 +1,106 @@
+/** Tests ocf:holdfast:volume and `crm volume` with two real daemons on the simulated DRBD. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { eventually } from '@holdfast/base/test/eventually.js';
+import { programPath } from '@holdfast/base/test/programs.js';
+import { type EndedProgram, runProgram } from '@holdfast/base/test/run-program.js';
+import {
+  connectDrbdDevice,
+  drbdCommandDirectory,
+  drbdLogPath,
+  drbdMachineCommand,
+  installDrbdPair,
+  readDrbdImage,
+  readDrbdNodeStatus,
+  setDrbdFencing,
+  setDrbdLink,
+} from '@holdfast/drbd-lab';
+import { clusterFor } from '@holdfast/harness/cluster.js';
+import { waitForMembers } from '@holdfast/harness/membership.js';
+import type { TestNode } from '@holdfast/harness/node.js';
+import t from 'tap';
+
+const CONFIGURATION = `property stonith-enabled=false
+primitive disk ocf:holdfast:volume params drbd_resource=r0 op monitor interval=2s role=Promoted op monitor interval=3s role=Unpromoted
+clone disks disk meta promotable=true notify=true
+location prefer-haone disks role=Promoted 100: haone
+commit
+`;
+const CONSTRAINT = 'drbd-fence-by-handler-r0-disks';
+
+function run(node: TestNode, line: string): Promise<EndedProgram> {
+  const [program = '', ...args] = line.split(' ');
+  return runProgram([join(drbdCommandDirectory(node.root), program), ...args]);
+}
+
+function waitForState(node: TestNode, expected: string): Promise<void> {
+  return eventually(`${node.name} is ${expected}`, () => {
+    const status = readDrbdNodeStatus(node.root);
+    const state = `${status?.connection ?? 'down'} ${status?.role ?? ''}`;
+    return state === expected || `${state}\n${readFileSync(drbdLogPath(node.root), 'utf8')}`;
+  });
+}
+
+function write(node: TestNode, offset: number, text: string): void {
+  const device = connectDrbdDevice(node.root);
+  device.write(offset, Buffer.from(text));
+  device.disconnect();
+}
+
+void t.test('the volume agent and crm volume manage a simulated DRBD', async (t) => {
+  const cluster = clusterFor(t);
+  const [haone, hatwo] = [cluster.node('haone'), cluster.node('hatwo')];
+  const roots = [haone.root, hatwo.root];
+  installDrbdPair({
+    nodes: cluster.nodes.map(({ name, root }, index) => ({
+      name,
+      root,
+      address: `${cluster.net}.${index + 1}`,
+    })),
+  });
+  cluster.writeConf();
+  for (const node of cluster.nodes) {
+    const command = drbdMachineCommand(node.root, [process.execPath, programPath('holdfastd')]);
+    node.start({ command, isProcessGroup: true });
+  }
+  await waitForMembers(haone, cluster.names);
+  t.match(await haone.crm('configure', CONFIGURATION), { code: 0 });
+  await waitForState(haone, 'Connected Primary');
+  write(haone, 0, 'replicated');
+  t.ok(readDrbdImage(hatwo.root).includes('replicated'), 'an acknowledged write is on the peer');
+
+  setDrbdLink(roots, 'cut');
+  write(haone, 4096, 'after the cut');
+  t.match(hatwo.storedCib(), CONSTRAINT, 'the write waited until the peer had the constraint');
+  t.match(await run(hatwo, 'drbdadm primary r0'), { code: 11, err: /peer is not outdated/ });
+  t.match(await run(hatwo, 'crm volume status'), { code: 1, out: /haone.*4 KiB/ });
+  setDrbdLink(roots, 'up');
+  await eventually('the constraint is removed', () => !hatwo.storedCib().includes(CONSTRAINT));
+  t.ok(readDrbdImage(hatwo.root).equals(readDrbdImage(haone.root)), 'the peer has caught up');
+
+  t.match(await haone.crm('--wait configure property maintenance-mode=true'), { code: 0 });
+  setDrbdFencing(roots, 'dont-care');
+  for (const node of cluster.nodes) await run(node, 'drbdadm adjust r0');
+  setDrbdLink(roots, 'cut');
+  t.match(await run(hatwo, 'drbdadm primary r0'), { code: 0 });
+  write(haone, 8192, 'kept');
+  write(hatwo, 12_288, 'discarded');
+  await run(hatwo, 'drbdadm secondary r0');
+  setDrbdLink(roots, 'up');
+  await waitForState(hatwo, 'StandAlone Secondary');
+  t.match(await run(haone, 'crm volume status'), { code: 1, out: /SPLIT BRAIN/ });
+  t.match(await run(haone, 'crm volume resolve r0 --keep haone --yes'), {
+    code: 0,
+    err: /copying/,
+  });
+  await waitForState(hatwo, 'Connected Secondary');
+  t.ok(readDrbdImage(hatwo.root).equals(readDrbdImage(haone.root)), 'the copies are identical');
+  t.ok(readDrbdImage(hatwo.root).includes('kept'));
+  const records = join(hatwo.root, 'var/lib/holdfast-volumes');
+  const backups = readdirSync(records).filter((name) => name.endsWith('.img'));
+  t.same(
+    backups.map((name) => readFileSync(join(records, name)).includes('discarded')),
+    [true],
+    "the discarded data is saved below the node's root directory",
+  );
+});

@@ -26,8 +26,12 @@ export function newSshKey(passphrase?: string): {
   readonly private: string;
   readonly public: string;
 } {
-  const sealed = passphrase && { passphrase, cipher: 'aes256-ctr', rounds: 4 };
-  return ssh2.utils.generateKeyPairSync('ed25519', sealed || undefined);
+  const encryption = passphrase && { passphrase, cipher: 'aes256-ctr', rounds: 4 };
+  const pair = ssh2.utils.generateKeyPairSync('ed25519', encryption || undefined);
+  // ssh2 generates a malformed key about once in 256 times.
+  return ssh2.utils.parseKey(pair.private, passphrase) instanceof Error
+    ? newSshKey(passphrase)
+    : pair;
 }
 
 export async function startSshHost(options: SshHostOptions): Promise<SshHost> {

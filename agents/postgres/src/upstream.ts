@@ -78,9 +78,8 @@ async function handleStoppedStream(
 }
 
 /**
- * Restarts a standby that can log in to the primary but is neither streaming nor replaying WAL. A startup process that
- * keeps rereading an invalid record never requests that record again. No further restart is attempted until streaming
- * has resumed.
+ * Restarts a standby that can log in to the primary but is neither streaming nor replaying WAL. This has been seen with
+ * PostgreSQL 14, and the cause is unknown. No further restart is attempted until streaming has resumed.
  */
 async function restartIfStalled(
   world: PostgresWorld,

@@ -16,7 +16,7 @@ void t.test(
     const wrong = await crm('one', 'cluster init --fence manual --fence-plug 1');
     t.match(wrong, { code: 64, err: /--fence-plug does not apply to --fence manual/ });
     const foreign = await crm('one', 'cluster init --fence manual --address 203.0.113.9');
-    t.match(foreign, { code: 64, err: /this host does not have 203\.0\.113\.9/ });
+    t.match(foreign, { code: 64, err: /203\.0\.113\.9/ });
     t.notOk(existsSync(join(folder, 'one/etc')));
   },
 );
@@ -50,7 +50,7 @@ void t.test(
     const join2 = `${way} --host-key ${shown} --node hatwo --address 127.81.1.2`;
     t.match(await crm('two', join2), {
       code: 1,
-      err: /files of another cluster: .*corosync\.conf/,
+      err: /files from another cluster: .*corosync\.conf/,
     });
     const joined = await crm('two', `${join2} --force`);
     t.match(joined, { code: 0, out: /hatwo has joined the cluster: haone and hatwo/ });

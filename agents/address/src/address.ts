@@ -222,7 +222,7 @@ async function waitUntilUnique(
     if (present.hasConflict) return inUse(ip, 'another host');
     if (!present.isTentative) return undefined;
     if (context.monotonicNow() >= until)
-      return `duplicate address detection for ${ip} did not finish; check the link of ${nic}`;
+      return `duplicate address detection for ${ip} did not finish; check the link on ${nic}`;
     await context.sleep(TENTATIVE_POLL_MS);
   }
 }
@@ -276,7 +276,7 @@ async function announce(
   if (fault !== undefined)
     warnings.push({
       code: 'announcement-failed',
-      message: `could not announce ${ip} on ${nic}, so clients may still use its previous node: ${fault}`,
+      message: `could not announce ${ip} on ${nic}, so clients may still be sending traffic to the previous node: ${fault}`,
     });
   await storeRecord(context, {
     ip,

@@ -64,7 +64,7 @@ const PARAMETERS = {
     default: false,
     reloadable: true,
     shortdesc: 'Fail when the interface has no link',
-    longdesc: 'The address then moves to another node.',
+    longdesc: 'On such a failure, the address moves to another node.',
   },
   use_as_source: {
     type: 'boolean',
@@ -72,7 +72,7 @@ const PARAMETERS = {
     reloadable: true,
     shortdesc: 'Allow an IPv6 address as the source of outgoing connections',
     longdesc:
-      'By default it is marked as deprecated, so that connections of the node do not break when the address moves.',
+      'By default the address is marked as deprecated, so that outgoing connections do not break when it moves.',
   },
 } as const;
 

@@ -27,7 +27,7 @@ function summaryOf(facts: Readonly<Record<string, string | undefined>>): string 
     case 'resource':
       return `${rsc}: ${task} on ${node}: ${desc}`;
     case 'attribute':
-      return `${facts['attribute_name'] ?? ''} of node ${node} is ${facts['attribute_value'] ?? 'no longer set'}`;
+      return `attribute ${facts['attribute_name'] ?? ''} on node ${node} is ${facts['attribute_value'] ?? 'no longer set'}`;
     default:
       return desc;
   }

@@ -178,7 +178,7 @@ function describe({ kind, said }: LoginFault, { parameters }: Asked): string {
     case 'denied':
       return 'login denied: wrong user name, password or key (three failed logins lock out all users)';
     case 'busy':
-      return `the console is busy: another user is logged in, or it is locked after failed logins; retried for ${parameters.busy_timeout} ms`;
+      return `the console is busy: another user is logged in, or the console is locked after failed logins; retried for ${parameters.busy_timeout} ms`;
     case 'no-answer':
       return `no response: ${said}`;
     case 'stranger':

@@ -30,7 +30,7 @@ const PARAMETERS = {
     default: 2,
     minimum: 1,
     maximum: 100,
-    shortdesc: 'Number of replies required for a target to count as reachable',
+    shortdesc: 'Number of replies required for a target to be considered reachable',
   },
   ping_interval: { type: 'duration', default: '200ms', shortdesc: 'Interval between pings' },
   ping_timeout: { type: 'duration', default: '1s', shortdesc: 'How long to wait for a reply' },
@@ -39,7 +39,7 @@ const PARAMETERS = {
     default: 0,
     minimum: 0,
     maximum: 100,
-    shortdesc: 'Number of targets that may be unreachable',
+    shortdesc: 'Maximum number of unreachable targets allowed',
   },
 } as const;
 

@@ -47,7 +47,7 @@ function simTests(): void {
         why: 'a suite it does not have',
         given: { ...off, cipher: '17' },
         code: 1,
-        output: /rejects cipher suite 17/,
+        output: /rejected cipher suite 17/,
       },
       {
         why: 'a wrong password',
@@ -151,7 +151,7 @@ function pyghmiTests(): void {
           why: 'a suite it does not have',
           given: { ...quick, cipher: '17' },
           code: 1,
-          output: /rejects cipher suite 17/,
+          output: /rejected cipher suite 17/,
         },
         {
           why: 'a wrong password',

@@ -18,7 +18,7 @@ export const agent = defineFenceAgent({
   version: '1.0.0',
   shortdesc: 'Manual fencing: an administrator confirms that a node is off',
   longdesc:
-    'For clusters without power switches. When a node is lost, the other nodes keep running their own resources. They do not recover those of the lost node until an administrator has verified that it is off and runs crm fence confirm NODE.',
+    'For clusters without power switches. When a node is lost, the other nodes keep running their own resources. They do not recover the resources of the lost node until an administrator has verified that it is off and has run crm fence confirm NODE.',
   parameters: {},
   actions: {
     set: (_context, plug) => unproven(plug),

@@ -103,7 +103,7 @@ export const agent = defineFenceAgent({
       const next = await nextOid(access, column);
       if (!next.ok) return next;
       if (next.value.startsWith(`${column}.`)) return ok(undefined);
-      return fail(`the device responds, but has no outlets of PDU family ${family.name}`);
+      return fail(`the device is responding, but reports no outlets for PDU family ${family.name}`);
     },
   },
 });

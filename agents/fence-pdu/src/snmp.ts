@@ -39,7 +39,7 @@ export function getOid(access: SnmpTarget, oid: string): Promise<DeviceAnswer<st
       if (error !== null) done(fail(describe(error, access)));
       else if (varbind?.type === snmp.ObjectType.OID && typeof varbind.value === 'string')
         done(ok(varbind.value));
-      else done(fail(`the device does not report its type (${oid})`));
+      else done(fail(`the device did not report its type (${oid})`));
     });
   });
 }
@@ -96,7 +96,7 @@ export function getColumn(
 function integerOf(varbind: Varbind | undefined, oid: string): DeviceAnswer<number> {
   if (varbind === undefined) return fail(`the device returned no value for ${oid}`);
   if (snmp.isVarbindError(varbind))
-    return fail(`the device has no ${oid} (${snmp.varbindError(varbind)})`);
+    return fail(`the device has no object ${oid} (${snmp.varbindError(varbind)})`);
   if (varbind.oid !== oid) return fail(`the device returned ${varbind.oid} instead of ${oid}`);
   if (varbind.type !== snmp.ObjectType.Integer || typeof varbind.value !== 'number') {
     return fail(`the device returned a non-integer value for ${oid}`);
@@ -149,7 +149,7 @@ const DENIALS: readonly (readonly [RegExp, string])[] = [
   ],
   [
     /noaccess|authorizationerror/i,
-    'permission denied: this community or user may not switch outlets',
+    'permission denied: this community or user is not allowed to switch outlets',
   ],
 ];
 
@@ -159,7 +159,7 @@ function describe(
 ): string {
   if (error.name === 'RequestTimedOutError') {
     const hint = credentials.version === '3' ? 'wrong privacy password' : 'wrong community';
-    return `no response from ${ip} port ${udpPort} after ${retries + 1} attempts of ${timeoutMs} ms (a ${hint} also causes this)`;
+    return `no response from ${ip} port ${udpPort} after ${retries + 1} attempts of ${timeoutMs} ms each (a ${hint} can also cause this)`;
   }
   const denial = DENIALS.find(([said]) => said.test(error.message));
   return `${ip}: ${denial?.[1] ?? error.message}`;

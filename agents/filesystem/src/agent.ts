@@ -26,7 +26,7 @@ const PARAMETERS = {
   fstype: {
     type: 'string',
     shortdesc: 'Filesystem type',
-    longdesc: 'As for mount -t: ext4, xfs, nfs, … By default it is detected on the device.',
+    longdesc: 'As for mount -t: ext4, xfs, nfs, … By default the type is detected from the device.',
   },
   options: {
     type: 'string',
@@ -45,7 +45,7 @@ const PARAMETERS = {
   end_users: {
     type: 'boolean',
     default: true,
-    shortdesc: 'Terminate the processes that prevent the unmount',
+    shortdesc: 'Terminate processes that prevent unmounting',
     longdesc:
       'The processes receive SIGTERM, then SIGKILL after users_timeout. If false, the stop operation only waits for them to exit.',
   },
@@ -72,7 +72,7 @@ export const agent = defineAgent({
   version: '1.0.0',
   shortdesc: 'Mounts a filesystem',
   longdesc:
-    'Mounts a filesystem. A stop succeeds only when nothing on the node holds it any more. The monitor fails if it is unmounted, hidden by another mount, or no longer accepts writes; with OCF_CHECK_LEVEL=20 it also writes a file.',
+    'Mounts a filesystem. A stop succeeds only when nothing on the node is still using the filesystem. The monitor fails if the filesystem is unmounted, is hidden by another mount, or no longer accepts writes. With OCF_CHECK_LEVEL=20, the monitor also writes a file.',
   parameters: PARAMETERS,
   actions: {
     start: { timeout: '60s', run: (context) => withFilesystem(context, startFilesystem) },
@@ -102,7 +102,7 @@ async function withFilesystem(
   const settings = await readSettings(context, given);
   if (!SYSTEM_DIRECTORIES.includes(settings.directory)) return act(context, settings);
   return failed(
-    `directory=${given}: the host needs ${settings.directory}, so the cluster cannot manage it`,
+    `directory=${given}: ${settings.directory} is required by the host, so the cluster cannot manage it`,
     OCF.notConfigured,
   );
 }

@@ -129,6 +129,6 @@ export async function findBootMountConflict(
     case 'unit':
       return `${mounted} by the systemd unit ${found.unit}; correct the device parameter, or stop and disable the unit`;
     case 'unknown':
-      return `${mounted}; ${found.reason}; make it readable, or unmount the device`;
+      return `${mounted}; ${found.reason}; make that configuration readable, or unmount the device`;
   }
 }

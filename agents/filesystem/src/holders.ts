@@ -79,7 +79,7 @@ export function describeHolders({ namespaces, claimed }: Holders): string | unde
     if (mount !== undefined) return `${mount.source} is mounted on ${mount.directory}${where}`;
   }
   if (claimed === undefined) return undefined;
-  return `${claimed.source} is still in use, after a lazy unmount or in a mount namespace without processes`;
+  return `${claimed.source} is still in use, either because of a lazy unmount or in a mount namespace that has no processes`;
 }
 
 /**

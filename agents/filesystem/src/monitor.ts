@@ -68,7 +68,9 @@ async function checkMount(
   const isWritable = !isMeantReadOnly(settings, mount.type);
   const flag = mount.options.find((option) => FAILURE_OPTIONS.includes(option));
   if (flag !== undefined)
-    return failed(`${directory} accepts no writes after an error (${flag}); see the kernel log`);
+    return failed(
+      `${directory} has stopped accepting writes after an error (${flag}); see the kernel log`,
+    );
   if (isWritable && mount.options.includes('ro'))
     return failed(`${directory} has become read-only; see the kernel log`);
   const readError = await findReadError(context, mount);
@@ -114,7 +116,7 @@ async function testWrite(context: FilesystemContext, directory: string): Promise
   if (result.code === 0)
     return result.stdout.trim() === text
       ? success
-      : failed(`${path} does not contain what was written`);
+      : failed(`${path} does not contain the data that was written to it`);
   // The filesystem would be just as full on another node.
   if (/No space left|quota exceeded/.test(result.stderr))
     return withWarnings(success, [{ code: 'filesystem-full', message: `${directory} is full` }]);

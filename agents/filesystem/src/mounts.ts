@@ -23,7 +23,8 @@ export async function readHostMounts({
   files,
 }: Pick<TimedAgentContext, 'files'>): Promise<readonly Mount[]> {
   const text = await files.read(MOUNTS_FILE);
-  if (text === undefined) throw new Error(`what is mounted is unknown: there is no ${MOUNTS_FILE}`);
+  if (text === undefined)
+    throw new Error(`cannot determine what is mounted: ${MOUNTS_FILE} does not exist`);
   return readMounts(text);
 }
 

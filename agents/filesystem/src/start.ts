@@ -47,12 +47,12 @@ export async function startFilesystem(
     );
   const other = visibleMount(mounts, directory);
   if (other?.directory === directory)
-    return failed(`${other.source} is mounted on ${directory} already`);
+    return failed(`${other.source} is already mounted on ${directory}`);
   const conflict = await findBootMountConflict(context, settings, mounts);
   if (conflict !== undefined) return failed(conflict, OCF.notConfigured);
   const disk = hasDisk(settings) ? await waitForDisk(context, settings) : NO_DISK;
   if (hasDisk(settings) && disk.path === undefined)
-    return failed(`there is no ${device} on this node`, OCF.notInstalled);
+    return failed(`${device} does not exist on this node`, OCF.notInstalled);
   const type = await findType(context, settings, disk);
   if (type === undefined)
     return failed(await describeMissingFilesystem(context, settings, disk), OCF.notInstalled);

@@ -42,7 +42,7 @@ void t.test('another device mounted on the directory is left alone', async (t) =
   t.match(await ask(fake, 'monitor'), { code: 7 });
   t.match(await ask(fake, 'start'), {
     code: 1,
-    reason: '/dev/sdb1 is mounted on /srv/data already',
+    reason: '/dev/sdb1 is already mounted on /srv/data',
   });
   t.match(await ask(fake, 'stop'), { code: 0 });
   t.equal(fake.mountedOn('/srv/data'), '/dev/sdb1');
@@ -68,7 +68,7 @@ void t.test('actions fail if the mount table cannot be read', async (t) => {
   const fake = fakeMounts();
   fake.host.fileTexts.clear();
   for (const task of ['monitor', 'stop', 'start'])
-    t.match(await ask(fake, task), { code: 1, reason: /what is mounted is unknown/ }, task);
+    t.match(await ask(fake, task), { code: 1, reason: /what is mounted/ }, task);
 });
 
 void t.test('stop terminates and then kills users, and fails if any remain', async (t) => {
@@ -156,7 +156,7 @@ void t.test('a failed start reports the reason and changes nothing', async (t) =
   }
   const without = fakeMounts();
   without.gone.add('/dev/drbd0');
-  const reason = 'there is no /dev/drbd0 on this node';
+  const reason = '/dev/drbd0 does not exist on this node';
   t.match(await ask(without, 'start'), { code: 5, reason });
   const elsewhere = fakeMounts();
   elsewhere.mount('/dev/drbd0', '/mnt');

@@ -76,5 +76,5 @@ void t.test('the directory may end with a slash', async (t) => {
   t.match(await perform('stop', '/srv/data/'), { code: 0 });
   t.equal(fake.mountedOn('/srv/data'), undefined);
   for (const directory of ['/', '/usr/'])
-    t.match(await perform('start', directory), { code: 6, reason: /the host needs/ });
+    t.match(await perform('start', directory), { code: 6, reason: /the host/ });
 });

@@ -10,7 +10,7 @@ const PARAMETERS = {
     pattern: '^[a-z0-9]+://\\S*$',
     shortdesc: 'Database URL',
     longdesc:
-      "In Kine's format, for example postgres://kine@10.0.0.10/kubernetes. Use the address that follows the database leader, not the address of a node. Set the password in the password parameter.",
+      "In Kine's format, for example postgres://kine@10.0.0.10/kubernetes. Use the address that moves with the database leader, not a node's own address. Specify the password with the password parameter.",
   },
   password: {
     type: 'string',
@@ -77,7 +77,7 @@ const PARAMETERS = {
     default: '10s',
     reloadable: true,
     shortdesc: 'How long to wait for Kine to exit before killing it',
-    longdesc: 'Keep it shorter than the timeout of the stop operation.',
+    longdesc: 'Keep this value shorter than the stop timeout.',
   },
 } as const;
 
@@ -148,7 +148,7 @@ function findParameterFault(
   command: readonly string[],
 ): string | undefined {
   if (/^postgres\w*:\/\/[^/@]*:[^/]*@/.test(parameters.endpoint))
-    return 'endpoint contains a password; move it to password=';
+    return 'endpoint contains a password; move it to the password parameter';
   const has = (option: string): boolean => findKineOption(command, option) !== undefined;
   if (has('server-cert-file') !== has('server-key-file'))
     return 'TLS needs both cert_file and key_file';

@@ -143,7 +143,7 @@ async function checkHealth(world: Asked, settings: KineSettings): Promise<Outcom
       await world.files.remove(failingSinceFile(world));
       return success;
     case 'silent':
-      return failed(`Kine is running, but does not respond at ${listenAddress}: ${health.reason}`);
+      return failed(`Kine is running, but is not responding at ${listenAddress}: ${health.reason}`);
     case 'refused':
       return waitForDatabase(world, settings, health.reason);
   }

@@ -59,12 +59,17 @@ export async function certificateWarnings(
       const { validTo } = new X509Certificate((await context.files.read(path)) ?? '');
       const end = new Date(validTo);
       if (end.getTime() - context.now() < EXPIRY_WARNING_DAYS * DAY_MS)
-        problems.push(`${path} is valid only until ${end.toISOString().slice(0, 10)}`);
+        problems.push(`${path} has an expiration date of ${end.toISOString().slice(0, 10)}`);
     } catch {
       problems.push(`${path} is not a readable certificate`);
     }
   }
   return problems.length === 0
     ? []
-    : [{ code: 'certificate', message: `${problems.join('; ')}; renew it, then restart Kine` }];
+    : [
+        {
+          code: 'certificate',
+          message: `${problems.join('; ')}; renew the certificate, then restart Kine`,
+        },
+      ];
 }

@@ -123,7 +123,7 @@ void t.test('monitor fails immediately if the port does not respond with gRPC', 
   const failures = { [await listenOn(t, other)]: '.', [closed]: 'connect ECONNREFUSED' };
   for (const [listen_address, why] of Object.entries(failures)) {
     const reason = new RegExp(
-      `^Kine is running, but does not respond at ${listen_address}: ${why}`,
+      `^Kine is running, but is not responding at ${listen_address}: ${why}`,
     );
     t.match(await ask(host, 'monitor', { listen_address, ...DEEP }), { code: 1, reason });
   }

@@ -51,7 +51,7 @@ void t.test('Kine is started, detected as hung or killed, and restarted', async 
   t.match(ask('monitor'), { code: 0 }, 'the process still exists');
   t.match(ask('monitor', deep), {
     code: 1,
-    said: /does not respond at .*: no response within 5 s/,
+    said: /is not responding at .*: no response within 5 s/,
   });
   process.kill(pid(), 'SIGKILL');
   t.match(ask('monitor'), { code: 7 });

@@ -66,11 +66,11 @@ void t.test('Kine is started and monitored with client certificates', { skip }, 
   t.teardown(() => ask('stop', all));
   const deep = { OCF_CHECK_LEVEL: '10' };
 
-  t.match(ask('start', all), { status: 0, stderr: /client.crt is valid only until/ });
+  t.match(ask('start', all), { status: 0, stderr: /client.crt has an expiration date of/ });
   t.match(ask('monitor', all, deep), { status: 0 });
   t.match(
     ask('monitor', server, deep),
-    { status: 1, stderr: /does not respond/ },
+    { status: 1, stderr: /is not responding/ },
     'an untrusted certificate',
   );
   t.match(ask('stop', all), { status: 0 });

@@ -33,7 +33,7 @@ const PARAMETERS = {
     reloadable: true,
     shortdesc: 'Maximum WAL lag of a standby that may be promoted',
     longdesc:
-      'Applies with synchronous=false. A standby that lags further, or does not replicate, is not promoted until the old primary returns or an administrator accepts the loss.',
+      'Applies with synchronous=false. A standby that lags by more than this, or is not replicating, is not promoted until the old primary returns or an administrator accepts the data loss.',
   },
   max_lag_time: {
     type: 'duration',
@@ -41,15 +41,15 @@ const PARAMETERS = {
     reloadable: true,
     shortdesc: 'Maximum time lag of a standby that may be promoted',
     longdesc:
-      'Applies with synchronous=false, in addition to max_lag. It counts the time for which a standby has not confirmed WAL, so an idle database does not lag.',
+      'Applies with synchronous=false, in addition to max_lag. The lag is how long WAL has gone unconfirmed by the standby, so an idle database has no lag.',
   },
   replication_timeout: {
     type: 'duration',
     default: '5s',
     reloadable: true,
-    shortdesc: 'How long commits wait for a standby that does not respond',
+    shortdesc: 'How long commits wait for an unresponsive standby',
     longdesc:
-      'Applies with synchronous=true. The standby is then recorded as outdated, and commits continue without it. Use at least 3s, and keep the timeout of the monitor 15s longer.',
+      'Applies with synchronous=true. After this time, the standby is recorded as outdated and commits continue without it. Use at least 3s, and set the monitor timeout 15s longer than this value.',
   },
   max_slot_size: {
     type: 'integer',
@@ -58,14 +58,14 @@ const PARAMETERS = {
     reloadable: true,
     shortdesc: 'How much WAL the primary retains for an absent standby',
     longdesc:
-      'The default is a quarter of the filesystem that holds pg_wal. A standby that misses more needs a new copy.',
+      'The default is a quarter of the size of the filesystem that holds pg_wal. A standby that falls further behind needs a new base backup.',
   },
   create_on: {
     type: 'string',
     reloadable: true,
     shortdesc: 'Node that creates a new database',
     longdesc:
-      'The database is created at the first start if no node has one. The other nodes copy it. Requires password.',
+      'If no node has a database, one is created on the first start. The other nodes then copy it. Requires the password parameter.',
   },
   password: {
     type: 'string',
@@ -102,7 +102,7 @@ const PARAMETERS = {
   },
   log_file: {
     type: 'string',
-    shortdesc: 'File for the standard output and error of the server',
+    shortdesc: "Log file for the server's standard output and standard error",
     longdesc: 'The default is the path of the data directory with the suffix .log.',
   },
   keep_diverged: {
@@ -111,14 +111,14 @@ const PARAMETERS = {
     reloadable: true,
     shortdesc: 'Save diverged data before it is overwritten',
     longdesc:
-      'If a returning server has commits that the primary lacks, its data is saved under the path of the data directory with the suffix .saved. An administrator must remove it.',
+      'If a rejoining server has commits that the primary lacks, its data is saved to a directory named after the data directory, with the suffix .saved. An administrator must remove this copy.',
   },
   stop_timeout: {
     type: 'duration',
     default: '20s',
     reloadable: true,
     shortdesc: 'How long to wait for a clean shutdown',
-    longdesc: 'Keep it shorter than the timeouts of stop and demote.',
+    longdesc: 'Keep this value shorter than the stop and demote timeouts.',
   },
 } as const;
 

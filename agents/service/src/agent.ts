@@ -27,7 +27,7 @@ const PARAMETERS = {
     unique: true,
     shortdesc: 'PID file',
     longdesc:
-      'The agent writes the PID and start time of the main process here. If the program writes its own PID to this file, an instance that was started by hand is found through it. The default is a file named after the resource in the run-time state directory.',
+      'The agent writes the PID and start time of the main process to this file. If the program writes its own PID here, the agent also uses the file to find an instance that was started by hand. The default is a file named after the resource in the runtime state directory.',
   },
   user: {
     type: 'string',
@@ -58,7 +58,7 @@ const PARAMETERS = {
     type: 'string',
     shortdesc: 'Health check',
     longdesc:
-      'Each monitor runs this command in the working directory, as the user that runs the cluster. Any exit code but 0 is a failure. A start waits for it to succeed, for up to 40% of the start timeout.',
+      'Each monitor runs this command in the working directory, as the user that runs the cluster. Any nonzero exit code is a failure. A start waits up to 40% of its timeout for the command to succeed.',
   },
   match_command: {
     type: 'boolean',
@@ -122,7 +122,7 @@ function readService({ parameters, stateFolder, resource }: ServiceAgentContext)
   if (command.length === 0) errors.push('command is empty');
   const [, variable] = /^([A-Za-z_]\w*)=/.exec(command[0] ?? '') ?? [];
   if (variable !== undefined)
-    errors.push(`command: no shell is run, so move ${variable} to the parameter env`);
+    errors.push(`command: no shell is run, so move ${variable} to the env parameter`);
   const monitorCommand = valid(
     'monitor_command',
     splitServiceWords(parameters.monitor_command ?? ''),

@@ -11,7 +11,7 @@ export function splitServiceWords(text: string): Result<readonly string[], strin
     const { word, end } = wordAt(text, at);
     at = skipBlanks(text, end);
     if (at === end && end < text.length) {
-      return fail(`${text.slice(end, end + 20)}: a quote is opened and not closed`);
+      return fail(`${text.slice(end, end + 20)}: unterminated quote`);
     }
     words.push(word);
   }

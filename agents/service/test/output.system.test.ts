@@ -41,7 +41,7 @@ void t.test('a failed start reports the cause', async (t) => {
       code: 1,
       reason: /exit code 1: OSError: in use$/,
     },
-    { command: 'PORT=80 true', code: 6, reason: /move PORT to the parameter env/ },
+    { command: 'PORT=80 true', code: 6, reason: /move PORT to the env parameter/ },
     { command: '/etc/passwd', code: 5, reason: /Permission denied/ },
     {
       command: 'true',

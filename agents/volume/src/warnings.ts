@@ -8,7 +8,7 @@ type Peer = DrbdStatus['peers'][number];
 const SUSPENSIONS: Readonly<Record<NonNullable<DrbdStatus['suspended']>, string>> = {
   quorum: 'is suspended until DRBD has quorum again',
   'no-data': 'is suspended because no up-to-date copy is reachable',
-  'io-failures': 'fails, because the device was demoted by force; close it',
+  'io-failures': 'is failing because the device was forcibly demoted; close the device',
   fencing: 'is suspended until the fence-peer handler succeeds; see the kernel log',
   user: 'was suspended manually; resume it with drbdadm resume-io',
   unknown: 'is suspended; see the kernel log',
@@ -32,7 +32,7 @@ export function volumeWarnings(
   if (safety !== undefined && !isGuarded && !parameters.allow_data_loss)
     warn(
       'unsafe-configuration',
-      `${describeRisks(resource)}. Until then, it will not fail over or restart`,
+      `${describeRisks(resource)}. Until you do, the resource will not fail over or restart`,
     );
   if (resource.commonFault !== undefined)
     warn(
@@ -40,7 +40,10 @@ export function volumeWarnings(
       `the common section of drbd.conf was not checked: ${resource.commonFault}`,
     );
   if (status.lacksQuorum === true)
-    warn('no-quorum', `${name} has no DRBD quorum and accepts no writes; reconnect its peers`);
+    warn(
+      'no-quorum',
+      `${name} has no DRBD quorum and is not accepting writes; reconnect its peers`,
+    );
   if (status.suspended !== undefined)
     warn('suspended', `I/O on ${name} ${SUSPENSIONS[status.suspended]}`);
   const disk = status.volumes.find((each) => !each.isClient && each.disk !== 'UpToDate')?.disk;
@@ -54,7 +57,7 @@ export function volumeWarnings(
 function describePeerProblem({ name, connection, volumes }: Peer): readonly string[] {
   if (connection === 'StandAlone')
     return [
-      `the connection to ${name} is StandAlone, possibly after a split brain (crm volume status)`,
+      `the connection to ${name} is StandAlone, possibly after a split brain (see crm volume status)`,
     ];
   if (connection === 'Connecting') return [`${name} is not connected`];
   const disk = volumes.find((each) => !each.isClient && each.disk !== 'UpToDate')?.disk;

@@ -6,7 +6,7 @@ import type { SandboxMount } from './sandbox.ts';
 import type { TrialRun } from './trial-run.ts';
 
 const COVER_SOURCE = 'holdfast-ra-test';
-const NOT_MOUNTED = { untried: 'the agent mounted nothing in this scenario' };
+const NOT_MOUNTED = { untried: 'the agent did not mount anything in this scenario' };
 
 /** An agent that has these parameters is also tested with a bind mount. */
 const BIND_PARAMETERS = ['device', 'directory', 'fstype', 'options'];
@@ -24,7 +24,7 @@ export function tryCoveredMount(run: TrialRun): Promise<TrialResult> {
   return withMount(run, async ({ directory }) => {
     const isCovered = await run.execute(['mount', '-t', 'tmpfs', COVER_SOURCE, directory]);
     const result = await run.stop(({ source }) => source !== COVER_SOURCE);
-    return isCovered ? result : { untried: `nothing can be mounted on ${directory}` };
+    return isCovered ? result : { untried: `could not mount anything on ${directory}` };
   });
 }
 

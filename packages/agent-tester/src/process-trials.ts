@@ -92,7 +92,7 @@ export async function tryStartScript(
     await sleep(SETTLE_MS);
     const hasRun = isStarted || run.processes().length > 0;
     const result = await run.stop();
-    return hasRun ? result : { untried: 'the agent did not start such a script' };
+    return hasRun ? result : { untried: 'the agent did not run the test start script' };
   } finally {
     rmSync(directory, { recursive: true, force: true });
   }
@@ -115,7 +115,9 @@ export async function tryProcessByHand(
     await sleep(SETTLE_MS);
     const monitor = await run.call('monitor');
     if (run.processes().length === 0)
-      return { untried: 'its command does not keep running without the agent' };
+      return {
+        untried: "the service's command does not keep running when started without the agent",
+      };
     if (!hasExitCode(monitor, OCF.notRunning) || probe === PROBES_MAX)
       return { monitor, ...(await run.stop()) };
   }
@@ -145,7 +147,7 @@ function findReasonNotToRepeat(
   { argv, programParameter }: ObservedService,
 ): string | undefined {
   if (/\s/.test(argv[0] ?? ''))
-    return 'the service replaces its command line, so the command cannot be repeated';
+    return 'the service overwrites its command line, so the command cannot be rerun';
   if (argv.some((each) => each === options.tested.path || each.includes(options.resource)))
     return "the service's command line is specific to this resource";
   if (PLACEHOLDER_COMMAND.test(argv.join(' ')))
@@ -155,5 +157,5 @@ function findReasonNotToRepeat(
     FIRST_ARGUMENT.exec(options.parameters[programParameter] ?? '')?.[1] ?? '',
   );
   if (argv.slice(0, 3).some((each) => basename(each) === program)) return undefined;
-  return `${program} replaces itself with another program, so only a PID file of its own can identify it`;
+  return `${program} replaces itself with another program, so it can be identified only by its own PID file`;
 }

@@ -42,10 +42,10 @@ export function findTestedAgent(file: string, directory: string): Result<TestedA
   const path = file.startsWith('ocf:') ? installedAgent(file) : resolve(file);
   if (path === undefined)
     return fail(
-      `agent ${file} is not installed on this host: crm ra list ocf lists the agents of a cluster`,
+      `agent ${file} is not installed on this host: run crm ra list ocf to list the agents in a cluster`,
     );
   const stat = statSync(path, { throwIfNoEntry: false });
-  if (stat === undefined) return fail(`there is no file ${file}${installedHint(file)}`);
+  if (stat === undefined) return fail(`file ${file} does not exist${installedHint(file)}`);
   if (!stat.isFile())
     return fail(
       `${file} is not a regular file: specify the agent's file, such as ${join(file, 'agent.ts')}`,

@@ -35,7 +35,7 @@ export function createTrialRunner(options: TrialOptions): TrialRunner {
     options.signal?.addEventListener('abort', abort);
     try {
       if (request.trial.startsWith('mount-') && !sandbox.isIsolated)
-        return { untried: 'it needs root, to create PID and mount namespaces' };
+        return { untried: 'root privileges are required to create PID and mount namespaces' };
       return await runTrial(run, observed);
     } finally {
       options.signal?.removeEventListener('abort', abort);
@@ -50,7 +50,7 @@ async function runTrial(run: TrialRun, observed: Observed): Promise<TrialResult>
     act: (found: ObservedService) => Promise<TrialResult>,
   ): Promise<TrialResult> =>
     service === undefined
-      ? Promise.resolve({ untried: 'no process of the service was found' })
+      ? Promise.resolve({ untried: 'no service process was found' })
       : act(service);
   switch (run.request.trial) {
     case 'leftovers':

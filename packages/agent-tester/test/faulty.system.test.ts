@@ -26,7 +26,7 @@ const ENDED_SOON =
 const FAULTS: Readonly<Record<string, readonly RegExp[]>> = {
   webcache: [
     /^stop of a stopped resource exited with 1 .*: exit with 0/,
-    /^the service .* inherited the output of start, .*: redirect its output to a log/,
+    /^the service .* inherited the output pipe of the start action, .*: redirect its output to a log/,
   ],
   queue: [
     /^monitor exited with 0 .* after the service's process was killed: check the process itself/,
@@ -35,13 +35,13 @@ const FAULTS: Readonly<Record<string, readonly RegExp[]>> = {
   index: [/^start of a running resource started a second copy of the service/],
   reports: [/^monitor before the first start exited with 1 .*: exit with 7/],
   ledger: [/^monitor of a second resource .* exited with 0 .*: name its files after/],
-  stream: [/^stop did not finish within 3s: send KILL if TERM has no effect/],
+  stream: [/^stop did not finish within 3s: send SIGKILL if SIGTERM has no effect/],
   ticker: [
     /^the action stop has no timeout in the metadata/,
     /^the agent reads OCF_RESKEY_port, but its metadata has no parameter port/,
   ],
   pair: [/^neither start nor monitor set a promotion score/],
-  proxy: [/^stopping one resource also stopped another of the same agent/],
+  proxy: [/^stopping one resource also stopped another that uses the same agent/],
   radio: [ENDED_SOON],
   relay: [ENDED_SOON],
   gauge: [
@@ -65,7 +65,7 @@ const FAULTS: Readonly<Record<string, readonly RegExp[]>> = {
     /^monitor in a different working directory exited with 7 .*: use absolute paths/,
     OLD_PID_FILE,
   ],
-  garden: [/^monitor with a HOME exited with 7 .*: store nothing in HOME/, OLD_PID_FILE],
+  garden: [/^monitor with a HOME exited with 7 .*: do not store anything in HOME/, OLD_PID_FILE],
   pager: [OLD_PID_FILE],
   seen: [/^a second stop, right after the first, exited with 1/],
 };

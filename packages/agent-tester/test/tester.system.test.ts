@@ -168,7 +168,7 @@ void t.test('a file that is not an agent is rejected with a short message', asyn
   t.match(await faultsOf(text), [/not executable: run chmod \+x/, /cannot be started/]);
   const test = (file: string): ReturnType<typeof testAgent> =>
     testAgent({ file, parameters: {}, onCheck: () => undefined });
-  t.match(await test('/no/such'), { ok: false, fault: 'there is no file /no/such' });
+  t.match(await test('/no/such'), { ok: false, fault: 'file /no/such does not exist' });
   t.match(await test('ocf:none:such'), {
     ok: false,
     fault: /agent ocf:none:such is not installed/,

@@ -93,7 +93,9 @@ function actionFaults(name: string, action: Written): readonly string[] {
   const found: string[] = [];
   if (typeof run !== 'function') found.push(`the action ${name} has no run function: add one`);
   if (timeout === undefined)
-    found.push(`the action ${name} has no timeout: add timeout: '20s', or as long as it needs`);
+    found.push(
+      `the action ${name} has no timeout: add timeout: '20s', or a longer timeout if needed`,
+    );
   const more = Array.isArray(operations) ? operations.map(written) : [];
   const times = [
     ...[timeout, ...more.map((each) => each['timeout'])].map((time) => ['timeout', time] as const),

@@ -104,13 +104,13 @@ const STANDARD = {
     default: '20',
     shortdesc: 'How long to wait for the device to report the new power state',
   },
-  delay: { type: 'duration', default: '0', shortdesc: 'How long to wait before switching off' },
+  delay: { type: 'duration', default: '0', shortdesc: 'How long to wait before powering off' },
   retry_on: {
     type: 'integer',
     default: 1,
     minimum: 0,
     maximum: 10,
-    shortdesc: 'Number of retries for switching on',
+    shortdesc: 'Number of times to retry powering on',
   },
 } as const satisfies ParameterSpecs;
 

@@ -81,7 +81,7 @@ export async function resumeServiceOutput(
   if (resume === undefined) return;
   context.log?.(
     'warning',
-    'the keeper process of the service has exited; starting another to log its output',
+    "the service's keeper process has exited; starting a new one to log the service's output",
   );
   // Clear the operation's tag, so that the keeper survives a timeout of this monitor.
   await launchKeeper(context, service, settingsOf({ resume }), { HOLDFAST_OP: '' });

@@ -103,7 +103,7 @@ async function writePidFile(
   if (record.main !== undefined && (await namesLivingProcess(context, record))) return success;
   // The keeper's record is enough to find the service.
   if (record.main !== undefined && record.isPidFileForeign) {
-    context.log('warning', `${service.pidFile} is not a PID file, and is not overwritten`);
+    context.log('warning', `${service.pidFile} is not a PID file and will not be overwritten`);
     return success;
   }
   try {

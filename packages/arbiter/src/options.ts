@@ -52,7 +52,7 @@ export const ARBITER_HELP: ProgramHelp = {
       'import',
       `import the certificates from the corosync-qnetd database (default: ${QNETD_DATABASE}), so that existing clusters do not need new ones; requires pk12util`,
     ],
-    ['status', 'show which nodes are connected and which of them have the vote'],
+    ['status', 'show which nodes are connected and which of them hold the vote'],
     ['--listen ADDRESS', 'listen only on this address (default: all addresses)'],
     ['--port PORT', 'TCP port (default: 5403)'],
     ['--tls on|off|required', 'offer, disable or require TLS (default: on)'],

@@ -92,7 +92,7 @@ export class ArbiterServer {
     const reading = readRecordFile(this.#options.folder);
     if (reading.kind === 'read') return reading.clusters;
     if (reading.kind === 'broken') {
-      const text = `${reading.path} cannot be read. Earlier votes are unknown, so a partition of a cluster must wait for up to two heartbeats.`;
+      const text = `${reading.path} cannot be read. Earlier votes are unknown, so a cluster partition may have to wait up to two heartbeats.`;
       this.#log(note('warning', 'arbiter-records-broken', text));
     }
     return undefined;

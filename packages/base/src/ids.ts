@@ -17,14 +17,14 @@ export type ResourceId = Brand<string, 'ResourceId'>;
 export type CallId = Brand<number, 'CallId'>;
 
 export function nodeId(value: number): NodeId {
-  assert(Number.isInteger(value), 'a node id is an integer');
-  assert(value > 0, 'a node id is positive');
-  assert(value <= 0xffff_ffff, 'a node id fits in 32 bits');
+  assert(Number.isInteger(value), 'a node ID must be an integer');
+  assert(value > 0, 'a node ID must be positive');
+  assert(value <= 0xffff_ffff, 'a node ID must fit in 32 bits');
   return value as NodeId;
 }
 
 export function nodeName(value: string): NodeName {
-  assert(value.length > 0, 'a node name is not empty');
+  assert(value.length > 0, 'a node name must not be empty');
   return value as NodeName;
 }
 
@@ -34,11 +34,11 @@ export function sameNodeName(a: string, b: string): boolean {
 }
 
 export function resourceId(value: string): ResourceId {
-  assert(/^[A-Za-z_][\w.-]*(:\d+)?$/.test(value), `a resource id is an XML id: ${value}`);
+  assert(/^[A-Za-z_][\w.-]*(:\d+)?$/.test(value), `a resource ID must be a valid XML ID: ${value}`);
   return value as ResourceId;
 }
 
 export function callId(value: number): CallId {
-  assert(Number.isInteger(value), 'a call id is an integer');
+  assert(Number.isInteger(value), 'a call ID must be an integer');
   return value as CallId;
 }

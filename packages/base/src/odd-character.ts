@@ -12,8 +12,8 @@ export function explainOddCharacter(text: string): string {
   if (PRINTABLE_ASCII.test(text)) return '';
   const [character = ''] = ODD.exec(text) ?? [];
   return INVISIBLE.test(character)
-    ? ` (it has an invisible character, ${formatCodePoint(character)})`
-    : ` (it has the character ${character}, ${formatCodePoint(character)})`;
+    ? ` (it contains an invisible character, ${formatCodePoint(character)})`
+    : ` (it contains the character ${character}, ${formatCodePoint(character)})`;
 }
 
 /** Formats a character's code point, for example `U+200B`. */

@@ -12,7 +12,7 @@ export type Instant = Brand<number, 'Instant'>;
 export type EpochMs = Brand<number, 'EpochMs'>;
 
 export function milliseconds(value: number): Milliseconds {
-  assert(Number.isFinite(value), 'a duration is a finite number');
+  assert(Number.isFinite(value), 'a duration must be a finite number');
   return value as Milliseconds;
 }
 

@@ -87,7 +87,7 @@ const PDU: FenceKind = {
 const IPMI: FenceKind = {
   help: 'the management controller of each host (BMC: iLO, iDRAC, IPMI)',
   questions: (node, known) => [
-    { option: 'fence-address', text: `Address of the BMC of ${node}` },
+    { option: 'fence-address', text: `BMC address for ${node}` },
     { option: 'fence-user', text: 'BMC user', proposal: known['fence-user'] },
     { option: 'password-file', text: 'BMC password', isSecret: true },
   ],
@@ -168,7 +168,7 @@ const SBD: FenceKind = {
 };
 
 const NONE: FenceKind = {
-  help: 'no fencing, for testing only: a cut cable can destroy data',
+  help: 'no fencing, for testing only: a broken network link can cause data corruption',
   questions: () => [],
   device: () => undefined,
   isShared: true,
@@ -176,7 +176,7 @@ const NONE: FenceKind = {
   needsWatchdog: false,
   delay: undefined,
   isProvable: false,
-  caveat: 'without fencing, a cut cable lets both nodes write to the same data',
+  caveat: 'without fencing, a broken network link can let both nodes write to the same data',
 };
 
 /** The fencing methods, in the order in which they are offered. */

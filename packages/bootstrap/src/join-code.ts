@@ -46,7 +46,7 @@ export function parseJoinCode(text: string): Result<JoinCode, string> {
   const secretAt = portAt + PORT_BITS;
   const content = bits.slice(0, secretAt + JOIN_SECRET_BYTES * 8);
   if (values.includes(-1) || bits !== withCheck(content))
-    return fail('invalid join code: check for a typo in the code that crm cluster invite printed');
+    return fail('invalid join code: compare it with the code printed by crm cluster invite');
   const secret = Array.from({ length: JOIN_SECRET_BYTES }, (_, index) =>
     Number.parseInt(bits.slice(secretAt + index * 8, secretAt + index * 8 + 8), 2),
   );

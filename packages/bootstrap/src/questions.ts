@@ -80,7 +80,7 @@ function addressQuestion(host: readonly HostAddress[], found: readonly string[])
       const strange = given.find((each) => !isOfHost(host, each));
       if (strange === undefined) return undefined;
       const known = proposeRingAddresses(host).map(({ address, name }) => `${address} (${name})`);
-      return `this host does not have ${strange}; it has ${known.join(', ') || 'none yet'}`;
+      return `${strange} is not an address of this host; available addresses: ${known.join(', ') || 'none yet'}`;
     },
   };
 }

@@ -235,7 +235,7 @@ void t.test('an invalid answer is reported with the option, the value and the fi
   t.equal(fault('address', '192.0.2.1'), undefined);
   t.equal(
     fault('address', '192.0.2.7'),
-    '--address 192.0.2.7: this host does not have 192.0.2.7; it has 192.0.2.1 (eth0)',
+    '--address 192.0.2.7: 192.0.2.7 is not an address of this host; available addresses: 192.0.2.1 (eth0)',
   );
   t.match(fault('address', '192.0.2.1,192.0.2.1'), /192\.0\.2\.1 is listed twice; each link/);
   t.match(fault('fence', 'apc'), /choose one of pdu, ipmi/);

@@ -49,6 +49,6 @@ void t.test('a typing error is detected', (t) => {
     t.match(parseJoinCode(wrong), { ok: false }, wrong);
   }
   for (const wrong of ['', 'haone', text.slice(1), `${text}2`, `!${text.slice(1)}`])
-    t.match(parseJoinCode(wrong), { ok: false, fault: /check for a typo/ }, wrong);
+    t.match(parseJoinCode(wrong), { ok: false, fault: /compare it with/ }, wrong);
   t.end();
 });

@@ -45,7 +45,12 @@ export const META_ATTRIBUTES = [
       ),
     ),
   ),
-  defineOption('maintenance', 'boolean', 'false', 'whether the cluster leaves the resource alone'),
+  defineOption(
+    'maintenance',
+    'boolean',
+    'false',
+    'whether the resource is in maintenance mode (not managed or monitored)',
+  ),
   defineOption('resource-stickiness', 'score', '0', 'preference for staying on the current node'),
   defineOption(
     'requires',
@@ -57,21 +62,21 @@ export const META_ATTRIBUTES = [
     'migration-threshold',
     'score',
     'INFINITY',
-    'failures allowed on a node before it must move',
+    'failures allowed on a node before the resource must move',
   ),
   defineOption('failure-timeout', 'duration', '0', 'time after which failures expire; 0: never'),
   defineOption(
     'multiple-active',
     ['block', 'stop_only', 'stop_start', 'stop_unexpected'],
     'stop_start',
-    'what to do if it is active on more than one node',
+    'what to do if the resource is active on more than one node',
   ),
-  defineOption('allow-migrate', 'boolean', 'false', 'whether it can be live-migrated'),
+  defineOption('allow-migrate', 'boolean', 'false', 'whether the resource can be live-migrated'),
   defineOption(
     'allow-unhealthy-nodes',
     'boolean',
     'false',
-    'whether it may run on unhealthy nodes',
+    'whether the resource may run on unhealthy nodes',
   ),
   defineOption(
     'container-attribute-target',
@@ -150,7 +155,12 @@ export const META_ATTRIBUTES = [
 /** The node attributes that the cluster itself interprets (A1.4). */
 export const NODE_ATTRIBUTES = [
   defineOption('standby', 'boolean', 'false', 'prevent the node from running resources'),
-  defineOption('maintenance', 'boolean', 'false', "leave the node's resources alone"),
+  defineOption(
+    'maintenance',
+    'boolean',
+    'false',
+    "stop managing and monitoring the node's resources",
+  ),
   withUnreadableOptionValue(
     'false',
     defineOption(
@@ -178,7 +188,7 @@ const ON_FAIL = [
 export const OP_ATTRIBUTES = [
   defineOption('name', 'text', '', 'name of the action'),
   defineOption('interval', 'duration', '0', 'how often to run the operation; 0: once'),
-  defineOption('timeout', 'duration', '20s', 'how long it may take'),
+  defineOption('timeout', 'duration', '20s', 'how long the operation may take'),
   withLegacyOptionValues(
     { nothing: 'ignore' },
     defineOption('on-fail', ON_FAIL, '', 'what to do if the operation fails'),

@@ -29,7 +29,7 @@ export type PatchFault = {
 };
 
 export function describePatchFault(fault: PatchFault): string {
-  return `the change refers to child ${fault.at} of <${fault.element}>, which does not exist; read the configuration again and repeat the change`;
+  return `the change refers to child ${fault.at} of <${fault.element}>, which does not exist; reread the configuration and retry the change`;
 }
 
 /** Returns the patch that turns `before` into `after`. Both must have the same element name. */

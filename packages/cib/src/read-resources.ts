@@ -228,7 +228,7 @@ function readClone(context: ReadContext, element: XmlElement): Clone | undefined
         ? readGroup(context, inner)
         : readPrimitive(context, inner);
   if (child === undefined) {
-    context.faults.push(attributeFault(element, '', 'a clone needs a primitive or a group inside'));
+    context.faults.push(attributeFault(element, '', 'a clone must contain a primitive or a group'));
     return undefined;
   }
   const own = base(context, element);

@@ -29,7 +29,12 @@ export const CLUSTER_PROPERTIES = [
     'true',
     'whether resources may run on any node by default',
   ),
-  defineOption('maintenance-mode', 'boolean', 'false', 'leave every resource alone'),
+  defineOption(
+    'maintenance-mode',
+    'boolean',
+    'false',
+    'stop managing and monitoring all resources',
+  ),
   defineOption(
     'start-failure-is-fatal',
     'boolean',
@@ -82,7 +87,7 @@ export const CLUSTER_PROPERTIES = [
       'stonith-watchdog-timeout',
       'duration-or-auto',
       '0',
-      'time after which a lost node is assumed to have self-fenced by watchdog; -1: twice the watchdog timeout',
+      'time after which a lost node is assumed to have self-fenced by watchdog; -1: the shortest safe time',
     ),
   ),
   defineOption(
@@ -97,7 +102,7 @@ export const CLUSTER_PROPERTIES = [
     'true',
     'whether several nodes may be fenced at once',
   ),
-  defineOption('startup-fencing', 'boolean', 'true', 'fence nodes that were never seen'),
+  defineOption('startup-fencing', 'boolean', 'true', 'fence nodes that have never been seen'),
   withUnreadableOptionValue(
     UNREADABLE_DELAY,
     defineOption(
@@ -166,7 +171,7 @@ export const CLUSTER_PROPERTIES = [
     'node-action-limit',
     'integer',
     '0',
-    'operations a node may run at once; 0: twice its cores',
+    'maximum concurrent operations per node; 0: twice the number of CPU cores',
   ),
   defineOption(
     'batch-limit',
@@ -206,9 +211,24 @@ export const CLUSTER_PROPERTIES = [
     'how health attributes affect placement',
   ),
   defineOption('node-health-base', 'score', '0', 'initial health score of every node'),
-  defineOption('node-health-green', 'score', '0', 'score of a green attribute'),
-  defineOption('node-health-yellow', 'score', '0', 'score of a yellow attribute'),
-  defineOption('node-health-red', 'score', '-INFINITY', 'score of a red attribute'),
+  defineOption(
+    'node-health-green',
+    'score',
+    '0',
+    'score of a health attribute whose value is green',
+  ),
+  defineOption(
+    'node-health-yellow',
+    'score',
+    '0',
+    'score of a health attribute whose value is yellow',
+  ),
+  defineOption(
+    'node-health-red',
+    'score',
+    '-INFINITY',
+    'score of a health attribute whose value is red',
+  ),
   defineOption(
     'placement-strategy',
     ['default', 'utilization', 'minimal', 'balanced'],
@@ -241,10 +261,20 @@ export const CLUSTER_PROPERTIES = [
     'pe-error-series-max',
     'integer',
     '-1',
-    'scheduler inputs with errors to keep; -1: all',
+    'number of scheduler inputs with errors to keep; -1: all',
   ),
-  defineOption('pe-warn-series-max', 'integer', '5000', 'scheduler inputs with warnings to keep'),
-  defineOption('pe-input-series-max', 'integer', '4000', 'other scheduler inputs to keep'),
+  defineOption(
+    'pe-warn-series-max',
+    'integer',
+    '5000',
+    'number of scheduler inputs with warnings to keep',
+  ),
+  defineOption(
+    'pe-input-series-max',
+    'integer',
+    '4000',
+    'number of other scheduler inputs to keep',
+  ),
   defineOption('remove-after-stop', 'boolean', 'false', 'kept for compatibility'),
   defineOption('cluster-ipc-limit', 'integer', '500', 'kept for compatibility'),
 ] as const satisfies readonly CibOption[];

@@ -34,6 +34,6 @@ function tooMany(
   most: number,
 ): readonly CibFault[] {
   if (value === undefined || (integerPrefix(value) ?? 0) <= most) return [];
-  const what = `only ${most} are created and the rest are ignored; use at most ${most}`;
+  const what = `only ${most} will be created and the rest will be ignored; use at most ${most}`;
   return [{ severity: 'warning', element, attribute, value, what }];
 }

@@ -17,7 +17,7 @@ export function verifyCibBootUnits(
     const unit = units.find((name) => name === type || name === `${type}.service`);
     if (unit === undefined || !metaOption(metaAttributesOf(configuration, each), 'is-managed'))
       return [];
-    const what = `systemd starts it on ${node} at every boot, even if it is running elsewhere; on that node, run: systemctl disable ${unit}`;
+    const what = `systemd starts this service on ${node} at every boot, even if it is running elsewhere; on that node, run: systemctl disable ${unit}`;
     return [{ severity: 'warning', element: each.id, attribute: 'type', value: type, what }];
   });
 }

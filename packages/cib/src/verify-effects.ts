@@ -29,7 +29,7 @@ function warningOf({ id, name, value }: NvPair, what: string | undefined): reado
 type Options = <Name extends CibClusterOptionName>(name: Name) => CibClusterOption<Name>;
 
 const needsStrategy = (...strategies: readonly string[]) => {
-  const what = `has effect only with node-health-strategy=${strategies.join(' or ')}`;
+  const what = `takes effect only with node-health-strategy=${strategies.join(' or ')}`;
   return (of: Options) => (strategies.includes(of('node-health-strategy')) ? undefined : what);
 };
 
@@ -37,7 +37,7 @@ const OF_CLUSTER: Readonly<
   Partial<Record<CibClusterOptionName, (of: Options) => string | undefined>>
 > = {
   'shutdown-lock-limit': (of) =>
-    of('shutdown-lock') ? undefined : 'has effect only with shutdown-lock=true',
+    of('shutdown-lock') ? undefined : 'takes effect only with shutdown-lock=true',
   'node-health-base': needsStrategy('progressive'),
   'node-health-green': needsStrategy('progressive', 'custom'),
   'node-health-yellow': needsStrategy('progressive', 'custom'),

@@ -31,7 +31,7 @@ export const NOT_CARRIED_OUT: readonly NotCarriedOut[] = [
   {
     missing: 'remote and guest nodes',
     find: ({ resources }) => metaPairs(resources, 'remote-node'),
-    what: 'guest nodes are not supported yet, so the machine runs but no resources run inside it; run holdfastd in it, and add the node to corosync.conf',
+    what: 'guest nodes are not supported yet, so the machine will start but no resources will run inside it; run holdfastd in the guest, and add the node to corosync.conf',
   },
   {
     missing: 'remote and guest nodes',
@@ -54,7 +54,7 @@ export const NOT_CARRIED_OUT: readonly NotCarriedOut[] = [
           ? [{ element: constraint.id, attribute: 'ticket', value: constraint.ticket }]
           : [],
       ),
-    what: 'tickets cannot be granted yet, so resources that require this one will not start; delete the constraint',
+    what: 'granting tickets is not supported yet, so resources that require this ticket will not start; delete the constraint',
   },
   {
     missing: 'unfencing that',
@@ -63,12 +63,12 @@ export const NOT_CARRIED_OUT: readonly NotCarriedOut[] = [
         .filter(({ agent }) => agent.class === 'stonith' && NEEDS_UNFENCING.test(agent.type))
         .filter(({ meta }) => !hasPair([...meta, ...resourceDefaults], 'provides'))
         .map(({ id, agent }) => ({ element: id, attribute: 'type', value: agent.type })),
-    what: 'nodes can access the disk only after unfencing, which is not yet detected from the metadata; set meta provides=unfencing',
+    what: 'nodes can access the disk only after unfencing, and this requirement is not yet detected from the metadata; set meta provides=unfencing',
   },
   {
     missing: '`shutdown-lock`',
     find: (configuration) => changedProperties(configuration, 'shutdown-lock'),
-    what: 'not supported yet, so the resources of a node that shuts down start elsewhere immediately; stop them first (crm resource stop), and remove this option',
+    what: 'not supported yet, so when a node shuts down, its resources start elsewhere immediately; stop them first (crm resource stop), and remove this option',
   },
   {
     find: (configuration) =>
@@ -81,7 +81,7 @@ export const NOT_CARRIED_OUT: readonly NotCarriedOut[] = [
   },
   {
     find: (configuration) => changedProperties(configuration, 'load-threshold'),
-    what: 'has no effect because recovery itself raises the load; set node-action-limit instead',
+    what: 'has no effect: Holdfast does not throttle on load, because recovery itself increases the load; set node-action-limit instead',
   },
   {
     find: (configuration) =>
@@ -102,7 +102,7 @@ export const NOT_CARRIED_OUT: readonly NotCarriedOut[] = [
   },
   {
     find: ({ resources }) => operationOptions(resources, 'trace_ra'),
-    what: "agents read it from the operation's parameters; use op_params trace_ra=1",
+    what: "agents read this setting from the operation's parameters; use op_params trace_ra=1",
   },
   {
     find: ({ resources }) => deviceParameters(resources, 'priority'),

@@ -51,7 +51,7 @@ function checkTwins(operations: readonly OpEntry[]): readonly CibFault[] {
     const twin = seen.get(key);
     seen.set(key, op);
     if (twin !== undefined) {
-      const what = `${twin.id} has the same name and interval, and only that operation runs; change the interval by a second`;
+      const what = `${twin.id} has the same name and interval, so only that operation will run; change the interval by one second`;
       return [at(op, 'interval', op.interval, what)];
     }
     const known = KNOWN_TASKS.includes(op.name) ? undefined : nearestWord(op.name, KNOWN_TASKS);
@@ -84,7 +84,7 @@ function checkTimes(op: OpEntry): readonly CibFault[] {
     const number = /^\d+000$/.test(text) ? Number(text) : 0;
     if (number < LIKELY_MS) return [];
     const taken = formatDuration(milliseconds(number * 1000));
-    const what = `a number without a unit is in seconds, so this is ${taken}; write ${number / 1000}s, or ${number}s if that is intended`;
+    const what = `a number without a unit is interpreted as seconds, so this value means ${taken}; use ${number / 1000}s, or ${number}s if you meant seconds`;
     return [at(op, name, text, what)];
   });
   const ms = parseDurationLeniently(timeout);

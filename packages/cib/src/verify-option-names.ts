@@ -52,7 +52,7 @@ function checkSets(parent: XmlElement, setTag: string): readonly CibFault[] {
       const winner = optionNames(setTag, name).find((each) => values.has(each)) ?? name;
       const effective = values.get(winner) ?? '';
       if (winner === name || effective === value) return [];
-      const what = `conflicts with ${winner}=${effective}, another name of the same option, which takes precedence; remove one of them`;
+      const what = `conflicts with ${winner}=${effective}, which is another name for the same option and takes precedence; remove one of them`;
       return [{ severity: 'warning', element: id, attribute: name, value, what }];
     },
   );

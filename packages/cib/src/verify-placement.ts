@@ -28,7 +28,8 @@ function checkConstraint(constraint: Constraint): readonly CibFault[] {
     return [warning(id, 'score', '0', what)];
   }
   if (kind === 'order' && constraint.orderKind === 'Serialize' && constraint.symmetrical === true) {
-    const what = 'Serialize has no order that could be reversed; remove symmetrical';
+    const what =
+      'a Serialize constraint has no fixed order to reverse; remove the symmetrical attribute';
     return [warning(id, 'symmetrical', 'true', what)];
   }
   return kind === 'location' ? checkLocation(constraint) : [];
@@ -39,11 +40,11 @@ function checkLocation(constraint: LocationConstraint): readonly CibFault[] {
   const { node = '', score, discovery, what: target, rules } = constraint;
   const isBan = score === MINUS_INFINITY && rules.length === 0;
   if (discovery === 'never' && score !== undefined && !isBan) {
-    const what = `the resource may run on ${node} but is never probed there, so it can run twice`;
+    const what = `the resource may run on ${node} but is never probed there, so it could run on two nodes at once`;
     return [warning(id, 'resource-discovery', discovery, what)];
   }
   if (!isBan || !id.startsWith('cli-ban-') || target.kind !== 'resource') return [];
-  const what = `left over from a move or ban: ${target.id} never runs on ${node}, even if no other node is available; remove it with crm resource clear ${target.id}`;
+  const what = `left over from a move or ban: ${target.id} will never run on ${node}, even if no other node is available; remove the constraint with crm resource clear ${target.id}`;
   return [warning(id, 'node', node, what)];
 }
 

@@ -136,7 +136,7 @@ function unknownNode(
 ): readonly CibFault[] {
   const isKnown = [...nodes].some((name) => name.toLowerCase() === place.value.toLowerCase());
   if (isKnown || nodes.size === 0) return [];
-  const what = `no node of this name has been seen yet${hint(place.value, nodes)}`;
+  const what = `no node with this name has been seen yet${hint(place.value, nodes)}`;
   return [{ ...place, severity: 'warning', what }];
 }
 

@@ -26,7 +26,7 @@ export function verifyStopTimeouts(configuration: Configuration): readonly CibFa
     const timeoutMs = stopTimeoutMs(configuration, resource);
     if (graceMs < timeoutMs) return [];
     const advised = `${Math.ceil(graceMs / 1000) * 2}s`;
-    const what = `the stop operation times out after ${formatDuration(milliseconds(timeoutMs))}, so processes are killed earlier; set op stop timeout=${advised}`;
+    const what = `the stop operation times out after ${formatDuration(milliseconds(timeoutMs))}, so processes will be killed before this grace period ends; set op stop timeout=${advised}`;
     return [{ severity: 'warning', element: resource.id, attribute, value, what }];
   });
 }

@@ -34,7 +34,7 @@ export function staleCibBase(current: CibVersion, base: string): string | undefi
   const [adminEpoch, epoch] = base.split('.');
   return `${adminEpoch ?? ''}.${epoch ?? ''}` === `${current.adminEpoch}.${current.epoch}`
     ? undefined
-    : `the configuration is now at version ${formatCibVersion(current)}, but the change is based on ${base}; read it again and repeat the change`;
+    : `the configuration is now at version ${formatCibVersion(current)}, but the change is based on ${base}; reread the configuration and retry the change`;
 }
 
 /** Returns the version of a `<cib>` element. Missing or invalid components count as 0. */

@@ -57,7 +57,7 @@ const NAMED: readonly [configuration: string, fault: RegExp][] = [
   ],
   [
     resources(primitive('vm', pairs('meta_attributes', { 'remote-node': 'guest' }))),
-    /remote-node="guest": .*no resources run inside it/,
+    /remote-node="guest": .*no resources will run inside it/,
   ],
   [
     properties({ 'fence-remote-without-quorum': 'true' }),
@@ -71,7 +71,7 @@ const NAMED: readonly [configuration: string, fault: RegExp][] = [
   ],
   [
     `${resources(primitive('web'))}<constraints><rsc_ticket id="t" rsc="web" ticket="T"/></constraints>`,
-    /^t: ticket="T": tickets cannot be granted yet/,
+    /^t: ticket="T": granting tickets is not supported yet/,
   ],
   [device('fence_scsi'), /^shot: type="fence_scsi": .*set meta provides=unfencing/],
   [properties({ 'shutdown-lock': 'true' }), /start elsewhere immediately/],

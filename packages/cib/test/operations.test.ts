@@ -70,7 +70,7 @@ void t.test('admin_epoch can be raised, and an older version is rejected', (t) =
   t.equal(after(set('<cib admin_epoch="admin_epoch++"/>')), `1.5.4 ${L1}`);
   t.equal(
     after(set('<cib epoch="4"/>')),
-    'version 0.4.3 is older than 0.5.3: read the CIB again and repeat the change',
+    'version 0.4.3 is older than 0.5.3: reread the CIB and retry the change',
   );
   t.end();
 });

@@ -160,7 +160,7 @@ void t.test('a patch for a different tree is rejected', (t) => {
   for (const [patch, at] of table) {
     const applied = applyPatch(tree, patch);
     t.match(applied, { ok: false, fault: { kind: 'no-such-child', element: 'a', at } });
-    if (!applied.ok) t.match(describePatchFault(applied.fault), /read the configuration again/);
+    if (!applied.ok) t.match(describePatchFault(applied.fault), /reread the configuration/);
   }
   t.end();
 });

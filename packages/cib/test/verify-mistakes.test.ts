@@ -30,7 +30,7 @@ const unit = (id: string, type: string): string =>
 
 /** Cases for combinations of options and for resource placement. */
 const MORE: readonly [configuration: string, fault: RegExp][] = [
-  [property({ 'shutdown-lock-limit': '5min' }), /has effect only with shutdown-lock=true/],
+  [property({ 'shutdown-lock-limit': '5min' }), /takes effect only with shutdown-lock=true/],
   [property({ 'node-health-red': '-5' }), /node-health-strategy=progressive or custom/],
   [property({ 'no-quorum-policy': 'suicide', 'stonith-enabled': 'no' }), /stopped instead/],
   [property({ 'startup-fencing': 'off' }), /can be started twice/],
@@ -54,15 +54,15 @@ const MORE: readonly [configuration: string, fault: RegExp][] = [
   [between('<rsc_colocation id="x" rsc="a" with-rsc="b" score="0"/>'), /of 0 has no effect/],
   [
     between('<rsc_order id="x" first="a" then="b" kind="Serialize" symmetrical="true"/>'),
-    /remove symmetrical/,
+    /remove the symmetrical/,
   ],
   [
     between('<rsc_location id="x" rsc="a" node="haone" score="5" resource-discovery="never"/>'),
-    /it can run twice/,
+    /it could run on two nodes at once/,
   ],
   [
     between('<rsc_location id="cli-ban-a-on-haone" rsc="a" node="haone" score="-INFINITY"/>'),
-    /remove it with crm resource clear a/,
+    /remove the constraint with crm resource clear a/,
   ],
   [property({ 'symmetric-cluster': 'false' }) + web(''), /^web: .*cannot run until/],
   [web(pairs('meta_attributes', { 'resource-stickiness': '-1' })), /keep moving away/],
@@ -77,7 +77,7 @@ void t.test('valid settings that are almost certainly mistakes cause a warning',
     ],
     [
       web(ops('<op id="m" name="monitor" interval="10" timeout="20000"/>')),
-      /so this is 5h33m20s; write 20s/,
+      /so this value means 5h33m20s; use 20s/,
     ],
     [web(ops('<op id="m" name="start" interval="0" timeout="0"/>')), /default of 20s applies/],
     [web(ops('<op id="m" name="start" interval="0" timeout="20ms"/>')), /less than a second/],

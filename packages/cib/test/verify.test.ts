@@ -19,7 +19,7 @@ void t.test('errors are reported, and parsing continues', (t) => {
     ],
     ['<resources><primitive id="x" template="T"/></resources>', /^x: template="T": there is no/],
     ['<resources><group id="g"/></resources>', /^g: a group needs at least one/],
-    ['<resources><clone id="c"/></resources>', /^c: a clone needs/],
+    ['<resources><clone id="c"/></resources>', /^c: a clone must contain/],
     ['<resources><thing id="c"/></resources>', /^c: <thing> is not a valid resource type/],
     ['<resources><bundle id="b"><rkt image="i"/></bundle></resources>', /^b: a bundle needs/],
     [
@@ -167,7 +167,7 @@ void t.test('likely mistakes are reported with a fix', (t) => {
     ],
     [
       `${nodes('haone', 'hatwo')}${web('')}<constraints><rsc_location id="l" rsc="web" node="haoen" score="1"/></constraints>`,
-      /^l: node="haoen": no node of this name has been seen yet; did you mean haone\?/,
+      /^l: node="haoen": no node with this name has been seen yet; did you mean haone\?/,
       'warning',
     ],
     [nodes('a', 'A'), /^1: uname="A": two nodes have this name/, 'error'],
@@ -220,13 +220,13 @@ void t.test('instances and replicas above the limit are reported', (t) => {
     `<resources><bundle id="b"><podman image="i" replicas="${replicas}"/></bundle></resources>`;
   const table: readonly [configuration: string, fault: string | undefined][] = [
     [clone(250), undefined],
-    [clone(251), 'x: clone-max="251": only 250 are created and the rest are ignored'],
+    [clone(251), 'x: clone-max="251": only 250 will be created and the rest will be ignored'],
     [bundle(100), undefined],
-    [bundle(101), 'b: replicas="101": only 100 are created and the rest are ignored'],
+    [bundle(101), 'b: replicas="101": only 100 will be created and the rest will be ignored'],
   ];
   for (const [configuration, fault] of table) {
     const faults = verifyConfiguration(cibWith(configuration)).map(describeCibFault);
-    const named = faults.find((each) => each.includes('are created'));
+    const named = faults.find((each) => each.includes('will be created'));
     t.equal(named?.split(';')[0], fault, configuration);
   }
   t.end();

@@ -36,7 +36,7 @@ export function multicastClusterCommand(
 ): void {
   if (state.view.kind === 'none') return;
   if (!isCommandSupported(state.protocol, command)) {
-    const text = `"${command.kind}" is not sent: a member supports only protocol version ${state.protocol}; upgrade Holdfast on every node`;
+    const text = `"${command.kind}" was not sent: a member supports only protocol version ${state.protocol}; upgrade Holdfast on every node`;
     logEvent(state, 'warning', 'protocol', text);
     return;
   }

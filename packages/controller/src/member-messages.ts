@@ -8,10 +8,10 @@ import { type ControllerState, isViewMember, localNodeName } from './state.ts';
 /** Returns why no message can be sent to `to` now, or undefined if one can. */
 export function memberMessageObstacle(state: ControllerState, to: NodeName): string | undefined {
   if (state.view.kind !== 'agreed') return 'the membership is changing; try again in a moment';
-  if (!isViewMember(state, to)) return `${to} is not a member of the cluster now`;
+  if (!isViewMember(state, to)) return `${to} is not currently a member of the cluster`;
   return isCommandSupported(state.protocol, { kind: 'member-message', to, body: null })
     ? undefined
-    : `${to} cannot be queried while a member runs an older version of Holdfast; upgrade every node`;
+    : `${to} cannot be queried while any member is running an older version of Holdfast; upgrade every node`;
 }
 
 export function applyMemberMessage(

@@ -189,7 +189,7 @@ function hasExecutor(
     return false;
   }
   if (chooseFenceExecutor(state, { target, action, device }, []) !== undefined) return true;
-  const text = `${target} is not a member, and only it can run its own "on" action (provides=unfencing); start holdfastd on that node, which unfences it before anything else`;
+  const text = `${target} is not a member, and a node must run its own "on" action (provides=unfencing); start holdfastd on that node, and it will be unfenced before anything else runs`;
   refuseOperatorRequest(state, id, 'unsafe', text);
   return false;
 }

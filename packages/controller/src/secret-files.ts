@@ -22,7 +22,7 @@ export function requestSecretFile(
   const { view, config, protocol } = state;
   if (protocol < BATCH_PROTOCOL) {
     const text =
-      'a member runs an older Holdfast version that cannot receive secrets over the ring';
+      'a member is running an older Holdfast version that cannot receive secrets over the ring';
     refuseOperatorRequest(state, id, 'refused', text);
     return;
   }

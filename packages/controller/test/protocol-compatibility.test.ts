@@ -23,7 +23,7 @@ function said(protocol: number): readonly string[] {
 void t.test('a command is not sent to members that do not support it', (t) => {
   t.same(said(2), ['multicast']);
   t.same(said(3), ['multicast']);
-  t.match(said(1), [/"begin-term" is not sent: .* protocol version 1; upgrade Holdfast/]);
+  t.match(said(1), [/"begin-term" was not sent: .* protocol version 1; upgrade Holdfast/]);
   t.ok(
     isCommandSupported(2, { kind: 'goodbye', node: 'a' as never }),
     'the commands of 0.1.0 are supported',

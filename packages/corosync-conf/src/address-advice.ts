@@ -86,7 +86,7 @@ function adviseNames(nodes: readonly ConfNode[], found: ConfFindings): void {
       (other) => other.name !== name && other.name.toLowerCase() === name.toLowerCase(),
     );
     if (twin !== undefined && twin.line < line) {
-      const what = `differs from ${twin.name} only in case, which fence devices ignore`;
+      const what = `differs from ${twin.name} only in case, and fence devices ignore case`;
       const place = { line, key: 'nodelist.node.name', value: name };
       addWarning(found, place, what, 'choose a different name');
     }
@@ -97,7 +97,7 @@ function adviseNames(nodes: readonly ConfNode[], found: ConfFindings): void {
       addWarning(
         found,
         place,
-        `is the name of a node other than ${name}`,
+        `is the name of another node, not of ${name}`,
         'are two nodes swapped?',
       );
     }

@@ -42,26 +42,34 @@ function tooLong(key: string, aboveMs: number, what: string): Advice {
 }
 
 const NUMBERS: readonly Advice[] = [
-  inSeconds('totem.token', 250, 'a busy host can stall for longer than that and would be fenced'),
+  inSeconds(
+    'totem.token',
+    250,
+    'a busy host can stall for longer than that and would then be fenced',
+  ),
   tooLong(
     'totem.token',
     120_000,
-    'detection and recovery of a failed node are delayed by that long',
+    'detecting and recovering from a node failure will take at least that long',
   ),
   tooLong(
     'totem.token_coefficient',
     10_000,
-    'it is added to the token timeout for every node beyond two',
+    'this amount is added to the token timeout for each node beyond the second',
   ),
   {
     key: 'totem.consensus',
     isOdd: (value, { totem }) => value > Math.max(30_000, 5 * totem.effectiveTokenMs),
     what: (value) =>
-      `is ${formatDuration(milliseconds(value))}: every recovery waits that long for a failed node`,
+      `is ${formatDuration(milliseconds(value))}: every recovery will wait that long for the failed node`,
     wayOut: () => 'remove the line to use the default of 1.2 × token',
   },
-  tooLong('totem.join', 1000, 'join messages are not retransmitted in time, so rings form slowly'),
-  tooLong('totem.send_join', 1000, 'nodes wait that long before they send join messages'),
+  tooLong(
+    'totem.join',
+    1000,
+    'join messages will not be retransmitted in time, so rings will form slowly',
+  ),
+  tooLong('totem.send_join', 1000, 'nodes will wait that long before sending join messages'),
   tooLong('totem.merge', 10_000, 'partitioned rings will take that long to find each other'),
   tooLong('totem.downcheck', 60_000, 'it will take that long to detect a restored interface'),
   {
@@ -73,7 +81,8 @@ const NUMBERS: readonly Advice[] = [
   {
     key: 'totem.knet_pmtud_interval',
     isOdd: (value) => value > 3600,
-    what: (value) => `is ${formatDuration(milliseconds(1000 * value))}: the value is in seconds`,
+    what: (value) =>
+      `is ${formatDuration(milliseconds(1000 * value))}: this setting is specified in seconds`,
     wayOut: () => 'write 30',
   },
   ...['totem.netmtu', 'totem.knet_mtu'].map((key) => ({
@@ -86,10 +95,10 @@ const NUMBERS: readonly Advice[] = [
   inSeconds(
     'quorum.last_man_standing_window',
     1000,
-    'there is no time to wait for nodes that fail in quick succession',
+    'this is too short to allow for nodes that fail in quick succession',
   ),
   inSeconds('quorum.device.timeout', 1000, 'responses from the device will expire immediately'),
-  inSeconds('quorum.device.sync_timeout', 1000, 'the device has no time to respond'),
+  inSeconds('quorum.device.sync_timeout', 1000, 'the device will not have enough time to respond'),
 ];
 
 /** Adds all warnings about suspicious values in a file that was parsed successfully. */
@@ -122,7 +131,7 @@ function adviseVotes({ nodes, quorum }: Settings, found: ConfFindings): void {
   if (device === undefined && expectedVotes > total) {
     const needed = Math.floor(expectedVotes / 2) + 1;
     const outcome =
-      needed > total ? 'they can never be quorate' : `${needed} are needed for quorum`;
+      needed > total ? 'the cluster can never reach quorum' : `${needed} are needed for quorum`;
     const what = `is ${expectedVotes}, but the nodes have ${total} votes: ${outcome}`;
     const place = { line: quorum.line ?? 1, key: 'quorum.expected_votes' };
     addWarning(found, place, what, 'remove the line to use the sum of the node votes');
@@ -139,12 +148,13 @@ function adviseBalance(
   if (device !== undefined || nodes.length < 2) return;
   const isPair = nodes.length === 2 && nodes.every(({ votes }) => votes === 1);
   if (isPair && !twoNode && !autoTieBreaker && !lastManStanding) {
-    const what = 'has two nodes but no two_node: if one node fails, the other stops all resources';
+    const what =
+      'has two nodes, but two_node is not set: if one node fails, the other will stop all resources';
     addWarning(found, { line, key: 'quorum' }, what, 'set two_node: 1');
   }
   const heavy = nodes.find(({ votes }) => 2 * votes > expectedVotes);
   if (heavy === undefined) return;
-  const what = `gives ${heavy.name} ${heavy.votes} of ${expectedVotes} votes: the cluster has no quorum without that node`;
+  const what = `gives ${heavy.name} ${heavy.votes} of ${expectedVotes} votes: the cluster will lose quorum if that node fails`;
   const place = { line: heavy.line, key: 'nodelist.node.quorum_votes' };
   addWarning(found, place, what, 'give every node one vote');
 }

@@ -100,7 +100,7 @@ function checkVotes(
   const total = nodes.reduce((sum, node) => sum + node.votes, 0);
   const expected = Math.max(quorum.expectedVotes ?? total, total + (device.votes ?? total - 1));
   if (nodes.length > 1 && Math.floor(expected / 2) + 1 > total) {
-    const what = `raises the expected votes to ${expected}: all nodes together have ${total} and cannot reach quorum without the device`;
+    const what = `raises the expected votes to ${expected}: the nodes have a combined total of ${total} and cannot reach quorum without the device`;
     addFault(found, place, what, 'set votes: 1 in the device section, and remove expected_votes');
   }
   if (quorum.expectedVotes !== undefined && quorum.expectedVotes - (device.votes ?? 0) < 2) {
@@ -147,7 +147,7 @@ function lostNodeWait(device: QuorumDeviceConf): Wait {
  * timeout later and runs its heuristics before reporting.
  */
 function reportWait({ heuristics }: QuorumDeviceConf, tokenMs: Milliseconds): Wait {
-  const late = `the arbitrator waits for both partitions to report, and one may detect the split ${formatDuration(tokenMs)} (totem.token) later`;
+  const late = `the arbitrator waits for both partitions to report, and one partition may detect the split ${formatDuration(tokenMs)} (totem.token) later than the other`;
   const leastMs = tokenMs + MARGIN_MS;
   if (heuristics === undefined) return { leastMs, why: late, shorter: 'token' };
   const shorter = 'token or heuristics.sync_timeout';

@@ -18,7 +18,7 @@ export function addConfNode(
   const nodes = nodesOf(text);
   if (!nodes.ok) return nodes;
   const last = nodes.value.at(-1);
-  if (last === undefined) return fail('nodelist has no existing node to use as a template');
+  if (last === undefined) return fail('nodelist contains no node to use as a template');
   const links = addressesOf(last).length;
   if (addresses.length !== links)
     return fail(`every node has ${links} links: specify ${links} comma-separated addresses`);

@@ -93,12 +93,12 @@ function downscaleOf(
   const floor = quorum.expectedVotes ?? total;
   if (floor >= total) {
     const what = `has no effect: expected votes are never lowered below ${floor}`;
-    say('allow_downscale', what, 'set expected_votes below the total votes of all nodes');
+    say('allow_downscale', what, 'set expected_votes lower than the total votes of all nodes');
     return undefined;
   }
   if (!(quorum.waitForAll ?? quorum.twoNode)) {
     const what =
-      'is dangerous without wait_for_all: the nodes that left could form their own majority';
+      'is dangerous without wait_for_all: nodes that have left could form a separate quorate partition';
     say('allow_downscale', what, 'set wait_for_all: 1');
   }
   return { floor };
@@ -117,7 +117,7 @@ function checkProvider({ provider, line }: QuorumConf, found: ConfFindings): voi
   const place = { line, key: 'quorum.provider', value: provider ?? '' };
   const wayOut = 'set provider: corosync_votequorum';
   if (provider === undefined) {
-    addWarning(found, place, 'is missing: votes are counted anyway', wayOut);
+    addWarning(found, place, 'is missing: quorum is enforced regardless', wayOut);
   } else addFault(found, place, 'is not a valid quorum provider', wayOut);
 }
 
@@ -170,7 +170,7 @@ function twoNodeFits(
     return false;
   }
   if (quorum.waitForAll === false) {
-    const what = 'without wait_for_all lets a node that boots alone fence the other one';
+    const what = 'without wait_for_all allows a node that boots alone to fence its peer';
     say('two_node', what, 'set wait_for_all: 1');
   }
   return true;

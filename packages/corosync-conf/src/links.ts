@@ -105,7 +105,7 @@ function checkHeartbeat(block: CheckedSection, rules: LinkRules, found: ConfFind
   }
   if (timeout !== undefined && timeout >= rules.tokenMs) {
     const place = { ...placeOf(block, 'knet_ping_timeout'), value: String(timeout) };
-    const what = `is not below the token timeout (${rules.tokenMs} ms): a lost link splits the cluster before another link takes over`;
+    const what = `is not shorter than the token timeout (${rules.tokenMs} ms): a link failure would split the cluster before another link could take over`;
     addWarning(found, place, what, `use ${Math.floor(rules.tokenMs / 2)}`);
   }
 }
@@ -144,7 +144,7 @@ export function linkMode(
 ): TotemConf['linkMode'] {
   if (read === undefined) return 'passive';
   if (links <= 1) {
-    const what = 'has no effect: every node has only one link';
+    const what = 'has no effect: each node has only one link';
     addWarning(found, { ...read, key: 'totem.link_mode' }, what, 'add ring1_addr, or remove it');
   }
   return read.value === 'active' || read.value === 'rr' ? read.value : 'passive';

@@ -90,7 +90,7 @@ function readAddresses(block: CheckedSection, found: ConfFindings): ConfValue<st
   }
   if (places.length === 0) {
     const place = { line: block.line, key: 'nodelist.node' };
-    addFault(found, place, 'has no address', 'add ring0_addr: with the address of this node');
+    addFault(found, place, 'has no address', "add a ring0_addr line with this node's address");
   }
   return places;
 }
@@ -106,7 +106,7 @@ function checkName(
       found,
       place,
       'has no name, so its address is used as the name',
-      'add name: to the node',
+      'add a name line to the node section',
     );
   } else if (!/^[A-Za-z0-9][\w.-]*$/.test(name.value)) {
     const place = { ...name, key: 'nodelist.node.name' };
@@ -174,7 +174,7 @@ function checkLinks(drafts: readonly Draft[], options: NodeRules, found: ConfFin
   for (const { addresses, named, line } of drafts) {
     const place = { line, key: 'nodelist.node' };
     if (addresses.length < most && addresses.length > 0) {
-      const what = `has ${addresses.length} of the ${most} links that another node has`;
+      const what = `has only ${addresses.length} of the ${most} links that another node has`;
       addFault(
         found,
         place,
@@ -184,7 +184,7 @@ function checkLinks(drafts: readonly Draft[], options: NodeRules, found: ConfFin
     }
     if (most > 1 && !named) {
       const what = 'has no name, which is required with multiple links';
-      addFault(found, place, what, 'add name: to the node');
+      addFault(found, place, what, 'add a name line to the node section');
     }
   }
   checkLinkCount(drafts, most, options, found);

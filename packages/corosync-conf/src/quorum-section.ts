@@ -23,7 +23,8 @@ export function readQuorumSection(
 ): QuorumConf {
   const section = mergedSections(root, 'quorum');
   if (section === undefined) {
-    const what = 'section is missing: votes are counted anyway, and a majority is required';
+    const what =
+      'section is missing: quorum is enforced regardless and requires a majority of the votes';
     addWarning(found, { line: lastLine, key: 'quorum' }, what, 'add quorum { … }');
   }
   const integers = section?.integers ?? new Map<string, ConfValue<number>>();
@@ -104,7 +105,7 @@ function readExpected(
 ): number | undefined {
   if (read?.value !== 0) return read?.value;
   const place = { line: read.line, key: 'quorum.expected_votes', value: '0' };
-  addWarning(found, place, 'means unset: the sum of the node votes is used', 'remove it');
+  addWarning(found, place, 'is treated as unset: the sum of the node votes is used', 'remove it');
   return undefined;
 }
 

@@ -14,7 +14,7 @@ export function describeCorosyncQuorumRules(
   return [
     `votes: ${votes}; ${expectedVotes} expected, ${needed} needed for quorum`,
     ...(twoNode
-      ? ['two_node: a single node has quorum, and fencing decides which node survives a split']
+      ? ['two_node: one node is enough for quorum, and fencing decides which node survives a split']
       : []),
     ...(waitForAll
       ? ['wait_for_all: after startup, no quorum until all nodes have been seen together']
@@ -22,7 +22,7 @@ export function describeCorosyncQuorumRules(
     ...(lastManStanding === undefined
       ? []
       : [
-          `last_man_standing: ${formatDuration(lastManStanding.windowMs)} after a node is lost, expected votes drop to those of the remaining nodes`,
+          `last_man_standing: ${formatDuration(lastManStanding.windowMs)} after a node is lost, expected votes drop to the total of the remaining nodes' votes`,
         ]),
     ...tieBreakerRules(quorum),
     ...(downscale === undefined

@@ -62,7 +62,7 @@ const NO_UNLESS_YES: KeyType = { kind: 'word', words: ['yes', 'no'], otherwise: 
 const YES_UNLESS_NO: KeyType = { kind: 'word', words: ['yes', 'no'], otherwise: 'yes' };
 
 const KNET = 'is a knet setting, and Holdfast always sends uncompressed UDP datagrams';
-const OLD = 'belongs to an older Corosync version';
+const OLD = 'applies only to older Corosync versions';
 const RING = 'tunes a mechanism that Holdfast does not have';
 const SYSTEM = 'applies only to the Corosync process';
 const NO_DISK = 'is for a quorum device model that Holdfast does not support';

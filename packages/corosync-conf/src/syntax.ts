@@ -60,7 +60,12 @@ export function parseSyntax(text: string, found: ConfFindings): SyntaxTree {
   root.end = lines.length + 1;
   if (lines.length > LINES_MAX) {
     const place = { line: LINES_MAX, key: '' };
-    addFault(found, place, 'the file has too many lines', 'is this really a corosync.conf?');
+    addFault(
+      found,
+      place,
+      'the file has too many lines',
+      'check that this is a corosync.conf file',
+    );
     return { root, lastLine: lines.length, balanced: false };
   }
   for (const [index, raw] of lines.entries()) {
@@ -115,7 +120,7 @@ function openSection(
   const rest = text.slice(brace + 1).trim();
   const place = { line, key: '', value: shown(text) };
   if (name.includes(':')) {
-    addFault(found, place, 'has a brace in a value', 'was a shell variable left unexpanded?');
+    addFault(found, place, 'has a brace in a value', 'check for an unexpanded shell variable');
     return true;
   }
   if (name === '') {
@@ -159,7 +164,12 @@ function readEntry(open: OpenSection[], text: string, line: number, found: ConfF
   }
   if (PASTED_CHARACTERS.test(value)) {
     const what = 'contains special characters that will become part of the value';
-    addWarning(found, { line, key, value: shown(text) }, what, 'retype it if they are unintended');
+    addWarning(
+      found,
+      { line, key, value: shown(text) },
+      what,
+      'retype the value if these characters are unintended',
+    );
   }
   open.at(-1)?.entries.push({ key, value, line });
   return true;

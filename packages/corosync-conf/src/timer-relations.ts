@@ -44,7 +44,7 @@ const RELATIONS: readonly Relation[] = [
     keys: ['merge', 'token'],
     isBroken: (timers) => timers.mergeMs >= timers.effectiveTokenMs,
     what: (timers) =>
-      `checks for other rings every ${timers.mergeMs} ms, which is not shorter than the token timeout`,
+      `checks for other rings every ${timers.mergeMs} ms, an interval at least as long as the token timeout`,
     wayOut: 'lower merge',
   },
   {
@@ -53,14 +53,14 @@ const RELATIONS: readonly Relation[] = [
       timers.effectiveConsensusMs >= timers.joinMs &&
       timers.effectiveConsensusMs <= 2 * timers.joinMs,
     what: (timers) =>
-      `lets a join message be sent at most twice within a consensus timeout of ${timers.effectiveConsensusMs} ms`,
+      `allows a join message to be sent at most twice within a consensus timeout of ${timers.effectiveConsensusMs} ms`,
     wayOut: 'lower join or raise consensus',
   },
   {
     keys: ['max_messages', 'window_size'],
     isBroken: (timers) => timers.windowSize < timers.maxMessages,
     what: (timers) =>
-      `lets one node send ${timers.maxMessages} messages per token visit, but all nodes together only ${timers.windowSize} per rotation`,
+      `allows one node to send ${timers.maxMessages} messages per token visit, but limits the whole ring to ${timers.windowSize} per rotation`,
     wayOut: 'raise window_size',
   },
 ];

@@ -205,7 +205,7 @@ function checkConsensus(totem: CheckedSection, timers: Timers, found: ConfFindin
   if (consensus === undefined || consensus.value < TIMER_MS_MIN) return;
   const place = { line: consensus.line, key: 'totem.consensus', value: String(consensus.value) };
   if (consensus.value < timers.joinMs) {
-    addFault(found, place, `is less than join (${timers.joinMs} ms)`, 'raise it');
+    addFault(found, place, `is less than the join timeout (${timers.joinMs} ms)`, 'raise it');
   } else if (consensus.value * 10 < timers.effectiveTokenMs * 12) {
     const advised = Math.ceil((timers.effectiveTokenMs * 12) / 10);
     addWarning(found, place, 'is less than 1.2 × token: memberships may flap', `use ${advised}`);
@@ -221,7 +221,7 @@ function checkJoin(
   const join = totem.integers.get('join');
   if (join === undefined || joinMs <= effectiveConsensusMs) return;
   const place = { line: join.line, key: 'totem.join', value: String(joinMs) };
-  const what = `is more than consensus, which is 1.2 × token (${effectiveConsensusMs} ms)`;
+  const what = `is greater than the consensus timeout, which is 1.2 × token (${effectiveConsensusMs} ms)`;
   addFault(found, place, what, 'lower join, or raise consensus');
 }
 

@@ -30,22 +30,22 @@ void t.test('common mistakes are reported with a fix', (t) => {
     ],
     [
       conf({ totem: 'token: 3000000' }),
-      /totem\.token "3000000" is 50m: detection and recovery of a failed node/,
+      /totem\.token "3000000" is 50m: detecting and recovering from a node/,
     ],
-    [conf({ totem: 'consensus: 90000' }), /totem\.consensus "90000" .*every recovery waits/],
-    [conf({ totem: 'token_coefficient: 65000' }), /token_coefficient "65000" is .*every node/],
-    [conf({ totem: 'join: 1500' }), /totem\.join "1500" is .*rings form slowly/],
-    [conf({ totem: 'send_join: 5000' }), /totem\.send_join "5000" is .*before they send/],
+    [conf({ totem: 'consensus: 90000' }), /totem\.consensus "90000" .*every recovery will wait/],
+    [conf({ totem: 'token_coefficient: 65000' }), /token_coefficient "65000" is .*each node/],
+    [conf({ totem: 'join: 1500' }), /totem\.join "1500" is .*rings will form slowly/],
+    [conf({ totem: 'send_join: 5000' }), /totem\.send_join "5000" is .*before sending/],
     [conf({ totem: 'token: 60000\nmerge: 20000' }), /totem\.merge "20000" is .*find each other/],
     [conf({ totem: 'downcheck: 100000' }), /totem\.downcheck "100000" is .*interface/],
     [conf({ totem: 'fail_recv_const: 3' }), /fail_recv_const "3" makes a node leave/],
     [conf({ totem: 'netmtu: 300' }), /totem\.netmtu "300" is below the minimum MTU of any network/],
     [conf({ totem: 'knet_pmtud_interval: 30000' }), /knet_pmtud_interval "30000" .*in seconds/],
-    [conf({ quorum: '' }), /quorum has two nodes but no two_node: .*set two_node: 1/],
+    [conf({ quorum: '' }), /quorum has two nodes, but two_node is not set: .*set two_node: 1/],
     [conf({ nodes: nodelist(3), quorum: 'expected_votes: 9' }), /expected_votes is 9, .*never/],
     [
       conf({ nodes: nodelist(3, [5, 1, 1]), quorum: '' }),
-      /gives n1 5 of 7 votes: the cluster has no quorum without that node/,
+      /gives n1 5 of 7 votes: the cluster will lose quorum if that node fails/,
     ],
     [
       conf({
@@ -75,7 +75,7 @@ void t.test('common mistakes are reported with a fix', (t) => {
     ],
     [
       conf({ nodes: nodes(['n2'], ['n1']) }),
-      /"n\d" is the name of a node other than n\d; .*swapped/,
+      /"n\d" is the name of another node, not of n\d; .*swapped/,
     ],
     [
       conf({ nodes: nodes(['10.0.0.1'], ['10.0.0.2']).replace('name: n2', 'name: N1') }),
@@ -169,7 +169,7 @@ void t.test("the logging section accepts the values in Corosync's examples", (t)
 
 void t.test('derived values are checked against the other keys', (t) => {
   t.match(faults(conf({ totem: 'join: 4000' })), [
-    /^c:\d+: totem\.join "4000" is more than consensus, which is 1\.2 × token \(3600 ms\); lower join/,
+    /^c:\d+: totem\.join "4000" is greater than the consensus timeout, which is 1\.2 × token \(3600 ms\); lower join/,
   ]);
   t.equal(read(conf({ totem: 'join: 3000\nconsensus: 9000' })).totem.joinMs, 3000);
   t.equal(read(conf({})).totem.ipVersion, 'ipv6-4');

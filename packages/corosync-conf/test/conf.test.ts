@@ -29,7 +29,7 @@ void t.test('the sample configuration is parsed unchanged, with warnings', (t) =
   ]);
   t.same(seed.warnings.map(describeConfFault), [
     'c:4: totem.secauth is off: anyone on this network can read cluster traffic, join the cluster and control it; generate a key and set secauth: on.',
-    'c:7: totem.interface.ringnumber "0" has no effect: it belongs to an older Corosync version.',
+    'c:7: totem.interface.ringnumber "0" has no effect: it applies only to older Corosync versions.',
     'c:8: totem.interface.bindnetaddr is ignored: the addresses in nodelist are used instead; remove the line.',
     'c:9: totem.interface.broadcast "yes" is ignored: datagrams are sent to each node by unicast; remove the line.',
     'c:15: nodelist has a single link: one broken cable would partition the cluster; consider adding a second link.',
@@ -98,7 +98,7 @@ void t.test('two links use separate ports and require knet and node names', (t) 
   t.match(faults(knet.replace('name: n2\n', '')), [
     /has no name, which is required with multiple links/,
   ]);
-  t.match(faults(knet.replace('ring1_addr: 10.1.0.2\n', '')), [/has 1 of the 2 links/]);
+  t.match(faults(knet.replace('ring1_addr: 10.1.0.2\n', '')), [/has only 1 of the 2 links/]);
   t.match(faults(knet.replace('10.1.0.2', 'fe80::2')), [/mixes IPv4 and IPv6/]);
   t.end();
 });

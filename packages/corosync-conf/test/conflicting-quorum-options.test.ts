@@ -92,7 +92,7 @@ const ROWS: readonly Row[] = [
   {
     row: 'a device without which two nodes have no quorum',
     quorum: 'device {\nmodel: net\nvotes: 2\n}',
-    says: /device raises the expected votes to 4: all nodes together have 2 and cannot reach quorum without the device/,
+    says: /device raises the expected votes to 4: the nodes have a combined total of 2 and cannot reach quorum without the device/,
     counts: undefined,
   },
   {
@@ -160,7 +160,7 @@ const ROWS: readonly Row[] = [
   {
     row: 'two_node without wait_for_all',
     quorum: 'two_node: 1\nwait_for_all: 0',
-    says: /lets a node that boots alone fence the other one/,
+    says: /allows a node that boots alone to fence its peer/,
     counts: { twoNode: true, waitForAll: false },
   },
   {
@@ -178,7 +178,7 @@ const ROWS: readonly Row[] = [
     counts: { downscale: { floor: 2 } },
   },
   {
-    row: 'expected_votes below the votes there are',
+    row: 'expected_votes lower than the votes there are',
     nodes: 3,
     quorum: 'expected_votes: 1',
     says: /is 1, but the nodes have 3 votes, so 3 is used/,

@@ -31,7 +31,7 @@ const REFUSED: Readonly<Record<string, RegExp>> = {
 /** Files that both Corosync and Holdfast accept, and the expected warning. */
 const WARNED: Readonly<Record<string, RegExp>> = {
   'coro-two_node-atb': /quorum\.two_node is overridden by auto_tie_breaker/,
-  'coro-expected-votes-zero': /quorum\.expected_votes "0" means unset/,
+  'coro-expected-votes-zero': /quorum\.expected_votes "0" is treated as unset/,
   'coro-nodeid-zero': /nodeid is 0, which means unset/,
   'coro-missing-nodeid': /nodeid is missing: 2130706434 is derived from the address/,
   'coro-consensus-too-small': /totem\.consensus "1000" is less than 1\.2 × token/,

@@ -35,7 +35,7 @@ void t.test('an invalid file is rejected with the file name, line, value and fix
     },
     {
       text: conf({ totem: 'join: 2000\nconsensus: 1500' }),
-      says: ['c:7: totem.consensus "1500" is less than join (2000 ms); raise it.'],
+      says: ['c:7: totem.consensus "1500" is less than the join timeout (2000 ms); raise it.'],
     },
     {
       text: conf({ totem: 'crypto_cipher: aes256\ncrypto_hash: none' }),
@@ -88,13 +88,13 @@ void t.test('an invalid file is rejected with the file name, line, value and fix
     {
       text: conf({ nodes: 'node {\nring0_addr: ${HAONE_ADDR}\n}' }),
       says: [
-        'c:10: "ring0_addr: ${HAONE_ADDR}" has a brace in a value; was a shell variable left unexpanded?',
+        'c:10: "ring0_addr: ${HAONE_ADDR}" has a brace in a value; check for an unexpanded shell variable.',
       ],
     },
     {
       text: 'totem { version: 2 }\n',
       says: [
-        'c:1: "totem { version: 2 }" has a brace in a value; was a shell variable left unexpanded?',
+        'c:1: "totem { version: 2 }" has a brace in a value; check for an unexpanded shell variable.',
         'c:1: "totem { version: 2 }" has text after the opening brace; move the text to its own line.',
       ].slice(1),
     },

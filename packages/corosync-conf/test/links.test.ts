@@ -81,10 +81,10 @@ void t.test('invalid link settings are rejected or cause a warning', (t) => {
     /is longer than knet_ping_timeout/,
   ]);
   t.match(warned(linked(2, 'interface {\nknet_ping_interval: 500\nknet_ping_timeout: 3000\n}')), [
-    /"3000" is not below the token timeout/,
+    /"3000" is not shorter than the token timeout/,
   ]);
   t.match(warned(conf({ totem: 'link_mode: rr' })), [
-    /link_mode "rr" has no effect: every node has only one link/,
+    /link_mode "rr" has no effect: each node has only one link/,
   ]);
   t.end();
 });
@@ -135,11 +135,11 @@ void t.test('conflicting timers cause a warning', (t) => {
     { says: 'merge: 3000', warns: /totem\.merge checks for other rings every 3000 ms/ },
     {
       says: 'consensus: 3600\njoin: 1800',
-      warns: /totem\.join lets a join message be sent at most twice/,
+      warns: /totem\.join allows a join message to be sent at most twice/,
     },
     {
       says: 'window_size: 10',
-      warns: /lets one node send 17 messages per token visit, but all nodes together only 10/,
+      warns: /allows one node to send 17 messages per token visit, but limits the whole ring to 10/,
     },
   ];
   for (const { says, warns } of rows) t.match(warned(conf({ totem: says })), [warns], says);

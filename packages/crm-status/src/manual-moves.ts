@@ -27,7 +27,7 @@ function moveLine(constraint: LocationConstraint, now: Date): readonly string[] 
 function doneText({ manual }: LocationConstraint, now: Date): string {
   if (manual?.isUntilDone !== true) return '';
   if (now.getTime() - manual.at < DONE_MS_MAX) return ', until done';
-  return ', until done: it is not running there yet, or would move back (resource-stickiness is too low)';
+  return ', until done: the resource is not running there yet, or would move back (resource-stickiness is too low)';
 }
 
 /** Returns the node and the expiry time. If the constraint has a lifetime, both are in its rule. */

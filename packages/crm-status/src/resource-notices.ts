@@ -95,7 +95,7 @@ export function unmonitoredServiceLines(resources: readonly ClusterResource[]): 
     .filter(({ primitive }) => primitive?.operations.every(({ name }) => name !== 'monitor'));
   return [...new Set(services.map(({ xmlId }) => xmlId))].map(
     (id) =>
-      `${id} has no monitor operation, so the cluster does not notice if it exits; add one: crm configure monitor ${id} 10s`,
+      `${id} has no monitor operation, so the cluster will not notice if it exits; add one: crm configure monitor ${id} 10s`,
   );
 }
 

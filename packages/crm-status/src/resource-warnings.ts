@@ -14,5 +14,5 @@ export function ageText(sinceMs: number, nowMs: number): string {
 
 export function resourceWarningText(warning: ResourceWarningRecord, nowMs: number): string {
   const { resource, node, code, message, sinceMs } = warning;
-  return `${resource} on ${node} reports a warning (${code}, for ${ageText(sinceMs, nowMs)}): ${message}`;
+  return `${resource} on ${node} is reporting a warning (${code}, active for ${ageText(sinceMs, nowMs)}): ${message}`;
 }

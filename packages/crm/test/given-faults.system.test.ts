@@ -32,7 +32,7 @@ const ROWS: readonly Row[] = [
   {
     file: 'corosync-logging-on-off.conf',
     why: 'on and off are yes and no',
-    says: [/two_node: a single node has quorum/],
+    says: [/two_node: one node is enough for quorum/],
   },
 ];
 

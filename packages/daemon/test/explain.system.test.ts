@@ -77,7 +77,7 @@ void t.test('a two-node cluster explains rejected changes and a failover', async
   await eventually('the node with the bad disk knows', () => isOnRecord('could not store'));
   t.match(
     await crm('hatwo', 'explain commit'),
-    /^"resource stop web" .*\n {2}hatwo could not store .*\n {2}it would be refused again: on hatwo, /,
+    /^"resource stop web" .*\n {2}hatwo could not store .*\n {2}the change would be refused again: on hatwo, /,
   );
   t.match(
     await crm('haone', 'status'),

@@ -56,7 +56,8 @@ void t.test(
     t.match(await reload(first, false), {
       ok: false,
       fault: {
-        message: /^no node was reloaded: hatwo differs in totem, compared with haone/,
+        message:
+          /^the configuration was not reloaded on any node: hatwo differs in totem, compared with haone/,
       },
     });
     cluster.node('haone').writeConf(cluster.conf().replace('two_node: 1', 'two_nodes: 1'));

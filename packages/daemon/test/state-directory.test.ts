@@ -32,7 +32,7 @@ void t.test('a damaged configuration is replaced by the last good one', (t) => {
   const { root, term, trouble } = load();
   t.same([root.attributes['epoch'], term], ['7', 3]);
   t.match(trouble, [
-    /cib\.xml is damaged: .*kept as .*cib\.xml\.damaged-now/,
+    /cib\.xml is corrupt: .*saved as .*cib\.xml\.damaged-now/,
     /using the last good configuration, .*, instead/,
   ]);
   t.same(readdirSync(directory).sort(), [LAST_GOOD_CIB_FILE, `${CIB_FILE}.damaged-now`]);
@@ -176,7 +176,7 @@ void t.test('manually saved files are decoded according to their encoding', (t) 
   writeFileSync(cibFile, `\ufeff${text}`, 'utf16le');
   t.match(load(), { root: { attributes: { epoch: '4' } }, trouble: [] });
   writeFileSync(cibFile, text, 'latin1');
-  t.match(load().trouble[0], /cib\.xml is damaged: line 1, column 22: the byte 0xfc/);
+  t.match(load().trouble[0], /cib\.xml is corrupt: line 1, column 22: the byte 0xfc/);
 
   const conf = join(directory, 'corosync.conf');
   writeFileSync(conf, '\ufefftotem {\r\n}\r\n', 'utf16le');

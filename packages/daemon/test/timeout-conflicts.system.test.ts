@@ -76,7 +76,7 @@ void t.test('timeout conflicts are detected at commit, reload and startup', asyn
   (await cluster.node('haone').connect()).close();
   t.match(
     cluster.node('haone').log(),
-    /watchdog timeout is 6s and .* at least 16s.*until then, the cluster automatically waits/,
+    /watchdog timeout is 6s and .* at least 16s.*until this is fixed, the cluster will automatically wait/,
     'a conflict with only the arbitrator is a warning, because fixing it needs a running daemon',
   );
 

@@ -37,7 +37,7 @@ void t.test(
     const refused = await client.call('node.attribute', { ...CHANGE, name: 'early' });
     t.match(refused, { ok: false, fault: { message: /hatwo could not store the change/ } });
     t.match(await warningsOf(client), /this node cannot write its state/);
-    const said = /^hatwo cannot write its state \(.+\); it keeps running/m;
+    const said = /^hatwo cannot write its state \(.+\); the node will keep running/m;
     await eventuallyValue(
       'its peer shows it too',
       () => warningsOf(peer),

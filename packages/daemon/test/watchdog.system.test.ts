@@ -134,7 +134,7 @@ void t.test(
     });
     t.match(await replaceWait(6), { ok: true });
     client.close();
-    const said = /watchdog of haone is a test watchdog, which kills processes/;
+    const said = /haone is using a test watchdog, which kills processes/;
     t.match(
       status.ok ? status.value.warnings.join('\n') : '',
       said,

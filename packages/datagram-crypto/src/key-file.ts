@@ -41,9 +41,9 @@ export function describeKeyFault(fault: KeyFault): string {
     case 'forbidden':
       return `${path}: permission denied; run as root`;
     case 'readable-by-others':
-      return `${path}: its mode is ${fault.mode.toString(8).padStart(4, '0')}, so other users can read or change the key; run chmod 0400 on it, and create a new key if anyone may have read it`;
+      return `${path}: the file mode is ${fault.mode.toString(8).padStart(4, '0')}, so other users can read or change the key; run chmod 0400 on the file, and create a new key if anyone may have read it`;
     case 'wrong-length':
-      return `${path}: the file has ${fault.bytes} bytes, but a key must have ${KEY_BYTES_MIN} to ${KEY_BYTES_MAX}; create one with holdfast keygen`;
+      return `${path}: the file is ${fault.bytes} bytes long, but a key must be ${KEY_BYTES_MIN} to ${KEY_BYTES_MAX} bytes; create one with holdfast keygen`;
     case 'short-text':
       return `${path}: totem.key has ${fault.letters} characters, but needs at least ${KEY_LETTERS_MIN}; preferably, remove it and create a key file with holdfast keygen`;
     case 'exists':

@@ -85,7 +85,7 @@ function onLoad(state: KeyRotationState, key: number): KeyRotationEffect[] {
   if (phase.kind === 'offering' && phase.next === key) return [];
   if (phase.kind === 'moving') {
     const text =
-      'a third key was loaded during a key rotation and is ignored; load it again when all nodes use the second key';
+      'a third key was loaded during a key rotation and has been ignored; load it again once all nodes are using the second key';
     return [note('error', 'key-refused', text)];
   }
   state.phase = { kind: 'offering', next: key };

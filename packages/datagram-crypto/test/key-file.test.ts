@@ -47,9 +47,9 @@ void t.test('an invalid key file is reported with a fix', (t) => {
       why: 'too short',
       bytes: 31,
       mode: 0o400,
-      says: /has 31 bytes, but a key must have 32 to 4096/,
+      says: /is 31 bytes long, but a key must be 32 to 4096/,
     },
-    { why: 'too long', bytes: 4097, mode: 0o400, says: /has 4097 bytes/ },
+    { why: 'too long', bytes: 4097, mode: 0o400, says: /is 4097 bytes/ },
   ];
   for (const [index, { why, bytes, mode, says }] of rows.entries()) {
     const path = join(directory, `bad${index}`);

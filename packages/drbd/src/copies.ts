@@ -70,7 +70,7 @@ export function planDrbdRecovery(
     return fail(`the data on ${keep} cannot be kept: its disk is ${disk}, not UpToDate`);
   if (dropped.status?.role !== 'Secondary')
     return fail(
-      `${name} is promoted on ${dropped.node}, whose data would be discarded; stop its users with crm resource demote, and promote it again afterward`,
+      `${name} is promoted on ${dropped.node}, whose data would be discarded; run crm resource demote to stop the resources that use it, and promote it again afterward`,
     );
   return ok({ kept, dropped });
 }
@@ -78,16 +78,16 @@ export function planDrbdRecovery(
 function describeNoSplit(name: string, state: DrbdPairState): string {
   switch (state.kind) {
     case 'connected':
-      return `${name} has no split brain: its copies are connected`;
+      return `${name} is not in split brain: its copies are connected`;
     case 'equal':
-      return `${name} has no split brain: its copies are identical; to connect them, run drbdadm adjust ${name} on both nodes`;
+      return `${name} is not in split brain: its copies are identical; to connect them, run drbdadm adjust ${name} on both nodes`;
     case 'ahead':
-      return `${name} has no split brain: ${state.node} has all of the other node's data plus newer changes; to connect them, run drbdadm adjust ${name} on both nodes`;
+      return `${name} is not in split brain: ${state.node} has all of the other node's data plus newer changes; to connect them, run drbdadm adjust ${name} on both nodes`;
     case 'unrelated':
       return `the copies of ${name} are unrelated; reinitialize one of them with drbdadm create-md`;
     case 'unknown':
     case 'diverged':
-      return `cannot compare the copies of ${name}; it must be up on both nodes`;
+      return `cannot compare the copies of ${name}; the DRBD resource must be up on both nodes`;
   }
 }
 

@@ -130,6 +130,6 @@ function handlerNotices(
 function quorumNotices(quorum: string | undefined, hostCount: number): readonly DrbdNotice[] {
   if (!isMajority(quorum, hostCount)) return [];
   if (hostCount > 2 && quorum !== 'all' && !(Number(quorum) >= hostCount)) return [];
-  const message = `with "quorum ${quorum ?? ''}" and ${hostCount} hosts, DRBD loses quorum when one host fails; use "quorum majority" with a third host, which needs no disk, or use fencing instead`;
+  const message = `with "quorum ${quorum ?? ''}" and ${hostCount} hosts, DRBD will lose quorum if one host fails; use "quorum majority" with a third host, which can be diskless, or use fencing instead`;
   return [{ code: 'quorum-needs-all-hosts', message }];
 }

@@ -53,7 +53,7 @@ for (const version of [8, 9] as const) {
       pair.write('haone', 'a');
       t.same(await judge(), { kind: 'ahead', node: 'haone' });
       t.match(planDrbdRecovery(await copiesOf(pair), 'hatwo'), {
-        fault: /no split brain: haone has all of the other node's data plus newer changes/,
+        fault: /is not in split brain: haone has all of the other node's data plus newer changes/,
       });
       promote(pair, 'hatwo');
       pair.write('hatwo', 'b');

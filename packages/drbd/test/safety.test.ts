@@ -86,7 +86,7 @@ void t.test('safe settings are accepted', (t) => {
 
 void t.test('settings that block a failover get a notice', (t) => {
   for (const [text, message] of [
-    [dump('options { quorum majority; }'), /loses quorum when one host fails/],
+    [dump('options { quorum majority; }'), /will lose quorum if one host fails/],
     [dump(`${FENCING} handlers { fence-peer crm-fence-peer.9.sh; }`), /add an unfence handler/],
     [dump(SAFE.replace('unfence-peer.9', 'unfence-peer')), /use crm-unfence-peer.9.sh/],
   ] as const)

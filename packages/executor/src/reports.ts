@@ -65,7 +65,7 @@ export function endLate(
   const text = `${op.task} of ${op.resource} did not finish within ${formatDuration(op.timeoutMs)}`;
   if (isProbe && running.isRepeated !== true && lane.running?.kind === 'dying') {
     lane.running = { ...lane.running, repeats: running };
-    return [kill, note('warning', 'operation-timed-out', `${text}; it is asked once more`)];
+    return [kill, note('warning', 'operation-timed-out', `${text}; retrying once`)];
   }
   const effects = [kill, note('warning', 'operation-timed-out', text)];
   if (state.outputWaitMs === 0 || lane.running?.kind !== 'dying')

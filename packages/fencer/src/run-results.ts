@@ -25,7 +25,8 @@ export function deviceRunFailure(
   const said = deviceRunText({ ...ended, failure: undefined });
   if (ended.step !== 'status') return ended.code === 0 ? undefined : `it failed with ${said}`;
   if (ended.code === 2) return undefined;
-  if (ended.code === 0) return 'the device accepted the off command, but its status is still on';
+  if (ended.code === 0)
+    return 'the device accepted the off command, but still reports that the power is on';
   return `its status cannot be read: ${said}`;
 }
 

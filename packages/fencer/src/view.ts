@@ -32,7 +32,7 @@ function progressOf(job: FenceJob): FencerProgress {
       return {
         ...base,
         phase: 'delaying',
-        words: `waiting for the delay of ${device}${last}`,
+        words: `waiting for the fencing delay on ${device} to expire${last}`,
         until: phase.until,
       };
     case 'proving':
@@ -46,7 +46,7 @@ function progressOf(job: FenceJob): FencerProgress {
       return {
         ...base,
         phase: 'delaying',
-        words: `waiting for the watchdog of ${job.target} to reset it`,
+        words: `waiting for ${job.target} to be reset by its watchdog`,
         until: phase.until,
       };
     case 'running': {

@@ -48,7 +48,7 @@ void t.test('fencing fails if the device reports success but the status stays on
   ask('f1', 'hatwo', 'reboot', 0);
   answer(1, DONE, 100);
   t.same(answer(2, ON, 200), []);
-  const lie = 'pdu: the device accepted the off command, but its status is still on';
+  const lie = 'pdu: the device accepted the off command, but still reports that the power is on';
   t.same(view(), [`hatwo: pdu will be queried again shortly (last error: ${lie})`]);
   t.equal(due(), 1200, 'a slow relay is given time to switch');
   t.same(tick(1200), ['run pdu status hatwo(2) #3']);
@@ -139,7 +139,7 @@ void t.test('the node with the delay survives because the other is fenced immedi
     'notice: pdu is waiting 3000 ms before fencing haone',
   ]);
   t.equal(two.due(), 3000);
-  t.same(two.view(), ['haone: waiting for the delay of pdu']);
+  t.same(two.view(), ['haone: waiting for the fencing delay on pdu to expire']);
   t.same(two.tick(2999), []);
   t.same(
     two.tick(3000),

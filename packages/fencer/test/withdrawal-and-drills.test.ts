@@ -90,7 +90,7 @@ void t.test('watchdog fencing is confirmed only when the timeout expires', (t) =
   ]);
   t.same(ask('f1', 'hatwo', { action: 'reboot', watchdogMs: milliseconds(10_000) }, 0), []);
   t.equal(due(), 10_000);
-  t.same(view(), ['hatwo: waiting for the watchdog of hatwo to reset it']);
+  t.same(view(), ['hatwo: waiting for hatwo to be reset by its watchdog']);
   t.same(tick(9999), []);
   t.same(tick(10_000), ['fenced hatwo (reboot) by watchdog after 10000 for f1']);
   t.end();

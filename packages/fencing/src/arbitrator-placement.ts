@@ -27,13 +27,13 @@ export function arbitratorPlacementWarnings(
     ];
   if (node !== undefined)
     return [
-      `the arbitrator ${host} runs on node ${node.name}: if that node fails, the arbitrator's vote is lost too and the other nodes lose quorum; ${FIX}`,
+      `the arbitrator ${host} runs on node ${node.name}: if that node fails, the arbitrator's vote will also be lost and the other nodes will lose quorum; ${FIX}`,
     ];
   // If all nodes have loopback addresses, this is a test cluster on one machine.
   const isTest = nodes.every((each) => isLoopback(each.addresses[0] ?? ''));
   return !isTest && [...own].some(isLoopback)
     ? [
-        `the arbitrator ${host} is a loopback address: each node queries its own arbitrator, so both sides of a split can get a vote; ${FIX}`,
+        `the arbitrator ${host} is a loopback address: each node would query its own arbitrator, so both sides of a split could get a vote; ${FIX}`,
       ]
     : [];
 }

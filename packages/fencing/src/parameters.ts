@@ -26,12 +26,12 @@ const ACTIONS = ['reboot', 'off', 'on', 'list', 'monitor', 'status', 'metadata']
 /** The `pcmk_*` parameters, and legacy parameters found in older configurations. */
 export const FENCING_PARAMETERS: readonly FencingParameter[] = [
   parameter('pcmk_host_list', 'names', '', 'nodes that the device can fence, such as haone hatwo'),
-  parameter('pcmk_host_map', 'plugs', '', 'plugs of each node, such as haone:1;hatwo:2,3'),
+  parameter('pcmk_host_map', 'plugs', '', 'mapping of nodes to plugs, such as haone:1;hatwo:2,3'),
   parameter(
     'pcmk_host_check',
     HOST_CHECKS,
     '',
-    'how to determine whether the device can fence a node; default: by the host list or map, if set',
+    'how to determine whether the device can fence a node; default: use the host list or map, if set',
   ),
   parameter(
     'pcmk_host_argument',
@@ -56,7 +56,7 @@ export const FENCING_PARAMETERS: readonly FencingParameter[] = [
     TRUST_EXIT_CODE,
     'boolean',
     'false',
-    'accept a successful off as confirmation, for agents that cannot report status',
+    'treat a successful off action as confirmation, for agents that cannot report the power status',
   ),
   ...ACTIONS.flatMap((action) => [
     parameter(`pcmk_${action}_action`, 'text', action, `agent action to run for ${action}`),

@@ -57,7 +57,7 @@ export function forecastRace(cluster: RaceCluster): RaceForecast {
     );
   if (nodes.length < 2) notes.push('a one-node cluster cannot be partitioned');
   notes.push(
-    "times are measured from the split until the command reaches the device, and exclude the device's own time",
+    'times are measured from the split until the command reaches the device, and exclude the time that the device takes to act',
   );
   const cuts = splits(nodes).map((left) =>
     judge(
@@ -89,7 +89,7 @@ function judge(cluster: RaceCluster, a: readonly NodeName[], b: readonly NodeNam
   const shots = [...shotsA, ...shotsB].flatMap((shot) => shot ?? []);
   const common = { sides: [a, b], shots };
   if (!hasA && !hasB) {
-    const verdict = 'neither side has quorum: no node is fenced, and all resources stop';
+    const verdict = 'neither side has quorum: no node will be fenced, and all resources will stop';
     return { ...common, survivors: [...a, ...b], verdict, isSafe: true };
   }
   if (hasA !== hasB) {
@@ -129,7 +129,7 @@ function oneSided(
   const words = `${winners.join(' and ')} ${winners.length === 1 ? 'has' : 'have'} quorum`;
   const missing = losers.filter((_, index) => shots[index] === undefined);
   if (missing.length > 0) {
-    const verdict = `${words}, but no fence device for ${missing.join(', ')}, whose resources are therefore not recovered`;
+    const verdict = `${words}, but there is no fence device for ${missing.join(', ')}, whose resources will therefore not be recovered`;
     return { survivors: winners, verdict, isSafe: false };
   }
   const verdict = `${words} and survive${winners.length === 1 ? 's' : ''}`;

@@ -45,9 +45,9 @@ export function sbdDeliveryProblem(delivery: SbdDelivery): string | undefined {
   const { target, plug, written, watched } = delivery;
   const fix = `set SBD_DEVICE in /etc/holdfast/sbd on ${target} to the disks of the fence device, then restart Holdfast there`;
   if (watched.length === 0)
-    return `${target} does not watch any shared disk; start Holdfast there if it is stopped, or ${fix}`;
+    return `${target} is not monitoring any shared disk; start Holdfast there if it is stopped, or ${fix}`;
   if (!plug.split(',').some((slot) => sameNodeName(slot.trim(), target)))
-    return `${target} watches the slot with its own name, but the device writes to the slot ${plug}; remove plug, port or pcmk_host_map from the device`;
+    return `${target} is monitoring the slot with its own name, but the device writes to slot ${plug}; remove plug, port or pcmk_host_map from the device`;
   const unwritten = [...watched];
   for (const disk of written) {
     const index = unwritten.findIndex((each) => isSameDisk(each, disk));
@@ -56,7 +56,7 @@ export function sbdDeliveryProblem(delivery: SbdDelivery): string | undefined {
   const foreign = written.length - (watched.length - unwritten.length);
   const reached = Math.max(0, sbdDisksToWrite(written.length) - foreign);
   if (watched.length - reached < sbdDisksToRead(watched.length)) return undefined;
-  return `${target} watches ${listOf(watched)}, but the device writes to ${listOf(written)}; ${fix}`;
+  return `${target} is monitoring ${listOf(watched)}, but the device writes to ${listOf(written)}; ${fix}`;
 }
 
 function isSameDisk(one: SbdDiskId, other: SbdDiskId): boolean {

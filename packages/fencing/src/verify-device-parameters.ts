@@ -63,14 +63,14 @@ function delayFaults(value: string): readonly Fault[] {
     if (entry.isNested || entry.value.includes(','))
       return [
         error(
-          `separate entries with ";", as in haone:15s;hatwo:0; until this is fixed, the device waits ${seconds}s`,
+          `separate entries with ";", as in haone:15s;hatwo:0; until this is fixed, the device will wait ${seconds}s`,
         ),
       ];
     const found = optionValueFault({ type: 'duration', oldWords: new Map() }, entry.value);
     if (found === undefined) return [];
     const now =
       readDelayEntry(entry) === undefined
-        ? `; until this is fixed, the device waits ${seconds}s`
+        ? `; until this is fixed, the device will wait ${seconds}s`
         : '';
     return [{ ...found, what: `${found.what}${of}${now}` }];
   });
@@ -116,7 +116,7 @@ function nameFaults(value: string): readonly Fault[] {
     ? []
     : [
         warning(
-          `only node names are used here, but "${found[0]}" includes a plug; put it in pcmk_host_map`,
+          `this parameter takes only node names, but "${found[0]}" includes a plug; specify plugs in pcmk_host_map`,
         ),
       ];
 }
@@ -141,11 +141,15 @@ function misfits(
         : [];
     case 'pcmk_delay_max':
       return isBelowBase(parameters['pcmk_delay_base'], value)
-        ? [warning('this is shorter than pcmk_delay_base and caps it')]
+        ? [
+            warning(
+              'this value is less than pcmk_delay_base, so the delay will be capped at this value',
+            ),
+          ]
         : [];
     case 'action':
       return [
-        warning('this is ignored, because the cluster chooses the action; use stonith-action'),
+        warning('this is ignored because the cluster chooses the action; use stonith-action'),
       ];
     case 'method':
       return isSbdFenceDevice(device) && value === 'onoff'
@@ -186,7 +190,7 @@ function tooLong(
     ? []
     : [
         warning(
-          `the agent is killed after ${limitMs / 1000}s, before this time elapses; increase pcmk_off_timeout`,
+          `the agent will be killed after ${limitMs / 1000}s, before this time has elapsed; increase pcmk_off_timeout`,
         ),
       ];
 }

@@ -19,7 +19,7 @@ export function checkFenceDevicePlacement(
     const [place] = places;
     if (target === undefined || target !== place || targets.length > 1 || places.length > 1)
       return [];
-    const what = `it may run only on ${target}, the node that it fences, so no other node has verified that it works when ${target} is lost; allow it to run elsewhere`;
+    const what = `it can run only on ${target}, the node that it fences, so if ${target} is lost, no other node will have verified that the device works; allow it to run elsewhere`;
     return [{ severity: 'warning', element: device.id, attribute: '', value: '', what }];
   });
 }

@@ -42,7 +42,7 @@ function checkNetwork(device: FenceDevice, ringAddresses: readonly string[]): re
     if (value === undefined || network === undefined) return [];
     const shared = ringAddresses.find((each) => networkOf(each) === network);
     if (shared === undefined) return [];
-    const what = `the device is on the same network as the ring (${shared}): if that network fails, the nodes are separated and cannot be fenced; move the device to its own network, or add a second ring link`;
+    const what = `the device is on the same network as the ring (${shared}): if that network fails, the nodes will lose contact and be unable to fence each other; move the device to its own network, or add a second ring link`;
     return [{ severity: 'warning', element: device.id, attribute, value, what }];
   });
 }
@@ -74,7 +74,7 @@ function checkNames(device: FenceDevice): readonly CibFault[] {
   if (names.some((name) => device.parameters[name] !== undefined)) return [];
   if (isSbdFenceDevice(device) || !supportsFenceStatus(device)) return [];
   const what =
-    "it names no node (pcmk_host_list, pcmk_host_map); it is queried for a list, and without one it is assumed to fence every node, even through another node's outlet";
+    "the device lists no nodes (pcmk_host_list, pcmk_host_map), so it will be queried for a list; if it provides none, the cluster will assume that it can fence every node, and may use another node's outlet";
   return [{ severity: 'warning', element: device.id, attribute: '', value: '', what }];
 }
 
@@ -138,7 +138,7 @@ function checkSecond(fencer: FencingConfig, node: NodeName): readonly CibFault[]
   if (second !== undefined) return [];
   const what =
     only === undefined
-      ? `no fence device can fence this node, so its resources are not recovered if it is lost`
+      ? `no fence device can fence this node, so its resources will not be recovered if it is lost`
       : `${only.join(' and ')} is the only way to fence this node: if it fails along with the node, no resources will be recovered; add a second device or level (fencing_topology)`;
   return [{ severity: 'warning', element: node, attribute: '', value: '', what }];
 }

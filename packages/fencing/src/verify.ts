@@ -73,7 +73,7 @@ export function verifyFencing(
 
 function switchedOff(): CibFault {
   const what =
-    'the resources of a lost node are recovered without confirming that it is off, which can corrupt shared data';
+    'the resources of a lost node will be recovered without confirmation that the node is off, which can corrupt shared data';
   const place = { element: 'cib-bootstrap-options', attribute: 'stonith-enabled' };
   return { ...place, severity: 'warning', value: 'false', what };
 }
@@ -98,8 +98,8 @@ function checkMeans(
   if (isUsed || watchdog.length > 0 || hasWatchdog || !hasPrimitives) return watchdog;
   const what =
     devices.length === 0
-      ? 'fencing is enabled, but there is no fence device, so no resources are started or recovered from a lost node; add one (crm configure primitive … stonith:…)'
-      : 'all fence devices are disabled by their target-role, so no resources are recovered from a lost node; start one (crm resource start …)';
+      ? 'fencing is enabled, but there is no fence device, so no resources will be started or recovered from a lost node; add a device (crm configure primitive … stonith:…)'
+      : 'all fence devices are disabled by their target-role, so no resources will be recovered from a lost node; start a device (crm resource start …)';
   return [
     { code: NO_MEANS, severity: 'error', element: 'resources', attribute: '', value: '', what },
   ];
@@ -141,7 +141,7 @@ function checkWatchdog(
     devices.length === 0
       ? 'so no node can ever be confirmed off'
       : 'so only the fence devices are used';
-  const what = `a watchdog without a shared disk proves nothing in a cluster of two, because both sides of a split keep running; it is ignored, ${rest}; add an arbitrator (crm cluster init qdevice), a third node or a shared disk`;
+  const what = `a watchdog without a shared disk cannot confirm that a node is off in a two-node cluster, because both sides of a split keep running; the watchdog is ignored, ${rest}; add an arbitrator (crm cluster init qdevice), a third node or a shared disk`;
   const severity = devices.length === 0 ? 'error' : 'warning';
   const attribute = 'stonith-watchdog-timeout';
   const value = given === 'auto' ? '-1' : `${given / 1000}s`;

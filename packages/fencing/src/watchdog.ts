@@ -86,7 +86,7 @@ export function watchdogFencingWarnings(
   const isCounted = clusterOption(configuration, 'stonith-watchdog-timeout') !== 0;
   return isCounted && promisedMs === undefined
     ? [
-        'stonith-watchdog-timeout is set, but this node has no watchdog that resets it when it loses quorum, so it is never considered fenced by that timeout; set SBD_WATCHDOG_DEV in etc/holdfast/sbd',
+        'stonith-watchdog-timeout is set, but this node has no watchdog to reset it when it loses quorum, so it will never be considered fenced by that timeout; set SBD_WATCHDOG_DEV in etc/holdfast/sbd',
       ]
     : [];
 }

@@ -85,7 +85,7 @@ const WRONG: readonly Row[] = [
   {
     why: 'a plug in the list',
     given: { pcmk_host_list: 'haone:1' },
-    is: /only node names are used here, but "haone:1" includes a plug/,
+    is: /this parameter takes only node names, but "haone:1" includes a plug/,
   },
   {
     why: 'a node that is none',
@@ -111,13 +111,13 @@ const WRONG: readonly Row[] = [
   {
     why: 'a delay that is none',
     given: { pcmk_delay_base: 'soon' },
-    is: /expected a duration such as 20s or 2min; until this is fixed, the device waits 60s$/,
+    is: /expected a duration such as 20s or 2min; until this is fixed, the device will wait 60s$/,
     severity: 'error',
   },
   {
     why: 'delays parted by commas',
     given: { pcmk_delay_base: 'haone:5s,hatwo:0' },
-    is: /separate entries with ";".* waits 60s$/,
+    is: /separate entries with ";".* will wait 60s$/,
     severity: 'error',
   },
   {
@@ -128,7 +128,7 @@ const WRONG: readonly Row[] = [
   {
     why: 'a most below the base',
     given: { pcmk_delay_max: '5s' },
-    is: /shorter than pcmk_delay_base/,
+    is: /less than pcmk_delay_base/,
   },
   {
     why: 'a time that is none',
@@ -151,12 +151,12 @@ const WRONG: readonly Row[] = [
   {
     why: 'an action of its own',
     given: { action: 'reboot' },
-    is: /this is ignored, because the cluster chooses the action/,
+    is: /this is ignored because the cluster chooses the action/,
   },
   {
     why: 'an agent with more time than the cluster gives',
     given: { power_timeout: '90' },
-    is: /the agent is killed after 60s/,
+    is: /the agent will be killed after 60s/,
   },
   {
     why: 'SBD that is told off for a reboot',
@@ -190,7 +190,7 @@ const WRONG: readonly Row[] = [
     why: 'a device on its own target',
     given: { pcmk_host_map: 'haone:1' },
     constraints: banned('hatwo'),
-    is: /^pdu: it may run only on haone,/,
+    is: /^pdu: it can run only on haone,/,
   },
   {
     why: 'priorities that nobody has',

@@ -28,7 +28,10 @@ void t.test('the written and the watched disks must overlap in every failure', (
     t.equal(sbdDeliveryProblem({ target, plug: 'N2', ...delivery }) === undefined, isSafe, why);
   }
   const samePath = { written: disks('a', '/x'), watched: disks('b', '/x') };
-  t.match(sbdDeliveryProblem({ target, plug: 'n2', ...samePath }), /n2 watches \/x0 \(UUID b\)/);
+  t.match(
+    sbdDeliveryProblem({ target, plug: 'n2', ...samePath }),
+    /n2 is monitoring \/x0 \(UUID b\)/,
+  );
   const sameDisk = { written: disks('a', '/x'), watched: disks('a', '/x') };
   t.match(sbdDeliveryProblem({ target, plug: 'n2.example', ...sameDisk }), /slot n2.example/);
   t.end();

@@ -139,7 +139,9 @@ void t.test('a diskless watchdog does not count as fencing in a two-node cluster
   for (const name of ['stonith-watchdog-timeout', 'fencing-watchdog-timeout']) {
     const properties = { [name]: '10s' };
     const alone = faultsOf({ devices: [], properties });
-    const found = alone.find(({ what }) => what.includes('proves nothing in a cluster of two'));
+    const found = alone.find(({ what }) =>
+      what.includes('cannot confirm that a node is off in a two-node cluster'),
+    );
     t.equal(found?.severity, 'error', 'it is an error if there is no other fence device');
     t.match(said({ devices: [BOTH()], properties }), /only the fence devices are used/);
     const three = { nodes: ['a', 'b', 'c'], devices: [], properties };
@@ -158,7 +160,7 @@ void t.test('disabled fencing is reported under both property names', (t) => {
   for (const name of ['stonith-enabled', 'fencing-enabled']) {
     t.match(
       said({ devices: [BOTH()], properties: { [name]: 'false' } }),
-      /without confirming that it is off/,
+      /without confirmation that the node is off/,
       name,
     );
   }
@@ -259,7 +261,7 @@ void t.test('a BMC or outlet shared by two nodes is reported, even across device
 });
 
 void t.test('a device that lists no node is reported', (t) => {
-  t.match(said({ devices: [{ id: 'bmc' }] }, LIVE), /^bmc: it names no node/m);
+  t.match(said({ devices: [{ id: 'bmc' }] }, LIVE), /^bmc: the device lists no nodes/m);
   t.notMatch(said({ devices: [BOTH()] }, LIVE), /names no node/);
   t.end();
 });

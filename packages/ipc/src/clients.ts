@@ -90,7 +90,7 @@ export class ConnectedClients {
   #makeRoom(): boolean {
     const silent = this.#longestSilent(({ pending }) => pending === 0);
     if (silent === undefined) return false;
-    this.#remove(silent, 'it was idle the longest, and other clients need a connection');
+    this.#remove(silent, 'it had been idle the longest, and other clients needed a connection');
     return true;
   }
 

@@ -24,7 +24,7 @@ const handler: Handler = (method) => {
       fail({
         code: 'stale',
         message: 'The configuration is now 0.9.0.',
-        details: ['read it again'],
+        details: ['reread the configuration'],
       }),
     );
   }
@@ -59,7 +59,11 @@ void t.test('requests, results and errors make the round trip', async (t) => {
   t.same(await client.call('cib.query', {}), ok({ xml: '<cib/>', version: '0.1.0' }));
   t.same(
     await client.call('cib.replace', { base: '0.1.0', xml: '<cib/>', user: 'root' }),
-    fail({ code: 'stale', message: 'The configuration is now 0.9.0.', details: ['read it again'] }),
+    fail({
+      code: 'stale',
+      message: 'The configuration is now 0.9.0.',
+      details: ['reread the configuration'],
+    }),
   );
   const long = await client.call('explain', { subject: 'web' });
   t.equal(
@@ -194,7 +198,10 @@ void t.test(
         'the active client is still served',
       );
     }
-    t.match(await clients[1]?.call('cib.query', {}), { ok: false, fault: { message: /was idle/ } });
+    t.match(await clients[1]?.call('cib.query', {}), {
+      ok: false,
+      fault: { message: /had been idle/ },
+    });
     for (const client of clients) client.close();
   },
 );

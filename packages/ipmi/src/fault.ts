@@ -61,9 +61,9 @@ export function describeIpmiFault(fault: IpmiFault, said: FaultContext): string 
         ? `${where}: not allowed: user ${username} does not have the ${privilege} privilege; raise the user's privilege on the BMC or lower privlvl`
         : `${where}: not allowed: privilege ${privilege} of user ${username} is too low for this command`;
     case 'busy':
-      return `${where}: no session is free after ${fault.waitedMs} ms; close another session or try again later`;
+      return `${where}: no session became available within ${fault.waitedMs} ms; close another session or try again later`;
     case 'no-suite':
-      return `${where}: the BMC rejects cipher suite ${fault.tried.join(' and ')}; set cipher to one that it supports`;
+      return `${where}: the BMC rejected cipher suite ${fault.tried.join(' and ')}; set cipher to one that it supports`;
     case 'login-refused':
       return `${where}: login refused with status 0x${hex(fault.status)} (${nameOf(RMCP_STATUS, fault.status)})`;
     case 'command-refused':

@@ -44,7 +44,7 @@ export function readIpmiLogin(words: IpmiLoginOptions): Result<IpmiLogin, IpmiFa
     ['kg', words.kg ?? new Uint8Array(), IPMI_SECRET_BYTES],
   ];
   for (const [name, { length }, max] of lengths) {
-    if (length > max) return bad(`${name} has ${length} bytes; IPMI 2.0 allows at most ${max}`);
+    if (length > max) return bad(`${name} is ${length} bytes long; IPMI 2.0 allows at most ${max}`);
   }
   const suites: IpmiCipherSuite[] = [];
   for (const id of words.suites) {

@@ -94,13 +94,13 @@ const REFUSED: readonly { why: string; words?: object; habits: Habits; last: Reg
   {
     why: 'no suite it allows',
     habits: { suites: [] },
-    last: /0 ended: bmc: the BMC rejects cipher suite 17 and 3/,
+    last: /0 ended: bmc: the BMC rejected cipher suite 17 and 3/,
   },
   {
     why: 'a BMC that always answers with suite 3',
     words: { suites: [17] },
     habits: { always: { authentication: 1, integrity: 1, confidentiality: 1 } },
-    last: /rejects cipher suite 17/,
+    last: /rejected cipher suite 17/,
   },
   {
     why: 'any other status is told by its number',
@@ -110,7 +110,7 @@ const REFUSED: readonly { why: string; words?: object; habits: Habits; last: Reg
   {
     why: 'no session is free for as long as it may take',
     habits: { refuse: (type) => (type === 0x10 ? 0x01 : undefined) },
-    last: /5000 ended: bmc: no session is free after 5000 ms/,
+    last: /5000 ended: bmc: no session became available within 5000 ms/,
   },
 ];
 

@@ -74,7 +74,7 @@ function suites(value: unknown): string | undefined {
     Array.isArray(value) &&
     value.length > 0 &&
     value.every((id) => typeof id === 'number' && suiteById(id) !== undefined);
-  return isRight ? undefined : 'a list of cipher suites out of 1, 2, 3, 6, 7, 8, 15, 16, 17';
+  return isRight ? undefined : 'a list of cipher suites chosen from 1, 2, 3, 6, 7, 8, 15, 16, 17';
 }
 
 function secret(value: unknown): string | undefined {

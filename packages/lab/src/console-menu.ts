@@ -113,7 +113,7 @@ function answered(
   if (word !== 'YES') return { screen: { kind: 'control', outlet } };
   const said = view.order(outlet, command)
     ? 'Command successfully issued.'
-    : 'Command failed: the outlet does not take it.';
+    : 'Command failed: the outlet rejected the command.';
   return { screen: { kind: 'done', outlet }, text: ['', said] };
 }
 

@@ -171,7 +171,9 @@ export class ConsoleServer {
           clearTimeout(timer);
           connection.end();
         });
-        channel.end('\r\nSomebody else is logged in: this console serves one at a time.\r\n');
+        channel.end(
+          '\r\nAnother user is logged in. This console allows only one session at a time.\r\n',
+        );
       });
     });
     return false;

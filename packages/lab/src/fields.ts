@@ -61,7 +61,7 @@ export const textField: FieldCheck = (value) =>
 export const nameField: FieldCheck = (value) =>
   typeof value === 'string' && /^[\w.-]{1,64}$/.test(value)
     ? undefined
-    : 'a name of letters, digits, dots and dashes';
+    : 'a name consisting of letters, digits, dots and dashes';
 
 export const flagField: FieldCheck = (value) =>
   typeof value === 'boolean' ? undefined : 'true or false';

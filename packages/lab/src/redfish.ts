@@ -49,7 +49,11 @@ export function answerRedfish(asked: RedfishAsked, view: RedfishView): RedfishAn
   if (path === SESSIONS && asked.method === 'POST') return logIn(asked.body, view);
   if (!asked.isKnown) {
     return {
-      ...error(401, 'Base.1.8.NoValidSession', 'There is no valid session, and no valid login.'),
+      ...error(
+        401,
+        'Base.1.8.NoValidSession',
+        'A valid session or valid credentials are required.',
+      ),
       headers: { 'WWW-Authenticate': 'Basic realm="Redfish"' },
     };
   }
@@ -110,7 +114,11 @@ function reset({ method, body }: RedfishAsked, view: RedfishView): RedfishAnswer
     );
   }
   if (view.order(command)) return { status: 204 };
-  return error(503, 'Base.1.8.ServiceTemporarilyUnavailable', 'The system does not take it now.');
+  return error(
+    503,
+    'Base.1.8.ServiceTemporarilyUnavailable',
+    'The system cannot accept this request at this time.',
+  );
 }
 
 function logIn(body: unknown, view: RedfishView): RedfishAnswer {
@@ -119,7 +127,7 @@ function logIn(body: unknown, view: RedfishView): RedfishAnswer {
   const token =
     user === undefined || password === undefined ? undefined : view.logIn(user, password);
   if (token === undefined || user === undefined) {
-    return error(401, 'Base.1.8.NoValidSession', 'The user name or the password is wrong.');
+    return error(401, 'Base.1.8.NoValidSession', 'The user name or password is incorrect.');
   }
   const place = `${SESSIONS}/${token}`;
   return {
@@ -164,11 +172,15 @@ function get({ method }: RedfishAsked, body: object): RedfishAnswer {
 }
 
 function wrongMethod(): RedfishAnswer {
-  return error(405, 'Base.1.8.OperationNotAllowed', 'This cannot be done to this resource.');
+  return error(
+    405,
+    'Base.1.8.OperationNotAllowed',
+    'This operation is not allowed on this resource.',
+  );
 }
 
 function missing(path: string): RedfishAnswer {
-  return error(404, 'Base.1.8.ResourceMissingAtURI', `There is nothing at ${path}.`);
+  return error(404, 'Base.1.8.ResourceMissingAtURI', `The resource at ${path} was not found.`);
 }
 
 function error(status: number, code: string, message: string): RedfishAnswer {

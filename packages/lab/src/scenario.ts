@@ -203,7 +203,7 @@ function readStep(value: unknown, place: string): Result<ScriptStep, string> {
     return ok({ afterMs, kind: 'press', machine: field.textOrEmpty(machine), button });
   }
   return fail(
-    `${place} needs device and fault, or device, outlet and switch, or machine and press`,
+    `${place} must specify one of these combinations: device and fault; device, outlet and switch; or machine and press`,
   );
 }
 

@@ -101,7 +101,7 @@ const WRONG: readonly { why: string; given: Record<string, string>; out: RegExp 
     given: { username: 'viewer', password: 'viewpass', privlvl: 'user' },
     out: /not allowed: privilege user of user viewer is too low for this command/,
   },
-  { why: 'a suite it refuses', given: { cipher: '8' }, out: /rejects cipher suite 8/ },
+  { why: 'a suite it refuses', given: { cipher: '8' }, out: /rejected cipher suite 8/ },
   { why: 'no suite', given: { cipher: '0' }, out: /cipher suite 0 is not supported/ },
   {
     why: 'a group key it does not have',
@@ -166,7 +166,7 @@ void t.test('a BMC fault is never reported as "off"', async (t) => {
     ['a stuck relay', { stuck: [1] }, /not confirmed off within 700 ms: the device reports on/],
     ['refuses', { refuse: true }, /could not switch .* off: .*0xff/],
     ['silent', { silent: true }, /could not switch .* no response from BMC .* within \d+ ms/],
-    ['busy', { busy: true }, /no session is free after \d+ ms/],
+    ['busy', { busy: true }, /no session became available within \d+ ms/],
     ['says on whatever is true', { says: 'on' }, /not confirmed off .* the device reports on/],
   ];
   const calm = { lie: false, stuck: [], refuse: false, silent: false, busy: false, says: 'truth' };

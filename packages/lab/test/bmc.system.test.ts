@@ -77,7 +77,7 @@ void t.test(
     }
     const made = await bmcBench({ suites: [3] });
     t.teardown(made.close);
-    t.match(await status(made, { suites: [17] }), 'rejects cipher suite 17');
+    t.match(await status(made, { suites: [17] }), 'rejected cipher suite 17');
     t.equal(await status(made, { suites: [17, 3] }), 'on');
   },
 );
@@ -112,12 +112,12 @@ void t.test('users and privilege levels are enforced', async (t) => {
     {
       why: 'a name that is too long for IPMI',
       words: { username: 'seventeen letters' },
-      answer: 'username has 17 bytes; IPMI 2.0 allows at most 16',
+      answer: 'username has 17 bytes long; IPMI 2.0 allows at most 16',
     },
     {
       why: 'a password that is too long for IPMI',
       words: { password: 'p'.repeat(21) },
-      answer: 'password has 21 bytes; IPMI 2.0 allows at most 20',
+      answer: 'password has 21 bytes long; IPMI 2.0 allows at most 20',
     },
   ];
   for (const { why, words, answer } of rows) t.match(await status(made, words), answer, why);
@@ -155,7 +155,7 @@ void t.test(
     const made = await bmcBench({ sessions: 1 });
     t.teardown(made.close);
     const inner = await talk(made, {}, async () => ok(await status(made)));
-    t.match(inner, /no session is free after \d+ ms/);
+    t.match(inner, /no session became available within \d+ ms/);
     t.ok(story(made).filter((line) => line === 'busy').length >= 2, 'the login was retried');
     const leaves = talk(made, {}, async (session) => {
       await new Promise((resolve) => setTimeout(resolve, 300));
@@ -173,7 +173,7 @@ void t.test(
     t.teardown(single.close);
     const only = { username: 'onlyone', password: 'one' };
     const second = await talk(single, only, async () => ok(await status(single, only)));
-    t.match(second, /no session is free/, 'the per-user limit applies');
+    t.match(second, /no session became available/, 'the per-user limit applies');
     t.equal(await status(single, only), 'on');
   },
 );
@@ -200,7 +200,7 @@ void t.test('faults', async (t) => {
   plant({ silent: true });
   t.match(await status(made), /^no response from bmc within \d+ ms/);
   plant({ busy: true });
-  t.match(await status(made), /no session is free/);
+  t.match(await status(made), /no session became available/);
   plant({ slowMs: 120 });
   t.equal(await status(made), 'on', 'slow, but in time');
   plant({ slowMs: 300 });

@@ -119,7 +119,7 @@ void t.test(
 
     const second = sitDown(made.folder, person);
     await second.gone;
-    t.match(second.seen(), /Somebody else is logged in/, 'OpenSSH is shown the reason');
+    t.match(second.seen(), /Another user is logged in/, 'OpenSSH is shown the reason');
     const impatient = await act({ action: 'off', plug: '1', busy_timeout: '500ms' });
     t.match(impatient, { code: 1, out: /busy: another user is logged in/ });
     t.equal(power(), 'on on');

@@ -254,7 +254,7 @@ function onInterface(state: LinksState, link: number, payloadBytes: number | und
     return;
   }
   if (!state.interfaces.delete(link)) return;
-  const text = `link ${link}: no local interface has the link address; the link is down until the address is restored`;
+  const text = `link ${link}: no local interface has the link address; the link will remain down until the address is restored`;
   state.out.push(note('warning', 'interface-gone', text));
   everyPath(state, (path, _settings, peer) => {
     if (path.link === link) markPathDown(state, peer, path, 'no-interface');

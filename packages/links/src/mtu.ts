@@ -241,8 +241,8 @@ function tellNarrow(state: LinksState, path: LinkPath, isNarrow: boolean): void 
   if (mtu.isNarrow === isNarrow) return;
   mtu.isNarrow = isNarrow;
   const text = isNarrow
-    ? `link ${link} to node ${peer} drops packets that fit the local interface MTU: ${mtu.bytes}-byte datagrams get through but ${onePacket(state, path)}-byte datagrams do not, so smaller ones are used. Check for a tunnel or switch with a smaller MTU.`
-    : `link ${link} to node ${peer} carries full-size packets again`;
+    ? `link ${link} to node ${peer} is dropping packets that fit the local interface MTU: ${mtu.bytes}-byte datagrams get through but ${onePacket(state, path)}-byte datagrams do not, so smaller ones will be used. Check for a tunnel or switch with a smaller MTU.`
+    : `link ${link} to node ${peer} is carrying full-size packets again`;
   state.out.push(note(isNarrow ? 'warning' : 'notice', 'link-mtu', text));
 }
 

@@ -98,14 +98,18 @@ void t.test('a path that starts dropping 1500-byte packets recovers quickly', (t
       net.run(7000);
       const [path] = linksStatus(net.node(1).state).paths;
       t.match(path, { datagramBytes: 1232, isNarrow: true, downs: 0 });
-      t.match(net.node(1).notes, [/link 0 to node 2 drops packets .*smaller MTU/], 'logged once');
+      t.match(
+        net.node(1).notes,
+        [/link 0 to node 2 is dropping packets .*smaller MTU/],
+        'logged once',
+      );
       net.passes = () => true;
       net.run(40_000);
       t.match(linksStatus(net.node(1).state).paths[0], {
         datagramBytes: 60_000,
         isNarrow: false,
       });
-      t.match(net.node(1).notes[1], /carries full-size packets again/);
+      t.match(net.node(1).notes[1], /is carrying full-size packets again/);
     }
   }
   t.end();

@@ -26,6 +26,6 @@ export function noteWaitForAll(
   if (words === state.lastWaitingFor) return;
   state.lastWaitingFor = words;
   if (words === '') return;
-  const text = `waiting for ${words}: after a start or a loss of quorum, no resources are started until all nodes have been online together (wait_for_all); if the absent nodes are running no resources, use: crm quorum unblock`;
+  const text = `waiting for ${words}: after startup or a loss of quorum, no resources will be started until all nodes have been online at the same time (wait_for_all); if the absent nodes are not running any resources, use: crm quorum unblock`;
   out.push(note('notice', 'waiting-for', text));
 }

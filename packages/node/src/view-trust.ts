@@ -57,7 +57,7 @@ export function onViewChecked(
   const isVoid = state.ringSeq <= voidUpTo;
   state.trust = isVoid ? { kind: 'void', upTo: voidUpTo } : { kind: 'sure' };
   if (isVoid) {
-    const text = `this node was frozen for ${formatDuration(milliseconds(trust.awayMs))}: operations requested before that are refused, and nothing is started until the members agree on a new membership`;
+    const text = `this node was frozen for ${formatDuration(milliseconds(trust.awayMs))}: operations requested before the freeze will be refused, and nothing will be started until the members agree on a new membership`;
     out.push(note('warning', 'frozen', text));
   }
   return { kept: trust.kept, isVoid };

@@ -60,7 +60,7 @@ void t.test('a change is durable only if the absent nodes cannot start alone', (
       ring(s, members);
       pass(s.c, 1500);
     }
-    const warnings = durable ? [] : [/can start without this partition.*wait_for_all: 1/];
+    const warnings = durable ? [] : [/could start without this partition.*wait_for_all: 1/];
     t.match(reconfigure(s, 'b', CHANGE), { receipt: { durable, warnings } }, why);
   }
   t.end();
@@ -89,7 +89,7 @@ for (const [name, options] of [
           reconfigure(s, 'a', { 'dc-deadtime': `${made}s` });
         ring(s, 'ab');
         t.notOk(hasChange(s, 'b'));
-        t.match(logged(s, 'b', 'changes-lost'), [/does not descend.*cluster-delay/]);
+        t.match(logged(s, 'b', 'changes-lost'), [/is not derived.*cluster-delay/]);
         for (const { disk } of s.c.hosts) t.match(disk.replaced, [/77s/]);
         t.end();
       },
@@ -160,7 +160,7 @@ void t.test('an unblocked node is marked as possibly stale until it meets a peer
   const s = afterSurvivorFailed(PAIR);
   t.equal(startedAlone(s, 'a'), undefined);
   s.c.slow.add('web monitor');
-  t.match(words(askQuorum(s, 'a', { kind: 'unblock' })), /configuration and data .* may be stale/);
+  t.match(words(askQuorum(s, 'a', { kind: 'unblock' })), /configuration and data may be stale/);
   t.equal(startedAlone(s, 'a'), 'true', 'the mark is set before the first probe finishes');
   endSlow(s.c, 'web monitor');
   t.match(startedAloneWarnings(node(s, 'a').machine.controller), [/^a has not seen another node/]);

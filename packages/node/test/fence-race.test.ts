@@ -121,7 +121,10 @@ void t.test('with three nodes, the majority fences regardless of the delays', (t
     ['c'],
   );
   const bare = cuts(['a', 'b', 'c'], [{ id: 'pdu', list: 'a b' }]);
-  t.match(bare[1]?.verdict, /no fence device for c, whose resources are therefore not recovered/);
+  t.match(
+    bare[1]?.verdict,
+    /no fence device for c, whose resources will therefore not be recovered/,
+  );
   t.end();
 });
 

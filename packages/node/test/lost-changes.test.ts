@@ -104,7 +104,7 @@ void t.test('the partition with more changes wins, and the other reports its los
   }
   const told = (host: Host): readonly string[] =>
     host.said.filter((text) => text.startsWith('changes-lost: '));
-  t.match(told(a), [/while b was absent are lost, .*: nodes-1-colour; review/]);
+  t.match(told(a), [/while b was absent have been lost because .*: nodes-1-colour; review/]);
   t.same(told(b), []);
   t.match(
     a.disk.replaced,
@@ -137,7 +137,7 @@ void t.test('a change committed only on the other node is not reported as rolled
   form(c, c.hosts);
   t.match(formatXml(a.machine.controller.store.root), 'name="colour"');
   t.match(a.answers.get('colour'), {
-    fault: { code: 'lost', message: /check whether it was applied/ },
+    fault: { code: 'lost', message: /check whether the change was applied/ },
   });
   t.end();
 });

@@ -70,7 +70,7 @@ void t.test('a reload is applied by all members or by none', (t) => {
   for (const host of up) host.file = file(host, host.name === 'b' ? 'other' : 'same', 5);
   t.match(
     asked(c, up[0], { kind: 'reload' }),
-    /^refused: no node was reloaded: b differs in quorum, compared with a/,
+    /^refused: the configuration was not reloaded on any node: b differs in quorum, compared with a/,
   );
   t.match(up.map(quorumOf), [{ expectedVotes: 3 }, { expectedVotes: 3 }, { expectedVotes: 3 }]);
   for (const host of up) host.file = file(host, 'same', 5);

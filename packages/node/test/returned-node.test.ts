@@ -166,7 +166,7 @@ void t.test('a full disk delays a start after a join, but not a failover', (t) =
   pass(c, 500);
   t.same(owners(c), ['a']);
   const warnings = host(c, 'd').said.filter((line) => line.startsWith('term-not-stored: '));
-  t.match(warnings, [/not stored on e after 10s/]);
+  t.match(warnings, [/not been stored on e after 10s/]);
   t.equal(warnings.length, 1);
 
   const whole = configured(FIVE);

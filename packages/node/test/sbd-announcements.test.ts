@@ -85,7 +85,9 @@ void t.test('the announcement of a lost node is remembered until its next start'
   form(c, [b]);
   const { controller } = b.machine;
   t.same(sbdAnnouncementOf(controller, a.name)?.watched, []);
-  t.match(sbdWatchFindings(controller).get(a.name)?.problems, [/a does not watch any shared disk/]);
+  t.match(sbdWatchFindings(controller).get(a.name)?.problems, [
+    /a is not monitoring any shared disk/,
+  ]);
   bootWatching(c, a, { '/shared': 'one' });
   form(c, c.hosts);
   t.equal(sbdWatchFindings(controller).size, 0);

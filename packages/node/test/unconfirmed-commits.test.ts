@@ -165,7 +165,7 @@ void t.test('later changes by others are kept, and overlapping ones are reported
   t.match(formatXml(a.machine.controller.store.root), 'description="y"');
   const told = hosts.flatMap(({ said }) => said.filter((each) => each.startsWith('change-undone')));
   t.match(told, [
-    /the change by ann on a was not confirmed in time and is being rolled back; later changes by others to old are kept/,
+    /the change by ann on a was not confirmed in time and is being rolled back; later changes that others made to old will be kept/,
   ]);
   t.end();
 });

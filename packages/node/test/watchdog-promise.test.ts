@@ -33,7 +33,9 @@ const LAST_MAN = { lastManStanding: { windowMs: milliseconds(10_000) } };
 /** Returns true if `b` considers `a` reset after the wait. The scenario's watchdogs never fire. */
 function isResetAssumed(s: Scenario): boolean {
   pass(s.c, 12_000);
-  return logged(s, 'b', 'fence-confirmed').some((line) => line.includes('a is assumed reset'));
+  return logged(s, 'b', 'fence-confirmed').some((line) =>
+    line.includes('a is assumed to have been reset'),
+  );
 }
 
 void t.test('a lost node that promised to reset counts as reset after the wait', (t) => {

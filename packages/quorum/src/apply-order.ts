@@ -55,7 +55,7 @@ function refusalOf(state: QuorumState, ask: QuorumAsk): string | undefined {
       }
       const wanted = votesNeeded(state.config, ask.votes, total);
       if (!state.isQuorate || wanted <= total) return undefined;
-      return `with ${ask.votes} expected votes, ${wanted} would be needed, and this partition has ${total}: it would lose quorum; set fewer than ${2 * total}`;
+      return `with ${ask.votes} expected votes, quorum would require ${wanted} votes, but this partition has only ${total} and would lose quorum; specify a value less than ${2 * total}`;
     }
     case 'reload':
       return state.reload === undefined ? undefined : 'a reload is already in progress; try again';
@@ -102,7 +102,7 @@ function onOperator(
   const by = `requested on ${memberName(state, from)}`;
   const text =
     order.kind === 'unblock'
-      ? `no longer waiting for absent nodes: ${by} by an operator who confirmed that they run no resources; the configuration and data here may be stale if those nodes ran more recently`
+      ? `no longer waiting for absent nodes: ${by} by an operator who confirmed that they are not running any resources; the local configuration and data may be stale if those nodes were active more recently`
       : `expected votes changed from ${state.expectedVotes} to ${order.votes}: ${by}`;
   if (order.kind === 'unblock') state.isWaiting = false;
   else {

@@ -70,7 +70,7 @@ export function onRereadOrder(
   state.reload = undefined;
   const refusal = refusalOf(state, reload);
   if (refusal !== undefined) {
-    const text = `no node was reloaded: ${refusal}`;
+    const text = `the configuration was not reloaded on any node: ${refusal}`;
     const loud = note('error', 'reload', text);
     return [loud, ...answerAsk(state, reload.from, reload.ask, { isDone: false, text })];
   }

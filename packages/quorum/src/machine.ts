@@ -85,7 +85,7 @@ function loseAsks(state: QuorumState): QuorumEffect[] {
   const lost = [...state.asks.keys()];
   state.asks.clear();
   const text =
-    'the membership changed before the request was finished; check whether it took effect, and repeat it if not';
+    'the membership changed before the request completed; check whether the request took effect, and retry if it did not';
   return lost.map((id) => ({ kind: 'answer', id, isDone: false, text }));
 }
 

@@ -83,7 +83,7 @@ void t.test(
       },
       {
         events: ['up 1,2,3', 'expected 6'],
-        says: /^refused: with 6 expected votes, 4 would be needed.*set fewer than 6$/,
+        says: /^refused: with 6 expected votes, quorum would require 4 votes.*less than 6$/,
       },
       {
         events: ['up 1,2,3', 'expected 5'],
@@ -231,7 +231,9 @@ void t.test('a reload is all or nothing', (t) => {
     text: 'corosync.conf:4: totem.token "fast" is not a number.',
   });
   nodes.act('reload');
-  t.match(answers(nodes), [/^refused: no node was reloaded: n3: corosync\.conf:4:/]);
+  t.match(answers(nodes), [
+    /^refused: the configuration was not reloaded on any node: n3: corosync\.conf:4:/,
+  ]);
   read(3, 'third');
   nodes.act('reload');
   t.match(answers(nodes), [/^refused: .*n3 differs in quorum, compared with n1/]);
@@ -253,7 +255,7 @@ void t.test('a membership change aborts a request in progress with an error', (t
   nodes.act('reload');
   t.match(answers(nodes), [/^refused: a reload is already in progress/]);
   nodes.act('crash 3');
-  t.match(answers(nodes), [/^refused: the membership changed before the request was finished/]);
+  t.match(answers(nodes), [/^refused: the membership changed before the request completed/]);
   t.ok(effects(nodes, 'note').some(({ text }) => text.includes('nothing was reloaded')));
   t.end();
 });

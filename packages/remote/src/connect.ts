@@ -139,7 +139,7 @@ function describeFault(cause: ClientError, login: Login): string {
     return `could not resolve host name ${host}; specify its address, or add it to /etc/hosts`;
   }
   if (code === 'ECONNREFUSED') {
-    return `${host} has no SSH server on port ${port}; install openssh-server on that host`;
+    return `no SSH server is listening on ${host} port ${port}; install openssh-server on that host`;
   }
   if (['EHOSTUNREACH', 'ENETUNREACH'].includes(code)) {
     return `${host} is unreachable (${code})`;

@@ -44,7 +44,8 @@ export async function checkHostKey(
   const shown = sshFingerprint(key);
   const hosts = readKnownHosts(check);
   const verdict = compareHostKey(hosts, nameOf(check), key);
-  if (verdict === 'revoked') return fail(`the key of ${host} is revoked in known_hosts: ${shown}`);
+  if (verdict === 'revoked')
+    return fail(`the host key of ${host} is marked as revoked in known_hosts: ${shown}`);
   if (given.length > 0) {
     if (!given.includes(shown))
       return fail(`the host key of ${host} is ${shown}, expected ${given.join(' or ')}`);

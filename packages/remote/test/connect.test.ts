@@ -229,6 +229,9 @@ void t.test('each connection error has a message that says what to do', async (t
     );
   const { port } = place.host;
   place.host.close();
-  t.match(await at('127.0.0.1', port), /has no SSH server on port \d+; install openssh-server/);
+  t.match(
+    await at('127.0.0.1', port),
+    /no SSH server is listening on 127.0.0.1 port \d+; install openssh-server/,
+  );
   t.match(await at('x'.repeat(64), 22), /could not resolve host name x+; specify its address/);
 });

@@ -33,7 +33,7 @@ export class DuplicateNodeDetector {
     seen.last = now;
     if (now - seen.since < LATE_MS || now - seen.toldAt < TOLD_EVERY_MS) return;
     seen.toldAt = now;
-    const text = `two daemons are running as node ${node}, and the messages of one are ignored; give each host its own nodeid, or stop one of the daemons`;
+    const text = `two daemons are running as node ${node}, and messages from one of them are being ignored; give each host its own nodeid, or stop one of the daemons`;
     this.#tell(note('error', 'two-of-one-node', text));
   }
 }

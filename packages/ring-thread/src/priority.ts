@@ -19,7 +19,7 @@ export async function raiseRingThreadPriority(): Promise<string> {
     setPriority(0, constants.priority.PRIORITY_HIGHEST);
     return `nice ${constants.priority.PRIORITY_HIGHEST} (the host does not allow SCHED_RR)`;
   } catch {
-    return 'no priority (the host allows neither SCHED_RR nor a lower nice value)';
+    return 'normal priority (the host allows neither SCHED_RR nor a lower nice value)';
   }
 }
 

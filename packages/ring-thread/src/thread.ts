@@ -17,7 +17,7 @@ import {
 const BEHIND_BYTES_MAX = 256 * 1024 * 1024;
 
 const port = parentPort;
-assert(port !== null, 'this file runs in a worker');
+assert(port !== null, 'this file must be run in a worker thread');
 
 const options = workerData as RingThreadOptions;
 let priority = options.wantsPriority ? 'none yet' : 'not asked for';
@@ -52,7 +52,7 @@ function handUp(events: readonly RingEvent[]): void {
   flush();
   if (behindBytes > BEHIND_BYTES_MAX)
     throw new Error(
-      `${behindBytes} bytes were delivered by the ring, but not processed by the daemon`,
+      `the ring has delivered ${behindBytes} bytes that the daemon has not processed`,
     );
 }
 

@@ -110,7 +110,7 @@ function reasonFor(errno: string): string {
       return 'the program does not exist on this node; install it, or correct the path of the alert';
     case 'EACCES':
     case 'EPERM':
-      return 'hacluster is not permitted to run it; make it readable and executable for all users (chmod +rx)';
+      return 'the hacluster user is not permitted to run the program; make it readable and executable for all users (chmod +rx)';
     default:
       return errno;
   }

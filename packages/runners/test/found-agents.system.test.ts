@@ -217,7 +217,7 @@ void t.test('invalid agents are listed with a reason and logged once', async (t)
       text: 'export const = 1;',
       reason: /Unexpected token.*node --check .*syntax\.js/,
     },
-    { name: 'empty.js', text: 'export const agent = 1;', reason: /exports no agent/ },
+    { name: 'empty.js', text: 'export const agent = 1;', reason: /does not export an agent/ },
     { name: 'import.js', text: "import 'no-such-package';", reason: /no-such-package/ },
     {
       name: 'twice.js',
@@ -225,7 +225,7 @@ void t.test('invalid agents are listed with a reason and logged once', async (t)
       reason: /agent ocf:acme:good is already defined in .*good\.js/,
     },
     { name: 'folder/agent.js', text: '', reason: /package\.json with "holdfast"/ },
-    { name: 'silent/package.json', text: '{}', reason: /declares no agents/ },
+    { name: 'silent/package.json', text: '{}', reason: /does not declare any agents/ },
     { name: 'garbled/package.json', text: '{', reason: /not valid JSON/ },
     {
       name: 'missing/package.json',

@@ -57,7 +57,7 @@ void t.test('no agent fences a node that watches no disk or a different disk', a
   const run = { plug: 'haone', parameters: { plug: 'haone', devices: id.path }, action: 'reboot' };
   for (const agent of ['fence-sbd', 'fence_sbd']) {
     const none = await h.fence({ ...run, agent, sbdWatched: [] });
-    t.match(none, { code: 1, output: /haone does not watch any shared disk/ }, agent);
+    t.match(none, { code: 1, output: /haone is not monitoring any shared disk/ }, agent);
     const other = await h.fence({ ...run, agent, sbdWatched: [{ ...id, uuid: 'ff' }] });
     t.match(other, { code: 1, output: /but the device writes to/ }, agent);
   }

@@ -59,7 +59,7 @@ test('a unit that is on its way is waited for', async (t, { systemd, run }) => {
 
 test('what cannot be started is refused with the reason; what runs already is not', async (t, place) => {
   const { systemd, run } = place;
-  t.match(await run('never', 'start'), { rc: 5, reason: /no unit never.service/ });
+  t.match(await run('never', 'start'), { rc: 5, reason: /unit never.service does not exist/ });
   systemd.set('web.service', 'bad-setting', 'inactive');
   t.match(await run('web', 'start'), { rc: 5, reason: /cannot load the unit file of web.service/ });
   systemd.set('web.service', 'masked', 'inactive');

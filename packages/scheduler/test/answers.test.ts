@@ -184,7 +184,7 @@ const table: readonly Answered[] = [
     },
     answer: [
       'web may still be running on haone',
-      '  it cannot be stopped there: haone is lost and not confirmed off: peer is no longer part of the cluster; this partition has no quorum, no-quorum-policy=stop',
+      '  it cannot be stopped there: haone is lost and has not been confirmed off: peer is no longer part of the cluster; this partition does not have quorum, and no-quorum-policy=stop',
     ],
   },
   {

@@ -143,7 +143,7 @@ proveAnswers([
     shape: { quorate: false, resources: STOPPED_DB, nodes: { haone: online } },
     answer: [
       'db is stopped',
-      '  it cannot run: target-role=Stopped for db; this partition has no quorum, no-quorum-policy=stop',
+      '  it cannot run: target-role=Stopped for db; this partition does not have quorum, and no-quorum-policy=stop',
       'Partial fix: crm resource start db',
     ],
   },

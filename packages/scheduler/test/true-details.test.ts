@@ -175,7 +175,7 @@ proveAnswers([
     },
     answer: [
       'web is stopped; it will start on hatwo',
-      '  not on haone: haone is lost and not confirmed off: peer is no longer part of the cluster; haone would be fenced: db_stop_0 failed on haone',
+      '  not on haone: haone is lost and has not been confirmed off: peer is no longer part of the cluster; haone would be fenced: db_stop_0 failed on haone',
     ],
   },
 ]);

@@ -91,7 +91,7 @@ function live(world: SimulatedCluster): void {
   );
   const healer = new Repairs(world);
   healer.begin();
-  const first = { lengthMsMax: SETTLE_MS_MAX, when: 'after the first start', isTidy: nothing };
+  const first = { lengthMsMax: SETTLE_MS_MAX, when: 'after initial startup', isTidy: nothing };
   if (!rest(world, first)) return;
   world.attributes.begin();
   switch (plan.scenario) {
@@ -175,11 +175,11 @@ function rest(world: SimulatedCluster, { lengthMsMax, when, isTidy }: Patience):
     if (missing !== undefined) since = stage.agenda.now();
     else if (stage.agenda.now() - since >= REST_MS) return true;
   }
-  const { checker, what } = missing ?? { checker: 'liveness', what: 'it does not remain stable' };
+  const { checker, what } = missing ?? { checker: 'liveness', what: 'it did not remain stable' };
   reportViolation(
     stage,
     checker,
-    `the cluster has not settled ${lengthMsMax / 1000} s ${when}: ${what}`,
+    `the cluster had still not settled ${lengthMsMax / 1000} s ${when}: ${what}`,
   );
   return false;
 }

@@ -37,7 +37,7 @@ function noteInVain(state: RingState, id: NodeId): void {
   const hasAnswered = before?.hasAnswered ?? false;
   state.excluded.set(id, { times, until: instantAfter(state.now, wait), lastJoin, hasAnswered });
   if (times !== IN_VAIN_MAX || lastJoin === undefined) return;
-  const text = `messages are arriving from node ${id}, but no ring can be formed with it; check that all nodes can reach each other. Join messages from that node will be answered less often`;
+  const text = `messages are arriving from node ${id}, but no ring can be formed with it; check that all nodes can reach each other. This node will respond less often to join messages from that node`;
   emitNote(state, 'warning', 'one-way', text);
 }
 

@@ -40,7 +40,7 @@ const JOIN_GAP_SHARE = 5;
 export function enterGather(state: RingState, reason: string): void {
   if (state.phase.kind === 'operational') {
     const silentMs = Math.round(state.now - state.tokenSeenAt);
-    const text = `looking for members: ${reason}; the last token came ${silentMs} ms ago`;
+    const text = `looking for members: ${reason}; the last token arrived ${silentMs} ms ago`;
     state.out.push(note('info', 'gather', text, { silentMs }));
   }
   state.counters.gathers += 1;

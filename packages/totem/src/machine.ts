@@ -89,7 +89,7 @@ function checkFrozen(state: RingState): void {
   if (length === undefined) return;
   counters.freezes += 1;
   counters.frozenMsMax = Math.max(counters.frozenMsMax, length);
-  const text = `this node was frozen for ${formatDuration(length)}: its ring membership has expired; it is forming a new ring`;
+  const text = `this node was frozen for ${formatDuration(length)} and its ring membership has expired; forming a new ring`;
   emitNote(state, 'warning', 'frozen', text);
   state.isVoid = true;
   state.voidUpTo = state.store.ringId.seq;

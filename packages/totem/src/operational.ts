@@ -185,7 +185,7 @@ function isLeftBehind(state: RingState, rotation: TokenRotation, token: Token): 
     state,
     'error',
     'failed-to-receive',
-    `node ${stuck} is not receiving messages and is excluded from the ring`,
+    `node ${stuck} is not receiving messages and is being excluded from the ring`,
   );
   state.failed.add(stuck);
   enterGather(state, `node ${stuck} failed to receive`);

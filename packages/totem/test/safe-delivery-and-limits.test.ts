@@ -191,7 +191,7 @@ void t.test(
     t.match(effects[0], {
       kind: 'note',
       event: 'frozen',
-      text: /^this node was frozen for 14\.7\s?s:/,
+      text: /^this node was frozen for 14\.7\s?s and/,
     });
     const frames = effects.flatMap((effect) =>
       effect.kind === 'send' ? [decodeRingFrame(effect.bytes)?.message.kind] : [],

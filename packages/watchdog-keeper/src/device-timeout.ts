@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { fail, formatDuration, type Milliseconds, ok, type Result } from '@holdfast/base';
 
 export const WATCHDOG_HELD =
-  'only one program can use a watchdog: stop the other one (sbd, watchdog, or RuntimeWatchdogSec in systemd)';
+  'only one program can use a watchdog at a time: stop the other program (sbd, watchdog, or RuntimeWatchdogSec in systemd)';
 
 const CLASS_DIRECTORY = '/sys/class/watchdog';
 
@@ -67,7 +67,7 @@ function readFacts(path: string, classDirectory: string): Facts {
     identity: read('identity') ?? /^Identity:\s+(.+?)(?: \[.*)?$/m.exec(words)?.[1] ?? 'unnamed',
     hasMagicClose: words.includes('MAGICCLOSE'),
     isNoWayOut: read('nowayout') === '1',
-    trouble: told.ok ? 'neither the kernel nor wdctl reports one' : told.fault,
+    trouble: told.ok ? 'neither the kernel nor wdctl reports a timeout' : told.fault,
   };
 }
 

@@ -129,7 +129,7 @@ export function stepWatchdogGuard(
     case 'slot':
       return onSlot(state, input, now);
     case 'goodbye':
-      return disarm(state, 'the daemon has left cleanly');
+      return disarm(state, 'the daemon has left the cluster cleanly');
     case 'daemon-lost':
       state.isDaemonLost = true;
       return isIdle(state) ? disarm(state, 'the daemon exited while idle') : [];
@@ -218,7 +218,7 @@ function obey(
         note(
           'warning',
           'sbd-exit',
-          `${from} requested through the shared disk that this node leave the cluster`,
+          `${from} has asked this node to leave the cluster (request received through the shared disk)`,
         ),
         { kind: 'clear-slot', disk },
         { kind: 'leave' },
@@ -256,6 +256,6 @@ function whyNot(state: WatchdogGuardState, now: Instant): string {
   if (diskCount > 0 && trouble.size * 2 > diskCount)
     return `${trouble.size} of ${diskCount} disks cannot be read, and the other nodes may already consider this node lost`;
   return lease?.lease === 'lost'
-    ? 'this node is not in a partition that may run resources'
+    ? 'this node is not in a partition that is allowed to run resources'
     : 'the disks are responding too slowly';
 }

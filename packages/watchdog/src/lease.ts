@@ -101,7 +101,7 @@ function give(
   }
   if (given !== 'lost' && state.hasTold) {
     state.hasTold = false;
-    const text = 'this node may run resources again: the watchdog is being fed';
+    const text = 'this node is allowed to run resources again: the watchdog is being fed';
     effects.push(note('notice', 'watchdog-fed', text));
   }
   return effects;

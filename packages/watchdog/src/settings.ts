@@ -66,7 +66,7 @@ const FIXED: ReadonlyMap<string, readonly [RegExp, string]> = new Map([
   ['SBD_DELAY_START', [NO, 'a node waits only if it was fenced, and for at most msgwait']],
   [
     'SBD_TIMEOUT_ACTION',
-    [/^(,?((no)?flush|reboot))+$/, 'on a timeout the watchdog resets the machine'],
+    [/^(,?((no)?flush|reboot))+$/, 'the watchdog resets the machine when it times out'],
   ],
   [
     'SBD_MOVE_TO_ROOT_CGROUP',
@@ -117,7 +117,9 @@ function overridden(
   place: string,
 ): Partial<WatchdogSettings> {
   if (value === '' || value === final.value) return {};
-  return { warnings: [`${place}: ${name}=${value} is ignored: line ${final.line} sets it again`] };
+  return {
+    warnings: [`${place}: ${name}=${value} is ignored because line ${final.line} overrides it`],
+  };
 }
 
 /** An empty value keeps the default. */

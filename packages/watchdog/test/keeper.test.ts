@@ -144,7 +144,7 @@ void t.test('the reason for a reset is logged before the watchdog fires', (t) =>
     ],
     [
       (state) => give(state, 'lost', 2300),
-      /because this node is not in a partition that may run resources/,
+      /because this node is not in a partition that is allowed to run resources/,
     ],
     [
       (state) => {

@@ -60,7 +60,7 @@ void t.test('a setting that has no effect is reported with its line number', (t)
     ['SBD_MOVE_TO_ROOT_CGROUP=yes', /is ignored/],
     ['SBD_SYNC_RESOURCE_STARTUP=no', /is ignored/],
     ['SBD_STARTMODE=clean', /no effect without SBD_DEVICE/],
-    ['SBD_DEVICE=/x\nSBD_DEVICE=/y', /^f:1: SBD_DEVICE=\/x is ignored: line 2 sets it again/],
+    ['SBD_DEVICE=/x\nSBD_DEVICE=/y', /^f:1: SBD_DEVICE=\/x is ignored because line 2 overrides it/],
   ];
   for (const [text, warning] of rows) t.match(settingsOf(text).warnings.join('\n'), warning, text);
   t.end();

@@ -91,7 +91,7 @@ async function cutLink(session: OperatorSession): Promise<void> {
   await session.explain(
     'hatwo',
     'fence',
-    /hatwo was fenced \(reboot\).*now a member/,
+    /hatwo was fenced \(reboot\).*now a cluster member/,
     /by haone using fence-hatwo/,
   );
   await session.explain('hatwo', 'quorum', /has quorum/);
@@ -108,7 +108,7 @@ async function breakFenceDevice(session: OperatorSession): Promise<void> {
   await session.waitFor(
     'haone',
     'crm status',
-    /stopped retrying until its state changes\n[^]*fence-haone_start_0 failed/,
+    /stopped retrying and will not try again until its state changes\n[^]*fence-haone_start_0 failed/,
   );
   await session.status('haone', /hatwo is not confirmed off, so web cannot be recovered/);
   const answer = await session.explain('haone', 'web', /fence-hatwo: /, /crm fence confirm hatwo/);

@@ -41,7 +41,7 @@ function onTarget(topology: string, target: 'there' | 'gone'): () => Promise<voi
     const answer = words(ask(c, a, { kind: 'fence', node: d.name, action: 'on' })());
     const ofC = new Set(states(a).filter((line) => line.startsWith('c ')));
     if (target === 'there') assert.deepEqual([...ofC], ['c done c'], answer);
-    else assert.match(answer, /c is not a member.*only it can run its own/);
+    else assert.match(answer, /c is not a member.*a node must run its own/);
     return Promise.resolve();
   };
 }

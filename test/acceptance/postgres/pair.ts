@@ -129,7 +129,7 @@ clone databases db meta promotable=true notify=true`);
         for (const name of MACHINE_NAMES) await this.machines.run(name, `rm -rf ${DATA}.saved`);
       else if (/^Failed Resource Actions/m.test(status))
         await this.machines.run(primary, 'crm resource cleanup');
-      else if (!/reports a warning \((?!settings-raised)/.test(status))
+      else if (!/is reporting a warning \((?!settings-raised)/.test(status))
         return (await this.#isSettled(primary)) || status;
       return status;
     };

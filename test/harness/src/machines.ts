@@ -159,7 +159,7 @@ function machinesOf(
   };
   const settled = (): Promise<void> =>
     eventually(
-      'both machines are members, and nothing is left to do',
+      'both machines are members and the cluster is idle',
       async () => {
         for (const name of MACHINE_NAMES) {
           const { said } = await run(name, 'crm_node -p && crm_resource --wait && echo settled');

@@ -162,7 +162,7 @@ function generalFindings(
   const all = joinFindings(
     ...acting.calls.map((call, index) => {
       const end = ends[index];
-      assert(end !== undefined, 'every call has a result');
+      assert(end !== undefined, 'every call must have a result');
       return findCallFaults(call, end);
     }),
   );

@@ -55,7 +55,7 @@ function timeoutFaults({ actions }: AgentMetadata): readonly string[] {
       // Callers of `meta-data` apply their own timeout.
       if (name === 'meta-data') return [];
       return [
-        `the action ${name} has no timeout in the metadata: add timeout="20s", or as long as it needs`,
+        `the action ${name} has no timeout in the metadata: add timeout="20s", or a longer timeout if needed`,
       ];
     }
     const read = parseDuration(timeout);
@@ -70,7 +70,7 @@ function reloadFaults(metadata: AgentMetadata): readonly string[] {
   const canReload = hasTestedAction(metadata, 'reload-agent');
   if (reloadable !== undefined && !canReload) {
     return [
-      `the parameter ${reloadable.name} is marked as reloadable, but there is no reload-agent action: add it, or remove reloadable="1"`,
+      `the parameter ${reloadable.name} is marked as reloadable, but there is no reload-agent action: add the action, or remove reloadable="1"`,
     ];
   }
   return [];

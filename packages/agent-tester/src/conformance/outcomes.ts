@@ -11,7 +11,7 @@ const SHELL_HINTS: ReadonlyMap<number, string> = new Map([
 
 const TOO_LONG: Readonly<Record<string, string>> = {
   start: 'run the service in the background',
-  stop: 'send KILL if TERM has no effect',
+  stop: 'send SIGKILL if SIGTERM has no effect',
   monitor: 'set a timeout on its requests to the service',
   demote:
     'set a timeout on its requests to the service and kill the service if it does not respond',

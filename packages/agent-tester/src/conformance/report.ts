@@ -42,7 +42,7 @@ export function agentTestReportText({
     case 'passed':
       return `No fault found: ${passed}.\n`;
     case 'incomplete':
-      return `${rest}No fault found so far: ${passed}.\n`;
+      return `${rest}No errors found so far: ${passed}.\n`;
     case 'failed':
       return `${rest}${faults} ${faults === 1 ? 'fault' : 'faults'} found; ${passed}.\n`;
   }

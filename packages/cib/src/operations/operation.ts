@@ -56,7 +56,7 @@ export function describeCibOperationFault(fault: CibOperationFault): string {
     case 'not-the-whole-cib':
       return 'the whole <cib> cannot be deleted: erase it instead';
     case 'older-version':
-      return `version ${fault.given} is older than ${fault.current}: read the CIB again and repeat the change`;
+      return `version ${fault.given} is older than ${fault.current}: reread the CIB and retry the change`;
     case 'newer-version':
       return `the diff is based on version ${fault.given}, but the CIB is at ${fault.current}`;
     case 'patch-does-not-fit':

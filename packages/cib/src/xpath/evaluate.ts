@@ -58,7 +58,7 @@ function valueOf(context: XPathCallContext, expression: XPathExpression): XPathV
 function nodesOf(context: XPathCallContext, expression: XPathExpression): readonly number[] {
   const value = valueOf(context, expression);
   if (!isXPathNodeSet(value))
-    throw new Refused('a path step or "|" must be applied to elements or attributes');
+    throw new Refused('a path step or "|" can be applied only to elements or attributes');
   return value;
 }
 

@@ -62,7 +62,7 @@ export function parseXPath(text: string): Result<XPathExpression, XPathFault> {
 
 function peek(reader: Reader): XPathToken {
   const token = reader.tokens[reader.next] ?? reader.tokens.at(-1);
-  if (token === undefined) throw new Error('a token list ends with an end token');
+  if (token === undefined) throw new Error('a token list must end with an end token');
   return token;
 }
 

@@ -142,13 +142,13 @@ function mayPropose(
 ): boolean {
   if (note.confirmWithinMs !== undefined && state.protocol < BATCH_PROTOCOL) {
     const text =
-      'a member runs an older version of Holdfast that cannot roll back a change automatically; commit without "confirmed", or upgrade every node first';
+      'a member is running an older version of Holdfast that cannot roll back a change automatically; commit without "confirmed", or upgrade every node first';
     refuseOperatorRequest(state, id, 'refused', text);
     return false;
   }
   if (!mayChangeConfiguration(state)) {
     const text =
-      'the configuration cannot be changed, because this partition has no quorum (see crm explain quorum)';
+      'the configuration cannot be changed because this partition does not have quorum (see crm explain quorum)';
     refuseOperatorRequest(state, id, 'no-quorum', text);
     return false;
   }

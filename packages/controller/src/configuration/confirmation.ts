@@ -52,7 +52,8 @@ export function undoCommitsInTime(state: ControllerState, now: Instant): void {
   if (untilMs === undefined || due === undefined || due > now) return;
   state.transitionRunner.undoAskedAt = now;
   const { kept } = undoUnconfirmedCommits(root);
-  const rest = kept.length === 0 ? '' : `; later changes by others to ${kept.join(', ')} are kept`;
+  const rest =
+    kept.length === 0 ? '' : `; later changes that others made to ${kept.join(', ')} will be kept`;
   const text = `the change by ${unconfirmedCommitters(root).join(', ')} was not confirmed in time and is being rolled back${rest}`;
   logEvent(state, kept.length === 0 ? 'notice' : 'warning', 'change-undone', text);
   const operation = { kind: 'undo-unconfirmed', untilMs } as const;

@@ -34,5 +34,5 @@ export function forgottenNodeRefusal(state: ControllerState, root: XmlElement): 
   );
   if (forgotten === undefined) return undefined;
   const { name } = forgotten;
-  return `${name} may still be running its services: it has neither stopped them nor been fenced, and a removed node is never fenced. Fence it (crm node fence ${name}), or verify that it is off and confirm this (crm fence confirm ${name}); then try again`;
+  return `${name} may still be running its services: it has neither stopped them nor been fenced, and it will not be fenced once it is removed. Fence it (crm node fence ${name}), or verify that it is powered off and run crm fence confirm ${name}; then try again`;
 }

@@ -52,8 +52,8 @@ export function reportLostChanges(
   { ids, isExact }: LostChanges,
 ): void {
   const text = isExact
-    ? `changes made on this node while ${from} was absent are lost, because that node has the newer configuration: ${ids.join(', ')}; review them and repeat those that are still needed`
-    : `the configuration of ${from} replaces this node's configuration but does not descend from it, so acknowledged changes may be lost; differences: ${ids.join(', ')}; a copy is kept (see crm status): repeat the changes that are still needed`;
+    ? `changes made on this node while ${from} was absent have been lost because that node has the newer configuration: ${ids.join(', ')}; review them and reapply those that are still needed`
+    : `the configuration from ${from} is replacing this node's configuration but is not derived from it, so acknowledged changes may be lost; differences: ${ids.join(', ')}; a copy has been kept (see crm status): reapply the changes that are still needed`;
   logEvent(state, 'warning', 'changes-lost', text);
 }
 

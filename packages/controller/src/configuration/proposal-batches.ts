@@ -194,7 +194,7 @@ export function onCibDiscarded(
     if (waiting.kind !== 'discarding' || waiting.batch !== batch) continue;
     waiting.disks.delete(from);
     if (fault !== undefined) {
-      const text = `${waiting.fault}; however, ${nodeNameOf(state, from)} could not remove the change from its disk (${fault}): if all nodes restart now, check whether it has taken effect`;
+      const text = `${waiting.fault}; however, ${nodeNameOf(state, from)} could not remove the change from its disk (${fault}): if all nodes are restarted now, check afterward whether the change has taken effect`;
       refuseOperatorRequest(state, id, 'lost', text);
     } else if (waiting.disks.size === 0) refuseOperatorRequest(state, id, 'refused', waiting.fault);
   }

@@ -50,7 +50,7 @@ function riskOf(state: ControllerState): string {
   const unproven = unprovenNames(state);
   const isInTerm = state.view.kind === 'agreed' && state.view.authoritative;
   return isInTerm
-    ? `${absentNodeNames(state).join(', ')} can start without this partition, and this change may then be lost; set wait_for_all: 1 in corosync.conf to prevent that`
+    ? `${absentNodeNames(state).join(', ')} could start without this partition, in which case this change may be lost; set wait_for_all: 1 in corosync.conf to prevent that`
     : `${unproven.join(', ')} is not confirmed down; if it takes over from this partition, this change will be lost`;
 }
 
@@ -119,7 +119,7 @@ export function answerLostRequests(state: ControllerState, now: Instant): void {
           state,
           id,
           'lost',
-          'the membership changed while the change was in progress; check whether it was applied, and repeat it if not',
+          'the membership changed while the change was in progress; check whether the change was applied, and retry it if not',
         );
         break;
       case 'storing':
@@ -147,7 +147,7 @@ export function answerReplacedChanges(state: ControllerState): void {
   for (const [id, waiting] of state.waiting) {
     if (waiting.kind !== 'storing') continue;
     const text =
-      'the configuration in which the change was made has been replaced by that of other members; check whether it still includes the change';
+      "the configuration that you changed has been replaced by the other members' configuration; check whether the new one includes your change";
     refuseOperatorRequest(state, id, 'lost', text);
   }
 }

@@ -53,7 +53,7 @@ export function trackTermStorage(state: ControllerState, now: Instant): void {
   const late = membersWithoutStoredTerm(state).map((id) => nodeNameOf(state, id));
   if (late.length > 0) {
     if (now < termStorage.until) return;
-    const text = `the new term is still not stored on ${late.join(', ')} after ${formatDuration(DISK_WAIT_MAX)}; the cluster continues anyway: check the disk that holds the state directory there`;
+    const text = `the new term has still not been stored on ${late.join(', ')} after ${formatDuration(DISK_WAIT_MAX)}; the cluster is continuing anyway: on each node listed, check the disk that holds the state directory`;
     logEvent(state, 'warning', 'term-not-stored', text);
   }
   termStorage.until = undefined;

@@ -131,7 +131,7 @@ export function reassignFence(
     originLife,
     progress: null,
   }));
-  const headline = `${next} takes over fencing of ${target}`;
+  const headline = `${next} is taking over fencing of ${target}`;
   logEvent(state, 'warning', 'fence-taken-over', {
     text: `${headline}: ${why}`,
     headline,

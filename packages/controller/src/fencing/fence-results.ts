@@ -103,7 +103,7 @@ function endOf(input: FenceResult): End {
       const took = Math.round(tookMs);
       const detail =
         by === 'watchdog'
-          ? `${target} is assumed reset by its watchdog after a wait of ${took} ms`
+          ? `${target} is assumed to have been reset by its watchdog after a wait of ${took} ms`
           : action === 'on'
             ? `${target} powered on in ${took} ms`
             : `${target} confirmed off in ${took} ms`;

@@ -123,7 +123,7 @@ function isHeld(
  * is left for the scheduler to request again.
  */
 function takeOver(state: ControllerState, fence: FenceHistoryEntry, atMs: number): void {
-  const why = `its executor ${fence.origin} has left`;
+  const why = `the executing node ${fence.origin} has left the cluster`;
   const isWanted = fence.byHand && !isOver(state, fence);
   if (isWanted && reassignFence(state, fence, why)) return;
   endUnproven(state, fence, why, atMs);
@@ -222,7 +222,7 @@ export function onFenceReleased(
   );
   if (state.fencesInFlight.length === before) return;
   if (state.fencesInFlight.length === 0)
-    state.transitionRunner.dirty ??= 'no members are being fenced anymore';
+    state.transitionRunner.dirty ??= 'fencing of cluster members is no longer in progress';
 }
 
 /** Returns the members that a fencing operation in progress may still power off, for status output. */

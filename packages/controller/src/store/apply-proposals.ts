@@ -122,7 +122,7 @@ export function applyProposedOperation(
       return applyChange(root, operation.change, isVerified);
     case 'confirm':
       return unconfirmedUntilMs(root) === undefined
-        ? refuseAsStale('no change is awaiting confirmation any longer')
+        ? refuseAsStale('there is no longer a change awaiting confirmation')
         : ok(withoutUnconfirmedCommits(root));
     case 'undo-unconfirmed':
       return unconfirmedUntilMs(root) === operation.untilMs
@@ -144,7 +144,7 @@ function applyChange(
 }
 
 function conflict(why: string): Result<never, CibProposalRefusal> {
-  return refuseAsStale(`${why}; read the configuration again and repeat the change`);
+  return refuseAsStale(`${why}; reread the configuration and retry the change`);
 }
 
 function refuseAsStale(fault: string): Result<never, CibProposalRefusal> {

@@ -47,7 +47,7 @@ export function restoreMaskedValues(
   const [first] = lost;
   if (first === undefined) return ok({ ...parsed, element });
   return fail(
-    `${first} is the mask that "show" prints and would overwrite the secret; use "save" to write out the real value`,
+    `${first} is the placeholder that "show" prints for a secret and would overwrite the real value; use "save" to export the real value`,
   );
 }
 

@@ -123,7 +123,7 @@ function agentAttributes(text: string): Readonly<Record<string, string>> {
     throw new CommandSyntaxError(
       first === 'ocf'
         ? `an OCF agent needs a provider, as in ocf:heartbeat:${second}`
-        : `an agent of class ${first} takes no provider: use ${first}:${third}`,
+        : `an agent of class ${first} does not take a provider: use ${first}:${third}`,
     );
   }
   return first === 'ocf'

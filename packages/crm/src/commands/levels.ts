@@ -4,7 +4,7 @@ import type { RootLevel, ShellLevelEntry } from '../core/lookup.ts';
 export const SHELL_LEVELS: Readonly<Record<string, ShellLevelEntry>> = {
   configure: {
     aliases: ['cfg', 'cf'],
-    help: 'Shows and changes the configuration; changes take effect together, with "commit".',
+    help: 'Shows and changes the configuration; all changes take effect together when you run "commit".',
     load: async () => (await import('./configure/level.ts')).configureLevel,
   },
   resource: {
@@ -25,7 +25,7 @@ export const SHELL_LEVELS: Readonly<Record<string, ShellLevelEntry>> = {
     load: async () => (await import('./corosync/level.ts')).corosyncLevel,
   },
   quorum: {
-    help: 'Manages votes and the behavior without quorum.',
+    help: 'Manages votes and how the cluster behaves without quorum.',
     load: async () => (await import('./quorum/level.ts')).quorumLevel,
   },
   fence: {
@@ -37,7 +37,7 @@ export const SHELL_LEVELS: Readonly<Record<string, ShellLevelEntry>> = {
     load: async () => (await import('./alert.ts')).alertShellLevel,
   },
   history: {
-    help: 'Shows past decisions of the cluster, with their causes and effects.',
+    help: "Shows the cluster's past decisions, with their causes and effects.",
     load: async () => (await import('./history/level.ts')).historyShellLevel,
   },
   volume: {

@@ -79,7 +79,7 @@ export const rootLevel: ShellLevel = {
         {
           name: '--at',
           value: { name: 'TIME', kind: 'text' },
-          help: 'explain the decision at that time: 21:02, 2h (ago) or "2026-12-21 10:30"',
+          help: 'explain the decision in effect at the given time: 21:02, 2h (ago) or "2026-12-21 10:30"',
         },
         JSON_OPTION,
       ],

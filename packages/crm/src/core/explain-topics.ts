@@ -12,9 +12,9 @@ export function asExplainTopic(word: string): ExplainTopic | undefined {
 }
 
 export const EXPLAIN_TOPIC_HELP: Readonly<Record<ExplainTopic, string>> = {
-  fence: 'why a node was fenced, by which node, and why fencing is failing or waiting',
+  fence: 'why a node was fenced, by which node, and why fencing is failing or pending',
   quorum: 'why this partition does or does not have quorum',
-  stop: 'why a resource has not stopped, or a node has not left',
+  stop: 'why a resource has not stopped, or a node has not left the cluster',
   commit: 'why the last configuration change was refused',
   failover: 'how long the recovery from a lost node took, step by step',
 };

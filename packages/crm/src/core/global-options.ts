@@ -29,7 +29,7 @@ export function createCrmProgram(): Command {
     .option('-f, --file <path>', 'read commands from a file')
     .option('--keep-good', 'commit the valid lines of a script even if others fail')
     .option('-c, --cib <name>', 'work on a copy of the configuration (crm cib new)')
-    .option('-H, --root <directory>', 'use the daemon with this root directory')
+    .option('-H, --root <directory>', 'connect to the daemon that uses this root directory')
     .option('--socket <path>', "path of the daemon's socket")
     .option('--json', 'print JSON if the command supports it')
     .option('-w, --wait', 'wait after each change until the cluster has applied it')

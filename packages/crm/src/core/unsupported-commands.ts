@@ -5,7 +5,7 @@ const INSTEAD: ReadonlyMap<string, string> = new Map([
   ['cibstatus', 'use "crm simulate" with --node-fail NODE, --op-fail, --quorum or similar options'],
   ['script', 'use a plain file with "crm configure load update FILE"'],
   ['template', 'use "rsc_template" and a plain file with "crm configure load update FILE"'],
-  ['assist', 'use "rsc_template" for settings that resources share'],
+  ['assist', 'use "rsc_template" for settings shared by several resources'],
   ['sbd', 'prepare the disks with "holdfast sbd", then specify them in "crm cluster init"'],
   ['site', 'tickets can only be simulated: "crm simulate --ticket-grant TICKET"'],
   ['history exclude', 'filter with "resource", "node" or "events NODE"'],
@@ -15,7 +15,7 @@ const INSTEAD: ReadonlyMap<string, string> = new Map([
     'history source',
     'the history always comes from the live cluster; use "crm report" to archive it',
   ],
-  ['history refresh', 'every command queries the nodes again'],
+  ['history refresh', 'each command already fetches current data from the nodes'],
   [
     'history session',
     'use "limit" to set the time range for this session, and "crm report" to save the history',

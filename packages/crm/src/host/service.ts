@@ -25,7 +25,7 @@ export async function setDaemonAtBoot(
   isStarted: boolean,
 ): Promise<Result<void, string>> {
   if (!isSystemdNode(root))
-    return fail('systemd is not running, so holdfastd cannot be started at boot');
+    return fail('systemd is not running, so holdfastd cannot be enabled at boot');
   const fault = await changeBootUnit(root, UNIT, isStarted ? 'enable' : 'disable');
   return fault === undefined ? ok(undefined) : fail(`systemctl: ${fault}`);
 }

@@ -127,7 +127,10 @@ void t.test('copy names are validated, and runtime commands are rejected in a co
     ['cib new live', '"live" is not a valid name'],
     ['cib use nothing', 'copy nothing does not exist; create it with "cib new nothing"'],
     ['cib commit', 'no copy is in use: specify one'],
-    ['cib import nothing.xml', 'file nothing.xml was not found here or in'],
+    [
+      'cib import nothing.xml',
+      'file nothing.xml was not found, and there is no matching scheduler input in',
+    ],
   ] as const) {
     shell.said.err = '';
     t.not(await shell.run(line), 0);

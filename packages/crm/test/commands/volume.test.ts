@@ -131,7 +131,7 @@ void t.test(
       shell.said.err,
     );
     t.match(asked, [
-      /A copy of its disk will be saved on that node in \/var\/lib\/holdfast-volumes\. Discard/,
+      /A backup copy of that node's disk will be saved there in \/var\/lib\/holdfast-volumes\. Discard/,
     ]);
     t.match(shell.said.out, 'Changes made only on hatwo will be discarded: up to 4 KiB');
     const path = '/var/lib/holdfast-volumes/r0-20261125T000000-volume0.img';
@@ -169,7 +169,7 @@ void t.test(
     t.same(silent.drbd.node('hatwo').writes, ['kept']);
     t.same(silent.ran, []);
     t.equal(await resolve(silent, '--yes'), 1);
-    t.match(silent.shell.said.err, 'r0 has no split brain: its copies are connected');
+    t.match(silent.shell.said.err, 'r0 is not in split brain: its copies are connected');
   },
 );
 

@@ -23,7 +23,7 @@ void t.test('show masks secrets, and a masked value cannot be committed', async 
     t.notMatch(out, /Zeh/, line);
   }
   const line = 'configure primitive b ocf:test:shop params dsn=postgres://shop:******@db/shop';
-  t.match((await crm(daemon, line.split(' '))).err, /dsn is the mask/);
+  t.match((await crm(daemon, line.split(' '))).err, /dsn contains the placeholder/);
 });
 
 void t.test('the output of show can be loaded without losing a secret', async (t) => {
@@ -46,7 +46,7 @@ void t.test('--force does not overwrite a secret with an edited mask', async (t)
   const edited = (await crm(daemon, ['configure', 'show'])).out.replace('@db', '@other');
   const { code, err } = await crm(daemon, '--force configure load update -'.split(' '), edited);
   t.equal(code, 1);
-  t.match(err, /shop: dsn is the mask/);
+  t.match(err, /shop: dsn is the placeholder/);
   t.match(formatXml(daemon.cib), 'shop:ZehUrl@db');
 });
 

@@ -139,7 +139,7 @@ const VALUES_SHOWN = 5;
 function valueWarnings(cib: XmlElement): readonly string[] {
   const faults = unreadableOptionValues(cib).map(describeCibFault);
   const rest = faults.length - VALUES_SHOWN;
-  const more = rest > 0 ? [`${rest} more values are invalid; see crm verify`] : [];
+  const more = rest > 0 ? [`${rest} more values are invalid; run crm verify for details`] : [];
   return [...faults.slice(0, VALUES_SHOWN), ...more];
 }
 
@@ -181,7 +181,7 @@ function sealingWarnings({ totem }: CorosyncConf, sealing: RingCryptoStatus): re
     );
   if (sealing.counters.otherMode > 0)
     warnings.push(
-      `${sealing.counters.otherMode} datagrams arrived ${sealing.cipher === 'off' ? 'encrypted, but this node has encryption disabled' : 'unencrypted, but this node has encryption enabled'}: secauth must be the same on all nodes`,
+      `${sealing.counters.otherMode} datagrams were received ${sealing.cipher === 'off' ? 'encrypted, but this node has encryption disabled' : 'unencrypted, but this node has encryption enabled'}: secauth must be the same on all nodes`,
     );
   if (sealing.counters.otherKey > 0)
     warnings.push(
@@ -199,14 +199,14 @@ function linkWarnings({ paths }: LinksStatus, nameOf: (id: number) => string): r
     .filter(({ peer, state }) => state !== 'up' && reached.has(peer))
     .map(({ peer, link, state }) => {
       const why =
-        state === 'down' ? 'the peer is not responding' : 'no local interface has its address';
+        state === 'down' ? 'the peer is not responding' : 'no local interface has the link address';
       return `link ${link} to ${nameOf(peer)} is down: ${why}`;
     });
   const narrow = paths
     .filter(({ isNarrow }) => isNarrow)
     .map(
       ({ peer, link, datagramBytes }) =>
-        `link ${link} to ${nameOf(peer)} drops large packets: only datagrams of up to ${datagramBytes} bytes get through; check for a smaller MTU along the path (a tunnel or switch)`,
+        `link ${link} to ${nameOf(peer)} is dropping large packets: only datagrams of up to ${datagramBytes} bytes are getting through; check for a smaller MTU along the path (a tunnel or switch)`,
     );
   return [...lost, ...narrow];
 }
@@ -217,7 +217,7 @@ function protocolWarnings(
   nameOf: (id: number) => string,
 ): readonly string[] {
   const behind = older.map(nameOf).join(', ');
-  const waits = `the ring uses protocol version ${version} instead of ${newest} until these nodes are upgraded: ${behind}`;
+  const waits = `the ring will use protocol version ${version} instead of ${newest} until these nodes are upgraded: ${behind}`;
   return [
     ...(older.length === 0 ? [] : [waits]),
     ...apart.map(({ id, isOursTooOld }) => {

@@ -32,7 +32,7 @@ export async function apiResourceLog(
     return parts.access.kind === 'rules'
       ? fail({
           code: 'forbidden',
-          message: `the log of ${resource} requires read access to that primitive and all its parameters`,
+          message: `viewing the log for ${resource} requires read access to that primitive and all its parameters`,
         })
       : fail({ code: 'unknown-resource', message: `there is no primitive ${resource}` });
   const node = findNode(world, params.node);

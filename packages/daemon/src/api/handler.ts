@@ -80,7 +80,7 @@ const OUTPUT_MAX = 65_536;
 const NOT_SEALED =
   'cluster traffic is not encrypted (secauth: off), so the secret would be readable on the network';
 
-const AGENTS_LOAD = 'the agents of this node are still being loaded; try again in a moment';
+const AGENTS_LOAD = "this node's agents are still being loaded; try again in a moment";
 
 type Outcome<Name extends MethodName> = Result<Methods[Name]['result'], RpcFault>;
 type Reply<Name extends MethodName> = Outcome<Name> | Promise<Outcome<Name>>;
@@ -286,5 +286,5 @@ async function explain(
   }
   return lines.length > 0
     ? lines
-    : [`nothing is recorded about ${subject}; the cluster is ${activity}`];
+    : [`nothing has been recorded about ${subject}; the cluster is ${activity}`];
 }

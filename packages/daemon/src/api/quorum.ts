@@ -124,7 +124,7 @@ export function twoNodeFencingWarning(
   if (isOn && hasDevice) return [];
   const why = isOn ? 'no fence device is in use' : 'fencing is disabled';
   return [
-    `two_node is set, but ${why}: if the nodes lose contact, both have quorum and may start the same resources; configure a fence device for each node`,
+    `two_node is set, but ${why}: if the nodes lose contact, both will have quorum and may start the same resources; configure a fence device for each node`,
   ];
 }
 

@@ -85,7 +85,9 @@ export async function apiCibVersion(
   if (version === undefined) {
     const names = (await versions.list()).slice(0, NAMES_TOLD).map((each) => each.name);
     const known =
-      names.length === 0 ? 'no versions are stored yet' : `the newest are ${names.join(', ')}`;
+      names.length === 0
+        ? 'no versions have been stored yet'
+        : `the newest are ${names.join(', ')}`;
     return refused(`this node has no version "${name}"; ${known} (crm configure history)`);
   }
   if (found.length > 1) {

@@ -32,14 +32,14 @@ export const HOLDFAST_HELP: ProgramHelp = {
     ],
     [
       'sbd message',
-      "write a message to a node's slot; if it stops the node, wait until it is certain to have taken effect",
+      "write a message to a node's slot; for a message that stops the node, wait until it is guaranteed to have taken effect",
     ],
     [
       'arbiter',
       'run a quorum device on a third host to break ties in a split cluster; see --help for details',
     ],
-    ['lab', 'simulate power devices on real sockets; omit FILE for details'],
-    ['--root DIR', 'use the /etc under DIR'],
+    ['lab', 'simulate power devices on real sockets; run without FILE for details'],
+    ['--root DIR', 'use DIR/etc instead of /etc'],
     ['--file FILE', 'write the key to FILE (default: authkey next to the corosync.conf in use)'],
     [
       '-d, --device DISK',

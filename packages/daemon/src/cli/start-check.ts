@@ -60,7 +60,10 @@ async function checkWatchdog(paths: DaemonPaths, node: NodeName): Promise<Checke
   }
   const { problems, isUnfenceable } = await checkOwnSbdWatch(settings, configuration, node);
   if (!isUnfenceable) return ok([...devices.value, ...problems]);
-  const sentences = [...problems, `${node} would run no resources, because no device can fence it`];
+  const sentences = [
+    ...problems,
+    `${node} would not run any resources because no device can fence it`,
+  ];
   return fail({ code: HOLDFASTD_EXIT.config, sentences });
 }
 

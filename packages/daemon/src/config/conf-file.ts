@@ -109,7 +109,9 @@ export class ConfFile {
     this.#staged = undefined;
     return [
       ...now.map((change) => `${describeConfChange(change)} is now in effect`),
-      ...afterRestart.map((change) => `${describeConfChange(change)} needs a restart of holdfastd`),
+      ...afterRestart.map(
+        (change) => `${describeConfChange(change)} requires a restart of holdfastd`,
+      ),
     ];
   }
 

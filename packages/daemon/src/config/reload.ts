@@ -14,7 +14,7 @@ import type { NodeDriver } from '../node/driver.ts';
 export async function reloadRing({ ring, log, confFile }: NodeDriver['parts']): Promise<void> {
   const read = await confFile.refresh();
   if (!read.ok) {
-    log.write(note('error', 'reload', `the ring keeps its previous settings: ${read.fault}`));
+    log.write(note('error', 'reload', `the ring will keep its previous settings: ${read.fault}`));
     return;
   }
   const { conf, self, addresses, links, key } = read.value;

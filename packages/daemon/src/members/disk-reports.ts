@@ -69,7 +69,7 @@ export function peersDiskWarnings({ status }: Cib, self: string): readonly strin
     const trouble = transientAttributes[ATTRIBUTE];
     if (trouble === undefined || name === self) return [];
     return [
-      `${name} cannot write its state (${trouble}); it keeps running, but the configuration cannot be changed until its disk works again`,
+      `${name} cannot write its state (${trouble}); the node will keep running, but the configuration cannot be changed until its disk is working again`,
     ];
   });
 }

@@ -34,7 +34,7 @@ async function end(
     return fail({ code: HOLDFASTD_EXIT.unavailable, sentences: [sentence] });
   } catch (cause) {
     const words = errorMessage(cause);
-    const sentence = `the operation records of the previous holdfastd cannot be read: ${words}; fix this, or reboot the machine.`;
+    const sentence = `cannot read the operation records left by the previous holdfastd process: ${words}; fix the problem, or reboot the machine.`;
     return fail({ code: HOLDFASTD_EXIT.io, sentences: [sentence] });
   }
 }

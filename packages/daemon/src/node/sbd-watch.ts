@@ -35,7 +35,7 @@ export function withWatchedSbdDisks(
 ): FenceAgentRun {
   if (!isSbdFenceDevice(run)) return run;
   if (run.isDrill !== true && isSbdFencePointless(controller, run.target)) {
-    const sbdRefusal = `no node in this partition watches the shared disks, so none could take over from ${run.target}; correct /etc/holdfast/sbd on this node and restart Holdfast`;
+    const sbdRefusal = `no node in this partition is monitoring the shared disks, so none could take over from ${run.target}; correct /etc/holdfast/sbd on this node and restart Holdfast`;
     return { ...run, sbdRefusal };
   }
   const announced = sbdAnnouncementOf(controller, run.target);
@@ -45,6 +45,6 @@ export function withWatchedSbdDisks(
 export function sbdWatchWarnings({ controller }: NodeMachine): readonly string[] {
   return [...sbdWatchFindings(controller)].flatMap(([name, { problems, isUnfenceable }]) => [
     ...problems,
-    ...(isUnfenceable ? [`${name} is kept in standby because no device can fence it`] : []),
+    ...(isUnfenceable ? [`${name} is being kept in standby because no device can fence it`] : []),
   ]);
 }

@@ -92,12 +92,13 @@ export async function openWatchdogGuard(
   // property's value.
   const times = confArbitratorTimes(parts.conf);
   const tooShort = watchdogFencingTimeConflicts(guard, parts.configuration, times).map(
-    (conflict) => `${conflict}; until then, the cluster automatically waits that long`,
+    (conflict) =>
+      `${conflict}; until this is fixed, the cluster will automatically wait for the required time`,
   );
   for (const sentence of [...guard.warnings, ...tooShort])
     log.write(note('warning', 'watchdog', sentence));
   if (guard.timeoutMs !== settings.value.timeoutMs) {
-    const text = `the watchdog timeout is ${formatDuration(guard.timeoutMs)}, from the header of the shared disk; SBD_WATCHDOG_TIMEOUT applies only without disks`;
+    const text = `the watchdog timeout is ${formatDuration(guard.timeoutMs)}, as set in the shared disk header; SBD_WATCHDOG_TIMEOUT applies only to diskless SBD`;
     log.write(note('notice', 'watchdog', text));
   }
   return ok(guard);
@@ -164,7 +165,7 @@ export class WatchdogGuard {
     const warnings = [...this.#ignoredSettings];
     if (isStandIn)
       warnings.push(
-        `the watchdog of ${this.#parts.node} is a test watchdog, which kills processes instead of resetting the machine: it does not protect data`,
+        `${this.#parts.node} is using a test watchdog, which kills processes instead of resetting the machine and does not protect data`,
       );
     if (!this.#keeper.isAlive())
       warnings.push(`the watchdog keeper has exited; ${name} is about to reset this machine`);
@@ -245,7 +246,7 @@ export class WatchdogGuard {
         note(
           'warning',
           'watchdog',
-          `the marker file of the armed watchdog cannot be written: ${words}`,
+          `cannot write the marker file that records that the watchdog is armed: ${words}`,
         ),
       );
     }

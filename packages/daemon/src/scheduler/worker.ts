@@ -212,6 +212,6 @@ function tookTooMuch({ maxOldGenerationSizeMb }: Memory): Note {
 }
 
 function tookTooLong(limitMs: number): Note {
-  const text = `no transition was calculated: the scheduler did not finish within ${formatDuration(milliseconds(limitMs))} and will be retried in ${formatDuration(milliseconds(RETRY_MS))}; until then nothing is started, moved or recovered; undo the last configuration change, or use fewer resources or instances`;
+  const text = `no transition was calculated: the scheduler did not finish within ${formatDuration(milliseconds(limitMs))} and will be retried in ${formatDuration(milliseconds(RETRY_MS))}; until then, no resources will be started, moved or recovered; undo the last configuration change, or use fewer resources or instances`;
   return note('critical', 'schedule-time', text);
 }

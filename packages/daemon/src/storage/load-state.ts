@@ -67,11 +67,11 @@ function loadCib(
     renameSync(path, aside);
     const { fault } = decoded;
     const why = typeof fault === 'string' ? fault : describeCibFileFault(fault);
-    trouble.push(`${path} is damaged: ${why}; it is kept as ${aside}`);
+    trouble.push(`${path} is corrupt: ${why}; the file has been saved as ${aside}`);
   }
   if (trouble.length > 0) {
     trouble.push(
-      'no valid configuration is left on this disk; it will be copied from another member',
+      'no valid configuration remains on this disk; the configuration will be copied from another member',
     );
   }
   return { root: emptyCib(), term: 0 };
@@ -93,7 +93,7 @@ function loadQuorum(directory: string, trouble: string[]): QuorumRecord | undefi
   if (!existsSync(path)) return undefined;
   const record = parseQuorum(readFileSync(path, 'utf8'));
   if (record === undefined)
-    trouble.push(`${path} is damaged; quorum is calculated from the configuration`);
+    trouble.push(`${path} is corrupt; quorum will be calculated from the configuration`);
   return record;
 }
 

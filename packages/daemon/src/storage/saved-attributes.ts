@@ -50,7 +50,7 @@ export class KeptAttributesFile {
       if (this.#isRefused) return;
       this.#isRefused = true;
       const words = errorMessage(cause);
-      const text = `could not save node attributes for the next holdfastd (${words}); if this one crashes, agents must set them again. Free up space in ${this.#folder}`;
+      const text = `could not save node attributes to disk (${words}); if holdfastd crashes, agents will have to set them again. Free up space in ${this.#folder}`;
       this.#log.write(note('warning', 'attributes', text));
     }
   }

@@ -89,7 +89,7 @@ export class StateDisk {
   /** A warning for the operator, or undefined if the disk works. */
   get warning(): string | undefined {
     if (this.#trouble === undefined) return undefined;
-    return `this node cannot write its state to ${this.#folder} (${this.#trouble}): it keeps running, but the configuration cannot be changed, and holdfastd cannot be restarted here until the disk works`;
+    return `this node cannot write its state to ${this.#folder} (${this.#trouble}): it will keep running, but the configuration cannot be changed and holdfastd cannot be restarted here until the disk is working again`;
   }
 
   /**

@@ -58,7 +58,7 @@ export class AgentRunJournal {
     const isRefused =
       fault !== undefined && isStateChangingOperation(task) && !GOES_UNRECORDED.has(task);
     return isRefused
-      ? `${task} was refused because ${fault}: after a crash, the next holdfastd could not find and stop it; free up space or mount the disk`
+      ? `${task} was refused because ${fault}: after a crash, the next holdfastd would be unable to find and stop the operation; free up space or mount the disk`
       : undefined;
   }
 
@@ -107,7 +107,7 @@ export class AgentRunJournal {
     this.#open.add(record.mark);
     const fault = this.#records.add({ ...record, startedAt: wallClockNow() });
     if (fault !== undefined && !this.#hasTold) {
-      const text = `${fault}: no resource is started or promoted on this node until the file is writable; free up space or mount the disk`;
+      const text = `${fault}: no resources will be started or promoted on this node until the file is writable; free up space or mount the disk`;
       this.#log(note('error', 'unrecorded', text));
     }
     this.#hasTold = fault !== undefined;

@@ -17,7 +17,7 @@ const module: unknown = await import(pathToFileURL(file).href);
 const agent = Object.values(module ?? {}).find(isResourceAgent);
 if (agent === undefined) {
   process.stderr.write(
-    `ocf-exit-reason:${file} exports no resource agent: write export const agent = defineAgent({…})\n`,
+    `ocf-exit-reason:${file} does not export a resource agent: add export const agent = defineAgent({…})\n`,
   );
   process.exitCode = OCF.error;
 } else if (agent.definitionFaults?.length) {

@@ -85,7 +85,7 @@ function addPackage(found: Finding, directory: string, mustHaveAgents: boolean):
     found.broken.push({ path, reason: declared });
 }
 
-const NOT_DECLARED = `it declares no agents: ${DECLARED} is missing`;
+const NOT_DECLARED = `it does not declare any agents: ${DECLARED} is missing`;
 
 /** Returns the agent files as declared in package.json, or an error message. */
 function declaredAgents(text: string): readonly string[] | string {

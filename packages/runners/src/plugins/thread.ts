@@ -58,7 +58,7 @@ const watches = new PluginWatches((resource) => {
   say({ kind: 'process-exited', resource });
 });
 
-assert(parentPort !== null, 'plugins run in a thread of their own');
+assert(parentPort !== null, 'plugins must run in a separate thread');
 const port = parentPort;
 
 function say(message: FromPluginThread): void {
@@ -172,7 +172,7 @@ async function importPlugins(path: string, version: string): Promise<Imported> {
   if (version !== '') url.search = `${version}-${importCount}`;
   const module: unknown = await import(url.href);
   const found = Object.values(module ?? {}).filter(isPlugin);
-  if (found.length === 0) return 'it exports no agent';
+  if (found.length === 0) return 'it does not export an agent';
   const [fault] = found.flatMap(({ definitionFaults = [] }) => definitionFaults);
   // Throw so that the import is retried, because the error may be in another of the agent's files, which may be fixed
   // later.

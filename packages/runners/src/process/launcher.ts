@@ -256,7 +256,7 @@ export class AgentLauncher {
 
   #disable(): void {
     this.#isUsable = false;
-    const text = `${this.#python} could not run the agent launcher; holdfastd starts agents itself, which uses more CPU`;
+    const text = `${this.#python} could not run the agent launcher; holdfastd will start agents directly, which uses more CPU`;
     this.#log(note('warning', 'agent-launcher', text));
   }
 

@@ -94,7 +94,7 @@ async function monitor(work: SystemdUnitCommands): Promise<OperationResult> {
 function missing(unit: string, load: string): OperationResult {
   return agentNotInstalledResult(
     load === 'not-found'
-      ? `systemd has no unit ${unit} on this node`
+      ? `systemd unit ${unit} does not exist on this node`
       : `systemd cannot load the unit file of ${unit} (${load}); see systemctl status ${unit}`,
   );
 }

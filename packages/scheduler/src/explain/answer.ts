@@ -166,7 +166,7 @@ function placeLines(
   const more = lines.length - NODE_LINES_MAX + 1;
   return [
     ...lines.slice(0, NODE_LINES_MAX - 1),
-    remarkLine(1, `${more} more reasons for other nodes: crm explain --all ${resource.id}`),
+    remarkLine(1, `to see ${more} more reasons for other nodes: crm explain --all ${resource.id}`),
   ];
 }
 

@@ -185,7 +185,7 @@ export function rejectionText(reason: NodeRejection): string {
     case 'tie':
       return reason.isActive
         ? `same score as ${reason.node}, where it is already running`
-        : `same score as ${reason.node}, which runs fewer resources or sorts first`;
+        : `same score as ${reason.node}, which is running fewer resources or comes first in sort order`;
     case 'unassigned':
       return 'it is not assigned to any node';
   }

@@ -26,7 +26,7 @@ export function statementText(statement: CauseStatement): string {
     case 'fencing-without-device':
       return 'stonith-enabled=true, but no fence device is available';
     case 'no-quorum':
-      return `this partition has no quorum, no-quorum-policy=${statement.policy}`;
+      return `this partition does not have quorum, and no-quorum-policy=${statement.policy}`;
     case 'node-score':
       return `score of node ${statement.node}`;
     case 'health':
@@ -76,7 +76,7 @@ export function formatScheduleScore(score: number): string {
 }
 
 const RULES: Readonly<Record<SchedulerRule, (subject: string) => string>> = {
-  'further-obstacles': () => 'there are further obstacles',
+  'further-obstacles': () => 'other conditions also prevent this',
   'no-fence-device': () => 'no fence device is available',
   'never-joined': () => 'it has not joined since the cluster started',
   'not-connected': (node) => `${node} is not connected yet`,
@@ -94,14 +94,14 @@ const RULES: Readonly<Record<SchedulerRule, (subject: string) => string>> = {
   'promotion-postponed': () =>
     'it was chosen for promotion, but the promotion is not part of this transition',
   'order-loop': () => 'order constraints form a loop; run crm verify to list them',
-  'stop-unrunnable': () => 'its node cannot run the stop',
-  'awaits-action': (action) => `it waits for ${action}, which cannot run`,
+  'stop-unrunnable': () => 'the stop action cannot run on its node',
+  'awaits-action': (action) => `it is waiting for ${action}, which cannot run`,
 };
 
 const NODE_STATES: Readonly<Record<ExplainedNodeState, string>> = {
   'must-be-fenced': 'must be fenced first',
   'would-be-fenced': 'would be fenced',
-  lost: 'is lost and not confirmed off',
+  lost: 'is lost and has not been confirmed off',
   offline: 'is offline',
   pending: 'has not joined yet',
   'shutting-down': 'is shutting down',
@@ -121,7 +121,7 @@ function constraintText({ id, effect }: Statement<'constraint'>): string {
     case 'ticket-freeze':
       return `ticket constraint ${id}: its ticket is not granted, and loss-policy=freeze`;
     case 'exclusive-discovery':
-      return `constraint ${id} names other nodes, with resource-discovery=exclusive`;
+      return `constraint ${id} restricts it to other nodes with resource-discovery=exclusive`;
   }
 }
 
@@ -217,6 +217,6 @@ function nodeLocalText(statement: NodeLocalStatement): string {
 }
 
 function unmanagedText({ resource, task, because }: Statement<'unmanaged'>): string {
-  const wait = task === undefined ? '' : `it waits for the ${task} of ${resource}, and `;
+  const wait = task === undefined ? '' : `it is waiting for the ${task} of ${resource}, and `;
   return `${wait}${resource} is unmanaged${reasonText(because)}`;
 }

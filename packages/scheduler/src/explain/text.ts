@@ -9,7 +9,7 @@ import type { ExplainedTerm } from './score-terms.ts';
 type Lines = readonly ExplanationLine[];
 
 const TRIED =
-  '"tried": the score with and without a cause that also has indirect effects; other infinite causes are ignored';
+  '"tried" shows the score with and without a cause that also has indirect effects; other causes with infinite scores are ignored';
 
 /** Returns the full explanation, or undefined if no resource has this name. */
 export function explainText(ledger: ScheduleExplanation, name: string): string | undefined {

@@ -65,7 +65,7 @@ export class FencingChecker {
       reportViolation(
         this.#stage,
         'fence-loop',
-        `${target} was fenced ${count} times after all faults were repaired`,
+        `${target} was fenced ${count} times after all faults had been repaired`,
       );
     }
   }
@@ -100,7 +100,7 @@ export class FencingChecker {
     reportViolation(
       this.#stage,
       'one-survivor',
-      `a clean split must fence exactly one node, other than ${protectedNode}; fenced: ${said === '' ? 'none' : said}`,
+      `a clean split must fence exactly one node, which must not be ${protectedNode}; fenced: ${said === '' ? 'none' : said}`,
     );
   }
 }

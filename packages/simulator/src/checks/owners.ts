@@ -76,7 +76,7 @@ export class OwnershipChecker {
     reportViolation(
       this.#stage,
       'fenced-before-recovered',
-      `${resource} starts on ${host.name}, but its previous node ${loss.node} lost power at ${loss.at} ms and has not been confirmed off by a device or watchdog timeout, or seen to restart`,
+      `${resource} starts on ${host.name}, but its previous node ${loss.node} lost power at ${loss.at} ms and has neither been confirmed off (by a fence device or watchdog timeout) nor been seen to restart`,
     );
   }
 }

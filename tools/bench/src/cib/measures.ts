@@ -33,14 +33,24 @@ const WRITERS = 16;
 const TRIES = 5;
 
 export const CIB_TARGETS = {
-  oneWriter: { measure: 'writers', what: 'a change, by one writer', unit: 'ms', ratioMax: 1 },
+  oneWriter: {
+    measure: 'writers',
+    what: 'latency of a change with one writer',
+    unit: 'ms',
+    ratioMax: 1,
+  },
   writers: {
     measure: 'writers',
-    what: `a change, by ${WRITERS} writers`,
+    what: `latency of a change with ${WRITERS} writers`,
     unit: 'ms',
     ratioMax: 0.33,
   },
-  refused: { measure: 'writers', what: `refused changes of ${WRITERS} writers`, unit: '', most: 0 },
+  refused: {
+    measure: 'writers',
+    what: `changes rejected with ${WRITERS} writers`,
+    unit: '',
+    most: 0,
+  },
   load: {
     measure: 'load',
     what: `crm configure load of ${MANY} resources`,
@@ -49,17 +59,22 @@ export const CIB_TARGETS = {
   },
   growth: {
     measure: 'size',
-    what: `the same of ${MORE}, for each resource and beside that of ${MANY}`,
+    what: `load time per resource for ${MORE} resources, relative to ${MANY}`,
     unit: 'times',
     most: 1.2,
   },
   status: {
     measure: 'running',
-    what: `crm status, ${RUNNING} resources run`,
+    what: `crm status with ${RUNNING} active resources`,
     unit: 's',
     most: 0.5,
   },
-  commit: { measure: 'running', what: 'a small commit there', unit: 's', most: 0.3 },
+  commit: {
+    measure: 'running',
+    what: `a small commit with ${RUNNING} active resources`,
+    unit: 's',
+    most: 0.3,
+  },
 } as const satisfies Readonly<Record<string, PairTarget>>;
 
 export const CIB_MEASURES = {

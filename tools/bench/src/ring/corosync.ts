@@ -39,7 +39,7 @@ export function buildCorosyncCpgClient(): CorosyncCpgClient {
   const directory = mkdtempSync(join(tmpdir(), 'hf-cpg-'));
   const path = join(directory, 'cpg-client');
   const done = spawnSync('cc', ['-O2', '-o', path, SOURCE, '-lcpg'], { encoding: 'utf8' });
-  if (done.status !== 0) throw new Error(`the client does not compile: ${done.stderr}`);
+  if (done.status !== 0) throw new Error(`could not compile the client: ${done.stderr}`);
   const remove = (): void => {
     rmSync(directory, { recursive: true, force: true });
   };

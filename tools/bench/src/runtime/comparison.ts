@@ -81,7 +81,7 @@ function tellProgress(text: string): void {
 
 /** Returns the reason why the comparison cannot run here, or undefined if all prerequisites are met. */
 function missingPeers(peers: Readonly<Record<string, string>>): string | undefined {
-  if (process.getuid?.() !== 0) return 'simulated machines need root';
+  if (process.getuid?.() !== 0) return 'simulated machines require root privileges';
   const missing = Object.entries(peers).flatMap(([name, path]) => (existsSync(path) ? [] : [name]));
   if (missing.length === 0) return undefined;
   return `Debian packages are missing: apt-get install -y ${missing.join(' ')}`;
@@ -204,7 +204,7 @@ export async function comparePairs(
   const rounds: Rounds = { holdfast: [], pacemaker: [] };
   const count = words.number('--rounds') ?? ROUNDS;
   for (let round = 1; round <= count; round += 1) {
-    tellProgress(`round ${round} of ${count}; load of the host ${loadavg()[0]?.toFixed(1) ?? '?'}`);
+    tellProgress(`round ${round} of ${count}; host load ${loadavg()[0]?.toFixed(1) ?? '?'}`);
     // Skip Pacemaker in benchmarks that have only an absolute target.
     const isNeeded: Choice = (name, product) =>
       chosen.some(

@@ -137,7 +137,7 @@ function install({ product, machines, folder }: Place): void {
 function installHoldfast(directory: string): void {
   const words = [join(CHECKOUT, 'tools/build/bundle.mjs'), '--to', join(directory, 'holdfast')];
   const { status, stderr } = spawnSync(process.execPath, words, { encoding: 'utf8' });
-  if (status !== 0) throw new Error(`the bundle cannot be made: ${stderr}`);
+  if (status !== 0) throw new Error(`could not build the bundle: ${stderr}`);
   // Use a copy of the binary. Otherwise its pages would be shared with other processes on this host and only partly
   // counted.
   const runtime = join(directory, 'runtime/bin');
@@ -218,7 +218,7 @@ function pairAt({ product, machines, folder, network }: Place, lab: MachineLab):
     },
     settled: () =>
       eventually(
-        'both machines are members, and nothing is left to do',
+        'both machines are members and the cluster is idle',
         async () => {
           try {
             if (!areAllOnline(await monitor(), machines)) return 'not all nodes are online';

@@ -18,13 +18,13 @@ export type PairTarget<Measure extends string = string> = {
 export const RUNTIME_TARGETS = {
   manyStarts: {
     measure: 'start',
-    what: '500 resources in one commit, until all are started',
+    what: 'time to start 500 resources added in one commit',
     unit: 's',
     ratioMax: 0.3,
   },
   startCpu: {
     measure: 'load',
-    what: '100 resources in one commit, CPU until all are started',
+    what: 'CPU time to start 100 resources added in one commit',
     unit: 's',
     ratioMax: 0.35,
   },
@@ -32,19 +32,19 @@ export const RUNTIME_TARGETS = {
   memory: { measure: 'load', what: 'memory with 100 resources', unit: 'MB', ratioMax: 0.6 },
   cutController: {
     measure: 'power',
-    what: "the DC's power cut, until its service is started elsewhere",
+    what: 'failover time after the DC loses power',
     unit: 's',
     ratioMax: 0.85,
   },
   cutMember: {
     measure: 'power',
-    what: "the other node's power cut",
+    what: 'failover time after the non-DC node loses power',
     unit: 's',
     ratioMax: 0.85,
   },
   standby: {
     measure: 'standby',
-    what: 'crm node standby, until its service is started elsewhere',
+    what: 'switchover time after crm node standby',
     unit: 's',
     ratioMax: 0.5,
   },

@@ -83,7 +83,7 @@ function sizes(isQuick: boolean): readonly BenchSize[] {
 function measureAll(words: BenchWords): readonly Row[] {
   const isCompared = hasReference();
   if (!isCompared)
-    process.stdout.write('crm_simulate and time are not installed: nothing is compared\n');
+    process.stdout.write('crm_simulate and time are not installed: skipping the comparison\n');
   process.stdout.write(
     `${line(['resources', 'nodes', 'state', 'ms', 'cpu ms', 'peak MB', 'ref cpu', 'ref MB', 'cpu ratio'])}\n`,
   );

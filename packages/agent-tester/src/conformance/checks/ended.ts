@@ -89,14 +89,14 @@ export const CHECKS_OF_STOP = defineChecks([
     act: (facts) => callAgent(facts, 'stop'),
     judge: judgeStop(
       'stop of a hung service',
-      'send KILL if TERM has no effect after a few seconds',
+      'send SIGKILL if SIGTERM has no effect after a few seconds',
     ),
   },
   ...STOP_LEFT,
 ]);
 
 function withoutProcess({ hasProcess }: TestFacts): string | undefined {
-  return hasProcess ? undefined : 'no process of the service was found';
+  return hasProcess ? undefined : 'no service process was found';
 }
 
 export function expectStopped(what: string): NonNullable<AgentCheck['judge']> {
@@ -116,7 +116,7 @@ export function judgeStop(what: string, way: string): NonNullable<AgentCheck['ju
     const [left] = observed.processes.first;
     if (left === undefined) return NO_FINDINGS;
     return checkFault(
-      `${what} exited with 0 while process ${left.pid} (${left.command}) was still running: wait for it to exit, and send KILL if TERM has no effect`,
+      `${what} exited with 0 while process ${left.pid} (${left.command}) was still running: wait for it to exit, and send SIGKILL if SIGTERM has no effect`,
     );
   };
 }

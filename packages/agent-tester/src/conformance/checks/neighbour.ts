@@ -22,7 +22,7 @@ export const CHECKS_OF_NEIGHBOURS = defineChecks([
       // Both resources have the same parameter values, so they may well refer to the same service.
       if (Object.keys(facts.subject.parameters).length > 0)
         return checkAdvice(
-          'this agent treats two resources with the same parameters as one: mark the parameter that distinguishes them with unique="1" to prevent such a configuration',
+          'this agent cannot distinguish between two resources that have the same parameters: mark the identifying parameter with unique="1" to prevent such a configuration',
         );
       return checkFault(
         `monitor of a second resource of this agent, which was never started, ${describeCallEnd(end)}: name its files after $OCF_RESOURCE_INSTANCE, or mark the parameter that distinguishes two resources with unique="1"`,
@@ -61,7 +61,7 @@ export const CHECKS_OF_NEIGHBOURS = defineChecks([
       if (code === OCF.ok) return NO_FINDINGS;
       facts.role = 'unknown';
       return checkFault(
-        'stopping one resource also stopped another of the same agent: terminate only the process that this resource started, never all processes of that name',
+        'stopping one resource also stopped another that uses the same agent: terminate only the process that this resource started, never all processes with that name',
       );
     },
   },

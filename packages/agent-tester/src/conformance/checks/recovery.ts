@@ -43,7 +43,7 @@ export const RECOVER: readonly AgentCheck[] = [
 
 export const KILL: AgentCheck = {
   name: 'kill',
-  title: 'kill of the service process',
+  title: 'killing the service process',
   isQuiet: true,
   needs: 'started',
   leaves: 'killed',
@@ -54,7 +54,7 @@ export const KILL: AgentCheck = {
 /** Suspends the service's top-level process. Its children keep running. */
 export const FREEZE: AgentCheck = {
   name: 'freeze',
-  title: 'suspension of the service process',
+  title: 'suspending the service process',
   isQuiet: true,
   needs: 'started',
   appliesTo: ({ hasProcess }) => hasProcess,

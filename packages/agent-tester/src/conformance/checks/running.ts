@@ -21,12 +21,12 @@ const PLACES: readonly {
   {
     place: 'other-folder',
     what: 'in a different working directory',
-    way: 'use absolute paths, such as $HA_RSCTMP/NAME, because the cluster guarantees no particular working directory',
+    way: 'use absolute paths, such as $HA_RSCTMP/NAME, because the cluster does not guarantee a particular working directory',
   },
   {
     place: 'with-home',
     what: 'with a HOME',
-    way: 'store nothing in HOME, because it is set when the agent is run manually but not when the cluster runs it',
+    way: 'do not store anything in HOME, because that variable is set when the agent is run manually but not when the cluster runs it',
   },
 ];
 

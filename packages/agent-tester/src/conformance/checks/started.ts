@@ -112,7 +112,9 @@ function judgeStart(
   if (facts.firstProcess === undefined) {
     const isSilent = end === undefined || agentWords(end) === '';
     const way = isSilent ? 'make it print the reason to stderr, because ' : '';
-    return checkFault(`${how}: ${way}nothing more can be checked until it starts on this host`);
+    return checkFault(
+      `${how}: ${way}no further checks can run until the service starts on this host`,
+    );
   }
   const { pid, command } = facts.firstProcess;
   return checkFault(
@@ -129,14 +131,14 @@ function judgeFirstMonitor(
     facts.role = 'unknown';
     facts.canStart = false;
     return checkFault(
-      `monitor with an interval ${describeCallEnd(recurringEnd)}, but with 0 without an interval: exit with 0 while the service is running`,
+      `monitor with an interval ${describeCallEnd(recurringEnd)}, whereas monitor without an interval exited with 0: exit with 0 while the service is running`,
     );
   }
   const how = `monitor right after the start ${describeCallEnd(end)}`;
   if (code === OCF.promoted) {
     facts.role = 'promoted';
     const way = hasTestedAction(facts.metadata, 'promote')
-      ? 'make start leave the service unpromoted, because only the cluster promotes'
+      ? 'make start leave the service unpromoted, because only the cluster decides when to promote it'
       : 'exit with 0, because the agent has no promote action';
     return checkFault(`${how}: ${way}`);
   }
@@ -163,7 +165,7 @@ function judgeLastingProcesses({ observed }: CheckRun, facts: TestFacts): CheckF
   const writing = left.find(({ hasCallOutput }) => hasCallOutput);
   if (writing === undefined) return NO_FINDINGS;
   return checkFault(
-    `the service (process ${writing.pid}, ${writing.command}) inherited the output of start, which is no longer read, and will die the next time it prints: ${OTHER_OUTPUT}`,
+    `the service (process ${writing.pid}, ${writing.command}) inherited the output pipe of the start action, which is no longer read, so it will die the next time it prints: ${OTHER_OUTPUT}`,
   );
 }
 
@@ -178,7 +180,7 @@ function judgeRecurringMonitor(run: CheckRun, facts: TestFacts): CheckFindings {
     firstProcess === undefined ? '' : ` (process ${firstProcess.pid}, ${firstProcess.command})`;
   const way =
     firstProcess?.hasCallOutput === true
-      ? `it wrote to the output of start, which is no longer read, so ${OTHER_OUTPUT}`
+      ? `it wrote to the output pipe of the start action, which is no longer read, so ${OTHER_OUTPUT}`
       : 'check its log, and make start fail if the service does not stay up';
   return checkFault(
     `start exited with 0, but the service${process} exited right afterward: ${way}`,

@@ -40,7 +40,7 @@ export const CHECKS_BEFORE_START = defineChecks([
     judge: ({ codes: [code], ends: [end] }) => {
       if (code === OCF.unimplemented) return NO_FINDINGS;
       return checkFault(
-        `an unknown action ${describeCallEnd(end)}: exit with 3 (unimplemented feature), so that the cluster does not assume that it succeeded`,
+        `an unknown action ${describeCallEnd(end)}: exit with 3 (unimplemented feature), so that the cluster does not assume that the action succeeded`,
       );
     },
   },

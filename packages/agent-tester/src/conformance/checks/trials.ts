@@ -12,7 +12,7 @@ import type { TestCallEnd, AgentTrial, TrialResult } from '../protocol.ts';
 type Judge = (result: TrialResult) => CheckFindings;
 
 const TRACK_ALL = 'track every process that the service starts, as stopServiceProcess does';
-const RELEASE_ALL = 'unmount everything that holds the filesystem, or fail';
+const RELEASE_ALL = 'remove every mount that keeps the filesystem in use, or report a failure';
 
 export const CHECKS_OF_TRIALS = defineChecks([
   {
@@ -23,7 +23,7 @@ export const CHECKS_OF_TRIALS = defineChecks([
     ),
     appliesTo: ({ canStart }) => canStart,
     // If an agent fails the basic checks, its results in a harder scenario are unreliable.
-    skip: ({ hasFault }) => (hasFault ? 'fix the faults above first' : undefined),
+    skip: ({ hasFault }) => (hasFault ? 'fix the errors above first' : undefined),
   },
   trial(
     'wrapper',
@@ -40,7 +40,7 @@ export const CHECKS_OF_TRIALS = defineChecks([
     'a service that was started by hand',
     findsInstance(
       'a service that was started by hand',
-      'look for the service itself, not only for a file that start has written',
+      'look for the service itself, not just for a file written by the start action',
     ),
   ),
   trial(
@@ -53,7 +53,7 @@ export const CHECKS_OF_TRIALS = defineChecks([
     'a filesystem that was mounted by hand',
     findsInstance(
       'a filesystem that was mounted by hand',
-      'read /proc/self/mountinfo, not only a file that start has written',
+      'read /proc/self/mountinfo, not just a file written by the start action',
     ),
   ),
   trial(
@@ -107,11 +107,11 @@ function leavesNothing(what: string, fix: string): Judge {
     if (!endedWith(stop, OCF.ok))
       return {
         faults: [],
-        advice: [`${what} ${describeCallEnd(stop)}, which gets the node fenced`],
+        advice: [`${what} ${describeCallEnd(stop)}, which would cause the node to be fenced`],
       };
     return left.length === 0
       ? NO_FINDINGS
-      : checkFault(`${what} ended with 0 and left ${left.slice(0, 3).join(', ')}: ${fix}`);
+      : checkFault(`${what} exited with 0 but left behind ${left.slice(0, 3).join(', ')}: ${fix}`);
   };
 }
 
@@ -137,7 +137,7 @@ function sparesBystanders(fix: string): Judge {
       mistaken,
       leavesNothing(
         'stop while other processes are running',
-        'wait until it is gone, or report a failure',
+        'wait until the resource has fully stopped, or report a failure',
       )(result),
     );
   };

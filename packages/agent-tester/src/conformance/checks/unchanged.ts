@@ -33,7 +33,7 @@ export function checkUnchanged(
       if (code === (role === 'promoted' ? OCF.promoted : OCF.ok)) return NO_FINDINGS;
       facts.role = 'unknown';
       return checkFault(
-        `${title} changed the service, because monitor then ${describeCallEnd(end)}: leave the service unchanged`,
+        `${title} changed the state of the service (monitor then ${describeCallEnd(end)}): leave the service unchanged`,
       );
     },
   };

@@ -19,7 +19,10 @@ export async function findCibToImport(
     const [, whole, number] = /^(pe-\w+-(\d+))\.bz2$/.exec(name) ?? [];
     return file === whole || file === number;
   });
-  if (first === undefined) return fail(`file ${file} was not found here or in ${directory}`);
+  if (first === undefined)
+    return fail(
+      `file ${file} was not found, and there is no matching scheduler input in ${directory}`,
+    );
   if (more.length === 0) return ok(join(directory, first));
   return fail(
     `${file} is ambiguous: it matches ${[first, ...more].join(', ')}; specify the full name`,

@@ -49,7 +49,7 @@ export const cibLevel: ShellLevel = {
       names: 'new',
       help: "Copy the cluster's configuration and switch to the copy.",
       details:
-        'All commands read and change the copy until you run "cib use live". No resources run in a copy; use "configure simulate" to see what would happen.',
+        'All commands operate on the copy until you run "cib use live". No resources run in a copy; use "configure simulate" to see what would happen.',
       arguments: [{ name: 'NAME', kind: 'text' }],
       options: [
         { ...FORCE, help: 'overwrite an existing copy' },

@@ -42,14 +42,14 @@ export const CLUSTER_TOOL_COMMANDS: readonly ShellCommand[] = [
   defineShellCommand({
     names: 'remove',
     help: 'Stop another node and permanently remove it from the cluster.',
-    details: `The node's resources move first. It is then removed from corosync.conf on all nodes, from the ring and from the CIB, and its key, watchdog configuration and copy of the CIB are deleted. The command is refused if the remaining cluster would be unsafe, such as two nodes without fencing, or if the node is unreachable and not confirmed off.`,
+    details: `The node's resources are moved away first. The node is then removed from corosync.conf on all nodes, from the ring and from the CIB, and its key, watchdog configuration and copy of the CIB are deleted. The command is refused if the remaining cluster would be unsafe (for example, two nodes without fencing), or if the node is unreachable and not confirmed off.`,
     arguments: [{ name: 'NODE', kind: 'node' }],
     run: async (shell, { node }) =>
       (await import('./remove-node.ts')).removeNodeFromCluster(shell, node),
   }),
   defineShellCommand({
     names: 'rename',
-    help: 'Rename the cluster, either on all nodes or not at all.',
+    help: 'Rename the cluster. The name is changed on all nodes or on none.',
     arguments: [{ name: 'NAME', kind: 'text' }],
     run: async (shell, { name }) =>
       (await import('../corosync/distribute.ts')).renameCluster(shell, name),

@@ -225,11 +225,14 @@ async function stopAndClean(shell: CrmShell, node: ClusterHost): Promise<Result<
   if (end?.answer.ok === true) {
     const trouble = end.answer.value;
     if (trouble === undefined)
-      printShellInfo(shell, `${node.name} has left; its key and configuration were deleted`);
+      printShellInfo(
+        shell,
+        `${node.name} has left the cluster; its key and configuration have been deleted`,
+      );
     else
       printShellWarning(
         shell,
-        `${node.name} has left, but still has the key (${trouble}): delete ${list} on that node, or generate a new key (holdfast keygen)`,
+        `${node.name} has left the cluster but still has the cluster key (${trouble}): delete ${list} on that node, or generate a new key (holdfast keygen)`,
       );
     return ok(undefined);
   }
@@ -240,7 +243,7 @@ async function stopAndClean(shell: CrmShell, node: ClusterHost): Promise<Result<
     );
   printShellWarning(
     shell,
-    `${node.name} could not be reached and still has the key: delete ${list} on that node, or generate a new key (holdfast keygen)`,
+    `${node.name} could not be reached and still has the cluster key: delete ${list} on that node, or generate a new key (holdfast keygen)`,
   );
   return ok(undefined);
 }

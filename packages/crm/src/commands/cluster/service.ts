@@ -73,7 +73,7 @@ async function stop(shell: CrmShell): Promise<ShellExitCode> {
   if (answer === 'interrupted') {
     printShellInfo(
       shell,
-      'the shutdown continues; run crm cluster stop again to see what it is waiting for',
+      'the shutdown is still in progress; run crm cluster stop again to see what it is waiting for',
     );
     return SHELL_EXIT_INTERRUPTED;
   }

@@ -78,7 +78,7 @@ function tellNews(
     const time =
       ageMs === null || limitMs === null
         ? ''
-        : `, ${seconds(ageMs)} of at most ${seconds(limitMs)}`;
+        : `, ${seconds(ageMs)} elapsed (timeout ${seconds(limitMs)})`;
     printShellInfo(shell, `waiting for ${what}${time}`);
   }
   const isStuck = waitsFor.length > 0 && waitsFor.every(({ limitMs }) => limitMs === null);

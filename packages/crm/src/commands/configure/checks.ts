@@ -266,6 +266,6 @@ function maskedValues(parsed: ParsedCrmObject): readonly ObjectFault[] {
   if (parsed.kind === 'topology') return [];
   return [...everyElement(parsed.element)].filter(hasMaskedSecret).map(({ attributes }) => ({
     id: parsed.element.attributes['id'] ?? '',
-    text: `${attributes['name'] ?? 'the recipient'} is the mask that "show" prints, not the secret; "save" writes the real value`,
+    text: `${attributes['name'] ?? 'the recipient'} contains the placeholder that "show" prints instead of the secret; use "save" to get the real value`,
   }));
 }

@@ -134,7 +134,7 @@ function whyNotRemoved(cib: XmlElement, running: readonly string[]): string {
   const [names, command] = [running.join(', '), `resource stop ${running.join(' ')}`];
   const one = running.length === 1;
   if (isStopping)
-    return `${names} ${one ? 'is' : 'are'} still stopping; run "crm -w ${command}" to wait for the stop`;
+    return `${names} ${one ? 'is' : 'are'} still stopping; run "crm -w ${command}" to wait for the stop to complete`;
   return `${names} ${one ? 'is running; stop it' : 'are running; stop them'} first (crm -w ${command}), or use delete --force`;
 }
 
@@ -192,7 +192,7 @@ export function showSchema(
   if (wanted !== undefined && wanted !== schema)
     return reportShellError(
       shell,
-      `the schema remains ${schema}: all older formats are supported without conversion`,
+      `the schema is still ${schema}: all older formats are supported without conversion`,
     );
   shell.io.out(`${schema}\n`);
   return SHELL_EXIT_OK;

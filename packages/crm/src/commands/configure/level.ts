@@ -151,7 +151,8 @@ const CHANGING: readonly ShellCommand[] = [
     names: 'edit',
     usage: 'edit [xml] [ID …]',
     help: 'Edit the configuration with the editor set in EDITOR.',
-    details: 'If the text is invalid, it can be reopened with each error shown above its line.',
+    details:
+      'If the edited configuration is invalid, you can reopen it with each error shown above the offending line.',
     arguments: [SELECTION],
     run: (shell, words) => withDraft(shell, (draft) => editDraft(shell, draft, words)),
   }),

@@ -62,7 +62,7 @@ function checkProof(
   const canTell = actions.length === 0 || actions.some((action) => action['name'] === 'status');
   if (isTrusted && canTell && actions.length > 0)
     return [
-      `${name} can report whether a node is off, which is more reliable than its exit code; remove ${TRUST_EXIT_CODE}`,
+      `${name} can report whether a node is off, which is more reliable than the agent's exit code; remove ${TRUST_EXIT_CODE}`,
     ];
   if (isTrusted || canTell || !supportsFenceStatus({ agent: name.replace(/^stonith:/, '') }))
     return [];

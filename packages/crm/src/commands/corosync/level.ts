@@ -230,6 +230,6 @@ function changeLines(changes: readonly ConfChangeRecord[]): readonly string[] {
     ...(now.length === 0 ? [] : ['Effective immediately:', ...now]),
     ...(later.length === 0
       ? []
-      : ['Effective after holdfastd is restarted on every node:', ...later]),
+      : ['Takes effect after holdfastd is restarted on every node:', ...later]),
   ];
 }

@@ -32,7 +32,7 @@ export async function runExplainCommand(
   if (input.topic || name !== undefined) {
     if (topic !== undefined) return explainTopic(shell, topic, input);
     const what =
-      name === undefined ? 'is not a topic' : `takes no further argument, but got "${name}"`;
+      name === undefined ? 'is not a topic' : `takes no further arguments, but "${name}" was given`;
     return reportShellError(
       shell,
       `explain: "${subject}" ${what}; the topics are ${EXPLAIN_TOPICS.join(', ')}`,

@@ -91,7 +91,7 @@ function explainRepeat(
         ? `there is no quorum; ${obstacle.reason}`
         : `on ${disk.node}, ${obstacle.reason}`;
     return {
-      notes: [`it would be refused again: ${note}`],
+      notes: [`the change would be refused again: ${note}`],
       ways: disk === undefined ? obstacle.ways : [diskWayOut(disk)],
     };
   }
@@ -103,7 +103,7 @@ function explainRepeat(
       notes,
       ways: [
         wayOut({
-          purpose: 'retry the change unless it was applied; to check',
+          purpose: 'retry the change unless it has already been applied; to check',
           command: 'crm configure history',
         }),
       ],
@@ -115,7 +115,7 @@ const FAULTS_OF_THE_CHANGE: Readonly<Record<string, WayOut>> = {
   invalid: wayOut({ first: 'correct the error above and retry the change' }),
   unsafe: wayOut({ first: 'follow the advice above and retry the change' }),
   stale: wayOut({
-    purpose: 'redo the change on the current configuration; to see what others changed',
+    purpose: 'reapply the change to the current configuration; to see what others have changed',
     command: 'crm configure history',
   }),
   forbidden: wayOut({

@@ -24,7 +24,7 @@ export function diskWayOut({ node, trouble, mountPoint }: DiskTroubleRecord): Wa
     const purpose = `repair the file system; to see the errors`;
     return wayOut({ purpose, node, command: 'dmesg | tail' });
   }
-  const purpose = `free some space; to see what is using it`;
+  const purpose = `free up some space; to see what is using it`;
   const path = /^[\w./-]+$/.test(mountPoint) ? mountPoint : '/var';
   return wayOut({ purpose, node, command: `du -xah ${path} | sort -h | tail -5` });
 }

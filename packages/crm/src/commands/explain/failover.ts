@@ -87,7 +87,9 @@ function describeOtherLosses(
     .filter((name) => name !== node);
   return others
     .slice(0, 1)
-    .map((name) => `lost at the same time: ${namesText(others)} (crm explain failover ${name})`);
+    .map(
+      (name) => `nodes lost at the same time: ${namesText(others)} (crm explain failover ${name})`,
+    );
 }
 
 function describeEvent({ node }: Failover, { event, text, fields }: DaemonLogLine): string {
@@ -212,7 +214,7 @@ function explainSteps(facts: ClusterFacts, failover: Failover, steps: readonly S
     const fence = explainOpenFence(facts, open);
     return {
       ...answer,
-      state: `${lost} and is not confirmed off yet`,
+      state: `${lost} and has not been confirmed off yet`,
       notes: [fence.reason],
       ways: fence.ways,
     };
@@ -272,7 +274,7 @@ function explainLongest(
   if (name === 'started') {
     const last = resources.reduce((a, b) => ((b.atMs ?? 0) > (a.atMs ?? 0) ? b : a));
     const way = wayOut({
-      purpose: 'see what it waited for',
+      purpose: 'see what the resource was waiting for',
       command: `crm history resource ${last.resource}`,
     });
     return longest(`waiting for the ${last.task} of ${last.resource} to finish`, way);
@@ -317,7 +319,7 @@ function explainUnknown(
     return {
       ...answer,
       state,
-      reason: `the log of ${logs} shows no matching node loss in the last ${FAILOVER_DAYS} days`,
+      reason: `no matching node loss has been logged on ${logs} in the last ${FAILOVER_DAYS} days`,
       ways: [],
     };
   }

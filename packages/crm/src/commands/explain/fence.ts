@@ -147,7 +147,7 @@ function explainFailures(
     reason: `fencing${by} failed ${failures === 1 ? 'once' : `${failures} times`}: ${reason}`,
     notes: [
       isGivenUp
-        ? 'the cluster has stopped retrying until its state changes'
+        ? 'the cluster has stopped retrying and will not try again until its state changes'
         : 'the cluster is still retrying',
     ],
     ways: [repair, ...confirmWays(facts, name)],

@@ -23,7 +23,7 @@ export function interfaceFault(
     const way = wayOut({ node, command: `ip link set ${name} up` });
     return { reason: `${subject} is administratively down`, way };
   }
-  const first = `reconnect ${name} on ${node} (cable, switch port); the link then recovers automatically`;
+  const first = `reconnect ${name} on ${node} (cable, switch port); the link will then recover automatically`;
   return state === 'up'
     ? undefined
     : { reason: `${subject} has no carrier`, way: wayOut({ first }) };

@@ -21,14 +21,14 @@ export function explainPastFence(facts: ClusterFacts, fence: FenceRecord): Answe
     const drill = wayOut({ first: 'repair the device', command: `crm fence drill ${target}` });
     return {
       ...answer,
-      state: `${ended}; it is now a member`,
+      state: `${ended}; the node is now a cluster member`,
       notes,
       ways: state === 'failed' ? [drill] : [],
     };
   }
   return {
     ...answer,
-    state: `${ended}; it is now offline`,
+    state: `${ended}; the node is now offline`,
     notes: notes.concat(localLinkFault(facts, [target])?.reason ?? []),
     ways: returnWays(facts, target),
   };
@@ -48,7 +48,7 @@ function causeOf(fence: FenceRecord, failed: readonly FenceRecord[]): string | u
 }
 
 function describeEarlierTries(failed: readonly FenceRecord[]): readonly string[] {
-  const count = failed.length === 1 ? '1 try' : `${failed.length} tries`;
+  const count = failed.length === 1 ? '1 attempt' : `${failed.length} attempts`;
   return failed.slice(-1).map(({ detail }) => `${count} failed earlier: ${detail}`);
 }
 
@@ -104,7 +104,7 @@ export function fenceReasonOf(fence: FenceRecord | undefined): string | undefine
 
 /** Converts the scheduler's fencing reason into a clause that follows "because". */
 export function causeText(cause: string | undefined): string {
-  if (cause === undefined) return 'of a reason that was not recorded';
+  if (cause === undefined) return 'of an unrecorded condition';
   return CAUSES[cause] ?? cause;
 }
 

@@ -87,9 +87,10 @@ export function explainNoQuorum(facts: ClusterFacts): Answer {
 const POLICY_EFFECTS: Readonly<Record<string, string>> = {
   stop: 'it is not running any resources or accepting changes',
   freeze: 'it is not starting any resources or accepting changes (no-quorum-policy=freeze)',
-  demote: 'it runs only unpromoted instances and accepts no changes (no-quorum-policy=demote)',
+  demote:
+    'it is running only unpromoted instances and is not accepting changes (no-quorum-policy=demote)',
   fence: 'its nodes will be fenced (no-quorum-policy=fence)',
-  ignore: 'it would normally stop, but keeps running (no-quorum-policy=ignore)',
+  ignore: 'its resources would normally be stopped, but are left running (no-quorum-policy=ignore)',
 };
 
 function arbitratorNotes({ arbitrator }: ClusterFacts): readonly string[] {

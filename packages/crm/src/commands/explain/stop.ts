@@ -107,7 +107,7 @@ function explainFailedStop(
   const fence = explainOpenFence(facts, node);
   return {
     ...stop,
-    notes: [`${node.name} must be fenced to recover it; ${fence.reason}`],
+    notes: [`${node.name} must be fenced before the resource can be recovered; ${fence.reason}`],
     ways: [...fence.ways.slice(0, 1), cleanup],
   };
 }
@@ -129,7 +129,7 @@ function explainHeldStop(
   };
   if (pending?.task === 'stop' && (pendingNode ?? node) === node) {
     const ways = [wayOut({ first: 'wait for the stop to finish or time out' })];
-    return [{ ...stop, reason: 'its agent is still stopping it', ways }];
+    return [{ ...stop, reason: 'the stop operation is still in progress', ways }];
   }
   if (node.isUnclean) {
     const fence = explainOpenFence(facts, node);
@@ -180,7 +180,7 @@ function describeHeldLeave({ cluster, stopping }: ClusterFacts, { name }: Cluste
     inMs === null
       ? 'after shutdown-escalation'
       : `in ${formatDuration(milliseconds(Math.ceil(inMs / 1000) * 1000))} (shutdown-escalation)`;
-  return `this prevents ${name} from leaving the cluster; it will leave anyway ${when}`;
+  return `this is preventing ${name} from leaving the cluster; the node will leave anyway ${when}`;
 }
 
 function explainUnblocked(
@@ -194,7 +194,7 @@ function explainUnblocked(
     return {
       ...answer,
       state,
-      reason: 'no stop has failed, is waiting or is in progress',
+      reason: 'no stop operations have failed, are waiting or are in progress',
       ways: [],
     };
   }
@@ -211,12 +211,12 @@ function explainUnblocked(
               command: 'crm explain stop',
             }),
           ];
-    return { ...answer, state, reason: 'no stop is blocked on that node', ways };
+    return { ...answer, state, reason: 'no stop operation is blocked on that node', ways };
   }
   const limit =
     wait.ageMs === null || wait.limitMs === null
       ? ''
-      : `, ${secondsText(wait.ageMs)} of at most ${secondsText(wait.limitMs)}`;
+      : `, ${secondsText(wait.ageMs)} elapsed (timeout ${secondsText(wait.limitMs)})`;
   return {
     ...answer,
     state,

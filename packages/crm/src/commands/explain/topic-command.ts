@@ -130,7 +130,7 @@ async function answerTopic(
             read.value.refusals.filter(({ node }) => (name ?? node) === node),
           ),
         );
-      const message = `holdfastd on ${facts.cluster.node} is an older version that does not record refused changes: run crm cluster restart to start the upgraded one`;
+      const message = `holdfastd on ${facts.cluster.node} is an older version that does not record refused changes: run crm cluster restart to complete the upgrade`;
       return read.fault.code === 'unknown-method' ? fail({ code: 'unsupported', message }) : read;
     }
     case 'failover': {

@@ -46,7 +46,7 @@ async function askDevices(shell: CrmShell, { node, device }: DrillRequest): Prom
 async function cycle(shell: CrmShell, { node, device }: DrillRequest): Promise<ShellExitCode> {
   const question = `This drill will power ${node} OFF and on again, and its resources will be recovered elsewhere. Continue?`;
   if (!(await askConfirmation(shell, question))) {
-    const text = `the drill of ${node} was not run: --really cuts its power and requires confirmation or --force`;
+    const text = `the drill for ${node} was not run: --really cuts power to the node and requires confirmation or --force`;
     return reportShellError(shell, text, SHELL_EXIT_UNSAFE);
   }
   const goesDown = await warnIfLocalNode(shell, node);

@@ -41,7 +41,7 @@ export const fenceShellLevel: ShellLevel = {
     }),
     defineShellCommand({
       names: 'race',
-      help: 'Show which node fences which after a network split, and which survives.',
+      help: 'Show which node would fence which after a network split, and which would survive.',
       options: [JSON_OPTION],
       run: (shell, { json }) => showFenceRace(shell, json),
     }),
@@ -69,7 +69,7 @@ export const fenceShellLevel: ShellLevel = {
     powerCommand('on', 'Power on a node.'),
     defineShellCommand({
       names: 'confirm',
-      help: 'Confirm that a lost node is off. Verify this first.',
+      help: 'Confirm that a lost node is off. Make sure that it really is off first.',
       arguments: [NODE],
       run: (shell, { node }) => confirmNodeOffFromShell(shell, node),
     }),

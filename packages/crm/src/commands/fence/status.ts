@@ -89,7 +89,7 @@ function targetLines({ levels, isHeld, budgetMs, node }: Target): readonly strin
       ? [`  NO DEVICE can fence it: if ${node} is lost, its resources cannot be recovered`]
       : levels.map((devices, index) => `  level ${index + 1}: ${devices.join(' and ')}`);
   const held = isHeld
-    ? ['  it is back online, but rejoins only when the fencing in progress has finished']
+    ? ['  it is back online, but will not rejoin until the fencing in progress has finished']
     : [];
   return [
     ...plan,

@@ -67,9 +67,11 @@ async function askOtherNodes(
   const absent = others.filter(({ name }) => !members.includes(name));
   return [
     ...answers.map(({ host, answer }) =>
-      answer.ok ? answer : fail(`the history of ${host.name} is missing: ${answer.fault}`),
+      answer.ok ? answer : fail(`the history from ${host.name} is unavailable: ${answer.fault}`),
     ),
-    ...absent.map(({ name }) => fail(`the history of ${name} is missing: it is not a member`)),
+    ...absent.map(({ name }) =>
+      fail(`the history from ${name} is unavailable: the node is not a cluster member`),
+    ),
   ];
 }
 
@@ -85,7 +87,7 @@ async function askHistory(
   const { code, stdout, stderr } = end.value;
   const [said = ''] = stderr.trim().split('\n');
   if (code !== 0 && isLegacyUnknownCommand(said))
-    return fail('it runs an older Holdfast version that keeps no history: upgrade it');
+    return fail('it is running an older Holdfast version that does not keep a history: upgrade it');
   try {
     return ok(JSON.parse(stdout.toString('utf8')) as unknown);
   } catch {
@@ -113,5 +115,5 @@ export async function fetchDecision(
     },
   );
   if (answer !== undefined) return answer.answer;
-  return fail(own.ok ? `decision ${number} of ${node} is no longer available` : own.fault.message);
+  return fail(own.ok ? `decision ${number} on ${node} is no longer available` : own.fault.message);
 }

@@ -45,7 +45,9 @@ export async function readNodeHistory(shell: CrmShell, window: ReportWindow): Pr
     missing: [
       ...(decisions.ok ? [] : [missingDecisions(node, decisions.fault)]),
       ...(status.ok ? missingForDisk(status.value) : []),
-      ...(isLogRefused ? [`only root can read the log of ${node}: its events are missing`] : []),
+      ...(isLogRefused
+        ? [`only root can read the log on ${node}, so that node's events are not shown`]
+        : []),
     ],
   };
 }
@@ -63,8 +65,8 @@ function isRefused(cause: unknown): boolean {
 
 function missingDecisions(node: string, { code, message }: RpcFault): string {
   return code === 'unknown-method'
-    ? `holdfastd on ${node} is an older version that does not record decisions: run crm cluster restart to start the upgraded one`
-    : `the decisions of ${node} are missing: ${message}`;
+    ? `holdfastd on ${node} is an older version that does not record decisions: run crm cluster restart to complete the upgrade`
+    : `the decisions made by ${node} are unavailable: ${message}`;
 }
 
 /** Events that are omitted because they are redundant or of no interest. */

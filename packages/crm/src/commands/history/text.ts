@@ -63,7 +63,10 @@ export function decisionListText(
     ];
   });
   const hidden = decisions.length - shown.length;
-  const more = hidden > 0 ? [`${hidden} older: crm history list ${decisions.length}`] : [];
+  const more =
+    hidden > 0
+      ? [`${hidden} older not shown; to list all: crm history list ${decisions.length}`]
+      : [];
   const last = decisions.at(-1)?.name ?? '';
   const help = `Run crm history show ${last} to see the causes and results of the last decision.`;
   return `${[...lines, ...more, help].join('\n')}\n`;

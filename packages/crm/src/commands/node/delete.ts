@@ -52,7 +52,7 @@ async function confirmOffUnlessDown(shell: CrmShell, name: string): Promise<Shel
   if (state.value === 'left-active') return refuseLeftActive(shell, name);
   printShellWarning(
     shell,
-    `${name} has neither stopped its resources nor been fenced, so they may still be running; run "crm node fence ${name}" to make sure that they are not`,
+    `${name} has neither stopped its resources nor been fenced, so the resources may still be running; run "crm node fence ${name}" to make sure that they are stopped`,
   );
   return confirmNodeOffFromShell(shell, name);
 }

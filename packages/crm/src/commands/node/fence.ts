@@ -52,7 +52,7 @@ export async function fenceNodeFromShell(
   ) {
     return reportShellError(
       shell,
-      `${name} was not fenced: fencing cuts its power and requires confirmation or --force`,
+      `${name} was not fenced: fencing cuts power to the node and requires confirmation or --force`,
       SHELL_EXIT_UNSAFE,
     );
   }
@@ -101,7 +101,7 @@ export async function confirmNodeOffFromShell(
   const known = await resolveNodeName(shell, called);
   if (!known.ok) return reportShellDaemonFault(shell, known.fault);
   const name = known.value;
-  const question = `You are confirming that ${name} is off and will stay off until it is deliberately started. If it is not, data will be destroyed. Is it off?`;
+  const question = `You are confirming that ${name} is off and will stay off until it is deliberately started. If it is still running, data will be corrupted. Is it off?`;
   if (!(await askConfirmation(shell, question))) {
     return reportShellError(
       shell,

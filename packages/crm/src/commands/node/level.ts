@@ -105,7 +105,7 @@ export const nodeLevel: ShellLevel = {
     }),
     defineShellCommand({
       names: 'clearstate',
-      help: 'Confirm that a lost node is off. Verify this first.',
+      help: 'Confirm that a lost node is off. Make sure that it really is off first.',
       arguments: [NODE],
       run: (shell, { node }) => clearNodeStateFromShell(shell, node),
     }),
@@ -250,7 +250,8 @@ async function showUtilization(shell: CrmShell, name: string, key: string): Prom
   if (!read.ok) return reportShellDaemonFault(shell, read.fault);
   const entry = findNodeElement(read.value.cib, name);
   const found = entry && nvpairValue(entry, 'utilization', key);
-  if (found === undefined) return reportShellError(shell, `${name} has no utilization ${key}`, 105);
+  if (found === undefined)
+    return reportShellError(shell, `${name} has no utilization attribute ${key}`, 105);
   shell.io.out(`${found}\n`);
   return SHELL_EXIT_OK;
 }

@@ -59,7 +59,7 @@ async function unblock(shell: CrmShell): Promise<ShellExitCode> {
   if (!before.ok) return reportShellDaemonFault(shell, before.fault);
   const { waitingFor } = before.value.quorum;
   const absent = waitingFor.length === 0 ? 'the absent nodes' : waitingFor.join(' and ');
-  const question = `You are confirming that no resources of this cluster are running on ${absent}, and that none will run there before those nodes rejoin. Otherwise data will be destroyed. If those nodes ran more recently than this one, this node's configuration and data are stale, and changes made on those nodes may be lost. Stop waiting for them?`;
+  const question = `You are confirming that no cluster resources are running on ${absent}, and that none will run there before those nodes rejoin. Otherwise, data will be corrupted. If those nodes were active more recently than this one, this node's configuration and data are stale, and changes made on those nodes may be lost. Stop waiting for them?`;
   if (!(await askConfirmation(shell, question))) {
     return reportShellError(
       shell,
@@ -84,7 +84,7 @@ async function expected(shell: CrmShell, votes: number): Promise<ShellExitCode> 
   if (votes < expectedVotes && !(await askConfirmation(shell, question))) {
     return reportShellError(
       shell,
-      `expected votes remain ${expectedVotes}: lowering them is safe only if all absent nodes are off; verify this, then repeat the command with --force`,
+      `expected votes is still ${expectedVotes}: lowering it is safe only if all absent nodes are off; verify this, then repeat the command with --force`,
       SHELL_EXIT_UNSAFE,
     );
   }

@@ -82,5 +82,5 @@ async function runValidation(shell: CrmShell, element: XmlElement): Promise<Shel
   if (said !== '') shell.io.err(`${said}\n`);
   const why =
     reason === '' ? `validate-all returned ${rc}` : redactSecrets(reason, parameters, privateNames);
-  return reportShellError(shell, `the agent rejects these parameters: ${why}`);
+  return reportShellError(shell, `the agent rejected these parameters: ${why}`);
 }

@@ -33,7 +33,7 @@ export async function unpackNodeReport(
     [...words, `--exclude=*/${REPORT_OVERVIEW_FILE}`],
     archive,
   );
-  if (code !== 0) return fail(`cannot unpack its report: ${stderr.trim()}`);
+  if (code !== 0) return fail(`cannot unpack that node's report: ${stderr.trim()}`);
   for (const entry of await readdir(directory, { recursive: true, withFileTypes: true })) {
     if (!entry.isFile()) continue;
     const path = join(entry.parentPath, entry.name);

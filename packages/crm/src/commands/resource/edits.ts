@@ -36,7 +36,8 @@ export function requireResource(cib: XmlElement, id: string): Result<XmlElement,
     id,
     everyResourceElement(cib).map(({ attributes }) => attributes['id'] ?? ''),
   );
-  const hint = near === undefined ? 'crm resource status lists them.' : `Did you mean ${near}?`;
+  const hint =
+    near === undefined ? 'Run crm resource status to list the resources.' : `Did you mean ${near}?`;
   return fail(`there is no resource ${id}. ${hint}`);
 }
 

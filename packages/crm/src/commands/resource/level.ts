@@ -86,7 +86,7 @@ export const resourceLevel: ShellLevel = {
     ...RESOURCE_VIEW_COMMANDS,
     defineShellCommand({
       names: 'log',
-      help: 'Shows the output of the agent and the service of a resource, with secrets masked.',
+      help: "Shows the output of a resource's agent and service, with secrets masked.",
       arguments: [RESOURCE],
       options: [
         { name: '--node', value: { name: 'NODE', kind: 'node' }, help: 'default: all nodes' },
@@ -94,7 +94,7 @@ export const resourceLevel: ShellLevel = {
           name: '--lines',
           short: '-n',
           value: { name: 'COUNT', kind: 'number' },
-          help: 'the last lines of each log; default: 50',
+          help: 'number of lines to show from the end of each log; default: 50',
         },
         { name: '--follow', short: '-f', help: 'keep printing new lines until interrupted' },
       ],
@@ -102,7 +102,7 @@ export const resourceLevel: ShellLevel = {
     }),
     defineShellCommand({
       names: 'cleanup',
-      help: 'Clears failures, and probes the resource again where it has failed.',
+      help: 'Clears failures, and probes the resource again on the nodes where it has failed.',
       ...CLEANUP_WORDS,
       run: runCleanupCommand,
     }),

@@ -73,12 +73,13 @@ export async function showResourceLog(
   for (const { attributes } of primitives.filter((each) => each.attributes['class'] === 'systemd'))
     printShellInfo(
       shell,
-      `the full output of a unit is in the journal of its node: journalctl -u ${attributes['type'] ?? ''}`,
+      `the unit's full output is in the journal on the node where it runs: journalctl -u ${attributes['type'] ?? ''}`,
     );
   if (input.follow) return follow(printer, sources);
   if (sources.length > 0 && sources.every(({ error }) => error !== undefined))
     return SHELL_EXIT_FAILED;
-  if (printer.heading === '') printShellInfo(shell, `nothing is logged for ${input.resource}`);
+  if (printer.heading === '')
+    printShellInfo(shell, `nothing has been logged for ${input.resource}`);
   return SHELL_EXIT_OK;
 }
 

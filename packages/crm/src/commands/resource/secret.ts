@@ -39,7 +39,7 @@ export async function runSecretCommand(
   if (shell.cibFile !== undefined && !/^(show|check)$/.test(action))
     return reportShellError(
       shell,
-      'a copy of the configuration is in use, but secret files belong to the live cluster; switch to it with "cib use live"',
+      'a copy of the configuration is in use, but secret files belong to the live cluster; switch to the live cluster with "cib use live"',
       SHELL_EXIT_UNSAFE,
     );
   const read = await fetchCib(shell);
@@ -57,7 +57,11 @@ export async function runSecretCommand(
     case 'show':
     case 'check':
       if (now !== SECRET_IN_FILE)
-        return reportShellError(shell, `${parameter} of ${resource} is not stored in a file`, 105);
+        return reportShellError(
+          shell,
+          `parameter ${parameter} of ${resource} is not stored in a file`,
+          105,
+        );
       return useSecret(shell, input);
     case 'delete':
       return forgetSecret(shell, input, null);
@@ -89,7 +93,7 @@ function stashSecret(
   if (now === undefined || now.trim() === '')
     return reportShellError(shell, `${parameter} is not set for ${resource}`, 105);
   if (now !== SECRET_IN_FILE) return keepSecret(shell, input, now);
-  printShellInfo(shell, `${parameter} of ${resource} is already stored in a file`);
+  printShellInfo(shell, `parameter ${parameter} of ${resource} is already stored in a file`);
   return SHELL_EXIT_OK;
 }
 
@@ -143,7 +147,9 @@ async function useSecret(shell: CrmShell, input: SecretInput): Promise<ShellExit
   const { action, resource, parameter } = input;
   if (action === 'check') return checkSecret(shell, input);
   if (action === 'show') {
-    shell.io.out(`${parameter} of ${resource} is stored in ${secretPath(shell, input)}\n`);
+    shell.io.out(
+      `parameter ${parameter} of ${resource} is stored in ${secretPath(shell, input)}\n`,
+    );
     return SHELL_EXIT_OK;
   }
   const read = await readSecretFiles(shell, input, ({ isLocal }) => isLocal);

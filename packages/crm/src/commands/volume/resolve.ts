@@ -61,7 +61,7 @@ export async function resolveSplitBrain(
   const where =
     copy.value === undefined
       ? 'No backup copy will be made.'
-      : `A copy of its disk will be saved on that node in ${copy.value.folder}.`;
+      : `A backup copy of that node's disk will be saved there in ${copy.value.folder}.`;
   const question = `${where} Discard the data on ${dropped.node}?`;
   if (!request.isAgreed && !(await askConfirmation(shell, question))) {
     const text = 'nothing was discarded; use --yes to run without confirmation';

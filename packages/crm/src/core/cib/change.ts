@@ -174,7 +174,7 @@ export function reportShellReceipt(shell: CrmShell, receipt: Receipt): ShellExit
   if (!receipt.durable && receipt.storedOn.length > 0) {
     printShellWarning(
       shell,
-      `the change is stored on ${receipt.storedOn.join(', ')} but is not safe from loss yet: a node that is not confirmed off may lack it, come back first, and override it. Fence the missing node, or wait until it has joined.`,
+      `the change is stored on ${receipt.storedOn.join(', ')} but could still be lost: a node that is not confirmed off and does not have the change could restart first and overwrite it. Fence the missing node, or wait until it has rejoined.`,
     );
   }
   return SHELL_EXIT_OK;

@@ -171,7 +171,7 @@ void t.test("a removed node's files are deleted, and any that remain are reporte
   t.equal(await shell.runCommand('cluster', 'remove', 'hathree'), 0);
   t.match(
     shell.said.err,
-    `WARNING: hathree has left, but still has the key (it went wrong): delete ${path},`,
+    `WARNING: hathree has left the cluster but still has the cluster key (it went wrong): delete ${path},`,
   );
   t.notMatch(
     formatXml(daemon.cib),

@@ -64,7 +64,7 @@ void t.test('crm explain stop reports each blocked stop', async (t) => {
   }
   // Outside a group, an ordering constraint with an unmanaged resource does not block the stop.
   const free = await leavingNode(t, separate('is-managed=false'), order('db', 'app'));
-  t.match((await crm(free, ['explain', 'stop'])).out, /no stop is blocked/);
+  t.match((await crm(free, ['explain', 'stop'])).out, /no stop operation is blocked/);
 });
 
 void t.test('crm cluster stop reports a blocked stop while it waits', async (t) => {

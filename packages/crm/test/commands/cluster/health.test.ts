@@ -66,7 +66,7 @@ void t.test('each problem is reported with its fix', (t) => {
     [{ ...base, clockOffsetsMs: { hatwo: -2500 } }, /2.5 s behind/],
     [{ ...base, nowMs: 140 * DAY_MS }, /last verified 41 days ago: run crm fence drill haone/],
     [{ ...base, fencing: { targets: [target], paths: [] } }, /no fence device/],
-    [fencedBy('fence-pdu'), /never been verified: run crm fence drill haone/],
+    [fencedBy('fence-pdu'), /never been tested: run crm fence drill haone/],
     [fencedBy('fence-watchdog'), /only a watchdog or manual fencing is available/],
     [fencedBy('fence_holdfast_manual'), /only a watchdog or manual fencing is available/],
     [fencedBy('', 10), /only a watchdog or manual fencing is available/],

@@ -13,6 +13,6 @@ void t.test('a slow stop reports what it is waiting for', async (t) => {
   t.equal(code, 0);
   t.equal(
     err,
-    'INFO: waiting for stop of db on haone, 2 s of at most 60 s\nINFO: left the cluster\n',
+    'INFO: waiting for stop of db on haone, 2 s elapsed (timeout 60 s)\nINFO: left the cluster\n',
   );
 });

@@ -54,7 +54,7 @@ void t.test('invalid input is rejected with a fix and changes nothing', async (t
     },
     {
       line: 'primitive f stonith:fence_apc_snmp params ip=1 community=******',
-      says: 'is the mask that "show" prints',
+      says: 'contains the placeholder that "show" prints',
     },
   ];
   const daemon = await fakeDaemon(t);
@@ -126,9 +126,9 @@ void t.test('a change that is not durable causes a warning', async (t) => {
   t.equal(changed.code, 0);
   t.match(
     changed.err,
-    'the change is stored on haone but is not safe from loss yet: a node that is not confirmed off',
+    'the change is stored on haone but could still be lost: a node that is not confirmed off',
   );
-  t.match((await crm(daemon, ['node', 'standby', 'hatwo'])).err, 'is not safe from loss yet');
+  t.match((await crm(daemon, ['node', 'standby', 'hatwo'])).err, 'could still be lost');
 });
 
 void t.test('secrets are masked in all output', async (t) => {

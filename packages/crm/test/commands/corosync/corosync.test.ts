@@ -204,7 +204,7 @@ void t.test("verify checks the key's path and mode as the daemon does", async (t
     /^78 [^]*encryption is enabled\. .*etc\/corosync\/authkey: the key file does not exist/,
   );
   writeFileSync(join(right, 'authkey'), Buffer.alloc(128), { mode: 0o644 });
-  t.match(await verify(), /^78 [^]*its mode is 0644/);
+  t.match(await verify(), /^78 [^]*the file mode is 0644/);
   chmodSync(join(right, 'authkey'), 0o400);
   t.match(await verify(), /^0 /);
   shell.place.shell.client?.close();
@@ -229,7 +229,7 @@ void t.test(
     t.equal(await shell.run('corosync reload --dry-run'), 0);
     t.equal(
       shell.said.out,
-      'nothing was changed\nEffective immediately:\n  quorum.expected_votes: (none) → 5\nEffective after holdfastd is restarted on every node:\n  totem.token: 1000 → 5000\n',
+      'nothing was changed\nEffective immediately:\n  quorum.expected_votes: (none) → 5\nTakes effect after holdfastd is restarted on every node:\n  totem.token: 1000 → 5000\n',
     );
     t.match(shell.said.err, /WARNING: c:1: something\./);
     t.same(daemon.asked.at(-1)?.params, { dry: true, user: 'root' });
@@ -253,7 +253,7 @@ void t.test('unblocking and lowering expected votes require confirmation or --fo
   );
   t.notOk(asked().includes('quorum.unblock'));
   t.equal(await shell.run('quorum expected 1'), 107);
-  t.match(shell.said.err, /expected votes remain 2/);
+  t.match(shell.said.err, /expected votes is still 2/);
   t.equal(await shell.run('quorum expected 3'), 0, 'raising expected votes is safe');
   t.equal(await shell.run('quorum expected none'), 64);
   t.equal(await shell.run('quorum status'), 0);

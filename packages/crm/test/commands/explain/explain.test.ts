@@ -31,7 +31,7 @@ const ROWS: readonly (readonly [
     'a fence that is over',
     { daemon: { fences: [FAILED, fence({})] } },
     'fence',
-    /^hatwo was fenced \(reboot\) at .*; it is now a member\n {2}because it stopped responding\n {2}by haone using pdu: .*\n {2}1 try failed earlier: pdu: no answer\n$/,
+    /^hatwo was fenced \(reboot\) at .*; the node is now a cluster member\n {2}because it stopped responding\n {2}by haone using pdu: .*\n {2}1 attempt failed earlier: pdu: no answer\n$/,
   ],
   [
     'one that an operator requested from 0.2.0',
@@ -264,7 +264,7 @@ void t.test('invalid arguments produce a one-line error', async (t) => {
   const { ask } = await given(t, {});
   const rows = [
     ['quorom', 1, /no resource, node or topic quorom.*quorum/],
-    ['web hatwo', 64, /"web" takes no further argument, but got "hatwo"/],
+    ['web hatwo', 64, /"web" takes no further arguments, but "hatwo"/],
     ['--topic web', 64, /"web" is not a topic; the topics are fence, /],
     ['quorum haone', 64, /unexpected argument "haone"/],
     ['quorum --at 5m', 64, /--at applies only to fence, failover/],

@@ -2,7 +2,7 @@
 import t from 'tap';
 import { fence, given, refusal, type Situation } from '../../support/troubled-pair.js';
 
-const CHECK_FIRST = /unless it was applied; to check: crm configure history\n$/;
+const CHECK_FIRST = /unless it has already been applied; to check: crm configure history\n$/;
 
 const ROWS: readonly (readonly [title: string, Situation, subject: string, answer: RegExp])[] = [
   [

@@ -91,7 +91,7 @@ void t.test('fence status shows levels, path checks, failures and held nodes', a
     /10 consecutive fencing attempts FAILED: bmc2: login denied; retries exhausted, manual action/,
   );
   t.match(shell.said.out, /NO DEVICE can fence it/);
-  t.match(shell.said.out, /it is back online, but rejoins only when the fencing/);
+  t.match(shell.said.out, /it is back online, but will not rejoin until the fencing/);
   t.match(shell.said.out, /is in progress: hatwo is lost; current step: bmc2: off, try 1/);
   const one = await shellFor(daemon);
   t.equal(await one.run('fence status hatwo --json'), 0);

@@ -186,7 +186,10 @@ void t.test('the history commands produce the expected output', async (t) => {
   );
   t.equal(await shown('--local'), listed, 'an option without a command applies to list');
   t.equal(shell.said.err, '');
-  t.match(await shown('transitions', '1', '--local'), '1 older: crm history list 2');
+  t.match(
+    await shown('transitions', '1', '--local'),
+    '1 older not shown; to list all: crm history list 2',
+  );
   t.match(await shown('show', '1', '--local'), 'web start on hatwo: exit code 0');
   t.match(JSON.parse(await shown('show', '1', '--raw')), { decision: { number: 1 }, xml: CIB });
   t.match(JSON.parse(await shown('list', '--raw')), { node: 'haone', decisions: { length: 2 } });
@@ -270,7 +273,10 @@ void t.test('other nodes are queried over SSH, and those that fail are reported'
   t.match(shell.said.out, '1@hatwo  ');
   answer = { code: 1, stdout: Buffer.from(''), stderr: 'ERROR: "history" of crmsh is not here: …' };
   await other.runCommand('history', 'list');
-  t.match(shell.said.err, 'the history of hatwo is missing: it runs an older Holdfast version');
+  t.match(
+    shell.said.err,
+    'the history from hatwo is unavailable: it is running an older Holdfast version',
+  );
 });
 
 void t.test(

@@ -151,7 +151,7 @@ void t.test("secret commands in a shadow copy do not touch the cluster's files",
     'sync community',
   ])
     t.equal(await shell.run(`resource secret pdu ${line}`), 107, line);
-  t.match(shell.said.err, 'switch to it with "cib use live"');
+  t.match(shell.said.err, 'switch to the live cluster with "cib use live"');
   for (const node of ['haone', 'hatwo'])
     t.equal(readFileSync(join(on(node), FILE), 'utf8'), 'hush');
   t.equal(shell.files.get(copy), formatXml(daemon.cib));

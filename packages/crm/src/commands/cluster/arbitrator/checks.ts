@@ -65,7 +65,7 @@ export async function warnAboutArbitratorPlacement(
   if (warnings.length === 0 && conf.totem.links.length === 1 && isOnRingNetwork)
     printShellWarning(
       shell,
-      `the arbitrator ${host} is on the network of the cluster's only link: if that network fails, no node gets the vote; reach it over another network, or add a second link`,
+      `the arbitrator ${host} is on the same network as the cluster's only link: if that network fails, no node will get the arbitrator's vote; connect to the arbitrator over another network, or add a second link`,
     );
 }
 

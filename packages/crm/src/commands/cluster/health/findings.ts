@@ -173,7 +173,7 @@ function fencingProblems(
       ...(ways.length === 0
         ? [error('no fence device can fence this node: add one (docs/operate/fencing.md)', node)]
         : good === -Infinity
-          ? [error(`fencing has never been verified: run ${drill}`, node)]
+          ? [error(`fencing has never been tested: run ${drill}`, node)]
           : days > PROOF_DAYS_MAX
             ? [warning(`fencing was last verified ${days} days ago: run ${drill}`, node)]
             : []),

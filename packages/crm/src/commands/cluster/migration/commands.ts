@@ -173,7 +173,7 @@ function obstacleOf(
   if (first !== undefined)
     return `${first.name} is running on this host (PID ${first.pid}); first stop the cluster on every node: systemctl stop pacemaker corosync`;
   if (resources.length === 0) return undefined;
-  return `${resources.join(', ')} still running on this host although Pacemaker is stopped: disable maintenance mode and stop Pacemaker again, or stop the resources manually`;
+  return `resources are still running on this host (${resources.join(', ')}) although Pacemaker is stopped: disable maintenance mode and stop Pacemaker again, or stop the resources manually`;
 }
 
 /**
@@ -198,7 +198,7 @@ export async function moveBackToPacemaker(
   if (running.length > 0)
     return reportShellError(
       shell,
-      `${running.join(', ')} still running on this host: start Holdfast again and run crm cluster stop, or stop the resources manually`,
+      `resources are still running on this host (${running.join(', ')}): start Holdfast again and run crm cluster stop, or stop the resources manually`,
       SHELL_EXIT_UNSAFE,
     );
   const { changed } = cibs.value;

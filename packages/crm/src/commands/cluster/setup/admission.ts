@@ -207,7 +207,7 @@ async function obstacleToPlace(
       : `${node} is already a cluster member at ${addresses.join(', ')}; give this host another name (--node NAME)`;
   const seen = readClusterFromXml(read.value.cib, shell.io.now()).nodes;
   return seen.find(({ name }) => name === node)?.isUnclean === true
-    ? `${node} is not confirmed off; make sure that it is off, then run on a member: crm fence confirm ${node}`
+    ? `${node} is not confirmed off; make sure that it is off, then run this command on a cluster member: crm fence confirm ${node}`
     : undefined;
 }
 

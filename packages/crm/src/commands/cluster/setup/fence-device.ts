@@ -100,7 +100,7 @@ export async function drillFencing(
   const status = await callDaemonFromShell(shell, 'fence.status', {});
   if (!status.ok) return reportShellDaemonFault(shell, status.fault);
   const paths = status.value.paths.filter(({ target }) => nodes.includes(target));
-  shell.io.out('\nFencing paths, tested just now (no node was powered off):\n');
+  shell.io.out('\nFencing path test results (no node was powered off):\n');
   for (const line of fencePathTable(paths)) shell.io.out(`  ${line}\n`);
   const unfenced = nodes.filter(
     (node) => !paths.some(({ target, last }) => target === node && last?.isGood === true),

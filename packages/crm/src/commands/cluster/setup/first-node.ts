@@ -88,7 +88,7 @@ export async function setUpFirstNode(
   const { node, steps, begun } = plan.value;
   const foreign = foreignSetupFiles(shell, steps, begun);
   if (foreign.length > 0 && !input.force && !shell.options.isForced) {
-    const text = `this host has files of another cluster: ${foreign.join(', ')}; run crm cluster start to keep using that cluster, or use --force to move the files aside and create a new one`;
+    const text = `this host has files from another cluster: ${foreign.join(', ')}; run crm cluster start to keep using that cluster, or use --force to move the files aside and create a new one`;
     return reportShellError(shell, text, SHELL_EXIT_UNSAFE);
   }
   const beganAt = monotonicNow();

@@ -54,7 +54,7 @@ export async function findNodeWatchdog(
   const device = watchdogDevice(root);
   if (device === undefined)
     return fail(
-      `this host has no watchdog device: load its driver, or softdog (modprobe softdog)${isNeededByCluster ? '; a fence device of the cluster needs it' : ', or choose another --fence'}`,
+      `this host has no watchdog device: load the watchdog driver or softdog (modprobe softdog)${isNeededByCluster ? '; a fence device of the cluster needs it' : ', or choose another --fence'}`,
     );
   const disks = sharedFenceDisks(answers);
   for (const path of disks) {

@@ -45,7 +45,7 @@ const QDEVICE_OPTIONS = [
   {
     name: '--qdevice-heuristics',
     value: { name: 'COMMANDS', kind: 'text' },
-    help: 'semicolon-separated commands with full paths; a partition in which they succeed is preferred',
+    help: 'semicolon-separated commands with full paths; the arbitrator prefers a partition in which they succeed',
   },
   {
     name: '--qdevice-heuristics-mode',
@@ -94,7 +94,7 @@ With --qnetd-hostname, the cluster is created with an arbitrator (docs/operate/a
       help: 'name the cluster (default: ha- and eight random characters)',
     },
     ...NODE_OPTIONS,
-    { name: '--force', help: 'replace the files of another cluster, keeping backups next to them' },
+    { name: '--force', help: 'replace files from another cluster, keeping backups next to them' },
     { name: '--undo', help: 'roll back what init or join did on this host' },
     { name: '--from-pacemaker', help: 'migrate a Pacemaker cluster to Holdfast' },
     { name: '--dry-run', help: 'only show what would be done' },

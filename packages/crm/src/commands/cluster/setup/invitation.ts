@@ -42,7 +42,7 @@ export async function inviteHost(shell: CrmShell): Promise<ShellExitCode> {
         resolve(
           reportShellError(
             shell,
-            `${attempts} connection attempts without the correct code; the code has been revoked`,
+            `${attempts} connection attempts were made without the correct code; the code has been revoked`,
           ),
         );
     });

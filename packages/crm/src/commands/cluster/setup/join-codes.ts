@@ -36,7 +36,7 @@ export async function openJoinCodes(
     return isPossibleMemberAddress(address, hostAddresses(), where)
       ? ok(code.value)
       : fail(
-          `the code refers to ${address}, which is not on any network that this host shares with others; check for typos, or add --address if there is a router between the hosts`,
+          `the code refers to ${address}, which is not on any of this host's external networks; check for typos, or add --address if there is a router between the hosts`,
         );
   };
 }

@@ -22,7 +22,7 @@ To resume an interrupted join, run the command again. To roll it back, run crm c
       name: '--code',
       value: { name: 'CODE', kind: 'text' },
       isRepeated: true,
-      help: 'code from crm cluster invite on each member; - prompts for the codes, which hides them from other local users',
+      help: 'code from crm cluster invite, one per member; use - to be prompted for the codes, which hides them from other local users',
     },
     {
       name: '--replace',
@@ -42,7 +42,7 @@ To resume an interrupted join, run the command again. To roll it back, run crm c
       help: 'private key to log in with',
     },
     ...NODE_OPTIONS,
-    { name: '--force', help: 'replace the files of another cluster, keeping backups next to them' },
+    { name: '--force', help: 'replace files from another cluster, keeping backups next to them' },
   ],
   run: async (shell, input) => {
     const { host, code, hostKey, identity: identityFile } = input;

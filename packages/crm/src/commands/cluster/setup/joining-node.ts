@@ -111,7 +111,7 @@ async function joinOver(
   shell.io.out(`${host.name} is in cluster ${name} (${names}).\n`);
   const apartMs = Math.abs(shell.io.now() - now);
   if (apartMs > CLOCKS_MS_MAX) {
-    const text = `the clocks of the two hosts differ by ${Math.round(apartMs / 1000)} s; run on both: timedatectl set-ntp true`;
+    const text = `the clocks of the two hosts differ by ${Math.round(apartMs / 1000)} s; run this command on both hosts: timedatectl set-ntp true`;
     printShellWarning(shell, text);
   }
   const plan = await planJoin(shell, input, cluster.value);
@@ -218,7 +218,7 @@ async function carryOutJoin(
   const foreign = foreignSetupFiles(shell, steps.value, resumed.value);
   if (foreign.length > 0 && !force && !shell.options.isForced)
     return fail(
-      `this host has files of another cluster: ${foreign.join(', ')}; use --force to move them aside and join anyway`,
+      `this host has files from another cluster: ${foreign.join(', ')}; use --force to move them aside and join anyway`,
     );
   shell.io.out(`Setting up ${newcomer.node} …\n`);
   const done = await carryOutSetup(shell, steps.value, resumed.value);

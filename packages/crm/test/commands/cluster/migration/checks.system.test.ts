@@ -65,7 +65,7 @@ void t.test("the dry run and the migration perform the daemon's startup checks",
     [sbdFile(() => '', 'etc/default/sbd'), /differ/],
     [sbdFile((text) => `${text}SBD_STARTMODE=never`), /sysconfig\/sbd:4: SBD_STARTMODE=never/],
     [sbdFile((text) => `${text}SBD_WATCHDOG_DEV=/no/such`), /watchdog \/no\/such does not exist/],
-    [sbdFile(() => 'SBD_WATCHDOG_DEV=stand-in'), /node1 does not watch any shared disk/],
+    [sbdFile(() => 'SBD_WATCHDOG_DEV=stand-in'), /node1 is not monitoring any shared disk/],
     [remove('disk'), /too few of this node's SBD disks/],
     [(host) => createDisk(host, 60_000), /stonith-timeout is .* and msgwait is 2m/],
     [

@@ -82,7 +82,7 @@ void t.test('a host with a running resource is not migrated', async (t) => {
   put(root, 'b.runs', '');
   const { code, err } = await crm('--force', 'cluster', 'init', '--from-pacemaker');
   t.equal(code, 107);
-  t.match(err, 'b still running on this host although Pacemaker is stopped');
+  t.match(err, 'b) although Pacemaker is stopped');
   t.notOk(existsSync(join(root, 'etc/holdfast')));
 });
 

@@ -128,7 +128,7 @@ void t.test("a replacement host takes over the node's name and watchdog setup", 
   const code = await joinCluster(shell.place.shell, input, () => Promise.resolve(ok(member)));
   t.equal(code, 1);
   t.match(asked[1], { kind: 'prepare', node: 'hatwo', isReplacement: true });
-  t.match(shell.said.err, `files of another cluster: ${file};`);
+  t.match(shell.said.err, `files from another cluster: ${file};`);
 });
 
 void t.test('the shared disk is checked regardless of the first fence device', async (t) => {

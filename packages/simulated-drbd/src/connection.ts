@@ -74,7 +74,7 @@ export function onReport(step: Step, peer: Report): void {
   }
   const blocks = comparison.isFull ? allBlocks(state) : unionOfBlocks(own.marked, peer.marked);
   if (own.current === peer.current) updateMetadata(state, { isCurrentShared: true });
-  if (comparison.source === own.name) startResyncAsSource(step, blocks);
+  if (comparison.source === own.name) startResyncAsSource(step, blocks, peer.current);
   else {
     updateMetadata(state, { marked: blocks });
     becomeResyncTarget(step);

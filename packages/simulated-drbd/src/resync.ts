@@ -22,14 +22,24 @@ import { BLOCK_BYTES, type Generations } from './types.ts';
 const WINDOW_BLOCKS = 16;
 const IN_SYNC = { base: '', marked: [], isCrashedPrimary: false, isCurrentShared: false } as const;
 
-export function startResyncAsSource(step: Step, blocks: readonly number[]): void {
+/** `peerGeneration` is the target's current generation, if the nodes have just compared their reports. */
+export function startResyncAsSource(
+  step: Step,
+  blocks: readonly number[],
+  peerGeneration?: string,
+): void {
   const { state } = step;
   const metadata = metadataOf(state);
   const generation = randomIdentifier(state.random);
-  const history = withHistory(metadata, metadata.base);
+  // If several attempts fail before the target has the new identifier, its old one must not drop out of the history.
+  // The copies would then appear to be unrelated.
+  const retained = metadata.history.find((each) => each === peerGeneration);
+  const history = withHistory(metadata, retained ?? metadata.base);
   updateMetadata(state, { base: generation, history, marked: blocks });
   setDisk(state, 'UpToDate');
-  setPeerDisk(state, 'Inconsistent');
+  // The target can still be promoted until it has stored its new state. Only its first response proves that it has.
+  state.peerDisk = 'Inconsistent';
+  updateMetadata(state, { isPeerOutdated: false });
   state.connection = 'SyncSource';
   state.unsentBlocks = [...blocks];
   state.missingBlocks = blocks.length;
@@ -75,6 +85,7 @@ export function onSyncBlock(step: Step, block: number, data: Uint8Array): void {
 }
 
 export function onSyncNext(step: Step): void {
+  if (step.state.resyncedBlocks === 0) setPeerDisk(step.state, 'Inconsistent');
   countBlock(step);
   if (step.state.missingBlocks === 0) sendEnd(step);
   else sendNextBlock(step);

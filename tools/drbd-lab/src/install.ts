@@ -43,6 +43,9 @@ export function installDrbdPair(options: DrbdPairOptions): void {
   const { port = 7788, resource = 'r0', sizeBytes = 1024 * 1024, injectedBug } = options;
   const { fencing = 'resource-and-stonith' } = options;
   const [one, other] = checkNodes(options.nodes);
+  const invalid = [resource, one.name, other.name].find((name) => !/^\w[\w.-]*$/.test(name));
+  if (invalid !== undefined)
+    throw new Error(`"${invalid}" is not a valid name; use letters, digits, "_", "." and "-"`);
   if (!isValidDiskSize(sizeBytes))
     throw new Error(`sizeBytes is ${sizeBytes}; use a multiple of 4096 that is at most 4 MiB`);
   const metadata = synchronizedMetadata(prng(randomInt(2 ** 32)));

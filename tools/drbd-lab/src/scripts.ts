@@ -14,9 +14,12 @@ function nodeProgram(file: string): string {
   return `${quote(process.execPath)} ${quote(fileURLToPath(new URL(file, import.meta.url)))}`;
 }
 
-/** Waits up to 20 s while the node's process is starting. Fails at once if the node has no power. */
-const WAIT_FOR_PROCESS = `tries=0
-while read -r pid 2>/dev/null <"$run/pid" && kill -0 "$pid" 2>/dev/null && [ "$tries" -lt 400 ]; do
+/** Waits up to 20 s while the node's process is starting. Fails at once if the process is gone or is a zombie. */
+const WAIT_FOR_PROCESS = `is_running() {
+  read -r pid <"$run/pid" && read -r stat <"/proc/$pid/stat" && [ "\${stat#*') Z '}" = "$stat" ]
+} 2>/dev/null
+tries=0
+while is_running && [ "$tries" -lt 400 ]; do
   [ -e "$run/status.json" ] && tries=ready && break
   tries=$((tries + 1))
   sleep 0.05

@@ -37,6 +37,8 @@ declare module 'ssh2' {
     on(event: 'error', listener: (cause: ClientError) => void): Client;
     removeListener(event: 'close', listener: () => void): Client;
     connect(options: {
+      /** A stream to use instead of a TCP connection. */
+      sock?: NodeJS.ReadWriteStream;
       host: string;
       port: number;
       username: string;
@@ -125,6 +127,14 @@ declare module 'ssh2' {
     on(event: 'authentication', listener: (request: AuthContext) => void): void;
     on(event: 'ready' | 'close', listener: () => void): void;
     on(event: 'error', listener: (cause: Error) => void): void;
+    on(
+      event: 'tcpip',
+      listener: (
+        accept: () => NodeJS.ReadWriteStream,
+        reject: () => void,
+        info: { destPort: number },
+      ) => void,
+    ): void;
     on(event: 'session', listener: (accept: () => Session) => void): void;
     setNoDelay(on: boolean): void;
     end(): void;

@@ -10,9 +10,11 @@ import type { Client, ClientError } from 'ssh2';
 import { openSshConnection, type SshConnection } from './connection.ts';
 import { sshLogins, type SshCredentials } from './credentials.ts';
 import { checkHostKey, preferredHostKeys, type HostKeyCheck } from './host-key-check.ts';
+import { type SshProxy, startSshProxy } from './proxy.ts';
 import type { SshQuestions } from './questions.ts';
+import { resolveSshAlias, type SshSettings } from './ssh-config.ts';
 import { runAsRootOverSsh } from './sudo.ts';
-import type { SshTarget } from './target.ts';
+import type { SshDestination, SshTarget } from './target.ts';
 
 export type SshOptions = {
   /**
@@ -20,6 +22,16 @@ export type SshOptions = {
    * accepted.
    */
   readonly hostKeys?: readonly string[];
+  /** The host's public keys (`TYPE BASE64`), which are trusted in addition to those in known_hosts. */
+  readonly recordedHostKeys?: readonly string[] | undefined;
+  /** Returns the action by which the user can accept a fingerprint without a prompt, for error messages. */
+  readonly howToAcceptHostKey?: (fingerprint: string) => string;
+  /** The user and port to use if neither the destination nor the SSH configuration has them. Default: root and 22. */
+  readonly defaults?: Omit<SshTarget, 'host'> | undefined;
+  /** Another name of the host. It is used instead if the SSH configuration has an address or a proxy for it. */
+  readonly alias?: string;
+  /** A private key file to try before the user's own credentials. */
+  readonly preferredKeyFile?: string | undefined;
   /** A private key file to use instead of those in `~/.ssh`. */
   readonly identityFile?: string | undefined;
   /** Interactive prompts. If absent, anything that would require a prompt is an error. */
@@ -29,7 +41,7 @@ export type SshOptions = {
   /** Timeout for reaching the host. Time spent at prompts does not count. */
   readonly timeoutMs?: number;
   /** The SSH directory. Defaults to the current user's `~/.ssh`. */
-  readonly sshFolder?: string;
+  readonly sshDirectory?: string;
   /** The SSH agent socket. Defaults to `SSH_AUTH_SOCK`. An empty string disables the agent. */
   readonly agentSocket?: string;
 };
@@ -40,25 +52,27 @@ const LOGIN_MS = 120_000;
 const KEEPALIVE_MS = 5000;
 
 export async function connectOverSsh(
-  target: SshTarget,
+  destination: SshDestination,
   options: SshOptions = {},
 ): Promise<Result<SshConnection, string>> {
   // Load ssh2 on demand, because it is large and most commands do not use SSH.
   const { default: ssh2 } = await import('ssh2');
-  const { questions, identityFile } = options;
+  const { questions, identityFile, defaults = { user: 'root', port: 22 } } = options;
   if (identityFile !== undefined && !existsSync(identityFile))
     return fail(`private key file ${identityFile} does not exist`);
-  const sshFolder = options.sshFolder ?? join(userInfo().homedir, '.ssh');
-  const agentSocket = options.agentSocket ?? process.env['SSH_AUTH_SOCK'];
-  const credentials = { sshFolder, identityFile, agentSocket, questions, keyFaults: [] };
+  const sshDirectory = options.sshDirectory ?? join(userInfo().homedir, '.ssh');
+  const settings = await resolveSshAlias(destination, options.alias, defaults, sshDirectory);
+  if (!settings.ok) return settings;
+  const { target } = settings.value;
   const client = new ssh2.Client();
-  const isIn = await logIn(client, {
-    target,
-    credentials: { ...credentials, parseKey: ssh2.utils.parseKey },
-    hostKeys: { target, sshFolder, given: options.hostKeys ?? [], questions },
-    timeoutMs: options.timeoutMs ?? REACH_MS,
-  });
-  if (!isIn.ok) return isIn;
+  const proxy = startSshProxy(settings.value, sshDirectory, questions !== undefined);
+  const login = planLogin(settings.value, options, { proxy, parseKey: ssh2.utils.parseKey });
+  const loggedIn = await logIn(client, login);
+  if (!loggedIn.ok) {
+    login.prompts.abort();
+    return fail(await withProxyError(loggedIn.fault, proxy));
+  }
+  client.on('close', () => proxy?.stop());
   const connection = openSshConnection(client, target);
   if (options.asRoot !== true || target.user === 'root') return ok(connection);
   return runAsRootOverSsh(connection, questions);
@@ -66,20 +80,83 @@ export async function connectOverSsh(
 
 type Login = {
   readonly target: SshTarget;
+  readonly address: string;
+  readonly proxy: SshProxy | undefined;
   readonly credentials: SshCredentials;
   readonly hostKeys: HostKeyCheck;
   readonly timeoutMs: number;
+  /** Cancels a prompt that is still open when the login fails, which would otherwise keep the process alive. */
+  readonly prompts: AbortController;
 };
 
+function planLogin(
+  settings: SshSettings,
+  options: SshOptions,
+  { proxy, parseKey }: Pick<Login, 'proxy'> & Pick<SshCredentials, 'parseKey'>,
+): Login {
+  const { target, address } = settings;
+  const { identityFile, preferredKeyFile, hostKeys = [], recordedHostKeys = [] } = options;
+  const prompts = new AbortController();
+  const questions = cancelable(options.questions, prompts.signal);
+  // The user may need time for the prompts of a jump host.
+  const reachMs = proxy !== undefined && questions !== undefined ? LOGIN_MS : REACH_MS;
+  return {
+    target,
+    address,
+    proxy,
+    prompts,
+    timeoutMs: options.timeoutMs ?? reachMs,
+    credentials: {
+      preferredKeyFiles: preferredKeyFile === undefined ? [] : [preferredKeyFile],
+      keyFiles: identityFile === undefined ? settings.identityFiles : [identityFile],
+      agentSocket: options.agentSocket ?? agentSocketOf(settings),
+      questions,
+      keyFaults: [],
+      parseKey,
+    },
+    hostKeys: {
+      settings,
+      given: hostKeys,
+      recorded: recordedHostKeys.map((key) => Buffer.from(key.split(' ')[1] ?? '', 'base64')),
+      howToAccept: options.howToAcceptHostKey ?? (() => 'repeat the command in a terminal'),
+      questions,
+    },
+  };
+}
+
+function cancelable(
+  questions: SshQuestions | undefined,
+  signal: AbortSignal,
+): SshQuestions | undefined {
+  return (
+    questions && {
+      confirm: (question) => questions.confirm(question, signal),
+      secret: (prompt) => questions.secret(prompt, signal),
+    }
+  );
+}
+
+function agentSocketOf({ identityAgent = 'SSH_AUTH_SOCK' }: SshSettings): string | undefined {
+  if (identityAgent === 'none') return undefined;
+  const isVariable = identityAgent === 'SSH_AUTH_SOCK' || identityAgent.startsWith('$');
+  return isVariable ? process.env[identityAgent.replace('$', '')] : identityAgent;
+}
+
+async function withProxyError(fault: string, proxy: SshProxy | undefined): Promise<string> {
+  const output = (await proxy?.errorOutput()) ?? '';
+  proxy?.stop();
+  return output === '' ? fault : `${fault} (the jump host or proxy command reported: ${output})`;
+}
+
 function logIn(client: Client, login: Login): Promise<Result<void, string>> {
-  const { target, hostKeys, timeoutMs } = login;
+  const { target, address, proxy, hostKeys, timeoutMs } = login;
   return new Promise((resolve) => {
     // Our reason for rejecting the host is more informative than the library's resulting error.
     let refusal: string | undefined;
-    const giveUp = (said: string): void => {
+    const giveUp = (reason: string): void => {
       clearTimeout(late);
       client.destroy();
-      resolve(fail(refusal ?? said));
+      resolve(fail(refusal ?? reason));
     };
     const late = setTimeout(() => {
       giveUp(silence(login));
@@ -95,7 +172,8 @@ function logIn(client: Client, login: Login): Promise<Result<void, string>> {
       giveUp(`${target.host} closed the connection before login`);
     });
     client.connect({
-      host: target.host,
+      ...(proxy && { sock: proxy.stream }),
+      host: address,
       port: target.port,
       username: target.user,
       readyTimeout: LOGIN_MS,
@@ -136,7 +214,7 @@ function describeFault(cause: ClientError, login: Login): string {
   const { host, port, user } = login.target;
   const code = cause.code ?? '';
   if (['ENOTFOUND', 'EAI_AGAIN'].includes(code)) {
-    return `could not resolve host name ${host}; specify its address, or add it to /etc/hosts`;
+    return `could not resolve host name ${login.address}; specify its address, or add it to /etc/hosts`;
   }
   if (code === 'ECONNREFUSED') {
     return `no SSH server is listening on ${host} port ${port}; install openssh-server on that host`;

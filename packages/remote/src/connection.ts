@@ -2,6 +2,7 @@
 import { fail, ok, type Result } from '@holdfast/base';
 import type { Client } from 'ssh2';
 import { quoteForShell } from './quote.ts';
+import { StartMarkerFilter, withStartMarker } from './start-marker.ts';
 import type { SshTarget } from './target.ts';
 
 export type RemoteCommandOptions = {
@@ -60,7 +61,7 @@ chmod -- "$2" "$new"; sync -- "$new"; mv -f -- "$new" "$1"; trap - EXIT`;
 
 export function openSshConnection(client: Client, target: SshTarget): SshConnection {
   const run: RunRemoteCommand = (words, options = {}) =>
-    runRemoteCommand(client, target.host, quoteForShell(words), options);
+    runRemoteCommand(client, target.host, words, options);
   return {
     ...withRemoteFiles(target.host, run),
     target,
@@ -93,14 +94,26 @@ export function withRemoteFiles(host: string, run: RunRemoteCommand): RemoteFile
   };
 }
 
-type Heard = { stdout: Buffer[]; stderr: string; size: number; code: number | undefined };
+type Received = {
+  readonly filters: Readonly<Record<'stdout' | 'stderr', StartMarkerFilter>>;
+  readonly stdout: Buffer[];
+  readonly stderr: Buffer[];
+  size: number;
+  code: number | undefined;
+};
+
+function nothingReceived(marker: Buffer): Received {
+  const filters = { stdout: new StartMarkerFilter(marker), stderr: new StartMarkerFilter(marker) };
+  return { filters, stdout: [], stderr: [], size: 0, code: undefined };
+}
 
 function runRemoteCommand(
   client: Client,
   host: string,
-  command: string,
+  words: readonly string[],
   { input, timeoutMs = COMMAND_MS, onOutput }: RemoteCommandOptions,
 ): Promise<Result<RemoteOutput, string>> {
+  const marked = withStartMarker(words);
   return new Promise((resolve) => {
     const lost = (): void => {
       done(fail(`the connection to ${host} was lost; check that the host is up and reachable`));
@@ -114,31 +127,30 @@ function runRemoteCommand(
       done(fail(`a command on ${host} did not finish within ${timeoutMs / 1000} s`));
     }, timeoutMs);
     client.on('close', lost);
-    execOnHost(client, command, lost, (cause, channel) => {
+    execOnHost(client, quoteForShell(marked.words), lost, (cause, channel) => {
       if (cause !== undefined) {
         done(fail(`could not run a command on ${host}: ${cause.message}`));
         return;
       }
-      const heard: Heard = { stdout: [], stderr: '', size: 0, code: undefined };
-      const take = (data: Buffer): boolean => {
-        heard.size += data.length;
-        onOutput?.(data.toString());
-        if (heard.size <= OUTPUT_MAX) return true;
-        channel.close();
-        done(fail(`a command on ${host} printed more than ${OUTPUT_MAX / 1024 / 1024} MiB`));
-        return false;
+      const received = nothingReceived(marked.marker);
+      const receiveOn = (stream: 'stdout' | 'stderr') => (data: Buffer) => {
+        received.size += data.length;
+        if (received.size > OUTPUT_MAX) {
+          channel.close();
+          done(fail(`a command on ${host} printed more than ${OUTPUT_MAX / 1024 / 1024} MiB`));
+          return;
+        }
+        const output = received.filters[stream].filter(data);
+        received[stream].push(output);
+        if (output.length > 0) onOutput?.(output.toString());
       };
-      channel.on('data', (data) => {
-        if (take(data)) heard.stdout.push(data);
-      });
-      channel.stderr.on('data', (data) => {
-        if (take(data)) heard.stderr += data.toString();
-      });
+      channel.on('data', receiveOn('stdout'));
+      channel.stderr.on('data', receiveOn('stderr'));
       channel.on('exit', (code) => {
-        heard.code = code ?? -1;
+        received.code = code ?? -1;
       });
       channel.on('close', () => {
-        done(outputOf(heard, host));
+        done(outputOf(received, host));
       });
       // A command may exit before it has read all of its input.
       channel.on('error', () => undefined);
@@ -161,7 +173,16 @@ function execOnHost(
   }
 }
 
-function outputOf({ code, stdout, stderr }: Heard, host: string): Result<RemoteOutput, string> {
+function outputOf(
+  { code, stdout, stderr, filters }: Received,
+  host: string,
+): Result<RemoteOutput, string> {
   if (code === undefined) return fail(`a command on ${host} terminated without an exit code`);
-  return ok({ code, stdout: Buffer.concat(stdout), stderr });
+  if (filters.stdout.hasStarted)
+    return ok({ code, stdout: Buffer.concat(stdout), stderr: Buffer.concat(stderr).toString() });
+  const printed = Buffer.concat([filters.stdout.skipped, filters.stderr.skipped]).toString().trim();
+  const detail = printed === '' ? `exit code ${code}` : printed.replace(/\s+/g, ' ');
+  return fail(
+    `${host} accepted the login but did not run the command (${detail}); check the user's login shell and any forced command in authorized_keys`,
+  );
 }

@@ -3,17 +3,16 @@
  * available.
  */
 import { existsSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { errorMessage } from '@holdfast/base';
 import type { NextLogin, ParsedKey } from 'ssh2';
 import type { SshQuestions } from './questions.ts';
 import type { SshTarget } from './target.ts';
 
 export type SshCredentials = {
-  /** The directory with the user's keys, usually `~/.ssh`. */
-  readonly sshFolder: string;
-  /** A key file to try instead of the default ones. */
-  readonly identityFile: string | undefined;
+  /** The private key files to try, in order. Files that do not exist are skipped. */
+  readonly keyFiles: readonly string[];
+  /** Private key files to try before the agent. */
+  readonly preferredKeyFiles: readonly string[];
   readonly agentSocket: string | undefined;
   readonly questions: SshQuestions | undefined;
   /**
@@ -24,7 +23,6 @@ export type SshCredentials = {
   readonly parseKey: (text: Buffer, passphrase?: string) => ParsedKey | ParsedKey[] | Error;
 };
 
-const KEY_FILES = ['id_ed25519', 'id_ecdsa', 'id_rsa'];
 const PASSWORD_TRIES = 3;
 
 /** Yields one authentication attempt after another until no method is left. */
@@ -38,13 +36,12 @@ export async function* sshLogins(
   const { agentSocket, questions } = credentials;
   yield { type: 'none', username };
   if (isTaken('publickey')) {
+    // The server allows only a few attempts, which an agent with many keys could use up.
+    yield* keyLogins(username, credentials.preferredKeyFiles, credentials);
     if (agentSocket !== undefined && existsSync(agentSocket)) {
       yield { type: 'agent', username, agent: agentSocket };
     }
-    for (const file of keyFiles(credentials)) {
-      const key = await readKey(file, credentials);
-      if (key !== undefined) yield { type: 'publickey', username, key };
-    }
+    yield* keyLogins(username, credentials.keyFiles, credentials);
   }
   if (questions === undefined) return undefined;
   for (let tries = 0; tries < PASSWORD_TRIES; tries++) {
@@ -57,6 +54,17 @@ export async function* sshLogins(
     } else return undefined;
   }
   return undefined;
+}
+
+async function* keyLogins(
+  username: string,
+  files: readonly string[],
+  credentials: SshCredentials,
+): AsyncGenerator<NextLogin, void> {
+  for (const file of files.filter((each) => existsSync(each))) {
+    const key = await readKey(file, credentials);
+    if (key !== undefined) yield { type: 'publickey', username, key };
+  }
 }
 
 function answerPrompts(
@@ -72,11 +80,6 @@ function answerPrompts(
       finish(answers);
     })();
   };
-}
-
-function keyFiles({ identityFile, sshFolder }: SshCredentials): readonly string[] {
-  if (identityFile !== undefined) return [identityFile];
-  return KEY_FILES.map((name) => join(sshFolder, name)).filter((file) => existsSync(file));
 }
 
 async function readKey(

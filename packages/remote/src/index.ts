@@ -6,5 +6,6 @@ export {
   withRemoteFiles,
 } from './connection.ts';
 export { sshFingerprint } from './host-key.ts';
+export { generateSshKeyPair } from './key-pair.ts';
 export type { SshQuestions } from './questions.ts';
-export { parseSshTarget, type SshTarget } from './target.ts';
+export { parseSshTarget, type SshDestination, type SshTarget } from './target.ts';

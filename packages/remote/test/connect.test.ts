@@ -17,7 +17,7 @@ import {
   type SshQuestions,
 } from '#src/index.js';
 import t, { type Test } from 'tap';
-import { newSshKey, startSshHost, type SshHost } from './ssh-host.js';
+import { newSshKey, startSshHost, type SshHost, type SshHostOptions } from './ssh-host.js';
 
 const HOST_KEY = newSshKey();
 const OUR_KEY = newSshKey();
@@ -25,7 +25,7 @@ const OUR_KEY = newSshKey();
 /** Creates a directory like `~/.ssh` with the client key, and starts a host that accepts this key. */
 async function bench(
   t: Test,
-  host: { password?: string; hostKey?: string; env?: Record<string, string> } = {},
+  host: Partial<SshHostOptions> = {},
 ): Promise<{ host: SshHost; folder: string; options: SshOptions }> {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-remote-'));
   const started = await startSshHost({
@@ -38,7 +38,7 @@ async function bench(
     rmSync(folder, { recursive: true });
   });
   writeFileSync(join(folder, 'id_ed25519'), OUR_KEY.private);
-  return { host: started, folder, options: { sshFolder: folder, agentSocket: '' } };
+  return { host: started, folder, options: { sshDirectory: folder, agentSocket: '' } };
 }
 
 /** Simulates a user at a terminal who gives these answers, and records the prompts. */
@@ -86,7 +86,7 @@ void t.test('an unknown host key is shown, confirmed once, and then remembered',
   const place = await bench(t);
   const unasked = await refusal(place);
   const shown = /SHA256:[\w+/]{43}/.exec(unasked)?.[0] ?? '';
-  t.match(unasked, /pass that fingerprint with --host-key/);
+  t.match(unasked, /is unknown; verify .* then repeat the command in a terminal/);
 
   const doubtful = person([false]);
   t.equal(await refusal(place, { questions: doubtful }), 'nothing was done');
@@ -234,4 +234,49 @@ void t.test('each connection error has a message that says what to do', async (t
     /no SSH server is listening on 127.0.0.1 port \d+; install openssh-server/,
   );
   t.match(await at('x'.repeat(64), 22), /could not resolve host name x+; specify its address/);
+});
+
+void t.test('output from login scripts does not reach a file or a command result', async (t) => {
+  const loginScript = `printf 'Welcome\\nno newline'; echo 'stty: error' >&2; trap 'echo Bye' EXIT`;
+  const place = await bench(t, { loginScript });
+  const { run, readFile, writeFile } = await connect(t, place, { questions: person([true]) });
+  const content = Buffer.from(Array.from({ length: 70_000 }, (_, index) => index % 256));
+  const file = join(place.folder, 'key');
+  t.match(await writeFile(file, content), { ok: true });
+  t.same(await readFile(file), { ok: true, value: content });
+  let streamed = '';
+  const ran = await run(['echo', 'result'], { onOutput: (text) => (streamed += text) });
+  t.same(ran, { ok: true, value: { code: 0, stdout: Buffer.from('result\n'), stderr: '' } });
+  t.equal(streamed, 'result\n');
+});
+
+void t.test(
+  'a login that does not run the command is an error, even with exit code 0',
+  async (t) => {
+    const place = await bench(t, { loginScript: 'echo Please log in as debian.; exit 0' });
+    const { readFile } = await connect(t, place, { questions: person([true]) });
+    t.match(await readFile('/etc/hostname'), {
+      ok: false,
+      fault: /did not run the command \(Please log in as debian\.\)/,
+    });
+  },
+);
+
+void t.test('a recorded host key is trusted, and any other key is rejected', async (t) => {
+  const place = await bench(t);
+  const other = { recordedHostKeys: [newSshKey().public], questions: person([true]) };
+  t.match(await refusal(place, other), /the host key of 127\.0\.0\.1 has changed/);
+  await connect(t, place, { recordedHostKeys: [HOST_KEY.public] });
+});
+
+void t.test('an open prompt is canceled when the host closes the connection', async (t) => {
+  const place = await bench(t);
+  let prompt: AbortSignal | undefined;
+  const confirm = (_question: string, signal?: AbortSignal): Promise<boolean> => {
+    prompt = signal;
+    place.host.close();
+    return new Promise(() => undefined);
+  };
+  await refusal(place, { questions: { ...person([]), confirm } });
+  t.equal(prompt?.aborted, true);
 });

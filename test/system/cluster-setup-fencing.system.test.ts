@@ -32,13 +32,23 @@ void t.test(
     t.teardown(() => lab.close());
     const fence = (host: number): string =>
       `--address 127.85.1.${host} --fence ipmi --fence-address 127.85.2.${host} --fence-user admin --password-file -`;
-    succeeds(t, await crm('one', `cluster init --node haone ${fence(1)}`, 'secret\n'));
+    const init = await crm('one', `cluster init --node haone ${fence(1)}`, 'mistyped\n');
+    t.match(init, { code: 0, err: /fence-haone does not work: .*wrong password for user admin/ });
+    t.notMatch(init.out + init.err, 'mistyped');
+    const fix = /crm (resource param .* password) PASSWORD/.exec(init.err)?.[1] ?? '';
+    succeeds(t, await crm('one', `${fix} secret`));
 
     const { port } = await serveSsh('one', { address: '127.85.1.1', port: 0 });
     await serveSsh('two', { address: '127.85.1.2', port });
     const way = `cluster join 127.85.1.1:${port} --identity ${identity} --host-key ${hostKey}`;
     const second = await crm('two', `${way} --node hatwo ${fence(2)}`, 'secret\n');
     t.match(second, { code: 0, out: /hatwo +by haone +with fence-hatwo +proven/ });
+
+    t.match(
+      second.out,
+      /haone +by hatwo +with fence-haone +proven/,
+      'the suggested command worked',
+    );
 
     const third = `${way} --node hathree ${fence(3)}`;
     const unknown = await crm('three', third, 'secret\n');

@@ -1,7 +1,7 @@
 export { unitsAtBoot } from './systemd/boot-units.ts';
 export type { FenceAgentRunnerExit } from './types.ts';
 export { endLeftoverProcesses } from './journal/leftovers.ts';
-export { createRunners, type Runners } from './runners.ts';
+export { createRunners, type Runners, type RunnersOptions } from './runners.ts';
 export { writeAgentSecret } from './ocf/secrets.ts';
 export {
   createStandaloneRunner,

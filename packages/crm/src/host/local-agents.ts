@@ -1,13 +1,21 @@
 /** Queries this host's agents directly, for use when no daemon is available. */
 import { join } from 'node:path';
+import { callId } from '@holdfast/base';
 import { installedAgentModule, installedFolder } from '@holdfast/base/installation';
+import type { FenceAgentRun } from '@holdfast/fencing';
 import type { Methods } from '@holdfast/ipc';
-import { createRunners, type Runners } from '@holdfast/runners';
+import {
+  createRunners,
+  type FenceAgentRunnerExit,
+  type Runners,
+  type RunnersOptions,
+} from '@holdfast/runners';
 
 /** Calls `use` with runners that can query and execute agents. */
 export async function withLocalAgents<Answer>(
   root: string,
   use: (runners: Runners) => Promise<Answer>,
+  more: Partial<Pick<RunnersOptions, 'plugins' | 'onFenceExit'>> = {},
 ): Promise<Answer> {
   const runners = createRunners({
     root,
@@ -22,12 +30,32 @@ export async function withLocalAgents<Answer>(
     log: () => undefined,
     onExit: () => undefined,
     onFenceExit: () => undefined,
+    ...more,
   });
   try {
     return await use(runners);
   } finally {
     await runners.close();
   }
+}
+
+/** Runs one action of a built-in fence agent. */
+export async function runLocalFenceAgent(
+  root: string,
+  run: FenceAgentRun,
+): Promise<FenceAgentRunnerExit> {
+  let onExit: (end: FenceAgentRunnerExit) => void = () => undefined;
+  const start = (runners: Runners): Promise<FenceAgentRunnerExit> =>
+    new Promise((resolve) => {
+      onExit = resolve;
+      runners.runFence(callId(1), run);
+    });
+  return withLocalAgents(root, start, {
+    plugins: [installedAgentModule(run.agent)],
+    onFenceExit: (_call, end) => {
+      onExit(end);
+    },
+  });
 }
 
 /** Cache of agent lists, because every line of a script repeats the same query. */

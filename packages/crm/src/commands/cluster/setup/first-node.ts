@@ -38,6 +38,7 @@ import {
 } from './record.ts';
 import { runSetupUndo } from './rollback.ts';
 import { configureFencing } from './fence-device.ts';
+import { testFenceLogin } from './fence-login.ts';
 import { planFirstArbitrator, withArbitratorAnswer } from './first-arbitrator.ts';
 import { checkSetupPreconditions, findNodeWatchdog, firewallHint, hostAddresses } from './host.ts';
 import { awaitMembers } from './membership.ts';
@@ -102,7 +103,8 @@ export async function setUpFirstNode(
   shell.io.out(
     `${node} is the first node of an encrypted cluster, on ${ringAddresses(plan.value.answers).join(' and ')} (${seconds} s).\n`,
   );
-  tellNextSteps(shell, plan.value);
+  const { kind, answers } = plan.value;
+  printNextSteps(shell, plan.value, await testFenceLogin(shell, node, kind.device(node, answers)));
   return SHELL_EXIT_OK;
 }
 
@@ -199,11 +201,16 @@ function ringAddresses(answers: SetupAnswers): readonly string[] {
   return (answers['address'] ?? '').split(',');
 }
 
-function tellNextSteps(shell: CrmShell, { answers, kind }: FirstNodePlan): void {
+function printNextSteps(
+  shell: CrmShell,
+  { answers, kind }: FirstNodePlan,
+  fenceRisks: readonly string[],
+): void {
   const caveat = fenceKindCaveat(kind, answers['qnetd-hostname'] !== NO_ARBITRATOR);
   const addresses = ringAddresses(answers);
   const hint = firewallHint(shell.options.root);
   const notes = [
+    ...fenceRisks,
     'a single node provides no redundancy',
     ...(addresses.length > 1
       ? []

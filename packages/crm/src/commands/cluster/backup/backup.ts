@@ -1,0 +1,125 @@
+/** Implements `crm cluster backup`. */
+import { existsSync, lstatSync, statSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
+import { fail, ok, type Result } from '@holdfast/base';
+import { formatCib } from '@holdfast/cib';
+import { fetchCibConfiguration } from '../../../core/cib/change.ts';
+import { nothingRunsInCibFile } from '../../../core/cib/file.ts';
+import {
+  callDaemonFromShell,
+  type CrmShell,
+  printShellWarning,
+  reportShellDaemonFault,
+  reportShellError,
+  SHELL_EXIT_FAILED,
+  SHELL_EXIT_OK,
+  SHELL_EXIT_UNSAFE,
+  type ShellExitCode,
+} from '../../../core/shell.ts';
+import { findClusterHosts, onClusterHosts } from '../../../host/cluster-hosts.ts';
+import { readOwnCorosyncConf } from '../../../host/corosync-file.ts';
+import { writeHostFile } from '../../../host/replace-file.ts';
+import { catchHostFault } from '../../../host/system-errors.ts';
+import { type Backup, BACKUP_FORMAT, packBackup } from './archive.ts';
+import { encryptBackup, obtainPassphrase } from './encryption.ts';
+import { collectNodeFiles, selectBackupPaths } from './node-files.ts';
+
+type BackupInput = {
+  readonly file: string | undefined;
+  readonly encrypt: boolean;
+  readonly passphraseFile: string | undefined;
+  readonly force: boolean;
+};
+
+export async function backUpCluster(shell: CrmShell, input: BackupInput): Promise<ShellExitCode> {
+  if (shell.cibFile !== undefined)
+    return reportShellDaemonFault(shell, nothingRunsInCibFile(shell.cibFile.path));
+  if (shell.options.root === '/' && process.getuid?.() !== 0)
+    return reportShellError(shell, 'this command requires root', SHELL_EXIT_UNSAFE);
+  const status = await callDaemonFromShell(shell, 'cluster.status', {});
+  if (!status.ok) return reportShellDaemonFault(shell, status.fault);
+  const written = await catchHostFault(() => writeBackup(shell, input, status.value.cluster));
+  if (!written.ok) return reportShellError(shell, written.fault);
+  return written.value.isComplete ? SHELL_EXIT_OK : SHELL_EXIT_FAILED;
+}
+
+async function writeBackup(
+  shell: CrmShell,
+  input: BackupInput,
+  cluster: string,
+): Promise<Result<{ readonly isComplete: boolean }, string>> {
+  const isEncrypted = input.encrypt || input.passphraseFile !== undefined;
+  const file = input.file ?? defaultFileName(cluster, shell.io.now(), isEncrypted);
+  const obstacle = checkDestination(file, input.force || shell.options.isForced);
+  if (obstacle !== undefined) return fail(obstacle);
+  const passphrase = isEncrypted
+    ? await obtainPassphrase(shell, input.passphraseFile, true)
+    : ok(undefined);
+  if (!passphrase.ok) return passphrase;
+  const backup = await collectBackup(shell, cluster);
+  if (!backup.ok) return backup;
+  const packed = await packBackup(backup.value);
+  if (!packed.ok) return packed;
+  const bytes =
+    passphrase.value === undefined ? packed.value : encryptBackup(packed.value, passphrase.value);
+  await writeHostFile(file, bytes, { mode: 0o600 });
+  const { nodeFiles, manifest } = backup.value;
+  shell.io.out(describeBackup(file, [...nodeFiles.keys()], isEncrypted));
+  return ok({ isComplete: nodeFiles.size === manifest.nodes.length });
+}
+
+function describeBackup(file: string, nodes: readonly string[], isEncrypted: boolean): string {
+  const protection = isEncrypted
+    ? 'The archive is encrypted, and cannot be restored without the passphrase.'
+    : 'The archive contains the cluster key and passwords in plain text; use --encrypt to encrypt it.';
+  return `Saved the configuration and the files of ${nodes.join(' and ')} in ${resolve(file)}.
+${protection}
+Copy it to a host outside the cluster. Application data is not included.
+`;
+}
+
+function defaultFileName(cluster: string, now: number, isEncrypted: boolean): string {
+  const time = new Date(now).toISOString().replace(/[-:]|\.\d+/g, '');
+  return `holdfast-${cluster.replace(/[^\w.-]/g, '_')}-${time}.tar.gz${isEncrypted ? '.enc' : ''}`;
+}
+
+function checkDestination(file: string, isForced: boolean): string | undefined {
+  if (file === '-') return 'the archive cannot be written to standard output; specify a file name';
+  if (statSync(dirname(file), { throwIfNoEntry: false })?.isDirectory() !== true)
+    return `directory ${dirname(file)} does not exist`;
+  if (!existsSync(file)) return undefined;
+  if (!lstatSync(file).isFile()) return `${file} is not a regular file; specify another name`;
+  return isForced ? undefined : `${file} already exists; specify another name, or use --force`;
+}
+
+async function collectBackup(shell: CrmShell, cluster: string): Promise<Result<Backup, string>> {
+  const { root } = shell.options;
+  const own = await readOwnCorosyncConf(shell);
+  if (!own.ok) return own;
+  const read = await fetchCibConfiguration(shell);
+  if (!read.ok) return fail(read.fault.message);
+  const { conf } = own.value;
+  const paths = selectBackupPaths(root, conf, read.value.cib);
+  const hosts = await findClusterHosts(shell);
+  if (!hosts.ok) return hosts;
+  const answers = await onClusterHosts(shell, hosts.value, (access, { isLocal }) =>
+    collectNodeFiles(access, isLocal ? root : '', paths),
+  );
+  const nodeFiles = new Map<string, Buffer>();
+  for (const { host, answer } of answers) {
+    if (answer.ok) nodeFiles.set(host.name, answer.value);
+    else if (host.isLocal) return fail(`could not read this node's files: ${answer.fault}`);
+    else printShellWarning(shell, `the files of ${host.name} are not included: ${answer.fault}`);
+  }
+  const manifest = {
+    format: BACKUP_FORMAT,
+    cluster,
+    createdAt: new Date(shell.io.now()).toISOString(),
+    nodes: conf.nodes.map(({ name, addresses }) => ({
+      name,
+      addresses,
+      hasFiles: nodeFiles.has(name),
+    })),
+  };
+  return ok({ manifest, cib: formatCib(read.value.cib), nodeFiles });
+}

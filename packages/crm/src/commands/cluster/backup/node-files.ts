@@ -1,0 +1,101 @@
+/** Selects and collects the files of one node for a backup. */
+import { dirname, isAbsolute, normalize, relative } from 'node:path';
+import { fail, ok, type Result } from '@holdfast/base';
+import { everyElement, type XmlElement } from '@holdfast/cib';
+import type { CorosyncConf } from '@holdfast/corosync-conf';
+import type { ClusterHostAccess } from '../../../host/cluster-hosts.ts';
+import { clusterKeyPath } from '../../../host/cluster-key.ts';
+import { PACEMAKER_SECRETS } from '../../../host/secret-files.ts';
+import { SSH_TRUST_DIRECTORY } from '../../../host/ssh/peers.ts';
+
+/** Paths relative to the root directory. A path that does not exist on a node is skipped. */
+export type BackupPaths = {
+  readonly always: readonly string[];
+  /** Paths that are saved only if they do not belong to an installed package. */
+  readonly unlessPackaged: readonly string[];
+};
+
+const STANDARD_PATHS = ['etc/holdfast', 'etc/corosync', 'etc/default/holdfast', PACEMAKER_SECRETS];
+
+/** Parameters of fence agents whose value is a file that the agent needs. */
+const FILE_PARAMETERS = /^(passw(or)?d_script|snmp_priv_passwd_script|identity_file)$/;
+
+export function selectBackupPaths(root: string, conf: CorosyncConf, cib: XmlElement): BackupPaths {
+  const key = clusterKeyPath(conf);
+  const elements = [...everyElement(cib)];
+  const primitives = elements.filter(({ name }) => name === 'primitive' || name === 'template');
+  const usesDrbd = primitives.some(({ attributes }) =>
+    /^(volume|drbd)$/.test(attributes['type'] ?? ''),
+  );
+  const referenced = elements.flatMap(({ name, attributes }) => {
+    if (name === 'alert') return attributes['path'] ?? [];
+    return name === 'nvpair' && FILE_PARAMETERS.test(attributes['name'] ?? '')
+      ? (attributes['value'] ?? [])
+      : [];
+  });
+  const inRoot = (paths: readonly string[]): readonly string[] => [
+    ...new Set(paths.map(normalize).filter((path) => !/^(\.\.?(\/|$)|\/)/.test(path))),
+  ];
+  return {
+    always: inRoot([
+      ...STANDARD_PATHS,
+      ...(key === undefined ? [] : [relative(root, key)]),
+      ...(usesDrbd ? ['etc/drbd.conf', 'etc/drbd.d'] : []),
+    ]),
+    unlessPackaged: inRoot([
+      ...primitives.flatMap(agentPaths),
+      ...referenced.filter((path) => isAbsolute(path)).map((path) => path.slice(1)),
+    ]),
+  };
+}
+
+function agentPaths({ attributes }: XmlElement): readonly string[] {
+  const { class: standard, provider = '', type = '' } = attributes;
+  const unit = type.includes('.') ? type : `${type}.service`;
+  const ocf = `usr/lib/ocf/resource.d/${provider}/${type}`;
+  const units = [`etc/systemd/system/${unit}`, `etc/systemd/system/${unit}.d`];
+  const paths: Readonly<Record<string, readonly string[]>> = {
+    // The directory of a custom provider may also contain the libraries of its agents.
+    ocf: [dirname(ocf), ocf],
+    stonith: [`usr/sbin/${type}`],
+    lsb: [`etc/init.d/${type}`],
+    systemd: units,
+    service: [`etc/init.d/${type}`, ...units],
+  };
+  return type === '' ? [] : (paths[standard ?? ''] ?? []);
+}
+
+/**
+ * Writes a tar file to standard output. The arguments are the root directory, the paths to save, `--`, and the paths
+ * to save unless a package owns them. Links are followed, because their targets would be missing on a new host.
+ */
+const COLLECT = `cd "\${1:-\${HOLDFAST_ROOT:-/}}" || exit; shift
+packaged() {
+  [ "$PWD" = / ] && { dpkg -S "/$1" || dpkg -S "/\${1#usr/}" || rpm -qf "/$1"; } >/dev/null 2>&1
+}
+check=false
+for path do
+  if [ "$path" = -- ]; then check=true
+  elif [ -e "$path" ] && ! { $check && packaged "$path"; }; then printf '%s\\0' "$path"; fi
+done | tar -c -f - --dereference --hard-dereference --exclude=${SSH_TRUST_DIRECTORY} --null -T -`;
+
+/** Returns the node's files as a tar file. `root` is empty for another host, which uses its own root directory. */
+export async function collectNodeFiles(
+  access: ClusterHostAccess,
+  root: string,
+  { always, unlessPackaged }: BackupPaths,
+): Promise<Result<Buffer, string>> {
+  const ran = await access.run([
+    'sh',
+    '-c',
+    COLLECT,
+    'sh',
+    root,
+    ...always,
+    '--',
+    ...unlessPackaged,
+  ]);
+  if (!ran.ok) return ran;
+  const { code, stdout, stderr } = ran.value;
+  return code === 0 ? ok(stdout) : fail(stderr.trim().split('\n')[0] ?? '');
+}

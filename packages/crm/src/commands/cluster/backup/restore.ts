@@ -1,0 +1,146 @@
+/** Implements `crm cluster restore`. */
+import { mkdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { ok, type Result } from '@holdfast/base';
+import { CLUSTER_STATE_PATH } from '@holdfast/bootstrap';
+import {
+  callDaemonFromShell,
+  type CrmShell,
+  printShellInfo,
+  printShellWarning,
+  reportShellError,
+  SHELL_EXIT_OK,
+  SHELL_EXIT_UNSAFE,
+  type ShellExitCode,
+} from '../../../core/shell.ts';
+import { writeHostFile } from '../../../host/replace-file.ts';
+import { setDaemonAtBoot, startDaemonOfHost } from '../../../host/service.ts';
+import { catchHostFault } from '../../../host/system-errors.ts';
+import { checkSetupPreconditions } from '../setup/host.ts';
+import { setFileAside, SETUP_STATE_MODE } from '../setup/rollback.ts';
+import { compareWithHost, installEntry } from './restore-files.ts';
+import {
+  planRestore,
+  RESTORED_CIB_PATH,
+  type RestorePlan,
+  type RestoreSource,
+} from './restore-plan.ts';
+
+type RestoreInput = RestoreSource & {
+  readonly dryRun: boolean;
+  readonly noStart: boolean;
+  readonly force: boolean;
+};
+
+export async function restoreNode(shell: CrmShell, input: RestoreInput): Promise<ShellExitCode> {
+  const obstacle = input.dryRun ? undefined : await checkHost(shell);
+  if (obstacle !== undefined) return reportShellError(shell, obstacle, SHELL_EXIT_UNSAFE);
+  const plan = await catchHostFault(() => planRestore(shell, input));
+  if (!plan.ok) return reportShellError(shell, plan.fault);
+  describePlan(shell, plan.value, input.dryRun);
+  if (input.dryRun) return SHELL_EXIT_OK;
+  const conflicts = plan.value.conflicts.map((path) => join(shell.options.root, path));
+  if (conflicts.length > 0 && !input.force && !shell.options.isForced) {
+    const text = `this host already has cluster files: ${conflicts.join(', ')}; use --force to move them aside and restore the backup`;
+    return reportShellError(shell, text, SHELL_EXIT_UNSAFE);
+  }
+  const restored = await catchHostFault(() => installFiles(shell, plan.value));
+  if (!restored.ok)
+    return reportShellError(shell, `${restored.fault}; repeat the command to continue`);
+  const started = input.noStart ? ok(undefined) : await startNode(shell, plan.value.node.name);
+  if (!started.ok)
+    return reportShellError(
+      shell,
+      `the files were restored, but holdfastd could not be started: ${started.fault}\nAfter fixing this, run crm cluster enable and crm cluster start`,
+    );
+  printNextSteps(shell, plan.value, input.noStart);
+  return SHELL_EXIT_OK;
+}
+
+async function checkHost(shell: CrmShell): Promise<string | undefined> {
+  const obstacle = checkSetupPreconditions(shell);
+  if (obstacle !== undefined) return obstacle;
+  // Any error other than `unreachable`, such as a timeout, means that a daemon exists.
+  const status = await callDaemonFromShell(shell, 'cluster.status', {});
+  return !status.ok && status.fault.code === 'unreachable'
+    ? undefined
+    : 'holdfastd is running on this host; stop it with crm cluster stop or, to restore only the configuration, use crm configure load';
+}
+
+function describePlan(shell: CrmShell, plan: RestorePlan, listsFiles: boolean): void {
+  const { root } = shell.options;
+  const { manifest, node, filesFrom, entries, obsolete } = plan;
+  shell.io.out(
+    `Backup of cluster ${manifest.cluster} from ${manifest.createdAt}; this host is ${node.name}.\n`,
+  );
+  if (filesFrom !== node.name)
+    printShellWarning(
+      shell,
+      `the backup has no files from ${node.name}, so those from ${filesFrom} are used`,
+    );
+  if (!listsFiles) return;
+  const files = entries.filter(({ content }) => content !== undefined);
+  const rows = [
+    ...obsolete.map((path) => ['moved aside', path] as const),
+    ...files.map((entry) => [compareWithHost(root, entry), entry.path] as const),
+    ['new', RESTORED_CIB_PATH] as const,
+  ];
+  for (const [state, path] of rows) shell.io.out(`  ${state.padEnd(12)} ${join(root, path)}\n`);
+}
+
+async function installFiles(
+  shell: CrmShell,
+  { entries, obsolete, cibFile }: RestorePlan,
+): Promise<Result<void, string>> {
+  const { root } = shell.options;
+  for (const path of obsolete)
+    printShellInfo(
+      shell,
+      `${join(root, path)} was moved to ${join(root, await setFileAside(shell, path))}`,
+    );
+  // The configuration is written first. With corosync.conf alone, a reboot would start a cluster with an empty one.
+  await mkdir(join(root, CLUSTER_STATE_PATH, '..'), { recursive: true });
+  await mkdir(join(root, CLUSTER_STATE_PATH), { recursive: true, mode: SETUP_STATE_MODE });
+  await writeHostFile(join(root, RESTORED_CIB_PATH), cibFile, { mode: 0o600 });
+  for (const entry of entries) {
+    const kept = await installEntry(shell, entry);
+    if (kept !== undefined) printShellInfo(shell, `${join(root, entry.path)} was moved to ${kept}`);
+  }
+  const count = entries.filter(({ content }) => content !== undefined).length;
+  shell.io.out(`Restored the configuration and ${count} files.\n`);
+  return ok(undefined);
+}
+
+async function startNode(shell: CrmShell, node: string): Promise<Result<void, string>> {
+  const { root } = shell.options;
+  const enabled = await setDaemonAtBoot(root, true);
+  if (!enabled.ok) printShellWarning(shell, enabled.fault);
+  const started = await startDaemonOfHost(shell, root === '/' ? undefined : node);
+  if (!started.ok) return started;
+  shell.io.out(`holdfastd is running on ${node}.\n`);
+  return ok(undefined);
+}
+
+function printNextSteps(
+  shell: CrmShell,
+  { manifest, node }: RestorePlan,
+  isStopped: boolean,
+): void {
+  const names = manifest.nodes.map(({ name }) => name);
+  const others = names.filter((name) => name !== node.name);
+  const steps = [
+    ...(isStopped ? ['Start this node: crm cluster enable; crm cluster start'] : []),
+    ...(others.length === 0
+      ? []
+      : [
+          `Restore ${others.join(' and ')} from the same archive, unless already running.`,
+          'Set up SSH access between the nodes: crm cluster trust',
+          `Test fencing: ${names.map((name) => `crm fence drill ${name}`).join('; ')}`,
+        ]),
+    'Restore the application data.',
+    'End maintenance mode, which starts the services: crm resource refresh; crm maintenance off',
+  ];
+  shell.io.out(
+    `\nNext steps:\n${steps.map((step, index) => `  ${index + 1}. ${step}\n`).join('')}`,
+  );
+}

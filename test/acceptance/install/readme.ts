@@ -9,7 +9,8 @@ import type { TypedAnswer } from './terminal.ts';
 const TOTAL_MS_MAX = 120_000;
 const OWN_MS_MAX = 20_000;
 const BACKUP = 'docs/operate/backup.md';
-const WIPE = 'rm -rf /etc/holdfast/* /var/lib/holdfast/*';
+const ARCHIVE = '/root/cluster.tar.gz';
+const WIPE = 'rm -rf /etc/holdfast/* /var/lib/holdfast/* /root/.ssh';
 
 const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
 
@@ -52,6 +53,7 @@ export async function followReadme(hosts: Hosts): Promise<boolean> {
   const [status = ''] = codeBlocks(readPage('README.md'), 'console');
   await untilStatus(hosts, 'haone', status.replace(/.*\n/, ''));
 
+  await runClusterWideCommands(hosts);
   await backUpAndRestore(hosts);
 
   const lost = await untilServiceRuns(hosts, 'hatwo');
@@ -60,11 +62,24 @@ export async function followReadme(hosts: Hosts): Promise<boolean> {
   await hosts.lab.cutPower(lost);
   await untilServiceRuns(hosts, left, left);
   print(`${lost} lost power; ${left} runs the service ${seconds(performance.now() - cutAt)} later`);
+  await hosts.type(left, `crm --force cluster remove ${lost}`);
+  await hosts.type(left, '! grep holdfast-node /root/.ssh/authorized_keys');
   return totalMs < TOTAL_MS_MAX && ownMs < OWN_MS_MAX;
+}
+
+/** Runs the commands without a terminal, while root's login script prints text. */
+async function runClusterWideCommands(hosts: Hosts): Promise<void> {
+  for (const host of HOSTS) await hosts.type(host, "sed -i '1i echo Welcome' /root/.bashrc");
+  for (const host of HOSTS)
+    await hosts.type(
+      host,
+      '{ crm corosync push && crm cluster run true && crm cluster diff /etc/holdfast/authkey; } </dev/null',
+    );
 }
 
 async function backUpAndRestore(hosts: Hosts): Promise<void> {
   await runSection(hosts, 'Making a backup');
+  await hosts.type('haone', `crm cluster copy ${ARCHIVE}`);
   await hosts.type('haone', 'crm --force configure delete shop');
   await runSection(hosts, 'Restoring the configuration');
   await untilServiceRuns(hosts, 'haone');
@@ -75,11 +90,14 @@ async function backUpAndRestore(hosts: Hosts): Promise<void> {
 /** The first line of each block is a comment that names the hosts on which it runs. */
 async function runSection(hosts: Hosts, heading: string): Promise<void> {
   for (const block of codeBlocks(readSection(BACKUP, heading), 'sh')) {
-    if (block.includes('maintenance-mode'))
+    if (block.includes('cluster trust'))
       await untilStatus(hosts, 'haone', '* Online: [ haone hatwo ]');
-    // The hosts have no service manager, and root cannot log in over SSH, which the health check needs.
-    const script = block.replace(/^crm cluster (enable|health)$/gm, '').trim();
+    // The hosts have no service manager, which the health check reports as a problem.
+    const script = block
+      .replace(/^crm cluster health$/m, '')
+      .replace('cluster trust', `cluster trust anna@${networkAddress(2)}`)
+      .trim();
     const names: readonly Host[] = /^# on (each|both)/.test(block) ? HOSTS : ['haone'];
-    for (const host of names) await hosts.type(host, `set -e\n${script}`);
+    for (const host of names) await hosts.type(host, `set -e\n${script}`, SSH_ANSWERS);
   }
 }

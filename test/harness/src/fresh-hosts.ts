@@ -19,7 +19,11 @@ type FreshHostName = (typeof NAMES)[number];
 
 type FreshHosts = {
   readonly folder: string;
-  readonly crm: (root: FreshHostName, words: string, input?: string) => Promise<EndedProgram>;
+  readonly crm: (
+    root: FreshHostName,
+    words: string | readonly string[],
+    input?: string,
+  ) => Promise<EndedProgram>;
   /** Runs `crm` and kills it as soon as `isFarEnough` returns true. A daemon that it has started keeps running. */
   readonly killCrm: (
     root: FreshHostName,
@@ -29,7 +33,7 @@ type FreshHosts = {
   ) => Promise<void>;
   /** Starts `crm cluster invite` and returns its code. The command keeps waiting for a host to use the code. */
   readonly invite: (root: FreshHostName) => Promise<string>;
-  /** Starts an SSH server on this host that accepts the key in `identity`. */
+  /** Starts an SSH server on this host that accepts the key in `identity` and those in its root's `authorized_keys`. */
   readonly serveSsh: (root: FreshHostName, place?: SshPlace) => Promise<SshHost>;
   readonly identity: string;
   /** Fingerprint of the SSH servers' host key. */
@@ -43,7 +47,8 @@ export function freshHosts(t: Test): FreshHosts {
   const cluster = new TestCluster({ names: NAMES });
   const folder = cluster.directory;
   const crm: FreshHosts['crm'] = (root, words, input = '') => {
-    const command = [process.execPath, CRM, '--root', join(folder, root), ...words.split(' ')];
+    const args = typeof words === 'string' ? words.split(' ') : words;
+    const command = [process.execPath, CRM, '--root', join(folder, root), ...args];
     return runProgram(command, {}, input);
   };
   const killCrm: FreshHosts['killCrm'] = async (root, words, input, isFarEnough) => {
@@ -78,6 +83,8 @@ export function freshHosts(t: Test): FreshHosts {
     const host = await startSshHost({
       hostKey: hostKey.private,
       authorizedKeys: [ours.public],
+      authorizedKeysFile: join(folder, root, 'root/.ssh/authorized_keys'),
+      loginScript: 'echo Welcome',
       env: {
         HOLDFAST_ROOT: join(folder, root),
         PATH: `${CHECKOUT}/bin:${process.env['PATH'] ?? ''}`,
@@ -85,6 +92,9 @@ export function freshHosts(t: Test): FreshHosts {
       ...place,
     });
     t.teardown(host.close);
+    mkdirSync(join(folder, root, 'etc/ssh'), { recursive: true });
+    writeFileSync(join(folder, root, 'etc/ssh/sshd_config'), `Port ${host.port}\n`);
+    writeFileSync(join(folder, root, 'etc/ssh/ssh_host_ed25519_key.pub'), hostKey.public);
     return host;
   };
   t.teardown(async () => {

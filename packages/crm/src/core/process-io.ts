@@ -5,7 +5,7 @@ import { hostname, networkInterfaces } from 'node:os';
 import { buffer as readAllBytes } from 'node:stream/consumers';
 import { type Result, wallClockNow } from '@holdfast/base';
 import type { CorosyncConfHostView } from '@holdfast/corosync-conf';
-import type { SshConnection, SshQuestions } from '@holdfast/remote';
+import type { SshConnection, SshOptions, SshQuestions } from '@holdfast/remote';
 import { colorShellMessage, wantsShellColors } from './terminal/colors.ts';
 import { askOnTerminal, type TerminalQuestion } from './terminal/prompt.ts';
 import { openTerminalScreen, type ShellScreen, terminalSize } from './terminal/screen.ts';
@@ -71,7 +71,7 @@ export function openProcessIo(
       return () => process.removeListener('SIGINT', run);
     },
     host: viewHost,
-    connect: (host) => connect(host, isAttended),
+    connect: (host, options = {}) => connect(host, options, isAttended),
     ...network,
   };
 }
@@ -80,12 +80,16 @@ export function openProcessIo(
  * Connects over SSH. Without a terminal, login must work without prompts, which requires a known host and either an
  * SSH agent or an unencrypted key file.
  */
-async function connect(host: string, isAttended: boolean): Promise<Result<SshConnection, string>> {
+async function connect(
+  host: string,
+  options: SshOptions,
+  isAttended: boolean,
+): Promise<Result<SshConnection, string>> {
   const { connectOverSsh, parseSshTarget } = await import('@holdfast/remote');
   const target = parseSshTarget(host);
   if (!target.ok) return target;
   const questions = isAttended ? SSH_QUESTIONS : undefined;
-  return connectOverSsh(target.value, { asRoot: true, questions });
+  return connectOverSsh(target.value, { asRoot: true, questions, ...options });
 }
 
 /** Serializes prompts, because connections to several hosts may need input at the same time. */
@@ -96,8 +100,8 @@ function inTurn<Answer>(ask: () => Promise<Answer>): Promise<Answer> {
   return answer;
 }
 const SSH_QUESTIONS: SshQuestions = {
-  confirm: (question) => inTurn(() => confirm(question)),
-  secret: (prompt) => inTurn(() => ask(prompt, { isSecret: true })),
+  confirm: (question, signal) => inTurn(() => confirm(question, signal)),
+  secret: (prompt, signal) => inTurn(() => ask(prompt, { isSecret: true, signal })),
 };
 
 /** Runs the editor, releasing the terminal to it first. */
@@ -143,7 +147,7 @@ function openScreen(): ShellScreen {
   return openTerminalScreen();
 }
 
-async function confirm(question: string): Promise<boolean> {
-  const answer = await ask(`${question} (y/n) `, { isSecret: false });
+async function confirm(question: string, signal?: AbortSignal): Promise<boolean> {
+  const answer = await ask(`${question} (y/n) `, { isSecret: false, signal });
   return /^y(es)?$/i.test((answer ?? '').trim());
 }

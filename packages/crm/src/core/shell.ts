@@ -10,7 +10,7 @@ import {
 } from '@holdfast/ipc';
 import type { XmlElement } from '@holdfast/cib';
 import type { CorosyncConfHostView } from '@holdfast/corosync-conf';
-import type { SshConnection } from '@holdfast/remote';
+import type { SshConnection, SshOptions } from '@holdfast/remote';
 import type { ShellScreen, ShellSize } from './terminal/screen.ts';
 
 /** Response timeout in milliseconds. A change waits for every member to write it to disk. */
@@ -39,14 +39,14 @@ export type ShellIo = {
   /** Writes raw bytes to standard output. */
   readonly outBytes: (bytes: Uint8Array) => void;
   /** Asks the user a yes/no question. Undefined if the session is not interactive. */
-  readonly confirm: ((question: string) => Promise<boolean>) | undefined;
+  readonly confirm: ((question: string, signal?: AbortSignal) => Promise<boolean>) | undefined;
   /**
    * Prompts for a line, without echo if it is secret, and returns undefined if the user cancels. Absent if the
    * session is not interactive.
    */
   readonly ask?: (
     prompt: string,
-    how: { readonly isSecret: boolean },
+    how: { readonly isSecret: boolean; readonly signal?: AbortSignal | undefined },
   ) => Promise<string | undefined>;
   readonly readFile: (path: string) => Promise<string>;
   /** `-` is standard input. */
@@ -66,7 +66,7 @@ export type ShellIo = {
    */
   readonly host?: (names: readonly string[]) => Promise<CorosyncConfHostView>;
   /** Logs in to another host as root. Absent if remote login is not possible. */
-  readonly connect?: (host: string) => Promise<Result<SshConnection, string>>;
+  readonly connect?: (host: string, options?: SshOptions) => Promise<Result<SshConnection, string>>;
   /**
    * Calls `run` when the user presses Ctrl-C, and returns a function that removes the handler. If absent, Ctrl-C
    * exits the program.

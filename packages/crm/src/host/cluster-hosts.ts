@@ -4,12 +4,13 @@
  */
 import { readFile } from 'node:fs/promises';
 import { errorMessage, fail, ok, type Result, sameNodeName } from '@holdfast/base';
-import { findLocalConfNode, parseCorosyncConf } from '@holdfast/corosync-conf';
-import type { SshConnection } from '@holdfast/remote';
+import { type CorosyncConf, findLocalConfNode, parseCorosyncConf } from '@holdfast/corosync-conf';
+import type { SshConnection, SshOptions, SshTarget } from '@holdfast/remote';
 import { corosyncConfShowCommand } from './corosync-file.ts';
-import type { CrmShell } from '../core/shell.ts';
+import { callDaemonFromShell, type CrmShell } from '../core/shell.ts';
 import { writeHostFile } from './replace-file.ts';
 import { runHostProgramWithInput } from './run-program.ts';
+import { sshOptionsForNode } from './ssh/peers.ts';
 
 export type ClusterHost = {
   readonly name: string;
@@ -35,14 +36,25 @@ export async function findClusterHosts(
   if (!read.ok) return read;
   const conf = parseCorosyncConf(read.value.text, read.value.path);
   if (!conf.ok) return fail(`cannot parse ${read.value.path}; see crm corosync verify`);
-  const view = await shell.io.host?.([]);
-  const self = view === undefined ? undefined : findLocalConfNode(conf.value, view);
+  const localId = await findLocalNodeId(shell, conf.value);
   const hosts = conf.value.nodes.map(({ id, name, addresses: [address = name] }) => ({
     name,
     address,
-    isLocal: self?.ok === true && self.value.id === id,
+    isLocal: id === localId,
   }));
   return selectClusterHosts(hosts, names);
+}
+
+/** Identifies this node by the host's name and addresses or, if they are ambiguous, through its daemon. */
+async function findLocalNodeId(shell: CrmShell, conf: CorosyncConf): Promise<number | undefined> {
+  const view = await shell.io.host?.([]);
+  if (view === undefined) return undefined;
+  const found = findLocalConfNode(conf, view);
+  if (found.ok) return found.value.id;
+  const status = await callDaemonFromShell(shell, 'cluster.status', {});
+  return status.ok
+    ? conf.nodes.find(({ name }) => sameNodeName(name, status.value.node))?.id
+    : undefined;
 }
 
 /** Returns the named hosts, or all of them if `names` is empty. */
@@ -74,10 +86,13 @@ export function onClusterHosts<Value>(
   shell: CrmShell,
   hosts: readonly ClusterHost[],
   act: (access: ClusterHostAccess, host: ClusterHost) => Promise<Result<Value, string>>,
+  options: SshOptions = {},
 ): Promise<readonly ClusterHostAnswer<Value>[]> {
   return Promise.all(
     hosts.map(async (host) => {
-      const access = await reachHost(shell, host);
+      const access = host.isLocal
+        ? ok(THIS_HOST)
+        : await connectToClusterHost(shell, host, options);
       if (!access.ok) return { host, answer: access };
       try {
         return { host, answer: await act(access.value, host) };
@@ -88,13 +103,21 @@ export function onClusterHosts<Value>(
   );
 }
 
-async function reachHost(
+/** Logs in to another node with the recorded keys. `login` overrides the user and the port. */
+export async function connectToClusterHost(
   shell: CrmShell,
-  { name, address, isLocal }: ClusterHost,
-): Promise<Result<ClusterHostAccess, string>> {
-  if (isLocal) return ok(THIS_HOST);
+  { name, address }: Omit<ClusterHost, 'isLocal'>,
+  options: SshOptions,
+  { user, port }: Partial<SshTarget> = {},
+): Promise<Result<SshConnection, string>> {
   if (shell.io.connect === undefined) return fail(`${name} cannot be reached from here`);
-  return shell.io.connect((await shell.io.resolves(name)) ? name : address);
+  const host = (await shell.io.resolves(name)) ? name : address;
+  const place = port === undefined ? host : `${host.includes(':') ? `[${host}]` : host}:${port}`;
+  return shell.io.connect(user === undefined ? place : `${user}@${place}`, {
+    ...sshOptionsForNode(shell.options.root, name),
+    alias: name,
+    ...options,
+  });
 }
 
 export const THIS_HOST: ClusterHostAccess = {

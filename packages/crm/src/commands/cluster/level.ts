@@ -11,6 +11,8 @@ import { clusterAdmitCommand } from './setup/admit-command.ts';
 import { clusterInitCommand } from './setup/init-command.ts';
 import { clusterInviteCommand } from './setup/invite-command.ts';
 import { clusterJoinCommand } from './setup/join-command.ts';
+import { clusterTrustCommand } from './setup/trust-command.ts';
+import { CLUSTER_BACKUP_COMMANDS } from './backup/commands.ts';
 import { CLUSTER_SERVICE_COMMANDS } from './service.ts';
 import { CLUSTER_TOOL_COMMANDS } from './all-node-commands.ts';
 import { defineShellCommand, JSON_OPTION, type ShellLevel } from '../../core/level.ts';
@@ -30,6 +32,8 @@ export const clusterLevel: ShellLevel = {
     ...CLUSTER_TOOL_COMMANDS,
     clusterJoinCommand,
     clusterInviteCommand,
+    clusterTrustCommand,
+    ...CLUSTER_BACKUP_COMMANDS,
     clusterAdmitCommand,
   ],
 };

@@ -51,6 +51,7 @@ import {
   SHELL_EXIT_UNSAFE,
   type ShellExitCode,
 } from '../../core/shell.ts';
+import { revokeOnRemainingNodes, revokeOnRemovedNode } from './setup/ssh-revocation.ts';
 import { writeConfOnNodes } from '../corosync/distribute.ts';
 
 /** Timeout for stopping the node, which includes moving its resources away. */
@@ -99,6 +100,7 @@ export async function removeNodeFromCluster(
     );
   const left = await stopAndClean(shell, node.value);
   if (!left.ok) return reportShellError(shell, left.fault, SHELL_EXIT_UNSAFE);
+  await revokeOnRemainingNodes(shell, hosts.value, name);
   return forgetNode(shell, hosts.value, name);
 }
 
@@ -220,7 +222,7 @@ async function stopAndClean(shell: CrmShell, node: ClusterHost): Promise<Result<
     await access.run(crmOnHost(['--root', root, 'cluster', 'disable']));
     const deleted = await troubleOf(access, ['rm', '-rf', '--', ...files.value]);
     const emptied = await troubleOf(access, ['sh', '-c', EMPTY_DIRECTORY, 'sh', directory]);
-    return ok(deleted ?? emptied);
+    return ok(deleted ?? emptied ?? (await revokeOnRemovedNode(shell, access)));
   });
   if (end?.answer.ok === true) {
     const trouble = end.answer.value;

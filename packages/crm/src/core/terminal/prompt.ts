@@ -2,13 +2,18 @@
 import { createInterface } from 'node:readline/promises';
 import { Writable } from 'node:stream';
 
-export type TerminalQuestion = { readonly isSecret: boolean };
+export type TerminalQuestion = {
+  readonly isSecret: boolean;
+  /** Cancels the prompt when it is aborted. */
+  readonly signal?: AbortSignal | undefined;
+};
 
 /** Returns the line, or undefined on end of input or Ctrl-C. */
 export async function askOnTerminal(
   prompt: string,
-  { isSecret }: TerminalQuestion,
+  { isSecret, signal }: TerminalQuestion,
 ): Promise<string | undefined> {
+  if (signal?.aborted === true) return undefined;
   process.stderr.write(prompt);
   // readline echoes input to its output stream, so that output is discarded when a secret is being read.
   const nowhere = new Writable({
@@ -20,6 +25,7 @@ export async function askOnTerminal(
     input: process.stdin,
     output: isSecret ? nowhere : process.stderr,
     terminal: isSecret,
+    signal,
   });
   try {
     return await new Promise<string | undefined>((resolve) => {

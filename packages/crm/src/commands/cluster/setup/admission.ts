@@ -28,6 +28,12 @@ import { callDaemonFromShell, type CrmShell } from '../../../core/shell.ts';
 import { configuredFencingAnswers, isWatchdogNeeded } from './configured-fencing.ts';
 import { awaitMembers } from './membership.ts';
 import { setupNodeName } from './options.ts';
+import {
+  answerSshRequest,
+  readSshRequest,
+  type SshAnswers,
+  type SshRequest,
+} from './ssh-requests.ts';
 
 export type NewMember = {
   readonly node: string;
@@ -46,7 +52,8 @@ export type AdmissionRequest =
    * Sent to every other member before `admit`, because all members must have the same file. The response contains the
    * old file.
    */
-  | TakeConfRequest;
+  | TakeConfRequest
+  | SshRequest;
 
 type TakeConfRequest = {
   readonly kind: 'take-conf';
@@ -60,7 +67,7 @@ type TakeConfRequest = {
   readonly isDry?: boolean;
 };
 
-export type AdmissionAnswers = {
+export type AdmissionAnswers = SshAnswers & {
   readonly look: {
     readonly cluster: string;
     readonly node: string;
@@ -111,6 +118,10 @@ export function answerAdmission(
           return admit(shell, request);
         case 'take-conf':
           return takeConf(shell, request);
+        case 'ssh-identity':
+        case 'ssh-trust':
+        case 'ssh-revoke':
+          return answerSshRequest(shell, request);
       }
     },
   );
@@ -297,6 +308,11 @@ export function parseAdmissionRequest(text: string): Result<AdmissionRequest, st
   } catch {
     return fail('not a valid crm cluster join request');
   }
+  const sshRequest = readSshRequest(read);
+  return sshRequest === undefined ? readJoinRequest(read) : ok(sshRequest);
+}
+
+function readJoinRequest(read: unknown): Result<AdmissionRequest, string> {
   const request = Object(read) as Partial<
     NewMember & { kind: string; conf: string; isReloaded: boolean; isDry: boolean }
   >;

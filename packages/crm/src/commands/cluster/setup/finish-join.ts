@@ -31,6 +31,8 @@ export type JoinedNode = {
   readonly kind: FenceKind | undefined;
   readonly members: readonly string[];
   readonly record: SetupRecord;
+  /** Problems with SSH access between the nodes. */
+  readonly sshRisks: readonly string[];
 };
 
 /**
@@ -39,7 +41,7 @@ export type JoinedNode = {
  */
 export async function finishJoin(
   shell: CrmShell,
-  { cluster, node, answers, kind, members, record }: JoinedNode,
+  { cluster, node, answers, kind, members, record, sshRisks }: JoinedNode,
 ): Promise<ShellExitCode> {
   const others = cluster.nodes.flatMap(({ name }) => (sameNodeName(name, node) ? [] : [name]));
   const fenced =
@@ -66,6 +68,7 @@ export async function finishJoin(
     ...([way, there].every((each) => each?.isProvable === false)
       ? []
       : await fencingDangers(shell)),
+    ...sshRisks,
   ];
   if (dangers.length > 0)
     shell.io.out(`\nRemaining risks:\n${dangers.map((each) => `  * ${each}\n`).join('')}`);

@@ -7,7 +7,7 @@ export const clusterJoinCommand = defineShellCommand({
   names: 'join',
   help: 'Add this host to the cluster that HOST belongs to.',
   details: `HOST is any member that is reachable over ssh, given as HOST, USER@HOST or USER@HOST:PORT. A user other than root needs sudo on that host. Keys from the ssh agent and ~/.ssh are tried first, and then you are prompted for a password. To join without ssh, get a code from crm cluster invite on a member and run crm cluster join --code -. If the cluster has several members, you need a code from each.
-This host receives the cluster's files, starts its daemon and waits. Only then do the other nodes admit it, without interrupting their resources. Finally, every fence device is queried about every node.
+This host receives the cluster's files, starts its daemon and waits. Only then do the other nodes admit it, without interrupting their resources. Finally, every fence device is queried about every node. The nodes also exchange SSH keys, as with crm cluster trust, so that cluster-wide commands work from any node.
 To resume an interrupted join, run the command again. To roll it back, run crm cluster init --undo.`,
   arguments: [
     {
@@ -41,6 +41,7 @@ To resume an interrupted join, run the command again. To roll it back, run crm c
       value: { name: 'FILE', kind: 'file' },
       help: 'private key to log in with',
     },
+    { name: '--no-trust', help: "do not authorize the nodes' SSH keys on each other" },
     ...NODE_OPTIONS,
     { name: '--force', help: 'replace files from another cluster, keeping backups next to them' },
   ],
@@ -63,7 +64,11 @@ To resume an interrupted join, run the command again. To roll it back, run crm c
     const questions =
       confirm === undefined || ask === undefined
         ? undefined
-        : { confirm, secret: (prompt: string) => ask(prompt, { isSecret: true }) };
+        : {
+            confirm,
+            secret: (prompt: string, signal?: AbortSignal) =>
+              ask(prompt, { isSecret: true, signal }),
+          };
     const [first, ...others] = hostKey;
     const hostKeys = first === undefined ? [] : [first];
     return joinCluster(shell, input, () =>

@@ -34,6 +34,7 @@ import { admitEverywhere, reachOtherMembers } from './admit-on-members.ts';
 import type { AdmittingMember } from './member-connection.ts';
 import { finishJoin, type JoinedNode } from './finish-join.ts';
 import { checkSetupPreconditions, findNodeWatchdog, firewallHint, hostAddresses } from './host.ts';
+import { distrustMembers, trustMembers } from './join-ssh.ts';
 import { joiningNodeSteps } from './joining-steps.ts';
 import { awaitMembers } from './membership.ts';
 import {
@@ -51,6 +52,7 @@ export type JoinInput = NodeOptionsInput & {
   /** The node that this host replaces. */
   readonly replace: string | undefined;
   readonly force: boolean;
+  readonly noTrust: boolean;
 };
 
 type Cluster = AdmissionAnswers['look'];
@@ -199,10 +201,10 @@ type ReachedMembers = {
 
 async function carryOutJoin(
   shell: CrmShell,
-  { force }: JoinInput,
+  { force, noTrust }: JoinInput,
   { host, others }: ReachedMembers,
   { cluster, newcomer, answers, begun }: JoinPlan,
-): Promise<Result<Pick<JoinedNode, 'members' | 'record'>, string>> {
+): Promise<Result<Pick<JoinedNode, 'members' | 'record' | 'sshRisks'>, string>> {
   const resumed = await resumeJoin(shell, newcomer, begun);
   if (!resumed.ok) return resumed;
   const files = await host.ask({ kind: 'prepare', ...newcomer });
@@ -225,13 +227,25 @@ async function carryOutJoin(
   if (!done.ok) return done;
   // This node now has the agreed files and is waiting for the others, with no resources started. The existing cluster
   // is not modified until this point.
+  const admitted = await admitAndTrust(shell, { host, others }, { newcomer, conf, noTrust });
+  return admitted.ok ? ok({ ...admitted.value, record: done.value }) : admitted;
+}
+
+async function admitAndTrust(
+  shell: CrmShell,
+  { host, others }: ReachedMembers,
+  { newcomer, conf, noTrust }: { newcomer: NewMember; conf: string; noTrust: boolean },
+): Promise<Result<Pick<JoinedNode, 'members' | 'sshRisks'>, string>> {
+  const sshRisks = noTrust ? [] : await trustMembers(shell, [host, ...others]);
   const admitted = await admitEverywhere(host, others, newcomer, conf);
-  if (!admitted.ok)
+  if (!admitted.ok) {
+    if (!noTrust) await distrustMembers(shell, newcomer.node, [host, ...others]);
     return admitted.isMembershipTimeout === true
       ? fail(withFirewallHint(shell, admitted.fault))
       : admitted;
+  }
   const met = await awaitMembers(shell, admitted.value.members, MEET_MS_MAX);
-  return met.ok ? ok({ members: met.value.ring.members, record: done.value }) : met;
+  return met.ok ? ok({ members: met.value.ring.members, sshRisks }) : met;
 }
 
 /**

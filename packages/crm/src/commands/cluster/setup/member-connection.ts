@@ -1,6 +1,12 @@
 /** The joining host's SSH connection to a member of the cluster. */
 import { fail, ok, type Result } from '@holdfast/base';
-import { connectOverSsh, parseSshTarget, type SshOptions } from '@holdfast/remote';
+import {
+  connectOverSsh,
+  parseSshTarget,
+  type SshConnection,
+  type SshDestination,
+  type SshOptions,
+} from '@holdfast/remote';
 import { crmOnHost } from '../../../host/cluster-hosts.ts';
 import { isLegacyMembershipTimeout } from '../../../host/legacy-text.ts';
 import type { CrmShell } from '../../../core/shell.ts';
@@ -10,12 +16,16 @@ type AskAdmittingMember = <Request extends AdmissionRequest>(
   request: Request,
 ) => Promise<AdmissionResult<AdmissionAnswers[Request['kind']]>>;
 
-export type AdmittingMember = {
+/** A node that accepts admission requests. */
+export type MemberConnection = {
   readonly name: string;
   readonly ask: AskAdmittingMember;
+  readonly end: () => void;
+};
+
+export type AdmittingMember = MemberConnection & {
   /** Connects to another member by the same method. */
   readonly reachMember: (name: string, address: string) => Promise<Result<AdmittingMember, string>>;
-  readonly end: () => void;
 };
 
 /** Allows up to 10 seconds for the reload plus up to 30 seconds for the new node to join. */
@@ -30,21 +40,40 @@ export async function reachAdmittingMember(
   otherHostKeys: readonly string[] = [],
 ): Promise<Result<AdmittingMember, string>> {
   const target = parseSshTarget(text);
-  if (!target.ok) return target;
-  const { host, user, port } = target.value;
-  const connected = await connectOverSsh(target.value, { ...login, asRoot: true });
-  if (!connected.ok) return connected;
-  const { run, end } = connected.value;
-  return ok({
+  return target.ok ? reachDestination(target.value, login) : target;
+
+  async function reachDestination(
+    destination: SshDestination,
+    options: SshOptions,
+  ): Promise<Result<AdmittingMember, string>> {
+    const connected = await connectOverSsh(destination, {
+      ...options,
+      asRoot: true,
+      howToAcceptHostKey: () => 'pass that fingerprint with --host-key',
+    });
+    if (!connected.ok) return connected;
+    return ok({
+      ...memberOverSsh(destination.host, connected.value),
+      reachMember: async (name, address) => {
+        // Prefer the name: users log in by name, so that is what known_hosts contains.
+        const host = (await shell.io.resolves(name)) ? name : address;
+        return reachDestination(
+          { ...destination, host },
+          { ...login, hostKeys: otherHostKeys, alias: name },
+        );
+      },
+    });
+  }
+}
+
+/** Returns a member whose requests are sent over this connection. */
+export function memberOverSsh(
+  host: string,
+  { run, end }: Pick<SshConnection, 'run' | 'end'>,
+): MemberConnection {
+  return {
     name: host,
     end,
-    reachMember: async (name, address) => {
-      // Prefer the name: users log in by name, so that is what known_hosts contains.
-      const known = (await shell.io.resolves(name)) ? name : address;
-      const place = known.includes(':') ? `[${known}]` : known;
-      const there = { ...login, hostKeys: otherHostKeys };
-      return reachAdmittingMember(shell, `${user}@${place}:${port}`, there, otherHostKeys);
-    },
     ask: async (request) => {
       const input = JSON.stringify(request);
       const ran = await run(crmOnHost(['cluster', 'admit']), { input, timeoutMs: ANSWER_MS });
@@ -53,7 +82,7 @@ export async function reachAdmittingMember(
       if (code === NO_PROGRAM) return fail(`Holdfast is not installed on ${host}`);
       return parseAdmissionAnswer(host, stdout.toString() || stderr);
     },
-  });
+  };
 }
 
 /** Parses the `{ok, value}` or `{ok, fault}` response that `crm cluster admit` prints. */

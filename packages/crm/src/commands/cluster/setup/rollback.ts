@@ -5,6 +5,7 @@ import { basename, dirname, join } from 'node:path';
 import { fail, ok, type Result } from '@holdfast/base';
 import { planSetupUndo, type SetupRecord, type SetupUndo } from '@holdfast/bootstrap';
 import { awaitDaemonEnd, setDaemonAtBoot } from '../../../host/service.ts';
+import { revokeSshPeers } from '../../../host/ssh/trust.ts';
 import { callDaemonFromShell, type CrmShell } from '../../../core/shell.ts';
 import { SETUP_RECORD_PATH } from './record.ts';
 
@@ -49,6 +50,8 @@ export async function runSetupUndo(
     if (!done.ok) return done;
     if (done.value !== '') told.push(done.value);
   }
+  const revoked = await revokeSshPeers(shell.options.root);
+  if (!revoked.ok) return revoked;
   await rm(join(shell.options.root, SETUP_RECORD_PATH), { force: true });
   return ok(told);
 }

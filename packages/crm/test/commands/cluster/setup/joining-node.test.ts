@@ -97,6 +97,7 @@ const JOIN: JoinInput = {
   passwordFile: undefined,
   replace: undefined,
   force: false,
+  noTrust: true,
 };
 
 /** Returns a fake member of a cluster of haone and hatwo, as a joining host sees it. */

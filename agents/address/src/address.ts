@@ -200,8 +200,8 @@ async function setAddress(
   { ip, isSource }: AddressSettings,
   { nic, prefix }: Pick<HostAddress, 'nic' | 'prefix'>,
 ): Promise<string | undefined> {
-  // The kernel does not choose a deprecated address as a source. Outgoing connections from the address would break
-  // when it moves.
+  // The kernel does not choose a deprecated address as a source. Otherwise, outgoing connections could use this
+  // address and would break when it moves.
   const lifetime = isIPv6(ip) && !isSource ? ['preferred_lft', '0'] : [];
   const ran = await run(['ip', 'address', 'replace', `${ip}/${prefix}`, 'dev', nic, ...lifetime]);
   return ran.code === 0

@@ -12,7 +12,7 @@ export type HostAddress = {
   readonly peer: string | undefined;
   /** Duplicate address detection is still running (IPv6). */
   readonly isTentative: boolean;
-  /** Duplicate address detection has found another host. */
+  /** Duplicate address detection has found another host using this address. */
   readonly hasConflict: boolean;
   /** The address has a limited lifetime, which means that it was assigned by DHCP or SLAAC. */
   readonly isDynamic: boolean;

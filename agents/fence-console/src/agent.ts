@@ -113,7 +113,10 @@ async function find(console: ConsoleSession, plug: string): Promise<DeviceAnswer
   return fits.length === 1 ? ok(row) : fail(`${fits.length} outlets on the console match ${plug}`);
 }
 
-/** Stays logged in until the outlet has switched, so that the node being fenced cannot log in next. */
+/**
+ * Stays logged in until the outlet has switched, so that the node being fenced cannot log in to the console in the
+ * meantime.
+ */
 async function settle(
   context: Asked,
   console: ConsoleSession,

@@ -178,7 +178,7 @@ async function locate(context: Asked, plug: string): Promise<DeviceAnswer<Locate
 function placeOf(family: PduFamily, plug: string): OutletPosition | undefined {
   const numbered =
     /^(?:(\d{1,4}):)?(?:(\d{1,4}):)?([1-9]\d{0,3})$/.exec(plug) ??
-    // Also accept dots, as in OIDs and other agents. They are easier to read in a host map.
+    // Also accept dots as separators, as OIDs and other agents do. Dots are easier to read in a host map.
     /^(\d{1,4})\.(\d{1,4})\.([1-9]\d{0,3})$/.exec(plug);
   if (numbered === null) return undefined;
   const [, unit, bank, outlet] = numbered;

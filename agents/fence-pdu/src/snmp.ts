@@ -1,4 +1,4 @@
-/** Sends SNMP requests to a device. Each returns one value or an error message. */
+/** Sends SNMP requests to a device. Each request returns one value or an error message. */
 import type { DeviceAnswer } from '@holdfast/agent';
 import { fail, ok } from '@holdfast/base';
 import snmp, { type Options, type Session, type User, type Varbind } from 'net-snmp';

@@ -102,8 +102,9 @@ function systemdPathName(path: string): string {
 }
 
 /**
- * Returns an error if the host mounts the device on another directory at boot. That is usually a mistyped `device`.
- * The cluster must neither unmount it here nor mount it on another node, so the resource may not run anywhere.
+ * Returns an error if the host mounts the device on another directory at boot, which usually means that `device` is
+ * mistyped. The cluster must neither unmount the device here nor mount it on another node, so the resource must not
+ * run anywhere.
  */
 export async function findBootMountConflict(
   context: FilesystemContext,

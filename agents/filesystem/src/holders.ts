@@ -28,11 +28,11 @@ export type NamespaceMounts = {
 export type Holders = {
   /** The agent's own namespace comes first. */
   readonly namespaces: readonly NamespaceMounts[];
-  /** Set if no mount is listed, but the kernel still uses the device. */
+  /** Set if no mount is listed but the kernel is still using the device. */
   readonly claimed: MountRecord | undefined;
 };
 
-/** A device that is mounted here belongs to the host, even if a resource names it. */
+/** A device that is mounted on one of these directories belongs to the host, even if a resource names it. */
 const HOST_DIRECTORIES = [...SYSTEM_DIRECTORIES, '/var', '/boot', '/boot/efi'];
 
 /** A bind mount or network mount shares its filesystem with other mounts, so only the resource's own mount counts. */
@@ -109,7 +109,7 @@ async function hasOtherOwner(
 
 /**
  * A namespace that was created while the filesystem was mounted has a copy of the mount. Containers are included only
- * if this node had the filesystem mounted, because a container may otherwise be another cluster node.
+ * if this node had the filesystem mounted; otherwise, a container might be another cluster node.
  */
 function readOtherNamespaces(
   system: HostSystem | undefined,

@@ -117,7 +117,7 @@ async function testWrite(context: FilesystemContext, directory: string): Promise
     return result.stdout.trim() === text
       ? success
       : failed(`${path} does not contain the data that was written to it`);
-  // The filesystem would be just as full on another node.
+  // A failover would not help, because the filesystem would be just as full on another node.
   if (/No space left|quota exceeded/.test(result.stderr))
     return withWarnings(success, [{ code: 'filesystem-full', message: `${directory} is full` }]);
   return failed(`${directory} cannot be written: ${describeFailedCommand(result)}`);

@@ -88,7 +88,7 @@ async function bindMatcher(
   mounts: readonly Mount[],
 ): Promise<(mount: Mount) => boolean> {
   const source = (await run(['readlink', '-e', device])).stdout.replace(/\n$/, '');
-  // The source's filesystem may have been unmounted since.
+  // The source's filesystem may have been unmounted since the bind mount was created.
   if (source === '') return ({ root }) => root !== '/' && posix.resolve(device).endsWith(root);
   const others = mounts.filter((mount) => !isBelow(directory, mount.directory));
   const visible = visibleMount(others, source);

@@ -166,7 +166,9 @@ async function mountFilesystem(
   return monitorFilesystem({ ...context, checkLevel: 0 }, settings);
 }
 
-/** Returns a failure if the damage needs an administrator. A shared disk is never written to. */
+/**
+ * Returns a failure if the filesystem has damage that an administrator must repair. A shared disk is never written to.
+ */
 async function checkFilesystem(
   context: FilesystemContext,
   settings: FilesystemSettings,

@@ -1,4 +1,6 @@
-/** Stops the resource: unmounts it everywhere on this host, and terminates the processes that prevent that. */
+/**
+ * Stops the resource: unmounts the filesystem everywhere on this host and terminates any processes that keep it busy.
+ */
 import {
   describeFailedCommand,
   failed,

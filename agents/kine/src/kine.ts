@@ -34,7 +34,10 @@ type Asked = TimedAgentContext & {
 const HEALTH_REQUEST = Buffer.from('\x0a\x06health');
 const HEALTH_LIMIT_MS = 5000;
 const START_POLL_MS = 100;
-/** Fraction of the timeout that a start may use. By giving up before it is killed, it can report the reason. */
+/**
+ * Fraction of the timeout that the start operation may use. Giving up before the timeout expires lets the agent report
+ * the reason for the failure.
+ */
 const START_SHARE = 0.9;
 const START_LIMIT_MS = 60_000;
 /**

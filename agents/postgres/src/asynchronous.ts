@@ -37,7 +37,10 @@ export function changedPostgresLagStates(facts: PostgresLagFacts): PostgresDataS
 /** Maps each standby to a WAL location (in decimal) and the time by which the primary had reached it. */
 export type UnconfirmedWal = Readonly<Record<string, readonly [string, number]>>;
 
-/** Keeps a standby's entry until it has flushed that location. On an idle database no entry grows old. */
+/**
+ * Keeps a standby's entry until the standby has flushed the WAL location in that entry. Entries therefore do not age
+ * while the database is idle.
+ */
 export function trackUnconfirmedWal(
   before: UnconfirmedWal,
   standbys: readonly { readonly node: string; readonly flushed: bigint }[],

@@ -27,7 +27,7 @@ export type PostgresConfiguration = {
   readonly synchronousCommit: string;
   /** Roles and databases that override synchronous_commit with a weaker value. */
   readonly weakCommits: readonly string[] | null;
-  /** Settings that the agent raised at the start, to the previous primary's values. */
+  /** Settings that the agent raised at startup to match the previous primary's values. */
   readonly raised: readonly string[] | null;
   readonly slots: readonly PostgresSlot[] | null;
 };

@@ -5,7 +5,7 @@ import { formatMegabytes, MEGABYTE, type PostgresWorld } from './world.ts';
 
 export type DiskSpace = { readonly freeBytes: number; readonly totalBytes: number };
 
-/** Below this, the server cannot create its next WAL segments. */
+/** With less free space than this, the server cannot create new WAL segments. */
 const FULL_BYTES = 32 * MEGABYTE;
 const LOW_BYTES = 1024 * MEGABYTE;
 const LOW_SHARE = 0.05;

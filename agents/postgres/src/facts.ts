@@ -21,7 +21,10 @@ const IS_STANDBY = 'pg_is_in_recovery()';
 const onPrimary = (sql: string): string => `case when not ${IS_STANDBY} then ${sql} end`;
 const onStandby = (sql: string): string => `case when ${IS_STANDBY} then ${sql} end`;
 
-/** The newest segment shows the timeline; the control file has it only after the next checkpoint. */
+/**
+ * The name of the newest WAL segment shows the current timeline; the control file is not updated until the next
+ * checkpoint.
+ */
 const SEGMENTS = "from pg_ls_waldir() where name ~ '^[0-9A-F]{24}$'";
 const SYSTEM = '(select system_identifier::text from pg_control_system())';
 /** Roles and databases whose commits do not wait until a standby has flushed them. */
@@ -154,7 +157,7 @@ export type PostgresUpstream = {
   readonly node: string;
   readonly system: string;
   readonly history: WalHistory;
-  /** The name of its oldest WAL segment, without the timeline. */
+  /** The name of the primary's oldest WAL segment, without the timeline. */
   readonly oldestPart: string;
   readonly slots: readonly string[];
   readonly hasWeakCommits: boolean;

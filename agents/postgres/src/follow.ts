@@ -98,7 +98,7 @@ async function standBy(
   });
   if (restart !== undefined) return restart;
   await publishRunningPostgres(world, view, facts);
-  // Connecting may have taken seconds, in which the record may have changed.
+  // Connecting may have taken several seconds, during which the record may have changed.
   const now = await readPostgresView(world);
   const obstacle = findOwnPostgresObstacle(await readPostgresStanding(world, now, facts));
   if (obstacle !== undefined && obstacle.kind !== 'outdated')

@@ -41,7 +41,7 @@ export async function startPostgres(world: PostgresWorld): Promise<Outcome> {
 }
 
 async function awaitStart(world: PostgresWorld): Promise<Outcome> {
-  // A copy may take hours.
+  // Copying the database may take hours.
   if ((await readPostgresRoles(world)).get(world.node)?.kind === 'empty') return success;
   await waitForJob(world);
   const ended = await readPostgresJob(world);
@@ -89,7 +89,7 @@ export async function demotePostgres(world: PostgresWorld): Promise<Outcome> {
   if (await isStandby(world, server)) return success;
   const stopped = await stopPostgresServer(world);
   if (stopped.code !== OCF.ok || server === undefined) return stopped;
-  // A synchronous standby has every acknowledged commit, and needs nothing more from this server.
+  // A synchronous standby already has every acknowledged commit and needs nothing more from this server.
   if (!world.settings.isSynchronous || !isOtherNodePromoted(world)) {
     const isStopping = world.instances?.stop.some(({ node }) => node === world.node) === true;
     if (!isStopping) return restartAsStandby(world);
@@ -144,7 +144,8 @@ async function queryRunning(world: PostgresWorld): Promise<Running | undefined> 
 /** Publishes the WAL position so that the new primary can catch up. Changing the score would abort the transition. */
 async function beforePromotion(world: PostgresWorld): Promise<void> {
   if (world.instances?.promote.some(({ node }) => node === world.node) === true) return;
-  // An asynchronous promotion waits for this node's position, and no monitor runs here until it has ended.
+  // With asynchronous replication, the promotion waits for this node's WAL position, and no monitor runs on this node
+  // until the promotion has finished.
   if (!world.settings.isSynchronous)
     await pollPostgres(world, START_WAIT_MS, async () => {
       const isPlain = (await readPostgresRoles(world)).get(world.node)?.kind === 'standby';
@@ -161,7 +162,8 @@ async function afterPromotion(world: PostgresWorld): Promise<void> {
   const view = await readPostgresView(world);
   const primary = findPostgresPrimary(view.roles, view.self)?.node;
   if (primary === undefined) return;
-  // The promotion marked this node as outdated. With its old score, the next transition could move the role back.
+  // The promotion marked this node as outdated. If the node kept its old score, the next transition could move the
+  // primary role back to it.
   await Promise.all([world.promotionScore.remove(), notePostgresPrimary(world, false)]);
   await rememberPostgres(world, { disconnected: undefined });
   const running = await queryRunning(world);

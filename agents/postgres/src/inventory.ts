@@ -67,8 +67,8 @@ async function measureSize(world: PostgresWorld): Promise<number | undefined> {
 }
 
 /**
- * A database that was a primary before the cluster managed it has acknowledged its commits alone. The control file
- * shows this only until the server has been started as a standby.
+ * A database that was a primary before the cluster began managing it has acknowledged commits without waiting for any
+ * other node. The control file shows this only until the server is started as a standby.
  */
 export async function markAdoptedPostgres(
   world: PostgresWorld,

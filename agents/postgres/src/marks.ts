@@ -1,4 +1,7 @@
-/** Files next to the data directory, which survive when a copy or pg_rewind replaces its content. */
+/**
+ * Files stored next to the data directory, so that they survive when a new copy or pg_rewind replaces the directory's
+ * contents.
+ */
 import { createEmptyPostgresFile, removePostgresFile, writePostgresFile } from './disk.ts';
 import type { PostgresWorld } from './world.ts';
 
@@ -12,13 +15,13 @@ export type PostgresMarks = {
   readonly passwords: string;
   /** The target of the link `pg_wal`, so that a new copy uses the same disk. */
   readonly walDirectory: string;
-  /** This node's configuration files, while the data is being replaced. */
+  /** Holds this node's configuration files while the data is being replaced. */
   readonly configuration: string;
 };
 
 /** This server has acknowledged commits that some node may lack. */
 export type PostgresAlone = {
-  /** The timeline on which it was the primary; 0 until the first monitor after the promotion. */
+  /** The timeline on which this server was the primary; 0 until the first monitor after the promotion. */
   readonly timeline: number;
   /** The nodes that have these commits nevertheless. */
   readonly covered: readonly string[];

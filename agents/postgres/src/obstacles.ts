@@ -1,9 +1,10 @@
 /**
  * Reasons not to promote a standby while there is no primary.
  *
- * The record alone is not enough. A node that was off has an old copy of it, in which it may still be complete, and
- * that copy can even win when the nodes meet. So a node that has not seen a primary since boot waits for a report from
- * every node that may have continued without it, and a node's own mark (`PostgresAlone`) overrides the record.
+ * The record alone is not enough. A node that was powered off has an old copy of the record, which may still list that
+ * node as complete and can even replace the newer copy when the nodes reconnect. A node that has not seen a primary
+ * since boot therefore waits for a report from every node that may have continued without it, and a node's own mark
+ * (`PostgresAlone`) overrides the record.
  */
 import { isPromotablePostgresNode, type PostgresView } from './election.ts';
 import { isNewerWalPosition, type WalPosition } from './wal.ts';
@@ -34,7 +35,7 @@ export type PostgresObstacle =
   /** These nodes may have newer data, and are absent or have not published their position. */
   | { readonly kind: 'unheard'; readonly nodes: readonly string[] }
   | { readonly kind: 'behind'; readonly node: string }
-  /** These nodes have data that this one cannot be compared with; an operator must choose. */
+  /** These nodes have data that cannot be compared with this node's data; an operator must choose between them. */
   | { readonly kind: 'conflict'; readonly nodes: readonly string[] };
 
 type Comparison = 'unheard' | 'behind' | 'conflict' | undefined;
@@ -58,7 +59,7 @@ export function findPostgresObstacle(standing: PostgresStanding): PostgresObstac
   return node === undefined ? undefined : { kind: 'behind', node };
 }
 
-/** The obstacles that also apply while a primary runs. */
+/** The obstacles that apply even while a primary is running. */
 export function findOwnPostgresObstacle(standing: PostgresStanding): PostgresObstacle | undefined {
   const { view, system, isLagging, isLossAccepted } = standing;
   if (!isPromotablePostgresNode(view.self, view.states)) return { kind: 'outdated' };
@@ -79,7 +80,8 @@ function compareAtFirstStart(
   const other = publishedPosition(view, node);
   if (other === undefined) return 'unheard';
   const isNewer = isNewerWalPosition(other, position);
-  // Two clones of a machine can both have been primaries on one timeline, which their WAL positions do not show.
+  // Two clones of a machine may both have been primaries on the same timeline, and their WAL positions would not
+  // reveal this.
   const wereBothPrimaries = [node, view.self].every((each) => view.reports.get(each)?.alone);
   if (wereBothPrimaries && (isNewer || isNewerWalPosition(position, other))) return 'conflict';
   return isNewer ? 'behind' : undefined;

@@ -43,7 +43,7 @@ export async function tendPostgresPrimary(
     ? 'cannot update the list of synchronous standbys, so commits may be blocked'
     : 'cannot record which standbys may take over';
   await warnOnError(world, ['commits-blocked', problem], async () => {
-    // An operator has removed the record, or an older agent has written it.
+    // An operator has removed the record, or it was written by an older version of the agent.
     if (before.states.size === 0 || (before.system === undefined && isComplete(before)))
       await changePostgresRecord(world, facts.system, () => new Map([[world.node, 'complete']]));
     await tendPostgresReplication(world, server, configuration);

@@ -31,7 +31,10 @@ type Ready = { readonly server: PostgresProcess; readonly facts: PostgresFacts }
 
 const RECOVERY_MS = 50_000;
 const PROMOTION_MS = 60_000;
-/** How long the standby fetches WAL that another node has. With synchronous replication none of it was acknowledged. */
+/**
+ * Maximum time that the standby spends fetching missing WAL from another node. With synchronous replication, none of
+ * that WAL was acknowledged to clients.
+ */
 const CATCH_UP_MS = { synchronous: 2000, asynchronous: 10_000 } as const;
 const CATCH_UP_POLL_MS = 20;
 const UNKNOWN_TIMELINE = 0;
@@ -79,7 +82,7 @@ async function replayAllWal(world: PostgresWorld): Promise<Result<Ready, string>
   return result;
 }
 
-/** Returns undefined while the recovery continues. */
+/** Returns undefined while recovery is still in progress. */
 async function advanceRecovery(world: PostgresWorld): Promise<Result<Ready, string> | undefined> {
   // Read the job first, because it exits only after the server has started.
   const job = await readPostgresJob(world);
@@ -145,7 +148,7 @@ async function checkCandidate(
   }
 }
 
-/** Returns a node that has, or after its crash recovery may have, WAL that this standby lacks. */
+/** Returns a node that has WAL that this standby lacks, or that may have such WAL once its crash recovery finishes. */
 function findNodeWithMore(
   world: PostgresWorld,
   view: PostgresView,

@@ -21,7 +21,7 @@ export type PostgresRejoin = {
   readonly source: string;
   readonly method: 'copy' | 'rewind';
   readonly save: PostgresSave | undefined;
-  /** False if the old data is another database, whose configuration does not fit. */
+  /** False if the old data belongs to a different database, whose configuration would not suit the new copy. */
   readonly keepsConfiguration: boolean;
 };
 
@@ -58,13 +58,14 @@ export function rejoinPostgresLines(
 }
 
 function rewindLines(world: Settings): readonly string[] {
-  // pg_rewind's own crash recovery lacks these settings. It would reset wal_log_hints in the control file, and then
-  // refuse to work without checksums; and its checkpoint would remove the WAL that it needs.
+  // By default, pg_rewind runs crash recovery without these settings. The recovery would reset wal_log_hints in the
+  // control file, after which pg_rewind refuses to run unless checksums are enabled. The recovery's checkpoint would
+  // also remove WAL that pg_rewind needs.
   const settings = ['wal_log_hints=on', 'wal_keep_size=1000GB', 'archive_mode=off'];
   const recover = [...postgresCommand(world, '--single'), ...settings.flatMap((s) => ['-c', s])];
   return [
-    // Until the new primary's first checkpoint, pg_rewind sees its timeline from before the promotion. If the
-    // primary is unreachable, the job exits here and this node keeps usable data.
+    // Until the new primary's first checkpoint, pg_rewind sees the timeline that the primary had before its promotion.
+    // If the primary is unreachable, the job exits here and this node's data remains usable.
     '"$binaries/psql" --no-psqlrc --quiet --no-password --dbname="$source" --command=checkpoint',
     ARCHIVE_PENDING_WAL,
     'mark_incomplete',
@@ -93,7 +94,10 @@ if [ -n "$wal" ] && [ ! -d "$wal" ]; then
   echo "the WAL directory $wal does not exist: mount its disk, or create it"; exit 1
 fi`;
 
-/** Addresses, certificates and memory settings belong to the node, but a copy brings those of the primary. */
+/**
+ * Addresses, certificates and memory settings are specific to each node, but a new copy would overwrite them with the
+ * primary's.
+ */
 const KEEP_CONFIGURATION = `if [ ! -e "$incomplete" ] && [ -e "$data/PG_VERSION" ]; then
   rm -rf "$configuration"
   mkdir -m 700 "$configuration"
@@ -160,8 +164,8 @@ function saveLines(world: Settings, { directory, unconfirmedFrom }: PostgresSave
 
 /**
  * Tablespaces use the same paths as on the primary, and pg_wal keeps its path on this node. Each is copied into a
- * subdirectory of the old one, on the same disk; so is the data directory if it is a link or a mount point. The old
- * data stays until the copy is complete.
+ * subdirectory of the directory that it replaces, on the same disk. The data directory is handled in the same way if
+ * it is a link or a mount point. The old data is kept until the copy is complete.
  */
 const COPY_FUNCTION = `replace_content() {
   find "$1/" -mindepth 1 -maxdepth 1 ! -name copy ! -name lost+found -exec rm -rf {} +

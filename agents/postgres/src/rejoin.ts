@@ -120,7 +120,7 @@ async function countCommits(
   const [oldest] = own;
   const first = walSegmentName({ timeline, location: from }, segmentBytes);
   if (oldest === undefined || (own.at(-1) ?? '') < first) return undefined;
-  // The server continued for so long that the first segments have been recycled.
+  // The server kept running for so long that the first segments have been recycled.
   if (oldest > first) return Number.NaN;
   const words = [
     ...[`${binaries}/pg_waldump`, `--path=${data}/pg_wal`, `--timeline=${timeline}`],
@@ -158,7 +158,7 @@ async function planSave(
     world.log('warning', `${what}; the old data is saved in ${directory}`);
     return { directory };
   }
-  // A session can still have set synchronous_commit=off, or cancelled its wait for the standby.
+  // A session may still have set synchronous_commit=off or cancelled its wait for the standby.
   const unconfirmed = `${directory}${UNCONFIRMED_SUFFIX}`;
   world.log('notice', `${what}; they were waiting for a standby, and are saved in ${unconfirmed}`);
   return { directory: unconfirmed, unconfirmedFrom: walSegmentName(fork, remains.segmentBytes) };

@@ -48,7 +48,8 @@ export async function tendPostgresReplication(
   for (let step = 0; step < STEPS_MAX && world.monotonicNow() < until; step += 1) {
     const facts = await readPresentPostgresStandbys(world, server, await readPostgresView(world));
     const primary = { server, facts, view: await readPostgresView(world) };
-    // After a split the cluster uses the record of one side, and this primary may have been on the other.
+    // After a split brain, the cluster uses the record from one partition, and this primary may have been in the
+    // other.
     if (primary.view.states.get(world.node) !== 'complete') return;
     if (!world.settings.isSynchronous) return recordLags(world, primary);
     if (!isDurableCommitSetting(configuration.synchronousCommit))
@@ -88,7 +89,7 @@ function warnOfBlockedCommits(world: PostgresWorld, nodes: readonly string[]): v
   world.warn('commits-blocked', `commits are blocked until ${nodes.join(', ')} is confirmed off`);
 }
 
-/** Commits have not waited for the standbys, so each must be proven complete again. */
+/** Commits have not been waiting for the standbys, so each standby must be verified as complete again. */
 async function enforceDurableCommits(
   world: PostgresWorld,
   primary: Primary,
@@ -235,7 +236,7 @@ async function recordLags(world: PostgresWorld, { server, view, facts }: Primary
   });
   const after = new Map([...view.states, ...changes]);
   const covered = [...after.keys()].filter((n) => n !== view.self && after.get(n) === 'complete');
-  // Commits wait for no standby here, so the record is changed even if the mark cannot be written.
+  // Commits do not wait for any standby in this case, so the record is changed even if the mark cannot be written.
   if (changes.size > 0) await changePostgresRecord(world, facts.system, () => changes);
   await markAlone(world, { timeline: facts.position.timeline, covered });
   if (facts.standbyNames !== '') await waitFor(world, server, []);

@@ -10,8 +10,9 @@ import type { PostgresWorld } from './world.ts';
 const RECONNECT_MS = 1500;
 
 /**
- * Returns the facts with only the standbys that can be relied on. A complete standby that is missing gets a moment to
- * reconnect. With synchronous replication, one that is behind must make progress within `replication_timeout`.
+ * Returns the facts with only the standbys that can be relied on. If a standby that is recorded as complete is
+ * missing, it is given a short time to reconnect. With synchronous replication, a lagging standby must make progress
+ * within `replication_timeout`.
  */
 export async function readPresentPostgresStandbys(
   world: PostgresWorld,
@@ -47,7 +48,7 @@ export async function readPresentPostgresStandbys(
     });
     return pending.every((node) => now - (missingSince.get(node) ?? now) >= RECONNECT_MS);
   });
-  // The WAL senders also exit when the postmaster dies, and then the standbys are needed most.
+  // The WAL senders also exit when the postmaster dies, which is exactly when the standbys are needed most.
   if (pending.length > 0 && (await findPostgresServer(world))?.status !== 'ready')
     throw new Error('the server is shutting down');
   return { ...facts, standbys: facts.standbys.filter(({ node }) => !pending.includes(node)) };
@@ -57,7 +58,7 @@ function senderOf({ standbys }: PostgresFacts, node: string): PostgresSender | u
   return standbys.find((each) => each.node === node && each.isStreaming);
 }
 
-/** A copy of a standby has the same application_name, and could confirm commits in its place. */
+/** A copy of a standby has the same application_name and could confirm commits in place of the real standby. */
 function withKnownSenders(
   world: PostgresWorld,
   facts: PostgresFacts,

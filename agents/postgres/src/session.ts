@@ -16,7 +16,7 @@ export type SessionOptions = {
 };
 
 const END_OF_RESULT = 'holdfast-end-of-result';
-/** Without monitors, as in maintenance mode, the connection must not hold up a smart shutdown. */
+/** When no monitors are running, as in maintenance mode, the idle connection must not delay a smart shutdown. */
 const IDLE_MS = 30_000;
 const OUTPUT_MAX = 1024 * 1024;
 

@@ -57,7 +57,7 @@ async function findBinaries({ files }: Given, data: string): Promise<string> {
   return newest === undefined ? DEBIAN : postgresBinariesOf(newest);
 }
 
-/** Returns the directory of Debian's packages, or that of PostgreSQL's RPMs if only it exists. */
+/** Returns the bin directory of the Debian packages, or that of PostgreSQL's RPMs if only the latter exists. */
 export function postgresBinariesOf(version: string): string {
   const [debian, rpm] = [`${DEBIAN}/${version}/bin`, `/usr/pgsql-${version}/bin`];
   return !existsSync(debian) && existsSync(rpm) ? rpm : debian;

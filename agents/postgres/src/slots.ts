@@ -118,7 +118,7 @@ export async function tendPostgresSlots(world: PostgresWorld, primary: Primary):
   } finally {
     await publishPostgresReport(world, { slots: [...existing].sort() });
   }
-  // This limit also holds while no monitor runs, but it would invalidate the operator's slots too.
+  // This limit applies even when no monitor is running, but it would also invalidate the operator's slots.
   const hasOtherSlots = slots.some((s) => !isManagedPostgresSlot(s.name) && !s.isTemporary);
   const isUnlimited = configuration.settings['max_slot_wal_keep_size'] === '-1';
   if (!isUnlimited || hasOtherSlots || !Number.isFinite(limitBytes)) return;

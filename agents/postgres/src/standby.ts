@@ -137,7 +137,7 @@ async function startWithoutData(
   return startServer(world, view, undefined);
 }
 
-/** A new database must never take the place of one that another node has, or that the cluster has had. */
+/** A new database must never replace one that exists on another node or that previously existed in the cluster. */
 export async function mayCreatePostgres(
   world: PostgresWorld,
   view: PostgresView,

@@ -31,7 +31,7 @@ export function postgresPeers(
   return [...nodes.keys()].filter((node) => node !== self && isExpected(node));
 }
 
-/** Notes that this node is the primary, or is in contact with it. */
+/** Records that this node is the primary or is in contact with the primary. */
 export async function notePostgresPrimary(world: PostgresWorld, isSelf: boolean): Promise<void> {
   const hasLedAlone = isSelf && (await hasNodeStartedAlone(world.attributes));
   await rememberPostgres(world, {

@@ -1,4 +1,7 @@
-/** The shell script that starts the server. It always starts a standby: only a promotion makes a primary. */
+/**
+ * The shell script that starts the server. The server always starts as a standby and becomes a primary only through
+ * promotion.
+ */
 import { POSTGRES_RECOVERY_SETTINGS } from './control.ts';
 import { postgresServerAt } from './facts.ts';
 import { postgresMarks } from './marks.ts';
@@ -105,7 +108,7 @@ export function startPostgresLines(world: PostgresWorld): readonly string[] {
   ];
 }
 
-/** On the command line, neither a configuration file nor ALTER SYSTEM can weaken the setting. */
+/** The setting is passed on the command line, so that neither a configuration file nor ALTER SYSTEM can weaken it. */
 const SYNCHRONOUS_COMMIT_LINES = [
   'commit=$(setting synchronous_commit)',
   '[ "$commit" = remote_apply ] || commit=on',

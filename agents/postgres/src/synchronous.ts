@@ -89,7 +89,10 @@ export function synchronousStandbyNames(required: readonly string[]): string {
   return `FIRST ${required.length} (${names.join(', ')})`;
 }
 
-/** Returns undefined if the agent did not write this value: commits may then wait for other servers, or fewer. */
+/**
+ * Returns undefined if the agent did not write this value. In that case, commits may be waiting for different servers
+ * or for fewer of them.
+ */
 export function readSynchronousStandbyNames(text: string): readonly string[] | undefined {
   const quoted = [...text.matchAll(/"((?:[^"]|"")*)"/g)];
   const names = quoted.map(([, name = '']) => name.replaceAll('""', '"'));

@@ -43,7 +43,7 @@ export async function followPostgresPrimary(
   const isConnected = facts.upstream === postgresUpstreamConnection(world, primary);
   if (facts.isStreaming && (isConnected || alone === undefined)) {
     await connectPostgresStandby(world, following);
-    // This standby is now following a later timeline, so the primary has every commit that was acknowledged here.
+    // This standby is now following a later timeline, so the primary has every commit that this server acknowledged.
     if (alone !== undefined && alone.timeline < facts.position.timeline)
       await markPostgresAlone(world, undefined);
     if (isConnected) await checkLogin(world, primary);

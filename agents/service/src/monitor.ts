@@ -64,7 +64,7 @@ async function runMonitorCommand(
 ): Promise<Outcome> {
   if (monitorCommand.length === 0) return success;
   const result = await context.run(monitorCommand, {
-    // Give the command its own tag, so that it is never mistaken for one of the service's processes.
+    // Give the command its own tag so that it is never mistaken for one of the service's processes.
     env: { ...env, HOLDFAST_SERVICE: 'monitor_command' },
     ...(directory === undefined ? {} : { directory }),
     ...(Number.isFinite(limitMs) ? { timeoutMs: Math.round(limitMs) } : {}),

@@ -40,7 +40,8 @@ export async function promoteCopy(
 
 export async function demoteCopy(context: VolumeContext, resource: DrbdResource): Promise<Outcome> {
   const status = await readCopyStatus(context, resource);
-  // A resource that is down does not need to be demoted, but the cluster requests a demotion after a failed start.
+  // A resource that is down does not need to be demoted, but the cluster still requests a demotion after a failed
+  // start.
   const failure =
     status?.role === 'Primary' ? await releaseCopy(context, resource, status) : undefined;
   if (failure !== undefined) return failed(failure);

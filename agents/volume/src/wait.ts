@@ -24,7 +24,7 @@ export function pacer(context: VolumeContext, limitMs: number): () => Promise<bo
   };
 }
 
-/** Returns the first status that is not transient, or the last one when the time is up. */
+/** Returns the first status that is not transient, or the last status read if the time limit is reached. */
 export async function readStatusAfter(
   context: VolumeContext,
   resource: DrbdResource,

@@ -50,7 +50,7 @@ const UNSHARE = [
   '--kill-child',
   '--mount-proc',
 ];
-/** While it waits for `cat`, the shell reaps orphans. It exits when the tester closes the pipe. */
+/** The shell reaps orphaned processes while it waits for `cat`, and exits when the tester closes the pipe. */
 const INIT = 'echo ready; cat; exit';
 
 export async function openSandbox(): Promise<Sandbox> {

@@ -126,7 +126,7 @@ type TestWorld = {
   readonly runTrial: TrialRunner;
   /** Unrelated processes that reuse the PIDs of those killed by a simulated power cut. */
   readonly strangers: NumberedProcess[];
-  /** The PIDs of all processes that the agent had running at the end of any step. */
+  /** The PIDs of all of the agent's processes that were running at the end of any step. */
   readonly pids: Set<number>;
 };
 

@@ -45,7 +45,7 @@ export class TrialRun {
   readonly sandbox: Sandbox;
   /** The directory that holds this run's files. */
   readonly directory: string;
-  /** These replace the user's parameters. */
+  /** Parameter values that override those specified by the user. */
   overrides: AgentParameters = {};
   /** The resource name. Each run uses a different name, so that the agent finds no state left by an earlier run. */
   resource: string;
@@ -120,7 +120,10 @@ export class TrialRun {
     return child.exitCode === 0;
   }
 
-  /** `command` runs `WAITING_SCRIPT`. Returns undefined if it cannot be started in that directory. */
+  /**
+   * Starts an unrelated process with `command`, which runs `WAITING_SCRIPT`. Returns undefined if the process cannot
+   * be started in the given directory.
+   */
   async startBystander(
     description: string,
     directory: string,

@@ -46,8 +46,8 @@ export type Action<Specs> = {
    */
   readonly operations?: readonly AdvisedOperation[];
   /**
-   * Runs the action even if parameters are invalid, for a `stop` that does not need them. An invalid value is
-   * replaced by its default, and a missing required string is empty.
+   * Runs the action even if parameters are invalid. Intended for a `stop` that does not need them. An invalid value is
+   * replaced by its default, and a missing required string becomes an empty string.
    */
   readonly ignoresInvalidParameters?: boolean;
   readonly run: (context: Context<Specs>) => Promise<Outcome> | Outcome;

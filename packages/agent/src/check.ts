@@ -67,7 +67,10 @@ export function convertParameters(specs: ParameterSpecs, given: Given): Checked 
   return ok(values);
 }
 
-/** Converts each parameter independently. An invalid one gets its default, or is empty if it is a required string. */
+/**
+ * Converts each parameter independently. An invalid value is replaced by the parameter's default, or by an empty
+ * string if the parameter is a required string.
+ */
 export function validParameters(
   specs: ParameterSpecs,
   given: Given,

@@ -16,8 +16,8 @@ import type {
 const OUTPUT_MAX = 1024 * 1024;
 
 /**
- * How long to wait for a command's pipes to close after it exits. A child that keeps them open does not delay the
- * result further.
+ * How long to wait for a command's pipes to close after it exits. A child process that keeps them open cannot delay
+ * the result beyond this limit.
  */
 const PIPES_MS = 50;
 

@@ -48,7 +48,7 @@ type Caller = {
   readonly resource: string;
 };
 
-/** Exit codes of `crm_attribute` for a missing attribute. Old versions use the second. */
+/** Exit codes of `crm_attribute` for a missing attribute. Old versions return 6. */
 const NO_SUCH: readonly (number | undefined)[] = [105, 6];
 
 const INFINITE_SCORE = 1_000_000;

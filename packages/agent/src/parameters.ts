@@ -13,7 +13,7 @@ type Described = {
   readonly reloadable?: boolean;
   /** Whether the value is a secret, which is masked wherever it could be printed. */
   readonly isPrivate?: boolean;
-  /** Older names of the parameter that are still accepted. */
+  /** Older names of the parameter, which are still accepted. */
   readonly aliases?: readonly string[];
 };
 

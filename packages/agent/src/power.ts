@@ -22,7 +22,9 @@ export type PowerSwitch = {
   readonly world: TimedAgentContext;
 };
 
-/** The initial polling interval. It is short because most outlets switch immediately, and it grows with each poll. */
+/**
+ * The initial polling interval. It is short because most outlets switch immediately, and it increases with each poll.
+ */
 const POLL_FIRST_MS = 20;
 const POLL_MAX_MS = 1000;
 

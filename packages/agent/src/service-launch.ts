@@ -1,4 +1,4 @@
-/** Launches a service under a keeper, or directly on a host without Perl. */
+/** Launches a service under a keeper process, or directly if the host does not have Perl. */
 import { fail, ok, type Result } from '@holdfast/base';
 import type { HostSystem } from './agent-context.ts';
 import { type ProcessId, readProcessCgroup } from './process-table.ts';
@@ -68,7 +68,7 @@ async function launchKept(
   return launched.ok ? ok({ kind: 'keeper', pid: launched.value }) : launched;
 }
 
-/** Replaces a keeper that was killed, so that the service does not block on a full output pipe. */
+/** Replaces a keeper process that was killed, so that the service does not block on a full output pipe. */
 export async function resumeServiceOutput(
   context: ServiceLookupContext,
   service: ServiceLookup,

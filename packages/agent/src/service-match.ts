@@ -42,7 +42,7 @@ export async function runsServiceCommand(search: Search, { pid }: ProcessEntry):
 }
 
 /**
- * Returns whether the PID that the program wrote still belongs to that program and has not been reused by a later
+ * Returns whether the PID in the program's PID file still belongs to that program and has not been reused by a later
  * process.
  */
 export async function ownsServicePidFile(search: Search, entry: ProcessEntry): Promise<boolean> {

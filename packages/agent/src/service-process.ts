@@ -2,7 +2,7 @@
 import type { TimedAgentContext } from './agent-context.ts';
 
 export type ServiceProcess = {
-  /** The program and its arguments. It may stay in the foreground, start other processes, or daemonize. */
+  /** The program and its arguments. The program may stay in the foreground, start other processes, or daemonize. */
   readonly command: readonly string[];
   readonly env: Readonly<Record<string, string>>;
   /**
@@ -13,13 +13,16 @@ export type ServiceProcess = {
   readonly directory?: string | undefined;
   /** Default: the user who runs the agent. */
   readonly user?: string | undefined;
-  /** Default: `SIGTERM`. */
+  /** The signal that is sent to stop the service. Defaults to `SIGTERM`. */
   readonly stopSignal?: string;
   /** Time between the stop signal and SIGKILL. It is shortened to fit the operation's timeout. */
   readonly stopTimeoutMs: number;
   /** Whether a manually started process with the same command counts as the service. Default: true. */
   readonly matchesCommand?: boolean;
-  /** Set if the resource has no other processes, so that all orphans of its operations belong to the service. */
+  /**
+   * Set if the resource has no other processes, in which case all orphaned processes from its operations belong to the
+   * service.
+   */
   readonly isWholeResource?: boolean;
   /** Whether to run the service in its own cgroup, if the host allows creating one. Default: true. */
   readonly usesCgroup?: boolean;

@@ -8,7 +8,7 @@ import {
 
 export type KeeperRecord = {
   readonly keeper: ProcessId | undefined;
-  /** The first process, or its successor if it has daemonized. */
+  /** The service's first process, or that process's successor if the program has daemonized. */
   readonly main: ProcessId | undefined;
   readonly session: number | undefined;
   /** The inode of the output pipe. */
@@ -16,7 +16,7 @@ export type KeeperRecord = {
   readonly cgroup: string | undefined;
   /** The reason why the program could not be executed. */
   readonly error: string | undefined;
-  /** The wait(2) status of the main process. `output` holds the last output before it exited. */
+  /** The wait(2) status of the main process. `output` holds the last output that the process wrote before it exited. */
   readonly status: number | undefined;
   readonly output: string;
 };
@@ -79,7 +79,7 @@ function summarize(lines: readonly string[]): string {
   const last = (messages.length > 0 ? messages : lines).slice(-OUTPUT_LINES_MAX);
   const error = messages.findLast((line) => /(error|exception|fatal|panic)[:\]]/i.test(line));
   const shown = error === undefined || last.includes(error) ? last : [error, ...last.slice(1)];
-  // Drop whole lines from the middle first, because the first and the last one matter most.
+  // Drop whole lines from the middle first, because the first and last lines matter most.
   while (shown.length > 2 && shown.join(' | ').length > OUTPUT_CHARACTERS_MAX) shown.splice(1, 1);
   const lineMax = OUTPUT_CHARACTERS_MAX / Math.min(2, shown.length);
   return shown.map((line) => (line.length > lineMax ? shorten(line, lineMax) : line)).join(' | ');

@@ -1,4 +1,4 @@
-/** Starts a service, and watches it until it has finished initializing. */
+/** Starts a service and watches it until it has finished initializing. */
 import { errorMessage, OCF } from '@holdfast/base';
 import type { HostSystem } from './agent-context.ts';
 import { operationBudgetMs } from './operation-budget.ts';

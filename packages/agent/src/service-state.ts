@@ -40,7 +40,7 @@ export async function monitorServiceProcess(
 
 /**
  * Returns the main process, or undefined if no process is left. If the main process has exited but others remain,
- * returns the oldest of them. In a monitor, that case throws instead, so that the monitor fails.
+ * returns the oldest of them, except during a monitor, when it throws so that the monitor fails.
  */
 export async function findServiceProcess(
   context: ServiceLookupContext,

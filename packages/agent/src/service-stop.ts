@@ -44,7 +44,7 @@ export async function stopServiceProcess(
     const names = describeServiceMembers(found.members);
     context.log('warning', `${names} did not exit within ${graceMs} ms; sending SIGKILL`);
   }
-  // Half of the margin is for SIGKILL to take effect, and half for reporting the result.
+  // Reserve half of the margin for SIGKILL to take effect, and the other half for reporting the result.
   const lastMoment = from + (budgetMs + Number(context.meta?.['timeout'] ?? Infinity)) / 2;
   const until = Number.isFinite(lastMoment) ? lastMoment : context.monotonicNow() + KILL_WAIT_MS;
   while (found.members.length + found.keepers.length > 0) {
@@ -131,7 +131,8 @@ async function signalAll(
 ): Promise<void> {
   for (const each of processes) {
     if (!(await isProcessAlive(context, each))) continue;
-    // If this user is not permitted to signal a process, the process keeps running, and the stop fails and reports it.
+    // If this user is not permitted to signal a process, that process keeps running and is reported when the stop
+    // fails.
     await context.processes.signal(each.pid, signal).catch(() => false);
   }
 }

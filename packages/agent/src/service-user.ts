@@ -5,7 +5,7 @@ import type { AgentContext } from './agent-context.ts';
 export type ServiceUser = {
   readonly uid: number;
   readonly gid: number;
-  /** The variables that a login would set. */
+  /** The environment variables that a login would set. */
   readonly env: Readonly<Record<string, string>>;
 };
 

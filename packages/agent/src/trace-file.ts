@@ -10,7 +10,10 @@ import {
 } from 'node:fs';
 import { dirname } from 'node:path';
 
-/** A monitor may be traced every second for days. One earlier file is kept as `NAME.1`. */
+/**
+ * The size at which a trace file is rotated, since a monitor may be traced every second for days. The previous file is
+ * kept as `NAME.1`.
+ */
 const ROTATE_BYTES = 1024 * 1024;
 
 /**

@@ -19,7 +19,7 @@ type Trace = (text: string) => void;
 const DEFAULT_DIRECTORY = '/var/lib/heartbeat/trace_ra';
 const OUTPUT_MAX = 4096;
 
-/** Returns a function that masks the secrets among the parameters of an action. */
+/** Returns a function that masks the values of an action's secret parameters. */
 export function agentSecretMask(
   agent: Pick<Agent, 'parameters'>,
   { parameters }: Pick<Asked, 'parameters'>,

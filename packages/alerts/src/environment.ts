@@ -6,7 +6,7 @@ import { formatTimestamp } from './timestamp.ts';
 export type CallFacts = {
   /** The recipient's value, or an empty string if none is configured. */
   readonly recipient: string;
-  /** A counter of this daemon's calls, which lets a program put them in order. */
+  /** A sequence number that counts this daemon's alert calls, so that an alert program can put them in order. */
   readonly sequence: number;
   readonly at: EpochMs;
   readonly timestampFormat: string;

@@ -136,8 +136,8 @@ function makeAuthority(place: string): void {
 }
 
 /**
- * Renames a new directory into place. When run as root, it first gives the files to the owner of the parent
- * directory, because the server runs as that user.
+ * Renames a new directory into place. When run as root, it first transfers ownership of the files to the owner of the
+ * parent directory, because the server runs as that user.
  */
 function putInPlace(fresh: string, place: string): void {
   const { uid, gid } = statSync(dirname(place));

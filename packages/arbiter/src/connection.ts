@@ -36,7 +36,7 @@ export class ArbiterConnection {
     this.#listener = listener;
     this.peer = `${socket.remoteAddress ?? '?'} port ${socket.remotePort ?? 0}`;
     socket.setNoDelay(true);
-    // This also covers TLS, which closes the underlying socket.
+    // This handler also covers TLS connections, because closing one closes the underlying socket.
     socket.once('close', () => {
       this.#listener.onClosed(this.#isClean);
     });

@@ -71,7 +71,7 @@ export class ArbiterServer {
       const address = listen === undefined ? {} : { host: listen };
       this.#server.listen({ ...address, port, backlog: BACKLOG }, resolve);
     });
-    // Create the file now, so that after a restart the server knows that every vote it granted was recorded.
+    // Create the file now, so that after a restart the server knows that every vote it granted has been recorded.
     if (!this.#state.knowsPast) this.#store();
   }
 

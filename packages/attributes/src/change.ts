@@ -26,8 +26,8 @@ export type AttributeChange =
       readonly value?: string | null;
       readonly delay?: DampeningChange;
       /**
-       * Whether the attribute is private. It is then never written to the CIB, so that no scheduler decision depends
-       * on it.
+       * Whether the attribute is private. A private attribute is never written to the CIB, so no scheduler decision
+       * depends on it.
        */
       readonly isPrivate?: boolean;
       /** Whether this is a utilization attribute, stored with the node's capacities. */
@@ -37,7 +37,7 @@ export type AttributeChange =
   | { readonly kind: 'refresh' };
 
 /**
- * An attribute whose dampening delay has expired, as seen by the DC. It is ignored if the attribute has changed again
- * since.
+ * An attribute whose dampening delay has expired, as seen by the DC. The entry is ignored if the attribute has changed
+ * again since then.
  */
 export type DueAttribute = { readonly name: string; readonly changes: number };

@@ -32,7 +32,10 @@ export type AttributeRequest =
     }
   | { readonly kind: 'refresh' };
 
-/** Maximum number of attribute names. Every member holds all of them and carries them into each new membership. */
+/**
+ * Maximum number of attribute names. Every member stores all of the names and carries them over to each new
+ * membership.
+ */
 const NAMES_MAX = 10_000;
 
 export function attributeNames({ nodes, attributes }: AttributeTable): readonly string[] {

@@ -121,8 +121,8 @@ function setOne(
 }
 
 /**
- * Returns an attribute's settings after a change. Its first value determines whether it is private or a utilization
- * attribute.
+ * Returns an attribute's settings after a change. Whether an attribute is private or a utilization attribute is
+ * determined when its first value is set.
  */
 function settingsAfter(
   table: AttributeTable,
@@ -193,7 +193,10 @@ function publish(table: AttributeTable, name: string): readonly string[] {
   });
 }
 
-/** Sets exactly this value immediately, as older members do, without dampening or value expansion. */
+/**
+ * Sets the value immediately and literally, without dampening or value expansion, as members running older versions
+ * do.
+ */
 export function setAttributeAtOnce(
   table: AttributeTable,
   node: NodeName,

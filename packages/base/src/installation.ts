@@ -12,7 +12,7 @@ const isBundle = typeof HOLDFAST_BUNDLE_VERSION !== 'undefined';
 
 const ROOT = new URL(isBundle ? '../' : '../../../', import.meta.url);
 
-/** The threads and processes that Holdfast starts itself, with their paths in a checkout. */
+/** The threads and processes that Holdfast itself starts, with their paths in a source checkout. */
 export const INSTALLED_PROGRAMS = {
   'ring-thread': 'packages/ring-thread/dist/thread.js',
   'scheduler-thread': 'packages/daemon/dist/scheduler-thread.js',
@@ -74,7 +74,10 @@ export function installedCommand(name: 'holdfastd' | 'crm'): string {
   return fileURLToPath(new URL(`${isBundle ? 'sbin' : 'bin'}/${name}`, ROOT));
 }
 
-/** Returns the version of this build, as shown by `crm status` and in the log. In a checkout, lerna maintains it. */
+/**
+ * Returns the version of this build, as shown by `crm status` and in the log. In a source checkout, the version number
+ * is maintained by lerna.
+ */
 export function installedVersion(): string {
   if (isBundle) return HOLDFAST_BUNDLE_VERSION;
   const manifest = readFileSync(new URL('packages/base/package.json', ROOT), 'utf8');

@@ -13,7 +13,10 @@ export type LogFields = {
   readonly isOff?: boolean;
   /** `fence-confirmed`: how long the fence device or the watchdog wait took. */
   readonly tookMs?: number;
-  /** `fence-started`, `fence-taken-over`, `fence-level`, `fence-failed`: the event without the reason for it. */
+  /**
+   * `fence-started`, `fence-taken-over`, `fence-level`, `fence-failed`: a description of the event that omits its
+   * cause.
+   */
   readonly headline?: string;
   /** `gather`: the time since the last token arrived. */
   readonly silentMs?: number;

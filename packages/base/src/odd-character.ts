@@ -1,4 +1,4 @@
-/** Identifies invisible and look-alike characters, to explain why a text that looks correct was rejected. */
+/** Identifies invisible and look-alike characters in order to explain why text that looks correct was rejected. */
 
 const PRINTABLE_ASCII = /^[\x20-\x7e]*$/;
 const ODD = /[^\x20-\x7e]/u;

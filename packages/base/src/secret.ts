@@ -6,7 +6,7 @@ export const SECRET_IN_FILE = 'lrm://';
 /** Shown in place of a secret. */
 export const SECRET_MASK = '******';
 
-/** Shorter values are not searched for in other text, where they would match parts of words. */
+/** Shorter values are not searched for in other text, because they would match parts of words. */
 const LENGTH_MIN = 3;
 /** Longer values are masked entirely instead of being searched for embedded secrets. */
 const VALUE_LENGTH_MAX = 65_536;

@@ -66,8 +66,8 @@ function windows(text: string): string {
 }
 
 /**
- * Decodes text in an unknown code page. This succeeds if non-ASCII bytes occur only in comments or mean the same in
- * all code pages.
+ * Decodes text in an unknown code page. This succeeds if each non-ASCII byte either is in a comment or has the same
+ * meaning in all code pages.
  */
 function decodeCodePage(bytes: Uint8Array): Result<string, string> {
   const all = latin(bytes);

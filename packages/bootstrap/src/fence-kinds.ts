@@ -22,8 +22,8 @@ export type FenceKind = {
   /** Whether this method requires a watchdog on the host. */
   readonly needsWatchdog: boolean;
   /**
-   * The delay before the first node is fenced. The delay is longer than this kind of device takes to act, so a cut
-   * cable takes down only one node.
+   * The delay before the first node is fenced. It is longer than this kind of device takes to act, so that a broken
+   * cluster link causes only one node to be fenced.
    */
   readonly delay: string | undefined;
   /** Whether the devices can be queried to verify that they would work. */
@@ -200,8 +200,8 @@ export function fenceKindNamed(name: string | undefined): FenceKind | undefined 
 }
 
 /**
- * Derives default answers for the next node from a configured device: the fencing method, and the settings that may
- * be the same.
+ * Derives default answers for the next node from a configured device: the fencing method, and the settings that the
+ * two nodes' devices may have in common.
  */
 export function answersFromFenceDevice(
   agent: string,

@@ -18,7 +18,7 @@ const VIRTUAL =
 const LINK_LOCAL = /^(fe80:|169\.254\.)/i;
 
 /**
- * Proposes one address per network, for at most two networks. Each interface counts as one cable, however many
+ * Proposes one address per network, for at most two networks. Each interface counts as one physical link, however many
  * addresses it has.
  */
 export function proposeRingAddresses(addresses: readonly HostAddress[]): readonly HostAddress[] {

@@ -19,7 +19,10 @@ const LETTERS = '0123456789ABCDEFGHJKMNPQRSTVWXYZ';
 const LETTER_BITS = 5;
 const PORT_BITS = 16;
 const GROUP = 4;
-/** With 20 checksum bits, about one mistyped code in a million is accepted, and could then name a different host. */
+/**
+ * With 20 checksum bits, about one mistyped code in a million is accepted. Such a code could refer to a different
+ * host.
+ */
 const CHECK_BITS_MIN = 20;
 
 export function formatJoinCode({ address, port, secret }: JoinCode): string {

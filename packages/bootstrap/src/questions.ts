@@ -74,7 +74,7 @@ function addressQuestion(host: readonly HostAddress[], found: readonly string[])
       const twice = given.find((each, index) =>
         given.slice(0, index).some((before) => isSameAddress(before, each)),
       );
-      // Two links over one cable fail together.
+      // Two links that use the same cable would fail together.
       if (twice !== undefined)
         return `${twice} is listed twice; each link needs a different address`;
       const strange = given.find((each) => !isOfHost(host, each));

@@ -1,4 +1,4 @@
-/** Lists the objects that a change affects, by the IDs that users know. */
+/** Lists the objects that a change affects, using the IDs by which users know them. */
 import type { XmlElement } from './xml.ts';
 import { childElements, sameXml } from './xml-walk.ts';
 
@@ -24,8 +24,8 @@ export function changedCibObjects(before: XmlElement, after: XmlElement): readon
 }
 
 /**
- * Returns the IDs that represent an element to users: the pairs of an attribute set, the objects in a section, or
- * otherwise its own ID.
+ * Returns the IDs by which users know an element: the IDs of the pairs in an attribute set, those of the objects in a
+ * section, or otherwise the element's own ID.
  */
 function idsOf(element: XmlElement): readonly string[] {
   const pairs = childElements(element, 'nvpair');

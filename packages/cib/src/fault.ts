@@ -2,7 +2,7 @@
 
 export type CibFault = {
   /**
-   * With `error`, the affected part of the configuration is ignored. With `warning`, the part is used but probably
+   * With `error`, the affected part of the configuration is ignored. With `warning`, that part is used but probably
    * does not do what was intended.
    */
   readonly severity: 'error' | 'warning';

@@ -9,7 +9,10 @@ export type LastCibChange = {
   readonly origin: string;
 };
 
-/** Maximum displayed length of the client, which can be a long command line. The history keeps the full text. */
+/**
+ * Maximum displayed length of the client description, which can be a long command line. The history keeps the full
+ * text.
+ */
 const CLIENT_LENGTH_MAX = 60;
 
 export function lastCibChange({ attributes }: Pick<Cib, 'attributes'>): LastCibChange {

@@ -1,6 +1,6 @@
 /**
  * Parses CIB literals as leniently as Pacemaker does, so that a working configuration keeps its meaning. `verify` is
- * strict and reports values that needed this leniency.
+ * strict and reports values that are accepted only because of this leniency.
  */
 import { INFINITY, MINUS_INFINITY, score, type Score } from '@holdfast/base';
 

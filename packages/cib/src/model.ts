@@ -81,7 +81,7 @@ export type NodeEntry = {
 export type OpEntry = {
   readonly id: string;
   readonly name: string;
-  /** The interval as written, such as `10s`. It is parsed on use. */
+  /** The interval as written, such as `10s`. It is parsed when needed. */
   readonly interval: string;
   readonly role: string | undefined;
   /** Every other attribute (`timeout`, `on-fail`, `start-delay`, `enabled`, `record-pending`, …). */

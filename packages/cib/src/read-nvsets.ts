@@ -44,7 +44,7 @@ function readNvSet(context: ReadContext, set: XmlElement): NvSet {
   };
 }
 
-/** Replaces an invalid rule. Never matching is safer than always matching. */
+/** A placeholder for an invalid rule. Never matching is safer than always matching. */
 const NEVER: Rule = {
   id: '',
   booleanOp: 'and',
@@ -69,7 +69,10 @@ function readPairs(context: ReadContext, set: XmlElement): readonly NvPair[] {
   return pairs;
 }
 
-/** Maximum number of conditions in a rule, including referenced rules. This bounds circular references. */
+/**
+ * Maximum number of conditions in a rule, including those in referenced rules. The limit prevents circular references
+ * from being expanded indefinitely.
+ */
 const CONDITIONS_MAX = 1000;
 
 type Budget = { conditionsLeft: number };

@@ -14,7 +14,7 @@ import type { XmlElement } from './xml.ts';
 
 /**
  * Resource histories that were extracted during parsing and are not in the tree, keyed by their enclosing
- * `<lrm_resources>`.
+ * `<lrm_resources>` element.
  */
 export type ExtractedHistories = ReadonlyMap<XmlElement, readonly ResourceHistory[]>;
 

@@ -48,8 +48,8 @@ export function describeCibReadFault(fault: CibReadFault): string {
 export type CibDocument = {
   readonly cib: Cib;
   /**
-   * The document, possibly without the histories in its status section. `cib` does not reference the document, so it
-   * does not keep it in memory.
+   * The document, possibly without the histories in its status section. `cib` holds no reference to the document and
+   * therefore does not keep the document in memory.
    */
   readonly root: XmlElement;
   readonly faults: readonly CibFault[];

@@ -8,7 +8,8 @@ import {
 } from './option.ts';
 
 /**
- * The value used for an invalid delay. It must not be zero, or both nodes would fence each other in a network split.
+ * The value used for an invalid delay. It must not be zero, or the two nodes would fence each other during a network
+ * split.
  */
 const UNREADABLE_DELAY = '60s';
 

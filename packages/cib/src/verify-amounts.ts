@@ -1,12 +1,13 @@
 /**
- * Limits the number of clone instances and bundle replicas, because each one is an object with a table of all nodes.
+ * Limits the number of clone instances and bundle replicas, because each one needs its own object with a table of all
+ * nodes.
  */
 import { BUNDLE_REPLICAS_MAX } from './bundle-counts.ts';
 import type { CibFault } from './fault.ts';
 import { integerPrefix } from './literals.ts';
 import type { Configuration, Resource } from './model.ts';
 
-/** Maximum number of instances per clone. A cluster with more nodes than this may have one instance per node. */
+/** Maximum number of instances per clone. A cluster with more nodes than this can still have one instance per node. */
 export const CLONE_INSTANCES_MAX = 250;
 
 /** Warns if a resource requests more instances than will be created. */

@@ -26,8 +26,8 @@ const OBJECTS: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Memoizes a recursive check per object. The check reports elements without an ID under the nearest enclosing ID,
- * `around`.
+ * Memoizes a recursive check for each object. If an element has no ID, the check reports it under the nearest
+ * enclosing ID, `around`.
  */
 export function verifyObjectsOnce(
   check: (element: XmlElement, around: string | undefined) => Faults,

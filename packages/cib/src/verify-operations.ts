@@ -6,7 +6,7 @@ import type { Configuration, OpEntry, Primitive } from './model.ts';
 import { metaOption, operationOptionValue } from './typed-options.ts';
 import { metaAttributesOf } from './merged-attributes.ts';
 
-/** The parts of the remaining configuration that these checks depend on. */
+/** The other parts of the configuration that these checks depend on. */
 export type OperationSurroundings = Pick<Configuration, 'resourceDefaults'> & {
   readonly isFencingEnabled: boolean;
 };
@@ -70,7 +70,7 @@ function checkTwins(operations: readonly OpEntry[]): readonly CibFault[] {
   });
 }
 
-/** At or above this value, a unitless number that ends in 000 was probably meant as milliseconds. */
+/** At or above this value, a unitless number that ends in 000 was probably intended to be in milliseconds. */
 const LIKELY_MS = 5000;
 
 function checkTimes(op: OpEntry): readonly CibFault[] {
@@ -140,7 +140,7 @@ function checkWatching({ id, operations }: Primitive, isPromotable: boolean): re
   return [at(watched, 'role', watched.role ?? '', what)];
 }
 
-/** Warns if failures expire before the next monitor, because they then never accumulate. */
+/** Warns if failures expire before the next monitor runs, because the fail count can then never accumulate. */
 function checkForgetting(
   surroundings: OperationSurroundings,
   primitive: Primitive,

@@ -15,7 +15,7 @@ export function verifyOptionNames(cib: XmlElement): readonly CibFault[] {
   ];
 }
 
-/** Sets with a rule or a score override each other on purpose. */
+/** Sets with a rule or a score are meant to override one another. */
 function checkPropertySets(section: XmlElement | undefined): readonly CibFault[] {
   const sets = (section === undefined ? [] : childElements(section, 'cluster_property_set')).filter(
     (set) => set.attributes['score'] === undefined && firstChild(set, 'rule') === undefined,

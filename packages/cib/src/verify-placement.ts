@@ -1,4 +1,4 @@
-/** Finds placement settings that keep a resource from running on any node, or on the last remaining one. */
+/** Finds placement settings that prevent a resource from running at all, or from running on the last remaining node. */
 import { MINUS_INFINITY } from '@holdfast/base';
 import { everyResource } from './every-resource.ts';
 import type { CibFault } from './fault.ts';

@@ -1,4 +1,4 @@
-/** Finds grace periods of Holdfast's agents that do not fit within the timeout of the stop operation. */
+/** Finds cases where the grace period of a Holdfast agent does not fit within the timeout of the stop operation. */
 import { formatDuration, milliseconds } from '@holdfast/base';
 import { everyResource } from './every-resource.ts';
 import type { CibFault } from './fault.ts';

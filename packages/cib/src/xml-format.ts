@@ -47,8 +47,8 @@ export function formatXml(element: XmlElement, indent = 0): string {
 }
 
 /**
- * Like `formatXml`, but for a whole `<cib>`. The text of each configuration object is cached, so it is formatted only
- * once however often the rest changes.
+ * Like `formatXml`, but for a whole `<cib>`. The text of each configuration object is cached, so an object is
+ * formatted only once, no matter how often the rest of the CIB changes.
  */
 export function formatCib(cib: XmlElement): string {
   if (isInline(cib)) return formatXml(cib);

@@ -87,7 +87,7 @@ function sourceOf(text: string): XmlParserSource | undefined {
     : undefined;
 }
 
-/** Reads the text up to the next tag, and that tag. Returns false if the strict parser is needed. */
+/** Reads the text up to the next tag, followed by the tag itself. Returns false if the strict parser is needed. */
 function readPiece(reading: Reading): boolean {
   const { source, open, at } = reading;
   const { text, bytes } = source;

@@ -94,7 +94,7 @@ export function emitOperationAlert(
   emitEffect(state, { kind: 'alert', event });
 }
 
-/** Emits an alert for a fencing result, unless the request was withdrawn or the result was already recorded. */
+/** Emits an alert for a fencing result, unless the request was withdrawn or the result has already been recorded. */
 export function emitFenceAlert(
   state: ControllerState,
   entry: FenceHistoryEntry | undefined,

@@ -7,7 +7,7 @@ export const FIRST_COMMAND_PROTOCOL = 2;
 /** From this version on, failures are counted and cleared per operation. */
 export const ATTRIBUTES_PROTOCOL = 3;
 
-/** From this version on, a member whose daemon has restarted is the youngest member of a view. */
+/** From this version on, a member whose daemon has restarted counts as the newest member of a view. */
 export const RESTARTS_PROTOCOL = 3;
 
 /** From this version on, proposals may be operations, and queued proposals are prepared as a batch. */
@@ -31,7 +31,10 @@ export const FENCE_ORIGIN_PROTOCOL = 7;
 /** From this version on, if two replicas have the same term, the one from the later ring wins. */
 export const TERM_RING_PROTOCOL = 8;
 
-/** From this version on, offers carry testimony about absent nodes (`view/witness.ts`) and watchdog promises. */
+/**
+ * From this version on, offers include each member's information about absent nodes (`view/witness.ts`) and its
+ * promise to self-fence by watchdog.
+ */
 export const WITNESS_PROTOCOL = 9;
 
 /** From this version on, payloads that are too large for the ring are sent in parts (`payload-parts.ts`). */

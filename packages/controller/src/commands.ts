@@ -39,7 +39,7 @@ export type ViewOffer = {
   readonly term: number;
   readonly version: string;
   readonly quorum: JoinOfferQuorum;
-  /** The nodes that this member's fencing operations in progress may still power off. */
+  /** The nodes that may still be powered off by fencing operations that this member has in progress. */
   readonly shooting: readonly NodeName[];
   /** The IDs of this member's finished fencing operations whose results have not been delivered yet. */
   readonly ended: readonly string[];
@@ -63,8 +63,8 @@ export type ViewOffer = {
   /** The ring in which the member's term began. Sent only in rings of protocol version 8. */
   readonly termRingSeq?: number;
   /**
-   * Whether the configuration was changed during the view in which the member's current term started. Omitted if the
-   * ring includes older members.
+   * Whether the configuration has a change that was made in the first view of the member's current term. Omitted if
+   * the ring includes members running older versions.
    */
   readonly hasChangeInTerm?: boolean;
   /** The member's information about the nodes outside this ring. */
@@ -127,7 +127,10 @@ export type FenceHistoryEntry = {
   readonly isConfirmedByHand?: boolean;
   /** The reason for fencing while the operation is pending, and the result once it has finished. */
   readonly detail: string;
-  /** The device that is being called, or whose failure `detail` reports. Absent if an older member reported last. */
+  /**
+   * The device that is being called, or whose failure `detail` reports. Absent if the latest report came from a member
+   * running an older version.
+   */
   readonly lastDevice?: string | null | undefined;
   /** The current progress of a pending operation. */
   readonly progress: ReplicatedFenceProgress | null;
@@ -153,7 +156,8 @@ export type ReplicatedFenceProof = {
   readonly device: string;
   readonly executor: NodeName;
   /**
-   * `asked` is a status query for the target. `cycled` means that the device powered the target off and confirmed it.
+   * `asked` means that the device was queried for the target's status. `cycled` means that the device powered the
+   * target off and confirmed the result.
    */
   readonly kind: 'asked' | 'cycled';
   readonly isGood: boolean;
@@ -270,8 +274,8 @@ export type ClusterCommand =
       readonly outcome: 'fenced' | 'failed' | 'withdrawn';
       readonly by: ProvenBy;
       /**
-       * The target's incarnation when its devices were invoked. This incarnation is confirmed off, regardless of
-       * which one fencing was ordered against.
+       * The target's incarnation at the time its fence devices were invoked. This is the incarnation that is confirmed
+       * off, even if fencing was ordered against a different one.
        */
       readonly life: string | null;
       readonly devices: readonly string[];
@@ -281,7 +285,8 @@ export type ClusterCommand =
       /** True if no member has a device for the target, in which case retrying is pointless until something changes. */
       readonly isHopeless: boolean;
       /**
-       * The view in which the confirmation is valid for all members. Absent if it reflects only the sender's belief.
+       * The view in which the confirmation is valid for all members. Absent if the confirmation reflects only the
+       * sender's local knowledge.
        */
       readonly provenIn?: ViewId;
       readonly tookMs: number;
@@ -300,8 +305,8 @@ export type ClusterCommand =
       readonly target: NodeName;
       readonly progress: ReplicatedFenceProgress;
       /**
-       * The device that is being called, or null. Older members omit it. It is not part of `progress`, because they
-       * pass that record on to clients that reject unknown fields.
+       * The device that is being called, or null. Older members omit this field. It is not part of `progress`, because
+       * older members pass that record on to clients that reject unknown fields.
        */
       readonly device?: string | null;
     }
@@ -314,8 +319,8 @@ export type ClusterCommand =
       readonly proofs: readonly ReplicatedFenceProof[];
     }
   /**
-   * Tells every member except the target to query each device, or only the given one, about the target. No power is
-   * switched.
+   * Tells every member except the target to query the target's status on every device, or only on the given device.
+   * Nothing is powered on or off.
    */
   | {
       readonly kind: 'drill-ask';

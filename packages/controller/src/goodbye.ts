@@ -115,8 +115,9 @@ function sayGoodbye(state: ControllerState): void {
 }
 
 /**
- * Handles a goodbye. Its list of active resources overrides any operation ordered or history erased while the message
- * was in transit. Older versions send no list, so the replicated history is used instead.
+ * Handles a goodbye message. Its list of active resources takes precedence over any operation that was ordered, or
+ * history that was erased, while the message was in transit. Older versions send no list, so the replicated history is
+ * used instead.
  */
 function onGoodbye(
   state: ControllerState,

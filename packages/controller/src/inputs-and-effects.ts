@@ -135,7 +135,7 @@ export type OperatorRequest =
       readonly kind: 'fence';
       readonly node: NodeName;
       readonly action: FenceAction;
-      /** Restricts fencing to this device. Used for a drill that actually fences the node. */
+      /** Restricts fencing to this device. Used for a drill in which the node is actually fenced. */
       readonly device?: string | undefined;
     }
   /**
@@ -210,7 +210,7 @@ export type ControllerInput =
       readonly result: OperationResult;
       readonly queueMs: Milliseconds;
     }
-  /** The operation was not started and never will be. */
+  /** The operation has not been started and never will be. */
   | { readonly kind: 'refused'; readonly op: Operation }
   /** The nodelist has changed. All members apply the change at the same point in the message order. */
   | ({ readonly kind: 'nodes' } & Required<
@@ -274,7 +274,7 @@ export type ControllerEffect =
    * before any later one.
    */
   | { readonly kind: 'persist-attributes'; readonly attributes: RejoinAttributes }
-  /** The cluster has confirmed this node off, but it is still running. Apply `fence-reaction`. */
+  /** The cluster has confirmed that this node is off, but the node is still running. Apply `fence-reaction`. */
   | { readonly kind: 'fenced-alive'; readonly reaction: 'stop' | 'panic' }
   | { readonly kind: 'fence-withdraw'; readonly target: NodeName; readonly why: string }
   /** The active configuration has changed. Settings derived from it must be read again. */
@@ -299,9 +299,9 @@ export type ControllerEffect =
    */
   | { readonly kind: 'engage-watchdog' }
   /**
-   * Leave the ring, disarm the watchdog and exit. If `isForced` is set, exit without a goodbye, so that the other
-   * nodes treat this one as lost. `stopped` may be passed to the next daemon, once, provided that the host is not
-   * rebooted.
+   * Leave the ring, disarm the watchdog and exit. If `isForced` is set, exit without a goodbye message, so that the
+   * other nodes treat this one as lost. `stopped` may be passed to the next daemon at most once, and only if the host
+   * has not rebooted.
    */
   | { readonly kind: 'leave'; readonly isForced?: boolean; readonly stopped?: StoppedNodes }
   | Note;

@@ -1,4 +1,6 @@
-/** Node shutdown: reports what the node is waiting for, and forces it to leave if it has waited too long (C6.3). */
+/**
+ * Node shutdown: reports what the node is waiting for, and forces the node to leave if it has waited too long (C6.3).
+ */
 import { epochMs, formatDuration, instantAfter, type Instant, milliseconds } from '@holdfast/base';
 import { clusterOption } from '@holdfast/cib';
 import { type ClusterResource, readClusterStatus } from '@holdfast/status';

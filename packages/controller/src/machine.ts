@@ -208,8 +208,8 @@ function persistFences(state: ControllerState): void {
 }
 
 /**
- * Delay before retrying a node entry that a member failed to write to disk. An immediate retry would fail again and
- * cause useless writes on all other members.
+ * Delay before retrying the addition of a node entry that a member failed to write to disk. An immediate retry would
+ * fail again and cause needless writes on all other members.
  */
 const INTRODUCE_AGAIN = milliseconds(5000);
 

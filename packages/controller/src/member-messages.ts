@@ -5,7 +5,7 @@ import type { ClusterCommand } from './commands.ts';
 import { emitEffect } from './emit-effects.ts';
 import { type ControllerState, isViewMember, localNodeName } from './state.ts';
 
-/** Returns why no message can be sent to `to` now, or undefined if one can. */
+/** Returns the reason why a message cannot be sent to `to` now, or undefined if it can be sent. */
 export function memberMessageObstacle(state: ControllerState, to: NodeName): string | undefined {
   if (state.view.kind !== 'agreed') return 'the membership is changing; try again in a moment';
   if (!isViewMember(state, to)) return `${to} is not currently a member of the cluster`;

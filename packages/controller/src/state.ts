@@ -57,7 +57,7 @@ type TermStorage = {
    */
   view: ViewId | undefined;
   until: Instant | undefined;
-  /** Incarnations of the members that need not be waited for again. */
+  /** The incarnations of members that do not need to be waited for again. */
   incarnations: readonly (string | undefined)[];
 };
 
@@ -95,7 +95,10 @@ type LocalState = {
   own: TransientNodeAttributes & Pick<CibNodeState, 'history'>;
   /** Accepted attribute changes, in order of acceptance. */
   readonly accepted: AcceptedAttributeChange[];
-  /** Whether this daemon has seen another node, or may run resources without having seen one. */
+  /**
+   * Whether this daemon is still waiting to see another node, has seen one, or is allowed to run resources without
+   * having seen one.
+   */
   start: 'waiting' | 'alone' | 'met-peer';
   /** The view in which a change of `start` was multicast. Cleared when the change is delivered. */
   startSentIn: ViewId | undefined;
@@ -134,7 +137,10 @@ type LocalState = {
 type WaitingRequest =
   /** The command has been multicast. The response is sent when the command is delivered. */
   | { readonly kind: 'sent' }
-  /** A CIB operation in a ring with older members. `attempts` counts how often another change has overtaken it. */
+  /**
+   * A CIB operation in a ring with members running older versions. `attempts` counts how many times another change was
+   * committed first.
+   */
   | {
       readonly kind: 'operation';
       readonly operation: ProposedCibOperation;
@@ -180,7 +186,10 @@ export type ResourceFailures = {
   /** Number of consecutive failures. */
   readonly count: number;
   readonly lastAt: Instant;
-  /** When the resource was last started or promoted after the failure, or undefined if neither has happened yet. */
+  /**
+   * When the resource was last started or promoted after the failure, or undefined if it has not been started or
+   * promoted since then.
+   */
   readonly upSince: Instant | undefined;
   readonly isTold: boolean;
 };
@@ -230,8 +239,8 @@ export type ControllerState = {
   proposals: PendingProposal[];
   batch: CibProposalBatch | undefined;
   /**
-   * Delays the next batch to collect further proposals from clients that received their responses at the same time
-   * (`configuration/gathering.ts`).
+   * Delays the next batch in order to collect further proposals from clients that received their previous responses at
+   * the same time (`configuration/gathering.ts`).
    */
   gathering: CibProposalGathering | undefined;
   heldProposals: HeldCibProposals | undefined;

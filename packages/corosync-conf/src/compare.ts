@@ -5,7 +5,7 @@ import type { ConfNode, CorosyncConf, LinkConf, QuorumConf, TotemConf } from './
 /**
  * A group of settings that a running daemon applies together: `votes` (expected_votes, two_node, quorum_votes, the
  * quorum device), `timers` (ring timers), `links` (addresses, ports, heartbeats), `nodes` (added and removed nodes),
- * `sealing` (encryption) and `logging`. Settings in `fixed` cannot be changed at run time.
+ * `sealing` (encryption) or `logging`. Settings in `fixed` cannot be changed at run time.
  */
 export type ConfReloadGroup =
   'votes' | 'timers' | 'links' | 'nodes' | 'sealing' | 'logging' | 'fixed';

@@ -1,6 +1,6 @@
 /**
- * Checks that a quorum device is consistent with the other options, and that its timeouts give the arbitrator time to
- * decide.
+ * Checks that a quorum device is consistent with the other options, and that its timeouts give the arbitrator enough
+ * time to decide.
  */
 import { formatDuration, type Milliseconds, milliseconds } from '@holdfast/base';
 import { addFault, addWarning, type ConfFindings } from './fault.ts';

@@ -26,8 +26,8 @@ export type ConfArbitrator = {
 type Setting = readonly [path: string, value: string];
 
 /**
- * Returns the text with the arbitrator configured. A two-node cluster turns off `two_node` but keeps the
- * `wait_for_all` that it implied, so a node that boots alone still waits for its peer.
+ * Returns the text with the arbitrator configured. In a two-node cluster, `two_node` is turned off but the
+ * `wait_for_all` that it implied is kept, so a node that boots alone still waits for its peer.
  */
 export function setConfArbitrator(
   text: string,

@@ -4,7 +4,7 @@ import { describeConfFault, newConfFindings } from './fault.ts';
 import { confKeyRule, COROSYNC_CONF_SCHEMA, type CorosyncSectionRule } from './schema.ts';
 import { type ConfEntry, parseSyntax, type ConfSection } from './syntax.ts';
 
-/** The edited text, and the lines that were added or rewritten. */
+/** The edited text and the lines that were added or rewritten. */
 export type EditedConf = { readonly text: string; readonly lines: readonly string[] };
 
 type Path = { readonly sections: readonly string[]; readonly key: string };

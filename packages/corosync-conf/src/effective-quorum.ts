@@ -143,8 +143,8 @@ function expectedOf(
 }
 
 /**
- * Returns true if two_node takes effect. It is safe only for two nodes with one vote each, so T5.30 requires
- * rejecting it in any other cluster.
+ * Returns true if two_node takes effect. The option is safe only for two nodes with one vote each, so T5.30 requires
+ * it to be rejected in any other cluster.
  */
 function twoNodeFits(
   nodes: readonly ConfNode[],

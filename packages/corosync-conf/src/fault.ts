@@ -38,7 +38,10 @@ export type ConfFindings = {
   readonly file: string;
   readonly faults: ConfFault[];
   readonly warnings: ConfFault[];
-  /** Settings that Corosync's parser accepts silently. Holdfast parses them too, but refuses to start. */
+  /**
+   * Settings that Corosync's parser accepts silently. Holdfast also parses them, but they prevent the daemon from
+   * starting.
+   */
   readonly refusals: ConfFault[];
 };
 

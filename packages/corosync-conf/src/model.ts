@@ -151,7 +151,7 @@ export type QuorumDeviceConf = {
   /** How long a new membership waits for the device's response. */
   readonly syncTimeoutMs: Milliseconds;
   readonly masterWins: boolean;
-  /** The net section, used by the model of the same name. Undefined if absent. */
+  /** The net section, which is used by the `net` device model. Undefined if the section is absent. */
   readonly net: QuorumDeviceNetConf | undefined;
   /** Undefined if heuristics are off or have no command. */
   readonly heuristics: QuorumDeviceHeuristicsConf | undefined;

@@ -36,7 +36,7 @@ export type CorosyncSectionRule = {
   readonly unused: string | undefined;
   /** If true, the section accepts any keys and subsections. */
   readonly free: boolean;
-  /** True if Corosync rejects unknown keys in this section. It tolerates them everywhere else. */
+  /** True if Corosync rejects unknown keys in this section. In all other sections, Corosync tolerates them. */
   readonly isClosed: boolean;
 };
 

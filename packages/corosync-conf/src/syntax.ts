@@ -9,7 +9,7 @@ export type ConfSection = {
   /** Empty for the root section. */
   readonly name: string;
   readonly line: number;
-  /** The line of the closing brace. For the root section, the line after the last. */
+  /** The line of the closing brace. For the root section, the line after the last line of the file. */
   readonly end: number;
   readonly entries: readonly ConfEntry[];
   readonly sections: readonly ConfSection[];
@@ -196,7 +196,7 @@ function closeSection(
   return true;
 }
 
-/** Returns a line as it may appear in a message. A line that contains the secret key is masked. */
+/** Returns a line in a form that is safe to show in a message. A line that contains the secret key is masked. */
 function shown(text: string): string {
   return /^key\b/.test(text) ? 'key: (hidden)' : text.slice(0, 80);
 }

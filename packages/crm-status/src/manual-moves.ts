@@ -1,4 +1,4 @@
-/** Lists manual moves and bans with their age. They apply until an administrator clears them. */
+/** Lists manual moves and bans with their ages. Moves and bans remain in effect until an administrator clears them. */
 import { type LocationConstraint, manualMoveKind, parseRuleDate } from '@holdfast/cib';
 import { type Cluster, statusTimeText } from '@holdfast/status';
 import { formatAge } from './fence-text.ts';

@@ -5,7 +5,9 @@
 import { formatDuration, milliseconds } from '@holdfast/base';
 import type { ResourceWarningRecord } from '@holdfast/ipc';
 
-/** Formats an age. The result is never less than one second, because the clocks of two nodes may differ. */
+/**
+ * Formats an age. The result is at least one second, so that it remains plausible if the clocks of two nodes differ.
+ */
 export function ageText(sinceMs: number, nowMs: number): string {
   const ageMs = Math.max(1000, nowMs - sinceMs);
   const unitMs = ageMs < 3_600_000 ? 1000 : 60_000;

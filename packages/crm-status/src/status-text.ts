@@ -87,7 +87,7 @@ function jsonText({ found, now, ...rest }: Pick<CrmStatus, 'found' | 'now'>): st
   return `${JSON.stringify(shown, undefined, 2)}\n`;
 }
 
-/** Returns the sections of `crm_mon` plus Holdfast's own. */
+/** Returns the `crm_mon` sections plus the sections that Holdfast adds. */
 function statusSections(
   status: CrmStatus,
   facts: CrmMonFacts,

@@ -24,7 +24,7 @@ import {
   type ShellExitCode,
 } from './core/shell.ts';
 
-/** The user has pressed Tab, and would rather have no completions than wait for a slow daemon. */
+/** Timeout for tab completion. Offering no completions is better than making the user wait for a slow daemon. */
 const COMPLETION_MS_MAX = 2000;
 
 /** Runs `crm` with these arguments and returns its exit code. Errors are printed, not thrown. */

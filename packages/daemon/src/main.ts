@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-/** holdfastd: the daemon of one cluster node. The composition root. */
+/** The entry point and composition root of holdfastd, the daemon that runs on each cluster node. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import {

@@ -67,8 +67,8 @@ function nonceOf(counter: number): Buffer {
 const TRIALS = 300;
 const TRIAL_BYTES = 1400;
 /**
- * ChaCha20 is chosen only if it is clearly faster; otherwise measurement noise would make identical hosts choose
- * differently.
+ * ChaCha20 is chosen only if it is clearly faster; otherwise measurement noise would cause identical hosts to choose
+ * different ciphers.
  */
 const CLEARLY = 0.8;
 

@@ -1,6 +1,7 @@
 /**
- * Key derivation (HKDF, RFC 5869, with SHA-256). A master key is derived from the key file, and from it one key per
- * incarnation of each sender, so that no nonce is ever reused with a key, even after restarts.
+ * Key derivation (HKDF, RFC 5869, with SHA-256). A master key is derived from the key file. A separate key for each
+ * incarnation of each sender is then derived from the master key, so that no nonce is ever reused with a key, even
+ * after restarts.
  */
 import { createHmac, createSecretKey, type KeyObject } from 'node:crypto';
 import type { FilterKey } from './filter.ts';

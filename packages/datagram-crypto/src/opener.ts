@@ -57,7 +57,10 @@ export type OpenedDatagram =
       readonly sender: NodeId;
       readonly epoch: number;
       readonly counter: number;
-      /** Whether the sender's incarnation is confirmed. If not, only the ping response that confirms it may be used. */
+      /**
+       * Whether the sender's incarnation is confirmed. If it is not, the datagram may be used only if it is the ping
+       * response that confirms the incarnation.
+       */
       readonly isProven: boolean;
       readonly plain: Uint8Array;
     }

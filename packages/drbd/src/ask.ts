@@ -81,7 +81,10 @@ export async function readDrbdStatus(
   return readProcStatus(host, resource, proc.stdout);
 }
 
-/** /proc/drbd lists minor numbers only. drbd.conf may have changed them since the resource was brought up. */
+/**
+ * /proc/drbd lists only minor numbers, and the numbers in drbd.conf may have changed since the resource was brought
+ * up.
+ */
 async function readProcStatus(
   host: DrbdHost,
   resource: DrbdResource,

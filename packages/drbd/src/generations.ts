@@ -1,13 +1,13 @@
 /**
- * DRBD data generations. DRBD starts a new generation when a primary loses its peer, and also keeps the generation
- * from which it tracks changes and two older ones. Comparing them shows which of two copies has data that the other
- * lacks.
+ * DRBD data generations. DRBD starts a new generation when a primary loses its peer. It also keeps the generation
+ * relative to which it tracks changes, and two older generations. Comparing the generations of two copies shows which
+ * copy has data that the other lacks.
  */
 
 /** Generation UUIDs in hexadecimal. The lowest bit, which only marks the primary role, is cleared. */
 export type DrbdGenerations = {
   readonly current: string;
-  /** The generation since which changes are tracked, or empty if none are tracked. */
+  /** The generation relative to which changes are tracked, or empty if no changes are being tracked. */
   readonly base: string;
   readonly older: readonly string[];
 };

@@ -68,7 +68,7 @@ function readMinors(text: string): ReadonlyMap<number, Minor> {
       connection: readConnection(connection),
       ...{ role, peerRole, disk, peerDisk },
       outOfSyncBytes: Number(kibibytes) * 1024,
-      // The I/O flags follow the protocol, which is blank without a connection.
+      // The I/O flags follow the protocol field, which is blank if there is no connection.
       isSuspended: / ds:\S+ +(?:[ABC] +)?s[-a-z]{4}/.test(part),
     });
   }

@@ -48,7 +48,10 @@ function describeUnusable({ volumes, lacksQuorum, suspended }: DrbdStatus): stri
   return volumes.length === 0 ? 'it has no local disk' : undefined;
 }
 
-/** Disk states in which a peer is known to be older or diskless, and so cannot have data that this copy lacks. */
+/**
+ * Disk states in which a peer is known to have older data or no disk, and therefore cannot have data that this copy
+ * lacks.
+ */
 const OLDER: ReadonlySet<string> = new Set(['Outdated', 'Inconsistent', 'Failed', 'Diskless']);
 
 function mayBeNewer({ connection, volumes }: PeerStatus): boolean {

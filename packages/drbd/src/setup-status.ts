@@ -50,7 +50,7 @@ export function parseDrbdSetupStatus(
   if (told === undefined) return undefined;
   const { role = 'Unknown', devices = [], connections = [] } = told;
   const { hosts, nodeIds = [] } = resource;
-  // A host without a disk has no newer data. Without drbd.conf, any peer may have a disk.
+  // A host without a disk cannot have newer data. If drbd.conf is not available, any peer may have a disk.
   const hasCopy = ({ name = '', 'peer-node-id': id }: ToldPeer): boolean => {
     if (id !== undefined && nodeIds.length > 0) return nodeIds.includes(id);
     return hosts.length === 0 || hosts.includes(name);

@@ -35,7 +35,7 @@ export type DrbdStatus = {
   readonly peers: readonly PeerStatus[];
   /** Present if DRBD 9 has lost quorum. */
   readonly lacksQuorum?: true;
-  /** Present if I/O is suspended or made to fail. DRBD 8.4 reports no cause. */
+  /** Present if I/O is suspended or is being forced to fail. DRBD 8.4 does not report the cause. */
   readonly suspended?: DrbdSuspension;
 };
 

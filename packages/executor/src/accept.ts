@@ -115,8 +115,8 @@ function acceptRecurring(lane: ResourceQueue, op: Operation, now: Instant): Exec
       }
       known.phase = { kind: 'queued' };
       enqueue(lane, op, now);
-      // If the driver is repeating the operation and it has not changed, it is not killed. The repetition ends before
-      // the next run starts.
+      // If the driver is repeating the operation and the operation has not changed, do not kill it. The repetition
+      // will end before the next run starts.
       if (lane.running?.kind === 'repeated' && isSameOperation(before, op)) {
         lane.running = { ...lane.running, op };
         return [];

@@ -75,8 +75,8 @@ export function stepExecutor(
 }
 
 /**
- * Returns the time at which `stepExecutor` needs a tick if no other input arrives first, or undefined if it needs
- * none.
+ * Returns the time at which `stepExecutor` will need a tick if no other input arrives first, or undefined if no tick
+ * is needed.
  */
 export function executorDeadline(state: ExecutorState): Instant | undefined {
   let soonest: Instant | undefined;

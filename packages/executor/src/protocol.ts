@@ -55,13 +55,13 @@ export type InterruptedOperation = Pick<Operation, 'resource' | 'agent' | 'task'
   readonly startedAt: EpochMs;
   /** For a live migration, the names of both nodes. */
   readonly migration?: { readonly source: string; readonly target: string } | undefined;
-  /** Set if the operation itself completed: a migration whose source has not been stopped yet. */
+  /** Set if the operation itself completed. This applies to a migration whose source has not been stopped yet. */
   readonly isDone?: boolean | undefined;
 };
 
 /**
  * The driver has stopped repeating a call. Either the call has been running for `runningForMs` and an `exited` input
- * will follow, or it is not running and would have been due in `dueInMs`.
+ * will follow, or it is not running and its next run would have been due in `dueInMs`.
  */
 export type RepeatEnded = { readonly kind: 'repeat-ended'; readonly call: CallId } & (
   { readonly runningForMs: Milliseconds } | { readonly dueInMs: Milliseconds }
@@ -78,7 +78,9 @@ export type ExecutorInput =
       readonly userData: string;
     }
   | { readonly kind: 'exited'; readonly call: CallId; readonly result: OperationResult }
-  /** The agent has not started yet because this node is not ready to run it, so its timeout restarts. */
+  /**
+   * The agent has not started yet because this node is not ready to run it, so the operation's timeout is restarted.
+   */
   | { readonly kind: 'postponed'; readonly call: CallId }
   | RepeatEnded
   /** A process of the resource has exited, so its most frequent monitor is due now. */
@@ -99,9 +101,9 @@ export type ExecutorEffect =
    */
   | { readonly kind: 'kill'; readonly call: CallId; readonly isAlone?: boolean }
   /**
-   * Asks the driver to repeat this call, one interval after each run ends, for as long as its exit code is `rc`. The
-   * driver reports nothing until the result changes, a run is slow, or it receives `end-repeat` or `kill`; it then
-   * sends `repeat-ended`.
+   * Asks the driver to repeat this call for as long as its exit code is `rc`, starting each run one interval after the
+   * previous run ends. The driver reports nothing until the result changes, a run is slow, or the driver receives
+   * `end-repeat` or `kill`. It then sends `repeat-ended`.
    */
   | {
       readonly kind: 'repeat';

@@ -45,7 +45,7 @@ function nextSets(
   return isMonitor ? new Map([...ofMonitors, [intervalMs, warnings]]) : undefined;
 }
 
-/** Drops the warnings of a canceled monitor, which can no longer withdraw them. */
+/** Drops the warnings of a canceled monitor, because that monitor can no longer withdraw them itself. */
 export function dropMonitorWarnings(
   state: ExecutorState,
   { resource, intervalMs }: Pick<Operation, 'resource' | 'intervalMs'>,

@@ -1,6 +1,6 @@
 /**
  * Fencing drills. A drill queries the device or the target's power status as real fencing would, but does not switch
- * any power. It tests the fencing path: agent, network, login and plug.
+ * the power on or off. A drill tests the fencing path: agent, network, login and plug.
  */
 import { instantAfter, milliseconds, type NodeName, redactSecrets } from '@holdfast/base';
 import { currentFenceDevice, type FenceJob } from './job.ts';
@@ -111,7 +111,10 @@ export function expireDrills(turn: StepContext): void {
   }
 }
 
-/** Aborts the drills that occupy a device needed for fencing. A drill can be repeated, but a lost fence race cannot. */
+/**
+ * Aborts the drills that are using a device needed for fencing. A drill can be repeated later, whereas losing a fence
+ * race is irreversible.
+ */
 export function clearDrills(turn: StepContext, job: FenceJob): void {
   const device = currentFenceDevice(job);
   if (job.phase.kind !== 'ready' || device === undefined || !isFenceDeviceBusy(turn.state, device))

@@ -54,7 +54,9 @@ export type FenceJob = {
   askingSince: Instant | undefined;
   /** Whether all devices have reported "off" and are being queried again for requests that arrived in the meantime. */
   isReproving: boolean;
-  /** Requests that differ from this job's, or that arrived after its result. They get their own job. */
+  /**
+   * Requests that differ from this job's request or that arrived after its result. They are handled by a separate job.
+   */
   later: QueuedFenceRequest[];
   readonly startedAt: Instant;
   levels: readonly DeviceLevel[];

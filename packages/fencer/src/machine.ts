@@ -149,7 +149,8 @@ function onResult(turn: StepContext, ended: DeviceRunEnd): void {
   for (const job of turn.state.jobs.values()) {
     if (job.phase.kind === 'running' && job.phase.call === ended.call) {
       const { step: run } = job.phase;
-      // A list is only parsed and never logged, so it is not redacted: masking could hide the target's name.
+      // The output of `list` is only parsed and never logged, so it is not redacted. Masking could hide the target's
+      // name.
       const isRead = run === 'list' && ended.code === 0;
       const secrets = isRead ? {} : (currentFenceDevice(job)?.parameters ?? {});
       const output = redactSecrets(ended.output, secrets);

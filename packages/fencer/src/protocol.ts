@@ -6,7 +6,7 @@ export type FencerInput =
   | { readonly kind: 'configure'; readonly config: FencingConfig }
   /** Requests fencing of `target`. Identical requests in progress are merged, and each ID gets a result. */
   | ({ readonly kind: 'request'; readonly id: string } & FenceOrder)
-  /** Checks whether the device can find the plug of `target`, without switching anything. */
+  /** Checks whether the device can find the plug of `target`, without switching the power on or off. */
   | {
       readonly kind: 'drill';
       readonly id: string;

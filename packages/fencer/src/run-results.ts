@@ -39,7 +39,8 @@ export function lateRequests(
   by: ProvenBy,
 ): string[] {
   const since = by === 'watchdog' ? startedAt : askingSince;
-  // Without a status query, the confirmation is the command's success, which is valid as of its completion.
+  // Without a status query, the success of the command serves as the confirmation, which is valid as of the time the
+  // command completed.
   if (since === undefined) return [];
   return ids.filter((id) => (askedAt.get(id) ?? startedAt) > since);
 }

@@ -30,7 +30,7 @@ const ACTIONS: Readonly<Record<FenceStep, string>> = {
   on: 'on',
 };
 
-/** Starts the job's next step if the device is free and it is the job's turn. */
+/** Starts the job's next step if the device is free and the job does not have to wait for other jobs. */
 export function runNextFenceStep(turn: StepContext, job: FenceJob): void {
   const { phase } = job;
   const device = currentFenceDevice(job);

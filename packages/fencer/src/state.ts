@@ -4,7 +4,7 @@ import type { FenceJob } from './job.ts';
 import type { FencerEffect } from './protocol.ts';
 import type { FencingConfig } from '@holdfast/fencing';
 
-/** A check of whether one device can find a target, without switching anything. */
+/** A check of whether one device can find a target, without switching the power on or off. */
 export type FencerDrill = {
   readonly id: string;
   readonly target: NodeName;
@@ -19,9 +19,9 @@ export type FencerState = {
   readonly dice: Prng;
   readonly jobs: Map<NodeName, FenceJob>;
   /**
-   * Devices that were confirmed off for a target and have not been switched on since, such as one of two power
-   * supplies that was switched off before its level failed. They are switched on again after the next successful
-   * reboot.
+   * Devices that were confirmed off for a target and have not been switched on since then. For example, one of two
+   * power supplies may have been switched off before its fencing level failed. These devices are switched on again
+   * after the next successful reboot.
    */
   readonly switchedOff: Map<NodeName, Set<string>>;
   drills: FencerDrill[];

@@ -61,7 +61,10 @@ export function beginFencing(turn: StepContext, order: FenceOrder, ids: string[]
   approach(turn, job);
 }
 
-/** Moves on to the current device, first checking whether it can fence the target if that is not known. */
+/**
+ * Begins work on the current device. If it is not known whether the device can fence the target, that is checked
+ * first.
+ */
 function approach(turn: StepContext, job: FenceJob): void {
   const device = currentFenceDevice(job);
   if (device === undefined) return;
@@ -262,8 +265,8 @@ export function proveNextDeviceOff(turn: StepContext, job: FenceJob, by: ProvenB
 }
 
 /**
- * Queries all devices of the level again on behalf of requests that arrived late. No power is switched as long as all
- * devices report "off".
+ * Queries all devices of the level again on behalf of requests that arrived late. No power commands are sent as long
+ * as all devices report "off".
  */
 function proveAgain(turn: StepContext, job: FenceJob, late: string[]): void {
   job.ids = late;
@@ -285,7 +288,7 @@ function proveOnce(turn: StepContext, job: FenceJob, device: FenceDevice): void 
   else proveNextDeviceOff(turn, job, 'device');
 }
 
-/** Waits for the full watchdog timeout again, starting from the last of the late requests. */
+/** Waits for the full watchdog timeout again, measured from the arrival of the last late request. */
 function waitAgain(turn: StepContext, job: FenceJob, late: string[]): void {
   const asked = late.map((id) => job.askedAt.get(id) ?? turn.now);
   const last = instant(Math.max(...asked));

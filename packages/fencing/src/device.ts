@@ -5,8 +5,8 @@ import { fencePlugOf } from './hosts.ts';
 import type { FenceDevice, FencingConfig } from './fencer-types.ts';
 
 /**
- * Actions that share a timeout setting, because Holdfast performs a reboot as an "off" and, with SBD, performs an
- * "off" as a reboot.
+ * Actions that share a timeout setting. They share it because Holdfast performs a reboot as an "off" and, with SBD,
+ * performs an "off" as a reboot.
  */
 const SAME_SHOT: Readonly<Record<string, readonly string[]>> = {
   off: ['reboot'],

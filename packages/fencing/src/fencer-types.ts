@@ -46,7 +46,7 @@ export type FenceOrder = {
    * known to have an armed watchdog, in which case its silence does not confirm that it is off.
    */
   readonly watchdogMs?: Milliseconds | undefined;
-  /** The target is not known to watch a shared disk, so SBD devices are tried after all others. */
+  /** Set if the target is not known to monitor a shared disk, in which case SBD devices are tried after all others. */
   readonly isSbdLast?: boolean | undefined;
 };
 
@@ -107,7 +107,7 @@ export type FencerResult =
       readonly reason: string;
       /** The device whose failure `reason` reports, if any. */
       readonly device?: string | undefined;
-      /** Whether no device can fence the target at all, so that a retry is pointless until something changes. */
+      /** True if no device can fence the target at all, in which case a retry is pointless until something changes. */
       readonly isHopeless: boolean;
     }
   /** The request was withdrawn, and no device command issued for it is still in progress. */

@@ -5,7 +5,9 @@ import { TRUST_EXIT_CODE } from './proof.ts';
 
 export type FencingParameter = {
   readonly name: string;
-  /** `delay` is a duration or one per node, `plugs` is a plug per node, and `names` is a list of nodes. */
+  /**
+   * `delay` is a single duration or one duration per node, `plugs` is a plug per node, and `names` is a list of nodes.
+   */
   readonly type: OptionType | 'delay' | 'plugs' | 'names';
   /** The default, as it would be written in the configuration, or an empty string. */
   readonly fallback: string;

@@ -70,7 +70,7 @@ export function supportsFenceStatus({ agent }: Pick<FenceDevice, 'agent'>): bool
   return (knownAgent(agent)?.worth ?? 'status') === 'status';
 }
 
-/** Returns true if the target stays off until the same device switches it on again. */
+/** Returns true if the target stays off until the device that powered it off switches it on again. */
 export function fenceDeviceLeavesTargetOff(device: FenceDevice, wanted: FenceAction): boolean {
   return supportsFenceStatus(device) && fenceDeviceOffCommand(device, wanted).action === 'off';
 }

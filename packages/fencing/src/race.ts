@@ -1,6 +1,6 @@
 /**
- * Predicts the outcome of each possible network split from the configured delays: which node fences which, when, and
- * which survives. Operators can thus know the outcome before a cable fails.
+ * Predicts the outcome of each possible network split from the configured delays: which node fences which, at what
+ * time, and which node survives. This lets operators know the outcome before a cable fails.
  */
 import { formatDuration, milliseconds, type NodeName } from '@holdfast/base';
 import { fenceDeviceTimeoutMs } from './device.ts';

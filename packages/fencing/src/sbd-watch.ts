@@ -74,7 +74,7 @@ function listOf(disks: readonly SbdDiskId[]): string {
 export type SbdWatchFinding = {
   /** One message for each SBD device that cannot fence the node. */
   readonly problems: readonly string[];
-  /** Whether no fencing path is left, in which case the node must not run resources. */
+  /** True if no fencing path is left, in which case the node must not run resources. */
   readonly isUnfenceable: boolean;
 };
 

@@ -1,5 +1,5 @@
 /**
- * Checks the fencing delays of a two-node cluster. Without them, nodes that lose contact fence each other
+ * Checks the fencing delays of a two-node cluster. Without delays, nodes that lose contact fence each other
  * simultaneously and both go down.
  */
 import type { NodeName } from '@holdfast/base';
@@ -117,7 +117,7 @@ function noDelay(): CibFault {
   );
 }
 
-/** If it is not known which device fences which node, checks that at least one device has a delay. */
+/** Checks that at least one device has a delay. Used when it is not known which device fences which node. */
 function checkAnyDelay(
   devices: readonly FenceDevice[],
   members: readonly NodeName[],

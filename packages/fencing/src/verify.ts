@@ -36,7 +36,7 @@ export function verifyCibWithFencing(
 }
 
 /**
- * Returns the problems in `cib` that `before` did not have, so that existing problems do not block an unrelated
+ * Returns the problems in `cib` that were not present in `before`, so that existing problems do not block an unrelated
  * change.
  */
 export function newCibFaults(

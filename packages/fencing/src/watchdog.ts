@@ -43,8 +43,8 @@ type OwnTimes = {
 
 /**
  * Returns a message for each combination of timeouts that could cause a running node to be declared dead. `ring` is
- * given only if there is an arbitrator. Clusters without one have never been rejected because of their token timeout;
- * they automatically wait longer instead.
+ * given only if there is an arbitrator. A cluster without an arbitrator has never been rejected because of its token
+ * timeout; it automatically waits longer instead.
  */
 export function watchdogFencingTimeConflicts(
   { timeoutMs, msgwaitMs }: OwnTimes,

@@ -23,7 +23,7 @@ export type Client = {
 
 type Waiting = Map<RpcRequestId, (outcome: Result<unknown, RpcFault>) => void>;
 
-/** Read only once because an upgrade may replace the files of a running client. */
+/** The version is read only once, because an upgrade may replace the files of a running client. */
 let ownVersion: string | undefined;
 
 /**

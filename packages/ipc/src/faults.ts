@@ -1,6 +1,6 @@
-/** The errors between a client and the daemon, and their JSON-RPC encoding. */
+/** The errors that can occur between a client and the daemon, and their JSON-RPC encoding. */
 
-/** All error codes of a call. The code is for programs; the accompanying message is for people. */
+/** All error codes that a call can return. The code is for programs; the accompanying message is for people. */
 const FAULT_CODES = [
   /** The request is invalid, and retrying will not help. */
   'invalid',
@@ -40,7 +40,10 @@ export type RpcFault = {
   readonly isOutcomeUnknown?: boolean;
 };
 
-/** Standard JSON-RPC error numbers, if one fits. All other errors use -32000 and are distinguished by their code. */
+/**
+ * The standard JSON-RPC error numbers for the errors that have one. All other errors use -32000 and are distinguished
+ * by their code.
+ */
 const WIRE_CODES: Readonly<Partial<Record<FaultCode, number>>> = {
   garbled: -32700,
   'unknown-method': -32601,

@@ -5,8 +5,8 @@ import { createConnection } from 'node:net';
 import { IpcError } from './faults.ts';
 
 /**
- * Only a frozen process takes longer than this to accept a connection on a local socket. Such a process is considered
- * alive.
+ * The probe timeout. Only a frozen process takes longer than this to accept a connection on a local socket, and such a
+ * process is considered alive.
  */
 const PROBE_MS_MAX = 1000;
 

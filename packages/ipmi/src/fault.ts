@@ -1,4 +1,4 @@
-/** The errors of sessions and commands, distinguished so that the operator knows what to fix. */
+/** Session and command errors, classified so that the operator knows what to fix. */
 import { COMPLETION_CODE } from './message.ts';
 import { RMCP_STATUS } from './rakp.ts';
 

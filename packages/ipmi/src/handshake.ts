@@ -35,7 +35,7 @@ import { makeIpmiSequenceWindow } from './window.ts';
 const NAME_ONLY = 0x10;
 /** Number of failed handshake attempts after which the login counts as refused. */
 const ATTEMPTS_MAX = 3;
-/** Number of times that a message is sent before the login restarts. */
+/** Number of times that a message is sent before the login is restarted. */
 const SENT_MAX = 3;
 const REST_MS = 500;
 

@@ -23,7 +23,7 @@ export const IPMI_PAYLOAD_TYPE = {
 /** A packet in IPMI 1.5 format, which every IPMI version uses outside a session. */
 export type Ipmi15Packet = {
   readonly kind: 'plain';
-  /** 0 none, 2 MD5, 4 password. */
+  /** The authentication type: 0 for none, 2 for MD5, or 4 for password. */
   readonly authType: number;
   readonly sequence: number;
   readonly sessionId: number;

@@ -97,7 +97,7 @@ export type LoginAttempt = {
   readonly consoleId: number;
   readonly startedAt: Instant;
   readonly giveUpAt: Instant;
-  /** The furthest step that any attempt reached, which is where the BMC stopped responding. */
+  /** The furthest step reached by any attempt. This is the step at which the BMC stopped responding. */
   furthest: LoginStep;
   /** Whether a message was retransmitted. If so, the two sides may be working from different responses. */
   wasRepeated: boolean;

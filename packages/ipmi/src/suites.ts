@@ -45,7 +45,7 @@ export function suiteById(id: number): IpmiCipherSuite | undefined {
   return IPMI_CIPHER_SUITES.find((each) => each.id === id);
 }
 
-/** Returns the suite with these three algorithm numbers, or undefined if none is supported. */
+/** Returns the suite with these three algorithm numbers, or undefined if no supported suite has them. */
 export function suiteOf(algorithms: CipherSuiteAlgorithms): IpmiCipherSuite | undefined {
   return IPMI_CIPHER_SUITES.find(
     (each) =>

@@ -16,9 +16,9 @@ export function makeIpmiSequenceWindow(): IpmiSequenceWindow {
 /**
  * Returns true if a packet with this sequence number is not a replay.
  *
- * A number above `highest` is accepted however far ahead it is, because only the peer could have signed the packet.
- * The specification allows a gap of only 16, but then a console that missed many packets would reject all later ones.
- * Each of the 32 numbers below `highest` is accepted once.
+ * A number above `highest` is accepted no matter how far ahead it is, because only the peer could have signed the
+ * packet. The specification allows a gap of only 16, but with that limit a console that missed many packets would
+ * reject all later ones. Each of the 32 numbers below `highest` is accepted once.
  */
 export function isFreshIpmiSequence(
   { highest, seen }: IpmiSequenceWindow,

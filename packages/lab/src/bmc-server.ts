@@ -69,7 +69,7 @@ function respond({ bmc, bank, socket }: Service, datagram: Uint8Array, peer: Rem
     try {
       socket.send(answered.bytes, peer.port, peer.address);
     } catch {
-      // The socket was closed while the response was delayed.
+      // The socket was closed while the response was being delayed.
       return;
     }
   }

@@ -43,7 +43,7 @@ export class ConsoleServer {
   readonly #inside = new Set<Connection>();
   #denials = 0;
   #lockedUntil = 0;
-  /** Set during shutdown so that the sessions it closes are not logged. */
+  /** Set during shutdown, so that the sessions closed by the shutdown are not logged. */
   #isClosed = false;
 
   private constructor(config: ConsoleConfig, bank: OutletBank) {
@@ -102,7 +102,7 @@ export class ConsoleServer {
       return;
     }
     connection.on('authentication', (asked) => {
-      // Send no response so that the client times out.
+      // Do not respond, so that the client will time out.
       if (this.#bank.hearing() === undefined) return;
       user = asked.username;
       this.#authenticate(asked, tell);

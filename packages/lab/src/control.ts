@@ -6,7 +6,7 @@ import { createConnection, createServer } from 'node:net';
 import { createInterface } from 'node:readline';
 import { errorMessage } from '@holdfast/base';
 
-/** A longer line closes the connection. */
+/** The maximum line length. A longer line causes the connection to be closed. */
 const LINE_CHARS_MAX = 1_000_000;
 
 export type ControlServer = { close(): Promise<void> };

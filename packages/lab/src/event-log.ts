@@ -64,7 +64,7 @@ export type PduEvent = PduFact & {
 
 export type PduEventLog = {
   add(fact: PduFact, by: PduEventSource): PduEvent;
-  /** Returns the events still in memory that have a higher `seq`. */
+  /** Returns the events still in memory whose sequence number is greater than `seq`. */
   after(seq: number): PduEvent[];
   /** Returns a view of the same log that tags its events with the device name. */
   as(device: string): PduEventLog;

@@ -29,8 +29,8 @@ export type SimulatedPduStateColumn = {
 export type SimulatedPduControlColumn = {
   readonly oid: string;
   /**
-   * Maps each written value to a command. `any` is for families in which the value is a delay: every value of 0 or
-   * more issues that command.
+   * Maps each written value to a command. `any` is for families in which the value is a delay: writing any value of 0
+   * or more issues the command given by `any`.
    */
   readonly orders: Readonly<Record<number, OutletCommand>> | { readonly any: OutletCommand };
   /** The value returned by a read: the outlet state, as in `states[0]`, or a fixed number. */

@@ -207,7 +207,7 @@ function readStep(value: unknown, place: string): Result<ScriptStep, string> {
   );
 }
 
-/** Returns an error for the first name that is duplicated or refers to an undefined machine or device. */
+/** Returns an error for the first name that is duplicated or that refers to an undefined machine or device. */
 function firstWrongName({ machines, devices, script }: LabScenario): string | undefined {
   const known = new Set<string>();
   for (const { name } of [...machines, ...devices]) {

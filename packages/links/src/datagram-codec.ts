@@ -26,8 +26,8 @@ export type LinkHeartbeat = {
   readonly kind: 'ping' | 'pong';
   readonly link: number;
   /**
-   * A secret random number that identifies the incarnation that sent the ping. A pong for another incarnation does
-   * not match it.
+   * A secret random number that identifies the incarnation that sent the ping. A pong meant for another incarnation
+   * carries a different salt.
    */
   readonly salt: number;
   /** The ping sender's clock in milliseconds. The pong echoes it unchanged. */

@@ -17,7 +17,7 @@ const ALWAYS = 508;
 const USUALLY = 1232;
 /** The UDP payload of one Ethernet packet over IPv4. */
 const ETHERNET = 1472;
-/** Stays below the UDP payload limit over IPv4, which is 65,507 bytes. */
+/** The maximum datagram size, which is below the UDP payload limit of 65,507 bytes for IPv4. */
 export const LINK_DATAGRAM_BYTES_MAX = 60_000;
 const LARGER = [4096, 8192, 16_384, 32_768, LINK_DATAGRAM_BYTES_MAX];
 
@@ -37,8 +37,8 @@ const CONFIRM_MS = milliseconds(500);
 /** Weight of the newest ping in a path's loss rate. */
 const LOSS_WEIGHT = 1 / 16;
 /**
- * Multi-packet datagrams are probed only below this loss rate, because losing any one of up to 40 packets loses the
- * whole datagram.
+ * Multi-packet datagrams are probed only below this loss rate, because a datagram spans up to 40 packets and is lost
+ * if any one of them is lost.
  */
 const LOSS_TO_GROW = 0.02;
 /** Multi-packet datagrams are no longer used once the loss rate exceeds this value. */
@@ -85,8 +85,8 @@ function shrinkTo(state: LinksState, { mtu }: LinkPath, bytes: number): void {
   mtu.bytes = bytes;
   mtu.isConfirmed = true;
   mtu.probe = undefined;
-  // Data sent at the larger size will be retransmitted at this size, so probe it now instead of waiting for that
-  // traffic.
+  // Data sent at the larger size will be retransmitted at this size, so probe this size now instead of waiting for
+  // that traffic.
   mtu.usedBytes = bytes;
   mtu.confirmAt = state.now;
   const wait = Math.min(state.settings.mtuIntervalMs, AGAIN_MS);

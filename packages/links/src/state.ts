@@ -142,7 +142,10 @@ export type MtuSearch = {
   searchAt: Instant;
   /** When to probe the size in use again. */
   confirmAt: Instant;
-  /** The largest datagram sent since the last confirmation probe, or 0 if none could have been too large. */
+  /**
+   * The size of the largest datagram sent since the last confirmation probe, or 0 if no datagram could have been too
+   * large.
+   */
   usedBytes: number;
   /** Whether `bytes` was confirmed rather than assumed. */
   isConfirmed: boolean;

@@ -43,7 +43,9 @@ export function hasQdeviceVoteEnded({ qdevice }: NodeMachine, now: Instant): boo
   return end !== undefined && end <= now;
 }
 
-/** Returns true if quorum depends on the arbitrator's vote and the grace period for its outage is over. */
+/**
+ * Returns true if quorum depends on the arbitrator's vote and the grace period for an arbitrator outage has expired.
+ */
 export function hasNodeQdeviceGraceEnded({ qdevice, quorum }: NodeMachine, now: Instant): boolean {
   if (qdevice === undefined || !quorum.isQuorate) return false;
   if (!doesDeviceDecide(quorum, quorum.expectedVotes)) return false;

@@ -21,7 +21,7 @@ export type NodeReading = {
   /** The committed CIB document. Its status section is not meaningful; use `cib` for the current status. */
   readonly root: XmlElement;
   readonly quorum: QuorumView;
-  /** `waiting`, `joining`, `scheduling`, `transition`, `idle`. */
+  /** The current activity: `waiting`, `joining`, `scheduling`, `transition` or `idle`. */
   readonly activity: string;
   readonly isDurable: boolean;
   readonly fences: readonly FenceHistoryEntry[];
@@ -40,8 +40,8 @@ export function readNodeMachine(state: NodeMachine): NodeReading {
 }
 
 /**
- * After a scheduler result, returns the number of the transition that the DC started. Returns null if the DC could
- * take no action, and undefined if the result was stale or this node is not the DC.
+ * Returns the number of the transition that the DC started in response to a scheduler result. Returns null if the DC
+ * could take no action, and undefined if the result was stale or this node is not the DC.
  */
 export function readNodeTransition({ controller }: NodeMachine): number | null | undefined {
   const { replica, config, view, transitionRunner } = controller;
@@ -64,8 +64,8 @@ export function nodePartitionRights({
   if (trust.kind !== 'sure') return undefined;
   const { view, quorum, store } = controller;
   if (view.kind !== 'agreed') return undefined;
-  // A reachable arbitrator will not vote for another partition until it has notified this partition that it has lost
-  // the vote.
+  // A reachable arbitrator will not vote for another partition until it has notified this partition that the vote has
+  // been revoked.
   if (!view.isCounted) return isQuorumAwaitingDevice(quorumState) ? 'allowed' : undefined;
   if (quorum.quorate) return view.authoritative ? 'vouched' : 'allowed';
   return clusterOption(store.configuration, 'no-quorum-policy') === 'ignore' ? 'allowed' : 'lost';

@@ -76,8 +76,8 @@ function refusalOf(
       firstChild(after, section) ?? newXmlElement(section),
     );
   if (!isSame('configuration')) return undefined;
-  // The caller is writing back a whole CIB that it read earlier. Status that nodes have reported since then does not
-  // count as a change made by the caller.
+  // The caller is writing back a whole CIB that it read earlier. Status updates that nodes have reported since then do
+  // not count as changes made by the caller.
   if (operation.kind === 'replace' && operation.data.name === 'cib') return toolSuccess('');
   const words = isSame('status')
     ? 'the attributes of <cib> are managed by the cluster: if two configurations conflict, the one with the higher term wins, regardless of admin_epoch'

@@ -14,7 +14,7 @@ type FenceWish = {
   readonly tag: string | undefined;
 };
 
-/** Fences a node. Prints nothing if the node is confirmed off (or on again). */
+/** Fences a node. Prints nothing if the node is confirmed off (or has been powered on again). */
 export function* stonithAdminFence(call: ToolCall, wish: FenceWish): ToolSteps<ToolResult> {
   const { node, action, tag } = wish;
   if (yield* wasDoneLately(wish)) return toolSuccess('');

@@ -149,7 +149,7 @@ export function addCrmAttributePair(
   return add(root, [...place.path, set]);
 }
 
-/** Returns `root` with these pairs set to `value`, or with them removed if `value` is null. */
+/** Returns `root` with these pairs set to `value`, or removed if `value` is null. */
 export function changeCrmAttributePairs(
   root: XmlElement,
   pairs: readonly CrmAttributePair[],

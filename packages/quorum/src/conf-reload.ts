@@ -22,7 +22,9 @@ export function startReload(state: QuorumState, from: NodeId, ask: string): Quor
   return [{ kind: 'reread', of }];
 }
 
-/** Aborts a reload on a membership change if not all members have responded. Nothing has been applied at that point. */
+/**
+ * Aborts a reload if the membership changes before all members have responded. Nothing has been applied at that point.
+ */
 export function stopReload(state: QuorumState): QuorumEffect[] {
   if (state.reload === undefined) return [];
   state.reload = undefined;

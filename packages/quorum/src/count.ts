@@ -28,9 +28,9 @@ function mustWait(state: QuorumState): boolean {
 }
 
 /**
- * Returns the time at which last_man_standing lowers the expected votes, or undefined if it does not apply. It
+ * Returns the time at which last_man_standing will lower the expected votes, or undefined if it does not apply. It
  * applies to a previously quorate partition with fewer votes than expected, after a full window without changes
- * (T9.29). Because it counts nodes, it is disabled if votes are unequal (T5.32).
+ * (T9.29). Because last_man_standing counts nodes, it is disabled if the nodes have unequal votes (T5.32).
  */
 function shrinkTime(state: QuorumState, now: Instant): Instant | undefined {
   const { config, members, expectedVotes } = state;

@@ -125,8 +125,8 @@ function onDevice(
 }
 
 /**
- * Multicasts a vote if it has changed. It is compared with the last vote sent rather than the one counted, because
- * that multicast may still be in flight.
+ * Multicasts a vote if it has changed. The vote is compared with the last one sent rather than the last one counted,
+ * because the previous multicast may still be in flight.
  */
 function passOn(state: QuorumState, cast: QuorumDeviceVote): QuorumEffect[] {
   const { config, members, ringSeq, pendingUntil } = state;
@@ -140,8 +140,9 @@ function passOn(state: QuorumState, cast: QuorumDeviceVote): QuorumEffect[] {
 }
 
 /**
- * Implements allow_downscale: the votes of a node that leaves cleanly are no longer expected, down to the configured
- * minimum (T5.35). Corosync also drops the votes of crashed nodes at that point, but here they remain expected.
+ * Implements allow_downscale: when a node leaves cleanly, its votes are subtracted from the expected votes, down to
+ * the configured minimum (T5.35). Corosync also drops the votes of crashed nodes at that point, but Holdfast continues
+ * to expect them.
  */
 function onLeaving(state: QuorumState, id: QuorumMember['id']): QuorumEffect[] {
   const { downscale } = state.config;

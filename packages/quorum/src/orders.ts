@@ -3,7 +3,7 @@
  * applies them at the same point (T5.5, T9.34).
  */
 
-/** The device's vote as seen by one node: for its partition, against it, or absent or expired. */
+/** The device's vote as seen by one node: in favor of the node's partition, against it, or none (absent or expired). */
 export type QuorumDeviceVote = 'yes' | 'no' | 'none';
 
 /** Checksums, by file section, of the settings that must be identical on all members. */

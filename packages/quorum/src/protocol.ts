@@ -58,7 +58,10 @@ export type QuorumRecord = {
   readonly expectedVotes: number;
 };
 
-/** A past quorate membership, used for tie-breaking. The one with the higher `ringSeq` takes precedence. */
+/**
+ * A past quorate membership, used for tie-breaking. Of two such memberships, the one with the higher `ringSeq` takes
+ * precedence.
+ */
 export type QuorateMembership = { readonly ringSeq: number; readonly members: readonly NodeId[] };
 
 /**

@@ -100,8 +100,8 @@ function rememberedVotes(config: QuorumConfig, record: QuorumRecord | undefined)
 }
 
 /**
- * Returns the information that this node contributes to the next membership. Lowered expected votes are ignored once
- * quorum is lost, because the quorate partition may have grown again in the meantime.
+ * Returns the information that this node contributes to the next membership. A reduction of the expected votes is
+ * ignored once quorum is lost, because the quorate partition may have grown again in the meantime.
  */
 export function quorumInfo(state: QuorumState): QuorumInfo {
   const { config, isQuorate, isWaiting, epoch } = state;

@@ -77,11 +77,12 @@ type Counts = {
  * Returns true if this partition wins a split although it has no majority.
  *
  * The partition must descend from the most recent quorate membership and contain that membership's tie-breaker node.
- * All partitions decide this from common knowledge, so no two of them can both win (T5.33).
+ * All partitions base this decision on shared information, so no two of them can both win (T5.33).
  *
- * The partition must hold exactly half of the expected votes. If their number is odd, it must hold half a vote less
- * (T5.14), and all of its members must have been in that membership (see `couldOthersWinTie` for the other
- * side). No member may be newly started, because it may have forgotten the epoch that determines the winner.
+ * The partition must hold exactly half of the expected votes. If the number of expected votes is odd, the partition
+ * must hold half of them rounded down (T5.14), and all of its members must have been in that membership (see
+ * `couldOthersWinTie` for the other side). None of its members may be newly started, because such a member may have
+ * forgotten the epoch that determines the winner.
  */
 export function winsTie(
   config: QuorumConfig,
@@ -148,8 +149,8 @@ function tieBreakerOf(
  * Returns true if the members that stayed are quorate without the help of returning nodes.
  *
  * After the expected votes have been lowered (last_man_standing, allow_downscale), nodes whose votes are no longer
- * expected may return. Such nodes may join a quorate partition but must not make a partition quorate. Otherwise both
- * halves of the remaining cluster could reach a majority at the same time.
+ * expected may return. Such nodes may join a quorate partition, but their votes must not be what makes a partition
+ * quorate. Otherwise both halves of the remaining cluster could reach a majority at the same time.
  */
 export function hasQuorumWithoutNewcomers(
   config: QuorumConfig,

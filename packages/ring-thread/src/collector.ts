@@ -1,6 +1,7 @@
 /**
- * Adapts garbage collection to a thread with real-time priority. V8 shares the work with helper threads that have
- * normal priority. On a busy host, the ring thread would either wait for them or starve them.
+ * Adapts garbage collection to a thread with real-time priority. V8 shares the collection work with helper threads
+ * that have normal priority. Without this adaptation, the ring thread on a busy host would either wait for those
+ * threads or starve them.
  */
 import { constants, performance, PerformanceObserver } from 'node:perf_hooks';
 import { setFlagsFromString } from 'node:v8';
@@ -29,7 +30,8 @@ const PAUSE_MS = 1;
 const PAUSES_MAX = 20;
 
 /**
- * After a major collection, makes the calling thread take short, repeated pauses until its event loop has been idle.
+ * After a major collection, makes the calling thread pause briefly and repeatedly until its event loop has become
+ * idle.
  *
  * After a major collection, V8 busy-waits for a helper thread to finish sweeping. Ordinary threads cannot preempt a
  * real-time thread, so the wait could starve that helper for up to a second. On a small host, it could also starve

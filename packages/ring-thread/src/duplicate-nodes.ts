@@ -1,6 +1,7 @@
 /**
- * Detects two daemons that run with the same nodeid. A few datagrams from another incarnation of a running node may
- * simply be late. If they keep arriving, a second daemon is running, and all of its datagrams are being rejected.
+ * Detects two daemons that are running with the same nodeid. A few datagrams from another incarnation of a running
+ * node may simply be late. If they keep arriving, a second daemon is running, and all of its datagrams are being
+ * rejected.
  */
 import type { Instant, NodeId, Note } from '@holdfast/base';
 import { note } from '@holdfast/base';
@@ -21,7 +22,7 @@ export class DuplicateNodeDetector {
     this.#tell = tell;
   }
 
-  /** Records a rejected datagram. `node` is its sender if it came from a superseded incarnation. */
+  /** Records a rejected datagram. `node` is the sender if the datagram came from a superseded incarnation. */
   onRejectedDatagram(node: NodeId | undefined, now: Instant): void {
     if (node === undefined) return;
     const seen = this.#seen.get(node);

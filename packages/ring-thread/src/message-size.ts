@@ -1,6 +1,8 @@
 /** Chooses the size of ring messages. Each message is lost or received as a whole, however it is transported. */
 
-/** If datagrams can be at least this size, large messages are used, which require much less processing per byte. */
+/**
+ * If datagrams can be at least this size, large messages are used because they require much less processing per byte.
+ */
 const LARGE_FROM = 8192;
 const LARGE = 8000;
 /** A message size that fits in one Ethernet packet with all headers. */

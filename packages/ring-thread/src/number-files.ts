@@ -54,8 +54,9 @@ function overwriteNumber(path: string, value: number): void {
 }
 
 /**
- * Returns this node's new incarnation number. It is greater than all earlier ones regardless of the wall clock, and
- * it is on disk before it is used. `copy` is a backup file in case the first one is lost. Throws on I/O errors.
+ * Returns this node's new incarnation number. The number is greater than all earlier ones regardless of the wall
+ * clock, and is written to disk before it is used. `copy` is a backup file in case the file at `path` is lost. Throws
+ * on I/O errors.
  */
 export function beginRingIncarnation(path: string, wallMs: number, copy?: string): number {
   const last = Math.max(readNumberFile(path), copy === undefined ? 0 : readNumberFile(copy));

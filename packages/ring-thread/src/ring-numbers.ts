@@ -96,7 +96,8 @@ export class RingNumbers {
 /** Overwrites and flushes the number. Returns undefined on success, otherwise the system's error message. */
 async function overwriteFlushed(path: string, value: number): Promise<string | undefined> {
   try {
-    // The directory is never recreated here. If it was just lost, the code that manages it must restore it first.
+    // The directory is never recreated here. If it has just been lost, the code that manages the directory must
+    // restore it first.
     const file = await open(path, 'r+').catch(() => open(path, 'w', 0o600));
     try {
       await file.write(formatNumberFile(value), 0);

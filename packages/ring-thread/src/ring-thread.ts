@@ -118,8 +118,8 @@ class Life implements RingThread {
     this.#areSafe = isSafe;
     this.#waiting.push(payload);
     if (this.#waiting.length > 1) return;
-    // The ring thread preempts this one, so batch simultaneous requests from several clients in order to wake it only
-    // once.
+    // The ring thread preempts this thread, so batch simultaneous requests from several clients in order to wake the
+    // ring thread only once.
     setImmediate(() => {
       this.#sendWaiting();
     });

@@ -71,8 +71,8 @@ function withCompletion(
 }
 
 /**
- * Records the operation before starting it, and keeps the record until it finishes. If the record cannot be written,
- * the operation fails without being started.
+ * Records the operation before starting it, and keeps the record until the operation finishes. If the record cannot be
+ * written, the operation fails without being started.
  */
 function startRecorded(
   tools: Recording,

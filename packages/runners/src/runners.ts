@@ -93,8 +93,8 @@ export type Runners = AgentQueries & {
   /** Returns true while the set of agents is still unknown. */
   readonly isLoading: () => boolean;
   /**
-   * Kills all running agents except alerts without reporting results, and terminates the plugin thread. Services keep
-   * running.
+   * Kills all running agents except alert agents, without reporting their results, and terminates the plugin thread.
+   * Services keep running.
    */
   readonly close: () => Promise<void>;
 };

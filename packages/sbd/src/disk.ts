@@ -100,8 +100,8 @@ export class SbdDisk {
   /**
    * Returns the slot of `name`, allocating a free one if necessary.
    *
-   * Two nodes may claim the same slot at the same time. After the disk's allocation timeout, the later writer owns it
-   * and the other node tries another slot.
+   * Two nodes may claim the same slot at the same time. After the disk's allocation timeout, the node that wrote last
+   * owns the slot, and the other node tries another one.
    */
   async allocate(name: string): Promise<Result<SbdSlot, string>> {
     const trouble = slotNameTrouble(name);

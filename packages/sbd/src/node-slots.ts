@@ -55,7 +55,7 @@ async function staysForMsgwait(written: readonly NodeSbdSlot[]): Promise<boolean
 
 /**
  * Returns true if the slot still holds a fencing message. Also returns true if the disk can no longer be read, because
- * the message was written to it.
+ * the message has already been written to it.
  */
 async function holdsFencingMessage({ disk, slot }: NodeSbdSlot): Promise<boolean> {
   const mail = await disk.read(slot.index);

@@ -36,7 +36,8 @@ function isWhereItShould(
   if (what.kind !== 'resource' || node === undefined || score === undefined) return false;
   const moved = parts.filter(({ id, xmlId }) => id === what.id || xmlId === what.id);
   const primitives = [...everyResourcePart(moved)].filter(({ variant }) => variant === 'primitive');
-  // An unmanaged resource stays in place only during maintenance and would move back afterward.
+  // An unmanaged resource stays in place only during maintenance. Without the constraint, it would move back
+  // afterward.
   if (primitives.some(({ isManaged }) => !isManaged)) return false;
   const places = primitives.flatMap(({ active }) => active.map(({ name }) => name));
   return score > 0 ? places.includes(node) : places.length > 0 && !places.includes(node);

@@ -1,4 +1,4 @@
-/** Takes a CIB as text and produces the same outputs as Pacemaker's simulation, for comparison with it. */
+/** Takes a CIB as text and produces the same outputs as Pacemaker's simulation, so that the two can be compared. */
 import { type EpochMs, epochMs } from '@holdfast/base';
 import { type Cib, describeCibReadFault, parseRuleDate, readCib } from '@holdfast/cib';
 import { describeWhatIfSimulationFault } from './virtual/inject.ts';

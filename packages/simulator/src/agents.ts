@@ -1,7 +1,7 @@
 /**
  * Simulates the agents running on one machine. Agents outlive the daemon that started them. The next daemon first
- * kills any leftover agents, then uses the operation records to determine which resources have not been stopped since
- * their recorded operations.
+ * kills any leftover agents, then uses the operation records to determine which recorded operations were not followed
+ * by a stop of their resource.
  */
 import { epochMs } from '@holdfast/base';
 import {

@@ -1,6 +1,6 @@
 /**
- * Simulates agents that write attributes of their own node, as ping and DRBD do on each monitor, and tracks the
- * accepted values. A value must persist exactly as long as its node is a member and its host is up.
+ * Simulates agents that set attributes on their own node, as ping and DRBD do on each monitor, and tracks the accepted
+ * values. A value must persist exactly as long as its node is a member and its host is up.
  */
 import type { AttributeRequest } from '@holdfast/attributes';
 import { type NodeName, type Prng, prng } from '@holdfast/base';
@@ -13,8 +13,8 @@ import { drawInSimulation, reportViolation, type SimulationContext } from './sim
 type Value = string | undefined;
 
 /**
- * The values that an attribute may have now. There are several if a response was lost or the cluster continued
- * without the node.
+ * The values that an attribute may currently have. More than one value is possible if a response was lost or the
+ * cluster continued without the node.
  */
 type Allowed = ReadonlySet<Value>;
 
@@ -145,7 +145,7 @@ export class SimulatedAttributeAgents {
     return this.#returning.has(name);
   }
 
-  /** Records that the other nodes continued without this one, so its attributes may have been cleared. */
+  /** Records that the other nodes continued without this node, whose attributes may therefore have been cleared. */
   #missed(node: NodeName): void {
     for (const name of NAMES) {
       const key = `${node}/${name}`;

@@ -1,6 +1,6 @@
 /**
- * Repeatedly cuts the link of a two-node cluster. However slow the fence devices are, the two nodes must never both
- * go down.
+ * Repeatedly cuts the link of a two-node cluster. No matter how slow the fence devices are, the two nodes must never
+ * both go down.
  */
 import { recordEvent } from './simulation-context.ts';
 import type { SimulatedCluster } from './simulated-cluster.ts';

@@ -205,7 +205,7 @@ function plan(host: Host, { seq, cib }: NodeEffect & { kind: 'schedule' }): void
   });
 }
 
-/** Checks that no action requested before a freeze starts after it. */
+/** Checks that no action that was requested before a freeze starts after the freeze. */
 function checkOutdated(host: Host, { isOutdated }: SimulatedDaemon, what: string): void {
   if (isOutdated)
     reportViolation(

@@ -88,7 +88,7 @@ export type SimulatedHostWatch = {
   /** The host lost power while these resources were running. */
   readonly lost: (host: SimulatedHostIdentity, resources: readonly string[]) => void;
   /**
-   * The host counts as off as of time `at`: either its watchdog fired then, or it lost power then and the watchdog
+   * The host is considered off as of time `at`: either its watchdog fired then, or it lost power then and the watchdog
    * timeout has since elapsed.
    */
   readonly proven: (host: SimulatedHostIdentity, at: number) => void;

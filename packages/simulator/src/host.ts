@@ -1,6 +1,7 @@
 /**
- * Simulates one node. The hardware can lose power or freeze. It runs a daemon, which consists of the ring and node
- * state machines in one thread, and services, which survive a daemon crash but not a power loss.
+ * Simulates one node, whose hardware can lose power or freeze. The node runs a daemon and services. The daemon
+ * consists of the ring and node state machines in one thread. The services survive a daemon crash but not a power
+ * loss.
  */
 import {
   earliestInstant,

@@ -27,7 +27,7 @@ export class SimulatedNetwork {
   readonly #nodes: readonly NodeId[];
   readonly #deliver: (to: NodeId, bytes: Uint8Array) => void;
   readonly #links = new Map<string, Link>();
-  /** Incremented by `heal` so that the pending end of an earlier cut is ignored. */
+  /** Incremented by `heal` so that the scheduled end of an earlier cut is ignored. */
   #era = 0;
   sent = 0;
 

@@ -81,7 +81,10 @@ export type PlannedNode = {
   readonly name: NodeName;
   readonly startsAtMs: number;
   readonly wallOffsetMs: number;
-  /** Whether the configuration is already on the node's disk. A node with an empty disk receives it when it joins. */
+  /**
+   * Whether the configuration is already on the node's disk. A node with an empty disk receives the configuration on
+   * joining the cluster.
+   */
   readonly knowsCib: boolean;
 };
 

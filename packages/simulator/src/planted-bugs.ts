@@ -4,10 +4,13 @@ import type { PlantedNeglect } from './agents.ts';
 import type { SimulatedTransition, SimulatedHostSetup, SimulatorPlanner } from './host-setup.ts';
 import type { SimulationPlan } from './plan.ts';
 
-/** Time in ms between a faulty disk's acknowledgment of a write and the write becoming durable. */
+/** Time in ms from when a faulty disk acknowledges a write until the write becomes durable. */
 export const EARLY_ACK_LAG_MS = 30_000;
 
-/** Selects a daemon bug: leaving the previous daemon's agents running, or trusting a probe after killing them. */
+/**
+ * Selects a daemon bug: leaving the previous daemon's agents running, or trusting a probe after those agents have been
+ * killed.
+ */
 export function plantedNeglectOf({ plant }: Pick<SimulationPlan, 'plant'>): PlantedNeglect {
   if (plant === 'forgotten-agents') return 'leftovers';
   return plant === 'forgotten-starts' ? 'outcomes' : undefined;

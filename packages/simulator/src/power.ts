@@ -21,7 +21,7 @@ export type SimulatedDeviceTiming = {
   /** Time from the command until the outlet switches. */
   readonly workMsMin: number;
   readonly workMsMax: number;
-  /** Time from switching the outlet until the response. */
+  /** Time between the switching of the outlet and the response. */
   readonly backMsMax: number;
   /** Requests per thousand that are executed but get no response. */
   readonly mutePerMille: number;

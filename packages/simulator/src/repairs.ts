@@ -43,8 +43,8 @@ export class Repairs {
   #look(): void {
     for (const host of this.#world.hosts) this.#power(host);
     if (!this.#isTidying) return;
-    // Do this even after the cleanup is done, because a daemon that was told to stop before the faults were repaired
-    // may exit late.
+    // Start stopped daemons even after the cleanup is done, because a daemon that was told to stop before the faults
+    // were repaired may exit late.
     for (const each of this.#world.hosts) startIfStopped(each);
     if (this.#isDone) return;
     const host = this.#world.hosts.find(isReady);

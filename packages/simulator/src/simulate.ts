@@ -19,7 +19,7 @@ import { createSimulatedCluster, type SimulatedCluster } from './simulated-clust
 /** Time limits for the cluster to settle after initial startup and after the faults are repaired. */
 const SETTLE_MS_MAX = 120_000;
 const CONVERGE_MS_MAX = 240_000;
-/** Time for which the cluster must stay converged to count as settled. */
+/** How long the cluster must stay converged to be considered settled. */
 const REST_MS = 5000;
 const LOOK_EVERY_MS = 500;
 /** Duration of the clean split. Its outcome is checked at the end. */

@@ -39,8 +39,8 @@ export function decideNextRole(resource: ClusterResource, fact: RoleFact): void 
 }
 
 /**
- * Returns the next role that would result from a fact, without storing it. This is needed while reading the status
- * because a remote node shuts down if its connection must stop.
+ * Returns the next role that would result from a fact, without storing the role. This is needed while the status is
+ * being read, because a remote node shuts down if its connection must stop.
  */
 export function nextRoleAfter(resource: ClusterResource, fact: RoleFact): ResourceStatusRole {
   const { nextRole, role } = resource;

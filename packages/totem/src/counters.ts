@@ -14,7 +14,7 @@ export type RingCounters = {
   replayed: number;
   /** Datagrams of a previous ring or of a ring that this node is not in. */
   stray: number;
-  /** Messages received again although this node did not request them. */
+  /** Messages that were received again even though this node had not requested their retransmission. */
   duplicates: number;
   framesSent: number;
   bytesSent: number;

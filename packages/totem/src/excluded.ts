@@ -1,9 +1,9 @@
 /**
- * Rate-limits attempts to form a ring with nodes whose messages arrive but that repeatedly fail to join.
+ * Rate-limits attempts to form a ring with nodes that repeatedly fail to join even though their messages arrive.
  *
- * This happens if a link works in only one direction or if two members cannot reach each other. Each attempt stalls
- * all members for a consensus timeout, so joins from such nodes are answered with exponential backoff, which lets the
- * ring operate between attempts (T1.92).
+ * Such failures occur if a link works in only one direction or if two members cannot reach each other. Each attempt
+ * stalls all members for a consensus timeout, so joins from such nodes are answered with exponential backoff, which
+ * lets the ring operate between attempts (T1.92).
  */
 import { instantAfter, milliseconds, type NodeId } from '@holdfast/base';
 import type { JoinMessage } from './message.ts';
@@ -15,7 +15,7 @@ const IN_VAIN_MAX = 3;
 /** Maximum time for which a node's joins are ignored. */
 const UNHEEDED_MS_MAX = 30_000;
 
-/** Marks a node from which messages have been received, but no join. */
+/** Marks a node that has been heard from but from which no join has been received. */
 export const NO_JOIN = -1;
 
 /** Called when a ring is installed. Counts a failed attempt for each proposed node that is not a member. */

@@ -28,8 +28,8 @@ import type { RingState } from './state.ts';
 /** The increment between ring sequence numbers that Corosync uses. Any positive value preserves the order. */
 const RING_SEQ_STEP = 4;
 /**
- * When many nodes start at once, changes learned within one interval are combined into a single join. The interval is
- * `joinMs` divided by this value.
+ * When many nodes start at once, all changes that this node learns of within one interval are combined into a single
+ * join. The interval is `joinMs` divided by this value.
  */
 const JOIN_GAP_SHARE = 5;
 
@@ -118,7 +118,7 @@ export function onRingJoin(state: RingState, join: JoinMessage): void {
 
 /**
  * Returns true if a member of a forming ring will not commit to that ring because, after agreeing on the membership,
- * it discovered other nodes or declared a node failed.
+ * the member discovered other nodes or declared that a node had failed.
  *
  * Without this check, the members that have committed would wait for that member until the token timed out. A join
  * sent before the member agreed contains only a subset of what this node already knew.
@@ -299,7 +299,8 @@ export function onConsensusTimeout(state: RingState): void {
 export function onForeignRingMessage(state: RingState, sender: NodeId, ringId: RingId): void {
   const { phase, previousRing } = state;
   if (!state.heard.has(sender)) state.heard.set(sender, NO_JOIN);
-  // A member with a newer ring has restarted or declared this node failed, so the current token will not return.
+  // A member with a newer ring has either restarted or declared that this node has failed, so the current token will
+  // not return.
   const isBehind = ringId.seq <= state.store.ringId.seq;
   const isKnown =
     phase.kind === 'operational'

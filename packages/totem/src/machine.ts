@@ -69,8 +69,8 @@ export function ringDeadline(state: RingState): Instant | undefined {
 }
 
 /**
- * Returns the duration of a freeze that exceeded the token timeout, or undefined if there was no such freeze. The
- * driver must check this before acting because a freeze invalidates the node's view of the ring.
+ * Returns the duration of a freeze that exceeded the token timeout, or undefined if there was no such freeze. Because
+ * a freeze invalidates the node's view of the ring, the driver must call this function before acting.
  */
 export function ringFrozenMs(state: RingState, now: Instant): Milliseconds | undefined {
   const { wantedAt, config, phase } = state;
@@ -95,8 +95,8 @@ function checkFrozen(state: RingState): void {
   state.voidUpTo = state.store.ringId.seq;
   // Datagrams in the socket buffer were sent before the freeze ended. Nodes that are still running will resend them.
   state.deafUntil = instantAfter(now, config.joinMs);
-  // Nodes that were declared failed may have returned, and their responses are accepted only after the pause in
-  // receiving set by `deafUntil`.
+  // Nodes that were declared failed may have returned, and their responses will not be accepted until reception
+  // resumes at `deafUntil`.
   state.failed = new Set();
   state.aloneFrom = instantAfter(now, milliseconds(3 * joinWait(state)));
   enterGather(state, 'this node was frozen');

@@ -55,7 +55,9 @@ export type JoinMessage = {
 export type CommitTokenMember = {
   readonly oldRingId: RingId;
   readonly aru: number;
-  /** Messages up to this sequence number were or may have been delivered. All members of the old ring have them. */
+  /**
+   * Messages up to this sequence number have been, or may have been, delivered. All members of the old ring have them.
+   */
   readonly settled: number;
   readonly hasAll: boolean;
 };

@@ -40,9 +40,9 @@ const IDLE_VISITS = 3;
 const KEEPING_MESSAGES_MAX = 4;
 const KEEPING_MS = milliseconds(5);
 /**
- * If a member sends at least this fraction of its per-visit limit, it forwards the token ahead of half of the
- * messages, so that the next member can work while this one is still sending (Babay, Amir: Fast total ordering for
- * modern data centers, 2016). Missing messages are not requested until the token's next visit.
+ * If a member sends at least this fraction of its per-visit limit, it forwards the token ahead of half of its
+ * messages, so that the next member can start work while the remaining messages are still being sent (Babay, Amir:
+ * Fast total ordering for modern data centers, 2016). Missing messages are not requested until the token's next visit.
  */
 const OVERTAKES_FROM = 1 / 3;
 /**
@@ -234,7 +234,8 @@ function sendHolding(state: RingState, rotation: TokenRotation): void {
   const sentBefore = rotation.sentLastVisit;
   rotation.sentLastVisit = 0;
   const next = visitWithQueue(state, rotation, held);
-  // No other member has seen the held token, so the hop counter is unchanged and this counts as the same visit.
+  // No other member has seen the held token, so the hop counter is unchanged and processing the token again counts as
+  // part of the same visit.
   rotation.sentLastVisit += sentBefore;
   rotation.sent = { ...next, tokenSeq: held.tokenSeq };
   rotation.idleVisits = 0;

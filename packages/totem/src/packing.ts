@@ -30,8 +30,8 @@ export const MESSAGE_ROOM_MAX = 60_000;
 /** Default message size. */
 export const DEFAULT_MESSAGE_ROOM = DEFAULT_PAYLOAD_BYTES;
 /**
- * Maximum number of fragments per payload, assuming the minimum message size and a first fragment that filled up
- * another message.
+ * Maximum number of fragments per payload, assuming that messages have the minimum size and that the first fragment
+ * only fills the remaining space in a message.
  */
 const PIECES_MAX = Math.ceil(RING_PAYLOAD_BYTES_MAX / (MESSAGE_ROOM_MIN - CHUNK_HEADER)) + 1;
 

@@ -1,10 +1,10 @@
 /**
- * Tracks the current incarnation of each peer and the datagrams already received from it. Datagrams from an earlier
- * incarnation and duplicates are ignored (T4.43, T9.49).
+ * Tracks the current incarnation of each peer and the datagrams already received from it. Duplicates and datagrams
+ * from an earlier incarnation are ignored (T4.43, T9.49).
  *
- * A later incarnation normally has a higher number. The exception is a node that lost its disk and whose clock was
- * wrong before but is correct now. The highest number therefore takes precedence only while datagrams from that
- * incarnation keep arriving.
+ * A later incarnation normally has a higher number. The exception is a node that has lost its disk and whose
+ * previously incorrect clock has been corrected. The incarnation with the highest number therefore takes precedence
+ * only while its datagrams keep arriving.
  */
 import type { Instant, NodeId } from '@holdfast/base';
 
@@ -64,7 +64,7 @@ export function checkRingDatagram(
   return mark(life, count) ? 'new' : 'replayed';
 }
 
-/** Sets the datagram's bit. Returns false if it was already set or is outside the window. */
+/** Sets the datagram's bit. Returns false if the bit was already set or the datagram is outside the window. */
 function mark(life: PeerIncarnation, count: number): boolean {
   const { newest, heard } = life;
   if (count <= newest - WINDOW) return false;

@@ -1,6 +1,6 @@
 /**
- * The queue of payloads waiting for the token. It is bounded in count and bytes. A payload that does not fit is
- * rejected as a whole.
+ * The queue of payloads waiting for the token. Both the number of payloads and their total size are limited. A payload
+ * that does not fit is rejected in its entirety.
  */
 
 /** Maximum payload size in bytes. */

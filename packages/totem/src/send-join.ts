@@ -1,4 +1,4 @@
-/** Sends and repeats join messages, which list the nodes known to this one (T1.50, T1.53). */
+/** Sends and repeats join messages, which list the nodes that the local node knows about (T1.50, T1.53). */
 import { milliseconds, type Milliseconds, type NodeId } from '@holdfast/base';
 import type { JoinMessage } from './message.ts';
 import { broadcastRingMessage, setRingTimer } from './outbox.ts';

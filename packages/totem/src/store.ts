@@ -20,7 +20,7 @@ export function storeMessage(store: RingMessageStore, message: McastMessage): bo
   return true;
 }
 
-/** Frees the messages that all members have had for a full rotation (T1.20). */
+/** Frees the messages that have been present on all members for a full rotation (T1.20). */
 export function freeMessages(store: RingMessageStore, upTo: number): void {
   const limit = Math.min(upTo, store.delivered);
   while (store.freed < limit) {

@@ -76,8 +76,8 @@ export function maxMessagesPerVisit({ config }: RingState): number {
 }
 
 /**
- * Returns the number of messages that this visit may send: the remaining window, shared in proportion to each
- * member's backlog (T1.30).
+ * Returns the number of messages that may be sent during this visit: the remaining window, shared in proportion to
+ * each member's backlog (T1.30).
  */
 function allowance(state: RingState, { store, rotation, token, waiting }: Visit): number {
   const window = state.config.windowSize ?? WINDOW_SIZE;

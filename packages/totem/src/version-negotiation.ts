@@ -42,8 +42,8 @@ function describeApart(node: NodeId, ours: RingProtocolRange, theirs: RingProtoc
 }
 
 /**
- * Called when a ring is installed. Logs its protocol version if it is older than this node's newest or has just been
- * upgraded to it.
+ * Called when a ring is installed. Logs the ring's protocol version if it is older than the newest version that this
+ * node supports, or if the ring has just been upgraded to that newest version.
  */
 export function logProtocolVersion(state: RingState, before: number): void {
   const { version, protocol } = state;
@@ -65,7 +65,7 @@ export type RingProtocolStatus = {
   readonly newest: number;
   /** Members that do not support the newest version. */
   readonly older: readonly NodeId[];
-  /** Incompatible nodes, and for each whether the local node is the one that is too old. */
+  /** The incompatible nodes. Each entry indicates whether it is the local node that is too old. */
   readonly apart: readonly { readonly id: NodeId; readonly isOursTooOld: boolean }[];
 };
 

@@ -82,7 +82,9 @@ export type GraphAction =
   | PseudoGraphAction;
 
 export type TransitionGraph = {
-  /** Actions in the order in which they start if a limit applies, which follows the priority of their resources. */
+  /**
+   * Actions in the order in which they start when a limit applies. This order follows the priority of their resources.
+   */
   readonly actions: readonly GraphAction[];
   /** Maximum number of operations in flight in the whole cluster, or 0 for no limit. */
   readonly batchLimit: number;

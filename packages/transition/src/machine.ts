@@ -63,7 +63,9 @@ export type TransitionState = {
   readonly postponed: Set<ActionId>;
   /** If set, recurring monitors on nodes with a job limit start only when no other action can start. */
   areMonitorsDeferred: boolean;
-  /** Actions with a lower priority are no longer fired. The value is 0 if nothing was aborted (C6.5.8). */
+  /**
+   * Actions with a priority below this value are no longer fired. The value is 0 if nothing has been aborted (C6.5.8).
+   */
   abortPriority: number;
   isAborted: boolean;
   isFinished: boolean;

@@ -1,4 +1,4 @@
-/** Finds the local interface that has an address, and determines its MTU. */
+/** Finds the local interface that has a given address, and determines the MTU of that interface. */
 import { readFileSync } from 'node:fs';
 import { BlockList, isIP, SocketAddress } from 'node:net';
 import { networkInterfaces } from 'node:os';

@@ -57,7 +57,7 @@ export class LinkSocket {
     return this.#socket !== undefined;
   }
 
-  /** Binds the socket if an interface has the address. */
+  /** Binds the socket if the link's address is assigned to a local interface. */
   async open(): Promise<Result<undefined, UdpFault>> {
     const { bind } = this.addresses;
     const payloadBytes = maxUdpPayload(bind.address);
@@ -73,8 +73,8 @@ export class LinkSocket {
   }
 
   /**
-   * Checks the interface. Reports the link as down if the interface has disappeared, and rebinds when it returns. Call
-   * this periodically.
+   * Checks the interface. Reports the link as down if the interface has disappeared, and rebinds the socket when the
+   * interface reappears. Call this periodically.
    */
   check(): void {
     const { bind } = this.addresses;

@@ -1,6 +1,6 @@
 /**
- * Implements the datagram transport with `node:dgram`. Each link has one socket, which is rebound when its interface
- * returns.
+ * Implements the datagram transport with `node:dgram`. Each link has one socket, which is bound again when its
+ * interface comes back up.
  */
 import { isIP } from 'node:net';
 import { fail, ok, type Result } from '@holdfast/base';

@@ -1,6 +1,6 @@
 /**
- * A kernel watchdog device. Once opened, it resets the machine unless it is written to in time. Only writing `V`
- * before closing it (magic close) disarms it.
+ * A kernel watchdog device. Once opened, the device resets the machine unless it is written to before the timeout
+ * expires. The only way to disarm the device is to write `V` before closing it (magic close).
  */
 import {
   closeSync,

@@ -1,5 +1,5 @@
 /**
- * The watchdog keeper, a process that holds the watchdog open and is separate from the daemon. It runs until the
+ * The watchdog keeper, a process separate from the daemon that holds the watchdog open. The keeper runs until the
  * daemon shuts down cleanly. If the daemon or the keeper exits in any other way, the machine is reset.
  */
 import { closeSync, fsyncSync, openSync, writeSync } from 'node:fs';
@@ -62,7 +62,7 @@ function appendToLog(path: string, told: Note): void {
     fsyncSync(file);
     closeSync(file);
   } catch {
-    // A full disk must not prevent feeding the watchdog.
+    // A full disk must not prevent the watchdog from being fed.
   }
 }
 
@@ -79,8 +79,8 @@ async function begin(options: KeeperOptions): Promise<void> {
   }
   // All nodes rely on the timeout in the disk header, so it takes precedence over this node's settings file.
   const timeoutMs = disks?.value.header.watchdogMs ?? settings.timeoutMs;
-  // After an unexplained reset, this entry shows whether the watchdog was in use. Write it before arming, because the
-  // disk may be slow.
+  // After an unexplained reset, this entry shows whether the watchdog was in use. Write the entry before arming the
+  // watchdog, because the disk may be slow.
   appendToLog(
     log,
     note('info', 'watchdog', `arming the watchdog with a timeout of ${timeoutMs / 1000} s`),

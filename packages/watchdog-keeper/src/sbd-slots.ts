@@ -137,8 +137,8 @@ function startTrouble(
 }
 
 /**
- * Waits until the fencing node has confirmed the fencing and cleared the slot, or until msgwait has elapsed, after
- * which that node assumes success.
+ * Waits until the fencing node has confirmed the fencing and cleared the slot, or until msgwait has elapsed, at which
+ * point the fencing node assumes success.
  */
 async function untilSeen({ disk, slot }: Place, msgwaitMs: Milliseconds): Promise<void> {
   for (let waitedMs = 0; waitedMs < msgwaitMs; waitedMs += disk.header.loopMs) {
@@ -149,8 +149,8 @@ async function untilSeen({ disk, slot }: Place, msgwaitMs: Milliseconds): Promis
 }
 
 /**
- * Opens a disk and allocates this node's slot. If `uuid` is given, the disk must match it, because the other members
- * rely on that disk being monitored.
+ * Opens a disk and allocates this node's slot. If `uuid` is given, the disk's UUID must match it, because the other
+ * members rely on this node to monitor that particular disk.
  */
 async function takeSlot(
   path: string,
@@ -218,7 +218,7 @@ async function releaseSeats(seats: readonly Seat[]): Promise<Result<void, string
   const messages: string[] = [];
   const release = async ({ disk, slot }: Place): Promise<boolean> => {
     if (!(await disk.verifySlot(slot)).ok || !(await disk.release(slot.index)).ok) return false;
-    // Read after the release so that a message sent before it is not missed.
+    // Read the slot after releasing it so that a message sent before the release is not missed.
     const mail = await disk.read(slot.index);
     if (mail.ok) messages.push(...fencingMessages([{ ...slot, mail: mail.value }]));
     return mail.ok;

@@ -1,6 +1,6 @@
 /**
  * A stand-in watchdog for tests and demonstrations. A process replaces the hardware timer, and the daemon's process
- * group represents the machine. It protects no data and is reported as such.
+ * group represents the machine. The stand-in does not protect any data and is reported as providing no protection.
  */
 import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';

@@ -199,7 +199,7 @@ function onSlot(
   return effects;
 }
 
-/** Acts on a message from a peer. A fencing message stays in the slot until the next start. */
+/** Acts on a message from a peer. A fencing message stays in the slot until the next startup. */
 function obey(
   state: WatchdogGuardState,
   disk: number,

@@ -42,7 +42,7 @@ export type LeaseTimes = {
 };
 
 export type LeaseState = {
-  /** The rights of the last agreed view, and the time at which it was last seen. */
+  /** The partition rights in the last agreed view, and the time at which that view was last seen. */
   rights: WatchdogPartitionRights;
   agreedAt: Instant;
   /** Whether the node is no longer idle. */

@@ -13,7 +13,7 @@ export type ShellAssignment = {
 
 export type ShellAssignments = {
   readonly assignments: readonly ShellAssignment[];
-  /** Variables that a later value refers to. */
+  /** Variables that are referenced in the value of a later assignment. */
   readonly referenced: ReadonlySet<string>;
 };
 

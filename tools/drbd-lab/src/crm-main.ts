@@ -37,7 +37,7 @@ function connectToNode(host: string): Result<SshConnection, string> {
   });
 }
 
-// The length of a socket path is limited, so the shorter form of the root directory is used.
+// The length of a socket path is limited, so the shorter form of the root directory's path is used.
 const relativeRoot = relative('.', root) || '.';
 Object.assign(
   process.env,

@@ -1,4 +1,4 @@
-/** A synchronous client for the block device of a node. It uses the protocol that requests.ts describes. */
+/** A synchronous client for the block device of a node. It uses the protocol described in requests.ts. */
 import { execFileSync } from 'node:child_process';
 import {
   closeSync,
@@ -19,7 +19,10 @@ import { drbdPaths } from './paths.ts';
 export type DrbdDevice = {
   readonly sizeBytes: number;
   read(offset: number, length: number): Buffer;
-  /** Returns when both disks have the data, or the peer is fenced. Only a write within one block is atomic. */
+  /**
+   * Returns once both disks have the data or the peer has been fenced. A write is atomic only if it falls within a
+   * single block.
+   */
   write(offset: number, data: Uint8Array): void;
   /** Keeps the device open, as a mount does, until `release` or a power cut. An open device cannot be demoted. */
   hold(holder: string): void;

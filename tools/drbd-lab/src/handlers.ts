@@ -2,8 +2,9 @@
  * The fence-peer and unfence-peer handlers. Like LINBIT's handlers, they add and remove a location constraint that
  * allows the promoted role only on this node.
  *
- * Both run on the node that the constraint names, one at a time. If the peer removed the constraint, it could do so
- * just after this node had lost the connection again and had found the constraint still in place.
+ * Both handlers run, one at a time, on the node named in the constraint. If the peer were responsible for removing the
+ * constraint, it might do so just after this node had lost the connection again and found the constraint still in
+ * place.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorMessage, fail, monotonicNow, ok, type Result } from '@holdfast/base';

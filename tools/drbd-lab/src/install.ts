@@ -38,7 +38,10 @@ export type DrbdPairOptions = {
   readonly injectedBug?: InjectedBug | undefined;
 };
 
-/** Creates the configuration, an empty disk and the look-alike commands of both nodes. Replaces existing ones. */
+/**
+ * Creates the configuration, an empty disk and the look-alike commands for both nodes, replacing any that already
+ * exist.
+ */
 export function installDrbdPair(options: DrbdPairOptions): void {
   const { port = 7788, resource = 'r0', sizeBytes = 1024 * 1024, injectedBug } = options;
   const { fencing = 'resource-and-stonith' } = options;

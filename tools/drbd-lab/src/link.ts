@@ -9,7 +9,7 @@ import { connect, createServer, type Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import type { DrbdConfig, DrbdMessage } from '@holdfast/simulated-drbd';
 
-/** Messages are dropped while this much is waiting to be sent, for example to a frozen peer. */
+/** Messages are dropped while this many bytes are waiting to be sent, as can happen if the peer is frozen. */
 const BUFFERED_BYTES_MAX = 32 * 1024 * 1024;
 
 /** Listens for the peer, and returns the function that sends to it. The link is cut while `cutFile` exists. */
@@ -49,7 +49,7 @@ function encodeMessage(message: DrbdMessage): string {
   return `${JSON.stringify({ ...message, packet: { ...message.packet, data } })}\n`;
 }
 
-/** Returns undefined for an incomplete message, which a peer leaves if it is killed while it sends. */
+/** Returns undefined for an incomplete message, which can occur if the peer is killed while sending. */
 function decodeMessage(line: string): DrbdMessage | undefined {
   try {
     return JSON.parse(line, (key, value: unknown) =>

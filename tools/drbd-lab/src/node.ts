@@ -87,7 +87,8 @@ export class DrbdNode {
     clearTimeout(this.#timer);
     const deadline = nextDrbdDeadline(this.#state);
     if (deadline === undefined) return;
-    // On a busy host, the response to a ping may already have arrived. setImmediate lets it be read first.
+    // On a busy host, the response to a ping may already have arrived. setImmediate allows that response to be read
+    // before the tick runs.
     const tick = (): void => {
       this.#step({ kind: 'tick' });
     };
@@ -120,7 +121,7 @@ export class DrbdNode {
         void this.#fencePeer(effect.id);
         break;
       case 'after-resync-target':
-        // This handler is not configured, because the source removes the constraint.
+        // This handler is not configured, because the synchronization source removes the constraint.
         break;
       case 'log':
         this.#log(effect.text);

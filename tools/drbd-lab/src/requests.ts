@@ -1,11 +1,11 @@
 /**
  * Receives requests from the look-alike commands and from the device client.
  *
- * The transport is a FIFO, because a POSIX shell cannot use a socket and Node.js cannot use one synchronously. A
- * client writes its arguments to `NAME.request`, one on each line, opens the FIFO `NAME.response`, and writes NAME to
- * the FIFO `requests`. The server responds with an empty line at once. The client then closes its own writing end, so
- * that it reads the end of the file if the server dies. The remaining lines start with `1` for standard output, `2`
- * for standard error, or `=` for the exit code.
+ * The transport is a FIFO because a POSIX shell cannot use a socket and Node.js cannot use one synchronously. A client
+ * writes its arguments to `NAME.request`, one per line, opens the FIFO `NAME.response`, and writes NAME to the FIFO
+ * `requests`. The server immediately responds with an empty line. The client then closes its own write end of the
+ * response FIFO so that it will see end-of-file if the server dies. The remaining lines start with `1` for standard
+ * output, `2` for standard error, or `=` for the exit code.
  */
 import { constants, openSync, readFileSync } from 'node:fs';
 import { Socket } from 'node:net';
@@ -20,13 +20,13 @@ export function serveRequests(
   paths: DrbdPaths,
   handle: (args: readonly string[], respond: Respond) => void,
 ): void {
-  // A FIFO that is also open for writing does not report the end of the file when a client closes it.
+  // A FIFO that is also open for writing does not report end-of-file when a client closes it.
   const fd = openSync(paths.requests, constants.O_RDWR | constants.O_NONBLOCK);
   createInterface({ input: new Socket({ fd, writable: false }) }).on('line', (name) => {
     const request = openRequest(join(paths.run, name));
     if (request === undefined) return;
     const { args, response } = request;
-    // If the client is killed while it waits, its request is still executed, as a system call would be.
+    // If the client is killed while waiting, its request is still executed, as a system call would be.
     response.on('error', () => undefined).write('\n');
     handle(args, ({ code, stdout, stderr }) => {
       response.write(`${tagLines('1', stdout)}${tagLines('2', stderr)}=${code}\n`, () =>

@@ -10,7 +10,7 @@ export type TestCall = {
   readonly timeoutMs: Milliseconds;
   /** The operation's meta-attributes, without the `CRM_meta_` prefix. */
   readonly meta: Readonly<Record<string, string>>;
-  /** The value of `OCF_CHECK_LEVEL`, or undefined to leave it unset. */
+  /** The value of `OCF_CHECK_LEVEL`, or undefined to leave the variable unset. */
   readonly checkLevel: string | undefined;
   /** The parameters to pass: all given ones, none (for `meta-data`), or all except the named one. */
   readonly parameters: 'given' | 'none' | { readonly without: string };
@@ -64,11 +64,11 @@ export type TrialRequest = {
 export type TrialResult = {
   /** Why the scenario could not be set up. */
   readonly untried?: string;
-  /** Set by the `leftovers` trial. Lists the other trials that apply, given what the agent started. */
+  /** Set by the `leftovers` trial. Lists the other trials that apply, based on what the agent started. */
   readonly applicable?: readonly AgentTrial[];
   readonly monitor?: TestCallEnd;
   readonly stop?: TestCallEnd;
-  /** The resource's processes and mounts that existed after the stop. */
+  /** The resource's processes and mounts that remained after the stop. */
   readonly left?: readonly string[];
   /** The unrelated processes that were terminated during the trial. */
   readonly harmed?: readonly string[];

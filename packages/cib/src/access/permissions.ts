@@ -47,7 +47,7 @@ function rightOf({ attributes: { kind } }: XmlElement): AclRight | undefined {
   return kind === 'read' || kind === 'write' || kind === 'deny' ? kind : undefined;
 }
 
-/** The right that rules assign to an element, and the marks of its children, keyed by position. */
+/** The access right that the rules assign to an element, and the marks of the element's children, keyed by position. */
 export type AclMarks = { right: AclRight | undefined; readonly below: Map<number, AclMarks> };
 
 /** The precedence of rights if several rules select the same element. */
@@ -79,7 +79,10 @@ function marksAt(marks: AclMarks, place: XmlPlace): AclMarks {
   return found;
 }
 
-/** Returns the places that a rule selects, or undefined if the rule is invalid or exceeds the XPath limits. */
+/**
+ * Returns the positions in the CIB that a rule selects, or undefined if the rule is invalid or exceeds the XPath
+ * limits.
+ */
 function selectedPlaces(
   root: XmlElement,
   { attributes }: XmlElement,

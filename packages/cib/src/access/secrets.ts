@@ -87,12 +87,12 @@ export function cibSecretValues(
   });
 }
 
-/** Returns true if `shown` is `element`'s value with its secrets masked. */
+/** Returns true if `shown` is the value of `element` with its secrets masked. */
 export function isMaskedValueOf(element: XmlElement, shown: string): boolean {
   const name = valueNameOf(element);
   const { value } = element.attributes;
   if (name === undefined || value === undefined || !shown.includes(SECRET_MASK)) return false;
-  // It is not known here which names were private when the value was shown, so compare only the unmasked parts.
+  // This function does not know which names were private when the value was shown, so compare only the unmasked parts.
   let from = 0;
   return shown.split(SECRET_MASK).every((part, index, parts) => {
     const at = index === parts.length - 1 ? value.length - part.length : value.indexOf(part, from);

@@ -71,7 +71,7 @@ function changeSection(cib: XmlElement, name: string, change: Change): Changed {
   return changed.ok ? ok(withSection(cib, steps, changed.value)) : changed;
 }
 
-/** Data wrapped in `<cib>` is reduced to the section. */
+/** If the data is wrapped in `<cib>`, only the requested section is used. */
 function dataForSection(
   data: XmlElement,
   steps: readonly string[],

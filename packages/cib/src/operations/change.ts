@@ -1,4 +1,4 @@
-/** Applies operations to a CIB atomically and increments its version once (C8.2). */
+/** Applies operations to a CIB atomically and increments the CIB's version once (C8.2). */
 import { fail, ok, type Result } from '@holdfast/base';
 import { compareCibVersions, formatCibVersion, readCibVersion } from '../version.ts';
 import { firstChild, sameXml } from '../xml-walk.ts';

@@ -115,9 +115,10 @@ function keyOf(node: XmlNode): string {
 }
 
 /**
- * Returns the children of `after` that must be moved, chosen as `crm_diff` does to keep their number small.
+ * Returns the children of `after` that must be moved. They are chosen in the same way as in `crm_diff`, to keep the
+ * number of moves small.
  *
- * Children are visited in the old order, and one is moved if its number of preceding siblings has changed. A child
+ * Children are visited in the old order, and a child is moved if its number of preceding siblings has changed. A child
  * that moves toward the end is no longer counted in the new order, and one that moves toward the front is no longer
  * counted in the old order.
  */

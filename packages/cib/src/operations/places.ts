@@ -13,8 +13,8 @@ export function elementAt(root: XmlElement, place: XmlPlace): XmlElement | undef
 }
 
 /**
- * Returns `root` with the element at `place` replaced by the result of `change`, or removed if that is undefined. The
- * root itself is never removed.
+ * Returns `root` with the element at `place` replaced by the result of `change`, or removed if that result is
+ * undefined. The root itself is never removed.
  */
 export function changeElementAt(
   root: XmlElement,

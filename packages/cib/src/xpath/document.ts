@@ -20,7 +20,7 @@ export type XmlDocument = { readonly nodes: readonly DocumentNode[]; readonly bu
 
 const CHARACTERS_PER_STEP = 4;
 
-/** Charges the processing of `text` to the document's budget, and returns it. */
+/** Charges the cost of processing `text` to the document's budget, and returns `text`. */
 export function chargeXPathText({ budget }: XmlDocument, text: string): string {
   spendSteps(budget, 1 + Math.floor(text.length / CHARACTERS_PER_STEP));
   return text;

@@ -86,8 +86,9 @@ function say(state: ControllerState, { id, change }: AcceptedAttributeChange): v
 }
 
 /**
- * Sends a change as the literal values that it produces, because older members support neither dampening nor relative
- * values. Attributes that older members cannot represent stay local until those members are upgraded.
+ * Sends a change as the literal values that it produces, because members running older versions support neither
+ * dampening nor relative values. Attributes that those members cannot represent stay local until the members are
+ * upgraded.
  */
 function sayLiterally(state: ControllerState, id: string, change: AttributeChange): void {
   const table = attributesHere(state);
@@ -160,7 +161,10 @@ export function settleAcceptedChange(state: ControllerState, id: string): void {
   answerOperatorRequest(state, id, { kind: 'outcome', text: 'done' });
 }
 
-/** Tells clients that have waited too long for delivery that their change was accepted and will be applied. */
+/**
+ * If a client has waited too long for its change to be delivered, responds that the change has been accepted and will
+ * be applied.
+ */
 export function answerAcceptedChanges(state: ControllerState, now: Instant): void {
   for (const { id, answerAt } of state.local.accepted) {
     if (answerAt > now) return;

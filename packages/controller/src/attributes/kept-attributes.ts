@@ -61,9 +61,9 @@ function without<Value>(values: Readonly<Record<string, Value>>): Readonly<Recor
 /**
  * Returns the attributes that a member brings into the view.
  *
- * If the member's daemon restarted while the other nodes still considered it a member, it gets the values that those
- * nodes hold. Its saved values apply only if no member knows the node. The saved values are discarded if the cluster
- * has continued without them.
+ * If the member's daemon restarted while the other nodes still considered it a member, the member gets the values that
+ * those nodes hold. Its own saved values apply only if no other member knows the node, and are discarded if the
+ * cluster has continued without them.
  */
 export function joinOfferAttributes(
   { nodes, incarnations }: ReplicatedState,

@@ -51,7 +51,10 @@ type Author = {
   readonly note?: ConfigurationChangeNote | undefined;
 };
 
-/** Proposes an operation. It is applied to whichever configuration is committed when its turn comes. */
+/**
+ * Proposes an operation, which is applied to whatever configuration is committed at the time the proposal is
+ * processed.
+ */
 export function proposeOperation(
   state: ControllerState,
   id: string,
@@ -102,9 +105,9 @@ export function proposeOwnOperation(
 }
 
 /**
- * Proposes queued operations as patches, because older members do not support operations. They are sent one at a
- * time, each computed from the result of the previous one. The next one waits until that result is stored on all
- * members, so that other members get their turn.
+ * Proposes queued operations as patches, because members running older versions do not support operations. The patches
+ * are sent one at a time, each computed from the result of the previous one. Each patch waits until that result is
+ * stored on all members, which gives other members a chance to propose changes.
  */
 export function proposeWaitingOperations(state: ControllerState, now: Instant): void {
   if (state.view.kind !== 'agreed') return;
@@ -243,8 +246,8 @@ function proposalOrigin(
 }
 
 /**
- * Returns the base version for a proposal. It is empty until the members have agreed, because the agreed
- * configuration may have the same version as ours but different content.
+ * Returns the base version for a proposal. The base version is empty until the members have agreed on the view,
+ * because the agreed configuration may have the same version as ours but different content.
  */
 function baseOf({ store, view }: ControllerState): string {
   if (view.kind !== 'agreed') return '';

@@ -20,18 +20,21 @@ export const PROPOSALS_MAX = 256;
 
 /**
  * How long to wait for clients to send their next request, as a multiple of the previous batch's duration. A client's
- * round trip takes about as long as that batch did, plus a little for each response and request. The next batch does
- * not wait for clients that take much longer.
+ * round trip takes about as long as the previous batch did, plus a small overhead for each response and request. The
+ * next batch does not wait for clients that take much longer.
  */
 const GATHERING_FACTOR = 2;
 const GATHERING_MS_EACH = 0.5;
 const GATHERING_MS_MAX = 20;
-/** Held proposals are sent after this fraction of the wait, so that they are delivered before the DC ends the wait. */
+/**
+ * Held proposals are sent once this fraction of the waiting time has elapsed, so that they are delivered before the DC
+ * stops waiting.
+ */
 const HOLDING_SHARE = 0.75;
 
 /**
- * Starts waiting for further proposals. Call this when a batch is committed. Returns false if the next batch should
- * start immediately.
+ * Starts waiting for further proposals. Call this when a batch has been committed. Returns false if the next batch
+ * should start immediately.
  */
 export function gatherProposals(
   state: ControllerState,

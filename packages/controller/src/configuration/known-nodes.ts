@@ -9,7 +9,7 @@ import { isNodeProvenDown } from '../view/replica.ts';
 
 type KnownNode = { readonly id: string; readonly name: NodeName };
 
-/** Returns the current members, and the former members that are not confirmed down. */
+/** Returns the current members and any former members that are not confirmed down. */
 export function nodesThatMayRun({ replica }: ControllerState): readonly KnownNode[] {
   return [...replica.nodes.values()].filter(
     ({ name, remote }) => !remote && !isNodeProvenDown(replica, name),

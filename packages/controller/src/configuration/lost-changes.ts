@@ -36,7 +36,10 @@ export type LostChanges = {
   readonly isExact: boolean;
 };
 
-/** Returns what is lost when `next` replaces this member's configuration, or undefined if nothing is. */
+/**
+ * Returns the changes that would be lost if `next` replaced this member's configuration, or undefined if there are
+ * none.
+ */
 export function changesLostIn(state: ControllerState, next: XmlElement): LostChanges | undefined {
   const { root, changesAtRisk } = state.store;
   const ids = [...changesAtRisk].filter((id) => textOf(root, id) !== textOf(next, id));

@@ -85,8 +85,8 @@ function prepareNextBatch(state: ControllerState, now: Instant): void {
 }
 
 /**
- * Returns the branch for new changes. The timestamp keeps its ID unique if a node has lost its disk and reuses ring
- * numbers.
+ * Returns the branch for new changes. The timestamp keeps the branch ID unique even if a node has lost its disk and is
+ * reusing ring numbers.
  */
 function branchOf(state: ControllerState): CibBranch | undefined {
   const { view, store, agreedAtMs } = state;
@@ -184,7 +184,7 @@ function refuseBatch(
   prepareNextBatch(state, now);
 }
 
-/** Handles a member's report that it has removed a rejected batch from its disk, or failed to. */
+/** Handles a member's report that it has removed a rejected batch from its disk, or has failed to do so. */
 export function onCibDiscarded(
   state: ControllerState,
   from: NodeId,

@@ -1,4 +1,4 @@
-/** Responds to client requests, and manages the terms that back the guarantees in those responses. */
+/** Responds to client requests and manages the terms on which the guarantees in those responses depend. */
 import type { Instant, NodeName } from '@holdfast/base';
 import { compareCibVersions, formatCibVersion, isCibNodeDaemonStopped } from '@holdfast/cib';
 import { emitEffect, multicastClusterCommand } from '../emit-effects.ts';

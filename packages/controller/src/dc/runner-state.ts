@@ -50,7 +50,7 @@ export type TransitionRunner = {
    */
   restMs: number;
   isRestAwaited: boolean;
-  /** The start of the period in which configuration changes have made every scheduler result stale. */
+  /** The time since which configuration changes have made every scheduler result stale. */
   overtakenSince: Instant | undefined;
   /**
    * Set while configuration changes are held back for the scheduler, with the deadline and the commands to multicast

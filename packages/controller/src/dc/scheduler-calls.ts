@@ -17,15 +17,12 @@ import { cibSnapshot } from './cib-snapshot.ts';
 import type { TransitionRunner } from './runner-state.ts';
 
 /**
- * After a result, configuration changes do not trigger the scheduler for this multiple of its run time. This limits
- * the scheduler to a tenth of a CPU.
+ * After the scheduler returns a result, configuration changes do not trigger it again until this multiple of its run
+ * time has elapsed. This limits the scheduler to a tenth of a CPU.
  */
 const REST_FACTOR = 9;
 const REST_MS_MAX = 300;
-/**
- * The maximum backoff. As long as a change is waiting at the end of every pause, each pause is twice as long as the
- * last.
- */
+/** The maximum backoff. The pause doubles each time that it ends with a change waiting. */
 const BACKOFF_MS_MAX = 100;
 
 /** How long configuration changes may keep the DC from reaching a decision. */

@@ -1,12 +1,14 @@
 /**
- * Makes the DC wait for a new term. This applies only in rings with older members (`view/older-members.ts`).
+ * Makes the DC wait for a new term. This applies only in rings that include members running older versions
+ * (`view/older-members.ts`).
  *
- * A DC that has requested a term makes no decisions until the term is delivered. If the ring broke, an action sent
- * right after the request could be executed even though some member had received neither the request nor the action.
+ * A DC that has requested a term makes no decisions until the term is delivered. Otherwise, if the ring broke, an
+ * action sent right after the request could be executed even though some member had received neither the request nor
+ * the action.
  *
  * If one member is new and another node is absent, the DC also waits until the term is on disk. The absent node may
- * hold a replica in which the new member is down, and only the term prevents that replica from overriding the state of
- * a member that restarts.
+ * hold a replica that lists the new member as down, and only the term prevents that replica from overriding the state
+ * of a member that restarts.
  */
 import {
   formatDuration,
@@ -36,7 +38,7 @@ export function isTermAwaited(state: ControllerState): boolean {
   return transitionRunner.termAsked === view.id;
 }
 
-/** Returns the deadline for storing the term, or undefined if there is no wait for the disks. */
+/** Returns the deadline for storing the term, or undefined if this node is not waiting for the members to store one. */
 export function termStorageDeadline({ view, termStorage }: ControllerState): Instant | undefined {
   return view.kind === 'agreed' && termStorage.view === view.id ? termStorage.until : undefined;
 }
@@ -67,7 +69,7 @@ function beginTermStorage(state: ControllerState, { id, members }: AgreedView, n
   const isAnyAbsent = [...config.names.keys()].some((node) => !members.includes(node));
   termStorage.view = id;
   if (isAnyNew && isAnyAbsent && hasOtherMembers(state) && hasOlderMembers(state)) {
-    // Continue an unfinished wait from the previous view, so that a node that keeps rejoining cannot prolong it.
+    // Continue an unfinished wait from the previous view, so that a node that keeps rejoining cannot prolong the wait.
     if ((termStorage.until ?? now) <= now) termStorage.until = instantAfter(now, DISK_WAIT_MAX);
     return;
   }

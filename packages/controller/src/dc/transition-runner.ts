@@ -88,8 +88,8 @@ function lookWhenDue(state: ControllerState, now: Instant): void {
 }
 
 /**
- * Returns whether a fencing operation from before this view may still power off a member, or has not reported its
- * result yet.
+ * Returns whether a fencing operation that began before this view may still power off a member or has not yet reported
+ * its result.
  */
 function isFenceOpen({
   fencesInFlight: held,

@@ -18,7 +18,7 @@ export function answerForgottenFences(state: ControllerState): void {
   }
 }
 
-/** Responds to operators whose fencing request has finished, whatever its result. */
+/** Responds to operators whose fencing requests have finished, regardless of the result. */
 export function answerFences(state: ControllerState): void {
   for (const [id, waiting] of state.waiting) {
     if (waiting.kind !== 'fencing') continue;

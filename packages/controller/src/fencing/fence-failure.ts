@@ -11,7 +11,7 @@ export function findFencedFailure(
   { nodes }: ReplicatedState,
   { target, reason }: ClusterCommand & { kind: 'fence-begin' },
 ): FencedFailure | undefined {
-  // The command carries only the scheduler's reason text, which refers to a clone by its instance name.
+  // The command carries only the scheduler's description of the reason, which refers to a clone by its instance name.
   const named = parseResourceFenceReason(reason);
   if (named === undefined) return undefined;
   const resource = resourceBaseName(named);

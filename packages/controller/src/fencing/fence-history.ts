@@ -125,8 +125,8 @@ export function missingFenceRecords(
 }
 
 /**
- * Merges the records of the member `from`: completed fencing operations, those that it is still executing, and
- * verification records.
+ * Merges the records of the member `from`: completed fencing operations, operations that the member is still
+ * executing, and verification records.
  */
 export function mergeFenceRecords(
   state: ReplicatedState,

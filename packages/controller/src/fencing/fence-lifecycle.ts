@@ -110,8 +110,8 @@ function requestHere(state: ControllerState, id: string, delayMs = 0): void {
 }
 
 /**
- * Reassigns a pending fencing operation whose executor failed or left. Every member computes the same new executor,
- * so no message is needed. Returns false if no candidate remains.
+ * Reassigns a pending fencing operation whose executor has failed or left. Every member computes the same new
+ * executor, so no message is needed. Returns false if no candidate remains.
  */
 export function reassignFence(
   state: ControllerState,

@@ -30,9 +30,9 @@ export function onFencerResult(state: ControllerState, result: FenceResult, now:
 }
 
 /**
- * Keeps undelivered fencing confirmations valid in a new ring that has only lost members. All of its members come
- * directly from the ring in which the confirmation was valid, so none can have seen the target rejoin. Must be called
- * before the view is replaced.
+ * Keeps undelivered fencing confirmations valid in a new ring that differs from the previous one only by having lost
+ * members. All of the remaining members come directly from the ring in which the confirmations were valid, so none of
+ * them can have seen the target rejoin. Must be called before the view is replaced.
  */
 export function carryProofsOver(
   { local, view }: ControllerState,
@@ -54,9 +54,9 @@ function withoutInterruptedWait({ witness }: ControllerState, result: FenceResul
 }
 
 /**
- * Determines who may rely on a fencing confirmation. This daemon may rely on it if the target has not joined the ring
- * since the operation began. The other members may rely on it only if none of them has joined since then either,
- * because a new member may have seen the target return.
+ * Determines which members may rely on a fencing confirmation. This daemon may rely on it if the target has not joined
+ * the ring since the operation began. The other members may rely on it only if none of them has joined since then
+ * either, because a new member may have seen the target return.
  */
 function witnessProof(
   state: ControllerState,
@@ -74,8 +74,8 @@ function witnessProof(
 }
 
 /**
- * Returns the incarnation that the fence device terminated, or null unless that incarnation was already known before
- * the device was called.
+ * Returns the incarnation that the fence device terminated, or null if that incarnation was not yet known when the
+ * device was called.
  */
 function provenIncarnation({ local, replica }: ControllerState, input: FenceResult): string | null {
   if (input.kind !== 'fenced' || input.provingSince === undefined) return null;

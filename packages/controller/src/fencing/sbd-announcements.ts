@@ -1,5 +1,5 @@
 /**
- * Tracks the shared disks that each node watches, as announced in its offer, and how this affects the node's
+ * Tracks the shared disks that each node monitors, as announced in its offer, and determines the effect on the node's
  * resources.
  */
 import { type NodeName, nodeName } from '@holdfast/base';
@@ -97,8 +97,8 @@ export function sbdWatchFindings(state: ControllerState): ReadonlyMap<NodeName, 
 }
 
 /**
- * Returns true if every member is unfenceable and no operator has asked to fence the target. Such a partition cannot
- * take over any resource, so it would only reset a node that still provides the service.
+ * Returns true if no member can be fenced and no operator has asked to fence the target. Such a partition cannot take
+ * over any resource, so fencing would only reset a node that is still providing the service.
  */
 export function isSbdFencePointless(state: ControllerState, target: NodeName): boolean {
   const { fences, seniority } = state.replica;

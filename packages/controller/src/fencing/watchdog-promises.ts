@@ -91,7 +91,8 @@ export function onWatchdogPromise(
 
 /**
  * Keeps the promise of an absent node only if enough members of a newly agreed view attest to it. All other promises
- * must be dropped. Otherwise, with last_man_standing, the quorum could shrink to the members that missed a withdrawal.
+ * must be dropped. Otherwise, with last_man_standing, the quorum could shrink until it consisted only of members that
+ * had missed a withdrawal.
  */
 export function judgeAbsentPromises(
   state: ControllerState,
@@ -110,7 +111,8 @@ export function judgeAbsentPromises(
 }
 
 /**
- * Drops the promises of absent nodes. They were made under the previous voting rules, which those nodes still apply.
+ * Drops the promises of absent nodes. These promises were made under the previous voting rules, which the absent nodes
+ * are still using.
  */
 export function dropAbsentPromises(state: ControllerState): void {
   for (const name of absentNodeNames(state)) state.witness.watchdogs.delete(name);
@@ -135,8 +137,8 @@ function engageWatchdog(state: ControllerState): void {
 }
 
 /**
- * Infers the promises of members running an older version, which does not announce promises. As long as those nodes
- * are members, they use the same voting rules as this node.
+ * Infers the promises of members running an older version that does not announce them. As long as those nodes are
+ * members, they use the same voting rules as this node.
  */
 function assumeMemberPromises(state: ControllerState): void {
   const { replica, witness } = state;

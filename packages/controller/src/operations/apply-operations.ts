@@ -111,7 +111,7 @@ function applyResult(
 }
 
 /**
- * Returns true if a failure of the action does not affect the transition, which holds for `on-fail=ignore` and for
+ * Returns true if a failure of the action does not affect the transition, as is the case with `on-fail=ignore` and for
  * notifications.
  */
 function isFailureIgnored({ task, parameters }: ResourceGraphAction): boolean {

@@ -36,7 +36,10 @@ export type AppliedCibProposals = {
 
 export type CibProposalRefusal = {
   readonly fault: string;
-  /** Whether another change was committed first, so that the proposal may succeed if it is made again. */
+  /**
+   * Whether the proposal failed because another change was committed first, in which case it may succeed if it is
+   * submitted again.
+   */
   readonly isStale: boolean;
 };
 

@@ -1,6 +1,6 @@
 /**
- * Tracks changes that would be lost if another partition's configuration won. They must be known after a restart, so
- * they are stored in an attribute of `<cib>`. The list becomes void when a new term begins.
+ * Tracks changes that would be lost if another partition's configuration won. The list must survive a restart, so it
+ * is stored in an attribute of `<cib>`. It becomes invalid when a new term begins.
  */
 import { changedCibObjects, withAttributes, type XmlElement } from '@holdfast/cib';
 
@@ -15,7 +15,7 @@ export function cibChangesAtRisk({ attributes }: XmlElement, term: number): read
   return since === String(term) ? ids : [];
 }
 
-/** Returns `after` with the IDs of the objects that differ from `before` added to the changes at risk. */
+/** Returns `after`, with its list of changes at risk extended by the IDs of the objects that differ from `before`. */
 export function markCibChangesAtRisk(
   before: XmlElement,
   after: XmlElement,

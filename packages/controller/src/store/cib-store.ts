@@ -216,8 +216,8 @@ function commit(
     queueCibDiskJob(state, { kind: 'commit', token: state.lastToken, version });
     effects.push({ kind: 'stored', term: state.term, version });
   } else {
-    // Write the whole CIB. Either a later write may have removed the side file or advanced the term, or a restarting
-    // daemon would not load the side file.
+    // Write the whole CIB, because a later write may have removed the side file or advanced the term, or because a
+    // restarting daemon would not load the side file.
     queueStore(state);
   }
   effects.push({ kind: 'in-force', configuration: state.configuration });

@@ -19,8 +19,8 @@ import { readCibVersionText } from '../configuration/version-text.ts';
 const LINEAGE = 'lineage';
 
 /**
- * Maximum number of branches to record. A configuration that is further back than this is treated as unrelated, so a
- * copy of it is kept.
+ * Maximum number of branches to record. A configuration that predates all recorded branches is treated as unrelated,
+ * so a copy of it is kept.
  */
 const BRANCHES_MAX = 32;
 
@@ -45,7 +45,7 @@ export function extendCibLineage(
   return withAttributes(after, { [LINEAGE]: [term, ...texts].join(' ') });
 }
 
-/** Returns the most recent term whose initial view saw a configuration change, or 0 if unknown. */
+/** Returns the most recent term in whose first view the configuration was changed, or 0 if unknown. */
 export function termOfLastChange({ attributes }: XmlElement): number {
   return Number.parseInt(attributes[LINEAGE] ?? '', 10) || 0;
 }

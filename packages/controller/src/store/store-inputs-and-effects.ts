@@ -44,8 +44,8 @@ export type CibProposalOrigin = {
   /** The requesting user, shown as `update-user`. */
   readonly user: string;
   /**
-   * The node that received the request and its local time at that moment. Both are sent so that every member writes
-   * the same values.
+   * The node that received the request, and its local time when the request arrived. Both are sent so that every
+   * member writes the same values.
    */
   readonly origin: string;
   readonly writtenAt: string;
@@ -64,8 +64,8 @@ export type CibProposalOrigin = {
 
 export type ReplicatedCibStoreInput =
   /**
-   * Replace the local CIB, in memory and on disk, with another member's winning CIB. `isOursKept` keeps a copy of the
-   * local one, because it has changes that the winner lacks.
+   * Replace the local CIB, in memory and on disk, with another member's winning CIB. If `isOursKept` is set, the local
+   * CIB has changes that the winner lacks, so a copy of it is kept.
    */
   | {
       readonly kind: 'install';

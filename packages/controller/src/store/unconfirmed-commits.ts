@@ -60,8 +60,8 @@ export function markUnconfirmedCommit(
 }
 
 /**
- * Rolls back the unconfirmed changes. Returns the resulting CIB and the IDs of the objects that were kept because
- * they have been changed since.
+ * Rolls back the unconfirmed changes. Returns the resulting CIB and the IDs of the objects that were not rolled back
+ * because they have since been changed again.
  */
 export function undoUnconfirmedCommits(root: XmlElement): {
   readonly root: XmlElement;

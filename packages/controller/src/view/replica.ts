@@ -40,7 +40,7 @@ export type ReplicatedState = {
   /** Settings by attribute name. They apply to that attribute on every node. */
   attributes: Map<string, AttributeSettings>;
   tickets: readonly TicketState[];
-  /** Members ordered by time in the membership, longest first. The first is the DC. */
+  /** Members ordered by how long they have been members, longest first. The first is the DC. */
   seniority: readonly NodeId[];
   /** The last known incarnation of each node. */
   incarnations: Map<NodeName, string>;
@@ -56,7 +56,7 @@ export type ReplicatedState = {
   proofs: readonly ReplicatedFenceProof[];
   /** The timeouts of armed watchdogs in ms, by node. Fencing relies on `WitnessState.watchdogs` instead. */
   watchdogs: Map<NodeName, number>;
-  /** The shared disks that each node watched when it was last seen. */
+  /** The shared disks that each node was monitoring when it was last seen. */
   readonly sbd: Map<NodeName, ReplicatedSbdAnnouncement>;
   /** The ring in which the term began, or 0 if unknown. Only rings with older members use it. */
   termRingSeq: number;
@@ -129,7 +129,10 @@ export function markNodeAbsent(state: ReplicatedState, name: NodeName): void {
   }));
 }
 
-/** Records a goodbye. The node counts as down only if its history shows no active resource. */
+/**
+ * Records that a node has announced that it is leaving. The node counts as down only if its history shows no active
+ * resource.
+ */
 export function markNodeLeaving(state: ReplicatedState, name: NodeName): void {
   update(state, name, (before) => ({ ...before, join: 'down', expected: 'down' }));
 }

@@ -19,7 +19,7 @@ export type Testimony = StoppedNodes & {
   readonly watchdogs: Readonly<Record<string, number>>;
   /** The sum of the node votes in the sender's corosync.conf. */
   readonly configuredVotes: number;
-  /** True if a minority may have run resources since the sender last saw all nodes. */
+  /** True if a minority may have run resources since the sender last saw all nodes together. */
   readonly allowsMinority: boolean;
 };
 
@@ -33,7 +33,7 @@ export type WatchdogPromise = 'given' | 'pending' | 'refused';
 export type WitnessState = {
   readonly down: Set<NodeName>;
   readonly left: Map<NodeName, string>;
-  /** Nodes whose goodbye was delivered, and which have been in every ring since. */
+  /** Nodes whose goodbye message was delivered and that have been in every ring since then. */
   readonly departing: Set<NodeName>;
   readonly watchdogs: Map<NodeName, number>;
   /**

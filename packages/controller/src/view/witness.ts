@@ -24,8 +24,9 @@ import type { StoppedNodes, Testimony } from './witness-state.ts';
 type Offers = ReadonlyMap<NodeId, ViewOffer>;
 
 /**
- * Removes the members of a new ring from the lists. Must be called before the offer is sent. A daemon that has sent
- * its goodbye but is still in the ring stays listed, because it will not start any more resources.
+ * Removes the members of a new ring from the lists of stopped nodes. Must be called before the offer is sent. A daemon
+ * that has sent its goodbye message but is still in the ring stays listed, because it will not start any more
+ * resources.
  */
 export function forgetRingMembers(
   state: ControllerState,

@@ -21,7 +21,9 @@ type MovedConstraints = {
 
 const ENDS = ['rsc', 'with-rsc', 'first', 'then'];
 
-/** Moves the constraints of newly added members to `object`. `before` is the CIB from before `object` was added. */
+/**
+ * Moves the constraints of newly added members to `object`. `before` is the CIB as it was before `object` was added.
+ */
 export function moveConstraintsIn(
   before: XmlElement,
   cib: XmlElement,

@@ -15,7 +15,8 @@ const OWNER = /^(primitive|template|group|clone|master|bundle|alert|node)$/;
 
 /**
  * Replaces each masked value with the real value from the same object in `cib`. Fails if a mask would overwrite a
- * value that it was not derived from. A mask with no counterpart is kept for the caller's checks to report.
+ * value that it was not derived from. A mask with no counterpart is left in place so that the caller's checks can
+ * report it.
  */
 export function restoreMaskedValues(
   cib: XmlElement,

@@ -104,7 +104,7 @@ export function putPropertySet(
   );
 }
 
-/** Renames options throughout the section to match the names that `set` uses for the same options. */
+/** Renames the options throughout the section so that they use the same names as in `set`. */
 function withOptionNamesOf(cib: XmlElement, where: string, set: XmlElement): XmlElement {
   const names = childElements(set, 'nvpair')
     .map(({ attributes }) => attributes['name'] ?? '')

@@ -104,8 +104,8 @@ function putPlain(
 }
 
 /**
- * Adds a raw XML element to the section that matches its name. Defaults and the fencing topology are given as whole
- * sections.
+ * Adds a raw XML element to the section determined by the element's name. Defaults and the fencing topology are given
+ * as whole sections.
  */
 function putXml(
   cib: XmlElement,

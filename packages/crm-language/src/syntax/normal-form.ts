@@ -3,7 +3,7 @@ import { newXmlElement, parseBoolean, type XmlElement } from '@holdfast/cib';
 import type { ParsedCrmObject } from './parsed.ts';
 import { isCrmResourceElement } from './resource-elements.ts';
 
-/** Elements whose ID is significant, because it is a reference or their only content. */
+/** Elements whose ID is significant because it is either a reference or the element's only content. */
 const ID_MATTERS = /^(resource_ref|obj_ref|role|role_ref)$/;
 
 /** Returns the normal form. Two elements with the same normal form are equivalent. */

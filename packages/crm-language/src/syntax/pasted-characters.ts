@@ -28,7 +28,7 @@ export function readTypographicQuote(line: string, at: number): Read | undefined
 /**
  * Removes typographic quotes from a command-line argument. The system shell treats these quotes as ordinary
  * characters. A pair around a word or value is assumed to be intended as quoting. An unmatched quote is an error,
- * because the shell has split the intended value.
+ * because it means that the shell has split the intended value into several arguments.
  */
 export function unquotePastedWord(word: string): Result<string, string> {
   // The argument contains whitespace, so it was properly quoted.

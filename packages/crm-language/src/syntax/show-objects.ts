@@ -86,7 +86,7 @@ export function showTag(object: XmlElement): readonly string[] {
   return [['tag', object.attributes['id'] ?? '', ...objects].join(' ')];
 }
 
-/** Formats the topology with one line per target, and its levels in index order. */
+/** Formats the topology with one line per target, listing each target's levels in index order. */
 export function showTopology(levels: readonly XmlElement[]): readonly string[] {
   const targets = new Map<string, XmlElement[]>();
   for (const level of levels) {

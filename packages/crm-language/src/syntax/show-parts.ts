@@ -5,7 +5,10 @@ import { abbreviateScore } from './scores.ts';
 export type ShowOptions = {
   /** IDs that are referenced elsewhere and must therefore be shown. */
   readonly referenced: ReadonlySet<string>;
-  /** The defaults section that a bare set of meta-attributes belongs to, which the element itself does not reveal. */
+  /**
+   * The defaults section that a bare set of meta-attributes belongs to. This cannot be determined from the element
+   * itself.
+   */
   readonly section?: 'rsc_defaults' | 'op_defaults' | undefined;
 };
 

@@ -15,7 +15,7 @@ export type ShellCommand = {
   /** Absent if the command was not created by `defineShellCommand`. */
   readonly arguments?: readonly ShellArgument[];
   readonly options?: readonly ShellOption[];
-  /** The minimum and maximum number of arguments. Any other number prints the usage. */
+  /** The minimum and maximum number of arguments. If the number is outside this range, the usage is printed. */
   readonly arity: readonly [number, number];
   readonly run: (
     shell: CrmShell,
@@ -141,7 +141,7 @@ export function defineFreeShellCommand(definition: {
   readonly details?: string;
   readonly arguments?: readonly ShellArgument[];
   readonly options?: readonly ShellOption[];
-  /** The minimum and maximum number of arguments. Any other number prints the usage. */
+  /** The minimum and maximum number of arguments. If the number is outside this range, the usage is printed. */
   readonly least?: number;
   readonly most?: number;
   readonly run: ShellCommand['run'];

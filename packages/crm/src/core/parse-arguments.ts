@@ -184,7 +184,7 @@ function findArgument(open: readonly ShellArgument[], word: string): FoundArgume
   );
 }
 
-/** Returns true if this kind accepts any word, having no format of its own. */
+/** Returns true if this kind has no specific format and therefore accepts any word. */
 function isFreeKind(kind: ShellArgumentKind): boolean {
   return typeof kind === 'string' && !(kind in FORMS);
 }

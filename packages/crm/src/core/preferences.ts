@@ -1,5 +1,5 @@
 /**
- * User preferences. `options` changes them for the session, and they are saved in crm.conf, in the same location as
+ * User preferences. `options` changes them for the session, and they are saved in crm.conf, in the same location that
  * crmsh uses.
  */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';

@@ -25,7 +25,7 @@ export type CrmProcess = {
   readonly env: NodeJS.ProcessEnv;
   /** Terminates the process after this delay, unless it has already exited. */
   readonly exitAfter: (delayMs: number) => void;
-  /** Replaces the host's identity, its name resolution and SSH. A lab machine has none of its own. */
+  /** Overrides the host's identity, name resolution and SSH access, because a lab machine does not have its own. */
   readonly network?: Required<Pick<ShellIo, 'host' | 'resolves' | 'connect'>>;
 };
 
@@ -104,7 +104,7 @@ const SSH_QUESTIONS: SshQuestions = {
   secret: (prompt, signal) => inTurn(() => ask(prompt, { isSecret: true, signal })),
 };
 
-/** Runs the editor, releasing the terminal to it first. */
+/** Hands the terminal over to the editor and runs the editor. */
 async function editInTerminal(text: string, suffix: string): Promise<Result<string, string>> {
   terminal?.release();
   return (await import('./external-programs.ts')).editText(text, suffix);
@@ -130,7 +130,7 @@ async function replaceFile(path: string, text: string): Promise<void> {
   await writeHostFile(path, text, { mode: mode & 0o777 });
 }
 
-/** The terminal of the interactive shell, which is released while a question is asked. */
+/** The terminal of the interactive shell, which is released while the user is being prompted. */
 let terminal: ShellTerminal | undefined;
 
 export function setDialogueTerminal(opened: ShellTerminal | undefined): void {

@@ -130,7 +130,7 @@ export type CrmShell = {
   runCommandIn: ((shell: CrmShell, words: readonly string[]) => Promise<ShellExitCode>) | undefined;
   /** The script position for messages, such as `line 3`, or undefined for typed commands. */
   place: string | undefined;
-  /** Script lines that `configure` rejected. The draft is not committed while there are any. */
+  /** Script lines that `configure` rejected. The draft is not committed unless this list is empty. */
   refusedLines: number[];
   /** The script line whose "commit" was rejected. The changes that it left pending are not committed later. */
   refusedCommit: number | undefined;

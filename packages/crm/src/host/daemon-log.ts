@@ -10,7 +10,7 @@ export type DaemonLogLine = {
   /** The machine-readable event code, such as `fence-confirmed`. */
   readonly event: string;
   readonly text: string;
-  /** Read these through `logFieldsOf`: versions up to 0.2.0 neither log nor send them. */
+  /** Use `logFieldsOf` to read these fields, because versions up to 0.2.0 neither log nor send them. */
   readonly fields?: LogFields;
 };
 

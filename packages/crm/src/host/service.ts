@@ -1,4 +1,7 @@
-/** Manages the daemon on this host, through systemd if it is running, and otherwise as a detached process. */
+/**
+ * Manages the daemon on this host. If systemd is running, the daemon is managed through it; otherwise the daemon runs
+ * as a detached process.
+ */
 import { spawn } from 'node:child_process';
 import { existsSync, mkdirSync, openSync, closeSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -68,7 +71,7 @@ async function lastWordsOfUnit(stderr: string): Promise<string> {
 
 /**
  * Starts the daemon as a detached process. Any output that it prints before opening its log is saved to a file.
- * Returns a function that reports why the daemon exited, or undefined while it is running.
+ * Returns a function that gives the reason why the daemon exited, or undefined while the daemon is still running.
  */
 function launch(root: string, node: string | undefined): () => string | undefined {
   const directory = join(root, 'var/log/holdfast');

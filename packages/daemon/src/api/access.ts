@@ -51,7 +51,7 @@ export function apiAccessOf(
   return { kind: 'rules', permissions, privateNames };
 }
 
-/** Returns the caller's access to an earlier CIB, whose agents may no longer be in use. */
+/** Returns the caller's access rights for an earlier CIB, which may refer to agents that are no longer in use. */
 export async function apiAccessForCib(
   access: ApiAccess,
   cib: XmlElement,
@@ -64,7 +64,7 @@ export async function apiAccessForCib(
 
 const RESTRICTED_XML_MAX = 1024 * 1024;
 
-/** Rejects a restricted caller's XML, before parsing it, if it is far larger than the configuration. */
+/** Rejects a restricted caller's XML without parsing it if the XML is far larger than the configuration. */
 export function apiSizeRefusal(
   access: ApiAccess,
   root: XmlElement,

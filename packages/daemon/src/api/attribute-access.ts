@@ -162,7 +162,7 @@ function touchAttributes(
     const known = new Map(Object.entries(record.values));
     const values = new Map(known);
     const isDelayed = delayed.has(name);
-    // A delay applies to the values of all nodes, whichever node the request names.
+    // A delay applies to the attribute's values on all nodes, regardless of which node the request names.
     if (isDelayed) for (const [node, current] of known) values.set(node, `${current} `);
     for (const node of nodes) {
       const current = known.get(node);

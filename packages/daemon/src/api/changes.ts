@@ -38,7 +38,7 @@ export function readApiReplacement(
   return replaced.ok ? verified(parts, replaced.value) : replaced;
 }
 
-/** A configuration before and after an edit. The unchanged parts may be omitted. */
+/** A configuration before and after an edit. The unchanged parts may be omitted from both versions. */
 export type EditedConfiguration = { readonly before: XmlElement; readonly after: XmlElement };
 
 export function parseApiChange({

@@ -42,7 +42,7 @@ export async function clusterStatus({ world, version }: StatusParts): Promise<Cl
   const { configured, running: conf } = world.parts.confFile;
   const { self } = configured;
   const thread = await world.parts.ring.status();
-  // Read the node's state after the ring's; otherwise the quorum of an earlier ring could be shown with the new
+  // Read the node's state after the ring's state; otherwise the quorum of an earlier ring could be shown with the new
   // members.
   const reading = readNodeMachine(world.parts.node);
   const { ring, links, sealing } = thread;

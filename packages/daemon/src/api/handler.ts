@@ -74,7 +74,7 @@ type CallParts = ApiParts & {
   readonly reading: ReturnType<typeof readNodeMachine>;
 };
 
-/** Maximum length of the agent output that is returned. The end of the output is kept. */
+/** Maximum length of the agent output that is returned. If the output is longer, only its end is kept. */
 const OUTPUT_MAX = 65_536;
 
 const NOT_SEALED =
@@ -202,7 +202,7 @@ const ANSWERS: Answers = {
   explain: async (parts, { subject }) => ok({ lines: await explain(parts, subject) }),
 };
 
-/** Methods that mask the secrets in their XML themselves. */
+/** Methods that already mask the secrets in the XML that they return. */
 const SECRETS_MASKED: ReadonlySet<MethodName> = new Set<MethodName>([
   'cib.query',
   'cib.version',

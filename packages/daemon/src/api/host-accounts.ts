@@ -29,7 +29,10 @@ export async function hostUserId(name: string): Promise<number | undefined> {
 
 export type HostGroup = { readonly gid: number; readonly members: readonly string[] };
 
-/** Returns the group, or undefined if the host does not know it. `members` omits users whose primary group it is. */
+/**
+ * Returns the group, or undefined if the host does not know it. `members` omits users who have this group as their
+ * primary group.
+ */
 export async function hostGroup(name: string): Promise<HostGroup | undefined> {
   const line = await answerOf('getent', ['group', '--', name]);
   const [, , gid, members = ''] = line?.trim().split(':') ?? [];

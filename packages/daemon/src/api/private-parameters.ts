@@ -11,7 +11,10 @@ type Agents = Pick<Runners, 'metadata' | 'isLoading'>;
 
 export class PrivateParameters {
   readonly #agents: Agents;
-  /** A name stays private until the daemon exits: earlier configurations still contain its values. */
+  /**
+   * A name stays private until the daemon exits, because earlier configurations still contain values for that
+   * parameter.
+   */
   readonly #names = new Set<string>();
   readonly #freshUntil = new Map<string, Instant>();
   readonly #pending = new Map<string, Promise<void>>();

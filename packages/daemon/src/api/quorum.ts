@@ -59,7 +59,10 @@ function reportOf({ conf, now, afterRestart }: ConfComparison, outcome: string):
   };
 }
 
-/** Returns the arbitrator from corosync.conf and this node's status with it, or null if there is none. */
+/**
+ * Returns the arbitrator from corosync.conf and the status of this node's connection to it, or null if no arbitrator
+ * is configured.
+ */
 export function apiQuorumDevice(
   { parts }: NodeDriver,
   { device: counted }: QuorumView,

@@ -22,7 +22,7 @@ import { type HostAccount, hostAccount, hostGroup, hostUserId } from './host-acc
 import type { NodeDriver } from '../node/driver.ts';
 import type { DaemonPaths } from '../config/paths.ts';
 
-/** Members of this group may read the cluster's state, and ACLs can grant them more. */
+/** Members of this group may read the cluster's state, and ACLs can grant them further permissions. */
 const CLUSTER_GROUP = 'haclient';
 /** Pacemaker's own user, to which ACLs do not apply. */
 const CLUSTER_USER = 'hacluster';
@@ -46,7 +46,7 @@ type Wanted = {
   readonly caller: Caller;
 };
 
-/** Holds a timer until `close`. */
+/** Keeps a timer running until `close` is called. */
 export class UserSockets {
   readonly #parts: UserSocketsParts;
   readonly #open = new Map<string, readonly Server[]>();

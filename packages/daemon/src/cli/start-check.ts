@@ -28,7 +28,10 @@ import { readWatchdogFile } from '../config/watchdog-file.ts';
 
 type Checked = Result<readonly string[], StartFault>;
 
-/** Prints warnings, or with `isJson` all findings, to standard output. The exit code is that of a failed start. */
+/**
+ * Prints the warnings to standard output, or all findings if `isJson` is set. If a check fails, the exit code is the
+ * same as for a failed start.
+ */
 export async function checkDaemonStart(options: HoldfastdOptions, isJson: boolean): Promise<void> {
   const paths = pathsUnder(options.root, options.configuration);
   const configured = await loadConfiguration(paths.configuration, options);

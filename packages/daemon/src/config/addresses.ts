@@ -45,7 +45,7 @@ export async function resolveLinks(
 
 /**
  * Returns an error if a node's name resolves to a loopback address while other nodes have non-loopback addresses. The
- * other nodes would never be able to reach it.
+ * other nodes would never be able to reach that node.
  */
 function leadsNowhere(
   conf: CorosyncConf,

@@ -1,7 +1,7 @@
 /**
- * Reloads the configuration (`crm corosync reload` or SIGHUP). Cluster-wide settings are applied by all members at the
- * same point in the message order, or by none; each member then updates its ring. The shared key is always reread,
- * because key rotation does not depend on message ordering.
+ * Reloads the configuration (`crm corosync reload` or SIGHUP). Cluster-wide settings are applied either by all
+ * members, at the same point in the message order, or by none of them. Each member then updates its ring. The shared
+ * key is always reread, because key rotation does not depend on message ordering.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Note, note } from '@holdfast/base';

@@ -1,6 +1,6 @@
 /**
- * Requests to the daemon of another member, over the ring. They are not part of the replicated state: a request or
- * response that is lost in a membership change is not sent again, and the caller gets a timeout.
+ * Sends requests over the ring to the daemon of another member. These requests are not part of the replicated state: a
+ * request or response that is lost in a membership change is not sent again, and the caller gets a timeout.
  */
 import { randomUUID } from 'node:crypto';
 import { errorMessage, fail, type NodeName, type Result } from '@holdfast/base';

@@ -1,6 +1,6 @@
 /**
- * A node whose state disk fails reports this to the other members, for their status output. The report is a transient
- * attribute, which members of every version replicate and carry into new views.
+ * Reports a failure of this node's state disk to the other members, so that they can show it in their status output.
+ * The report is a transient attribute, which members of every version replicate and carry into new views.
  */
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';

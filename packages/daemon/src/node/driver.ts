@@ -77,7 +77,7 @@ type NodeDriverParts = {
   readonly onBroken: (cause: unknown) => void;
 };
 
-/** Holds timers and sockets until `close`. */
+/** Owns timers and sockets until `close` is called. */
 export class NodeDriver {
   /** The state machines and their drivers. Other code may read them, but must never modify them. */
   readonly parts: NodeDriverParts;

@@ -8,7 +8,10 @@ import type { DaemonConfiguration } from '../config/node-configuration.ts';
 import { qdeviceConfig } from '../qdevice/config.ts';
 import { ringTimeoutsFromConf } from '../config/ring-options.ts';
 
-/** An agent that hangs in the kernel cannot be killed, and its timeout is then reported without its output. */
+/**
+ * An agent that hangs in the kernel cannot be killed. In that case, the timeout is reported without the agent's
+ * output.
+ */
 const OUTPUT_WAIT = milliseconds(1000);
 
 export function openNodeMachine(

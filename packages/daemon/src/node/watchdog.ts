@@ -36,11 +36,11 @@ import { ringTimeoutsFromConf } from '../config/ring-options.ts';
 import { readWatchdogFile } from '../config/watchdog-file.ts';
 import { type SbdDiskId, watchdogFencingTimeConflicts } from '@holdfast/fencing';
 
-/** Number of health checks per watchdog timeout. There are enough that a few late checks do no harm. */
+/** Number of health checks per watchdog timeout. The number is high enough that a few late checks do no harm. */
 const LOOKS = 10;
 /**
- * A ring re-forms in less than this time. If checks were less frequent, several in a row could each happen to find the
- * ring re-forming.
+ * Maximum interval between health checks. A ring re-forms in less than this time. If the checks were less frequent,
+ * several consecutive checks could each coincide with a ring re-forming.
  */
 const LOOK_EVERY_MS_MAX = 1000;
 
@@ -51,7 +51,7 @@ type GuardParts = {
   /** The configuration last stored on this node. */
   readonly configuration: Configuration;
   readonly conf: CorosyncConf;
-  /** Called when a peer tells this node to leave through the shared disk. */
+  /** Called when a peer uses the shared disk to tell this node to leave. */
   readonly onLeave: () => void;
 };
 

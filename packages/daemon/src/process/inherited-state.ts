@@ -5,7 +5,10 @@ import { CIB_FILE_VARIABLES } from '@holdfast/cib';
 /** Files that agents create are readable only by root and its group (C1.4.3). */
 const UMASK = 0o026;
 
-/** The kernel's O_CLOEXEC flag. Files that this process opened itself have it, and are closed in child processes. */
+/**
+ * The kernel's O_CLOEXEC flag. Files that this process opened itself have this flag and are therefore closed in child
+ * processes.
+ */
 const CLOSES_ON_EXEC = 0o2000000;
 
 export function resetDaemonProcess(): void {

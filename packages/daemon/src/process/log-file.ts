@@ -22,7 +22,7 @@ export class LogFile {
   #isTorn = false;
   #retry: NodeJS.Timeout | undefined;
 
-  /** `lineFor` formats the line that reports the lost lines once the disk works again. */
+  /** `lineFor` formats the notice about lost lines that is written once the disk is working again. */
   constructor(path: string, lineFor: (lost: LostLogLines) => string) {
     this.#path = path;
     this.#lineFor = lineFor;

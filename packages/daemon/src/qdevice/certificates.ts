@@ -84,8 +84,8 @@ function versionOf(file: string): string {
 type Loaded = Promise<Result<SecureContext, string>>;
 
 /**
- * Caches the certificates, because an export is slow. They are reloaded when a file changes, so new ones need no
- * restart.
+ * Caches the certificates, because exporting them is slow. They are reloaded when a file changes, so new certificates
+ * take effect without a restart.
  */
 export class QdeviceCertificates {
   readonly #root: string;

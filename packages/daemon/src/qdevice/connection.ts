@@ -24,7 +24,7 @@ export class QdeviceConnection {
   readonly #onInput: (input: QdeviceInput) => void;
   readonly #certificates: QdeviceCertificates;
   #socket: Socket | undefined;
-  /** The addresses of the last connection. */
+  /** The local and remote addresses of the most recent connection. */
   ends: { readonly local?: string | undefined; readonly remote?: string | undefined } = {};
 
   constructor(parts: Parts, onInput: (input: QdeviceInput) => void) {

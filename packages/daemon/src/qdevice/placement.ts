@@ -14,7 +14,7 @@ export function daemonArbitratorPlacementWarnings(
   const { local, remote } = qdevice.ends;
   const nodes = running.nodes.map(({ id, name, addresses }) => {
     const resolved = configured.addresses.flatMap(({ peers }) => peers.get(id)?.address ?? []);
-    // A connection to another address of this host has that address at both ends.
+    // If the connection goes to another address of this host, its local and remote addresses are the same.
     const isOwn = id === configured.self.id && local !== undefined && !local.startsWith('127.');
     return { name, addresses: [...addresses, ...resolved, ...(isOwn ? [local] : [])] };
   });

@@ -1,6 +1,7 @@
 /**
- * Packs the CIB for transfer to the scheduler thread. Resources and their histories make up nearly all of it, and
- * most are unchanged since the previous request. The thread still has those, so only their indexes are sent.
+ * Packs the CIB for transfer to the scheduler thread. Resources and their histories make up nearly all of the CIB, and
+ * most are unchanged since the previous request. The thread still has the unchanged ones, so only their indexes are
+ * sent.
  */
 import type { Cib, ResourceHistory } from '@holdfast/cib';
 

@@ -58,8 +58,8 @@ type Memory = {
 };
 
 /**
- * With a limit of 2 GB or more, V8 lets the heap grow to four times the live data before collecting; below that, only
- * to twice.
+ * With a limit of 2 GB or more, V8 lets the heap grow to four times the size of the live data before collecting
+ * garbage. With a lower limit, the heap grows to only twice that size.
  */
 const OLD_MB_MAX = 2047;
 
@@ -79,7 +79,7 @@ export const SCHEDULER_MEMORY: Memory = {
  */
 const OLD_MB_AT_FIRST = Math.min(144, Math.floor(totalmem() / 2 ** 20 / 16));
 
-/** A V8 flag for threads started after it is set. There is no per-thread option for this. */
+/** A V8 flag that applies to all threads started after it is set. There is no equivalent per-thread option. */
 export const DAEMON_THREAD_HEAP_FLAG = `--initial-old-space-size=${OLD_MB_AT_FIRST}`;
 const OLD_MB_USUAL = '--initial-old-space-size=0';
 

@@ -61,7 +61,7 @@ export class CibFiles {
     return this.#stored;
   }
 
-  /** True if `cib.xml` was deleted externally. Without it, a restarted daemon would not know the term. */
+  /** True if `cib.xml` was deleted externally. Without that file, a restarted daemon would not know the term. */
   get isMissing(): boolean {
     return this.#stored !== undefined && !existsSync(join(this.#folder, CIB_FILE));
   }

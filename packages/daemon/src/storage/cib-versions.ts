@@ -24,7 +24,10 @@ const BYTES_MAX = 64 * 1024 * 1024;
 /** Number of extra versions that may accumulate before the directory is pruned again. */
 const SURPLUS_MAX = 20;
 
-/** Bytes to read for the root tag, which is at the start of the file and almost always shorter than this. */
+/**
+ * Number of bytes to read to get the root tag, which is at the start of the file and is almost always shorter than
+ * this.
+ */
 const HEAD_BYTES = 16_384;
 const DIGEST_LENGTH = 8;
 const ROOT_TAG = /<cib(\s[^>]*?)?\/?>/;

@@ -18,8 +18,8 @@ export class DecisionRecorder {
   readonly #files: Pick<DecisionFiles, 'keep'>;
   #asked: SchedulerQuestion | undefined;
   /**
-   * Summary of the last blocked decision. Every scheduler run reaches the same decision again, but it is stored only
-   * once.
+   * Summary of the last blocked decision. Every scheduler run repeats a blocked decision, but the decision is stored
+   * only once.
    */
   #heldUp = '';
 

@@ -45,7 +45,8 @@ async function writeAndFlush(
 ): Promise<void> {
   const file = await open(path, ANEW_AND_FLUSHED, 0o600);
   try {
-    // Wait for both before closing: a write still in progress would go to the next file that gets this descriptor.
+    // Wait for both operations before closing the file. Otherwise, a write that is still in progress would go to the
+    // next file that reuses this descriptor.
     const ends = await Promise.allSettled([writeWhole(file.fd, Buffer.from(text)), flushBeside()]);
     for (const end of ends) if (end.status === 'rejected') throw end.reason;
   } finally {

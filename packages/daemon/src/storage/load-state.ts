@@ -20,7 +20,7 @@ export type LoadedState = {
   readonly trouble: readonly string[];
 };
 
-/** File name prefix for configurations that lost a conflict with those of other members. */
+/** File name prefix for configurations that lost a conflict with another member's configuration. */
 export const REPLACED_CIB_FILE = 'cib.replaced-';
 const RING_SEQ = 'ring-seq';
 export const QUORUM_RECORD_FILE = 'quorum.json';

@@ -3,8 +3,8 @@
  * last reboot is ignored, and a node that leaves the cluster discards its attributes.
  *
  * After a clean stop, the file instead lists the nodes that the daemon knew to be stopped. Daemons of every release
- * overwrite this file when they join a cluster, so the list is never left over after a daemon has run that may have
- * seen one of those nodes rejoin.
+ * overwrite this file when they join a cluster. The list therefore never survives a later daemon run during which one
+ * of those nodes might have rejoined.
  */
 import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,6 +1,6 @@
 /**
- * Manages the state directory while the daemon runs. Writes are serialized. Each goes to a temporary file, is
- * flushed, and is renamed over the old file; during a burst of changes, only some are renamed.
+ * Manages the state directory while the daemon runs. Writes are serialized. Each write goes to a temporary file, which
+ * is flushed and renamed over the old file; during a burst of changes, only some of these files are renamed.
  *
  * A failing disk never terminates the daemon, which may be the last one running. Data that could not be written is
  * kept in memory, the failure is reported, and the write is retried as soon as the disk works again.
@@ -42,7 +42,7 @@ type StateDirectories = {
   readonly run: string;
 };
 
-/** Holds a timer until `close`. */
+/** Keeps a timer running until `close` is called. */
 export class StateDisk {
   /** The history of earlier configurations. */
   readonly versions: CibVersions;
@@ -252,10 +252,7 @@ export class StateDisk {
     }
   }
 
-  /**
-   * Periodic check that detects a disk failure before the disk is needed, and also detects when the disk has
-   * recovered.
-   */
+  /** Periodic check that detects a disk failure before the disk is needed, and detects when the disk has recovered. */
   async #check(): Promise<void> {
     const { stored } = this.#cib;
     if (this.#isRepairDue || this.#cib.isMissing) await this.#repair();

@@ -19,7 +19,7 @@ const DELAY_MS_MAX = 86_400_000;
 
 const attributeUpdate = record({
   name: optional(word),
-  /** An extended regular expression that selects all existing names that it matches. */
+  /** An extended regular expression. Every existing attribute whose name matches is selected. */
   pattern: optional(word),
   /** The node to update. If absent, all nodes are updated. */
   node: optional(word),
@@ -74,9 +74,9 @@ export const ATTRIBUTE_METHODS = {
     result: receipt,
   },
   /**
-   * Changes transient attributes, which last until their node leaves. Responds when every member has the change, or
-   * after one second at most; a change that takes longer is not lost. Setting an attribute to its current value costs
-   * nothing.
+   * Changes transient attributes, which last until their node leaves. Responds when every member has received the
+   * change, or after one second at most; a change that takes longer is not lost. Setting an attribute to its current
+   * value costs nothing.
    */
   'attribute.update': { params: attributeUpdate, result: outcome },
   /**

@@ -14,7 +14,7 @@ import { nothing } from './common.ts';
 
 const decisionRecord = record({
   node: text,
-  /** The events since the previous decision that triggered this one. */
+  /** The events that triggered this decision, all of which occurred after the previous one. */
   why: text,
   /** The version of the configuration. */
   version: text,

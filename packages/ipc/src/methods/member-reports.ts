@@ -1,4 +1,4 @@
-/** The reports that each member replicates about itself, so that any node can respond on its behalf. */
+/** The record of a rejected change. */
 import {
   count,
   flag,

@@ -134,7 +134,10 @@ const VERBS: Readonly<Record<keyof typeof VERB_OPTIONS, CrmResourceVerb>> = {
 const VALIDATE =
   'use "crm ra validate AGENT NAME=VALUE …" to validate parameters without a resource';
 
-/** Unsupported options. Each is rejected with an alternative, so that an ignored option is not mistaken for success. */
+/**
+ * Unsupported options. Each is rejected with a message that suggests an alternative, because silently ignoring the
+ * option could be mistaken for success.
+ */
 const MISSING = {
   digests: {
     spelled: '--digests',

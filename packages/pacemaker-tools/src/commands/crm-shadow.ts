@@ -175,8 +175,8 @@ function* readCopy(call: ToolCall, path: string): ToolSteps<Result<XmlElement, T
 }
 
 /**
- * Writes a shadow copy. `origin` is the baseline against which its changes are determined at commit. If it is
- * undefined, the whole copy counts as changed.
+ * Writes a shadow copy. `origin` is the baseline against which the copy's changes are determined at commit time. If
+ * `origin` is undefined, the whole copy counts as changed.
  */
 function* writeCopy(
   call: ToolCall,

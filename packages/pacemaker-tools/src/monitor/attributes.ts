@@ -9,7 +9,7 @@ import {
 type ShownAttribute = {
   readonly name: string;
   readonly value: string;
-  /** For a ping resource's attribute, the value when all hosts respond. */
+  /** For a ping resource's attribute, the value that it has when all hosts respond. */
   readonly expected: number | undefined;
 };
 

@@ -12,8 +12,8 @@ export type CrmMonFacts = {
 };
 
 /**
- * Builds the status data for the live cluster. The DC is supplied by the daemon, whereas a CIB file names it in
- * `dc-uuid`.
+ * Builds the status data for the live cluster. The daemon supplies the name of the DC, whereas a CIB file identifies
+ * the DC in `dc-uuid`.
  */
 export function liveCrmMonFacts(
   cluster: Cluster,

@@ -6,7 +6,10 @@ import { schedule } from '@holdfast/scheduler';
 import { ask, type ToolSteps } from '../call.ts';
 
 const LOOK_EVERY_MS = 500;
-/** Number of consecutive polls that must find the cluster idle, because it is briefly idle between two transitions. */
+/**
+ * Number of consecutive polls that must find the cluster idle. One is not enough, because the cluster is briefly idle
+ * between two transitions.
+ */
 const IDLE_LOOKS = 2;
 /**
  * Number of polls to allow in the `waiting` state. A newly started daemon finds its peers within seconds, but one

@@ -33,8 +33,8 @@ function setTagOf(options: CrmResourceOptions): string {
 }
 
 /**
- * Prints the effective value on the node where the resource runs. A missing value is reported on standard error, and
- * standard output stays empty.
+ * Prints the effective value for the node on which the resource is running. A missing value is reported on standard
+ * error, and standard output stays empty.
  */
 export const crmResourceGetParameter: CrmResourceVerb = function* (resourceCall, wanted = '') {
   const found = yield* readCrmResourceInstances(resourceCall);

@@ -148,7 +148,7 @@ function operationLine(resource: ClusterResource, node: ClusterNode, entry: Hist
   return `${state}: ${operationKey} (${facts.join(', ')}): ${operationStatusText(entry)}\n`;
 }
 
-/** Shows whether each resource is running and which settings prevent it from running. */
+/** Shows whether each resource is running and which settings, if any, prevent it from running. */
 export const crmResourceWhy: CrmResourceVerb = function* (resourceCall) {
   const found = yield* readCrmResourceChoice(resourceCall);
   if (!found.ok) return found.fault;

@@ -195,7 +195,7 @@ function takeVote(
 
 /**
  * Handles a vote notification. A NACK is acknowledged only after all members have counted it. Until then, the server
- * does not give its vote to another partition.
+ * will not give its vote to another partition.
  */
 function onVoteInfo(
   state: QdeviceClientState,

@@ -25,7 +25,8 @@ export function openConnection(
   resetConnection(state);
   state.connection += 1;
   const { connectTimeoutMs, heartbeatMs } = state.config;
-  // The kernel retransmits a lost SYN with increasing backoff, so a new attempt gets through sooner.
+  // The kernel retransmits a lost SYN at increasing intervals, so a new attempt will get through sooner than a
+  // retransmission.
   const isUrgent = qdeviceGraceEnd(state, now) !== undefined;
   const limitMs = Math.min(connectTimeoutMs, isUrgent ? heartbeatMs * GRACE_CONNECT : Infinity);
   const until = instantAfter(now, milliseconds(limitMs));

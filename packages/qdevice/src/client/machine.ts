@@ -82,8 +82,8 @@ function take(
 }
 
 /**
- * Applies a new configuration. Changes to the node list and the heuristics are reported on the existing connection,
- * so that a lone node keeps its vote. Any other change requires a new connection.
+ * Applies a new configuration. Changes to the node list and the heuristics are reported on the existing connection, so
+ * that a node running alone keeps its vote. Any other change requires a new connection.
  */
 function onConfigure(
   state: QdeviceClientState,
@@ -221,8 +221,8 @@ function onOpeningTimeout(
     phase.step === 'connect' ? 'the connection attempt timed out' : 'it stopped responding';
   if (graceEnd === undefined) loseConnection(state, why, now, out);
   else if (phase.step !== 'init') abandonAttempt(state, why, now, out);
-  // The server may have accepted INIT. If so, closing the connection would tell it that this node has given up the
-  // vote.
+  // The server may have accepted INIT. If so, closing the connection would tell the server that this node has given up
+  // the vote.
   else state.phase = { ...phase, until: graceEnd };
 }
 
@@ -234,7 +234,7 @@ function beat(state: QdeviceClientState, now: Instant, out: QdeviceClientEffect[
   const { echo, echoAt, config } = state;
   const soonMs = milliseconds(config.heartbeatMs / 8);
   if (echo !== undefined && now - echoAt > soonMs) {
-    // This process was paused, so the response may be waiting in the socket. The vote has expired in any case.
+    // This process was paused, so the response may be waiting in the socket. The vote has expired either way.
     state.echoAt = instantAfter(now, soonMs);
     return;
   }

@@ -3,7 +3,10 @@ import type { Instant, Milliseconds, NodeId, Note } from '@holdfast/base';
 import type { QdeviceAlgorithm, QdeviceNodeInfo, QdeviceTieBreaker } from '../wire/values.ts';
 
 export type QdeviceClientConfig = {
-  /** The arbitrator's host and port. A different arbitrator does not know about the votes that this one granted. */
+  /**
+   * The arbitrator's host and port. If they change, the new arbitrator will not know about the votes that the previous
+   * one granted.
+   */
   readonly server: string;
   readonly clusterName: string;
   /** Distinguishes this cluster from others of the same name; see `isSameCluster`. */
@@ -38,8 +41,8 @@ export type QdeviceHeuristicsConfig = {
 /**
  * The arbitrator's vote for this node's partition.
  *
- * `waiting` means that the arbitrator has not decided yet and will revoke its vote from this node before it gives it
- * to another partition. `none` means that the arbitrator is unreachable or that another partition may have its vote.
+ * `waiting` means that the arbitrator has not decided yet and will revoke this node's vote before granting the vote to
+ * another partition. `none` means that the arbitrator is unreachable or that another partition may hold the vote.
  */
 export type QdeviceCast = 'yes' | 'no' | 'waiting' | 'none';
 

@@ -102,7 +102,10 @@ export function sendQuorumList(state: QdeviceClientState, out: QdeviceClientEffe
   );
 }
 
-/** Acknowledges a pending NACK. Only after this may the server give its vote to another partition (T7.48 c). */
+/**
+ * Acknowledges a pending NACK. The server may not give its vote to another partition until it has received this
+ * acknowledgment (T7.48 c).
+ */
 export function acknowledgeRefusal(state: QdeviceClientState, out: QdeviceClientEffect[]): void {
   const { refusalSeq } = state;
   if (refusalSeq === undefined) return;

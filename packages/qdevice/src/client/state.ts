@@ -29,8 +29,8 @@ type Phase =
     }
   | { readonly kind: 'ready' }
   /**
-   * The vote is given up before the connection is closed, because the server may then give it to another partition
-   * immediately.
+   * The node gives up the vote before closing the connection, because the server may give the vote to another
+   * partition as soon as the connection is closed.
    */
   | { readonly kind: 'closing'; readonly until: Instant };
 
@@ -167,7 +167,7 @@ export function serverPatienceMs({ heartbeatMs }: QdeviceClientConfig): Millisec
 
 /**
  * Returns the time until which the server is guaranteed to consider this node connected, with a margin of half a
- * heartbeat (T7.48, T7.49). This is the only limit that still holds after this process was paused.
+ * heartbeat (T7.48, T7.49). This is the only limit that remains valid if this process has been paused.
  */
 export function contactEnd({ config, provenAt }: QdeviceClientState): Instant | undefined {
   return provenAt === undefined ? undefined : instantAfter(provenAt, config.heartbeatMs);

@@ -110,7 +110,8 @@ function grantLmsVote(
 
 /**
  * Returns true if `lms` must not reassign this node's vote until the node has acknowledged a NACK. Such a node keeps
- * feeding its watchdog throughout the long grace period, so a NACK that it never receives must not count.
+ * feeding its watchdog throughout the long grace period, so a NACK that never reaches the node must not count as
+ * revoking the vote.
  */
 function isHeldByLms(cluster: QnetdCluster, node: QnetdNode): boolean {
   return cluster.algorithm === 'lms' && hasIdentity(cluster, node);

@@ -1,4 +1,7 @@
-/** The `lms` (last man standing) algorithm, which gives the vote to any partition that is the only one left (T7.43). */
+/**
+ * The `lms` (last man standing) algorithm, which gives the vote to the last remaining partition, whatever its size
+ * (T7.43).
+ */
 import { hasIdentity } from './cluster-identity.ts';
 import { isTieBreakNode, sameRing } from './rings.ts';
 import type { QnetdCluster, QnetdNode } from './state.ts';

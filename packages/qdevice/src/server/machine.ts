@@ -91,7 +91,7 @@ export function stepQnetd(
 
 /** Returns the time at which `stepQnetd` needs its next tick. */
 export function qnetdDeadline(state: QnetdState): Instant | undefined {
-  // This runs after every message, with hundreds of connections, so avoid allocating arrays.
+  // This code runs after every message and there may be hundreds of connections, so avoid allocating arrays.
   let soonest: Instant | undefined;
   for (const connection of state.connections.values()) {
     soonest = earliestInstant(soonest, silentAt(connection));

@@ -85,8 +85,9 @@ function onNodeList(
     node.ringId = message.ringId ?? node.ringId;
     node.heuristics = message.heuristics;
   }
-  // `lms` compares a new ring with the previously known members (Appendix C.0). An outdated member list would cause it
-  // to overlook held votes, so this behavior is reproduced only for clusters without an identity.
+  // `lms` compares a new ring with the previously known members (Appendix C.0). An outdated member list would cause
+  // the algorithm to overlook votes that are still held, so this behavior is reproduced only for clusters without an
+  // identity.
   const isLate = caller.cluster.algorithm === 'lms' && caller.cluster.identity === undefined;
   if (!isLate) storeList(caller, listType, ids);
   const { vote, effects, afterVersion } = decide(caller, listType);

@@ -74,7 +74,7 @@ export type QnetdCluster = {
    * they expire.
    */
   readonly endingReservations: Map<number, { readonly version: number; readonly until: Instant }>;
-  /** Whether the votes granted by a previous server process are unknown. */
+  /** True if the votes granted by a previous server process are unknown. */
   hasUnknownPast: boolean;
 };
 

@@ -86,8 +86,8 @@ export function writeQdeviceOption(name: OptionName, options: Partial<QdeviceOpt
 }
 
 /**
- * Decodes options and skips unknown ones. If one is malformed, `isWhole` is false and the options before it are still
- * returned, so that the error response can identify the request.
+ * Decodes options and skips unknown ones. If an option is malformed, `isWhole` is false and the preceding options are
+ * still returned, so that the error response can identify the request.
  */
 export function readOptions(bytes: Uint8Array): {
   readonly isWhole: boolean;

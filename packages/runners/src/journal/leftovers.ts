@@ -13,8 +13,8 @@ import { bootId, agentMayChangeService, type AgentRunRecord, AgentRunRecords } f
 const LOOK_FIRST_MS = 5;
 const LOOK_MAX_MS = 500;
 /**
- * Delay before processes that have not exited are first logged. The next constant is the interval at which the message
- * is repeated.
+ * Delay before the first log message about processes that have not exited. The next constant is the interval at which
+ * the message is repeated.
  */
 const TELL_FIRST_MS = 1000;
 const TELL_EVERY_MS = 10_000;

@@ -1,4 +1,4 @@
-/** Journals each agent run from before it starts until all of its processes have exited. */
+/** Keeps a journal record of each agent run from before the run starts until all of its processes have exited. */
 import { note, type Note, resourceId, wallClockNow } from '@holdfast/base';
 import { isStateChangingOperation, type Operation, type OperationResult } from '@holdfast/executor';
 import { agentLauncherMark } from '../process/launcher.ts';
@@ -62,7 +62,10 @@ export class AgentRunJournal {
       : undefined;
   }
 
-  /** Records that an operation and its processes have finished, except for those that it was meant to leave running. */
+  /**
+   * Records that an operation and its processes have finished, except for the processes that the operation was meant
+   * to leave running.
+   */
   end(mark: string, op: Operation, result: OperationResult): void {
     if (!this.#open.delete(mark)) return;
     const isDone = result.rc === AGENT_RUNNER_EXIT_CODES.ok;

@@ -12,7 +12,7 @@ import { identifyProcess, type ProcessId } from '../process/process-tree.ts';
 export type AgentRunRecord = InterruptedOperation & {
   /** The mark that the run's processes carry in their environment. */
   readonly mark: string;
-  /** The daemon that started the run. `boot` is the boot ID, since no process survives from an earlier boot. */
+  /** The daemon that started the run. `boot` is the boot ID, which is recorded because no process survives a reboot. */
   readonly daemon: ProcessId;
   readonly boot: string;
   /** The run's first process, if it has one. */

@@ -29,8 +29,8 @@ export type AskAgents = <Answer>(
 ) => Promise<Answer>;
 
 /**
- * Journals agent queries like other runs, so that a hung query is killed when this daemon exits or by the next
- * daemon.
+ * Journals agent queries like other runs, so that a hung query is killed either by this daemon when it exits or by the
+ * next daemon.
  */
 export function recordedAgentQueries(journal: AgentRunJournal, life: string): AskAgents {
   let asked = 0;

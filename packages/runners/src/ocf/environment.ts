@@ -97,8 +97,8 @@ export function ocfOperationEnvironment(op: Operation): AgentRunnerEnvironment {
 }
 
 /**
- * With a syslog facility, `ocf_log` prints nothing on stderr. Returns the variable that makes it also write to the
- * resource's log, unless the administrator has chosen a file.
+ * If a syslog facility is set, `ocf_log` prints nothing on stderr. Returns the variable that makes `ocf_log` also
+ * write to the resource's log, unless the administrator has chosen a log file.
  */
 export function ocfLogFileEnvironment(
   tools: Host,

@@ -20,7 +20,9 @@ const GOES_ON: ReadonlySet<number> = new Set([
   AGENT_RUNNER_EXIT_CODES.promoted,
 ]);
 
-/** Returns the run time after which a run is handed to the executor, so that the executor can enforce the timeout. */
+/**
+ * Returns how long a run may take before it is handed to the executor, so that the executor can enforce the timeout.
+ */
 function longRunMsOf({ timeoutMs }: Operation): number {
   return Math.ceil(timeoutMs / 2);
 }

@@ -155,8 +155,8 @@ function isNamedAfter(name: string, resource: string): boolean {
 }
 
 /**
- * The start time of the process that each PID file named when it was first read, or undefined if the process had
- * exited.
+ * For each PID file, the start time of the process that it named when it was first read, or undefined if that process
+ * had already exited.
  */
 type PidFileOwners = Map<string, string | undefined>;
 

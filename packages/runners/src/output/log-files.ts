@@ -8,7 +8,7 @@ export type LogChunk = { readonly text: string; readonly position: LogPosition }
 
 const ROTATE_BYTES = 1024 * 1024;
 /**
- * An unterminated last line is withheld for this long because more of it may follow, possibly including the rest of a
+ * How long an unterminated last line is withheld. More of the line may follow, possibly including the rest of a
  * secret.
  */
 const LINE_COMPLETE_MS = 1000;

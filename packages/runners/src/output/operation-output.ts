@@ -35,7 +35,7 @@ type PrivateNames = (op: Operation, mayWait: boolean) => Promise<readonly string
 const GOOD: ReadonlySet<number> = new Set([
   ...[OCF.ok, OCF.promoted, OCF.degraded, OCF.promotedDegraded],
 ]);
-/** Maximum time by which collecting output to explain a failure may delay recovery. */
+/** The longest time for which recovery may be delayed while output is collected to explain a failure. */
 const COLLECT_MS_MAX = 600;
 const FLUSH_MS_MAX = 100;
 const OUTPUT_LOGGED_MAX = 64 * 1024;
@@ -121,7 +121,9 @@ export class OperationOutput {
     this.#logs.close();
   }
 
-  /** If the agent appends to the log itself, this operation's line must precede the output of the next one. */
+  /**
+   * If the agent appends to the log itself, the line for this operation must precede the output of the next operation.
+   */
   async #flushSharedLog(op: Operation): Promise<void> {
     if (op.agent.class !== 'ocf' || this.#tools.host.has(formatAgentName(op.agent))) return;
     if (!('HA_LOGFILE' in ocfLogFileEnvironment(this.#tools, op))) return;

@@ -21,8 +21,8 @@ export class PluginCancellation {
   }
 
   /**
-   * Whether the operation is canceled but a context call is still in progress. A file write is always completed, so
-   * that the next operation never sees a partial file.
+   * Whether the operation has been canceled but a context call is still in progress. A file write is always completed,
+   * so that the next operation never sees a partial file.
    */
   get isFinishing(): boolean {
     return this.signal.aborted && this.#callsUnderWay > 0;

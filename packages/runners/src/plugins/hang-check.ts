@@ -29,7 +29,7 @@ export type PluginHangCheck = {
 const LOOK_MS_MAX = 1000;
 /** The host counts as busy if threads wait for a CPU for more than this fraction of the time. */
 const BUSY_SHARE = 0.1;
-/** Factor by which the limit is extended for time that a thread sleeps on a busy host. */
+/** Factor by which the limit is extended for the time that a thread spends sleeping on a busy host. */
 const DOUBT_FACTOR = 10;
 
 export function beginPluginHangCheck(use: PluginThreadUse, at: number): PluginHangCheck {

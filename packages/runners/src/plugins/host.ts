@@ -52,7 +52,7 @@ export type PluginHostOptions = Omit<PluginThreadData, 'modules'> & {
 
 /** The plugin host. Holds a thread until `close` is called. */
 export class PluginHost {
-  /** Called when a process that a plugin watches has exited. */
+  /** Called when a process that a plugin is watching has exited. */
   onProcessExit: ((resource: string) => void) | undefined;
   readonly #data: Omit<PluginThreadData, 'modules'>;
   readonly #modules: PluginModules;
@@ -94,7 +94,7 @@ export class PluginHost {
     return !this.#isKnown;
   }
 
-  /** Calls `act` once the set of plugins is known. This is immediate unless plugins are being loaded. */
+  /** Calls `act` once the set of plugins is known. The call is made immediately unless plugins are being loaded. */
   whenKnown(act: () => void): void {
     if (this.#isKnown) act();
     else this.#onReady.push(act);
@@ -170,7 +170,7 @@ export class PluginHost {
       return;
     }
     this.#post({ kind: 'abort', ticket });
-    // Do not count the response to an outstanding ping, because that ping precedes the abort.
+    // Do not count the response to an outstanding ping, because that ping was sent before the abort.
     pending.answersSinceAbort = this.#pulse.isAsking ? -1 : 0;
     this.#pulse.lookSoon();
   }
@@ -362,7 +362,7 @@ export class PluginHost {
         this.#pending.delete(ticket);
         endPluginRun(pending, { kind: 'died', reason });
       } else if (pending.isSent) {
-        // Kill the processes of the first attempt, or the retry would duplicate them.
+        // Kill the processes of the first attempt. Otherwise the retry would start duplicates of them.
         void killAgentProcesses(undefined, pending.mark);
       }
       pending.isSent = false;

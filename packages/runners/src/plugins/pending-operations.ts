@@ -23,8 +23,8 @@ export function hasAbortedPluginRun(pending: ReadonlyMap<number, PendingPluginRu
 }
 
 /**
- * An aborted action must finish before its thread has answered this many pings, or the thread is terminated. The
- * limit is higher while the action waits for file I/O, because the disk may be slow.
+ * An aborted action must finish before its thread has answered this many pings, or the thread is terminated. The limit
+ * is higher while the action is waiting for file I/O, because the disk may be slow.
  */
 const ANSWERS_AFTER_ABORT = 5;
 const ANSWERS_WHILE_FINISHING = 100;

@@ -1,4 +1,7 @@
-/** The output of a plugin's action: the messages it logs and, if it is killed, the commands it was waiting for. */
+/**
+ * The output of a plugin's action: the messages it logs and, if it is killed, the commands it was waiting for at the
+ * time.
+ */
 import type { AgentContext } from '@holdfast/agent';
 
 const LINES_MAX = 200;

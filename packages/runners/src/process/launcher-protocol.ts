@@ -16,8 +16,8 @@ export type LaunchedAgentEnd = {
 };
 
 /**
- * The state when a repetition ends. If the agent is running, this gives its elapsed time, and `count` is the number of
- * its last run. Otherwise it gives the time at which the next run would have been due.
+ * The state at the end of a repetition. If the agent is running, the state contains the elapsed run time, and `count`
+ * is the number of the last run. Otherwise the state contains the time at which the next run would have been due.
  */
 export type LaunchedRepeatEnd =
   { readonly runningForMs: number; readonly count: number } | { readonly dueInMs: number };

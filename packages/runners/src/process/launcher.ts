@@ -1,6 +1,6 @@
 /**
- * Manages the helper process that spawns agents. If the daemon forked them itself, all of its threads would stall
- * while the kernel copies its page tables for each new process.
+ * Manages the helper process that spawns agents. If the daemon forked agents itself, all of its threads would stall
+ * while the kernel copied its page tables for each new process.
  */
 import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
@@ -153,8 +153,8 @@ export class AgentLauncher {
   }
 
   /**
-   * Checks that the launcher is responsive. If it is not, its repeated runs are handled as if it had exited, so that
-   * running them again reveals the problem.
+   * Checks that the launcher is responsive. If it is not, its repeated runs are handled as if the launcher had exited,
+   * so that running them again will reveal the problem.
    */
   #checkLiveness(): void {
     const repeated = [...this.#runs].filter(([, { onRepeatEnd }]) => onRepeatEnd !== undefined);

@@ -8,10 +8,7 @@ import { getPriority, setPriority } from 'node:os';
 /** The environment variable that marks an operation's processes. */
 export const AGENT_RUN_MARK = 'HOLDFAST_OP';
 
-/**
- * Maximum number of rounds in which processes are stopped. A process that is still forking after the last round can
- * escape.
- */
+/** Maximum number of rounds of stopping processes. A process that is still forking after the last round can escape. */
 const ROUNDS_MAX = 50;
 
 type Process = { readonly pid: number; readonly parent: number; readonly startTime: string };
@@ -23,8 +20,8 @@ export type ProcessId = Pick<Process, 'pid' | 'startTime'>;
 type Sought = { readonly marks: ReadonlySet<string>; readonly roots: readonly number[] };
 
 /**
- * Kills the selected processes. They are first stopped, in rounds until no new ones appear, so that none can escape
- * by forking. This process and its ancestors are never killed.
+ * Kills the selected processes. They are stopped first, and this step is repeated until no new processes appear, so
+ * that none can escape by forking. This process and its ancestors are never killed.
  */
 export function killProcesses(sought: Sought): readonly ProcessId[] {
   const victims = new Map<number, ProcessId>();

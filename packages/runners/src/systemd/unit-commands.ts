@@ -181,8 +181,9 @@ export function lastSystemctlLine(text: string): string {
 }
 
 /**
- * Orders the unit before the daemon's own unit (C3.1.3). At shutdown, the daemon is then stopped first and stops the
- * unit itself. With the opposite order, stopping the unit would wait for the daemon's own stop.
+ * Orders the unit before the daemon's own unit (C3.1.3). At shutdown, systemd therefore stops the daemon first, and
+ * the daemon stops the unit. With the opposite order, the unit's stop would have to wait for the daemon's own stop to
+ * finish.
  */
 function unitSection(unit: string): string {
   return `[Unit]\nDescription=Cluster Controlled ${unit}\nBefore=${OWN_UNIT}\n`;

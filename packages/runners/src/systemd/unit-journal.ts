@@ -20,7 +20,7 @@ export function readUnitJournal(
     (agent.class === 'service' && findInitScript(tools.root, agent.type) === undefined);
   const path = isUnit && status !== 'not-installed' && findSystemdProgram(tools, 'journalctl');
   if (typeof path !== 'string') return Promise.resolve('');
-  // A monitor detects the failure after the fact.
+  // A monitor detects a failure only some time after it occurred.
   const since = task === 'monitor' ? '--boot' : `--since=@${Math.floor(startedAt / 1000)}`;
   const unit = `--unit=${systemdUnitName(agent.type)}`;
   const args = ['--no-pager', '--quiet', '--output=cat', `--lines=${LINES}`, since, unit];

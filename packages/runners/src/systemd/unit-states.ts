@@ -30,8 +30,8 @@ export class SystemdUnitStates {
   }
 
   /**
-   * Calls `onRead` once, unless the request is canceled. The reported state is always read after this method was
-   * called.
+   * Calls `onRead` once, unless the request is canceled. The reported state is never older than the call to this
+   * method.
    */
   read(unit: string, onRead: (reading: UnitReading) => void): { readonly cancel: () => void } {
     const caller: Caller = { unit, onRead };

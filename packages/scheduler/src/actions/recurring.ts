@@ -57,7 +57,10 @@ export function createRecurring(work: SchedulerWork, resource: ClusterResource):
   }
 }
 
-/** Returns the valid recurring operations. Operations that share a name and interval are all ignored (B1.11.2). */
+/**
+ * Returns the valid recurring operations. If several operations have the same name and interval, all of them are
+ * ignored (B1.11.2).
+ */
 function recurringOf({ primitive }: ClusterResource): readonly Recurring[] {
   const operations = primitive?.operations ?? [];
   const found: Recurring[] = [];

@@ -94,8 +94,8 @@ function applyWithGroup(
 type Effect = 'nothing' | 'role' | 'location';
 
 /**
- * Returns whether a colocation affects the dependent's location, its role, or nothing (A4.6.9). With `isPreview`, it
- * does not matter which resources are already assigned (A4.11.4).
+ * Returns whether a colocation affects the dependent's location, its role, or nothing (A4.6.9). With `isPreview`, the
+ * result does not depend on which resources have already been assigned (A4.11.4).
  */
 export function colocationEffectOf(
   dependent: ClusterResource,

@@ -99,7 +99,7 @@ function assignPrimitive(
 }
 
 /**
- * Applies the resource's colocations, mandatory ones first. Among both the mandatory and the optional colocations, the
+ * Applies the resource's colocations, mandatory ones first. Within each category (mandatory and optional), the
  * resource's primaries are handled before its dependents.
  */
 function askColocated(work: SchedulerWork, resource: ClusterResource): void {

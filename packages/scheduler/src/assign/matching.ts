@@ -85,8 +85,8 @@ export function singleNodeOf(
   resource: ClusterResource,
   isCurrent: boolean,
 ): ClusterNode | undefined {
-  // Fast path, because this is called for every pair of instances. Most have one node and no children, and need no
-  // list.
+  // This is a fast path, because the function is called for every pair of instances. Most instances have one node and
+  // no children, so no list is needed.
   if (resource.children.length === 0) {
     if (!isCurrent) return resource.assigned?.node;
     if (resource.active.length < 2) return resource.active[0];

@@ -286,8 +286,8 @@ function bestByValue(
 }
 
 /**
- * Returns the source's node scores. A later member of a group gets the group's location scores only if it is the
- * dependent of an explicit colocation (A4.6.15).
+ * Returns the source's node scores. A group member other than the first gets the group's location scores only if it is
+ * the dependent of an explicit colocation (A4.6.15).
  */
 function likingsOf(work: SchedulerWork, source: ClusterResource, via: Colocation): AllowedNodes {
   const group = source.parent;

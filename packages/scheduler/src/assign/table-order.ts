@@ -1,7 +1,7 @@
 /**
  * Reproduces the order in which Pacemaker iterates over a hash table of nodes (A7). This order breaks ties when nodes
- * have equal remaining capacity in different attributes, because the comparison does not define an order for three
- * such nodes.
+ * have equal remaining capacity in different attributes, because the capacity comparison does not define an order for
+ * three such nodes.
  */
 import type { AllowedNodes, Cluster, AllowedNode } from '@holdfast/status';
 

@@ -94,7 +94,7 @@ function within(
 
 type Between = { readonly first: SetOf; readonly then: SetOf; readonly symmetry: OrderingSymmetry };
 
-/** Between sets, `sequential` applies only if it is set explicitly. */
+/** For orderings between sets, `sequential` applies only if it is set explicitly. */
 function isSequential({ set }: SetOf): boolean {
   return set.sequential && set.isSequentialWritten === true;
 }
@@ -104,7 +104,8 @@ function between(
   kind: OrderingKind,
   { first, then, symmetry }: Between,
 ): void {
-  // Unlike in an ordering of two resources, the `then` action determines whether the ordering is blocking.
+  // Here the `then` action determines whether the ordering is blocking, which is not the case for an ordering of two
+  // resources.
   const flags = orderFlagsOf(kind, then.task, symmetry);
   const isDown = first.task === 'stop' || first.task === 'demote';
   if (!first.set.requireAll && !isDown) {

@@ -28,7 +28,7 @@ export type ActionReason = {
   readonly action: string;
   readonly isDone: boolean;
   readonly need: ActionNeed;
-  /** Set if a trial shows that the action would also be needed without `need`. */
+  /** Set if a trial shows that the action would be needed even without `need`. */
   readonly hasOtherNeeds?: boolean;
   /** `need` and `hasOtherNeeds` as text. */
   readonly why: string;

@@ -113,7 +113,7 @@ function troubleLines(
   return [line, ...placeLines(resource, others)];
 }
 
-/** Returns the lines that explain why the resource is left as it is: it is unmanaged or cannot be stopped. */
+/** Returns the lines that explain why the resource is left untouched: it is unmanaged or cannot be stopped. */
 export function leftLines({
   parts,
   unmanagedBy,

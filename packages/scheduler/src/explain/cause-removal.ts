@@ -76,7 +76,8 @@ const OTHERWISE: Readonly<Record<string, string>> = {
 
 /** Returns the option value that removes the obstacle. An undefined value means the default. */
 export function optionWithout(name: string, value?: string): OptionValue {
-  // Fencing is an obstacle both if it is disabled while a node is lost and if it is enabled without a device.
+  // Fencing is an obstacle in two cases: if it is disabled while a node is lost, and if it is enabled without a
+  // device.
   if (name === 'stonith-enabled') return { name, value: String(value !== 'true') };
   return { name, value: Object.hasOwn(OTHERWISE, name) ? OTHERWISE[name] : undefined };
 }

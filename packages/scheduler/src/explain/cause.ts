@@ -38,8 +38,8 @@ export type DecisionCause = {
   /** ID of the stopped or blocking resource whose own explanation gives the underlying reason. */
   readonly behind?: string;
   /**
-   * Whether the cause is merely the placement of another resource. If so, the causes on another node give a better
-   * explanation of why the resource is stopped.
+   * Whether the cause is merely the placement of another resource. If so, the causes that apply to another node better
+   * explain why the resource is stopped.
    */
   readonly isOfPlacement?: boolean;
   /** Whether the cause is a link to the causes listed after it. */

@@ -20,7 +20,7 @@ import { commonBarriers } from './standing.ts';
 
 type Search = {
   readonly cluster: Cluster;
-  /** The resource being explained, which messages call "it". */
+  /** The resource being explained. Messages refer to this resource as "it". */
   readonly subject: ClusterResource | undefined;
   readonly seen: Set<ScheduledAction>;
 };

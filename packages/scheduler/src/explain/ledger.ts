@@ -75,7 +75,7 @@ export function explainSchedule(calculation: ScheduleCalculation): ScheduleExpla
   };
 }
 
-/** Runs the trials for the short explanation first, because only a few trials can be run on a large cluster. */
+/** Runs the trials needed for the short explanation first, because only a few trials can be run on a large cluster. */
 function explainResource(
   trials: ScheduleTrials,
   resource: ClusterResource,

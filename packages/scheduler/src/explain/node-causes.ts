@@ -129,7 +129,7 @@ function connectionCause(cluster: Cluster, node: ClusterNode): DecisionCause | u
   if (connection === undefined) return ruleCause('no-connection', name, name);
   for (const each of [connection.launcher, connection]) {
     const stop = each === undefined ? undefined : stopCause(cluster, each);
-    // The connection stops because the node is shutting down, so it is an effect, not a cause.
+    // The connection is being stopped because the node is shutting down, so the stop is an effect, not a cause.
     if (stop?.kind === 'rule') return undefined;
     if (stop !== undefined) return { ...stop, ...statingState(node, stop.statement) };
     const failures = cluster.failures.filter(({ resource }) => resource === each);
@@ -207,7 +207,7 @@ export function quorumCause(
   const [first = resource] = primitivesOf(resource);
   if (isQuorate || first.requires === 'nothing') return undefined;
   if (quorumPolicy === 'ignore' || quorumPolicy === 'fence') return undefined;
-  // An active resource may still move, unless the policy is to stop it.
+  // An active resource may still move, unless the quorum policy is `stop`.
   if (quorumPolicy !== 'stop' && first.active.length > 0) return undefined;
   return noQuorumCause(cluster);
 }

@@ -16,8 +16,8 @@ export type PartPlace = {
   /** The nodes in `active` that are lost. The state of the resource on them is unknown. */
   readonly lost: readonly NodeName[];
   /**
-   * The node on which the resource will run, or on which it will remain although it should leave. Undefined if there
-   * is none.
+   * The node on which the resource will run, or on which it will remain even though it should be moved off that node.
+   * Undefined if there is none.
    */
   readonly next: NodeName | undefined;
   /** `next`, plus any other nodes where the resource will not be stopped. */

@@ -197,8 +197,8 @@ export function isAvailableQuestion(name: string): ScheduleQuestion {
 const OF_NUMBER: ReadonlySet<string> = new Set(['clone-max', 'clone-node-max']);
 
 /**
- * Returns the causes of the first part that has any. A part that exceeds an instance limit is used only as a last
- * resort.
+ * Returns the causes of the first part that has any. A part that exceeds an instance limit is chosen only if no other
+ * part has causes.
  */
 function stoppedCauses(
   cluster: Cluster,

@@ -98,8 +98,8 @@ function missingTerms({ cluster, resource, node }: PlacementQuestion): readonly 
 }
 
 /**
- * Returns the terms of the other resource's score if they fully account for `amount`, otherwise a single term with
- * the sum.
+ * Returns the terms of the other resource's score if they fully account for `amount`. Otherwise returns a single term
+ * that holds the sum.
  */
 function preferenceTerms(
   { cluster, node }: PlacementQuestion,

@@ -24,8 +24,8 @@ export type ScoreSum = {
 export function triedTerms({ without }: ScheduleTrials, sum: ScoreSum): readonly ExplainedTerm[] {
   const { terms, barriers, scoreIn } = sum;
   const infinite = terms.filter(isInfinite).map(({ cause }) => cause);
-  // An infinite term masks the other terms, as does any barrier that would take its place, so remove the infinite
-  // terms and barriers first.
+  // An infinite term masks the other terms, and so would any barrier that took its place, so remove the infinite terms
+  // and barriers first.
   const hiding = infinite.length === 0 ? [] : removalsOf([...infinite, ...barriers]);
   return terms.map((term) => {
     const own = removalsOf([term.cause]);

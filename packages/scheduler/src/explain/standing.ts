@@ -33,7 +33,7 @@ export type NodeStanding = {
   readonly isBelowZero: boolean;
   /** Causes that favor another node, if this node is not excluded. */
   readonly weakerBy: readonly DecisionCause[];
-  /** The score without the barriers. */
+  /** The score that the node would have without the barriers. */
   readonly wish: number;
 };
 

@@ -95,8 +95,8 @@ export type CauseStatement =
     } & Tie)
   | ({ readonly kind: 'preferences'; readonly resource: string } & Tie)
   /**
-   * `resource` is absent if it is the resource being explained. `first` is absent if there are several candidates for
-   * it.
+   * `resource` is absent if the statement refers to the resource being explained. `first` is absent if there are
+   * several candidates for it.
    */
   | {
       readonly kind: 'order';

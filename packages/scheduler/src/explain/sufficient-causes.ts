@@ -115,7 +115,8 @@ function newCauses(
 }
 
 /**
- * Marks a cause as hypothetical, because a trial may place another resource differently than the real decision does.
+ * Marks a cause as hypothetical, because a resource's placement in a trial may differ from its placement in the real
+ * decision.
  */
 function supposed(cause: DecisionCause): DecisionCause {
   return { ...cause, ...stating(hypotheticalStatement(cause.statement)) };

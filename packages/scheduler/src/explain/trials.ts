@@ -10,7 +10,7 @@ import { cibWithout } from './cib-without.ts';
  */
 const ACTIONS_MAX = 60_000;
 const TRIALS_MIN = 4;
-/** Factor by which the limit is raised for a full explanation, which may take longer. */
+/** Factor by which the limit is raised for a full explanation, which is allowed to take longer. */
 const WHOLE_FACTOR = 8;
 
 export type ScheduleTrials = {

@@ -1,6 +1,6 @@
 /**
- * Builds the suggested commands at the end of an explanation. Before commands are suggested, a trial verifies that
- * they have the intended effect.
+ * Builds the suggested commands at the end of an explanation. A trial first verifies that the commands have the
+ * intended effect.
  */
 import type { NodeName } from '@holdfast/base';
 import type { ClusterResource } from '@holdfast/status';
@@ -59,7 +59,7 @@ function lacksCommand({ remedy, isLink }: DecisionCause): boolean {
   return remedy === undefined && isLink !== true;
 }
 
-/** Returns true if the steps achieve the goal. They are assumed to work if the trial limit is reached. */
+/** Returns true if the steps achieve the goal. If the trial limit is reached, the steps are assumed to work. */
 function reaches(trials: ScheduleTrials, goal: ScheduleQuestion, steps: readonly Step[]): boolean {
   const changes = steps.flatMap(({ remedy, remedyChanges, removals }) =>
     remedy === undefined ? [] : (remedyChanges ?? removals ?? []),

@@ -90,7 +90,7 @@ function orderFences(
   for (const fence of first) relate(fence, ofDc, FIRST_BEFORE_THEN);
 }
 
-/** Fences a guest node, which counts as off once its launcher has stopped (B5.4). */
+/** Fences a guest node, which is considered off once its launcher has stopped (B5.4). */
 function fenceGuest(work: SchedulerWork, node: ClusterNode): void {
   const { connection } = node;
   const launcher = connection?.launcher;
@@ -199,7 +199,7 @@ function implyDemote(
     relate(fence, demote, GUEST_ORDER | FIRST_BEFORE_THEN);
 }
 
-/** Schedules the shutdown of a node after the resource stops on it (B4.11). */
+/** Schedules the shutdown of a node, ordered after all resource stops on that node (B4.11). */
 function shutDown(work: SchedulerWork, node: ClusterNode): ScheduledAction {
   const key = `do_shutdown-${node.name}`;
   const known = findActionByKey(work, undefined, key, node);

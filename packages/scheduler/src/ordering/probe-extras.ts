@@ -66,8 +66,8 @@ function orderInstanceStarts(
 }
 
 /**
- * Returns the actions from which `undoneBefore` can reach a result. This set is usually small or empty, which saves
- * each probe from traversing everything ordered after its start.
+ * Returns the actions from which a traversal by `undoneBefore` can find a result. This set is usually small or empty,
+ * so each probe can avoid traversing everything ordered after its resource's start.
  */
 function leadingToUndone({ actions }: SchedulerWork): ReadonlySet<ScheduledAction> {
   const leading = new Set(actions.filter((action) => undoneBy(action).length > 0));

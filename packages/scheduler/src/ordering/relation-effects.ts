@@ -235,7 +235,9 @@ export function applyFlagWithoutResource(
   }
 }
 
-/** Includes an action in the graph if that is necessary only because the other action is required (B4.8, 11). */
+/**
+ * Includes an action in the graph if its inclusion is necessary only because the other action is required (B4.8, 11).
+ */
 export function includeOrderedActionPair(
   { first, then, firstEffect, thenEffect }: ActionPair,
   flags: number,

@@ -96,7 +96,10 @@ function headXml(action: ScheduledAction, children: readonly XmlElement[]): XmlE
   return newXmlElement(elementName(action), attributes, children);
 }
 
-/** Returns true if the action sets or keeps a shutdown lock, which ties the resource to a cleanly shut down node. */
+/**
+ * Returns true if the action sets or keeps a shutdown lock, which ties the resource to a node that was shut down
+ * cleanly.
+ */
 function isLocking({ resource, node, task }: ScheduledAction): boolean {
   if (resource?.lockedTo === undefined || resource.lockedTo !== node) return false;
   return task === 'stop' || !node.isLeaving;

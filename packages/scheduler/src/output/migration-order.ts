@@ -29,7 +29,7 @@ export function isStopOrDemote({ task }: ScheduledAction): boolean {
 
 /**
  * Makes each stop or demotion wait for the migration, unless the migration itself waits for that action. A resource
- * that moves to the same node as the virtual machine must arrive first.
+ * that is moving to the same node as the virtual machine must arrive first.
  */
 export function waitForMigrations(
   inputs: Inputs,

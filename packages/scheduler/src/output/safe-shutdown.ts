@@ -1,6 +1,6 @@
 /**
- * Adds safety conditions beyond Pacemaker's before a node shutdown, which cannot be undone. The scheduled actions
- * stay the same, but their ordering is stricter or the shutdown is postponed.
+ * Adds safety conditions that Pacemaker does not apply before shutting down a node, because a shutdown cannot be
+ * undone. The scheduled actions stay the same, but their ordering is stricter or the shutdown is postponed.
  */
 import type { HistoryEntry } from '@holdfast/cib';
 import type { ClusterNode } from '@holdfast/status';

@@ -1,8 +1,8 @@
 /**
  * Changes whether an action is required and whether it is runnable.
  *
- * Every change must give its cause. A cause is a string constant or an existing object, so passing it costs nothing.
- * It is recorded only if an explanation was requested.
+ * The caller must supply a cause for every change. A cause is a string constant or an existing object, so passing it
+ * costs nothing. The cause is recorded only if an explanation was requested.
  */
 import type { ActionCause, ScheduledAction } from './action.ts';
 

@@ -143,8 +143,8 @@ function isInState(context: ClaimContext, { node, state }: Statement<'node-state
 }
 
 /**
- * Returns true if the resource was started or failed on the node, unless it has since been stopped and the result of
- * the stop must have reached the DC.
+ * Returns true if the resource was started or has failed on the node, unless it has since been stopped and enough time
+ * has passed for the result of the stop to reach the DC.
  */
 export function mayBeActive(context: ClaimContext, node: string, resource: string): boolean {
   const { record, dc, now } = context;

@@ -23,9 +23,9 @@ export class FencingChecker {
   readonly #afterHealMax: number;
 
   /**
-   * If a minority partition may act, an absent node counts as down only while all members confirm that it is (the
-   * witness rule). A node that has just booted has no record of earlier fencing, so when it rejoins, a node that is
-   * still booting may be fenced one more time.
+   * If a minority partition is allowed to act, an absent node is considered down only as long as all members confirm
+   * that it is down (the witness rule). A node that has just booted has no record of earlier fencing, so when it
+   * rejoins, another node that is still booting may be fenced one more time.
    */
   constructor(
     stage: SimulationContext,

@@ -1,5 +1,5 @@
 /**
- * Checks that a change acknowledged as durable persists unless a later one replaces it, and that a rejected change
+ * Checks that a change acknowledged as durable persists unless a later change replaces it, and that a rejected change
  * never appears.
  */
 import { type Cib, mergeNvSets } from '@holdfast/cib';

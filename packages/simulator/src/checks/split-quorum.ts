@@ -3,7 +3,7 @@ import type { SimulatedHostInput } from '../host-face.ts';
 import type { SimulatedHost } from '../host.ts';
 import { reportViolation, type SimulationContext } from '../simulation-context.ts';
 
-/** Returns the members of the node's quorate partition, or undefined if the node may not act. */
+/** Returns the members of the node's quorate partition, or undefined if the node is not allowed to act. */
 function quorateMembers(host: SimulatedHost): readonly number[] | undefined {
   const { daemon } = host;
   if (daemon === undefined || host.isFrozen() || daemon.isOutdated) return undefined;

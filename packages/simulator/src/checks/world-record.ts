@@ -12,7 +12,7 @@ type StandbyRequest = {
   readonly isOn: boolean;
   readonly askedAt: number;
   answeredAt: number | undefined;
-  /** Nodes that stored the change if it was acknowledged as durable, otherwise empty. */
+  /** The nodes that stored the change. Empty unless the change was acknowledged as durable. */
   storedOn: readonly string[];
 };
 
@@ -63,8 +63,8 @@ export class WorldRecord {
   }
 
   /**
-   * Records a view whose members have exchanged their state. A ring that breaks before then does not count as
-   * contact.
+   * Records a view whose members have exchanged their state. A ring that breaks before this exchange is complete does
+   * not count as contact between its members.
    */
   onViewAgreed(name: NodeName, members: readonly NodeName[]): void {
     const { metAt, rings } = this.#node(name);

@@ -1,6 +1,6 @@
 /**
- * Checks extended virtual synchrony against the messages delivered to each incarnation (T9.4–T9.6, T9.14–T9.22 of the
- * specification): a single order, no gaps, no duplicates, and no safe message that a member lacks.
+ * Checks the messages delivered to each incarnation for extended virtual synchrony (T9.4–T9.6, T9.14–T9.22 of the
+ * specification): there is a single order without gaps or duplicates, and every member has every safe message.
  */
 import type { NodeId } from '@holdfast/base';
 import type { RingMembership, RingEffect } from '@holdfast/totem';
@@ -317,7 +317,7 @@ export class RingOrderChecker {
   #checkSafe(ring: Ring, life: SimulatedIncarnation, place: Place): void {
     const handed = place.handed.get(ring.name);
     if (handed === undefined && !place.promised.has(ring.name)) return;
-    // An incarnation that exited while in this ring need not have all messages.
+    // An incarnation that exited while in this ring is not required to have all messages.
     if ((life.isDead || life.hasLeft) && !this.#hasGoneOn(ring, place)) return;
     const missing = [...ring.safe].filter((key) => handed?.has(key) !== true);
     if (missing.length > 0) {

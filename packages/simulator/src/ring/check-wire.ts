@@ -1,6 +1,7 @@
 /**
- * Checks outgoing frames (T9.3, T9.10, T9.13, T9.37). Each sequence number of a ring carries one message, tokens
- * request only valid sequence numbers, and a node commits to a ring only after persisting its sequence number.
+ * Checks outgoing frames (T9.3, T9.10, T9.13, T9.37). Each sequence number within a ring identifies one message,
+ * tokens request only valid sequence numbers, and a node commits to a ring only after persisting the ring sequence
+ * number.
  */
 import { decodeRingFrame, type RingMessage } from '@holdfast/totem';
 import {

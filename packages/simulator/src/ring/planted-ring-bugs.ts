@@ -1,6 +1,6 @@
 /**
- * Injected bugs. Each violates one rule of the ring protocol from the outside, and a check must report it. This
- * proves that the checks work.
+ * Injected bugs. Each violates one rule of the ring protocol from outside the protocol's code, and a check must report
+ * the violation. This proves that the checks work.
  */
 import { instant, type NodeId, type Prng } from '@holdfast/base';
 import {
@@ -14,7 +14,7 @@ import { DRAWN_PROTOCOL, type SimulatedIncarnation } from './node-incarnation.ts
 export type RingSimulatorBug = {
   /** Called before the state machine processes an input. */
   readonly before?: (life: SimulatedIncarnation, nowMs: number) => void;
-  /** Called after a step with its effects. Returns the effects to perform instead. */
+  /** Called after each step with the effects of that step. Returns the effects to perform instead. */
   readonly after?: (life: SimulatedIncarnation, effects: RingEffect[], dice: Prng) => RingEffect[];
   /** Called for each incoming message. Returns the message to process, or undefined to drop it. */
   readonly heard?: (message: RingMessage, to: NodeId) => RingMessage | undefined;

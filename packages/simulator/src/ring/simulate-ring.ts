@@ -21,7 +21,7 @@ const PAUSE_MS_MAX = 250;
  * most 30 s.
  */
 const HEAL_MS_MAX = 36_000;
-/** Number of 50 ms polls for which a ring must remain stable to count as final. */
+/** Number of 50 ms polls for which a ring must remain stable to be considered final. */
 const STANDS_LOOKS = 8;
 
 /** Number of 50 ms polls within which all queued payloads must be sent. */

@@ -1,6 +1,6 @@
 /**
- * Formats the status of clones. Healthy instances are listed together, and each other instance gets its own line
- * (B8.4).
+ * Formats the status of clones. Healthy instances are listed together, and each of the other instances gets its own
+ * line (B8.4).
  */
 import { compareNodeNames } from '../read/names.ts';
 import type { ClusterNode } from '../model/node.ts';
@@ -59,7 +59,7 @@ function cloneTitle(clone: ClusterResource, isDemoted: boolean): string {
   const flags = [
     ...(clone.isPromotable ? ['promotable'] : []),
     ...(clone.isUnique ? ['unique'] : []),
-    // A clone that is not allowed to be promoted is shown as disabled, like a stopped one.
+    // A clone that is not allowed to be promoted is shown as disabled, as a stopped clone is.
     ...(isDemoted ? ['disabled'] : []),
     ...resourceStatusFlags(clone),
   ];

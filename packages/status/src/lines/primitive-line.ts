@@ -126,8 +126,8 @@ function careFlag({ isBlocked, isManaged, isMaintenance }: ClusterResource): rea
 }
 
 /**
- * Returns true if the resource counts as active. A managed resource on a node that is offline and confirmed off does
- * not.
+ * Returns true if the resource is considered active. A managed resource is not considered active on a node that is
+ * offline and confirmed off.
  */
 export function isSeenActive({ active, isManaged }: ClusterResource): boolean {
   return active.some(({ isOnline, isUnclean }) => isOnline || isUnclean || !isManaged);

@@ -89,7 +89,10 @@ export type StatusFinding =
       readonly reason: string;
     }
   | {
-      /** Once all resources are assigned, check whether the parameters have changed since this failure. */
+      /**
+       * Requests a check, once all resources have been assigned, of whether the parameters have changed since this
+       * failure.
+       */
       readonly kind: 'compare-parameters';
       readonly resource: ClusterResource;
       readonly node: ClusterNode;

@@ -129,7 +129,7 @@ export type ScoreCause =
   | 'collective'
   /** Connection resources and fence devices cannot run on remote or guest nodes. */
   | 'remote-node'
-  /** A resource inside a bundle or guest must run on that bundle's or guest's node. */
+  /** A resource inside a bundle or guest must run on the node of that bundle or guest. */
   | 'guest'
   | { readonly kind: 'location' | 'health' | 'ticket'; readonly id: string }
   /** The promotion score of one member on the node. */

@@ -73,7 +73,7 @@ export function effectiveFailCount(
   return count;
 }
 
-/** Returns the fail count including the failures of the resources that this one launches (A2.10.3). */
+/** Returns the fail count of a resource, including the failures of the resources that it launches (A2.10.3). */
 export function failCountWithLaunched(
   cluster: Cluster,
   resource: ClusterResource,

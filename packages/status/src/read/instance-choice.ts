@@ -146,7 +146,7 @@ function isSurplus(
   return clone.instancesMax !== cluster.nodes.length;
 }
 
-/** Uses the operation history to create a resource that is no longer configured (A2.8.1). */
+/** Uses the operation history to reconstruct a resource that is no longer configured (A2.8.1). */
 function removedResource(
   cluster: Cluster,
   { resource: id, agent, container }: ResourceHistory,

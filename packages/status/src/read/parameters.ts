@@ -1,4 +1,7 @@
-/** Computes the parameters of a resource on a node and of its operations (A1.10, A2.11, B3.1). */
+/**
+ * Computes the parameters of a resource on a node, as well as the parameters of the resource's operations (A1.10,
+ * A2.11, B3.1).
+ */
 import {
   addMissingValues,
   hasRule,
@@ -16,8 +19,8 @@ import { clusterStatusTimeMs } from './node-entries.ts';
 type Values = ReadonlyMap<string, string>;
 
 /**
- * Returns the resource's parameters, which take precedence over its ancestors' (A1.10). Without a node, rules see no
- * node attributes.
+ * Returns the resource's parameters, which take precedence over those of its ancestors (A1.10). If no node is given,
+ * rules are evaluated without node attributes.
  */
 export function instanceParameters(
   cluster: Cluster,

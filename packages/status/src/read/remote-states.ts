@@ -31,7 +31,7 @@ function readDiscovery({ options }: Cluster, node: ClusterNode): void {
   if (node.kind === 'guest' || options.isFencing) node.isProbed = false;
 }
 
-/** Determines whether a remote or guest node is online from its connection and launcher (A2.5.1). */
+/** Uses the connection and launcher of a remote or guest node to determine whether the node is online (A2.5.1). */
 export function determineRemoteOnline(node: ClusterNode): void {
   const { connection } = node;
   if (connection === undefined) {

@@ -35,7 +35,7 @@ type Measured = {
 };
 
 /**
- * Returns the resident memory in MB, including shared pages, because the arbitrator is the only Node.js process on a
+ * Returns the resident memory in MB. Shared pages are included because the arbitrator is the only Node.js process on a
  * dedicated host.
  */
 function residentMb(pid: number | undefined): number {

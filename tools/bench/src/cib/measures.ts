@@ -29,7 +29,7 @@ const TURN_SECONDS = 3;
  */
 const UNCOUNTED_SECONDS = 10;
 const WRITERS = 16;
-/** Number of runs of a short command, of which the median is used. */
+/** Number of times that a short command is run. The median result is used. */
 const TRIES = 5;
 
 export const CIB_TARGETS = {

@@ -8,7 +8,8 @@ import { monotonicNow } from '@holdfast/base';
 
 const PAUSE_MS = 10;
 /**
- * A connection to an address that has moved will hang, so additional connections are opened until a commit succeeds.
+ * A connection hangs if its destination address has moved to another node, so additional connections are opened until
+ * a commit succeeds.
  */
 const RETRY_MS = 50;
 const SILENCE_MS = 2000;

@@ -1,5 +1,5 @@
 /**
- * Runs the same benchmark against Corosync if it is installed, using real daemons in namespaces and a small C client.
+ * If Corosync is installed, runs the same benchmark against it, using real daemons in namespaces and a small C client.
  */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
@@ -139,7 +139,7 @@ export async function startBenchmarkedCorosync(
     await sleep(300);
     rmSync(directory, { recursive: true, force: true });
   };
-  // The mounts must exist before a client looks for its daemon in them.
+  // The mounts must exist before a client tries to reach its daemon through them.
   await sleep(400);
   for (const node of nodes) node.connect(client.path);
   while (!nodes.every(({ memberCount }) => memberCount === choice.nodes)) {

@@ -1,4 +1,7 @@
-/** Returns the proportional set size of a process in kB, which counts shared memory proportionally. */
+/**
+ * Returns the proportional set size of a process in kB. This measure divides shared memory among the processes that
+ * share it.
+ */
 import { readFileSync } from 'node:fs';
 
 export function benchmarkMemoryKb(pid: number | undefined): number {

@@ -16,7 +16,7 @@ const SOME = 100;
 const START_MS_MAX = 900_000;
 /** Six monitor intervals. */
 const IDLE_MS = 60_000;
-/** Every monitor has reached its steady state after two intervals. */
+/** Every monitor reaches its steady state within two intervals. */
 const STEADY_MS = 20_000;
 /** Pause after a change, while the daemons are still writing files and collecting garbage. */
 const REST_MS = 2000;

@@ -1,6 +1,6 @@
 /**
- * Entry point of `npm run bench -- scheduler`. Benchmarks the scheduler on clusters of increasing size, and Pacemaker on
- * the same files.
+ * Entry point of `npm run bench -- scheduler`. Benchmarks the scheduler on clusters of increasing size, and benchmarks
+ * Pacemaker on the same files.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -65,8 +65,8 @@ function print({ n, nodes, state, engine, reference }: Row): void {
 const HISTORIES_MAX = 40_000;
 
 /**
- * Returns the inputs to measure. The sizes of one series run consecutively, so that they see nearly the same host
- * conditions.
+ * Returns the inputs to measure. All sizes in a series are measured consecutively so that host conditions are nearly
+ * the same for each.
  */
 function sizes(isQuick: boolean): readonly BenchSize[] {
   const nodeCounts = isQuick ? [8] : [2, 8, 32];

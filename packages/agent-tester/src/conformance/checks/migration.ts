@@ -77,7 +77,10 @@ function migrationMeta(
   return { migrate_source: source, migrate_target: target };
 }
 
-/** Returns the judge for a migration action. Most failures yield only advice, because the peer does not exist. */
+/**
+ * Returns the function that evaluates a migration action. Most failures are reported only as advice, because the peer
+ * does not exist.
+ */
 function judgeMigration(action: string): NonNullable<AgentCheck['judge']> {
   return ({ codes: [code], ends: [end] }) => {
     if (code === OCF.ok) return NO_FINDINGS;

@@ -88,7 +88,7 @@ export function hasAction(action: string): NonNullable<AgentCheck['appliesTo']> 
   return ({ metadata }) => hasTestedAction(metadata, action);
 }
 
-/** Returns a judge that expects a monitor to find the service still running. */
+/** Returns an evaluation function that expects a monitor to find the service still running. */
 export function stillRuns(what: string): NonNullable<AgentCheck['judge']> {
   return ({ codes: [code], ends: [end] }) => {
     if (code === OCF.ok) return NO_FINDINGS;

@@ -41,8 +41,8 @@ export function checkUnchanged(
 }
 
 /**
- * Returns true if none of the earlier processes remain. One survivor is enough, because some services start and stop
- * workers at any time.
+ * Returns true if none of the earlier processes remain. A single surviving process shows that the service is still
+ * running, because some services start and stop workers at any time.
  */
 function hasEndedService({ observed, processesBefore }: CheckRun): boolean {
   const left = new Set(observed.processes.first.map(({ pid }) => pid));

@@ -149,8 +149,8 @@ export function describeNodeRemovalRisks(
 }
 
 /**
- * Returns the warnings that removing the node would introduce. For example, the node may have the only fencing delay
- * that prevents a fence race.
+ * Returns the warnings that removing the node would introduce. For example, the node may be the only one with a
+ * fencing delay, which prevents a fence race.
  */
 function newNodeRemovalWarnings(
   cib: XmlElement,
@@ -273,7 +273,7 @@ async function filesOfNode(shell: CrmShell): Promise<Result<readonly string[], s
   const keys = confs.map((each) => join(dirname(each), 'authkey'));
   // The watchdog may be monitoring this cluster's shared disks, and would reset the host if they disappeared.
   const watchdog = join(root, WATCHDOG_CONF_PATH);
-  // With the certificates, the host could still impersonate this cluster.
+  // If the host kept the certificates, it could still impersonate this cluster.
   const certificates = conf.quorum.device === undefined ? [] : ARBITRATOR_CERTIFICATE_PATHS;
   const secrets = [
     ...(key === undefined ? [] : [key]),

@@ -68,7 +68,7 @@ async function commitForTime(
       'commit confirmed: expected a duration such as 5m, found 0',
       SHELL_EXIT_USAGE,
     );
-  // Report a usage error, because otherwise the end of a script would commit the changes permanently.
+  // Report a usage error, because otherwise the changes would be committed permanently at the end of a script.
   if (shell.cibFile !== undefined)
     return reportShellError(
       shell,

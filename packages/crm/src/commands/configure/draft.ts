@@ -43,8 +43,7 @@ import { confirmDraftEffects } from './simulate.ts';
 const SHELL_EXIT_CONFLICT: ShellExitCode = 103;
 
 /**
- * Returns this session's draft. While the draft has no changes, it is reloaded so that it reflects the current
- * configuration.
+ * Returns this session's draft. A draft that has no changes is reloaded so that it reflects the current configuration.
  */
 async function currentDraft(shell: CrmShell): Promise<Result<ConfigureDraft, RpcFault>> {
   const { draft } = shell;
@@ -75,7 +74,7 @@ export const DRAFT_CHANGES = {
   discard: discardDraft,
   refuseLine: (shell: CrmShell, command: string, line: number): void => {
     if (command !== 'commit') shell.refusedLines.push(line);
-    // If a commit was applied, it leaves no pending changes, even if problems then occurred in the cluster.
+    // A commit that was applied leaves no pending changes, even if problems occurred in the cluster afterward.
     else if (DRAFT_CHANGES.arePending(shell)) shell.refusedCommit ??= line;
   },
 };
@@ -254,8 +253,8 @@ function reportDraftFaults(
 }
 
 /**
- * Returns true if the problem blocks the commit. A missing fence device is only a warning, so that the user can take
- * the steps needed to configure one.
+ * Returns true if the problem blocks the commit. A missing fence device is only a warning, so that the user can still
+ * commit the changes needed to configure one.
  */
 function isStopping(fault: CibFault): boolean {
   return fault.severity === 'error' && !(fault.element === 'resources' && fault.attribute === '');

@@ -46,7 +46,7 @@ const SELECTION = {
   help: 'or a selector: changed, type:T, tag:T, related:ID; combine them with "and" or "or"',
 } as const;
 
-/** Arguments of `simulate`. The extra output that crmsh's `ptest` makes optional is always shown. */
+/** Arguments of `simulate`. The extra output that is optional in crmsh's `ptest` is always shown. */
 const SIMULATION_PARTS = {
   name: 'PART',
   kind: ['scores', 'actions', 'utilization', 'nograph', 'v', 'vv', 'vvv', 'vvvv'],

@@ -50,7 +50,10 @@ export function objectPlaceFinder(
   };
 }
 
-/** Maps every ID to the object that contains it. Members follow their group, so they override the group's entries. */
+/**
+ * Maps every ID to the object that contains it. Members are processed after their group, so they override the group's
+ * entries.
+ */
 function ownersById(cib: XmlElement): ReadonlyMap<string, string> {
   const owners = new Map<string, string>();
   const referring = new Map<string, string>();

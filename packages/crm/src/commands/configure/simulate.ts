@@ -41,8 +41,8 @@ export async function confirmDraftEffects(
 }
 
 /**
- * Asks the user to confirm the restoration of an earlier version. In an interactive session, the subsequent commit
- * asks instead.
+ * Asks the user to confirm the restoration of an earlier version. In an interactive session, confirmation is requested
+ * by the subsequent commit instead.
  */
 export async function confirmVersionEffects(
   shell: CrmShell,

@@ -184,8 +184,8 @@ async function set(
 }
 
 /**
- * Opens the file in an editor. If the daemon would not start with the edited version, it is not written, and the user
- * can edit it again.
+ * Opens the file in an editor. If the daemon would not start with the edited version, the file is not written, and the
+ * user can edit it again.
  */
 async function edit(shell: CrmShell): Promise<ShellExitCode> {
   const read = await corosyncConfShowCommand(shell);

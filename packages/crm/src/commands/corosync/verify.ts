@@ -122,7 +122,7 @@ function rulesOf(conf: CorosyncConf): readonly string[] {
   return effective?.ok === true ? describeCorosyncQuorumRules(conf.nodes, effective.value) : [];
 }
 
-/** Reports whether a reload would change anything, if a daemon is running on this host. */
+/** If a daemon is running on this host, reports whether a reload would change anything. */
 async function compareWithRunning(shell: CrmShell): Promise<void> {
   const answer = await callDaemonFromShell(shell, 'corosync.reload', {
     dry: true,

@@ -40,12 +40,15 @@ export function isConfirmedByHand(fence: FenceRecord): boolean {
   return fence.isConfirmedByHand ?? isLegacyManualConfirmation(fence);
 }
 
-/** If fencing finishes while its target is still a member, the loss may be detected up to this much later. */
+/**
+ * Maximum time between the end of a fencing operation and the detection of the node's loss, if fencing finishes while
+ * its target is still a member.
+ */
 const BEFORE_LOSS_MS = 60_000;
 
 /**
- * Returns the fencing operation that began the node's current absence. The link state shows whether the node has
- * rejoined since.
+ * Returns the fencing operation for the node's current absence, or undefined if there is none. Fencing from before the
+ * node last rejoined does not count.
  */
 function fenceSinceLoss(facts: ClusterFacts, name: string): FenceRecord | undefined {
   const fence = facts.fences.findLast(

@@ -27,7 +27,7 @@ export type Answer = {
   readonly sinceMs: number | null;
 };
 
-/** An explanation with the details that `--all` and `--json` add. */
+/** An explanation that includes the additional details shown by `--all` and `--json`. */
 export type FullAnswer = Answer & {
   readonly record: readonly string[];
   readonly facts: Readonly<Record<string, unknown>>;

@@ -61,7 +61,8 @@ export function explainFailover(facts: ClusterFacts, question: FailoverQuestion)
   }
   const steps = stepsOf(failover);
   const { events, ...rest } = failover;
-  // Fencing reasons are stripped here and taken from the daemon instead, which removes secrets from them.
+  // Fencing reasons are stripped here and fetched from the daemon instead, because the daemon removes secrets from
+  // them.
   const told = events.map(
     (line) => `${preciseClockText(line.atMs)}  ${describeEvent(failover, line)}`,
   );
@@ -155,8 +156,8 @@ function hasRecoveryBegun({ fencedMs, resources }: Failover): boolean {
 }
 
 /**
- * Returns true if this node performed the last recovery and has been running ever since, so that other logs would add
- * nothing.
+ * Returns true if this node performed the last recovery and has been running ever since, in which case the other
+ * nodes' logs would add nothing.
  */
 export function isOwnLogEnough(facts: ClusterFacts, question: FailoverQuestion): boolean {
   const failover = chooseFailover(facts, question);

@@ -130,7 +130,7 @@ function explainFailures(
   const last = powerCutsOf(facts, name).findLast(({ state }) => state === 'failed');
   const by = last === undefined ? '' : ` by ${namesText([...last.tried, last.origin])}`;
   const devices = devicesOf(facts, name);
-  // Failures of requests by an operator are not counted, so the counted one need not be the last.
+  // Failed operator requests are not counted, so the last counted failure is not necessarily the most recent one.
   const counted = powerCutsOf(facts, name).findLast(({ detail }) => detail === reason);
   const { lastDevice = legacyFenceDevice(reason) } = counted ?? {};
   const device = devices.find((id) => id === lastDevice) ?? devices[0];
@@ -154,7 +154,7 @@ function explainFailures(
   };
 }
 
-/** Explains why no fencing operation has been ordered yet. */
+/** Explains why fencing has not been requested yet. */
 function explainNotBegun(facts: ClusterFacts, { name }: ClusterNode): Obstacle {
   const confirm = confirmWays(facts, name);
   if (facts.ledger()?.explainNode(name)?.fence !== undefined) {

@@ -43,7 +43,7 @@ function localFaultOf(
   { interfaces, cluster }: ClusterFacts,
   { state, localAddress = '' }: LinkRecord,
 ): LinkFault | undefined {
-  // The daemon reports whether its address is usable, and the host's interfaces show why it is not.
+  // The daemon reports only whether its address is usable. If the address is unusable, the host's interfaces show why.
   if (state !== 'no-interface' || interfaces === undefined || localAddress === '') return undefined;
   return interfaceFault(interfaces, localAddress, cluster.node);
 }

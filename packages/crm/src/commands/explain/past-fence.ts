@@ -1,5 +1,5 @@
 /**
- * Explains a finished fencing operation: why it was ordered, which member executed it, and which attempts failed
+ * Explains a finished fencing operation: why it was requested, which member executed it, and which attempts failed
  * before it.
  */
 import { fencedFailureText } from '@holdfast/crm-status';
@@ -35,8 +35,8 @@ export function explainPastFence(facts: ClusterFacts, fence: FenceRecord): Answe
 }
 
 /**
- * Returns the reason for fencing. A manual confirmation has none of its own, so the reason of the last failed attempt
- * is used.
+ * Returns the reason for fencing. A manual confirmation has no reason of its own, so the reason recorded for the last
+ * failed attempt is used.
  */
 function causeOf(fence: FenceRecord, failed: readonly FenceRecord[]): string | undefined {
   return (

@@ -1,6 +1,6 @@
 /**
- * Implements `crm fence race`, which shows for each possible network split which node fences which, when, and which
- * one survives.
+ * Implements `crm fence race`, which shows, for each possible network split, which node fences which other node, when
+ * it does so, and which node survives.
  */
 import { formatDuration, milliseconds } from '@holdfast/base';
 import type { FenceCut, FenceRace } from '@holdfast/ipc';

@@ -1,4 +1,7 @@
-/** Implements `crm explain --at`, which explains a past decision by using the input CIB stored with it. */
+/**
+ * Implements `crm explain --at`, which explains a past decision by using the input CIB that was stored with that
+ * decision.
+ */
 import { epochMs } from '@holdfast/base';
 import { describeCibReadFault, readCib } from '@holdfast/cib';
 import { simulateWhatIf } from '@holdfast/scheduler';

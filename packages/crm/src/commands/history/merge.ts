@@ -58,8 +58,8 @@ export function mergeNodeHistories(histories: readonly NodeHistory[]): ClusterHi
 }
 
 /**
- * Identifies a replicated event by its fields, because members running different versions word its message
- * differently.
+ * Identifies a replicated event by its fields, because the wording of its message can differ between members that run
+ * different versions.
  */
 function keyOf(line: DaemonLogLine): string {
   const { node, members, isOff, operation } = isReplicatedEvent(line) ? logFieldsOf(line) : {};
@@ -69,8 +69,8 @@ function keyOf(line: DaemonLogLine): string {
 }
 
 /**
- * Returns how far the second node's clock is ahead of the first, computed as the median difference for the events that
- * occur exactly once in each log.
+ * Returns how far the second node's clock is ahead of the first node's, computed as the median time difference of the
+ * events that occur exactly once in each log.
  */
 function clockDifferenceMs(
   known: readonly DaemonLogLine[],

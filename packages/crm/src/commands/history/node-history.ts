@@ -69,10 +69,10 @@ function missingDecisions(node: string, { code, message }: RpcFault): string {
     : `the decisions made by ${node} are unavailable: ${message}`;
 }
 
-/** Events that are omitted because they are redundant or of no interest. */
+/** Events that are omitted because they are redundant or irrelevant. */
 const UNTOLD =
   /^(configuration|decision|ring|ring-priority|nodes|schedule|recurring-ended|tool|link-mtu)$/;
-/** The info-level events to include. All others are intermediate steps. */
+/** The info-level events to include. All other info-level events report only intermediate steps. */
 const TOLD_INFOS: ReadonlySet<string> = new Set(['op-done', 'transition', 'gather', 'move-done']);
 
 function eventOf(line: string): readonly DaemonLogLine[] {

@@ -1,9 +1,9 @@
-/** Queries the daemon for transient attribute values that the CIB does not show. */
+/** Queries the daemon for transient attribute values that are not visible in the CIB. */
 import { callDaemonFromShell, type CrmShell } from '../../core/shell.ts';
 
 /**
- * Returns a message if the daemon has a value that differs from the CIB because it is private or still dampened, and
- * undefined otherwise.
+ * Returns a message if the daemon's value differs from the one in the CIB because the attribute is private or its
+ * update is still being dampened. Otherwise returns undefined.
  */
 export async function newerAttributeValue(
   shell: CrmShell,

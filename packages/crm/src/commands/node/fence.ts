@@ -16,8 +16,8 @@ import {
 } from '../../core/shell.ts';
 
 /**
- * Returns the node's name as the cluster spells it, or the name of the connected node if `name` is undefined. An
- * unknown name is an error with a suggestion.
+ * Returns the node's name as spelled in the cluster, or the name of the connected node if `name` is undefined. An
+ * unknown name produces an error that includes a suggestion.
  */
 export async function resolveNodeName(
   shell: CrmShell,

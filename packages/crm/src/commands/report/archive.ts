@@ -20,7 +20,10 @@ export async function writeReportTexts(
   }
 }
 
-/** Unpacks another node's report without its overview, and redacts it again with the secrets known on this node. */
+/**
+ * Unpacks another node's report, except for its overview, and redacts the report again using the secrets known on this
+ * node.
+ */
 export async function unpackNodeReport(
   directory: string,
   archive: Uint8Array,

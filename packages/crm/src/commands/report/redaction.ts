@@ -41,8 +41,8 @@ function spellingsOf(value: string): readonly string[] {
 }
 
 /**
- * Matches the rollback data of a change that is awaiting confirmation. This data contains values that are no longer
- * active.
+ * Matches the rollback data of a change that is awaiting confirmation. This data contains old values that are no
+ * longer in the active configuration.
  */
 const UNCONFIRMED = /(\bunconfirmed-commits=")[^"]*/g;
 /** The quotes of an element are escaped when it is inside JSON. */

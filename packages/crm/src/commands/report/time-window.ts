@@ -40,7 +40,7 @@ export function parseMoment(text: string, nowMs: number): Result<number, string>
     : ok(at);
 }
 
-/** Parses a time such as `21:02` as today, or as yesterday if that would be in the future. */
+/** Interprets a time such as `21:02` as that time today, or yesterday if that time has not yet been reached today. */
 function lastTimeOfDay(text: string, nowMs: number): number | undefined {
   const [, hours, minutes, seconds = '0'] =
     /^([01]?\d|2[0-3]):([0-5]\d)(?::([0-5]\d(?:\.\d{1,3})?))?$/.exec(text) ?? [];

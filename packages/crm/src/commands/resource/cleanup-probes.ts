@@ -10,7 +10,7 @@ type CleanupExtent = {
   readonly node: string | undefined;
 };
 
-/** Waits for the probes. `cib` is the CIB from before the cleanup. */
+/** Waits for the probes. `cib` is the CIB as it was before the cleanup. */
 export async function waitForCleanupProbes(
   shell: CrmShell,
   cib: XmlElement,

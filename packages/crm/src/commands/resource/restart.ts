@@ -69,8 +69,8 @@ async function whenStarted(
 }
 
 /**
- * Restarts one resource. `running` holds the primitives that were active beforehand; the restart is complete when all
- * of those that stopped along with the resource are running again.
+ * Restarts one resource. `running` holds the primitives that were active beforehand. The restart is complete when
+ * every one of them that was stopped along with the resource is running again.
  */
 async function restartOne(
   shell: CrmShell,

@@ -69,8 +69,8 @@ export async function runSecretCommand(
 }
 
 /**
- * Sets a secret. If no value is given, prompts for it without echo, because a command line may be saved in the
- * history of other programs.
+ * Sets a secret. If no value is given, prompts for it without echo, because other programs may save a command line in
+ * their history.
  */
 async function setSecret(shell: CrmShell, input: SecretInput): Promise<ShellExitCode> {
   const prompt = `${input.parameter} of ${input.resource}: `;

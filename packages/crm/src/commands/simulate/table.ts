@@ -1,4 +1,4 @@
-/** The options of `crm simulate`, for help and completion. They are parsed in simulate-options.ts. */
+/** The options of `crm simulate`, for help and completion. They are parsed in options.ts. */
 import type { ShellOption } from '../../core/command-table.ts';
 
 const NODE = { name: 'NODE', kind: 'node' } as const;

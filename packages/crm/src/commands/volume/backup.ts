@@ -1,4 +1,4 @@
-/** Backs up a disk whose data is about to be discarded to an image file on the same node. */
+/** Backs up a disk to an image file on the same node before the disk's data is discarded. */
 import { fail, ok, type Result } from '@holdfast/base';
 import {
   describeDrbdFailure,

@@ -14,7 +14,7 @@ export type VolumeCopies = {
   readonly faults: readonly string[];
 };
 
-/** sudo and ssh leave /usr/sbin out of PATH. */
+/** sudo and ssh do not include /usr/sbin in PATH. */
 const AS_ROOT = 'export PATH="$PATH:/usr/sbin:/sbin" LC_ALL=C; exec "$@"';
 
 export function drbdHostOf(access: ClusterHostAccess, timeoutMs?: number): DrbdHost {

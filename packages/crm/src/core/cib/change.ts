@@ -32,7 +32,7 @@ import {
 } from '../shell.ts';
 import { typedWordsOfChange } from './recorded-commands.ts';
 
-/** Maximum number of attempts for a change that conflicts with another user's. */
+/** Maximum number of attempts for a change that conflicts with another user's change. */
 export const CIB_CHANGE_ATTEMPTS_MAX = 5;
 
 export type FetchedCib = { readonly cib: XmlElement; readonly version: string };

@@ -6,7 +6,7 @@ import { cibSecretValues, everyElement, type XmlElement } from '@holdfast/cib';
 import { fetchPrivateNames } from './private-parameters.ts';
 import type { CrmShell } from '../shell.ts';
 
-/** Commands whose arguments (XML or a shell command) may contain anything, and are omitted. */
+/** Commands whose arguments are omitted because they are XML or a shell command and may therefore contain anything. */
 const OPAQUE = /^(xml|filter)$/;
 
 export function describeTypedCommand(level: string, words: readonly string[]): string {
@@ -29,7 +29,10 @@ function maskTypedWord(word: string, at: number, words: readonly string[]): stri
   return isValue || word.includes('://') ? SECRET_MASK : maskSecretsInText(word);
 }
 
-/** Records the current command if it changed the draft, to describe the commit later. Call this after each command. */
+/**
+ * Records the current command if it changed the draft, so that the commit can be described later. Call this after each
+ * command.
+ */
 export function rememberDraftCommand(shell: CrmShell, before: unknown): void {
   const { draft } = shell;
   if (draft !== undefined && draft.cib !== draft.before && draft.cib !== before)

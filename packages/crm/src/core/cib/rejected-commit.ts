@@ -8,7 +8,7 @@ import { fetchPrivateNames } from './private-parameters.ts';
 import { callDaemonFromShell, type ConfigureDraft, type CrmShell } from '../shell.ts';
 import { typedWordsOfChange } from './recorded-commands.ts';
 
-/** This limit is higher than the number of reasons that the daemon keeps. */
+/** This limit is higher than the number of reasons that the daemon retains. */
 const REASONS_MAX = 16;
 
 /** Reports a rejected commit. Errors, such as from an older daemon or an ACL denial, are ignored. */

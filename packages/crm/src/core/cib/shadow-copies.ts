@@ -1,6 +1,6 @@
 /**
- * Shadow copies of the configuration for trying out changes, stored in the same directory as those of `crm_shadow`.
- * The original is saved next to each copy, so that a commit applies only the changes made in the copy.
+ * Shadow copies of the configuration, used for trying out changes. They are stored in the directory that `crm_shadow`
+ * uses. The original is saved next to each copy, so that a commit applies only the changes made in the copy.
  */
 import { readdir, rm } from 'node:fs/promises';
 import { homedir } from 'node:os';

@@ -71,7 +71,10 @@ export async function completeObjectWords(
   }
 }
 
-/** Returns the resources that are not on the line yet, which excludes the new resource and its members. */
+/**
+ * Returns the resources that are not yet on the command line, so the new resource and its existing members are
+ * excluded.
+ */
 async function membersFor(
   shell: CrmShell,
   given: readonly string[],

@@ -90,8 +90,8 @@ export async function completionCandidates(
 }
 
 /**
- * Returns the candidates for `explain`. `given` holds the words that include the subject, or is undefined if the
- * subject itself is being completed.
+ * Returns the candidates for `explain`. `given` holds the preceding words, including the subject, or is undefined if
+ * the subject itself is being completed.
  */
 async function explainCandidates(
   shell: CrmShell,

@@ -22,7 +22,7 @@ export class HistorySearch {
   #wanted: string | undefined;
   #found = 0;
   #text = '';
-  /** The line before the search began, which Ctrl-G restores. */
+  /** The text of the line before the search began. Ctrl-G restores this text. */
   #before = '';
 
   constructor(commands: readonly string[]) {
@@ -40,7 +40,7 @@ export class HistorySearch {
     if (key.name === 'backspace') return this.#look(this.#wanted.slice(0, -1), 0);
     const isCharacter =
       key.ctrl !== true && key.meta !== true && /^[^\x00-\x1f\x7f]$/u.test(key.sequence ?? '');
-    // Enter runs the match, and other keys edit it.
+    // Enter runs the matching command, and other keys start editing it.
     return isCharacter
       ? this.#look(this.#wanted + (key.sequence ?? ''), this.#found)
       : this.#end(undefined);

@@ -5,7 +5,7 @@ import { makeCertificateRequest } from '@holdfast/certificates';
 import type { SshConnection } from '@holdfast/remote';
 import type { CrmShell } from '../../../core/shell.ts';
 
-/** ssh leaves /usr/sbin out of PATH. */
+/** The PATH of an ssh session does not include /usr/sbin. */
 const PATH = 'PATH="$PATH:/usr/sbin:/sbin"';
 const QNETD_DATABASE = '/etc/corosync/qnetd/nssdb';
 

@@ -1,6 +1,6 @@
 /**
- * Checks that run before an arbitrator is added: whether the cluster's name is already in use there, and whether the
- * arbitrator is on a suitable network.
+ * Checks performed before an arbitrator is added: whether the cluster's name is already in use on the arbitrator, and
+ * whether the arbitrator is on a suitable network.
  */
 import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';

@@ -33,7 +33,10 @@ export type ClusterHealthInput = {
 const CLOCK_MS_MAX = 1000;
 const DISK_PERCENT_MIN = 5;
 const DISK_BYTES_MIN = 100 * 1024 * 1024;
-/** Maximum age of a fencing check, in days. If a device has gone unused for longer, its password may have changed. */
+/**
+ * Maximum age of a fencing check, in days. If a device has not been used within this period, its password may have
+ * changed unnoticed.
+ */
 const PROOF_DAYS_MAX = 30;
 const DAY_MS = 24 * 60 * 60_000;
 const RIVALS = ['pacemaker.service', 'corosync.service'];

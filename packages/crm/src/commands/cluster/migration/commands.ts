@@ -39,8 +39,8 @@ const PACEMAKER_DAEMONS: ReadonlySet<string> = new Set([
 const DAEMON_RUNS = 'Holdfast is running on this host; run crm cluster stop on every node first';
 
 /**
- * Returns an error if a copy of the configuration is in use. The switch affects the live cluster, which the user must
- * not confuse with the copy.
+ * Returns an error if a copy of the configuration is in use. The switch affects the live cluster, and the user might
+ * otherwise assume that it affects only the copy.
  */
 function obstacleOfCopy({ cibFile }: CrmShell): string | undefined {
   return cibFile === undefined ? undefined : nothingRunsInCibFile(cibFile.path).message;

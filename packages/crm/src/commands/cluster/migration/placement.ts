@@ -1,6 +1,6 @@
 /**
- * Runs both schedulers on the same CIB to check whether the switch would move any resource. For a stopped cluster, it
- * compares what they would start and where.
+ * Runs both schedulers on the same CIB to check whether the switch would move any resource. For a stopped cluster, the
+ * check compares which resources each scheduler would start and where.
  */
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

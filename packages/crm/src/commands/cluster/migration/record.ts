@@ -13,7 +13,10 @@ export type PacemakerMoveRecord = {
   readonly files: readonly { readonly path: string; readonly sha256: string }[];
   /** The systemd units that were enabled before the migration. */
   readonly units: readonly string[];
-  /** False while the migration is in progress. Repeating the command then restarts it from the beginning. */
+  /**
+   * False while the migration is in progress. If the command is repeated in that state, the migration restarts from
+   * the beginning.
+   */
   readonly isDone: boolean;
 };
 

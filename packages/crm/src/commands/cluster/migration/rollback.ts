@@ -65,7 +65,7 @@ async function readCibAt(path: string): Promise<Result<CibFile, string>> {
   return read.ok ? read : fail(`${path}: ${describeCibFileFault(read.fault)}`);
 }
 
-/** Returns Pacemaker's CIB with Holdfast's latest configuration and a version higher than both. */
+/** Returns Pacemaker's CIB with Holdfast's latest configuration and a version higher than that of either CIB. */
 export function writeBackCib({ pacemaker, holdfast }: CibsOfMove): XmlElement {
   const [old, fresh] = [readCibVersion(pacemaker), readCibVersion(holdfast)];
   const configuration = firstChild(holdfast, 'configuration');

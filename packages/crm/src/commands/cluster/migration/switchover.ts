@@ -35,7 +35,7 @@ type NewFile = {
   readonly mode: number;
 };
 
-/** Returns the files that Holdfast reads at startup, generated from Pacemaker's. */
+/** Returns the files that Holdfast reads at startup, generated from Pacemaker's files. */
 export function holdfastFilesFor(cluster: PacemakerCluster): readonly NewFile[] {
   const { confText, conf, cib, key } = cluster;
   const sbd = cluster.sbd?.content;

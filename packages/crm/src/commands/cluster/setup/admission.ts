@@ -59,8 +59,8 @@ type TakeConfRequest = {
   readonly kind: 'take-conf';
   readonly conf: string;
   /**
-   * Whether to reload. After a failed `admit`, this is set for the last member whose old file is restored, so that the
-   * running configuration matches the files again.
+   * Whether to reload the configuration. After a failed `admit`, this is set for the last member whose old file is
+   * restored, so that the running configuration matches the files again.
    */
   readonly isReloaded?: boolean;
   /** If set, the member only checks whether it would accept the file, and returns its current one. */
@@ -93,7 +93,7 @@ export type AdmissionAnswers = SshAnswers & {
 };
 
 export type AdmissionResult<Value> = Result<Value, string> & {
-  /** Set if the new node did not join in time, which points to the network between the hosts. */
+  /** Set if the new node did not join in time, which suggests a network problem between the hosts. */
   readonly isMembershipTimeout?: boolean;
 };
 

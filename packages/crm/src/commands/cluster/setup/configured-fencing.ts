@@ -40,8 +40,8 @@ export function configuredFenceDeviceId(cib: XmlElement, kind: FenceKind): strin
 }
 
 /**
- * Returns the fencing delay that one node of a two-node cluster needs in order to power off its peer first, whichever
- * device it uses.
+ * Returns the fencing delay that ensures that one node of a two-node cluster powers off its peer first, regardless of
+ * which device the node uses.
  */
 export function neededFenceDelay(cib: XmlElement): string {
   const delays = fenceDevices(cib).map((device) => {

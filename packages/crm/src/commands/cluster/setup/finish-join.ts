@@ -1,4 +1,4 @@
-/** The last steps after a host has joined: configures its fence device and reports the remaining risks. */
+/** The last steps after a host has joined: configuring its fence device and reporting the remaining risks. */
 import { ok, sameNodeName } from '@holdfast/base';
 import {
   type FenceKind,
@@ -19,7 +19,7 @@ import type { AdmissionAnswers } from './admission.ts';
 import { configureFencing, drillFencing, fencingDangers } from './fence-device.ts';
 import { writeSetupRecord } from './record.ts';
 
-/** This file is written only when a node itself is set up, so it must be copied to existing nodes manually. */
+/** This file is written only during a node's own setup, so it must be copied to existing nodes manually. */
 const WATCHDOG_THERE =
   'copy /etc/holdfast/sbd from this host to each of those nodes, then run crm cluster restart on them';
 

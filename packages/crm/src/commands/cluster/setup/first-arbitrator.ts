@@ -35,7 +35,7 @@ export async function planFirstArbitrator(
   if (!read.ok) return read;
   const ready = await checkHostForArbitrator(THIS_HOST, read.value);
   if (!ready.ok) return fail([ready.fault]);
-  // After an interrupted setup, the node connected to the arbitrator may be this one.
+  // After an interrupted setup, the node that is connected to the arbitrator may be the local node.
   const fix = 'choose another --name, or omit it to get a unique one';
   const conflict = isRepeated ? undefined : await clusterNameConflict(shell, read.value, fix);
   if (conflict !== undefined) return fail([conflict]);

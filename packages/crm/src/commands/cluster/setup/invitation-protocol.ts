@@ -4,7 +4,9 @@ import { fail, ok, type Result } from '@holdfast/base';
 import { type AdmittingMember, parseAdmissionAnswer } from './member-connection.ts';
 import type { TakeJoinCode } from './join-codes.ts';
 
-/** Ephemeral keys provide forward secrecy: a secret that leaks later cannot decrypt a recorded connection. */
+/**
+ * Ephemeral keys provide forward secrecy: a secret that leaks later cannot be used to decrypt a recorded connection.
+ */
 export const INVITATION_TLS = {
   ciphers: 'ECDHE-PSK-CHACHA20-POLY1305',
   minVersion: 'TLSv1.2',

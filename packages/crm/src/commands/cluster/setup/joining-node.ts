@@ -88,8 +88,9 @@ export async function joinCluster(
 }
 
 /**
- * Reports that this node is already in a cluster. If that is a one-node cluster created on this host, an error is
- * reported, because a user who ran `init` by mistake would otherwise assume that the join had succeeded.
+ * Reports that this node is already in a cluster. If it is in a one-node cluster that was created on this host, this
+ * is reported as an error, because a user who ran `init` by mistake would otherwise assume that the join had
+ * succeeded.
  */
 function reportMembership(shell: CrmShell, { node, cluster, ring }: ClusterStatus): ShellExitCode {
   const isAlone = ring.members.length <= 1 && clusterConfNodes(shell).length <= 1;
@@ -180,8 +181,8 @@ function nodeNameInCluster({ nodes }: Cluster, given: string): string {
 }
 
 /**
- * Returns the setup questions. A replacement node inherits the old node's fence device, so it is asked only for its
- * address.
+ * Returns the setup questions. A replacement node inherits the old node's fence device, so the user is asked only for
+ * the node's address.
  */
 function questionsFor(
   node: string,

@@ -1,4 +1,7 @@
-/** Collects the answers that a setup needs. Prompts for them one by one on a terminal, and never prompts otherwise. */
+/**
+ * Collects the answers that a setup needs. On a terminal, the user is prompted for each answer in turn; otherwise
+ * there are no prompts.
+ */
 import { fail, ok, type Result } from '@holdfast/base';
 import {
   answerSetupUnattended,

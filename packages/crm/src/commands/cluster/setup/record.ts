@@ -50,8 +50,8 @@ export function readSetupConf({ options: { root } }: CrmShell): CorosyncConf | u
 }
 
 /**
- * Returns an error if a different setup was interrupted. Its daemon may still be running, and would keep its own key
- * and configuration.
+ * Returns an error if a different setup was interrupted. The daemon started by that setup may still be running and
+ * would keep its own key and configuration.
  */
 export function obstacleToSetup(
   record: SetupRecord | undefined,

@@ -116,8 +116,8 @@ export async function stopInterruptedSetup(
 }
 
 /**
- * Records a completed step. If that fails, the step is rolled back here, because an unrecorded step would never be
- * rolled back later.
+ * Records a completed step. If recording fails, the step is rolled back immediately, because an unrecorded step would
+ * never be rolled back later.
  */
 async function recordStep(
   shell: CrmShell,

@@ -9,7 +9,7 @@ import {
   timelineSpans,
 } from './states.ts';
 
-/** Two partitions detect their separation within this interval of each other. */
+/** Two partitions detect a split within this interval of each other. */
 const APART_MS = 5000;
 
 export function nodeLanes(

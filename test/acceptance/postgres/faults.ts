@@ -11,7 +11,7 @@ import {
   type MachineName,
   otherMachine,
 } from '@holdfast/harness/machines.js';
-import { DATA, type FaultedPair, WAIT } from './pair.ts';
+import { DATA, type FaultedPair, LIMITS, WAIT } from './pair.ts';
 
 export type FaultContext = {
   readonly pair: FaultedPair;
@@ -22,13 +22,6 @@ export type FaultContext = {
 
 const NO_FAILOVER = /no failover is possible/;
 const POSTMASTER = `$(head -1 ${DATA}/postmaster.pid)`;
-const SETTINGS = [
-  ['max_connections', 50],
-  ['max_worker_processes', 4],
-  ['max_wal_senders', 5],
-  ['max_prepared_transactions', 0],
-  ['max_locks_per_transaction', 32],
-] as const;
 
 const anyNode = ({ primary, standby, random }: FaultContext): MachineName =>
   random.chance(1, 2) ? primary : standby;
@@ -164,7 +157,7 @@ export const FAULTS: Readonly<Record<string, (context: FaultContext) => Promise<
   },
   'change-limit': async (context) => {
     const { pair, primary, standby, random } = context;
-    const [name, least] = SETTINGS[random.below(SETTINGS.length)] ?? SETTINGS[0];
+    const [name, least] = LIMITS[random.below(LIMITS.length)] ?? LIMITS[0];
     await pair.sql(primary, `alter system set ${name} = ${least + random.below(100)}`);
     await restartInMaintenance(context);
     await pair.untilCommit(primary, standby);

@@ -12,6 +12,14 @@ import { PSQL_OPTIONS, startWriter, type Writer } from './writer.ts';
 
 export const DATA = '/srv/postgres/main';
 const PASSWORD = 'of-a-test';
+/** The settings that must be at least as high on a standby as on its primary, with the lowest value to try. */
+export const LIMITS = [
+  ['max_connections', 50],
+  ['max_worker_processes', 4],
+  ['max_wal_senders', 5],
+  ['max_prepared_transactions', 0],
+  ['max_locks_per_transaction', 32],
+] as const;
 export const WAIT = { timeoutMs: 120_000, intervalMs: 300 } as const;
 /** For checks that start the shell. */
 const SLOW_WAIT = { ...WAIT, intervalMs: 1000 } as const;
@@ -124,6 +132,8 @@ clone databases db meta promotable=true notify=true`);
       const found = await this.#findReplicatingPrimary();
       if (found === undefined) return 'no primary has a synchronous standby';
       primary = found;
+      if (await this.#hasLowerLimits(otherMachine(primary), primary))
+        return 'the standby has not yet restarted with the limits of the primary';
       const status = await this.status(primary);
       if (/\.saved contains commits/.test(status))
         for (const name of MACHINE_NAMES) await this.machines.run(name, `rm -rf ${DATA}.saved`);
@@ -133,8 +143,11 @@ clone databases db meta promotable=true notify=true`);
         return (await this.#isSettled(primary)) || status;
       return status;
     };
-    await eventually('the pair replicates again', check, { ...WAIT, intervalMs: 500 });
+    const wait = { ...WAIT, intervalMs: 500 };
+    await eventually('the pair replicates again', check, wait);
     await this.untilCommit(primary);
+    // The commit may have succeeded only because the primary has just stopped waiting for its standby.
+    await eventually('the pair still replicates', check, wait);
     return primary;
   }
 
@@ -151,6 +164,14 @@ clone databases db meta promotable=true notify=true`);
     const sql = "select count(*) from pg_stat_replication where sync_state = 'sync'";
     const counts = await Promise.all(MACHINE_NAMES.map((name) => this.sql(name, sql)));
     return MACHINE_NAMES[counts.indexOf('1')];
+  }
+
+  async #hasLowerLimits(standby: MachineName, primary: MachineName): Promise<boolean> {
+    const sql = `select ${LIMITS.map(([name]) => `current_setting('${name}')`).join(" || ' ' || ")}`;
+    const [own = [], needed = []] = await Promise.all(
+      [standby, primary].map(async (name) => (await this.sql(name, sql))?.split(' ').map(Number)),
+    );
+    return needed.some((value, index) => (own[index] ?? 0) < value);
   }
 
   async #isSettled(name: MachineName): Promise<boolean> {

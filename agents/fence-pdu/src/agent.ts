@@ -30,7 +30,7 @@ const PARAMETERS = {
     type: 'string',
     default: AUTO_FAMILY,
     values: FAMILY_WORDS,
-    shortdesc: 'PDU family; auto detects it, and generic uses the parameters below',
+    shortdesc: 'PDU family: "auto" to detect it, or "generic" to use the parameters below',
   },
   oid_state: {
     type: 'string',

@@ -5,7 +5,7 @@
 import type { ProgramHelp } from '@holdfast/base';
 
 /** Bash treats `:` and `=` as word breaks, so the prefix up to the last of them is stripped from each candidate. */
-const BASH_CRM = `# Completion for crm, by crm itself.
+const BASH_CRM = `# Completion for crm, which supplies the candidates.
 _crm() {
   local line="\${COMP_LINE:0:COMP_POINT}" word found
   word="\${line##*[[:space:]]}"
@@ -22,7 +22,7 @@ complete -o default -F _crm crm holdfast-crm
 `;
 
 const ZSH_CRM = `#compdef crm holdfast-crm
-# Completion for crm, by crm itself.
+# Completion for crm, which supplies the candidates.
 local -a whole open
 local word help
 while IFS=$'\\t' read -r word help; do

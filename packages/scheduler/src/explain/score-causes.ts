@@ -212,8 +212,18 @@ function unpromotedCause({ cluster, resource }: PlacementQuestion): DecisionCaus
   return cluster.options.isQuorate ? ruleCause('not-promotable') : noQuorumCause(cluster);
 }
 
+/**
+ * DRBD's fence-peer handler adds a constraint with this prefix while only one copy receives the writes, and removes it
+ * after the resynchronization. Deleting it earlier promotes an outdated copy, so no command is suggested for it.
+ */
+const DRBD_FENCE_PREFIX = 'drbd-fence-by-handler-';
+
 function constraintCause({ cluster }: PlacementQuestion, id: string): DecisionCause {
   const removals = [{ kind: 'constraint', id }] as const;
+  if (id.startsWith(DRBD_FENCE_PREFIX)) {
+    const stated = stating({ kind: 'constraint', id, effect: 'outdated-copy' });
+    return { kind: 'constraint', id, ...stated, remedy: undefined, removals };
+  }
   return {
     kind: 'constraint',
     id,

@@ -122,6 +122,8 @@ function constraintText({ id, effect }: Statement<'constraint'>): string {
       return `ticket constraint ${id}: its ticket is not granted, and loss-policy=freeze`;
     case 'exclusive-discovery':
       return `constraint ${id} restricts it to other nodes with resource-discovery=exclusive`;
+    case 'outdated-copy':
+      return `constraint ${id}, which DRBD added because the copy may be outdated (see crm volume status)`;
   }
 }
 

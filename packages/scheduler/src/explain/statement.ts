@@ -68,7 +68,7 @@ export type CauseStatement =
   | {
       readonly kind: 'constraint';
       readonly id: string;
-      readonly effect?: 'ticket' | 'ticket-freeze' | 'exclusive-discovery';
+      readonly effect?: 'ticket' | 'ticket-freeze' | 'exclusive-discovery' | 'outdated-copy';
     }
   | {
       readonly kind: 'option';

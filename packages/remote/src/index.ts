@@ -8,4 +8,5 @@ export {
 export { sshFingerprint } from './host-key.ts';
 export { generateSshKeyPair } from './key-pair.ts';
 export type { SshQuestions } from './questions.ts';
+export { quoteForShell } from './quote.ts';
 export { parseSshTarget, type SshDestination, type SshTarget } from './target.ts';

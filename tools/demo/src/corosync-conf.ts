@@ -19,16 +19,17 @@ export const HOST_NUMBERS = {
 } as const;
 
 export const RING_PORT = 5405;
+export const SERVICE_PORT = 8080;
 export const TOKEN_MS = 1000;
 
 /**
- * Returns `seed` with `${HAONE_ADDR}`, `${HATWO_ADDR}` and `${netaddr}` filled in and the line `token: 1000` added.
- * The example sets no token timeout, and the failover target assumes this value.
+ * Returns `seed` with `${HAONE_ADDR}`, `${HATWO_ADDR}` and `${netaddr}` filled in and a `token` line added.
+ * The example sets no token timeout, and the failover target assumes the default of 1000 ms.
  */
-export function corosyncConf(seed: string, { prefix }: DemoNetwork): string {
+export function corosyncConf(seed: string, { prefix }: DemoNetwork, tokenMs = TOKEN_MS): string {
   const filled = seed
     .replaceAll('${HAONE_ADDR}', `${prefix}.${HOST_NUMBERS.haoneByRelay}`)
     .replaceAll('${HATWO_ADDR}', `${prefix}.${HOST_NUMBERS.hatwoByRelay}`)
     .replaceAll('${netaddr}', `${prefix}.0`);
-  return filled.replace(/^( *)version: 2$/m, `$1version: 2\n$1token: ${TOKEN_MS}`);
+  return filled.replace(/^( *)version: 2$/m, `$1version: 2\n$1token: ${tokenMs}`);
 }

@@ -12,27 +12,43 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { installDrbdPair } from '@holdfast/drbd-lab';
 import { askLabControl, OUTLET_PROCESS_MARK } from '@holdfast/lab';
-import { corosyncConf, HOST_NUMBERS, type DemoNetwork, RING_PORT } from './corosync-conf.ts';
+import {
+  corosyncConf,
+  HOST_NUMBERS,
+  type DemoNetwork,
+  RING_PORT,
+  SERVICE_PORT,
+} from './corosync-conf.ts';
 import { labScenario } from './devices.ts';
+import { installLabHost } from './host/install.ts';
 import { findFreeNetwork } from './network.ts';
 import {
+  absolutePath,
   type DemoDirectory,
+  type DemoNodeName,
   LAB_MAIN,
-  NODE_NAMES,
   PROJECT_DIRECTORY,
   RELAY_MAIN,
   SEED_CONF,
 } from './paths.ts';
 import { endRun, identifyProcess, type RunRecord, writeRunRecord } from './record.ts';
-import type { RelayConfig } from './relay.ts';
+import type { RelayProcessConfig } from './relay.ts';
 import { waitForCondition } from './until.ts';
 
-export const SERVICE_PORT = 8080;
 const READY_LIMIT_MS = 15_000;
 
 /** An expected error that prevents the demonstration from running. Only its message is shown, without a stack trace. */
 export class DemoRefusal extends Error {}
+
+export type ClusterOptions = {
+  /** Whether the cluster may continue to run after this process has exited. */
+  readonly isDetached: boolean;
+  readonly volumeBytes: number;
+  readonly tokenMs?: number;
+  readonly drbdBug?: 'acknowledge-early' | 'promote-outdated';
+};
 
 export type DemoCluster = {
   readonly folder: DemoDirectory;
@@ -49,8 +65,9 @@ export type DemoCluster = {
  */
 export async function startCluster(
   folder: DemoDirectory,
-  outlivesUs: boolean,
+  options: ClusterOptions,
 ): Promise<DemoCluster> {
+  const { isDetached } = options;
   process.chdir(PROJECT_DIRECTORY);
   wipe(folder);
   const net = await findFreeNetwork();
@@ -58,18 +75,18 @@ export async function startCluster(
   const demo = identifyProcess(process.pid);
   if (demo === null)
     throw new Error('/proc does not show this process: the demonstration needs Linux');
-  writeNodes(folder, net);
+  writeNodes(folder, net, options);
   writeFileSync(folder.scenario, JSON.stringify(labScenario(folder, net, mark)));
   let record: RunRecord = { mark, demo, lab: null, relay: null };
   writeRunRecord(folder.record, record);
   const close = (): Promise<number> => endRun(folder.record, record);
   try {
-    const start = starter(folder, mark, outlivesUs);
-    const mode = outlivesUs ? [] : ['--ends-with-parent'];
+    const start = starter(folder, mark, isDetached);
+    const mode = isDetached ? [] : ['--ends-with-parent'];
     const relay = start('relay', [
       RELAY_MAIN,
       folder.relayControl,
-      JSON.stringify(relayConfig(net)),
+      JSON.stringify(relayConfig(folder, net)),
       ...mode,
     ]);
     const lab = start('lab', [LAB_MAIN, folder.scenario, ...mode]);
@@ -114,34 +131,58 @@ function wipe(directory: DemoDirectory): void {
   );
 }
 
-function writeNodes(directory: DemoDirectory, net: DemoNetwork): void {
+function writeNodes(directory: DemoDirectory, net: DemoNetwork, options: ClusterOptions): void {
+  const { tokenMs, volumeBytes, drbdBug } = options;
   const seed = readFileSync(SEED_CONF, 'utf8');
-  for (const name of NODE_NAMES) {
-    const path = join(directory.root(name), 'etc/corosync/corosync.conf');
+  const describe = (name: DemoNodeName) => ({
+    name,
+    root: absolutePath(directory.root(name)),
+    address: `${net.prefix}.${HOST_NUMBERS[name]}`,
+  });
+  const nodes = [describe('haone'), describe('hatwo')] as const;
+  for (const node of nodes) {
+    const path = join(node.root, 'etc/corosync/corosync.conf');
     mkdirSync(dirname(path), { recursive: true });
-    writeFileSync(path, corosyncConf(seed, net));
+    writeFileSync(path, corosyncConf(seed, net, tokenMs));
+    installLabHost({
+      ...node,
+      serviceJournal: absolutePath(directory.journal),
+      addressJournal: absolutePath(directory.addressJournal),
+    });
   }
+  installDrbdPair({
+    nodes,
+    sizeBytes: volumeBytes,
+    ...(drbdBug === undefined ? {} : { injectedBug: drbdBug }),
+  });
 }
 
-function relayConfig({ prefix }: DemoNetwork): RelayConfig {
+function relayConfig(directory: DemoDirectory, { prefix }: DemoNetwork): RelayProcessConfig {
+  const address = (host: keyof typeof HOST_NUMBERS): string => `${prefix}.${HOST_NUMBERS[host]}`;
   return {
     port: RING_PORT,
-    nodes: [`${prefix}.${HOST_NUMBERS.haone}`, `${prefix}.${HOST_NUMBERS.hatwo}`],
-    aliases: [`${prefix}.${HOST_NUMBERS.haoneByRelay}`, `${prefix}.${HOST_NUMBERS.hatwoByRelay}`],
+    nodes: [address('haone'), address('hatwo')],
+    aliases: [address('haoneByRelay'), address('hatwoByRelay')],
+    floatingAddress: {
+      ip: address('service'),
+      port: SERVICE_PORT,
+      journal: absolutePath(directory.addressJournal),
+      machines: { haone: address('haone'), hatwo: address('hatwo') },
+    },
   };
 }
 
-function starter(directory: DemoDirectory, mark: string, outlivesUs: boolean) {
+function starter(directory: DemoDirectory, mark: string, isDetached: boolean) {
   return (name: string, args: readonly string[]): ChildProcess => {
     const output = openSync(join(directory.path, `${name}.out`), 'a');
     const child = spawn(process.execPath, args, {
-      detached: outlivesUs,
+      detached: isDetached,
       // An unused pipe on stdin lets the child detect that this process has exited, for whatever reason.
-      stdio: [outlivesUs ? 'ignore' : 'pipe', output, output],
+      stdio: [isDetached ? 'ignore' : 'pipe', output, output],
       env: { ...process.env, [OUTLET_PROCESS_MARK]: `${mark}/${name}` },
     });
     closeSync(output);
-    if (outlivesUs) child.unref();
+    if (isDetached) child.unref();
     return child;
   };
 }

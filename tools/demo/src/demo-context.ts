@@ -1,6 +1,6 @@
 /** The context of a demonstration step: the environment, access to the nodes, and the results so far. */
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setDrbdLink } from '@holdfast/drbd-lab';
 import type { ClusterStatus } from '@holdfast/ipc';
 import { askLabControl, labNowMs } from '@holdfast/lab';
 import {
@@ -9,7 +9,9 @@ import {
   longestOutageMs,
   type DemoInstanceEndProof,
 } from './judge.ts';
-import { type DemoServiceJournalEntry, parseDemoServiceJournal } from './journal.ts';
+import { HOST_NUMBERS, SERVICE_PORT } from './corosync-conf.ts';
+import { readTextIfExists } from './host/lab-host.ts';
+import { type DemoServiceJournalEntry, followJournal } from './journal.ts';
 import {
   type LogEntry,
   readNodeLog,
@@ -17,60 +19,70 @@ import {
   runDemoCrm,
   queryStatus,
 } from './node-view.ts';
-import { type DemoNodeName, NODE_NAMES, otherNode } from './paths.ts';
+import { type DemoNodeName, NODE_NAMES, nodeRoots, otherNode } from './paths.ts';
 import { type PowerClient, powerClient } from './power-client.ts';
-import type { ServiceProbe } from './probe.ts';
 import type { PromiseRow } from './report.ts';
+import { type Customer, startCustomer } from './shop/customer.ts';
 import type { Timeline } from './timeline.ts';
 import { waitForValue, waitForCondition } from './until.ts';
 import type { DemoCluster } from './demo-cluster.ts';
+import { isVolumeRedundant } from './volume-view.ts';
+
+/** The cluster's own link, and the cable over which the volume is replicated. */
+export type LinkName = 'ring' | 'replication';
 
 export type DemoContext = {
   readonly world: DemoCluster;
   readonly timeline: Timeline;
   /** The PDUs and BMCs. */
   readonly pdu: PowerClient;
-  readonly probe: ServiceProbe;
+  readonly customer: Customer;
   readonly rows: PromiseRow[];
   /** Processes that the demonstration killed itself, for the final overlap check. */
   readonly kills: DemoInstanceEndProof[];
-  link(order: 'cut' | 'heal'): Promise<void>;
+  readonly cutLinks: ReadonlySet<LinkName>;
+  link(name: LinkName, order: 'cut' | 'heal'): Promise<void>;
   crm(name: DemoNodeName, args: readonly string[], input?: string): Promise<CrmResult>;
   status(name: DemoNodeName): Promise<ClusterStatus | undefined>;
   log(name: DemoNodeName, sinceMs: number): LogEntry[];
   /** Returns the last lines that a node's daemon wrote to its terminal. */
   lastWords(name: DemoNodeName, lines: number): string[];
-  journal(): DemoServiceJournalEntry[];
+  journal(): readonly DemoServiceJournalEntry[];
   /** Records a check result and prints it. */
   promise(row: PromiseRow): void;
 };
 
-export function createContext(
-  world: DemoCluster,
-  timeline: Timeline,
-  probe: ServiceProbe,
-): DemoContext {
-  const { folder } = world;
+/** Creates the context and starts the customer. */
+export function createContext(world: DemoCluster, timeline: Timeline): DemoContext {
+  const { folder, net } = world;
+  const cutLinks = new Set<LinkName>();
   const rows: PromiseRow[] = [];
   return {
     world,
     timeline,
-    probe,
+    customer: startCustomer({
+      address: `${net.prefix}.${HOST_NUMBERS.service}`,
+      port: SERVICE_PORT,
+    }),
+    cutLinks,
     rows,
     kills: [],
     pdu: powerClient(folder.labControl),
-    link: async (order) => {
-      await askLabControl(folder.relayControl, { do: order });
+    link: async (name, order) => {
+      if (name === 'ring') await askLabControl(folder.relayControl, { do: order });
+      else setDrbdLink(nodeRoots(folder), order === 'cut' ? 'cut' : 'up');
+      if (order === 'cut') cutLinks.add(name);
+      else cutLinks.delete(name);
     },
     crm: (name, args, input) => runDemoCrm(folder.root(name), args, input),
     status: (name) => queryStatus(folder.root(name)),
     log: (name, sinceMs) => readNodeLog(folder.root(name), sinceMs),
     lastWords: (name, lines) =>
-      readOrNothing(join(folder.lab, `${name}.out`))
+      readTextIfExists(join(folder.lab, `${name}.out`))
         .trimEnd()
         .split('\n')
         .slice(-lines),
-    journal: () => parseDemoServiceJournal(readOrNothing(folder.journal)),
+    journal: followJournal(folder.journal),
     promise: (row) => {
       rows.push(row);
       timeline.verdict(row.held, `${row.promise}: ${row.measured}`);
@@ -78,29 +90,17 @@ export function createContext(
   };
 }
 
-function readOrNothing(path: string): string {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch {
-    return '';
-  }
-}
-
-/**
- * Returns the events that end an instance without a journal entry: recorded power cuts and the demonstration's own
- * kills.
- */
-async function proofsOf(stage: DemoContext): Promise<DemoInstanceEndProof[]> {
-  const events = await stage.pdu.events(0);
-  const cuts = events.flatMap((event): DemoInstanceEndProof[] => {
+/** Returns the recorded power cuts, each of which ends an instance without a journal entry. */
+export async function readPowerCuts(stage: DemoContext): Promise<DemoInstanceEndProof[]> {
+  return (await stage.pdu.events(0)).flatMap((event): DemoInstanceEndProof[] => {
     if (event.kind !== 'machine' || event.power !== 'off') return [];
     return [{ kind: 'power-off', node: event.machine, at: event.at }];
   });
-  return [...cuts, ...stage.kills];
 }
 
 export async function readServiceInstances(stage: DemoContext): Promise<ServiceInstance[]> {
-  return demoInstancesInJournal(stage.journal(), await proofsOf(stage));
+  const proofs = [...(await readPowerCuts(stage)), ...stage.kills];
+  return demoInstancesInJournal(stage.journal(), proofs);
 }
 
 /** Returns how many times the service was started, on any node. */
@@ -143,12 +143,30 @@ export function waitForService(
   });
 }
 
-/** Waits until both nodes report two members, quorum and an idle controller. */
+/** Waits until the customer has `count` more receipts than now. */
+export async function waitForReceipts(
+  { customer }: DemoContext,
+  count: number,
+  limitMs: number,
+): Promise<void> {
+  const wanted = customer.receipts.length + count;
+  await waitForCondition(
+    'the customer is served',
+    limitMs,
+    () => customer.receipts.length >= wanted,
+  );
+}
+
+/** Waits until either node could take over from the other. */
 export async function waitForBothNodes(stage: DemoContext, limitMs: number): Promise<void> {
-  await waitForCondition('both nodes are members, quorate and idle', limitMs, async () => {
-    const [one, two] = await Promise.all(NODE_NAMES.map((name) => stage.status(name)));
-    return isSettled(one) && isSettled(two) && one?.dc === two?.dc;
-  });
+  const condition = 'both nodes are quorate and idle, and their disks are up to date';
+  await waitForCondition(condition, limitMs, () => canFailOver(stage));
+}
+
+export async function canFailOver(stage: DemoContext): Promise<boolean> {
+  if (!isVolumeRedundant(stage.world.folder)) return false;
+  const [one, two] = await Promise.all(NODE_NAMES.map((name) => stage.status(name)));
+  return isSettled(one) && isSettled(two) && one?.dc === two?.dc;
 }
 
 function isSettled(status: ClusterStatus | undefined): boolean {
@@ -160,14 +178,35 @@ function isSettled(status: ClusterStatus | undefined): boolean {
   );
 }
 
-/** Returns the client's longest outage since `sinceMs`, in milliseconds. */
+/** Returns the customer's longest outage since `sinceMs`, in milliseconds. */
 export function outageSince(stage: DemoContext, sinceMs: number): number {
-  return longestOutageMs(stage.probe.samples, sinceMs, labNowMs());
+  return longestOutageMs(stage.customer.attempts, sinceMs, labNowMs());
 }
 
-/** A shorter gap is not counted as an outage, because responses may be late on a busy machine. */
-export const HICCUP_MS_MAX = 500;
+/** Runs a `crm configure` script and prints it. Throws if the script is rejected. */
+export async function applyConfiguration(
+  stage: DemoContext,
+  node: DemoNodeName,
+  lines: readonly string[],
+): Promise<void> {
+  for (const line of lines) stage.timeline.say('crm', line);
+  const script = [...lines, 'commit', 'quit', ''].join('\n');
+  const result = await stage.crm(node, ['--force', 'configure'], script);
+  if (result.code !== 0) throw new Error(`crm configure: ${result.out}`);
+}
 
 export function survivorOf(active: Active): DemoNodeName {
   return otherNode(active.node);
+}
+
+/** Runs `crm explain`, prints its output, and returns the lines. */
+export async function explain(
+  stage: DemoContext,
+  node: DemoNodeName,
+  resource: string,
+): Promise<string[]> {
+  const { out } = await stage.crm(node, ['explain', resource]);
+  const lines = out.split('\n').filter((line) => line.trim() !== '');
+  for (const line of [`explain ${resource}`, ...lines]) stage.timeline.say('crm', line);
+  return lines.map((line) => line.trim());
 }

@@ -1,6 +1,8 @@
 /** The demonstration's power devices: their types, addresses and outlet assignments. */
+import { drbdMachineCommand } from '@holdfast/drbd-lab';
 import { HOST_NUMBERS, type DemoNetwork } from './corosync-conf.ts';
 import {
+  absolutePath,
   DAEMON_MAIN,
   type DemoDirectory,
   type DemoNodeName,
@@ -64,11 +66,11 @@ export function labScenario(directory: DemoDirectory, net: DemoNetwork, mark: st
     machines: NODE_NAMES.map((name) => ({
       name,
       directory: PROJECT_DIRECTORY,
-      forgets: [join(PROJECT_DIRECTORY, directory.root(name), 'run')],
-      command: [
+      forgets: [absolutePath(join(directory.root(name), 'run'))],
+      command: drbdMachineCommand(absolutePath(directory.root(name)), [
         ...[process.execPath, DAEMON_MAIN, '--root', directory.root(name), '--node', name],
         ...['--bind', `${net.prefix}.${HOST_NUMBERS[name]}`],
-      ],
+      ]),
     })),
     devices: [
       pdu('rack-pdu', { kind: 'snmp', writeCommunity: DEVICE_LOGINS.writeCommunity }),

@@ -1,4 +1,5 @@
 /** The service's journal: one file to which every instance on every node appends timestamped events. */
+import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 
 export type DemoServiceJournalEntry = {
   /** `beat` means still alive. `refused` means that the service's address was already in use. */
@@ -23,6 +24,21 @@ export function parseDemoServiceJournal(text: string): DemoServiceJournalEntry[]
     .split('\n')
     .map((line) => readEntry(line))
     .filter((entry) => entry !== undefined);
+}
+
+/** Returns a function that returns all entries of a growing journal, and reads only the new lines on each call. */
+export function followJournal(path: string): () => readonly DemoServiceJournalEntry[] {
+  const entries: DemoServiceJournalEntry[] = [];
+  let offset = 0;
+  return () => {
+    const file = openSync(path, 'a+');
+    const added = Buffer.alloc(fstatSync(file).size - offset);
+    readSync(file, added, 0, added.length, offset);
+    closeSync(file);
+    offset += added.lastIndexOf('\n') + 1;
+    for (const entry of parseDemoServiceJournal(added.toString())) entries.push(entry);
+    return entries;
+  };
 }
 
 function readEntry(line: string): DemoServiceJournalEntry | undefined {

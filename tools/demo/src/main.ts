@@ -1,94 +1,95 @@
 /** `npm start`: runs the failover demonstration. The options are described in `USAGE`. */
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
+import { loadavg } from 'node:os';
+import { resolve } from 'node:path';
 import { parseProgramOptions } from '@holdfast/base/options';
-import { type DemoDirectory, demoDirectoryAt, PROJECT_DIRECTORY } from './paths.ts';
-import { endRun, findRun } from './record.ts';
-import { formatPromiseTable, type DemoReport } from './report.ts';
-import { clearStaleDemo, runDemo, DEMO_STEPS } from './run.ts';
-import { startTimeline } from './timeline.ts';
-import { DemoRefusal } from './demo-cluster.ts';
+import { canShowLiveDisplay, openLiveDisplay } from './display/live.ts';
+import { formatClock, renderLine } from './display/style.ts';
+import { drawSummary } from './display/summary.ts';
+import { absolutePath, DEFAULT_DIRECTORY, type DemoDirectory, demoDirectoryAt } from './paths.ts';
+import { describePlayground, displayPath, installPlayground } from './playground.ts';
+import { cleanUpWhenInterrupted, EXIT_USAGE, runProgram } from './program.ts';
+import { type DemoReport, formatPromiseTable, isTimeLimit, TABLE_WIDTH } from './report.ts';
+import { clearStaleDemo, type DemoResult, runDemo } from './run.ts';
+import { DEMO_STEPS } from './story.ts';
+import { formatEvent, startTimeline } from './timeline.ts';
 
-const USAGE = `npm start [-- OPTIONS]: demonstrate failover of one service between two nodes
+const USAGE = `npm start [-- OPTIONS]: demonstrate that a shop's till and its data survive failures
 
   --json         print the report as a JSON object on the last line
+  --plain        print every event and check instead of the live picture, as in a pipe
   --keep         leave the cluster running, and show commands to try
   --stop         stop a cluster that was left running
-  --steps N      run only the first N steps; use 2 with --keep for a cluster to experiment with
+  --steps N      run only the first N of ${DEMO_STEPS.length} steps; use 2 with --keep for a cluster to experiment with
   --folder DIR   store all files in DIR instead of .demo
 `;
-const EXIT_USAGE = 64;
-const DIRECTORY = join(PROJECT_DIRECTORY, '.demo');
-const WIDTH_DEFAULT = 132;
-const SIGNALS = { SIGINT: 130, SIGTERM: 143, SIGHUP: 129 } as const;
+
+/** npm runs a script in the project directory, and passes the directory of the user's shell in INIT_CWD. */
+const SHELL_DIRECTORY = process.env['INIT_CWD'] ?? process.cwd();
 
 type Flags = {
   readonly json: boolean;
+  readonly plain: boolean;
   readonly keep: boolean;
   readonly stop: boolean;
-  readonly folder: string;
+  readonly folder: DemoDirectory;
   readonly steps: number;
 };
 
-async function main(flags: Flags): Promise<number> {
-  const timeline = startTimeline((text) => process.stdout.write(text), process.stdout.isTTY);
-  const folder = demoDirectoryAt(flags.folder);
-  if (!existsSync('/proc/self/stat')) {
-    process.stderr.write('The demonstration needs Linux: it finds processes through /proc.\n');
-    return 1;
+function print(text: string): void {
+  process.stdout.write(text);
+}
+
+async function stop(directory: DemoDirectory): Promise<number> {
+  const wasRunning = await clearStaleDemo(directory, startTimeline());
+  print(wasRunning ? 'The cluster has been stopped.\n' : 'There is no cluster to stop.\n');
+  return 0;
+}
+
+async function demonstrate({ folder, keep, steps, plain, json }: Flags): Promise<number> {
+  const timeline = startTimeline();
+  const interrupted = cleanUpWhenInterrupted(folder);
+  const isLive = !plain && canShowLiveDisplay(process.stdout);
+  const display = isLive ? openLiveDisplay(process.stdout, timeline, steps + 1) : undefined;
+  interrupted.addEventListener('abort', () => display?.close());
+  timeline.subscribe((event) => {
+    if (!isLive && !interrupted.aborted) print(formatEvent(event));
+  });
+  const onSnapshot = display?.show ?? (() => undefined);
+  const result = await runDemo({ folder, keep, steps, timeline, onSnapshot }).finally(() =>
+    display?.close(),
+  );
+  if (interrupted.aborted) return 1;
+  const { report, kept } = result;
+  const [log, page] = [folder.log, folder.page].map((path) =>
+    displayPath(absolutePath(path), SHELL_DIRECTORY),
+  );
+  print(`\n${formatTable(result, isLive)}\n\n`);
+  print(formatVerdict(report, timeline.elapsedMs()));
+  print(`Details:  ${log ?? ''}\nTimeline: ${page ?? ''}\n`);
+  if (kept !== undefined) {
+    installPlayground(kept);
+    print(describePlayground(folder, SHELL_DIRECTORY));
   }
-  if (flags.stop) {
-    process.chdir(PROJECT_DIRECTORY);
-    const was = await clearStaleDemo(folder, timeline);
-    process.stdout.write(
-      was ? 'The cluster has been stopped.\n' : 'There is no cluster to stop.\n',
-    );
-    return 0;
-  }
-  process.chdir(PROJECT_DIRECTORY);
-  cleanUpWhenInterrupted(folder);
-  const report = await runDemo({ folder, keep: flags.keep, steps: flags.steps, timeline });
-  print(report, flags);
+  if (json) print(`${JSON.stringify(report)}\n`);
   return report.held ? 0 : 1;
 }
 
-function print(report: DemoReport, flags: Flags): void {
-  const width = process.stdout.isTTY ? process.stdout.columns : WIDTH_DEFAULT;
-  process.stdout.write(`\n${formatPromiseTable(report.steps, width)}\n\n`);
-  process.stdout.write(report.held ? 'All checks passed.\n' : 'Some checks FAILED.\n');
-  if (flags.keep && report.held) process.stdout.write(playWith(flags.folder));
-  if (flags.json) process.stdout.write(`${JSON.stringify(report)}\n`);
+function formatVerdict({ steps, held }: DemoReport, elapsedMs: number): string {
+  const duration = `The run took ${formatClock(elapsedMs)}.`;
+  if (held) return `All checks passed. ${duration}\n`;
+  const isOnlyLate = steps.every((row) => row.held || isTimeLimit(row));
+  const load = (loadavg()[0] ?? 0).toFixed(1);
+  const hint = `Only time limits were missed. They assume an idle machine; the load is ${load}.\n`;
+  return `Some checks FAILED. ${duration}\n${isOnlyLate ? hint : ''}`;
 }
 
-function playWith(directory: string): string {
-  const at = demoDirectoryAt(directory);
-  const crm = (node: 'haone' | 'hatwo', words: string): string =>
-    `  HOLDFAST_ROOT=${at.root(node)} node packages/crm/dist/main.js ${words}\n`;
-  return [
-    '\nThe cluster is still running. From the project directory:\n',
-    crm('haone', 'status'),
-    crm('haone', 'configure show'),
-    crm('hatwo', 'node standby haone'),
-    crm('hatwo', 'node online haone'),
-    crm('hatwo', 'fence status'),
-    `Stop it with: npm start -- --stop${directory === DIRECTORY ? '' : ` --folder ${directory}`}\n`,
-  ].join('');
-}
-
-/** Terminates all processes on a signal. A second signal does not interrupt the cleanup. */
-function cleanUpWhenInterrupted(directory: DemoDirectory): void {
-  let isEnding = false;
-  for (const [signal, code] of Object.entries(SIGNALS)) {
-    process.on(signal, () => {
-      if (isEnding) return;
-      isEnding = true;
-      process.stdout.write('\ninterrupted; shutting everything down\n');
-      const found = findRun(directory.record);
-      const ended = found.kind === 'left-over' ? endRun(directory.record, found.record) : undefined;
-      void Promise.resolve(ended).finally(() => process.exit(code));
-    });
-  }
-  process.stdout.on('error', () => undefined);
+function formatTable({ report, summaries }: DemoResult, isLive: boolean): string {
+  const { stdout } = process;
+  const width = stdout.isTTY && stdout.columns > 0 ? stdout.columns : TABLE_WIDTH;
+  if (!isLive) return formatPromiseTable(report.steps, width);
+  return drawSummary(report.steps, summaries, width - 1)
+    .map((line) => renderLine(line, width - 1, stdout.hasColors()))
+    .join('\n');
 }
 
 function readFlags(): Flags | 'help' | undefined {
@@ -96,6 +97,7 @@ function readFlags(): Flags | 'help' | undefined {
     process.argv.slice(2),
     {
       '--json': 'flag',
+      '--plain': 'flag',
       '--keep': 'flag',
       '--stop': 'flag',
       '--steps': { from: 2, to: DEMO_STEPS.length },
@@ -112,29 +114,20 @@ function readFlags(): Flags | 'help' | undefined {
   if (has('--help')) return 'help';
   return {
     json: has('--json'),
+    plain: has('--plain'),
     keep: has('--keep'),
     stop: has('--stop'),
     steps: number('--steps') ?? DEMO_STEPS.length,
-    folder: text('--folder') ?? DIRECTORY,
+    folder: demoDirectoryAt(resolve(text('--folder') ?? DEFAULT_DIRECTORY)),
   };
-}
-
-function describe(cause: unknown): string {
-  if (cause instanceof DemoRefusal) return cause.message;
-  return cause instanceof Error ? (cause.stack ?? cause.message) : String(cause);
 }
 
 const flags = readFlags();
 if (flags === 'help') {
-  process.stdout.write(USAGE);
+  print(USAGE);
 } else if (flags === undefined) {
   process.stderr.write(USAGE);
   process.exitCode = EXIT_USAGE;
 } else {
-  try {
-    process.exitCode = await main(flags);
-  } catch (cause) {
-    process.stderr.write(`${describe(cause)}\n`);
-    process.exitCode = 1;
-  }
+  await runProgram(() => (flags.stop ? stop(flags.folder) : demonstrate(flags)));
 }

@@ -1,9 +1,9 @@
 /** Reads a node's state through its socket, its log, its disk and `crm`. */
 import { spawn } from 'node:child_process';
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { LogFields } from '@holdfast/base';
 import { type ClusterStatus, connect, socketPath } from '@holdfast/ipc';
+import { readTextIfExists } from './host/lab-host.ts';
 import { CRM_MAIN, PROJECT_DIRECTORY } from './paths.ts';
 
 const ASK_LIMIT_MS = 2000;
@@ -37,7 +37,7 @@ export async function queryStatus(root: string): Promise<ClusterStatus | undefin
 
 /** Returns the node's log entries since `sinceMs`, or none if there is no log yet. */
 export function readNodeLog(root: string, sinceMs: number): LogEntry[] {
-  const text = readOrNothing(join(PROJECT_DIRECTORY, root, 'var/log/holdfast/holdfast.log'));
+  const text = readTextIfExists(join(PROJECT_DIRECTORY, root, 'var/log/holdfast/holdfast.log'));
   return text
     .split('\n')
     .map((line) => readLine(line))
@@ -47,7 +47,7 @@ export function readNodeLog(root: string, sinceMs: number): LogEntry[] {
 
 /** Returns the configuration stored on the node's disk. */
 export function readDemoCib(root: string): string {
-  return readOrNothing(join(PROJECT_DIRECTORY, root, 'var/lib/holdfast/cib.xml'));
+  return readTextIfExists(join(PROJECT_DIRECTORY, root, 'var/lib/holdfast/cib.xml'));
 }
 
 /** Runs the real `crm` on one node, as an operator would. */
@@ -87,12 +87,4 @@ function readLine(line: string): LogEntry | undefined {
   const { time, event, msg, fields } = value as Record<string, unknown>;
   if (typeof time !== 'number' || typeof event !== 'string') return undefined;
   return { time, event, msg: typeof msg === 'string' ? msg : '', fields: fields ?? {} };
-}
-
-function readOrNothing(path: string): string {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch {
-    return '';
-  }
 }

@@ -5,13 +5,15 @@ import { fileURLToPath } from 'node:url';
 /** The checkout, which is the working directory of every process in the demonstration. */
 export const PROJECT_DIRECTORY = fileURLToPath(new URL('../../..', import.meta.url));
 
+export const DEFAULT_DIRECTORY = join(PROJECT_DIRECTORY, '.demo');
 export const SEED_CONF = join(PROJECT_DIRECTORY, 'examples/two-node/corosync.conf');
 const script = (path: string): string => join(PROJECT_DIRECTORY, path);
 export const CRM_MAIN = script('packages/crm/dist/main.js');
 export const DAEMON_MAIN = script('packages/daemon/dist/main.js');
 export const LAB_MAIN = script('packages/lab/dist/lab-main.js');
 export const RELAY_MAIN = script('tools/demo/dist/relay-main.js');
-export const SERVICE_MAIN = script('tools/demo/dist/service-main.js');
+export const PRELOAD_MAIN = script('tools/demo/dist/host/preload-main.js');
+export const SPLIT_BRAIN_MAIN = script('tools/demo/dist/split-brain-main.js');
 export const TILL_MAIN = script('tools/demo/dist/shop/till-main.js');
 export const CUSTOMER_MAIN = script('tools/demo/dist/shop/customer-main.js');
 
@@ -36,7 +38,12 @@ export type DemoDirectory = {
   /** A marker file that identifies the directory as the demonstration's. */
   readonly badge: string;
   readonly record: string;
+  /** The journals of the service and of the floating address. */
   readonly journal: string;
+  readonly addressJournal: string;
+  /** The run's timeline, as text and as a web page. */
+  readonly log: string;
+  readonly page: string;
   /** The lab's scenario file and its directory. */
   readonly scenario: string;
   readonly lab: string;
@@ -45,6 +52,16 @@ export type DemoDirectory = {
   readonly root: (name: DemoNodeName) => string;
 };
 
+/** Returns the absolute path of a file in the demonstration's directory. */
+export function absolutePath(path: string): string {
+  return join(PROJECT_DIRECTORY, path);
+}
+
+/** Returns the absolute root directories of both nodes. */
+export function nodeRoots(directory: DemoDirectory): string[] {
+  return NODE_NAMES.map((name) => absolutePath(directory.root(name)));
+}
+
 export function demoDirectoryAt(path: string): DemoDirectory {
   const here = relative(PROJECT_DIRECTORY, path) || '.';
   return {
@@ -52,6 +69,9 @@ export function demoDirectoryAt(path: string): DemoDirectory {
     badge: join(here, 'README'),
     record: join(here, 'processes.json'),
     journal: join(here, 'journal.jsonl'),
+    addressJournal: join(here, 'addresses.jsonl'),
+    log: join(here, 'demo.log'),
+    page: join(here, 'timeline.html'),
     scenario: join(here, 'lab.json'),
     lab: join(here, 'lab'),
     labControl: join(here, 'lab/control.sock'),

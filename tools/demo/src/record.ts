@@ -33,6 +33,15 @@ export function isProcessAlive(known: Known | null): boolean {
   return readLabProcess(known.pid)?.startedAtTicks === known.startedAtTicks;
 }
 
+/** Returns true if the process has been stopped by a signal. */
+export function isProcessStopped(pid: number): boolean {
+  try {
+    return /^State:\s+T/m.test(readFileSync(`/proc/${pid}/status`, 'latin1'));
+  } catch {
+    return false;
+  }
+}
+
 export function identifyProcess(pid: number | undefined): Known | null {
   const found = pid === undefined ? undefined : readLabProcess(pid);
   return found === undefined ? null : { pid: found.pid, startedAtTicks: found.startedAtTicks };

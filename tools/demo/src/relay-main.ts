@@ -1,9 +1,12 @@
-/** The relay as a process: `relay-main.js CONTROL-SOCKET CONFIG-AS-JSON [--ends-with-parent]`. */
+/** The link and the floating address as a process: `relay-main.js CONTROL-SOCKET CONFIG-AS-JSON [--ends-with-parent]`. */
 import { serveLabControl } from '@holdfast/lab';
-import { DemoRelay, type RelayConfig } from './relay.ts';
+import { openAddressRelay } from './address-relay.ts';
+import { DemoRelay, type RelayProcessConfig } from './relay.ts';
 
 const [, , controlPath = '', json = '', mode] = process.argv;
-const relay = await DemoRelay.open(JSON.parse(json) as RelayConfig);
+const config = JSON.parse(json) as RelayProcessConfig;
+const relay = await DemoRelay.open(config);
+await openAddressRelay(config.floatingAddress);
 await serveLabControl(controlPath, (request) => {
   switch (request['do']) {
     case 'cut':

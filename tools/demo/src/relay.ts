@@ -4,6 +4,7 @@
  */
 import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';
+import type { AddressRelayConfig } from './address-relay.ts';
 
 const RECEIVE_BUFFER_BYTES = 1024 * 1024;
 
@@ -14,6 +15,8 @@ export type RelayConfig = {
   /** The address at which each node is seen by its peer. */
   readonly aliases: readonly [string, string];
 };
+
+export type RelayProcessConfig = RelayConfig & { readonly floatingAddress: AddressRelayConfig };
 
 type RelayCounters = { forwarded: number; dropped: number };
 

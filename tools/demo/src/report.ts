@@ -10,9 +10,17 @@ export type PromiseRow = {
 
 export type DemoReport = { readonly steps: readonly PromiseRow[]; readonly held: boolean };
 
+/** The width of the table of all checks in the log and in a pipe. */
+export const TABLE_WIDTH = 132;
+
 /** Returns the report. It passes only if there is at least one check and all checks passed. */
 export function demoReportOf(rows: readonly PromiseRow[]): DemoReport {
   return { steps: rows, held: rows.length > 0 && rows.every((row) => row.held) };
+}
+
+/** Returns true if the check is a time limit, which a busy machine can miss. Every other check is an invariant. */
+export function isTimeLimit({ promise }: PromiseRow): boolean {
+  return /within [\d.]+ s/.test(promise);
 }
 
 /** Formats `name`, `promise` and `measured` as columns, wrapped to `width` characters. */
@@ -37,7 +45,7 @@ export function formatPromiseTable(rows: readonly PromiseRow[], width: number): 
 }
 
 function rowOf(cells: readonly string[], widths: readonly number[]): string {
-  const wrapped = cells.map((cell, index) => wrap(cell, widths[index] ?? 1));
+  const wrapped = cells.map((cell, index) => wrapText(cell, widths[index] ?? 1));
   const height = Math.max(...wrapped.map((lines) => lines.length));
   return Array.from({ length: height }, (_, line) =>
     wrapped
@@ -47,7 +55,7 @@ function rowOf(cells: readonly string[], widths: readonly number[]): string {
   ).join('\n');
 }
 
-function wrap(text: string, width: number): string[] {
+export function wrapText(text: string, width: number): string[] {
   const lines: string[] = [];
   let line = '';
   for (const word of text.split(' ')) {

@@ -1,37 +1,18 @@
 /** Runs the whole demonstration. */
+import { appendFileSync, writeFileSync } from 'node:fs';
+import { errorMessage } from '@holdfast/base';
 import { labNowMs } from '@holdfast/lab';
-import { HOST_NUMBERS } from './corosync-conf.ts';
-import type { DemoDirectory } from './paths.ts';
-import { startServiceProbe } from './probe.ts';
-import { endRun, findRun } from './record.ts';
-import { type DemoReport, demoReportOf } from './report.ts';
+import { type DemoCluster, DemoRefusal, startCluster } from './demo-cluster.ts';
 import { createContext, type DemoContext } from './demo-context.ts';
-import { brokenFencingStep } from './steps/broken-fencing.ts';
-import { coldStartStep } from './steps/cold-start.ts';
-import { configureClusterStep } from './steps/configure.ts';
-import { cutLinkStep } from './steps/cut-link.ts';
-import { deadSupplyStep } from './steps/dead-supply.ts';
-import { frozenNodeStep } from './steps/frozen-node.ts';
-import { gracefulStep } from './steps/graceful.ts';
-import { singleLoginPduStep } from './steps/one-login.ts';
-import { pulledPlugStep } from './steps/pulled-plug.ts';
-import { secondDeviceStep } from './steps/second-device.ts';
-import { judgeLeftovers, judgeWholeDemo } from './steps/verdict.ts';
-import type { Timeline } from './timeline.ts';
-import { startCluster, DemoRefusal, SERVICE_PORT } from './demo-cluster.ts';
-
-export const DEMO_STEPS: readonly [string, (stage: DemoContext) => Promise<void>][] = [
-  ['1 cold start', coldStartStep],
-  ['2 configure', configureClusterStep],
-  ['3 graceful', gracefulStep],
-  ['4 pulled plug', pulledPlugStep],
-  ['5 cut link', cutLinkStep],
-  ['6 frozen node', frozenNodeStep],
-  ['7 broken fencing', brokenFencingStep],
-  ['8 dead BMC', secondDeviceStep],
-  ['9 dead PDU', deadSupplyStep],
-  ['10 one login', singleLoginPduStep],
-];
+import { formatTimelinePage } from './display/page.ts';
+import { observeLab, type Snapshot } from './observer.ts';
+import { type DemoDirectory, NODE_NAMES } from './paths.ts';
+import { endRun, findRun } from './record.ts';
+import { type DemoReport, demoReportOf, formatPromiseTable, TABLE_WIDTH } from './report.ts';
+import { judgeLeftovers } from './steps/verdict.ts';
+import { DEMO_STEPS, type DemoStep, FINAL_STEP } from './story.ts';
+import { formatEvent, type Timeline } from './timeline.ts';
+import { VOLUME_BYTES } from './volume-view.ts';
 
 type RunOptions = {
   readonly folder: DemoDirectory;
@@ -39,23 +20,44 @@ type RunOptions = {
   /** The number of steps to run. */
   readonly steps: number;
   readonly timeline: Timeline;
+  readonly onSnapshot: (snapshot: Snapshot) => void;
 };
 
-export async function runDemo({ folder, keep, steps, timeline }: RunOptions): Promise<DemoReport> {
+export type DemoResult = {
+  readonly report: DemoReport;
+  /** The summary of each completed step, by name. */
+  readonly summaries: ReadonlyMap<string, string>;
+  /** The cluster, if it was left running. */
+  readonly kept: DemoCluster | undefined;
+};
+
+export async function runDemo(options: RunOptions): Promise<DemoResult> {
+  const { folder, keep, steps, timeline, onSnapshot } = options;
   await clearStaleDemo(folder, timeline);
-  const world = await startCluster(folder, keep);
-  const probe = startServiceProbe(`${world.net.prefix}.${HOST_NUMBERS.service}`, SERVICE_PORT);
-  const stage = createContext(world, timeline, probe);
+  const world = await startCluster(folder, { isDetached: keep, volumeBytes: VOLUME_BYTES });
+  timeline.subscribe((event) => {
+    appendFileSync(folder.log, formatEvent(event));
+  });
+  const stage = createContext(world, timeline);
   timeline.say(
     'demo',
-    `two nodes, a PDU and a link on ${world.net.prefix}.0/24; files are in ${folder.path}`,
+    `two nodes with a simulated DRBD and simulated PDUs on ${world.net.prefix}.0/24; files are in ${folder.path}`,
   );
-  const isWhole = await perform(stage, DEMO_STEPS.slice(0, steps));
-  if (isWhole) await judgeWholeDemo(stage);
-  await probe.stop();
-  if (keep && isWhole) world.leave();
+  const snapshots: Snapshot[] = [];
+  const stopObserving = observeLab(stage, (snapshot) => {
+    snapshots.push(snapshot);
+    onSnapshot(snapshot);
+  });
+  const selected = [...DEMO_STEPS.slice(0, steps), FINAL_STEP];
+  const summaries = await performSteps(stage, selected);
+  await Promise.all([stage.customer.pause(), stopObserving()]);
+  const isKept = keep && summaries.size === selected.length;
+  if (isKept) world.leave();
   else judgeLeftovers(stage, await world.close());
-  return demoReportOf(stage.rows);
+  const report = demoReportOf(stage.rows);
+  appendFileSync(folder.log, `\n${formatPromiseTable(report.steps, TABLE_WIDTH)}\n`);
+  writeFileSync(folder.page, formatTimelinePage(timeline.events, snapshots));
+  return { report, summaries, kept: isKept ? world : undefined };
 }
 
 /**
@@ -81,25 +83,30 @@ export async function clearStaleDemo(
   }
 }
 
-/** Runs the steps in order. A step that throws counts as a failed check and ends the run. */
-async function perform(stage: DemoContext, steps: typeof DEMO_STEPS): Promise<boolean> {
-  for (const [name, act] of steps) {
+/** Runs the steps in order, and returns their summaries. A step that throws counts as a failed check and ends the run. */
+export async function performSteps(
+  stage: DemoContext,
+  steps: readonly DemoStep[],
+): Promise<ReadonlyMap<string, string>> {
+  const summaries = new Map<string, string>();
+  for (const { name, description, run } of steps) {
     const from = labNowMs();
+    stage.timeline.step(name, description);
     try {
-      await act(stage);
+      summaries.set(name, await run(stage));
     } catch (cause) {
-      const measured = cause instanceof Error ? cause.message : String(cause);
+      printNodeLogs(stage, from);
+      const measured = errorMessage(cause);
       stage.promise({ name, promise: 'the step completes', measured, held: false });
-      tellLogs(stage, from);
-      return false;
+      break;
     }
   }
-  return true;
+  return summaries;
 }
 
-/** Prints both nodes' logs for a failed step, because the user has no other way to see them. */
-function tellLogs(stage: DemoContext, sinceMs: number): void {
-  for (const name of ['haone', 'hatwo'] as const) {
+/** Adds both nodes' logs to the timeline of a failed step. */
+function printNodeLogs(stage: DemoContext, sinceMs: number): void {
+  for (const name of NODE_NAMES) {
     for (const line of stage.lastWords(name, 10)) if (line !== '') stage.timeline.say(name, line);
     for (const { time, event, msg } of stage.log(name, sinceMs).slice(-40)) {
       stage.timeline.say(name, `${new Date(time).toISOString().slice(11, 23)} ${event}: ${msg}`);

@@ -1,43 +1,64 @@
-/** The live timeline. Each line shows the seconds since the start, the actor and the event. */
+/** The timeline of a run: its steps, what each actor did, and the result of each check. */
 
-type Actor = 'demo' | 'haone' | 'hatwo' | 'PDU' | 'link' | 'client' | 'crm' | 'judge';
+type Actor = 'demo' | 'haone' | 'hatwo' | 'PDU' | 'link' | 'customer' | 'crm';
+
+/** `atMs` is the time since the start of the run. */
+export type TimelineEvent = { readonly atMs: number; readonly text: string } & (
+  | { readonly kind: 'step'; readonly name: string }
+  | { readonly kind: 'note'; readonly actor: Actor }
+  | { readonly kind: 'check'; readonly isHeld: boolean }
+);
 
 export type Timeline = {
-  say(actor: Actor, sentence: string): void;
-  /** Prints the heading of a new step. */
-  step(title: string): void;
-  verdict(isHeld: boolean, sentence: string): void;
+  readonly events: readonly TimelineEvent[];
+  elapsedMs(): number;
+  say(actor: Actor, message: string): void;
+  /** Starts a new step. */
+  step(name: string, description: string): void;
+  verdict(isHeld: boolean, message: string): void;
+  /** Calls `listener` with every past and future event. */
+  subscribe(listener: (event: TimelineEvent) => void): void;
 };
 
-const COLOUR: Readonly<Record<Actor, number>> = {
-  demo: 37,
-  haone: 36,
-  hatwo: 35,
-  PDU: 33,
-  link: 34,
-  client: 90,
-  crm: 90,
-  judge: 37,
-};
-const BOLD = 1;
-const GREEN = 32;
-const RED = 31;
+const ACTOR_WIDTH = 'customer'.length;
 
-export function startTimeline(write: (text: string) => void, hasColours: boolean): Timeline {
+export function startTimeline(): Timeline {
   const from = performance.now();
-  const paint = (colour: number, text: string): string =>
-    hasColours ? `\u001b[${colour}m${text}\u001b[0m` : text;
-  const clock = (): string => ((performance.now() - from) / 1000).toFixed(2).padStart(7);
+  const events: TimelineEvent[] = [];
+  const listeners: ((event: TimelineEvent) => void)[] = [];
+  const elapsedMs = (): number => performance.now() - from;
+  const add = (event: TimelineEvent): void => {
+    events.push(event);
+    for (const listener of listeners) listener(event);
+  };
   return {
-    say: (actor, sentence) => {
-      write(`${clock()}  ${paint(COLOUR[actor], actor.padEnd(6))}  ${sentence}\n`);
+    events,
+    elapsedMs,
+    say: (actor, text) => {
+      add({ kind: 'note', atMs: elapsedMs(), actor, text });
     },
-    step: (title) => {
-      write(`\n${paint(BOLD, title)}\n`);
+    step: (name, text) => {
+      add({ kind: 'step', atMs: elapsedMs(), name, text });
     },
-    verdict: (isHeld, sentence) => {
-      const mark = isHeld ? paint(GREEN, '✔') : paint(RED, '✘');
-      write(`${clock()}  ${'judge'.padEnd(6)}  ${mark} ${sentence}\n`);
+    verdict: (isHeld, text) => {
+      add({ kind: 'check', atMs: elapsedMs(), isHeld, text });
+    },
+    subscribe: (listener) => {
+      for (const event of events) listener(event);
+      listeners.push(listener);
     },
   };
+}
+
+/** Formats an event for the log and for a pipe: the seconds since the start, the actor and the message. */
+export function formatEvent(event: TimelineEvent): string {
+  if (event.kind === 'step') return `\n${event.name}: ${event.text}\n`;
+  const clock = (event.atMs / 1000).toFixed(2).padStart(7);
+  const [actor, mark] =
+    event.kind === 'note' ? [event.actor, ''] : ['check', `${markOf(event.isHeld)} `];
+  return `${clock}  ${actor.padEnd(ACTOR_WIDTH)}  ${mark}${event.text}\n`;
+}
+
+export function markOf(isHeld: boolean): string {
+  return isHeld ? '✔' : '✘';
 }

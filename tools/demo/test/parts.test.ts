@@ -8,13 +8,11 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import t from 'tap';
 import { askLabControl, OUTLET_PROCESS_MARK } from '@holdfast/lab';
-import { parseDemoServiceJournal } from '@holdfast/demo';
 import { corosyncConf } from '#src/corosync-conf.js';
 import { demoDirectoryAt, PROJECT_DIRECTORY, SEED_CONF } from '#src/paths.js';
-import { startServiceProbe } from '#src/probe.js';
 import { endRun, findRun, identifyProcess, isProcessAlive, writeRunRecord } from '#src/record.js';
 import { formatPromiseTable } from '#src/report.js';
-import { startTimeline } from '#src/timeline.js';
+import { formatEvent, startTimeline } from '#src/timeline.js';
 import { staysTrue, waitForValue, waitForCondition } from '#src/until.js';
 
 const main = (name: string): string =>
@@ -47,49 +45,6 @@ void t.test(
   },
 );
 
-void t.test('the service writes a journal, serves the client, and cannot run twice', async (t) => {
-  const journal = join(directory, 'journal.jsonl');
-  const address = `${prefix}.100`;
-  const args = [main('service-main'), '--journal', journal, '--listen', `${address}:8080`];
-  const start = (node: string): ChildProcess =>
-    spawn(process.execPath, args, {
-      stdio: 'ignore',
-      env: { ...process.env, [OUTLET_PROCESS_MARK]: `m/${node}` },
-    });
-  const kinds = (node: string): string =>
-    [
-      ...new Set(
-        parseDemoServiceJournal(readFileSync(journal, 'utf8'))
-          .filter((each) => each.node === node)
-          .map((each) => each.kind),
-      ),
-    ].join(' ');
-
-  const probe = startServiceProbe(address, 8080);
-  const first = start('haone');
-  await waitForCondition('served', 10_000, () => probe.samples.some((sample) => sample.isServed));
-  await waitForCondition('it beats', 5000, () => kinds('haone') === 'start serving beat');
-  const second = start('hatwo');
-  await ended(second);
-  t.equal(second.exitCode, 1);
-  t.equal(kinds('hatwo'), 'start refused', 'the address conflict reveals a second instance');
-  first.kill('SIGTERM');
-  await ended(first);
-  t.equal(first.exitCode, 0);
-  t.equal(kinds('haone'), 'start serving beat stop');
-  await waitForCondition(
-    'the client notices',
-    5000,
-    () => probe.samples.at(-1)?.isServed === false,
-  );
-  await probe.stop();
-  const third = start('hatwo');
-  await waitForCondition('it beats', 5000, () => kinds('hatwo').includes('beat'));
-  third.kill('SIGKILL');
-  await ended(third);
-  t.notMatch(kinds('hatwo'), /stop/, 'a killed instance writes no stop entry');
-});
-
 async function endpoint(address: string): Promise<{ socket: Socket; heard: string[] }> {
   const socket = createSocket('udp4');
   socket.bind(5405, address);
@@ -109,6 +64,7 @@ void t.test(
       port: 5405,
       nodes: [`${prefix}.1`, `${prefix}.2`],
       aliases: [`${prefix}.11`, `${prefix}.12`],
+      floatingAddress: { ip: `${prefix}.100`, port: 8080, journal: '', machines: {} },
     };
     const child = spawn(
       process.execPath,
@@ -237,13 +193,14 @@ void t.test('the table and the timeline are formatted correctly', (t) => {
     ].join('\n'),
   );
   const lines: string[] = [];
-  const plain = startTimeline((text) => lines.push(text), false);
-  plain.step('1. One');
+  const plain = startTimeline();
+  plain.step('1 one', 'The first step.');
+  plain.subscribe((event) => lines.push(formatEvent(event)));
   plain.say('haone', 'boots');
   plain.verdict(false, 'it waits: no');
   t.match(
     lines.join(''),
-    /^\n1\. One\n +\d+\.\d\d {2}haone {3}boots\n +\d+\.\d\d {2}judge {3}✘ it waits: no\n$/,
+    /^\n1 one: The first step\.\n +\d+\.\d\d {2}haone {5}boots\n +\d+\.\d\d {2}check {5}✘ it waits: no\n$/,
   );
   t.end();
 });

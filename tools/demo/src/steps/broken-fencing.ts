@@ -20,9 +20,8 @@ const LIMIT_MS = 60_000;
 const TRIES_MIN = 2;
 const WATCH_MS = 1000;
 
-export async function brokenFencingStep(stage: DemoContext): Promise<void> {
+export async function brokenFencingStep(stage: DemoContext): Promise<string> {
   const { timeline, pdu } = stage;
-  timeline.step('7. Broken fencing: the PDU acknowledges commands but ignores them');
   const active = activeInstance(stage);
   const survivor = survivorOf(active);
   const starts = countServiceStarts(stage);
@@ -60,7 +59,7 @@ export async function brokenFencingStep(stage: DemoContext): Promise<void> {
   stage.promise({
     name: NAME,
     promise: 'the survivor does not start the service',
-    measured: `${countServiceStarts(stage) - starts} starts; the old instance is still serving; client outage ${formatSeconds(outageSince(stage, from))}`,
+    measured: `${countServiceStarts(stage) - starts} starts; the old instance is still serving; outage ${formatSeconds(outageSince(stage, from))}`,
     held: started && activeInstance(stage).pid === active.pid,
   });
 
@@ -81,4 +80,5 @@ export async function brokenFencingStep(stage: DemoContext): Promise<void> {
     measured: `service on ${survivor} ${formatSeconds(start.at - repairedAt)} after the repair, ${off === undefined ? 'no power-off' : `${formatSeconds(start.at - off.at)} after power-off`}`,
     held: off !== undefined && off.at < start.at && countServiceStarts(stage) === starts + 1,
   });
+  return 'no takeover until the PDU really cut the power';
 }

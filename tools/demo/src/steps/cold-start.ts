@@ -10,9 +10,8 @@ const NAME = '1 cold start';
 const START_LIMIT_MS = 30_000;
 const WATCH_MS = 2 * TOKEN_MS;
 
-export async function coldStartStep(stage: DemoContext): Promise<void> {
+export async function coldStartStep(stage: DemoContext): Promise<string> {
   const { timeline, pdu } = stage;
-  timeline.step('1. Cold start: the example corosync.conf with the addresses filled in');
   timeline.say(
     'demo',
     `the example sets no token timeout; adding token: ${TOKEN_MS}, which the failover target assumes`,
@@ -57,6 +56,7 @@ export async function coldStartStep(stage: DemoContext): Promise<void> {
     measured: `quorate ${formatSeconds(tookMs)} after hatwo was powered on, ${shots.length} fencing operations`,
     held: shots.length === 0,
   });
+  return 'haone waited for hatwo; no node was fenced';
 }
 
 /** Fails immediately with the daemon's error message if it refused to start, instead of waiting for the timeout. */

@@ -1,30 +1,69 @@
-/** Step 2: one piped script configures fencing, the service and its preferred location. */
-import { join } from 'node:path';
-import { HOST_NUMBERS } from '../corosync-conf.ts';
-import { DEVICE_LOGINS, deviceAddressOptions } from '../devices.ts';
+/** Step 2: one piped script configures fencing, the volume, the filesystem, the address and the till. */
 import { readDemoCib } from '../node-view.ts';
-import { NODE_NAMES, PROJECT_DIRECTORY, SERVICE_MAIN } from '../paths.ts';
+import { NODE_NAMES } from '../paths.ts';
 import { formatSeconds } from '../report.ts';
-import { waitForBothNodes, waitForService, type DemoContext } from '../demo-context.ts';
+import {
+  explain,
+  waitForBothNodes,
+  waitForReceipts,
+  waitForService,
+  type DemoContext,
+} from '../demo-context.ts';
+import { shopConfiguration } from '../shop/configuration.ts';
 import { waitForValue } from '../until.ts';
-import { SERVICE_PORT, type DemoCluster } from '../demo-cluster.ts';
+import { compareDisksDuringPause } from '../volume-view.ts';
 
 const NAME = '2 configure';
-const LIMIT_MS = 30_000;
+const LIMIT_MS = 45_000;
+const FIRST_RECEIPTS = 50;
 
 /** Delay before the passive node fences the node that should survive a split. See `crm fence race`. */
 export const PROTECTING_DELAY_MS = 4000;
-export const MONITOR_MS = 1000;
 
-const OBJECTS = ['fence-haone', 'fence-hatwo', 'web', 'badge', 'site', 'site-prefers-haone'];
+const OBJECTS = ['fence-haone', 'fence-hatwo', 'disks', 'files', 'address', 'till', 'shop'];
 
-export async function configureClusterStep(stage: DemoContext): Promise<void> {
+export async function configureClusterStep(stage: DemoContext): Promise<string> {
   const { timeline } = stage;
-  timeline.step('2. Configure: crm configure <<EOF');
-  const block = configurationFor(stage.world);
-  for (const line of block.split('\n')) if (line !== '') timeline.say('crm', line);
+  await runScript(stage);
+  const stored = await waitForValue('both nodes have the configuration on disk', LIMIT_MS, () => {
+    const holders = NODE_NAMES.filter((name) => {
+      const cib = readDemoCib(stage.world.folder.root(name));
+      return OBJECTS.every((id) => cib.includes(`id="${id}"`));
+    });
+    return holders.length === NODE_NAMES.length ? holders : undefined;
+  });
+  const start = await waitForService(stage, 'haone', 0, LIMIT_MS);
+  await waitForBothNodes(stage, LIMIT_MS);
+  const line = await waitForValue('crm status shows the till running', LIMIT_MS, async () => {
+    const status = await stage.crm('hatwo', ['status']);
+    return status.out.split('\n').find((each) => /\btill\b.*Started haone/.test(each));
+  });
+  stage.promise({
+    name: NAME,
+    promise: 'both nodes have the configuration on disk, and crm status shows the service running',
+    measured: `stored on ${stored.join(' and ')}; ${line.trim().replaceAll(/\s+/g, ' ')} (PID ${start.pid})`,
+    held: true,
+  });
+  await explainPlacement(stage);
+
+  await waitForReceipts(stage, FIRST_RECEIPTS, LIMIT_MS);
+  timeline.say('customer', 'buys 50 times a second and keeps every receipt');
+  const disks = await compareDisksDuringPause(stage);
+  stage.promise({
+    name: NAME,
+    promise: 'every sale is written to both disks',
+    measured: disks.description,
+    held: disks.areEqual,
+  });
+  return 'volume, filesystem, address and till started on haone';
+}
+
+async function runScript(stage: DemoContext): Promise<void> {
+  const options = { fenceDelayMs: PROTECTING_DELAY_MS, usesFsync: true };
+  const lines = [...shopConfiguration(stage.world.net, options), 'commit', 'show', 'quit'];
+  for (const line of lines) stage.timeline.say('crm', line);
   const from = performance.now();
-  const ran = await stage.crm('haone', ['configure'], block);
+  const ran = await stage.crm('haone', ['configure'], `${lines.join('\n')}\n`);
   const shown = OBJECTS.filter((id) => ran.out.includes(id));
   stage.promise({
     name: NAME,
@@ -35,52 +74,15 @@ export async function configureClusterStep(stage: DemoContext): Promise<void> {
         : `exit code ${ran.code ?? 'none'}: ${ran.out.trim().split('\n').at(-1) ?? ''}`,
     held: ran.code === 0 && shown.length === OBJECTS.length,
   });
-
-  const stored = await waitForValue('both nodes have the configuration on disk', LIMIT_MS, () => {
-    const holders = NODE_NAMES.filter((name) => {
-      const cib = readDemoCib(stage.world.folder.root(name));
-      return OBJECTS.every((id) => cib.includes(`id="${id}"`));
-    });
-    return holders.length === NODE_NAMES.length ? holders : undefined;
-  });
-  const start = await waitForService(stage, 'haone', 0, LIMIT_MS);
-  await waitForBothNodes(stage, LIMIT_MS);
-  const line = await waitForValue('crm status shows the service running', LIMIT_MS, async () => {
-    const status = await stage.crm('hatwo', ['status']);
-    return status.out.split('\n').find((each) => /\bweb\b.*Started haone/.test(each));
-  });
-  timeline.say('crm', line.trim());
-  stage.promise({
-    name: NAME,
-    promise: 'both nodes have the configuration on disk, and crm status shows the service running',
-    measured: `stored on ${stored.join(' and ')}; ${line.trim()} (PID ${start.pid})`,
-    held: true,
-  });
 }
 
-function configurationFor({ net, folder }: DemoCluster): string {
-  const pdu = `${deviceAddressOptions(net, 'rack-pdu')} community=${DEVICE_LOGINS.writeCommunity} power_timeout=1s`;
-  const service = [
-    process.execPath,
-    SERVICE_MAIN,
-    '--journal',
-    join(PROJECT_DIRECTORY, folder.journal),
-    '--listen',
-    `${net.prefix}.${HOST_NUMBERS.service}:${SERVICE_PORT}`,
-  ];
-  const command = service.map((word) => (/\s/.test(word) ? `'${word}'` : word)).join(' ');
-  return [
-    'property stonith-enabled=true stonith-action=reboot stonith-timeout=20s',
-    'rsc_defaults resource-stickiness=100',
-    `primitive fence-haone stonith:fence-pdu params pcmk_host_map="haone:1" pcmk_delay_base=${PROTECTING_DELAY_MS / 1000}s ${pdu}`,
-    `primitive fence-hatwo stonith:fence-pdu params pcmk_host_map="hatwo:2" ${pdu}`,
-    `primitive web ocf:holdfast:service params command="${command}" op start timeout=20s interval=0 op stop timeout=20s interval=0 op monitor interval=${MONITOR_MS / 1000}s timeout=10s`,
-    'primitive badge ocf:holdfast:dummy op monitor interval=10s timeout=10s',
-    'group site web badge',
-    'location site-prefers-haone site 50: haone',
-    'commit',
-    'show',
-    'quit',
-    '',
-  ].join('\n');
+async function explainPlacement(stage: DemoContext): Promise<void> {
+  const explanation = await explain(stage, 'haone', 'till');
+  const reason = explanation.find((line) => /shop-with-disk|disk-prefers-haone/.test(line));
+  stage.promise({
+    name: NAME,
+    promise: 'crm explain names the constraint that places the till',
+    measured: reason ?? explanation.join(' '),
+    held: reason !== undefined,
+  });
 }

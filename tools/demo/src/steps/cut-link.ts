@@ -4,7 +4,6 @@ import { formatSeconds } from '../report.ts';
 import {
   activeInstance,
   waitForBothNodes,
-  HICCUP_MS_MAX,
   outageSince,
   type DemoContext,
   countServiceStarts,
@@ -20,16 +19,15 @@ const LIMIT_MS = 45_000;
 const WATCH_MS = PROTECTING_DELAY_MS + 1000;
 const CALM_MS = 1500;
 
-export async function cutLinkStep(stage: DemoContext): Promise<void> {
+export async function cutLinkStep(stage: DemoContext): Promise<string> {
   const { timeline, pdu } = stage;
-  timeline.step('5. Cut link: the nodes cannot reach each other');
   const active = activeInstance(stage);
   if (active.node !== 'haone') throw new Error('the delay protects haone, which is not active');
   const loser = survivorOf(active);
   const starts = countServiceStarts(stage);
   const cursor = await pdu.cursor();
   const from = labNowMs();
-  await stage.link('cut');
+  await stage.link('ring', 'cut');
   timeline.say('link', 'cut: every datagram between the nodes is dropped');
   const [shot] = await waitForValue('a node is fenced', LIMIT_MS, async () => {
     const shots = await pdu.shots(cursor);
@@ -41,6 +39,7 @@ export async function cutLinkStep(stage: DemoContext): Promise<void> {
   );
   const waitingFor = await waitUntilBlocked(stage, cursor, loser);
   timeline.say(loser, `is up again and waiting for ${waitingFor.join(', ')}`);
+  const receipts = stage.customer.receipts.length;
   const isCalm = await staysTrue(WATCH_MS, async () => {
     const [shots, status] = await Promise.all([pdu.shots(cursor), stage.status(loser)]);
     return (
@@ -57,12 +56,12 @@ export async function cutLinkStep(stage: DemoContext): Promise<void> {
   });
   stage.promise({
     name: NAME,
-    promise: 'the node that the delay protects survives and serves without interruption',
-    measured: `${active.node} never lost power; client outage ${formatSeconds(outageMs)}`,
+    promise: 'the node that the delay protects survives, and its till is not restarted',
+    measured: `${active.node} never lost power; its volume held writes for ${formatSeconds(outageMs)} when the peer went off`,
     held:
       (await pdu.shots(cursor, active.node)).length === 0 &&
       isSame(stage, active.pid) &&
-      outageMs <= HICCUP_MS_MAX,
+      stage.customer.receipts.length > receipts,
   });
   stage.promise({
     name: NAME,
@@ -71,6 +70,7 @@ export async function cutLinkStep(stage: DemoContext): Promise<void> {
     held: isCalm && waitingFor.join() === active.node,
   });
   await heal(stage, { cursor, starts, pid: active.pid });
+  return `only ${loser} was fenced; sales paused for ${formatSeconds(outageMs)}`;
 }
 
 /** Returns the nodes that the fenced node is waiting for after its reboot. */
@@ -91,7 +91,7 @@ async function heal(
   before: { readonly cursor: number; readonly starts: number; readonly pid: number },
 ): Promise<void> {
   const healedAt = labNowMs();
-  await stage.link('heal');
+  await stage.link('ring', 'heal');
   stage.timeline.say('link', 'healed');
   await waitForCondition('the fenced node has rejoined', LIMIT_MS, async () => {
     const status = await stage.status('haone');

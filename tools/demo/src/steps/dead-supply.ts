@@ -16,9 +16,8 @@ const NAME = '9 dead PDU';
 const LIMIT_MS = 45_000;
 const WATCH_MS = 1000;
 
-export async function deadSupplyStep(stage: DemoContext): Promise<void> {
+export async function deadSupplyStep(stage: DemoContext): Promise<string> {
   const { timeline, pdu } = stage;
-  timeline.step('9. Two power supplies: one PDU and the BMC are dead');
   const active = activeInstance(stage);
   const survivor = survivorOf(active);
   const starts = countServiceStarts(stage);
@@ -75,4 +74,5 @@ export async function deadSupplyStep(stage: DemoContext): Promise<void> {
     measured: `service on ${survivor} ${formatSeconds(start.at - repairedAt)} after the repair, ${off === undefined ? 'no power-off' : `${formatSeconds(start.at - off.at)} after power-off`}`,
     held: off !== undefined && off.at < start.at && countServiceStarts(stage) === starts + 1,
   });
+  return 'no takeover until the BMC confirmed "off"';
 }

@@ -18,9 +18,8 @@ const NAME = '6 frozen node';
 const LIMIT_MS = 45_000;
 const WATCH_MS = 2000;
 
-export async function frozenNodeStep(stage: DemoContext): Promise<void> {
+export async function frozenNodeStep(stage: DemoContext): Promise<string> {
   const { timeline, pdu } = stage;
-  timeline.step('6. Frozen node: the active node gets SIGSTOP for longer than the token timeout');
   const active = activeInstance(stage);
   const survivor = survivorOf(active);
   const starts = countServiceStarts(stage);
@@ -43,7 +42,7 @@ export async function frozenNodeStep(stage: DemoContext): Promise<void> {
     measured:
       off === undefined
         ? 'the frozen node was never powered off'
-        : `powered off ${formatSeconds(offAt - frozenAt)} after the freeze, service started after ${formatSeconds(start.at - frozenAt)}; client outage ${formatSeconds(outageSince(stage, frozenAt))}`,
+        : `powered off ${formatSeconds(offAt - frozenAt)} after the freeze, service started after ${formatSeconds(start.at - frozenAt)}; outage ${formatSeconds(outageSince(stage, frozenAt))}`,
     held: offAt < start.at && off?.by.kind === 'snmp',
   });
 
@@ -64,6 +63,7 @@ export async function frozenNodeStep(stage: DemoContext): Promise<void> {
     measured: `${awake.length} of ${frozen.length} processes resumed, ${words.length} journal entries from the frozen service; the service is on ${activeInstance(stage).node}`,
     held: awake.length === 0 && words.length === 0 && stays,
   });
+  return `${active.node} was fenced, and then ${survivor} took over`;
 }
 
 /** Stops the node's process group atomically, then any of its processes outside that group. */

@@ -1,4 +1,4 @@
-/** Step 3: the service is moved manually, does not move back, and is restarted after its monitor fails. */
+/** Step 3: the till is moved manually, does not move back, and is restarted after its monitor fails. */
 import { labNowMs, readLabProcess, signalLabProcess } from '@holdfast/lab';
 import { otherNode } from '../paths.ts';
 import { formatSeconds } from '../report.ts';
@@ -6,61 +6,70 @@ import {
   activeInstance,
   waitForBothNodes,
   outageSince,
+  waitForReceipts,
   waitForService,
   type DemoContext,
   countServiceStarts,
 } from '../demo-context.ts';
 import { staysTrue, waitForCondition } from '../until.ts';
-import { MONITOR_MS } from './configure.ts';
+import { MONITOR_MS } from '../shop/configuration.ts';
 
 const NAME = '3 graceful';
 const LIMIT_MS = 30_000;
 const WATCH_MS = 2000;
+const MOVE_OUTAGE_MS_MAX = 1500;
 /**
  * Time limit from killing the service until its new process starts: one monitor interval, plus time for a stop and a
  * start.
  */
 const RESTART_MS_MAX = MONITOR_MS + 2000;
 
-export async function gracefulStep(stage: DemoContext): Promise<void> {
-  stage.timeline.step('3. Graceful: standby, online, a killed service process');
-  await standby(stage);
+export async function gracefulStep(stage: DemoContext): Promise<string> {
+  const outageMs = await move(stage);
   await killed(stage);
+  return `moved to ${activeInstance(stage).node} in ${formatSeconds(outageMs)}; a killed till was restarted`;
 }
 
-async function standby(stage: DemoContext): Promise<void> {
-  const { timeline } = stage;
+/** Returns the customer's outage in milliseconds. */
+async function move(stage: DemoContext): Promise<number> {
+  const { timeline, customer } = stage;
   const from = activeInstance(stage).node;
   const to = otherNode(from);
   const starts = countServiceStarts(stage);
   const begun = labNowMs();
-  timeline.say('crm', `node standby ${from}`);
-  const away = await stage.crm(from, ['node', 'standby', from]);
+  timeline.say('crm', `resource move shop ${to}`);
+  const away = await stage.crm(from, ['resource', 'move', 'shop', to]);
   await waitForService(stage, to, starts, LIMIT_MS);
+  await waitForReceipts(stage, 1, LIMIT_MS);
   await waitForBothNodes(stage, LIMIT_MS);
   const outageMs = outageSince(stage, begun);
+  const isConsecutive = customer.receipts.every(({ number }, index) => number === index + 1);
   stage.promise({
     name: NAME,
-    promise: 'standby moves the service away',
-    measured: `from ${from} to ${to}; client outage ${formatSeconds(outageMs)}`,
-    held:
-      away.code === 0 &&
-      activeInstance(stage).node === to &&
-      countServiceStarts(stage) === starts + 1,
+    promise: 'the whole stack moves, and the receipt numbers continue',
+    measured: `from ${from} to ${to}; the ${customer.receipts.length} receipt numbers ${isConsecutive ? 'are' : 'are not'} consecutive`,
+    held: away.code === 0 && isConsecutive && countServiceStarts(stage) === starts + 1,
+  });
+  stage.promise({
+    name: NAME,
+    promise: `the customer is served again within ${formatSeconds(MOVE_OUTAGE_MS_MAX)}`,
+    measured: formatSeconds(outageMs),
+    held: outageMs <= MOVE_OUTAGE_MS_MAX,
   });
 
-  timeline.say('crm', `node online ${from}`);
-  const back = await stage.crm(from, ['node', 'online', from]);
+  timeline.say('crm', 'resource clear shop');
+  const back = await stage.crm(from, ['resource', 'clear', 'shop']);
   await waitForBothNodes(stage, LIMIT_MS);
   const stays = await staysTrue(WATCH_MS, () => countServiceStarts(stage) === starts + 1);
   stage.promise({
     name: NAME,
-    promise: 'bringing the node back online does not move the service back',
+    promise: 'clearing the move does not move the service back',
     measured: stays
       ? `still on ${to} ${formatSeconds(WATCH_MS)} later`
       : 'the service was started again',
     held: back.code === 0 && stays && activeInstance(stage).node === to,
   });
+  return outageMs;
 }
 
 async function killed(stage: DemoContext): Promise<void> {
@@ -81,7 +90,7 @@ async function killed(stage: DemoContext): Promise<void> {
   stage.promise({
     name: NAME,
     promise: `a killed service process is detected and restarted within ${formatSeconds(RESTART_MS_MAX)}`,
-    measured: `restarted on ${node} after ${formatSeconds(tookMs)}; client outage ${formatSeconds(outageSince(stage, from))}`,
+    measured: `restarted on ${node} after ${formatSeconds(tookMs)}; outage ${formatSeconds(outageSince(stage, from))}`,
     held: tookMs <= RESTART_MS_MAX && countServiceStarts(stage) === starts + 1,
   });
 }

@@ -3,7 +3,12 @@ import { labNowMs } from '@holdfast/lab';
 import { DEVICE_LOGINS, deviceAddressOptions } from '../devices.ts';
 import { type DemoNodeName, NODE_NAMES, otherNode, outletOf } from '../paths.ts';
 import { formatSeconds } from '../report.ts';
-import { activeInstance, waitForBothNodes, type DemoContext } from '../demo-context.ts';
+import {
+  activeInstance,
+  applyConfiguration,
+  waitForBothNodes,
+  type DemoContext,
+} from '../demo-context.ts';
 import { staysTrue, waitForValue, waitForCondition } from '../until.ts';
 import type { DemoCluster } from '../demo-cluster.ts';
 import { FENCING_TOPOLOGY } from './second-device.ts';
@@ -12,16 +17,13 @@ const NAME = '10 one login';
 const LIMIT_MS = 45_000;
 const WATCH_MS = 2000;
 
-export async function singleLoginPduStep(stage: DemoContext): Promise<void> {
+export async function singleLoginPduStep(stage: DemoContext): Promise<string> {
   const { timeline, pdu } = stage;
-  timeline.step(
-    '10. One login: both nodes fence each other without a delay, through an old PDU that allows one session',
-  );
   await plugInto(stage, 'old');
   await configure(stage, configurationFor(stage.world));
   const cursor = await pdu.cursor();
   const from = labNowMs();
-  await stage.link('cut');
+  await stage.link('ring', 'cut');
   timeline.say('link', 'cut');
   const killed = async (): Promise<readonly string[]> =>
     (await pdu.events(cursor)).flatMap((event) =>
@@ -54,14 +56,12 @@ export async function singleLoginPduStep(stage: DemoContext): Promise<void> {
     measured: `${survivor}; ${(await killed()).length} node was powered off, ${turnedAway.length} logins were refused`,
     held: isCalm && activeInstance(stage).node === survivor,
   });
-  await stage.link('heal');
+  await stage.link('ring', 'heal');
   timeline.say('link', 'healed');
   await waitForBothNodes(stage, LIMIT_MS);
   await plugInto(stage, 'new');
-  await configure(
-    stage,
-    `${FENCING_TOPOLOGY}\ndelete ${NODE_NAMES.map(consoleOf).join(' ')}\ncommit\nquit\n`,
-  );
+  await configure(stage, [FENCING_TOPOLOGY, `delete ${NODE_NAMES.map(consoleOf).join(' ')}`]);
+  return `${survivor} won the race; only ${loser} lost power`;
 }
 
 function isServedOn(stage: DemoContext, name: DemoNodeName): boolean {
@@ -88,10 +88,8 @@ async function plugInto(stage: DemoContext, which: 'old' | 'new'): Promise<void>
   stage.timeline.say('PDU', text);
 }
 
-async function configure(stage: DemoContext, block: string): Promise<void> {
-  for (const line of block.split('\n')) if (line !== '') stage.timeline.say('crm', line);
-  const ran = await stage.crm('haone', ['--force', 'configure'], block);
-  if (ran.code !== 0) throw new Error(`crm configure: ${ran.out}`);
+async function configure(stage: DemoContext, lines: readonly string[]): Promise<void> {
+  await applyConfiguration(stage, 'haone', lines);
   await waitForBothNodes(stage, LIMIT_MS);
 }
 
@@ -99,7 +97,7 @@ function consoleOf(name: DemoNodeName): string {
   return `console-${name}`;
 }
 
-function configurationFor({ net }: DemoCluster): string {
+function configurationFor({ net }: DemoCluster): string[] {
   const { name: username, password } = DEVICE_LOGINS.console;
   return [
     ...NODE_NAMES.map(
@@ -107,8 +105,5 @@ function configurationFor({ net }: DemoCluster): string {
         `primitive ${consoleOf(name)} stonith:fence-console params pcmk_host_map="${name}:${outletOf(name)}" ${deviceAddressOptions(net, 'old-pdu')} username=${username} password=${password}`,
     ),
     `fencing_topology ${NODE_NAMES.map((name) => `${name}: ${consoleOf(name)}`).join(' ')}`,
-    'commit',
-    'quit',
-    '',
-  ].join('\n');
+  ];
 }

@@ -1,32 +1,37 @@
-/** Step 4: the active node loses power. The survivor confirms that it is off and takes over. */
+/** Step 4: the active node loses power. The survivor confirms that it is off and takes over with all the data. */
 import { formatSeconds } from '../report.ts';
 import {
   activeInstance,
   waitForBothNodes,
   outageSince,
+  waitForReceipts,
   waitForService,
   type DemoContext,
   countServiceStarts,
   survivorOf,
 } from '../demo-context.ts';
+import { describeAudit } from '../shop/receipts.ts';
 import type { LogEntry } from '../node-view.ts';
 import { type DemoNodeName, outletOf } from '../paths.ts';
 import { staysTrue, waitForValue } from '../until.ts';
+import {
+  auditDisk,
+  compareDisksDuringPause,
+  readVolumeStatus,
+  VOLUME_BYTES,
+} from '../volume-view.ts';
 
 const NAME = '4 pulled plug';
 const LIMIT_MS = 45_000;
 const WATCH_MS = 2000;
-/**
- * Target time for forming the new membership with a token timeout of 1000 ms and a consensus timeout of 1200 ms
- * (acceptance criterion 3).
- */
+/** Target time for forming the new membership with a token timeout of 1000 ms and a consensus timeout of 1200 ms. */
 const MEMBERSHIP_MS_MAX = 2250;
-const START_MS_MAX = 150;
+const FENCE_MS_MAX = 150;
+const OUTAGE_MS_MAX = 4000;
 const POWER_RETURNS_LIMIT_MS = 5000;
 
-export async function pulledPlugStep(stage: DemoContext): Promise<void> {
+export async function pulledPlugStep(stage: DemoContext): Promise<string> {
   const { timeline, pdu } = stage;
-  timeline.step('4. Pulled plug: the active node loses power');
   const active = activeInstance(stage);
   const survivor = survivorOf(active);
   const starts = countServiceStarts(stage);
@@ -36,29 +41,15 @@ export async function pulledPlugStep(stage: DemoContext): Promise<void> {
   if (cut === undefined) throw new Error('the PDU has no record of the cut');
   timeline.say('PDU', `manually cut the power of ${active.node}`);
   const start = await waitForService(stage, survivor, starts, LIMIT_MS);
+  await waitForReceipts(stage, 1, LIMIT_MS);
+  const outageMs = outageSince(stage, cut.at);
   const news = readNews(stage.log(survivor, cut.at));
   timeline.say(
     survivor,
     `formed a new membership after ${formatSeconds(news.membershipAt - cut.at)}`,
   );
   timeline.say(survivor, news.confirmed.msg);
-  timeline.say('client', `${formatSeconds(outageSince(stage, cut.at))} without service`);
-
-  const noticedMs = news.membershipAt - cut.at;
-  stage.promise({
-    name: NAME,
-    promise: `the new membership forms within ${formatSeconds(MEMBERSHIP_MS_MAX)} of the power cut (token 1 s)`,
-    measured: formatSeconds(noticedMs),
-    held: noticedMs >= 0 && noticedMs <= MEMBERSHIP_MS_MAX,
-  });
-  const tookMs = start.at - news.membershipAt;
-  const limitMs = START_MS_MAX + news.deviceMs;
-  stage.promise({
-    name: NAME,
-    promise: `the service starts within ${formatSeconds(START_MS_MAX)} of the new membership, plus the fence device's time`,
-    measured: `${formatSeconds(tookMs)}, including ${formatSeconds(news.deviceMs)} for the device`,
-    held: tookMs <= limitMs,
-  });
+  checkTimes(stage, { cutAt: cut.at, news, outageMs });
   const asked = await offConfirmedAt(stage, cursor, active.node);
   stage.promise({
     name: NAME,
@@ -67,7 +58,56 @@ export async function pulledPlugStep(stage: DemoContext): Promise<void> {
     measured: `off confirmed ${formatSeconds(start.at - asked)} before the start`,
     held: asked < start.at && news.confirmed.time <= start.at,
   });
+  const audit = auditDisk(stage, survivor);
+  stage.promise({
+    name: NAME,
+    promise: "every receipt is on the survivor's disk, once",
+    measured: describeAudit(audit),
+    held: audit.isCorrect,
+  });
   await powerReturns(stage, active.node, starts);
+  const copied = await checkResynchronization(stage, active.node);
+  return `outage ${formatSeconds(outageMs)}; ${audit.lost.length} receipts lost; ${copied} resynchronized`;
+}
+
+function checkTimes(
+  stage: DemoContext,
+  { cutAt, news, outageMs }: { cutAt: number; news: News; outageMs: number },
+): void {
+  const noticedMs = news.membershipAt - cutAt;
+  stage.promise({
+    name: NAME,
+    promise: `the new membership forms within ${formatSeconds(MEMBERSHIP_MS_MAX)} of the power cut (token 1 s)`,
+    measured: formatSeconds(noticedMs),
+    held: noticedMs >= 0 && noticedMs <= MEMBERSHIP_MS_MAX,
+  });
+  const tookMs = news.confirmed.time - news.membershipAt;
+  stage.promise({
+    name: NAME,
+    promise: `the node is confirmed off within ${formatSeconds(FENCE_MS_MAX)} of the new membership, plus the fence device's time`,
+    measured: `${formatSeconds(tookMs)}, including ${formatSeconds(news.deviceMs)} for the device`,
+    held: tookMs <= FENCE_MS_MAX + news.deviceMs,
+  });
+  stage.promise({
+    name: NAME,
+    promise: `the customer is served again within ${formatSeconds(OUTAGE_MS_MAX)} of the power cut`,
+    measured: formatSeconds(outageMs),
+    held: outageMs <= OUTAGE_MS_MAX,
+  });
+}
+
+/** Returns the amount of data that the returned node has copied, as text. */
+async function checkResynchronization(stage: DemoContext, node: DemoNodeName): Promise<string> {
+  const bytes = readVolumeStatus(stage.world.folder, node)?.resyncedBytes ?? VOLUME_BYTES;
+  const disks = await compareDisksDuringPause(stage);
+  const copied = `${bytes / 1024} KiB`;
+  stage.promise({
+    name: NAME,
+    promise: 'the returned node copies only what it missed, and both disks are equal',
+    measured: `${node} copied ${copied} of ${VOLUME_BYTES / 1024} KiB; ${disks.description}`,
+    held: bytes < VOLUME_BYTES && disks.areEqual,
+  });
+  return copied;
 }
 
 async function powerReturns(

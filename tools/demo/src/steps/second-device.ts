@@ -20,15 +20,14 @@ import { PROTECTING_DELAY_MS } from './configure.ts';
 
 const NAME = '8 dead BMC';
 const LIMIT_MS = 45_000;
-const SUPPLIES: readonly PduName[] = ['rack-pdu', 'second-pdu'];
+export const SUPPLIES: readonly PduName[] = ['rack-pdu', 'second-pdu'];
 
 export const FENCING_TOPOLOGY = `fencing_topology ${NODE_NAMES.map(
   (name) => `${name}: ${bmcOf(name)} fence-${name},second-${name}`,
 ).join(' ')}`;
 
-export async function secondDeviceStep(stage: DemoContext): Promise<void> {
+export async function secondDeviceStep(stage: DemoContext): Promise<string> {
   const { timeline, pdu } = stage;
-  timeline.step('8. BMC first, then two PDUs: the node loses power, and so does its BMC');
   await configure(stage);
   const active = activeInstance(stage);
   const survivor = survivorOf(active);
@@ -59,6 +58,7 @@ export async function secondDeviceStep(stage: DemoContext): Promise<void> {
   });
   await waitForBothNodes(stage, LIMIT_MS);
   timeline.say(active.node, 'has power again and has rejoined');
+  return `both PDUs confirmed "off", and then ${survivor} took over`;
 }
 
 async function configure(stage: DemoContext): Promise<void> {

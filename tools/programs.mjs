@@ -43,6 +43,10 @@ export const PROGRAM_GROUPS = {
         'test/dist-test/acceptance/postgres/faults-main.js',
         'PostgreSQL under random faults, with a check of every acknowledged commit',
       ],
+      'power-cuts': [
+        'tools/demo/dist/power-cuts/main.js',
+        "100 power cuts under the demonstration's till, with a check of every receipt",
+      ],
       'ra-test': [
         'test/dist-test/acceptance/ra-test/accept-main.js',
         'the reports of `crm ra test` for correct and faulty agents',

@@ -36,6 +36,7 @@ const STEPS = [
   ['fuzz -- scheduler --runs 10000', sharedCases],
   ['fuzz -- explain', sharedCases],
   ['compare:scheduler', peersAndCases],
+  [`accept -- power-cuts --seed ${seed}`, nothing],
   ['accept -- ring', peers],
   ['accept -- arbiter', peers],
   ['accept -- agents', peers],

@@ -7,6 +7,7 @@ import {
   machineAddress,
   type MachineName,
   type Machines,
+  otherMachine,
 } from '@holdfast/harness/machines.js';
 import { PSQL_OPTIONS, startWriter, type Writer } from './writer.ts';
 

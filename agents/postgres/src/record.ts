@@ -74,7 +74,7 @@ export async function changePostgresRecord(
     const version = await readVersion(world);
     const { states, nodes } = await readPostgresRecord(world);
     if (!isPromotablePostgresNode(world.node, states))
-      throw new Error(`${world.node} is no longer recorded as complete`);
+      throw new Error(`${world.node} is no longer recorded as having complete data`);
     const after = new Map([...states, ...change(states)]);
     const changes = nodes.flatMap((node) => {
       const state = after.get(node.name);

@@ -41,7 +41,10 @@ async function unblockAlone(context: FaultContext, name: MachineName): Promise<v
   await pair.switchOn(name);
   await eventually(
     'quorum unblock succeeds',
-    async () => (await pair.machines.run(name, 'crm --force quorum unblock')).code === 0,
+    async () => {
+      await pair.switchOn(name);
+      return (await pair.machines.run(name, 'crm --force quorum unblock')).code === 0;
+    },
     { ...WAIT, intervalMs: 1000 },
   );
 }

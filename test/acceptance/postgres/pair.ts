@@ -119,7 +119,11 @@ clone databases db meta promotable=true notify=true`);
   }
 
   async switchOn(name: MachineName): Promise<void> {
-    if (await this.machines.hasPower(name)) return;
+    if (await this.machines.hasPower(name)) {
+      if (await this.machines.isRunning(name)) return;
+      process.stdout.write(`(the simulated machine ${name} has died, and is power-cycled) `);
+      await this.machines.cutPower(name);
+    }
     // Sockets of the dead machine can keep its cable for minutes.
     await this.machines.runOutside(`ip link delete ${name}`);
     await this.machines.switchOn(name);

@@ -5,6 +5,7 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import {
   chmodSync,
+  existsSync,
   cpSync,
   lstatSync,
   mkdirSync,
@@ -48,6 +49,8 @@ export type Machines = {
   readonly cutPower: (name: MachineName) => Promise<void>;
   readonly switchOn: (name: MachineName) => Promise<void>;
   readonly hasPower: (name: MachineName) => Promise<boolean>;
+  /** Returns false if the machine has no power, or if its init process has exited. */
+  readonly isRunning: (name: MachineName) => Promise<boolean>;
   /** Waits until both machines are members and the cluster is idle. */
   readonly settled: () => Promise<void>;
   readonly disk: (name: MachineName) => string;
@@ -183,6 +186,7 @@ function machinesOf(
     cutPower: lab.cutPower,
     switchOn: lab.switchOn,
     hasPower: async (name) => (await lab.pidOf(name)) !== undefined,
+    isRunning: async (name) => existsSync(`/proc/${(await lab.pidOf(name)) ?? 0}`),
     settled,
     disk: (name) => join(folder, name),
   };

@@ -80,7 +80,7 @@ function menus(talk: ConsoleConnection, timeoutMs: number, firstScreen: string):
   };
   const choose = async (label: RegExp): Promise<DeviceAnswer<void>> => {
     const entry = entries(screen).find(({ words }) => label.test(words));
-    if (entry === undefined) return fail(`the menu has no entry ${label.source}`);
+    if (entry === undefined) return fail(`the menu has no entry that matches /${label.source}/`);
     return press(entry.number + ENTER);
   };
   const toTop = async (): Promise<DeviceAnswer<void>> => {

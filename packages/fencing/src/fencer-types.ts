@@ -37,7 +37,7 @@ export type FencingConfig = {
 export type FenceOrder = {
   readonly target: NodeName;
   readonly action: FenceAction;
-  /** Delay before the first device, in addition to the device's own (`priority-fencing-delay`). */
+  /** The `priority-fencing-delay` to apply before the first device is used. It is added to the device's own delay. */
   readonly delayMs?: Milliseconds | undefined;
   /** Restricts fencing to this device, for a drill. */
   readonly device?: string | undefined;

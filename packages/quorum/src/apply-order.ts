@@ -102,7 +102,7 @@ function onOperator(
   const by = `requested on ${memberName(state, from)}`;
   const text =
     order.kind === 'unblock'
-      ? `no longer waiting for absent nodes: ${by} by an operator who confirmed that they are not running any resources; the local configuration and data may be stale if those nodes were active more recently`
+      ? `no longer waiting for absent nodes: ${by} by an operator who confirmed that those nodes are not running any resources; the local configuration and data may be stale if those nodes were active more recently`
       : `expected votes changed from ${state.expectedVotes} to ${order.votes}: ${by}`;
   if (order.kind === 'unblock') state.isWaiting = false;
   else {

@@ -134,8 +134,7 @@ export const resourceLevel: ShellLevel = {
     defineShellCommand({
       names: 'secret',
       help: 'Stores a parameter in files on the nodes instead of in the configuration.',
-      details:
-        "stash moves the value into the files, and unstash moves it back. set stores a new value and prompts for it if none is given. check compares the nodes, and sync copies this node's value to the others. show prints the file path, never the value. The value is sent over the encrypted ring, or over SSH to nodes that are not currently members. check contacts all nodes over SSH.",
+      details: `"stash" moves the value into the files, and "unstash" moves it back. "set" stores a new value, and prompts for it if none is given. "check" contacts all nodes over SSH and compares their values. "sync" copies this node's value to the other nodes. "show" prints the file path, never the value. Values are sent over the encrypted ring, or over SSH to nodes that are not currently members.`,
       arguments: [
         RESOURCE,
         { name: 'ACTION', kind: ['set', 'stash', 'unstash', 'delete', 'show', 'check', 'sync'] },

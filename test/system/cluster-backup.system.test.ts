@@ -1,5 +1,14 @@
 /** Tests cluster-wide commands after a join, and restoring a cluster from its backup on two wiped hosts. */
-import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { dirname, join } from 'node:path';
 import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { freshHosts, succeeds } from '@holdfast/harness/fresh-hosts.js';
@@ -54,6 +63,8 @@ void t.test('a joined pair is administered from either node, backed up and resto
   succeeds(t, await crm('one', 'configure primitive till ocf:shop:till params pin=1'));
   succeeds(t, await crm('one', 'resource secret till set pin 4711'));
   write('two/etc/default/holdfast', '# only on hatwo\n');
+  chmodSync(at('two/usr/lib/ocf'), 0o750);
+  symlinkSync('missing', at('one/etc/holdfast/dangling'));
   const [plain, encrypted] = [at('plain.tar.gz'), at('encrypted')];
   const passphrase = '--passphrase-file -';
 
@@ -85,7 +96,7 @@ void t.test('a joined pair is administered from either node, backed up and resto
     t.match(dry, { code: 0, out: /new +\S+authkey\n/ });
     t.notOk(existsSync(at('three/etc')));
     const occupied = await crm('one', `cluster restore ${plain} --node haone`);
-    t.match(occupied, { code: 107, err: /already has cluster files: .*var\/lib\/holdfast/ });
+    t.match(occupied, { code: 107, err: /already has different files: .*var\/lib\/holdfast/ });
   });
 
   await t.test('both nodes are restored on wiped hosts', async (t) => {
@@ -100,6 +111,7 @@ void t.test('a joined pair is administered from either node, backed up and resto
     t.equal(statSync(at('two/etc/holdfast/authkey')).mode & 0o777, 0o400);
     t.equal(read('two/etc/default/holdfast'), '# only on hatwo\n');
     t.notOk(existsSync(at('one/etc/default/holdfast')));
+    t.equal(statSync(at('two/usr/lib/ocf')).mode & 0o777, 0o750, 'a parent keeps its mode');
 
     t.match(await crm('one', `cluster trust hatwo:${second.port} ${login}`), {
       code: 0,
@@ -124,5 +136,16 @@ void t.test('a joined pair is administered from either node, backed up and resto
     succeeds(t, await crm('one', 'cluster admit', '{"kind":"ssh-revoke","node":"hatwo"}'));
     t.equal(read(file), 'ssh-rsa AAAA anna\n');
     t.match(await crm('two', 'cluster run true'), { code: 1, err: /could not log in/ });
+  });
+
+  await t.test('an incomplete backup does not replace a complete one', async (t) => {
+    const before = readFileSync(plain);
+    const partial = await crm('two', `cluster backup ${plain} --force`);
+    t.match(partial, {
+      code: 1,
+      out: /plain\.tar\.gz\.partial/,
+      err: /files of haone are not included/,
+    });
+    t.ok(readFileSync(plain).equals(before));
   });
 });

@@ -62,15 +62,15 @@ export async function connectOverSsh(
     return fail(`private key file ${identityFile} does not exist`);
   const sshDirectory = options.sshDirectory ?? join(userInfo().homedir, '.ssh');
   const settings = await resolveSshAlias(destination, options.alias, defaults, sshDirectory);
-  if (!settings.ok) return settings;
-  const { target } = settings.value;
+  const { target } = settings;
   const client = new ssh2.Client();
-  const proxy = startSshProxy(settings.value, sshDirectory, questions !== undefined);
-  const login = planLogin(settings.value, options, { proxy, parseKey: ssh2.utils.parseKey });
+  const proxy = startSshProxy(settings, sshDirectory, questions !== undefined);
+  const login = planLogin(settings, options, { proxy, parseKey: ssh2.utils.parseKey });
   const loggedIn = await logIn(client, login);
   if (!loggedIn.ok) {
     login.prompts.abort();
-    return fail(await withProxyError(loggedIn.fault, proxy));
+    const fault = await withProxyError(loggedIn.fault, proxy);
+    return fail(settings.configError === undefined ? fault : `${fault} (${settings.configError})`);
   }
   client.on('close', () => proxy?.stop());
   const connection = openSshConnection(client, target);

@@ -26,6 +26,8 @@ export type SshSettings = {
   readonly identityAgent: string | undefined;
   readonly proxyJump: string | undefined;
   readonly proxyCommand: string | undefined;
+  /** The error because of which the configuration was ignored, if any. */
+  readonly configError: string | undefined;
 };
 
 type Keywords = ReadonlyMap<string, readonly string[]>;
@@ -42,11 +44,10 @@ export async function resolveSshAlias(
   alias: string | undefined,
   defaults: Omit<SshTarget, 'host'>,
   sshDirectory: string,
-): Promise<Result<SshSettings, string>> {
+): Promise<SshSettings> {
   if (alias !== undefined && alias !== destination.host) {
     const named = await resolveSshSettings({ ...destination, host: alias }, defaults, sshDirectory);
-    if (!named.ok) return named;
-    const { address, proxyJump, proxyCommand } = named.value;
+    const { address, proxyJump, proxyCommand } = named;
     if (address.toLowerCase() !== alias.toLowerCase() || (proxyJump ?? proxyCommand) !== undefined)
       return named;
   }
@@ -58,22 +59,17 @@ async function resolveSshSettings(
   destination: SshDestination,
   defaults: Omit<SshTarget, 'host'>,
   sshDirectory: string,
-): Promise<Result<SshSettings, string>> {
+): Promise<SshSettings> {
   const evaluated = await evaluateConfig(destination, defaults, sshDirectory);
-  if (!evaluated.ok) return evaluated;
-  const keywords = evaluated.value;
+  const keywords: Keywords = evaluated.ok ? evaluated.value : new Map();
   const first = (keyword: string): string | undefined => keywords.get(keyword)?.[0];
-  const target = {
-    host: destination.host,
-    user: destination.user ?? first('user') ?? defaults.user,
-    port: destination.port ?? Number(first('port') ?? defaults.port),
-  };
+  const target = resolveTarget(destination, keywords, defaults);
   const address = first('hostname') ?? target.host;
   const expand = (text: string): string => expandTokens(text, target, address);
   const toPath = (text: string): string => expand(expandHome(text, sshDirectory));
   const [identityAgent] = (keywords.get('identityagent') ?? []).map(toPath);
   const [proxyCommand] = (keywords.get('proxycommand') ?? []).map(expand);
-  return ok({
+  return {
     target,
     address,
     hostKeyName: first('hostkeyalias') ?? knownHostName(address, target.port),
@@ -83,7 +79,20 @@ async function resolveSshSettings(
     identityAgent,
     proxyJump: first('proxyjump'),
     proxyCommand,
-  });
+    configError: evaluated.ok ? undefined : evaluated.fault,
+  };
+}
+
+function resolveTarget(
+  { host, user, port }: SshDestination,
+  keywords: Keywords,
+  defaults: Omit<SshTarget, 'host'>,
+): SshTarget {
+  return {
+    host,
+    user: user ?? keywords.get('user')?.[0] ?? defaults.user,
+    port: port ?? Number(keywords.get('port')?.[0] ?? defaults.port),
+  };
 }
 
 /** Runs `ssh -G`. Returns no keywords if ssh is not installed. */
@@ -121,7 +130,7 @@ UserKnownHostsFile ${DEFAULT_KNOWN_HOSTS}
     // A code such as ENOENT or ENOSPC means that ssh did not run. A full disk must not prevent a login.
     if (typeof code === 'string') return ok(new Map());
     const [reason = ''] = (stderr.trim() || errorMessage(cause)).split(/\r?\n/);
-    return fail(`the SSH configuration for ${host} is not valid: ${reason}`);
+    return fail(`the SSH configuration is not valid and was ignored: ${reason}`);
   } finally {
     if (directory !== undefined) await rm(directory, { recursive: true, force: true });
   }

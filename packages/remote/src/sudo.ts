@@ -12,7 +12,15 @@ export async function runAsRootOverSsh(
   connection: SshConnection,
   questions: SshQuestions | undefined,
 ): Promise<Result<SshConnection, string>> {
-  const { target, run, end } = connection;
+  const elevated = await trySudo(connection, questions);
+  if (!elevated.ok) connection.end();
+  return elevated;
+}
+
+async function trySudo(
+  { target, run, end }: SshConnection,
+  questions: SshQuestions | undefined,
+): Promise<Result<SshConnection, string>> {
   const { host, user } = target;
   const asRoot = (runSudo: RunRemoteCommand): Result<SshConnection, string> =>
     ok({ ...withRemoteFiles(host, runSudo), target, end });
@@ -38,7 +46,6 @@ export async function runAsRootOverSsh(
     if (tried.value.code === 0) return asRoot(asked);
     ({ stderr } = tried.value);
   }
-  end();
   const lastLine = stderr.trim().split('\n').at(-1) ?? '';
   const cause = lastLine === '' ? '' : ` (${lastLine})`;
   return fail(

@@ -262,6 +262,18 @@ void t.test(
   },
 );
 
+void t.test('a login that cannot run sudo is closed', async (t) => {
+  const place = await bench(t, { loginScript: 'exit 1' });
+  const options = { ...place.options, asRoot: true, questions: person([true]) };
+  const target = { host: '127.0.0.1', port: place.host.port, user: 'anna' };
+  t.match(await connectOverSsh(target, options), { ok: false, fault: /did not run the command/ });
+  await eventuallyValue(
+    'the connection closes',
+    place.host.openConnections,
+    (count) => count === 0,
+  );
+});
+
 void t.test('a recorded host key is trusted, and any other key is rejected', async (t) => {
   const place = await bench(t);
   const other = { recordedHostKeys: [newSshKey().public], questions: person([true]) };

@@ -81,8 +81,14 @@ Host *
   );
 });
 
-void t.test('an error in the configuration is reported with its line', { skip }, async (t) => {
-  const { host, write, logIn } = await startHosts(t);
-  write('config', 'Host *\n  Prot 22\n');
-  t.match(await logIn({ host: '127.0.0.1', port: host.port }), /config: line 2: .*prot/);
-});
+void t.test(
+  'an invalid configuration is ignored, and reported if the login fails',
+  { skip },
+  async (t) => {
+    const { sshDirectory, host, write, logIn } = await startHosts(t);
+    write('config', 'Host *\n  Prot 22\n');
+    const identityFile = join(sshDirectory, 'cluster key');
+    t.equal(await logIn({ host: '127.0.0.1', port: host.port }, { identityFile }), 'hello');
+    t.match(await logIn({ host: '127.0.0.1', port: host.port }), /config: line 2: .*prot/);
+  },
+);

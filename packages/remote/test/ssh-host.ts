@@ -12,6 +12,7 @@ export type SshHost = {
   readonly users: readonly string[];
   /** The ports to which this host has forwarded connections as a jump host. */
   readonly forwardedPorts: readonly number[];
+  readonly openConnections: () => number;
   readonly close: () => void;
 };
 
@@ -95,6 +96,7 @@ export async function startSshHost(options: SshHostOptions): Promise<SshHost> {
     commands,
     users,
     forwardedPorts,
+    openConnections: () => connections.size,
     close: () => {
       for (const connection of connections) connection.end();
       server.close();

@@ -222,7 +222,8 @@ async function stopAndClean(shell: CrmShell, node: ClusterHost): Promise<Result<
     await access.run(crmOnHost(['--root', root, 'cluster', 'disable']));
     const deleted = await troubleOf(access, ['rm', '-rf', '--', ...files.value]);
     const emptied = await troubleOf(access, ['sh', '-c', EMPTY_DIRECTORY, 'sh', directory]);
-    return ok(deleted ?? emptied ?? (await revokeOnRemovedNode(shell, access)));
+    await revokeOnRemovedNode(shell, node.name, access);
+    return ok(deleted ?? emptied);
   });
   if (end?.answer.ok === true) {
     const trouble = end.answer.value;

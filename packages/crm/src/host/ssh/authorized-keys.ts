@@ -11,7 +11,7 @@ const COMMENT_PREFIX = 'holdfast-node:';
  * Replaces Holdfast's lines with those on standard input and keeps all others. The script follows a symbolic link,
  * preserves the owner and mode, and renames the result into place, so that a full disk cannot lock anyone out.
  */
-const REPLACE_LINES = `set -e; umask 077; mkdir -p -- "$(dirname -- "$1")"; file=$(readlink -f -- "$1")
+const REPLACE_LINES = `set -e; umask "$2"; mkdir -p -- "$(dirname -- "$1")"; file=$(readlink -f -- "$1")
 touch -- "$file"; new=$(mktemp -- "$file.XXXXXX"); trap 'rm -f -- "$new"' EXIT; cp -p -- "$file" "$new"
 grep -av ' ${COMMENT_PREFIX}[^ ]*$' -- "$file" >"$new" || [ $? = 1 ]
 cat >>"$new"; sync -- "$new"; mv -f -- "$new" "$file"`;
@@ -34,7 +34,14 @@ export async function writeAuthorizedNodes(
   );
   // Root must not write to a path that another user controls, because that user could replace it with a link.
   const isUserPath = root === '/' && user !== 'root' && path.startsWith(`${home}/`);
-  const script = ['-c', REPLACE_LINES, 'sh', join(root, path)];
+  // The server reads the file as the user, so a file outside the home directory must be world-readable.
+  const script = [
+    '-c',
+    REPLACE_LINES,
+    'sh',
+    join(root, path),
+    path.startsWith(`${home}/`) ? '077' : '022',
+  ];
   const { code, stderr } = await (isUserPath
     ? runHostProgramWithInput('runuser', ['-u', user, '--', 'sh', ...script], lines.join(''))
     : runHostProgramWithInput('sh', script, lines.join('')));

@@ -16,8 +16,12 @@ const DEFAULT_HOST_KEYS = ['ed25519', 'ecdsa', 'rsa'].map(
   (kind) => `/etc/ssh/ssh_host_${kind}_key`,
 );
 
-export async function readSshServerSettings(root: string): Promise<SshServerSettings> {
-  const text = await readServerConfig(root);
+/** Returns the settings that apply to a connection from `clientAddress`. */
+export async function readSshServerSettings(
+  root: string,
+  clientAddress = '127.0.0.1',
+): Promise<SshServerSettings> {
+  const text = await readServerConfig(root, clientAddress);
   const values = (keyword: string): readonly string[] =>
     [...text.matchAll(new RegExp(`^[ \\t]*${keyword}[ \\t=]+"?([^\\s"]+)`, 'gim'))].map(
       ([, value = '']) => value,
@@ -28,15 +32,32 @@ export async function readSshServerSettings(root: string): Promise<SshServerSett
     hostKeys: keyFiles.flatMap(
       (file) => /^\S+ \S+/.exec(readText(join(root, `${file}.pub`))) ?? [],
     ),
-    allowsRootKeys: !/^(no|forced-commands-only)$/i.test(values('PermitRootLogin')[0] ?? ''),
+    allowsRootKeys:
+      !/^(no|forced-commands-only)$/i.test(values('PermitRootLogin')[0] ?? '') &&
+      isRootListed(text),
     authorizedKeysFile: values('AuthorizedKeysFile')[0] ?? '.ssh/authorized_keys',
   };
 }
 
+/** Evaluates `AllowUsers`, `AllowGroups`, `DenyUsers` and `DenyGroups` for root. */
+function isRootListed(text: string): boolean {
+  const lines = (keyword: string): readonly string[] =>
+    text.match(new RegExp(`^[ \\t]*${keyword}[ \\t=].*`, 'gim')) ?? [];
+  const namesRoot = (line: string): boolean => /[\s=](root|\*)(@|\s|$)/.test(line);
+  const isAllowed = ['AllowUsers', 'AllowGroups']
+    .map(lines)
+    .every((list) => list.length === 0 || list.some(namesRoot));
+  return isAllowed && !lines('Deny(?:Users|Groups)').some(namesRoot);
+}
+
 /** Returns the effective configuration from `sshd -T` or, if that fails, the text of the standard files. */
-async function readServerConfig(root: string): Promise<string> {
+async function readServerConfig(root: string, clientAddress: string): Promise<string> {
   if (root === '/') {
-    const { code, stdout } = await runHostProgram('/usr/sbin/sshd', ['-T']);
+    const { code, stdout } = await runHostProgram('/usr/sbin/sshd', [
+      '-T',
+      '-C',
+      `user=root,host=${clientAddress},addr=${clientAddress}`,
+    ]);
     if (code === 0) return stdout;
   }
   const directory = join(root, 'etc/ssh/sshd_config.d');

@@ -62,10 +62,13 @@ async function writeBackup(
   if (!packed.ok) return packed;
   const bytes =
     passphrase.value === undefined ? packed.value : encryptBackup(packed.value, passphrase.value);
-  await writeHostFile(file, bytes, { mode: 0o600 });
   const { nodeFiles, manifest } = backup.value;
-  shell.io.out(describeBackup(file, [...nodeFiles.keys()], isEncrypted));
-  return ok({ isComplete: nodeFiles.size === manifest.nodes.length });
+  const isComplete = nodeFiles.size === manifest.nodes.length;
+  // The existing archive may be the only remaining copy of a lost node's files.
+  const destination = isComplete || !existsSync(file) ? file : `${file}.partial`;
+  await writeHostFile(destination, bytes, { mode: 0o600 });
+  shell.io.out(describeBackup(destination, [...nodeFiles.keys()], isEncrypted));
+  return ok({ isComplete });
 }
 
 function describeBackup(file: string, nodes: readonly string[], isEncrypted: boolean): string {

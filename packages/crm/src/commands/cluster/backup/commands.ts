@@ -12,7 +12,7 @@ export const CLUSTER_BACKUP_COMMANDS: readonly ShellCommand[] = [
     names: 'backup',
     help: "Save the configuration and every node's cluster files in one archive.",
     details: `The archive contains the configuration, corosync.conf, the cluster key, secret parameters, certificates, custom agents and the files that the configuration refers to. It does not contain application data. Only its owner can read the file; with --encrypt or --passphrase-file, it is also encrypted.
-If a node is unreachable, the archive is written without that node's files, and the exit code is 1.`,
+If a node is unreachable, the archive is written without that node's files, and the exit code is 1. Such an archive never replaces an existing one; it is named FILE.partial instead.`,
     arguments: [
       {
         name: 'FILE',
@@ -31,7 +31,8 @@ If a node is unreachable, the archive is written without that node's files, and 
   defineShellCommand({
     names: 'restore',
     help: 'Restore this node from an archive that crm cluster backup created.',
-    details: `Run this command on each node. It restores the node's files and the configuration, and starts the daemon. The restored cluster is in maintenance mode, so that no service starts before its data has been restored. If another node has survived, the configuration of that node takes precedence over the one in the archive.`,
+    details: `Run this command on each node. It restores the node's files and the configuration, and starts the daemon. The restored cluster is in maintenance mode, so that no service starts before its data has been restored.
+If another node has survived and is running, this node adopts the configuration of that node instead, and may start resources at once. In that case, first run crm node standby NODE on the survivor.`,
     arguments: [{ name: 'FILE', kind: 'file' }],
     options: [
       {

@@ -51,9 +51,13 @@ export function selectBackupPaths(root: string, conf: CorosyncConf, cib: XmlElem
 
 function agentPaths({ attributes }: XmlElement): readonly string[] {
   const { class: standard, provider = '', type = '' } = attributes;
-  const unit = type.includes('.') ? type : `${type}.service`;
+  const unit = /[.](service|socket|mount|timer|path)$/.test(type) ? type : `${type}.service`;
   const ocf = `usr/lib/ocf/resource.d/${provider}/${type}`;
-  const units = [`etc/systemd/system/${unit}`, `etc/systemd/system/${unit}.d`];
+  const template = unit.replace(/@.*[.]/, '@.');
+  const units = [unit, template].flatMap((name) => [
+    `etc/systemd/system/${name}`,
+    `etc/systemd/system/${name}.d`,
+  ]);
   const paths: Readonly<Record<string, readonly string[]>> = {
     // The directory of a custom provider may also contain the libraries of its agents.
     ocf: [dirname(ocf), ocf],
@@ -68,6 +72,7 @@ function agentPaths({ attributes }: XmlElement): readonly string[] {
 /**
  * Writes a tar file to standard output. The arguments are the root directory, the paths to save, `--`, and the paths
  * to save unless a package owns them. Links are followed, because their targets would be missing on a new host.
+ * Parent directories are included, because their modes may be what protects a file.
  */
 const COLLECT = `cd "\${1:-\${HOLDFAST_ROOT:-/}}" || exit; shift
 packaged() {
@@ -76,8 +81,11 @@ packaged() {
 check=false
 for path do
   if [ "$path" = -- ]; then check=true
-  elif [ -e "$path" ] && ! { $check && packaged "$path"; }; then printf '%s\\0' "$path"; fi
-done | tar -c -f - --dereference --hard-dereference --exclude=${SSH_TRUST_DIRECTORY} --null -T -`;
+  elif [ -e "$path" ] && ! { $check && packaged "$path"; }; then
+    find -L "./$path" -path ./${SSH_TRUST_DIRECTORY} -prune -o '(' -type f -o -type d ')' -print0
+    while path=$(dirname -- "$path"); [ "$path" != . ]; do printf './%s\\0' "$path"; done
+  fi
+done | sort -zu | tar -c -f - --dereference --hard-dereference --no-recursion --null -T -`;
 
 /** Returns the node's files as a tar file. `root` is empty for another host, which uses its own root directory. */
 export async function collectNodeFiles(

@@ -4,7 +4,7 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { errorMessage, fail, ok, type Result, sameNodeName } from '@holdfast/base';
 import { CLUSTER_STATE_PATH, WATCHDOG_CONF_PATH } from '@holdfast/bootstrap';
-import { encodeCibFile, parseXml, setCibClusterProperty } from '@holdfast/cib';
+import { encodeCibFile, everyElement, parseXml, setCibClusterProperty } from '@holdfast/cib';
 import type { CrmShell } from '../../../core/shell.ts';
 import { COROSYNC_CONF_PLACES } from '../../../host/corosync-file.ts';
 import { hostAddresses } from '../setup/host.ts';
@@ -34,7 +34,9 @@ export type RestorePlan = {
   readonly entries: readonly SavedEntry[];
   /** The content of the node's `cib.xml`. */
   readonly cibFile: string;
-  /** Files that show that this host already belongs to a cluster. */
+  /** The systemd units that the configuration manages. */
+  readonly units: readonly string[];
+  /** Existing files that are replaced only with `--force`. */
   readonly conflicts: readonly string[];
   /** Files that are not in the backup but would take precedence over it. */
   readonly obsolete: readonly string[];
@@ -56,13 +58,13 @@ export async function planRestore(
   if (!entries.ok) return entries;
   const cibFile = restoredCibFile(cib);
   if (!cibFile.ok) return fail(`cannot restore from ${source.file}: ${cibFile.fault}`);
-  const existing = findExistingCluster(shell.options.root, entries.value, cibFile.value);
+  const existing = findExistingCluster(shell.options.root, entries.value, cibFile.value.cibFile);
   return ok({
     manifest,
     node: node.value,
     filesFrom,
     entries: entries.value,
-    cibFile: cibFile.value,
+    ...cibFile.value,
     ...existing,
   });
 }
@@ -111,14 +113,19 @@ function selectNode(
 }
 
 /**
- * Returns the configuration in maintenance mode, with term 0. Every cluster that has had quorum is in a later term,
- * so the configuration of a surviving node always wins. All nodes that are restored from one archive get the same file.
+ * Returns the configuration in maintenance mode, with term 0. A node that has had quorum is in a later term, so a
+ * restored node adopts the configuration of a survivor. All nodes that are restored from one archive get the same file.
  */
-function restoredCibFile(xml: string): Result<string, string> {
+function restoredCibFile(xml: string): Result<Pick<RestorePlan, 'cibFile' | 'units'>, string> {
   const cib = parseXml(xml);
   if (!cib.ok) return fail(`cib.xml is not valid XML: ${cib.fault.what}`);
   const root = setCibClusterProperty(cib.value, 'maintenance-mode', 'true');
-  return ok(encodeCibFile({ root, term: 0 }));
+  const units = [...everyElement(root)].flatMap(({ name, attributes }) =>
+    name === 'primitive' && /^(systemd|service)$/.test(attributes['class'] ?? '')
+      ? (attributes['type'] ?? [])
+      : [],
+  );
+  return ok({ cibFile: encodeCibFile({ root, term: 0 }), units });
 }
 
 /** Files that already have the restored content are not conflicts, so an interrupted restore can be repeated. */
@@ -138,6 +145,9 @@ function findExistingCluster(
     ...COROSYNC_CONF_PLACES.slice(0, Math.max(confAt, 0)).filter(exists),
     ...[WATCHDOG_CONF_PATH].filter((path) => exists(path) && !saved.has(path)),
   ];
-  const isConfReplaced = conf !== undefined && compareWithHost(root, conf) === 'replaced';
-  return { obsolete, conflicts: [...(isConfReplaced ? [conf.path] : []), ...obsolete] };
+  // A file in a home directory, such as an SSH key, may have other users than the cluster.
+  const replaced = entries
+    .filter((entry) => entry === conf || /^(root|home)[/]/.test(entry.path))
+    .filter((entry) => compareWithHost(root, entry) === 'replaced');
+  return { obsolete, conflicts: [...replaced.map(({ path }) => path), ...obsolete] };
 }

@@ -13,7 +13,9 @@ import {
   SHELL_EXIT_UNSAFE,
   type ShellExitCode,
 } from '../../../core/shell.ts';
+import { enabledBootUnits } from '../../../host/boot-units.ts';
 import { writeHostFile } from '../../../host/replace-file.ts';
+import { runHostProgram } from '../../../host/run-program.ts';
 import { setDaemonAtBoot, startDaemonOfHost } from '../../../host/service.ts';
 import { catchHostFault } from '../../../host/system-errors.ts';
 import { checkSetupPreconditions } from '../setup/host.ts';
@@ -41,12 +43,13 @@ export async function restoreNode(shell: CrmShell, input: RestoreInput): Promise
   if (input.dryRun) return SHELL_EXIT_OK;
   const conflicts = plan.value.conflicts.map((path) => join(shell.options.root, path));
   if (conflicts.length > 0 && !input.force && !shell.options.isForced) {
-    const text = `this host already has cluster files: ${conflicts.join(', ')}; use --force to move them aside and restore the backup`;
+    const text = `this host already has different files: ${conflicts.join(', ')}; use --force to move them aside and restore the backup`;
     return reportShellError(shell, text, SHELL_EXIT_UNSAFE);
   }
   const restored = await catchHostFault(() => installFiles(shell, plan.value));
   if (!restored.ok)
     return reportShellError(shell, `${restored.fault}; repeat the command to continue`);
+  await checkUnits(shell, plan.value);
   const started = input.noStart ? ok(undefined) : await startNode(shell, plan.value.node.name);
   if (!started.ok)
     return reportShellError(
@@ -111,6 +114,17 @@ async function installFiles(
   return ok(undefined);
 }
 
+/** Reloads restored units, and warns about those that the installation of their package has enabled. */
+async function checkUnits(shell: CrmShell, { units }: RestorePlan): Promise<void> {
+  const { root } = shell.options;
+  if (root === '/' && units.length > 0) await runHostProgram('systemctl', ['daemon-reload']);
+  for (const unit of await enabledBootUnits(root, units))
+    printShellWarning(
+      shell,
+      `systemd starts ${unit} on this host, so it could run on several nodes at once; run: systemctl disable --now ${unit}`,
+    );
+}
+
 async function startNode(shell: CrmShell, node: string): Promise<Result<void, string>> {
   const { root } = shell.options;
   const enabled = await setDaemonAtBoot(root, true);
@@ -133,14 +147,18 @@ function printNextSteps(
     ...(others.length === 0
       ? []
       : [
-          `Restore ${others.join(' and ')} from the same archive, unless already running.`,
+          `Restore ${others.join(' and ')} from the same archive.`,
           'Set up SSH access between the nodes: crm cluster trust',
           `Test fencing: ${names.map((name) => `crm fence drill ${name}`).join('; ')}`,
         ]),
     'Restore the application data.',
     'End maintenance mode, which starts the services: crm resource refresh; crm maintenance off',
   ];
-  shell.io.out(
-    `\nNext steps:\n${steps.map((step, index) => `  ${index + 1}. ${step}\n`).join('')}`,
-  );
+  const list = steps.map((step, index) => `  ${index + 1}. ${step}\n`).join('');
+  shell.io.out(`
+If no node has survived, the cluster starts in maintenance mode. Next steps:
+${list}
+If another node is still running, ${node.name} adopts its configuration and may start resources at once.
+Keep ${node.name} in standby until its data is ready (crm node standby ${node.name}), and run crm cluster trust.
+`);
 }

@@ -33,7 +33,7 @@ async function exchange(
     if (!one.ok) return one;
     identified.push(one.value);
   }
-  return exchangeSshIdentities(shell, own.value.peer, identified);
+  return exchangeSshIdentities(shell, own.value, identified);
 }
 
 /** Revokes the access after a failed admission. Deleting the local key is sufficient if a member is unreachable. */

@@ -28,7 +28,7 @@ export type AdmittingMember = MemberConnection & {
   readonly reachMember: (name: string, address: string) => Promise<Result<AdmittingMember, string>>;
 };
 
-/** Allows up to 10 seconds for the reload plus up to 30 seconds for the new node to join. */
+/** The timeout for a request. It must exceed the limits for the reload (10 s) and for the join (30 s) combined. */
 const ANSWER_MS = 60_000;
 const NO_PROGRAM = 127;
 

@@ -44,16 +44,17 @@ export async function runSetupUndo(
   shell: CrmShell,
   record: SetupRecord,
 ): Promise<Result<readonly string[], string>> {
-  const told: string[] = [];
+  const messages: string[] = [];
   for (const undo of planSetupUndo(record.completed)) {
     const done = await takeBackSetupStep(shell, undo);
     if (!done.ok) return done;
-    if (done.value !== '') told.push(done.value);
+    if (done.value !== '') messages.push(done.value);
   }
   const revoked = await revokeSshPeers(shell.options.root);
-  if (!revoked.ok) return revoked;
+  if (!revoked.ok)
+    messages.push(`the SSH keys of the other nodes are still authorized: ${revoked.fault}`);
   await rm(join(shell.options.root, SETUP_RECORD_PATH), { force: true });
-  return ok(told);
+  return ok(messages);
 }
 
 export async function takeBackSetupStep(

@@ -1,12 +1,12 @@
 /** Exchanges SSH identities between this node and other nodes, so that each can log in to the others. */
 import { fail, ok, type Result } from '@holdfast/base';
 import type { CrmShell } from '../../../core/shell.ts';
-import { isSshPeer, type SshPeer } from '../../../host/ssh/peers.ts';
+import { isSshPeer } from '../../../host/ssh/peers.ts';
 import { trustSshPeers } from '../../../host/ssh/trust.ts';
 import type { MemberConnection } from './member-connection.ts';
 import type { SshIdentity } from './ssh-requests.ts';
 
-export type IdentifiedMember = { readonly member: MemberConnection; readonly peer: SshPeer };
+export type IdentifiedMember = SshIdentity & { readonly member: MemberConnection };
 
 /** Requests a member's identity, and rejects a host that belongs to another cluster. */
 export async function identifyMember(
@@ -18,17 +18,17 @@ export async function identifyMember(
   const { cluster, peer } = identity.value;
   if (!isSshPeer(peer)) return fail(`${member.name} sent an invalid SSH identity`);
   return cluster === own.cluster
-    ? ok({ member, peer })
+    ? ok({ ...identity.value, member })
     : fail(`${member.name} belongs to another cluster, ${cluster}`);
 }
 
-/** Installs every node's identity on all the others, and returns a warning for each node without an SSH server. */
+/** Installs every node's identity on all the others, and returns the nodes' warnings. */
 export async function exchangeSshIdentities(
   shell: CrmShell,
-  own: SshPeer,
+  own: SshIdentity,
   members: readonly IdentifiedMember[],
 ): Promise<Result<readonly string[], string>> {
-  const all = [own, ...members.map(({ peer }) => peer)];
+  const all = [own, ...members].map(({ peer }) => peer);
   const trusted = await trustSshPeers(shell.options.root, all.slice(1));
   if (!trusted.ok) return trusted;
   for (const { member, peer } of members) {
@@ -38,12 +38,5 @@ export async function exchangeSshIdentities(
     });
     if (!sent.ok) return sent;
   }
-  return ok(
-    all
-      .filter(({ hostKeys }) => hostKeys.length === 0)
-      .map(
-        ({ node }) =>
-          `${node} has no SSH server, so commands such as crm cluster health cannot reach it; install openssh-server there, then run: crm cluster trust`,
-      ),
-  );
+  return ok([own, ...members].flatMap(({ warning }) => warning ?? []));
 }

@@ -12,7 +12,12 @@ export type SshRequest =
   /** Without `node`, all nodes are revoked and the host's own key is deleted. */
   | { readonly kind: 'ssh-revoke'; readonly node?: string };
 
-export type SshIdentity = { readonly cluster: string; readonly peer: SshPeer };
+export type SshIdentity = {
+  readonly cluster: string;
+  readonly peer: SshPeer;
+  /** The reason why other nodes may be unable to log in without a prompt. */
+  readonly warning?: string | undefined;
+};
 
 export type SshAnswers = {
   readonly 'ssh-identity': SshIdentity;
@@ -48,8 +53,10 @@ export async function readSshIdentity(shell: CrmShell): Promise<Result<SshIdenti
   if (!file.ok) return file;
   const hosts = await findClusterHosts(shell);
   if (!hosts.ok) return hosts;
-  const node = hosts.value.find(({ isLocal }) => isLocal)?.name;
-  if (node === undefined) return fail(`this host is not one of the nodes in ${file.value.path}`);
-  const peer = await localSshIdentity(shell.options.root, node);
-  return ok({ cluster: file.value.conf.totem.clusterName ?? '', peer });
+  const local = hosts.value.find(({ isLocal }) => isLocal);
+  if (local === undefined) return fail(`this host is not one of the nodes in ${file.value.path}`);
+  // Before the first join there is no other node, but it will probably be on the same network as this one.
+  const { address } = hosts.value.find(({ isLocal }) => !isLocal) ?? local;
+  const identity = await localSshIdentity(shell.options.root, local.name, address);
+  return ok({ cluster: file.value.conf.totem.clusterName ?? '', ...identity });
 }

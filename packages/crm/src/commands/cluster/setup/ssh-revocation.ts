@@ -15,14 +15,19 @@ function hasSshTrust({ options: { root } }: CrmShell): boolean {
   return readSshPeers(root).length > 0;
 }
 
-/** Deletes the removed node's key and its authorizations. Returns an error message if that fails. */
+/** Deletes the removed node's key and its authorizations. */
 export async function revokeOnRemovedNode(
   shell: CrmShell,
+  node: string,
   access: ClusterHostAccess,
-): Promise<string | undefined> {
-  if (!hasSshTrust(shell)) return undefined;
-  const revoked = await memberOverSsh('the node', access).ask({ kind: 'ssh-revoke' });
-  return revoked.ok ? undefined : revoked.fault;
+): Promise<void> {
+  if (!hasSshTrust(shell)) return;
+  const revoked = await memberOverSsh(node, access).ask({ kind: 'ssh-revoke' });
+  if (!revoked.ok)
+    printShellWarning(
+      shell,
+      `${node} may still accept the SSH keys of the other nodes (${revoked.fault}); on ${node}, delete the lines that contain holdfast-node from authorized_keys`,
+    );
 }
 
 export async function revokeOnRemainingNodes(

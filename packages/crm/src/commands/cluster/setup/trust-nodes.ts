@@ -69,7 +69,7 @@ async function exchange(
     const reached = await identify(session, name, options);
     if (!reached.ok) return reached;
   }
-  return exchangeSshIdentities(session.shell, session.own.peer, session.identified);
+  return exchangeSshIdentities(session.shell, session.own, session.identified);
 }
 
 async function identify(

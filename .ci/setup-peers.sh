@@ -59,6 +59,7 @@ command -v tmux >/dev/null 2>&1 || missing="$missing tmux"
 command -v zsh >/dev/null 2>&1 || missing="$missing zsh"
 command -v curl >/dev/null 2>&1 || missing="$missing curl"
 [ -x /sbin/mkfs.ext4 ] || missing="$missing e2fsprogs"
+[ -x /usr/sbin/drbdadm ] || missing="$missing drbd-utils"
 if [ "${1:-}" = --nightly ]; then
   [ -x /usr/sbin/pacemakerd ] || missing="$missing pacemaker"
   [ -x /usr/sbin/crm ] || missing="$missing crmsh"

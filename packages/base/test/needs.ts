@@ -29,6 +29,7 @@ const PACKAGES = {
   crmsh: '/usr/sbin/crm',
   curl: '/usr/bin/curl',
   dpkg: '/usr/bin/dpkg-deb',
+  'drbd-utils': '/usr/sbin/drbdadm',
   gcc: '/usr/bin/cc',
   iproute2: '/usr/bin/ip',
   'iputils-ping': '/usr/bin/ping',

@@ -20,6 +20,14 @@ export const SHELL_LEVELS: Readonly<Record<string, ShellLevelEntry>> = {
     help: "Manages the cluster as a whole and this node's membership.",
     load: async () => (await import('./cluster/level.ts')).clusterLevel,
   },
+  setup: {
+    help: 'Sets up a replicated service or a PostgreSQL pair with one command.',
+    load: async () => (await import('./setup/level.ts')).setupShellLevel,
+  },
+  script: {
+    help: 'Lists the recipes of "setup".',
+    load: async () => (await import('./setup/level.ts')).scriptShellLevel,
+  },
   corosync: {
     help: 'Manages the ring between the nodes and corosync.conf.',
     load: async () => (await import('./corosync/level.ts')).corosyncLevel,

@@ -3,7 +3,9 @@
 /** Keyed by command name, prefixed with the level if other levels may have a command of that name. */
 const INSTEAD: ReadonlyMap<string, string> = new Map([
   ['cibstatus', 'use "crm simulate" with --node-fail NODE, --op-fail, --quorum or similar options'],
-  ['script', 'use a plain file with "crm configure load update FILE"'],
+  ['script run', 'use "crm setup service" or "crm setup postgres"'],
+  ['script show', 'run a recipe of "crm setup" with --dry-run'],
+  ['script verify', 'run a recipe of "crm setup" with --dry-run'],
   ['template', 'use "rsc_template" and a plain file with "crm configure load update FILE"'],
   ['assist', 'use "rsc_template" for settings shared by several resources'],
   ['sbd', 'prepare the disks with "holdfast sbd", then specify them in "crm cluster init"'],

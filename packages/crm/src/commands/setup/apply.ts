@@ -1,0 +1,119 @@
+/** Applies a confirmed plan or rolls it back, and records the progress before each step. */
+import { ok, type Result } from '@holdfast/base';
+import {
+  type CrmShell,
+  printShellWarning,
+  reportShellError,
+  SHELL_EXIT_OK,
+  type ShellExitCode,
+} from '../../core/shell.ts';
+import { stepTitle } from './plan-text.ts';
+import type { RecipeStep } from './plan.ts';
+import { waitUntilRedundant } from './readiness.ts';
+import {
+  currentOwner,
+  type RecipeRecord,
+  type RecordLocation,
+  removeRecord,
+  writeRecord,
+} from './record.ts';
+import { runStep, type StepResult, undoStep } from './steps.ts';
+
+export type RecipeRun = RecordLocation & { readonly shell: CrmShell };
+
+/** Stores changes to the record on both nodes. */
+type SaveProgress = (changes: Partial<RecipeRecord>) => Promise<StepResult>;
+
+/** Runs the remaining steps, starting with the one that was interrupted, and waits until a failover is possible. */
+export async function applyPlan(
+  run: RecipeRun,
+  record: RecipeRecord,
+  password: string | undefined,
+): Promise<ShellExitCode> {
+  const { shell, nodes, recipe } = run;
+  const { plan } = record;
+  const result = await withRecord(run, record, async (save) => {
+    for (const [index, step] of plan.steps.entries()) {
+      if (index < record.started - 1) continue;
+      shell.io.out(`[${index + 1}/${plan.steps.length}] ${stepTitle(step)}\n`);
+      const wasManaged = record.wasManaged || step.kind === 'configure';
+      const saved = await save({ started: index + 1, wasManaged });
+      const done = saved.ok ? await runStep({ shell, nodes, plan, password }, step) : saved;
+      if (!done.ok) return done;
+    }
+    return waitUntilRedundant(shell, nodes, plan.goal);
+  });
+  if (!result.ok) {
+    reportShellError(shell, result.fault);
+    return reportShellError(
+      shell,
+      `the setup is incomplete; correct the problem and run crm setup ${recipe} again, or roll it back with crm setup ${recipe} --undo`,
+    );
+  }
+  shell.io.out(`\n${[result.value, ...plan.summary].join('\n')}\n`);
+  return SHELL_EXIT_OK;
+}
+
+/** Rolls back the started steps in reverse order. An interrupted rollback can be repeated. */
+export async function rollBack(
+  run: RecipeRun,
+  record: RecipeRecord,
+  isDryRun: boolean,
+): Promise<ShellExitCode> {
+  const { shell, nodes, recipe } = run;
+  const { plan } = record;
+  const steps = [...plan.steps.slice(0, record.started).entries()]
+    .filter(([, step]) => hasEffectToUndo(step))
+    .toReversed();
+  if (isDryRun) {
+    for (const [, step] of steps) shell.io.out(`would roll back: ${stepTitle(step)}\n`);
+    return SHELL_EXIT_OK;
+  }
+  const result = await withRecord(run, record, async (save) => {
+    for (const [index, step] of steps) {
+      if (record.wasManaged && 'keptNote' in step) {
+        printShellWarning(shell, step.keptNote);
+        continue;
+      }
+      shell.io.out(`rolling back: ${stepTitle(step)}\n`);
+      const undone = await undoStep({ shell, nodes, plan, password: undefined }, step);
+      const saved = undone.ok ? await save({ started: index }) : undone;
+      if (!saved.ok) return saved;
+    }
+    return ok(undefined);
+  });
+  if (!result.ok) {
+    reportShellError(shell, result.fault);
+    const text = `the rollback is incomplete; correct the problem and run crm setup ${recipe} --undo again`;
+    return reportShellError(shell, text);
+  }
+  shell.io.out('The setup was rolled back.\n');
+  return SHELL_EXIT_OK;
+}
+
+function hasEffectToUndo(step: RecipeStep): boolean {
+  if (step.kind === 'commands') return step.undo.length > 0;
+  return step.kind !== 'verify-disk' && step.kind !== 'copy';
+}
+
+/** Runs `act` as the owner of the record. The record is removed if `act` succeeds, and kept otherwise. */
+async function withRecord<Value>(
+  run: RecipeRun,
+  initial: RecipeRecord,
+  act: (save: SaveProgress) => Promise<Result<Value, string>>,
+): Promise<Result<Value, string>> {
+  let record: RecipeRecord = { ...initial, owner: await currentOwner(run.nodes) };
+  const save: SaveProgress = async (changes) => {
+    const written = await writeRecord(run, { ...record, ...changes });
+    if (written.ok) record = written.value;
+    return written;
+  };
+  const result = await act(save);
+  if (!result.ok) {
+    // If this write fails, the next run still finds that the owner has exited.
+    await save({ owner: null });
+    return result;
+  }
+  const removed = await removeRecord(run);
+  return removed.ok ? result : removed;
+}

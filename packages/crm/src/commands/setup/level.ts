@@ -1,0 +1,131 @@
+/** The `setup` level, whose recipes configure a complete replicated service, and the `script` level that lists them. */
+import { defineShellCommand, type ShellLevel } from '../../core/level.ts';
+import { SHELL_EXIT_OK } from '../../core/shell.ts';
+
+const ADDRESS_OPTION = {
+  name: '--address',
+  value: { name: 'ADDRESS', kind: 'text' },
+  help: 'unused IP address that clients will connect to',
+} as const;
+
+const COMMON_OPTIONS = [
+  {
+    name: '--overwrite',
+    value: { name: 'CONTENT', kind: 'text' },
+    isRepeated: true,
+    help: 'confirm that existing data may be replaced; the plan prints the value',
+  },
+  { name: '--yes', help: 'apply the plan without a prompt; does not replace --overwrite' },
+  { name: '--dry-run', help: 'check the nodes and print the plan, but change nothing' },
+  { name: '--undo', help: 'roll back an interrupted or failed setup' },
+] as const;
+
+const PROCEDURE =
+  'The command prompts for any missing setting, checks both nodes over SSH, and prints its plan before it changes anything. To resume an interrupted setup, run the command again on either node.';
+
+const serviceCommand = defineShellCommand({
+  names: 'service',
+  help: 'Set up a service with a replicated disk, a filesystem and a floating address.',
+  details: `${PROCEDURE} It succeeds when the service runs and both copies of the disk are up to date. Both nodes need DRBD.`,
+  options: [
+    {
+      name: '--disk',
+      value: { name: 'DISK', kind: 'text' },
+      isRepeated: true,
+      help: 'block device to replicate; use NODE=DISK for each node if the paths differ',
+    },
+    {
+      name: '--data',
+      value: { name: 'new|NODE', kind: 'text' },
+      help: "new: create an ext4 filesystem; NODE: keep the filesystem on that node's disk",
+    },
+    { name: '--mount', value: { name: 'DIR', kind: 'text' }, help: 'mount point' },
+    ADDRESS_OPTION,
+    {
+      name: '--service',
+      value: { name: 'UNIT|COMMAND', kind: 'text' },
+      help: 'systemd unit, such as shop.service, or a command line',
+    },
+    {
+      name: '--user',
+      value: { name: 'USER', kind: 'text' },
+      help: 'user who runs the command and owns a new filesystem (default: root)',
+    },
+    {
+      name: '--name',
+      value: { name: 'NAME', kind: 'text' },
+      help: "name of the resource group and the DRBD resource (default: the mount point's last component)",
+    },
+    ...COMMON_OPTIONS,
+  ],
+  run: async (shell, input) => {
+    const { runRecipe } = await import('./run-recipe.ts');
+    const { SERVICE_RECIPE } = await import('./service/recipe.ts');
+    const { data, mount, address, service, user, name } = input;
+    const disk = input.disk.length === 0 ? undefined : input.disk.join(',');
+    const options = { disk, data, mount, address, service, user, name };
+    return runRecipe(shell, SERVICE_RECIPE, { ...input, options });
+  },
+});
+
+const postgresCommand = defineShellCommand({
+  names: 'postgres',
+  help: 'Set up a PostgreSQL primary, a streaming standby and a floating address.',
+  details: `${PROCEDURE} It succeeds when the standby streams and can be promoted. An existing database must be running, and is restarted once.`,
+  options: [
+    ADDRESS_OPTION,
+    {
+      name: '--data',
+      value: { name: 'new|NODE', kind: 'text' },
+      help: 'new: create a database; NODE: replicate the database that runs on that node',
+    },
+    {
+      name: '--password-file',
+      value: { name: 'FILE', kind: 'file' },
+      help: 'file with the password of the role postgres; - for standard input',
+    },
+    {
+      name: '--synchronous',
+      value: { name: 'ANSWER', kind: ['yes', 'no'] },
+      help: 'whether commits wait for the standby (default: yes)',
+    },
+    {
+      name: '--port',
+      value: { name: 'PORT', kind: 'text' },
+      help: 'port of the new or existing server (default: 5432)',
+    },
+    {
+      name: '--name',
+      value: { name: 'NAME', kind: 'text' },
+      help: 'name of the resource (default: db)',
+    },
+    ...COMMON_OPTIONS,
+  ],
+  run: async (shell, input) => {
+    const { runRecipe } = await import('./run-recipe.ts');
+    const { POSTGRES_RECIPE } = await import('./postgres/recipe.ts');
+    const { address, data, synchronous, port, name } = input;
+    const options = { address, data, synchronous, port, name };
+    return runRecipe(shell, POSTGRES_RECIPE, { ...input, options });
+  },
+});
+
+export const setupShellLevel: ShellLevel = {
+  name: 'setup',
+  commands: [serviceCommand, postgresCommand],
+};
+
+export const scriptShellLevel: ShellLevel = {
+  name: 'script',
+  commands: [
+    defineShellCommand({
+      names: 'list',
+      help: 'List the recipes of "crm setup".',
+      run: (shell) => {
+        for (const { names, help } of setupShellLevel.commands)
+          shell.io.out(`crm setup ${names.join('').padEnd(10)}${help}\n`);
+        return SHELL_EXIT_OK;
+      },
+    }),
+  ],
+};

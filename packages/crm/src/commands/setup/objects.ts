@@ -1,0 +1,108 @@
+/** Builds the configuration objects of a recipe, and finds conflicts with the existing configuration. */
+import { parseDurationLeniently } from '@holdfast/base';
+import type { SetupQuestion } from '@holdfast/bootstrap';
+import type { XmlElement } from '@holdfast/cib';
+import {
+  cibSectionElements,
+  everyResourceElement,
+  findCrmObject,
+  nvpairValues,
+} from '@holdfast/crm-language';
+
+/** The arguments of a `crm configure` command that defines an object. */
+export type CrmObject = readonly string[];
+
+/** An action, its timeout in seconds, and further settings such as `interval=10s`. */
+type Operation = readonly [action: string, timeoutSeconds: number, ...settings: string[]];
+
+type PrimitiveDefinition = {
+  readonly id: string;
+  readonly agent: string;
+  /** A parameter whose value is undefined is omitted. */
+  readonly parameters: Readonly<Record<string, string | undefined>>;
+  readonly operations: readonly Operation[];
+};
+
+export function objectId([, id = '']: CrmObject): string {
+  return id;
+}
+
+/** An explicit timeout overrides `op_defaults`, so a longer default of the cluster is used instead of the recipe's. */
+export function primitiveObject(cib: XmlElement, definition: PrimitiveDefinition): CrmObject {
+  const { id, agent, parameters, operations } = definition;
+  const assignments = Object.entries(parameters).flatMap(([name, value]) =>
+    value === undefined ? [] : [`${name}=${value}`],
+  );
+  const minimum = defaultTimeoutSeconds(cib);
+  return [
+    ...['primitive', id, agent],
+    ...(assignments.length === 0 ? [] : ['params', ...assignments]),
+    ...operations.flatMap(([action, seconds, ...settings]) => [
+      ...['op', action, ...settings],
+      `timeout=${Math.max(seconds, minimum)}s`,
+    ]),
+  ];
+}
+
+function defaultTimeoutSeconds(cib: XmlElement): number {
+  const defaults = { ...cib, children: cibSectionElements(cib, 'op_defaults') };
+  const { timeout } = nvpairValues(defaults, 'meta_attributes');
+  return Math.ceil((parseDurationLeniently(timeout) ?? 0) / 1000);
+}
+
+export function addressObject(cib: XmlElement, id: string, ip: string): CrmObject {
+  return primitiveObject(cib, {
+    id,
+    agent: 'ocf:holdfast:address',
+    parameters: { ip },
+    operations: [['monitor', 20, 'interval=10s']],
+  });
+}
+
+/** Returns the promotable clone, and the constraints that keep `dependent` with its promoted instance. */
+export function promotionObjects(
+  primitive: string,
+  clone: string,
+  dependent: string,
+): readonly CrmObject[] {
+  return [
+    ['clone', clone, primitive, 'meta', 'promotable=true', 'notify=true'],
+    ['colocation', `${dependent}-with-primary`, 'inf:', dependent, `${clone}:Promoted`],
+    [
+      ...['order', `${dependent}-after-promotion`, 'Mandatory:'],
+      ...[`${clone}:promote`, `${dependent}:start`],
+    ],
+  ];
+}
+
+export function findIdConflicts(cib: XmlElement, objects: readonly CrmObject[]): readonly string[] {
+  const taken = objects.map(objectId).filter((id) => findCrmObject(cib, id) !== undefined);
+  return taken.length === 0
+    ? []
+    : [`the configuration already contains ${taken.join(', ')}; choose another --name`];
+}
+
+/** Returns an error for each of the values, such as a disk or an address, that an existing resource uses. */
+export function findValueConflicts(cib: XmlElement, values: readonly string[]): readonly string[] {
+  return everyResourceElement(cib).flatMap((resource) => {
+    const { id = '', type = '', class: standard } = resource.attributes;
+    const parameters = Object.values(nvpairValues(resource, 'instance_attributes'));
+    const used = [
+      ...parameters.flatMap((value) => [value, ...value.split(/[;,]/)]),
+      ...(standard === 'systemd' || standard === 'service' ? [type, `${type}.service`] : []),
+    ];
+    return [...new Set(values)]
+      .filter((value) => used.includes(value))
+      .map((value) => `${value} is already used by the resource ${id}; choose another one`);
+  });
+}
+
+/** Returns the question for `--name`. The user is prompted only if the proposal is not a valid name. */
+export function nameQuestion(proposal: string): SetupQuestion {
+  const check = (name: string): string | undefined =>
+    /^[A-Za-z][\w-]{0,31}$/.test(name) && name !== 'all' && !name.startsWith('minor-')
+      ? undefined
+      : 'use a letter followed by at most 31 letters, digits, hyphens or underscores; "all" is reserved';
+  const question = { option: 'name', text: 'Name of the resources', check };
+  return check(proposal) === undefined ? { ...question, proposal, isSettled: true } : question;
+}

@@ -1,0 +1,80 @@
+/** Formats the steps of a plan for the user to review. */
+import { assertNever } from '@holdfast/base';
+import type { RecipeStep } from './plan.ts';
+
+const INDENT = '     ';
+
+/** Returns the numbered steps from index `from` on, each with its commands or file content. */
+export function formatSteps(steps: readonly RecipeStep[], from = 0): string {
+  const lines = steps.flatMap((step, index) =>
+    index < from
+      ? []
+      : [
+          `${String(index + 1).padStart(2)}. ${stepTitle(step)}`,
+          ...stepDetails(step).map((line) => `${INDENT}${line}`),
+        ],
+  );
+  return `${lines.join('\n')}\n`;
+}
+
+export function stepTitle(step: RecipeStep): string {
+  switch (step.kind) {
+    case 'commands':
+      return `${step.node}: ${step.title}`;
+    case 'file':
+      return `${step.node}: create ${step.path}`;
+    case 'verify-disk':
+      return `${step.node}: verify that ${step.path} has not changed since it was inspected`;
+    case 'synchronize':
+      return `copy the disk of ${step.node} to the other node`;
+    case 'copy':
+      return `copy ${step.path} from ${step.node} to the other node`;
+    case 'password':
+      return `${step.node}: set the password of the role postgres`;
+    case 'secret':
+      return `store the password of ${step.resource} on both nodes, outside the cluster configuration`;
+    case 'configure':
+      return 'add the resources to the cluster configuration';
+    default:
+      return assertNever(step);
+  }
+}
+
+function stepDetails(step: RecipeStep): readonly string[] {
+  switch (step.kind) {
+    case 'commands':
+      return step.commands;
+    case 'file':
+      return step.content.trimEnd().split('\n');
+    case 'synchronize':
+      return [
+        `drbdadm adjust ${step.resource}  # on both nodes`,
+        `drbdadm primary --force ${step.resource}`,
+        ...(step.mkfs === undefined ? [] : [step.mkfs]),
+        `drbdadm secondary ${step.resource}  # when both copies are up to date`,
+        `drbdadm down ${step.resource}  # on both nodes`,
+      ];
+    case 'copy':
+      return step.files;
+    case 'configure':
+      return step.objects.flatMap((object) => formatObject(object).split('\n'));
+    case 'verify-disk':
+    case 'password':
+    case 'secret':
+      return [];
+    default:
+      return assertNever(step);
+  }
+}
+
+/** Formats an object in the syntax of `crm configure`, with one line for each operation. */
+function formatObject(args: readonly string[]): string {
+  const quoted = args.map((arg) => {
+    const [, name, value = ''] = /^([\w-]+)=(.*)$/s.exec(arg) ?? [];
+    if (name === undefined || /^[\w.:/@-]+$/.test(value)) return arg;
+    return `${name}="${value.replace(/[\\"]/g, '\\$&')}"`;
+  });
+  const startsLine = (arg: string): boolean =>
+    args[0] === 'primitive' && (arg === 'params' || arg === 'op');
+  return quoted.map((arg) => (startsLine(arg) ? `\\\n    ${arg}` : arg)).join(' ');
+}

@@ -1,0 +1,123 @@
+/** The plan of a recipe. A plan is plain data without secrets, so that it can be printed, stored and resumed. */
+import type { Result } from '@holdfast/base';
+import type { SetupAnswers, SetupQuestion } from '@holdfast/bootstrap';
+import type { XmlElement } from '@holdfast/cib';
+import type { NodePair } from './nodes.ts';
+
+export type CommandsStep = {
+  readonly kind: 'commands';
+  readonly node: string;
+  readonly title: string;
+  readonly commands: readonly string[];
+  /** Commands that roll the step back. They must also succeed if the step was interrupted, or is already undone. */
+  readonly undo: readonly string[];
+  /** If set, the step cannot be rolled back once the cluster has managed the data, and this note is printed instead. */
+  readonly keptNote?: string;
+};
+
+export type SynchronizeStep = {
+  readonly kind: 'synchronize';
+  /** The node whose disk is copied. */
+  readonly node: string;
+  readonly resource: string;
+  readonly device: string;
+  readonly port: number;
+  /** The command that creates the filesystem. Absent if an existing filesystem is kept. */
+  readonly mkfs?: string;
+};
+
+export type RecipeStep =
+  | CommandsStep
+  | SynchronizeStep
+  /** Creates a file that does not exist yet. */
+  | {
+      readonly kind: 'file';
+      readonly node: string;
+      readonly path: string;
+      readonly content: string;
+    }
+  /** Verifies that a disk still has the content that the plan describes. */
+  | {
+      readonly kind: 'verify-disk';
+      readonly node: string;
+      readonly path: string;
+      readonly checksum: string;
+    }
+  /** Copies a directory from `node` to the other node. */
+  | {
+      readonly kind: 'copy';
+      readonly node: string;
+      readonly path: string;
+      readonly files: readonly string[];
+    }
+  /** Sets the password of the role postgres. `psql` is the command that connects to the server. */
+  | { readonly kind: 'password'; readonly node: string; readonly psql: string }
+  /** Stores the password as a secret parameter of the resource on both nodes. */
+  | { readonly kind: 'secret'; readonly resource: string }
+  /** Adds objects to the cluster configuration. Each object is given as the arguments of a `configure` command. */
+  | { readonly kind: 'configure'; readonly objects: readonly (readonly string[])[] };
+
+/** Existing data that a plan replaces. */
+export type DataLoss = {
+  readonly description: string;
+  /** The text that the user must enter to confirm. It names the node and the content. */
+  readonly token: string;
+};
+
+/** The resources that must be running when the recipe finishes. */
+export type RecipeGoal = {
+  /** The primitive of the promotable clone. */
+  readonly replicated: string;
+  readonly clone: string;
+  /** The primitives that run on the node with the promoted instance. */
+  readonly dependents: readonly string[];
+  /** The replicated data. `psql` is the command that connects to the local server. */
+  readonly replica:
+    | { readonly kind: 'drbd'; readonly resource: string }
+    | { readonly kind: 'postgres'; readonly psql: string };
+};
+
+export type RecipePlan = {
+  /** The answers, without the password. */
+  readonly answers: SetupAnswers;
+  readonly steps: readonly RecipeStep[];
+  readonly losses: readonly DataLoss[];
+  readonly warnings: readonly string[];
+  readonly goal: RecipeGoal;
+  /** The node that had the database before. A rollback restarts it there, so that node must have the newest data. */
+  readonly originalNode?: string;
+  /** The lines that are printed on success. */
+  readonly summary: readonly string[];
+};
+
+export type PlanningContext = {
+  readonly nodes: NodePair;
+  readonly cib: XmlElement;
+  readonly answers: SetupAnswers;
+};
+
+export type Recipe = {
+  readonly name: string;
+  readonly questions: (nodes: readonly string[], answers: SetupAnswers) => readonly SetupQuestion[];
+  /** Returns lines that help a user at a terminal to answer the questions. */
+  readonly survey: (nodes: NodePair) => Promise<readonly string[]>;
+  /** Inspects both nodes without changing them, and returns the plan or all obstacles that were found. */
+  readonly plan: (context: PlanningContext) => Promise<Result<RecipePlan, readonly string[]>>;
+};
+
+/** The answer that holds the password. */
+export const PASSWORD_OPTION = 'password-file';
+
+/** The directory for the record of a setup in progress, and for copies of the files that a setup has replaced. */
+export const RECIPE_DIRECTORY = '/var/lib/holdfast-setup';
+
+/**
+ * Returns true if an interrupted setup can continue at this step.
+ *
+ * All earlier steps depend on what was found on the hosts, and some of them overwrite disks. They are never repeated
+ * from a stored plan, because the hosts may have changed since. Instead they are rolled back, and the hosts are
+ * inspected again.
+ */
+export function isResumable({ kind }: RecipeStep): boolean {
+  return kind === 'synchronize' || kind === 'configure';
+}

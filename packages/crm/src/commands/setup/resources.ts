@@ -1,0 +1,148 @@
+/** Adds the resources of a recipe to the cluster configuration, and removes them in a rollback. */
+import { fail, ok, type Result } from '@holdfast/base';
+import type { XmlElement } from '@holdfast/cib';
+import { findCrmObject } from '@holdfast/crm-language';
+import type { Cluster } from '@holdfast/status';
+import { fetchCib } from '../../core/cib/change.ts';
+import { closeShell, type CrmShell, openShell, SHELL_EXIT_OK } from '../../core/shell.ts';
+import { putObjectInDraft } from '../configure/commands.ts';
+import { commitDraft, withDraft } from '../configure/draft.ts';
+import { readCrmStatus } from '../status/command.ts';
+import { type CrmObject, objectId } from './objects.ts';
+import type { RecipePlan } from './plan.ts';
+import { followProgress, type Progress } from './progress.ts';
+import { nodeWithRole } from './readiness.ts';
+
+const STOP_STALL_MS = 10 * 60_000;
+
+/** Commits the objects. If an earlier attempt has already done so, clears their failures so that they start again. */
+export async function addResources(
+  shell: CrmShell,
+  objects: readonly CrmObject[],
+): Promise<Result<unknown, string>> {
+  const current = await fetchCib(shell);
+  if (!current.ok) return fail(current.fault.message);
+  const existing = existingIds(current.value.cib, objects);
+  if (existing.length === objects.length) return cleanUp(shell, objects);
+  const code = await withInnerShell(shell, (inner) =>
+    withDraft(inner, async (draft) => {
+      for (const object of objects.filter((each) => !existing.includes(objectId(each)))) {
+        const added = await putObjectInDraft(inner, draft, object);
+        if (added !== SHELL_EXIT_OK) return added;
+      }
+      return commitDraft(inner, false);
+    }),
+  );
+  return code === SHELL_EXIT_OK ? ok(undefined) : fail('the configuration was rejected');
+}
+
+/** Stops the resources, and deletes the objects together with all constraints that refer to them. */
+export async function removeResources(
+  shell: CrmShell,
+  plan: RecipePlan,
+  objects: readonly CrmObject[],
+): Promise<Result<unknown, string>> {
+  const current = await fetchCib(shell);
+  if (!current.ok) return fail(current.fault.message);
+  const ids = existingIds(current.value.cib, objects);
+  if (ids.length === 0) return ok(undefined);
+  const stopped = await stopResources(shell, plan);
+  if (!stopped.ok) return stopped;
+  const commands = [
+    ['resource', 'cleanup', plan.goal.clone],
+    ['configure', 'delete', ...ids.toReversed()],
+  ];
+  const removed = await runCrmCommands(shell, commands);
+  return removed.ok ? removeAttributes(shell, plan) : removed;
+}
+
+async function stopResources(shell: CrmShell, plan: RecipePlan): Promise<Result<unknown, string>> {
+  const { replicated, clone, dependents } = plan.goal;
+  const before = await readCrmStatus(shell);
+  if (!before.ok) return fail(before.fault.message);
+  const stale = findStaleOriginal(before.value.found, plan);
+  if (stale !== undefined) return fail(stale);
+  // The colocation constraint stops the dependent resources too.
+  const requested = await runCrmCommands(shell, [['resource', 'stop', clone]]);
+  if (!requested.ok) return requested;
+  return followProgress(shell, STOP_STALL_MS, async (): Promise<Progress<undefined>> => {
+    const status = await readCrmStatus(shell);
+    if (!status.ok) return { kind: 'failed', error: status.fault.message };
+    const { found, cluster } = status.value;
+    const active = found.nodes
+      .flatMap(({ running }) => running.map(({ xmlId }) => xmlId))
+      .find((id) => id === replicated || dependents.includes(id));
+    if (active !== undefined || cluster.controller !== 'idle')
+      return { kind: 'pending', text: `waiting for ${active ?? clone} to stop` };
+    const error = findStaleOriginal(found, plan);
+    return error === undefined ? { kind: 'done', value: undefined } : { kind: 'failed', error };
+  });
+}
+
+/** Returns an error if a rollback would restart the original database although the other node has newer commits. */
+export function findStaleOriginal(cluster: Cluster, plan: RecipePlan): string | undefined {
+  const { originalNode, goal } = plan;
+  const original = cluster.nodes.find(({ name }) => name === originalNode);
+  if (original === undefined) return undefined;
+  const primary = nodeWithRole(cluster, goal.replicated, 'Promoted') ?? original;
+  const isOutdated = original.attributes.get(`postgres-${goal.replicated}-data`) === 'outdated';
+  return primary === original && !isOutdated
+    ? undefined
+    : `the database has failed over, so ${original.name} may lack commits; when both nodes run it, move it back with crm resource move ${goal.clone} ${original.name}`;
+}
+
+/** Deletes the permanent node attributes of the PostgreSQL agent, which would mislead a later setup. */
+async function removeAttributes(
+  shell: CrmShell,
+  { goal }: RecipePlan,
+): Promise<Result<unknown, string>> {
+  const status = await readCrmStatus(shell);
+  if (!status.ok) return fail(status.fault.message);
+  const names = ['data', 'system'].map((suffix) => `postgres-${goal.replicated}-${suffix}`);
+  const commands = status.value.found.nodes.flatMap(({ name: node, attributes }) =>
+    names
+      .filter((name) => attributes.has(name))
+      .map((name) => ['node', 'attribute', node, 'delete', name]),
+  );
+  return runCrmCommands(shell, commands);
+}
+
+function cleanUp(shell: CrmShell, objects: readonly CrmObject[]): Promise<Result<unknown, string>> {
+  const primitives = objects.filter(([kind]) => kind === 'primitive').map(objectId);
+  const clones = objects.filter(([kind]) => kind === 'clone').map(objectId);
+  return runCrmCommands(shell, [
+    ...primitives.map((id) => ['resource', 'cleanup', id]),
+    // An interrupted rollback may have stopped the clone.
+    ...clones.map((id) => ['resource', 'start', id]),
+  ]);
+}
+
+function existingIds(cib: XmlElement, objects: readonly CrmObject[]): readonly string[] {
+  return objects.map(objectId).filter((id) => findCrmObject(cib, id) !== undefined);
+}
+
+async function runCrmCommands(
+  shell: CrmShell,
+  commands: readonly (readonly string[])[],
+): Promise<Result<unknown, string>> {
+  for (const command of commands) {
+    const code = await withInnerShell(shell, async (inner) => shell.runCommandIn?.(inner, command));
+    if (code !== SHELL_EXIT_OK) return fail(`crm ${command.join(' ')} failed`);
+  }
+  return ok(undefined);
+}
+
+/** Runs `act` in a shell that has its own draft, prints only errors, and does not prompt again. */
+async function withInnerShell<Value>(
+  shell: CrmShell,
+  act: (inner: CrmShell) => Promise<Value>,
+): Promise<Value> {
+  const io = { ...shell.io, out: () => undefined, confirm: undefined };
+  const inner = openShell(io, { ...shell.options, isForced: false, isJson: false });
+  inner.typed = shell.typed;
+  try {
+    return await act(inner);
+  } finally {
+    closeShell(inner);
+  }
+}

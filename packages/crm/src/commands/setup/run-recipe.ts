@@ -1,0 +1,191 @@
+/** Runs a recipe: collects the answers, checks the nodes, prints the plan, obtains confirmation, and applies it. */
+import { errorMessage, fail, ok, type Result } from '@holdfast/base';
+import type { SetupAnswers } from '@holdfast/bootstrap';
+import type { XmlElement } from '@holdfast/cib';
+import { everyResourceElement } from '@holdfast/crm-language';
+import { fetchCib } from '../../core/cib/change.ts';
+import {
+  type CrmShell,
+  printShellWarning,
+  reportShellDaemonFault,
+  reportShellError,
+  SHELL_EXIT_FAILED,
+  SHELL_EXIT_OK,
+  SHELL_EXIT_UNSAFE,
+  SHELL_EXIT_USAGE,
+  type ShellExitCode,
+} from '../../core/shell.ts';
+import { askSetupQuestions } from '../cluster/setup/questions.ts';
+import { applyPlan, type RecipeRun, rollBack } from './apply.ts';
+import { checkCluster } from './cluster-checks.ts';
+import { type Consent, confirmPlan } from './confirm.ts';
+import { withNodePair } from './nodes.ts';
+import { formatSteps } from './plan-text.ts';
+import { isResumable, PASSWORD_OPTION, type Recipe, type RecipePlan } from './plan.ts';
+import { isOwnerRunning, newRecord, readRecord, type RecipeRecord } from './record.ts';
+
+export type RecipeInput = Consent & {
+  /** The answers that were given as options. */
+  readonly options: Readonly<Record<string, string | undefined>>;
+  readonly passwordFile?: string | undefined;
+  readonly dryRun: boolean;
+  readonly undo: boolean;
+};
+
+type Session = RecipeRun & { readonly definition: Recipe; readonly input: RecipeInput };
+
+export async function runRecipe(
+  shell: CrmShell,
+  definition: Recipe,
+  input: RecipeInput,
+): Promise<ShellExitCode> {
+  if (shell.cibFile !== undefined || shell.options.root !== '/')
+    return reportShellError(
+      shell,
+      'a recipe changes the hosts themselves, so it cannot be used with --root or with a copy of the configuration',
+      SHELL_EXIT_USAGE,
+    );
+  const reachable = await fetchCib(shell);
+  if (!reachable.ok) return reportShellDaemonFault(shell, reachable.fault);
+  const result = await withNodePair(shell, (nodes) =>
+    dispatch({ shell, nodes, recipe: definition.name, definition, input }),
+  );
+  return result.ok ? result.value : reportShellError(shell, result.fault);
+}
+
+async function dispatch(session: Session): Promise<ShellExitCode> {
+  const { shell, nodes, recipe, input } = session;
+  const stored = await readRecord(session);
+  if (!stored.ok) return reportShellError(shell, stored.fault);
+  const record = stored.value;
+  if (record === undefined)
+    return input.undo
+      ? reportShellError(shell, `there is no unfinished crm setup ${recipe} to roll back`)
+      : startSetup(session, {});
+  const { owner, plan, started } = record;
+  if (owner !== null && (await isOwnerRunning(nodes, owner)))
+    return reportShellError(
+      shell,
+      `crm setup ${recipe} is already running on ${owner.node} (PID ${owner.pid}); wait until it has finished`,
+    );
+  if (input.undo) return rollBack(session, record, input.dryRun);
+  if (plan.steps.slice(0, started).some(isResumable)) return resumeSetup(session, record);
+  shell.io.out(
+    'An earlier setup was interrupted. It is rolled back before the setup starts again.\n',
+  );
+  const code = await rollBack(session, record, input.dryRun);
+  return code !== SHELL_EXIT_OK || input.dryRun ? code : startSetup(session, plan.answers);
+}
+
+/** `earlier` holds the answers of an interrupted setup, which apply if the command line has none. */
+async function startSetup(session: Session, earlier: SetupAnswers): Promise<ShellExitCode> {
+  const { shell, nodes, definition, input } = session;
+  const cluster = await checkCluster(shell, { testsFencing: !input.dryRun });
+  if (cluster.errors.length > 0) return reportObstacles(shell, cluster.errors);
+  const answers = await collectAnswers(session, earlier);
+  if (!answers.ok) return reportObstacles(shell, answers.fault, SHELL_EXIT_USAGE);
+  const current = await fetchCib(shell);
+  if (!current.ok) return reportShellDaemonFault(shell, current.fault);
+  shell.io.out(`Checking ${nodes.map(({ name }) => name).join(' and ')} …\n`);
+  const planned = await definition.plan({ nodes, cib: current.value.cib, answers: answers.value });
+  if (!planned.ok) return reportObstacles(shell, planned.fault);
+  const plan = planned.value;
+  printPlan(shell, plan, cluster.warnings);
+  if (input.dryRun) return reportDryRun(shell);
+  const confirmed = await confirmPlan(shell, plan.losses, input);
+  if (!confirmed.ok) return reportObstacles(shell, confirmed.fault, SHELL_EXIT_UNSAFE);
+  if (await hasOtherSetupStarted(session, current.value.cib))
+    return reportShellError(
+      shell,
+      'resources are being set up or have changed since the plan was made; run the command again',
+    );
+  return applyPlan(session, newRecord(plan), answers.value[PASSWORD_OPTION]);
+}
+
+/** The user may take any amount of time to confirm, and a rollback must never remove the work of another setup. */
+async function hasOtherSetupStarted(session: Session, planned: XmlElement): Promise<boolean> {
+  const record = await readRecord(session);
+  const current = await fetchCib(session.shell);
+  if (record.ok && record.value !== undefined) return true;
+  const ids = (cib: XmlElement): string =>
+    everyResourceElement(cib)
+      .map(({ attributes }) => attributes['id'])
+      .join(' ');
+  return current.ok && ids(current.value.cib) !== ids(planned);
+}
+
+async function resumeSetup(session: Session, record: RecipeRecord): Promise<ShellExitCode> {
+  const { shell, recipe, input } = session;
+  const { answers, steps } = record.plan;
+  const [option] =
+    Object.entries(givenAnswers(input)).find(([name, value]) => answers[name] !== value) ?? [];
+  if (option !== undefined)
+    return reportShellError(
+      shell,
+      `an unfinished setup has a different value of --${option} (${answers[option] ?? 'none'}); resume it with crm setup ${recipe}, or roll it back with crm setup ${recipe} --undo`,
+      SHELL_EXIT_USAGE,
+    );
+  const cluster = await checkCluster(shell, { testsFencing: !input.dryRun });
+  if (cluster.errors.length > 0) return reportObstacles(shell, cluster.errors);
+  shell.io.out(`Resuming the unfinished setup:\n${formatSteps(steps, record.started - 1)}\n`);
+  if (input.dryRun) return reportDryRun(shell);
+  const confirmed = await confirmPlan(shell, [], input);
+  if (!confirmed.ok) return reportObstacles(shell, confirmed.fault, SHELL_EXIT_UNSAFE);
+  return applyPlan(session, record, undefined);
+}
+
+async function collectAnswers(
+  { shell, nodes, definition, input }: Session,
+  earlier: SetupAnswers,
+): Promise<Result<SetupAnswers, readonly string[]>> {
+  const options = givenAnswers(input);
+  const password = await readPasswordFile(shell, input.passwordFile);
+  if (!password.ok) return password;
+  const given = { ...(Object.keys(options).length === 0 ? earlier : options), ...password.value };
+  if (shell.io.ask !== undefined && given['data'] === undefined)
+    for (const line of await definition.survey(nodes)) shell.io.err(`${line}\n`);
+  const names = nodes.map(({ name }) => name);
+  return askSetupQuestions(shell, (answers) => definition.questions(names, answers), given);
+}
+
+function givenAnswers({ options }: RecipeInput): SetupAnswers {
+  return Object.fromEntries(
+    Object.entries(options).flatMap(([name, value]) =>
+      value === undefined ? [] : [[name, value] as const],
+    ),
+  );
+}
+
+async function readPasswordFile(
+  shell: CrmShell,
+  path: string | undefined,
+): Promise<Result<SetupAnswers, readonly string[]>> {
+  if (path === undefined) return ok({});
+  try {
+    const [password = ''] = (await shell.io.readFile(path)).split(/\r?\n/);
+    return ok({ [PASSWORD_OPTION]: password });
+  } catch (cause) {
+    return fail([`--password-file ${path} cannot be read: ${errorMessage(cause)}`]);
+  }
+}
+
+function printPlan(shell: CrmShell, plan: RecipePlan, clusterWarnings: readonly string[]): void {
+  shell.io.out(`\nPlan:\n${formatSteps(plan.steps)}\n`);
+  for (const warning of [...clusterWarnings, ...plan.warnings]) printShellWarning(shell, warning);
+  for (const { description, token } of plan.losses)
+    printShellWarning(shell, `${description} (confirm with --overwrite ${token})`);
+}
+
+function reportObstacles(
+  shell: CrmShell,
+  errors: readonly string[],
+  code = SHELL_EXIT_FAILED,
+): ShellExitCode {
+  for (const error of errors) reportShellError(shell, error);
+  return code;
+}
+
+function reportDryRun(shell: CrmShell): ShellExitCode {
+  shell.io.out('This was a dry run; nothing was changed.\n');
+  return SHELL_EXIT_OK;
+}

@@ -1,0 +1,231 @@
+/** Plans a volume, a filesystem, an address and a service from what was found on the two nodes. */
+import { fail, ok, type Result } from '@holdfast/base';
+import type { SetupAnswers } from '@holdfast/bootstrap';
+import type { XmlElement } from '@holdfast/cib';
+import { shellLine } from '../nodes.ts';
+import {
+  addressObject,
+  type CrmObject,
+  findIdConflicts,
+  findValueConflicts,
+  primitiveObject,
+  promotionObjects,
+} from '../objects.ts';
+import type { RecipePlan, RecipeStep, SynchronizeStep } from '../plan.ts';
+import { releaseUnitSteps } from '../units.ts';
+import {
+  type DiskPair,
+  diskSteps,
+  findDiskErrors,
+  findDiskLosses,
+  findDiskWarnings,
+  soleFilesystem,
+} from './disk-plan.ts';
+import type { DiskFacts } from './disk.ts';
+import {
+  chooseMinorAndPort,
+  type DrbdDefinition,
+  type DrbdFacts,
+  findDrbdErrors,
+  formatDrbdResource,
+  resourceFile,
+} from './drbd.ts';
+import {
+  findProgramErrors,
+  type ProgramFacts,
+  programName,
+  type ServiceProgram,
+} from './program.ts';
+
+export type ServiceSettings = {
+  readonly name: string;
+  readonly keepsData: boolean;
+  readonly directory: string;
+  readonly address: string;
+  readonly program: ServiceProgram;
+};
+
+export type ServiceNodeFacts = {
+  /** The node's own address, which DRBD uses. */
+  readonly address: string;
+  readonly disk: DiskFacts;
+  readonly drbd: DrbdFacts;
+  readonly mountErrors: readonly string[];
+  readonly program: ProgramFacts;
+};
+
+export type ServiceFacts = {
+  readonly cib: XmlElement;
+  readonly answers: SetupAnswers;
+  readonly settings: ServiceSettings;
+  /** The node whose disk is copied comes first. */
+  readonly nodes: readonly [ServiceNodeFacts, ServiceNodeFacts];
+};
+
+/** The cluster must wait longer than systemd does, because a stop that times out gets the node fenced. */
+const UNIT_MARGIN_SECONDS = 30;
+const UNIT_TIMEOUT_SECONDS_MIN = 100;
+
+export function planService(facts: ServiceFacts): Result<RecipePlan, readonly string[]> {
+  const { answers, settings, nodes } = facts;
+  const { name, directory, address, program } = settings;
+  const definition: DrbdDefinition = {
+    name,
+    ...chooseMinorAndPort(nodes.map(({ drbd }) => drbd)),
+    hosts: nodes.map((node) => ({ ...node, disk: node.disk.stablePath })),
+  };
+  const disks = { source: nodes[0].disk, target: nodes[1].disk, keepsData: settings.keepsData };
+  const objects = serviceObjects(facts, `/dev/drbd${definition.minor}`);
+  const errors = [...findErrors(facts, disks), ...findIdConflicts(facts.cib, objects)];
+  if (errors.length > 0) return fail(errors);
+  return ok({
+    answers,
+    steps: [
+      ...nodes.flatMap(({ drbd }) => drbdSteps(definition, drbd)),
+      ...diskSteps(disks, name),
+      ...nodes.flatMap((node) =>
+        program.kind === 'unit' ? releaseUnitSteps(program.unit, node.program) : [],
+      ),
+      synchronizeStep(facts, definition),
+      { kind: 'configure', objects },
+    ],
+    losses: findDiskLosses(disks),
+    warnings: findDiskWarnings(disks),
+    goal: {
+      replicated: `${name}-volume`,
+      clone: `${name}-volumes`,
+      dependents: groupMembers(name),
+      replica: { kind: 'drbd', resource: name },
+    },
+    summary: [
+      `Clients connect to ${address}. Files in ${directory} are replicated.`,
+      `To test a switchover, run crm --wait resource move ${name}, and then crm resource clear ${name}.`,
+    ],
+  });
+}
+
+function findErrors({ cib, settings, nodes }: ServiceFacts, disks: DiskPair): readonly string[] {
+  const { name, directory, address, program, keepsData } = settings;
+  const [source, target] = nodes;
+  const isOnVolume = keepsData && programName(program).startsWith(`${directory}/`);
+  const versions = new Set(nodes.flatMap(({ drbd }) => drbd.version ?? []));
+  return [
+    ...nodes.flatMap(({ drbd, disk }) => findDrbdErrors(drbd, disk, name)),
+    ...(versions.size > 1
+      ? [`the nodes have DRBD ${[...versions].join(' and ')}; install the same version on both`]
+      : []),
+    ...findDiskErrors(disks),
+    ...nodes.flatMap(({ mountErrors }) => mountErrors),
+    ...findProgramErrors(program, [source.program, target.program], isOnVolume),
+    ...findValueConflicts(cib, [
+      ...[address, directory, ...nodes.flatMap(({ disk }) => disk.aliases)],
+      ...(program.kind === 'unit' ? [program.unit] : []),
+    ]),
+  ];
+}
+
+/** DRBD reads the new file and loads its module before any disk is changed, so a failure here costs no data. */
+function drbdSteps(definition: DrbdDefinition, drbd: DrbdFacts): readonly RecipeStep[] {
+  const { node, startsAtBoot: isEnabled } = drbd;
+  const { name } = definition;
+  return [
+    ...releaseUnitSteps('drbd.service', { node, isEnabled, isActive: false }),
+    { kind: 'file', node, path: resourceFile(name), content: formatDrbdResource(definition, drbd) },
+    {
+      kind: 'commands',
+      node,
+      title: 'load the DRBD module and validate the file',
+      commands: ['[ -e /proc/drbd ] || modprobe drbd', `drbdadm dump ${name} >/dev/null`],
+      undo: [],
+    },
+  ];
+}
+
+function synchronizeStep(
+  { settings, nodes: [source] }: ServiceFacts,
+  { name, minor, port }: DrbdDefinition,
+): SynchronizeStep {
+  const device = `/dev/drbd${minor}`;
+  const step = {
+    kind: 'synchronize',
+    node: source.disk.node,
+    resource: name,
+    device,
+    port,
+  } as const;
+  if (settings.keepsData) return step;
+  const extended = `nodiscard,root_owner=${source.program.owner}`;
+  return { ...step, mkfs: shellLine('mkfs.ext4', '-q', '-E', extended, device) };
+}
+
+function groupMembers(name: string): readonly [string, string, string] {
+  return [`${name}-filesystem`, `${name}-address`, `${name}-service`];
+}
+
+function serviceObjects(facts: ServiceFacts, device: string): readonly CrmObject[] {
+  const { cib, settings, nodes } = facts;
+  const { name, directory, keepsData } = settings;
+  const [filesystem, address, service] = groupMembers(name);
+  const fstype = keepsData ? soleFilesystem(nodes[0].disk)?.type : 'ext4';
+  return [
+    primitiveObject(cib, {
+      id: `${name}-volume`,
+      agent: 'ocf:holdfast:volume',
+      parameters: { drbd_resource: name },
+      operations: [
+        ['start', 60],
+        ['stop', 100],
+        ['promote', 90],
+        ['demote', 90],
+        ['monitor', 20, 'interval=10s', 'role=Promoted'],
+        ['monitor', 20, 'interval=11s', 'role=Unpromoted'],
+      ],
+    }),
+    primitiveObject(cib, {
+      id: filesystem,
+      agent: 'ocf:holdfast:filesystem',
+      parameters: { device, directory, fstype },
+      operations: [
+        ['start', 60],
+        ['stop', 60],
+        ['monitor', 40, 'interval=20s'],
+      ],
+    }),
+    addressObject(cib, address, settings.address),
+    programObject(facts, service),
+    ['group', name, filesystem, address, service],
+    ...promotionObjects(`${name}-volume`, `${name}-volumes`, name),
+  ];
+}
+
+function programObject({ cib, settings, nodes }: ServiceFacts, id: string): CrmObject {
+  const { program, directory } = settings;
+  if (program.kind === 'command') {
+    const { command, user } = program;
+    return primitiveObject(cib, {
+      id,
+      agent: 'ocf:holdfast:service',
+      parameters: { command, directory, user: user === 'root' ? undefined : user },
+      operations: [
+        ['start', 60],
+        ['stop', 60],
+        ['monitor', 20, 'interval=10s'],
+      ],
+    });
+  }
+  const timeout = (key: 'startSeconds' | 'stopSeconds'): number =>
+    Math.max(
+      UNIT_TIMEOUT_SECONDS_MIN,
+      ...nodes.map((node) => node.program[key] + UNIT_MARGIN_SECONDS),
+    );
+  return primitiveObject(cib, {
+    id,
+    agent: `systemd:${program.unit.replace(/\.service$/, '')}`,
+    parameters: {},
+    operations: [
+      ['start', timeout('startSeconds')],
+      ['stop', timeout('stopSeconds')],
+      ['monitor', UNIT_TIMEOUT_SECONDS_MIN, 'interval=10s'],
+    ],
+  });
+}

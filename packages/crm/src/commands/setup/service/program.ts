@@ -1,0 +1,112 @@
+/** Checks that both nodes can run the service, which is either a systemd unit or a command. */
+import { ok, parseDurationLeniently, type Result } from '@holdfast/base';
+import { splitCommandLine } from '@holdfast/crm-language';
+import { probeNode, type ProbeOutput, type RecipeNode } from '../nodes.ts';
+
+export type ServiceProgram =
+  | { readonly kind: 'unit'; readonly unit: string }
+  | { readonly kind: 'command'; readonly command: string; readonly user: string };
+
+export type ProgramFacts = {
+  readonly node: string;
+  /** Whether the unit is loadable, or whether the user may execute the program. */
+  readonly isPresent: boolean;
+  readonly user: string;
+  /** The user's numeric IDs as `UID:GID`, or an empty string if there is no such user. */
+  readonly owner: string;
+  readonly isEnabled: boolean;
+  readonly isActive: boolean;
+  /** The unit's own timeouts, or 0 if they are unknown or unlimited. */
+  readonly startSeconds: number;
+  readonly stopSeconds: number;
+};
+
+const FIND_OWNER = `echo "user=$user"
+if uid=$(id -u -- "$user" 2>/dev/null); then echo "owner=$uid:$(id -g -- "$user")"; fi`;
+
+const INSPECT_UNIT = `require systemctl
+properties=$(systemctl show --property=LoadState,ActiveState,UnitFileState,User,TimeoutStartUSec,TimeoutStopUSec -- "$1")
+echo "$properties"
+user=$(echo "$properties" | sed -n 's/^User=//p')
+user=\${user:-root}
+${FIND_OWNER}`;
+
+const INSPECT_COMMAND = `user=$2
+${FIND_OWNER}
+path=$(command -v -- "$1") && [ -f "$path" ] && runuser -u "$user" -- test -x "$path" && echo LoadState=loaded`;
+
+export function parseServiceProgram(service: string, user: string): ServiceProgram {
+  return /^\w[\w:.@\\-]*\.service$/.test(service)
+    ? { kind: 'unit', unit: service }
+    : { kind: 'command', command: service, user };
+}
+
+/** Returns an error if the text is neither a unit nor a command that can be run without a shell. */
+export function checkServiceAnswer(service: string): string | undefined {
+  const args = splitCommandLine(service);
+  if (!args.ok) return args.fault;
+  const [program = ''] = args.value;
+  if (program === '' || /\p{Cc}/u.test(service)) return 'enter a unit or a command on one line';
+  const unquoted = service.replace(/'[^']*'|"(?:[^"\\]|\\.)*"|\\./g, '');
+  if (/[|&;<>`$]/.test(unquoted) || /^\w+=/.test(program))
+    return "the command is run without a shell; put it into a script, or use sh -c '…'";
+  return program.includes('/') && !program.startsWith('/')
+    ? 'specify the program with an absolute path'
+    : undefined;
+}
+
+/** Returns the name of the unit, or the first word of the command. */
+export function programName(program: ServiceProgram): string {
+  if (program.kind === 'unit') return program.unit;
+  const args = splitCommandLine(program.command);
+  return args.ok ? (args.value[0] ?? '') : '';
+}
+
+export async function inspectProgram(
+  node: RecipeNode,
+  program: ServiceProgram,
+): Promise<Result<ProgramFacts, string>> {
+  const output = await (program.kind === 'unit'
+    ? probeNode(node, INSPECT_UNIT, [program.unit])
+    : probeNode(node, INSPECT_COMMAND, [programName(program), program.user]));
+  return output.ok ? ok(readProgramFacts(node.name, output.value)) : output;
+}
+
+export function readProgramFacts(node: string, { first }: ProbeOutput): ProgramFacts {
+  // systemd prints a duration as a sum, such as `1min 30s`.
+  const seconds = (key: string): number =>
+    first(key)
+      .split(' ')
+      .reduce((sum, part) => sum + Math.ceil((parseDurationLeniently(part) ?? 0) / 1000), 0);
+  return {
+    node,
+    isPresent: first('LoadState') === 'loaded',
+    user: first('user'),
+    owner: first('owner'),
+    isEnabled: first('UnitFileState') === 'enabled',
+    isActive: /^(active|activating|reloading)$/.test(first('ActiveState')),
+    startSeconds: seconds('TimeoutStartUSec'),
+    stopSeconds: seconds('TimeoutStopUSec'),
+  };
+}
+
+/** `isOnVolume` means that the program is stored on the filesystem that is kept, so that it cannot be checked yet. */
+export function findProgramErrors(
+  program: ServiceProgram,
+  [one, other]: readonly [ProgramFacts, ProgramFacts],
+  isOnVolume: boolean,
+): readonly string[] {
+  const name = programName(program);
+  const errors = [one, other].flatMap(({ node, isPresent, user, owner }) => {
+    if (owner === '') return [`${node}: there is no user ${user}; create it`];
+    if (isPresent || isOnVolume) return [];
+    if (program.kind === 'unit') return [`${node}: ${name} is missing or masked; install it`];
+    const hint = name.includes('/') ? '' : `, or enter ${name}.service if it is a systemd unit`;
+    return [`${node}: ${name} is not a program that ${user} can run; install it${hint}`];
+  });
+  return errors.length > 0 || one.owner === other.owner
+    ? errors
+    : [
+        `the user ${one.user} has the IDs ${one.owner} on ${one.node} and ${other.owner} on ${other.node}, so it could not use its files after a failover; make the IDs equal with usermod and groupmod`,
+      ];
+}

@@ -1,0 +1,136 @@
+/**
+ * Performs the first synchronization of a DRBD resource.
+ *
+ * Every part of the procedure first looks at the current state, so it can be repeated after an interruption or a
+ * reboot. Promotion is forced only while neither disk has valid data, and a filesystem is created only on a device
+ * that has none.
+ */
+import { fail, ok, type Result } from '@holdfast/base';
+import {
+  type DrbdStatus,
+  isDrbdConnected,
+  readDrbdResources,
+  readDrbdStatus,
+} from '@holdfast/drbd';
+import type { CrmShell } from '../../../core/shell.ts';
+import { drbdHostOf } from '../../volume/copies.ts';
+import { formatVolumeBytes } from '../../volume/text.ts';
+import { type NodePair, onBothNodes, type RecipeNode, runScript } from '../nodes.ts';
+import type { SynchronizeStep } from '../plan.ts';
+import { followProgress, type Progress } from '../progress.ts';
+
+type ReadStatus = () => Promise<Result<DrbdStatus, string>>;
+
+const CONNECT_MS = 90_000;
+const SYNC_STALL_MS = 5 * 60_000;
+const MKFS_TIMEOUT_MS = 60 * 60_000;
+/** The exit code of `blkid` if it finds no signature. */
+const BLKID_NOT_FOUND = 2;
+
+export async function synchronizeDisks(
+  shell: CrmShell,
+  nodes: NodePair,
+  step: SynchronizeStep,
+): Promise<Result<unknown, string>> {
+  const [source] = nodes;
+  const args = [step.resource];
+  const up = await onBothNodes(nodes, (node) =>
+    runScript(node, 'modprobe drbd; drbdadm adjust "$1"', { args }),
+  );
+  if (!up.ok) return up;
+  const readStatus = statusReader(source, step.resource);
+  const connected = await followProgress(shell, CONNECT_MS, async () =>
+    connectionProgress(await readStatus(), step.port),
+  );
+  if (!connected.ok) return connected;
+  const promoted = await runScript(source, promotionScript(connected.value, step), {
+    args: [step.resource, step.device],
+    timeoutMs: MKFS_TIMEOUT_MS,
+  });
+  if (!promoted.ok) return promoted;
+  const total = await runScript(source, 'blockdev --getsize64 "$1"', { args: [step.device] });
+  const synchronized = await followProgress(shell, SYNC_STALL_MS, async () =>
+    syncProgress(await readStatus(), total.ok ? Number(total.value) : 0),
+  );
+  if (!synchronized.ok) return synchronized;
+  shell.io.out('  both copies are up to date\n');
+  return releaseDisks(nodes, step.resource);
+}
+
+/** Returns `done` if the primary's copy and its peer's copy are both up to date. */
+export async function volumeProgress(
+  [primary]: NodePair,
+  resource: string,
+): Promise<Progress<undefined>> {
+  return syncProgress(await statusReader(primary, resource)(), 0);
+}
+
+function statusReader({ name, access }: RecipeNode, resource: string): ReadStatus {
+  const host = drbdHostOf(access);
+  const definitions = readDrbdResources(host, resource);
+  return async () => {
+    const found = await definitions;
+    if (!found.ok) return fail(`${name}: ${found.fault}`);
+    const [definition] = found.value;
+    const status =
+      definition === undefined ? ok(undefined) : await readDrbdStatus(host, definition);
+    if (!status.ok) return fail(`${name}: ${status.fault}`);
+    return status.value === undefined ? fail(`${name}: ${resource} is not up`) : ok(status.value);
+  };
+}
+
+function connectionProgress(
+  status: Result<DrbdStatus, string>,
+  port: number,
+): Progress<DrbdStatus> {
+  if (!status.ok) return { kind: 'failed', error: status.fault };
+  if (status.value.peers.some(({ connection }) => connection === 'StandAlone'))
+    return { kind: 'failed', error: 'DRBD has rejected the connection; see dmesg on both nodes' };
+  const isKnown = !diskStates(status.value).includes('DUnknown');
+  return isDrbdConnected(status.value) && isKnown
+    ? { kind: 'done', value: status.value }
+    : {
+        kind: 'pending',
+        text: `waiting for DRBD to connect; firewalls must allow TCP port ${port}`,
+      };
+}
+
+function promotionScript(status: DrbdStatus, { mkfs }: SynchronizeStep): string {
+  const isNew = diskStates(status).every((state) => state === 'Inconsistent');
+  const promote = `drbdadm primary ${isNew ? '--force ' : ''}"$1" || exit`;
+  if (mkfs === undefined) return promote;
+  return `${promote}
+blkid -p "$2" >/dev/null
+[ $? != ${BLKID_NOT_FOUND} ] || ${mkfs}`;
+}
+
+/** `totalBytes` is the size of the device, or 0 if it is unknown. */
+function syncProgress(status: Result<DrbdStatus, string>, totalBytes: number): Progress<undefined> {
+  if (!status.ok) return { kind: 'failed', error: status.fault };
+  const states = diskStates(status.value);
+  if (states.includes('Diskless'))
+    return { kind: 'failed', error: 'DRBD has detached a disk; see dmesg on both nodes' };
+  if (!isDrbdConnected(status.value))
+    return { kind: 'pending', text: 'waiting for DRBD to reconnect' };
+  if (states.every((state) => state === 'UpToDate')) return { kind: 'done', value: undefined };
+  const remaining = status.value.peers
+    .flatMap(({ volumes }) => volumes)
+    .reduce((sum, { outOfSyncBytes }) => sum + outOfSyncBytes, 0);
+  const percent = totalBytes > 0 ? `${Math.floor(100 - (100 * remaining) / totalBytes)}%, ` : '';
+  const text = `synchronizing: ${percent}${formatVolumeBytes(remaining)} remaining`;
+  return { kind: 'pending', text, position: remaining };
+}
+
+function diskStates({ volumes, peers }: DrbdStatus): readonly string[] {
+  return [...volumes, ...peers.flatMap((peer) => peer.volumes)].map(({ disk }) => disk);
+}
+
+/** Demotes the source before either node disconnects, because a primary that loses its peer calls the fence handler. */
+async function releaseDisks(nodes: NodePair, resource: string): Promise<Result<unknown, string>> {
+  const [source, target] = nodes;
+  const args = [resource];
+  // udev may still have the device open after the last write.
+  const demote = 'udevadm settle 2>/dev/null; drbdadm secondary "$1" && drbdadm down "$1"';
+  const released = await runScript(source, demote, { args });
+  return released.ok ? runScript(target, 'drbdadm down "$1"', { args }) : released;
+}

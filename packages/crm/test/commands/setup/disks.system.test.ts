@@ -1,0 +1,176 @@
+/** Inspects and prepares loop devices with the real tools. DRBD's kernel module is not needed. */
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { missing } from '@holdfast/base/test/needs.js';
+import { type RecipeNode, runScript } from '#src/commands/setup/nodes.js';
+import type { RecipeStep } from '#src/commands/setup/plan.js';
+import { diskSteps, findDiskLosses } from '#src/commands/setup/service/disk-plan.js';
+import {
+  type DiskFacts,
+  inspectDisk,
+  verifyDiskUnchanged,
+} from '#src/commands/setup/service/disk.js';
+import { formatDrbdResource, inspectDrbd } from '#src/commands/setup/service/drbd.js';
+import { checkMountPoint } from '#src/commands/setup/service/mount-point.js';
+import { inspectProgram } from '#src/commands/setup/service/program.js';
+import { THIS_HOST } from '#src/host/cluster-hosts.js';
+import t, { type Test } from 'tap';
+import { serviceNode, valueOf } from '../../support/recipe-facts.js';
+
+const skip = missing({ root: true, loopDevices: true, packages: ['drbd-utils'] });
+
+type Host = {
+  readonly node: RecipeNode;
+  readonly directory: string;
+  readonly device: string;
+  /** Runs a script in which `$1` is the device and `$2` the directory. */
+  readonly sh: (script: string) => Promise<string>;
+  readonly inspect: () => Promise<DiskFacts>;
+};
+
+/** Creates a host named haone with a blank disk and its own /etc/drbd.d. */
+function createHost(t: Test): Host {
+  const directory = mkdtempSync(join(tmpdir(), 'hf-recipe '));
+  const image = join(directory, 'disk');
+  mkdirSync(join(directory, 'drbd.d'));
+  const global = 'global { usage-count no; disable-ip-verification; }\n';
+  writeFileSync(join(directory, 'drbd.d/global_common.conf'), global);
+  execFileSync('truncate', ['--size=64M', image]);
+  const device = execFileSync('losetup', ['--find', '--show', image], { encoding: 'utf8' }).trim();
+  t.teardown(() => {
+    execFileSync('losetup', ['--detach', device]);
+    rmSync(directory, { recursive: true, force: true });
+  });
+  const enter = 'hostname haone && mount --bind "$0/drbd.d" /etc/drbd.d && exec "$@"';
+  const prefix = ['unshare', '--uts', '--mount', '--net', 'sh', '-c', enter, directory];
+  const run: RecipeNode['access']['run'] = (command, options) =>
+    THIS_HOST.run([...prefix, ...command], options);
+  const node = {
+    name: 'haone',
+    address: '192.0.2.1',
+    isLocal: true,
+    access: { ...THIS_HOST, run },
+  };
+  return {
+    ...{ node, directory, device },
+    sh: async (script) =>
+      valueOf(await runScript(node, `set -e\n${script}`, { args: [device, directory] })),
+    inspect: async () => valueOf(await inspectDisk(node, device)),
+  };
+}
+
+function resourceText(device: string, version: number): string {
+  const hosts = ['haone', 'hatwo'].map((name) => ({
+    ...serviceNode(name, { drbd: { version } }),
+    disk: device,
+  }));
+  const local = serviceNode('haone', { drbd: { version } }).drbd;
+  return formatDrbdResource({ name: 'shop', minor: 93, port: 7790, hosts }, local);
+}
+
+function commandsOf(steps: readonly RecipeStep[], list: 'commands' | 'undo'): string {
+  const step = steps.find((each) => each.kind === 'commands');
+  return step?.[list].join('\n') ?? 'false';
+}
+
+void t.test('the content of a disk is named, and erased by the plan', { skip }, async (t) => {
+  const { node, directory, device, sh, inspect } = createHost(t);
+  writeFileSync(join(directory, 'drbd.d/shop.res'), resourceText(device, 9));
+  const blank = await inspect();
+  t.same(findDiskLosses({ source: blank, target: blank, keepsData: false }), []);
+  const mbr = String.raw`printf '\0\0\0\0\203\0\0\0\0\10\0\0\0\100\0\0' | dd of="$1" bs=1 seek=446 status=none
+    printf '\125\252' | dd of="$1" bs=1 seek=510 status=none
+    mkfs.ext4 -qF -L inner -E offset=1048576,nodiscard "$2/disk" 8M`;
+  const rows = [
+    [
+      'echo x | dd of="$1" bs=1M seek=37 status=none',
+      /data without a known signature/,
+      /^haone:data:\d+$/,
+    ],
+    [
+      'mkfs.ext4 -qF -L "my, photos" "$1"',
+      /type ext4 with the label "my, photos"/,
+      /:ext4:my__photos$/,
+    ],
+    ['mkswap "$1"', /swap space/, /^haone:swap:\w{8}$/],
+    [mbr, /MBR partition table \(partition 1: 8M inner ext4\)/, /^haone:dos:/],
+  ] as const;
+  for (const [script, description, token] of rows) {
+    await sh(script);
+    const disk = await inspect();
+    const pair = { source: disk, target: disk, keepsData: false };
+    t.match(findDiskLosses(pair)[0], { description, token });
+    t.equal(disk.partitionNames.includes('LABEL=inner'), script === mbr);
+    const steps = diskSteps(pair, 'shop');
+    await sh(commandsOf(steps, 'commands'));
+    t.same(
+      (await inspect()).signatures.map(({ type }) => type),
+      ['drbd'],
+    );
+    t.notOk((await verifyDiskUnchanged(node, disk)).ok, 'the change is detected');
+    await sh(commandsOf(steps, 'undo'));
+  }
+});
+
+void t.test('a filesystem that fills its disk keeps the data at its end', { skip }, async (t) => {
+  const { node, directory, device, sh, inspect } = createHost(t);
+  writeFileSync(join(directory, 'drbd.d/shop.res'), resourceText(device, 9));
+  const before = await sh(`mkfs.ext4 -qF "$1"; mkdir "$2/mnt"; mount "$1" "$2/mnt"; cd "$2/mnt"
+    cat /dev/zero >first || true; truncate --size=-3M first; sync -f .; cat /dev/urandom >last || true; sync -f .; rm first; cksum <last`);
+  const source = await inspect();
+  t.equal(source.filesystemBytes, source.sizeBytes);
+  t.ok(source.minimumBytes > 0 && source.minimumBytes < source.sizeBytes);
+  t.ok((await verifyDiskUnchanged(node, source)).ok);
+  const steps = diskSteps({ source, target: source, keepsData: true }, 'shop');
+  await sh(commandsOf(steps, 'commands'));
+  const read =
+    'e2fsck -fn "$1" >/dev/null; mount -t ext4 -o ro "$1" "$2/mnt"; cksum <"$2/mnt/last"';
+  t.equal(await sh(read), before);
+  await sh(commandsOf(steps, 'undo'));
+  t.same((await inspect()).signatures, source.signatures, 'the rollback removes only the metadata');
+});
+
+void t.test('a disk that is mounted in another namespace is in use', { skip }, async (t) => {
+  const { node, directory, device, sh } = createHost(t);
+  await sh('mkfs.ext4 -qF "$1"; mkdir "$2/mnt"');
+  const withMount = (...inner: readonly string[]): RecipeNode => {
+    const script = 'mount "$1" "$2/mnt" && shift 2 && "$@"';
+    const prefix = ['sh', '-c', script, 'sh', device, directory, ...inner];
+    const run: RecipeNode['access']['run'] = (command) => node.access.run([...prefix, ...command]);
+    return { ...node, access: { ...node.access, run } };
+  };
+  const mounted = valueOf(await inspectDisk(withMount(), device));
+  t.same(mounted.uses, [`is mounted on ${directory}/mnt`]);
+  t.match(valueOf(await checkMountPoint(withMount(), `${directory}/mnt`, mounted)), [/is mounted/]);
+  t.match(await verifyDiskUnchanged(withMount(), mounted), { fault: /is mounted on/ });
+  const hidden = withMount('unshare', '--mount', 'sh', '-c', 'umount "$0" && "$@"', device);
+  t.match(valueOf(await inspectDisk(hidden, device)).uses, [/in use by the kernel/]);
+  t.match(await inspectDisk(node, `${directory}/disk`), { fault: /is not a block device/ });
+});
+
+void t.test('existing DRBD resources, files and programs are found', { skip }, async (t) => {
+  const { node, directory, device, sh, inspect } = createHost(t);
+  const file = join(directory, 'drbd.d/shop.res');
+  t.match(valueOf(await inspectDrbd(node, 'shop')), {
+    configurationError: /^$/,
+    hasResourceFile: false,
+  });
+  writeFileSync(file, resourceText(device, 8));
+  t.match(await sh('/lib/drbd/drbdadm-84 dump shop'), /fencing +resource-and-stonith/);
+  writeFileSync(file, resourceText(device, 9));
+  t.match(valueOf(await inspectDrbd(node, 'shop')), {
+    ...{ hostName: 'haone', hasResourceFile: true, resources: ['shop'] },
+    ...{ disks: [device], minors: [93], ports: [7790] },
+  });
+  writeFileSync(file, 'resource shop { nonsense }');
+  t.match(valueOf(await inspectDrbd(node, 'other')).configurationError, /shop.res:1/);
+  t.match(valueOf(await checkMountPoint(node, directory, await inspect())), [/\(disk, drbd.d\)/]);
+  const isPresent = async (command: string, user: string): Promise<boolean> =>
+    valueOf(await inspectProgram(node, { kind: 'command', command, user })).isPresent;
+  await sh('cp /bin/true "$2/till"');
+  t.ok(await isPresent(`'${directory}/till' -v`, 'root'));
+  t.notOk(await isPresent(`'${directory}/till' -v`, 'nobody'), 'the directory is private');
+  t.notOk(await isPresent('no-such-program', 'root'));
+});

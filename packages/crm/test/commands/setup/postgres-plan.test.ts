@@ -1,0 +1,141 @@
+/** Tests the plan of `crm setup postgres` for hosts in various states. */
+import { formatSteps } from '#src/commands/setup/plan-text.js';
+import type { PostgresInstance } from '#src/commands/setup/postgres/instances.js';
+import {
+  checkPassword,
+  isStoredPassword,
+  scramVerifier,
+} from '#src/commands/setup/postgres/password.js';
+import {
+  planPostgres,
+  type PostgresFacts,
+  type PostgresNodeFacts,
+} from '#src/commands/setup/postgres/plan.js';
+import type { SourceServer } from '#src/commands/setup/postgres/source.js';
+import t from 'tap';
+import { cibWith, errorsOf, MIB, valueOf } from '../../support/recipe-facts.js';
+
+const CONFIGURATION = '/etc/postgresql/15/main';
+const SERVER: SourceServer = {
+  settings: {
+    config_file: `${CONFIGURATION}/postgresql.conf`,
+    hba_file: `${CONFIGURATION}/pg_hba.conf`,
+    ...{ listen_addresses: 'localhost', wal_level: 'minimal', max_wal_senders: '0' },
+  },
+  ...{ alteredSettings: ['wal_level'], storedPassword: '', sizeBytes: 50 * MIB },
+  ...{ files: [], locales: [], tablespaces: [] },
+};
+
+/** Returns the running, empty cluster that Debian's package creates. */
+function instance(node: string, changes: Partial<PostgresInstance> = {}): PostgresInstance {
+  return {
+    ...{ node, directory: '/pg/15/main', content: 'pristine-database', version: '15' },
+    ...{ system: node === 'haone' ? '11' : '22', sizeBytes: 40 * MIB, freeBytes: 900 * MIB },
+    ...{ port: 5432, socketDirectory: '/run/pg', isRunning: true, isStandby: false },
+    ...{ isMountPoint: false, isManagedByPatroni: false, parent: 'writable' },
+    ...{ debianCluster: '15/main', isAutomatic: true, unit: '', isUnitEnabled: false },
+    ...changes,
+  };
+}
+
+function nodeFacts(data: PostgresInstance, instances = [data]): PostgresNodeFacts {
+  const { node } = data;
+  const host = { node, home: '/pg', binaries: new Map(), listeningPorts: [5432], instances };
+  return { host, data, address: node === 'haone' ? '192.0.2.1' : '2001:db8::2' };
+}
+
+function existing(
+  peer: Partial<PostgresInstance> = {},
+  server: Partial<SourceServer> = {},
+): PostgresFacts {
+  const source = instance('haone', { content: 'database' });
+  return {
+    cib: cibWith(),
+    answers: { name: 'db', address: '192.0.2.9', synchronous: 'yes', 'password-file': 'tiger' },
+    nodes: [nodeFacts(source), nodeFacts(instance('hatwo', peer))],
+    ...{ binaries: '/bin15', port: 5432, server: { ...SERVER, ...server }, stamp: 'T1' },
+  };
+}
+
+function created(debian: Partial<PostgresInstance> = {}): PostgresFacts {
+  const empty = {
+    directory: '/pg/db',
+    content: 'none',
+    debianCluster: '',
+    port: undefined,
+  } as const;
+  const node = (name: string): PostgresNodeFacts =>
+    nodeFacts(instance(name, { ...empty, isRunning: false, isAutomatic: false }), [
+      instance(name, debian),
+    ]);
+  return { ...existing(), server: undefined, nodes: [node('haone'), node('hatwo')] };
+}
+
+void t.test('an existing database gets the settings and entries that replication needs', (t) => {
+  const plan = valueOf(planPostgres(existing()));
+  const text = formatSteps(plan.steps);
+  t.match(text, `"listen_addresses = '*'" >>${CONFIGURATION}/postgresql.conf`);
+  t.match(text, '"wal_level = replica" >>/pg/15/main/postgresql.auto.conf');
+  t.match(text, 'host replication postgres 2001:db8::2/128 scram-sha-256');
+  t.match(text, 'hatwo: move the empty database in /pg/15/main aside');
+  t.match(text, `copy ${CONFIGURATION} from haone`);
+  t.same(plan.losses, [], "Debian's empty database needs no confirmation");
+  t.notMatch(JSON.stringify(plan), 'tiger', 'the plan does not contain the password');
+  t.end();
+});
+
+void t.test('a different database on the other node is a loss, but a standby is kept', (t) => {
+  const tokens = (peer: Partial<PostgresInstance>): readonly string[] =>
+    valueOf(planPostgres(existing(peer))).losses.map(({ token }) => token);
+  t.same(tokens({ content: 'database' }), ['hatwo:postgres:22']);
+  t.same(tokens({ content: 'database', isStandby: true }), ['hatwo:postgres:22']);
+  t.same(tokens({ content: 'database', system: '11' }), ['hatwo:postgres:11'], 'a diverged copy');
+  t.same(tokens({ content: 'files' }), ['hatwo:files:main']);
+  t.same(tokens({ content: 'database', system: '11', isStandby: true }), []);
+  t.end();
+});
+
+void t.test('a new database stops only empty servers on its port', (t) => {
+  const text = formatSteps(valueOf(planPostgres(created())).steps);
+  t.match(text, /haone: stop the server[^]*hatwo: stop the server[^]*create_on=haone/);
+  t.match(
+    errorsOf(planPostgres(created({ content: 'database' }))),
+    'replicate it with --data haone',
+  );
+  const elsewhere = planPostgres({ ...created({ content: 'database' }), port: 5433 });
+  t.notMatch(formatSteps(valueOf(elsewhere).steps), 'stop the server');
+  t.end();
+});
+
+void t.test('obstacles on the other node are reported', (t) => {
+  const rows = [
+    [{ isRunning: false }, /another program listens on port 5432/],
+    [{ freeBytes: MIB }, /the copy needs 50 MiB/],
+    [{ parent: 'read-only' }, /writable for postgres/],
+    [{ isMountPoint: true }, /is a mount point/],
+    [{ isManagedByPatroni: true }, /Patroni/],
+  ] as const;
+  for (const [peer, error] of rows) t.match(errorsOf(planPostgres(existing(peer))), error);
+  t.end();
+});
+
+void t.test('an existing password is verified and never replaced', (t) => {
+  const withStored = (storedPassword: string): ReturnType<typeof planPostgres> =>
+    planPostgres(existing({}, { storedPassword }));
+  t.match(errorsOf(withStored(scramVerifier('lion'))), 'has a different password');
+  t.notMatch(formatSteps(valueOf(withStored(scramVerifier('tiger'))).steps), 'set the password');
+  t.match(
+    formatSteps(valueOf(withStored('md5cda9364620a05426387c272e85514c4a')).steps),
+    '192.0.2.1/32 md5',
+  );
+  t.end();
+});
+
+void t.test('the verifier matches the example of RFC 7677', (t) => {
+  const verifier =
+    'SCRAM-SHA-256$4096:W22ZaJ0SNY7soEsUEjb6gQ==$WG5d8oPm3OtcPnkdi4Uo7BkeZkBFzpcXkuLmtbsT4qY=:wfPLwcE6nTWhTAmQ7tl2KeoiWGPlZqQxSrmfPwDl2dU=';
+  t.ok(isStoredPassword(verifier, 'pencil'));
+  t.notOk(isStoredPassword(verifier, 'pen'));
+  for (const password of ['é', ' a', 'a\tb']) t.match(checkPassword(password), 'printable ASCII');
+  t.end();
+});

@@ -1,0 +1,280 @@
+/** Tests how a recipe is confirmed, interrupted, repeated and rolled back. Commands are recorded but not run. */
+import { fail, ok } from '@holdfast/base';
+import { readClusterFromXml } from '@holdfast/crm-status';
+import { parseXml } from '@holdfast/cib';
+import type { Recipe, RecipePlan, RecipeStep } from '#src/commands/setup/plan.js';
+import { resourceProgress } from '#src/commands/setup/readiness.js';
+import { findStaleOriginal } from '#src/commands/setup/resources.js';
+import { type RecipeInput, runRecipe } from '#src/commands/setup/run-recipe.js';
+import { readCrmStatus } from '#src/commands/status/command.js';
+import type { ShellIo } from '#src/core/shell.js';
+import t, { type Test } from 'tap';
+import { type InProcess, shellFor } from '../../support/crm.js';
+import { fakeDaemon, type FakeDaemon } from '../../support/fake-daemon.js';
+import { valueOf } from '../../support/recipe-facts.js';
+
+const NODES = ['haone', 'hatwo'];
+const CONF = `totem {\nversion: 2\n}\nnodelist {\n${NODES.map((name, index) => `node {\nring0_addr: 192.0.2.${index + 1}\nname: ${name}\nnodeid: ${index + 1}\n}\n`).join('')}}\n`;
+const RECORD = '/var/lib/holdfast-setup/test.json';
+
+function step(node: string, name: string): RecipeStep {
+  return { kind: 'commands', node, title: name, commands: [`do-${name}`], undo: [`undo-${name}`] };
+}
+
+const PLAN: RecipePlan = {
+  answers: { mount: '/srv/a' },
+  steps: [
+    step('haone', 'first'),
+    step('hatwo', 'second'),
+    { kind: 'configure', objects: [['clone', 'db-clone', 'db']] },
+  ],
+  losses: [{ description: 'hatwo: /dev/sdb contains photos', token: 'hatwo:ext4:photos' }],
+  warnings: [],
+  goal: {
+    replicated: 'db',
+    clone: 'db-clone',
+    dependents: [],
+    replica: { kind: 'postgres', psql: 'psql' },
+  },
+  originalNode: 'haone',
+  summary: ['All done.'],
+};
+
+type ClusterState = {
+  readonly promoted?: string;
+  readonly peerScore?: string;
+  readonly peerAttribute?: string;
+  readonly property?: string;
+  readonly startCode?: number;
+};
+
+/** Returns a CIB in which the clone of the plan already runs. */
+function cibText(state: ClusterState): string {
+  const {
+    promoted = 'haone',
+    peerScore = '10',
+    peerAttribute = 'x',
+    property = 'x',
+    startCode = 0,
+  } = state;
+  const pair = (id: string, name: string, value: string): string =>
+    `<nvpair id="${id}" name="${name}" value="${value}"/>`;
+  const states = NODES.map((name, index) => {
+    const [task, code] = name === promoted ? ['promote', 0] : ['start', startCode];
+    return `<node_state id="${index + 1}" uname="${name}" in_ccm="true" crmd="online" join="member" expected="member">
+      <transient_attributes id="t${index}"><instance_attributes id="a${index}">${pair(`s${index}`, 'master-db', peerScore)}${name === promoted ? '' : pair('p', peerAttribute, 'true')}</instance_attributes></transient_attributes>
+      <lrm id="l${index}"><lrm_resources><lrm_resource id="db" class="ocf" provider="pacemaker" type="Stateful">
+        <lrm_rsc_op id="db_last_0" operation="${task}" operation_key="db_${task}_0" call-id="1" rc-code="${code}" op-status="0" interval="0" transition-key="1:1:0:x"/>
+      </lrm_resource></lrm_resources></lrm></node_state>`;
+  });
+  return `<cib have-quorum="1" admin_epoch="0" epoch="7" num_updates="0" validate-with="pacemaker-3.7"><configuration>
+    <crm_config><cluster_property_set id="o">${pair('o1', property, 'false')}</cluster_property_set></crm_config>
+    <nodes><node id="1" uname="haone"/><node id="2" uname="hatwo"/></nodes>
+    <resources><primitive id="pdu" class="stonith" type="fence_dummy"/>
+      <clone id="db-clone"><meta_attributes id="m">${pair('m1', 'promotable', 'true')}</meta_attributes>
+      <primitive id="db" class="ocf" provider="pacemaker" type="Stateful"/></clone></resources>
+    <constraints/></configuration><status>${states.join('')}</status></cib>`;
+}
+
+type Fixture = {
+  readonly shell: InProcess;
+  readonly daemon: FakeDaemon;
+  /** The commands that were run, as `NODE: COMMAND`. */
+  readonly commands: string[];
+  /** The files on the nodes, by `NODE:PATH`. */
+  readonly files: Map<string, string>;
+  readonly failing: Set<string>;
+  readonly setState: (state: ClusterState) => void;
+  readonly run: (input?: Partial<RecipeInput>) => Promise<number>;
+};
+
+async function fixture(t: Test, io: Partial<ShellIo> = {}, isForced = false): Promise<Fixture> {
+  const commands: string[] = [];
+  const files = new Map<string, string>();
+  const failing = new Set<string>();
+  const connect: ShellIo['connect'] = (host) => {
+    const node = NODES[Number(host.at(-1)) - 1] ?? '';
+    return Promise.resolve(
+      ok({
+        target: { host, port: 22, user: 'root' },
+        run: ([, , script = '', , path = '']) => {
+          const command = script.split('\n').at(-1) ?? '';
+          if (command.startsWith('rm -f')) files.delete(`${node}:${path}`);
+          if (command.includes('do-')) commands.push(`${node}: ${command}`);
+          if (failing.has(command)) return Promise.resolve(fail('the connection was lost'));
+          return Promise.resolve(
+            ok({ code: 0, stdout: Buffer.from('streaming hatwo\n'), stderr: '' }),
+          );
+        },
+        readFile: (path) => {
+          const text = files.get(`${node}:${path}`);
+          return Promise.resolve(ok(text === undefined ? undefined : Buffer.from(text)));
+        },
+        writeFile: (path, content) => {
+          files.set(`${node}:${path}`, Buffer.from(content).toString());
+          return Promise.resolve(ok(undefined));
+        },
+        end: () => undefined,
+      }),
+    );
+  };
+  const daemon = await fakeDaemon(t);
+  const setState = (state: ClusterState): void => {
+    daemon.cib = valueOf(parseXml(cibText(state)));
+  };
+  setState({});
+  const shell = await shellFor(daemon, isForced, '/', { connect, ...io });
+  shell.place.shell.runCommandIn = () => Promise.resolve(0);
+  for (const directory of ['holdfast', 'corosync'])
+    shell.files.set(`/etc/${directory}/corosync.conf`, CONF);
+  const recipe: Recipe = {
+    name: 'test',
+    questions: () => [],
+    survey: () => Promise.resolve([]),
+    plan: () => Promise.resolve(ok(PLAN)),
+  };
+  const defaults = {
+    options: {},
+    yes: true,
+    overwrite: ['hatwo:ext4:photos'],
+    dryRun: false,
+    undo: false,
+  };
+  const run: Fixture['run'] = (input) =>
+    runRecipe(shell.place.shell, recipe, { ...defaults, ...input });
+  return { shell, daemon, commands, files, failing, setState, run };
+}
+
+void t.test('a plan is printed, applied and verified, and leaves no record', async (t) => {
+  const { shell, commands, files, run } = await fixture(t);
+  t.equal(await run(), 0, shell.said.err);
+  t.same(commands, ['haone: do-first', 'hatwo: do-second']);
+  t.match(shell.said.out, /do-second[^]*\[1\/3\][^]*can fail over to hatwo.\nAll done./);
+  t.equal(files.size, 0);
+});
+
+void t.test('a dry run changes nothing on the nodes or in the cluster', async (t) => {
+  const { shell, daemon, commands, files, run } = await fixture(t);
+  t.equal(await run({ dryRun: true }), 0);
+  t.match(shell.said.err, 'contains photos');
+  t.same([commands, files.size], [[], 0]);
+  t.same(
+    daemon.asked.filter(({ method }) => !/query|status|history/.test(method)),
+    [],
+  );
+});
+
+void t.test('neither --yes nor --force confirms a loss', async (t) => {
+  const { shell, commands, run } = await fixture(t, {}, true);
+  t.equal(await run({ overwrite: [] }), 107);
+  t.equal(await run({ overwrite: ['haone:ext4:photos', 'yes'] }), 107);
+  t.match(shell.said.err, 'add --overwrite hatwo:ext4:photos');
+  t.same(commands, []);
+});
+
+void t.test('at a terminal, a loss is confirmed by typing its name', async (t) => {
+  const typed = ['y', 'hatwo:ext4:photos'];
+  const { commands, run } = await fixture(t, { ask: () => Promise.resolve(typed.shift()) });
+  t.equal(await run({ overwrite: [] }), 107);
+  t.same(commands, []);
+  t.equal(await run({ overwrite: [] }), 0);
+});
+
+void t.test('a plan is not applied if another setup has started during the prompt', async (t) => {
+  const confirm = async (): Promise<boolean> => {
+    failing.add('do-second');
+    await run();
+    return true;
+  };
+  const { shell, commands, failing, run } = await fixture(t, { confirm });
+  t.equal(await run({ yes: false }), 1);
+  t.match(shell.said.err, 'since the plan was made');
+  t.equal(commands.length, 2, 'only the other setup has run its steps');
+});
+
+void t.test('a cluster that could not fail over is rejected before any change', async (t) => {
+  const { shell, daemon, commands, setState, run } = await fixture(t);
+  for (const [state, error] of [
+    [{ property: 'stonith-enabled' }, 'crm configure property stonith-enabled=true'],
+    [{ peerAttribute: 'standby' }, 'crm node online hatwo'],
+  ] as const) {
+    setState(state);
+    t.equal(await run(), 1);
+    t.match(shell.said.err, error);
+  }
+  setState({});
+  daemon.fencing = {
+    targets: [{ node: 'hatwo', levels: [], isHeld: false, budgetMs: 0, attempts: null }],
+    paths: [],
+  };
+  t.equal(await run(), 1);
+  t.match(shell.said.err, 'hatwo: no fence device');
+  t.same(commands, []);
+});
+
+void t.test(
+  'an early interruption is rolled back, and the loss must be confirmed again',
+  async (t) => {
+    const { commands, files, failing, run } = await fixture(t);
+    failing.add('do-second');
+    t.equal(await run(), 1);
+    failing.clear();
+    // The record on one node is enough.
+    files.delete(`haone:${RECORD}`);
+    t.equal(await run({ overwrite: [] }), 107);
+    t.same(commands.slice(2), ['hatwo: undo-second', 'haone: undo-first']);
+    t.equal(files.size, 0);
+  },
+);
+
+void t.test('a late failure is resumed without repeating earlier steps', async (t) => {
+  const { shell, commands, setState, run } = await fixture(t);
+  setState({ startCode: 1 });
+  t.equal(await run(), 1);
+  t.match(shell.said.err, /db_start_0 failed on hatwo[^]*crm setup test --undo/);
+  setState({});
+  t.equal(await run({ options: { mount: '/srv/b' } }), 64, 'other answers are rejected');
+  t.equal(await run({ options: { mount: '/srv/a' }, overwrite: [] }), 0);
+  t.equal(commands.length, 2);
+});
+
+void t.test('an interrupted rollback continues where it stopped', async (t) => {
+  const { commands, failing, run } = await fixture(t);
+  failing.add('do-second').add('undo-first');
+  await run();
+  t.equal(await run({ undo: true }), 1);
+  failing.clear();
+  t.equal(await run({ undo: true }), 0);
+  t.same(commands.slice(2), ['hatwo: undo-second', 'haone: undo-first', 'haone: undo-first']);
+  t.equal(await run({ undo: true }), 1, 'nothing is left to roll back');
+});
+
+void t.test('a damaged record is reported and left in place', async (t) => {
+  const { shell, files, run } = await fixture(t);
+  for (const text of ['', 'null', '{"format":2}']) {
+    files.set(`hatwo:${RECORD}`, text);
+    t.equal(await run(), 1);
+  }
+  t.match(shell.said.err, `hatwo: ${RECORD} is damaged`);
+});
+
+void t.test('a setup is not finished while the other node could not be promoted', async (t) => {
+  const { shell, setState } = await fixture(t);
+  setState({ peerScore: '-INFINITY' });
+  const progress = resourceProgress(valueOf(await readCrmStatus(shell.place.shell)), PLAN.goal);
+  t.same(progress, { kind: 'pending', text: 'waiting until db can be promoted on hatwo' });
+});
+
+void t.test('a rollback is refused after the database has failed over', (t) => {
+  const error = (promoted: string): string | undefined =>
+    findStaleOriginal(readClusterFromXml(valueOf(parseXml(cibText({ promoted }))), 0), PLAN);
+  t.equal(error('haone'), undefined);
+  t.match(error('hatwo'), 'haone may lack commits');
+  t.end();
+});
+
+void t.test('crm script list names the recipes', async (t) => {
+  const { shell } = await fixture(t);
+  t.equal(await shell.runCommand('script', 'list'), 0);
+  t.match(shell.said.out, /^crm setup service .*\ncrm setup postgres /);
+});

@@ -59,6 +59,14 @@ export const PROGRAM_GROUPS = {
         'test/dist-test/acceptance/runtime/accept-main.js',
         'the scenarios of the runtime specification',
       ],
+      'setup-postgres': [
+        'test/dist-test/acceptance/recipes/postgres-main.js',
+        '`crm setup postgres` for a new and an existing database, on two simulated hosts',
+      ],
+      'setup-service': [
+        'test/dist-test/acceptance/vm/recipe-main.js',
+        '`crm setup service` and a power cut, on two virtual machines',
+      ],
       vm: [
         'test/dist-test/acceptance/vm/accept-main.js',
         'the cluster from a DRBD guide on two virtual machines',

@@ -37,6 +37,7 @@ export async function judge(row: Row): Promise<Verdict> {
 export async function judgeAll(
   rows: readonly Row[],
   tell: (verdict: Verdict) => void,
+  atOnce = AT_ONCE,
 ): Promise<readonly Verdict[]> {
   const verdicts: Verdict[] = [];
   let next = 0;
@@ -52,6 +53,6 @@ export async function judgeAll(
       }
     }
   };
-  await Promise.all(Array.from({ length: AT_ONCE }, lane));
+  await Promise.all(Array.from({ length: atOnce }, lane));
   return verdicts;
 }

@@ -15,6 +15,8 @@ export type AcceptanceList = {
   readonly count: number;
   /** Maximum number of rows that may be skipped because of a missing prerequisite. */
   readonly needsMax: number;
+  /** Number of rows that run at the same time, if it differs from the default. */
+  readonly atOnce?: number;
 };
 
 type Option = '--row' | '--json';
@@ -40,12 +42,12 @@ The exit code is 1 if a row fails or is missing, or if too many rows lack a prer
 }
 
 async function acceptAll(
-  { rows, count, needsMax }: AcceptanceList,
+  { rows, count, needsMax, atOnce }: AcceptanceList,
   words: ProgramOptions<Option>,
 ): Promise<boolean> {
   const only = words.number('--row');
   const chosen = rows.filter(({ number }) => only === undefined || number === only);
-  const verdicts = await judgeAll(chosen, (verdict) => process.stdout.write(line(verdict)));
+  const verdicts = await judgeAll(chosen, (verdict) => process.stdout.write(line(verdict)), atOnce);
   const countOf = (is: Verdict['is']): number => verdicts.filter((each) => each.is === is).length;
   const wanted = only === undefined ? count : 1;
   const missing = wanted - chosen.length;

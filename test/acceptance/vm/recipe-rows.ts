@@ -1,0 +1,125 @@
+/** Acceptance rows for `crm setup service` with real DRBD. They run sequentially. */
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import {
+  auditReceipts,
+  CUSTOMER_MAIN,
+  describeAudit,
+  LEDGER_FILE,
+  parseReceipts,
+} from '@holdfast/demo';
+import { MACHINE_NAMES, type MachineName, otherMachine } from '@holdfast/harness/machines.js';
+import type { Row } from '../row.ts';
+import { untilClusterRests, untilMachinesMeet } from './cluster.ts';
+import { IN_LAB_NETWORK, type Tell, untilSeen, type VirtualLab } from './lab.ts';
+
+export const RECIPE_ROWS_COUNT = 3;
+
+const ADDRESS = '10.77.0.100';
+const MOUNT_POINT = '/srv/shop';
+const OPTIONS = `--disk /dev/vdb --mount ${MOUNT_POINT} --address ${ADDRESS} --yes`;
+const SETUP_MS = 20 * 60_000;
+const RECEIPTS_PER_PHASE = 50;
+
+export function recipeRows(lab: VirtualLab, log: Tell): readonly Row[] {
+  return [
+    {
+      number: 1,
+      name: 'one command formats the disks and starts the till, after a confirmation that names the data',
+      run: () => setsUpTill(lab, log),
+    },
+    {
+      number: 2,
+      name: 'the till loses no receipt in a power cut',
+      run: () => survivesPowerCut(lab, log),
+    },
+    {
+      number: 3,
+      name: 'a setup that keeps a full-size filesystem fails at the service, and is rolled back',
+      run: () => keepsFilesystem(lab, log),
+    },
+  ];
+}
+
+async function setsUpTill(lab: VirtualLab, log: Tell): Promise<void> {
+  const setup = `crm setup service ${OPTIONS} --data new --service till.service`;
+  await lab.must('haone', 'mkfs.ext4 -qF -L old /dev/vdb');
+  const refused = await lab.run('hatwo', setup, SETUP_MS);
+  assert.equal(refused.code, 107, refused.said);
+  const overwrite = '--overwrite haone:ext4:old';
+  assert.ok(refused.said.endsWith(overwrite), refused.said);
+  log(await lab.must('hatwo', `${setup} ${overwrite}`, SETUP_MS));
+  assert.match(await lab.must('haone', 'cat /proc/drbd'), / ds:UpToDate\/UpToDate /);
+  for (const name of MACHINE_NAMES)
+    assert.equal((await lab.run(name, 'systemctl is-enabled till.service')).said, 'disabled');
+}
+
+async function survivesPowerCut(lab: VirtualLab, log: Tell): Promise<void> {
+  const active = await findPrimary(lab);
+  const [program, ...args] = IN_LAB_NETWORK;
+  const customer = spawn(program, [...args, process.execPath, CUSTOMER_MAIN, `${ADDRESS}:8080`], {
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
+  const exited = once(customer, 'close');
+  let receipts = '';
+  customer.stdout.setEncoding('utf8').on('data', (text: string) => (receipts += text));
+  const untilMoreReceipts = (what: string): Promise<void> => {
+    const wanted = parseReceipts(receipts).length + RECEIPTS_PER_PHASE;
+    return untilSeen(what, () => Promise.resolve(parseReceipts(receipts).length >= wanted));
+  };
+  try {
+    await untilMoreReceipts('the till sells');
+    log(`cutting the power of ${active}`);
+    await lab.cutPower(active);
+    await untilMoreReceipts('the till sells again');
+  } finally {
+    customer.kill();
+    await exited;
+  }
+  // `must` trims the output, and the audit treats a last line without a newline as incomplete.
+  const ledger = await lab.must(otherMachine(active), `cat ${MOUNT_POINT}/${LEDGER_FILE}`);
+  const audit = auditReceipts(parseReceipts(receipts), `${ledger}\n`);
+  log(describeAudit(audit));
+  assert.ok(audit.isCorrect, describeAudit(audit));
+  await untilMachinesMeet(lab);
+  await untilSeen(`${active} has resynchronized`, async () =>
+    / ds:UpToDate\/UpToDate /.test((await lab.run(active, 'cat /proc/drbd')).said),
+  );
+  await untilClusterRests(lab);
+}
+
+async function keepsFilesystem(lab: VirtualLab, log: Tell): Promise<void> {
+  await removeTill(lab);
+  const onDisk = (command: string): string =>
+    `mkdir -p /mnt/old && mount /dev/vdb /mnt/old && ${command}; umount /mnt/old`;
+  // The first file pushes the second one to the end of the disk, where DRBD will put its metadata.
+  const fill = `(cd /mnt/old; cat /dev/zero >first; truncate --size=-3M first; sync; cat /dev/urandom >last; sync; rm first)`;
+  await lab.must('hatwo', `mkfs.ext4 -qF -L old /dev/vdb && ${onDisk(fill)}`);
+  const checksum = await lab.must('hatwo', onDisk('cksum </mnt/old/last'));
+  log('running crm setup service with a command that fails');
+  const setup = `crm setup service ${OPTIONS} --data hatwo --service /usr/bin/false`;
+  const { code, said: output } = await lab.run('haone', setup, SETUP_MS);
+  log(output);
+  assert.equal(code, 1);
+  assert.match(output, /resize2fs[^]*both copies are up to date[^]*shop-service_start_0 failed/);
+  log(await lab.must('hatwo', 'crm setup service --undo', SETUP_MS));
+  assert.doesNotMatch(await lab.must('haone', 'crm configure show; ls /etc/drbd.d'), /shop/);
+  for (const name of MACHINE_NAMES) {
+    await lab.must(name, 'wipefs --quiet --all --types drbd /dev/vdb');
+    assert.equal(await lab.must(name, onDisk('cksum </mnt/old/last')), checksum);
+  }
+}
+
+/** Deletes the resources of the earlier rows, and their data. */
+async function removeTill(lab: VirtualLab): Promise<void> {
+  const primitives = 'shop-volume shop-filesystem shop-address shop-service';
+  await lab.must('haone', 'crm --wait resource stop shop-volumes');
+  await lab.must('haone', `crm configure delete shop shop-volumes ${primitives}`);
+  for (const name of MACHINE_NAMES)
+    await lab.must(name, 'rm /etc/drbd.d/shop.res && head -c 64M /dev/zero >/dev/vdb');
+}
+
+async function findPrimary(lab: VirtualLab): Promise<MachineName> {
+  return / ro:Primary\//.test(await lab.must('haone', 'cat /proc/drbd')) ? 'haone' : 'hatwo';
+}

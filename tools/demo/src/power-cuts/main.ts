@@ -53,7 +53,7 @@ async function accept(options: Options, plant: string | undefined): Promise<numb
     if (interrupted.aborted) return 1;
     isPassed = mustLose ? result.lost > 0 && !result.held : result.held;
     lines.push(
-      `${markOf(isPassed)} ${(bug ?? 'no bug').padEnd(18)}${result.lost} of ${result.receipts} receipts lost in ${result.cuts} cuts${mustLose ? ', and a loss is expected' : ''}`,
+      `${markOf(isPassed)} ${(bug ?? 'no bug').padEnd(18)}${result.lost} of ${result.receipts} receipts lost by cut ${result.cuts}${mustLose ? ', and a loss is expected' : ''}`,
     );
     // The next run would delete the logs and the disks of this one.
     if (!isPassed) break;

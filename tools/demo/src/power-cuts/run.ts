@@ -108,7 +108,7 @@ async function cutRepeatedly(
   stage.promise({
     name: NAME,
     promise: "after every round, each receipt is on the primary's disk, once",
-    measured: `${result.lost} of ${result.receipts} receipts lost after ${result.cuts} cuts`,
+    measured: `${result.lost} of ${result.receipts} receipts lost by cut ${result.cuts}`,
     held: isCorrect,
   });
   if (isCorrect) await waitForRedundancy(stage);

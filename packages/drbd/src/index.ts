@@ -24,5 +24,6 @@ export {
   judgeDrbdPair,
   planDrbdRecovery,
 } from './copies.ts';
+export { compareGenerations, parseGenerations } from './generations.ts';
 export { scoreDrbdPromotion } from './promotion.ts';
 export { type DrbdStatus, isDrbdConnected } from './status.ts';

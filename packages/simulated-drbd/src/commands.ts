@@ -1,7 +1,7 @@
 /** Runs administrative commands. Queries are answered at once, and all other commands run one at a time. */
 import { parseCommand, type Command } from './parse-command.ts';
 import { adjust, connect, createMetadata, disconnect, down, outdate, up } from './resource.ts';
-import { failure, notUp, success } from './results.ts';
+import { failure, noMetadata, notUp, success } from './results.ts';
 import { demote, promote } from './role.ts';
 import type { DrbdState, PendingCommand, Step } from './state.ts';
 import { formatDump, formatGenerations, formatShow } from './status.ts';
@@ -26,6 +26,7 @@ const WORKS_WHILE_DOWN: ReadonlySet<Command['kind']> = new Set([
   'up',
   'adjust',
   'down',
+  'outdate',
 ]);
 
 export function onCommand(step: Step, id: number, args: readonly string[]): void {
@@ -71,9 +72,7 @@ function execute(step: Step, pending: PendingCommand): CommandResult | undefined
     case 'dump':
       return success(formatDump(state.config));
     case 'get-gi':
-      return state.metadata === undefined
-        ? failure(255, 'No valid meta data found')
-        : success(formatGenerations(state));
+      return state.metadata === undefined ? noMetadata() : success(formatGenerations(state));
     case 'role':
       return success(`${state.role}/${state.peerRole}\n`);
     case 'cstate':
@@ -83,7 +82,7 @@ function execute(step: Step, pending: PendingCommand): CommandResult | undefined
     case 'status':
       return command.hasOption ? failure(20, JSON_NOT_SUPPORTED) : success(formatStatus(state));
     case 'show':
-      return success(formatShow(state));
+      return state.isUp ? success(formatShow(state.config)) : failure(20, NO_DEVICE);
     case 'create-md':
       return createMetadata(step, command);
     case 'up':
@@ -101,17 +100,18 @@ function execute(step: Step, pending: PendingCommand): CommandResult | undefined
     case 'disconnect':
       return disconnect(step, pending);
     case 'outdate':
-      return outdate(step, command);
+      return outdate(step);
   }
 }
 
-const JSON_NOT_SUPPORTED = "drbdsetup-84: unrecognized option '--json'";
+const NO_DEVICE = 'received netlink error reply: No such device';
+const JSON_NOT_SUPPORTED = "status: unrecognized option '--json'";
 
 function formatStatus(state: DrbdState): string {
   if (!state.isUp) return '';
   const peer =
     state.session === undefined
       ? `connection:${state.connection === 'StandAlone' ? 'StandAlone' : 'Connecting'}`
-      : `role:${state.peerRole}\n    peer-disk:${state.peerDisk}`;
+      : `role:${state.peerRole}\n    replication:${state.connection === 'Connected' ? 'Established' : state.connection} peer-disk:${state.peerDisk}`;
   return `${state.config.resource} role:${state.role}\n  disk:${state.disk}\n  peer ${peer}\n`;
 }

@@ -1,6 +1,6 @@
 /** Parses the `drbdadm` and `drbdsetup` command lines that the simulation supports. */
 import { fail, ok, type Result } from '@holdfast/base';
-import { failure, unknownResource } from './results.ts';
+import { failure, success, unknownResource } from './results.ts';
 import type { CommandResult } from './types.ts';
 
 const DRBDADM_COMMANDS = [
@@ -52,6 +52,8 @@ function checkTarget(
     return [resource, `${resource}/0`, 'all'].includes(target)
       ? undefined
       : unknownResource(target);
+  // Stopping a resource that does not exist succeeds.
+  if (kind === 'down' && target !== resource && target !== 'all') return success();
   if (kind !== 'secondary')
     return [resource, 'all'].includes(target)
       ? undefined

@@ -3,7 +3,7 @@ import { pingPeer, startConnecting } from './connection.ts';
 import { NEW_METADATA } from './generations.ts';
 import { closeConnection } from './packets.ts';
 import type { Command } from './parse-command.ts';
-import { alreadyUp, failure, refusal, success } from './results.ts';
+import { alreadyUp, failure, noMetadata, refusal, success } from './results.ts';
 import { demote } from './role.ts';
 import {
   type DrbdState,
@@ -31,7 +31,7 @@ export function up(step: Step): CommandResult {
 
 export function adjust(step: Step): CommandResult {
   const { state } = step;
-  if (state.metadata === undefined) return failure(1, 'No valid meta data found');
+  if (state.metadata === undefined) return noMetadata();
   state.fencing = state.config.fencing;
   if (!state.isUp) attach(step, state.metadata);
   if (state.connection === 'StandAlone') startConnecting(step);
@@ -73,6 +73,8 @@ export function connect(step: Step, command: Command): CommandResult {
 /** Returns the result, or undefined while a primary waits for its peer to outdate itself. */
 export function disconnect(step: Step, pending: PendingCommand): CommandResult | undefined {
   const { state } = step;
+  if (state.connection === 'StandAlone')
+    return refusal(state.config, pending.command, 'no-connection');
   if (state.session !== undefined && state.role === 'Primary') {
     if (pending.request === 'none') sendPacket(step, { kind: 'outdate' });
     pending.request = 'sent';
@@ -95,11 +97,10 @@ export function down(step: Step, pending: PendingCommand): CommandResult {
   return success();
 }
 
-export function outdate({ state }: Step, command: Command): CommandResult {
-  // The kernel refuses to outdate a primary, but drbdadm does not report that.
-  if (state.role === 'Primary') return success();
-  if (state.disk === 'Inconsistent') return refusal(state.config, command, 'below-outdated');
-  if (state.session !== undefined) return refusal(state.config, command, 'outdate-connected');
-  setDisk(state, 'Outdated');
+export function outdate({ state }: Step): CommandResult {
+  if (state.metadata === undefined) return noMetadata();
+  if (!state.metadata.isConsistent) return failure(5, 'Device is inconsistent.');
+  // A primary or a connected disk cannot be outdated, but drbdadm does not report that as an error.
+  if (state.role === 'Secondary' && state.session === undefined) setDisk(state, 'Outdated');
   return success();
 }

@@ -17,24 +17,30 @@ const REFUSALS = {
     11,
     'State change failed: (-7) Refusing to be Primary while peer is not outdated',
   ],
-  'outdate-connected': [11, 'State change failed: (-6) Refusing to be Outdated while Connected'],
   'held-open': [11, 'State change failed: (-12) Device is held open by someone'],
-  'below-outdated': [5, 'State change failed: (-17) Disk state is lower than outdated'],
   connected: [10, 'Failure: (102) Local address(port) already in use.'],
   'discard-on-primary': [10, 'Failure: (123) --discard-my-data not allowed when primary.'],
   down: [
     10,
     'Failure: (127) Device minor not allocated\nadditional info from kernel:\nunknown minor',
   ],
+  'no-resource': [
+    10,
+    'Failure: (158) Unknown resource\nadditional info from kernel:\nunknown resource',
+  ],
+  'no-connection': [
+    10,
+    'Failure: (162) Invalid configuration request\nadditional info from kernel:\nunknown connection',
+  ],
 } as const;
 
-export type Refusal = keyof typeof REFUSALS;
+type Refusal = keyof typeof REFUSALS;
 
 /** Returns the error of a command that the kernel refuses. `drbdadm` adds a line about the program that it called. */
 export function refusal(config: DrbdConfig, command: Command, reason: Refusal): CommandResult {
   const [code, message] = REFUSALS[reason];
   const object = /connect|down/.test(command.kind) ? config.resource : '0';
-  const lines = [`${object}: ${message}`];
+  const lines = [`${reason === 'no-connection' ? '??' : object}: ${message}`];
   if (command.kind === 'down') lines.push('additional info from kernel:', 'failed to demote');
   if (command.program === 'drbdadm')
     lines.push(
@@ -44,7 +50,12 @@ export function refusal(config: DrbdConfig, command: Command, reason: Refusal): 
 }
 
 export function notUp(config: DrbdConfig, command: Command): CommandResult {
-  return refusal(config, command, 'down');
+  if (command.kind === 'disconnect') return refusal(config, command, 'no-connection');
+  return refusal(config, command, command.kind === 'connect' ? 'no-resource' : 'down');
+}
+
+export function noMetadata(): CommandResult {
+  return failure(1, 'No valid meta data found');
 }
 
 export function alreadyUp(code: number): CommandResult {

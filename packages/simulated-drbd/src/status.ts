@@ -77,8 +77,7 @@ ${hosts.map(section).join('')}    net {
 }
 
 /** Returns the output of `drbdsetup show`. */
-export function formatShow({ isUp, config }: DrbdState): string {
-  if (!isUp) return '';
+export function formatShow(config: DrbdConfig): string {
   return `resource ${config.resource} {
     _this_host {
         volume 0 {

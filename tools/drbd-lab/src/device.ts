@@ -4,7 +4,7 @@ import {
   closeSync,
   openSync,
   readFileSync,
-  readSync,
+  existsSync,
   rmSync,
   statSync,
   writeFileSync,
@@ -47,6 +47,9 @@ export class DrbdDeviceError extends Error {
   }
 }
 
+const POLL_MS = 0.5;
+const NEVER_NOTIFIED = new Int32Array(new SharedArrayBuffer(4));
+
 let clients = 0;
 
 export function connectDrbdDevice(root: string): DrbdDevice {
@@ -56,7 +59,7 @@ export function connectDrbdDevice(root: string): DrbdDevice {
   const client = join(paths.run, `device-${process.pid}-${threadId}-${clients}`);
   const request = (...args: readonly (string | number)[]): string => {
     if (readStatusFile(absoluteRoot) === undefined) throw new DrbdDeviceError('ENODEV');
-    return exchange(paths.requests, client, ['device', ...args]);
+    return exchange(absoluteRoot, client, ['device', ...args]);
   };
   return {
     sizeBytes: statSync(paths.image).size,
@@ -72,7 +75,7 @@ export function connectDrbdDevice(root: string): DrbdDevice {
   };
 }
 
-function exchange(requests: string, client: string, args: readonly (string | number)[]): string {
+function exchange(root: string, client: string, args: readonly (string | number)[]): string {
   const fifo = `${client}.response`;
   // The FIFO is missing at the first request, and after the node has rebooted.
   if (statSync(fifo, { throwIfNoEntry: false }) === undefined) execFileSync('mkfifo', [fifo]);
@@ -81,8 +84,9 @@ function exchange(requests: string, client: string, args: readonly (string | num
   const reader = openSync(fifo, 'r');
   try {
     try {
-      writeFileSync(requests, `${basename(client)}\n`, { flag: 'r+' });
-      readSync(reader, Buffer.alloc(1));
+      writeFileSync(drbdPaths(root).requests, `${basename(client)}\n`, { flag: 'r+' });
+      while (readStatusFile(root) !== undefined && existsSync(`${client}.request`))
+        Atomics.wait(NEVER_NOTIFIED, 0, 0, POLL_MS);
     } finally {
       closeSync(writer);
     }

@@ -1,13 +1,13 @@
 /**
  * Receives requests from the look-alike commands and from the device client.
  *
- * The transport is a FIFO because a POSIX shell cannot use a socket and Node.js cannot use one synchronously. A client
- * writes its arguments to `NAME.request`, one per line, opens the FIFO `NAME.response`, and writes NAME to the FIFO
- * `requests`. The server immediately responds with an empty line. The client then closes its own write end of the
- * response FIFO so that it will see end-of-file if the server dies. The remaining lines start with `1` for standard
- * output, `2` for standard error, or `=` for the exit code.
+ * The transport is a FIFO because a POSIX shell cannot use a socket and Node.js cannot use one synchronously. A
+ * client writes its arguments to `NAME.request`, one per line, opens the FIFO `NAME.response`, and writes NAME to
+ * the FIFO `requests`. The server opens `NAME.response` and removes `NAME.request`. When that file or the server is
+ * gone, the client closes its own write end of the FIFO, so that it never waits for a dead server. The lines of the
+ * response start with `1` for standard output, `2` for standard error, or `=` for the exit code.
  */
-import { constants, openSync, readFileSync } from 'node:fs';
+import { constants, openSync, readFileSync, rmSync } from 'node:fs';
 import { Socket } from 'node:net';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -27,7 +27,7 @@ export function serveRequests(
     if (request === undefined) return;
     const { args, response } = request;
     // If the client is killed while waiting, its request is still executed, as a system call would be.
-    response.on('error', () => undefined).write('\n');
+    response.on('error', () => undefined);
     handle(args, ({ code, stdout, stderr }) => {
       response.write(`${tagLines('1', stdout)}${tagLines('2', stderr)}=${code}\n`, () =>
         response.destroy(),
@@ -41,6 +41,7 @@ function openRequest(client: string): { args: readonly string[]; response: Socke
   try {
     const args = readFileSync(`${client}.request`, 'utf8').split('\n').slice(0, -1);
     const fd = openSync(`${client}.response`, constants.O_WRONLY | constants.O_NONBLOCK);
+    rmSync(`${client}.request`, { force: true });
     return { args, response: new Socket({ fd, readable: false }) };
   } catch {
     return undefined;

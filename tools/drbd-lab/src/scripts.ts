@@ -33,7 +33,7 @@ trap 'rm -f "$client.request" "$client.response"' EXIT
 printf '%s\\n' "\${0##*/}" "$@" >"$client.request"
 exec 3<>"$client.response" 4<"$client.response"
 echo "client-$$" 1<>"$run/requests"
-read -r line <&4
+while is_running && [ -e "$client.request" ]; do sleep 0.002; done
 exec 3>&-
 while IFS= read -r line <&4; do
   case $line in
@@ -42,7 +42,7 @@ while IFS= read -r line <&4; do
     =*) exit "\${line#?}" ;;
   esac
 done
-echo "\${0##*/}: the simulated DRBD of this node has stopped" >&2
+echo "\${0##*/}: the simulated DRBD of this node is not running" >&2
 exit 20`;
 
 /** Returns the content of each script by name. */

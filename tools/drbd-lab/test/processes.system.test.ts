@@ -1,6 +1,7 @@
 /** Tests the node processes, the look-alike commands and the device client, without a cluster. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { eventually } from '@holdfast/base/test/eventually.js';
 import { type EndedProgram, runProgram } from '@holdfast/base/test/run-program.js';
@@ -72,7 +73,15 @@ void t.test('two processes replicate a disk across a power cut', async (t) => {
   device.release('file system');
   t.same(readDrbdNodeStatus(one)?.holders, []);
 
+  // The process is killed after a command has sent its request, but before the request is accepted.
+  const runDirectory = join(one, 'run/simulated-drbd');
+  process.kill(Number(readFileSync(join(runDirectory, 'pid'), 'utf8')), 'SIGSTOP');
+  const interrupted = run(one, 'drbdadm role r0');
+  await eventually('the request is sent', () =>
+    readdirSync(runDirectory).some((name) => /^client-.*request$/.test(name)),
+  );
   cutPower(first);
+  t.match(await interrupted, { code: 20, err: /is not running/ }, 'a waiting command fails');
   await eventually('haone is off', () => readDrbdNodeStatus(one) === undefined);
   t.throws(() => device.read(0, 1), { code: 'ENODEV' });
   t.match(await run(one, 'drbdadm role r0'), { code: 20, err: /is not running/ });

@@ -1,5 +1,6 @@
 /** Runs administrative commands. Queries are answered at once, and all other commands run one at a time. */
-import { parseCommand, type Command } from './parse-command.ts';
+import type { Command } from './command.ts';
+import { parseCommand } from './parse-command.ts';
 import { adjust, connect, createMetadata, disconnect, down, outdate, up } from './resource.ts';
 import { failure, noMetadata, notUp, success } from './results.ts';
 import { demote, promote } from './role.ts';

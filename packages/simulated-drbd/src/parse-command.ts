@@ -1,20 +1,8 @@
 /** Parses the `drbdadm` and `drbdsetup` command lines that the simulation supports. */
 import { fail, ok, type Result } from '@holdfast/base';
+import { type Command, DRBDADM_COMMANDS, DRBDSETUP_COMMANDS } from './command.ts';
 import { failure, success, unknownResource } from './results.ts';
 import type { CommandResult } from './types.ts';
-
-const DRBDADM_COMMANDS = [
-  ...['dump', 'get-gi', 'role', 'cstate', 'dstate', 'create-md', 'up', 'adjust', 'down'],
-  ...['primary', 'secondary', 'connect', 'disconnect', 'outdate'],
-] as const;
-const DRBDSETUP_COMMANDS = ['status', 'show', 'secondary', 'down'] as const;
-
-export type Command = {
-  readonly kind: (typeof DRBDADM_COMMANDS)[number] | (typeof DRBDSETUP_COMMANDS)[number];
-  readonly program: string;
-  /** True if the only option that the command accepts was given: `--force`, `--discard-my-data` or `--json`. */
-  readonly hasOption: boolean;
-};
 
 const OPTIONS: Partial<Record<Command['kind'], string>> = {
   primary: '--force',

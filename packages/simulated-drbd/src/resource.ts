@@ -2,7 +2,7 @@
 import { pingPeer, startConnecting } from './connection.ts';
 import { NEW_METADATA } from './generations.ts';
 import { closeConnection } from './packets.ts';
-import type { Command } from './parse-command.ts';
+import type { Command } from './command.ts';
 import { alreadyUp, failure, noMetadata, refusal, success } from './results.ts';
 import { demote } from './role.ts';
 import {

@@ -1,5 +1,5 @@
 /** The exit codes and error messages of the commands, in the wording of drbd-utils for DRBD 8.4. */
-import type { Command } from './parse-command.ts';
+import type { Command } from './command.ts';
 import type { CommandResult, DrbdConfig } from './types.ts';
 
 export function success(stdout = ''): CommandResult {

@@ -2,7 +2,7 @@
 import { pingPeer } from './connection.ts';
 import { callFencePeer, needsFencing } from './fencing.ts';
 import { divergeFromPeer } from './generations.ts';
-import type { Command } from './parse-command.ts';
+import type { Command } from './command.ts';
 import { refusal, success } from './results.ts';
 import { startResyncAsSource } from './resync.ts';
 import {

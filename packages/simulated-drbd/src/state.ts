@@ -12,7 +12,7 @@ import {
   type Packet,
   type Role,
 } from './types.ts';
-import type { Command } from './parse-command.ts';
+import type { Command } from './command.ts';
 
 export type Session = {
   readonly peerNonce: string;

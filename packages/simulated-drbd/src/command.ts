@@ -1,0 +1,14 @@
+/** The `drbdadm` and `drbdsetup` commands that the simulation supports. */
+
+export const DRBDADM_COMMANDS = [
+  ...['dump', 'get-gi', 'role', 'cstate', 'dstate', 'create-md', 'up', 'adjust', 'down'],
+  ...['primary', 'secondary', 'connect', 'disconnect', 'outdate'],
+] as const;
+export const DRBDSETUP_COMMANDS = ['status', 'show', 'secondary', 'down'] as const;
+
+export type Command = {
+  readonly kind: (typeof DRBDADM_COMMANDS)[number] | (typeof DRBDSETUP_COMMANDS)[number];
+  readonly program: string;
+  /** True if the only option that the command accepts was given: `--force`, `--discard-my-data` or `--json`. */
+  readonly hasOption: boolean;
+};

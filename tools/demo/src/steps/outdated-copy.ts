@@ -20,7 +20,8 @@ import { auditDisk, FENCE_CONSTRAINT, findPrimary } from '../volume-view.ts';
 import { SUPPLIES } from './second-device.ts';
 
 const NAME = '11 outdated copy';
-const LIMIT_MS = 45_000;
+/** The last wait spans a boot, the probes, the resynchronization and the start of the whole stack. */
+const LIMIT_MS = 120_000;
 const WATCH_MS = 2000;
 const UNREPLICATED_RECEIPTS = 50;
 

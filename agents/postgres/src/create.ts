@@ -13,7 +13,7 @@ export function createPostgresLines(settings: PostgresSettings): Result<readonly
   const { data, binaries, user, password } = settings;
   if (password === undefined)
     return fail('create_on needs password, which the nodes use to log in to each other');
-  const [fresh, secret] = [`${data}.copy`, `${data}.secret`];
+  const [fresh, secret] = [`${data}.holdfast-copy`, `${data}.holdfast-secret`];
   const access = ['all', 'replication'].map(
     (database) => `host ${database} all samenet scram-sha-256`,
   );

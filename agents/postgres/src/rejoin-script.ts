@@ -165,7 +165,8 @@ function saveLines(world: Settings, { directory, unconfirmedFrom }: PostgresSave
 /**
  * Tablespaces use the same paths as on the primary, and pg_wal keeps its path on this node. Each is copied into a
  * subdirectory of the directory that it replaces, on the same disk. The data directory is handled in the same way if
- * it is a link or a mount point. The old data is kept until the copy is complete.
+ * it is a link or a mount point. The old data is kept until the copy is complete. The temporary names next to the
+ * data directory contain `holdfast`, because administrators use names such as `main.old` for their own backups.
  */
 const COPY_FUNCTION = `replace_content() {
   find "$1/" -mindepth 1 -maxdepth 1 ! -name copy ! -name lost+found -exec rm -rf {} +
@@ -174,9 +175,9 @@ const COPY_FUNCTION = `replace_content() {
   sync "$1/"
 }
 copy() {
-  fresh=$data.copy
+  fresh=$data.holdfast-copy
   if [ -L "$data" ] || mountpoint -q "$data"; then fresh=$data/copy; fi
-  rm -rf "$fresh" "$data.old"
+  rm -rf "$fresh" "$data.holdfast-old"
   places=$("$binaries/psql" --no-psqlrc --tuples-only --no-align --no-password --dbname="$source" --command="
     select place from pg_tablespace, pg_tablespace_location(oid) place where place like '/%'")
   set -- --dbname="$source" --pgdata="$fresh" --wal-method=stream --checkpoint=fast --no-password
@@ -217,8 +218,8 @@ END
     replace_content "$data"
     chmod 700 "$data"
   else
-    if [ -e "$data" ]; then mv "$data" "$data.old"; fi
+    if [ -e "$data" ]; then mv "$data" "$data.holdfast-old"; fi
     mv "$fresh" "$data"
-    rm -rf "$data.old"
+    rm -rf "$data.holdfast-old"
   fi
 }`;

@@ -75,24 +75,30 @@ void t.test('saved data has its own copy of the WAL and tablespaces', async (t) 
   t.notOk(existsSync(`${bench.data}.incomplete`));
 });
 
-void t.test('a new copy keeps the tablespace locations', async (t) => {
-  // The real pg_basebackup also requires an empty directory.
-  const copy = `for word; do case $word in --tablespace-mapping=*) to="\${word##*=}" ;; esac; done
+void t.test(
+  'a new copy keeps the tablespace locations and the backups of the administrator',
+  async (t) => {
+    // The real pg_basebackup also requires an empty directory.
+    const copy = `for word; do case $word in --tablespace-mapping=*) to="\${word##*=}" ;; esac; done
 test ! -e "$to"
-mkdir -p "$to/PG_15" "$DATA.copy/pg_tblspc"
+mkdir -p "$to/PG_15" "$DATA.holdfast-copy/pg_tblspc"
 echo new >"$to/PG_15/table"
-ln -s "$to" "$DATA.copy/pg_tblspc/16385"`;
-  const bench = new Bench(t, { psql: 'echo "$DATA space"', pg_basebackup: `set -e\n${copy}` });
-  const place = `${bench.data} space`;
-  for (const folder of ['PG_15', 'copy']) mkdirSync(join(place, folder), { recursive: true });
-  writeFileSync(join(place, 'PG_15', 'old table'), 'old');
-  t.equal(await bench.rejoin({ method: 'copy' }), 0);
-  t.same(readdirSync(place), ['PG_15']);
-  t.same(readdirSync(join(place, 'PG_15')), ['table']);
-  t.equal(readFileSync(join(bench.data, 'pg_tblspc/16385/PG_15/table'), 'utf8'), 'new\n');
-  t.notOk(existsSync(join(bench.data, 'base')), 'the old data is gone');
-  t.notOk(existsSync(`${bench.data}.incomplete`));
-});
+ln -s "$to" "$DATA.holdfast-copy/pg_tblspc/16385"`;
+    const bench = new Bench(t, { psql: 'echo "$DATA space"', pg_basebackup: `set -e\n${copy}` });
+    const place = `${bench.data} space`;
+    for (const folder of ['PG_15', 'copy']) mkdirSync(join(place, folder), { recursive: true });
+    writeFileSync(join(place, 'PG_15', 'old table'), 'old');
+    const backups = [`${bench.data}.old`, `${bench.data}.copy`];
+    for (const backup of backups) mkdirSync(backup);
+    t.equal(await bench.rejoin({ method: 'copy' }), 0);
+    t.same(backups.filter(existsSync), backups);
+    t.same(readdirSync(place), ['PG_15']);
+    t.same(readdirSync(join(place, 'PG_15')), ['table']);
+    t.equal(readFileSync(join(bench.data, 'pg_tblspc/16385/PG_15/table'), 'utf8'), 'new\n');
+    t.notOk(existsSync(join(bench.data, 'base')), 'the old data is gone');
+    t.notOk(existsSync(`${bench.data}.incomplete`));
+  },
+);
 
 void t.test(
   'the data stays intact if the primary is lost before anything was changed',

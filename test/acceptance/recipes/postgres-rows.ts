@@ -162,7 +162,7 @@ async function recovers(hosts: RecipeHosts): Promise<void> {
     { ...MACHINE_WAIT, intervalMs: 1000 },
   );
   await kill();
-  await must('hatwo', 'crm setup postgres --undo');
+  await must('hatwo', 'crm setup postgres --undo --yes');
   assert.deepEqual(await hostStates(hosts), before, 'the rollback left a change');
   await localSql(hosts, 'haone', 'insert into orders values (1)');
   assert.equal(await localSql(hosts, 'haone', 'select count(*) from pg_replication_slots'), '0');

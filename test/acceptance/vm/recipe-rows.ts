@@ -103,7 +103,7 @@ async function keepsFilesystem(lab: VirtualLab, log: Tell): Promise<void> {
   log(output);
   assert.equal(code, 1);
   assert.match(output, /resize2fs[^]*both copies are up to date[^]*shop-service_start_0 failed/);
-  log(await lab.must('hatwo', 'crm setup service --undo', SETUP_MS));
+  log(await lab.must('hatwo', 'crm setup service --undo --yes', SETUP_MS));
   assert.doesNotMatch(await lab.must('haone', 'crm configure show; ls /etc/drbd.d'), /shop/);
   for (const name of MACHINE_NAMES) {
     await lab.must(name, 'wipefs --quiet --all --types drbd /dev/vdb');

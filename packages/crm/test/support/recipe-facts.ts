@@ -52,7 +52,7 @@ export function serviceNode(node: string, changes: NodeChanges = {}): ServiceNod
     mountErrors: [],
     program: {
       ...{ node, isPresent: true, user: 'root', owner: '0:0', isEnabled: false, isActive: false },
-      ...{ startSeconds: 0, stopSeconds: 0 },
+      ...{ startSeconds: 0, stopSeconds: 0, triggers: [], absentPrograms: [] },
       ...changes.program,
     },
   };

@@ -1,9 +1,11 @@
 /** Waits until the resources of a recipe run on one node and could fail over to the other. */
-import { parseScore, type Result } from '@holdfast/base';
+import { MINUS_INFINITY, parseScore, type Result } from '@holdfast/base';
 import type { CrmStatus } from '@holdfast/crm-status';
+import { placementBans } from '@holdfast/scheduler';
 import {
   type Cluster,
   type ClusterNode,
+  everyResourcePart,
   failedOperationText,
   type ResourceStatusRole,
 } from '@holdfast/status';
@@ -91,6 +93,14 @@ function remainingObstacle(
   const score = parseScore(peer.attributes.get(`master-${replicated}`) ?? '0');
   if (!score.ok || score.value <= 0)
     return `waiting until ${replicated} can be promoted on ${peer.name}`;
+  const ids = [replicated, ...dependents];
+  const ban = placementBans(status.found).find(
+    ({ resource, node, score }) =>
+      node === peer &&
+      score <= MINUS_INFINITY &&
+      [...everyResourcePart([resource])].some(({ xmlId }) => ids.includes(xmlId)),
+  );
+  if (ban !== undefined) return `the constraint ${ban.id} prevents a failover to ${peer.name}`;
   if (status.cluster.controller !== 'idle') return 'waiting for the cluster to finish its actions';
   return findFailoverObstacles(status).errors[0];
 }

@@ -2,6 +2,7 @@
 import { fail, ok, type Result } from '@holdfast/base';
 import type { XmlElement } from '@holdfast/cib';
 import { findCrmObject } from '@holdfast/crm-language';
+import { readClusterFromXml } from '@holdfast/crm-status';
 import type { Cluster } from '@holdfast/status';
 import { fetchCib } from '../../core/cib/change.ts';
 import { closeShell, type CrmShell, openShell, SHELL_EXIT_OK } from '../../core/shell.ts';
@@ -45,7 +46,11 @@ export async function removeResources(
   const current = await fetchCib(shell);
   if (!current.ok) return fail(current.fault.message);
   const ids = existingIds(current.value.cib, objects);
-  if (ids.length === 0) return ok(undefined);
+  if (ids.length === 0) {
+    // The resources may have been deleted by hand after a failover.
+    const stale = findStaleOriginal(readClusterFromXml(current.value.cib, shell.io.now()), plan);
+    return stale === undefined ? ok(undefined) : fail(stale);
+  }
   const stopped = await stopResources(shell, plan);
   if (!stopped.ok) return stopped;
   const commands = [

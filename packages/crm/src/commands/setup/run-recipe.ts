@@ -5,6 +5,7 @@ import type { XmlElement } from '@holdfast/cib';
 import { everyResourceElement } from '@holdfast/crm-language';
 import { fetchCib } from '../../core/cib/change.ts';
 import {
+  askConfirmation,
   type CrmShell,
   printShellWarning,
   reportShellDaemonFault,
@@ -20,8 +21,15 @@ import { applyPlan, type RecipeRun, rollBack } from './apply.ts';
 import { checkCluster } from './cluster-checks.ts';
 import { type Consent, confirmPlan } from './confirm.ts';
 import { withNodePair } from './nodes.ts';
+import { findValueConflicts } from './objects.ts';
 import { formatSteps } from './plan-text.ts';
-import { isResumable, PASSWORD_OPTION, type Recipe, type RecipePlan } from './plan.ts';
+import {
+  isResumable,
+  PASSWORD_OPTION,
+  type Recipe,
+  RECIPE_DIRECTORY,
+  type RecipePlan,
+} from './plan.ts';
 import { isOwnerRunning, newRecord, readRecord, type RecipeRecord } from './record.ts';
 
 export type RecipeInput = Consent & {
@@ -68,16 +76,54 @@ async function dispatch(session: Session): Promise<ShellExitCode> {
       shell,
       `crm setup ${recipe} is already running on ${owner.node} (PID ${owner.pid}); wait until it has finished`,
     );
-  if (input.undo) return rollBack(session, record, input.dryRun);
+  if (input.undo) return confirmAndRollBack(session, record, record.wasManaged);
   if (plan.steps.slice(0, started).some(isResumable)) return resumeSetup(session, record);
+  return restartSetup(session, record);
+}
+
+/** Rolls back a setup that cannot be resumed, and starts it again. */
+async function restartSetup(session: Session, record: RecipeRecord): Promise<ShellExitCode> {
+  const { shell, recipe, input } = session;
+  const { answers } = record.plan;
+  const current = await fetchCib(shell);
+  if (!current.ok) return reportShellDaemonFault(shell, current.fault);
+  // The administrator may have completed the setup by hand, and a rollback would then damage a running service.
+  const values = ['address', 'mount'].flatMap((name) => answers[name] ?? []);
+  const [conflict] = findValueConflicts(current.value.cib, values);
+  if (conflict !== undefined)
+    return reportShellError(
+      shell,
+      `an interrupted setup is recorded, but a resource now uses its address or mount point; if that setup was completed by hand, delete ${RECIPE_DIRECTORY}/${recipe}.json on both nodes`,
+      SHELL_EXIT_UNSAFE,
+    );
   shell.io.out(
     'An earlier setup was interrupted. It is rolled back before the setup starts again.\n',
   );
-  const code = await rollBack(session, record, input.dryRun);
-  return code !== SHELL_EXIT_OK || input.dryRun ? code : startSetup(session, plan.answers);
+  const code = await confirmAndRollBack(session, record, true);
+  return code !== SHELL_EXIT_OK || input.dryRun ? code : startSetup(session, answers);
 }
 
-/** `earlier` holds the answers of an interrupted setup, which apply if the command line has none. */
+/** A record can be weeks old, and its resources may be in production by now. */
+async function confirmAndRollBack(
+  session: Session,
+  record: RecipeRecord,
+  needsConsent: boolean,
+): Promise<ShellExitCode> {
+  const { shell, input } = session;
+  if (input.dryRun || !needsConsent || input.yes) return rollBack(session, record, input.dryRun);
+  await rollBack(session, record, true);
+  if (record.wasManaged)
+    printShellWarning(shell, 'the rollback will stop and delete the resources');
+  return (await askConfirmation(shell, 'Roll back these steps?'))
+    ? rollBack(session, record, false)
+    : reportShellError(
+        shell,
+        'nothing was changed; to roll back without a prompt, add --yes',
+        SHELL_EXIT_UNSAFE,
+      );
+}
+
+/** `earlier` holds the answers of an interrupted setup, which the command line can override. */
 async function startSetup(session: Session, earlier: SetupAnswers): Promise<ShellExitCode> {
   const { shell, nodes, definition, input } = session;
   const cluster = await checkCluster(shell, { testsFencing: !input.dryRun });
@@ -141,7 +187,7 @@ async function collectAnswers(
   const options = givenAnswers(input);
   const password = await readPasswordFile(shell, input.passwordFile);
   if (!password.ok) return password;
-  const given = { ...(Object.keys(options).length === 0 ? earlier : options), ...password.value };
+  const given = { ...earlier, ...options, ...password.value };
   if (shell.io.ask !== undefined && given['data'] === undefined)
     for (const line of await definition.survey(nodes)) shell.io.err(`${line}\n`);
   const names = nodes.map(({ name }) => name);

@@ -46,6 +46,7 @@ type ClusterState = {
   readonly peerAttribute?: string;
   readonly property?: string;
   readonly startCode?: number;
+  readonly constraints?: string;
 };
 
 /** Returns a CIB in which the clone of the plan already runs. */
@@ -73,7 +74,7 @@ function cibText(state: ClusterState): string {
     <resources><primitive id="pdu" class="stonith" type="fence_dummy"/>
       <clone id="db-clone"><meta_attributes id="m">${pair('m1', 'promotable', 'true')}</meta_attributes>
       <primitive id="db" class="ocf" provider="pacemaker" type="Stateful"/></clone></resources>
-    <constraints/></configuration><status>${states.join('')}</status></cib>`;
+    <constraints>${state.constraints ?? ''}</constraints></configuration><status>${states.join('')}</status></cib>`;
 }
 
 type Fixture = {
@@ -236,6 +237,45 @@ void t.test('a late failure is resumed without repeating earlier steps', async (
   t.equal(await run({ options: { mount: '/srv/b' } }), 64, 'other answers are rejected');
   t.equal(await run({ options: { mount: '/srv/a' }, overwrite: [] }), 0);
   t.equal(commands.length, 2);
+});
+
+void t.test(
+  'a rollback needs consent if it was not requested, or if it stops resources',
+  async (t) => {
+    const early = await fixture(t);
+    early.failing.add('do-second');
+    await early.run();
+    t.equal(await early.run({ yes: false }), 107);
+    t.match(early.shell.said.out, 'would roll back: hatwo: second');
+    const late = await fixture(t);
+    late.setState({ startCode: 1 });
+    await late.run();
+    t.equal(await late.run({ undo: true, yes: false }), 107);
+    t.notMatch([...early.commands, ...late.commands].join(), 'undo');
+  },
+);
+
+void t.test('a setup that was completed by hand is not rolled back', async (t) => {
+  const { shell, daemon, commands, failing, run } = await fixture(t);
+  failing.add('do-second');
+  await run();
+  const mount = `<primitive id="fs" class="ocf" type="Filesystem"><instance_attributes id="i"><nvpair id="d" name="directory" value="/srv/a"/></instance_attributes></primitive>`;
+  daemon.cib = valueOf(parseXml(cibText({}).replace('<resources>', `<resources>${mount}`)));
+  t.equal(await run(), 107);
+  t.match(shell.said.err, `delete ${RECORD}`);
+  t.notMatch(commands.join(), 'undo');
+});
+
+void t.test('a ban on the other node means that the setup cannot fail over', async (t) => {
+  const { shell, setState } = await fixture(t);
+  setState({
+    constraints: '<rsc_location id="ban" rsc="db-clone" node="hatwo" score="-INFINITY"/>',
+  });
+  const status = valueOf(await readCrmStatus(shell.place.shell));
+  t.match(resourceProgress(status, PLAN.goal), {
+    kind: 'pending',
+    text: /constraint ban prevents/,
+  });
 });
 
 void t.test('an interrupted rollback continues where it stopped', async (t) => {

@@ -93,6 +93,9 @@ void t.test('every disk that is erased and has content is reported as a loss', (
   const [ext4, raw] = [filesystem('ext4'), { disk: { scan: 'data' } } as const];
   t.same(tokens(serviceFacts(ext4, raw)), ['haone:ext4:old', 'hatwo:data:77']);
   t.same(tokens(serviceFacts(ext4, filesystem('LVM2_member'), KEEP)), ['hatwo:LVM2_member:old']);
+  const signatures = ['ext4', 'drbd'].map((type) => ({ type, label: 'old', uuid: '' }));
+  const formerCopy = serviceFacts(ext4, { disk: { signatures } }, KEEP);
+  t.same(tokens(formerCopy), ['hatwo:ext4:old:drbd-77'], 'an earlier confirmation does not apply');
   t.end();
 });
 
@@ -122,6 +125,15 @@ void t.test('obstacles on either host are reported with a fix', (t) => {
     [serviceFacts({ drbd: { startsAtBoot: true, resources: ['r0'] } }), /systemctl disable drbd/],
     [serviceFacts({}, { program: { isPresent: false } }), /hatwo: shop.service is missing/],
     [serviceFacts({}, { program: { owner: '7:7' } }), /IDs 0:0 on haone and 7:7 on hatwo/],
+    [
+      serviceFacts({}, { program: { absentPrograms: ['/opt/shop'] } }),
+      /hatwo: the unit runs \/opt\/shop/,
+    ],
+    [serviceFacts({ program: { triggers: ['shop.socket'] } }), /disable --now shop.socket/],
+    [
+      serviceFacts({ disk: { partitionNames: ['/dev/sdb1'] }, drbd: { disks: ['/dev/sdb1'] } }),
+      /belongs to an existing DRBD resource/,
+    ],
     [withResources(address), /192.0.2.9 is already used by the resource vip/],
     [withResources('<primitive id="s" class="systemd" type="shop"/>'), /shop.service is already/],
     [withResources('<primitive id="shop" class="ocf" type="x"/>'), /already contains shop;/],
@@ -137,6 +149,7 @@ void t.test('a mount point that the host uses is rejected', (t) => {
   t.match(errors('fstab=UUID="abc" /mnt ext4 defaults 0 2'), 'remove the line "UUID="abc" /mnt');
   t.match(errors(String.raw`fstab=nas:/x /srv/my\040shop/ nfs defaults`), '/etc/fstab');
   t.match(errors('fstab=LABEL=old /mnt ext4 noauto,x-systemd.automount'), '/etc/fstab');
+  t.match(errors('mounts=data.mount /dev/sdb'), 'data.mount mounts /dev/sdb at boot');
   t.match(errors('crypttab=vault /dev/sdb none'), '/etc/crypttab');
   t.match(errors('entry=a\nentry=b'), 'contains files (a, b)');
   t.match(errors('mounted=yes'), 'a filesystem is mounted');

@@ -55,6 +55,10 @@ for file in $(grep -lxE 'postgres|postmaster' /proc/[0-9]*/comm 2>/dev/null); do
   [ "$(head -n 1 "$directory/postmaster.pid" 2>/dev/null)" != "\${process#/proc/}" ] || echo "running=$directory"
 done`;
 
+/** Finds views, functions, roles and large objects, which have no file of their own. */
+const FIND_FILELESS_OBJECTS = `select 'yes' from (select oid from pg_class union all select oid from pg_proc
+  union all select oid from pg_roles union all select oid from pg_largeobject_metadata) o where oid >= 16384 limit 1`;
+
 /** PostgreSQL gives the objects that users create an OID of 16384 or higher, and names their files after it. */
 const INSPECT = `readlink -m -- "$1" | emit real
 parent=$(dirname -- "$1")
@@ -69,8 +73,8 @@ fi
 if [ -e "$1" ] && [ -n "$(ls -A -- "$1")" ]; then
   du --summarize --block-size=1 -- "$1/" 2>/dev/null | cut -f 1 | emit size
   echo files=yes
-  if mountpoint -q -- "$1"; then echo mounted=yes; fi
 fi
+if mountpoint -q -- "$1"; then echo mounted=yes; fi
 if version=$(cat -- "$1/PG_VERSION" 2>/dev/null); then
   echo "version=$version"
   od -An -N8 -tu8 -- "$1/global/pg_control" | emit system
@@ -81,6 +85,8 @@ if version=$(cat -- "$1/PG_VERSION" 2>/dev/null); then
   pid=$(head -n 1 -- "$1/postmaster.pid" 2>/dev/null)
   if [ -n "$pid" ] && [ "/proc/$pid/cwd" -ef "$1" ]; then
     sed -n '4s/^/port=/p; 5s/^/socket=/p' "$1/postmaster.pid"
+    runuser -u postgres -- psql -XAtw -h "$(sed -n 5p "$1/postmaster.pid")" -p "$(sed -n 4p "$1/postmaster.pid")" \\
+      -c "${FIND_FILELESS_OBJECTS}" postgres 2>/dev/null | emit used
     unit=\${unit:-$(grep -o 'postgres[^/]*[.]service$' "/proc/$pid/cgroup" | head -n 1)}
   fi
 fi

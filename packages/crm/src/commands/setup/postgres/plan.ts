@@ -135,7 +135,7 @@ function findNodeErrors(facts: PostgresFacts, node: PostgresNodeFacts): readonly
     ],
     [
       isReplaced && data.isMountPoint,
-      `${directory} is a mount point that contains files, so it cannot be moved aside; empty it`,
+      `${directory} is a mount point, so it cannot be moved aside; mount the disk on a parent directory instead`,
     ],
     [
       data.isManagedByPatroni,

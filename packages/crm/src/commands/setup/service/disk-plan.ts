@@ -24,7 +24,7 @@ const SIGNATURE_NAMES: Readonly<Record<string, string>> = {
   crypto_LUKS: 'a LUKS-encrypted volume',
   zfs_member: 'a member of a ZFS pool',
   swap: 'swap space',
-  drbd: 'DRBD metadata',
+  drbd: 'DRBD metadata (this disk may have newer data than the other one)',
   gpt: 'a GPT partition table',
   dos: 'an MBR partition table',
 };
@@ -133,7 +133,11 @@ function contentToken({ signatures, checksum }: DiskFacts): string {
   const main = signatures.find(({ type }) => type !== 'drbd' && type !== 'PMBR') ?? signatures[0];
   const { type = 'data', label = '', uuid = '' } = main ?? {};
   const identity = label || uuid.slice(0, 8) || checksum.replace(/.*-/, '');
-  return `${type}:${identity}`.replace(/[^\w:.-]/g, '_');
+  // Both copies of a former volume have the same label, and this one may be the newer copy by now.
+  const state = signatures.some((each) => each.type === 'drbd')
+    ? `:drbd-${checksum.replace(/.*-/, '')}`
+    : '';
+  return `${type}:${identity}${state}`.replace(/[^\w:.-]/g, '_');
 }
 
 /** Returns the steps that create DRBD's metadata. The source comes first, so that a failed shrink destroys nothing. */

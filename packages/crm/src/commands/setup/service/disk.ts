@@ -46,7 +46,9 @@ for link in /dev/disk/*/* /dev/mapper/*; do [ ! "$link" -ef "$device" ] || echo 
 lsblk --noheadings --raw --paths --output NAME,TYPE,MOUNTPOINT "$device" | emit block
 ls "/sys/class/block/\${device##*/}/holders" 2>/dev/null | emit holder
 [ "$(blockdev --getro "$device")" = 0 ] || echo readonly=yes
-[ "$(head -c 8 "$device" | tr -d '\\0')" != SBD_SBD_ ] || echo sbd=yes
+for part in "$device" $(lsblk --noheadings --raw --paths --output NAME "$device"); do
+  [ "$(head -c 8 "$part" 2>/dev/null | tr -d '\\0')" != SBD_SBD_ ] || echo sbd=yes
+done
 if has perl; then perl -MFcntl -e 'sysopen(DISK, $ARGV[0], O_RDONLY | O_EXCL) or print "busy=yes\\n"' "$device"; fi`;
 
 /** Reads the whole disk if that takes less than 10 s, and otherwise 512 evenly spaced samples and the last MiB. */

@@ -119,7 +119,11 @@ export function findDrbdErrors(drbd: DrbdFacts, disk: DiskFacts, name: string): 
       `the DRBD resource ${name} or the file ${resourceFile(name)} already exists; choose another --name`,
     ],
     [
-      disk.aliases.some((alias) => drbd.disks.includes(alias)),
+      drbd.disks.some(
+        (path) =>
+          [...disk.aliases, ...disk.partitionNames].includes(path) ||
+          disk.aliases.includes(path.replace(/-part\d+$/, '')),
+      ),
       `${disk.path} belongs to an existing DRBD resource (see drbdadm dump); choose another disk`,
     ],
     [

@@ -13,6 +13,9 @@ if has systemd-escape; then
     unit=$(systemd-escape --path --suffix="$suffix" "$real")
     [ "$(systemctl is-enabled -- "$unit" 2>/dev/null)" != enabled ] || printf 'unit=%s\\n' "$unit"
   done
+  for unit in $(systemctl list-unit-files --type=mount --state=enabled --no-legend 2>/dev/null | cut -d ' ' -f 1); do
+    printf 'mounts=%s %s\\n' "$unit" "$(systemctl show --property=What --value -- "$unit")"
+  done
 fi`;
 
 const ENTRIES_SHOWN = 3;
@@ -47,6 +50,10 @@ export function findMountErrors(
     ...fstab.map((line) => bootEntry('/etc/fstab', line)),
     ...crypttab.map((line) => bootEntry('/etc/crypttab', line)),
     ...all('unit').map((unit) => `${unit} mounts ${directory} at boot; disable that unit`),
+    ...all('mounts')
+      .map(splitFields)
+      .filter(([, source = '']) => names.includes(source))
+      .map(([unit = '']) => `${unit} mounts ${disk.path} at boot; disable that unit`),
   ].map((error) => `${disk.node}: ${error}`);
 }
 

@@ -32,6 +32,7 @@ import {
 } from './drbd.ts';
 import {
   findProgramErrors,
+  findUnitErrors,
   type ProgramFacts,
   programName,
   type ServiceProgram,
@@ -117,8 +118,13 @@ function findErrors({ cib, settings, nodes }: ServiceFacts, disks: DiskPair): re
     ...findDiskErrors(disks),
     ...nodes.flatMap(({ mountErrors }) => mountErrors),
     ...findProgramErrors(program, [source.program, target.program], isOnVolume),
+    ...nodes.flatMap((node) => findUnitErrors(node.program, keepsData ? directory : undefined)),
     ...findValueConflicts(cib, [
-      ...[address, directory, ...nodes.flatMap(({ disk }) => disk.aliases)],
+      ...[
+        address,
+        directory,
+        ...nodes.flatMap(({ disk }) => [...disk.aliases, ...disk.partitionNames]),
+      ],
       ...(program.kind === 'unit' ? [program.unit] : []),
     ]),
   ];

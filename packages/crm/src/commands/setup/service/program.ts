@@ -16,6 +16,10 @@ export type ProgramFacts = {
   readonly owner: string;
   readonly isEnabled: boolean;
   readonly isActive: boolean;
+  /** Enabled sockets, timers and paths that start the unit. */
+  readonly triggers: readonly string[];
+  /** Programs in the unit's `ExecStart` that do not exist on the node. */
+  readonly absentPrograms: readonly string[];
   /** The unit's own timeouts, or 0 if they are unknown or unlimited. */
   readonly startSeconds: number;
   readonly stopSeconds: number;
@@ -27,6 +31,12 @@ if uid=$(id -u -- "$user" 2>/dev/null); then echo "owner=$uid:$(id -g -- "$user"
 const INSPECT_UNIT = `require systemctl
 properties=$(systemctl show --property=LoadState,ActiveState,UnitFileState,User,TimeoutStartUSec,TimeoutStopUSec -- "$1")
 echo "$properties"
+systemctl is-enabled -- "$1" 2>/dev/null | emit boot
+for trigger in $(systemctl show --property=TriggeredBy --value -- "$1"); do
+  [ "$(systemctl is-enabled -- "$trigger" 2>/dev/null)" != enabled ] || echo "trigger=$trigger"
+done
+systemctl show --property=ExecStart --value -- "$1" | sed -n 's/^{ path=\\(\\/[^;]*\\) ;.*/\\1/p' |
+while IFS= read -r path; do [ -x "$path" ] || printf 'absent=%s\\n' "$path"; done
 user=$(echo "$properties" | sed -n 's/^User=//p')
 user=\${user:-root}
 ${FIND_OWNER}`;
@@ -72,7 +82,7 @@ export async function inspectProgram(
   return output.ok ? ok(readProgramFacts(node.name, output.value)) : output;
 }
 
-export function readProgramFacts(node: string, { first }: ProbeOutput): ProgramFacts {
+export function readProgramFacts(node: string, { first, all }: ProbeOutput): ProgramFacts {
   // systemd prints a duration as a sum, such as `1min 30s`.
   const seconds = (key: string): number =>
     first(key)
@@ -83,7 +93,10 @@ export function readProgramFacts(node: string, { first }: ProbeOutput): ProgramF
     isPresent: first('LoadState') === 'loaded',
     user: first('user'),
     owner: first('owner'),
-    isEnabled: first('UnitFileState') === 'enabled',
+    // The state of a unit that is generated from an init script is `generated`, even if it is enabled.
+    isEnabled: first('UnitFileState') === 'enabled' || first('boot') === 'enabled',
+    triggers: all('trigger'),
+    absentPrograms: all('absent'),
     isActive: /^(active|activating|reloading)$/.test(first('ActiveState')),
     startSeconds: seconds('TimeoutStartUSec'),
     stopSeconds: seconds('TimeoutStopUSec'),
@@ -109,4 +122,24 @@ export function findProgramErrors(
     : [
         `the user ${one.user} has the IDs ${one.owner} on ${one.node} and ${other.owner} on ${other.node}, so it could not use its files after a failover; make the IDs equal with usermod and groupmod`,
       ];
+}
+
+/** Checks what a unit runs and what starts it. Programs in `keptDirectory` cannot be checked until it is mounted. */
+export function findUnitErrors(
+  { node, triggers, absentPrograms }: ProgramFacts,
+  keptDirectory: string | undefined,
+): readonly string[] {
+  const isOnVolume = (path: string): boolean =>
+    keptDirectory !== undefined && path.startsWith(`${keptDirectory}/`);
+  return [
+    ...absentPrograms
+      .filter((path) => !isOnVolume(path))
+      .map(
+        (path) => `${node}: the unit runs ${path}, which is missing or not executable; install it`,
+      ),
+    ...triggers.map(
+      (unit) =>
+        `${node}: ${unit} would start the service outside the cluster's control; run systemctl disable --now ${unit}`,
+    ),
+  ];
 }

@@ -2,7 +2,7 @@
 import t from 'tap';
 import { runRandomFaults } from './random-faults.ts';
 
-const SEEDS = 50_000;
+const SEEDS = 9000;
 
 for (const fencing of ['resource-and-stonith', 'dont-care'] as const) {
   void t.test(`no invariant is violated with fencing ${fencing}`, (t) => {

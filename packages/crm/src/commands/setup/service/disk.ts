@@ -51,13 +51,13 @@ for part in "$device" $(lsblk --noheadings --raw --paths --output NAME "$device"
 done
 if has perl; then perl -MFcntl -e 'sysopen(DISK, $ARGV[0], O_RDONLY | O_EXCL) or print "busy=yes\\n"' "$device"; fi`;
 
-/** Reads the whole disk if that takes less than 10 s, and otherwise 512 evenly spaced samples and the last MiB. */
+/** Reads the whole disk if that takes less than 10 s, and otherwise 64 evenly spaced samples and the last MiB. */
 const SCAN = `timeout 10 cmp -s -n "$size" "$device" /dev/zero
 case $? in
   0) echo scan=blank ;;
   124)
     nonzero=$({
-      for index in $(seq 0 511); do dd if="$device" bs=64K count=1 skip=$((size / 65536 * index / 512)) status=none; done
+      for index in $(seq 0 63); do dd if="$device" bs=64K count=1 skip=$((size / 65536 * index / 64)) status=none; done
       dd if="$device" bs=1M iflag=skip_bytes skip=$((size - 1048576)) status=none
     } | tr -d '\\0' | wc -c)
     [ "$nonzero" != 0 ] || echo scan=sampled ;;

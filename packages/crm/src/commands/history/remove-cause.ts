@@ -19,7 +19,8 @@ type Scope = {
 type Reader = (words: Words, scope: Scope) => readonly CauseRemoval[] | undefined;
 
 // The patterns also accept the wording used by 0.2.0, which users may still have in scripts and notes.
-const UNCLEAN = '(?:must be fenced first|is lost and not (?:confirmed|proven) off)';
+const UNCLEAN =
+  '(?:must be fenced first|is lost and (?:not|has not been) (?:confirmed|proven) off)';
 const AWAY = '(?:is offline|is lost|is shutting down|is leaving|has not joined yet)';
 /** Matches an optional node. If no node is given, the cause applies to every node. */
 const PLACE = '(?: there| on (@))?';
@@ -44,7 +45,7 @@ const CAUSES: readonly (readonly [form: string, read: Reader])[] = [
     ([owner = '']) => [{ kind: 'option', owner, ...optionWithout('collocated') }],
   ],
   [
-    '(?:this partition has )?no quorum(?:, .*)?|cluster does not have quorum',
+    '(?:this partition has )?no quorum(?:, .*)?|(?:cluster|this partition) does not have quorum(?:, .*)?',
     () => [{ kind: 'quorum' }],
   ],
   [

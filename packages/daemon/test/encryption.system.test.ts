@@ -37,7 +37,7 @@ void t.test('a daemon that requires encryption fails to start without a valid ke
   writeKey(cluster, 'haone', randomBytes(256), 0o644);
   t.match(cluster.node('haone').startAndFail(), { code: 78, stderr: /mode is 0644.*chmod 0400/ });
   writeKey(cluster, 'haone', randomBytes(16));
-  t.match(cluster.node('haone').startAndFail(), { code: 78, stderr: /has 16 bytes/ });
+  t.match(cluster.node('haone').startAndFail(), { code: 78, stderr: /is 16 bytes/ });
   t.end();
 });
 

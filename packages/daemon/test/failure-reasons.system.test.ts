@@ -51,7 +51,7 @@ void t.test('a two-node cluster reports the reasons for failures', async (t) => 
 
   await t.test('a warning', async (t) => {
     writeFileSync(flag('lag'), '');
-    const warning = /app on hatwo is reporting a warning \(lag, for \d+s\): \*+ is behind/;
+    const warning = /app on hatwo is reporting a warning \(lag, active for \d+s\): \*+ is behind/;
     await waitFor('haone', 'status', /What Is Wrong/, warning);
     t.match(await crm('haone', 'cluster health --local'), { code: 1, out: warning });
     t.match((await crm('haone', 'explain app')).out, warning);

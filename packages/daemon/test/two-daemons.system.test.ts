@@ -137,7 +137,7 @@ void t.test(
       readdirSync(directory).some((name) => name.startsWith('cib.xml.damaged-')),
       'the damaged file is kept under another name',
     );
-    t.match(cluster.node('hatwo').log(), /cib\.xml is damaged: its checksum/);
+    t.match(cluster.node('hatwo').log(), /cib\.xml is corrupt: its checksum/);
     await eventuallyValue(
       'it has the configuration in force again',
       () => cluster.node('hatwo').cibFile(),

@@ -169,12 +169,7 @@ function afterAsking(
     if (isList && isTargetListed(ended.output, device, job.target)) aim(turn, job, device);
     else if (!isList && fenceDeviceFallsBackToStatus(device))
       job.phase = { kind: 'ready', step: 'check' };
-    else
-      giveUpDevice(
-        turn,
-        job,
-        isList ? '' : `its target list cannot be read: ${deviceRunText(ended)}`,
-      );
+    else giveUpDevice(turn, job, isList ? '' : `cannot list targets: ${deviceRunText(ended)}`);
     return;
   }
   if (hasAnswered && (ended.code === 0 || ended.code === 2)) aim(turn, job, device);

@@ -24,7 +24,7 @@ const handler: Handler = (method) => {
       fail({
         code: 'stale',
         message: 'The configuration is now 0.9.0.',
-        details: ['reread the configuration'],
+        details: ['read it again'],
       }),
     );
   }
@@ -59,11 +59,7 @@ void t.test('requests, results and errors make the round trip', async (t) => {
   t.same(await client.call('cib.query', {}), ok({ xml: '<cib/>', version: '0.1.0' }));
   t.same(
     await client.call('cib.replace', { base: '0.1.0', xml: '<cib/>', user: 'root' }),
-    fail({
-      code: 'stale',
-      message: 'The configuration is now 0.9.0.',
-      details: ['reread the configuration'],
-    }),
+    fail({ code: 'stale', message: 'The configuration is now 0.9.0.', details: ['read it again'] }),
   );
   const long = await client.call('explain', { subject: 'web' });
   t.equal(

@@ -112,12 +112,12 @@ void t.test('users and privilege levels are enforced', async (t) => {
     {
       why: 'a name that is too long for IPMI',
       words: { username: 'seventeen letters' },
-      answer: 'username has 17 bytes long; IPMI 2.0 allows at most 16',
+      answer: 'username is 17 bytes long; IPMI 2.0 allows at most 16',
     },
     {
       why: 'a password that is too long for IPMI',
       words: { password: 'p'.repeat(21) },
-      answer: 'password has 21 bytes long; IPMI 2.0 allows at most 20',
+      answer: 'password is 21 bytes long; IPMI 2.0 allows at most 20',
     },
   ];
   for (const { why, words, answer } of rows) t.match(await status(made, words), answer, why);

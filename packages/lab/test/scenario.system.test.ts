@@ -45,7 +45,11 @@ void t.test('a scenario error is a single message that names its location', (t) 
       /users is .*at least 8 characters/,
     ],
     ['no such fault', { script: [{ after: '1s', device: 'pdu', fault: { sad: true } }] }, /sad/],
-    ['half a step', { script: [{ after: '1s', device: 'pdu' }] }, /script\[0\] needs device and/],
+    [
+      'half a step',
+      { script: [{ after: '1s', device: 'pdu' }] },
+      /script\[0\] must specify .* device and/,
+    ],
     [
       'no time',
       { script: [{ after: 'soon', device: 'pdu', fault: {} }] },

@@ -97,7 +97,7 @@ void t.test('the history persists between sessions, without secrets', { skip }, 
   const first = openTerminal(t, daemon, { home: directory });
   await first.waitForText(`${PROMPT}#`);
   first.press('help \\', 'Enter', 'cluster', 'Enter');
-  await first.waitForText('Commands:');
+  await first.waitForText('internal use only');
   first.press('resource param f set passwd hidden', 'Enter', 'quit', 'Enter');
   await first.waitForText('ended with');
   const path = join(directory, 'crm/history');

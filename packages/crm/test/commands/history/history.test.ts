@@ -273,10 +273,7 @@ void t.test('other nodes are queried over SSH, and those that fail are reported'
   t.match(shell.said.out, '1@hatwo  ');
   answer = { code: 1, stdout: Buffer.from(''), stderr: 'ERROR: "history" of crmsh is not here: …' };
   await other.runCommand('history', 'list');
-  t.match(
-    shell.said.err,
-    'the history from hatwo is unavailable: it is running an older Holdfast version',
-  );
+  t.match(shell.said.err, /from hatwo is unavailable: .* an older Holdfast version/);
 });
 
 void t.test(

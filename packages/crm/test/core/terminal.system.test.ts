@@ -96,17 +96,17 @@ void t.test('the history persists between sessions, without secrets', { skip }, 
   const directory = home(t);
   const first = openTerminal(t, daemon, { home: directory });
   await first.waitForText(`${PROMPT}#`);
-  first.press('help \\', 'Enter', 'cluster', 'Enter');
-  await first.waitForText('internal use only');
+  first.press('help \\', 'Enter', 'quorum', 'Enter');
+  await first.waitForText('Commands:');
   first.press('resource param f set passwd hidden', 'Enter', 'quit', 'Enter');
   await first.waitForText('ended with');
   const path = join(directory, 'crm/history');
-  t.equal(readFileSync(path, 'utf8'), 'help  cluster\nquit\n');
+  t.equal(readFileSync(path, 'utf8'), 'help  quorum\nquit\n');
   t.equal(statSync(path).mode & 0o777, 0o600);
   const second = openTerminal(t, daemon, { home: directory });
   await second.waitForText(`${PROMPT}#`);
   second.press('Up', 'Up');
-  await second.waitForText(`${PROMPT}# help  cluster`);
+  await second.waitForText(`${PROMPT}# help  quorum`);
 });
 
 void t.test('colors are used only on terminals', { skip }, async (t) => {

@@ -169,28 +169,28 @@ function saveLines(world: Settings, { directory, unconfirmedFrom }: PostgresSave
  * data directory contain `holdfast`, because administrators use names such as `main.old` for their own backups.
  */
 const COPY_FUNCTION = `replace_content() {
-  find "$1/" -mindepth 1 -maxdepth 1 ! -name copy ! -name lost+found -exec rm -rf {} +
-  find "$1/copy" -mindepth 1 -maxdepth 1 -exec mv -t "$1" {} +
-  rmdir "$1/copy"
+  find "$1/" -mindepth 1 -maxdepth 1 ! -name holdfast-copy ! -name lost+found -exec rm -rf {} +
+  find "$1/holdfast-copy" -mindepth 1 -maxdepth 1 -exec mv -t "$1" {} +
+  rmdir "$1/holdfast-copy"
   sync "$1/"
 }
 copy() {
   fresh=$data.holdfast-copy
-  if [ -L "$data" ] || mountpoint -q "$data"; then fresh=$data/copy; fi
+  if [ -L "$data" ] || mountpoint -q "$data"; then fresh=$data/holdfast-copy; fi
   rm -rf "$fresh" "$data.holdfast-old"
   places=$("$binaries/psql" --no-psqlrc --tuples-only --no-align --no-password --dbname="$source" --command="
     select place from pg_tablespace, pg_tablespace_location(oid) place where place like '/%'")
   set -- --dbname="$source" --pgdata="$fresh" --wal-method=stream --checkpoint=fast --no-password
   if [ -n "$wal" ]; then
-    rm -rf "$wal/copy"
-    set -- "$@" --waldir="$wal/copy"
+    rm -rf "$wal/holdfast-copy"
+    set -- "$@" --waldir="$wal/holdfast-copy"
   fi
   while IFS= read -r place; do
     if [ -n "$place" ]; then
       mkdir -p "$place"
-      rm -rf "$place/copy"
+      rm -rf "$place/holdfast-copy"
       escaped=$(printf %s "$place" | sed 's/=/\\\\=/g')
-      set -- "$@" --tablespace-mapping="$escaped=$escaped/copy"
+      set -- "$@" --tablespace-mapping="$escaped=$escaped/holdfast-copy"
     fi
   done <<END
 $places
@@ -200,7 +200,7 @@ END
   for link in "$fresh"/pg_tblspc/*; do
     if [ -L "$link" ]; then
       copied=$(readlink "$link")
-      place=\${copied%/copy}
+      place=\${copied%/holdfast-copy}
       for part in "$copied"/*; do
         rm -rf "$place/\${part##*/}"
         mv "$part" "$place"
@@ -214,7 +214,7 @@ END
     replace_content "$wal"
     ln -sfn "$wal" "$fresh/pg_wal"
   fi
-  if [ "$fresh" = "$data/copy" ]; then
+  if [ "$fresh" = "$data/holdfast-copy" ]; then
     replace_content "$data"
     chmod 700 "$data"
   else

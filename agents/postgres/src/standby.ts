@@ -115,7 +115,7 @@ async function startWithoutData(
   const { data } = world.settings;
   const isOurs = (await world.files.read(postgresMarks(world).incomplete)) !== undefined;
   const [stray] = (await listDirectory(data)).filter(
-    (name) => !['lost+found', 'pg_wal', 'copy'].includes(name),
+    (name) => !['lost+found', 'pg_wal', 'holdfast-copy'].includes(name),
   );
   if (stray !== undefined && !isOurs)
     return failed(

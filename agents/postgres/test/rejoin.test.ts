@@ -86,13 +86,14 @@ echo new >"$to/PG_15/table"
 ln -s "$to" "$DATA.holdfast-copy/pg_tblspc/16385"`;
     const bench = new Bench(t, { psql: 'echo "$DATA space"', pg_basebackup: `set -e\n${copy}` });
     const place = `${bench.data} space`;
-    for (const folder of ['PG_15', 'copy']) mkdirSync(join(place, folder), { recursive: true });
+    for (const folder of ['PG_15', 'copy', 'holdfast-copy'])
+      mkdirSync(join(place, folder), { recursive: true });
     writeFileSync(join(place, 'PG_15', 'old table'), 'old');
     const backups = [`${bench.data}.old`, `${bench.data}.copy`];
     for (const backup of backups) mkdirSync(backup);
     t.equal(await bench.rejoin({ method: 'copy' }), 0);
     t.same(backups.filter(existsSync), backups);
-    t.same(readdirSync(place), ['PG_15']);
+    t.same(readdirSync(place).sort(), ['PG_15', 'copy']);
     t.same(readdirSync(join(place, 'PG_15')), ['table']);
     t.equal(readFileSync(join(bench.data, 'pg_tblspc/16385/PG_15/table'), 'utf8'), 'new\n');
     t.notOk(existsSync(join(bench.data, 'base')), 'the old data is gone');

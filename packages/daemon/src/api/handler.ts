@@ -52,7 +52,7 @@ import { apiFenceHistory, apiFencingStatus, serveFenceDrill } from './fencing.ts
 import { maskMetadataSecrets, redactApiAnswer } from './secrets.ts';
 import { apiRefusals, recordRefusal } from './rejected-changes.ts';
 import { checkInline, type RequestChecker } from './request-checks.ts';
-import { ringTimeoutsFromConf } from '../config/ring-options.ts';
+import { ringTimeoutsFromConf } from '@holdfast/node-settings';
 import type { NodeDriver } from '../node/driver.ts';
 
 type ApiParts = {

@@ -13,13 +13,12 @@ import {
   mergeReloadableChanges,
 } from '@holdfast/corosync-conf';
 import type { NodeInput } from '@holdfast/node';
+import { qdeviceConfig, quorumConfig } from '@holdfast/node-settings';
 import {
   type DaemonConfiguration,
   deriveConfiguration,
-  quorumConfig,
   readConfText,
 } from './node-configuration.ts';
-import { qdeviceConfig } from '../qdevice/config.ts';
 
 /** Groups of settings that a reload applies. All others take effect when the daemon restarts. */
 const LIVE: ReadonlySet<ConfReloadGroup> = new Set(['votes', 'timers', 'links', 'nodes']);

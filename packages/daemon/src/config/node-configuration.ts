@@ -5,13 +5,12 @@ import { decodeTextFile, fail, ok, type Result } from '@holdfast/base';
 import {
   type ConfNode,
   type CorosyncConf,
-  confSectionDigests,
   describeConfFault as describeConf,
-  effectiveQuorumConf,
   findLocalConfNode,
   parseCorosyncConf,
 } from '@holdfast/corosync-conf';
 import type { LinksSettings } from '@holdfast/links';
+import { linksSettings, quorumConfig } from '@holdfast/node-settings';
 import type { UdpLinkAddresses } from '@holdfast/transport-udp';
 import { resolveLinks } from './addresses.ts';
 import type { QuorumConfig } from '@holdfast/quorum';
@@ -35,9 +34,6 @@ export type DaemonConfiguration = {
   readonly key: Uint8Array | undefined;
   readonly warnings: readonly string[];
 };
-
-/** Size of the IPv4 and UDP headers. */
-const PACKET_HEADER_BYTES = 28;
 
 export async function loadConfiguration(
   file: string,
@@ -73,32 +69,10 @@ export async function deriveConfiguration(
     self,
     quorum: quorum.value,
     addresses: addresses.value,
-    links: linksOf(conf, self),
+    links: linksSettings(conf, self),
     key: key.value,
     warnings: conf.warnings.map(describeConf),
   });
-}
-
-function linksOf({ nodes, totem }: CorosyncConf, self: ConfNode): LinksSettings {
-  const packet = totem.mtu ?? totem.netMtu;
-  return {
-    peers: nodes.map(({ id }) => id).filter((id) => id !== self.id),
-    links: totem.links,
-    mode: totem.linkMode,
-    datagramBytes: packet === undefined ? undefined : packet - PACKET_HEADER_BYTES,
-    mtuIntervalMs: totem.mtuProbeIntervalMs,
-  };
-}
-
-/** Returns the configuration of the quorum state machine, or error messages if the options contradict each other. */
-export function quorumConfig(
-  conf: CorosyncConf,
-  self: ConfNode,
-): Result<QuorumConfig, readonly string[]> {
-  const effective = effectiveQuorumConf(conf, self.id);
-  if (!effective.ok) return fail(effective.fault.map(describeConf));
-  const names = new Map(conf.nodes.map((node) => [node.id, node.name]));
-  return ok({ ...effective.value, names, digests: { ...confSectionDigests(conf) } });
 }
 
 /** Returns the text of the file, or an error message if it cannot be read. */

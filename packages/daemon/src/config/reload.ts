@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type Note, note } from '@holdfast/base';
 import type { OperatorAnswer } from '@holdfast/controller';
 import { describeUdpFault } from '@holdfast/transport-udp';
-import { ringConfig } from './ring-options.ts';
+import { ringConfig } from '@holdfast/node-settings';
 import type { NodeDriver } from '../node/driver.ts';
 
 /** Applies the active configuration to the ring: members, timeouts, links, freshly resolved addresses and the key. */

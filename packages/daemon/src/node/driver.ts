@@ -38,7 +38,7 @@ import { LostNodes } from '../members/lost-nodes.ts';
 import { NodeDiagnostics } from '../members/diagnostics.ts';
 import { persistNodeRecord } from '../storage/persist-records.ts';
 import { QdeviceConnection } from '../qdevice/connection.ts';
-import { ringTimeoutsFromConf } from '../config/ring-options.ts';
+import { ringTimeoutsFromConf } from '@holdfast/node-settings';
 import type { SchedulerWorker } from '../scheduler/worker.ts';
 import type { StateDisk } from '../storage/state-disk.ts';
 

@@ -32,7 +32,7 @@ import type { ConfFile } from '../config/conf-file.ts';
 import { HOLDFASTD_EXIT, type StartFault } from '../cli/exit.ts';
 import type { DaemonLog } from '../process/log.ts';
 import type { DaemonPaths } from '../config/paths.ts';
-import { ringTimeoutsFromConf } from '../config/ring-options.ts';
+import { ringTimeoutsFromConf } from '@holdfast/node-settings';
 import { readWatchdogFile } from '../config/watchdog-file.ts';
 import { type SbdDiskId, watchdogFencingTimeConflicts } from '@holdfast/fencing';
 

@@ -1,6 +1,5 @@
 /** Converts the arbitrator settings in corosync.conf to the quorum device client's configuration. */
-import { createHash } from 'node:crypto';
-import { nodeId } from '@holdfast/base';
+import { nodeId, sha256 } from '@holdfast/base';
 import {
   confArbitratorDevice,
   confDeviceHeartbeatMs,
@@ -44,8 +43,7 @@ export function qdeviceConfig(
 const IDENTITY_ENTRIES_MAX = 256;
 
 function clusterIdentity(nodes: readonly ConfNode[]): string {
-  const digest = (text: string): string =>
-    createHash('sha256').update(text.toLowerCase()).digest('hex').slice(0, 12);
+  const digest = (text: string): string => sha256(text.toLowerCase()).slice(0, 12);
   return nodes
     .flatMap(({ id, addresses }) => addresses.map((address) => digest(`${id} ${address}`)))
     .slice(0, IDENTITY_ENTRIES_MAX)

@@ -1,0 +1,35 @@
+/**
+ * Applies one mutation in memory to the program that Node.js runs:
+ *
+ *     HOLDFAST_MUTATION=NAME node --import ./tools/simulator/dist/mutants/register.js PROGRAM
+ *
+ * Node.js also runs this module in each worker thread that inherits `execArgv` and `env`, which is the default.
+ * If the mutation cannot be applied, the program does not start and the exit code is 78 (`EX_CONFIG`), so that a
+ * caller does not mistake the failure for a detected bug.
+ */
+import { writeSync } from 'node:fs';
+import { register } from 'node:module';
+import { pathToFileURL } from 'node:url';
+import type { MutatedModules } from './loader.ts';
+import { loadMutations, mutatedSources } from './mutation.ts';
+
+const EXIT_CONFIGURATION_ERROR = 78;
+
+function mutatedModules(name: string): MutatedModules {
+  const mutation = loadMutations().find((each) => each.name === name);
+  if (mutation === undefined)
+    throw new Error(
+      `there is no mutation named "${name}"; set HOLDFAST_MUTATION to a name from tools/simulator/mutations`,
+    );
+  return new Map(
+    [...mutatedSources(mutation)].map(([path, source]) => [pathToFileURL(path).href, source]),
+  );
+}
+
+try {
+  const data = mutatedModules(process.env['HOLDFAST_MUTATION'] ?? '');
+  register('./loader.js', import.meta.url, { data });
+} catch (error) {
+  writeSync(2, `${error instanceof Error ? error.message : String(error)}\n`);
+  process.exit(EXIT_CONFIGURATION_ERROR);
+}

@@ -11,6 +11,7 @@ import {
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorMessage, milliseconds, monotonicNow, type Note, note } from '@holdfast/base';
 import {
+  checkArbitratorRuntimeInvariants,
   decodeQdeviceMessage,
   qnetd,
   QDEVICE_ERROR,
@@ -162,7 +163,9 @@ export class ArbiterServer {
    */
   #step(input: QnetdInput): void {
     if (this.#isClosed) return;
-    for (const effect of stepQnetd(this.#state, input, monotonicNow())) this.#carryOut(effect);
+    const effects = stepQnetd(this.#state, input, monotonicNow());
+    checkArbitratorRuntimeInvariants(this.#state, input);
+    for (const effect of effects) this.#carryOut(effect);
     this.#schedule();
   }
 

@@ -37,3 +37,4 @@ export {
   sbdAnnouncementOf,
   sbdWatchFindings,
 } from './fencing/sbd-announcements.ts';
+export { checkControllerInvariants, checkControllerRuntimeInvariants } from './invariants.ts';

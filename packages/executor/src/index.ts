@@ -11,3 +11,4 @@ export type {
   RepeatEnded,
 } from './protocol.ts';
 export { executorView } from './view.ts';
+export { checkExecutorInvariants } from './invariants.ts';

@@ -19,7 +19,12 @@ import {
 } from '@holdfast/base';
 import { loopLimit } from '@holdfast/base/test/loop-limit.js';
 import type { ExecutorEffect, ExecutorInput, Operation } from '@holdfast/executor';
-import { executorDeadline, executor, stepExecutor } from '@holdfast/executor';
+import {
+  checkExecutorInvariants,
+  executorDeadline,
+  executor,
+  stepExecutor,
+} from '@holdfast/executor';
 import t from 'tap';
 import { every, op, result } from './support.ts';
 
@@ -97,8 +102,9 @@ function simulate(seed: number): World {
       (next.input.kind === 'repeat-ended' && 'dueInMs' in next.input)
     )
       forget(world.alive, next.input.call);
-    for (const effect of stepExecutor(state, next.input, instant(next.at)))
-      apply(world, effect, next.at);
+    const effects = stepExecutor(state, next.input, instant(next.at));
+    checkExecutorInvariants(state);
+    for (const effect of effects) apply(world, effect, next.at);
   }
   for (const [key, left] of world.owed) assert(left === 0, `${key} is owed ${left} reports`);
   assert(world.alive.size === 0, 'nothing runs in the end');

@@ -15,7 +15,7 @@ import type {
   Operation,
   OperationResult,
 } from '@holdfast/executor';
-import { executor, stepExecutor } from '@holdfast/executor';
+import { checkExecutorInvariants, executor, stepExecutor } from '@holdfast/executor';
 
 export const web: ResourceId = resourceId('web');
 export const db: ResourceId = resourceId('db');
@@ -86,8 +86,11 @@ export type Driven = {
 export function driven(): Driven {
   const state = executor();
   const at = (ms: number): Instant => instant(ms);
-  const effects = (input: ExecutorInput, ms: number): ExecutorEffect[] =>
-    stepExecutor(state, input, at(ms));
+  const effects = (input: ExecutorInput, ms: number): ExecutorEffect[] => {
+    const stepped = stepExecutor(state, input, at(ms));
+    checkExecutorInvariants(state);
+    return stepped;
+  };
   const send = (input: ExecutorInput, ms: number): string[] => effects(input, ms).map(say);
   return {
     state,

@@ -8,3 +8,4 @@ export type {
   OutFrame,
 } from './state.ts';
 export { linksStatus, type LinksStatus } from './status.ts';
+export { checkLinksInvariants } from './invariants.ts';

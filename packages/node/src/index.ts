@@ -13,3 +13,4 @@ export {
   readNodeTransition,
   nodePartitionRights,
 } from './reading.ts';
+export { checkNodeInvariants, checkNodeRuntimeInvariants } from './invariants.ts';

@@ -52,3 +52,11 @@ export type {
 } from './server/protocol.ts';
 export type { QnetdState } from './server/state.ts';
 export { type QnetdClusterView, type QnetdNodeView, qnetdView } from './server/view.ts';
+export {
+  checkQdeviceClientInvariants,
+  checkQdeviceClientRuntimeInvariants,
+} from './client/invariants.ts';
+export {
+  checkArbitratorInvariants,
+  checkArbitratorRuntimeInvariants,
+} from './server/invariants.ts';

@@ -18,3 +18,4 @@ export {
 export { quorumView } from './view.ts';
 export { dependsOnQuorateMemberships, votesNeeded } from './votes.ts';
 export { configuredPartitionRules, currentPartitionRules } from './partition-rules.ts';
+export { checkQuorumInvariants, checkQuorumRuntimeInvariants } from './invariants.ts';

@@ -24,6 +24,7 @@ import {
 } from '@holdfast/links';
 import { CRYPTO_OVERHEAD_BYTES } from '@holdfast/datagram-crypto';
 import {
+  checkRingRuntimeInvariants,
   ringDeadline,
   ring,
   type RingInput,
@@ -220,7 +221,9 @@ export class RingHost {
   #toRing(input: RingInput, now: Instant): void {
     let refused = 0;
     let why = '';
-    for (const effect of stepRing(this.#ring, input, now)) {
+    const effects = stepRing(this.#ring, input, now);
+    checkRingRuntimeInvariants(this.#ring);
+    for (const effect of effects) {
       switch (effect.kind) {
         case 'persist-ring-seq':
           this.#numbers.use(effect.seq);
@@ -333,11 +336,9 @@ export class RingHost {
 
   #tick(): void {
     const now = this.#now();
-    const [ofLinks, ofRing, ofKeys] = [
-      linksDeadline(this.#links),
-      ringDeadline(this.#ring),
-      this.#keys.deadline(),
-    ];
+    const ofLinks = linksDeadline(this.#links);
+    const ofRing = ringDeadline(this.#ring);
+    const ofKeys = this.#keys.deadline();
     if (ofLinks !== undefined && ofLinks <= now) this.#toLinks({ kind: 'tick' }, now);
     if (ofRing !== undefined && ofRing <= now) this.#toRing({ kind: 'tick' }, now);
     if (ofKeys !== undefined && ofKeys <= now)

@@ -16,3 +16,4 @@ export {
   type InjectedBug,
   type Metadata,
 } from './types.ts';
+export { checkDrbdInvariants } from './invariants.ts';

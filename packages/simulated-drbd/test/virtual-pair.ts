@@ -2,6 +2,7 @@
 import { instant, type Prng, prng } from '@holdfast/base';
 import { loopLimit } from '@holdfast/base/test/loop-limit.js';
 import {
+  checkDrbdInvariants,
   bootDrbd,
   type CommandResult,
   type DeviceRequest,
@@ -142,7 +143,9 @@ export class VirtualPair {
 
   #step(node: VirtualNode, input: DrbdInput): void {
     if (node.state === undefined) return;
-    for (const effect of stepDrbd(node.state, input, instant(this.now))) {
+    const effects = stepDrbd(node.state, input, instant(this.now));
+    checkDrbdInvariants(node.state);
+    for (const effect of effects) {
       node.effectsLeft -= 1;
       if (node.effectsLeft < 0) {
         this.powerOff(node);

@@ -8,3 +8,4 @@ export type { RingMembership, RingEvent } from './ring-interface.ts';
 export { ring, type RingConfig, type RingEffect, type RingInput, type RingState } from './state.ts';
 export { totemTimeouts, type TotemTimeouts } from './timeouts.ts';
 export { ringSendCapacity, type RingStatus, ringStatus } from './ring-status.ts';
+export { checkRingInvariants, checkRingRuntimeInvariants } from './invariants.ts';

@@ -5,6 +5,7 @@
 import t from 'tap';
 import { instant, nodeId, prng, type Prng } from '@holdfast/base';
 import {
+  checkRingRuntimeInvariants,
   decodeRingFrame,
   encodeRingFrame,
   type RingMessage,
@@ -139,7 +140,9 @@ void t.test('two members that receive forged datagrams neither throw nor leak me
   const feed = (index: number, input: RingInput): void => {
     const state = states[index];
     if (state === undefined) return;
-    for (const effect of stepRing(state, input, now))
+    const effects = stepRing(state, input, now);
+    checkRingRuntimeInvariants(state);
+    for (const effect of effects)
       if (effect.kind === 'send') post.push({ to: 1 - index, bytes: effect.bytes });
   };
   let injected = 0;

@@ -8,3 +8,4 @@ export {
   type TransitionState,
 } from './machine.ts';
 export { describeOperation } from './operation-text.ts';
+export { checkTransitionInvariants } from './invariants.ts';

@@ -5,6 +5,7 @@
 import { closeSync, fsyncSync, openSync, writeSync } from 'node:fs';
 import { constants, setPriority } from 'node:os';
 import {
+  errorStack,
   instant,
   type Milliseconds,
   monotonicNow,
@@ -14,6 +15,7 @@ import {
   wallClockNow,
 } from '@holdfast/base';
 import {
+  checkKeeperRuntimeInvariants,
   newWatchdogGuard,
   watchdogGuardDeadline,
   type WatchdogGuardEffect,
@@ -41,6 +43,7 @@ type Post = {
 
 let post: Post | undefined;
 let hasActiveResources = false;
+let isBroken = false;
 let timer: NodeJS.Timeout | undefined;
 
 function say(message: FromKeeper): void {
@@ -95,6 +98,9 @@ async function begin(options: KeeperOptions): Promise<void> {
   const now = monotonicNow();
   const state = newWatchdogGuard(timeoutMs, settings.disks.length, now);
   post = { options, device, disks: disks?.value, state };
+  process.on('uncaughtException', (cause) => {
+    onBroken(log, cause);
+  });
   const { name, isStandIn } = device;
   say({ kind: 'armed', name, isStandIn, timeoutMs, ...describeDisks(post.disks) });
   if (disks !== undefined) watchDisks(disks.value);
@@ -135,9 +141,22 @@ function watchDisks(disks: WatchdogKeeperSlots): void {
 }
 
 function take(input: WatchdogGuardInput): void {
-  if (post === undefined) return;
-  for (const effect of stepWatchdogGuard(post.state, input, monotonicNow())) carryOut(post, effect);
+  if (post === undefined || isBroken) return;
+  const effects = stepWatchdogGuard(post.state, input, monotonicNow());
+  checkKeeperRuntimeInvariants(post.state);
+  for (const effect of effects) carryOut(post, effect);
   setTimer(post);
+}
+
+/**
+ * Handles a bug in the keeper. The watchdog is neither fed nor disarmed from now on, so it resets the machine. The
+ * process does not exit, because closing the device disarms some watchdogs.
+ */
+function onBroken(log: string, cause: unknown): void {
+  if (isBroken) return;
+  isBroken = true;
+  const text = `this is a bug in Holdfast; the watchdog is no longer being fed and will reset this machine: ${errorStack(cause)}`;
+  tell(log, note('critical', 'broken', text));
 }
 
 function carryOut(current: Post, effect: WatchdogGuardEffect): void {

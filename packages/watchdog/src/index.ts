@@ -25,3 +25,8 @@ export {
   WATCHDOG_FACTOR,
 } from './times.ts';
 export { sbdDisksToRead, sbdDisksToWrite } from './disk-counts.ts';
+export {
+  checkKeeperInvariants,
+  checkKeeperRuntimeInvariants,
+  checkLeaseInvariants,
+} from './invariants.ts';

@@ -67,6 +67,8 @@ export type WatchdogGuardState = {
   /** The last read error of each unreadable disk. */
   readonly trouble: Map<number, string>;
   fedAt: Instant;
+  /** The evidence at the time of the last feed. Only the invariant check reads it. */
+  fedWith: { readonly lease: WatchdogGuardState['lease']; readonly disksRead: number };
   hasWarned: boolean;
 };
 
@@ -95,6 +97,7 @@ export function newWatchdogGuard(
     seen: new Set(),
     trouble: new Map(),
     fedAt: now,
+    fedWith: { lease: undefined, disksRead: 0 },
     hasWarned: false,
   };
 }
@@ -163,6 +166,7 @@ function isFresh({ lease, timeoutMs }: WatchdogGuardState, now: Instant): boolea
 
 function feed(state: WatchdogGuardState, now: Instant): WatchdogGuardEffect[] {
   state.fedAt = now;
+  state.fedWith = { lease: state.lease, disksRead: state.seen.size };
   const wasWarned = state.hasWarned;
   state.hasWarned = false;
   return [

@@ -1,6 +1,7 @@
 /** Tests when the watchdog is fed and how messages in an SBD slot are handled. */
-import { instant, milliseconds } from '@holdfast/base';
+import { type Instant, instant, milliseconds } from '@holdfast/base';
 import {
+  checkKeeperInvariants,
   newWatchdogGuard,
   watchdogGuardDeadline,
   type WatchdogGuardEffect,
@@ -13,6 +14,16 @@ import t from 'tap';
 
 const TIMEOUT = milliseconds(4000);
 
+function step(
+  state: WatchdogGuardState,
+  input: WatchdogGuardInput,
+  now: Instant,
+): WatchdogGuardEffect[] {
+  const effects = stepWatchdogGuard(state, input, now);
+  checkKeeperInvariants(state);
+  return effects;
+}
+
 function say(effects: readonly WatchdogGuardEffect[]): string {
   return effects
     .filter((each) => each.kind !== 'note')
@@ -21,9 +32,7 @@ function say(effects: readonly WatchdogGuardEffect[]): string {
 }
 
 function give(state: WatchdogGuardState, lease: Lease, at: number, ageMs = 0): string {
-  return say(
-    stepWatchdogGuard(state, { kind: 'lease', lease, at: instant(at - ageMs) }, instant(at)),
-  );
+  return say(step(state, { kind: 'lease', lease, at: instant(at - ageMs) }, instant(at)));
 }
 
 /** Simulates the result of reading one disk in one round. */
@@ -36,7 +45,7 @@ function read(
   const reading =
     word === 'dead' ? { kind: 'failed', why: 'no answer' } : { kind: 'read', word, from: 'hatwo' };
   const input = { kind: 'slot', disk, round, reading } as WatchdogGuardInput;
-  return say(stepWatchdogGuard(state, input, instant(at)));
+  return say(step(state, input, instant(at)));
 }
 
 void t.test('without disks, only a valid lease feeds the watchdog', (t) => {
@@ -95,7 +104,7 @@ void t.test('messages in the slot are acted on', (t) => {
     if (expected === word) {
       t.equal(give(state, 'vouched', 30), '', 'the watchdog is never fed again');
       t.equal(
-        say(stepWatchdogGuard(state, { kind: 'goodbye' }, instant(40))),
+        say(step(state, { kind: 'goodbye' }, instant(40))),
         '',
         'the watchdog is not disarmed',
       );
@@ -115,7 +124,7 @@ void t.test('the watchdog is disarmed only by a goodbye, or by a daemon exit whi
   for (const [lease, kind, expected] of rows) {
     const state = newWatchdogGuard(TIMEOUT, 0, instant(0));
     give(state, lease, 10);
-    t.equal(say(stepWatchdogGuard(state, { kind }, instant(20))), expected, `${lease}, ${kind}`);
+    t.equal(say(step(state, { kind }, instant(20))), expected, `${lease}, ${kind}`);
   }
   t.end();
 });
@@ -124,7 +133,7 @@ void t.test('the watchdog is fed by a timer while idle, so a slow start causes n
   const state = newWatchdogGuard(TIMEOUT, 0, instant(0));
   for (const at of [1000, 2000]) {
     t.equal(watchdogGuardDeadline(state), at);
-    t.equal(say(stepWatchdogGuard(state, { kind: 'tick' }, instant(at))), 'feed');
+    t.equal(say(step(state, { kind: 'tick' }, instant(at))), 'feed');
   }
   give(state, 'allowed', 2100);
   t.equal(
@@ -132,7 +141,7 @@ void t.test('the watchdog is fed by a timer while idle, so a slow start causes n
     4500,
     'once an agent has run, the next tick only logs a warning',
   );
-  t.equal(say(stepWatchdogGuard(state, { kind: 'tick' }, instant(4500))), '');
+  t.equal(say(step(state, { kind: 'tick' }, instant(4500))), '');
   t.end();
 });
 
@@ -149,7 +158,7 @@ void t.test('the reason for a reset is logged before the watchdog fires', (t) =>
     [
       (state) => {
         give(state, 'lost', 1);
-        stepWatchdogGuard(state, { kind: 'daemon-lost' }, instant(2));
+        step(state, { kind: 'daemon-lost' }, instant(2));
       },
       /because the daemon exited without leaving the cluster/,
     ],
@@ -158,7 +167,7 @@ void t.test('the reason for a reset is logged before the watchdog fires', (t) =>
     const state = newWatchdogGuard(TIMEOUT, 0, instant(0));
     before(state);
     t.equal(watchdogGuardDeadline(state), 2400);
-    const told = stepWatchdogGuard(state, { kind: 'tick' }, instant(2400));
+    const told = step(state, { kind: 'tick' }, instant(2400));
     t.match(told, [{ kind: 'note', severity: 'critical', text: words }]);
     t.equal(watchdogGuardDeadline(state), undefined, 'once');
   }

@@ -1,6 +1,7 @@
 /** Tests which lease the daemon grants after ring changes, quorum changes and its own pauses. */
 import { instant, milliseconds } from '@holdfast/base';
 import {
+  checkLeaseInvariants,
   endIdleLease,
   newLeaseState,
   renewLease,
@@ -28,6 +29,7 @@ function story(rows: readonly Row[], runs = true): string[][] {
   const given: string[] = [];
   for (const [at, isAgreed, standing] of rows) {
     const effects = renewLease(state, { isAgreed, rights: standing, times: TIMES }, instant(at));
+    checkLeaseInvariants(state);
     given.push(effects.flatMap((each) => (each.kind === 'lease' ? [each.lease] : [])).join());
   }
   return [given, rows.map(([, , , expected]) => expected)];

@@ -17,6 +17,7 @@ import type {
   OperatorRequest,
 } from '@holdfast/controller';
 import {
+  checkNodeRuntimeInvariants,
   nodeDeadline,
   type NodeEffect,
   type NodeInput,
@@ -159,7 +160,9 @@ export class NodeDriver {
   }
 
   #take(input: NodeInput): void {
-    for (const effect of stepNode(this.parts.node, input, this.now())) this.#onNodeEffect(effect);
+    const effects = stepNode(this.parts.node, input, this.now());
+    checkNodeRuntimeInvariants(this.parts.node);
+    for (const effect of effects) this.#onNodeEffect(effect);
     this.changeTimes.onQuorum(this.parts.node.controller.quorum.quorate, wallClockNow);
     this.diagnostics.update();
   }

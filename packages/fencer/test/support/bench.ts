@@ -1,6 +1,7 @@
 /** A test harness for the fencer that takes inputs from the test and formats effects as text. */
 import { callId, type Instant, instant, nodeName } from '@holdfast/base';
 import {
+  checkFencerInvariants,
   fencerDeadline,
   fencer,
   type FencerEffect,
@@ -34,8 +35,11 @@ export type Bench = {
 
 export function bench(setup: FencingConfig, seed = 1): Bench {
   const state = fencer(setup, seed);
-  const send = (input: FencerInput, ms: number): string[] =>
-    stepFencer(state, input, instant(ms)).flatMap(say);
+  const send = (input: FencerInput, ms: number): string[] => {
+    const effects = stepFencer(state, input, instant(ms));
+    checkFencerInvariants(state);
+    return effects.flatMap(say);
+  };
   return {
     state,
     send,

@@ -2,6 +2,7 @@
 import { instant, milliseconds, type NodeId, nodeId, prng } from '@holdfast/base';
 import { loopLimit } from '@holdfast/base/test/loop-limit.js';
 import {
+  checkLinksInvariants,
   linksDeadline,
   links,
   type LinksConfig,
@@ -102,8 +103,9 @@ export class Net {
 
   input(id: NodeId, input: LinksInput): void {
     const node = this.node(id);
-    for (const effect of stepLinks(node.state, input, instant(this.now)))
-      this.#carryOut(id, node, effect);
+    const effects = stepLinks(node.state, input, instant(this.now));
+    checkLinksInvariants(node.state);
+    for (const effect of effects) this.#carryOut(id, node, effect);
   }
 
   send(from: number, to: number | 'all', ...frames: readonly (string | Uint8Array)[]): void {

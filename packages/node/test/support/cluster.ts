@@ -7,7 +7,7 @@ import { type CallId, epochMs, type Instant, instant, milliseconds } from '@hold
 import { loopLimit } from '@holdfast/base/test/loop-limit.js';
 import { parseXml, replaceChild, firstChild } from '@holdfast/cib';
 import { type OperatorAnswer, type OperatorRequest } from '@holdfast/controller';
-import { type NodeEffect, type NodeInput, stepNode } from '@holdfast/node';
+import { checkNodeInvariants, type NodeEffect, type NodeInput, stepNode } from '@holdfast/node';
 import { schedule } from '@holdfast/scheduler';
 import { endRun, runDevice } from './agents.ts';
 import { type HostDiskEffect, takePreparedCib, writeHostDisk } from './host-disk.ts';
@@ -188,7 +188,9 @@ export function feed(c: Cluster, host: Host, input: NodeInput): void {
     return;
   }
   const now: Instant = instant(c.time);
-  for (const effect of stepNode(host.machine, input, now)) perform(c, host, effect);
+  const effects = stepNode(host.machine, input, now);
+  checkNodeInvariants(host.machine);
+  for (const effect of effects) perform(c, host, effect);
 }
 
 function perform(c: Cluster, host: Host, effect: NodeEffect): void {

@@ -1,6 +1,7 @@
 /** A test harness for the arbitrator's state machine, with nodes whose messages are scripted by the test. */
 import { type Instant, instant } from '@holdfast/base';
 import {
+  checkArbitratorInvariants,
   qnetd,
   qnetdDeadline,
   type QdeviceAlgorithm,
@@ -41,7 +42,9 @@ export class ArbiterBench {
   }
 
   step(input: QnetdInput): void {
-    for (const effect of stepQnetd(this.state, input, this.#now)) {
+    const effects = stepQnetd(this.state, input, this.#now);
+    checkArbitratorInvariants(this.state);
+    for (const effect of effects) {
       this.effects.push(effect);
       if (effect.kind === 'send') this.said.push(`${effect.client} ${words(effect.message)}`);
     }

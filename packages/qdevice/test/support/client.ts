@@ -1,6 +1,7 @@
 /** A test harness for one quorum device client, which controls its clock and records its effects. */
 import { instant, milliseconds, nodeId } from '@holdfast/base';
 import {
+  checkQdeviceClientInvariants,
   decodeQdeviceMessage,
   encodeQdeviceMessage,
   makeQdeviceFrameReader,
@@ -49,6 +50,7 @@ export function testClient(changes: Partial<QdeviceClientConfig> = {}): TestClie
   let vote: QdeviceCast | undefined;
   const give = (atMs: number, input: QdeviceClientInput): QdeviceClientEffect[] => {
     const effects = stepQdeviceClient(state, input, instant(atMs));
+    checkQdeviceClientInvariants(state);
     for (const effect of effects) {
       if (effect.kind === 'vote') vote = effect.cast;
       if (effect.kind === 'send') sent.push(...messagesIn(effect.bytes));

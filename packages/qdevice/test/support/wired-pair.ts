@@ -1,6 +1,8 @@
 /** Two clients and a server in virtual time, with a network that can delay or reset connections. */
 import { instant, type NodeId, nodeId } from '@holdfast/base';
 import {
+  checkArbitratorInvariants,
+  checkQdeviceClientInvariants,
   encodeQdeviceMessage,
   newQdeviceClient,
   type QdeviceCast,
@@ -77,7 +79,9 @@ export class WiredPair {
   }
 
   #toClient(node: WiredNode, input: QdeviceClientInput): void {
-    for (const effect of stepQdeviceClient(node.state, input, instant(this.nowMs))) {
+    const effects = stepQdeviceClient(node.state, input, instant(this.nowMs));
+    checkQdeviceClientInvariants(node.state);
+    for (const effect of effects) {
       if (effect.kind === 'vote') this.#count(node, effect.ringSeq, effect.cast);
       if (effect.kind === 'connect')
         node.inFlight.push(() => {
@@ -121,6 +125,7 @@ export class WiredPair {
     const server = this.#server;
     if (server === undefined) return;
     const effects = [...this.#unstored.splice(0), ...stepQnetd(server, input, instant(this.nowMs))];
+    checkArbitratorInvariants(server);
     for (const effect of effects) {
       if (effect.kind === 'close') this.#close(effect.client);
       if (effect.kind !== 'send') continue;

@@ -4,6 +4,7 @@
  */
 import { instant, milliseconds, type NodeId, nodeId } from '@holdfast/base';
 import {
+  checkQuorumInvariants,
   quorumInfo,
   quorum,
   type QuorumConfig,
@@ -114,6 +115,7 @@ export function cluster(rules: Rules): Cluster {
 
   const take = (id: number, input: QuorumInput): void => {
     const effects = stepQuorum(stateOf(machines, id), input, instant(now));
+    checkQuorumInvariants(stateOf(machines, id));
     lastEffects.set(id, [...(lastEffects.get(id) ?? []), ...effects]);
     for (const effect of effects) {
       if (effect.kind === 'order') {

@@ -5,6 +5,7 @@
 import { type Instant, instant, type NodeId, nodeId, type Prng, prng } from '@holdfast/base';
 import { loopLimit } from '@holdfast/base/test/loop-limit.js';
 import {
+  checkRingInvariants,
   ringDeadline,
   ring,
   type RingConfig,
@@ -113,6 +114,7 @@ function now(w: World): Instant {
 
 export function feed(w: World, life: Life, input: RingInput): void {
   const effects = stepRing(life.state, input, now(w));
+  checkRingInvariants(life.state);
   for (const effect of w.tamper(effects, life)) perform(w, life, effect);
 }
 

@@ -2,7 +2,13 @@
 import type { Test } from 'tap';
 import { INFINITY, milliseconds, type NodeName, nodeName } from '@holdfast/base';
 import type { ActionId, TransitionGraph, GraphAction } from '#src/graph.js';
-import { advanceTransition, newTransition, type TransitionEffect } from '#src/machine.js';
+import {
+  advanceTransition,
+  newTransition,
+  type TransitionEffect,
+  type TransitionEvent,
+} from '#src/machine.js';
+import { checkTransitionInvariants } from '#src/invariants.js';
 
 type Shape = {
   readonly after?: readonly ActionId[];
@@ -71,14 +77,18 @@ export function walk(
   jobs?: ReadonlyMap<NodeName, number>,
 ): readonly string[] {
   const state = newTransition(graph, jobs);
+  const advance = (event: TransitionEvent): string => {
+    const effects = advanceTransition(state, event);
+    checkTransitionInvariants(state);
+    return say(effects);
+  };
   return script.map((line) => {
     const [word, id] = line.split(' ');
-    if (word === 'start') return say(advanceTransition(state, { kind: 'start' }));
-    if (word === 'abort') return say(advanceTransition(state, { kind: 'abort', why: 'news' }));
-    if (word === 'monitors-due') return say(advanceTransition(state, { kind: word }));
-    if (word === 'postponed' || word === 'due')
-      return say(advanceTransition(state, { kind: word, id: Number(id) }));
-    return say(advanceTransition(state, { kind: 'completed', id: Number(id), ok: word === 'ok' }));
+    if (word === 'start') return advance({ kind: 'start' });
+    if (word === 'abort') return advance({ kind: 'abort', why: 'news' });
+    if (word === 'monitors-due') return advance({ kind: word });
+    if (word === 'postponed' || word === 'due') return advance({ kind: word, id: Number(id) });
+    return advance({ kind: 'completed', id: Number(id), ok: word === 'ok' });
   });
 }
 

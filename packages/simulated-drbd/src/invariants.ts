@@ -1,0 +1,33 @@
+/** The invariants of one simulated DRBD node. */
+import { InvariantError } from '@holdfast/base';
+import type { DrbdState } from './state.ts';
+
+/** Checks all invariants of a node. */
+export function checkDrbdInvariants(state: DrbdState): void {
+  const { role, connection, session, disk, writes, holders } = state;
+  if (role === 'Primary') checkPrimary(state);
+  else if (writes.length > 0 || holders.size > 0)
+    throw new InvariantError(
+      `only a primary is open or has pending writes: ${holders.size} holders, ${writes.length} writes`,
+    );
+  const isAlone = connection === 'StandAlone' || connection === 'WFConnection';
+  if (isAlone !== (session === undefined))
+    throw new InvariantError(
+      `a session exists exactly while the peer is connected: connection ${connection}`,
+    );
+  if (connection === 'SyncTarget' && disk !== 'Inconsistent')
+    throw new InvariantError(`the target of a resynchronization is inconsistent: disk ${disk}`);
+}
+
+function checkPrimary({ isUp, disk, peerRole, metadata, connection }: DrbdState): void {
+  if (!isUp || disk !== 'UpToDate')
+    throw new InvariantError(
+      `a primary is up and has current data: disk ${disk}, resource ${isUp ? 'up' : 'down'}`,
+    );
+  if (peerRole === 'Primary')
+    throw new InvariantError(`two primaries are never connected: connection ${connection}`);
+  if (metadata?.isPrimary !== true)
+    throw new InvariantError(
+      `the primary role is stored, so that a crash can be detected: connection ${connection}`,
+    );
+}

@@ -1,7 +1,14 @@
 /**
  * Node shutdown: reports what the node is waiting for, and forces the node to leave if it has waited too long (C6.3).
  */
-import { epochMs, formatDuration, instantAfter, type Instant, milliseconds } from '@holdfast/base';
+import {
+  assert,
+  epochMs,
+  formatDuration,
+  instantAfter,
+  type Instant,
+  milliseconds,
+} from '@holdfast/base';
 import { clusterOption } from '@holdfast/cib';
 import { type ClusterResource, readClusterStatus } from '@holdfast/status';
 import { answerOperatorRequest } from './configuration/proposals.ts';
@@ -89,8 +96,9 @@ export function shutdownEscalationAt({
 export function escalateShutdown(state: ControllerState, now: Instant): void {
   const at = shutdownEscalationAt(state);
   if (at === undefined || at > now) return;
+  assert(state.leavingSince !== undefined, 'only a requested shutdown is escalated');
   const here = localNodeName(state);
-  const waited = formatDuration(milliseconds(now - (state.leavingSince ?? now)));
+  const waited = formatDuration(milliseconds(now - state.leavingSince));
   const left = activeHere(state, now).map(({ id }) => id);
   const text = `${here} is leaving without the cluster's approval after ${waited} (shutdown-escalation); resources still active here: ${left.join(', ') || 'none'}; the other nodes will fence ${here}`;
   logEvent(state, 'error', 'shutdown-escalated', text);

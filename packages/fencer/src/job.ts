@@ -8,7 +8,7 @@
  * When all devices of a level are off, the target is fenced. For a reboot, each device is then switched on again; a
  * failure to do so is only logged.
  */
-import type { CallId, Instant, NodeName } from '@holdfast/base';
+import { assert, type CallId, type Instant, type NodeName } from '@holdfast/base';
 import type { FenceAction, FenceDevice, FenceOrder, DeviceLevel } from '@holdfast/fencing';
 
 /** `list` and `check` only query whether the device can fence the target. */
@@ -120,6 +120,20 @@ export function currentFenceDevice(job: FenceJob): FenceDevice | undefined {
   return job.levels[job.level]?.[job.device];
 }
 
+/** Returns the devices of the current level. A job ends when it has no level left. */
+export function currentFenceLevel(job: FenceJob): DeviceLevel {
+  const level = job.levels[job.level];
+  assert(level !== undefined, 'an unfinished fence job has a current level');
+  return level;
+}
+
+/** Returns the device on which the job is running a step or has just run one. */
+export function activeFenceDevice(job: FenceJob): FenceDevice {
+  const device = currentFenceDevice(job);
+  assert(device !== undefined, 'a fence job that runs a step has a current device');
+  return device;
+}
+
 /** Returns true if one job can serve both requests. */
 export function isSameFenceRequest(a: FenceOrder, b: FenceOrder): boolean {
   return a.target === b.target && a.action === b.action && a.device === b.device;
@@ -132,6 +146,6 @@ export function fencingInFlight(job: FenceJob): boolean {
 
 /** Records a failure of the current device. */
 export function recordFailure(job: FenceJob, failure: string): void {
-  job.failedDevice = currentFenceDevice(job)?.id;
-  job.lastFailure = `${job.failedDevice ?? ''}: ${failure}`;
+  job.failedDevice = activeFenceDevice(job).id;
+  job.lastFailure = `${job.failedDevice}: ${failure}`;
 }

@@ -14,7 +14,13 @@ import {
   redactSecrets,
 } from '@holdfast/base';
 import { beginDrill, clearDrills, expireDrills, onFencerDrillResult, runDrills } from './drill.ts';
-import { currentFenceDevice, isSameFenceRequest, fencingInFlight, type FenceJob } from './job.ts';
+import {
+  activeFenceDevice,
+  currentFenceLevel,
+  isSameFenceRequest,
+  fencingInFlight,
+  type FenceJob,
+} from './job.ts';
 import type { FencerEffect, FencerInput } from './protocol.ts';
 import { type DeviceRunEnd, runNextFenceStep, FENCE_DEVICE_TIMED_OUT } from './runs.ts';
 import type { FencerState, StepContext } from './state.ts';
@@ -152,7 +158,7 @@ function onResult(turn: StepContext, ended: DeviceRunEnd): void {
       // The output of `list` is only parsed and never logged, so it is not redacted. Masking could hide the target's
       // name.
       const isRead = run === 'list' && ended.code === 0;
-      const secrets = isRead ? {} : (currentFenceDevice(job)?.parameters ?? {});
+      const secrets = isRead ? {} : activeFenceDevice(job).parameters;
       const output = redactSecrets(ended.output, secrets);
       afterFenceStep(turn, job, { ...ended, output, step: run });
       return;
@@ -200,7 +206,7 @@ function withdraw(turn: StepContext, target: NodeName, why: string): void {
 /** Between two steps, queries the most recently used device to find out whether the target is off. */
 function askOnce(job: FenceJob): void {
   const last = job.touched.at(-1);
-  const index = (job.levels[job.level] ?? []).findIndex((device) => device === last);
+  const index = currentFenceLevel(job).findIndex((device) => device === last);
   if (index >= 0) job.device = index;
   job.phase = { kind: 'ready', step: 'status' };
 }

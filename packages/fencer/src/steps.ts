@@ -1,6 +1,8 @@
 /** The steps that take one target from the request to the confirmation. See job.ts for an overview. */
-import { instantAfter, instant, milliseconds, note } from '@holdfast/base';
+import { assert, instantAfter, instant, milliseconds, note } from '@holdfast/base';
 import {
+  activeFenceDevice,
+  currentFenceLevel,
   currentFenceDevice,
   isSameFenceRequest,
   type FenceJob,
@@ -285,15 +287,14 @@ function proveOnce(turn: StepContext, job: FenceJob, device: FenceDevice): void 
 
 /** Waits for the full watchdog timeout again, measured from the arrival of the last late request. */
 function waitAgain(turn: StepContext, job: FenceJob, late: string[]): void {
+  const { watchdogMs } = job.order;
+  assert(watchdogMs !== undefined, 'a job that has waited for a watchdog knows its timeout');
   const asked = late.map((id) => job.askedAt.get(id) ?? turn.now);
   const last = instant(Math.max(...asked));
   job.ids = late;
   job.device = 0;
   job.askedAt.clear();
-  job.phase = {
-    kind: 'watchdog',
-    until: instantAfter(last, job.order.watchdogMs ?? milliseconds(0)),
-  };
+  job.phase = { kind: 'watchdog', until: instantAfter(last, watchdogMs) };
 }
 
 /** Ends a withdrawn job. For a reboot, the devices that the job switched off are switched on again. */
@@ -310,7 +311,7 @@ function withdrawn(turn: StepContext, job: FenceJob): void {
 /** Continues with the next device after an "on". Once the target is confirmed off, a failed "on" is only logged. */
 function afterOn(turn: StepContext, job: FenceJob, failure: string | undefined): void {
   if (failure !== undefined) {
-    const device = currentFenceDevice(job)?.id ?? '';
+    const device = activeFenceDevice(job).id;
     const text = `${device} could not power ${job.target} back on: ${failure}`;
     turn.effects.push(note('warning', 'power-on-failed', text));
   } else forgetSwitchedOff(turn, job);
@@ -319,7 +320,7 @@ function afterOn(turn: StepContext, job: FenceJob, failure: string | undefined):
 
 function completeFencing(turn: StepContext, job: FenceJob, by: ProvenBy): void {
   const { ids, target, action } = job;
-  const devices = by === 'human' ? [] : (job.levels[job.level] ?? []).map(({ id }) => id);
+  const devices = by === 'human' ? [] : currentFenceLevel(job).map(({ id }) => id);
   const tookMs = milliseconds(turn.now - job.startedAt);
   const provingSince = by === 'device' ? job.provingSince : undefined;
   turn.effects.push({ kind: 'fenced', ids, target, action, devices, tookMs, by, provingSince });

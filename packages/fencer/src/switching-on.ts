@@ -1,6 +1,6 @@
 /** Powers the target back on after the confirmation, using the level's devices one after the other. */
 import { milliseconds } from '@holdfast/base';
-import { currentFenceDevice, type FenceJob } from './job.ts';
+import { activeFenceDevice, currentFenceLevel, currentFenceDevice, type FenceJob } from './job.ts';
 import type { StepContext } from './state.ts';
 import { type FenceDevice, fenceDeviceLeavesTargetOff } from '@holdfast/fencing';
 
@@ -19,7 +19,7 @@ export function switchOnNextDevice(
     return;
   }
   if (job.ids.length > 0) {
-    const devices = (job.levels[job.level] ?? []).map(({ id }) => id);
+    const devices = currentFenceLevel(job).map(({ id }) => id);
     const { ids, target, action, startedAt } = job;
     const tookMs = milliseconds(turn.now - startedAt);
     const proof = { by: 'device', provingSince: undefined } as const;
@@ -59,13 +59,13 @@ export function rememberSwitchedOff({ state }: StepContext, job: FenceJob): void
 /** Records that the current device has just been switched on. */
 export function forgetSwitchedOff({ state }: StepContext, job: FenceJob): void {
   const cut = state.switchedOff.get(job.target);
-  cut?.delete(currentFenceDevice(job)?.id ?? '');
+  cut?.delete(activeFenceDevice(job).id);
   if (cut?.size === 0) state.switchedOff.delete(job.target);
 }
 
 /** Adds the devices left switched off by earlier levels or fencing operations to the list of devices to switch on. */
 export function addSwitchedOffDevices({ state }: StepContext, job: FenceJob): void {
-  const level = job.levels[job.level] ?? [];
+  const level = currentFenceLevel(job);
   const cut = state.switchedOff.get(job.target) ?? new Set();
   const more = state.config.devices.filter(
     (device) => cut.has(device.id) && !level.some(({ id }) => id === device.id),

@@ -2,7 +2,7 @@
  * Reloads corosync.conf. Every member rereads its own file. Then either all members apply the new configuration at the
  * same point in the message order, or none of them applies it (T6.30, T6.32).
  */
-import { type NodeId, note } from '@holdfast/base';
+import { assert, type NodeId, note } from '@holdfast/base';
 import { answerAsk } from './count.ts';
 import type { VotingOrder } from './orders.ts';
 import type { QuorumEffect, QuorumInput } from './protocol.ts';
@@ -93,7 +93,8 @@ function refusalOf(state: QuorumState, { readings, from }: QuorumReload): string
   for (const [id, { fault }] of readings) {
     if (fault !== null) return `${memberName(state, id)}: ${fault}`;
   }
-  const caller = readings.get(from)?.digests ?? {};
+  const caller = readings.get(from)?.digests;
+  assert(caller !== undefined, 'the member that requested the reload has reported its file');
   const others = [...readings]
     .map(([id, { digests }]) => ({ id, sections: differingDigests(caller, digests) }))
     .filter(({ sections }) => sections.length > 0)

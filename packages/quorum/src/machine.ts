@@ -5,7 +5,7 @@
  * all members receive at the same point in the message order. All members therefore reach the same decision (T9.26,
  * T9.34).
  */
-import { instantAfter, earliestInstant, type Instant, note } from '@holdfast/base';
+import { assert, instantAfter, earliestInstant, type Instant, note } from '@holdfast/base';
 import { onReread, stopReload } from './conf-reload.ts';
 import { onAsk, onVotingOrder } from './apply-order.ts';
 import type { QuorumEffect, QuorumInput, QuorumMember } from './protocol.ts';
@@ -149,7 +149,8 @@ function onLeaving(state: QuorumState, id: QuorumMember['id']): QuorumEffect[] {
   state.leavers.add(id);
   if (downscale === undefined || !state.isQuorate || state.pendingUntil !== undefined) return [];
   const left = memberVotes(state.members.filter((member) => !state.leavers.has(member.id)));
-  const own = state.members.find((member) => member.id === id)?.info.votes ?? 0;
+  const own = state.members.find((member) => member.id === id)?.info.votes;
+  assert(own !== undefined, 'a node that announces that it is leaving is a member');
   const expectedVotes = Math.max(downscale.floor, left, state.expectedVotes - own);
   if (expectedVotes >= state.expectedVotes) return [];
   const text = `expected votes changed from ${state.expectedVotes} to ${expectedVotes}: ${memberName(state, id)} is leaving (allow_downscale)`;

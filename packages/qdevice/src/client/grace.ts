@@ -14,7 +14,7 @@
  *
  * Without fencing, nothing makes the other partition wait, so the grace period ends before the vote can be reassigned.
  */
-import { type Instant, instantAfter, milliseconds } from '@holdfast/base';
+import { assert, type Instant, instantAfter, milliseconds } from '@holdfast/base';
 import { isWholeCluster, type QdeviceClientState, type QdeviceGrace } from './state.ts';
 
 /** These durations are in heartbeats, measured from when the last answered request was sent. */
@@ -81,5 +81,6 @@ function isVoteHeldLonger(state: QdeviceClientState): boolean {
   const { config, ring } = state;
   if (!isHoldExtended(state) || !isVoteHeld(state)) return false;
   if (config.algorithm === 'lms') return !isWholeCluster(state);
-  return (ring?.members.length ?? 0) * 2 === config.nodes.length;
+  assert(ring !== undefined, 'a vote is granted only to a reported ring');
+  return ring.members.length * 2 === config.nodes.length;
 }

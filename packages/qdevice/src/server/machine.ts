@@ -124,7 +124,8 @@ function onConnected(state: QnetdState, client: number, now: Instant): readonly 
 }
 
 function clusterOf(state: QnetdState, { clusterName, node }: QnetdConnection): QnetdCluster {
-  const cluster = state.clusters.get(clusterName ?? '');
+  assert(clusterName !== undefined, 'a connected node has sent the name of its cluster');
+  const cluster = state.clusters.get(clusterName);
   assert(node !== undefined, 'only a node has a cluster');
   assert(cluster !== undefined, 'the cluster of a connected node is known');
   return cluster;

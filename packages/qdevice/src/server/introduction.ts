@@ -76,7 +76,6 @@ function onStartTls(state: QnetdState, connection: QnetdConnection): readonly Qn
   const { client, clusterName, node, tls } = connection;
   const isExpected = clusterName !== undefined && node === undefined && tls === 'off';
   if (!isExpected || state.config.tls === 'unsupported') {
-    state.connections.delete(client);
     return [{ kind: 'close', client }];
   }
   connection.tls = 'starting';
@@ -91,7 +90,6 @@ export function onSecured(
 ): readonly QnetdEffect[] {
   const { client, clusterName = '' } = connection;
   if (state.config.isClientCertRequired && commonName !== clusterName) {
-    state.connections.delete(client);
     const text = `A node of cluster "${clusterName}" was refused: its certificate is for "${commonName ?? ''}". Create one with: holdfast arbiter certificate ${clusterName}`;
     return [note('error', 'arbiter-wrong-certificate', text), { kind: 'close', client }];
   }
@@ -182,11 +180,12 @@ export function initReply(
 
 function initError(
   { config, clusters }: QnetdState,
-  { clusterName, tls }: QnetdConnection,
+  { clusterName, tls, node }: QnetdConnection,
   init: QdeviceMessageOf<'init'>,
 ): number {
   const { algorithm, heartbeatMs } = init;
   if (clusterName === undefined) return QDEVICE_ERROR.preinitRequired;
+  if (node !== undefined) return QDEVICE_ERROR.unexpectedMessage;
   if (config.tls === 'required' && tls !== 'on') return QDEVICE_ERROR.tlsRequired;
   if (!ALGORITHMS.includes(algorithm)) return QDEVICE_ERROR.unsupportedAlgorithm;
   if (!isHeartbeatValid(heartbeatMs)) return QDEVICE_ERROR.invalidHeartbeatInterval;

@@ -85,7 +85,7 @@ export function stepQnetd(
     case 'bad-message':
       return onBadMessage(connection, input.fault);
     case 'secured':
-      return onSecured(state, connection, input.commonName);
+      return endIfClosed(state, connection, onSecured(state, connection, input.commonName), now);
   }
 }
 
@@ -139,8 +139,20 @@ function onMessage(
 ): readonly QnetdEffect[] {
   const { node } = connection;
   const isIntroduction = ['preinit', 'starttls', 'init'].includes(message.kind);
-  if (node === undefined || isIntroduction) return answerIntroduction(state, connection, message);
+  if (node === undefined || isIntroduction)
+    return endIfClosed(state, connection, answerIntroduction(state, connection, message), now);
   return answerQnetdRequest({ state, cluster: clusterOf(state, connection), node, now }, message);
+}
+
+/** Ends the connection if the handshake has closed it. A node that was already admitted may still count its vote. */
+function endIfClosed(
+  state: QnetdState,
+  connection: QnetdConnection,
+  effects: readonly QnetdEffect[],
+  now: Instant,
+): readonly QnetdEffect[] {
+  if (!effects.some(({ kind }) => kind === 'close')) return effects;
+  return [...effects, ...endConnection(state, connection, false, now)];
 }
 
 function onBadMessage(

@@ -10,6 +10,7 @@ import {
   type QdeviceClientConfig,
   type QdeviceClientEffect,
   type QdeviceClientInput,
+  type QdeviceClientState,
   type QdeviceMessage,
   readQdeviceFrames,
   stepQdeviceClient,
@@ -32,6 +33,7 @@ export const CLIENT_CONFIG: QdeviceClientConfig = {
 };
 
 export type TestClient = {
+  readonly state: QdeviceClientState;
   readonly give: (atMs: number, input: QdeviceClientInput) => QdeviceClientEffect[];
   /** Delivers a server message on the current connection. */
   readonly hear: (atMs: number, message: QdeviceMessage) => QdeviceClientEffect[];
@@ -64,6 +66,7 @@ export function testClient(changes: Partial<QdeviceClientConfig> = {}): TestClie
       bytes: encodeQdeviceMessage(message),
     });
   return {
+    state,
     give,
     hear,
     join: (atMs, ringSeq, members) => {

@@ -207,7 +207,8 @@ function withdraw(turn: StepContext, target: NodeName, why: string): void {
 function askOnce(job: FenceJob): void {
   const last = job.touched.at(-1);
   const index = currentFenceLevel(job).findIndex((device) => device === last);
-  if (index >= 0) job.device = index;
+  // An earlier level may have used a later device of this one. Moving forward would skip devices that are still on.
+  if (index >= 0 && index < job.device) job.device = index;
   job.phase = { kind: 'ready', step: 'status' };
 }
 

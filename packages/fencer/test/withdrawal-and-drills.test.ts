@@ -174,3 +174,14 @@ void t.test('a request for a specific device uses no other', (t) => {
   t.match(answer(2, FAILED, 20), [/^failed hatwo .*for f1: b:/, 'run a off hatwo(2) #3']);
   t.end();
 });
+
+void t.test('a withdrawal does not skip a device of a level that shares another device', (t) => {
+  const devices = [device('a', { pcmk_delay_base: '5s' }), device('b', { pcmk_off_retries: '1' })];
+  const b = bench(config(devices, [level('hatwo', 1, 'b'), level('hatwo', 2, 'a', 'b')]));
+  t.same(b.ask('r', 'hatwo', 'off', 0), ['run b off hatwo #1']);
+  // The outlet switches off, but its response is lost. Level 2 starts with the delay of the other outlet.
+  b.answer(1, FAILED, 100);
+  t.same(b.send(BACK, 200), ['run a status hatwo #2'], 'the outlet that is still on is queried');
+  t.same(b.answer(2, FAILED, 300), ['withdrawn hatwo for r']);
+  t.end();
+});

@@ -5,20 +5,20 @@ import { agent } from '@holdfast/dummy';
 import { readNodeMachine } from '@holdfast/node';
 import { ask, boot, cluster, configure, form, pass } from '@holdfast/node/test/support/cluster.js';
 import { device, two } from '@holdfast/node/test/support/fencing.js';
-import { simulatedPair } from '@holdfast/simulator/test/support/pair.js';
+import { simulatedPair } from '@holdfast/world/test/support/pair.js';
 import type { Test } from 'tap';
 
 /** A scenario calls `begin` at the point where the walkthrough starts. Earlier calls are ignored. */
 export type Scenario = (t: Test, begin: () => void) => void | Promise<void>;
 
 export const lostToken: Scenario = (t, begin) => {
-  const { first, second, runUntil } = simulatedPair();
+  const { haone: first, hatwo: second, runUntil } = simulatedPair();
   const isIdle = (): boolean =>
     first.daemon !== undefined && readNodeMachine(first.daemon.node).activity === 'idle';
   runUntil('web runs on the first node', () => first.services.running().includes('web'));
   runUntil('its monitor is set up', isIdle);
   begin();
-  first.powerOff();
+  first.powerOff('supply');
   runUntil('web runs on the second node', () => second.services.running().includes('web'));
   t.pass('web runs on the surviving node');
 };

@@ -1,19 +1,20 @@
-/** Worker thread of a batch. Simulates its seeds and posts their outcomes. */
+/** Worker thread of a batch. Runs its jobs and posts their outcomes. */
 import { performance } from 'node:perf_hooks';
 import { parentPort, workerData } from 'node:worker_threads';
 import { assert } from '@holdfast/base';
-import { simulateCluster } from '@holdfast/simulator';
-import { type SimulationBatchRequest, seedOutcomeOf } from './batch.ts';
+import type { Share } from './batch.ts';
+import { outcomeOf } from './outcome.ts';
 
-const port = parentPort;
-assert(port !== null, 'this module must run in a worker thread');
-const { seeds, choice, isStory, isKeepGoing } = workerData as SimulationBatchRequest;
+assert(parentPort !== null, 'this module must run in a worker thread');
+const { jobs, ...options } = workerData as Share;
+const endsAt = performance.now() + (options.budgetMs ?? Infinity);
 
-for (const seed of seeds) {
-  const outcome = seedOutcomeOf(
-    simulateCluster({ ...choice, seed }, () => performance.now()),
-    isStory,
-  );
-  port.postMessage(outcome);
-  if (outcome.violation !== undefined && !isKeepGoing) break;
+for (const job of jobs) {
+  const outcome = outcomeOf(job, options);
+  parentPort.postMessage(outcome);
+  if (
+    performance.now() > endsAt ||
+    (outcome.violation !== undefined && options.isKeepGoing !== true)
+  )
+    break;
 }

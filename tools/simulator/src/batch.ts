@@ -1,60 +1,70 @@
-/** Runs many seeds on several threads. Each thread takes every nth seed so that all threads progress evenly. */
-import type { SimulationTimeSpent, SimulationChoice, SimulationVerdict } from '@holdfast/simulator';
+/** Runs seeds or scenarios on worker threads, optionally with a mutation applied to the product's code. */
+import type { Violation } from '@holdfast/world';
+import type { ExplanationCounts } from './checks/explanations.ts';
 import { runThreads } from './command.ts';
+import type { ScenarioChoice } from './draw/scenario.ts';
+import type { Scenario } from './scenario/scenario.ts';
 
-export type SimulationBatchRequest = {
-  readonly seeds: readonly number[];
-  readonly choice: Omit<SimulationChoice, 'seed'>;
-  readonly isStory: boolean;
-  readonly isKeepGoing: boolean;
+/** A scenario, or the choice from which one is drawn. */
+export type Job = Scenario | ScenarioChoice;
+
+export type BatchOptions = {
+  /** Whether every outcome contains the complete history. A failure always contains the end of its history. */
+  readonly isStory?: boolean;
+  readonly isKeepGoing?: boolean;
+  /** Whether a failing scenario is replaced by a minimal one. */
+  readonly isShrinking?: boolean;
+  /** The name of the mutation to apply. */
+  readonly mutation?: string | undefined;
+  /** A thread starts no further job after it has run for this long. */
+  readonly budgetMs?: number | undefined;
 };
 
-/** A verdict in a form that can be passed between threads. */
-export type SeedOutcome = Omit<SimulationVerdict, 'lines' | 'plan'> & {
-  readonly nodeCount: number;
-  readonly scenario: string;
+export type Share = BatchOptions & { readonly jobs: readonly Job[] };
+
+/** The result of one job, in a form that can be passed between threads. */
+export type Outcome = {
+  readonly scenario: Scenario;
+  readonly violation: Violation | undefined;
+  /** The hash of the history, which is the same for identical runs. */
+  readonly hash: string;
+  readonly virtualMs: number;
+  readonly realMs: number;
+  readonly events: number;
+  readonly shots: number;
+  /** The number of steps that took place. */
+  readonly faults: number;
+  readonly explained: ExplanationCounts;
   readonly story: readonly string[];
+  /** For a failure, the outcome of the minimal scenario. */
+  readonly shrunk?: Outcome;
 };
 
-/** Number of trailing log lines shown for a failing seed. */
-const STORY_LINES = 150;
-
-export function seedOutcomeOf(verdict: SimulationVerdict, isStory: boolean): SeedOutcome {
-  const { lines, plan, ...rest } = verdict;
-  const isWorthTelling = isStory || verdict.violation !== undefined;
-  return {
-    ...rest,
-    nodeCount: plan.nodes.length,
-    scenario: plan.scenario,
-    story: isWorthTelling ? lines(isStory ? undefined : STORY_LINES) : [],
-  };
-}
-
-/** Runs all seeds. Stops at the first failure unless `isKeepGoing` is set. */
-export async function runSimulationBatch(
-  seeds: readonly number[],
+/** Runs all jobs. Each thread takes every nth job. Stops at the first failure unless `isKeepGoing` is set. */
+export async function runBatch(
+  jobs: readonly Job[],
   workers: number,
-  order: Omit<SimulationBatchRequest, 'seeds'>,
-  onOutcome: (outcome: SeedOutcome) => void,
+  options: BatchOptions,
+  onOutcome: (outcome: Outcome) => void,
 ): Promise<void> {
-  const count = Math.min(workers, seeds.length);
-  const shares = Array.from({ length: count }, (_, share): SimulationBatchRequest => {
-    return { ...order, seeds: seeds.filter((__, index) => index % count === share) };
-  });
-  const script = new URL('./batch-thread.js', import.meta.url);
-  await runThreads(script, shares, (message, stopAll) => {
-    const outcome = message as SeedOutcome;
+  const count = Math.min(workers, jobs.length);
+  const shares = Array.from({ length: count }, (_, share): Share => ({
+    ...options,
+    jobs: jobs.filter((__, index) => index % count === share),
+  }));
+  const mutated = options.mutation !== undefined && {
+    execArgv: ['--import', new URL('./mutants/register.js', import.meta.url).href],
+    env: { ...process.env, HOLDFAST_MUTATION: options.mutation },
+  };
+  let isStopped = false;
+  const onMessage = (message: unknown, stopAll: () => void): void => {
+    const outcome = message as Outcome;
+    if (isStopped) return;
     onOutcome(outcome);
-    if (outcome.violation !== undefined && !order.isKeepGoing) stopAll();
+    isStopped = outcome.violation !== undefined && options.isKeepGoing !== true;
+    if (isStopped) stopAll();
+  };
+  await runThreads(new URL('./batch-thread.js', import.meta.url), shares, onMessage, {
+    ...mutated,
   });
-}
-
-export function addSimulationTimeSpent(
-  total: SimulationTimeSpent,
-  more: SimulationTimeSpent,
-): void {
-  total.ringMs += more.ringMs;
-  total.nodeMs += more.nodeMs;
-  total.scheduleMs += more.scheduleMs;
-  total.schedules += more.schedules;
 }

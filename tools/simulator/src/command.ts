@@ -1,5 +1,5 @@
 /** Code shared by this package's programs: option handling, output and worker threads. */
-import { Worker } from 'node:worker_threads';
+import { Worker, type WorkerOptions } from 'node:worker_threads';
 import type { Result } from '@holdfast/base';
 
 const EXIT_VIOLATION = 1;
@@ -37,21 +37,25 @@ export async function runThreads(
   script: URL,
   shares: readonly unknown[],
   onMessage: (message: unknown, stopAll: () => void) => void,
+  options: WorkerOptions = {},
 ): Promise<void> {
   const threads: Worker[] = [];
+  let isStopped = false;
   const stopAll = (): void => {
+    isStopped = true;
     for (const thread of threads) void thread.terminate();
   };
   const runShare = (workerData: unknown): Promise<void> =>
     new Promise((resolve, reject) => {
-      const worker = new Worker(script, { workerData });
+      const worker = new Worker(script, { ...options, workerData });
       threads.push(worker);
       worker.on('message', (message: unknown) => {
         onMessage(message, stopAll);
       });
       worker.on('error', reject);
-      worker.on('exit', () => {
-        resolve();
+      worker.on('exit', (code) => {
+        if (code === 0 || isStopped) resolve();
+        else reject(new Error(`a simulation thread exited with code ${code}`));
       });
     });
   await Promise.all(shares.map(runShare));

@@ -1,141 +1,145 @@
-/** Entry point of `npm run sim`, which simulates clusters from seeds. Exits with code 1 if an invariant is violated. */
+/** Entry point of `npm run sim`, which simulates clusters from seeds. Exits with code 1 if a check is violated. */
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { performance } from 'node:perf_hooks';
-import type { ExplanationCounts, SimulationTimeSpent } from '@holdfast/simulator';
-import { addSimulationTimeSpent, type SeedOutcome, runSimulationBatch } from './batch.ts';
-import { runCommand, printLine, formatSeconds } from './command.ts';
-import { type SimulatorOptions, readOptions, SIMULATOR_USAGE } from './options.ts';
+import { errorMessage, fail, ok, type Result } from '@holdfast/base';
+import { type Job, type Outcome, runBatch } from './batch.ts';
+import { formatSeconds, printLine, runCommand } from './command.ts';
+import { readOptions, SIMULATOR_USAGE, type SimulatorOptions } from './options.ts';
+import { formatScenario, parseScenario } from './scenario/file.ts';
+import type { Scenario } from './scenario/scenario.ts';
 
-const LINE_EVERY = 50;
+const PROGRESS_EVERY_MS = 10_000;
+/** The directory for the scenarios of failures, unless `--save` names a file. */
+const FAILURES_DIRECTORY = 'sim-failures';
 
-type Tally = {
-  seeds: number;
-  virtualMs: number;
-  events: number;
-  datagrams: number;
-  shots: number;
-  faults: number;
-  readonly explained: ExplanationCounts;
-  readonly spent: SimulationTimeSpent;
-  failure: SeedOutcome | undefined;
-};
+type Request = SimulatorOptions & { readonly jobs: readonly Job[] };
 
-function add(tally: Tally, outcome: SeedOutcome): void {
-  tally.seeds += 1;
-  tally.virtualMs += outcome.virtualMs;
-  tally.events += outcome.events;
-  tally.datagrams += outcome.datagrams;
-  tally.shots += outcome.shots;
-  tally.faults += outcome.faults;
-  for (const kind of ['fences', 'moves', 'blocks'] as const)
-    tally.explained[kind] += outcome.explained[kind];
-  addSimulationTimeSpent(tally.spent, outcome.spent);
-  if (outcome.violation !== undefined && tally.failure === undefined) tally.failure = outcome;
+function readScenario(file: string): Result<Scenario, string> {
+  try {
+    const read = parseScenario(readFileSync(file, 'utf8'));
+    return read.ok ? read : fail(`${file}: ${read.fault}`);
+  } catch (cause) {
+    return fail(`cannot read ${file}: ${errorMessage(cause)}`);
+  }
 }
 
-function printOne({
-  seed,
-  nodeCount,
-  scenario,
+function withJobs(read: Result<SimulatorOptions, string>): Result<Request, string> {
+  if (!read.ok) return read;
+  const { files, choice, from, count } = read.value;
+  const jobs: Job[] =
+    files.length > 0
+      ? []
+      : Array.from({ length: count }, (_, index) => ({ ...choice, seed: from + index }));
+  for (const scenario of files.map(readScenario)) {
+    if (!scenario.ok) return scenario;
+    jobs.push(scenario.value);
+  }
+  return ok({ ...read.value, jobs });
+}
+
+function save(file: string, scenario: Scenario): void {
+  mkdirSync(dirname(file), { recursive: true });
+  writeFileSync(file, formatScenario(scenario));
+}
+
+function printSummary({
+  scenario: { seed, cluster },
   virtualMs,
   events,
   shots,
   faults,
   hash,
   violation,
-}: SeedOutcome): void {
+}: Outcome): void {
   const verdict = violation === undefined ? 'held' : `VIOLATED ${violation.checker}`;
+  const counts = `${faults} steps, ${shots} fencing operations, ${Math.round(virtualMs / 1000)} virtual s, ${events} events`;
   printLine(
-    `seed ${seed}: ${nodeCount} nodes, ${scenario}, ${faults} faults, ${shots} fencing operations, ${Math.round(virtualMs / 1000)} virtual s, ${events} events, history ${hash}: ${verdict}`,
+    `seed ${seed}: ${cluster.nodes} nodes, ${cluster.fencing}, ${counts}, history ${hash}: ${verdict}`,
   );
-  if (violation !== undefined) printLine(`  ${violation.text}`);
 }
 
-function printFailure({ seed, violation, story }: SeedOutcome, options: SimulatorOptions): void {
+function printFailure(outcome: Outcome, request: Request): void {
+  const { scenario, violation, story } = outcome.shrunk ?? outcome;
   if (violation === undefined) return;
-  for (const line of story) printLine(line);
-  printLine('');
-  printLine(`seed ${seed} violates ${violation.checker} at ${(violation.at / 1000).toFixed(3)} s:`);
+  const plant = request.mutation === undefined ? '' : ` --plant ${request.mutation}`;
+  const file = request.save ?? `${FAILURES_DIRECTORY}/${scenario.level}-${scenario.seed}.json`;
+  if (!request.isKeepGoing) printLine(`${story.join('\n')}\n`);
+  printLine(
+    `seed ${scenario.seed} violates ${violation.checker} at ${(violation.at / 1000).toFixed(3)} s:`,
+  );
   printLine(`  ${violation.text}`);
-  const more = [
-    options.nodeCount === undefined ? '' : ` --nodes ${options.nodeCount}`,
-    options.ticks === undefined ? '' : ` --ticks ${options.ticks}`,
-    options.plant === undefined ? '' : ` --plant ${options.plant}`,
-    options.cuts === undefined ? '' : ` --cuts ${options.cuts}`,
-  ].join('');
-  printLine(`  full log: npm run sim -- --seed ${seed}${more} --story`);
+  if (request.files.length > 0) return;
+  save(file, scenario);
+  if (outcome.shrunk !== undefined)
+    printLine(
+      `  shrunk from ${outcome.scenario.steps.length} steps to ${scenario.steps.length}: ${scenario.steps.map(({ kind }) => kind).join(', ')}`,
+    );
+  printLine(`  full log: npm run sim -- ${file}${plant} --story`);
 }
 
-function printTotals(tally: Tally, realMs: number): void {
-  const { spent, explained } = tally;
+function printTotals(outcomes: readonly Outcome[], realMs: number, isJson: boolean): void {
+  const sum = (valueOf: (outcome: Outcome) => number): number =>
+    outcomes.reduce((total, each) => total + valueOf(each), 0);
+  const [virtualMs = 0, events, shots, faults] = (
+    ['virtualMs', 'events', 'shots', 'faults'] as const
+  ).map((key) => sum((each) => each[key]));
+  const [fences, moves, blocks] = (['fences', 'moves', 'blocks'] as const).map((key) =>
+    sum((each) => each.explained[key]),
+  );
+  const seeds = outcomes.length;
   printLine(
-    `${tally.seeds} seeds, ${Math.round(tally.virtualMs / 60_000)} virtual minutes, ${tally.faults} faults, ${tally.shots} fencing operations, ${tally.events} events in ${formatSeconds(realMs)}`,
+    `${seeds} seeds, ${Math.round(virtualMs / 60_000)} virtual minutes, ${faults} steps, ${shots} fencing operations, ${events} events in ${formatSeconds(realMs)}`,
   );
   printLine(
-    `explanations checked: ${explained.fences} for fencing, ${explained.moves} for moves, ${explained.blocks} for blocked resources`,
+    `explanations checked: ${fences} for fencing, ${moves} for moves, ${blocks} for blocked resources`,
   );
-  printLine(
-    `thread time: rings ${formatSeconds(spent.ringMs)}, nodes ${formatSeconds(spent.nodeMs)}, scheduler ${formatSeconds(spent.scheduleMs)} (${spent.schedules} decisions)`,
-  );
-}
-
-function printJson(tally: Tally, realMs: number): void {
-  const { failure } = tally;
-  const result = {
-    seeds: tally.seeds,
-    held: failure === undefined,
-    virtualMs: tally.virtualMs,
+  if (!isJson) return;
+  const failed = outcomes.find(({ violation }) => violation !== undefined);
+  const failure = failed === undefined ? null : { seed: failed.scenario.seed, ...failed.violation };
+  const totals = {
+    virtualMs,
     realMs: Math.round(realMs),
-    events: tally.events,
-    shots: tally.shots,
-    faults: tally.faults,
-    explained: tally.explained,
-    failure: failure?.violation === undefined ? null : { seed: failure.seed, ...failure.violation },
+    events,
+    shots,
+    faults,
+    explained: { fences, moves, blocks },
   };
-  printLine(JSON.stringify(result));
+  printLine(JSON.stringify({ seeds, held: failed === undefined, ...totals, failure }));
 }
 
-async function simulateAll(options: SimulatorOptions): Promise<boolean> {
+async function simulateAll(request: Request): Promise<boolean> {
+  const { jobs } = request;
   const began = performance.now();
-  const tally: Tally = {
-    seeds: 0,
-    virtualMs: 0,
-    events: 0,
-    datagrams: 0,
-    shots: 0,
-    faults: 0,
-    explained: { fences: 0, moves: 0, blocks: 0 },
-    spent: { ringMs: 0, nodeMs: 0, scheduleMs: 0, schedules: 0 },
-    failure: undefined,
-  };
-  const seeds = Array.from({ length: options.count }, (_, index) => options.from + index);
-  const { nodeCount, ticks, plant, cuts, isStory } = options;
-  const { isKeepGoing } = options;
-  const order = {
-    choice: { nodeCount, ticks, plant, cuts },
-    isStory: isStory && options.count === 1,
-    isKeepGoing,
-  };
-  await runSimulationBatch(seeds, options.workers, order, (outcome) => {
-    if (tally.failure !== undefined && !isKeepGoing) return;
-    add(tally, outcome);
-    if (options.count === 1 && isStory && outcome.violation === undefined)
-      for (const line of outcome.story) printLine(line);
-    if (options.count === 1 || (isKeepGoing && outcome.violation !== undefined)) printOne(outcome);
-    else if (tally.seeds % LINE_EVERY === 0) {
+  const isSingle = jobs.length === 1;
+  const outcomes: Outcome[] = [];
+  let reportedAt = began;
+  const { isKeepGoing, isShrinking, mutation } = request;
+  await runBatch(
+    jobs,
+    request.workers,
+    { isKeepGoing, isShrinking, mutation, isStory: isSingle && request.isStory },
+    (outcome) => {
+      outcomes.push({ ...outcome, story: [] });
+      if (outcome.violation !== undefined) printFailure(outcome, request);
+      else if (isSingle) {
+        for (const line of outcome.story) printLine(line);
+        if (request.save !== undefined) save(request.save, outcome.scenario);
+      }
+      if (isSingle) printSummary(outcome);
+      if (performance.now() - reportedAt < PROGRESS_EVERY_MS) return;
+      reportedAt = performance.now();
       printLine(
-        `${tally.seeds} of ${options.count} seeds passed, ${formatSeconds(performance.now() - began)}`,
+        `${outcomes.length} of ${jobs.length} seeds done, ${formatSeconds(reportedAt - began)}`,
       );
-    }
-  });
-  const realMs = performance.now() - began;
-  if (tally.failure !== undefined && !isKeepGoing) printFailure(tally.failure, options);
-  printTotals(tally, realMs);
-  if (options.isJson) printJson(tally, realMs);
-  return tally.failure === undefined;
+    },
+  );
+  printTotals(outcomes, performance.now() - began, request.isJson);
+  return outcomes.every(({ violation }) => violation === undefined);
 }
 
 process.exitCode = await runCommand(
-  readOptions(process.argv.slice(2)),
+  withJobs(readOptions(process.argv.slice(2))),
   SIMULATOR_USAGE,
   simulateAll,
 );

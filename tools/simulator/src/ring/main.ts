@@ -1,6 +1,6 @@
 /** Entry point of `npm run sim:ring`, which simulates rings from seeds. Exits with code 1 if a rule is violated. */
 import { performance } from 'node:perf_hooks';
-import { type RingVerdict, simulateRing } from '@holdfast/simulator';
+import { type RingVerdict, simulateRing } from './simulate-ring.ts';
 import { runCommand, runThreads, printLine, formatSeconds } from '../command.ts';
 import {
   readRingSimulatorOptions,

@@ -1,7 +1,7 @@
 /** Parses the command line of `npm run sim:ring`. */
 import { ok, type Result } from '@holdfast/base';
 import { parseProgramOptions } from '@holdfast/base/options';
-import { RING_SIMULATOR_BUGS } from '@holdfast/simulator';
+import { RING_SIMULATOR_BUGS } from './planted-ring-bugs.ts';
 import {
   SIMULATION_BATCH_ARGUMENTS,
   type SimulationBatchOptions,

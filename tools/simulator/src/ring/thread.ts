@@ -1,6 +1,6 @@
 /** Worker thread of a batch. Simulates its share of the seeds and posts each verdict. */
 import { parentPort, workerData } from 'node:worker_threads';
-import { simulateRing } from '@holdfast/simulator';
+import { simulateRing } from './simulate-ring.ts';
 
 /** A thread's share of the seeds: `from`, `from + every`, and so on. */
 export type RingSimulationShare = {

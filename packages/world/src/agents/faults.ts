@@ -1,0 +1,38 @@
+/** Faults that wait for a matching agent run. */
+import type { Operation } from '@holdfast/executor';
+import type { AgentRun } from './model.ts';
+
+/** A fault of the next runs that match. A field that is undefined matches every run. */
+export type AgentFault = {
+  readonly task: string;
+  readonly effect: NonNullable<AgentRun['fault']>;
+  readonly node?: string | undefined;
+  readonly resource?: string | undefined;
+  /** The number of runs that are affected. The default is 1. */
+  readonly times?: number | undefined;
+};
+
+export class AgentFaults {
+  #waiting: { readonly fault: AgentFault; left: number }[] = [];
+
+  add(fault: AgentFault): void {
+    this.#waiting.push({ fault, left: fault.times ?? 1 });
+  }
+
+  clear(): void {
+    this.#waiting = [];
+  }
+
+  /** Returns the fault that this run must show, if any. */
+  take(node: string, op: Operation): AgentRun['fault'] {
+    const found = this.#waiting.find(
+      ({ fault, left }) =>
+        left > 0 &&
+        fault.task === op.task &&
+        (fault.node ?? node) === node &&
+        (fault.resource ?? op.resource) === op.resource,
+    );
+    if (found !== undefined) found.left -= 1;
+    return found?.fault.effect;
+  }
+}

@@ -1,0 +1,24 @@
+/** The interface for a model of a resource agent. */
+import type { Operation } from '@holdfast/executor';
+import type { Machine } from '../host/machine.ts';
+import type { Services } from './services.ts';
+
+/** One run of an agent. */
+export type AgentRun = {
+  readonly op: Operation;
+  readonly machine: Machine;
+  readonly services: Services;
+  /** A fault that the run must show: it fails, or it never exits. */
+  readonly fault: 'fails' | 'hangs' | undefined;
+  /** Returns false once the agent has exited or was killed. */
+  isAlive(): boolean;
+  /** Calls `run` after `waitMs` if the agent is still alive then. */
+  after(waitMs: number, run: () => void): void;
+  exit(rc: number): void;
+  /** Sets the promotion score of the resource on this node, or removes it. */
+  setPromotionScore(score: number | undefined): void;
+  /** Returns the services of another node, or undefined if that node does not respond. */
+  servicesOf(node: string): Services | undefined;
+};
+
+export type AgentModel = (run: AgentRun) => void;

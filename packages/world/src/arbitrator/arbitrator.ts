@@ -1,0 +1,242 @@
+/** Simulates the arbitrator with its disk and its connections, and the heuristics that the nodes run for it. */
+import { instant, type Prng } from '@holdfast/base';
+import type { NodeEffect, NodeInput } from '@holdfast/node';
+import {
+  checkArbitratorInvariants,
+  decodeQdeviceMessage,
+  encodeQdeviceMessage,
+  makeQdeviceFrameReader,
+  type QdeviceFrameReader,
+  qnetd,
+  type QnetdClusterRecord,
+  qnetdDeadline,
+  type QnetdEffect,
+  type QnetdInput,
+  qnetdRecords,
+  type QnetdState,
+  readQdeviceFrames,
+  stepQnetd,
+} from '@holdfast/qdevice';
+import { Alarm } from '../core/alarm.ts';
+import type { Context } from '../core/context.ts';
+import { between } from '../core/random.ts';
+import type { Hardware } from '../hardware/hardware.ts';
+import type { Network } from '../hardware/network.ts';
+import type { Daemon } from '../host/daemon.ts';
+import { ARBITRATOR } from '../wiring.ts';
+import { Stream } from './stream.ts';
+
+export type HeuristicsResult = 'pass' | 'fail' | 'hang';
+
+type ClientEffect = (NodeEffect & { kind: 'qdevice' })['effect'];
+type ClientInput = (NodeInput & { kind: 'qdevice' })['input'];
+type Send = QnetdEffect & { kind: 'send' };
+
+type Connection = {
+  readonly daemon: Daemon;
+  /** The connection's number at the node and at the arbitrator. */
+  readonly connection: number;
+  readonly client: number;
+  readonly toArbitrator: Stream;
+  readonly toNode: Stream;
+  readonly reader: QdeviceFrameReader;
+  isOpenAtNode: boolean;
+  /** Messages that wait for a disk write to complete. */
+  readonly held: Send[];
+};
+
+const FRAME_BYTES_MAX = 32_768;
+const HEURISTICS_FAILURES = { pass: undefined, fail: 'exited with code 1', hang: 'timed out' };
+
+export class Arbitrator {
+  /** The result of the heuristics by node name. The default is to pass. */
+  readonly heuristics = new Map<string, HeuristicsResult>();
+  readonly #context: Context;
+  readonly #hardware: Hardware;
+  readonly #network: Network;
+  readonly #random: Prng;
+  readonly #alarm: Alarm;
+  #state: QnetdState | undefined;
+  #records: readonly QnetdClusterRecord[] = [];
+  /** The connections that are open at the arbitrator. */
+  readonly #connections = new Set<Connection>();
+  #clients = 0;
+
+  constructor(context: Context, hardware: Hardware, network: Network) {
+    this.#context = context;
+    this.#hardware = hardware;
+    this.#network = network;
+    this.#random = context.random(ARBITRATOR);
+    this.#alarm = new Alarm(context, ARBITRATOR, context.queue.after.bind(context.queue), () => {
+      this.#step({ kind: 'tick' });
+    });
+    let hasPower = true;
+    hardware.onChange(() => {
+      if (hasPower === hardware.isWorking(ARBITRATOR)) return;
+      hasPower = !hasPower;
+      if (hasPower) this.start();
+      else this.crash();
+    });
+    this.start();
+  }
+
+  start(): void {
+    if (this.#state !== undefined || !this.#hardware.isWorking(ARBITRATOR)) return;
+    const config = { tls: 'unsupported', isClientCertRequired: false } as const;
+    this.#context.log(ARBITRATOR, 'starts');
+    this.#state = qnetd(config, this.#records, instant(this.#context.now()));
+    this.#alarm.set(qnetdDeadline(this.#state), this.#context.now());
+  }
+
+  /** Kills the arbitrator process. A node notices only once it can reach the arbitrator's host. */
+  crash(): void {
+    if (this.#state === undefined) return;
+    this.#context.log(ARBITRATOR, 'dies');
+    this.#state = undefined;
+    for (const each of this.#connections)
+      this.#closeAtNode(each, 'connection closed by the arbitrator');
+    this.#connections.clear();
+  }
+
+  /** Performs an effect of a node's quorum device client. */
+  perform(daemon: Daemon, effect: ClientEffect): void {
+    if (effect.kind === 'connect') this.#connect(daemon, effect.connection);
+    else if (effect.kind === 'run-heuristics') this.#runHeuristics(daemon, effect);
+    else
+      for (const each of this.#connections) {
+        if (each.daemon !== daemon || each.connection !== effect.connection) continue;
+        if (effect.kind === 'send') this.#receive(each, effect.bytes);
+        if (effect.kind === 'disconnect') this.#closeFromNode(each);
+      }
+  }
+
+  /** Closes the connections of a daemon that has exited, as its kernel would. */
+  closeConnections(daemon: Daemon): void {
+    for (const each of this.#connections) if (each.daemon === daemon) this.#closeFromNode(each);
+  }
+
+  /** Resets the node's connections without a clean close, as a firewall in between might. */
+  resetConnections(node: string): void {
+    for (const each of [...this.#connections].filter(
+      ({ daemon }) => daemon.machine.name === node,
+    )) {
+      this.#forget(each, false);
+      this.#closeAtNode(each, 'connection reset');
+    }
+  }
+
+  #runHeuristics(
+    daemon: Daemon,
+    { run, timeoutMs }: ClientEffect & { kind: 'run-heuristics' },
+  ): void {
+    const { random, name } = daemon.machine;
+    const result = this.heuristics.get(name) ?? 'pass';
+    const lengthMs =
+      result === 'hang' ? timeoutMs : between(random, 5, random.chance(1, 5) ? timeoutMs : 100);
+    daemon.later(lengthMs, () => {
+      daemon.input({
+        kind: 'qdevice',
+        input: { kind: 'heuristics', run, failure: HEURISTICS_FAILURES[result] },
+      });
+    });
+  }
+
+  #connect(daemon: Daemon, connection: number): void {
+    const isConnected = (): boolean =>
+      this.#hardware.isWorking(ARBITRATOR) &&
+      this.#network.isConnected(daemon.machine.name, ARBITRATOR);
+    this.#clients += 1;
+    const opened: Connection = {
+      ...{ daemon, connection, client: this.#clients, isOpenAtNode: true, held: [] },
+      toArbitrator: new Stream(this.#context, isConnected),
+      toNode: new Stream(this.#context, isConnected),
+      reader: makeQdeviceFrameReader(FRAME_BYTES_MAX),
+    };
+    // A connection attempt over a path that is cut never completes. The client gives up after its timeout.
+    if (!isConnected()) return;
+    opened.toArbitrator.send(() => {
+      if (this.#state === undefined) {
+        this.#closeAtNode(opened, 'connection refused');
+        return;
+      }
+      this.#connections.add(opened);
+      this.#step({ kind: 'connected', client: opened.client });
+      this.#sendToNode(opened, { kind: 'connected', connection });
+    });
+  }
+
+  #receive(connection: Connection, bytes: Uint8Array): void {
+    connection.toArbitrator.send(() => {
+      for (const frame of readQdeviceFrames(connection.reader, bytes)) {
+        if (frame.kind === 'too-long' || !this.#connections.has(connection)) continue;
+        const read = decodeQdeviceMessage(frame.type, frame.body);
+        if (read.ok)
+          this.#step({ kind: 'message', client: connection.client, message: read.value });
+      }
+    });
+  }
+
+  #closeFromNode(connection: Connection): void {
+    connection.isOpenAtNode = false;
+    connection.toArbitrator.send(() => {
+      this.#forget(connection, true);
+    });
+  }
+
+  #forget(connection: Connection, isClean: boolean): void {
+    if (this.#connections.delete(connection))
+      this.#step({ kind: 'closed', client: connection.client, isClean });
+  }
+
+  #closeAtNode(connection: Connection, why: string): void {
+    this.#sendToNode(connection, { kind: 'closed', connection: connection.connection, why });
+  }
+
+  #sendToNode(connection: Connection, input: ClientInput): void {
+    connection.toNode.send(() => {
+      if (connection.isOpenAtNode && connection.daemon.isAlive)
+        connection.daemon.input({ kind: 'qdevice', input });
+    });
+  }
+
+  #step(input: QnetdInput): void {
+    const state = this.#state;
+    if (state === undefined) return;
+    const now = instant(this.#context.now());
+    for (const effect of stepQnetd(state, input, now)) this.#performOwn(state, effect);
+    checkArbitratorInvariants(state);
+    this.#alarm.set(qnetdDeadline(state), now);
+  }
+
+  #performOwn(state: QnetdState, effect: QnetdEffect): void {
+    if (effect.kind === 'store') this.#store(state, effect.version);
+    else if (effect.kind === 'note') this.#context.log(ARBITRATOR, effect.text);
+    else
+      for (const each of [...this.#connections].filter(({ client }) => client === effect.client)) {
+        if (effect.kind === 'send') this.#sendInOrder(state, each, effect);
+        if (effect.kind !== 'close') continue;
+        this.#connections.delete(each);
+        this.#closeAtNode(each, 'connection closed by the arbitrator');
+      }
+  }
+
+  #store(state: QnetdState, version: number): void {
+    const { clusters } = qnetdRecords(state);
+    this.#context.queue.after(between(this.#random, 1, 30), () => {
+      if (state !== this.#state || version <= state.storedVersion) return;
+      this.#records = clusters;
+      this.#step({ kind: 'stored', version });
+      for (const connection of this.#connections)
+        for (const each of connection.held.splice(0)) this.#sendInOrder(state, connection, each);
+    });
+  }
+
+  #sendInOrder(state: QnetdState, connection: Connection, effect: Send): void {
+    if ((effect.afterVersion ?? 0) > state.storedVersion || connection.held.length > 0) {
+      connection.held.push(effect);
+      return;
+    }
+    const bytes = encodeQdeviceMessage(effect.message);
+    this.#sendToNode(connection, { kind: 'received', connection: connection.connection, bytes });
+  }
+}

@@ -1,0 +1,59 @@
+/** The events that observers of a world can subscribe to. Checks and verdicts rely on these, never on log text. */
+import type { NodeId, NodeName, Note } from '@holdfast/base';
+import type { Cib } from '@holdfast/cib';
+import type { OperatorAnswer, OperatorRequest } from '@holdfast/controller';
+import type { Operation } from '@holdfast/executor';
+import type { FenceAgentRun } from '@holdfast/fencing';
+import type { NodeEffect, NodeMachine } from '@holdfast/node';
+import type { QuorumAsk } from '@holdfast/quorum';
+import type { RingMembership } from '@holdfast/totem';
+import type { TransitionGraph } from '@holdfast/transition';
+
+export type PowerOffCause = 'supply' | 'fence' | 'watchdog' | 'panic';
+
+/** `left` is a clean shutdown. `forced` is a shutdown that timed out, and `fenced` is the fence reaction. */
+export type DaemonEnd = 'crashed' | 'left' | 'forced' | 'fenced';
+
+type OfResource = { readonly resource: string };
+
+/** The details of each event. Every event also names the node on which it occurs. */
+type Details = {
+  'powered-on': unknown;
+  /** The node has lost power or was reset while `active` were running, of which `promoted` had that role. */
+  'powered-off': {
+    readonly cause: PowerOffCause;
+    readonly active: readonly string[];
+    readonly promoted: readonly string[];
+  };
+  /** There is proof that the node was off at time `at`, from a fence device, its watchdog or an operator. */
+  'confirmed-off': { readonly at: number };
+  frozen: unknown;
+  thawed: unknown;
+  'daemon-started': unknown;
+  'daemon-ended': { readonly how: DaemonEnd };
+  /** The node's state machine has processed an input. */
+  stepped: { readonly machine: NodeMachine };
+  /** The daemon is about to perform an effect. */
+  effect: { readonly effect: NodeEffect };
+  note: { readonly note: Note };
+  membership: { readonly membership: RingMembership };
+  delivered: { readonly from: NodeId; readonly payload: Uint8Array };
+  /** The scheduler has calculated a transition. */
+  decided: { readonly cib: Cib; readonly wallMs: number; readonly graph: TransitionGraph };
+  'operation-started': { readonly op: Operation };
+  /** An operation has ended while the daemon that started it was still running. A killed operation counts as failed. */
+  'operation-ended': { readonly op: Operation; readonly rc: number };
+  'service-started': OfResource;
+  /** The service has stopped, crashed or migrated. This event does not occur when the node loses power. */
+  'service-stopped': OfResource;
+  'service-promoted': OfResource;
+  'service-demoted': OfResource;
+  /** The node has told a device to switch off `run.target`. `victims` are the nodes that the plug really affects. */
+  'fence-ordered': { readonly run: FenceAgentRun; readonly victims: readonly string[] };
+  requested: { readonly id: string; readonly request: OperatorRequest | QuorumAsk };
+  answered: { readonly id: string; readonly answer: OperatorAnswer };
+};
+
+export type WorldEventKind = keyof Details;
+
+export type WorldEvent<Kind extends WorldEventKind> = Details[Kind] & { readonly node: NodeName };

@@ -1,0 +1,161 @@
+/** Simulates the PDUs and BMCs that fence agents talk to. Each has its own speed and its own faults. */
+import { nodeName, type Prng } from '@holdfast/base';
+import type { FenceAgentRun } from '@holdfast/fencing';
+import type { Context } from '../core/context.ts';
+import { drawFrom } from '../core/random.ts';
+import type { Range } from '../spec.ts';
+import type { Plug } from '../wiring.ts';
+import type { Hardware } from './hardware.ts';
+import type { Network } from './network.ts';
+
+export type DeviceBehavior = {
+  /** Time from the request until the device acts. */
+  readonly workMs: Range;
+  /** Time from the action until the agent has the response. */
+  readonly replyMs: Range;
+  /** Requests per thousand that never reach the device. */
+  readonly ignoredPerMille: number;
+  /** Requests per thousand that are executed but get no response. */
+  readonly unansweredPerMille: number;
+  /** A `lying` device reports success without switching anything. Its status queries are still correct. */
+  readonly result: 'correct' | 'lying' | 'failing';
+};
+
+const GOOD: DeviceBehavior = {
+  workMs: [20, 600],
+  replyMs: [1, 50],
+  ignoredPerMille: 0,
+  unansweredPerMille: 0,
+  result: 'correct',
+};
+
+export const DEVICE_BEHAVIORS = {
+  good: GOOD,
+  slow: { ...GOOD, workMs: [2000, 12_000], replyMs: [500, 3000] },
+  silent: { ...GOOD, ignoredPerMille: 1000 },
+  unreliable: { ...GOOD, ignoredPerMille: 300, unansweredPerMille: 500 },
+  lying: { ...GOOD, result: 'lying' },
+  failing: { ...GOOD, result: 'failing' },
+} as const satisfies Record<string, DeviceBehavior>;
+
+export type DeviceBehaviorName = keyof typeof DEVICE_BEHAVIORS;
+
+export type DeviceReply = { readonly code: number; readonly output: string };
+
+type Controller = { behavior: DeviceBehavior; readonly random: Prng };
+
+const STATUS_CODES = { on: 0, off: 2 };
+const SUCCESS: DeviceReply = { code: 0, output: '' };
+
+export class FenceDevices {
+  readonly #context: Context;
+  readonly #hardware: Hardware;
+  readonly #network: Network;
+  readonly #controllers = new Map<string, Controller>();
+
+  constructor(context: Context, hardware: Hardware, network: Network) {
+    this.#context = context;
+    this.#hardware = hardware;
+    this.#network = network;
+  }
+
+  /** Changes the behavior of a PDU or BMC. */
+  setBehavior(controller: string, behavior: DeviceBehaviorName | DeviceBehavior): void {
+    const chosen = typeof behavior === 'string' ? DEVICE_BEHAVIORS[behavior] : behavior;
+    this.#controller(controller).behavior = chosen;
+  }
+
+  heal(): void {
+    for (const controller of this.#controllers.values()) controller.behavior = GOOD;
+  }
+
+  /** Returns true if the start or monitor of the device's resource succeeds on the node. */
+  isUsable(caller: string, device: string): boolean {
+    return this.#plugsOf(device).every(({ controller }) => {
+      const { result, ignoredPerMille } = this.#controller(controller).behavior;
+      return (
+        this.#isReachable(caller, controller) && result !== 'failing' && ignoredPerMille < 1000
+      );
+    });
+  }
+
+  /** Returns the nodes whose power the run affects. */
+  victimsOf(run: FenceAgentRun): readonly string[] {
+    return this.#plugsUsedBy(run).flatMap(({ switches }) =>
+      this.#hardware.nodesPoweredBy(switches),
+    );
+  }
+
+  /** Runs a fence agent once. If the device does not respond, `reply` is never called. */
+  run(caller: string, run: FenceAgentRun, reply: (reply: DeviceReply) => void): void {
+    const { queue } = this.#context;
+    const name = (this.#plugsUsedBy(run)[0] ?? this.#plugsOf(run.device)[0])?.controller;
+    if (name === undefined) {
+      queue.after(1, () => {
+        reply({ code: 1, output: `${run.device} is not connected to anything` });
+      });
+      return;
+    }
+    const { behavior, random } = this.#controller(name);
+    if (!this.#isReachable(caller, name) || random.chance(behavior.ignoredPerMille, 1000)) return;
+    queue.after(drawFrom(random, behavior.workMs), () => {
+      if (!this.#hardware.isWorking(name)) return;
+      const result = this.#execute(run, behavior);
+      if (!this.#isReachable(caller, name) || random.chance(behavior.unansweredPerMille, 1000))
+        return;
+      queue.after(drawFrom(random, behavior.replyMs), () => {
+        reply(result);
+      });
+    });
+  }
+
+  #execute(run: FenceAgentRun, { result }: DeviceBehavior): DeviceReply {
+    if (result === 'failing') return { code: 1, output: 'the device reports an error' };
+    if (run.action === 'monitor') return SUCCESS;
+    if (run.action === 'list') {
+      const plugs = this.#plugsOf(run.device).flatMap(({ plug }) => plug ?? []);
+      return { code: 0, output: plugs.join('\n') };
+    }
+    const switched = this.#plugsUsedBy(run).map(({ switches }) => switches);
+    if (switched.length === 0) return { code: 1, output: `there is no outlet ${run.plug}` };
+    if (run.action === 'status') return this.#status(run, switched);
+    const states = { off: [false], on: [true], reboot: [false, true] }[run.action];
+    if (states === undefined) return { code: 1, output: `unknown action ${run.action}` };
+    if (result === 'correct')
+      for (const isOn of states) for (const name of switched) this.#hardware.switch(name, isOn);
+    return SUCCESS;
+  }
+
+  #status(run: FenceAgentRun, switched: readonly string[]): DeviceReply {
+    if (switched.some((name) => this.#hardware.isSwitchedOn(name)))
+      return { code: STATUS_CODES.on, output: 'Status: ON' };
+    for (const node of this.victimsOf(run))
+      if (!this.#hardware.isWorking(node))
+        this.#context.emit('confirmed-off', { node: nodeName(node), at: this.#context.now() });
+    return { code: STATUS_CODES.off, output: 'Status: OFF' };
+  }
+
+  #isReachable(caller: string, controller: string): boolean {
+    return this.#hardware.isWorking(controller) && this.#network.isConnected(caller, controller);
+  }
+
+  #plugsOf(device: string): readonly Plug[] {
+    return this.#hardware.wiring.plugs.filter((plug) => plug.device === device);
+  }
+
+  #plugsUsedBy({ device, plug }: FenceAgentRun): readonly Plug[] {
+    const names = plug.split(',');
+    return this.#plugsOf(device).filter(
+      (each) => each.plug === undefined || names.includes(each.plug),
+    );
+  }
+
+  #controller(name: string): Controller {
+    const found = this.#controllers.get(name) ?? {
+      behavior: GOOD,
+      random: this.#context.random(`device ${name}`),
+    };
+    this.#controllers.set(name, found);
+    return found;
+  }
+}

@@ -1,0 +1,102 @@
+/** Tracks which elements of the wiring have failed or are switched off, and derives what works and what is reachable. */
+import { assert } from '@holdfast/base';
+import type { Context } from '../core/context.ts';
+import type { Route, Wiring, WiringElement } from '../wiring.ts';
+
+/** `fence` if a fence device has caused the change. */
+type ChangeListener = (cause: 'supply' | 'fence') => void;
+
+export class Hardware {
+  readonly wiring: Wiring;
+  readonly #context: Context;
+  readonly #elements: ReadonlyMap<string, WiringElement>;
+  readonly #routes = new Map<string, Route[]>();
+  readonly #failed = new Set<string>();
+  /** The time at which each element that is switched off was switched off. */
+  readonly #offSince = new Map<string, number>();
+  readonly #listeners: ChangeListener[] = [];
+  readonly #working = new Map<string, boolean>();
+
+  constructor(context: Context, wiring: Wiring) {
+    this.#context = context;
+    this.wiring = wiring;
+    this.#elements = new Map(wiring.elements.map((element) => [element.name, element]));
+    for (const route of wiring.routes)
+      for (const key of [`${route.from} ${route.to}`, `${route.to} ${route.from}`])
+        this.#routes.set(key, [...(this.#routes.get(key) ?? []), route]);
+  }
+
+  onChange(listener: ChangeListener): void {
+    this.#listeners.push(listener);
+  }
+
+  fail(name: string): void {
+    assert(this.#elements.has(name), `the wiring has an element ${name}`);
+    if (this.#failed.has(name)) return;
+    this.#failed.add(name);
+    this.#changed(`${name} fails`, 'supply');
+  }
+
+  repair(name: string): void {
+    if (this.#failed.delete(name)) this.#changed(`${name} works again`, 'supply');
+  }
+
+  repairAll(): void {
+    for (const name of [...this.#failed]) this.repair(name);
+  }
+
+  /** Switches an outlet, or a node through its BMC. */
+  switch(name: string, isOn: boolean): void {
+    if (this.isSwitchedOn(name) === isOn) return;
+    if (isOn) this.#offSince.delete(name);
+    else this.#offSince.set(name, this.#context.now());
+    this.#changed(`${name} is switched ${isOn ? 'on' : 'off'}`, 'fence');
+  }
+
+  isSwitchedOn(name: string): boolean {
+    return !this.#offSince.has(name);
+  }
+
+  /** Returns the elements that are switched off, each with the time at which that happened. */
+  switchedOff(): ReadonlyMap<string, number> {
+    return this.#offSince;
+  }
+
+  /** Returns true if the element is intact, is switched on and has power. */
+  isWorking(name: string): boolean {
+    let isWorking = this.#working.get(name);
+    if (isWorking === undefined) {
+      const supplies = this.#elements.get(name)?.poweredBy ?? [];
+      const hasPower = supplies.length === 0 || supplies.some((each) => this.isWorking(each));
+      isWorking = hasPower && !this.#failed.has(name) && this.isSwitchedOn(name);
+      this.#working.set(name, isWorking);
+    }
+    return isWorking;
+  }
+
+  /** Returns true if a route between the two elements is intact. Without `link`, a route of any link counts. */
+  hasRoute(from: string, to: string, link?: number): boolean {
+    const routes = this.#routes.size === 0 ? undefined : this.#routes.get(`${from} ${to}`);
+    if (routes === undefined) return true;
+    return routes.some(
+      (route) =>
+        (link === undefined || link === (route.link ?? 0)) &&
+        route.via.every((each) => this.isWorking(each)),
+    );
+  }
+
+  /** Returns the nodes whose power depends on the element, at least in part. */
+  nodesPoweredBy(name: string): readonly string[] {
+    const dependsOn = (each: string): boolean =>
+      each === name || (this.#elements.get(each)?.poweredBy ?? []).some(dependsOn);
+    return this.wiring.elements
+      .filter((element) => element.kind === 'node' && dependsOn(element.name))
+      .map((element) => element.name);
+  }
+
+  #changed(text: string, cause: 'supply' | 'fence'): void {
+    this.#context.log('hardware', text);
+    this.#working.clear();
+    for (const listener of this.#listeners) listener(cause);
+  }
+}

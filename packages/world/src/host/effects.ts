@@ -1,0 +1,168 @@
+/** Performs the effects of one daemon's state machine. */
+import { type CallId, epochMs, milliseconds, type Note } from '@holdfast/base';
+import type { NodeEffect } from '@holdfast/node';
+import { schedule } from '@holdfast/scheduler';
+import type { AgentRunner } from '../agents/runner.ts';
+import type { Arbitrator } from '../arbitrator/arbitrator.ts';
+import type { DaemonEnd } from '../core/events.ts';
+import { drawFrom } from '../core/random.ts';
+import type { FenceDevices } from '../hardware/devices.ts';
+import type { DaemonSettings, Timing } from '../spec.ts';
+import type { Daemon } from './daemon.ts';
+import type { Disk } from './disk.ts';
+import type { Watchdog } from './watchdog.ts';
+
+export type EffectTargets = {
+  readonly daemon: Daemon;
+  readonly runner: AgentRunner;
+  readonly disk: Disk;
+  readonly watchdog: Watchdog | undefined;
+  readonly devices: FenceDevices;
+  readonly arbitrator: Arbitrator | undefined;
+  readonly timing: Timing;
+  /** The runs of fence agents that have not exited or been killed. */
+  readonly deviceCalls: Set<CallId>;
+  /** Returns the current contents of the host's corosync.conf. */
+  readonly readSettings: () => DaemonSettings;
+  readonly endDaemon: (how: DaemonEnd) => void;
+  readonly panic: () => void;
+};
+
+type Effect<Kind extends NodeEffect['kind']> = NodeEffect & { readonly kind: Kind };
+
+type Handlers = {
+  readonly [Kind in NodeEffect['kind']]: (effect: Effect<Kind>, targets: EffectTargets) => void;
+};
+
+const HANDLERS: Handlers = {
+  multicast: ({ payload, isSafe }, { daemon }) => {
+    daemon.ring.multicast(payload, isSafe);
+  },
+  'disk-prepare': writeToDisk,
+  'disk-commit': writeToDisk,
+  'disk-discard': writeToDisk,
+  'disk-store': writeToDisk,
+  'persist-quorum': ({ record }, { disk }) => {
+    disk.quorum = record;
+  },
+  'persist-attributes': ({ attributes }, { disk }) => {
+    disk.attributes = attributes;
+  },
+  'persist-fences': ({ text }, { disk }) => {
+    disk.fences = text;
+  },
+  'secret-file': ({ id }, { daemon, disk }) => {
+    daemon.input({
+      kind: 'secret-file-end',
+      id,
+      fault: disk.isFull ? 'no space left on device' : null,
+    });
+  },
+  'fenced-alive': ({ reaction }, { disk, endDaemon, panic }) => {
+    disk.attributes = undefined;
+    if (reaction === 'panic') panic();
+    else endDaemon('fenced');
+  },
+  leave: ({ isForced, stopped }, { disk, endDaemon }) => {
+    endDaemon(isForced === true ? 'forced' : 'left');
+    if (isForced !== true) Object.assign(disk, { attributes: undefined, stopped });
+  },
+  schedule: runScheduler,
+  answer: ({ id, answer }, { daemon: { requests, machine } }) => {
+    if (requests.delete(id)) machine.context.emit('answered', { node: machine.name, id, answer });
+  },
+  run: ({ call, op }, { runner, watchdog }) => {
+    watchdog?.beforeRunning(op.task);
+    runner.run(call, op);
+  },
+  kill: ({ call }, { runner }) => {
+    runner.kill(call);
+  },
+  repeat: ({ call, op, rc }, { runner }) => {
+    runner.repeat(call, op, rc);
+  },
+  'end-repeat': ({ call }, { runner }) => {
+    runner.endRepeat(call);
+  },
+  'run-device': runFenceAgent,
+  'kill-device': ({ call }, { deviceCalls }) => deviceCalls.delete(call),
+  'engage-watchdog': (_, { daemon, watchdog }) => watchdog?.engage(daemon),
+  'check-view': (_, { daemon }) => {
+    daemon.ring.refresh();
+    daemon.input({ kind: 'view-checked', voidUpTo: daemon.ring.voidUpTo() });
+  },
+  qdevice: ({ effect }, { daemon, arbitrator }) => arbitrator?.perform(daemon, effect),
+  reread: ({ of }, { daemon, readSettings }) => {
+    daemon.stagedSettings = readSettings();
+    const { quorum: config, qdevice } = daemon.stagedSettings.node;
+    daemon.input({
+      kind: 'reread',
+      of,
+      qdevice,
+      reading: { kind: 'config', config, digests: config.digests },
+    });
+  },
+  'take-over': (_, { daemon }) => {
+    daemon.settings = daemon.stagedSettings ?? daemon.settings;
+    daemon.input({ kind: 'token-time', tokenMs: daemon.settings.ring.tokenMs });
+    daemon.ring.configure(daemon.settings);
+  },
+  // Alerts and requests for another member's log do not affect any decision.
+  alert: () => undefined,
+  'member-message': () => undefined,
+  note: logNote,
+};
+
+export function performEffect(effect: NodeEffect, targets: EffectTargets): void {
+  (HANDLERS[effect.kind] as (effect: NodeEffect, targets: EffectTargets) => void)(effect, targets);
+}
+
+function writeToDisk(work: Parameters<Disk['submit']>[0], { daemon, disk }: EffectTargets): void {
+  disk.submit(work, (failure) => {
+    daemon.input({ kind: 'disk', token: work.token, failure });
+  });
+}
+
+function logNote(note: Note, { daemon: { machine } }: EffectTargets): void {
+  const { severity, event, text, fields } = note;
+  machine.context.emit('note', { node: machine.name, note });
+  // Every member logs each operation and membership, but one line is enough for the history.
+  const isDuplicate =
+    event === 'membership' || (event.startsWith('op-') && fields?.node !== machine.name);
+  if (severity !== 'debug' && !isDuplicate) machine.log(`[${event}] ${text}`);
+}
+
+function runScheduler({ seq, cib }: Effect<'schedule'>, { daemon, timing }: EffectTargets): void {
+  const { machine } = daemon;
+  const now = epochMs(machine.wallMs());
+  const { graph, notes, recheckAt } = schedule({ cib, now });
+  const recheckInMs =
+    recheckAt === undefined ? undefined : milliseconds(Math.max(0, recheckAt - now));
+  machine.context.emit('decided', { node: machine.name, cib, wallMs: now, graph });
+  daemon.later(drawFrom(machine.random, ...timing.scheduleMs), () => {
+    daemon.input({ kind: 'scheduled', seq, graph, notes, recheckInMs });
+  });
+}
+
+function runFenceAgent(
+  { call, run }: Effect<'run-device'>,
+  { daemon, devices, deviceCalls }: EffectTargets,
+): void {
+  const { machine } = daemon;
+  machine.log(`calls ${run.device}: ${run.action} ${run.plug}`);
+  if (run.action === 'off' || run.action === 'reboot')
+    machine.context.emit('fence-ordered', {
+      node: machine.name,
+      run,
+      victims: devices.victimsOf(run),
+    });
+  deviceCalls.add(call);
+  devices.run(machine.name, run, ({ code, output }) => {
+    if (!daemon.isAlive) return;
+    daemon.later(0, () => {
+      if (!deviceCalls.delete(call)) return;
+      machine.log(`${run.device} returns ${code} for ${run.action} ${run.plug}`);
+      daemon.input({ kind: 'device-result', call, code, output, timedOut: false });
+    });
+  });
+}

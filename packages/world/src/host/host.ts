@@ -1,0 +1,184 @@
+/** Simulates one node: a machine with a disk, services, possibly a watchdog, and usually a running daemon. */
+import type { OperatorRequest } from '@holdfast/controller';
+import type { QuorumAsk } from '@holdfast/quorum';
+import { AgentProcesses } from '../agents/processes.ts';
+import { AgentRunner, type RunnerParts } from '../agents/runner.ts';
+import { Services } from '../agents/services.ts';
+import type { Arbitrator } from '../arbitrator/arbitrator.ts';
+import type { Context } from '../core/context.ts';
+import type { DaemonEnd, PowerOffCause } from '../core/events.ts';
+import { drawFrom } from '../core/random.ts';
+import type { RingProvider } from '../ring/engine.ts';
+import type { DaemonSettings, HostSpec, Timing } from '../spec.ts';
+import { Daemon } from './daemon.ts';
+import { Disk } from './disk.ts';
+import { type EffectTargets, performEffect } from './effects.ts';
+import { Machine } from './machine.ts';
+import { Watchdog } from './watchdog.ts';
+
+export type HostEnvironment = Pick<RunnerParts, 'faults' | 'devices' | 'modelOf' | 'servicesOf'> & {
+  readonly rings: RingProvider;
+  readonly arbitrator: Arbitrator | undefined;
+  readonly timing: Timing;
+};
+
+/** A node that is frozen for this many token timeouts has been removed from the membership by its peers. */
+const OUTDATED_TOKENS = 1.5;
+
+const DAEMON_ENDS: Readonly<Record<DaemonEnd, string>> = {
+  crashed: 'the daemon crashes',
+  left: 'the daemon has left the cluster and exited',
+  forced: 'the daemon exits because its shutdown has timed out',
+  fenced: 'the daemon exits because the cluster considers this node fenced',
+};
+
+export class Host extends Machine {
+  readonly disk: Disk;
+  readonly services: Services = new Services(this);
+  readonly watchdog: Watchdog | undefined;
+  daemon: Daemon | undefined;
+  /** The contents of corosync.conf, which the daemon reads when it starts and when it reloads. */
+  settings: DaemonSettings;
+  readonly #spec: HostSpec;
+  readonly #environment: HostEnvironment;
+  readonly #processes = new AgentProcesses();
+  #incarnations = 0;
+  #isBooting = false;
+
+  constructor(context: Context, spec: HostSpec, environment: HostEnvironment) {
+    super(context, spec);
+    this.#spec = spec;
+    this.#environment = environment;
+    this.settings = spec.settings;
+    this.disk = new Disk(context, spec.name, spec.cibFile);
+    this.watchdog =
+      spec.watchdogMs &&
+      new Watchdog(this, spec.watchdogMs, () => {
+        this.reset('watchdog');
+      });
+    this.#boot(spec.startsAtMs ?? 0);
+  }
+
+  /** Powers on the host. The daemon starts after the machine has booted. */
+  powerOn(): void {
+    const bootMs = drawFrom(this.random, this.#environment.timing.bootMs);
+    this.setPower(true);
+    this.log(`is powered on; boots in ${bootMs} ms`);
+    this.context.emit('powered-on', { node: this.name });
+    this.#boot(bootMs);
+  }
+
+  powerOff(cause: PowerOffCause): void {
+    const [active, promoted] = [this.services.active(), this.services.promoted()];
+    this.log('loses power');
+    this.setPower(false);
+    this.daemon?.stop(false);
+    this.daemon = undefined;
+    this.disk.crash(true);
+    this.#processes.powerOff();
+    this.services.powerOff();
+    this.watchdog?.powerOff();
+    this.context.emit('powered-off', { node: this.name, cause, active, promoted });
+  }
+
+  /** Stops everything and reboots. */
+  reset(cause: PowerOffCause = 'panic'): void {
+    if (!this.isPowered()) return;
+    this.powerOff(cause);
+    this.powerOn();
+  }
+
+  /** Suspends all processes for `lengthMs`, as when a virtual machine is paused. */
+  freeze(lengthMs: number): void {
+    const { daemon } = this;
+    if (this.suspend(lengthMs) && daemon !== undefined)
+      daemon.isOutdated ||= lengthMs > OUTDATED_TOKENS * daemon.settings.ring.tokenMs;
+  }
+
+  /** Starts the daemon, unless it is running or the host is not able to start it. */
+  startDaemon(): void {
+    const isUp = this.isPowered() && !this.#isBooting && !this.isFrozen();
+    if (!isUp || this.daemon !== undefined || this.watchdog?.isArmed() === true) return;
+    this.#incarnations += 1;
+    this.log(`the daemon starts, incarnation ${this.#incarnations}`);
+    const daemon = new Daemon({
+      ...{
+        machine: this,
+        settings: this.settings,
+        storage: this.disk,
+        rings: this.#environment.rings,
+      },
+      incarnation: this.#incarnations,
+      guard: { watchdogMs: this.watchdog?.timeoutMs },
+      disk: { ...this.disk.readAtStart(), interrupted: this.#processes.recover() },
+      perform: (effect) => {
+        performEffect(effect, targets);
+      },
+    });
+    const targets = this.#targetsOf(daemon);
+    this.daemon = daemon;
+    this.context.emit('daemon-started', { node: this.name });
+    this.watchdog?.arm(daemon);
+    daemon.start();
+  }
+
+  /** Kills only the daemon. Its services and agents keep running. */
+  crashDaemon(): void {
+    this.#endDaemon('crashed');
+  }
+
+  /** Sends an operator's request to the daemon. Returns false if no daemon is running. */
+  request(id: string, request: OperatorRequest | QuorumAsk): boolean {
+    const { daemon } = this;
+    if (daemon === undefined) return false;
+    daemon.requests.add(id);
+    this.context.emit('requested', { node: this.name, id, request });
+    const isAboutVotes =
+      request.kind === 'unblock' || request.kind === 'expect' || request.kind === 'reload';
+    daemon.input(
+      isAboutVotes ? { kind: 'quorum-ask', id, ask: request } : { kind: 'request', id, request },
+    );
+    return true;
+  }
+
+  #boot(lengthMs: number): void {
+    this.#isBooting = true;
+    this.later(lengthMs, () => {
+      this.#isBooting = false;
+      this.startDaemon();
+    });
+  }
+
+  #targetsOf(daemon: Daemon): EffectTargets {
+    const runner = new AgentRunner(daemon, {
+      ...this.#environment,
+      services: this.services,
+      processes: this.#processes,
+      hasLauncher: this.#spec.hasLauncher === true,
+    });
+    return {
+      ...this.#environment,
+      ...{ daemon, runner, disk: this.disk, watchdog: this.watchdog, deviceCalls: new Set() },
+      readSettings: () => this.settings,
+      endDaemon: (how) => {
+        this.#endDaemon(how);
+      },
+      panic: () => {
+        this.reset();
+      },
+    };
+  }
+
+  #endDaemon(how: DaemonEnd): void {
+    const { daemon } = this;
+    if (daemon === undefined) return;
+    this.log(DAEMON_ENDS[how]);
+    daemon.stop(how === 'left');
+    this.daemon = undefined;
+    this.#environment.arbitrator?.closeConnections(daemon);
+    if (how !== 'crashed') this.#processes.killAll();
+    this.disk.crash(false);
+    this.watchdog?.toKeeper({ kind: how === 'left' ? 'goodbye' : 'daemon-lost' });
+    this.context.emit('daemon-ended', { node: this.name, how });
+  }
+}

@@ -1,0 +1,27 @@
+export type { AgentFault } from './agents/faults.ts';
+export type { AgentModel, AgentRun } from './agents/model.ts';
+export type { HeuristicsResult } from './arbitrator/arbitrator.ts';
+export { type OwnershipLimit, ownershipLimits, watchOwnership } from './checks/ownership.ts';
+export { Context, type Violation } from './core/context.ts';
+export { EventQueue } from './core/event-queue.ts';
+export type { DaemonEnd, PowerOffCause, WorldEvent, WorldEventKind } from './core/events.ts';
+export type { HistoryEvent } from './core/history.ts';
+export { between, drawFrom, pick, randomStream } from './core/random.ts';
+export {
+  DEVICE_BEHAVIORS,
+  type DeviceBehavior,
+  type DeviceBehaviorName,
+} from './hardware/devices.ts';
+export { GOOD_PATH, type PathQuality } from './hardware/network.ts';
+export type { Daemon } from './host/daemon.ts';
+export type { Host } from './host/host.ts';
+export type { DaemonSettings, HostSpec, Level, Range, Timing, WorldSpec } from './spec.ts';
+export {
+  ARBITRATOR,
+  type ElementKind,
+  type Plug,
+  type Route,
+  type Wiring,
+  type WiringElement,
+} from './wiring.ts';
+export { createWorld, type World } from './world.ts';

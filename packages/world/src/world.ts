@@ -1,0 +1,88 @@
+/** A simulated cluster in virtual time: hosts that run the daemon's own state machines, and the hardware around them. */
+import { assert } from '@holdfast/base';
+import { AgentFaults } from './agents/faults.ts';
+import type { AgentModel } from './agents/model.ts';
+import { serviceModel } from './agents/service-model.ts';
+import type { Services } from './agents/services.ts';
+import { Arbitrator } from './arbitrator/arbitrator.ts';
+import { Context } from './core/context.ts';
+import { FenceDevices } from './hardware/devices.ts';
+import { Hardware } from './hardware/hardware.ts';
+import { Network } from './hardware/network.ts';
+import { Host, type HostEnvironment } from './host/host.ts';
+import { ModelRings } from './ring/model-membership.ts';
+import { TotemRings } from './ring/totem-ring.ts';
+import type { WorldSpec } from './spec.ts';
+
+export class World extends Context {
+  readonly hardware: Hardware;
+  readonly network: Network;
+  readonly devices: FenceDevices;
+  /** Undefined if the cluster has no quorum device. */
+  readonly arbitrator: Arbitrator | undefined;
+  readonly hosts: readonly Host[];
+  readonly agentFaults = new AgentFaults();
+  /** Agent models by resource ID. A resource that is not listed is an ordinary service. */
+  readonly agentModels = new Map<string, AgentModel>();
+
+  constructor({ seed, level, hosts, wiring, timing }: WorldSpec) {
+    super(seed);
+    this.hardware = new Hardware(this, wiring);
+    this.network = new Network(this, this.hardware);
+    this.devices = new FenceDevices(this, this.hardware, this.network);
+    const hasArbitrator = hosts.some(({ settings }) => settings.node.qdevice !== undefined);
+    this.arbitrator = hasArbitrator ? new Arbitrator(this, this.hardware, this.network) : undefined;
+    const names = new Map(hosts.map(({ id, name }) => [id, name]));
+    const service = serviceModel(timing);
+    const environment: Omit<HostEnvironment, 'servicesOf'> = {
+      ...{ timing, devices: this.devices, arbitrator: this.arbitrator, faults: this.agentFaults },
+      rings:
+        level === 'packets'
+          ? new TotemRings(this.network, names)
+          : new ModelRings(this, this.network),
+      modelOf: ({ resource }) => this.agentModels.get(resource) ?? service,
+    };
+    this.hosts = hosts.map(
+      (spec) =>
+        new Host(this, spec, {
+          ...environment,
+          servicesOf: (node) => this.#reach(spec.name, node),
+        }),
+    );
+    this.hardware.onChange((cause) => {
+      for (const host of this.hosts) {
+        const hasPower = this.hardware.isWorking(host.name);
+        if (hasPower && !host.isPowered()) host.powerOn();
+        if (!hasPower && host.isPowered()) host.powerOff(cause);
+      }
+    });
+  }
+
+  host(name: string): Host {
+    const found = this.hosts.find((host) => host.name === name);
+    assert(found !== undefined, `the world has a host ${name}`);
+    return found;
+  }
+
+  /** Repairs the hardware, the network, the devices, the disks and the agents. Outlets that are off stay off. */
+  repairAll(): void {
+    this.network.heal();
+    this.devices.heal();
+    this.agentFaults.clear();
+    this.hardware.repairAll();
+    this.arbitrator?.heuristics.clear();
+    this.arbitrator?.start();
+    for (const host of this.hosts) host.disk.heal();
+  }
+
+  #reach(from: string, to: string): Services | undefined {
+    const host = this.host(to);
+    return host.isPowered() && !host.isFrozen() && this.network.isConnected(from, to)
+      ? host.services
+      : undefined;
+  }
+}
+
+export function createWorld(spec: WorldSpec): World {
+  return new World(spec);
+}

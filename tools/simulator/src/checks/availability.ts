@@ -1,0 +1,88 @@
+/**
+ * Checks that a single failure of a settled cluster costs only what it must: the failed node, or one side of a split.
+ * Steps that the manual describes as harmless may accompany the failure. Any other step ends the check until the
+ * cluster has settled again.
+ */
+import type { World } from '@holdfast/world';
+import { ARBITRATOR_TIMEOUT_MS } from '../cluster/corosync-conf.ts';
+import { type ClusterDesign, isPlainPair, nodeNames, type Step } from '../scenario/scenario.ts';
+
+type Episode = {
+  /** The sets of nodes that the failure may cost. All nodes that go down must be in one of them. */
+  affordable: readonly (readonly string[])[] | undefined;
+  hasOutage: boolean;
+  readonly victims: Set<string>;
+};
+
+export const NODE_FAILURES: readonly string[] = ['unplug', 'panic', 'crash-daemon', 'freeze'];
+export const HARMLESS_KINDS: readonly string[] = [
+  'write',
+  'drill',
+  'device-speed',
+  'set-transient-attribute',
+  'cleanup',
+];
+
+export class AvailabilityChecker {
+  readonly #world: World;
+  readonly #cluster: ClusterDesign;
+  #episode: Episode | undefined;
+
+  constructor(world: World, cluster: ClusterDesign) {
+    this.#world = world;
+    this.#cluster = cluster;
+    world.on('powered-off', ({ node }) => {
+      this.#onDown(node);
+    });
+  }
+
+  /** Starts an episode. The cluster must be idle, with no fault in effect. */
+  onSettled(): void {
+    this.#episode = { affordable: undefined, hasOutage: false, victims: new Set() };
+  }
+
+  onStep(step: Step, node: string): void {
+    const episode = this.#episode;
+    if (episode === undefined || HARMLESS_KINDS.includes(step.kind)) return;
+    if (
+      step.kind === 'restart-arbitrator' &&
+      (step.forMs ?? 0) < ARBITRATOR_TIMEOUT_MS &&
+      !episode.hasOutage
+    ) {
+      episode.hasOutage = true;
+      return;
+    }
+    episode.affordable = episode.affordable === undefined ? this.#costOf(step, node) : undefined;
+    if (episode.affordable === undefined) this.#episode = undefined;
+  }
+
+  /** Returns the sets of nodes that the step may cost, or undefined if the design makes no promise about it. */
+  #costOf({ kind, groups = [] }: Step, node: string): Episode['affordable'] {
+    const cluster = this.#cluster;
+    const all = nodeNames(cluster);
+    if (cluster.properties['no-quorum-policy'] === 'ignore' && !isPlainPair(cluster))
+      return undefined;
+    if (NODE_FAILURES.includes(kind)) return [[node]];
+    if (kind !== 'split' && kind !== 'isolate') return undefined;
+    const sides = kind === 'split' ? groups : [[node], all.filter((each) => each !== node)];
+    if (isPlainPair(cluster)) return [all.filter((each) => each !== cluster.delay?.node)];
+    const minority = sides.filter((side) => 2 * side.length < all.length);
+    if (cluster.arbitrator === 'lms') return sides;
+    if (minority.length > 0) return minority;
+    return cluster.arbitrator !== undefined || 'auto_tie_breaker' in cluster.quorum
+      ? sides
+      : undefined;
+  }
+
+  #onDown(node: string): void {
+    if (this.#episode === undefined) return;
+    const { affordable = [], victims } = this.#episode;
+    const lost = [...victims.add(node)];
+    if (affordable.some((nodes) => lost.every((each) => nodes.includes(each)))) return;
+    const allowed = affordable.map((nodes) => nodes.join(' and ')).join(', or ');
+    this.#world.report(
+      'one-survivor',
+      `${lost.join(' and ')} went down, but the failure may cost ${allowed === '' ? 'no node' : `only ${allowed}`}`,
+    );
+  }
+}

@@ -1,0 +1,131 @@
+/** Checks the operations that really run: their order, and that none is repeated or outdated. */
+import { OCF } from '@holdfast/base';
+import type { World } from '@holdfast/world';
+import { type ClusterDesign, primitivesOf } from '../scenario/scenario.ts';
+
+/** `then` needs `first`, in the promoted role if `needsPromotion` is set. */
+type Dependency = {
+  readonly first: string;
+  readonly then: string;
+  readonly needsPromotion: boolean;
+  readonly isColocated: boolean;
+};
+
+function dependenciesOf({ resources }: ClusterDesign): readonly Dependency[] {
+  return resources.flatMap((resource) => {
+    const [then = '', second] = primitivesOf(resource);
+    const found =
+      second === undefined
+        ? []
+        : [{ first: then, then: second, needsPromotion: false, isColocated: true }];
+    const earlier = resources.find(({ id }) => id === resource.after);
+    if (earlier === undefined) return found;
+    const first = primitivesOf(earlier).at(-1) ?? '';
+    return [
+      ...found,
+      {
+        first,
+        then,
+        needsPromotion: earlier.kind === 'promotable',
+        isColocated: resource.isColocated === true,
+      },
+    ];
+  });
+}
+
+/**
+ * Reports `order` if a resource starts before what it depends on is ready, or if a dependency is stopped underneath it.
+ * A resource is ready from the end of its start until the beginning of its stop. A crash does not change that, because
+ * the cluster cannot know of it in time.
+ */
+export function watchOrder(
+  world: World,
+  cluster: ClusterDesign,
+  isStopOrderWaived: () => boolean,
+): void {
+  const dependencies = dependenciesOf(cluster);
+  const roles = new Map<string, 'started' | 'promoted'>();
+  const isReady = (node: string, { first, needsPromotion }: Dependency): boolean =>
+    needsPromotion ? roles.get(`${node} ${first}`) === 'promoted' : roles.has(`${node} ${first}`);
+  world.on('operation-ended', ({ node, op: { resource, task }, rc }) => {
+    if (rc === OCF.promoted || (rc === OCF.ok && task === 'promote'))
+      roles.set(`${node} ${resource}`, 'promoted');
+    else if (rc === OCF.ok && ['start', 'monitor', 'migrate_from'].includes(task))
+      roles.set(`${node} ${resource}`, 'started');
+  });
+  world.on('daemon-started', ({ node }) => {
+    const { services } = world.host(node);
+    for (const { first } of dependencies)
+      if (services.get(first) === undefined) roles.delete(`${node} ${first}`);
+  });
+  const checkStart = (node: string, dependency: Dependency): void => {
+    const places = dependency.isColocated ? [node] : world.hosts.map(({ name }) => name);
+    if (places.some((place) => isReady(place, dependency))) return;
+    const { first, then, needsPromotion } = dependency;
+    world.report(
+      'order',
+      `${then} is started on ${node} before ${first} has been ${needsPromotion ? 'promoted' : 'started'}`,
+    );
+  };
+  const checkStop = (
+    node: string,
+    task: string,
+    { first, then, needsPromotion, isColocated }: Dependency,
+  ): void => {
+    const { services } = world.host(node);
+    const isInUse = needsPromotion
+      ? services.get(first)?.isPromoted === true
+      : task === 'stop' && services.get(first) !== undefined;
+    if (isColocated && isInUse && services.get(then) !== undefined && !isStopOrderWaived())
+      world.report(
+        'order',
+        `the ${task} of ${first} begins on ${node} while ${then}, which depends on it, is still active`,
+      );
+  };
+  world.on('operation-started', ({ node, op: { resource, task } }) => {
+    for (const dependency of dependencies) {
+      if (task === 'start' && resource === dependency.then) checkStart(node, dependency);
+      if ((task === 'stop' || task === 'demote') && resource === dependency.first)
+        checkStop(node, task, dependency);
+    }
+    if (task === 'stop') roles.delete(`${node} ${resource}`);
+    if (task === 'demote' && roles.has(`${node} ${resource}`))
+      roles.set(`${node} ${resource}`, 'started');
+  });
+}
+
+/** Reports `started-twice`, `overlap` if two agents run for one resource on one node, and `frozen-acts`. */
+export function watchOperations(world: World): void {
+  const running = new Map<string, string>();
+  const checkCurrent = (node: string, what: string): void => {
+    if (world.host(node).daemon?.isOutdated === true)
+      world.report(
+        'frozen-acts',
+        `${node} starts ${what}, which was requested before the host froze`,
+      );
+  };
+  world.on('effect', ({ node, effect }) => {
+    if (effect.kind === 'run') checkCurrent(node, `${effect.op.task} of ${effect.op.resource}`);
+  });
+  world.on('fence-ordered', ({ node, run }) => {
+    checkCurrent(node, `fencing of ${run.target}`);
+  });
+  world.on('operation-started', ({ node, op: { resource, task } }) => {
+    const other = running.get(`${node} ${resource}`);
+    running.set(`${node} ${resource}`, task);
+    if (other !== undefined)
+      world.report(
+        'overlap',
+        `the ${task} of ${resource} begins on ${node} while its ${other} is still running`,
+      );
+    if (task === 'start' && world.host(node).services.get(resource)?.isHealthy === true)
+      world.report(
+        'started-twice',
+        `${resource} is started on ${node} while already running there`,
+      );
+  });
+  world.on('operation-ended', ({ node, op }) => running.delete(`${node} ${op.resource}`));
+  world.on('daemon-started', ({ node }) => {
+    for (const key of running.keys()) if (key.startsWith(`${node} `)) running.delete(key);
+  });
+}

@@ -1,0 +1,82 @@
+/** Checks that the cluster acts only on proof: a node counts as down, and its resources are recovered, only if it was off. */
+import type { FenceHistoryEntry } from '@holdfast/controller';
+import type { OwnershipLimit, World } from '@holdfast/world';
+
+/**
+ * Reports `fenced-before-recovered` if a resource that a node lost with its power is started or promoted elsewhere
+ * without proof. No harm is done in that run, but the cluster could not have known that.
+ */
+export function watchRecovery(
+  world: World,
+  limits: ReadonlyMap<string, OwnershipLimit>,
+  isWaived: () => boolean,
+): void {
+  const losses = new Map<string, { readonly node: string; readonly at: number }>();
+  /** The latest time at which each node is known to have been off, or at which its current daemon started. */
+  const knownAt = new Map<string, number>();
+  const know = (node: string, at: number): void =>
+    void knownAt.set(node, Math.max(at, knownAt.get(node) ?? -1));
+  world.on('powered-off', ({ node, active, promoted }) => {
+    for (const resource of [...active.filter((each) => !limits.has(each)), ...promoted])
+      losses.set(resource, { node, at: world.now() });
+  });
+  world.on('confirmed-off', ({ node, at }) => {
+    know(node, at);
+  });
+  world.on('membership', ({ node, membership: { members } }) => {
+    for (const { id, name, daemon } of world.hosts)
+      if (daemon !== undefined && name !== node && members.includes(id))
+        know(name, daemon.startedAt);
+  });
+  const check = (node: string, resource: string): void => {
+    const loss = losses.get(resource);
+    losses.delete(resource);
+    if (
+      loss === undefined ||
+      loss.node === node ||
+      (knownAt.get(loss.node) ?? -1) >= loss.at ||
+      isWaived()
+    )
+      return;
+    const text = `${resource} is recovered on ${node}, but ${loss.node}, which lost power at ${loss.at} ms, has been neither confirmed off nor seen to restart`;
+    world.report('fenced-before-recovered', text);
+  };
+  world.on('service-started', ({ node, resource }) => {
+    if (!limits.has(resource)) check(node, resource);
+  });
+  world.on('service-promoted', ({ node, resource }) => {
+    check(node, resource);
+  });
+}
+
+/** Reports `false-confirmation` if fencing succeeds although the target has run a service the whole time. */
+export function watchConfirmations(world: World, isWaived: () => boolean): void {
+  const activeSince = new Map<string, number>();
+  const beganAt = new Map<string, number>();
+  const judged = new Set<string>();
+  const seen = new WeakSet<FenceHistoryEntry>();
+  world.on('service-started', ({ node, resource }) =>
+    activeSince.set(`${node} ${resource}`, world.now()),
+  );
+  const judge = ({ id, target, state }: FenceHistoryEntry): void => {
+    const began = beganAt.get(id) ?? world.now();
+    beganAt.set(id, began);
+    if (state !== 'done' || judged.has(id)) return;
+    judged.add(id);
+    const survivor = world
+      .host(target)
+      .services.active()
+      .find((each) => (activeSince.get(`${target} ${each}`) ?? 0) < began);
+    if (survivor !== undefined && !isWaived())
+      world.report(
+        'false-confirmation',
+        `${target} counts as fenced, but ${survivor} has been running there since before the fencing began`,
+      );
+  };
+  world.on('stepped', ({ machine }) => {
+    for (const entry of machine.controller.replica.fences) {
+      if (!seen.has(entry)) judge(entry);
+      seen.add(entry);
+    }
+  });
+}

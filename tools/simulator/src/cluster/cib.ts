@@ -1,0 +1,172 @@
+/** Builds the CIB of a simulated cluster. */
+import { newXmlElement, type XmlElement } from '@holdfast/cib';
+import {
+  type ClusterDesign,
+  isCloned,
+  isFencedByWatchdog,
+  nodeNames,
+  primitivesOf,
+  type ResourceDesign,
+  topIdOf,
+} from '../scenario/scenario.ts';
+import { deviceParameters, fencingLevels } from './fencing.ts';
+
+type Values = Readonly<Record<string, string>>;
+
+function nvSet(tag: string, id: string, values: Values): XmlElement[] {
+  const pairs = Object.entries(values).map(([name, value]) =>
+    newXmlElement('nvpair', { id: `${id}-${name}`, name, value }),
+  );
+  return pairs.length === 0 ? [] : [newXmlElement(tag, { id }, pairs)];
+}
+
+function operations(id: string, entries: readonly Values[]): XmlElement {
+  const ops = entries.map((entry, index) =>
+    newXmlElement('op', { id: `${id}-op-${index}`, interval: '0s', ...entry }),
+  );
+  return newXmlElement('operations', {}, ops);
+}
+
+export function primitiveElement(
+  id: string,
+  { kind, monitorS }: Omit<ResourceDesign, 'id'>,
+  meta: Values = {},
+): XmlElement {
+  const tasks = ['start', 'stop', ...(kind === 'promotable' ? ['promote', 'demote'] : [])];
+  return newXmlElement('primitive', { id, class: 'ocf', provider: 'holdfast', type: 'service' }, [
+    ...nvSet('meta_attributes', `${id}-meta`, {
+      ...meta,
+      ...(kind === 'migratable' && { 'allow-migrate': 'true' }),
+    }),
+    operations(id, [
+      { name: 'monitor', interval: `${monitorS}s`, timeout: '10s' },
+      ...(kind === 'promotable'
+        ? [{ name: 'monitor', interval: `${monitorS + 1}s`, timeout: '10s', role: 'Promoted' }]
+        : []),
+      ...tasks.map((name) => ({ name, timeout: '16s' })),
+    ]),
+  ]);
+}
+
+function resourceElement(resource: ResourceDesign, cluster: ClusterDesign): XmlElement {
+  const { id, kind } = resource;
+  const meta: Values = cluster.delay?.style === 'priority' ? { priority: '10' } : {};
+  const primitives = primitivesOf(resource).map((each) => primitiveElement(each, resource, meta));
+  if (kind === 'group') return newXmlElement('group', { id }, primitives);
+  const primitive = primitiveElement(id, resource, meta);
+  if (!isCloned(resource)) return primitive;
+  const cloneMeta = { interleave: 'true', ...(kind === 'promotable' && { promotable: 'true' }) };
+  return newXmlElement('clone', { id: topIdOf(resource) }, [
+    ...nvSet('meta_attributes', `${id}-clone-meta`, cloneMeta),
+    primitive,
+  ]);
+}
+
+function deviceElement(id: string, parameters: Values): XmlElement {
+  const type =
+    id === 'watchdog' ? 'fence-watchdog' : id.startsWith('bmc') ? 'fence-ipmi' : 'fence-pdu';
+  return newXmlElement(
+    'primitive',
+    { id, class: 'stonith', type },
+    nvSet('instance_attributes', `${id}-attributes`, parameters),
+  );
+}
+
+export function resourcesElement(cluster: ClusterDesign): XmlElement {
+  return newXmlElement('resources', {}, [
+    ...[...deviceParameters(cluster)].map(([id, parameters]) => deviceElement(id, parameters)),
+    ...cluster.resources.map((resource) => resourceElement(resource, cluster)),
+  ]);
+}
+
+function constraintsOf(resource: ResourceDesign, { resources }: ClusterDesign): XmlElement[] {
+  const { id, prefers, isColocated } = resource;
+  const rsc = topIdOf(resource);
+  const first = resources.find((each) => each.id === resource.after);
+  const found =
+    prefers === undefined
+      ? []
+      : [newXmlElement('rsc_location', { id: `l-${id}`, rsc, node: prefers, score: '150' })];
+  if (first === undefined) return found;
+  const isPromoted = first.kind === 'promotable';
+  const actions: Values = isPromoted ? { 'first-action': 'promote', 'then-action': 'start' } : {};
+  found.push(
+    newXmlElement('rsc_order', {
+      id: `o-${id}`,
+      first: topIdOf(first),
+      then: rsc,
+      kind: 'Mandatory',
+      ...actions,
+    }),
+  );
+  if (isColocated !== true) return found;
+  const primary = {
+    'with-rsc': topIdOf(first),
+    ...(isPromoted && { 'with-rsc-role': 'Promoted' }),
+  };
+  return [
+    ...found,
+    newXmlElement('rsc_colocation', { id: `c-${id}`, rsc, ...primary, score: 'INFINITY' }),
+  ];
+}
+
+export function constraintsElement(cluster: ClusterDesign): XmlElement {
+  return newXmlElement(
+    'constraints',
+    {},
+    cluster.resources.flatMap((resource) => constraintsOf(resource, cluster)),
+  );
+}
+
+function topologyElements(cluster: ClusterDesign): XmlElement[] {
+  const levels = nodeNames(cluster).flatMap((target) => {
+    const own = fencingLevels(cluster, target);
+    return (own.flat().length > 1 ? own : []).map((level, index) => {
+      const devices = level.map(({ id }) => id).join();
+      return newXmlElement('fencing-level', {
+        id: `${target}-${index + 1}`,
+        target,
+        index: String(index + 1),
+        devices,
+      });
+    });
+  });
+  return levels.length === 0 ? [] : [newXmlElement('fencing-topology', {}, levels)];
+}
+
+export function cibElement(cluster: ClusterDesign): XmlElement {
+  const { delay, watchdogMs = 0 } = cluster;
+  const properties = {
+    ...{ 'stonith-enabled': 'true', 'stonith-timeout': '20s', 'no-quorum-policy': 'stop' },
+    ...(isFencedByWatchdog(cluster) && { 'stonith-watchdog-timeout': `${2 * watchdogMs}ms` }),
+    ...(delay?.style === 'priority' && { 'priority-fencing-delay': `${delay.ms}ms` }),
+    ...cluster.properties,
+  };
+  const nodes = nodeNames(cluster).map((uname, index) =>
+    newXmlElement('node', { id: String(index + 1), uname }),
+  );
+  const configuration = newXmlElement('configuration', {}, [
+    newXmlElement(
+      'crm_config',
+      {},
+      nvSet('cluster_property_set', 'cib-bootstrap-options', properties),
+    ),
+    newXmlElement('nodes', {}, nodes),
+    resourcesElement(cluster),
+    constraintsElement(cluster),
+    ...topologyElements(cluster),
+    newXmlElement(
+      'rsc_defaults',
+      {},
+      nvSet('meta_attributes', 'rsc-options', cluster.resourceDefaults),
+    ),
+  ]);
+  const header = {
+    crm_feature_set: '3.19.0',
+    'validate-with': 'pacemaker-3.9',
+    admin_epoch: '0',
+    epoch: '7',
+    num_updates: '0',
+  };
+  return newXmlElement('cib', header, [configuration, newXmlElement('status')]);
+}

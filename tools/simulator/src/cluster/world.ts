@@ -1,0 +1,64 @@
+/** Builds the world of a scenario. */
+import { milliseconds, nodeName } from '@holdfast/base';
+import { encodeCibFile } from '@holdfast/cib';
+import { RING_PROTOCOL_VERSIONS } from '@holdfast/totem';
+import {
+  between,
+  createWorld,
+  type HostSpec,
+  randomStream,
+  type Timing,
+  type World,
+} from '@holdfast/world';
+import { NODE_NAMES, type Scenario } from '../scenario/scenario.ts';
+import { cibElement } from './cib.ts';
+import { daemonSettings } from './corosync-conf.ts';
+import { clusterWiring } from './fencing.ts';
+
+/** Some starts and stops are slow, so that faults often occur while one is in progress. */
+const TIMING: Timing = {
+  bootMs: [2000, 8000],
+  startMs: [
+    [10, 800],
+    [10, 800],
+    [10, 800],
+    [3000, 15_000],
+  ],
+  stopMs: [
+    [10, 500],
+    [10, 500],
+    [10, 500],
+    [1000, 8000],
+  ],
+  scheduleMs: [
+    [2, 10],
+    [2, 40],
+    [2, 40],
+    [2, 40],
+    [2, 40],
+    [2, 1500],
+  ],
+};
+
+export function worldOf({ seed, level, cluster }: Scenario): World {
+  const random = randomStream(seed, 'hosts');
+  const cibFile = encodeCibFile({ root: cibElement(cluster), term: 0 });
+  const hosts = daemonSettings(cluster).map((settings, index): HostSpec => {
+    const isLast = index === cluster.nodes - 1;
+    const newest = (isLast ? cluster.olderProtocol : undefined) ?? RING_PROTOCOL_VERSIONS.newest;
+    return {
+      id: settings.ring.self,
+      name: nodeName(NODE_NAMES[index] ?? ''),
+      settings: {
+        ...settings,
+        ring: { ...settings.ring, protocol: { ...RING_PROTOCOL_VERSIONS, newest } },
+      },
+      cibFile: isLast && cluster.hasBlankNode === true ? undefined : cibFile,
+      watchdogMs: cluster.watchdogMs === undefined ? undefined : milliseconds(cluster.watchdogMs),
+      startsAtMs: between(random, 0, 1000),
+      wallOffsetMs: between(random, -200, 200),
+      hasLauncher: cluster.hasLauncher === true,
+    };
+  });
+  return createWorld({ seed, level, hosts, wiring: clusterWiring(cluster), timing: TIMING });
+}

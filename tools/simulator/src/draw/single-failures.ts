@@ -1,0 +1,53 @@
+/** Draws scenarios in which the cluster settles between failures, so that the cost of each one can be checked. */
+import { between, drawFrom, pick } from '@holdfast/world';
+import { HARMLESS_KINDS, NODE_FAILURES } from '../checks/availability.ts';
+import { ARBITRATOR_TIMEOUT_MS } from '../cluster/corosync-conf.ts';
+import { nodeNames, type Scenario, type Step } from '../scenario/scenario.ts';
+import { stepKind } from '../steps/kinds.ts';
+import { AFTER_LOSS, type Drawing } from '../steps/step-kind.ts';
+import { aim, drawStep } from './steps.ts';
+
+/** Time for a node to boot and for the resources to settle after a failure has ended. */
+const RECOVERY_MS = 40_000;
+
+export function drawSingleFailures(
+  drawing: Drawing,
+  count: number,
+  isOnlySplits: boolean,
+): Pick<Scenario, 'steps' | 'lengthMs'> {
+  const { random, cluster, wiring } = drawing;
+  const failoverMs =
+    (cluster.delay?.ms ?? 0) + 4 * cluster.slowestDeviceMs + 2 * (cluster.watchdogMs ?? 0) + 8000;
+  const draw = (kind: string, atMs: number): Step =>
+    drawStep(drawing, kind, atMs, pick(random, nodeNames(cluster)));
+  const steps: Step[] = [];
+  let atMs = 100;
+  for (let index = 0; index < count; index += 1) {
+    const forMs = drawFrom(
+      random,
+      [100, 6000],
+      [3000, failoverMs],
+      [failoverMs, failoverMs + 5000],
+    );
+    const kind = isOnlySplits
+      ? 'split'
+      : pick(random, ['split', 'split', 'split', 'isolate', ...NODE_FAILURES]);
+    if (isOnlySplits)
+      for (const { controller } of wiring.plugs)
+        steps.push({ ...draw('device-speed', atMs), target: controller });
+    steps.push({ ...draw(kind, atMs + 3000), forMs });
+    const harmless = pick(
+      random,
+      HARMLESS_KINDS.filter((each) => stepKind(each).suits?.(cluster) !== false),
+    );
+    if (!isOnlySplits)
+      steps.push(aim(random, draw(harmless, atMs + 3000), pick(random, AFTER_LOSS)));
+    if (cluster.arbitrator !== undefined && random.chance(3, 4))
+      steps.push({
+        ...draw('restart-arbitrator', atMs + between(random, 1000, 9000)),
+        forMs: between(random, 10, ARBITRATOR_TIMEOUT_MS - 300),
+      });
+    atMs += 3000 + Math.max(forMs, failoverMs) + RECOVERY_MS;
+  }
+  return { steps: steps.sort((a, b) => a.atMs - b.atMs), lengthMs: atMs - RECOVERY_MS };
+}

@@ -1,0 +1,91 @@
+/**
+ * Simulates manual repairs. An operator switches on outlets that were left off. After the fault period, the operator
+ * also starts the daemons, restores the designed configuration and clears all failures.
+ */
+import { cibConfigurationElement, sameXml } from '@holdfast/cib';
+import type { Host } from '@holdfast/world';
+import { restoreDesign } from '../steps/cib-edits.ts';
+import type { Stage } from '../steps/step-kind.ts';
+
+const ROUND_MS = 2000;
+/** An outlet that has been off for this long is assumed to have been left off by mistake. */
+const OFF_MS_MAX = 20_000;
+
+export class Repairs {
+  readonly #stage: Stage;
+  readonly #onSwitchOn: (element: string) => void;
+  #phase: 'faults' | 'restoring' | 'done' = 'faults';
+
+  constructor(stage: Stage, onSwitchOn: (element: string) => void) {
+    this.#stage = stage;
+    this.#onSwitchOn = onSwitchOn;
+    this.#round();
+    // A fault that was in effect before the repair may still make an operation fail or a node restart afterward.
+    const redo = (): void => {
+      if (this.#phase === 'done') this.#phase = 'restoring';
+    };
+    stage.world.on('membership', redo);
+    stage.world.on('note', ({ note }) => {
+      if (note.event === 'op-failed') redo();
+    });
+  }
+
+  isDone(): boolean {
+    return this.#phase === 'done';
+  }
+
+  repairAll(): void {
+    const { world } = this.#stage;
+    world.log('world', 'all faults are repaired');
+    world.repairAll();
+    this.#phase = 'restoring';
+  }
+
+  #round(): void {
+    const { world } = this.#stage;
+    for (const [name, since] of [...world.hardware.switchedOff()]) {
+      if (world.now() - since < OFF_MS_MAX) continue;
+      world.log('operator', `switches ${name} on manually`);
+      this.#onSwitchOn(name);
+      world.hardware.switch(name, true);
+    }
+    if (this.#phase !== 'faults') for (const host of world.hosts) host.startDaemon();
+    if (this.#phase === 'restoring') this.#restore();
+    world.queue.after(ROUND_MS, () => {
+      this.#round();
+    });
+  }
+
+  #restore(): void {
+    const { world, cluster, operator } = this.#stage;
+    const host = world.hosts.find(isReady);
+    const current = host?.daemon?.node.controller.store.root;
+    if (host === undefined || current === undefined) return;
+    const restore = restoreDesign(cluster);
+    if (!sameXml(cibConfigurationElement(restore(current)), cibConfigurationElement(current))) {
+      operator.edit(host, 'restore the designed configuration', restore, { isReplacement: true });
+      return;
+    }
+    const isComplete = (): boolean =>
+      world.hosts.every(
+        (each) =>
+          isReady(each) &&
+          each.daemon?.node.controller.replica.seniority.length === world.hosts.length,
+      );
+    const wasComplete = isComplete();
+    operator.send(
+      host,
+      'clean up',
+      { kind: 'cleanup', resource: undefined, node: undefined, isOnlyFailed: true },
+      (answer) => {
+        if (answer.kind !== 'fault' && wasComplete && isComplete()) this.#phase = 'done';
+      },
+    );
+  }
+}
+
+function isReady({ daemon }: Host): boolean {
+  if (daemon?.isCurrent() !== true) return false;
+  const { view, quorum } = daemon.node.controller;
+  return view.kind === 'agreed' && quorum.quorate;
+}

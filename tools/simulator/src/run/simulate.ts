@@ -1,0 +1,191 @@
+/** Runs one scenario from the first start to the verdict. */
+import { InvariantError } from '@holdfast/base';
+import { readCibElement } from '@holdfast/cib';
+import { readNodeMachine } from '@holdfast/node';
+import { ownershipLimits, type Violation, watchOwnership, type World } from '@holdfast/world';
+import { AvailabilityChecker } from '../checks/availability.ts';
+import { differenceBetweenMembers, type Unsettled, whyNotIdle } from '../checks/converged.ts';
+import { watchDeliveryOrder } from '../checks/delivery-order.ts';
+import { DurabilityChecker } from '../checks/durability.ts';
+import { type ExplanationCounts, watchExplanations } from '../checks/explanations.ts';
+import { FencingChecker } from '../checks/fencing.ts';
+import { watchOperations, watchOrder } from '../checks/operations.ts';
+import { watchQuorum } from '../checks/quorum.ts';
+import { watchConfirmations, watchRecovery } from '../checks/recovery.ts';
+import { cibElement } from '../cluster/cib.ts';
+import { worldOf } from '../cluster/world.ts';
+import type { Scenario, Step } from '../scenario/scenario.ts';
+import type { Stage } from '../steps/step-kind.ts';
+import { AttributeAgents } from './attribute-agents.ts';
+import { Operator } from './operator.ts';
+import { Player } from './player.ts';
+import { Repairs } from './repairs.ts';
+import { Waivers } from './waivers.ts';
+
+/** Time limit for the cluster to settle, after its first start and after the repair. */
+const SETTLE_MS_MAX = 300_000;
+/** How long the cluster must stay idle to be considered settled. */
+const REST_MS = 2000;
+const CHECK_EVERY_MS = 500;
+
+export type Verdict = {
+  readonly world: World;
+  readonly violation: Violation | undefined;
+  /** The steps that took place, each with the unaimed step that does the same. */
+  readonly played: ReadonlyMap<Step, Step>;
+  /** The number of fencing operations that switched off a running node. */
+  readonly shots: number;
+  readonly explained: ExplanationCounts;
+};
+
+/** Runs the scenario. `observe` is called with the world before anything has happened in it. */
+export function simulate(scenario: Scenario, observe?: (world: World) => void): Verdict {
+  const run = new Run(scenario);
+  const { world } = run.stage;
+  observe?.(world);
+  try {
+    run.play();
+  } catch (cause) {
+    if (!(cause instanceof Error)) throw cause;
+    const frames = (cause.stack ?? '').split('\n').filter((line) => /^\s+at /.test(line));
+    const place = frames
+      .slice(0, 5)
+      .map((line) => line.trim().replace(/file:.*\/(?=packages|tools)/, ''))
+      .join(' ');
+    world.report(
+      'invariant',
+      `${cause instanceof InvariantError ? '' : `${cause.name}: `}${cause.message} (${place})`,
+    );
+  }
+  return {
+    world,
+    violation: world.violation,
+    played: run.player.played,
+    shots: run.fencing.count,
+    explained: run.explained,
+  };
+}
+
+class Run {
+  readonly stage: Stage;
+  readonly player: Player;
+  readonly fencing: FencingChecker;
+  readonly explained: ExplanationCounts;
+  readonly #scenario: Scenario;
+  readonly #availability: AvailabilityChecker;
+  readonly #repairs: Repairs;
+  #idleSince: number | undefined;
+  #unsettled: Unsettled | undefined;
+
+  constructor(scenario: Scenario) {
+    const { cluster } = scenario;
+    const world = worldOf(scenario);
+    const waivers = new Waivers(world);
+    this.#scenario = scenario;
+    this.stage = {
+      world,
+      cluster,
+      waivers,
+      operator: new Operator(world),
+      durability: new DurabilityChecker(world),
+    };
+    if (cluster.properties['no-quorum-policy'] === 'ignore')
+      waivers.waive('no-lone-fencing', 'quorum is ignored');
+    watchSafety(this.stage);
+    this.fencing = new FencingChecker(world, cluster, waivers);
+    this.explained = watchExplanations(world, scenario, this.fencing.requested);
+    this.#availability = new AvailabilityChecker(world, cluster);
+    this.player = new Player(this.stage, (step, node) => {
+      this.#idleSince = undefined;
+      this.#availability.onStep(step, node);
+    });
+    this.#repairs = new Repairs(this.stage, (element) => {
+      this.fencing.onManualSwitch(element);
+    });
+  }
+
+  play(): void {
+    const { world, cluster, durability } = this.stage;
+    world.log(
+      'world',
+      `${cluster.nodes} nodes, fencing by ${cluster.fencing}, resources ${cluster.resources.map(({ id }) => id).join(' ')}`,
+    );
+    if (!this.#settle('after its first start', () => undefined)) return;
+    const attributes = cluster.hasAttributeAgents === true ? new AttributeAgents(world) : undefined;
+    this.player.start(this.#scenario.steps);
+    const end = world.now() + this.#scenario.lengthMs;
+    while (world.now() < end)
+      if (!this.#advance(Math.min(CHECK_EVERY_MS, end - world.now()))) return;
+    this.player.end();
+    attributes?.end();
+    this.fencing.onRepair();
+    this.#repairs.repairAll();
+    this.#idleSince = undefined;
+    const unfinished = {
+      checker: 'liveness',
+      what: 'the operator has not finished the repairs',
+    } as const;
+    if (
+      !this.#settle('after the repair', () =>
+        this.#repairs.isDone() ? differenceBetweenMembers(world) : unfinished,
+      )
+    )
+      return;
+    const daemon = world.hosts[0]?.daemon;
+    if (daemon === undefined) return;
+    const { cib, root } = readNodeMachine(daemon.node);
+    durability.check(root);
+    attributes?.check(cib);
+    world.log('world', 'the cluster has settled');
+  }
+
+  /** Advances time, and tells the checks if the cluster is at rest. Returns false after a violation. */
+  #advance(lengthMs: number): boolean {
+    const { world, cluster } = this.stage;
+    if (!world.run(lengthMs)) return false;
+    this.#unsettled = whyNotIdle(world, cluster);
+    this.#idleSince = this.#unsettled === undefined ? (this.#idleSince ?? world.now()) : undefined;
+    if (this.#isAtRest() && this.player.isQuiet()) {
+      this.fencing.onIdle();
+      this.#availability.onSettled();
+    }
+    return true;
+  }
+
+  #isAtRest(): boolean {
+    return this.#idleSince !== undefined && this.stage.world.now() - this.#idleSince >= REST_MS;
+  }
+
+  #settle(when: string, remainingProblem: () => Unsettled | undefined): boolean {
+    const { world } = this.stage;
+    const end = world.now() + SETTLE_MS_MAX;
+    let problem: Unsettled | undefined;
+    while (world.now() < end) {
+      if (!this.#advance(CHECK_EVERY_MS)) return false;
+      problem =
+        this.#unsettled ??
+        (this.#isAtRest()
+          ? remainingProblem()
+          : { checker: 'liveness', what: 'it does not remain idle' });
+      if (problem === undefined) return true;
+    }
+    world.report(
+      problem?.checker ?? 'liveness',
+      `the cluster has not settled ${SETTLE_MS_MAX / 1000} s ${when}: ${problem?.what ?? ''}`,
+    );
+    return false;
+  }
+}
+
+/** Starts the checks that need nothing but the world's events. */
+function watchSafety({ world, cluster, waivers }: Stage): void {
+  const limits = ownershipLimits(readCibElement(cibElement(cluster)).cib.configuration);
+  const isOwnershipWaived = (): boolean => waivers.has('one-owner');
+  watchOwnership(world, limits, isOwnershipWaived);
+  watchRecovery(world, limits, isOwnershipWaived);
+  watchConfirmations(world, isOwnershipWaived);
+  watchOrder(world, cluster, () => waivers.has('stop-order'));
+  watchOperations(world);
+  watchQuorum(world, cluster, waivers);
+  watchDeliveryOrder(world);
+}

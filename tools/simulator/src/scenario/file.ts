@@ -1,0 +1,158 @@
+/** Reads and writes scenario files. */
+import { errorMessage, fail, ok, type Result } from '@holdfast/base';
+import { Ajv, type ErrorObject } from 'ajv';
+import { daemonSettings } from '../cluster/corosync-conf.ts';
+import { STEP_KINDS } from '../steps/kinds.ts';
+import {
+  FENCING_DESIGNS,
+  MOMENTS,
+  NODE_NAMES,
+  nodeNames,
+  RESOURCE_KINDS,
+  type Scenario,
+} from './scenario.ts';
+
+/** A scenario, optionally with a description of the bug that it reproduced. */
+export type ScenarioFile = Scenario & { readonly description?: string };
+
+const DAY_MS = 86_400_000;
+const STEPS_MAX = 10_000;
+const SELECTORS = ['@dc', '@owner', '@actor', '@other'];
+
+const TEXT = { type: 'string' };
+const FLAG = { type: 'boolean' };
+const ID = { type: 'string', pattern: '^[a-z][a-z0-9]*$' };
+const OPTIONS = { type: 'object', additionalProperties: TEXT };
+const NODE = { enum: NODE_NAMES };
+const integer = (minimum: number, maximum: number): object => ({
+  type: 'integer',
+  minimum,
+  maximum,
+});
+const TIME = integer(0, DAY_MS);
+
+function object(required: object, optional: object = {}): object {
+  return {
+    type: 'object',
+    required: Object.keys(required),
+    additionalProperties: false,
+    properties: { ...required, ...optional },
+  };
+}
+
+const RESOURCE = object(
+  { id: ID, kind: { enum: RESOURCE_KINDS }, monitorS: integer(1, 3600) },
+  { after: ID, isColocated: FLAG, prefers: NODE },
+);
+
+const CLUSTER = object(
+  {
+    ...{
+      nodes: integer(2, NODE_NAMES.length),
+      tokenMs: integer(500, 60_000),
+      links: integer(1, 8),
+      quorum: OPTIONS,
+    },
+    ...{
+      fencing: { enum: FENCING_DESIGNS },
+      slowestDeviceMs: integer(20, DAY_MS),
+      properties: OPTIONS,
+      resourceDefaults: OPTIONS,
+    },
+    resources: { type: 'array', minItems: 1, maxItems: 100, items: RESOURCE },
+  },
+  {
+    ...{
+      arbitrator: { enum: ['ffsplit', 'lms'] },
+      heuristics: { enum: ['on', 'sync'] },
+      watchdogMs: integer(1000, DAY_MS),
+    },
+    ...{
+      hasBlankNode: FLAG,
+      olderProtocol: integer(2, 8),
+      hasLauncher: FLAG,
+      hasAttributeAgents: FLAG,
+    },
+    delay: object({ node: NODE, ms: TIME, style: { enum: ['base', 'range', 'priority'] } }),
+  },
+);
+
+const STEP = object(
+  { atMs: TIME, kind: { enum: Object.keys(STEP_KINDS) } },
+  {
+    ...{ when: { enum: MOMENTS }, delayMs: TIME, forMs: TIME, target: TEXT, value: TEXT },
+    ...{
+      node: { enum: [...NODE_NAMES, ...SELECTORS] },
+      peer: { enum: [...NODE_NAMES, ...SELECTORS] },
+    },
+    groups: { type: 'array', items: { type: 'array', items: NODE } },
+  },
+);
+
+const SCHEMA = object(
+  {
+    ...{
+      seed: integer(0, 2 ** 32 - 1),
+      level: { enum: ['packets', 'memberships'] },
+      lengthMs: TIME,
+      cluster: CLUSTER,
+    },
+    steps: { type: 'array', maxItems: STEPS_MAX, items: STEP },
+  },
+  { description: TEXT },
+);
+
+/** Parses a scenario file, or returns a message that names the invalid entry. */
+export function parseScenario(text: string): Result<ScenarioFile, string> {
+  const validate = new Ajv({ verbose: true }).compile<ScenarioFile>(SCHEMA);
+  try {
+    const value: unknown = JSON.parse(text.replace(/^\uFEFF/, ''));
+    if (!validate(value)) return fail((validate.errors ?? []).map(describeError).join('; '));
+    daemonSettings(value.cluster);
+    const problem = unknownNode(value);
+    return problem === undefined ? ok(value) : fail(problem);
+  } catch (cause) {
+    return fail(errorMessage(cause));
+  }
+}
+
+function unknownNode({ cluster, steps }: Scenario): string | undefined {
+  const known = [...nodeNames(cluster), ...SELECTORS];
+  for (const [index, { node, peer, groups = [] }] of steps.entries()) {
+    const name = [node, peer, ...groups.flat()].find(
+      (each) => each !== undefined && !known.includes(each),
+    );
+    if (name !== undefined)
+      return `steps/${index} names ${name}, but the nodes of this cluster are ${nodeNames(cluster).join(', ')}`;
+  }
+  return undefined;
+}
+
+function describeError({
+  instancePath,
+  message = 'is invalid',
+  params,
+  data,
+}: ErrorObject): string {
+  const place = instancePath === '' ? 'the scenario' : instancePath.slice(1);
+  const { additionalProperty, allowedValues } = params as {
+    additionalProperty?: string;
+    allowedValues?: string[];
+  };
+  if (additionalProperty !== undefined)
+    return `${place} has the unknown field "${additionalProperty}"`;
+  if (allowedValues !== undefined)
+    return `${place} is ${JSON.stringify(data)}, but must be one of ${allowedValues.join(', ')}`;
+  return typeof data === 'object'
+    ? `${place} ${message}`
+    : `${place} is ${JSON.stringify(data)}, but ${message}`;
+}
+
+/** Formats a scenario as JSON with one step per line. */
+export function formatScenario({ steps, ...head }: ScenarioFile): string {
+  const lines = steps.map((step) => `    ${JSON.stringify(step)}`).join(',\n');
+  return JSON.stringify(head, undefined, 2).replace(
+    /\n}$/,
+    () => `,\n  "steps": [\n${lines}\n  ]\n}\n`,
+  );
+}

@@ -1,0 +1,158 @@
+/** A scenario: a cluster and a list of faults and operator actions. It is plain data, which is stored as JSON. */
+import type { Level } from '@holdfast/world';
+
+export const NODE_NAMES = ['haone', 'hatwo', 'hathree', 'hafour', 'hafive'] as const;
+
+/** How the nodes are fenced. In a name with `then`, the second part is the second fencing level. */
+export const FENCING_DESIGNS = [
+  'shared-pdu',
+  'pdu-per-node',
+  'bmc',
+  'dual-pdu',
+  'bmc-then-pdu',
+  'bmc-then-dual-pdu',
+  'watchdog',
+  'pdu-then-watchdog',
+] as const;
+
+export type FencingDesign = (typeof FENCING_DESIGNS)[number];
+
+export const RESOURCE_KINDS = ['service', 'group', 'migratable', 'clone', 'promotable'] as const;
+
+export type ResourceDesign = {
+  /** The ID of the primitive. A group has the primitives `ID-1` and `ID-2`. */
+  readonly id: string;
+  readonly kind: (typeof RESOURCE_KINDS)[number];
+  readonly monitorS: number;
+  /** An earlier resource that must be running, or promoted if it is promotable, before this one starts. */
+  readonly after?: string;
+  /** Whether this resource must run on the same node as the one named by `after`. */
+  readonly isColocated?: boolean;
+  readonly prefers?: string;
+};
+
+/** The delay that protects one node of a pair in a network split. */
+export type FenceDelay = {
+  readonly node: string;
+  readonly ms: number;
+  /** `range` adds a random delay to the fixed one, and `priority` uses `priority-fencing-delay`. */
+  readonly style: 'base' | 'range' | 'priority';
+};
+
+export type ClusterDesign = {
+  readonly nodes: number;
+  readonly tokenMs: number;
+  /** The number of redundant links between the nodes. */
+  readonly links: number;
+  /** The options in the `quorum` section of corosync.conf, such as `wait_for_all`. */
+  readonly quorum: Readonly<Record<string, string>>;
+  readonly arbitrator?: 'ffsplit' | 'lms';
+  readonly heuristics?: 'on' | 'sync';
+  readonly fencing: FencingDesign;
+  readonly delay?: FenceDelay;
+  /** The time that a working fence device may need. The timeouts are configured accordingly. */
+  readonly slowestDeviceMs: number;
+  /** The timeout of the nodes' watchdogs. A cluster may have watchdogs without using them for fencing. */
+  readonly watchdogMs?: number;
+  readonly properties: Readonly<Record<string, string>>;
+  readonly resourceDefaults: Readonly<Record<string, string>>;
+  readonly resources: readonly ResourceDesign[];
+  /** Whether the last node has no configuration until it joins the cluster. */
+  readonly hasBlankNode?: boolean;
+  /** The newest ring protocol of the last node until it is upgraded, if it runs an older release. */
+  readonly olderProtocol?: number;
+  readonly hasLauncher?: boolean;
+  /** Whether agents keep setting transient node attributes. */
+  readonly hasAttributeAgents?: boolean;
+};
+
+/** The moments at which a step can be aimed. */
+export const MOMENTS = [
+  'view-change',
+  'view-agreed',
+  'flush',
+  'commit',
+  'decision',
+  'fence',
+  'fence-confirmed',
+  'start',
+  'stop',
+  'promote',
+  'demote',
+  'migration',
+  'boot',
+  'leave',
+] as const;
+
+export type Moment = (typeof MOMENTS)[number];
+
+/** One fault or operator action. Each kind uses only some of the fields. */
+export type Step = {
+  /** The time since the cluster first settled. */
+  readonly atMs: number;
+  readonly kind: string;
+  /** If set, the step waits from `atMs` on for this moment, and then for `delayMs`. */
+  readonly when?: Moment;
+  readonly delayMs?: number;
+  /**
+   * The affected node: a name, `@dc`, `@owner` (of the first resource), `@actor` (the node on which the awaited moment
+   * occurs) or `@other` (the node after the actor).
+   */
+  readonly node?: string;
+  /** A second node, such as the one on which the operator enters the command. */
+  readonly peer?: string;
+  readonly groups?: readonly (readonly string[])[];
+  /** The resource or the hardware element that the step applies to. */
+  readonly target?: string;
+  readonly value?: string;
+  /** The time after which the fault is repaired or the action is undone. */
+  readonly forMs?: number;
+};
+
+export type Scenario = {
+  /** The seed of the timing: the delays of networks, disks, devices and agents. */
+  readonly seed: number;
+  readonly level: Level;
+  readonly cluster: ClusterDesign;
+  readonly steps: readonly Step[];
+  /** The time from the first settled state until all faults are repaired. */
+  readonly lengthMs: number;
+};
+
+export function nodeNames({ nodes }: Pick<ClusterDesign, 'nodes'>): readonly string[] {
+  return NODE_NAMES.slice(0, nodes);
+}
+
+export function primitivesOf({ id, kind }: ResourceDesign): readonly string[] {
+  return kind === 'group' ? [`${id}-1`, `${id}-2`] : [id];
+}
+
+export function isCloned({ kind }: ResourceDesign): boolean {
+  return kind === 'clone' || kind === 'promotable';
+}
+
+/** Returns the ID of the outermost element of the resource, which constraints refer to. */
+export function topIdOf(resource: ResourceDesign): string {
+  return isCloned(resource) ? `${resource.id}-clone` : resource.id;
+}
+
+export function isFencedByWatchdog({ fencing }: Pick<ClusterDesign, 'fencing'>): boolean {
+  return fencing.endsWith('watchdog');
+}
+
+export function isPlainPair({
+  nodes,
+  arbitrator,
+}: Pick<ClusterDesign, 'nodes' | 'arbitrator'>): boolean {
+  return nodes === 2 && arbitrator === undefined;
+}
+
+/** Returns true if `wait_for_all` is in effect. It is the default of a pair without an arbitrator. */
+export function waitsForAll(cluster: ClusterDesign): boolean {
+  return (cluster.quorum['wait_for_all'] ?? (isPlainPair(cluster) ? '1' : '0')) === '1';
+}
+
+/** Returns true if the quorum options let less than half of the configured nodes continue. */
+export function lowersExpectedVotes({ quorum }: ClusterDesign): boolean {
+  return 'last_man_standing' in quorum || 'allow_downscale' in quorum;
+}

@@ -1,0 +1,114 @@
+/** Reduces a failing scenario to a minimal one that violates the same check. */
+import { simulate } from '../run/simulate.ts';
+import {
+  type ClusterDesign,
+  NODE_NAMES,
+  primitivesOf,
+  type Scenario,
+  type Step,
+  topIdOf,
+} from './scenario.ts';
+
+/** Maximum number of runs for one scenario. The result of the last successful run is returned in any case. */
+const RUNS_MAX = 600;
+
+type Reduction = (scenario: Scenario) => Iterable<Scenario>;
+
+const REDUCTIONS: readonly Reduction[] = [withFewerSteps, withSimplerCluster, withShorterTimes];
+
+/** Returns the smallest scenario found in which `checker` still reports the first violation. */
+export function shrink(
+  scenario: Scenario,
+  checker: string,
+  onProgress?: (smaller: Scenario) => void,
+): Scenario {
+  let best = scenario;
+  let runs = 0;
+  const accepts = (candidate: Scenario): boolean => {
+    runs += 1;
+    if (runs > RUNS_MAX || simulate(candidate).violation?.checker !== checker) return false;
+    best = candidate;
+    onProgress?.(best);
+    return true;
+  };
+  const reduce = (reduction: Reduction): boolean => {
+    for (const candidate of reduction(best)) if (accepts(candidate)) return true;
+    return false;
+  };
+  unaimed(best).some(accepts);
+  for (let isSmaller = true; isSmaller;) {
+    isSmaller = false;
+    for (const reduction of REDUCTIONS) while (reduce(reduction)) isSmaller = true;
+  }
+  return best;
+}
+
+/** Returns the scenario with only the steps that took place: first at fixed times and on named nodes, then as drawn. */
+function unaimed(scenario: Scenario): readonly Scenario[] {
+  const { played } = simulate(scenario);
+  const named = [...played].map(([step, fixed]) => (step.when === undefined ? fixed : step));
+  return [[...played.values()], named, [...played.keys()]].map((steps) => ({ ...scenario, steps }));
+}
+
+/** Removes halves, quarters and so on down to single steps (delta debugging). */
+function* withFewerSteps(scenario: Scenario): Iterable<Scenario> {
+  const { steps } = scenario;
+  for (let size = Math.ceil(steps.length / 2); size >= 1; size >>= 1)
+    for (let end = steps.length; end > 0; end -= size)
+      yield {
+        ...scenario,
+        steps: [...steps.slice(0, Math.max(0, end - size)), ...steps.slice(end)],
+      };
+}
+
+function without<Value extends object>(value: Value, key: string): Value {
+  return Object.fromEntries(Object.entries(value).filter(([name]) => name !== key)) as Value;
+}
+
+function* simplerClusters(cluster: ClusterDesign, steps: readonly Step[]): Iterable<ClusterDesign> {
+  for (const key of [
+    'hasAttributeAgents',
+    'hasLauncher',
+    'hasBlankNode',
+    'olderProtocol',
+    'heuristics',
+  ])
+    if (key in cluster) yield without(cluster, key);
+  for (const section of ['properties', 'resourceDefaults'] as const)
+    for (const key of Object.keys(cluster[section]))
+      yield { ...cluster, [section]: without(cluster[section], key) };
+  for (const resource of cluster.resources) {
+    const others = cluster.resources.filter((each) => each !== resource);
+    const ids = [topIdOf(resource), ...primitivesOf(resource)];
+    const isNeeded =
+      others.some(({ after }) => after === resource.id) ||
+      steps.some(({ target = '' }) => ids.includes(target));
+    if (others.length > 0 && !isNeeded) yield { ...cluster, resources: others };
+  }
+  if (cluster.links > 1) yield { ...cluster, links: 1 };
+}
+
+function* withSimplerCluster(scenario: Scenario): Iterable<Scenario> {
+  const { steps } = scenario;
+  for (const cluster of simplerClusters(scenario.cluster, steps)) yield { ...scenario, cluster };
+  for (const [index, step] of steps.entries())
+    if (step.peer !== undefined && (step.peer === NODE_NAMES[0] || step.kind !== 'cut-one-way'))
+      yield { ...scenario, steps: steps.with(index, without(step, 'peer')) };
+}
+
+/** Ends the fault period earlier, and shortens the pauses between steps. */
+function* withShorterTimes(scenario: Scenario): Iterable<Scenario> {
+  const { steps, lengthMs } = scenario;
+  const lastMs = Math.max(0, ...steps.map(({ atMs }) => atMs));
+  if (lengthMs - lastMs > 4000)
+    yield { ...scenario, lengthMs: lastMs + ((lengthMs - lastMs) >> 1) };
+  for (const { atMs } of steps) {
+    const previousMs = Math.max(0, ...steps.map((step) => step.atMs).filter((each) => each < atMs));
+    const savedMs = (atMs - previousMs) >> 1;
+    if (savedMs < 2000) continue;
+    const moved = steps.map((step) =>
+      step.atMs < atMs ? step : { ...step, atMs: step.atMs - savedMs },
+    );
+    yield { ...scenario, steps: moved, lengthMs: lengthMs - savedMs };
+  }
+}

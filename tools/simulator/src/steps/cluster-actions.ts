@@ -1,0 +1,239 @@
+/** Operator actions that leave the configuration alone. */
+import { type Host, pick, type World } from '@holdfast/world';
+import { daemonSettings } from '../cluster/corosync-conf.ts';
+import { OPERATOR_USER } from '../run/operator.ts';
+import { primitivesOf } from '../scenario/scenario.ts';
+import { isUpToDate, send } from './configuration-actions.ts';
+import { startDaemonAfterward } from './host-faults.ts';
+import {
+  type Action,
+  AFTER_LOSS,
+  AFTER_MOVE,
+  type Drawing,
+  drawLongDuration,
+  type StepKind,
+  type StepKinds,
+} from './step-kind.ts';
+
+function drawPrimitive({ random, cluster }: Drawing): { target: string } {
+  return { target: pick(random, cluster.resources.flatMap(primitivesOf)) };
+}
+
+/** Defines a cleanup. Half of them are limited to one resource, and the value `node` limits one to the step's node. */
+function cleanup(verb: string, isOnlyFailed: boolean): StepKind {
+  return {
+    weight: 7,
+    isExplainable: true,
+    causes: AFTER_MOVE,
+    methods: ['resource.cleanup'],
+    draw: (drawing) => ({
+      ...(drawing.random.chance(1, 2) && drawPrimitive(drawing)),
+      value: pick(drawing.random, ['all', 'all', 'node']),
+    }),
+    apply: (action) => {
+      const { target: resource, value } = action.step;
+      const node = value === 'node' ? action.host.name : undefined;
+      send(action, `${verb} ${resource ?? 'all resources'} on ${node ?? 'all nodes'}`, {
+        kind: 'cleanup',
+        resource,
+        node,
+        isOnlyFailed,
+      });
+    },
+  };
+}
+
+/** Confirms that a node is off, but only if that is true. The operator's word is void if the node boots meanwhile. */
+function confirmOff({ world, operator, peer, waivers }: Action): void {
+  const target = world.hosts.find((host) => !host.isPowered());
+  const terminal = operator.terminal(peer);
+  if (target === undefined || terminal === undefined) return;
+  let isAnswered = false;
+  world.emit('confirmed-off', { node: target.name, at: world.now() });
+  world.on('daemon-started', ({ node }) => {
+    if (node === target.name && !isAnswered)
+      waivers.waive('one-owner', `${node} has booted while an operator confirms that it is off`);
+  });
+  operator.send(
+    terminal,
+    `confirm that ${target.name} is off`,
+    { kind: 'confirm-fenced', node: target.name, by: OPERATOR_USER },
+    () => {
+      isAnswered = true;
+    },
+  );
+}
+
+/** Returns the members of the host's view if no other node runs a daemon or a service, and undefined otherwise. */
+function membersIfAlone(world: World, host: Host | undefined): readonly Host[] | undefined {
+  const view = host?.daemon?.node.controller.view;
+  if (view?.kind !== 'agreed') return undefined;
+  const absent = world.hosts.filter(({ id }) => !view.members.includes(id));
+  const isIdle = absent.every(
+    ({ daemon, services }) => daemon === undefined && services.active().length === 0,
+  );
+  return isIdle && absent.length > 0
+    ? world.hosts.filter((each) => !absent.includes(each))
+    : undefined;
+}
+
+/** Defines an override of quorum. The operator first checks on site that the absent nodes are not running. */
+function quorumOverride(kind: 'unblock' | 'expect'): StepKind {
+  return {
+    weight: 8,
+    suits: isUpToDate,
+    causes: AFTER_LOSS,
+    methods: [`quorum.${kind}`],
+    apply: ({ world, operator, peer, waivers, durability }) => {
+      const terminal = operator.terminal(peer);
+      const members = membersIfAlone(world, terminal);
+      if (terminal?.daemon === undefined || members === undefined) return;
+      for (const guarantee of ['one-quorum', 'no-lone-fencing'] as const)
+        waivers.waive(guarantee, 'an operator overrides quorum');
+      durability.onQuorumOverride(terminal.daemon.node.controller.store.root);
+      for (const { name } of world.hosts.filter((host) => !members.includes(host)))
+        world.emit('confirmed-off', { node: name, at: world.now() });
+      if (kind === 'unblock') operator.send(terminal, 'quorum unblock', { kind });
+      else
+        operator.send(terminal, `quorum expected ${members.length}`, {
+          kind,
+          votes: members.length,
+        });
+    },
+  };
+}
+
+export const CLUSTER_ACTIONS: StepKinds = {
+  cleanup: cleanup('clean up', true),
+  refresh: cleanup('refresh', false),
+  'fail-resource': {
+    weight: 3,
+    causes: AFTER_MOVE,
+    methods: ['resource.fail'],
+    draw: drawPrimitive,
+    apply: (action) => {
+      const {
+        host,
+        step: { target = '' },
+      } = action;
+      send(action, `mark ${target} as failed on ${host.name}`, {
+        kind: 'fail-resource',
+        resource: target,
+        node: host.name,
+      });
+    },
+  },
+  'stop-daemon': {
+    weight: 12,
+    isExplainable: true,
+    causes: ['stop', 'demote', 'leave', 'leave', 'view-change', 'start'],
+    methods: ['cluster.stop'],
+    draw: drawLongDuration,
+    apply: (action) => {
+      if (action.host.daemon !== undefined)
+        action.operator.send(action.host, 'stop the daemon', { kind: 'stop' });
+      startDaemonAfterward(action);
+    },
+  },
+  /** Installs the current release on every node. It takes effect when a daemon is next started. */
+  upgrade: {
+    weight: 6,
+    suits: (cluster) => !isUpToDate(cluster),
+    apply: ({ world }) => {
+      world.log('operator', 'installs the current release');
+      for (const host of world.hosts) {
+        const { protocol: _, ...ring } = host.settings.ring;
+        host.settings = { ...host.settings, ring };
+      }
+    },
+  },
+  /** Changes the token timeout in every node's corosync.conf, and reloads it. */
+  reload: {
+    weight: 3,
+    suits: isUpToDate,
+    methods: ['corosync.reload'],
+    draw: ({ random }) => ({ value: pick(random, ['1000', '1200', '1500']) }),
+    apply: (action) => {
+      const { world, cluster, step } = action;
+      const settings = daemonSettings({ ...cluster, tokenMs: Number(step.value) });
+      for (const [index, host] of world.hosts.entries())
+        host.settings = settings[index] ?? host.settings;
+      send(action, `reload corosync.conf with token ${step.value ?? ''}`, { kind: 'reload' });
+    },
+  },
+  fence: {
+    weight: 4,
+    isExplainable: true,
+    causes: AFTER_LOSS,
+    methods: ['fence.request'],
+    draw: ({ random }) => ({ value: pick(random, ['reboot', 'off']) }),
+    apply: (action) => {
+      const how = action.step.value === 'off' ? 'off' : 'reboot';
+      send(action, `fence ${action.host.name} (${how})`, {
+        kind: 'fence',
+        node: action.host.name,
+        action: how,
+      });
+    },
+  },
+  drill: {
+    weight: 2,
+    isExplainable: true,
+    methods: ['fence.drill'],
+    apply: (action) => {
+      send(action, `test the fencing of ${action.host.name}`, {
+        kind: 'drill',
+        node: action.host.name,
+        device: undefined,
+      });
+    },
+  },
+  'confirm-off': {
+    weight: 6,
+    isExplainable: true,
+    causes: ['decision', 'start', 'promote'],
+    methods: ['fence.confirm'],
+    apply: confirmOff,
+  },
+  unblock: quorumOverride('unblock'),
+  'expect-votes': quorumOverride('expect'),
+  'set-transient-attribute': {
+    weight: 2,
+    isExplainable: true,
+    methods: ['attribute.update', 'attribute.refresh'],
+    draw: ({ random }) => ({ value: pick(random, ['1', '2', 'refresh']) }),
+    apply: (action) => {
+      const {
+        host,
+        step: { value },
+      } = action;
+      const set = { kind: 'set', name: { exact: 'load' }, node: host.name, value } as const;
+      send(action, `load=${value ?? ''} on ${host.name}`, {
+        kind: 'update-attributes',
+        update: value === 'refresh' ? { kind: 'refresh' } : set,
+      });
+    },
+  },
+  'set-secret': {
+    weight: 1,
+    methods: ['resource.secret'],
+    draw: drawPrimitive,
+    apply: (action) => {
+      const secret = { resource: action.step.target ?? '', parameter: 'password', value: 'secret' };
+      send(action, `set a secret of ${secret.resource}`, {
+        kind: 'write-secret',
+        isForMembers: true,
+        ...secret,
+      });
+    },
+  },
+  'review-lost-changes': {
+    weight: 1,
+    isExplainable: true,
+    apply: (action) => {
+      send(action, 'mark the replaced configurations as reviewed', {
+        kind: 'see-lost-configurations',
+      });
+    },
+  },
+};

@@ -1,0 +1,23 @@
+/** All kinds of steps, by name. */
+import { CLUSTER_ACTIONS } from './cluster-actions.ts';
+import { CONFIGURATION_ACTIONS } from './configuration-actions.ts';
+import { HOST_FAULTS } from './host-faults.ts';
+import { NETWORK_FAULTS } from './network-faults.ts';
+import type { StepKind, StepKinds } from './step-kind.ts';
+
+export const FAULTS: StepKinds = { ...HOST_FAULTS, ...NETWORK_FAULTS };
+
+export const OPERATOR_ACTIONS: StepKinds = { ...CONFIGURATION_ACTIONS, ...CLUSTER_ACTIONS };
+
+export const STEP_KINDS: StepKinds = { ...FAULTS, ...OPERATOR_ACTIONS };
+
+export function stepKind(name: string): StepKind {
+  const kind = STEP_KINDS[name];
+  if (kind === undefined) throw new Error(`there is no kind of step named ${name}`);
+  return kind;
+}
+
+/** Returns true if the check of the explanations understands the consequences of the kind. */
+export function isExplainableKind(name: string): boolean {
+  return name in FAULTS ? name !== 'stall' : stepKind(name).isExplainable === true;
+}

@@ -3,6 +3,7 @@ export { everyFenceDevice, readFencingConfig } from './configuration.ts';
 export { randomFenceDelay } from './delays.ts';
 export {
   isRetryableFencingFailure,
+  fenceAgentDelayMs,
   fenceDeviceActionLimit,
   fenceDeviceTimeoutMs,
   fenceDeviceParametersFor,

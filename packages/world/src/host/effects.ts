@@ -1,5 +1,6 @@
 /** Performs the effects of one daemon's state machine. */
 import { type CallId, epochMs, milliseconds, type Note } from '@holdfast/base';
+import { fenceAgentDelayMs } from '@holdfast/fencing';
 import type { NodeEffect } from '@holdfast/node';
 import { schedule } from '@holdfast/scheduler';
 import type { AgentRunner } from '../agents/runner.ts';
@@ -144,7 +145,20 @@ function runScheduler({ seq, cib }: Effect<'schedule'>, { daemon, timing }: Effe
   });
 }
 
-function runFenceAgent(
+/** An agent waits for its `delay` parameter on the calling node, so the command is never sent if that node is fenced. */
+function runFenceAgent(effect: Effect<'run-device'>, targets: EffectTargets): void {
+  const { call, run } = effect;
+  const isFencing = run.action === 'off' || run.action === 'reboot';
+  const delayMs = isFencing ? fenceAgentDelayMs({ ...run, id: run.device }) : 0;
+  targets.deviceCalls.add(call);
+  if (delayMs === 0) callDevice(effect, targets);
+  else
+    targets.daemon.later(delayMs, () => {
+      if (targets.deviceCalls.has(call)) callDevice(effect, targets);
+    });
+}
+
+function callDevice(
   { call, run }: Effect<'run-device'>,
   { daemon, devices, deviceCalls }: EffectTargets,
 ): void {
@@ -156,7 +170,6 @@ function runFenceAgent(
       run,
       victims: devices.victimsOf(run),
     });
-  deviceCalls.add(call);
   devices.run(machine.name, run, ({ code, output }) => {
     if (!daemon.isAlive) return;
     daemon.later(0, () => {

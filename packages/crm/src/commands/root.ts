@@ -18,6 +18,7 @@ import {
   JSON_OPTION,
   type ShellLevel,
 } from '../core/level.ts';
+import { analyzeCommand } from './analyze/definition.ts';
 import { optionsCommand } from './options.ts';
 import { reportCommand } from './report/command.ts';
 import { SIMULATE_OPTIONS } from './simulate/table.ts';
@@ -51,6 +52,7 @@ export const rootLevel: ShellLevel = {
       options: SIMULATE_OPTIONS,
       run: runSimulate,
     }),
+    analyzeCommand,
     defineShellCommand({
       names: 'explain',
       help: 'Explains the state of a resource, a node or the cluster, and how to change it.',

@@ -81,7 +81,7 @@ function withSecretsOf(
   return faults.length === 0 ? ok(restored) : fail(faults);
 }
 
-function readTextObjects(text: string): Result<readonly TextObject[], readonly TextFault[]> {
+export function readTextObjects(text: string): Result<readonly TextObject[], readonly TextFault[]> {
   const objects: TextObject[] = [];
   const faults: TextFault[] = [];
   let comments: string[] = [];
@@ -136,11 +136,9 @@ async function putAll(
   cib: XmlElement,
   objects: readonly TextObject[],
 ): Promise<Result<XmlElement, readonly TextFault[]>> {
-  const ranked = objects.map((object) => ({ object, rank: rankOf(object.parsed) }));
   let next = cib;
   const faults: TextFault[] = [];
-  for (const { object } of ranked.sort((a, b) => a.rank - b.rank)) {
-    const { line, words, comments, parsed } = object;
+  for (const { line, words, comments, parsed } of inDependencyOrder(objects)) {
     const checked = await checkObject(shell, next, parsed, words);
     const errors = checked.ok ? [] : checked.fault.map(describeObjectFault);
     if (!checked.ok && !shell.options.isForced) {
@@ -157,6 +155,11 @@ async function putAll(
     else if (faults.length === 0) faults.push({ line, text: put.fault });
   }
   return faults.length === 0 ? ok(next) : fail(faults);
+}
+
+export function inDependencyOrder(objects: readonly TextObject[]): readonly TextObject[] {
+  const ranked = objects.map((object) => ({ object, rank: rankOf(object.parsed) }));
+  return ranked.sort((a, b) => a.rank - b.rank).map(({ object }) => object);
 }
 
 function rankOf(parsed: ParsedCrmObject): number {

@@ -1,0 +1,220 @@
+/** Runs every failure of a design through the simulation, and collects the results. */
+import { fail, ok, type Result } from '@holdfast/base';
+import { clusterOption, metaOption } from '@holdfast/cib';
+import { fenceHeadStartMs } from '@holdfast/fencing';
+import type { Level } from '@holdfast/world';
+import { type Advice, advise } from './advice/advise.ts';
+import { addFencingDelay, isSameFix } from './advice/fixes.ts';
+import type { Design } from './design/design.ts';
+import { type Failure, failuresOf, serviceRowStatements } from './failures.ts';
+import { type Finding, wiringFindings } from './findings.ts';
+import { pairsOf } from './pairs.ts';
+import { runScenario, type ScenarioResult } from './run/scenario.ts';
+import { startSimulation } from './run/simulation.ts';
+import { shortListOf } from './text.ts';
+
+/** `label` is the row's number, such as `7`, or `3+7` for a pair of failures. */
+export type PlannedRow = { readonly label: string; readonly failures: readonly Failure[] };
+
+export type Row = PlannedRow & ScenarioResult;
+
+/** A design whose simulated cluster has started, with the failures to analyze. */
+export type Plan = {
+  readonly design: Design;
+  /** The nodes on which each service is available before a failure. */
+  readonly placement: ReadonlyMap<string, readonly string[]>;
+  readonly rows: readonly PlannedRow[];
+  readonly assumptions: readonly string[];
+  readonly limitations: readonly string[];
+};
+
+/** The single failures that have the same problem and the same fix. */
+export type WeakPoint = Advice & { readonly rows: readonly Row[] };
+
+export type Analysis = Omit<Plan, 'rows'> & {
+  readonly rows: readonly Row[];
+  /** Undefined unless pairs were requested. */
+  readonly pairs: readonly Row[] | undefined;
+  readonly weakPoints: readonly WeakPoint[];
+  readonly findings: readonly Finding[];
+  readonly isUnsafe: boolean;
+};
+
+export type Progress = {
+  readonly stage: 'single' | 'pairs';
+  readonly done: number;
+  readonly total: number;
+};
+
+const ROWS_MAX = 200;
+/** Pairs are limited to this many single failures, which give at most a few thousand combinations. */
+const PAIRED_ROWS_MAX = 70;
+
+/** Starts the simulated cluster once. Fails if the cluster cannot run anything, or if it has too many failures. */
+export function planAnalysis(design: Design, { withPairs = false } = {}): Result<Plan, string> {
+  const { world, recording } = startSimulation(design, { seed: 1, level: levelOf(design, 1) });
+  const placement = new Map([...recording.watched].map(([{ id }, nodes]) => [id, nodes]));
+  if (world.violation !== undefined)
+    return fail(`the simulated cluster fails without any fault: ${world.violation.text}`);
+  if (placement.size === 0)
+    return fail(
+      'the simulated cluster starts none of its resources, so no failure can be analyzed; check the configuration with "crm verify" and "crm simulate"',
+    );
+  const running = { ...design, services: [...recording.watched.keys()] };
+  const rows = failuresOf(running).map((failure, index) => ({
+    label: String(index + 1),
+    failures: [failure],
+  }));
+  const most = withPairs ? PAIRED_ROWS_MAX : ROWS_MAX;
+  if (rows.length > most)
+    return fail(
+      `the design has ${rows.length} single failures, but at most ${most} can be analyzed${withPairs ? ' in pairs' : ''}; describe fewer parts in the wiring file`,
+    );
+  const idle = design.services.filter(({ id }) => !placement.has(id));
+  const disabled = idle.filter(({ meta }) => metaOption(meta, 'target-role') === 'Stopped');
+  const missing = idle.filter((service) => !disabled.includes(service));
+  const statement = (text: string, services: typeof idle): readonly string[] =>
+    services.length === 0
+      ? []
+      : [
+          `${text}: ${shortListOf(
+            services.map(({ id }) => id),
+            8,
+          )}.`,
+        ];
+  const sampled = serviceRowStatements(running);
+  return ok({
+    ...{ design, placement, rows },
+    assumptions: [
+      ...design.assumptions,
+      'Every resource agent works correctly, and any node may be promoted. Data and its replication are not simulated.',
+      ...sampled.assumptions,
+      ...statement('These resources stay disabled', disabled),
+    ],
+    limitations: [
+      ...design.limitations,
+      ...sampled.limitations,
+      ...statement('These resources do not start or are not promoted in the simulation', missing),
+    ],
+  });
+}
+
+/** The real ring protocol is too slow for pairs of failures and for large clusters, which use its model instead. */
+function levelOf({ nodes }: Design, failures: number): Level {
+  return failures === 1 && nodes.length <= 3 ? 'packets' : 'memberships';
+}
+
+export function runRow(design: Design, row: PlannedRow): Row {
+  return { ...row, ...runScenario(design, row.failures, levelOf(design, row.failures.length)) };
+}
+
+/** Finds a row by its number or ID. Two of them, joined by `+`, select a pair of failures. */
+export function findRow({ rows }: Plan, name: string): PlannedRow | undefined {
+  const parts = name
+    .split('+')
+    .map((part) =>
+      rows.find(({ label, failures }) => [label, failures[0]?.id].includes(part.trim())),
+    );
+  const found = parts.filter((part) => part !== undefined);
+  if (found.length !== parts.length || found.length > 2) return undefined;
+  return {
+    label: found.map(({ label }) => label).join('+'),
+    failures: found.flatMap(({ failures }) => failures),
+  };
+}
+
+/** Yields before each row, so that the caller can show the progress or stop. */
+export function* analyze(plan: Plan, { withPairs = false } = {}): Generator<Progress, Analysis> {
+  const rows = yield* runRows(plan.design, plan.rows, 'single');
+  const pairs = withPairs ? yield* runRows(plan.design, pairsOf(rows), 'pairs') : undefined;
+  const all = [...rows, ...(pairs ?? [])];
+  const findings = [...wiringFindings(plan.design), ...raceFindings(plan, rows)];
+  const unsettled = all
+    .filter(({ outcome }) => outcome.cause === 'unsettled')
+    .map(({ label }) => label);
+  return {
+    ...{ ...plan, rows, pairs, findings },
+    limitations: [
+      ...plan.limitations,
+      ...(unsettled.length === 0
+        ? []
+        : [
+            `The simulation reached its limit before the cluster was stable, in row ${shortListOf(unsettled)}.`,
+          ]),
+    ],
+    weakPoints: weakPointsOf(plan, rows, findings),
+    isUnsafe:
+      all.some(({ outcome }) => outcome.verdict === 'unsafe') ||
+      findings.some(({ isUnsafe }) => isUnsafe),
+  };
+}
+
+function* runRows(
+  design: Design,
+  planned: readonly PlannedRow[],
+  stage: Progress['stage'],
+): Generator<Progress, readonly Row[]> {
+  const rows: Row[] = [];
+  for (const row of planned) {
+    yield { stage, done: rows.length, total: planned.length };
+    rows.push(runRow(design, row));
+  }
+  return rows;
+}
+
+function busiestNode({ design, placement }: Plan): Design['nodes'][number] {
+  const load = (node: string): number =>
+    [...placement.values()].filter((nodes) => nodes.includes(node)).length;
+  return design.nodes.reduce((best, node) => (load(node) > load(best) ? node : best));
+}
+
+/** A few runs rarely hit the moment at which two random delays are equal, so the delays themselves are compared. */
+function raceFindings(plan: Plan, rows: readonly Row[]): readonly Finding[] {
+  const { configuration, nodes, services } = plan.design;
+  const [one, other] = nodes;
+  const outcomes = rows.map(({ outcome }) => outcome);
+  const isLucky =
+    outcomes.some(({ isContested, switchedOff }) => isContested && switchedOff.length > 0) &&
+    !outcomes.some(({ cause }) => cause === 'mutual-fencing');
+  if (one === undefined || other === undefined || nodes.length > 2 || !isLucky) return [];
+  const hasPriority =
+    clusterOption(configuration, 'priority-fencing-delay') > 0 &&
+    services.some(({ meta }) => metaOption(meta, 'priority') > 0);
+  if (
+    hasPriority ||
+    Math.max(
+      fenceHeadStartMs(configuration, one, other),
+      fenceHeadStartMs(configuration, other, one),
+    ) > 0
+  )
+    return [];
+  const node = busiestNode(plan);
+  const text =
+    'After a split, both nodes try to fence each other, and their delays can be equal. Both nodes can then be switched off, although this did not occur in the simulated runs.';
+  return [
+    { kind: 'fence-race', isUnsafe: false, node, text, fix: addFencingDelay(plan.design, node) },
+  ];
+}
+
+function weakPointsOf(
+  plan: Plan,
+  rows: readonly Row[],
+  findings: readonly Finding[],
+): readonly WeakPoint[] {
+  const points = new Map<string, WeakPoint>();
+  const busiest = busiestNode(plan);
+  for (const row of rows) {
+    const [failure] = row.failures;
+    const advice =
+      failure && advise({ design: plan.design, findings, busiest, failure, outcome: row.outcome });
+    if (advice === undefined) continue;
+    const key = JSON.stringify(advice);
+    points.set(key, { ...advice, rows: [...(points.get(key)?.rows ?? []), row] });
+  }
+  const isUnsafe = (point: WeakPoint): number =>
+    Number(point.rows.some(({ outcome }) => outcome.verdict === 'unsafe'));
+  const sorted = [...points.values()].sort((a, b) => isUnsafe(b) - isUnsafe(a));
+  // Problems with the same fix follow each other, so that the report can print the fix once.
+  const rank = ({ fix }: WeakPoint): number => sorted.findIndex((each) => isSameFix(each.fix, fix));
+  return sorted.toSorted((a, b) => rank(a) - rank(b));
+}

@@ -1,0 +1,13 @@
+export {
+  type Analysis,
+  analyze,
+  findRow,
+  type Plan,
+  planAnalysis,
+  type Progress,
+  type Row,
+  runRow,
+} from './analyze.ts';
+export { type Design, type DesignInput, readDesign } from './design/design.ts';
+export { analysisJson, storyJson } from './report/json.ts';
+export { formatAnalysis, formatStory, formatWiring } from './report/text.ts';

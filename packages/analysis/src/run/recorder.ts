@@ -1,0 +1,162 @@
+/** Follows the events of one simulated cluster: which services are available, and which nodes are switched off. */
+import type { PowerOffCause, World } from '@holdfast/world';
+import type { Service } from '../design/services.ts';
+
+/** A period in which a service was not available. `until` is undefined while it lasts. */
+export type Outage = {
+  readonly service: string;
+  readonly from: number;
+  until: number | undefined;
+  nodes: readonly string[];
+};
+
+export type PowerOff = {
+  readonly node: string;
+  readonly cause: PowerOffCause;
+  readonly at: number;
+};
+
+/** A command to switch off `target`. `isAlive` is true if the target was running normally at that moment. */
+export type FenceCommand = {
+  readonly by: string;
+  readonly target: string;
+  readonly victims: readonly string[];
+  readonly isAlive: boolean;
+};
+
+export type Recording = {
+  /** The services that were available before the failure, with the nodes on which they were. */
+  watched: ReadonlyMap<Service, readonly string[]>;
+  readonly outages: Outage[];
+  readonly powerOffs: PowerOff[];
+  readonly commands: FenceCommand[];
+  /** Pairs of the form `NODE TARGET`, for each node that has decided to fence another. */
+  readonly decisions: Set<string>;
+  /** The nodes that have power but have not yet started their daemon. */
+  readonly booting: Set<string>;
+  /** The resources that have an operation in progress, by node. */
+  readonly operations: Map<string, Set<string>>;
+  /** The nodes on which the stop of a service has failed. */
+  readonly failedStops: Set<string>;
+  /** The targets for which all fencing levels have failed since the cluster last changed. */
+  readonly unfenceable: Set<string>;
+  /** The time of the last event that can lead to further ones. */
+  changedAt: number;
+};
+
+/** Returns the nodes on which the service does its work: it runs there and, if it can be promoted, is promoted. */
+export function servingNodes({ hosts }: World, { id, isPromotable }: Service): readonly string[] {
+  return hosts
+    .filter((host) => {
+      const service = host.isFrozen() ? undefined : host.services.get(id);
+      return service?.isHealthy === true && (!isPromotable || service.isPromoted);
+    })
+    .map(({ name }) => name);
+}
+
+export function startRecording(world: World): Recording {
+  const recording: Recording = {
+    ...{
+      watched: new Map(),
+      outages: [],
+      powerOffs: [],
+      commands: [],
+      decisions: new Set(),
+      changedAt: 0,
+    },
+    ...{
+      booting: new Set(),
+      operations: new Map(),
+      failedStops: new Set(),
+      unfenceable: new Set(),
+    },
+  };
+  const changed = (): void => {
+    recording.changedAt = world.now();
+    recording.unfenceable.clear();
+    updateOutages(world, recording);
+  };
+  recordNodes(world, recording);
+  recordOperations(world, recording, changed);
+  recordFencing(world, recording);
+  for (const kind of CHANGES) world.on(kind, changed);
+  return recording;
+}
+
+const CHANGES = [
+  'service-started',
+  'service-stopped',
+  'service-promoted',
+  'service-demoted',
+  'powered-off',
+  'frozen',
+  'daemon-started',
+  'daemon-ended',
+] as const;
+
+function recordNodes(world: World, { booting, operations, powerOffs }: Recording): void {
+  world.on('powered-on', ({ node }) => booting.add(node));
+  world.on('daemon-started', ({ node }) => booting.delete(node));
+  world.on('daemon-ended', ({ node }) => operations.delete(node));
+  world.on('frozen', ({ node }) => {
+    booting.delete(node);
+    operations.delete(node);
+  });
+  world.on('powered-off', ({ node, cause }) => {
+    booting.delete(node);
+    operations.delete(node);
+    powerOffs.push({ node, cause, at: world.now() });
+  });
+}
+
+function recordOperations(
+  world: World,
+  { operations, failedStops }: Recording,
+  changed: () => void,
+): void {
+  world.on('operation-started', ({ node, op }) => {
+    if (op.intervalMs === 0)
+      operations.set(node, (operations.get(node) ?? new Set<string>()).add(op.resource));
+  });
+  world.on('operation-ended', ({ node, op, rc }) => {
+    if (op.intervalMs > 0) return;
+    operations.get(node)?.delete(op.resource);
+    if (op.agent.class === 'stonith') return;
+    if (op.task === 'stop' && rc !== 0) failedStops.add(node);
+    changed();
+  });
+}
+
+function recordFencing(world: World, recording: Recording): void {
+  world.on('fence-ordered', ({ node, run: { target }, victims }) => {
+    const host = world.host(target);
+    recording.commands.push({
+      by: node,
+      target,
+      victims,
+      isAlive: host.daemon !== undefined && !host.isFrozen(),
+    });
+  });
+  world.on('note', ({ node, note: { event, fields } }) => {
+    const target = fields?.node;
+    if (target === undefined) return;
+    if (event === 'fence-started') recording.decisions.add(`${node} ${target}`);
+    if (event === 'fence-failed' && !recording.unfenceable.has(target)) {
+      recording.unfenceable.add(target);
+      recording.changedAt = world.now();
+    }
+    if (event === 'fence-confirmed' || event === 'node-lost') recording.changedAt = world.now();
+  });
+}
+
+function updateOutages(world: World, { watched, outages }: Recording): void {
+  for (const service of watched.keys()) {
+    const nodes = servingNodes(world, service);
+    const open = outages.findLast(
+      (each) => each.service === service.id && each.until === undefined,
+    );
+    if (open === undefined && nodes.length === 0)
+      outages.push({ service: service.id, from: world.now(), until: undefined, nodes: [] });
+    if (open !== undefined && nodes.length > 0) Object.assign(open, { until: world.now(), nodes });
+  }
+}

@@ -1,0 +1,170 @@
+/** Checks that the analysis finds the mistakes that administrators commonly make, and accepts sound designs. */
+import t from 'tap';
+import { formatAnalysis } from '#src/report/text.js';
+import {
+  analysisOf,
+  arbitratorAt,
+  BMCS,
+  type DesignTexts,
+  PDU,
+  planOf,
+  REPLICATED_DISK,
+  resultOf,
+  TWO_PDUS,
+  WEB,
+} from './support/designs.js';
+
+type Case = DesignTexts & { readonly why: string; readonly rows: Readonly<Record<string, string>> };
+
+const NO_DELAY = BMCS.replace(' pcmk_delay_base=15s', '');
+const WATCHDOG = 'property stonith-watchdog-timeout=-1\n';
+const UNSAFE = 'UNSAFE: active on two nodes';
+
+const CASES: readonly Case[] = [
+  {
+    why: 'without a delay, both nodes fence each other',
+    crm: WEB + NO_DELAY,
+    rows: { 'link:0': 'waits for an operator: both nodes fenced' },
+  },
+  {
+    why: "the agent's own delay parameter decides the race",
+    crm: WEB + BMCS.replace('pcmk_delay_base=15s', 'delay=15'),
+    rows: { 'link:0': 'continues: hatwo fenced' },
+  },
+  {
+    why: 'a delay on the wrong device sacrifices the active node',
+    crm: `${WEB}${NO_DELAY.trimEnd()} pcmk_delay_base=15s`,
+    rows: { 'link:0': 'fails over in N s: haone fenced' },
+  },
+  {
+    why: 'a priority delay protects the node with the resources',
+    crm: `${WEB}${NO_DELAY}property priority-fencing-delay=15s\nrsc_defaults priority=1`,
+    rows: { 'link:0': 'continues: hatwo fenced' },
+  },
+  {
+    why: 'a BMC cannot confirm a power failure',
+    crm: WEB + BMCS,
+    rows: {
+      'power:haone': 'waits for an operator: cannot fence haone',
+      'node:haone': 'fails over in N s',
+      'silent:bmc-haone+hang:haone': 'waits for an operator: cannot fence haone',
+    },
+  },
+  {
+    why: 'without wait_for_all, the nodes take turns fencing each other',
+    quorum: 'two_node: 1\nwait_for_all: 0',
+    crm: WEB + PDU,
+    rows: { 'link:0': 'waits for an operator: fencing loop' },
+  },
+  {
+    why: 'ignoring quorum defeats wait_for_all',
+    crm: `${WEB}${PDU}property no-quorum-policy=ignore`,
+    rows: { 'link:0': 'waits for an operator: fencing loop' },
+  },
+  {
+    why: 'without two_node, the survivor has no quorum',
+    quorum: '',
+    crm: WEB + PDU,
+    rows: { 'power:hatwo': 'stops safely: no quorum' },
+  },
+  {
+    why: 'two supplies on separate fencing levels leave the node running',
+    crm: WEB + TWO_PDUS,
+    rows: { 'hang:haone': UNSAFE },
+  },
+  {
+    why: 'crossed plugs make a node switch itself off',
+    crm: WEB + PDU,
+    wiring: 'node haone power=pdu:2\nnode hatwo power=pdu:1\npdu pdu',
+    rows: { 'hang:haone': 'waits for an operator: wrong node fenced' },
+  },
+  {
+    why: 'a watchdog alone cannot fence in a pair',
+    crm: WEB + WATCHDOG,
+    rows: { 'power:haone': 'waits for an operator: cannot fence haone' },
+  },
+  {
+    why: 'an arbitrator on a node fails with that node',
+    quorum: arbitratorAt('10.0.0.2'),
+    crm: WEB + PDU,
+    rows: {
+      'power:hatwo': 'stops safely: no quorum',
+      'hang:hatwo': 'stops safely: no quorum',
+      'power:haone': 'fails over in N s',
+    },
+  },
+  {
+    why: 'one switch carries the link and the path to the arbitrator',
+    quorum: arbitratorAt('10.0.0.9'),
+    crm: WEB + WATCHDOG,
+    rows: { 'switch:switch0': 'stops safely: no quorum' },
+  },
+  {
+    why: 'a BMC that shares the network port of its node is lost with the cable',
+    crm: WEB + BMCS,
+    wiring:
+      'switch lan\nlink 0 via=lan\nbmc bmc-haone node=haone network=haone\nbmc bmc-hatwo node=hatwo network=hatwo',
+    rows: { 'cable:haone/lan': 'continues: cannot fence haone and hatwo' },
+  },
+  {
+    why: 'requires=quorum does not wait for fencing',
+    crm: `${WEB}${PDU}rsc_defaults requires=quorum`,
+    rows: { 'hang:haone': UNSAFE },
+  },
+  {
+    why: 'an ignored stop failure starts a second copy',
+    crm: PDU + WEB.replace('op monitor', 'op stop on-fail=ignore op monitor'),
+    rows: { 'stop:web': UNSAFE },
+  },
+  {
+    why: 'a standby node takes nothing over',
+    crm: `node 2: hatwo attributes standby=on\n${WEB}${PDU}`,
+    rows: { 'power:haone': 'stops safely: no node for web' },
+  },
+  {
+    why: 'a resource without stickiness is interrupted twice',
+    crm: PDU + WEB.replace(/rsc_defaults.*/, ''),
+    rows: { 'hang:haone': 'fails over in N s: haone fenced, moves back later' },
+  },
+  {
+    why: 'three nodes need only their watchdogs',
+    nodes: 3,
+    crm: WEB + WATCHDOG,
+    rows: {
+      'cable:haone/link0': 'fails over in N s: haone reset',
+      'power:hatwo+power:hathree': 'stops safely: no quorum',
+    },
+  },
+];
+
+for (const { why, rows, ...texts } of CASES)
+  void t.test(why, (t) => {
+    const plan = planOf(texts);
+    t.same(Object.fromEntries(Object.keys(rows).map((id) => [id, resultOf(plan, id)])), rows);
+    t.end();
+  });
+
+void t.test('two fencing levels, a delay and an arbitrator survive every single failure', (t) => {
+  const topology = 'fencing_topology haone: bmc-haone pdu-a,pdu-b hatwo: bmc-hatwo pdu-a,pdu-b';
+  const analysis = analysisOf(
+    planOf({ quorum: arbitratorAt(), crm: REPLICATED_DISK + BMCS + TWO_PDUS + topology }),
+  );
+  t.match(analysis, { isUnsafe: false, rows: { length: 26 } });
+  t.same([analysis.weakPoints, analysis.findings, analysis.limitations], [[], [], []]);
+  const text = formatAnalysis(analysis);
+  t.match(text, /^Nothing unsafe was found/m);
+  t.same(
+    text.split('\n').filter(({ length }) => length > 80),
+    [],
+  );
+  t.end();
+});
+
+void t.test('random delays that can be equal are reported, even if no run hits that case', (t) => {
+  const { weakPoints, findings } = analysisOf(
+    planOf({ crm: WEB + PDU.replace(/pcmk_delay_base.*/, 'pcmk_delay_max=60s') }),
+  );
+  t.notMatch(weakPoints.map(({ problem }) => problem).join(), /each other/);
+  t.match(findings, [{ kind: 'fence-race', isUnsafe: false }]);
+  t.end();
+});

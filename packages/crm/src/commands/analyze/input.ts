@@ -1,0 +1,125 @@
+/** Reads the files and the live configuration that `crm analyze` works on. */
+import { join } from 'node:path';
+import type { DesignInput } from '@holdfast/analysis';
+import { errorMessage, fail, ok, type Result } from '@holdfast/base';
+import { WATCHDOG_CONF_PATH } from '@holdfast/bootstrap';
+import type { XmlElement } from '@holdfast/cib';
+import { type CorosyncConf, describeConfFault, parseCorosyncConf } from '@holdfast/corosync-conf';
+import { readWatchdogSettings } from '@holdfast/watchdog';
+import { fetchCib } from '../../core/cib/change.ts';
+import {
+  type CrmShell,
+  reportShellDaemonFault,
+  reportShellError,
+  SHELL_EXIT_FAILED,
+  type ShellExitCode,
+} from '../../core/shell.ts';
+import {
+  corosyncConfShowCommand,
+  SHELL_EXIT_BAD_CONFIGURATION,
+  SHELL_EXIT_NO_INPUT,
+} from '../../host/corosync-file.ts';
+import { readCibText } from './cib-text.ts';
+
+export type AnalyzeFiles = {
+  readonly corosyncConf: string | undefined;
+  readonly cib: string | undefined;
+  readonly sbd: string | undefined;
+  readonly wiring: string | undefined;
+};
+
+/** On failure, the errors have been printed, and the result is the exit code. */
+type Read<Value> = Promise<Result<Value, ShellExitCode>>;
+
+export async function readAnalyzeInput(shell: CrmShell, files: AnalyzeFiles): Read<DesignInput> {
+  const conf = await readConf(shell, files.corosyncConf);
+  if (!conf.ok) return conf;
+  const cib = await readCib(shell, files.cib, conf.value);
+  if (!cib.ok) return cib;
+  const sbd = await readSbd(shell, files);
+  if (!sbd.ok) return sbd;
+  const input = { conf: conf.value, cib: cib.value, sbd: sbd.value };
+  if (files.wiring === undefined) return ok(input);
+  const text = await readText(shell, files.wiring);
+  return text.ok ? ok({ ...input, wiring: { file: files.wiring, text: text.value } }) : text;
+}
+
+export function reportInvalidInput(shell: CrmShell, errors: readonly string[]): ShellExitCode {
+  for (const error of errors) reportShellError(shell, error);
+  return SHELL_EXIT_BAD_CONFIGURATION;
+}
+
+function isMissing(cause: unknown): boolean {
+  return cause instanceof Error && 'code' in cause && cause.code === 'ENOENT';
+}
+
+async function readText(shell: CrmShell, path: string): Read<string> {
+  try {
+    return ok(await shell.io.readFile(path));
+  } catch (cause) {
+    const code = isMissing(cause) ? SHELL_EXIT_NO_INPUT : SHELL_EXIT_FAILED;
+    return fail(reportShellError(shell, `cannot read ${path}: ${errorMessage(cause)}`, code));
+  }
+}
+
+async function readConf(shell: CrmShell, path: string | undefined): Read<CorosyncConf> {
+  const file =
+    path === undefined ? await corosyncConfShowCommand(shell) : ok({ path, text: undefined });
+  if (!file.ok)
+    return fail(
+      reportShellError(
+        shell,
+        `${file.fault}; specify a file with --corosync-conf`,
+        SHELL_EXIT_NO_INPUT,
+      ),
+    );
+  const text =
+    file.value.text === undefined ? await readText(shell, file.value.path) : ok(file.value.text);
+  if (!text.ok) return text;
+  const parsed = parseCorosyncConf(text.value, file.value.path);
+  const errors = parsed.ok ? parsed.value.refusals : parsed.fault;
+  return parsed.ok && errors.length === 0
+    ? parsed
+    : fail(reportInvalidInput(shell, errors.map(describeConfFault)));
+}
+
+async function readCib(
+  shell: CrmShell,
+  path: string | undefined,
+  { nodes }: CorosyncConf,
+): Read<XmlElement> {
+  if (path === undefined) {
+    const live = await fetchCib(shell);
+    return live.ok ? ok(live.value.cib) : fail(reportShellDaemonFault(shell, live.fault));
+  }
+  const text = await readText(shell, path);
+  if (!text.ok) return text;
+  const cib = readCibText(text.value, nodes);
+  return cib.ok
+    ? cib
+    : fail(
+        reportInvalidInput(
+          shell,
+          cib.fault.map((error) => `${path}: ${error}`),
+        ),
+      );
+}
+
+/** This host's SBD file applies only if the analyzed cluster is the one to which the host belongs. */
+async function readSbd(shell: CrmShell, files: AnalyzeFiles): Read<DesignInput['sbd']> {
+  const file = files.sbd ?? join(shell.options.root, WATCHDOG_CONF_PATH);
+  if (files.sbd === undefined) {
+    if (files.corosyncConf !== undefined) return ok(undefined);
+    const cause: unknown = await shell.io.readFile(file).then(
+      () => undefined,
+      (error: unknown) => error,
+    );
+    if (isMissing(cause)) return ok({ file, settings: undefined });
+  }
+  const text = await readText(shell, file);
+  if (!text.ok) return text;
+  const settings = readWatchdogSettings(text.value, file);
+  return settings.ok
+    ? ok({ file, settings: settings.value })
+    : fail(reportInvalidInput(shell, [settings.fault]));
+}

@@ -7,6 +7,10 @@ export const PROGRAM_GROUPS = {
         'test/dist-test/acceptance/agents/accept-main.js',
         "Debian's resource agents on two simulated machines",
       ],
+      analyze: [
+        'test/dist-test/acceptance/analyze/accept-main.js',
+        'ten predictions of `crm analyze`, compared with real daemons',
+      ],
       arbiter: [
         'test/dist-test/acceptance/arbiter/accept-main.js',
         'two nodes and a quorum device, with every combination of link failures',

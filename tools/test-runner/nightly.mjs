@@ -39,6 +39,7 @@ const STEPS = [
   [`accept -- power-cuts --seed ${seed}`, nothing],
   ['accept -- ring', peers],
   ['accept -- arbiter', peers],
+  ['accept -- analyze', peers],
   ['accept -- agents', peers],
   ['accept -- ra-test', peers],
   ['accept -- explain', peers],

@@ -9,6 +9,7 @@ import type { Design } from './design/design.ts';
 import { type Failure, failuresOf, serviceRowStatements } from './failures.ts';
 import { type Finding, wiringFindings } from './findings.ts';
 import { pairsOf } from './pairs.ts';
+import { explainIdleCluster } from './run/baseline.ts';
 import { runScenario, type ScenarioResult } from './run/scenario.ts';
 import { startSimulation } from './run/simulation.ts';
 import { shortListOf } from './text.ts';
@@ -52,14 +53,12 @@ const PAIRED_ROWS_MAX = 70;
 
 /** Starts the simulated cluster once. Fails if the cluster cannot run anything, or if it has too many failures. */
 export function planAnalysis(design: Design, { withPairs = false } = {}): Result<Plan, string> {
-  const { world, recording } = startSimulation(design, { seed: 1, level: levelOf(design, 1) });
+  const simulation = startSimulation(design, { seed: 1, level: levelOf(design, 1) });
+  const { world, recording } = simulation;
   const placement = new Map([...recording.watched].map(([{ id }, nodes]) => [id, nodes]));
   if (world.violation !== undefined)
     return fail(`the simulated cluster fails without any fault: ${world.violation.text}`);
-  if (placement.size === 0)
-    return fail(
-      'the simulated cluster starts none of its resources, so no failure can be analyzed; check the configuration with "crm verify" and "crm simulate"',
-    );
+  if (placement.size === 0) return fail(explainIdleCluster(simulation));
   const running = { ...design, services: [...recording.watched.keys()] };
   const rows = failuresOf(running).map((failure, index) => ({
     label: String(index + 1),

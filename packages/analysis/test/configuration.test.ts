@@ -53,6 +53,7 @@ void t.test('everything that is not modeled is listed', (t) => {
       /remote nodes .* not analyzed: far/,
     ],
     ['primitive vm ocf:heartbeat:VirtualDomain meta remote-node=guest', /not analyzed: vm/],
+    ['order first Mandatory: absent web', /has an error.*absent/],
     ['rsc_ticket t site: web', /Tickets/],
     ['node 7: old', /corosync.conf does not list.*: old/],
     ['location night web rule -inf: date spec hours=1-5', /date or time/],
@@ -82,12 +83,9 @@ location licensed extra rule -inf: not_defined license`;
 );
 
 void t.test('a cluster that starts nothing is an error', (t) => {
-  t.match(
-    planAnalysis(
-      designOf({ crm: `${WEB}${PDU}property symmetric-cluster=false stop-all-resources=true` }),
-    ),
-    { fault: /starts none of its resources/ },
-  );
+  t.match(planAnalysis(designOf({ crm: `${WEB}${PDU}property stop-all-resources=true` })), {
+    fault: /starts none of its resources[^]*stop-all-resources/,
+  });
   t.end();
 });
 

@@ -124,7 +124,12 @@ const CASES: readonly Case[] = [
   {
     why: 'a resource without stickiness is interrupted twice',
     crm: PDU + WEB.replace(/rsc_defaults.*/, ''),
-    rows: { 'hang:haone': 'fails over in N s: haone fenced, moves back later' },
+    rows: { 'hang:haone': 'fails over in N s: haone fenced, moves after reboot' },
+  },
+  {
+    why: 'a move after the idle node has rebooted is not a failover',
+    crm: `${PDU}primitive web ocf:holdfast:dummy`,
+    rows: { 'hang:haone': 'continues: haone fenced, moves after reboot' },
   },
   {
     why: 'three nodes need only their watchdogs',

@@ -6,6 +6,7 @@ import type { NodeName } from '@holdfast/base';
 import {
   changeChild,
   type Cib,
+  describeCibFault,
   ensureCibNodeEntry,
   everyElement,
   maskCibSecrets,
@@ -13,6 +14,7 @@ import {
   parseBoolean,
   readCibElement,
   readConfiguration,
+  verifyConfiguration,
   withChildren,
   type XmlElement,
 } from '@holdfast/cib';
@@ -44,6 +46,7 @@ export function prepareCib(
   const original: Cib = readCibElement(given).cib;
   let root = changeChild(maskCibSecrets(given), 'status', () => newXmlElement('status'));
   root = changeCibSection(root, 'alerts', (section) => withChildren(section, []));
+  noteErrors(root, statements);
   root = withoutRemoteResources(root, statements);
   root = withNodes(root, nodes, statements);
   root = withoutTickets(root, statements);
@@ -56,6 +59,18 @@ export function prepareCib(
       'Rules that depend on the date or time are evaluated for one arbitrary moment only.',
     );
   return root;
+}
+
+/** The cluster ignores the parts of a configuration that have errors, which the author may not expect. */
+function noteErrors(cib: XmlElement, { limitations }: Statements): void {
+  const errors = verifyConfiguration(cib).filter(({ severity }) => severity === 'error');
+  const [first] = errors;
+  if (first === undefined) return;
+  const count =
+    errors.length === 1 ? 'an error' : `${errors.length} errors, which "crm verify" lists`;
+  limitations.push(
+    `The configuration has ${count}, and the cluster ignores the affected parts: ${describeCibFault(first)}.`,
+  );
 }
 
 function idOf({ attributes }: XmlElement): string {

@@ -39,6 +39,7 @@ function rowJson({ label, failures, outcome, runs }: Row): object {
     cause: outcome.cause ?? null,
     recoveryMs: outcome.recoveryMs ?? null,
     moved: outcome.hasMoved,
+    movesAfterReboot: outcome.movesAfterReboot,
     unavailable: outcome.unavailable,
     switchedOff: outcome.switchedOff,
     unconfirmed: outcome.unconfirmed,

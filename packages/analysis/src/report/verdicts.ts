@@ -2,12 +2,12 @@
 import type { Cause, Outcome } from '../run/outcome.ts';
 import { listOf, shortListOf } from '../text.ts';
 
-export function verdictText({ verdict, recoveryMs, hasMoved }: Outcome): string {
+export function verdictText({ verdict, recoveryMs = 0, hasMoved }: Outcome): string {
   switch (verdict) {
     case 'continues':
       return 'continues';
     case 'fails-over':
-      return `${hasMoved ? 'fails over' : 'restarts'}${recoveryMs === undefined ? '' : ` in ${Math.ceil(recoveryMs / 1000)} s`}`;
+      return `${hasMoved ? 'fails over' : 'restarts'} in ${Math.ceil(recoveryMs / 1000)} s`;
     case 'stops-safely':
       return 'stops safely';
     case 'waits-for-operator':
@@ -34,11 +34,11 @@ const CAUSE_TEXTS: Readonly<Record<Cause, (outcome: Outcome) => string>> = {
 };
 
 export function detailText(outcome: Outcome): string {
-  const { cause, switchedOff, unconfirmed, isInterruptedAgain } = outcome;
+  const { cause, switchedOff, unconfirmed, movesAfterReboot } = outcome;
   if (cause !== undefined) return CAUSE_TEXTS[cause](outcome);
   return [
     ...switchedOff.map(({ node, by }) => `${node} ${by === 'fence' ? 'fenced' : 'reset'}`),
     ...(unconfirmed.length === 0 ? [] : [`cannot fence ${listOf(unconfirmed)}`]),
-    ...(isInterruptedAgain ? ['moves back later'] : []),
+    ...(movesAfterReboot ? ['moves after reboot'] : []),
   ].join(', ');
 }

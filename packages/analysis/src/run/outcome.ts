@@ -5,6 +5,7 @@ import { readNodeMachine } from '@holdfast/node';
 import { readClusterStatus } from '@holdfast/status';
 import { ARBITRATOR, type Host } from '@holdfast/world';
 import type { Fault } from '../failures.ts';
+import type { Outage } from './recorder.ts';
 import { loopingNodes, type Simulation } from './simulation.ts';
 
 type NodeReading = ReturnType<typeof readNodeMachine>;
@@ -39,12 +40,12 @@ export type Cause =
 export type Outcome = {
   readonly verdict: Verdict;
   readonly cause: Cause | undefined;
-  /** The time from the last failure until every interrupted service was first available again. */
+  /** The time from the last failure until every interrupted service was available again. */
   readonly recoveryMs: number | undefined;
   /** True if an interrupted service came back on another node. */
   readonly hasMoved: boolean;
-  /** True if a service was interrupted a second time, for example to move back. */
-  readonly isInterruptedAgain: boolean;
+  /** True if a service is interrupted by a move after a node has rebooted and rejoined. */
+  readonly movesAfterReboot: boolean;
   /** The services that are not available at the end. */
   readonly unavailable: readonly string[];
   /** The nodes that a fence device or their own watchdog switched off while they had power. */
@@ -104,7 +105,7 @@ export function outcomeOf(simulation: Simulation, end: RunEnd): Outcome {
   };
   const cause = causeOf(simulation, facts, end);
   const recovery = recoveryOf(simulation, end.failedAt);
-  const survived = outages.length === 0 ? 'continues' : 'fails-over';
+  const survived = recovery.recoveryMs === undefined ? 'continues' : 'fails-over';
   return {
     ...facts,
     ...recovery,
@@ -123,24 +124,23 @@ function reversed(pair: string): string {
   return pair.split(' ').reverse().join(' ');
 }
 
+/** A move that starts only after a node has rebooted rebalances the cluster, and is not part of the recovery. */
 function recoveryOf(
-  { recording: { outages, watched } }: Simulation,
+  { recording: { outages, watched, boots } }: Simulation,
   failedAt: number,
-): Pick<Outcome, 'recoveryMs' | 'hasMoved' | 'isInterruptedAgain'> {
-  const recent = outages.filter(({ from }) => from >= failedAt);
-  const first = recent.filter(
-    (outage) => recent.find(({ service }) => service === outage.service) === outage,
-  );
+): Pick<Outcome, 'recoveryMs' | 'hasMoved' | 'movesAfterReboot'> {
+  const rebootedAt = boots.find((at) => at > failedAt) ?? Infinity;
+  const caused = outages.filter(({ from }) => from >= failedAt && from < rebootedAt);
   const before = new Map([...watched].map(([{ id }, nodes]) => [id, nodes]));
+  const isElsewhere = ({ service, nodes }: Outage): boolean =>
+    nodes.some((node) => before.get(service)?.includes(node) === false);
   return {
     recoveryMs:
-      first.length === 0
+      caused.length === 0
         ? undefined
-        : Math.max(...first.map(({ until }) => until ?? failedAt)) - failedAt,
-    hasMoved: outages.some(({ service, nodes }) =>
-      nodes.some((node) => before.get(service)?.includes(node) === false),
-    ),
-    isInterruptedAgain: recent.length > first.length,
+        : Math.max(...caused.map(({ until }) => until ?? failedAt)) - failedAt,
+    hasMoved: outages.some((outage) => outage.from < rebootedAt && isElsewhere(outage)),
+    movesAfterReboot: outages.some(({ from }) => from >= rebootedAt),
   };
 }
 

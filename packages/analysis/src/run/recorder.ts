@@ -40,6 +40,8 @@ export type Recording = {
   readonly failedStops: Set<string>;
   /** The targets for which all fencing levels have failed since the cluster last changed. */
   readonly unfenceable: Set<string>;
+  /** The times at which a node finished booting. */
+  readonly boots: number[];
   /** The time of the last event that can lead to further ones. */
   changedAt: number;
 };
@@ -65,6 +67,7 @@ export function startRecording(world: World): Recording {
       changedAt: 0,
     },
     ...{
+      boots: [],
       booting: new Set(),
       operations: new Map(),
       failedStops: new Set(),
@@ -94,9 +97,11 @@ const CHANGES = [
   'daemon-ended',
 ] as const;
 
-function recordNodes(world: World, { booting, operations, powerOffs }: Recording): void {
+function recordNodes(world: World, { booting, boots, operations, powerOffs }: Recording): void {
   world.on('powered-on', ({ node }) => booting.add(node));
-  world.on('daemon-started', ({ node }) => booting.delete(node));
+  world.on('daemon-started', ({ node }) => {
+    if (booting.delete(node)) boots.push(world.now());
+  });
   world.on('daemon-ended', ({ node }) => operations.delete(node));
   world.on('frozen', ({ node }) => {
     booting.delete(node);

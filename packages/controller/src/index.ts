@@ -36,5 +36,6 @@ export {
   isSbdFencePointless,
   sbdAnnouncementOf,
   sbdWatchFindings,
+  withWatchedSbdDisks,
 } from './fencing/sbd-announcements.ts';
 export { checkControllerInvariants, checkControllerRuntimeInvariants } from './invariants.ts';

@@ -59,4 +59,5 @@ export {
   sbdDeliveryProblem,
   sbdDevicePaths,
   type SbdWatchFinding,
+  unwatchedSbdPaths,
 } from './sbd-watch.ts';

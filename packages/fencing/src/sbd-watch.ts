@@ -10,7 +10,9 @@
  * and different paths can refer to the same disk.
  */
 import { type NodeName, sameNodeName } from '@holdfast/base';
+import type { Configuration } from '@holdfast/cib';
 import { sbdDisksToRead, sbdDisksToWrite, splitWatchdogDisks } from '@holdfast/watchdog';
+import { everyFenceDevice } from './configuration.ts';
 import { fenceDeviceParametersFor } from './device.ts';
 import type { FenceDevice, FencingConfig, SbdDiskId } from './fencer-types.ts';
 import { isSbdFenceDevice, isWatchdogFenceDevice } from './proof.ts';
@@ -27,6 +29,18 @@ export type SbdAnnouncement = {
 export function sbdDevicePaths(parameters: Readonly<Record<string, string>>): readonly string[] {
   const { devices, device, sbd_device: legacy } = parameters;
   return splitWatchdogDisks(devices ?? device ?? legacy ?? '');
+}
+
+/** Returns the disks that the SBD devices name and that are not among `watched`. */
+export function unwatchedSbdPaths(
+  watched: readonly SbdDiskId[],
+  configuration: Configuration,
+): readonly string[] {
+  const paths = everyFenceDevice(configuration)
+    .filter(({ device }) => isSbdFenceDevice(device))
+    .flatMap(({ device }) => sbdDevicePaths(device.parameters))
+    .filter((path) => watched.every((disk) => disk.path !== path));
+  return [...new Set(paths)];
 }
 
 export type SbdDelivery = {

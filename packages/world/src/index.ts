@@ -15,7 +15,7 @@ export {
 export { GOOD_PATH, type PathQuality } from './hardware/network.ts';
 export type { Daemon } from './host/daemon.ts';
 export type { Host } from './host/host.ts';
-export type { DaemonSettings, HostSpec, Level, Range, Timing, WorldSpec } from './spec.ts';
+export type { DaemonSettings, HostSpec, Level, Range, SbdSpec, Timing, WorldSpec } from './spec.ts';
 export {
   ARBITRATOR,
   type ElementKind,

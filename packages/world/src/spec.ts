@@ -16,6 +16,13 @@ export type DaemonSettings = {
   readonly links?: Pick<LinksConfig, 'links' | 'mode'> | undefined;
 };
 
+/** The shared disks that a host watches. All hosts use the same path for a disk, and all disks have the same timeouts. */
+export type SbdSpec = {
+  /** For each disk, the path that the fence device names, and the wiring element of kind `disk`. */
+  readonly disks: readonly { readonly path: string; readonly element: string }[];
+  readonly msgwaitMs: Milliseconds;
+};
+
 export type HostSpec = {
   readonly id: NodeId;
   readonly name: NodeName;
@@ -24,6 +31,8 @@ export type HostSpec = {
   readonly cibFile: string | undefined;
   /** The timeout of the host's watchdog, or undefined if it has none. */
   readonly watchdogMs?: Milliseconds | undefined;
+  /** The shared disks, which require a watchdog. */
+  readonly sbd?: SbdSpec | undefined;
   /** The time at which the first daemon starts. The default is 0. */
   readonly startsAtMs?: number;
   readonly wallOffsetMs?: number;

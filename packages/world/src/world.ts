@@ -12,12 +12,15 @@ import { Network } from './hardware/network.ts';
 import { Host, type HostEnvironment } from './host/host.ts';
 import { ModelRings } from './ring/model-membership.ts';
 import { TotemRings } from './ring/totem-ring.ts';
+import { SharedDisks } from './sbd/disks.ts';
+import { SbdFenceAgent } from './sbd/fence-agent.ts';
 import type { WorldSpec } from './spec.ts';
 
 export class World extends Context {
   readonly hardware: Hardware;
   readonly network: Network;
   readonly devices: FenceDevices;
+  readonly sharedDisks: SharedDisks;
   /** Undefined if the cluster has no quorum device. */
   readonly arbitrator: Arbitrator | undefined;
   readonly hosts: readonly Host[];
@@ -30,12 +33,16 @@ export class World extends Context {
     this.hardware = new Hardware(this, wiring);
     this.network = new Network(this, this.hardware);
     this.devices = new FenceDevices(this, this.hardware, this.network);
+    this.sharedDisks = new SharedDisks(this.hardware, this.network, hosts);
     const hasArbitrator = hosts.some(({ settings }) => settings.node.qdevice !== undefined);
     this.arbitrator = hasArbitrator ? new Arbitrator(this, this.hardware, this.network) : undefined;
     const names = new Map(hosts.map(({ id, name }) => [id, name]));
     const service = serviceModel(timing);
     const environment: Omit<HostEnvironment, 'servicesOf'> = {
       ...{ timing, devices: this.devices, arbitrator: this.arbitrator, faults: this.agentFaults },
+      hardware: this.hardware,
+      sharedDisks: this.sharedDisks,
+      sbdAgent: new SbdFenceAgent(this, this.sharedDisks),
       rings:
         level === 'packets'
           ? new TotemRings(this.network, names)

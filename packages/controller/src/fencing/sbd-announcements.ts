@@ -6,6 +6,7 @@ import { type NodeName, nodeName } from '@holdfast/base';
 import { type CibStatus, clusterOption, isCibNodeDaemonStopped } from '@holdfast/cib';
 import {
   checkSbdWatch,
+  type FenceAgentRun,
   type FencingConfig,
   isSbdFenceDevice,
   readFencingConfig,
@@ -106,6 +107,17 @@ export function isSbdFencePointless(state: ControllerState, target: NodeName): b
     return false;
   const findings = sbdWatchFindings(state);
   return seniority.every((id) => findings.get(nodeNameOf(state, id))?.isUnfenceable === true);
+}
+
+/** Adds to the run of an SBD agent the disks that its target watches, or the reason why the agent must not run. */
+export function withWatchedSbdDisks(state: ControllerState, run: FenceAgentRun): FenceAgentRun {
+  if (!isSbdFenceDevice(run)) return run;
+  if (run.isDrill !== true && isSbdFencePointless(state, run.target)) {
+    const sbdRefusal = `no node in this partition is monitoring the shared disks, so none could take over from ${run.target}; correct /etc/holdfast/sbd on this node and restart Holdfast`;
+    return { ...run, sbdRefusal };
+  }
+  const announced = sbdAnnouncementOf(state, run.target);
+  return announced === undefined ? run : { ...run, sbdWatched: announced.watched };
 }
 
 /** Marks unfenceable members as being in standby. The attribute is not stored, so no command can clear it. */

@@ -11,10 +11,11 @@ import {
   note,
   wallClockNow,
 } from '@holdfast/base';
-import type {
-  OperatorAnswer,
-  ReplicatedCibDiskEffect,
-  OperatorRequest,
+import {
+  type OperatorAnswer,
+  type ReplicatedCibDiskEffect,
+  type OperatorRequest,
+  withWatchedSbdDisks,
 } from '@holdfast/controller';
 import {
   checkNodeRuntimeInvariants,
@@ -32,7 +33,6 @@ import { ChangeTimes } from '../members/change-times.ts';
 import type { ConfFile } from '../config/conf-file.ts';
 import type { DecisionRecorder } from '../storage/decision-recorder.ts';
 import type { WatchdogGuard } from './watchdog.ts';
-import { withWatchedSbdDisks } from './sbd-watch.ts';
 import type { KeptAttributesFile } from '../storage/saved-attributes.ts';
 import type { DaemonLog } from '../process/log.ts';
 import { LostNodes } from '../members/lost-nodes.ts';
@@ -264,7 +264,7 @@ export class NodeDriver {
         runners.endRepeat(effect.call);
         return;
       case 'run-device':
-        runners.runFence(effect.call, withWatchedSbdDisks(node, effect.run));
+        runners.runFence(effect.call, withWatchedSbdDisks(node.controller, effect.run));
         return;
       case 'kill-device':
         runners.killFence(effect.call);

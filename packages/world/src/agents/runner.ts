@@ -1,9 +1,11 @@
 /** Runs resource agents on behalf of one daemon, and repeats monitors as the agent launcher does. */
 import { type CallId, epochMs, milliseconds, OCF } from '@holdfast/base';
 import type { Operation } from '@holdfast/executor';
+import { isSbdFenceDevice } from '@holdfast/fencing';
 import { between } from '../core/random.ts';
 import type { FenceDevices } from '../hardware/devices.ts';
 import type { Daemon } from '../host/daemon.ts';
+import type { SbdFenceAgent } from '../sbd/fence-agent.ts';
 import type { AgentFaults } from './faults.ts';
 import type { AgentModel, AgentRun } from './model.ts';
 import type { AgentProcess, AgentProcesses } from './processes.ts';
@@ -14,6 +16,7 @@ export type RunnerParts = Pick<AgentRun, 'servicesOf'> & {
   readonly processes: AgentProcesses;
   readonly faults: AgentFaults;
   readonly devices: FenceDevices;
+  readonly sbdAgent: SbdFenceAgent;
   readonly modelOf: (op: Operation) => AgentModel;
   readonly hasLauncher: boolean;
 };
@@ -144,7 +147,9 @@ export class AgentRunner {
   readonly #deviceModel: AgentModel = (run) => {
     const { op, machine } = run;
     run.after(between(machine.random, 5, 60), () => {
-      const isUsable = this.#parts.devices.isUsable(machine.name, op.resource);
+      const isUsable = isSbdFenceDevice({ agent: op.agent.type })
+        ? this.#parts.sbdAgent.isUsable(this.#daemon, op.parameters)
+        : this.#parts.devices.isUsable(machine.name, op.resource);
       if (op.task === 'start' && isUsable) this.#devices.add(op.resource);
       if (op.task === 'stop') this.#devices.delete(op.resource);
       if (op.task === 'monitor' && !this.#devices.has(op.resource)) run.exit(OCF.notRunning);

@@ -1,13 +1,14 @@
 /** Performs the effects of one daemon's state machine. */
 import { type CallId, epochMs, milliseconds, type Note } from '@holdfast/base';
-import { fenceAgentDelayMs } from '@holdfast/fencing';
+import { fenceAgentDelayMs, isSbdFenceDevice } from '@holdfast/fencing';
 import type { NodeEffect } from '@holdfast/node';
 import { schedule } from '@holdfast/scheduler';
 import type { AgentRunner } from '../agents/runner.ts';
 import type { Arbitrator } from '../arbitrator/arbitrator.ts';
 import type { DaemonEnd } from '../core/events.ts';
 import { drawFrom } from '../core/random.ts';
-import type { FenceDevices } from '../hardware/devices.ts';
+import type { DeviceReply, FenceDevices } from '../hardware/devices.ts';
+import type { SbdFenceAgent } from '../sbd/fence-agent.ts';
 import type { DaemonSettings, Timing } from '../spec.ts';
 import type { Daemon } from './daemon.ts';
 import type { Disk } from './disk.ts';
@@ -19,6 +20,7 @@ export type EffectTargets = {
   readonly disk: Disk;
   readonly watchdog: Watchdog | undefined;
   readonly devices: FenceDevices;
+  readonly sbdAgent: SbdFenceAgent;
   readonly arbitrator: Arbitrator | undefined;
   readonly timing: Timing;
   /** The runs of fence agents that have not exited or been killed. */
@@ -160,7 +162,7 @@ function runFenceAgent(effect: Effect<'run-device'>, targets: EffectTargets): vo
 
 function callDevice(
   { call, run }: Effect<'run-device'>,
-  { daemon, devices, deviceCalls }: EffectTargets,
+  { daemon, devices, sbdAgent, deviceCalls }: EffectTargets,
 ): void {
   const { machine } = daemon;
   machine.log(`calls ${run.device}: ${run.action} ${run.plug}`);
@@ -168,14 +170,16 @@ function callDevice(
     machine.context.emit('fence-ordered', {
       node: machine.name,
       run,
-      victims: devices.victimsOf(run),
+      victims: isSbdFenceDevice(run) ? [run.target] : devices.victimsOf(run),
     });
-  devices.run(machine.name, run, ({ code, output }) => {
+  const reply = ({ code, output }: DeviceReply): void => {
     if (!daemon.isAlive) return;
     daemon.later(0, () => {
       if (!deviceCalls.delete(call)) return;
       machine.log(`${run.device} returns ${code} for ${run.action} ${run.plug}`);
       daemon.input({ kind: 'device-result', call, code, output, timedOut: false });
     });
-  });
+  };
+  if (isSbdFenceDevice(run)) sbdAgent.run(daemon, run, () => deviceCalls.has(call), reply);
+  else devices.run(machine.name, run, reply);
 }

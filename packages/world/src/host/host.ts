@@ -8,7 +8,11 @@ import type { Arbitrator } from '../arbitrator/arbitrator.ts';
 import type { Context } from '../core/context.ts';
 import type { DaemonEnd, PowerOffCause } from '../core/events.ts';
 import { drawFrom } from '../core/random.ts';
+import type { Hardware } from '../hardware/hardware.ts';
 import type { RingProvider } from '../ring/engine.ts';
+import { sbdAnnouncement } from '../sbd/announcement.ts';
+import type { SharedDisks } from '../sbd/disks.ts';
+import { OwnSlots } from '../sbd/own-slots.ts';
 import type { DaemonSettings, HostSpec, Timing } from '../spec.ts';
 import { Daemon } from './daemon.ts';
 import { Disk } from './disk.ts';
@@ -16,7 +20,12 @@ import { type EffectTargets, performEffect } from './effects.ts';
 import { Machine } from './machine.ts';
 import { Watchdog } from './watchdog.ts';
 
-export type HostEnvironment = Pick<RunnerParts, 'faults' | 'devices' | 'modelOf' | 'servicesOf'> & {
+export type HostEnvironment = Pick<
+  RunnerParts,
+  'faults' | 'devices' | 'sbdAgent' | 'modelOf' | 'servicesOf'
+> & {
+  readonly hardware: Hardware;
+  readonly sharedDisks: SharedDisks;
   readonly rings: RingProvider;
   readonly arbitrator: Arbitrator | undefined;
   readonly timing: Timing;
@@ -39,6 +48,10 @@ export class Host extends Machine {
   daemon: Daemon | undefined;
   /** The contents of corosync.conf, which the daemon reads when it starts and when it reloads. */
   settings: DaemonSettings;
+  /** The contents of /etc/holdfast/sbd, which the daemon reads when it starts. Without it, no watchdog is armed. */
+  watchdogFile: Pick<HostSpec, 'sbd'> | undefined;
+  /** The contents of that file when a daemon last read it. */
+  loadedWatchdogFile: Pick<HostSpec, 'sbd'> | undefined;
   readonly #spec: HostSpec;
   readonly #environment: HostEnvironment;
   readonly #processes = new AgentProcesses();
@@ -53,9 +66,11 @@ export class Host extends Machine {
     this.disk = new Disk(context, spec.name, spec.cibFile);
     this.watchdog =
       spec.watchdogMs &&
-      new Watchdog(this, spec.watchdogMs, () => {
-        this.reset('watchdog');
+      new Watchdog(this, spec.watchdogMs, (how) => {
+        if (how === 'off') environment.hardware.switch(this.name, false);
+        else this.reset(how === 'expired' ? 'watchdog' : 'fence');
       });
+    this.watchdogFile = spec.watchdogMs && { sbd: spec.sbd };
     this.#boot(spec.startsAtMs ?? 0);
   }
 
@@ -99,6 +114,24 @@ export class Host extends Machine {
   startDaemon(): void {
     const isUp = this.isPowered() && !this.#isBooting && !this.isFrozen();
     if (!isUp || this.daemon !== undefined || this.watchdog?.isArmed() === true) return;
+    this.loadedWatchdogFile = this.watchdogFile;
+    const paths = this.watchdogFile?.sbd?.disks.map(({ path }) => path);
+    if (paths === undefined) {
+      this.#launchDaemon(undefined);
+      return;
+    }
+    const slots = new OwnSlots(this, this.#environment.sharedDisks, paths);
+    this.#isBooting = true;
+    slots.claim((isClaimed) => {
+      this.#isBooting = false;
+      if (isClaimed) this.#launchDaemon(slots);
+    });
+  }
+
+  #launchDaemon(slots: OwnSlots | undefined): void {
+    const watchdog = this.loadedWatchdogFile && this.watchdog;
+    const stored = this.disk.readAtStart();
+    const { sharedDisks } = this.#environment;
     this.#incarnations += 1;
     this.log(`the daemon starts, incarnation ${this.#incarnations}`);
     const daemon = new Daemon({
@@ -109,8 +142,11 @@ export class Host extends Machine {
         rings: this.#environment.rings,
       },
       incarnation: this.#incarnations,
-      guard: { watchdogMs: this.watchdog?.timeoutMs },
-      disk: { ...this.disk.readAtStart(), interrupted: this.#processes.recover() },
+      guard: {
+        watchdogMs: slots === undefined ? watchdog?.timeoutMs : undefined,
+        sbd: sbdAnnouncement(this.name, sharedDisks, slots?.watched ?? [], stored.root),
+      },
+      disk: { ...stored, interrupted: this.#processes.recover() },
       perform: (effect) => {
         performEffect(effect, targets);
       },
@@ -118,7 +154,7 @@ export class Host extends Machine {
     const targets = this.#targetsOf(daemon);
     this.daemon = daemon;
     this.context.emit('daemon-started', { node: this.name });
-    this.watchdog?.arm(daemon);
+    watchdog?.arm(daemon, slots);
     daemon.start();
   }
 

@@ -3,6 +3,7 @@
  * is not fed, the hardware resets the host, even during a freeze.
  */
 import type { Milliseconds } from '@holdfast/base';
+import { mayResourceBeActive } from '@holdfast/cib';
 import { hasNodeQdeviceGraceEnded, nodePartitionRights } from '@holdfast/node';
 import {
   checkKeeperInvariants,
@@ -15,10 +16,14 @@ import {
   renewLease,
   stepWatchdogGuard,
   watchdogGuardDeadline,
+  type WatchdogGuardEffect,
+  type WatchdogGuardEnding,
   type WatchdogGuardInput,
   type WatchdogGuardState,
 } from '@holdfast/watchdog';
 import { Alarm } from '../core/alarm.ts';
+import { LOOP_MS } from '../sbd/disks.ts';
+import type { OwnSlots } from '../sbd/own-slots.ts';
 import type { Daemon } from './daemon.ts';
 import type { Machine } from './machine.ts';
 
@@ -26,7 +31,12 @@ import type { Machine } from './machine.ts';
 const CHECKS_PER_TIMEOUT = 10;
 const CHECK_EVERY_MS_MAX = 1000;
 
+/** Takes the machine down, because the watchdog has expired or because of a message on a shared disk. */
+type EndMachine = (how: WatchdogGuardEnding | 'expired') => void;
+
 type Armed = {
+  readonly daemon: Daemon;
+  readonly slots: OwnSlots | undefined;
   readonly lease: LeaseState;
   readonly keeper: WatchdogGuardState;
   readonly alarm: Alarm;
@@ -36,13 +46,15 @@ type Armed = {
 export class Watchdog {
   readonly timeoutMs: Milliseconds;
   readonly #machine: Machine;
-  readonly #reset: () => void;
+  readonly #endMachine: EndMachine;
+  /** Whether the expiry of the timeout proves a reset. It does not if shared disks keep the node alive without quorum. */
+  #isProof = true;
   #armed: Armed | undefined;
 
-  constructor(machine: Machine, timeoutMs: Milliseconds, reset: () => void) {
+  constructor(machine: Machine, timeoutMs: Milliseconds, endMachine: EndMachine) {
     this.#machine = machine;
     this.timeoutMs = timeoutMs;
-    this.#reset = reset;
+    this.#endMachine = endMachine;
   }
 
   /** While the watchdog of an earlier daemon is armed, no new daemon may start. */
@@ -50,15 +62,24 @@ export class Watchdog {
     return this.#armed !== undefined;
   }
 
-  arm(daemon: Daemon): void {
+  arm(daemon: Daemon, slots: OwnSlots | undefined): void {
     const machine = this.#machine;
     const alarm = new Alarm(machine.context, machine.name, machine.later.bind(machine), () => {
       this.toKeeper({ kind: 'tick' });
     });
-    const keeper = newWatchdogGuard(this.timeoutMs, 0, machine.now());
-    this.#armed = { lease: newLeaseState(), keeper, alarm, fedAt: machine.context.now() };
+    const keeper = newWatchdogGuard(this.timeoutMs, slots?.watched.length ?? 0, machine.now());
+    this.#isProof = slots === undefined;
+    this.#armed = {
+      daemon,
+      slots,
+      lease: newLeaseState(),
+      keeper,
+      alarm,
+      fedAt: machine.context.now(),
+    };
     this.#countDown(this.#armed);
     this.#checkLater(daemon);
+    if (slots !== undefined) this.#readSlots(this.#armed, slots, 1);
   }
 
   beforeRunning(task: string): void {
@@ -76,6 +97,7 @@ export class Watchdog {
     const { context, name: node } = this.#machine;
     const at = context.now();
     this.#armed = undefined;
+    if (!this.#isProof) return;
     context.queue.after(this.timeoutMs, () => {
       context.emit('confirmed-off', { node, at });
     });
@@ -84,16 +106,35 @@ export class Watchdog {
   toKeeper(input: WatchdogGuardInput): void {
     const armed = this.#armed;
     if (armed === undefined) return;
-    const { context, name: node } = this.#machine;
     const now = this.#machine.now();
-    for (const effect of stepWatchdogGuard(armed.keeper, input, now)) {
-      if (effect.kind === 'feed') armed.fedAt = context.now();
-      if (effect.kind === 'disarm') this.#armed = undefined;
-      if (effect.kind === 'note') context.emit('note', { node, note: effect });
-    }
+    for (const effect of stepWatchdogGuard(armed.keeper, input, now))
+      this.#perform(armed, effect, input);
     checkKeeperInvariants(armed.keeper);
     checkLeaseInvariants(armed.lease);
     armed.alarm.set(watchdogGuardDeadline(armed.keeper), now);
+  }
+
+  #perform(armed: Armed, effect: WatchdogGuardEffect, cause: WatchdogGuardInput): void {
+    const { context, name: node } = this.#machine;
+    if (effect.kind === 'feed') armed.fedAt = context.now();
+    if (effect.kind === 'disarm' && releaseSlots(armed, cause)) this.#armed = undefined;
+    if (effect.kind === 'clear-slot') armed.slots?.clear(effect.disk);
+    if (effect.kind === 'leave') armed.daemon.requestForAgent({ kind: 'stop' });
+    if (effect.kind === 'end-machine') this.#endMachine(effect.how);
+    if (effect.kind !== 'note') return;
+    context.emit('note', { node, note: effect });
+    if (effect.event.startsWith('sbd-')) this.#machine.log(`[${effect.event}] ${effect.text}`);
+  }
+
+  #readSlots(armed: Armed, slots: OwnSlots, round: number): void {
+    for (const disk of slots.watched.keys()) {
+      const reading = armed === this.#armed ? slots.read(disk) : undefined;
+      if (reading === undefined) return;
+      this.toKeeper({ kind: 'slot', disk, round, reading });
+    }
+    this.#machine.later(LOOP_MS, () => {
+      this.#readSlots(armed, slots, round + 1);
+    });
   }
 
   #checkLater(daemon: Daemon): void {
@@ -132,8 +173,17 @@ export class Watchdog {
         return;
       }
       this.#machine.log('the watchdog fires');
-      this.#reset();
-      context.emit('confirmed-off', { node, at: context.now() });
+      this.#endMachine('expired');
+      if (this.#isProof) context.emit('confirmed-off', { node, at: context.now() });
     });
   }
+}
+
+/** Releases the slots if the keeper would do so before it disarms. Returns false if the watchdog must stay armed. */
+function releaseSlots({ daemon, slots, keeper }: Armed, { kind }: WatchdogGuardInput): boolean {
+  if (slots === undefined) return true;
+  const own = daemon.node.controller.replica.nodes.get(daemon.machine.name);
+  if (kind === 'goodbye' && own?.history.some(mayResourceBeActive) === true) return slots.release();
+  if (slots.isNew && (keeper.lease?.lease ?? 'idle') === 'idle') slots.release();
+  return true;
 }

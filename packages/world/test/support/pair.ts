@@ -14,7 +14,7 @@ import {
 
 export type PairOptions = {
   /** With `watchdog`, the pair also has an arbitrator. */
-  readonly fencing?: 'pdu' | 'watchdog';
+  readonly fencing?: 'pdu' | 'watchdog' | 'sbd';
   readonly hasArbitrator?: boolean;
   readonly heuristics?: 'on' | 'sync';
   readonly level?: Level;
@@ -34,16 +34,23 @@ const NAMES = ['haone', 'hatwo'];
 const PDU = `<primitive id="fence" class="stonith" type="fence-pdu"><instance_attributes id="f">
   <nvpair id="f-map" name="pcmk_host_map" value="haone:1;hatwo:2"/>
   <nvpair id="f-delay" name="pcmk_delay_base" value="hatwo:5s"/></instance_attributes></primitive>`;
+const SBD = `<primitive id="fence" class="stonith" type="fence-sbd"><instance_attributes id="f">
+  <nvpair id="f-devices" name="devices" value="/dev/shared"/>
+  <nvpair id="f-delay" name="pcmk_delay_base" value="haone:5s"/></instance_attributes></primitive>`;
+const SBD_FILE = {
+  disks: [{ path: '/dev/shared', element: 'disk' }],
+  msgwaitMs: milliseconds(10_000),
+};
 const WEB = `<primitive id="web" class="ocf" provider="holdfast" type="service">
   <operations><op id="m" name="monitor" interval="10s"/></operations></primitive>`;
 
 function cibFile({ fencing = 'pdu', web = WEB }: PairOptions): string {
-  const wait = fencing === 'pdu' ? '0' : '-1';
+  const wait = fencing === 'watchdog' ? '-1' : '0';
   const cib =
     parseXml(`<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0"><configuration>
     <crm_config><cluster_property_set id="o"><nvpair id="w" name="stonith-watchdog-timeout" value="${wait}"/></cluster_property_set></crm_config>
     <nodes><node id="1" uname="haone"/><node id="2" uname="hatwo"/></nodes>
-    <resources>${fencing === 'pdu' ? PDU : ''}${web}</resources>
+    <resources>${{ pdu: PDU, sbd: SBD, watchdog: '' }[fencing]}${web}</resources>
     <constraints><rsc_location id="l-web" rsc="web" node="haone" score="10"/></constraints>
     <rsc_defaults><meta_attributes id="d"><nvpair id="d-s" name="resource-stickiness" value="100"/></meta_attributes></rsc_defaults>
   </configuration><status/></cib>`);
@@ -88,7 +95,8 @@ function hostSpecs(options: PairOptions): readonly HostSpec[] {
         ring: ringConfig(conf.value, self),
         node: nodeMachineSettings(conf.value, self, quorum.value),
       },
-      watchdogMs: options.fencing === 'watchdog' ? milliseconds(5000) : undefined,
+      watchdogMs: (options.fencing ?? 'pdu') === 'pdu' ? undefined : milliseconds(5000),
+      sbd: options.fencing === 'sbd' ? SBD_FILE : undefined,
     };
   });
 }
@@ -108,6 +116,7 @@ export function simulatedPair(options: PairOptions = {}): Pair {
     },
     wiring: {
       elements: [
+        { name: 'disk', kind: 'disk', poweredBy: [] },
         { name: 'pdu', kind: 'pdu', poweredBy: [] },
         ...outlets.map((name) => ({ name, kind: 'outlet', poweredBy: ['pdu'] }) as const),
         ...NAMES.map(

@@ -64,7 +64,11 @@ function resourceElement(resource: ResourceDesign, cluster: ClusterDesign): XmlE
 
 function deviceElement(id: string, parameters: Values): XmlElement {
   const type =
-    id === 'watchdog' ? 'fence-watchdog' : id.startsWith('bmc') ? 'fence-ipmi' : 'fence-pdu';
+    id === 'watchdog' || id === 'sbd'
+      ? `fence-${id}`
+      : id.startsWith('bmc')
+        ? 'fence-ipmi'
+        : 'fence-pdu';
   return newXmlElement(
     'primitive',
     { id, class: 'stonith', type },

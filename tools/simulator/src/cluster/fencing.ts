@@ -2,9 +2,10 @@
 import type { Plug, Route, Wiring, WiringElement } from '@holdfast/world';
 import { ARBITRATOR } from '@holdfast/world';
 import { type ClusterDesign, isFencedByWatchdog, nodeNames } from '../scenario/scenario.ts';
+import { sbdParameters, sbdWiring, usesSbd } from './sbd.ts';
 
 /** A device as one node sees it. Several nodes may share a device. */
-type Device = { readonly id: string; readonly kind: 'pdu' | 'bmc' | 'watchdog' };
+type Device = { readonly id: string; readonly kind: 'pdu' | 'bmc' | 'watchdog' | 'sbd' };
 
 /** Maximum difference between the times at which two nodes detect a split and decide to fence. */
 export const SKEW_MS = 4000;
@@ -27,6 +28,7 @@ export function fencingLevels(
     levels.push(pdusOf(cluster, node).map((id) => ({ id, kind: 'pdu' })));
   if (isFencedByWatchdog(cluster) && levels.length > 0)
     levels.push([{ id: 'watchdog', kind: 'watchdog' }]);
+  if (usesSbd(cluster)) levels.push([{ id: 'sbd', kind: 'sbd' }]);
   return levels;
 }
 
@@ -58,6 +60,7 @@ export function deviceParameters(
       };
       devices.set(id, kind === 'watchdog' ? { pcmk_host_check: 'none' } : parameters);
     }
+  if (usesSbd(cluster)) devices.set('sbd', sbdParameters(cluster));
   for (const [id, parameters] of devices)
     if (delay?.style === 'range' && id.endsWith(delay.node))
       parameters['pcmk_delay_max'] = `${delay.ms + 5000}ms`;
@@ -102,7 +105,7 @@ export function clusterWiring(cluster: ClusterDesign): Wiring {
         })),
       );
     for (const { id, kind } of fencingLevels(cluster, node).flat()) {
-      if (kind === 'watchdog') continue;
+      if (kind === 'watchdog' || kind === 'sbd') continue;
       if (kind === 'bmc') elements.push(element(id, 'bmc', ...supplies));
       plugs.push({
         device: id,
@@ -114,5 +117,10 @@ export function clusterWiring(cluster: ClusterDesign): Wiring {
   }
   for (const to of new Set([...plugs.map(({ controller }) => controller), ARBITRATOR]))
     routes.push(...names.map((from) => ({ from, to, via: ['management'] })));
-  return { elements, routes, plugs };
+  const storage = sbdWiring(cluster);
+  return {
+    elements: [...elements, ...storage.elements],
+    routes: [...routes, ...storage.routes],
+    plugs,
+  };
 }

@@ -14,6 +14,7 @@ import { NODE_NAMES, type Scenario } from '../scenario/scenario.ts';
 import { cibElement } from './cib.ts';
 import { daemonSettings } from './corosync-conf.ts';
 import { clusterWiring } from './fencing.ts';
+import { sbdSpec } from './sbd.ts';
 
 /** Some starts and stops are slow, so that faults often occur while one is in progress. */
 const TIMING: Timing = {
@@ -55,6 +56,7 @@ export function worldOf({ seed, level, cluster }: Scenario): World {
       },
       cibFile: isLast && cluster.hasBlankNode === true ? undefined : cibFile,
       watchdogMs: cluster.watchdogMs === undefined ? undefined : milliseconds(cluster.watchdogMs),
+      sbd: sbdSpec(cluster),
       startsAtMs: between(random, 0, 1000),
       wallOffsetMs: between(random, -200, 200),
       hasLauncher: cluster.hasLauncher === true,

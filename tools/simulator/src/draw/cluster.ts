@@ -2,6 +2,7 @@
 import type { Prng } from '@holdfast/base';
 import { between, type Level, pick } from '@holdfast/world';
 import { bmcTimeoutMs, SKEW_MS } from '../cluster/fencing.ts';
+import { usesSbd } from '../cluster/sbd.ts';
 import {
   type ClusterDesign,
   FENCING_DESIGNS,
@@ -97,7 +98,9 @@ function drawFencing(
   voting: Voting,
   { isForSplits }: ClusterChoice,
 ): Pick<ClusterDesign, 'fencing' | 'watchdogMs' | 'delay' | 'slowestDeviceMs'> {
-  const withDevices = FENCING_DESIGNS.filter((fencing) => !isFencedByWatchdog({ fencing }));
+  const withDevices = FENCING_DESIGNS.filter(
+    (fencing) => !isFencedByWatchdog({ fencing }) && !usesSbd({ fencing }),
+  );
   // A watchdog cannot prove anything in a plain pair, but administrators do configure it as a last level.
   const byWatchdog = isPlainPair(voting)
     ? isForSplits !== true && random.chance(1, 8)
@@ -116,7 +119,7 @@ function drawFencing(
 }
 
 /** Draws a delay that is longer than the slowest fencing operation of the protected node. */
-function drawDelay(
+export function drawDelay(
   random: Prng,
   devices: Pick<ClusterDesign, 'fencing' | 'slowestDeviceMs'>,
 ): FenceDelay {

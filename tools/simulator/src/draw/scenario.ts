@@ -1,9 +1,10 @@
 /** Draws a complete scenario from a seed. */
 import { between, type Level, randomStream } from '@holdfast/world';
 import { clusterWiring } from '../cluster/fencing.ts';
-import type { Scenario } from '../scenario/scenario.ts';
+import type { ClusterDesign, Scenario } from '../scenario/scenario.ts';
 import { isExplainableKind } from '../steps/kinds.ts';
-import { drawCluster } from './cluster.ts';
+import { type ClusterChoice, drawCluster } from './cluster.ts';
+import { withSbd } from './sbd.ts';
 import { drawSingleFailures } from './single-failures.ts';
 import { drawSteps } from './steps.ts';
 
@@ -18,6 +19,12 @@ export type ScenarioChoice = {
   readonly cuts?: number | undefined;
 };
 
+/** Adds shared storage to some clusters. The separate random stream leaves the scenarios of the other seeds unchanged. */
+function withStorage(seed: number, choice: ClusterChoice, cluster: ClusterDesign): ClusterDesign {
+  if (choice.isExplainable === true || choice.isForSplits === true) return cluster;
+  return withSbd(randomStream(seed, 'sbd'), cluster);
+}
+
 export function drawScenario({
   seed,
   level = 'packets',
@@ -30,7 +37,8 @@ export function drawScenario({
   const isForSplits =
     cuts !== undefined || (style === 0 && (nodeCount ?? 2) === 2 && random.chance(1, 2));
   const isExplainable = style === 2;
-  const cluster = drawCluster(random, { level, nodes: nodeCount, isExplainable, isForSplits });
+  const choice = { level, nodes: nodeCount, isExplainable, isForSplits };
+  const cluster = withStorage(seed, choice, drawCluster(random, choice));
   const drawing = { random, cluster, wiring: clusterWiring(cluster) };
   if (cuts !== undefined || style < 2)
     return { seed, level, cluster, ...drawSingleFailures(drawing, cuts ?? 3, isForSplits) };

@@ -115,6 +115,7 @@ const LASTING: ReadonlySet<string> = new Set([
   'node-maintenance',
   'unmanage',
   'stop-daemon',
+  'wrong-sbd-file',
   'unblock',
   'expect-votes',
   'fence',

@@ -2,6 +2,7 @@
 import { errorMessage, fail, ok, type Result } from '@holdfast/base';
 import { Ajv, type ErrorObject } from 'ajv';
 import { daemonSettings } from '../cluster/corosync-conf.ts';
+import { usesSbd } from '../cluster/sbd.ts';
 import { STEP_KINDS } from '../steps/kinds.ts';
 import {
   FENCING_DESIGNS,
@@ -66,6 +67,7 @@ const CLUSTER = object(
       arbitrator: { enum: ['ffsplit', 'lms'] },
       heuristics: { enum: ['on', 'sync'] },
       watchdogMs: integer(1000, DAY_MS),
+      sbdDisks: integer(1, 3),
     },
     ...{
       hasBlankNode: FLAG,
@@ -109,6 +111,8 @@ export function parseScenario(text: string): Result<ScenarioFile, string> {
     const value: unknown = JSON.parse(text.replace(/^\uFEFF/, ''));
     if (!validate(value)) return fail((validate.errors ?? []).map(describeError).join('; '));
     daemonSettings(value.cluster);
+    if (usesSbd(value.cluster) && value.cluster.watchdogMs === undefined)
+      return fail(`cluster/fencing is ${value.cluster.fencing}, which requires cluster/watchdogMs`);
     const problem = unknownNode(value);
     return problem === undefined ? ok(value) : fail(problem);
   } catch (cause) {

@@ -13,6 +13,8 @@ export const FENCING_DESIGNS = [
   'bmc-then-dual-pdu',
   'watchdog',
   'pdu-then-watchdog',
+  'sbd',
+  'bmc-then-sbd',
 ] as const;
 
 export type FencingDesign = (typeof FENCING_DESIGNS)[number];
@@ -54,6 +56,8 @@ export type ClusterDesign = {
   readonly slowestDeviceMs: number;
   /** The timeout of the nodes' watchdogs. A cluster may have watchdogs without using them for fencing. */
   readonly watchdogMs?: number;
+  /** The number of shared disks in a design with SBD. The default is 1. */
+  readonly sbdDisks?: number;
   readonly properties: Readonly<Record<string, string>>;
   readonly resourceDefaults: Readonly<Record<string, string>>;
   readonly resources: readonly ResourceDesign[];

@@ -3,9 +3,10 @@ import { CLUSTER_ACTIONS } from './cluster-actions.ts';
 import { CONFIGURATION_ACTIONS } from './configuration-actions.ts';
 import { HOST_FAULTS } from './host-faults.ts';
 import { NETWORK_FAULTS } from './network-faults.ts';
+import { SBD_FAULTS } from './sbd-faults.ts';
 import type { StepKind, StepKinds } from './step-kind.ts';
 
-export const FAULTS: StepKinds = { ...HOST_FAULTS, ...NETWORK_FAULTS };
+export const FAULTS: StepKinds = { ...HOST_FAULTS, ...NETWORK_FAULTS, ...SBD_FAULTS };
 
 export const OPERATOR_ACTIONS: StepKinds = { ...CONFIGURATION_ACTIONS, ...CLUSTER_ACTIONS };
 

@@ -21,7 +21,8 @@ import {
 } from './step-kind.ts';
 
 const hasArbitrator = ({ arbitrator }: ClusterDesign): boolean => arbitrator !== undefined;
-const hasDevices = ({ fencing }: ClusterDesign): boolean => fencing !== 'watchdog';
+const hasDevices = ({ fencing }: ClusterDesign): boolean =>
+  fencing !== 'watchdog' && fencing !== 'sbd';
 
 /** Divides the nodes into at most `count` groups at random. */
 function drawGroups(

@@ -1,0 +1,26 @@
+/** Replaces the fencing design of some clusters with shared disks. */
+import type { Prng } from '@holdfast/base';
+import { pick } from '@holdfast/world';
+import type { ClusterDesign } from '../scenario/scenario.ts';
+import { drawDelay } from './cluster.ts';
+
+/** The target needs up to one round to read its slot, so a message takes effect later than a power command. */
+const DELIVERY_MS = 1200;
+
+export function withSbd(random: Prng, cluster: ClusterDesign): ClusterDesign {
+  if (cluster.olderProtocol !== undefined || !random.chance(1, 7)) return cluster;
+  const fencing = pick(random, ['sbd', 'sbd', 'bmc-then-sbd']);
+  return {
+    ...cluster,
+    fencing,
+    sbdDisks: pick(random, [1, 1, 2, 3, 3]),
+    watchdogMs: pick(random, [3000, 5000]),
+    ...(cluster.delay && { delay: drawSbdDelay(random, { ...cluster, fencing }) }),
+  };
+}
+
+/** Draws a delay that does not depend on the placement of the resources, which has already been drawn. */
+function drawSbdDelay(random: Prng, cluster: ClusterDesign): NonNullable<ClusterDesign['delay']> {
+  const { node, ms } = drawDelay(random, cluster);
+  return { node, ms: ms + DELIVERY_MS, style: 'base' };
+}

@@ -2,7 +2,7 @@
 import { sameXml } from '@holdfast/cib';
 import { type NodeMachine, readNodeMachine } from '@holdfast/node';
 import type { Host, World } from '@holdfast/world';
-import { type ClusterDesign, isCloned, primitivesOf } from '../scenario/scenario.ts';
+import { type ClusterDesign, isCloned, isPromotable, primitivesOf } from '../scenario/scenario.ts';
 
 export type Unsettled = {
   readonly checker: 'liveness' | 'answers' | 'equal-cibs';
@@ -54,7 +54,7 @@ function placementProblem({ hosts }: World, { resources }: ClusterDesign): strin
       const healthy = instances.filter(({ isHealthy }) => isHealthy).length;
       if (healthy !== (isCloned(resource) ? hosts.length : 1))
         return `${id} runs on ${healthy} nodes`;
-      if (resource.kind === 'promotable' && !instances.some(({ isPromoted }) => isPromoted))
+      if (isPromotable(resource) && !instances.some(({ isPromoted }) => isPromoted))
         return `${id} is not promoted`;
     }
   return undefined;

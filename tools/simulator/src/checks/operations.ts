@@ -1,7 +1,7 @@
 /** Checks the operations that really run: their order, and that none is repeated or outdated. */
 import { OCF } from '@holdfast/base';
 import type { World } from '@holdfast/world';
-import { type ClusterDesign, primitivesOf } from '../scenario/scenario.ts';
+import { type ClusterDesign, isPromotable, primitivesOf } from '../scenario/scenario.ts';
 
 /** `then` needs `first`, in the promoted role if `needsPromotion` is set. */
 type Dependency = {
@@ -26,7 +26,7 @@ function dependenciesOf({ resources }: ClusterDesign): readonly Dependency[] {
       {
         first,
         then,
-        needsPromotion: earlier.kind === 'promotable',
+        needsPromotion: isPromotable(earlier),
         isColocated: resource.isColocated === true,
       },
     ];

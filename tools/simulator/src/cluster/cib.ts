@@ -4,6 +4,7 @@ import {
   type ClusterDesign,
   isCloned,
   isFencedByWatchdog,
+  isPromotable,
   nodeNames,
   primitivesOf,
   type ResourceDesign,
@@ -32,7 +33,7 @@ export function primitiveElement(
   { kind, monitorS }: Omit<ResourceDesign, 'id'>,
   meta: Values = {},
 ): XmlElement {
-  const tasks = ['start', 'stop', ...(kind === 'promotable' ? ['promote', 'demote'] : [])];
+  const tasks = ['start', 'stop', ...(isPromotable({ kind }) ? ['promote', 'demote'] : [])];
   return newXmlElement('primitive', { id, class: 'ocf', provider: 'holdfast', type: 'service' }, [
     ...nvSet('meta_attributes', `${id}-meta`, {
       ...meta,
@@ -40,7 +41,7 @@ export function primitiveElement(
     }),
     operations(id, [
       { name: 'monitor', interval: `${monitorS}s`, timeout: '10s' },
-      ...(kind === 'promotable'
+      ...(isPromotable({ kind })
         ? [{ name: 'monitor', interval: `${monitorS + 1}s`, timeout: '10s', role: 'Promoted' }]
         : []),
       ...tasks.map((name) => ({ name, timeout: '16s' })),
@@ -55,7 +56,11 @@ function resourceElement(resource: ResourceDesign, cluster: ClusterDesign): XmlE
   if (kind === 'group') return newXmlElement('group', { id }, primitives);
   const primitive = primitiveElement(id, resource, meta);
   if (!isCloned(resource)) return primitive;
-  const cloneMeta = { interleave: 'true', ...(kind === 'promotable' && { promotable: 'true' }) };
+  const cloneMeta = {
+    interleave: 'true',
+    ...(isPromotable(resource) && { promotable: 'true' }),
+    ...(kind === 'volume' && { notify: 'true' }),
+  };
   return newXmlElement('clone', { id: topIdOf(resource) }, [
     ...nvSet('meta_attributes', `${id}-clone-meta`, cloneMeta),
     primitive,
@@ -92,7 +97,7 @@ function constraintsOf(resource: ResourceDesign, { resources }: ClusterDesign): 
       ? []
       : [newXmlElement('rsc_location', { id: `l-${id}`, rsc, node: prefers, score: '150' })];
   if (first === undefined) return found;
-  const isPromoted = first.kind === 'promotable';
+  const isPromoted = isPromotable(first);
   const actions: Values = isPromoted ? { 'first-action': 'promote', 'then-action': 'start' } : {};
   found.push(
     newXmlElement('rsc_order', {

@@ -7,6 +7,7 @@ import { type ClusterChoice, drawCluster } from './cluster.ts';
 import { withSbd } from './sbd.ts';
 import { drawSingleFailures } from './single-failures.ts';
 import { drawSteps } from './steps.ts';
+import { withVolume } from './volume.ts';
 
 export type ScenarioChoice = {
   readonly seed: number;
@@ -19,10 +20,10 @@ export type ScenarioChoice = {
   readonly cuts?: number | undefined;
 };
 
-/** Adds shared storage to some clusters. The separate random stream leaves the scenarios of the other seeds unchanged. */
+/** Adds shared disks or a replicated volume to some clusters. Separate random streams leave the others unchanged. */
 function withStorage(seed: number, choice: ClusterChoice, cluster: ClusterDesign): ClusterDesign {
   if (choice.isExplainable === true || choice.isForSplits === true) return cluster;
-  return withSbd(randomStream(seed, 'sbd'), cluster);
+  return withVolume(randomStream(seed, 'volume'), withSbd(randomStream(seed, 'sbd'), cluster));
 }
 
 export function drawScenario({

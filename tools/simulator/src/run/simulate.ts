@@ -16,6 +16,7 @@ import { cibElement } from '../cluster/cib.ts';
 import { worldOf } from '../cluster/world.ts';
 import type { Scenario, Step } from '../scenario/scenario.ts';
 import type { Stage } from '../steps/step-kind.ts';
+import { attachVolume, type Volume } from '../volume/volume.ts';
 import { AttributeAgents } from './attribute-agents.ts';
 import { Operator } from './operator.ts';
 import { Player } from './player.ts';
@@ -74,6 +75,7 @@ class Run {
   readonly #scenario: Scenario;
   readonly #availability: AvailabilityChecker;
   readonly #repairs: Repairs;
+  readonly #volume: Volume | undefined;
   #idleSince: number | undefined;
   #unsettled: Unsettled | undefined;
 
@@ -92,6 +94,7 @@ class Run {
     if (cluster.properties['no-quorum-policy'] === 'ignore')
       waivers.waive('no-lone-fencing', 'quorum is ignored');
     watchSafety(this.stage);
+    this.#volume = attachVolume(this.stage);
     this.fencing = new FencingChecker(world, cluster, waivers);
     this.explained = watchExplanations(world, scenario, this.fencing.requested);
     this.#availability = new AvailabilityChecker(world, cluster);
@@ -135,6 +138,7 @@ class Run {
     if (daemon === undefined) return;
     const { cib, root } = readNodeMachine(daemon.node);
     durability.check(root);
+    this.#volume?.checkPrimary();
     attributes?.check(cib);
     world.log('world', 'the cluster has settled');
   }

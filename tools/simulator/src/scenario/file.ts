@@ -43,7 +43,12 @@ function object(required: object, optional: object = {}): object {
 
 const RESOURCE = object(
   { id: ID, kind: { enum: RESOURCE_KINDS }, monitorS: integer(1, 3600) },
-  { after: ID, isColocated: FLAG, prefers: NODE },
+  {
+    after: ID,
+    isColocated: FLAG,
+    prefers: NODE,
+    injectedBug: { enum: ['acknowledge-early', 'promote-outdated'] },
+  },
 );
 
 const CLUSTER = object(
@@ -113,11 +118,19 @@ export function parseScenario(text: string): Result<ScenarioFile, string> {
     daemonSettings(value.cluster);
     if (usesSbd(value.cluster) && value.cluster.watchdogMs === undefined)
       return fail(`cluster/fencing is ${value.cluster.fencing}, which requires cluster/watchdogMs`);
-    const problem = unknownNode(value);
+    const problem = unknownNode(value) ?? volumeProblem(value);
     return problem === undefined ? ok(value) : fail(problem);
   } catch (cause) {
     return fail(errorMessage(cause));
   }
+}
+
+function volumeProblem({ cluster: { nodes, resources } }: Scenario): string | undefined {
+  const count = resources.filter(({ kind }) => kind === 'volume').length;
+  if (count > 1) return `cluster/resources has ${count} volumes, but only one is supported`;
+  return count === 1 && nodes !== 2
+    ? `cluster/nodes is ${nodes}, but a volume requires 2`
+    : undefined;
 }
 
 function unknownNode({ cluster, steps }: Scenario): string | undefined {

@@ -1,4 +1,5 @@
 /** A scenario: a cluster and a list of faults and operator actions. It is plain data, which is stored as JSON. */
+import type { InjectedBug } from '@holdfast/simulated-drbd';
 import type { Level } from '@holdfast/world';
 
 export const NODE_NAMES = ['haone', 'hatwo', 'hathree', 'hafour', 'hafive'] as const;
@@ -19,7 +20,14 @@ export const FENCING_DESIGNS = [
 
 export type FencingDesign = (typeof FENCING_DESIGNS)[number];
 
-export const RESOURCE_KINDS = ['service', 'group', 'migratable', 'clone', 'promotable'] as const;
+export const RESOURCE_KINDS = [
+  'service',
+  'group',
+  'migratable',
+  'clone',
+  'promotable',
+  'volume',
+] as const;
 
 export type ResourceDesign = {
   /** The ID of the primitive. A group has the primitives `ID-1` and `ID-2`. */
@@ -31,6 +39,8 @@ export type ResourceDesign = {
   /** Whether this resource must run on the same node as the one named by `after`. */
   readonly isColocated?: boolean;
   readonly prefers?: string;
+  /** A defect of a volume's simulated DRBD, which the checks must detect. It is never drawn. */
+  readonly injectedBug?: InjectedBug;
 };
 
 /** The delay that protects one node of a pair in a network split. */
@@ -131,8 +141,12 @@ export function primitivesOf({ id, kind }: ResourceDesign): readonly string[] {
   return kind === 'group' ? [`${id}-1`, `${id}-2`] : [id];
 }
 
-export function isCloned({ kind }: ResourceDesign): boolean {
-  return kind === 'clone' || kind === 'promotable';
+export function isPromotable({ kind }: Pick<ResourceDesign, 'kind'>): boolean {
+  return kind === 'promotable' || kind === 'volume';
+}
+
+export function isCloned(resource: ResourceDesign): boolean {
+  return resource.kind === 'clone' || isPromotable(resource);
 }
 
 /** Returns the ID of the outermost element of the resource, which constraints refer to. */

@@ -11,6 +11,7 @@ import {
 } from '@holdfast/cib';
 import { constraintsElement, resourcesElement } from '../cluster/cib.ts';
 import { type ClusterDesign, nodeNames } from '../scenario/scenario.ts';
+import { FENCE_CONSTRAINT_ID } from '../volume/constraint.ts';
 
 export type CibEdit = (cib: XmlElement) => XmlElement;
 
@@ -53,7 +54,14 @@ export function putObject(
 export function restoreDesign(cluster: ClusterDesign): CibEdit {
   return (cib) => {
     let root = inSection('resources', () => resourcesElement(cluster))(cib);
-    root = inSection('constraints', () => constraintsElement(cluster))(root);
+    root = inSection('constraints', (current) =>
+      withChildren(current, [
+        ...childElements(constraintsElement(cluster)),
+        ...childElements(current).filter(
+          ({ attributes }) => attributes['id'] === FENCE_CONSTRAINT_ID,
+        ),
+      ]),
+    )(root);
     root = setCibClusterProperty(root, 'maintenance-mode', null);
     for (const [index, node] of nodeNames(cluster).entries())
       for (const name of ['standby', 'maintenance'])

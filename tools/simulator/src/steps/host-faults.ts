@@ -13,6 +13,7 @@ import {
 
 const TASKS: Readonly<Partial<Record<ResourceDesign['kind'], readonly string[]>>> = {
   promotable: ['promote', 'demote'],
+  volume: ['promote', 'demote', 'notify'],
   migratable: ['migrate_to', 'migrate_from'],
 };
 
@@ -126,6 +127,8 @@ export const HOST_FAULTS: StepKinds = {
       target: pick(random, cluster.resources.flatMap(primitivesOf)),
     }),
     apply: ({ world, host, step: { target = '' } }) => {
+      // A volume is part of the kernel, and has no process that could crash.
+      if (world.agentModels.has(target)) return;
       [host, ...world.hosts]
         .find(({ services }) => services.running().includes(target))
         ?.services.crash(target);

@@ -5,8 +5,14 @@ import { HOST_FAULTS } from './host-faults.ts';
 import { NETWORK_FAULTS } from './network-faults.ts';
 import { SBD_FAULTS } from './sbd-faults.ts';
 import type { StepKind, StepKinds } from './step-kind.ts';
+import { VOLUME_FAULTS } from './volume-faults.ts';
 
-export const FAULTS: StepKinds = { ...HOST_FAULTS, ...NETWORK_FAULTS, ...SBD_FAULTS };
+export const FAULTS: StepKinds = {
+  ...HOST_FAULTS,
+  ...NETWORK_FAULTS,
+  ...SBD_FAULTS,
+  ...VOLUME_FAULTS,
+};
 
 export const OPERATOR_ACTIONS: StepKinds = { ...CONFIGURATION_ACTIONS, ...CLUSTER_ACTIONS };
 

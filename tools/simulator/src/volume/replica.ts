@@ -1,0 +1,183 @@
+/** Drives the simulated DRBD on one host. The disk and its metadata survive a power loss. */
+import type { Prng } from '@holdfast/base';
+import {
+  BLOCK_BYTES,
+  bootDrbd,
+  checkDrbdInvariants,
+  type DeviceRequest,
+  type DrbdEffect,
+  type DrbdInput,
+  type DrbdMessage,
+  type DrbdNodeStatus,
+  type DrbdState,
+  drbdStatus,
+  type Metadata,
+  nextDrbdDeadline,
+  stepDrbd,
+} from '@holdfast/simulated-drbd';
+import { Alarm, type Host, type World } from '@holdfast/world';
+import type { ResourceDesign } from '../scenario/scenario.ts';
+import { Handlers } from './handlers.ts';
+
+export const DISK_BYTES = 2 * BLOCK_BYTES;
+
+const DRBD_RESOURCE = 'r0';
+
+export type ReplicaParts = {
+  readonly world: World;
+  readonly host: Host;
+  readonly peer: string;
+  readonly design: ResourceDesign;
+  readonly metadata: Metadata;
+  readonly send: (message: DrbdMessage) => void;
+  /** Called when the replica refuses to connect to its peer. */
+  readonly onRefusal: () => void;
+};
+
+/** Everything that is lost with the power. */
+type Kernel = {
+  readonly state: DrbdState;
+  readonly alarm: Alarm;
+  readonly handlers: Handlers;
+  readonly callers: Map<number, (isSuccess: boolean) => void>;
+  wasInSync: boolean;
+};
+
+export class Replica {
+  readonly host: Host;
+  readonly image = new Uint8Array(DISK_BYTES);
+  readonly #parts: ReplicaParts;
+  readonly #random: Prng;
+  #metadata: Metadata;
+  #kernel: Kernel;
+  #requests = 0;
+
+  constructor(parts: ReplicaParts) {
+    const { world, host } = parts;
+    this.host = host;
+    this.#parts = parts;
+    this.#random = world.random(`replica ${host.name}`);
+    this.#metadata = parts.metadata;
+    this.#kernel = this.#boot();
+    world.on('powered-off', ({ node }) => {
+      if (node === host.name) this.#kernel = this.#boot();
+    });
+  }
+
+  /** Returns the status, or undefined if the resource is down. */
+  status(): DrbdNodeStatus | undefined {
+    return drbdStatus(this.#kernel.state);
+  }
+
+  /** Runs `drbdadm`. The command completes even if its caller is killed in the meantime. */
+  command(words: string, done?: (isSuccess: boolean) => void): void {
+    const args = ['drbdadm', ...words.split(' '), DRBD_RESOURCE];
+    this.#step({ kind: 'command', id: this.#register(done), args });
+  }
+
+  request(request: DeviceRequest, done?: (isSuccess: boolean) => void): void {
+    this.#step({ kind: 'device', id: this.#register(done), request });
+  }
+
+  receive(message: DrbdMessage): void {
+    if (!this.host.isPowered()) return;
+    this.host.acceptDatagram(() => {
+      this.#step({ kind: 'message', message });
+    });
+  }
+
+  #register(done: ((isSuccess: boolean) => void) | undefined): number {
+    this.#requests += 1;
+    if (done !== undefined) this.#kernel.callers.set(this.#requests, done);
+    return this.#requests;
+  }
+
+  #boot(): Kernel {
+    const { world, host, peer, design } = this.#parts;
+    const place = { address: '127.0.0.1', disk: '/dev/vdb' };
+    const state = bootDrbd({
+      config: {
+        resource: DRBD_RESOURCE,
+        local: { name: host.name, ...place },
+        peer: { name: peer, ...place },
+        port: 7788,
+        fencing: 'resource-and-stonith',
+        injectedBug: design.injectedBug,
+      },
+      image: this.image.slice(),
+      metadata: this.#metadata,
+      random: this.#random,
+    });
+    const alarm = new Alarm(world, `DRBD on ${host.name}`, host.later.bind(host), () => {
+      this.#step({ kind: 'tick' });
+    });
+    const handlers = new Handlers(this.#parts);
+    return { state, alarm, handlers, callers: new Map(), wasInSync: false };
+  }
+
+  #step(input: DrbdInput): void {
+    const kernel = this.#kernel;
+    const { state } = kernel;
+    const wasConnecting = state.connection === 'WFReportParams';
+    const effects = stepDrbd(state, input, this.host.now());
+    checkDrbdInvariants(state);
+    for (const effect of effects) this.#perform(kernel, effect);
+    this.#updateService(state);
+    if (wasConnecting && state.isUp && state.connection === 'StandAlone') this.#parts.onRefusal();
+    if (isInSync(state) && !kernel.wasInSync) kernel.handlers.unfencePeer(() => isInSync(state));
+    kernel.wasInSync = isInSync(state);
+    kernel.alarm.set(nextDrbdDeadline(state), this.host.now());
+  }
+
+  /** Makes the state of DRBD visible to the checks that apply to every resource. */
+  #updateService({ isUp, role }: DrbdState): void {
+    const { services } = this.host;
+    const { id } = this.#parts.design;
+    if (isUp) services.activate(id, false);
+    else services.deactivate(id);
+    services.setPromoted(id, role === 'Primary');
+  }
+
+  #perform({ state, handlers, callers }: Kernel, effect: DrbdEffect): void {
+    const respond = (id: number, isSuccess: boolean): void => {
+      callers.get(id)?.(isSuccess);
+      callers.delete(id);
+    };
+    switch (effect.kind) {
+      case 'store-metadata':
+        this.#metadata = effect.metadata;
+        return;
+      case 'write-disk':
+        this.image.set(effect.data, effect.offset);
+        return;
+      case 'send':
+        this.#parts.send(effect.message);
+        return;
+      case 'command-result':
+        respond(effect.id, effect.result.code === 0);
+        return;
+      case 'device-result':
+      case 'device-error':
+        respond(effect.id, effect.kind === 'device-result');
+        return;
+      case 'fence-peer':
+        handlers.fencePeer(
+          () => state.fenceCall === effect.id,
+          (code) => {
+            this.#step({ kind: 'fence-peer-exited', id: effect.id, code });
+          },
+        );
+        return;
+      case 'after-resync-target':
+        // This handler is not configured, because the node that has added the constraint removes it.
+        return;
+      case 'log':
+        this.host.log(`DRBD: ${effect.text}`);
+        return;
+    }
+  }
+}
+
+function isInSync({ connection, disk, peerDisk }: DrbdState): boolean {
+  return connection === 'Connected' && disk === 'UpToDate' && peerDisk === 'UpToDate';
+}

@@ -1,0 +1,111 @@
+/** A volume that is replicated between two hosts, and the checks of its data: `writes-lost` and `split-brain`. */
+import { type DrbdMessage, synchronizedMetadata } from '@holdfast/simulated-drbd';
+import type { World } from '@holdfast/world';
+import type { Waivers } from '../run/waivers.ts';
+import { type ClusterDesign, primitivesOf, type ResourceDesign } from '../scenario/scenario.ts';
+import { runVolumeAgent } from './agent.ts';
+import { Replica } from './replica.ts';
+import { Writer } from './writer.ts';
+
+type VolumeParts = {
+  readonly world: World;
+  readonly cluster: ClusterDesign;
+  readonly waivers: Waivers;
+};
+
+/** The time that an operator needs to resolve a split brain. */
+const RESOLVE_MS = 5000;
+
+/** Returns the name of a node's replication port. Cutting the path between two ports affects only the replication. */
+export function replicationPort(node: string): string {
+  return `${node}/replication`;
+}
+
+/** Adds the cluster's volume to the world. Returns undefined if the cluster has none. */
+export function attachVolume(parts: VolumeParts): Volume | undefined {
+  const design = parts.cluster.resources.find(({ kind }) => kind === 'volume');
+  return design && new Volume(parts, design);
+}
+
+export class Volume {
+  readonly #parts: VolumeParts;
+  readonly #replicas: readonly Replica[];
+  readonly #writer: Writer;
+
+  constructor(parts: VolumeParts, design: ResourceDesign) {
+    const { world, cluster } = parts;
+    const metadata = synchronizedMetadata(world.random('volume'));
+    const [user = ''] = cluster.resources
+      .filter(({ after }) => after === design.id)
+      .flatMap(primitivesOf);
+    this.#parts = parts;
+    this.#replicas = world.hosts.map((host, index) => {
+      const peer = world.hosts[1 - index]?.name ?? '';
+      const send = this.#connect(host.name, peer);
+      const onRefusal = (): void => {
+        this.#onSplitBrain(host.name);
+      };
+      return new Replica({ world, host, peer, design, metadata, send, onRefusal });
+    });
+    this.#writer = new Writer(world, this.#replicas, user);
+    world.agentModels.set(design.id, (run) => {
+      runVolumeAgent(run, this.#replicaOn(run.machine.name));
+    });
+    world.on('service-promoted', ({ resource }) => {
+      if (resource === design.id) this.checkPrimary();
+    });
+  }
+
+  /** Checks that the primary has every write that was ever acknowledged. */
+  checkPrimary(): void {
+    for (const replica of this.#replicas) {
+      const missing = replica.status()?.role === 'Primary' ? this.#writer.missingOn(replica) : [];
+      const [first] = missing;
+      if (first === undefined || this.#isWaived()) continue;
+      this.#parts.world.report(
+        'writes-lost',
+        `the primary on ${replica.host.name} lacks ${missing.length} of the acknowledged writes, starting with record ${first.record}, which ${first.node} acknowledged at ${first.at} ms`,
+      );
+    }
+  }
+
+  /** An override of quorum may discard the constraint of the fence-peer handler, like any other durable change. */
+  #isWaived(): boolean {
+    const { waivers } = this.#parts;
+    return waivers.has('one-owner') || waivers.has('one-quorum');
+  }
+
+  #replicaOn(node: string): Replica {
+    return this.#replicas.find(({ host }) => host.name === node) as Replica;
+  }
+
+  /** Returns the sender for one direction. As with TCP, messages are delayed or cut off, but never reordered. */
+  #connect(from: string, to: string): (message: DrbdMessage) => void {
+    const { network, queue } = this.#parts.world;
+    const ports = [replicationPort(from), replicationPort(to)] as const;
+    let arrivesAt = 0;
+    return (message) => {
+      if (!network.isOpen(from, to) || !network.isOpen(...ports)) return;
+      arrivesAt = Math.max(arrivesAt, queue.now() + network.drawDelayMs(from, to));
+      queue.at(arrivesAt, () => {
+        this.#replicaOn(to).receive(message);
+      });
+    };
+  }
+
+  /** If the split brain is not a violation, an operator resolves it by discarding the changes of a secondary. */
+  #onSplitBrain(node: string): void {
+    const { world } = this.#parts;
+    if (!this.#isWaived())
+      world.report('split-brain', `DRBD on ${node} refuses to connect to its peer`);
+    world.queue.after(RESOLVE_MS, () => {
+      const victim = this.#replicas.find((replica) => replica.status()?.role !== 'Primary');
+      for (const replica of this.#replicas)
+        replica.host.later(0, () => {
+          if (replica.status()?.connection !== 'StandAlone' && replica !== victim) return;
+          replica.command('disconnect');
+          replica.command(replica === victim ? 'connect --discard-my-data' : 'connect');
+        });
+    });
+  }
+}

@@ -1,0 +1,66 @@
+/** Tests the replicated volume: a correct one loses no write, and the checks find each injected bug. */
+import t from 'tap';
+import { simulate } from '#src/run/simulate.js';
+import { parseScenario } from '#src/scenario/file.js';
+import type { ResourceDesign, Scenario, Step } from '#src/scenario/scenario.js';
+
+function scenario(steps: readonly Step[], bug: Pick<ResourceDesign, 'injectedBug'> = {}): Scenario {
+  return {
+    seed: 1,
+    level: 'memberships',
+    lengthMs: 20_000,
+    steps,
+    cluster: {
+      nodes: 2,
+      tokenMs: 1000,
+      links: 1,
+      quorum: {},
+      fencing: 'shared-pdu',
+      slowestDeviceMs: 600,
+      properties: {},
+      resourceDefaults: {},
+      resources: [
+        { id: 'disk', kind: 'volume', monitorS: 5, ...bug },
+        { id: 'db', kind: 'service', monitorS: 10, after: 'disk', isColocated: true },
+      ],
+    },
+  };
+}
+
+const POWER_LOSS: readonly Step[] = [{ atMs: 3000, kind: 'unplug', node: '@owner', forMs: 15_000 }];
+
+const POWER_LOSS_WHILE_ALONE: readonly Step[] = [
+  { atMs: 0, kind: 'cut-replication', forMs: 10_000 },
+  { atMs: 5000, kind: 'unplug', node: '@owner', forMs: 14_000 },
+];
+
+/** Returns the first violation's check, and the number of nodes on which the volume was promoted. */
+function outcomeOf(played: Scenario): readonly [string | undefined, number] {
+  const nodes = new Set<string>();
+  const { violation } = simulate(played, (world) => {
+    world.on('service-promoted', ({ node }) => nodes.add(node));
+  });
+  return [violation?.checker, nodes.size];
+}
+
+void t.test('a failover loses a write only if it was acknowledged early', (t) => {
+  t.same(outcomeOf(scenario(POWER_LOSS)), [undefined, 2]);
+  t.same(outcomeOf(scenario(POWER_LOSS, { injectedBug: 'acknowledge-early' })), ['writes-lost', 2]);
+  t.end();
+});
+
+void t.test('an outdated replica is promoted only if the fence-peer handler is skipped', (t) => {
+  t.same(outcomeOf(scenario(POWER_LOSS_WHILE_ALONE)), [undefined, 1]);
+  t.same(outcomeOf(scenario(POWER_LOSS_WHILE_ALONE, { injectedBug: 'promote-outdated' })), [
+    'writes-lost',
+    2,
+  ]);
+  t.end();
+});
+
+void t.test('a scenario file with a volume must have two nodes', (t) => {
+  const pair = scenario([]);
+  const text = JSON.stringify({ ...pair, cluster: { ...pair.cluster, nodes: 3 } });
+  t.match(parseScenario(text), { fault: 'cluster/nodes is 3, but a volume requires 2' });
+  t.end();
+});

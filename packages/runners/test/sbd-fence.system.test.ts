@@ -82,14 +82,18 @@ void t.test('a drill succeeds only if its test message is consumed', async (t) =
   t.equal(await messageOn(disk), 'reset', 'a fencing message is never overwritten');
 });
 
-void t.test("external/sbd uses the node's disks and rewrites an erased message", async (t) => {
-  const { h, disk } = await sharedDisk(t);
-  const parameters = { plug: 'haone', crashdump: 'true' };
-  const [end] = await Promise.all([
-    h.fence({ agent: 'external/sbd', action: 'reboot', plug: 'haone', parameters }),
-    clearWhen(disk, 'crashdump'),
-  ]);
-  t.equal(end.code, 0, end.output);
-  t.equal(await messageOn(disk), 'crashdump');
-  t.match(await h.runners.metadata('stonith:external/sbd'), 'sbd_device');
-});
+void t.test(
+  "external/sbd uses the node's disks and does not rewrite an erased message",
+  async (t) => {
+    const { h, disk } = await sharedDisk(t);
+    const parameters = { plug: 'haone', crashdump: 'true' };
+    const run = { agent: 'external/sbd', action: 'reboot', plug: 'haone', parameters };
+    const [erased] = await Promise.all([h.fence(run), clearWhen(disk, 'crashdump')]);
+    t.match(erased, { code: 1, output: /the message for haone was overwritten/ });
+    t.equal(await messageOn(disk), 'clear', 'a node that has restarted is not reset again');
+    const end = await h.fence(run);
+    t.equal(end.code, 0, end.output);
+    t.equal(await messageOn(disk), 'crashdump');
+    t.match(await h.runners.metadata('stonith:external/sbd'), 'sbd_device');
+  },
+);

@@ -7,13 +7,14 @@ import { fail, ok, type Result, sameNodeName } from '@holdfast/base';
 import { openSbdDisk, type SbdDisk, type SbdSlot } from './disk.ts';
 import { isSbdFencingMessage, type SbdMail } from './format.ts';
 
-const WRITES_MAX = 2;
-
 export type NodeSbdSlot = { readonly disk: SbdDisk; readonly slot: SbdSlot };
 
 /**
  * Writes `mail` to the slot of `node` on each disk. For a fencing message, resolves after the longest msgwait of the
  * disks. By then, the node will have either read the message or been reset by its own watchdog.
+ *
+ * A message that was erased is not written again. The node may have erased it while starting and then rejoined the
+ * cluster, so only the caller can decide whether the node must still be fenced.
  */
 export async function writeSlotMessage(
   paths: readonly string[],
@@ -21,14 +22,12 @@ export async function writeSlotMessage(
   mail: SbdMail,
 ): Promise<Result<void, string>> {
   return withMajority(paths, node, async (found) => {
-    for (let attempt = 0; attempt < WRITES_MAX; attempt += 1) {
-      const writes = await Promise.all(found.map(({ disk, slot }) => disk.write(slot.index, mail)));
-      const lost = writes.flatMap((each) => (each.ok ? [] : [each.fault]));
-      if ((found.length - lost.length) * 2 <= paths.length) return fail(lost.join('; '));
-      if (!isSbdFencingMessage(mail.word)) return ok(undefined);
-      const written = found.filter((_, index) => writes[index]?.ok === true);
-      if (await staysForMsgwait(written)) return ok(undefined);
-    }
+    const writes = await Promise.all(found.map(({ disk, slot }) => disk.write(slot.index, mail)));
+    const lost = writes.flatMap((each) => (each.ok ? [] : [each.fault]));
+    if ((found.length - lost.length) * 2 <= paths.length) return fail(lost.join('; '));
+    if (!isSbdFencingMessage(mail.word)) return ok(undefined);
+    const written = found.filter((_, index) => writes[index]?.ok === true);
+    if (await staysForMsgwait(written)) return ok(undefined);
     return fail(
       `the message for ${node} was overwritten, or its slot was released, before it was delivered`,
     );

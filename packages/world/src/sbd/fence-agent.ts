@@ -16,7 +16,6 @@ type Call = {
   readonly exit: (code: number, output?: string) => void;
 };
 
-const WRITES_MAX = 2;
 const POLL_MS = 100;
 const STATUS_CODES = { on: 0, off: 2 };
 
@@ -71,7 +70,7 @@ export class SbdFenceAgent {
       else if (run.action === 'on') call.exit(this.#write(call, 'clear') === undefined ? 1 : 0);
       else
         this.#awaitNoTest(call, 2 * LOOP_MS, () => {
-          this.#fence(call, WRITES_MAX);
+          this.#fence(call);
         });
     });
   }
@@ -118,7 +117,7 @@ export class SbdFenceAgent {
   }
 
   /** Writes the message, checks after one watchdog timeout that it is still there, and waits for msgwait. */
-  #fence(call: Call, writesLeft: number): void {
+  #fence(call: Call): void {
     const { caller, run } = call;
     const { header } = this.#disks;
     const isOff = run.parameters['message'] === undefined && run.action === 'off';
@@ -135,7 +134,6 @@ export class SbdFenceAgent {
         .every((slots) => isFencingMessage(slots.get(run.plug)));
       call.after(header.msgwaitMs - header.watchdogMs, () => {
         if (isKept) this.#confirm(call);
-        else if (writesLeft > 1) this.#fence(call, writesLeft - 1);
         else call.exit(1, `the message for ${run.plug} was overwritten before it was delivered`);
       });
     });

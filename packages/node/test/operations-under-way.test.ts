@@ -129,6 +129,63 @@ void t.test('an action that waits for a stop keeps waiting after the DC changes'
   t.end();
 });
 
+void t.test(
+  'a resource waits for a start in progress that it depends on when a node joins',
+  (t) => {
+    const [disk, db] = [primitive('disk'), primitive('db')];
+    const sets =
+      '<resource_set id="s"><resource_ref id="disk"/><resource_ref id="db"/></resource_set>';
+    const rows = {
+      order: inside(disk + db, '<rsc_order id="first" first="disk" then="db"/>'),
+      set: inside(disk + db, `<rsc_order id="first">${sets}</rsc_order>`),
+      group: inside(`<group id="stack">${disk}${db}</group>`, ''),
+      tag: `${inside(disk + db, '<rsc_order id="first" first="all" then="db"/>')}<tags><tag id="all"><obj_ref id="disk"/></tag></tags>`,
+    };
+    for (const [kind, configuration] of Object.entries(rows)) {
+      const { c, a, b } = pair();
+      form(c, [a]);
+      c.slow.add('disk start');
+      configure(c, a, configuration);
+      form(c, [a, b]);
+      pass(c, 3000);
+      const starts = (): number => times(c, 'db start on a') + times(c, 'db start on b');
+      t.equal(starts(), 0, `${kind}: db waits`);
+      endSlow(c, 'disk start');
+      pass(c, 1000);
+      t.equal(starts(), 1, `${kind}: db starts afterward`);
+    }
+    t.end();
+  },
+);
+
+void t.test('a resource is not started on top of a dependency that is still stopping', (t) => {
+  const { c, a, b } = pair();
+  const resources = primitive('disk') + primitive('db');
+  const constraints = `${on('b', 'disk')}${on('b', 'db')}<rsc_order id="first" first="disk" then="db"/>`;
+  configure(c, a, inside(resources, constraints));
+  pass(c, 1000);
+  c.slow.add('disk stop');
+  configure(
+    c,
+    a,
+    inside(resources, constraints, '<nvpair id="o2" name="stop-all-resources" value="true"/>'),
+  );
+  t.equal(times(c, 'disk stop begins on b'), 1);
+  a.isUp = false;
+  form(c, [b]);
+  configure(c, b, inside(resources, constraints));
+  pass(c, 3000);
+  t.equal(times(c, 'db start on b'), 1, 'db has only been started once, at the beginning');
+  endSlow(c, 'disk stop');
+  pass(c, 1000);
+  t.same(c.log.filter((line) => / (start|stop) on/.test(line)).slice(-3), [
+    'disk stop on b',
+    'disk start on b',
+    'db start on b',
+  ]);
+  t.end();
+});
+
 void t.test('the wait for an operation that never reports a result is limited', (t) => {
   const { c, a, b } = pair();
   const silent = { node: b.name, resource: 'web', task: 'start', limitMs: 60_000, before: null };

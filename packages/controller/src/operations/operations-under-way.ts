@@ -12,6 +12,7 @@ import {
   parseBoolean,
   type ResourceHistory,
 } from '@holdfast/cib';
+import { isStateChangingOperation } from '@holdfast/executor';
 import type { GraphAction, ResourceGraphAction } from '@holdfast/transition';
 import type { JoinOfferOperation, ViewOffer } from '../commands.ts';
 import {
@@ -21,6 +22,7 @@ import {
   type OperationUnderWay,
 } from '../state.ts';
 import { resourceBaseName } from './operation-history.ts';
+import { mayBeOrdered } from './ordered-resources.ts';
 
 /**
  * Registers an operation once the DC's request for it has been delivered. Must be called before the resource's history
@@ -113,8 +115,27 @@ export function formerDcOperationDeadline(
   now: Instant,
 ): Instant | undefined {
   if (action.kind !== 'resource' || state.underWay.size === 0) return undefined;
-  const found = carriedOperations(state, now).find((each) => isInTheWay(each, action));
+  const found = carriedOperations(state, now).find(
+    (each) => isInTheWay(each, action) || mayDependOn(state, action, each),
+  );
   return found === undefined ? undefined : isLostAt(state, found);
+}
+
+const ACTIVATING: ReadonlySet<string> = new Set(['start', 'promote', 'migrate_to']);
+
+/**
+ * Returns true if the action activates a resource that may be ordered after the operation's resource. The transition
+ * does not contain that ordering: the scheduler treats a start in progress as complete, and a resource whose stop or
+ * demotion is in progress as still running (see `dcVisibleCib`).
+ */
+function mayDependOn(
+  { store }: ControllerState,
+  action: ResourceGraphAction,
+  operation: OperationUnderWay,
+): boolean {
+  if (!ACTIVATING.has(action.task) || !isStateChangingOperation(operation.task)) return false;
+  const [own, other] = [resourceBaseName(action.resource), resourceBaseName(operation.resource)];
+  return own !== other && mayBeOrdered(store.configuration, own, other);
 }
 
 const PROMOTION: ReadonlySet<string> = new Set(['promote', 'demote']);

@@ -18,9 +18,7 @@ import {
   type ClusterDesign,
   nodeNames,
   primitivesOf,
-  type Scenario,
 } from '../scenario/scenario.ts';
-import { isExplainableKind } from '../steps/kinds.ts';
 import {
   type ClaimContext,
   mayBeActive,
@@ -43,26 +41,14 @@ type Inquiry = {
 
 type Lines = readonly ExplanationLine[];
 
-/** Returns true if the scenario contains only settings, resources and steps whose explanations can be checked. */
-export function isExplainable({ cluster, steps }: Scenario): boolean {
-  const { resources, quorum, properties, arbitrator, olderProtocol } = cluster;
-  return (
-    resources.every(({ kind }) => kind === 'service' || kind === 'group') &&
-    ['stop', 'freeze', undefined].includes(properties['no-quorum-policy']) &&
-    !('allow_downscale' in quorum || arbitrator === 'lms' || olderProtocol !== undefined) &&
-    (cluster.nodes > 2 || arbitrator !== undefined || quorum['wait_for_all'] !== '0') &&
-    steps.every(({ kind }) => isExplainableKind(kind))
-  );
-}
-
-/** Checks the explanations of an explainable scenario. The returned counts grow during the run. */
+/** Checks the explanations if the design asks for it. The returned counts grow during the run. */
 export function watchExplanations(
   world: World,
-  scenario: Scenario,
+  cluster: ClusterDesign,
   fencedOnRequest: ReadonlySet<string>,
 ): ExplanationCounts {
-  if (!isExplainable(scenario)) return { fences: 0, moves: 0, blocks: 0 };
-  const checker = new ExplanationChecker(world, scenario.cluster);
+  if (cluster.isExplained !== true) return { fences: 0, moves: 0, blocks: 0 };
+  const checker = new ExplanationChecker(world, cluster);
   world.on('service-started', ({ node, resource }) => {
     checker.onServiceStart(node, resource);
   });

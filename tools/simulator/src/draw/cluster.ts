@@ -52,6 +52,7 @@ export function drawCluster(random: Prng, choice: ClusterChoice): ClusterDesign 
     resources: resources.map((resource) => ({ ...resource, ...preferred })),
     ...(voting.quorum['wait_for_all'] === '1' && random.chance(1, 4) && { hasBlankNode: true }),
     ...(mayBeOlder && random.chance(1, 8) && { olderProtocol: pick(random, RELEASED_PROTOCOLS) }),
+    ...(choice.isExplainable === true && { isExplained: true }),
     ...(random.chance(1, 2) && { hasLauncher: true }),
     ...(random.chance(1, 10) && { hasAttributeAgents: true }),
   };

@@ -96,7 +96,7 @@ class Run {
     watchSafety(this.stage);
     this.#volume = attachVolume(this.stage);
     this.fencing = new FencingChecker(world, cluster, waivers);
-    this.explained = watchExplanations(world, scenario, this.fencing.requested);
+    this.explained = watchExplanations(world, cluster, this.fencing.requested);
     this.#availability = new AvailabilityChecker(world, cluster);
     this.player = new Player(this.stage, (step, node) => {
       this.#idleSince = undefined;

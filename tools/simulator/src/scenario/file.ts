@@ -78,7 +78,7 @@ const CLUSTER = object(
       hasBlankNode: FLAG,
       olderProtocol: integer(2, 8),
       hasLauncher: FLAG,
-      hasAttributeAgents: FLAG,
+      hasAttributeAgents: FLAG, isExplained: FLAG,
     },
     delay: object({ node: NODE, ms: TIME, style: { enum: ['base', 'range', 'priority'] } }),
   },

@@ -78,6 +78,8 @@ export type ClusterDesign = {
   readonly hasLauncher?: boolean;
   /** Whether agents keep setting transient node attributes. */
   readonly hasAttributeAgents?: boolean;
+  /** Whether the output of `crm explain` is checked. That is slow, and possible only with basic resources and steps. */
+  readonly isExplained?: boolean;
 };
 
 /** The moments at which a step can be aimed. */

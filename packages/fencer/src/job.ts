@@ -52,8 +52,10 @@ export type FenceJob = {
    * arrived after this time.
    */
   askingSince: Instant | undefined;
-  /** Whether all devices have reported "off" and are being queried again for requests that arrived in the meantime. */
+  /** Whether all devices have reported "off" and are being queried again. */
   isReproving: boolean;
+  /** Whether a device was switched off during the current pass over the level's devices. */
+  hasSwitched: boolean;
   /**
    * Requests that differ from this job's request or that arrived after its result. They are handled by a separate job.
    */
@@ -98,6 +100,7 @@ export function newFenceJob(
     provingSince: undefined,
     askingSince: undefined,
     isReproving: false,
+    hasSwitched: false,
     later: [],
     ...plan,
     level: 0,

@@ -149,6 +149,7 @@ export function afterFenceStep(
 function afterShot(turn: StepContext, job: FenceJob): void {
   const device = currentFenceDevice(job);
   if (device === undefined) return;
+  job.hasSwitched = true;
   if (fenceDeviceOffCommand(device, job.action).worth === 'status')
     job.phase = { kind: 'ready', step: 'status' };
   else proveNextDeviceOff(turn, job, 'device');
@@ -217,6 +218,7 @@ function giveUpDevice(turn: StepContext, job: FenceJob, failure: string): void {
   }
   job.level += 1;
   job.device = 0;
+  job.isReproving = false;
   const next = currentFenceDevice(job);
   if (next !== undefined) {
     if (failure !== '') {
@@ -248,6 +250,7 @@ export function proveNextDeviceOff(turn: StepContext, job: FenceJob, by: ProvenB
     else approach(turn, job);
     return;
   }
+  if (by === 'device' && recheckLevel(turn, job)) return;
   job.recalled = undefined;
   const late = lateRequests(job, by);
   job.ids = job.ids.filter((id) => !late.includes(id));
@@ -262,15 +265,34 @@ export function proveNextDeviceOff(turn: StepContext, job: FenceJob, by: ProvenB
 }
 
 /**
+ * Queries the devices once more after several of them have been switched off. A node with two power supplies is off
+ * only while both outlets are, and an operator or another partition may have switched the first one on again in the
+ * meantime. Returns false if no further query is needed.
+ */
+function recheckLevel(turn: StepContext, job: FenceJob): boolean {
+  const queried = currentFenceLevel(job).filter(
+    (device) => fenceDeviceOffCommand(device, job.action).worth === 'status',
+  );
+  if (!job.hasSwitched || queried.length < 2) return false;
+  queryLevelAgain(turn, job);
+  return true;
+}
+
+/**
  * Queries all devices of the level again on behalf of requests that arrived late. No power commands are sent as long
  * as all devices report "off".
  */
 function proveAgain(turn: StepContext, job: FenceJob, late: string[]): void {
   job.ids = late;
-  job.device = 0;
   job.tries = 0;
-  job.polls = 0;
   job.triesEnd = undefined;
+  queryLevelAgain(turn, job);
+}
+
+function queryLevelAgain(turn: StepContext, job: FenceJob): void {
+  job.device = 0;
+  job.polls = 0;
+  job.hasSwitched = false;
   job.provingSince = undefined;
   job.askingSince = undefined;
   job.isReproving = true;

@@ -227,15 +227,17 @@ void t.test(
       'cutting one supply does not confirm fencing',
     );
     answer(3, DONE, 30);
-    t.same(answer(4, OFF, 40), [
-      'fenced hatwo (reboot) by left+right after 40 for f1',
-      'run left on hatwo(2) #5',
+    t.same(answer(4, OFF, 40), ['run left status hatwo(2) #5']);
+    t.same(answer(5, OFF, 42), ['run right status hatwo(2) #6']);
+    t.same(answer(6, OFF, 44), [
+      'fenced hatwo (reboot) by left+right after 44 for f1',
+      'run left on hatwo(2) #7',
     ]);
-    t.same(answer(5, FAILED, 50), [
+    t.same(answer(7, FAILED, 50), [
       'warning: left could not power hatwo back on: it failed with exit code 1',
-      'run right on hatwo(2) #6',
+      'run right on hatwo(2) #8',
     ]);
-    t.same(answer(6, DONE, 60), []);
+    t.same(answer(8, DONE, 60), []);
     t.end();
   },
 );

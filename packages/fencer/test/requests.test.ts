@@ -20,6 +20,22 @@ void t.test('identical requests are merged into one job with one result', (t) =>
   t.end();
 });
 
+void t.test('a node is not fenced if its first outlet is on again when the second is off', (t) => {
+  const setup = config(
+    [device('left', MAP), device('right', MAP)],
+    [level('hatwo', 1, 'left', 'right')],
+  );
+  const { ask, answer, tick } = bench(setup);
+  ask('f1', 'hatwo', 'off', 0);
+  answer(1, DONE, 10);
+  answer(2, OFF, 20);
+  answer(3, DONE, 30);
+  t.same(answer(4, OFF, 40), ['run left status hatwo(2) #5']);
+  t.same(answer(5, ON, 50), []);
+  t.same(tick(1050), ['run left status hatwo(2) #6']);
+  t.end();
+});
+
 void t.test('a request that arrives during the status check causes another check', (t) => {
   const setup = config(
     [device('left', MAP), device('right', MAP)],
@@ -31,12 +47,9 @@ void t.test('a request that arrives during the status check causes another check
   t.same(ask('f2', 'hatwo', 'off', 15), [], 'the status of left may predate the request');
   answer(2, OFF, 20);
   answer(3, DONE, 30);
-  t.same(answer(4, OFF, 40), [
-    'fenced hatwo (off) by left+right after 40 for f1',
-    'run left status hatwo(2) #5',
-  ]);
+  t.same(answer(4, OFF, 40), ['run left status hatwo(2) #5']);
   t.same(answer(5, OFF, 50), ['run right status hatwo(2) #6'], 'only the status is queried');
-  t.same(answer(6, OFF, 60), ['fenced hatwo (off) by left+right after 60 for f2']);
+  t.same(answer(6, OFF, 60), ['fenced hatwo (off) by left+right after 60 for f1,f2']);
 
   const back = bench(config([device('pdu', MAP)]));
   back.ask('f1', 'hatwo', 'off', 0);

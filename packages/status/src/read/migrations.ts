@@ -61,6 +61,26 @@ function latest(there: HistoryEntry | undefined, entry: HistoryEntry): Than {
   return there === undefined ? { entry, isHere: false } : { entry: there, isHere: true };
 }
 
+/**
+ * Returns true if `from` is left over from an earlier migration between the same nodes: another transition ordered it,
+ * and the resource has left the target since. Taking it for the second half of `to` would hide that the resource is
+ * now active on the target again.
+ */
+function isOfEarlierMigration(
+  there: readonly ResourceHistory[],
+  from: HistoryEntry,
+  to: HistoryEntry,
+): boolean {
+  const transitionOf = ({ transitionKey }: HistoryEntry): string =>
+    transitionKey.replace(/^\d+:(\d+):\d+:/, '$1:');
+  const mayBeEarlier = from.rc === OCF.ok || compareEntryAge(from, to, false) < 0;
+  return (
+    mayBeEarlier &&
+    transitionOf(from) !== transitionOf(to) &&
+    hasNewerMove(there, { entry: from, isHere: true })
+  );
+}
+
 /** Returns true if the latest start, stop or migration in these histories is a successful start. */
 function isStartedOn(histories: readonly ResourceHistory[]): boolean {
   const [only, second] = histories;
@@ -91,12 +111,15 @@ export function succeededMigrateTo(reading: HistoryReading, entry: HistoryEntry)
   const ends = endsOf(entry);
   if (ends === undefined || ends.source !== node.name) return;
   const there = historiesOn(cluster, ends.target, history.resource);
-  const from = onlyEntry(
-    there,
-    ({ task, migrateSource }) => task === 'migrate_from' && migrateSource === ends.source,
-  );
   const here = historiesOn(cluster, ends.source, history.resource);
   const isSourceNewer = hasNewerMove(here, { entry, isHere: true });
+  const from = onlyEntry(
+    there,
+    (each) =>
+      each.task === 'migrate_from' &&
+      each.migrateSource === ends.source &&
+      (isSourceNewer || !isOfEarlierMigration(there, each, entry)),
+  );
   if (from !== undefined && isSourceNewer) return;
   // The migration is obsolete if the resource has since been stopped on the source and started normally on the
   // target.
@@ -152,7 +175,10 @@ export function failedMigrateTo(reading: HistoryReading, entry: HistoryEntry): v
   if (ends === undefined || ends.source !== node.name) return;
   resource.role = 'Started';
   const there = historiesOn(cluster, ends.target, history.resource);
-  const from = onlyEntry(there, isSuccessfulFrom(ends));
+  const from = onlyEntry(
+    there,
+    (each) => isSuccessfulFrom(ends)(each) && !isOfEarlierMigration(there, each, entry),
+  );
   const target = cluster.nodeByName.get(ends.target.toLowerCase());
   if (target !== undefined && !isUnknownOn(there) && !hasNewerState(there, latest(from, entry))) {
     if (target.isOnline) recordActiveNode(cluster, resource, target, false);

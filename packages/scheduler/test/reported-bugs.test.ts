@@ -36,6 +36,31 @@ const then = (first: string, next: string): string =>
 
 const behaviours: readonly Behaviour[] = [
   {
+    why: 'the dependents of a promoted instance restart with it when its own dependency is recovered',
+    shape: {
+      resources: `${clone('lvm')}${database}${primitive('web')}`,
+      constraints: `${then('lvms', 'databases')}<rsc_order id="o" first="databases" first-action="promote" then="web" then-action="start"/>`,
+      nodes: {
+        haone: {
+          is: 'online',
+          transient: { 'master-db': '10' },
+          has: { lvm: ['start 0', 'monitor/10000 7'], db: ['promote 0'], web: RUNS },
+        },
+      },
+    },
+    decided: [
+      'stop web on haone',
+      'demote db on haone after stop web on haone',
+      'stop db on haone after demote db on haone, stop web on haone',
+      'stop lvm on haone after demote db on haone, stop db on haone, stop web on haone',
+      'cancel monitor/10000 of lvm on haone after stop lvm on haone',
+      'start lvm on haone after demote db on haone, stop db on haone, stop lvm on haone, stop web on haone',
+      'start db on haone after demote db on haone, start lvm on haone, stop db on haone, stop lvm on haone, stop web on haone',
+      'promote db on haone after demote db on haone, start db on haone, start lvm on haone, stop db on haone, stop lvm on haone, stop web on haone',
+      'start web on haone after promote db on haone, stop web on haone',
+    ],
+  },
+  {
     why: 'what a template stands for starts after a promotion, though only the first action is written',
     shape: {
       resources: `<template id="services" class="ocf" provider="heartbeat" type="Dummy"/>${database}${service('ip')}${service('web')}`,

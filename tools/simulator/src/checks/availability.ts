@@ -5,12 +5,20 @@
  */
 import type { World } from '@holdfast/world';
 import { ARBITRATOR_TIMEOUT_MS } from '../cluster/corosync-conf.ts';
-import { type ClusterDesign, isPlainPair, nodeNames, type Step } from '../scenario/scenario.ts';
+import {
+  type ClusterDesign,
+  isPlainPair,
+  nodeNames,
+  type Step,
+  waitsForAll,
+} from '../scenario/scenario.ts';
 
 type Episode = {
   /** The sets of nodes that the failure may cost. All nodes that go down must be in one of them. */
   affordable: readonly (readonly string[])[] | undefined;
   hasOutage: boolean;
+  /** Whether a device may lose requests, so that the node without the delay may win a split. */
+  hasLossyDevice: boolean;
   readonly victims: Set<string>;
 };
 
@@ -38,34 +46,50 @@ export class AvailabilityChecker {
 
   /** Starts an episode. The cluster must be idle, with no fault in effect. */
   onSettled(): void {
-    this.#episode = { affordable: undefined, hasOutage: false, victims: new Set() };
+    this.#episode = {
+      affordable: undefined,
+      hasOutage: false,
+      hasLossyDevice: false,
+      victims: new Set(),
+    };
   }
 
   onStep(step: Step, node: string): void {
     const episode = this.#episode;
-    if (episode === undefined || HARMLESS_KINDS.includes(step.kind)) return;
-    if (
-      step.kind === 'restart-arbitrator' &&
-      (step.forMs ?? 0) < ARBITRATOR_TIMEOUT_MS &&
-      !episode.hasOutage
-    ) {
-      episode.hasOutage = true;
-      return;
-    }
-    episode.affordable = episode.affordable === undefined ? this.#costOf(step, node) : undefined;
+    if (episode === undefined || this.#isTolerated(step, episode)) return;
+    episode.affordable =
+      episode.affordable === undefined ? this.#costOf(step, node, episode) : undefined;
     if (episode.affordable === undefined) this.#episode = undefined;
   }
 
+  #isTolerated({ kind, forMs = 0, target = '', value }: Step, episode: Episode): boolean {
+    const isFirstOutage =
+      kind === 'restart-arbitrator' && forMs < ARBITRATOR_TIMEOUT_MS && !episode.hasOutage;
+    const isLossy = kind === 'device' && value === 'unreliable' && episode.affordable === undefined;
+    const isDeadBmc =
+      kind === 'device' &&
+      value === 'silent' &&
+      target.startsWith('bmc') &&
+      this.#cluster.fencing.includes('then');
+    episode.hasOutage ||= isFirstOutage;
+    episode.hasLossyDevice ||= isLossy;
+    return HARMLESS_KINDS.includes(kind) || isFirstOutage || isLossy || isDeadBmc;
+  }
+
   /** Returns the sets of nodes that the step may cost, or undefined if the design makes no promise about it. */
-  #costOf({ kind, groups = [] }: Step, node: string): Episode['affordable'] {
+  #costOf({ kind, groups = [] }: Step, node: string, episode: Episode): Episode['affordable'] {
     const cluster = this.#cluster;
     const all = nodeNames(cluster);
     if (cluster.properties['no-quorum-policy'] === 'ignore' && !isPlainPair(cluster))
       return undefined;
+    // Without wait_for_all, a fenced node of a pair boots into a partition of its own and fences its peer.
+    if (isPlainPair(cluster) && !waitsForAll(cluster) && !NODE_FAILURES.includes(kind))
+      return undefined;
     if (NODE_FAILURES.includes(kind)) return [[node]];
     if (kind !== 'split' && kind !== 'isolate') return undefined;
     const sides = kind === 'split' ? groups : [[node], all.filter((each) => each !== node)];
-    if (isPlainPair(cluster)) return [all.filter((each) => each !== cluster.delay?.node)];
+    if (isPlainPair(cluster))
+      return episode.hasLossyDevice ? sides : [all.filter((each) => each !== cluster.delay?.node)];
     const minority = sides.filter((side) => 2 * side.length < all.length);
     if (cluster.arbitrator === 'lms') return sides;
     if (minority.length > 0) return minority;

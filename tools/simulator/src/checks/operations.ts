@@ -45,9 +45,11 @@ export function watchOrder(
 ): void {
   const dependencies = dependenciesOf(cluster);
   const roles = new Map<string, 'started' | 'promoted'>();
+  const starting = new Set<string>();
   const isReady = (node: string, { first, needsPromotion }: Dependency): boolean =>
     needsPromotion ? roles.get(`${node} ${first}`) === 'promoted' : roles.has(`${node} ${first}`);
   world.on('operation-ended', ({ node, op: { resource, task }, rc }) => {
+    starting.delete(`${node} ${resource}`);
     if (rc === OCF.promoted || (rc === OCF.ok && task === 'promote'))
       roles.set(`${node} ${resource}`, 'promoted');
     else if (rc === OCF.ok && ['start', 'monitor', 'migrate_from'].includes(task))
@@ -55,8 +57,10 @@ export function watchOrder(
   });
   world.on('daemon-started', ({ node }) => {
     const { services } = world.host(node);
-    for (const { first } of dependencies)
+    for (const { first, then } of dependencies) {
+      starting.delete(`${node} ${then}`);
       if (services.get(first) === undefined) roles.delete(`${node} ${first}`);
+    }
   });
   const checkStart = (node: string, dependency: Dependency): void => {
     const places = dependency.isColocated ? [node] : world.hosts.map(({ name }) => name);
@@ -76,7 +80,12 @@ export function watchOrder(
     const isInUse = needsPromotion
       ? services.get(first)?.isPromoted === true
       : task === 'stop' && services.get(first) !== undefined;
-    if (isColocated && isInUse && services.get(then) !== undefined && !isStopOrderWaived())
+    if (
+      isColocated &&
+      isInUse &&
+      (services.get(then) !== undefined || starting.has(`${node} ${then}`)) &&
+      !isStopOrderWaived()
+    )
       world.report(
         'order',
         `the ${task} of ${first} begins on ${node} while ${then}, which depends on it, is still active`,
@@ -88,6 +97,7 @@ export function watchOrder(
       if ((task === 'stop' || task === 'demote') && resource === dependency.first)
         checkStop(node, task, dependency);
     }
+    if (task === 'start') starting.add(`${node} ${resource}`);
     if (task === 'stop') roles.delete(`${node} ${resource}`);
     if (task === 'demote' && roles.has(`${node} ${resource}`))
       roles.set(`${node} ${resource}`, 'started');

@@ -44,7 +44,7 @@ export function deviceParameters(
   const devices = new Map<string, Record<string, string>>();
   for (const [index, node] of nodeNames(cluster).entries())
     for (const { id, kind } of fencingLevels(cluster, node).flat()) {
-      const timeout = `${kind === 'bmc' ? bmcTimeoutMs(cluster) : 2 * slowestDeviceMs + SKEW_MS}ms`;
+      const timeout = `${kind === 'bmc' ? bmcTimeoutMs(cluster) : (delay?.ms ?? 0) + 2 * slowestDeviceMs + SKEW_MS}ms`;
       const known = devices.get(id);
       const map = [known?.['pcmk_host_map'] ?? [], `${node}:${index + 1}`].flat().join(';');
       const parameters = {

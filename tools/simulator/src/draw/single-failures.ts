@@ -10,12 +10,32 @@ import { aim, drawStep } from './steps.ts';
 /** Time for a node to boot and for the resources to settle after a failure has ended. */
 const RECOVERY_MS = 40_000;
 
+/** Gives each device a new speed. Sometimes a device loses requests, or a BMC that has a second level is dead. */
+function drawDeviceSteps(
+  { random, cluster, wiring }: Drawing,
+  atMs: number,
+  forMs: number,
+): readonly Step[] {
+  return [...new Set(wiring.plugs.map(({ controller }) => controller))].map((target): Step => {
+    const mayBeDead = target.startsWith('bmc') && cluster.fencing.includes('then');
+    if (mayBeDead && random.chance(1, 3))
+      return { atMs, kind: 'device', target, value: 'silent', forMs };
+    if (random.chance(1, 10)) return { atMs, kind: 'device', target, value: 'unreliable', forMs };
+    return {
+      atMs,
+      kind: 'device-speed',
+      target,
+      value: String(between(random, 20, cluster.slowestDeviceMs)),
+    };
+  });
+}
+
 export function drawSingleFailures(
   drawing: Drawing,
   count: number,
   isOnlySplits: boolean,
 ): Pick<Scenario, 'steps' | 'lengthMs'> {
-  const { random, cluster, wiring } = drawing;
+  const { random, cluster } = drawing;
   const failoverMs =
     (cluster.delay?.ms ?? 0) + 4 * cluster.slowestDeviceMs + 2 * (cluster.watchdogMs ?? 0) + 8000;
   const draw = (kind: string, atMs: number): Step =>
@@ -32,9 +52,7 @@ export function drawSingleFailures(
     const kind = isOnlySplits
       ? 'split'
       : pick(random, ['split', 'split', 'split', 'isolate', ...NODE_FAILURES]);
-    if (isOnlySplits)
-      for (const { controller } of wiring.plugs)
-        steps.push({ ...draw('device-speed', atMs), target: controller });
+    if (isOnlySplits) steps.push(...drawDeviceSteps(drawing, atMs, 3000 + failoverMs));
     steps.push({ ...draw(kind, atMs + 3000), forMs });
     const harmless = pick(
       random,

@@ -5,6 +5,7 @@ import { readNodeMachine } from '@holdfast/node';
 import { ownershipLimits, type Violation, watchOwnership, type World } from '@holdfast/world';
 import { AvailabilityChecker } from '../checks/availability.ts';
 import { differenceBetweenMembers, type Unsettled, whyNotIdle } from '../checks/converged.ts';
+import { DAMPENED_ATTRIBUTE } from '../checks/dampening.ts';
 import { watchDeliveryOrder } from '../checks/delivery-order.ts';
 import { DurabilityChecker } from '../checks/durability.ts';
 import { type ExplanationCounts, watchExplanations } from '../checks/explanations.ts';
@@ -134,6 +135,8 @@ class Run {
       )
     )
       return;
+    // The last dampened values take effect only after their delay.
+    if (attributes !== undefined && !world.run(DAMPENED_ATTRIBUTE.delayMs)) return;
     const daemon = world.hosts[0]?.daemon;
     if (daemon === undefined) return;
     const { cib, root } = readNodeMachine(daemon.node);

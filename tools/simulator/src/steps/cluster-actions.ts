@@ -116,6 +116,9 @@ export const CLUSTER_ACTIONS: StepKinds = {
         host,
         step: { target = '' },
       } = action;
+      // As in Pacemaker, an instance that is marked as failed no longer counts as promoted, and is stopped directly.
+      if (host.services.get(target)?.isPromoted === true)
+        action.waivers.waive('stop-order', 'a promoted instance is marked as failed');
       send(action, `mark ${target} as failed on ${host.name}`, {
         kind: 'fail-resource',
         resource: target,
@@ -201,7 +204,10 @@ export const CLUSTER_ACTIONS: StepKinds = {
     weight: 2,
     isExplainable: true,
     methods: ['attribute.update', 'attribute.refresh'],
-    draw: ({ random }) => ({ value: pick(random, ['1', '2', 'refresh']) }),
+    // A refresh makes dampened values take effect at once, which the check of the dampening would report.
+    draw: ({ random, cluster }) => ({
+      value: pick(random, cluster.hasAttributeAgents === true ? ['1', '2'] : ['1', '2', 'refresh']),
+    }),
     apply: (action) => {
       const {
         host,

@@ -1,1 +1,8 @@
 export { runCrm } from './run-crm.ts';
+export { timelineCloseUp } from './commands/history/timeline/details.ts';
+export { timelinePage, type TimelineTable } from './commands/history/timeline/page.ts';
+export {
+  type Timeline,
+  timelineClock,
+  type TimelineLane,
+} from './commands/history/timeline/states.ts';

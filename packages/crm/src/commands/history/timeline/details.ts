@@ -25,7 +25,7 @@ export function timelineDetails(timeline: Timeline): readonly Timeline[] {
     .reverse()
     .map(({ fromMs, toMs }) => {
       const marginMs = Math.max(MARGIN_MS_MIN, (toMs - fromMs) / 8);
-      return clip(timeline, {
+      return timelineCloseUp(timeline, {
         fromMs: Math.max(timeline.fromMs, fromMs - marginMs),
         toMs: Math.min(timeline.toMs, toMs + marginMs),
       });
@@ -43,21 +43,24 @@ function changeTimes(
   return times.filter((atMs) => atMs > fromMs && atMs < toMs);
 }
 
-function clip(timeline: Timeline, window: ReportWindow): Timeline {
+/** Returns the part of the timeline within `window`. `isShown` selects the lanes; by default, those that change. */
+export function timelineCloseUp(
+  timeline: Timeline,
+  window: ReportWindow,
+  isShown = (lane: TimelineLane): boolean => changeTimes(lane, window).length > 0,
+): Timeline {
   const { fromMs, toMs } = window;
   const isWithin = ({ atMs }: { readonly atMs: number }): boolean => atMs >= fromMs && atMs <= toMs;
-  const lanes = timeline.lanes
-    .filter((lane) => changeTimes(lane, window).length > 0)
-    .map((lane) => ({
-      ...lane,
-      spans: lane.spans
-        .filter((span) => span.toMs > fromMs && span.fromMs < toMs)
-        .map((span) => ({
-          ...span,
-          fromMs: Math.max(fromMs, span.fromMs),
-          toMs: Math.min(toMs, span.toMs),
-        })),
-      marks: lane.marks.filter(isWithin),
-    }));
+  const lanes = timeline.lanes.filter(isShown).map((lane) => ({
+    ...lane,
+    spans: lane.spans
+      .filter((span) => span.toMs > fromMs && span.fromMs < toMs)
+      .map((span) => ({
+        ...span,
+        fromMs: Math.max(fromMs, span.fromMs),
+        toMs: Math.min(toMs, span.toMs),
+      })),
+    marks: lane.marks.filter(isWithin),
+  }));
   return { ...timeline, ...window, lanes, decisions: timeline.decisions.filter(isWithin) };
 }

@@ -1,7 +1,7 @@
 /** Draws a timeline as SVG, with one lane for each node, link, fence device and resource. */
 import { newXmlElement, type XmlElement } from '@holdfast/cib';
-import { clockText, momentText } from '../text.ts';
-import type { Timeline, TimelineLane, TimelineSpan } from './states.ts';
+import { momentText } from '../text.ts';
+import { type Timeline, timelineClock, type TimelineLane, type TimelineSpan } from './states.ts';
 
 const WIDTH = 1200;
 const NAME_LETTERS_MAX = 44;
@@ -19,6 +19,7 @@ const DAY_S = 86_400;
 const MARK_RADIUS = 5;
 
 const TITLES = {
+  scenario: 'Scenario',
   node: 'Nodes',
   link: 'Links',
   device: 'Fence devices',
@@ -43,7 +44,9 @@ export function withText(
 /** Maps a time to its x coordinate. */
 type Scale = (atMs: number) => number;
 
-export function timelineDrawing({ fromMs, toMs, lanes, nodes, decisions }: Timeline): XmlElement {
+export function timelineDrawing(timeline: Timeline): XmlElement {
+  const { fromMs, toMs, lanes, nodes, decisions } = timeline;
+  const clockText = (atMs: number): string => timelineClock(timeline, atMs);
   const letters = Math.max(TITLES.device.length, ...lanes.map(({ name }) => name.length));
   const left = (Math.min(NAME_LETTERS_MAX, letters) + 2) * LETTER_WIDTH;
   const xOf: Scale = (atMs) =>
@@ -57,7 +60,7 @@ export function timelineDrawing({ fromMs, toMs, lanes, nodes, decisions }: Timel
       y += TITLE_HEIGHT;
     }
     ({ kind } = lane);
-    rows.push(...laneElements(lane, y, { xOf, nodes }));
+    rows.push(...laneElements(lane, y, { xOf, nodes, clockText }));
     y += LANE_HEIGHT;
   }
   const lines = decisions.map(({ atMs, name, why }) =>
@@ -68,7 +71,7 @@ export function timelineDrawing({ fromMs, toMs, lanes, nodes, decisions }: Timel
   const size = `0 0 ${WIDTH} ${y + 8}`;
   const attributes = { viewBox: size, role: 'img', 'aria-label': 'Timeline of the cluster' };
   return newXmlElement('svg', attributes, [
-    ...ticks(fromMs, toMs, xOf, y),
+    ...ticks(timeline, xOf, y),
     ...rows,
     ...lines,
     ...decisionLabels(decisions, xOf),
@@ -93,15 +96,17 @@ function decisionLabels(decisions: Timeline['decisions'], xOf: Scale): readonly 
 }
 
 /** Returns ticks at round local times. The labels include the date if the drawing spans more than a day. */
-function ticks(fromMs: number, toMs: number, xOf: Scale, bottom: number): readonly XmlElement[] {
+function ticks(timeline: Timeline, xOf: Scale, bottom: number): readonly XmlElement[] {
+  const { fromMs, toMs, isSimulated = false } = timeline;
   const leastS = (toMs - fromMs) / 1000 / TICKS_MAX;
   const stepMs =
     1000 * (TICK_STEPS_S.find((step) => step >= leastS) ?? Math.ceil(leastS / DAY_S) * DAY_S);
-  const offsetMs = new Date(fromMs).getTimezoneOffset() * 60_000;
+  const offsetMs = isSimulated ? 0 : new Date(fromMs).getTimezoneOffset() * 60_000;
   const firstMs = Math.ceil((fromMs - offsetMs) / stepMs) * stepMs + offsetMs;
   const elements: XmlElement[] = [];
   for (let atMs = firstMs; atMs <= toMs; atMs += stepMs) {
-    const text = toMs - fromMs > DAY_S * 1000 ? momentText(atMs).slice(5, -3) : clockText(atMs);
+    const hasDate = !isSimulated && toMs - fromMs > DAY_S * 1000;
+    const text = hasDate ? momentText(atMs).slice(5, -3) : timelineClock(timeline, atMs);
     const halfWidth = (text.length * LETTER_WIDTH) / 2;
     elements.push(
       newXmlElement('line', { ...vertical(xOf(atMs), bottom), class: 'tick' }),
@@ -115,13 +120,18 @@ function label(x: number, y: number, text: string, kind: string): XmlElement {
   return withText('text', text, { x: x.toFixed(1), y: y.toFixed(1), class: kind });
 }
 
-type Drawn = { readonly xOf: Scale; readonly nodes: readonly string[] };
+type Drawn = {
+  readonly xOf: Scale;
+  readonly nodes: readonly string[];
+  readonly clockText: (atMs: number) => string;
+};
 
 function laneElements(
   { name, spans, marks }: TimelineLane,
   y: number,
-  { xOf, nodes }: Drawn,
+  drawn: Drawn,
 ): readonly XmlElement[] {
+  const { xOf, clockText } = drawn;
   const failures = marks.map(({ atMs, text }) => {
     const place = {
       cx: xOf(atMs).toFixed(1),
@@ -138,12 +148,16 @@ function laneElements(
       name.length > NAME_LETTERS_MAX ? `${name.slice(0, NAME_LETTERS_MAX - 1)}…` : name,
       '',
     ),
-    ...spans.flatMap((span) => barElements(span, y, { xOf, nodes })),
+    ...spans.flatMap((span) => barElements(span, y, drawn)),
     ...failures,
   ];
 }
 
-function barElements(span: TimelineSpan, y: number, { xOf, nodes }: Drawn): readonly XmlElement[] {
+function barElements(
+  span: TimelineSpan,
+  y: number,
+  { xOf, nodes, clockText }: Drawn,
+): readonly XmlElement[] {
   const { fromMs, toMs, state, text } = span;
   const x = xOf(fromMs);
   const width = Math.max(BAR_WIDTH_MIN, xOf(toMs) - x);
@@ -153,7 +167,7 @@ function barElements(span: TimelineSpan, y: number, { xOf, nodes }: Drawn): read
   const size = { width: width.toFixed(1), height: String(BAR_HEIGHT), rx: '2' };
   const title = withText('title', `${clockText(fromMs)} to ${clockText(toMs)}: ${text}`);
   const bar = newXmlElement('rect', { x: x.toFixed(1), y: String(y), ...size, ...look }, [title]);
-  const name = place < 0 ? TIMELINE_STATE_NAMES[state] : state;
+  const name = span.label ?? (place < 0 ? TIMELINE_STATE_NAMES[state] : state);
   const isNamed = name !== undefined && width > name.length * LETTER_WIDTH + 8;
   return isNamed ? [bar, label(x + 4, y + 12, name, 'inside')] : [bar];
 }

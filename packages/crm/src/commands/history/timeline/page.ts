@@ -1,9 +1,9 @@
 /** Renders a timeline as a self-contained HTML page with a drawing, close-ups and a table of all decisions. */
-import { formatXml, newXmlElement, type XmlElement, type XmlNode } from '@holdfast/cib';
-import { clockText, momentText } from '../text.ts';
+import { formatXml, newXmlElement, type XmlElement } from '@holdfast/cib';
+import { momentText } from '../text.ts';
 import { timelineDetails } from './details.ts';
 import { nodeColor, timelineDrawing, withText } from './drawing.ts';
-import type { Timeline } from './states.ts';
+import { type Timeline, timelineClock } from './states.ts';
 
 const STYLE = `
 :root { color-scheme: light dark; }
@@ -23,8 +23,45 @@ table { border-collapse: collapse; width: 100%; }
 td, th { text-align: left; vertical-align: top; padding: 4px 12px 4px 0; border-top: 1px solid #8884; }
 `;
 
-export function timelinePage(timeline: Timeline, cluster: string): string {
+export type TimelineTable = {
+  readonly title: string;
+  readonly columns: readonly string[];
+  readonly rows: readonly (readonly string[])[];
+};
+
+/** Optional parts of the page, which the simulator uses to describe a run. */
+export type TimelineAnnotations = {
+  /** Paragraphs that are shown below the heading. */
+  readonly paragraphs?: readonly string[];
+  /** The meaning of each state, which replaces the default legend. */
+  readonly states?: Readonly<Record<string, string>>;
+  /** The close-ups, which replace the automatic ones. */
+  readonly closeUps?: readonly Timeline[];
+  /** Tables that are shown before the decisions. */
+  readonly tables?: readonly TimelineTable[];
+};
+
+const STATES = {
+  up: 'member, or link up',
+  down: 'not a member, or link down',
+  off: 'confirmed off, or shut down',
+  fencing: 'fencing',
+};
+
+export function timelinePage(
+  timeline: Timeline,
+  cluster: string,
+  annotations: TimelineAnnotations = {},
+): string {
   const { fromMs, toMs, decisions } = timeline;
+  const {
+    paragraphs = [],
+    states = STATES,
+    closeUps = timelineDetails(timeline),
+    tables = [],
+  } = annotations;
+  const clockText = (atMs: number): string => timelineClock(timeline, atMs);
+  const fullText = timeline.isSimulated === true ? clockText : momentText;
   const title = `Timeline of ${cluster}`;
   const head = newXmlElement('head', {}, [
     newXmlElement('meta', { charset: 'utf-8' }),
@@ -34,13 +71,15 @@ export function timelinePage(timeline: Timeline, cluster: string): string {
   ]);
   const body = newXmlElement('body', {}, [
     withText('h1', title),
-    withText('p', `${momentText(fromMs)} to ${momentText(toMs)}`),
-    legend(timeline),
+    withText('p', `${fullText(fromMs)} to ${fullText(toMs)}`),
+    ...paragraphs.map((text) => withText('p', text)),
+    legend(timeline, states),
     timelineDrawing(timeline),
-    ...timelineDetails(timeline).flatMap((detail) => [
-      withText('h2', `Close-up: ${momentText(detail.fromMs)} to ${clockText(detail.toMs)}`),
+    ...closeUps.flatMap((detail) => [
+      withText('h2', `Close-up: ${fullText(detail.fromMs)} to ${clockText(detail.toMs)}`),
       timelineDrawing(detail),
     ]),
+    ...tables.flatMap((each) => [withText('h2', each.title), table(each)]),
     withText('h2', 'Decisions'),
     ...(decisions.length === 0
       ? [withText('p', 'No decisions in this period.')]
@@ -49,7 +88,7 @@ export function timelinePage(timeline: Timeline, cluster: string): string {
   return `<!DOCTYPE html>\n${formatXml(newXmlElement('html', { lang: 'en' }, [head, body]))}`;
 }
 
-function legend({ nodes }: Timeline): XmlElement {
+function legend({ nodes }: Timeline, states: Readonly<Record<string, string>>): XmlElement {
   const entry = (text: string, sign: XmlElement): XmlElement =>
     newXmlElement('span', {}, [
       newXmlElement('svg', { viewBox: '0 0 14 12' }, [sign]),
@@ -58,10 +97,7 @@ function legend({ nodes }: Timeline): XmlElement {
   const box = (look: Readonly<Record<string, string>>): XmlElement =>
     newXmlElement('rect', { width: '14', height: '12', rx: '2', ...look });
   return newXmlElement('p', { class: 'legend' }, [
-    entry('member, or link up', box({ class: 'up' })),
-    entry('not a member, or link down', box({ class: 'down' })),
-    entry('confirmed off, or shut down', box({ class: 'off' })),
-    entry('fencing', box({ class: 'fencing' })),
+    ...Object.entries(states).map(([state, text]) => entry(text, box({ class: state }))),
     entry('failure', newXmlElement('circle', { cx: '7', cy: '6', r: '5', class: 'mark' })),
     entry(
       'decision',
@@ -73,20 +109,24 @@ function legend({ nodes }: Timeline): XmlElement {
   ]);
 }
 
-function decisionTable({ decisions }: Timeline): XmlElement {
-  const row = (cells: readonly XmlNode[]): XmlElement => newXmlElement('tr', {}, cells);
-  const names = ['Decision', 'Time', 'Why', 'Planned actions'];
-  return newXmlElement('table', {}, [
-    row(names.map((name) => withText('th', name))),
-    ...decisions.map(({ name, atMs, why, summary }) =>
-      row(
-        [
-          name,
-          clockText(atMs),
-          why,
-          summary.join('; ') || 'nothing was started, stopped or fenced',
-        ].map((text) => withText('td', text)),
-      ),
-    ),
-  ]);
+function decisionTable(timeline: Timeline): XmlElement {
+  return table({
+    columns: ['Decision', 'Time', 'Why', 'Planned actions'],
+    rows: timeline.decisions.map(({ name, atMs, why, summary }) => [
+      name,
+      timelineClock(timeline, atMs),
+      why,
+      summary.join('; ') || 'nothing was started, stopped or fenced',
+    ]),
+  });
+}
+
+function table({ columns, rows }: Omit<TimelineTable, 'title'>): XmlElement {
+  const row = (tag: string, cells: readonly string[]): XmlElement =>
+    newXmlElement(
+      'tr',
+      {},
+      cells.map((text) => withText(tag, text)),
+    );
+  return newXmlElement('table', {}, [row('th', columns), ...rows.map((cells) => row('td', cells))]);
 }

@@ -2,6 +2,7 @@
 import type { FenceRecord } from '@holdfast/ipc';
 import type { ReportWindow } from '../../report/time-window.ts';
 import type { ClusterDecision } from '../merge.ts';
+import { clockText } from '../text.ts';
 
 export type TimelineSpan = {
   readonly fromMs: number;
@@ -9,12 +10,14 @@ export type TimelineSpan = {
   /** For a resource, the node on which it runs. Otherwise `up`, `down`, `off` or `fencing`. */
   readonly state: string;
   readonly text: string;
+  /** The text inside the bar. The default is the state. */
+  readonly label?: string;
 };
 
 export type TimelineMark = { readonly atMs: number; readonly text: string };
 
 export type TimelineLane = {
-  readonly kind: 'node' | 'link' | 'device' | 'resource';
+  readonly kind: 'scenario' | 'node' | 'link' | 'device' | 'resource';
   readonly name: string;
   /** Consecutive spans. In a gap, the state is unknown or nothing is running. */
   readonly spans: readonly TimelineSpan[];
@@ -22,10 +25,14 @@ export type TimelineLane = {
   readonly marks: readonly TimelineMark[];
 };
 
+export type TimelineDecision = Pick<ClusterDecision, 'name' | 'atMs' | 'why' | 'summary'>;
+
 export type Timeline = ReportWindow & {
+  /** Whether the times count from the start of a simulation. Otherwise they are wall-clock times. */
+  readonly isSimulated?: boolean;
   readonly nodes: readonly string[];
   readonly lanes: readonly TimelineLane[];
-  readonly decisions: readonly ClusterDecision[];
+  readonly decisions: readonly TimelineDecision[];
 };
 
 /** The current cluster state, used for lanes that have no events. */
@@ -48,6 +55,14 @@ export type TimelineChange = {
   readonly state: string | undefined;
   readonly text: string;
 };
+
+/** Formats a time of the timeline, either as a time of day or as simulated seconds. */
+export function timelineClock(
+  { isSimulated }: Pick<Timeline, 'isSimulated'>,
+  atMs: number,
+): string {
+  return isSimulated === true ? `${Math.round(atMs) / 1000} s` : clockText(atMs);
+}
 
 /**
  * Converts state changes into spans. `first` is the state before the first change, or undefined if unknown. A change

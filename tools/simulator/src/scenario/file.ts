@@ -1,24 +1,15 @@
 /** Reads and writes scenario files. */
-import { errorMessage, fail, ok, type Result } from '@holdfast/base';
-import { Ajv, type ErrorObject } from 'ajv';
-import { daemonSettings } from '../cluster/corosync-conf.ts';
-import { usesSbd } from '../cluster/sbd.ts';
+import { fail, ok, type Result } from '@holdfast/base';
+import { Ajv, type ErrorObject, type ValidateFunction } from 'ajv';
 import { STEP_KINDS } from '../steps/kinds.ts';
-import {
-  FENCING_DESIGNS,
-  MOMENTS,
-  NODE_NAMES,
-  nodeNames,
-  RESOURCE_KINDS,
-  type Scenario,
-} from './scenario.ts';
+import { findInconsistency, SELECTORS } from './consistency.ts';
+import { FENCING_DESIGNS, MOMENTS, NODE_NAMES, RESOURCE_KINDS, type Scenario } from './scenario.ts';
 
 /** A scenario, optionally with a description of the bug that it reproduced. */
 export type ScenarioFile = Scenario & { readonly description?: string };
 
 const DAY_MS = 86_400_000;
 const STEPS_MAX = 10_000;
-const SELECTORS = ['@dc', '@owner', '@actor', '@other'];
 
 const TEXT = { type: 'string' };
 const FLAG = { type: 'boolean' };
@@ -109,40 +100,27 @@ const SCHEMA = object(
   { description: TEXT },
 );
 
+let validate: ValidateFunction<ScenarioFile> | undefined;
+
 /** Parses a scenario file, or returns a message that names the invalid entry. */
 export function parseScenario(text: string): Result<ScenarioFile, string> {
-  const validate = new Ajv({ verbose: true }).compile<ScenarioFile>(SCHEMA);
+  validate ??= new Ajv({ verbose: true }).compile<ScenarioFile>(SCHEMA);
   try {
     const value: unknown = JSON.parse(text.replace(/^\uFEFF/, ''));
     if (!validate(value)) return fail((validate.errors ?? []).map(describeError).join('; '));
-    daemonSettings(value.cluster);
-    if (usesSbd(value.cluster) && value.cluster.watchdogMs === undefined)
-      return fail(`cluster/fencing is ${value.cluster.fencing}, which requires cluster/watchdogMs`);
-    const problem = unknownNode(value) ?? volumeProblem(value);
+    const problem = findInconsistency(value);
     return problem === undefined ? ok(value) : fail(problem);
   } catch (cause) {
-    return fail(errorMessage(cause));
+    if (!(cause instanceof SyntaxError)) throw cause;
+    return fail(describeSyntaxError(text, cause));
   }
 }
 
-function volumeProblem({ cluster: { nodes, resources } }: Scenario): string | undefined {
-  const count = resources.filter(({ kind }) => kind === 'volume').length;
-  if (count > 1) return `cluster/resources has ${count} volumes, but only one is supported`;
-  return count === 1 && nodes !== 2
-    ? `cluster/nodes is ${nodes}, but a volume requires 2`
-    : undefined;
-}
-
-function unknownNode({ cluster, steps }: Scenario): string | undefined {
-  const known = [...nodeNames(cluster), ...SELECTORS];
-  for (const [index, { node, peer, groups = [] }] of steps.entries()) {
-    const name = [node, peer, ...groups.flat()].find(
-      (each) => each !== undefined && !known.includes(each),
-    );
-    if (name !== undefined)
-      return `steps/${index} names ${name}, but the nodes of this cluster are ${nodeNames(cluster).join(', ')}`;
-  }
-  return undefined;
+function describeSyntaxError(text: string, { message }: SyntaxError): string {
+  const position = /at position (\d+)/.exec(message)?.[1];
+  const place =
+    position === undefined ? '' : `line ${text.slice(0, Number(position)).split('\n').length}: `;
+  return `${place}the file is not valid JSON: ${message.replaceAll(/\s+/g, ' ')}`;
 }
 
 function describeError({
@@ -150,6 +128,7 @@ function describeError({
   message = 'is invalid',
   params,
   data,
+  parentSchema,
 }: ErrorObject): string {
   const place = instancePath === '' ? 'the scenario' : instancePath.slice(1);
   const { additionalProperty, allowedValues } = params as {
@@ -157,10 +136,10 @@ function describeError({
     allowedValues?: string[];
   };
   if (additionalProperty !== undefined)
-    return `${place} has the unknown field "${additionalProperty}"`;
+    return `${place} has the unknown field "${additionalProperty}"; the fields are ${Object.keys((parentSchema?.['properties'] ?? {}) as object).join(', ')}`;
   if (allowedValues !== undefined)
     return `${place} is ${JSON.stringify(data)}, but must be one of ${allowedValues.join(', ')}`;
-  return typeof data === 'object'
+  return typeof data === 'object' && data !== null
     ? `${place} ${message}`
     : `${place} is ${JSON.stringify(data)}, but ${message}`;
 }

@@ -1,0 +1,225 @@
+/** Checks what the schema of a scenario file cannot express: references, and the fields of each kind of step. */
+import { errorMessage, nearestWord } from '@holdfast/base';
+import {
+  type CibOption,
+  CLUSTER_PROPERTIES,
+  expectedOptionValue,
+  findOption,
+  META_ATTRIBUTES,
+} from '@holdfast/cib';
+import { describeConfFault, parseCorosyncConf } from '@holdfast/corosync-conf';
+import { DEVICE_BEHAVIORS } from '@holdfast/world';
+import { corosyncConfText, daemonSettings } from '../cluster/corosync-conf.ts';
+import { clusterWiring } from '../cluster/fencing.ts';
+import { sbdPaths, usesSbd } from '../cluster/sbd.ts';
+import { stepKind } from '../steps/kinds.ts';
+import {
+  type ClusterDesign,
+  isFencedByWatchdog,
+  nodeNames,
+  primitivesOf,
+  type Scenario,
+  type Step,
+  topIdOf,
+} from './scenario.ts';
+
+export const SELECTORS = ['@dc', '@owner', '@actor', '@other'];
+
+/** The IDs that the simulator uses for resources of its own. */
+const RESERVED_IDS = ['extra', 'watchdog'];
+
+/** The allowed values of a field: a list, or a range of integers. */
+type Rule = (
+  { readonly among: readonly string[] } | { readonly from: number; readonly to: number }
+) & {
+  readonly isOptional?: boolean;
+};
+
+type FieldRules = { readonly target?: Rule; readonly value?: Rule; readonly hasGroups?: boolean };
+
+const among = (...values: string[]): Rule => ({ among: [...new Set(values)] });
+const optional = (rule: Rule): Rule => ({ ...rule, isOptional: true });
+
+/** Returns the rules for the kinds that use `target`, `value` or `groups`. Other kinds ignore these fields. */
+function fieldRules(cluster: ClusterDesign): Readonly<Record<string, FieldRules>> {
+  const { elements, plugs } = clusterWiring(cluster);
+  const primitive = among(...cluster.resources.flatMap(primitivesOf));
+  const resource = { target: among(...cluster.resources.map(topIdOf)) };
+  const device = among(...plugs.map(({ controller }) => controller));
+  const task = among(
+    'start',
+    'stop',
+    'monitor',
+    'promote',
+    'demote',
+    'migrate_to',
+    'migrate_from',
+    'notify',
+  );
+  const agentFault = { target: optional(primitive), value: optional(task) };
+  const cleanup = { target: optional(primitive), value: optional(among('all', 'node')) };
+  const disk = { target: optional(among(...sbdPaths(cluster))) };
+  return {
+    split: { hasGroups: true },
+    memberships: { hasGroups: true },
+    degrade: { value: { from: 0, to: 1000 } },
+    'fail-element': { target: among(...elements.map(({ name }) => name)) },
+    device: { target: optional(device), value: among(...Object.keys(DEVICE_BEHAVIORS)) },
+    'device-speed': { target: device, value: { from: 1, to: cluster.slowestDeviceMs } },
+    heuristics: { value: among('pass', 'fail', 'hang') },
+    'cut-from-disk': disk,
+    'fail-disk': disk,
+    'wrong-sbd-file': {
+      value: optional(among('no-file', 'no-disks', 'other-disk', 'one-other-disk')),
+    },
+    'disk-slow': { value: { from: 10, to: 60_000 } },
+    'crash-service': { target: primitive },
+    'agent-fails': agentFault,
+    'agent-hangs': agentFault,
+    cleanup,
+    refresh: cleanup,
+    'fail-resource': { target: primitive },
+    reload: { value: { from: 500, to: 60_000 } },
+    fence: { value: optional(among('reboot', 'off')) },
+    'set-secret': { target: primitive },
+    write: { value: optional(among('attribute', 'change', 'replace')) },
+    unmanage: resource,
+    'stop-resource': resource,
+    move: resource,
+    ban: resource,
+    'change-parameter': { target: primitive },
+    'no-quorum-policy': { value: optional(among('stop', 'ignore', 'freeze', 'demote', 'suicide')) },
+  };
+}
+
+/** Returns a message about the first entry that does not fit the rest of the scenario, if there is one. */
+export function findInconsistency(scenario: Scenario): string | undefined {
+  for (const problem of problemsOf(scenario)) if (problem !== undefined) return problem;
+  return undefined;
+}
+
+type Problems = Iterable<string | undefined>;
+
+function* problemsOf(scenario: Scenario): Problems {
+  yield* clusterProblems(scenario.cluster);
+  yield* resourceProblems(scenario.cluster);
+  const rules = fieldRules(scenario.cluster);
+  for (const [index, step] of scenario.steps.entries())
+    yield* stepProblems(`steps/${index}`, step, scenario, rules[step.kind] ?? {});
+}
+
+function* clusterProblems(cluster: ClusterDesign): Problems {
+  yield checkField(
+    'cluster/delay/node',
+    cluster.delay?.node,
+    optional(among(...nodeNames(cluster))),
+  );
+  if ((isFencedByWatchdog(cluster) || usesSbd(cluster)) && cluster.watchdogMs === undefined)
+    yield `cluster/fencing is "${cluster.fencing}", which needs watchdogs; add cluster/watchdogMs`;
+  if (cluster.heuristics !== undefined && cluster.arbitrator === undefined)
+    yield `cluster/heuristics is "${cluster.heuristics}", which needs an arbitrator; add cluster/arbitrator`;
+  for (const [section, table] of [
+    ['properties', CLUSTER_PROPERTIES],
+    ['resourceDefaults', META_ATTRIBUTES],
+  ] as const)
+    for (const [name, value] of Object.entries(cluster[section]))
+      yield checkOption(`cluster/${section}/${name}`, table, name, value);
+  const conf = parseCorosyncConf(corosyncConfText(cluster), 'corosync.conf');
+  for (const fault of conf.ok ? conf.value.refusals : conf.fault)
+    yield `cluster/quorum is ${JSON.stringify(cluster.quorum)}, which the daemon refuses: ${describeConfFault(fault)}`;
+  try {
+    daemonSettings(cluster);
+  } catch (cause) {
+    yield `cluster/quorum is ${JSON.stringify(cluster.quorum)}, but these options cannot be combined: ${errorMessage(cause)}`;
+  }
+}
+
+function* resourceProblems(cluster: ClusterDesign): Problems {
+  const volumes = cluster.resources.filter(({ kind }) => kind === 'volume').length;
+  if (volumes > 1) yield `cluster/resources has ${volumes} volumes, but only one is supported`;
+  if (volumes === 1 && cluster.nodes !== 2)
+    yield `cluster/nodes is ${cluster.nodes}, but a volume requires 2`;
+  const earlier: string[] = [];
+  for (const [index, { id, after, isColocated, prefers }] of cluster.resources.entries()) {
+    const place = `cluster/resources/${index}`;
+    if (RESERVED_IDS.includes(id))
+      yield `${place}/id is "${id}", which is reserved; choose another ID`;
+    if (earlier.includes(id))
+      yield `${place}/id is "${id}", which resource ${earlier.indexOf(id)} already has; choose another ID`;
+    if (after !== undefined && !earlier.includes(after))
+      yield `${place}/after is "${after}", but must be the ID of an earlier resource (${earlier.join(', ') || 'there is none'})`;
+    if (isColocated === true && after === undefined)
+      yield `${place}/isColocated is true, but no resource is named; add "after"`;
+    yield checkField(`${place}/prefers`, prefers, optional(among(...nodeNames(cluster))));
+    earlier.push(id);
+  }
+}
+
+function* stepProblems(
+  place: string,
+  step: Step,
+  { cluster, lengthMs }: Scenario,
+  rules: FieldRules,
+): Problems {
+  const names = nodeNames(cluster);
+  if (stepKind(step.kind).suits?.(cluster) === false)
+    yield `${place}/kind is "${step.kind}", which does not apply to this cluster; remove the step or change the cluster`;
+  if (step.atMs > lengthMs)
+    yield `${place}/atMs is ${step.atMs}, but the faults end at ${lengthMs}; increase lengthMs`;
+  for (const field of ['node', 'peer'] as const)
+    yield checkField(`${place}/${field}`, step[field], optional(among(...names, ...SELECTORS)));
+  for (const field of ['target', 'value'] as const) {
+    const rule = rules[field];
+    if (rule !== undefined) yield checkField(`${place}/${field}`, step[field], rule);
+  }
+  yield* groupProblems(place, step, names, rules);
+}
+
+function* groupProblems(
+  place: string,
+  step: Step,
+  names: readonly string[],
+  rules: FieldRules,
+): Problems {
+  const members = step.groups?.flat() ?? [];
+  if (rules.hasGroups === true && members.length === 0)
+    yield `${place}/groups is missing or empty, but must list groups of nodes, such as [["haone"], ["hatwo"]]`;
+  for (const [index, name] of members.entries()) {
+    if (!names.includes(name))
+      yield `${place}/groups contains "${name}", but the nodes of this cluster are ${names.join(', ')}`;
+    if (members.indexOf(name) < index)
+      yield `${place}/groups contains "${name}" twice; list each node once`;
+  }
+}
+
+function checkOption(
+  place: string,
+  table: readonly CibOption[],
+  name: string,
+  value: string,
+): string | undefined {
+  const option = findOption(table, name);
+  if (option === undefined) {
+    const nearest = nearestWord(
+      name,
+      table.map((each) => each.name),
+    );
+    return `${place} is not a known option; ${nearest === undefined ? 'remove it' : `did you mean ${nearest}?`}`;
+  }
+  const expected = expectedOptionValue(option, value);
+  return expected && `${place} is ${JSON.stringify(value)}, but must be ${expected}`;
+}
+
+function checkField(place: string, text: string | undefined, rule: Rule): string | undefined {
+  const expected =
+    'among' in rule
+      ? `one of ${rule.among.join(', ')}`
+      : `an integer from ${rule.from} to ${rule.to}, in quotes`;
+  if (text === undefined)
+    return rule.isOptional === true ? undefined : `${place} is missing, but must be ${expected}`;
+  const isValid =
+    'among' in rule
+      ? rule.among.includes(text)
+      : /^\d+$/.test(text) && Number(text) >= rule.from && Number(text) <= rule.to;
+  return isValid ? undefined : `${place} is ${JSON.stringify(text)}, but must be ${expected}`;
+}

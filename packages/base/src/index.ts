@@ -15,7 +15,7 @@ export {
   resourceId,
   sameNodeName,
 } from './ids.ts';
-export type { LogEvent } from './log-events.ts';
+export { LOG_EVENTS, type LogEvent } from './log-events.ts';
 export type { LogFields } from './log-fields.ts';
 export { type Note, note, type LogSeverity } from './note.ts';
 export { explainOddCharacter, formatCodePoint } from './odd-character.ts';

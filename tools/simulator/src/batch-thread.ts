@@ -2,15 +2,25 @@
 import { performance } from 'node:perf_hooks';
 import { parentPort, workerData } from 'node:worker_threads';
 import { assert } from '@holdfast/base';
-import type { Share } from './batch.ts';
-import { outcomeOf } from './outcome.ts';
+import type { Outcome, Share } from './batch.ts';
 
 assert(parentPort !== null, 'this module must run in a worker thread');
 const { jobs, ...options } = workerData as Share;
+
+// Counting must start before the product's code is loaded.
+const takeBlocks =
+  options.isCovering === true
+    ? await (await import('./report/block-counter.ts')).countBlocks()
+    : undefined;
+const { completeOutcome, runJob } = await import('./outcome.ts');
 const endsAt = performance.now() + (options.budgetMs ?? Infinity);
 
 for (const job of jobs) {
-  const outcome = outcomeOf(job, options);
+  const first = runJob(job, options);
+  const blocks = await takeBlocks?.();
+  const outcome: Outcome = { ...completeOutcome(first, options), ...(blocks && { blocks }) };
+  // The runs of the shrinker are not seeds, so their counts are discarded.
+  if (outcome.shrunk !== undefined) await takeBlocks?.();
   parentPort.postMessage(outcome);
   if (
     performance.now() > endsAt ||

@@ -3,6 +3,9 @@ import type { Violation } from '@holdfast/world';
 import type { ExplanationCounts } from './checks/explanations.ts';
 import { runThreads } from './command.ts';
 import type { ScenarioChoice } from './draw/scenario.ts';
+import type { BlockCounts } from './report/block-counter.ts';
+import type { Occurrences } from './report/occurrences.ts';
+import type { Replay } from './report/recording.ts';
 import type { Scenario } from './scenario/scenario.ts';
 
 /** A scenario, or the choice from which one is drawn. */
@@ -14,6 +17,10 @@ export type BatchOptions = {
   readonly isKeepGoing?: boolean;
   /** Whether a failing scenario is replaced by a minimal one. */
   readonly isShrinking?: boolean;
+  /** The outcomes that contain a replay. If a failure is shrunk, only the minimal scenario is replayed. */
+  readonly replays?: 'all' | 'failures' | undefined;
+  /** Whether every outcome contains `occurrences` and `blocks`. */
+  readonly isCovering?: boolean;
   /** The name of the mutation to apply. */
   readonly mutation?: string | undefined;
   /** A thread starts no further job after it has run for this long. */
@@ -36,6 +43,10 @@ export type Outcome = {
   readonly faults: number;
   readonly explained: ExplanationCounts;
   readonly story: readonly string[];
+  /** The data for the HTML timeline. */
+  readonly replay?: Replay;
+  readonly occurrences?: Occurrences;
+  readonly blocks?: BlockCounts;
   /** For a failure, the outcome of the minimal scenario. */
   readonly shrunk?: Outcome;
 };

@@ -1,23 +1,31 @@
 /** Entry point of `npm run sim`, which simulates clusters from seeds. Exits with code 1 if a check is violated. */
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { readFileSync } from 'node:fs';
 import { performance } from 'node:perf_hooks';
-import { errorMessage, fail, ok, type Result } from '@holdfast/base';
-import { type Job, type Outcome, runBatch } from './batch.ts';
+import { decodeTextFile, errorMessage, fail, ok, type Result } from '@holdfast/base';
+import { type BatchOptions, type Job, type Outcome, runBatch } from './batch.ts';
 import { formatSeconds, printLine, runCommand } from './command.ts';
 import { readOptions, SIMULATOR_USAGE, type SimulatorOptions } from './options.ts';
+import type { Coverage } from './report/coverage.ts';
+import { pageBeside, writeOutput } from './report/output-files.ts';
+import { formatReplayPage } from './report/page.ts';
+import { addToTotals, formatTotals, newTotals, type Totals } from './report/totals.ts';
 import { formatScenario, parseScenario } from './scenario/file.ts';
 import type { Scenario } from './scenario/scenario.ts';
 
 const PROGRESS_EVERY_MS = 10_000;
-/** The directory for the scenarios of failures, unless `--save` names a file. */
-const FAILURES_DIRECTORY = 'sim-failures';
+/** The directory for the scenarios and timelines of failures, unless `--save` names a file. */
+const OUTPUT_DIRECTORY = 'sim-failures';
+const BRANCHES_FILE = `${OUTPUT_DIRECTORY}/unreached-branches.txt`;
+const EXIT_CANNOT_CREATE = 73;
+
+const unwrittenFiles: string[] = [];
 
 type Request = SimulatorOptions & { readonly jobs: readonly Job[] };
 
 function readScenario(file: string): Result<Scenario, string> {
   try {
-    const read = parseScenario(readFileSync(file, 'utf8'));
+    const text = decodeTextFile(readFileSync(file));
+    const read = text.ok ? parseScenario(text.value) : text;
     return read.ok ? read : fail(`${file}: ${read.fault}`);
   } catch (cause) {
     return fail(`cannot read ${file}: ${errorMessage(cause)}`);
@@ -38,11 +46,6 @@ function withJobs(read: Result<SimulatorOptions, string>): Result<Request, strin
   return ok({ ...read.value, jobs });
 }
 
-function save(file: string, scenario: Scenario): void {
-  mkdirSync(dirname(file), { recursive: true });
-  writeFileSync(file, formatScenario(scenario));
-}
-
 function printSummary({
   scenario: { seed, cluster },
   virtualMs,
@@ -59,87 +62,106 @@ function printSummary({
   );
 }
 
-function printFailure(outcome: Outcome, request: Request): void {
-  const { scenario, violation, story } = outcome.shrunk ?? outcome;
+/** Writes a file and prints its path. */
+function write(description: string, file: string, text: string): void {
+  if (writeOutput(file, text)) printLine(`${description}: ${file}`);
+  else unwrittenFiles.push(file);
+}
+
+/** Writes the scenario and the timeline of a run to the files that are given. */
+function saveRun(outcome: Outcome, { save, html, mutation }: Request): void {
+  if (save !== undefined) write('  scenario', save, formatScenario(outcome.scenario));
+  if (html !== undefined && outcome.replay !== undefined)
+    write('  timeline', html, formatReplayPage(outcome, outcome.replay, mutation));
+}
+
+/** `--save` and `--html` apply only to the first failure, so that a later one does not overwrite it. */
+function failureFiles(
+  scenario: Scenario,
+  request: Request,
+  isFirst: boolean,
+): Pick<Request, 'save' | 'html'> {
+  const defaultFile =
+    request.files.length > 0
+      ? undefined
+      : `${OUTPUT_DIRECTORY}/${scenario.level}-${scenario.seed}.json`;
+  const save = (isFirst ? request.save : undefined) ?? defaultFile;
+  const html =
+    (isFirst ? request.html : undefined) ?? (save === undefined ? undefined : pageBeside(save));
+  return { save, html };
+}
+
+function reportFailure(outcome: Outcome, request: Request, isFirst: boolean): void {
+  const minimal = outcome.shrunk ?? outcome;
+  const { scenario, violation, story } = minimal;
   if (violation === undefined) return;
-  const plant = request.mutation === undefined ? '' : ` --plant ${request.mutation}`;
-  const file = request.save ?? `${FAILURES_DIRECTORY}/${scenario.level}-${scenario.seed}.json`;
   if (!request.isKeepGoing) printLine(`${story.join('\n')}\n`);
   printLine(
     `seed ${scenario.seed} violates ${violation.checker} at ${(violation.at / 1000).toFixed(3)} s:`,
   );
   printLine(`  ${violation.text}`);
-  if (request.files.length > 0) return;
-  save(file, scenario);
   if (outcome.shrunk !== undefined)
     printLine(
       `  shrunk from ${outcome.scenario.steps.length} steps to ${scenario.steps.length}: ${scenario.steps.map(({ kind }) => kind).join(', ')}`,
     );
-  printLine(`  full log: npm run sim -- ${file}${plant} --story`);
+  const { save, html } = failureFiles(scenario, request, isFirst);
+  saveRun(minimal, { ...request, save, html });
+  const plant = request.mutation === undefined ? '' : ` --plant ${request.mutation}`;
+  if (save !== undefined) printLine(`  full log: npm run sim -- ${save}${plant} --story`);
 }
 
-function printTotals(outcomes: readonly Outcome[], realMs: number, isJson: boolean): void {
-  const sum = (valueOf: (outcome: Outcome) => number): number =>
-    outcomes.reduce((total, each) => total + valueOf(each), 0);
-  const [virtualMs = 0, events, shots, faults] = (
-    ['virtualMs', 'events', 'shots', 'faults'] as const
-  ).map((key) => sum((each) => each[key]));
-  const [fences, moves, blocks] = (['fences', 'moves', 'blocks'] as const).map((key) =>
-    sum((each) => each.explained[key]),
-  );
-  const seeds = outcomes.length;
-  printLine(
-    `${seeds} seeds, ${Math.round(virtualMs / 60_000)} virtual minutes, ${faults} steps, ${shots} fencing operations, ${events} events in ${formatSeconds(realMs)}`,
-  );
-  printLine(
-    `explanations checked: ${fences} for fencing, ${moves} for moves, ${blocks} for blocked resources`,
-  );
-  if (!isJson) return;
-  const failed = outcomes.find(({ violation }) => violation !== undefined);
-  const failure = failed === undefined ? null : { seed: failed.scenario.seed, ...failed.violation };
-  const totals = {
-    virtualMs,
-    realMs: Math.round(realMs),
-    events,
-    shots,
-    faults,
-    explained: { fences, moves, blocks },
+/** Runs the jobs, and reports each failure as soon as it is known. */
+async function runJobs(request: Request, coverage: Coverage | undefined): Promise<Totals> {
+  const { jobs, isKeepGoing, isShrinking, isCovering, mutation } = request;
+  const began = performance.now();
+  const isSingle = jobs.length === 1;
+  const totals = newTotals();
+  let reportedAt = began;
+  const options: BatchOptions = {
+    ...{ isKeepGoing, isShrinking, isCovering, mutation },
+    isStory: isSingle && request.isStory,
+    replays: isSingle && request.html !== undefined ? 'all' : 'failures',
   };
-  printLine(JSON.stringify({ seeds, held: failed === undefined, ...totals, failure }));
+  await runBatch(jobs, request.workers, options, (outcome) => {
+    const { violation, occurrences, blocks = [] } = outcome;
+    if (violation !== undefined) reportFailure(outcome, request, totals.held);
+    else if (isSingle) {
+      for (const line of outcome.story) printLine(line);
+      saveRun(outcome, request);
+    }
+    addToTotals(totals, outcome);
+    if (occurrences !== undefined) coverage?.add(occurrences, blocks);
+    if (isSingle) printSummary(outcome);
+    if (performance.now() - reportedAt < PROGRESS_EVERY_MS) return;
+    reportedAt = performance.now();
+    printLine(`${totals.seeds} of ${jobs.length} seeds done, ${formatSeconds(reportedAt - began)}`);
+  });
+  return { ...totals, realMs: Math.round(performance.now() - began) };
+}
+
+function printTotals(totals: Totals, request: Request): void {
+  for (const line of formatTotals(totals)) printLine(line);
+  for (const file of totals.held && request.jobs.length > 1 ? [request.save, request.html] : [])
+    if (file !== undefined) printLine(`${file} was not written, because no run has failed`);
 }
 
 async function simulateAll(request: Request): Promise<boolean> {
-  const { jobs } = request;
-  const began = performance.now();
-  const isSingle = jobs.length === 1;
-  const outcomes: Outcome[] = [];
-  let reportedAt = began;
-  const { isKeepGoing, isShrinking, mutation } = request;
-  await runBatch(
-    jobs,
-    request.workers,
-    { isKeepGoing, isShrinking, mutation, isStory: isSingle && request.isStory },
-    (outcome) => {
-      outcomes.push({ ...outcome, story: [] });
-      if (outcome.violation !== undefined) printFailure(outcome, request);
-      else if (isSingle) {
-        for (const line of outcome.story) printLine(line);
-        if (request.save !== undefined) save(request.save, outcome.scenario);
-      }
-      if (isSingle) printSummary(outcome);
-      if (performance.now() - reportedAt < PROGRESS_EVERY_MS) return;
-      reportedAt = performance.now();
-      printLine(
-        `${outcomes.length} of ${jobs.length} seeds done, ${formatSeconds(reportedAt - began)}`,
-      );
-    },
-  );
-  printTotals(outcomes, performance.now() - began, request.isJson);
-  return outcomes.every(({ violation }) => violation === undefined);
+  const reporting = request.isCovering ? await import('./report/coverage.ts') : undefined;
+  const merged = reporting && new reporting.Coverage(request.mutation);
+  const totals = await runJobs(request, merged);
+  printTotals(totals, request);
+  const coverage = merged?.report();
+  if (reporting !== undefined && coverage !== undefined) {
+    for (const line of reporting.formatCoverage(coverage)) printLine(line);
+    write('unreached branches', BRANCHES_FILE, reporting.formatUnreachedBranches(coverage));
+  }
+  if (request.isJson) printLine(JSON.stringify({ ...totals, coverage }));
+  return totals.held;
 }
 
-process.exitCode = await runCommand(
+const exitCode = await runCommand(
   withJobs(readOptions(process.argv.slice(2))),
   SIMULATOR_USAGE,
   simulateAll,
 );
+process.exitCode = exitCode === 0 && unwrittenFiles.length > 0 ? EXIT_CANNOT_CREATE : exitCode;

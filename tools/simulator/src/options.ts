@@ -1,6 +1,7 @@
 /** Parses the command line of `npm run sim`. */
-import { fail, nearestWord, ok, type Result } from '@holdfast/base';
-import { parseProgramOptions } from '@holdfast/base/options';
+import { resolve } from 'node:path';
+import { errorMessage, fail, nearestWord, ok, type Result } from '@holdfast/base';
+import { parseProgramOptions, type ProgramOptions } from '@holdfast/base/options';
 import {
   NUMBER_RANGE,
   SIMULATION_BATCH_ARGUMENTS,
@@ -8,7 +9,8 @@ import {
   simulationBatchOptions,
 } from './batch-options.ts';
 import type { ScenarioChoice } from './draw/scenario.ts';
-import { loadMutations } from './mutants/mutation.ts';
+import { loadMutations, mutatedSources } from './mutants/mutation.ts';
+import { whyNotWritable } from './report/output-files.ts';
 
 export type SimulatorOptions = SimulationBatchOptions & {
   readonly choice: Omit<ScenarioChoice, 'seed'>;
@@ -19,6 +21,9 @@ export type SimulatorOptions = SimulationBatchOptions & {
   readonly isShrinking: boolean;
   /** The file to which the scenario is written. */
   readonly save: string | undefined;
+  /** The file to which the HTML timeline is written. */
+  readonly html: string | undefined;
+  readonly isCovering: boolean;
 };
 
 export const SIMULATOR_USAGE = `npm run sim -- [--seed N | --seeds COUNT [--from N] | FILE...] [OPTION...]
@@ -32,22 +37,48 @@ export const SIMULATOR_USAGE = `npm run sim -- [--seed N | --seeds COUNT [--from
   --plant NAME   inject a bug; npm run sim:mutants -- --list prints the names
   --story        print the full history of a single run
   --save FILE    write the scenario of a single run, or the minimal scenario of a failure
+  --html FILE    write the timeline of a single run or of a failure as an HTML page
+  --coverage     report the effects, log events, steps and branches that no run has reached
   --no-shrink    do not reduce a failing seed to a minimal scenario
   --keep-going   report every failing seed, not only the first
   --json         print a JSON object as the last line
   --workers N    use N threads (default: 2)`;
 
+const SEEDS_MAX = 1_000_000;
+
 const ARGUMENTS = {
   ...SIMULATION_BATCH_ARGUMENTS,
+  '--seeds': { from: 1, to: SEEDS_MAX },
   '--fast': 'flag',
   '--nodes': { from: 2, to: 5 },
   '--ticks': { ...NUMBER_RANGE, to: 3600 },
-  '--cuts': { ...NUMBER_RANGE, to: 100 },
+  '--cuts': { from: 1, to: 100 },
   '--plant': 'text',
   '--save': 'text',
+  '--html': 'text',
+  '--coverage': 'flag',
   '--no-shrink': 'flag',
   '--keep-going': 'flag',
 } as const;
+
+type Words = ProgramOptions<keyof typeof ARGUMENTS>;
+
+/** The options that determine which scenarios are drawn. */
+const DRAWING_OPTIONS = [
+  '--seed',
+  '--seeds',
+  '--from',
+  '--fast',
+  '--nodes',
+  '--ticks',
+  '--cuts',
+] as const;
+
+const EXCLUSIVE_OPTIONS = [
+  ['--seed', '--seeds'],
+  ['--seed', '--from'],
+  ['--cuts', '--ticks'],
+] as const;
 
 /** Returns an error message if there is no mutation with this name. */
 export function unknownMutation(name: string): string | undefined {
@@ -57,13 +88,55 @@ export function unknownMutation(name: string): string | undefined {
   return `${name}: expected one of the names that npm run sim:mutants -- --list prints${nearest === undefined ? '' : `; did you mean ${nearest}?`}`;
 }
 
+function mutationProblem(name: string | undefined): string | undefined {
+  if (name === undefined) return undefined;
+  try {
+    const mutation = loadMutations().find((each) => each.name === name);
+    if (mutation === undefined) return `--plant ${unknownMutation(name) ?? name}`;
+    // This throws if the mutation no longer matches the compiled code.
+    mutatedSources(mutation);
+    return undefined;
+  } catch (cause) {
+    return `--plant ${name}: ${errorMessage(cause)}`;
+  }
+}
+
+/** Returns an error message if one of the options would be ignored because of another. */
+function conflict(words: Words): string | undefined {
+  const [file] = words.operands;
+  const drawing = DRAWING_OPTIONS.find((option) => words.has(option));
+  if (file !== undefined && drawing !== undefined)
+    return `${drawing} cannot be combined with the scenario file ${file}; omit the option, and edit the file instead`;
+  const pair = EXCLUSIVE_OPTIONS.find((options) => options.every((option) => words.has(option)));
+  if (pair !== undefined) return `${pair.join(' and ')} cannot be combined; omit one of them`;
+  const nodes = words.number('--nodes') ?? 2;
+  return words.has('--cuts') && nodes !== 2
+    ? `--nodes ${nodes}: --cuts simulates two nodes; omit one of the options`
+    : undefined;
+}
+
+/** Checks the output files before the batch starts, because a batch may run for hours. */
+function outputProblem(words: Words): string | undefined {
+  const taken = words.operands.map((file) => resolve(file));
+  for (const option of ['--save', '--html'] as const) {
+    const file = words.text(option);
+    if (file === undefined) continue;
+    const problem = taken.includes(resolve(file))
+      ? 'this would overwrite a scenario file; specify another path'
+      : whyNotWritable(file);
+    if (problem !== undefined) return `${option} ${file}: ${problem}`;
+    taken.push(resolve(file));
+  }
+  return undefined;
+}
+
 export function readOptions(argv: readonly string[]): Result<SimulatorOptions, string> {
   const read = parseProgramOptions(argv, ARGUMENTS, { hasOperands: true });
   if (!read.ok) return read;
   const words = read.value;
   const mutation = words.text('--plant');
-  const problem = mutation === undefined ? undefined : unknownMutation(mutation);
-  if (problem !== undefined) return fail(`--plant ${problem}`);
+  const problem = conflict(words) ?? mutationProblem(mutation) ?? outputProblem(words);
+  if (problem !== undefined) return fail(problem);
   const level = words.has('--fast') ? 'memberships' : 'packets';
   return ok({
     ...simulationBatchOptions(words, 20),
@@ -78,5 +151,7 @@ export function readOptions(argv: readonly string[]): Result<SimulatorOptions, s
     isKeepGoing: words.has('--keep-going'),
     isShrinking: !words.has('--no-shrink') && words.operands.length === 0,
     save: words.text('--save'),
+    html: words.text('--html'),
+    isCovering: words.has('--coverage'),
   });
 }

@@ -2,26 +2,64 @@
 import { performance } from 'node:perf_hooks';
 import type { BatchOptions, Job, Outcome } from './batch.ts';
 import { drawScenario } from './draw/scenario.ts';
+import { newOccurrences, watchOccurrences } from './report/occurrences.ts';
+import { newRecording, Recorder, type Replay } from './report/recording.ts';
+import { stepsStartedAt } from './run/player.ts';
 import { simulate } from './run/simulate.ts';
+import { findInconsistency } from './scenario/consistency.ts';
+import type { Scenario } from './scenario/scenario.ts';
 import { shrink } from './scenario/shrink.ts';
 
 /** Number of trailing history lines that are kept for a failure. */
 const STORY_LINES = 150;
 
 export function outcomeOf(job: Job, options: BatchOptions = {}): Outcome {
+  return completeOutcome(runJob(job, options), options);
+}
+
+/** Runs the job exactly once. */
+export function runJob(job: Job, options: BatchOptions): Outcome {
   const began = performance.now();
   const scenario = 'steps' in job ? job : drawScenario(job);
-  const { world, violation, played, shots, explained } = simulate(scenario);
+  const occurrences = options.isCovering === true ? newOccurrences() : undefined;
+  const { world, violation, played, shots, explained } = simulate(scenario, (observed) => {
+    if (occurrences !== undefined) watchOccurrences(observed, occurrences);
+  });
+  for (const { kind, when } of played.keys()) {
+    occurrences?.steps.add(kind);
+    if (when !== undefined) occurrences?.aimedMoments.add(when);
+  }
   const lineCount = options.isStory === true ? undefined : STORY_LINES;
-  const outcome = {
+  return {
     ...{ scenario, violation, shots, explained, faults: played.size },
     ...{ hash: world.history.hash(), virtualMs: world.now(), events: world.queue.count() },
     realMs: performance.now() - began,
     story: violation !== undefined || lineCount === undefined ? world.history.lines(lineCount) : [],
+    ...(occurrences && { occurrences }),
   };
-  if (violation === undefined || options.isShrinking !== true) return outcome;
-  return {
-    ...outcome,
-    shrunk: outcomeOf(shrink(scenario, violation.checker), { ...options, isShrinking: false }),
-  };
+}
+
+/** Adds the parts of an outcome that need further runs: the minimal scenario and the replay. */
+export function completeOutcome(outcome: Outcome, options: BatchOptions): Outcome {
+  const { scenario, violation } = outcome;
+  if (violation !== undefined && options.isShrinking === true) {
+    // A reduction may leave a step that refers to a removed element, and the file reader would refuse that.
+    let minimal = scenario;
+    shrink(scenario, violation.checker, (smaller) => {
+      if (findInconsistency(smaller) === undefined) minimal = smaller;
+    });
+    return {
+      ...outcome,
+      shrunk: outcomeOf(minimal, { ...options, isShrinking: false, isCovering: false }),
+    };
+  }
+  const isReplayed =
+    options.replays === 'all' || (options.replays === 'failures' && violation !== undefined);
+  return isReplayed ? { ...outcome, replay: replayOf(scenario) } : outcome;
+}
+
+function replayOf(scenario: Scenario): Replay {
+  const recording = newRecording();
+  const { world, played } = simulate(scenario, (observed) => new Recorder(observed, recording));
+  return { ...recording, startedAt: stepsStartedAt(world), steps: [...played.values()] };
 }

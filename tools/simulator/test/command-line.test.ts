@@ -1,4 +1,5 @@
 import { spawnSync } from 'node:child_process';
+import { tmpdir } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import t from 'tap';
 import { readOptions } from '#src/options.js';
@@ -13,6 +14,15 @@ void t.test('the command line is parsed strictly', (t) => {
     { words: ['--seed'], why: /--seed: expected a value/ },
     { words: ['--plant', 'roses'], why: /expected one of/ },
     { words: ['--seeds', '0'], why: /--seeds 0: expected an integer from 1/ },
+    { words: ['--seeds', '999999999'], why: /expected an integer from 1 to 1000000/ },
+    { words: ['a.json', '--seed', '3'], why: /--seed cannot be combined with the scenario file a/ },
+    { words: ['a.json', '--fast'], why: /--fast cannot be combined/ },
+    { words: ['a.json', '--html', 'a.html', '--coverage'], why: undefined },
+    { words: ['a.json', '--html', './a.json'], why: /would overwrite a scenario file/ },
+    { words: ['--seed', '3', '--seeds', '5'], why: /--seed and --seeds cannot be combined/ },
+    { words: ['--cuts', '2', '--nodes', '3'], why: /--cuts simulates two nodes/ },
+    { words: ['--save', tmpdir()], why: /this is a directory/ },
+    { words: ['--save', `${process.execPath}/a/b.json`], why: /is not a directory/ },
   ];
   for (const { words, why } of rows) {
     const read = readOptions(words);
@@ -20,7 +30,7 @@ void t.test('the command line is parsed strictly', (t) => {
     else t.match(read.ok ? 'accepted' : read.fault, why);
   }
   const one = readOptions(['--seed', '7', '--ticks', '60']);
-  t.match(one.ok ? one.value : {}, { from: 7, count: 1, ticks: 60 });
+  t.match(one.ok ? one.value : {}, { from: 7, count: 1, choice: { ticks: 60 } });
   t.end();
 });
 

@@ -18,10 +18,23 @@ export function restartDependentsOfDemoted(work: SchedulerWork): void {
     if (isImpliedDemotion(action)) requireCloneActions(work, action);
 }
 
-function isImpliedDemotion({ task, resource, isOptional, isRunnable }: ScheduledAction): boolean {
-  if (task !== 'demote' || isOptional || !isRunnable || resource?.variant !== 'primitive')
+function isImpliedDemotion({
+  task,
+  resource,
+  isOptional,
+  isRunnable,
+  isPseudo,
+}: ScheduledAction): boolean {
+  if (
+    task !== 'demote' ||
+    isOptional ||
+    isPseudo ||
+    !isRunnable ||
+    resource?.variant !== 'primitive'
+  )
     return false;
-  if (newestActionOf(resource, 'promote')?.isOptional !== true) return false;
+  const promotion = newestActionOf(resource, 'promote');
+  if (promotion?.isOptional !== true || !promotion.isRunnable) return false;
   const clone = topAncestorOf(resource);
   const promoted = clone.variant === 'clone' ? newestActionOf(clone, 'promoted') : undefined;
   return promoted !== undefined && hasDependent(clone, promoted);

@@ -26,5 +26,7 @@ export function stepKind(name: string): StepKind {
 
 /** Returns true if the check of the explanations understands the consequences of the kind. */
 export function isExplainableKind(name: string): boolean {
-  return name in FAULTS ? name !== 'stall' : stepKind(name).isExplainable === true;
+  return name in FAULTS
+    ? !['stall', 'wrong-sbd-file'].includes(name)
+    : stepKind(name).isExplainable === true;
 }

@@ -36,31 +36,37 @@ export function bmcTimeoutMs({ slowestDeviceMs }: Pick<ClusterDesign, 'slowestDe
   return 2 * slowestDeviceMs + 2000;
 }
 
+/** Returns the timeouts and the delay with which a PDU or a BMC fences the node. */
+function powerParameters(
+  cluster: ClusterDesign,
+  node: string,
+  kind: Device['kind'],
+): Record<string, string> {
+  const { delay, slowestDeviceMs } = cluster;
+  const timeout = `${kind === 'bmc' ? bmcTimeoutMs(cluster) : (delay?.ms ?? 0) + 2 * slowestDeviceMs + SKEW_MS}ms`;
+  return {
+    pcmk_off_timeout: timeout,
+    pcmk_status_timeout: timeout,
+    ...(kind === 'bmc' && { pcmk_off_retries: '1' }),
+    ...(delay?.node === node &&
+      delay.style !== 'priority' && { pcmk_delay_base: `${node}:${delay.ms}ms` }),
+  };
+}
+
 /** Returns the parameters of each device. They are what a careful administrator would write for devices this slow. */
 export function deviceParameters(
   cluster: ClusterDesign,
 ): ReadonlyMap<string, Readonly<Record<string, string>>> {
-  const { delay, slowestDeviceMs } = cluster;
+  const { delay } = cluster;
   const devices = new Map<string, Record<string, string>>();
   for (const [index, node] of nodeNames(cluster).entries())
     for (const { id, kind } of fencingLevels(cluster, node).flat()) {
-      const timeout = `${kind === 'bmc' ? bmcTimeoutMs(cluster) : (delay?.ms ?? 0) + 2 * slowestDeviceMs + SKEW_MS}ms`;
       const known = devices.get(id);
       const map = [known?.['pcmk_host_map'] ?? [], `${node}:${index + 1}`].flat().join(';');
-      const parameters = {
-        ...{
-          ...known,
-          pcmk_host_map: map,
-          pcmk_off_timeout: timeout,
-          pcmk_status_timeout: timeout,
-        },
-        ...(kind === 'bmc' && { pcmk_off_retries: '1' }),
-        ...(delay?.node === node &&
-          delay.style !== 'priority' && { pcmk_delay_base: `${node}:${delay.ms}ms` }),
-      };
-      devices.set(id, kind === 'watchdog' ? { pcmk_host_check: 'none' } : parameters);
+      const parameters = { ...known, pcmk_host_map: map, ...powerParameters(cluster, node, kind) };
+      if (kind === 'sbd') devices.set(id, sbdParameters(cluster));
+      else devices.set(id, kind === 'watchdog' ? { pcmk_host_check: 'none' } : parameters);
     }
-  if (usesSbd(cluster)) devices.set('sbd', sbdParameters(cluster));
   for (const [id, parameters] of devices)
     if (delay?.style === 'range' && id.endsWith(delay.node))
       parameters['pcmk_delay_max'] = `${delay.ms + 5000}ms`;

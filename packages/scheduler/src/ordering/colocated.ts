@@ -1,5 +1,5 @@
 /** Blocks resources that have a mandatory colocation with a resource that cannot run (B4.4.2). */
-import { topAncestorOf, type ClusterResource } from '@holdfast/status';
+import { topAncestorOf, type ClusterNode, type ClusterResource } from '@holdfast/status';
 import { colocationsAsPrimary } from '../assign/colocation-lists.ts';
 import type { ScheduledAction } from '../work/action.ts';
 import type { Colocation, SchedulerWork } from '../work/work.ts';
@@ -12,6 +12,8 @@ export type ColocatedActionBlock = {
   /** The blocked task of the dependent. */
   readonly task: 'start' | 'promote';
   readonly because: ClusterResource;
+  /** If set, the dependent is blocked only on this node. */
+  readonly node?: ClusterNode | undefined;
 };
 
 const NOTHING: readonly ColocatedActionBlock[] = [];
@@ -19,16 +21,22 @@ const NOTHING: readonly ColocatedActionBlock[] = [];
 /** Returns the colocated dependents that `action` blocks if it is unrunnable. */
 export function blockedByColocation(
   work: SchedulerWork,
-  { task, isRunnable, resource: own }: ScheduledAction,
+  { task, isRunnable, resource: own, node }: ScheduledAction,
 ): readonly ColocatedActionBlock[] {
   if (isRunnable || own === undefined) return NOTHING;
   if (task !== 'start' && task !== 'promote') return NOTHING;
   const top = topAncestorOf(own);
   const because = top.parent ?? top;
-  for (const child of because.children) {
-    const found = newestActionOf(child, task);
-    if (found === undefined || found.isRunnable) return NOTHING;
-  }
+  const isEverywhere = because.children.every(
+    (child) => newestActionOf(child, task)?.isRunnable === false,
+  );
+  // An instance that cannot be started, for example without quorum, still blocks the dependents on its own node.
+  const isMissingHere =
+    because.variant === 'clone' &&
+    task === 'start' &&
+    node !== undefined &&
+    !own.active.includes(node);
+  if (!isEverywhere && !isMissingHere) return NOTHING;
   return colocationsAsPrimary(work, because)
     .filter(
       ({ score, primaryRole }) =>
@@ -38,5 +46,6 @@ export function blockedByColocation(
       via,
       task: via.dependentRole === 'Promoted' ? 'promote' : 'start',
       because,
+      node: isEverywhere ? undefined : node,
     }));
 }

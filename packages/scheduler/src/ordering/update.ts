@@ -100,9 +100,8 @@ function updateAction(work: SchedulerWork, then: ScheduledAction): void {
 
 /** If `action` is unrunnable, blocks the resources that must be colocated with its resource. */
 export function blockColocated(work: SchedulerWork, action: ScheduledAction): void {
-  for (const { via, task, because } of blockedByColocation(work, action)) {
-    blockDependent(work, via.dependent, { via, task, because });
-  }
+  for (const blocked of blockedByColocation(work, action))
+    blockDependent(work, blocked.via.dependent, blocked);
 }
 
 function blockDependent(
@@ -110,9 +109,10 @@ function blockDependent(
   dependent: ClusterResource,
   blocked: ColocatedActionBlock,
 ): void {
-  const { via, task, because } = blocked;
+  const { via, task, because, node } = blocked;
   for (const action of actionsOf(dependent)) {
-    if (action.task !== task || !action.isRunnable) continue;
+    if (action.task !== task || !action.isRunnable || (node ?? action.node) !== action.node)
+      continue;
     blockAction(action, via);
     if (action.reason === undefined) action.reasonResource = because;
     action.reason ??= `colocation with ${because.id}`;

@@ -56,7 +56,8 @@ export function onViewChecked(
   if (trust.kind !== 'asking') return { kept: [], isVoid: false };
   const isVoid = state.ringSeq <= voidUpTo;
   state.trust = isVoid ? { kind: 'void', upTo: voidUpTo } : { kind: 'sure' };
-  if (isVoid) {
+  // Before its first ring, a node receives no inputs while it waits for its peers. That is not a freeze.
+  if (isVoid && state.ringSeq > 0) {
     const text = `this node was frozen for ${formatDuration(milliseconds(trust.awayMs))}: operations requested before the freeze will be refused, and nothing will be started until the members agree on a new membership`;
     out.push(note('warning', 'frozen', text));
   }

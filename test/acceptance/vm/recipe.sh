@@ -16,6 +16,9 @@ END
 # On an emulated processor, compiling JavaScript takes longer than interpreting it.
 mkdir -p /etc/systemd/system/holdfast.service.d
 printf '[Service]\nEnvironment=NODE_OPTIONS=--jitless\n' >/etc/systemd/system/holdfast.service.d/emulated.conf
+# The SSH client in crm needs WebAssembly, which --jitless disables.
+printf '#!/bin/sh\nunset NODE_OPTIONS\nexec /usr/sbin/crm "$@"\n' >/usr/local/sbin/crm
+chmod 755 /usr/local/sbin/crm
 systemctl daemon-reload
 systemctl enable till.service
 sync

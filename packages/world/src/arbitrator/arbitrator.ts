@@ -26,7 +26,7 @@ import type { Daemon } from '../host/daemon.ts';
 import { ARBITRATOR } from '../wiring.ts';
 import { Stream } from './stream.ts';
 
-export type HeuristicsResult = 'pass' | 'fail' | 'hang';
+export type HeuristicsResult = 'pass' | 'slow' | 'fail' | 'hang';
 
 type ClientEffect = (NodeEffect & { kind: 'qdevice' })['effect'];
 type ClientInput = (NodeInput & { kind: 'qdevice' })['input'];
@@ -46,7 +46,12 @@ type Connection = {
 };
 
 const FRAME_BYTES_MAX = 32_768;
-const HEURISTICS_FAILURES = { pass: undefined, fail: 'exited with code 1', hang: 'timed out' };
+const HEURISTICS_FAILURES = {
+  pass: undefined,
+  slow: undefined,
+  fail: 'exited with code 1',
+  hang: 'timed out',
+};
 
 export class Arbitrator {
   /** The result of the heuristics by node name. The default is to pass. */
@@ -132,7 +137,7 @@ export class Arbitrator {
     const { random, name } = daemon.machine;
     const result = this.heuristics.get(name) ?? 'pass';
     const lengthMs =
-      result === 'hang' ? timeoutMs : between(random, 5, random.chance(1, 5) ? timeoutMs : 100);
+      result === 'hang' ? timeoutMs : between(random, 5, result === 'slow' ? timeoutMs : 250);
     daemon.later(lengthMs, () => {
       daemon.input({
         kind: 'qdevice',

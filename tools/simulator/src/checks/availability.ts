@@ -82,9 +82,8 @@ export class AvailabilityChecker {
     const all = nodeNames(cluster);
     if (cluster.properties['no-quorum-policy'] === 'ignore' && !isPlainPair(cluster))
       return undefined;
-    // Without wait_for_all, a fenced node of a pair boots into a partition of its own and fences its peer.
-    if (isPlainPair(cluster) && !waitsForAll(cluster) && !NODE_FAILURES.includes(kind))
-      return undefined;
+    // Without wait_for_all, a node of a pair boots into a partition of its own and fences its peer.
+    if (isPlainPair(cluster) && !waitsForAll(cluster)) return undefined;
     if (NODE_FAILURES.includes(kind)) return [[node]];
     if (kind !== 'split' && kind !== 'isolate') return undefined;
     const sides = kind === 'split' ? groups : [[node], all.filter((each) => each !== node)];

@@ -45,6 +45,8 @@ export class FencingChecker {
    * has just booted knows nothing, so when it rejoins, a node that is still booting may be fenced once more.
    */
   onRepair(): void {
+    // Several partitions that all ignore quorum keep fencing each other until one has won.
+    if (this.#waivers.has('no-lone-fencing') && this.#cluster.nodes > 2) return;
     const mayMinorityAct =
       lowersExpectedVotes(this.#cluster) || this.#waivers.has('no-lone-fencing');
     this.#allowances = new Map(

@@ -66,7 +66,7 @@ function fieldRules(cluster: ClusterDesign): Readonly<Record<string, FieldRules>
     'fail-element': { target: among(...elements.map(({ name }) => name)) },
     device: { target: optional(device), value: among(...Object.keys(DEVICE_BEHAVIORS)) },
     'device-speed': { target: device, value: { from: 1, to: cluster.slowestDeviceMs } },
-    heuristics: { value: among('pass', 'fail', 'hang') },
+    heuristics: { value: among('pass', 'slow', 'fail', 'hang') },
     'cut-from-disk': disk,
     'fail-disk': disk,
     'wrong-sbd-file': {

@@ -233,11 +233,11 @@ export const NETWORK_FAULTS: StepKinds = {
     weight: 10,
     suits: ({ heuristics }) => heuristics !== undefined,
     draw: (drawing) => ({
-      value: pick(drawing.random, ['fail', 'hang']),
+      value: pick(drawing.random, ['slow', 'fail', 'hang']),
       ...drawLongDuration(drawing),
     }),
     apply: ({ world, host, step, afterward }) => {
-      host.log(`the heuristics ${step.value ?? ''} for ${step.forMs ?? 0} ms`);
+      host.log(`the result of the heuristics is ${step.value ?? ''} for ${step.forMs ?? 0} ms`);
       world.arbitrator?.heuristics.set(host.name, step.value as HeuristicsResult);
       afterward(() => world.arbitrator?.heuristics.delete(host.name));
     },

@@ -29,7 +29,9 @@ const debootstrap = () =>
  */
 const seed = Math.floor(Date.now() / 86_400_000);
 const STEPS = [
-  ['sim -- --seeds 2000', nothing],
+  ['sim -- --seeds 5000', nothing],
+  ['sim -- --fast --from 5001 --seeds 10000', nothing],
+  ['sim:mutants', nothing],
   ['sim:ring -- --seeds 2000', nothing],
   ['fuzz -- ring', nothing],
   [`fuzz -- shell --seed ${seed}`, nothing],

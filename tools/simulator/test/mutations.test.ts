@@ -10,6 +10,7 @@ const AREAS = [
   'arbitrator',
   'executor',
   'fencer',
+  'planted',
   'quorum',
   'reverted-fixes',
   'scheduler',

@@ -12,6 +12,7 @@ import {
   REQUIRED_SAME_NODE,
   SAME_NODE,
   TARGET_NODE,
+  THEN_MAKES_FIRST,
   UNLESS_MIGRATING,
 } from '../work/relation.ts';
 import { eachOrdering, type OrderingSide, type SchedulerWork } from '../work/work.ts';
@@ -142,12 +143,30 @@ function orderByStop(
   flags: number,
 ): void {
   const { resource } = first;
+  if (resource !== undefined && (flags & THEN_MAKES_FIRST) !== 0)
+    orderByMembers(first, resource, then);
   if (resource === undefined || !isStop(first) || then.resource === resource) return;
   const isCarrier = then.resource !== undefined && then.resource === resource.launcher;
   if (isCarrier && isStop(then)) return;
   const isWhole = flags === REQUIRED_SAME_NODE || flags === TARGET_NODE;
   const kept = isWhole ? flags : FIRST_BEFORE_THEN | (flags & (UNLESS_MIGRATING | SAME_NODE));
   relateProbes(resource, then, kept);
+}
+
+/**
+ * Makes the stop or demotion of a dependency wait for the probes of a group's members on the same node. The group has
+ * no probe of its own, so Pacemaker stops the dependency while the members may still be running.
+ */
+function orderByMembers(first: OrderingSide, group: ClusterResource, then: OrderingSide): void {
+  if (group.variant !== 'group' || !isStop(first) || then.resource === undefined) return;
+  if (topAncestorOf(then.resource) === topAncestorOf(group)) return;
+  const task = then.key.endsWith('_demote_0') ? 'demote' : 'stop';
+  const undoings = primitivesOf(then.resource).flatMap((each) =>
+    actionsOf(each).filter((action) => action.task === task),
+  );
+  for (const probe of group.children.flatMap(probesOf))
+    for (const undoing of undoings)
+      if (undoing.node === probe.node) relate(probe, undoing, FIRST_BEFORE_THEN);
 }
 
 function isStop(side: OrderingSide): boolean {

@@ -1,6 +1,6 @@
 export type { AgentFault } from './agents/faults.ts';
 export type { AgentModel, AgentRun } from './agents/model.ts';
-export type { HeuristicsResult } from './arbitrator/arbitrator.ts';
+export type { ArbitratorClient, HeuristicsResult } from './arbitrator/arbitrator.ts';
 export { type OwnershipLimit, ownershipLimits, watchOwnership } from './checks/ownership.ts';
 export { Alarm } from './core/alarm.ts';
 export { Context, type Violation } from './core/context.ts';

@@ -25,6 +25,8 @@ export class World extends Context {
   readonly arbitrator: Arbitrator | undefined;
   readonly hosts: readonly Host[];
   readonly agentFaults = new AgentFaults();
+  /** The model of an ordinary service. */
+  readonly serviceModel: AgentModel;
   /** Agent models by resource ID. A resource that is not listed is an ordinary service. */
   readonly agentModels = new Map<string, AgentModel>();
 
@@ -37,7 +39,7 @@ export class World extends Context {
     const hasArbitrator = hosts.some(({ settings }) => settings.node.qdevice !== undefined);
     this.arbitrator = hasArbitrator ? new Arbitrator(this, this.hardware, this.network) : undefined;
     const names = new Map(hosts.map(({ id, name }) => [id, name]));
-    const service = serviceModel(timing);
+    this.serviceModel = serviceModel(timing);
     const environment: Omit<HostEnvironment, 'servicesOf'> = {
       ...{ timing, devices: this.devices, arbitrator: this.arbitrator, faults: this.agentFaults },
       hardware: this.hardware,
@@ -47,7 +49,7 @@ export class World extends Context {
         level === 'packets'
           ? new TotemRings(this.network, names)
           : new ModelRings(this, this.network),
-      modelOf: ({ resource }) => this.agentModels.get(resource) ?? service,
+      modelOf: ({ resource }) => this.agentModels.get(resource) ?? this.serviceModel,
     };
     this.hosts = hosts.map(
       (spec) =>

@@ -22,7 +22,6 @@ import type { Context } from '../core/context.ts';
 import { between } from '../core/random.ts';
 import type { Hardware } from '../hardware/hardware.ts';
 import type { Network } from '../hardware/network.ts';
-import type { Daemon } from '../host/daemon.ts';
 import { ARBITRATOR } from '../wiring.ts';
 import { Stream } from './stream.ts';
 
@@ -32,8 +31,16 @@ type ClientEffect = (NodeEffect & { kind: 'qdevice' })['effect'];
 type ClientInput = (NodeInput & { kind: 'qdevice' })['input'];
 type Send = QnetdEffect & { kind: 'send' };
 
+/** The parts of a daemon that the arbitrator talks to. */
+export type ArbitratorClient = {
+  readonly machine: { readonly name: string; readonly random: Prng };
+  isAlive: boolean;
+  readonly input: (input: NodeInput & { kind: 'qdevice' }) => void;
+  readonly later: (waitMs: number, run: () => void) => void;
+};
+
 type Connection = {
-  readonly daemon: Daemon;
+  readonly daemon: ArbitratorClient;
   /** The connection's number at the node and at the arbitrator. */
   readonly connection: number;
   readonly client: number;
@@ -104,7 +111,7 @@ export class Arbitrator {
   }
 
   /** Performs an effect of a node's quorum device client. */
-  perform(daemon: Daemon, effect: ClientEffect): void {
+  perform(daemon: ArbitratorClient, effect: ClientEffect): void {
     if (effect.kind === 'connect') this.#connect(daemon, effect.connection);
     else if (effect.kind === 'run-heuristics') this.#runHeuristics(daemon, effect);
     else
@@ -116,7 +123,7 @@ export class Arbitrator {
   }
 
   /** Closes the connections of a daemon that has exited, as its kernel would. */
-  closeConnections(daemon: Daemon): void {
+  closeConnections(daemon: ArbitratorClient): void {
     for (const each of this.#connections) if (each.daemon === daemon) this.#closeFromNode(each);
   }
 
@@ -131,7 +138,7 @@ export class Arbitrator {
   }
 
   #runHeuristics(
-    daemon: Daemon,
+    daemon: ArbitratorClient,
     { run, timeoutMs }: ClientEffect & { kind: 'run-heuristics' },
   ): void {
     const { random, name } = daemon.machine;
@@ -146,7 +153,7 @@ export class Arbitrator {
     });
   }
 
-  #connect(daemon: Daemon, connection: number): void {
+  #connect(daemon: ArbitratorClient, connection: number): void {
     const isConnected = (): boolean =>
       this.#hardware.isWorking(ARBITRATOR) &&
       this.#network.isConnected(daemon.machine.name, ARBITRATOR);

@@ -17,8 +17,11 @@ export type DeviceBehavior = {
   readonly ignoredPerMille: number;
   /** Requests per thousand that are executed but get no response. */
   readonly unansweredPerMille: number;
-  /** A `lying` device reports success without switching anything. Its status queries are still correct. */
-  readonly result: 'correct' | 'lying' | 'failing';
+  /**
+   * A `lying` device reports success without switching anything, but its status queries are correct. A `broken` device
+   * does the same, and its status queries fail.
+   */
+  readonly result: 'correct' | 'lying' | 'broken' | 'failing';
 };
 
 const GOOD: DeviceBehavior = {
@@ -35,6 +38,7 @@ export const DEVICE_BEHAVIORS = {
   silent: { ...GOOD, ignoredPerMille: 1000 },
   unreliable: { ...GOOD, ignoredPerMille: 300, unansweredPerMille: 500 },
   lying: { ...GOOD, result: 'lying' },
+  broken: { ...GOOD, result: 'broken' },
   failing: { ...GOOD, result: 'failing' },
 } as const satisfies Record<string, DeviceBehavior>;
 
@@ -110,7 +114,8 @@ export class FenceDevices {
   }
 
   #execute(run: FenceAgentRun, { result }: DeviceBehavior): DeviceReply {
-    if (result === 'failing') return { code: 1, output: 'the device reports an error' };
+    const isFailing = result === 'failing' || (result === 'broken' && run.action === 'status');
+    if (isFailing) return { code: 1, output: 'the device reports an error' };
     if (run.action === 'monitor') return SUCCESS;
     if (run.action === 'list') {
       const plugs = this.#plugsOf(run.device).flatMap(({ plug }) => plug ?? []);

@@ -29,6 +29,7 @@ export const HARMLESS_KINDS: readonly string[] = [
   'device-speed',
   'set-transient-attribute',
   'cleanup',
+  'second-cluster',
 ];
 
 export class AvailabilityChecker {

@@ -10,6 +10,8 @@ import type { World } from '@holdfast/world';
 type TrackedChange = {
   /** The name of the attribute or property that the change adds. */
   readonly name: string;
+  /** For a node attribute, the node. */
+  readonly node: string | undefined;
   outcome: 'unknown' | 'durable' | 'acknowledged' | 'rejected';
   answeredAt: number;
 };
@@ -19,6 +21,7 @@ export class DurabilityChecker {
   readonly #changes: TrackedChange[] = [];
   #lossReportedAt = -1;
   #isWaived = false;
+  readonly #deletedNodes = new Set<string | undefined>();
 
   constructor(world: World) {
     this.#world = world;
@@ -28,9 +31,13 @@ export class DurabilityChecker {
   }
 
   /** Returns the name for a new change, and the function that must receive the response to it. */
-  track(): { readonly name: string; readonly onAnswer: (answer: OperatorAnswer) => void } {
+  track(node: string | undefined): {
+    readonly name: string;
+    readonly onAnswer: (answer: OperatorAnswer) => void;
+  } {
     const change: TrackedChange = {
       name: `note-${this.#changes.length + 1}`,
+      node,
       outcome: 'unknown',
       answeredAt: 0,
     };
@@ -51,10 +58,16 @@ export class DurabilityChecker {
       if (change.outcome === 'durable' && !names.has(change.name)) change.outcome = 'acknowledged';
   }
 
+  /** Handles a request to delete a node, whose attributes may be deleted with it. */
+  onNodeDeletion(node: string): void {
+    this.#deletedNodes.add(node);
+  }
+
   /** Checks the final configuration. */
   check(cib: XmlElement): void {
     const names = namesIn(cib);
-    for (const { name, outcome, answeredAt } of this.#changes) {
+    for (const { name, node, outcome, answeredAt } of this.#changes) {
+      if (this.#deletedNodes.has(node)) continue;
       const isKept = names.has(name);
       if (outcome === 'rejected' && isKept)
         this.#world.report('refused-returned', `${name} was rejected but is in the CIB`);
@@ -77,6 +90,7 @@ export class DurabilityChecker {
     if (answer.kind === 'fault' && answer.fault.code !== 'lost') change.outcome = 'rejected';
     if (answer.kind !== 'receipt') return;
     change.outcome = answer.receipt.durable ? 'durable' : 'acknowledged';
+    if (this.#deletedNodes.has(change.node)) return;
     for (const node of answer.receipt.storedOn)
       if (!namesIn(this.#world.host(node).disk.read().root).has(change.name))
         this.#world.report(

@@ -128,10 +128,14 @@ export function watchOperations(world: World): void {
         'overlap',
         `the ${task} of ${resource} begins on ${node} while its ${other} is still running`,
       );
-    if (task === 'start' && world.host(node).services.get(resource)?.isHealthy === true)
+    const { services } = world.host(node);
+    if (
+      task === 'start' &&
+      (services.get(resource)?.isHealthy === true || services.jobs.has(resource))
+    )
       world.report(
         'started-twice',
-        `${resource} is started on ${node} while already running there`,
+        `${resource} is started on ${node} while it is already running or starting there`,
       );
   });
   world.on('operation-ended', ({ node, op }) => running.delete(`${node} ${op.resource}`));

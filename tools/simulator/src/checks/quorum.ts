@@ -1,4 +1,5 @@
 /** Checks that two separate partitions are never quorate at the same time, if the quorum options promise that. */
+import { quorumView } from '@holdfast/quorum';
 import type { Host, World } from '@holdfast/world';
 import type { Waivers } from '../run/waivers.ts';
 import {
@@ -21,28 +22,47 @@ function quorateMembers({ daemon }: Host): readonly number[] | undefined {
   return isQuorate && daemon.isCurrent() ? view.members : undefined;
 }
 
+/** Returns the members of the node's partition if that partition counts the arbitrator's vote. */
+function votedMembers({ daemon }: Host): readonly number[] | undefined {
+  if (daemon?.isCurrent() !== true || daemon.node.trust.kind !== 'sure') return undefined;
+  const { view } = daemon.node.controller;
+  const isCounted =
+    view.kind === 'agreed' &&
+    view.isCounted &&
+    quorumView(daemon.node.quorum).device?.isCounted === true;
+  return isCounted ? view.members : undefined;
+}
+
+/** Calls `report` whenever two partitions without a common member both satisfy `membersOf`. */
+function watchPartitions(
+  world: World,
+  membersOf: typeof quorateMembers,
+  report: (partitions: string) => void,
+): void {
+  world.on('stepped', ({ node, machine }) => {
+    const { view } = machine.controller;
+    if (view.kind !== 'agreed' || view.members.length === world.hosts.length) return;
+    const own = membersOf(world.host(node));
+    if (own === undefined) return;
+    for (const host of world.hosts) {
+      const others = membersOf(host);
+      if (others?.every((id) => !own.includes(id)) === true)
+        report(`partitions ${own.join(' ')} and ${others.join(' ')}`);
+    }
+  });
+}
+
 export function watchQuorum(world: World, cluster: ClusterDesign, waivers: Waivers): void {
   if (isPlainPair(cluster)) return;
   const isExclusive = !lowersExpectedVotes(cluster) || waitsForAll(cluster);
-  world.on(
-    'stepped',
-    ({
-      node,
-      machine: {
-        controller: { view },
-      },
-    }) => {
-      if (view.kind !== 'agreed' || view.members.length === cluster.nodes) return;
-      const own = quorateMembers(world.host(node));
-      if (own === undefined) return;
-      for (const host of world.hosts) {
-        const others = quorateMembers(host);
-        if (others === undefined || others.some((id) => own.includes(id))) continue;
-        const text = `partitions ${own.join(' ')} and ${others.join(' ')} are both quorate`;
-        if (!waivers.has('one-quorum') && isExclusive) world.report('two-quorate-parts', text);
-        if (waivers.has('one-quorum') && isFencedByWatchdog(cluster))
-          waivers.waive('one-owner', `${text} after an override of quorum`);
-      }
-    },
-  );
+  watchPartitions(world, quorateMembers, (partitions) => {
+    const text = `${partitions} are both quorate`;
+    if (!waivers.has('one-quorum') && isExclusive) world.report('two-quorate-parts', text);
+    if (waivers.has('one-quorum') && isFencedByWatchdog(cluster))
+      waivers.waive('one-owner', `${text} after an override of quorum`);
+  });
+  if (cluster.arbitrator === undefined) return;
+  watchPartitions(world, votedMembers, (partitions) => {
+    world.report('two-quorate-parts', `${partitions} both count the arbitrator's vote`);
+  });
 }

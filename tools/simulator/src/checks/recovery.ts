@@ -49,20 +49,33 @@ export function watchRecovery(
   });
 }
 
-/** Reports `false-confirmation` if fencing succeeds although the target has run a service the whole time. */
+/**
+ * Reports `false-confirmation` if fencing succeeds although the target has run a service the whole time or, with power
+ * devices, although it has had power the whole time.
+ */
 export function watchConfirmations(world: World, isWaived: () => boolean): void {
   const activeSince = new Map<string, number>();
+  const poweredSince = new Map<string, number>();
+  world.on('powered-on', ({ node }) => poweredSince.set(node, world.now()));
   const beganAt = new Map<string, number>();
   const judged = new Set<string>();
   const seen = new WeakSet<FenceHistoryEntry>();
   world.on('service-started', ({ node, resource }) =>
     activeSince.set(`${node} ${resource}`, world.now()),
   );
-  const judge = ({ id, target, state }: FenceHistoryEntry): void => {
+  const judge = ({ id, target, state, devices }: FenceHistoryEntry): void => {
     const began = beganAt.get(id) ?? world.now();
     beganAt.set(id, began);
     if (state !== 'done' || judged.has(id)) return;
     judged.add(id);
+    const isByPower = devices.some((device) =>
+      world.hardware.wiring.plugs.some((plug) => plug.device === device),
+    );
+    if (isByPower && world.host(target).isPowered() && (poweredSince.get(target) ?? 0) < began)
+      world.report(
+        'false-confirmation',
+        `${target} counts as fenced by ${devices.join(' and ')}, but has not lost power`,
+      );
     const survivor = world
       .host(target)
       .services.active()

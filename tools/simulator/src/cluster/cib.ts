@@ -67,13 +67,13 @@ function resourceElement(resource: ResourceDesign, cluster: ClusterDesign): XmlE
   ]);
 }
 
-function deviceElement(id: string, parameters: Values): XmlElement {
-  const type =
-    id === 'watchdog' || id === 'sbd'
-      ? `fence-${id}`
-      : id.startsWith('bmc')
-        ? 'fence-ipmi'
-        : 'fence-pdu';
+function agentOf(id: string, { sbdStyle }: ClusterDesign): string {
+  if (id === 'sbd' && sbdStyle === 'legacy') return 'external/sbd';
+  if (id === 'watchdog' || id === 'sbd') return `fence-${id}`;
+  return id.startsWith('bmc') ? 'fence-ipmi' : 'fence-pdu';
+}
+
+function deviceElement(id: string, type: string, parameters: Values): XmlElement {
   return newXmlElement(
     'primitive',
     { id, class: 'stonith', type },
@@ -83,7 +83,9 @@ function deviceElement(id: string, parameters: Values): XmlElement {
 
 export function resourcesElement(cluster: ClusterDesign): XmlElement {
   return newXmlElement('resources', {}, [
-    ...[...deviceParameters(cluster)].map(([id, parameters]) => deviceElement(id, parameters)),
+    ...[...deviceParameters(cluster)].map(([id, parameters]) =>
+      deviceElement(id, agentOf(id, cluster), parameters),
+    ),
     ...cluster.resources.map((resource) => resourceElement(resource, cluster)),
   ]);
 }

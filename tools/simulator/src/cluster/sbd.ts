@@ -1,5 +1,6 @@
 /** The shared disks of a simulated cluster: how they are configured, and how they are wired. */
-import { milliseconds } from '@holdfast/base';
+import { assert, milliseconds } from '@holdfast/base';
+import { readWatchdogSettings } from '@holdfast/watchdog';
 import type { SbdSpec, Wiring } from '@holdfast/world';
 import { type ClusterDesign, nodeNames } from '../scenario/scenario.ts';
 
@@ -22,8 +23,18 @@ export function msgwaitMs(cluster: ClusterDesign): number {
   return usesSbd(cluster) ? 2 * (cluster.watchdogMs ?? 0) : 0;
 }
 
+/** Returns the text of /etc/holdfast/sbd, in one of the styles that are found on real hosts. */
+function sbdFileText({ sbdStyle }: ClusterDesign, paths: readonly string[]): string {
+  if (sbdStyle === 'options') return `SBD_OPTS="${paths.map((path) => `-d ${path}`).join(' ')}"\n`;
+  return `SBD_DEVICE="${paths.join(';')}"${sbdStyle === 'legacy' ? ' # shared' : ''}\n`;
+}
+
+/** Returns the disks that a node watches. They are read from its SBD file as the daemon reads them. */
 export function sbdSpec(cluster: ClusterDesign, paths = sbdPaths(cluster)): SbdSpec | undefined {
-  const disks = paths.map((path) => ({ path, element: path }));
+  if (paths.length === 0) return undefined;
+  const settings = readWatchdogSettings(sbdFileText(cluster, paths), 'sbd');
+  assert(settings.ok, `the generated SBD file is valid: ${JSON.stringify(settings)}`);
+  const disks = settings.value.disks.map((path) => ({ path, element: path }));
   return disks.length === 0 ? undefined : { disks, msgwaitMs: milliseconds(msgwaitMs(cluster)) };
 }
 

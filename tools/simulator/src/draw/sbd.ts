@@ -14,6 +14,7 @@ export function withSbd(random: Prng, cluster: ClusterDesign): ClusterDesign {
     ...cluster,
     fencing,
     sbdDisks: pick(random, [1, 1, 2, 3, 3]),
+    ...pick(random, [{}, { sbdStyle: 'options' }, { sbdStyle: 'legacy' }]),
     watchdogMs: pick(random, [3000, 5000]),
     ...(cluster.delay && { delay: drawSbdDelay(random, { ...cluster, fencing }) }),
   };

@@ -60,6 +60,8 @@ export function drawSingleFailures(
     );
     if (!isOnlySplits)
       steps.push(aim(random, draw(harmless, atMs + 3000), pick(random, AFTER_LOSS)));
+    if (cluster.arbitrator !== undefined && random.chance(1, 4))
+      steps.push({ ...draw('second-cluster', atMs), forMs: 3000 + failoverMs });
     if (cluster.arbitrator !== undefined && random.chance(3, 4))
       steps.push({
         ...draw('restart-arbitrator', atMs + between(random, 1000, 9000)),

@@ -48,7 +48,11 @@ function drawSubset(
   const names = Object.keys(kinds).filter(
     (name) => isAllowed(name) && kinds[name]?.suits?.(cluster) !== false,
   );
-  return [...new Set(Array.from({ length: count }, () => drawWeighted(random, names)))];
+  return [
+    ...new Set(
+      Array.from({ length: names.length === 0 ? 0 : count }, () => drawWeighted(random, names)),
+    ),
+  ];
 }
 
 /** Draws one step. `focus` is a node that is chosen more often than the others, so that faults accumulate on it. */
@@ -77,12 +81,25 @@ export function drawSteps(
   const { random, cluster } = drawing;
   const kinds = [
     ...drawSubset(drawing, FAULTS, pick(random, [1, 2, 3, 4, 6, 12]), isAllowed),
+    // The faults of an arbitrator, of shared disks or of a device suit few clusters, so those clusters get more of them.
+    ...drawSubset(
+      drawing,
+      FAULTS,
+      pick(random, [0, 1, 2, 3]),
+      (name) => isAllowed(name) && stepKind(name).suits !== undefined,
+    ),
     ...drawSubset(drawing, OPERATOR_ACTIONS, pick(random, [0, 1, 2, 3, 5, 10]), isAllowed),
   ];
   const pace = pick(random, PACES);
   const focus = pick(random, nodeNames(cluster));
   const aimedPerTen = pick(random, [0, 3, 6]);
   const steps: Step[] = [];
+  // Some faults matter only while the cluster is split, so a third of the scenarios begin with a long split.
+  if (random.chance(1, 3))
+    steps.push({
+      ...drawStep(drawing, 'split', between(random, 0, 10_000), focus),
+      forMs: between(random, 20_000, 80_000),
+    });
   for (let atMs = between(random, 10, 2000); atMs < lengthMs; atMs += drawFrom(random, ...pace)) {
     let step = drawStep(drawing, drawWeighted(random, kinds), atMs, focus);
     steps.push(step);

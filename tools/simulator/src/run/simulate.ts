@@ -3,6 +3,7 @@ import { InvariantError } from '@holdfast/base';
 import { readCibElement } from '@holdfast/cib';
 import { readNodeMachine } from '@holdfast/node';
 import { ownershipLimits, type Violation, watchOwnership, type World } from '@holdfast/world';
+import { watchAbsentNodes, watchRiskReports } from '../checks/absent-nodes.ts';
 import { AvailabilityChecker } from '../checks/availability.ts';
 import { differenceBetweenMembers, type Unsettled, whyNotIdle } from '../checks/converged.ts';
 import { DAMPENED_ATTRIBUTE } from '../checks/dampening.ts';
@@ -193,6 +194,8 @@ function watchSafety({ world, cluster, waivers }: Stage): void {
   watchConfirmations(world, isOwnershipWaived);
   watchOrder(world, cluster, () => waivers.has('stop-order'));
   watchOperations(world);
+  watchAbsentNodes(world, cluster, waivers);
+  watchRiskReports(world);
   watchQuorum(world, cluster, waivers);
   watchDeliveryOrder(world);
 }

@@ -68,6 +68,8 @@ export type ClusterDesign = {
   readonly watchdogMs?: number;
   /** The number of shared disks in a design with SBD. The default is 1. */
   readonly sbdDisks?: number;
+  /** With `options`, the disks are given in `SBD_OPTS`. With `legacy`, the file has comments and the agent is `external/sbd`. */
+  readonly sbdStyle?: 'options' | 'legacy';
   readonly properties: Readonly<Record<string, string>>;
   readonly resourceDefaults: Readonly<Record<string, string>>;
   readonly resources: readonly ResourceDesign[];

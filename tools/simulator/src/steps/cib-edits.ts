@@ -6,6 +6,7 @@ import {
   setCibClusterProperty,
   setNodeAttribute,
   setNvPair,
+  withAttributes,
   withChildren,
   type XmlElement,
 } from '@holdfast/cib';
@@ -40,7 +41,7 @@ export function setResourceValue(
 
 /** Replaces the object with this ID in a section. Without a new element, the object is deleted. */
 export function putObject(
-  section: 'resources' | 'constraints',
+  section: 'resources' | 'constraints' | 'nodes',
   id: string,
   element?: XmlElement,
 ): CibEdit {
@@ -48,6 +49,23 @@ export function putObject(
     const others = childElements(parent).filter(({ attributes }) => attributes['id'] !== id);
     return withChildren(parent, element === undefined ? others : [...others, element]);
   });
+}
+
+/** Changes the ID of a primitive that no constraint of the design refers to. */
+export function renamePrimitive(from: string, to: string): CibEdit {
+  const rename = (element: XmlElement): XmlElement =>
+    element.attributes['id'] === from ? withAttributes(element, { id: to }) : element;
+  const isStale = ({ attributes }: XmlElement): boolean => attributes['rsc'] === from;
+  const renameIn = inSection('resources', (parent) =>
+    withChildren(parent, childElements(parent).map(rename)),
+  );
+  const dropIn = inSection('constraints', (parent) =>
+    withChildren(
+      parent,
+      childElements(parent).filter((each) => !isStale(each)),
+    ),
+  );
+  return (cib) => dropIn(renameIn(cib));
 }
 
 /** Undoes every change that keeps a resource from running. The changes that the durability check tracks remain. */

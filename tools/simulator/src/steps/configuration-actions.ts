@@ -1,4 +1,5 @@
 /** Operator actions that change the configuration. The operator enters each command on `step.peer`, if possible. */
+import { resourceId } from '@holdfast/base';
 import { newXmlElement, setCibClusterProperty } from '@holdfast/cib';
 import type { OperatorRequest } from '@holdfast/controller';
 import { between, pick } from '@holdfast/world';
@@ -10,7 +11,7 @@ import {
   primitivesOf,
   topIdOf,
 } from '../scenario/scenario.ts';
-import { type CibEdit, putObject, setResourceValue } from './cib-edits.ts';
+import { type CibEdit, putObject, renamePrimitive, setResourceValue } from './cib-edits.ts';
 import {
   type Action,
   AFTER_MOVE,
@@ -123,6 +124,24 @@ function unmanaging(change: (action: Action, isOn: boolean) => CibEdit): typeof 
   };
 }
 
+/** Returns a service that has no dependencies in either direction, if there is one. */
+function independentService({ resources }: ClusterDesign): string | undefined {
+  return resources.find(
+    ({ id, kind, after }) =>
+      kind === 'service' && after === undefined && resources.every((other) => other.after !== id),
+  )?.id;
+}
+
+/** Renames a resource. Under either name, its agent controls the same service. */
+function rename({ world, cluster }: Action, isOn: boolean): CibEdit {
+  const id = independentService(cluster) ?? '';
+  const alias = `${id}-renamed`;
+  world.agentModels.set(alias, (run) => {
+    world.serviceModel({ ...run, op: { ...run.op, resource: resourceId(id) } });
+  });
+  return isOn ? renamePrimitive(id, alias) : renamePrimitive(alias, id);
+}
+
 function setPolicy(action: Action): void {
   const {
     world,
@@ -165,7 +184,9 @@ export const CONFIGURATION_ACTIONS: StepKinds = {
       const { operator, durability, host, step } = action;
       const terminal = operator.terminal(host);
       if (terminal === undefined) return;
-      const { name, onAnswer } = durability.track();
+      const { name, onAnswer } = durability.track(
+        step.value === 'attribute' ? host.name : undefined,
+      );
       const options = { isReplacement: step.value === 'replace', onAnswer };
       if (step.value === 'attribute')
         operator.send(terminal, `set ${name}`, nodeAttribute(action, name, 'set'), onAnswer);
@@ -226,6 +247,22 @@ export const CONFIGURATION_ACTIONS: StepKinds = {
       ),
     ),
     draw: drawLongDuration,
+  },
+  rename: {
+    weight: 5,
+    suits: (cluster) => isUpToDate(cluster) && independentService(cluster) !== undefined,
+    ...temporary('rename a resource', rename),
+    draw: drawLongDuration,
+  },
+  'delete-node': {
+    weight: 4,
+    suits: isUpToDate,
+    causes: ['flush', 'decision'],
+    apply: (action) => {
+      const { host, durability } = action;
+      durability.onNodeDeletion(host.name);
+      edit(action, `delete the node ${host.name}`, putObject('nodes', String(host.id)));
+    },
   },
   'change-parameter': {
     weight: 5,

@@ -4,6 +4,7 @@ import { CONFIGURATION_ACTIONS } from './configuration-actions.ts';
 import { HOST_FAULTS } from './host-faults.ts';
 import { NETWORK_FAULTS } from './network-faults.ts';
 import { SBD_FAULTS } from './sbd-faults.ts';
+import { SECOND_CLUSTER } from './second-cluster.ts';
 import type { StepKind, StepKinds } from './step-kind.ts';
 import { VOLUME_FAULTS } from './volume-faults.ts';
 
@@ -11,6 +12,7 @@ export const FAULTS: StepKinds = {
   ...HOST_FAULTS,
   ...NETWORK_FAULTS,
   ...SBD_FAULTS,
+  ...SECOND_CLUSTER,
   ...VOLUME_FAULTS,
 };
 

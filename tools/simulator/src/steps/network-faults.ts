@@ -158,6 +158,7 @@ export const NETWORK_FAULTS: StepKinds = {
         'unreliable',
         'lying',
         'lying',
+        'broken',
         'failing',
       ]),
       forMs: drawFrom(drawing.random, [5000, 30_000], [30_000, 120_000]),
@@ -221,11 +222,14 @@ export const NETWORK_FAULTS: StepKinds = {
       afterward(() => world.arbitrator?.start());
     },
   },
+  /** With a duration, only the arbitrator notices the reset until that time has passed. */
   'reset-arbitrator-connection': {
-    weight: 5,
+    weight: 8,
+    draw: (drawing) => (drawing.random.chance(1, 3) ? {} : drawDuration(drawing)),
     suits: hasArbitrator,
-    apply: ({ world, host }) => {
+    apply: ({ world, host, step }) => {
       host.log('the connection to the arbitrator is reset');
+      if (step.forMs !== undefined) world.network.cut(ARBITRATOR, host.name, step.forMs);
       world.arbitrator?.resetConnections(host.name);
     },
   },

@@ -1,0 +1,93 @@
+/**
+ * Checks what a partition that may act believes about absent nodes. A wrong belief is reported at once, without waiting
+ * for the further faults that would turn it into two owners.
+ */
+import { isCibNodeDaemonStopped, isCibNodeDown } from '@holdfast/cib';
+import { leftActiveWarnings } from '@holdfast/controller';
+import type { NodeMachine } from '@holdfast/node';
+import type { Daemon, Host, World } from '@holdfast/world';
+import type { Waivers } from '../run/waivers.ts';
+import { type ClusterDesign, lowersExpectedVotes } from '../scenario/scenario.ts';
+
+const STARTED_ALONE = 'holdfast-started-alone';
+
+function isQuorate({ controller: { view, quorum }, trust }: NodeMachine): boolean {
+  return view.kind === 'agreed' && view.isCounted && quorum.quorate && trust.kind === 'sure';
+}
+
+/** Reports `false-down` if a node counts as down although it runs a service or has since been part of a majority. */
+export function watchAbsentNodes(world: World, cluster: ClusterDesign, waivers: Waivers): void {
+  const needsMajority =
+    cluster.nodes > 2 && cluster.arbitrator !== 'lms' && !lowersExpectedVotes(cluster);
+  /** The first ring in which each daemon was quorate with a majority of the nodes. */
+  const majorityRings = new WeakMap<Daemon, number>();
+  const evidenceOfLife = ({ services, daemon }: Host, ringSeq: number): string | undefined => {
+    const [active] = services.active();
+    if (active !== undefined) return `${active} is active there`;
+    const hasReturned = daemon !== undefined && (majorityRings.get(daemon) ?? Infinity) < ringSeq;
+    return hasReturned && needsMajority && !waivers.has('one-quorum')
+      ? 'it has been quorate since it was last down'
+      : undefined;
+  };
+  world.on('stepped', ({ node, machine }) => {
+    const { view, replica } = machine.controller;
+    const { daemon } = world.host(node);
+    if (
+      daemon === undefined ||
+      view.kind !== 'agreed' ||
+      !isQuorate(machine) ||
+      !daemon.isCurrent()
+    )
+      return;
+    if (2 * view.members.length > cluster.nodes && !majorityRings.has(daemon))
+      majorityRings.set(daemon, machine.ringSeq);
+    if (cluster.olderProtocol !== undefined || waivers.has('one-owner')) return;
+    for (const host of world.hosts) {
+      if (view.members.includes(host.id) || !isCibNodeDown(replica.nodes.get(host.name))) continue;
+      const evidence = evidenceOfLife(host, machine.ringSeq);
+      if (evidence !== undefined)
+        world.report('false-down', `${node} considers ${host.name} down, but ${evidence}`);
+    }
+  });
+}
+
+/** Reports `unreported` if the cluster does not tell operators or agents about a risk that it has to tell them about. */
+export function watchRiskReports(world: World): void {
+  /** The nodes that have been in a ring with another node since they booted. */
+  const accompanied = new Set<string>(world.hosts.map(({ name }) => name));
+  world.on('powered-on', ({ node }) => accompanied.delete(node));
+  world.on(
+    'membership',
+    ({ node, membership }) => membership.members.length > 1 && accompanied.add(node),
+  );
+  world.on('operation-started', ({ node, op }) => {
+    const own = world.host(node).daemon?.node.controller.replica.nodes.get(node);
+    if (
+      op.task === 'start' &&
+      op.agent.class !== 'stonith' &&
+      !accompanied.has(node) &&
+      own?.transientAttributes[STARTED_ALONE] !== 'true'
+    )
+      world.report(
+        'unreported',
+        `${op.resource} starts on ${node}, which has not seen a peer since it booted, but ${STARTED_ALONE} is not set`,
+      );
+  });
+  world.on('decided', ({ node }) => {
+    const controller = world.host(node).daemon?.node.controller;
+    for (const { name, services, daemon } of world.hosts) {
+      if (controller === undefined || daemon !== undefined || services.running().length === 0)
+        continue;
+      const record = controller.replica.nodes.get(name);
+      if (
+        isCibNodeDaemonStopped(record) &&
+        !isCibNodeDown(record) &&
+        leftActiveWarnings(controller).length === 0
+      )
+        world.report(
+          'unreported',
+          `${name} has left with active resources, but the status on ${node} does not show that`,
+        );
+    }
+  });
+}

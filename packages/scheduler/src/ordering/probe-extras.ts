@@ -37,6 +37,7 @@ function orderOwn(
   const probes = probesOf(primitive);
   if (probes.length === 0) return;
   const top = topAncestorOf(primitive);
+  if (top.isPromotable) orderPromotions(probes, top.isUnique ? primitive : top);
   /** Caches the results of `undoneBefore`, which are the same for all probes of the primitive. */
   const undone = new Map<ScheduledAction, readonly ScheduledAction[]>();
   for (const probe of probes) {
@@ -51,6 +52,27 @@ function orderOwn(
       for (const each of known) relate(probe, each, FIRST_BEFORE_THEN);
     }
   }
+}
+
+/**
+ * Makes promotions wait for the probes, one of which may find an instance that is already promoted. An instance that is
+ * started in the same transition needs no such ordering, because its start waits for the probes.
+ */
+function orderPromotions(probes: readonly ScheduledAction[], resource: ClusterResource): void {
+  const required = (task: string): readonly ScheduledAction[] =>
+    primitivesOf(resource).flatMap((each) =>
+      actionsOf(each).filter(
+        (action) => action.task === task && !action.isOptional && action.isRunnable,
+      ),
+    );
+  const promotions = required('promote');
+  if (
+    promotions.length === 0 ||
+    required('start').some(({ node }) => promotions.some((each) => each.node === node))
+  )
+    return;
+  for (const probe of probes)
+    for (const promotion of promotions) relate(probe, promotion, FIRST_BEFORE_THEN);
 }
 
 function orderInstanceStarts(

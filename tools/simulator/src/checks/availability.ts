@@ -4,7 +4,7 @@
  * cluster has settled again.
  */
 import type { World } from '@holdfast/world';
-import { ARBITRATOR_TIMEOUT_MS } from '../cluster/corosync-conf.ts';
+import { arbitratorTimeoutMs } from '../cluster/corosync-conf.ts';
 import {
   type ClusterDesign,
   isPlainPair,
@@ -65,7 +65,9 @@ export class AvailabilityChecker {
 
   #isTolerated({ kind, forMs = 0, target = '', value }: Step, episode: Episode): boolean {
     const isFirstOutage =
-      kind === 'restart-arbitrator' && forMs < ARBITRATOR_TIMEOUT_MS && !episode.hasOutage;
+      kind === 'restart-arbitrator' &&
+      forMs < arbitratorTimeoutMs(this.#cluster) &&
+      !episode.hasOutage;
     const isLossy = kind === 'device' && value === 'unreliable' && episode.affordable === undefined;
     const isDeadBmc =
       kind === 'device' &&

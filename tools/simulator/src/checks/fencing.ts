@@ -1,11 +1,15 @@
 /** Checks that a node is fenced only for a cause, and that there is no fencing loop. */
 import { OCF } from '@holdfast/base';
+import { clusterOption } from '@holdfast/cib';
+import type { Operation } from '@holdfast/executor';
 import type { World } from '@holdfast/world';
 import type { Waivers } from '../run/waivers.ts';
 import { type ClusterDesign, lowersExpectedVotes, waitsForAll } from '../scenario/scenario.ts';
 
 /** Maximum number of times that a node may be fenced after all faults have been repaired. */
 const AFTER_REPAIR_MAX = 2;
+/** The time for which fencing operations that began before the repair may still take effect. */
+const AFTERMATH_MS = 20_000;
 
 export class FencingChecker {
   /** The number of fencing operations that have switched off a running node. */
@@ -15,8 +19,9 @@ export class FencingChecker {
   readonly #world: World;
   readonly #cluster: ClusterDesign;
   readonly #waivers: Waivers;
-  /** The nodes that have given a cause for fencing since the cluster was last idle. */
+  /** The nodes that have failed to stop a resource since the cluster was last idle. */
   readonly #suspects = new Set<string>();
+  readonly #stopping = new WeakSet<Operation>();
   /** The nodes whose daemon has been in a ring with another node. */
   readonly #accompanied = new Set<string>();
   /** The number of times that each node may still be fenced. Undefined until all faults have been repaired. */
@@ -49,9 +54,11 @@ export class FencingChecker {
     if (this.#waivers.has('no-lone-fencing') && this.#cluster.nodes > 2) return;
     const mayMinorityAct =
       lowersExpectedVotes(this.#cluster) || this.#waivers.has('no-lone-fencing');
-    this.#allowances = new Map(
-      this.#world.hosts.map(({ name }) => [name, AFTER_REPAIR_MAX + Number(mayMinorityAct)]),
-    );
+    this.#world.queue.after(AFTERMATH_MS, () => {
+      this.#allowances = new Map(
+        this.#world.hosts.map(({ name }) => [name, AFTER_REPAIR_MAX + Number(mayMinorityAct)]),
+      );
+    });
   }
 
   /** Allows one more fencing operation, because a manual power-on can defeat the one that is in progress. */
@@ -63,11 +70,6 @@ export class FencingChecker {
     const world = this.#world;
     world.on('membership', ({ node, membership: { kind, members } }) => {
       if (kind === 'regular' && members.length > 1) this.#accompanied.add(node);
-      const absent = world.hosts.filter(({ id }) => !members.includes(id));
-      for (const { name } of absent) this.#suspects.add(name);
-      // With no-quorum-policy=suicide, the members of a partition without quorum fence each other.
-      if (kind === 'regular' && absent.length > 0 && this.#mayFenceOwnPartition(node))
-        for (const { name } of world.hosts) this.#suspects.add(name);
     });
     world.on('operation-started', ({ node, op }) => {
       // The cluster gives up on a stop that does not finish in time, for example because the node is blocked.
@@ -84,20 +86,27 @@ export class FencingChecker {
     });
   }
 
-  readonly #stopping = new WeakSet<object>();
-
-  #mayFenceOwnPartition(node: string): boolean {
-    const properties =
-      this.#world.host(node).daemon?.node.controller.store.configuration.properties ?? [];
-    return properties.some(({ pairs }) => pairs.some(({ value }) => value === 'suicide'));
+  /** Returns the reason why the node has no right to fence the victim now, or undefined if it has. */
+  #objection(node: string, victim: string): string | undefined {
+    const controller = this.#world.host(node).daemon?.node.controller;
+    if (controller?.view.kind !== 'agreed' || !controller.view.isCounted) return undefined;
+    const policy = clusterOption(controller.store.configuration, 'no-quorum-policy');
+    const isMember = controller.view.members.includes(this.#world.host(victim).id);
+    if (
+      isMember &&
+      !this.#suspects.has(victim) &&
+      (controller.quorum.quorate || policy !== 'fence')
+    )
+      return 'which is a member and has not failed to stop a resource';
+    return isMember || controller.quorum.quorate || policy === 'ignore'
+      ? undefined
+      : 'but has no quorum';
   }
 
   #checkOrder(node: string, victim: string): void {
-    if (!this.#suspects.has(victim))
-      this.#world.report(
-        'needless-fence',
-        `${node} fences ${victim}, which has not been absent and has not failed to stop a resource`,
-      );
+    const objection = this.#objection(node, victim);
+    if (objection !== undefined)
+      this.#world.report('needless-fence', `${node} fences ${victim}, ${objection}`);
     const mayActAlone =
       this.#waivers.has('no-lone-fencing') ||
       (!waitsForAll(this.#cluster) && this.#cluster.nodes === 2) ||

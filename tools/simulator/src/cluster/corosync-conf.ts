@@ -10,8 +10,10 @@ import {
 import type { DaemonSettings } from '@holdfast/world';
 import { type ClusterDesign, isPlainPair, nodeNames } from '../scenario/scenario.ts';
 
-/** A short `quorum.device.timeout`, so that the arbitrator drops a silent node after a few seconds. */
-export const ARBITRATOR_TIMEOUT_MS = 2500;
+/** Returns `quorum.device.timeout`. The default is short, so that the arbitrator drops a silent node quickly. */
+export function arbitratorTimeoutMs(cluster: ClusterDesign): number {
+  return cluster.arbitratorTimeoutMs ?? 2500;
+}
 
 function section(
   name: string,
@@ -22,7 +24,8 @@ function section(
   return [`${name} {`, ...lines, ...inner, '}'].join('\n');
 }
 
-function deviceSection({ arbitrator, heuristics }: ClusterDesign): string[] {
+function deviceSection(cluster: ClusterDesign): string[] {
+  const { arbitrator, heuristics } = cluster;
   if (arbitrator === undefined) return [];
   const net = section('net', { host: '10.0.0.100', algorithm: arbitrator, tls: 'off' });
   const checks = {
@@ -32,7 +35,11 @@ function deviceSection({ arbitrator, heuristics }: ClusterDesign): string[] {
     sync_timeout: 8000,
     exec_ping: '/bin/true',
   };
-  const values = { model: 'net', timeout: ARBITRATOR_TIMEOUT_MS, sync_timeout: 10_000 };
+  const values = {
+    model: 'net',
+    timeout: arbitratorTimeoutMs(cluster),
+    sync_timeout: 4 * arbitratorTimeoutMs(cluster),
+  };
   return [
     section(
       'device',

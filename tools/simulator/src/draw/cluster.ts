@@ -24,7 +24,10 @@ export type ClusterChoice = {
 };
 
 type Options = Record<string, string>;
-type Voting = Pick<ClusterDesign, 'nodes' | 'arbitrator' | 'heuristics' | 'quorum'>;
+type Voting = Pick<
+  ClusterDesign,
+  'nodes' | 'arbitrator' | 'arbitratorTimeoutMs' | 'heuristics' | 'quorum'
+>;
 
 /** The worst-case times of a PDU, a BMC, a console and a busy console. */
 const SLOWEST_DEVICES_MS = [600, 4500, 8000, 12_000];
@@ -69,6 +72,7 @@ function drawVoting(random: Prng, choice: ClusterChoice): Voting {
       nodes,
       arbitrator,
       ...(heuristics && { heuristics }),
+      ...(random.chance(1, 3) && { arbitratorTimeoutMs: 10_000 }),
       quorum: { wait_for_all: pick(random, ['0', '0', '1']) },
     };
   }

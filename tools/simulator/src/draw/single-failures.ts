@@ -1,7 +1,7 @@
 /** Draws scenarios in which the cluster settles between failures, so that the cost of each one can be checked. */
 import { between, drawFrom, pick } from '@holdfast/world';
 import { HARMLESS_KINDS, NODE_FAILURES } from '../checks/availability.ts';
-import { ARBITRATOR_TIMEOUT_MS } from '../cluster/corosync-conf.ts';
+import { arbitratorTimeoutMs } from '../cluster/corosync-conf.ts';
 import { nodeNames, type Scenario, type Step } from '../scenario/scenario.ts';
 import { stepKind } from '../steps/kinds.ts';
 import { AFTER_LOSS, type Drawing } from '../steps/step-kind.ts';
@@ -37,9 +37,14 @@ export function drawSingleFailures(
 ): Pick<Scenario, 'steps' | 'lengthMs'> {
   const { random, cluster } = drawing;
   const failoverMs =
-    (cluster.delay?.ms ?? 0) + 4 * cluster.slowestDeviceMs + 2 * (cluster.watchdogMs ?? 0) + 8000;
+    (cluster.delay?.ms ?? 0) +
+    4 * cluster.slowestDeviceMs +
+    2 * (cluster.watchdogMs ?? 0) +
+    3 * (cluster.arbitratorTimeoutMs ?? 0) +
+    8000;
   const draw = (kind: string, atMs: number): Step =>
     drawStep(drawing, kind, atMs, pick(random, nodeNames(cluster)));
+  const longestOutageMs = arbitratorTimeoutMs(cluster) - 300;
   const steps: Step[] = [];
   let atMs = 100;
   for (let index = 0; index < count; index += 1) {
@@ -65,7 +70,7 @@ export function drawSingleFailures(
     if (cluster.arbitrator !== undefined && random.chance(3, 4))
       steps.push({
         ...draw('restart-arbitrator', atMs + between(random, 1000, 9000)),
-        forMs: between(random, 10, ARBITRATOR_TIMEOUT_MS - 300),
+        forMs: drawFrom(random, [10, longestOutageMs], [longestOutageMs - 500, longestOutageMs]),
       });
     atMs += 3000 + Math.max(forMs, failoverMs) + RECOVERY_MS;
   }

@@ -63,6 +63,7 @@ const CLUSTER = object(
       arbitrator: { enum: ['ffsplit', 'lms'] },
       heuristics: { enum: ['on', 'sync'] },
       watchdogMs: integer(1000, DAY_MS),
+      arbitratorTimeoutMs: integer(1000, 200_000),
       sbdDisks: integer(1, 3),
       sbdStyle: { enum: ['options', 'legacy'] },
     },

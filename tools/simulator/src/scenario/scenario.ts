@@ -59,6 +59,7 @@ export type ClusterDesign = {
   /** The options in the `quorum` section of corosync.conf, such as `wait_for_all`. */
   readonly quorum: Readonly<Record<string, string>>;
   readonly arbitrator?: 'ffsplit' | 'lms';
+  readonly arbitratorTimeoutMs?: number;
   readonly heuristics?: 'on' | 'sync';
   readonly fencing: FencingDesign;
   readonly delay?: FenceDelay;

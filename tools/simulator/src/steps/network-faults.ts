@@ -10,7 +10,7 @@ import {
   type HeuristicsResult,
   pick,
 } from '@holdfast/world';
-import { ARBITRATOR_TIMEOUT_MS } from '../cluster/corosync-conf.ts';
+import { arbitratorTimeoutMs } from '../cluster/corosync-conf.ts';
 import { type ClusterDesign, nodeNames } from '../scenario/scenario.ts';
 import {
   AFTER_LOSS,
@@ -214,8 +214,8 @@ export const NETWORK_FAULTS: StepKinds = {
   'restart-arbitrator': {
     weight: 12,
     suits: hasArbitrator,
-    draw: ({ random }) => ({
-      forMs: drawFrom(random, [10, 500], [500, ARBITRATOR_TIMEOUT_MS - 500], [3000, 30_000]),
+    draw: ({ random, cluster }) => ({
+      forMs: drawFrom(random, [10, 500], [500, arbitratorTimeoutMs(cluster) - 500], [3000, 30_000]),
     }),
     apply: ({ world, afterward }) => {
       world.arbitrator?.crash();

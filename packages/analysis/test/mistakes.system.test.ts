@@ -10,6 +10,7 @@ import {
   planOf,
   REPLICATED_DISK,
   resultOf,
+  SBD,
   TWO_PDUS,
   WEB,
 } from './support/designs.js';
@@ -130,6 +131,16 @@ const CASES: readonly Case[] = [
     why: 'a move after the idle node has rebooted is not a failover',
     crm: `${PDU}primitive web ocf:holdfast:dummy`,
     rows: { 'hang:haone': 'continues: haone fenced, moves after reboot' },
+  },
+  {
+    why: 'a shared disk fences a pair, unless it shares a switch with the link',
+    crm: WEB + SBD,
+    wiring: 'switch lan\nlink 0 via=lan\ndisk lun network=lan',
+    rows: {
+      'power:haone': 'fails over in N s',
+      'disk:lun': 'continues',
+      'switch:lan': 'waits for an operator: no node is running',
+    },
   },
   {
     why: 'three nodes need only their watchdogs',

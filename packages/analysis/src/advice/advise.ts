@@ -1,11 +1,6 @@
 /** Selects the change that removes a single point of failure, from the cause of the outage and the design. */
-import { MINUS_INFINITY } from '@holdfast/base';
-import { clusterOption, type LocationConstraint, mergeNvSets, nodeOption } from '@holdfast/cib';
-import type { Design } from '../design/design.ts';
-import { onFailOf, type Service } from '../design/services.ts';
-import type { Failure } from '../failures.ts';
-import type { Finding } from '../findings.ts';
-import type { Cause, Outcome } from '../run/outcome.ts';
+import { clusterOption } from '@holdfast/cib';
+import type { Cause } from '../run/outcome.ts';
 import { listOf, shortListOf } from '../text.ts';
 import {
   addFencingDelay,
@@ -15,17 +10,8 @@ import {
   type Fix,
   hasArbitrator,
 } from './fixes.ts';
-
-export type Advice = { readonly problem: string; readonly fix: Fix };
-
-export type Situation = {
-  readonly design: Design;
-  readonly findings: readonly Finding[];
-  /** The node that runs the most services, and that should therefore win a fence race. */
-  readonly busiest: Design['nodes'][number];
-  readonly failure: Failure;
-  readonly outcome: Outcome;
-};
+import { adviseFailedStop, advisePlacement, adviseTwoOwners } from './resources.ts';
+import { type Advice, inspect, manual, type Situation, wiringAdvice } from './situation.ts';
 
 const ADVISERS: Readonly<Record<Cause, (situation: Situation) => Advice>> = {
   'two-owners': adviseTwoOwners,
@@ -45,10 +31,7 @@ const ADVISERS: Readonly<Record<Cause, (situation: Situation) => Advice>> = {
         : 'Connect the nodes to separate power sources, or give each node a second supply from another source.',
     ),
   }),
-  'no-node-left': (situation) =>
-    situation.design.nodes.length === 1
-      ? { problem: 'The cluster has only one node.', fix: manual('Add a second node.') }
-      : inspect(situation, 'No node is left running.'),
+  'no-node-left': adviseNoNodeLeft,
   'fencing-blocked': adviseBlocked,
   'waiting-for-all': adviseQuorum,
   'no-quorum': adviseQuorum,
@@ -75,76 +58,6 @@ export function advise(situation: Situation): Advice | undefined {
   return { problem, fix: adviseBlocked(situation).fix };
 }
 
-function manual(text: string): Fix {
-  return { text, commands: [] };
-}
-
-function inspect({ failure }: Situation, problem: string): Advice {
-  return {
-    problem,
-    fix: manual(`Run this command again with --show ${failure.id} to see the sequence of events.`),
-  };
-}
-
-function isFencingEnabled({ configuration }: Design): boolean {
-  return clusterOption(configuration, 'stonith-enabled');
-}
-
-function wiringAdvice({ findings }: Situation): Advice | undefined {
-  const finding = findings.find(({ isUnsafe }) => isUnsafe);
-  return finding && { problem: finding.text, fix: finding.fix };
-}
-
-function setOnFail(
-  services: readonly Service[],
-  operation: string,
-  value: string,
-): readonly string[] {
-  return services.map(({ id }) => `crm configure set ${id}.${operation}.on-fail ${value}`);
-}
-
-function adviseTwoOwners(situation: Situation): Advice {
-  const { design, failure } = situation;
-  const ignoring = design.services.filter((service) => onFailOf(service, 'stop') === 'ignore');
-  if (failure.fault.kind === 'stop-failure' && ignoring.length > 0)
-    return {
-      problem: 'A failed stop counts as a success, so the resource starts a second time.',
-      fix: {
-        text: 'Fence the node after a failed stop.',
-        commands: setOnFail(ignoring, 'stop', 'fence'),
-      },
-    };
-  if (!isFencingEnabled(design))
-    return {
-      problem:
-        'Fencing is disabled, so a node starts resources that are still running on the node that it has lost.',
-      fix: enableFencing(design),
-    };
-  const impatient = design.services.filter(({ meta }) =>
-    /^(nothing|quorum)$/i.test(meta.get('requires') ?? ''),
-  );
-  if (impatient.length > 0)
-    return {
-      problem: `The "requires" setting of ${shortListOf(impatient.map(({ id }) => id))} allows a start before the lost node is fenced.`,
-      fix: {
-        text: 'Require fencing.',
-        commands: impatient.map(({ id }) => `crm resource meta ${id} set requires fencing`),
-      },
-    };
-  if (
-    wiringAdvice(situation) === undefined &&
-    !clusterOption(design.configuration, 'startup-fencing')
-  )
-    return {
-      problem: 'A node that boots alone assumes that the others run nothing.',
-      fix: {
-        text: 'Enable startup fencing.',
-        commands: ['crm configure property startup-fencing=true'],
-      },
-    };
-  return wiringAdvice(situation) ?? inspect(situation, 'A resource is active on two nodes.');
-}
-
 function changeQuorum(text: string, option: string): Fix {
   return {
     text,
@@ -167,6 +80,19 @@ function adviseLoop(situation: Situation): Advice {
     ...(isIgnored ? ['crm configure property no-quorum-policy=stop'] : []),
   ];
   return { problem, fix: { text: 'Make a node that boots alone wait for the others.', commands } };
+}
+
+function adviseNoNodeLeft(situation: Situation): Advice {
+  const { design, failure, outcome } = situation;
+  if (design.nodes.length === 1)
+    return { problem: 'The cluster has only one node.', fix: manual('Add a second node.') };
+  if (failure.fault.kind !== 'hardware' || design.layout.diskPaths.length === 0)
+    return inspect(situation, 'No node is left running.');
+  const problem = 'A node that loses its peer and the shared disks together resets itself.';
+  const ownPower = manual(
+    'Give the shared disks a power source that no node depends on, or use three disks with separate sources.',
+  );
+  return { problem, fix: outcome.unpowered.length === 0 ? addLink(design) : ownPower };
 }
 
 function adviseBlocked(situation: Situation): Advice {
@@ -217,81 +143,4 @@ function adviseQuorum({ design, outcome }: Situation): Advice {
     problem: 'The nodes lose contact with each other, and no partition has quorum.',
     fix: addLink(design),
   };
-}
-
-function adviseFailedStop(situation: Situation): Advice {
-  const { design } = situation;
-  const problem =
-    'After a failed stop, the resource is blocked until you repair it and run "crm resource cleanup".';
-  if (!isFencingEnabled(design)) return { problem, fix: enableFencing(design) };
-  const blocking = design.services.filter(
-    (service) => (onFailOf(service, 'stop') ?? 'fence') !== 'fence',
-  );
-  if (blocking.length === 0) return inspect(situation, problem);
-  return {
-    problem,
-    fix: {
-      text: 'Fence the node after a failed stop.',
-      commands: setOnFail(blocking, 'stop', 'fence'),
-    },
-  };
-}
-
-function advisePlacement({ design, outcome, failure }: Situation): Advice {
-  const { nodes, constraints } = design.configuration;
-  const down = design.services.filter(({ id }) => outcome.unavailable.includes(id));
-  const problem = `No remaining node may run ${shortListOf(outcome.unavailable)}.`;
-  const passive = down.filter((service) =>
-    /^(ignore|block|stop)$/.test(onFailOf(service, 'monitor') ?? ''),
-  );
-  if (failure.fault.kind === 'service-crash' && passive.length > 0)
-    return {
-      problem: 'The "on-fail" setting of the monitor prevents recovery.',
-      fix: {
-        text: 'Restart the resource after a failure.',
-        commands: setOnFail(passive, 'monitor', 'restart'),
-      },
-    };
-  const standby = nodes
-    .filter(({ attributes }) => nodeOption(mergeNvSets(attributes), 'standby'))
-    .map(({ name }) => name);
-  if (standby.length > 0)
-    return {
-      problem,
-      fix: {
-        text: `End the standby of ${listOf(standby)}.`,
-        commands: standby.map((name) => `crm node online ${name}`),
-      },
-    };
-  const bans = constraints
-    .filter((each) => each.kind === 'location' && isBan(each, down))
-    .map(({ id }) => id);
-  if (bans.length > 0)
-    return {
-      problem,
-      fix: {
-        text: 'Remove the location constraint, unless the restriction is intended.',
-        commands: [`crm configure delete ${bans.join(' ')}`],
-      },
-    };
-  const [first = ''] = outcome.unavailable;
-  return {
-    problem,
-    fix: {
-      text: 'Allow the resource on another node. This command shows what restricts it.',
-      commands: [`crm explain ${first}`],
-    },
-  };
-}
-
-function isBan({ what, score, rules }: LocationConstraint, services: readonly Service[]): boolean {
-  const isAffected =
-    what.kind === 'resource' && services.some(({ id, top }) => what.id === id || what.id === top);
-  const isStatic = ({ expressions }: LocationConstraint['rules'][number]): boolean =>
-    expressions.every((each) => each.kind !== 'attribute' || each.attribute === '#uname');
-  return (
-    isAffected &&
-    (score === MINUS_INFINITY ||
-      rules.some((rule) => /^-inf/i.test(rule.score ?? '') && isStatic(rule)))
-  );
 }

@@ -26,12 +26,12 @@ import {
   quorumConfig,
   ringConfig,
 } from '@holdfast/node-settings';
-import type { WatchdogSettings } from '@holdfast/watchdog';
+import { impossibleTimes, type WatchdogSettings } from '@holdfast/watchdog';
 import type { HostSpec, Wiring } from '@holdfast/world';
 import { checkLayout } from '../layout/check.ts';
 import { type CompleteLayout, completeLayout, type SelfFencing } from '../layout/derive.ts';
 import { wiringOf } from '../layout/graph.ts';
-import { EMPTY_LAYOUT, findPart, type WiringError } from '../layout/model.ts';
+import { EMPTY_LAYOUT, findPart, partsOf, type WiringError } from '../layout/model.ts';
 import { parseWiring } from '../layout/parse.ts';
 import { prepareCib, type Statements } from './prepare-cib.ts';
 import { type Service, servicesOf } from './services.ts';
@@ -84,7 +84,7 @@ export function readDesign(input: DesignInput): Result<Design, readonly string[]
   const { layout, wiring } = physical.value;
   const hosts = hostsOf(conf, layout, encodeCibFile({ root, term: 0 }));
   if (!hosts.ok) return hosts;
-  const conflicts = timeConflicts(configuration, hosts.value, layout);
+  const conflicts = timeConflicts(configuration, hosts.value);
   if (conflicts.length > 0) return fail(conflicts);
   const assumptions = [...layout.assumptions, ...statements.assumptions];
   const limitations = [...layout.limitations, ...statements.limitations];
@@ -150,7 +150,7 @@ function selfFencingOf(
   }
   const sbdDevices = devices.filter(isSbdFenceDevice);
   const paths = [...new Set(sbdDevices.flatMap(({ parameters }) => sbdDevicePaths(parameters)))];
-  const disks = sbdDevices.length > 0 && paths.length === 0 ? ['SBD_DEVICE'] : paths.slice(0, 3);
+  const disks = sbdDevices.length > 0 && paths.length === 0 ? ['(SBD_DEVICE)'] : paths.slice(0, 3);
   const waitMs = clusterOption(configuration, 'stonith-watchdog-timeout');
   const isReported =
     parseBoolean(mergeNvSets(configuration.properties).get('have-watchdog')) === true;
@@ -169,6 +169,12 @@ function hostsOf(
   cibFile: string,
 ): Result<readonly HostSpec[], readonly string[]> {
   const hosts: HostSpec[] = [];
+  const disks = partsOf(layout, 'disk').map(({ name }, index) => ({
+    element: name,
+    path: layout.diskPaths[index] ?? name,
+  }));
+  const sbd =
+    disks.length === 0 ? undefined : { disks, msgwaitMs: milliseconds(layout.times.msgwait) };
   for (const self of conf.nodes) {
     const quorum = quorumConfig(conf, self);
     if (!quorum.ok) return quorum;
@@ -184,6 +190,7 @@ function hostsOf(
       },
       cibFile,
       watchdogMs: watchdogMs === 0 ? undefined : milliseconds(watchdogMs),
+      sbd: watchdogMs === 0 ? undefined : sbd,
     });
   }
   return ok(hosts);
@@ -193,15 +200,17 @@ function hostsOf(
 function timeConflicts(
   configuration: Configuration,
   hosts: readonly HostSpec[],
-  { parts }: CompleteLayout,
 ): readonly string[] {
-  const slowestMs = Math.max(...hosts.map(({ watchdogMs }) => watchdogMs ?? 0));
-  if (slowestMs === 0) return [];
-  const msgwaitMs = parts.some(({ kind }) => kind === 'disk')
-    ? milliseconds(2 * slowestMs)
-    : undefined;
-  return watchdogFencingTimeConflicts(
-    { timeoutMs: milliseconds(slowestMs), msgwaitMs },
-    configuration,
+  const conflicts = hosts.flatMap(({ watchdogMs, sbd }) =>
+    watchdogMs === undefined
+      ? []
+      : [
+          ...impossibleTimes({ watchdogMs, msgwaitMs: sbd?.msgwaitMs }),
+          ...watchdogFencingTimeConflicts(
+            { timeoutMs: watchdogMs, msgwaitMs: sbd?.msgwaitMs },
+            configuration,
+          ),
+        ],
   );
+  return [...new Set(conflicts)];
 }

@@ -128,10 +128,6 @@ function addHardware(draft: LayoutDraft, device: FenceDevice, targets: readonly 
       draft.assumptions.push(`The check of ${id} (${agent}) always succeeds.`);
       return;
     case 'sbd':
-      draft.limitations.push(
-        `${id} (${agent}) uses a shared disk, and is simulated as always failing.`,
-      );
-      return;
     case 'watchdog':
       return;
   }

@@ -1,7 +1,8 @@
 /** Completes a layout with everything that the wiring file leaves out, and records each assumption. */
 import { ok, type Result, sameNodeName } from '@holdfast/base';
 import { confArbitratorDevice, type CorosyncConf } from '@holdfast/corosync-conf';
-import type { FencingConfig } from '@holdfast/fencing';
+import { type FencingConfig, isSbdFenceDevice, sbdDevicePaths } from '@holdfast/fencing';
+import { WATCHDOG_FACTOR } from '@holdfast/watchdog';
 import { ARBITRATOR } from '@holdfast/world';
 import { listOf, seconds } from '../text.ts';
 import { deriveFenceHardware } from './derive-fencing.ts';
@@ -16,7 +17,11 @@ export type SelfFencing = {
   readonly source: string;
 };
 
-export type CompleteLayout = LayoutDraft & { readonly times: Times };
+export type CompleteLayout = LayoutDraft & {
+  readonly times: Times;
+  /** The path of each part of the kind `disk`, in the same order. */
+  readonly diskPaths: readonly string[];
+};
 
 type Cluster = {
   readonly conf: CorosyncConf;
@@ -24,7 +29,7 @@ type Cluster = {
   readonly selfFencing: SelfFencing;
 };
 
-const DEFAULT_TIMES: Times = { boot: 60_000, start: 1000, stop: 1000 };
+const DEFAULT_TIMES = { boot: 60_000, start: 1000, stop: 1000 };
 
 export function completeLayout(
   written: Layout,
@@ -46,11 +51,15 @@ export function completeLayout(
   deriveSelfFencing(draft, selfFencing);
   notePower(draft);
   deriveNetwork(draft, conf, fencing);
-  const times = { ...DEFAULT_TIMES, ...written.times };
+  const slowestMs = Math.max(...partsOf(draft, 'node').map(({ watchdogMs }) => watchdogMs ?? 0));
+  const times = { ...DEFAULT_TIMES, msgwait: WATCHDOG_FACTOR * slowestMs, ...written.times };
+  if (selfFencing.disks.length > 0)
+    draft.assumptions.push(`The msgwait of the shared disks is ${seconds(times.msgwait)}.`);
+  noteUnwatchedDisks(draft, fencing, selfFencing);
   draft.assumptions.push(
     `A node boots in ${seconds(times.boot)} and then starts Holdfast. A resource starts in ${seconds(times.start)} and stops in ${seconds(times.stop)}. A crashed daemon is restarted in 1 s. A fence device acts within 1 s, or else uses up its timeout.`,
   );
-  return ok({ ...draft, times });
+  return ok({ ...draft, times, diskPaths: selfFencing.disks });
 }
 
 function deriveArbitrator(draft: LayoutDraft, { quorum, nodes }: CorosyncConf): void {
@@ -81,6 +90,21 @@ function deriveSelfFencing(draft: LayoutDraft, { watchdogMs, disks, source }: Se
   for (let index = partsOf(draft, 'disk').length; index < disks.length; index += 1) {
     const name = addPart(draft, newPart('disk', `disk${index + 1}`));
     draft.assumptions.push(`${name} is the shared disk ${disks[index] ?? ''}.`);
+  }
+}
+
+/** Two different paths may lead to the same disk, which only the disk's header would show. */
+function noteUnwatchedDisks(
+  draft: LayoutDraft,
+  { devices }: FencingConfig,
+  { disks }: SelfFencing,
+): void {
+  for (const { id, parameters } of devices.filter(isSbdFenceDevice)) {
+    const unknown = sbdDevicePaths(parameters).filter((path) => !disks.includes(path));
+    if (unknown.length > 0)
+      draft.limitations.push(
+        `${id} uses ${listOf(unknown)}, which SBD_DEVICE does not list. The simulated device cannot write to such a disk.`,
+      );
   }
 }
 

@@ -42,9 +42,9 @@ export type Link = {
   readonly via: readonly string[];
 };
 
-export const TIME_NAMES = ['boot', 'start', 'stop'] as const;
+export const TIME_NAMES = ['boot', 'start', 'stop', 'msgwait'] as const;
 
-/** How long a node takes to boot, and a resource to start and to stop, in milliseconds. */
+/** How long a node takes to boot, a resource to start and to stop, and an SBD message to take effect, in milliseconds. */
 export type Times = Readonly<Record<(typeof TIME_NAMES)[number], number>>;
 
 export type Layout = {

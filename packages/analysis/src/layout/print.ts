@@ -2,7 +2,9 @@
 import { type Layout, type Part, PART_KINDS, partsOf, supplyName, TIME_NAMES } from './model.ts';
 
 export function formatLayout(layout: Layout): readonly string[] {
-  const times = TIME_NAMES.map((name) => [name, durationOf(layout.times[name])] as const);
+  const times = TIME_NAMES.filter(
+    (name) => name !== 'msgwait' || partsOf(layout, 'disk').length > 0,
+  ).map((name) => [name, durationOf(layout.times[name])] as const);
   return [
     ...PART_KINDS.flatMap((kind) => partsOf(layout, kind).map(formatPart)),
     ...layout.links.map(({ number, via }) => statement(`link ${number}`, [['via', via.join(',')]])),

@@ -32,8 +32,8 @@ export type Recording = {
   readonly commands: FenceCommand[];
   /** Pairs of the form `NODE TARGET`, for each node that has decided to fence another. */
   readonly decisions: Set<string>;
-  /** The nodes that have power but have not yet started their daemon. */
-  readonly booting: Set<string>;
+  /** The nodes that have power but have not yet started their daemon, with the time at which they were powered on. */
+  readonly booting: Map<string, number>;
   /** The resources that have an operation in progress, by node. */
   readonly operations: Map<string, Set<string>>;
   /** The nodes on which the stop of a service has failed. */
@@ -68,7 +68,7 @@ export function startRecording(world: World): Recording {
     },
     ...{
       boots: [],
-      booting: new Set(),
+      booting: new Map(),
       operations: new Map(),
       failedStops: new Set(),
       unfenceable: new Set(),
@@ -98,7 +98,7 @@ const CHANGES = [
 ] as const;
 
 function recordNodes(world: World, { booting, boots, operations, powerOffs }: Recording): void {
-  world.on('powered-on', ({ node }) => booting.add(node));
+  world.on('powered-on', ({ node }) => booting.set(node, world.now()));
   world.on('daemon-started', ({ node }) => {
     if (booting.delete(node)) boots.push(world.now());
   });

@@ -171,8 +171,16 @@ export function loopingNodes({ powerOffs }: Recording): readonly string[] {
 }
 
 /** Returns true while a node boots, an agent runs, or a fencing operation has not yet failed on all its levels. */
-function isBusy({ world, recording: { booting, operations, unfenceable } }: Simulation): boolean {
-  if (booting.size > 0 || [...operations.values()].some(({ size }) => size > 0)) return true;
+function isBusy({
+  design,
+  world,
+  recording: { booting, operations, unfenceable },
+}: Simulation): boolean {
+  const { boot, msgwait } = design.layout.times;
+  // A node that cannot use its shared disks boots, but never starts its daemon.
+  const bootMsMax = around(boot)[1] + msgwait + MARGIN_MS;
+  if ([...booting.values()].some((since) => world.now() - since < bootMsMax)) return true;
+  if ([...operations.values()].some(({ size }) => size > 0)) return true;
   return world.hosts.some((host) => {
     if (host.daemon === undefined || host.isFrozen()) return false;
     const { fences } = readNodeMachine(host.daemon.node);

@@ -42,6 +42,9 @@ export const TWO_PDUS = `primitive pdu-a stonith:fence-pdu params ip=203.0.113.3
 primitive pdu-b stonith:fence-pdu params ip=203.0.113.4 pcmk_host_map="haone:1;hatwo:2"
 `;
 
+export const SBD =
+  'primitive pill stonith:fence-sbd params devices=/dev/disk/by-id/a pcmk_delay_base=haone:15s\n';
+
 /** A replicated disk with a file system on its primary. */
 export const REPLICATED_DISK = `primitive mirror ocf:linbit:drbd params drbd_resource=data op monitor interval=9s role=Master op monitor interval=11s role=Slave
 ms mirrors mirror meta master-max=1 clone-max=2 notify=true

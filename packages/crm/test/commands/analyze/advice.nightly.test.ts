@@ -10,6 +10,7 @@ import {
   confText,
   type DesignTexts,
   PDU,
+  SBD,
   TWO_PDUS,
   WEB,
 } from '@holdfast/analysis/test/support/designs.js';
@@ -54,6 +55,12 @@ const CASES: readonly Case[] = [
     id: 'switch:lan',
     crm: WEB + PDU,
     wiring: 'switch lan\npdu pdu network=lan\nlink 0 via=lan',
+  },
+  {
+    why: 'one switch for the link and the shared disk',
+    id: 'switch:lan',
+    crm: WEB + SBD,
+    wiring: 'switch lan\ndisk lun network=lan\nlink 0 via=lan',
   },
   { why: 'no monitor', id: 'crash:web', crm: PDU + WEB.replace(' op monitor interval=10s', '') },
   {

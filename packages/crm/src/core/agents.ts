@@ -86,8 +86,8 @@ async function askForMetadata(
     return readAgentMetadata(agent, answer.value.xml);
   }
   if (isForThisHost(answer)) {
-    const { withLocalAgents } = await import('../host/local-agents.ts');
-    const xml = await withLocalAgents(shell.options.root, ({ metadata }) => metadata(agent));
+    const { readLocalAgentMetadata } = await import('../host/local-agents.ts');
+    const xml = await readLocalAgentMetadata(shell.options.root, agent);
     if (xml !== undefined) {
       rememberPrivateNames(shell, agent, xml);
       return readAgentMetadata(agent, xml);

@@ -1,4 +1,5 @@
 /** Queries this host's agents directly, for use when no daemon is available. */
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { callId } from '@holdfast/base';
 import { installedAgentModule, installedFolder } from '@holdfast/base/installation';
@@ -37,6 +38,19 @@ export async function withLocalAgents<Answer>(
   } finally {
     await runners.close();
   }
+}
+
+/** Returns an agent's metadata. A built-in fence agent is known by its documented name only if its module is loaded. */
+export function readLocalAgentMetadata(root: string, agent: string): Promise<string | undefined> {
+  const [, name] = /^stonith:(fence-[a-z-]+)$/.exec(agent) ?? [];
+  const plugins = (name === undefined ? [] : [installedAgentModule(name)]).filter((path) =>
+    existsSync(path),
+  );
+  return withLocalAgents(
+    root,
+    ({ metadata }) => metadata(agent),
+    plugins.length > 0 ? { plugins } : {},
+  );
 }
 
 /** Runs one action of a built-in fence agent. */

@@ -87,6 +87,7 @@ void t.test('an error in the wiring names the line, the value and the fix', (t) 
     ['pdu a device=pdu2', 'line 1: the CIB has no fence device "pdu2"; did you mean "pdu"?'],
     ['pdu a\npdu b\nnode haone power=a:1', 'no PDU has the fence device pdu; add device=pdu'],
     ['bmc b', 'line 1: the BMC "b" needs its node, as in node=haone'],
+    ['# only a comment', 'the file describes nothing'],
     ['link 1', 'line 1: corosync.conf has no link 1; add ring1_addr'],
     ['arbitrator', 'line 1: corosync.conf has no quorum device'],
     ['disk d', 'line 1: the cluster has no shared disk for "d"'],

@@ -1,5 +1,4 @@
 /** Selects the change that removes a single point of failure, from the cause of the outage and the design. */
-import { clusterOption } from '@holdfast/cib';
 import type { Cause } from '../run/outcome.ts';
 import { listOf, shortListOf } from '../text.ts';
 import {
@@ -7,8 +6,10 @@ import {
   addLink,
   addSecondMethod,
   enableFencing,
-  type Fix,
   hasArbitrator,
+  nodesWithoutDevice,
+  quorumOptionCommands,
+  waitAfterBootCommands,
 } from './fixes.ts';
 import { adviseFailedStop, advisePlacement, adviseTwoOwners } from './resources.ts';
 import { type Advice, inspect, manual, type Situation, wiringAdvice } from './situation.ts';
@@ -58,28 +59,14 @@ export function advise(situation: Situation): Advice | undefined {
   return { problem, fix: adviseBlocked(situation).fix };
 }
 
-function changeQuorum(text: string, option: string): Fix {
-  return {
-    text,
-    commands: [`crm corosync set quorum.${option} 1`, 'crm corosync push', 'crm corosync reload'],
-  };
-}
-
 function adviseLoop(situation: Situation): Advice {
-  const { configuration, conf } = situation.design;
-  const problem = 'A fenced node boots and fences the other node, which then does the same.';
-  const waitsForAll = conf.quorum.waitForAll ?? conf.quorum.twoNode;
-  const isIgnored = clusterOption(configuration, 'no-quorum-policy') === 'ignore';
-  if (waitsForAll && !isIgnored)
+  const commands = waitAfterBootCommands(situation.design);
+  if (commands.length === 0)
     return inspect(situation, 'A node is fenced or reset again and again.');
-  const needsTwoNode =
-    conf.nodes.length === 2 && !conf.quorum.twoNode && !hasArbitrator(situation.design);
-  const commands = [
-    ...(needsTwoNode ? ['crm corosync set quorum.two_node 1'] : []),
-    ...(waitsForAll ? [] : changeQuorum('', 'wait_for_all').commands),
-    ...(isIgnored ? ['crm configure property no-quorum-policy=stop'] : []),
-  ];
-  return { problem, fix: { text: 'Make a node that boots alone wait for the others.', commands } };
+  return {
+    problem: 'A fenced node boots and fences the other node, which then does the same.',
+    fix: { text: 'Make a node that boots alone wait for the others.', commands },
+  };
 }
 
 function adviseNoNodeLeft(situation: Situation): Advice {
@@ -97,10 +84,12 @@ function adviseNoNodeLeft(situation: Situation): Advice {
 
 function adviseBlocked(situation: Situation): Advice {
   const { design, outcome } = situation;
-  const unprotected = enableFencing(design);
   const hasWatchdogs = design.hosts.some(({ watchdogMs }) => watchdogMs !== undefined);
-  if (unprotected.commands.length > 1 && !hasWatchdogs)
-    return { problem: `No device can fence ${listOf(outcome.unconfirmed)}.`, fix: unprotected };
+  if (nodesWithoutDevice(design).length > 0 && !hasWatchdogs)
+    return {
+      problem: `No device can fence ${listOf(outcome.unconfirmed)}.`,
+      fix: enableFencing(design),
+    };
   if (situation.failure.fault.kind === 'hardware' && outcome.unpowered.length === 0)
     return {
       problem: 'The nodes lose each other and their fence devices at the same time.',
@@ -127,10 +116,10 @@ function adviseQuorum({ design, outcome }: Situation): Advice {
   if (nodes.length === 2 && !hasArbitrator(design) && !conf.quorum.twoNode)
     return {
       problem: 'One of two nodes does not have quorum.',
-      fix: changeQuorum(
-        'Enable two-node mode, or add an arbitrator. Two-node mode needs working fencing.',
-        'two_node',
-      ),
+      fix: {
+        text: 'Enable two-node mode, or add an arbitrator. Two-node mode needs working fencing.',
+        commands: quorumOptionCommands(['two_node']),
+      },
     };
   if (outcome.unpowered.length > 1)
     return {

@@ -45,20 +45,49 @@ function topologyCommand(
   return `crm configure fencing_topology ${targets.join(' ')}`;
 }
 
+export function nodesWithoutDevice(design: Design): readonly NodeName[] {
+  return design.nodes.filter((node) => levelsOf(design, node).length === 0);
+}
+
+/** Returns the commands that enable options in the quorum section of corosync.conf on all nodes. */
+export function quorumOptionCommands(options: readonly string[]): readonly string[] {
+  const changes = options.map((option) => `crm corosync set quorum.${option} 1`);
+  return changes.length === 0 ? [] : [...changes, 'crm corosync push', 'crm corosync reload'];
+}
+
+/** Returns the commands that keep a node from fencing the others after it has booted without contact to them. */
+export function waitAfterBootCommands(design: Design): readonly string[] {
+  const { twoNode, waitForAll } = design.conf.quorum;
+  const isPlainPair = design.nodes.length === 2 && !hasArbitrator(design);
+  const isIgnored = clusterOption(design.configuration, 'no-quorum-policy') === 'ignore';
+  return [
+    ...quorumOptionCommands([
+      ...(isPlainPair && !twoNode ? ['two_node'] : []),
+      ...(isPlainPair && waitForAll === false ? ['wait_for_all'] : []),
+    ]),
+    ...(isIgnored ? ['crm configure property no-quorum-policy=stop'] : []),
+  ];
+}
+
 export function enableFencing(design: Design): Fix {
-  const enable = 'crm configure property stonith-enabled=true';
-  const unprotected = design.nodes.filter((node) => levelsOf(design, node).length === 0);
-  if (unprotected.length === 0) return { text: 'Enable fencing.', commands: [enable] };
+  const quorum = waitAfterBootCommands(design);
+  const enable = [...quorum, 'crm configure property stonith-enabled=true'];
+  const reason =
+    quorum.length === 0
+      ? ''
+      : ' The quorum settings must also change, or the nodes would take turns fencing each other.';
+  const unprotected = nodesWithoutDevice(design);
+  if (unprotected.length === 0) return { text: `Enable fencing.${reason}`, commands: enable };
   const delay =
     design.nodes.length === 2 && !hasArbitrator(design)
       ? ` pcmk_delay_base=${design.nodes[0] ?? ''}:${FENCING_DELAY}`
       : '';
   const map = unprotected.map((node) => `${node}:OUTLET`).join(';');
   return {
-    text: `Configure a fence device for ${listOf(unprotected)}, such as a switched PDU, and enable fencing.`,
+    text: `Configure a fence device for ${listOf(unprotected)}, such as a switched PDU, and enable fencing.${reason}`,
     commands: [
       `crm configure primitive fence-pdu stonith:fence-pdu params ip=ADDRESS pcmk_host_map="${map}"${delay}`,
-      enable,
+      ...enable,
     ],
   };
 }

@@ -61,6 +61,13 @@ export function parseWiring(text: string): Result<Layout, readonly WiringError[]
     const limits = `${STATEMENTS_MAX} statements and ${CHARACTERS_MAX} characters`;
     return fail([{ line: undefined, text: `the file is too large; the limit is ${limits}` }]);
   }
+  if (lines.length === 0)
+    return fail([
+      {
+        line: undefined,
+        text: 'the file describes nothing; create one to start from with --print-wiring',
+      },
+    ]);
   const layout: Draft = { parts: [], links: [], times: {} };
   const errors = lines.flatMap(({ line, words }) => {
     const statement = readStatement(line, words);

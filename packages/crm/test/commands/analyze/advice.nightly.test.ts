@@ -14,6 +14,7 @@ import {
   TWO_PDUS,
   WEB,
 } from '@holdfast/analysis/test/support/designs.js';
+import { missing } from '@holdfast/base/test/needs.js';
 import { formatXml } from '@holdfast/cib';
 import { crm } from '../../support/crm.js';
 
@@ -94,7 +95,7 @@ async function checkAdvice(t: Test, texts: Case): Promise<void> {
   mkdirSync(join(root, 'etc/corosync'), { recursive: true });
   writeFileSync(conf, confText(texts));
   writeFileSync(cib, formatXml(cibOf(texts.crm)));
-  writeFileSync(wiring, texts.wiring ?? '');
+  writeFileSync(wiring, texts.wiring ?? 'link 0');
   process.env['CIB_file'] = cib;
   const run = (...words: readonly string[]): ReturnType<typeof crm> =>
     crm({ path: join(root, 'no-daemon') }, ['--root', root, ...words]);
@@ -129,4 +130,7 @@ async function checkAdvice(t: Test, texts: Case): Promise<void> {
   });
 }
 
-for (const texts of CASES) void t.test(texts.why, (t) => checkAdvice(t, texts));
+/** Without a daemon, only root can check a new resource against its agent. */
+const skip = missing({ root: true });
+
+for (const texts of CASES) void t.test(texts.why, { skip }, (t) => checkAdvice(t, texts));

@@ -4,7 +4,7 @@ import type { CauseStatement } from '@holdfast/scheduler';
 import t from 'tap';
 import { mayBeActive, objectionTo, objectionToScores } from '#src/checks/explanation-claims.js';
 import { WorldRecord } from '#src/checks/world-record.js';
-import { drawPlan } from '#src/plan.js';
+import { SMALL_SCENARIO } from './support/small-scenario.js';
 
 const [haone, hatwo, hathree] = [nodeName('haone'), nodeName('hatwo'), nodeName('hathree')];
 const ALL = [haone, hatwo, hathree];
@@ -30,11 +30,7 @@ function makeWorld() {
   const record = new WorldRecord(() => now);
   const read = readCib(CIB);
   if (!read.ok) throw new Error('the configuration is read');
-  const plan = {
-    ...drawPlan({ seed: 1, nodeCount: 3 }),
-    waitForAll: false,
-    lastManStanding: false,
-  };
+  const cluster = { ...SMALL_SCENARIO.cluster, nodes: 3 };
   const pass = (ms = 1000): void => {
     now += ms;
   };
@@ -58,7 +54,7 @@ function makeWorld() {
     record.onAnswer(value, { kind: 'receipt', receipt });
   };
   const context = () => ({
-    ...{ record, plan, now, configuration: read.value.cib.configuration },
+    ...{ record, cluster, now, configuration: read.value.cib.configuration },
     ...{ dc: haone, subject: ['web'], nodes: [hatwo], startsOn: () => undefined },
   });
   ring(...ALL);

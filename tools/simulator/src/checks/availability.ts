@@ -66,6 +66,7 @@ export class AvailabilityChecker {
   #isTolerated({ kind, forMs = 0, target = '', value }: Step, episode: Episode): boolean {
     const isFirstOutage =
       kind === 'restart-arbitrator' &&
+      value === undefined &&
       forMs < arbitratorTimeoutMs(this.#cluster) &&
       !episode.hasOutage;
     const isLossy = kind === 'device' && value === 'unreliable' && episode.affordable === undefined;

@@ -69,7 +69,8 @@ export function drawSingleFailures(
       steps.push({ ...draw('second-cluster', atMs), forMs: 3000 + failoverMs });
     if (cluster.arbitrator !== undefined && random.chance(3, 4))
       steps.push({
-        ...draw('restart-arbitrator', atMs + between(random, 1000, 9000)),
+        kind: 'restart-arbitrator',
+        atMs: atMs + between(random, 1000, 9000),
         forMs: drawFrom(random, [10, longestOutageMs], [longestOutageMs - 500, longestOutageMs]),
       });
     atMs += 3000 + Math.max(forMs, failoverMs) + RECOVERY_MS;

@@ -5,7 +5,7 @@
 import type { Prng } from '@holdfast/base';
 import { between, drawFrom, pick, type Range } from '@holdfast/world';
 import { type Moment, nodeNames, type Step } from '../scenario/scenario.ts';
-import { FAULTS, OPERATOR_ACTIONS, stepKind } from '../steps/kinds.ts';
+import { FAULTS, OPERATOR_ACTIONS, STEP_KINDS, stepKind } from '../steps/kinds.ts';
 import type { Drawing, StepKinds } from '../steps/step-kind.ts';
 
 /** The pauses between steps in a hectic, a busy and a leisurely scenario. */
@@ -73,13 +73,32 @@ export function aim(random: Prng, step: Step, when: Moment): Step {
   return { ...step, when, delayMs: drawFrom(random, ...AIM_DELAYS), node };
 }
 
+/** A fault and a dangerous moment for it. A scenario with a theme aims that fault at that moment again and again. */
+type Theme = { readonly kind: string; readonly moment: Moment; readonly cause: string };
+
+function drawTheme(drawing: Drawing, isAllowed: (name: string) => boolean): Theme | undefined {
+  const { random } = drawing;
+  const [kind] = drawSubset(drawing, FAULTS, 1, (name) => stepKind(name).threatens !== undefined);
+  if (kind === undefined || random.chance(1, 2)) return undefined;
+  const moment = pick(random, stepKind(kind).threatens ?? []);
+  const [cause] = drawSubset(
+    drawing,
+    STEP_KINDS,
+    1,
+    (name) => isAllowed(name) && stepKind(name).causes?.includes(moment) === true,
+  );
+  return cause === undefined ? undefined : { kind, moment, cause };
+}
+
 export function drawSteps(
   drawing: Drawing,
   lengthMs: number,
   isAllowed: (name: string) => boolean,
 ): readonly Step[] {
   const { random, cluster } = drawing;
+  const theme = drawTheme(drawing, isAllowed);
   const kinds = [
+    ...(theme === undefined ? [] : [theme.cause]),
     ...drawSubset(drawing, FAULTS, pick(random, [1, 2, 3, 4, 6, 12]), isAllowed),
     // The faults of an arbitrator, of shared disks or of a device suit few clusters, so those clusters get more of them.
     ...drawSubset(
@@ -103,6 +122,8 @@ export function drawSteps(
   for (let atMs = between(random, 10, 2000); atMs < lengthMs; atMs += drawFrom(random, ...pace)) {
     let step = drawStep(drawing, drawWeighted(random, kinds), atMs, focus);
     steps.push(step);
+    if (step.kind === theme?.cause)
+      steps.push(aim(random, drawStep(drawing, theme.kind, atMs, focus), theme.moment));
     // An aimed step is armed together with the step that is expected to cause its moment.
     for (
       let causes = stepKind(step.kind).causes;

@@ -72,7 +72,9 @@ export class Player {
     if (this.#isOver) return;
     const { world } = this.#stage;
     const [host, peer] = [this.#select(step.node, actor), this.#select(step.peer, actor)];
-    const { when: _when, delayMs: _delay, ...fixed } = step;
+    const fixed = { ...step };
+    delete fixed.when;
+    delete fixed.delayMs;
     this.played.set(step, { ...fixed, atMs: world.now() - this.#startedAt, node: host.name });
     this.#busyUntil = Math.max(
       this.#busyUntil,

@@ -62,6 +62,7 @@ function fieldRules(cluster: ClusterDesign): Readonly<Record<string, FieldRules>
   return {
     split: { hasGroups: true },
     memberships: { hasGroups: true },
+    'restart-arbitrator': { value: optional({ from: 0, to: 86_400_000 }) },
     degrade: { value: { from: 0, to: 1000 } },
     'fail-element': { target: among(...elements.map(({ name }) => name)) },
     device: { target: optional(device), value: among(...Object.keys(DEVICE_BEHAVIORS)) },

@@ -1,4 +1,5 @@
 /** Operator actions that leave the configuration alone. */
+import { RING_PROTOCOL_VERSIONS } from '@holdfast/totem';
 import { type Host, pick, type World } from '@holdfast/world';
 import { daemonSettings } from '../cluster/corosync-conf.ts';
 import { OPERATOR_USER } from '../run/operator.ts';
@@ -145,7 +146,7 @@ export const CLUSTER_ACTIONS: StepKinds = {
     apply: ({ world }) => {
       world.log('operator', 'installs the current release');
       for (const host of world.hosts) {
-        const { protocol: _, ...ring } = host.settings.ring;
+        const ring = { ...host.settings.ring, protocol: RING_PROTOCOL_VERSIONS };
         host.settings = { ...host.settings, ring };
       }
     },

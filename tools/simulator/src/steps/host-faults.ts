@@ -5,6 +5,9 @@ import {
   type Action,
   AFTER_LOSS,
   AFTER_MOVE,
+  IN_AGREEMENT,
+  IN_OPERATION,
+  IN_WRITE,
   drawDuration,
   drawLongDuration,
   type StepKind,
@@ -42,6 +45,7 @@ function agentFault(effect: 'fails' | 'hangs'): StepKind {
 
 export const HOST_FAULTS: StepKinds = {
   unplug: {
+    threatens: [...IN_WRITE, ...IN_AGREEMENT],
     weight: 12,
     causes: AFTER_LOSS,
     draw: drawDuration,
@@ -54,6 +58,7 @@ export const HOST_FAULTS: StepKinds = {
   },
   /** All nodes lose power. One node gets it back early, and the others when the step ends. */
   blackout: {
+    threatens: IN_WRITE,
     weight: 4,
     causes: ['boot', 'view-agreed', 'flush', 'start'],
     draw: drawDuration,
@@ -74,6 +79,7 @@ export const HOST_FAULTS: StepKinds = {
     },
   },
   'crash-daemon': {
+    threatens: IN_OPERATION,
     weight: 12,
     causes: AFTER_LOSS,
     draw: ({ random }) => ({ forMs: drawFrom(random, [10, 100], [10, 900], [900, 20_000]) }),
@@ -83,6 +89,7 @@ export const HOST_FAULTS: StepKinds = {
     },
   },
   freeze: {
+    threatens: [...IN_AGREEMENT, 'start'],
     weight: 12,
     causes: AFTER_LOSS,
     draw: drawDuration,

@@ -14,6 +14,8 @@ import { arbitratorTimeoutMs } from '../cluster/corosync-conf.ts';
 import { type ClusterDesign, nodeNames } from '../scenario/scenario.ts';
 import {
   AFTER_LOSS,
+  IN_AGREEMENT,
+  IN_OPERATION,
   drawDuration,
   type Drawing,
   drawLongDuration,
@@ -59,6 +61,7 @@ export const NETWORK_FAULTS: StepKinds = {
   },
   /** Cuts one node off from the others. Unlike a split, this can be aimed at the node that is acting. */
   isolate: {
+    threatens: [...IN_AGREEMENT, 'flush', 'stop'],
     weight: 10,
     causes: AFTER_LOSS,
     draw: drawDuration,
@@ -72,6 +75,7 @@ export const NETWORK_FAULTS: StepKinds = {
   },
   /** Replaces all cuts between nodes, so that a series of these steps is a series of memberships. */
   memberships: {
+    threatens: [...IN_AGREEMENT, ...IN_OPERATION],
     weight: 16,
     causes: AFTER_LOSS,
     draw: ({ random, cluster }) => ({
@@ -211,13 +215,17 @@ export const NETWORK_FAULTS: StepKinds = {
       world.network.cut(host.name, ARBITRATOR, step.forMs);
     },
   },
+  /** With a value, the step's node cannot reach the new process for that many milliseconds. */
   'restart-arbitrator': {
     weight: 12,
     suits: hasArbitrator,
     draw: ({ random, cluster }) => ({
       forMs: drawFrom(random, [10, 500], [500, arbitratorTimeoutMs(cluster) - 500], [3000, 30_000]),
+      ...(random.chance(1, 2) && { value: String(between(random, 500, 20_000)) }),
     }),
-    apply: ({ world, afterward }) => {
+    apply: ({ world, host, step, afterward }) => {
+      if (step.value !== undefined)
+        world.network.cut(host.name, ARBITRATOR, (step.forMs ?? 0) + Number(step.value));
       world.arbitrator?.crash();
       afterward(() => world.arbitrator?.start());
     },

@@ -40,6 +40,8 @@ export type StepKind = {
   readonly draw?: (drawing: Drawing) => Partial<Step>;
   /** The moments that usually follow a step of this kind, at which the next step may be aimed. */
   readonly causes?: readonly Moment[];
+  /** The moments at which a step of this kind is most dangerous. */
+  readonly threatens?: readonly Moment[];
   /** The socket methods that send the same request. */
   readonly methods?: readonly MethodName[];
   /** Whether the check of the explanations understands the consequences of this kind. Faults need not say so. */
@@ -71,6 +73,25 @@ export const AFTER_MOVE: readonly Moment[] = [
   'demote',
   'promote',
   'migration',
+];
+
+/** The moments at which an operation, a write to the disk, or an agreement between the nodes is half done. */
+export const IN_OPERATION: readonly Moment[] = [
+  'start',
+  'start',
+  'stop',
+  'promote',
+  'demote',
+  'migration',
+];
+export const IN_WRITE: readonly Moment[] = ['flush', 'commit'];
+export const IN_AGREEMENT: readonly Moment[] = [
+  'view-change',
+  'view-agreed',
+  'decision',
+  'fence',
+  'fence-confirmed',
+  'leave',
 ];
 
 /** Draws a duration that is shorter than the token timeout, about as long as a failover, or much longer. */

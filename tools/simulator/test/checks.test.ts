@@ -1,0 +1,126 @@
+/** Tests each checker by causing the harm directly in the world of a settled pair. */
+import { milliseconds, nodeId, nodeName, resourceId } from '@holdfast/base';
+import type { World } from '@holdfast/world';
+import t from 'tap';
+import { simulate } from '#src/run/simulate.js';
+import type { Scenario } from '#src/scenario/scenario.js';
+import { SMALL_SCENARIO } from './support/small-scenario.js';
+
+const [haone, hatwo] = [nodeName('haone'), nodeName('hatwo')];
+const SETTLED_MS = 50_000;
+
+/** `db` is promoted on haone, and `web` runs on top of it. */
+const SCENARIO: Scenario = {
+  ...SMALL_SCENARIO,
+  lengthMs: 60_000,
+  steps: [],
+  cluster: {
+    ...SMALL_SCENARIO.cluster,
+    resources: [
+      { id: 'db', kind: 'promotable', monitorS: 20, prefers: 'haone' },
+      {
+        id: 'web',
+        kind: 'service',
+        monitorS: 20,
+        after: 'db',
+        isColocated: true,
+        prefers: 'haone',
+      },
+    ],
+  },
+};
+
+function begin(world: World, node: typeof haone, resource: string, task: string): void {
+  const none = milliseconds(0);
+  const agent = { class: 'ocf', provider: 'holdfast', type: 'service' };
+  const times = { intervalMs: none, timeoutMs: none, startDelayMs: none };
+  world.emit('operation-started', {
+    node,
+    op: { resource: resourceId(resource), agent, task, ...times, parameters: {}, userData: '' },
+  });
+}
+
+function orderFence(world: World): void {
+  const run = {
+    device: 'bmc-hatwo',
+    agent: 'fence-ipmi',
+    action: 'off',
+    target: hatwo,
+    plug: '2',
+    parameters: {},
+  };
+  world.emit('fence-ordered', {
+    node: haone,
+    run: { ...run, timeoutMs: milliseconds(1) },
+    victims: [hatwo],
+  });
+}
+
+function deliverDifferently(world: World): void {
+  for (const node of [haone, hatwo])
+    world.emit('delivered', { node, from: nodeId(1), payload: new TextEncoder().encode(node) });
+}
+
+const ROWS: readonly [
+  checker: string | undefined,
+  why: string,
+  cause: (world: World) => unknown,
+][] = [
+  [undefined, 'nothing happens', () => undefined],
+  [
+    'two-owners',
+    'a service runs twice',
+    (world) => world.host(hatwo).services.activate('web', true),
+  ],
+  [
+    'two-promoted',
+    'both instances are promoted',
+    (world) => world.host(hatwo).services.setPromoted('db', true),
+  ],
+  ['one-survivor', 'a healthy node goes down', (world) => world.host(hatwo).reset()],
+  [
+    'order',
+    'a service starts without its promotion',
+    (world) => begin(world, hatwo, 'web', 'start'),
+  ],
+  [
+    'order',
+    'an instance is demoted under a service',
+    (world) => begin(world, haone, 'db', 'demote'),
+  ],
+  ['started-twice', 'a running instance is started', (world) => begin(world, hatwo, 'db', 'start')],
+  [
+    'overlap',
+    'two agents run at once',
+    (world) => ['monitor', 'notify'].map((task) => begin(world, hatwo, 'db', task)),
+  ],
+  ['needless-fence', 'a healthy member is fenced', orderFence],
+  ['delivery-order', 'two members deliver different messages', deliverDifferently],
+];
+
+void t.test('each kind of harm is reported by its checker', (t) => {
+  for (const [checker, why, cause] of ROWS) {
+    const { violation } = simulate(SCENARIO, (world) => {
+      world.queue.at(SETTLED_MS, () => cause(world));
+    });
+    t.equal(violation?.checker, checker, why);
+  }
+  t.end();
+});
+
+void t.test('recovery is a violation until the lost node has been confirmed off', (t) => {
+  const scenario: Scenario = {
+    ...SCENARIO,
+    steps: [{ atMs: 1000, kind: 'unplug', node: 'haone', forMs: 50_000 }],
+  };
+  t.equal(simulate(scenario).violation, undefined);
+  const { violation } = simulate(scenario, (world) => {
+    world.on('powered-off', () => {
+      world.queue.after(100, () => {
+        world.host(hatwo).services.setPromoted('db', true);
+      });
+    });
+  });
+  t.equal(violation?.checker, 'fenced-before-recovered');
+  t.end();
+});

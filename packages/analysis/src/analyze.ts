@@ -13,7 +13,7 @@ import { pairsOf } from './pairs.ts';
 import { explainIdleCluster } from './run/baseline.ts';
 import { runScenario, type ScenarioResult } from './run/scenario.ts';
 import { startSimulation } from './run/simulation.ts';
-import { shortListOf } from './text.ts';
+import { seconds, shortListOf } from './text.ts';
 
 /** `label` is the row's number, such as `7`, or `3+7` for a pair of failures. */
 export type PlannedRow = { readonly label: string; readonly failures: readonly Failure[] };
@@ -59,6 +59,11 @@ export function planAnalysis(design: Design, { withPairs = false } = {}): Result
   const placement = new Map([...recording.watched].map(([{ id }, nodes]) => [id, nodes]));
   if (world.violation !== undefined)
     return fail(`the simulated cluster fails without any fault: ${world.violation.text}`);
+  const [late] = recording.timeouts;
+  if (late !== undefined)
+    return fail(
+      `the ${late.task} of ${late.resource} exceeds its timeout of ${seconds(late.timeoutMs)} without any failure; increase that timeout, or correct the "times" line of the wiring file`,
+    );
   if (placement.size === 0) return fail(explainIdleCluster(simulation));
   const running = { ...design, services: [...recording.watched.keys()] };
   const rows = failuresOf(running).map((failure, index) => ({

@@ -54,6 +54,7 @@ void t.test('everything that is not modeled is listed', (t) => {
     ],
     ['primitive vm ocf:heartbeat:VirtualDomain meta remote-node=guest', /not analyzed: vm/],
     ['order first Mandatory: absent web', /has an error.*absent/],
+    ['clone webs web meta promotable=true globally-unique=true', /promoted instances/],
     ['rsc_ticket t site: web', /Tickets/],
     ['node 7: old', /corosync.conf does not list.*: old/],
     ['location night web rule -inf: date spec hours=1-5', /date or time/],
@@ -85,6 +86,13 @@ location licensed extra rule -inf: not_defined license`;
 void t.test('a cluster that starts nothing is an error', (t) => {
   t.match(planAnalysis(designOf({ crm: `${WEB}${PDU}property stop-all-resources=true` })), {
     fault: /starts none of its resources[^]*stop-all-resources/,
+  });
+  t.end();
+});
+
+void t.test('a start that takes longer than its timeout is an error', (t) => {
+  t.match(planAnalysis(designOf({ crm: WEB + PDU, wiring: 'times start=30s' })), {
+    fault: /start of web exceeds its timeout of 20 s/,
   });
   t.end();
 });

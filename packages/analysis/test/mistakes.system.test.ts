@@ -143,6 +143,17 @@ const CASES: readonly Case[] = [
     },
   },
   {
+    why: 'the instances of a globally unique clone have one owner each',
+    crm: 'primitive address ocf:heartbeat:IPaddr2 op monitor interval=5s\nclone addresses address meta globally-unique=true clone-node-max=2\nproperty stonith-enabled=false',
+    rows: { 'link:0': UNSAFE, 'stop:address': 'continues' },
+  },
+  {
+    why: 'a stop that is slower than its timeout blocks the resource',
+    crm: `${WEB}property stonith-enabled=false`,
+    wiring: 'times stop=30s',
+    rows: { 'stop:web': 'waits for an operator: operation times out' },
+  },
+  {
     why: 'three nodes need only their watchdogs',
     nodes: 3,
     crm: WEB + WATCHDOG,

@@ -1,6 +1,6 @@
 /** Selects the change that removes a single point of failure, from the cause of the outage and the design. */
 import type { Cause } from '../run/outcome.ts';
-import { listOf, shortListOf } from '../text.ts';
+import { listOf, seconds, shortListOf } from '../text.ts';
 import {
   addFencingDelay,
   addLink,
@@ -47,6 +47,16 @@ const ADVISERS: Readonly<Record<Cause, (situation: Situation) => Advice>> = {
     };
   },
   'failed-stop': adviseFailedStop,
+  'operation-timeout': ({
+    design: {
+      layout: { times },
+    },
+  }) => ({
+    problem: 'An operation takes longer than its timeout.',
+    fix: manual(
+      `Give each start and promote a timeout well above ${seconds(times.start)}, and each stop and demote one well above ${seconds(times.stop)}.`,
+    ),
+  }),
   'no-eligible-node': advisePlacement,
 };
 

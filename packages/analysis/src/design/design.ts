@@ -59,7 +59,8 @@ export type Design = {
 };
 
 const NODES_MAX = 8;
-const RESOURCES_MAX = 200;
+/** Every node probes every resource, so the time of a run grows with the product of their numbers. */
+const PROBES_MAX = 400;
 const DEFAULT_WATCHDOG_MS = 5000;
 
 /** Returns the design, or one message for each error in the input. */
@@ -108,8 +109,9 @@ function sizeError({ conf, cib }: DesignInput): string | undefined {
     return `${conf.file} lists ${conf.nodes.length} nodes, but at most ${NODES_MAX} can be analyzed`;
   const { resources } = readConfiguration(cib).configuration;
   const count = [...everyResource(resources)].filter(({ kind }) => kind === 'primitive').length;
-  return count > RESOURCES_MAX
-    ? `the CIB has ${count} primitive resources, but at most ${RESOURCES_MAX} can be analyzed; analyze a copy that contains one resource of each kind`
+  const most = Math.floor(PROBES_MAX / Math.max(2, conf.nodes.length));
+  return count > most
+    ? `the CIB has ${count} primitive resources, but at most ${most} can be analyzed with this number of nodes; analyze a copy that contains one resource of each kind`
     : undefined;
 }
 

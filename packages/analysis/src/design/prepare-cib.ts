@@ -10,6 +10,7 @@ import {
   ensureCibNodeEntry,
   everyElement,
   maskCibSecrets,
+  metaOption,
   newXmlElement,
   parseBoolean,
   readCibElement,
@@ -54,6 +55,7 @@ export function prepareCib(
   root = withPlaceholder(root, statements);
   root = withAgentAttributes(root, original, statements);
   root = withCurrentPlacement(root, original);
+  noteUniqueClones(root, statements);
   if ([...everyElement(root)].some(({ name }) => name === 'date_expression'))
     statements.limitations.push(
       'Rules that depend on the date or time are evaluated for one arbitrary moment only.',
@@ -71,6 +73,20 @@ function noteErrors(cib: XmlElement, { limitations }: Statements): void {
   limitations.push(
     `The configuration has ${count}, and the cluster ignores the affected parts: ${describeCibFault(first)}.`,
   );
+}
+
+function noteUniqueClones(cib: XmlElement, { limitations }: Statements): void {
+  const ids = servicesOf(readConfiguration(cib).configuration)
+    .filter(
+      ({ isPromotable, meta }) =>
+        isPromotable &&
+        (parseBoolean(meta.get('globally-unique')) ?? metaOption(meta, 'clone-node-max') > 1),
+    )
+    .map(({ id }) => id);
+  if (ids.length > 0)
+    limitations.push(
+      `The number of promoted instances is not checked for globally unique clones: ${shortListOf(ids)}.`,
+    );
 }
 
 function idOf({ attributes }: XmlElement): string {

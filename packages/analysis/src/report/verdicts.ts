@@ -30,6 +30,7 @@ const CAUSE_TEXTS: Readonly<Record<Cause, (outcome: Outcome) => string>> = {
   'no-quorum': () => 'no quorum',
   'not-monitored': () => 'no monitor',
   'failed-stop': () => 'resource is blocked',
+  'operation-timeout': () => 'operation times out',
   'no-eligible-node': ({ unavailable }) => `no node for ${shortListOf(unavailable, 1)}`,
 };
 

@@ -35,6 +35,7 @@ export type Cause =
   | 'no-quorum'
   | 'not-monitored'
   | 'failed-stop'
+  | 'operation-timeout'
   | 'no-eligible-node';
 
 export type Outcome = {
@@ -77,6 +78,7 @@ const CAUSE_VERDICTS: Readonly<Record<Cause, Verdict>> = {
   'no-quorum': 'stops-safely',
   'not-monitored': 'waits-for-operator',
   'failed-stop': 'waits-for-operator',
+  'operation-timeout': 'waits-for-operator',
   'no-eligible-node': 'stops-safely',
 };
 
@@ -90,7 +92,9 @@ export function outcomeOf(simulation: Simulation, end: RunEnd): Outcome {
   const { world, recording } = simulation;
   const { outages, commands, decisions } = recording;
   const facts = {
-    unavailable: outages.filter(({ until }) => until === undefined).map(({ service }) => service),
+    unavailable: [...recording.watched.keys()]
+      .map(({ id }) => id)
+      .filter((id) => outages.some(({ service, until }) => service === id && until === undefined)),
     switchedOff: switchedOffNodes(simulation),
     unconfirmed: unconfirmedNodes(simulation),
     unpowered: world.hosts
@@ -200,6 +204,7 @@ function causeOf(
   if (loopingNodes(simulation.recording).length > 0) return 'fencing-loop';
   if (!isSettled) return 'unsettled';
   if (facts.unavailable.length === 0) return undefined;
+  if (simulation.recording.timeouts.length > 0) return 'operation-timeout';
   const isUnnoticed = (fault: Fault): boolean =>
     fault.kind === 'service-crash' &&
     facts.unavailable.includes(fault.service) &&

@@ -1,5 +1,6 @@
 /** Follows the events of one simulated cluster: which services are available, and which nodes are switched off. */
-import type { PowerOffCause, World } from '@holdfast/world';
+import { OCF } from '@holdfast/base';
+import type { Host, PowerOffCause, World } from '@holdfast/world';
 import type { Service } from '../design/services.ts';
 
 /** A period in which a service was not available. `until` is undefined while it lasts. */
@@ -38,6 +39,12 @@ export type Recording = {
   readonly operations: Map<string, Set<string>>;
   /** The nodes on which the stop of a service has failed. */
   readonly failedStops: Set<string>;
+  /** The operations that take longer than their timeouts, given the times in the wiring file. */
+  readonly timeouts: {
+    readonly resource: string;
+    readonly task: string;
+    readonly timeoutMs: number;
+  }[];
   /** The targets for which all fencing levels have failed since the cluster last changed. */
   readonly unfenceable: Set<string>;
   /** The times at which a node finished booting. */
@@ -46,14 +53,26 @@ export type Recording = {
   changedAt: number;
 };
 
-/** Returns the nodes on which the service does its work: it runs there and, if it can be promoted, is promoted. */
-export function servingNodes({ hosts }: World, { id, isPromotable }: Service): readonly string[] {
-  return hosts
-    .filter((host) => {
-      const service = host.isFrozen() ? undefined : host.services.get(id);
-      return service?.isHealthy === true && (!isPromotable || service.isPromoted);
-    })
-    .map(({ name }) => name);
+/**
+ * Returns the instances of the service that do their work on the host: they run and, if they can be promoted, are
+ * promoted. An instance of a globally unique clone has a number, as in `address:1`.
+ */
+export function servingInstances(
+  host: Host,
+  { id, isCloned, isPromotable }: Service,
+): readonly string[] {
+  if (host.isFrozen()) return [];
+  const numbered = isCloned
+    ? host.services.active().filter((name) => name.startsWith(`${id}:`))
+    : [];
+  return [id, ...numbered].filter((name) => {
+    const instance = host.services.get(name);
+    return instance?.isHealthy === true && (!isPromotable || instance.isPromoted);
+  });
+}
+
+export function servingNodes({ hosts }: World, service: Service): readonly string[] {
+  return hosts.filter((host) => servingInstances(host, service).length > 0).map(({ name }) => name);
 }
 
 export function startRecording(world: World): Recording {
@@ -68,6 +87,7 @@ export function startRecording(world: World): Recording {
     },
     ...{
       boots: [],
+      timeouts: [],
       booting: new Map(),
       operations: new Map(),
       failedStops: new Set(),
@@ -81,6 +101,7 @@ export function startRecording(world: World): Recording {
   };
   recordNodes(world, recording);
   recordOperations(world, recording, changed);
+  recordTimeouts(world, recording);
   recordFencing(world, recording);
   for (const kind of CHANGES) world.on(kind, changed);
   return recording;
@@ -129,6 +150,17 @@ function recordOperations(
     if (op.agent.class === 'stonith') return;
     if (op.task === 'stop' && rc !== 0) failedStops.add(node);
     changed();
+  });
+}
+
+function recordTimeouts(world: World, { timeouts }: Recording): void {
+  const startedAt = new WeakMap<object, number>();
+  world.on('operation-started', ({ op }) => startedAt.set(op, world.now()));
+  world.on('operation-ended', ({ op, rc }) => {
+    const { resource, task, timeoutMs } = op;
+    const tookMs = world.now() - (startedAt.get(op) ?? world.now());
+    if (rc === OCF.error && timeoutMs > 0 && tookMs >= timeoutMs)
+      timeouts.push({ resource, task, timeoutMs });
   });
 }
 

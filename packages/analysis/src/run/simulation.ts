@@ -14,7 +14,7 @@ import {
 import type { Design } from '../design/design.ts';
 import type { Fault } from '../failures.ts';
 import { findPart } from '../layout/model.ts';
-import { type Recording, servingNodes, startRecording } from './recorder.ts';
+import { type Recording, servingInstances, servingNodes, startRecording } from './recorder.ts';
 
 export type Simulation = {
   readonly design: Design;
@@ -106,10 +106,12 @@ function inject({ design, world }: Simulation, fault: Fault): void {
       world.host(fault.node).crashDaemon();
       return;
     case 'service-crash':
-      hostOf(design, world, fault.service)?.services.crash(fault.service);
+      for (const { host, resource } of firstInstanceOf(design, world, fault.service))
+        host.services.crash(resource);
       return;
     case 'stop-failure':
-      failStop(world, hostOf(design, world, fault.service), fault.service);
+      for (const { host, resource } of firstInstanceOf(design, world, fault.service))
+        failStop(world, host, resource);
       return;
   }
 }
@@ -121,16 +123,24 @@ function hangArbitrator(world: World, node: string): void {
   });
 }
 
-function hostOf({ services }: Design, world: World, id: string): Host | undefined {
-  const [node] = services
+/** Returns a list with one working instance of the service, or an empty list if an earlier failure has stopped it. */
+function firstInstanceOf(
+  { services }: Design,
+  { hosts }: World,
+  id: string,
+): readonly { readonly host: Host; readonly resource: string }[] {
+  return services
     .filter((service) => service.id === id)
-    .flatMap((service) => servingNodes(world, service));
-  return node === undefined ? undefined : world.host(node);
+    .flatMap((service) =>
+      hosts.flatMap((host) =>
+        servingInstances(host, service).map((resource) => ({ host, resource })),
+      ),
+    )
+    .slice(0, 1);
 }
 
 /** Puts the node in standby until its next reboot, and makes the resulting stop of the service fail. */
-function failStop(world: World, host: Host | undefined, resource: string): void {
-  if (host === undefined) return;
+function failStop(world: World, host: Host, resource: string): void {
   const node = host.name;
   world.agentFaults.add({ task: 'stop', effect: 'fails', node, resource, times: Infinity });
   world.on('powered-off', (event) => {

@@ -37,6 +37,7 @@ function deviceSection(cluster: ClusterDesign): string[] {
   };
   const values = {
     model: 'net',
+    ...(arbitrator === 'ffsplit' && { votes: 1 }),
     timeout: arbitratorTimeoutMs(cluster),
     sync_timeout: 4 * arbitratorTimeoutMs(cluster),
   };

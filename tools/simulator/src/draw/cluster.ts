@@ -21,6 +21,8 @@ export type ClusterChoice = {
   readonly isExplainable?: boolean;
   /** Draws a pair without an arbitrator, whose fence devices are often slow. */
   readonly isForSplits?: boolean;
+  /** Draws three to five nodes, which often have quorum options that depend on earlier memberships. */
+  readonly isForWalk?: boolean;
 };
 
 type Options = Record<string, string>;
@@ -63,7 +65,12 @@ export function drawCluster(random: Prng, choice: ClusterChoice): ClusterDesign 
 
 function drawVoting(random: Prng, choice: ClusterChoice): Voting {
   if (choice.isForSplits === true) return { nodes: 2, quorum: {} };
-  const nodes = choice.nodes ?? pick(random, [2, 2, 2, 2, 2, 3, 3, 3, 4, 4, 5]);
+  const nodes =
+    choice.nodes ??
+    pick(
+      random,
+      choice.isForWalk === true ? [3, 3, 4, 5, 5] : [2, 2, 2, 2, 2, 2, 3, 3, 3, 4, 4, 5],
+    );
   if (nodes % 2 === 0 && random.chance(2, 5)) {
     const heuristics = pick(random, [undefined, undefined, 'sync', 'on']);
     const arbitrator =
@@ -84,12 +91,18 @@ function drawVoting(random: Prng, choice: ClusterChoice): Voting {
   return { nodes, quorum: drawQuorumOptions(random, nodes, choice) };
 }
 
-function drawQuorumOptions(random: Prng, nodes: number, { isExplainable }: ClusterChoice): Options {
-  const options: Options = { wait_for_all: random.chance(1, 3) ? '1' : '0' };
-  if (random.chance(1, 4))
-    Object.assign(options, { last_man_standing: '1', last_man_standing_window: '5000' });
+function drawQuorumOptions(
+  random: Prng,
+  nodes: number,
+  { isExplainable, isForWalk }: ClusterChoice,
+): Options {
+  const shares = isForWalk === true ? 2 : 1;
+  const options: Options = { wait_for_all: random.chance(shares, 3) ? '1' : '0' };
+  if (random.chance(shares, 5))
+    Object.assign(options, { last_man_standing: '1', last_man_standing_window: '3000' });
   else if (isExplainable !== true && random.chance(1, 10)) options['allow_downscale'] = '1';
-  if (nodes === 4 && random.chance(1, 2))
+  // With an odd number of votes, the tie-breaker requires wait_for_all.
+  if ((nodes === 4 || options['wait_for_all'] === '1') && random.chance(1, 2))
     Object.assign(options, {
       auto_tie_breaker: '1',
       auto_tie_breaker_node: pick(random, ['lowest', 'highest', '2 3']),

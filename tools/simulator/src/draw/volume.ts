@@ -8,6 +8,8 @@ export function withVolume(random: Prng, cluster: ClusterDesign): ClusterDesign 
   if (nodes !== 2 || olderProtocol !== undefined || !random.chance(1, 4)) return cluster;
   return {
     ...cluster,
+    // The fence-peer handler needs a durable change, which a node that may start alone cannot make.
+    quorum: { ...cluster.quorum, wait_for_all: '1' },
     // The node with the newest data runs the resources, so their priority cannot protect a particular node.
     ...(delay?.style === 'priority' && { delay: { ...delay, style: 'base' } }),
     resources: [

@@ -8,6 +8,8 @@ import { OPERATOR_USER } from '../run/operator.ts';
 import {
   type ClusterDesign,
   isFencedByWatchdog,
+  isPromotable,
+  type Step,
   primitivesOf,
   topIdOf,
 } from '../scenario/scenario.ts';
@@ -43,9 +45,12 @@ export function send(
   if (terminal !== undefined) operator.send(terminal, description, request);
 }
 
-function drawResource(drawing: Drawing): { target: string; forMs?: number } {
+/** Draws a resource. For a promotable clone, the value `promoted` limits a move or ban to that role. */
+function drawResource(drawing: Drawing): Partial<Step> {
+  const resource = pick(drawing.random, drawing.cluster.resources);
   return {
-    target: topIdOf(pick(drawing.random, drawing.cluster.resources)),
+    target: topIdOf(resource),
+    ...(isPromotable(resource) && drawing.random.chance(2, 3) && { value: 'promoted' }),
     ...drawLongDuration(drawing),
   };
 }
@@ -101,12 +106,15 @@ function temporary(
 }
 
 function location(score: string): (action: Action, isOn: boolean) => CibEdit {
-  return ({ step: { target = '' }, host }, isOn) => {
+  return ({ step: { target = '', value }, host }, isOn) => {
+    const role = value === 'promoted' && { role: 'Promoted' };
     const id = score.startsWith('-') ? `cli-ban-${target}-on-${host.name}` : `cli-prefer-${target}`;
     return putObject(
       'constraints',
       id,
-      isOn ? newXmlElement('rsc_location', { id, rsc: target, node: host.name, score }) : undefined,
+      isOn
+        ? newXmlElement('rsc_location', { id, rsc: target, node: host.name, score, ...role })
+        : undefined,
     );
   };
 }

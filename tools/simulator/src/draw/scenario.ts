@@ -23,7 +23,14 @@ export type ScenarioChoice = {
 };
 
 /** How many of 24 seeds have each style of scenario. */
-const STYLE_SHARES = { splits: 1, 'single-failures': 3, explained: 2, walk: 5, swarm: 13 };
+const STYLE_SHARES = {
+  splits: 1,
+  'single-failures': 3,
+  explained: 2,
+  walk: 5,
+  administration: 5,
+  faults: 8,
+};
 
 type Style = keyof typeof STYLE_SHARES;
 
@@ -58,7 +65,10 @@ export function drawScenario({
   const steps =
     style === 'walk'
       ? drawMembershipWalk(drawing, lengthMs)
-      : drawSteps(drawing, lengthMs, (kind) => !isExplainable || isExplainableKind(kind));
+      : drawSteps(drawing, lengthMs, {
+          isAllowed: (kind) => !isExplainable || isExplainableKind(kind),
+          isAdministration: style === 'administration',
+        });
   return { seed, level, cluster, lengthMs, steps };
 }
 

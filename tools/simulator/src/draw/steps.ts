@@ -34,7 +34,33 @@ const AIM_DELAYS: readonly Range[] = [
   [0, 4000],
 ];
 
-export function drawWeighted(random: Prng, names: readonly string[]): string {
+const FAULT_CONDITIONS = [
+  'split',
+  'split',
+  'split',
+  'unplug',
+  'device',
+  'disk-full',
+  'wrong-sbd-file',
+  'no-quorum-policy',
+];
+const WORK_CONDITIONS = [
+  'maintenance',
+  'maintenance',
+  'maintenance',
+  'unmanage',
+  'node-maintenance',
+  'standby',
+  'stop-daemon',
+  'no-quorum-policy',
+];
+
+export type StepChoice = {
+  readonly isAllowed: (kind: string) => boolean;
+  readonly isAdministration: boolean;
+};
+
+function drawWeighted(random: Prng, names: readonly string[]): string {
   let left = random.below(names.reduce((sum, name) => sum + stepKind(name).weight, 0));
   return names.find((name) => (left -= stepKind(name).weight) < 0) ?? '';
 }
@@ -90,35 +116,69 @@ function drawTheme(drawing: Drawing, isAllowed: (name: string) => boolean): Them
   return cause === undefined ? undefined : { kind, moment, cause };
 }
 
-export function drawSteps(
+/** Returns the kinds that a seed enables. During administration, there are few faults and many operator actions. */
+function drawKinds(
   drawing: Drawing,
-  lengthMs: number,
-  isAllowed: (name: string) => boolean,
-): readonly Step[] {
-  const { random, cluster } = drawing;
-  const theme = drawTheme(drawing, isAllowed);
-  const kinds = [
-    ...(theme === undefined ? [] : [theme.cause]),
-    ...drawSubset(drawing, FAULTS, pick(random, [1, 2, 3, 4, 6, 12]), isAllowed),
+  { isAllowed, isAdministration }: StepChoice,
+): readonly string[] {
+  const { random } = drawing;
+  const isSpecific = (name: string): boolean =>
+    isAllowed(name) && stepKind(name).suits !== undefined;
+  return [
+    ...drawSubset(
+      drawing,
+      FAULTS,
+      pick(random, isAdministration ? [0, 1, 1, 2] : [1, 2, 3, 4, 6, 12]),
+      isAllowed,
+    ),
     // The faults of an arbitrator, of shared disks or of a device suit few clusters, so those clusters get more of them.
     ...drawSubset(
       drawing,
       FAULTS,
-      pick(random, [0, 1, 2, 3]),
-      (name) => isAllowed(name) && stepKind(name).suits !== undefined,
+      pick(random, isAdministration ? [0, 0, 1] : [0, 1, 2, 3]),
+      isSpecific,
     ),
-    ...drawSubset(drawing, OPERATOR_ACTIONS, pick(random, [0, 1, 2, 3, 5, 10]), isAllowed),
+    ...drawSubset(
+      drawing,
+      OPERATOR_ACTIONS,
+      pick(random, isAdministration ? [2, 3, 5, 8] : [0, 1, 2, 3, 5]),
+      isAllowed,
+    ),
+    ...(isAdministration ? ['stop-daemon'] : []),
   ];
+}
+
+/** Draws conditions that last for a large part of the scenario, because many faults do harm only under one of them. */
+function drawConditions(
+  drawing: Drawing,
+  lengthMs: number,
+  { isAllowed, isAdministration }: StepChoice,
+): readonly Step[] {
+  const { random, cluster } = drawing;
+  const names = isAdministration ? WORK_CONDITIONS : FAULT_CONDITIONS;
+  const count = pick(random, isAdministration ? [1, 2, 2] : [0, 1, 1, 2]);
+  const kinds = Array.from({ length: count }, () => pick(random, names));
+  return kinds
+    .filter((kind) => isAllowed(kind) && stepKind(kind).suits?.(cluster) !== false)
+    .map((kind, index) => {
+      const step = drawStep(
+        drawing,
+        kind,
+        between(random, 0, ((index + 1) * lengthMs) >> 2),
+        pick(random, nodeNames(cluster)),
+      );
+      return { ...step, forMs: between(random, lengthMs >> 2, lengthMs >> 1) };
+    });
+}
+
+export function drawSteps(drawing: Drawing, lengthMs: number, choice: StepChoice): readonly Step[] {
+  const { random, cluster } = drawing;
+  const theme = drawTheme(drawing, choice.isAllowed);
+  const kinds = [...(theme === undefined ? [] : [theme.cause]), ...drawKinds(drawing, choice)];
   const pace = pick(random, PACES);
   const focus = pick(random, nodeNames(cluster));
   const aimedPerTen = pick(random, [0, 3, 6]);
-  const steps: Step[] = [];
-  // Some faults matter only while the cluster is split, so a third of the scenarios begin with a long split.
-  if (random.chance(1, 3))
-    steps.push({
-      ...drawStep(drawing, 'split', between(random, 0, 10_000), focus),
-      forMs: between(random, 20_000, 80_000),
-    });
+  const steps = [...drawConditions(drawing, lengthMs, choice)];
   for (let atMs = between(random, 10, 2000); atMs < lengthMs; atMs += drawFrom(random, ...pace)) {
     let step = drawStep(drawing, drawWeighted(random, kinds), atMs, focus);
     steps.push(step);

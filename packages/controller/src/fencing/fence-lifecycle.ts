@@ -110,6 +110,20 @@ function requestHere(state: ControllerState, id: string, delayMs = 0): void {
 }
 
 /**
+ * Returns false if the partition has lost the right to fence an absent node since the operation was requested. Older
+ * members do not make this test, and all members must reach the same result.
+ */
+function mayContinueFencing(
+  state: ControllerState,
+  { byHand, target }: FenceHistoryEntry,
+): boolean {
+  const { view, quorum, store } = state;
+  if (byHand || isViewMember(state, target) || hasOlderMembers(state)) return true;
+  if (clusterOption(store.configuration, 'no-quorum-policy') === 'ignore') return true;
+  return view.kind === 'agreed' && view.isCounted && quorum.quorate;
+}
+
+/**
  * Reassigns a pending fencing operation whose executor has failed or left. Every member computes the same new
  * executor, so no message is needed. Returns false if no candidate remains.
  */
@@ -118,6 +132,7 @@ export function reassignFence(
   entry: FenceHistoryEntry,
   why: string,
 ): boolean {
+  if (!mayContinueFencing(state, entry)) return false;
   const tried = [...entry.tried, entry.origin];
   const { target, action, id } = entry;
   const device = entry.device ?? undefined;

@@ -25,8 +25,8 @@ export type Member = {
   voidUpTo: number;
 };
 
-/** The number of messages that a member has received and delivered. */
-type Progress = { received: number; delivered: number };
+/** The number of messages that a member has received, has acknowledged through the token, and has delivered. */
+type Progress = { received: number; acknowledged: number; delivered: number };
 
 export function isResponsive({ status, owner }: Member): boolean {
   return status === 'running' && !owner.machine.isFrozen();
@@ -56,7 +56,7 @@ export class ModelRing {
       const cohort = members.filter(({ installed }) => installed === member.installed);
       const ending = member.installed && member.installed.#ending(member, cohort, this.id);
       this.#endings.set(member, ending ?? [membership('transitional', this.id, [member])]);
-      this.#progress.set(member, { received: 0, delivered: 0 });
+      this.#progress.set(member, { received: 0, acknowledged: 0, delivered: 0 });
       member.owner.storage.ringSeq = seq;
       member.ring = this;
       member.gatheringSince = undefined;
@@ -93,13 +93,29 @@ export class ModelRing {
   #visit(member: Member): void {
     const progress = this.#progressOf(member);
     const events = this.#install(member);
-    this.#log.push(...member.outbox.splice(0));
+    if (member.outbox.length > 0) this.#broadcast(member);
     progress.received = this.#log.length;
-    const stable = Math.min(...this.members.map((each) => this.#progressOf(each).received));
+    progress.acknowledged = progress.received;
+    const stable = Math.min(...this.members.map((each) => this.#progressOf(each).acknowledged));
     const end = this.#firstSafeMessage(Math.max(stable, progress.delivered), progress.received);
     events.push(...this.#deliveries(progress.delivered, end));
     progress.delivered = end;
     if (events.length > 0) member.owner.deliver(events);
+  }
+
+  /** Sends the member's messages. A member that misses them gets them when the token visits it. */
+  #broadcast({ outbox, owner: { machine } }: Member): void {
+    const sent = this.#log.length;
+    this.#log.push(...outbox.splice(0));
+    for (const each of this.members) {
+      const progress = this.#progressOf(each);
+      const isReached =
+        each.installed === this &&
+        this.isActive(each) &&
+        this.#network.isOpen(machine.name, each.owner.machine.name);
+      if (isReached && progress.received === sent && !machine.random.chance(1, 16))
+        progress.received = this.#log.length;
+    }
   }
 
   #install(member: Member): RingEvent[] {

@@ -98,7 +98,7 @@ export class FencingChecker {
       (controller.quorum.quorate || policy !== 'fence')
     )
       return 'which is a member and has not failed to stop a resource';
-    return isMember || controller.quorum.quorate || policy === 'ignore'
+    return isMember || controller.quorum.quorate || this.#waivers.has('no-lone-fencing')
       ? undefined
       : 'but has no quorum';
   }

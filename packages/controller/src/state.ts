@@ -267,6 +267,8 @@ export type ControllerState = {
   recorded: string;
   /** The records from which `recorded` was serialized. */
   recordedOf: Pick<ReplicatedState, 'fences' | 'proofs'>;
+  /** The nodes that corosync.conf listed when this daemon started. */
+  readonly initialNodes: ReadonlySet<NodeId>;
   /** Wall clock minus monotonic clock, in ms. */
   wallOffsetMs: number;
   /** Deadline of a committed change that is awaiting confirmation (`confirmation-time.ts`). */
@@ -328,6 +330,7 @@ export function controller(config: ControllerConfig, disk: RestoredState): Contr
       jobs: new Map(),
       unsharedFenceRecords: { fences: [], proofs: [] },
     },
+    initialNodes: new Set(config.names.keys()),
     fencesInFlight: [],
     expectedFenceEnds: new Set(),
     supersededFences: new Set(),

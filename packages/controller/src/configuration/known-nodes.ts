@@ -6,6 +6,7 @@ import type { NodeName } from '@holdfast/base';
 import { childElements, firstChild, type XmlElement } from '@holdfast/cib';
 import { isViewMember, type ControllerState } from '../state.ts';
 import { isNodeProvenDown } from '../view/replica.ts';
+import { mayMinorityAct } from '../view/witness.ts';
 
 type KnownNode = { readonly id: string; readonly name: NodeName };
 
@@ -14,6 +15,21 @@ export function nodesThatMayRun({ replica }: ControllerState): readonly KnownNod
   return [...replica.nodes.values()].filter(
     ({ name, remote }) => !remote && !isNodeProvenDown(replica, name),
   );
+}
+
+/**
+ * Returns the nodes of corosync.conf about which this partition knows nothing, if they may be running resources.
+ *
+ * A node that was deleted from the CIB can still start, and only the members that meet it add it again. A majority
+ * always includes one of those members, but a minority or a node that started alone may not. A node that a reload has
+ * just added is omitted, because it is about to join and must not be fenced.
+ */
+export function unseenConfiguredNodes(state: ControllerState): readonly KnownNode[] {
+  const { config, initialNodes, local, replica } = state;
+  if (local.start !== 'alone' && !mayMinorityAct(state)) return [];
+  return [...config.names]
+    .filter(([id, name]) => initialNodes.has(id) && !replica.nodes.has(name))
+    .map(([id, name]) => ({ id: String(id), name }));
 }
 
 /**

@@ -1,7 +1,7 @@
 /** Builds this member's view of the CIB, for the scheduler and for status queries. */
 import { score } from '@holdfast/base';
 import type { Cib, Configuration, NodeEntry, NvSet, CibStatus } from '@holdfast/cib';
-import { nodesThatMayRun } from '../configuration/known-nodes.ts';
+import { nodesThatMayRun, unseenConfiguredNodes } from '../configuration/known-nodes.ts';
 import { withUnfenceableInStandby } from '../fencing/sbd-announcements.ts';
 import { replicatedCibVersion } from '../store/cib-store.ts';
 import { absentNodeForScheduler } from '../view/left-active.ts';
@@ -52,7 +52,9 @@ function withMembers(state: ControllerState): Configuration {
   const { configuration } = state.store;
   if (state.view.kind !== 'agreed') return configuration;
   const known = new Set(configuration.nodes.map(({ name }) => name));
-  const missing = nodesThatMayRun(state).filter(({ name }) => !known.has(name));
+  const missing = [...nodesThatMayRun(state), ...unseenConfiguredNodes(state)].filter(
+    ({ name }) => !known.has(name),
+  );
   if (missing.length === 0) return configuration;
   const nodes = missing.map(({ id, name }): NodeEntry => {
     return { id, name, kind: 'member', attributes: [], utilization: [] };

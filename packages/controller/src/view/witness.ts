@@ -85,7 +85,7 @@ export function trackMinorityRules(state: ControllerState): void {
   witness.allowsMinority = mayMinorityAct(state) || (witness.allowsMinority && !isComplete);
 }
 
-function mayMinorityAct(state: ControllerState): boolean {
+export function mayMinorityAct(state: ControllerState): boolean {
   const policy = clusterOption(state.store.configuration, 'no-quorum-policy');
   return policy === 'ignore' || partitionRulesOf(state).allowsMinority;
 }

@@ -41,6 +41,7 @@ const SBD_FILE = {
   disks: [{ path: '/dev/shared', element: 'disk' }],
   msgwaitMs: milliseconds(10_000),
 };
+const PDU_LOCATION = '<rsc_location id="l-fence" rsc="fence" node="hatwo" score="1000"/>';
 const WEB = `<primitive id="web" class="ocf" provider="holdfast" type="service">
   <operations><op id="m" name="monitor" interval="10s"/></operations></primitive>`;
 
@@ -51,7 +52,7 @@ function cibFile({ fencing = 'pdu', web = WEB }: PairOptions): string {
     <crm_config><cluster_property_set id="o"><nvpair id="w" name="stonith-watchdog-timeout" value="${wait}"/></cluster_property_set></crm_config>
     <nodes><node id="1" uname="haone"/><node id="2" uname="hatwo"/></nodes>
     <resources>${{ pdu: PDU, sbd: SBD, watchdog: '' }[fencing]}${web}</resources>
-    <constraints><rsc_location id="l-web" rsc="web" node="haone" score="10"/></constraints>
+    <constraints><rsc_location id="l-web" rsc="web" node="haone" score="10"/>${fencing === 'pdu' ? PDU_LOCATION : ''}</constraints>
     <rsc_defaults><meta_attributes id="d"><nvpair id="d-s" name="resource-stickiness" value="100"/></meta_attributes></rsc_defaults>
   </configuration><status/></cib>`);
   assert(cib.ok, 'the configuration is XML');

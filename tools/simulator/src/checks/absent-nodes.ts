@@ -15,6 +15,10 @@ function isQuorate({ controller: { view, quorum }, trust }: NodeMachine): boolea
   return view.kind === 'agreed' && view.isCounted && quorum.quorate && trust.kind === 'sure';
 }
 
+function isUnguarded({ services, watchdog }: Host): boolean {
+  return watchdog?.isArmed() !== true && services.active().length > 0;
+}
+
 /** Reports `false-down` if a node counts as down although it runs a service or has since been part of a majority. */
 export function watchAbsentNodes(world: World, cluster: ClusterDesign, waivers: Waivers): void {
   const needsMajority =
@@ -43,7 +47,13 @@ export function watchAbsentNodes(world: World, cluster: ClusterDesign, waivers: 
       majorityRings.set(daemon, machine.ringSeq);
     if (cluster.olderProtocol !== undefined || waivers.has('one-owner')) return;
     for (const host of world.hosts) {
-      if (view.members.includes(host.id) || !isCibNodeDown(replica.nodes.get(host.name))) continue;
+      if (view.members.includes(host.id)) continue;
+      if (replica.watchdogs.has(host.name) && isUnguarded(host))
+        world.report(
+          'false-down',
+          `${node} relies on the watchdog of ${host.name}, which is disarmed while services are active there`,
+        );
+      if (!isCibNodeDown(replica.nodes.get(host.name))) continue;
       const evidence = evidenceOfLife(host, machine.ringSeq);
       if (evidence !== undefined)
         world.report('false-down', `${node} considers ${host.name} down, but ${evidence}`);

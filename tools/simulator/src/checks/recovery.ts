@@ -1,6 +1,12 @@
 /** Checks that the cluster acts only on proof: a node counts as down, and its resources are recovered, only if it was off. */
 import type { FenceHistoryEntry } from '@holdfast/controller';
 import type { OwnershipLimit, World } from '@holdfast/world';
+import {
+  type ClusterDesign,
+  isFencedByWatchdog,
+  isPlainPair,
+  waitsForAll,
+} from '../scenario/scenario.ts';
 
 /**
  * Reports `fenced-before-recovered` if a resource that a node lost with its power is started or promoted elsewhere
@@ -49,11 +55,23 @@ export function watchRecovery(
   });
 }
 
+/** Returns true if a partition of two nodes and a newly started majority can be quorate at the same time. */
+function allowsTwoQuorums(cluster: ClusterDesign): boolean {
+  return (
+    isPlainPair(cluster) ||
+    (cluster.nodes >= 5 && 'last_man_standing' in cluster.quorum && !waitsForAll(cluster))
+  );
+}
+
 /**
  * Reports `false-confirmation` if fencing succeeds although the target has run a service the whole time or, with power
  * devices, although it has had power the whole time.
  */
-export function watchConfirmations(world: World, isWaived: () => boolean): void {
+export function watchConfirmations(
+  world: World,
+  cluster: ClusterDesign,
+  isWaived: () => boolean,
+): void {
   const activeSince = new Map<string, number>();
   const poweredSince = new Map<string, number>();
   world.on('powered-on', ({ node }) => poweredSince.set(node, world.now()));
@@ -63,7 +81,13 @@ export function watchConfirmations(world: World, isWaived: () => boolean): void 
   world.on('service-started', ({ node, resource }) =>
     activeSince.set(`${node} ${resource}`, world.now()),
   );
-  const judge = ({ id, target, state, devices }: FenceHistoryEntry): void => {
+  const judge = ({
+    id,
+    target,
+    state,
+    devices,
+    isConfirmedByHand: isByHand = false,
+  }: FenceHistoryEntry): void => {
     const began = beganAt.get(id) ?? world.now();
     beganAt.set(id, began);
     if (state !== 'done' || judged.has(id)) return;
@@ -75,6 +99,11 @@ export function watchConfirmations(world: World, isWaived: () => boolean): void 
       world.report(
         'false-confirmation',
         `${target} counts as fenced by ${devices.join(' and ')}, but has not lost power`,
+      );
+    if (!isByPower && !isByHand && isFencedByWatchdog(cluster) && allowsTwoQuorums(cluster))
+      world.report(
+        'false-confirmation',
+        `${target} counts as reset by its watchdog, although two partitions can be quorate`,
       );
     const survivor = world
       .host(target)

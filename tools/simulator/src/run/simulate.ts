@@ -191,7 +191,7 @@ function watchSafety({ world, cluster, waivers }: Stage): void {
   const isOwnershipWaived = (): boolean => waivers.has('one-owner');
   watchOwnership(world, limits, isOwnershipWaived);
   watchRecovery(world, limits, isOwnershipWaived);
-  watchConfirmations(world, isOwnershipWaived);
+  watchConfirmations(world, cluster, isOwnershipWaived);
   watchOrder(world, cluster, () => waivers.has('stop-order'));
   watchOperations(world);
   watchAbsentNodes(world, cluster, waivers);

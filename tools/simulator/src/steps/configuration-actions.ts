@@ -150,15 +150,8 @@ function rename({ world, cluster }: Action, isOn: boolean): CibEdit {
   return isOn ? renamePrimitive(id, alias) : renamePrimitive(alias, id);
 }
 
-function setPolicy(action: Action): void {
-  const {
-    world,
-    cluster,
-    operator,
-    peer,
-    waivers,
-    step: { value = 'stop' },
-  } = action;
+function setPolicy(action: Action, value: string): void {
+  const { world, cluster, operator, peer, waivers } = action;
   const terminal = operator.terminal(peer);
   if (terminal === undefined) return;
   if (value === 'ignore') waivers.waive('no-lone-fencing', 'quorum is ignored');
@@ -288,6 +281,7 @@ export const CONFIGURATION_ACTIONS: StepKinds = {
       );
     },
   },
+  /** With a duration, the policy is set to `stop` afterward. */
   'no-quorum-policy': {
     weight: 6,
     suits: isUpToDate,
@@ -295,6 +289,12 @@ export const CONFIGURATION_ACTIONS: StepKinds = {
     draw: ({ random }) => ({
       value: pick(random, ['stop', 'stop', 'ignore', 'ignore', 'freeze', 'demote', 'suicide']),
     }),
-    apply: setPolicy,
+    apply: (action) => {
+      setPolicy(action, action.step.value ?? 'stop');
+      if (action.step.forMs === undefined) return;
+      action.afterward(() => {
+        setPolicy(action, 'stop');
+      });
+    },
   },
 };

@@ -34,7 +34,7 @@ export function watchAbsentNodes(world: World, cluster: ClusterDesign, waivers: 
       : undefined;
   };
   world.on('stepped', ({ node, machine }) => {
-    const { view, replica } = machine.controller;
+    const { view, replica, witness } = machine.controller;
     const { daemon } = world.host(node);
     if (
       daemon === undefined ||
@@ -48,7 +48,7 @@ export function watchAbsentNodes(world: World, cluster: ClusterDesign, waivers: 
     if (cluster.olderProtocol !== undefined || waivers.has('one-owner')) return;
     for (const host of world.hosts) {
       if (view.members.includes(host.id)) continue;
-      if (replica.watchdogs.has(host.name) && isUnguarded(host))
+      if (witness.watchdogs.has(host.name) && isUnguarded(host))
         world.report(
           'false-down',
           `${node} relies on the watchdog of ${host.name}, which is disarmed while services are active there`,

@@ -6,6 +6,7 @@
 import { everyElement, type XmlElement } from '@holdfast/cib';
 import type { OperatorAnswer } from '@holdfast/controller';
 import type { World } from '@holdfast/world';
+import { type ClusterDesign, waitsForAll } from '../scenario/scenario.ts';
 
 type TrackedChange = {
   /** The name of the attribute or property that the change adds. */
@@ -19,12 +20,15 @@ type TrackedChange = {
 export class DurabilityChecker {
   readonly #world: World;
   readonly #changes: TrackedChange[] = [];
+  /** Whether one node can become quorate without having seen the other. */
+  readonly #mayStartAlone: boolean;
   #lossReportedAt = -1;
   #isWaived = false;
   readonly #deletedNodes = new Set<string | undefined>();
 
-  constructor(world: World) {
+  constructor(world: World, cluster: ClusterDesign) {
     this.#world = world;
+    this.#mayStartAlone = cluster.nodes === 2 && !waitsForAll(cluster);
     world.on('note', ({ note }) => {
       if (note.event === 'changes-lost') this.#lossReportedAt = world.now();
     });
@@ -90,6 +94,11 @@ export class DurabilityChecker {
     if (answer.kind === 'fault' && answer.fault.code !== 'lost') change.outcome = 'rejected';
     if (answer.kind !== 'receipt') return;
     change.outcome = answer.receipt.durable ? 'durable' : 'acknowledged';
+    if (answer.receipt.durable && this.#mayStartAlone && answer.receipt.storedOn.length < 2)
+      this.#world.report(
+        'acknowledged-lost',
+        `${change.name} is reported as durable, but the absent node can start without it`,
+      );
     if (this.#deletedNodes.has(change.node)) return;
     for (const node of answer.receipt.storedOn)
       if (!namesIn(this.#world.host(node).disk.read().root).has(change.name))

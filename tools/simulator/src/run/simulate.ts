@@ -91,7 +91,7 @@ class Run {
       cluster,
       waivers,
       operator: new Operator(world),
-      durability: new DurabilityChecker(world),
+      durability: new DurabilityChecker(world, cluster),
     };
     if (cluster.properties['no-quorum-policy'] === 'ignore')
       waivers.waive('no-lone-fencing', 'quorum is ignored');

@@ -1,5 +1,5 @@
 /** The steps that take one target from the request to the confirmation. See job.ts for an overview. */
-import { assert, instantAfter, instant, milliseconds, note } from '@holdfast/base';
+import { instantAfter, milliseconds, note } from '@holdfast/base';
 import {
   activeFenceDevice,
   currentFenceLevel,
@@ -12,15 +12,11 @@ import {
   recordFailure,
 } from './job.ts';
 import { deviceRunFailure, deviceRunText, lateRequests, noDeviceText } from './run-results.ts';
+import { completeFencing, waitAgain } from './confirmation.ts';
 import { fenceJobDelayMs } from './fence-delay.ts';
 import type { DeviceRunEnd } from './runs.ts';
 import type { StepContext } from './state.ts';
-import {
-  addSwitchedOffDevices,
-  forgetSwitchedOff,
-  rememberSwitchedOff,
-  switchOnNextDevice,
-} from './switching-on.ts';
+import { forgetSwitchedOff, rememberSwitchedOff, switchOnNextDevice } from './switching-on.ts';
 import {
   fenceDeviceFallsBackToStatus,
   type FenceDevice,
@@ -307,18 +303,6 @@ function proveOnce(turn: StepContext, job: FenceJob, device: FenceDevice): void 
   else proveNextDeviceOff(turn, job, 'device');
 }
 
-/** Waits for the full watchdog timeout again, measured from the arrival of the last late request. */
-function waitAgain(turn: StepContext, job: FenceJob, late: string[]): void {
-  const { watchdogMs } = job.order;
-  assert(watchdogMs !== undefined, 'a job that has waited for a watchdog knows its timeout');
-  const asked = late.map((id) => job.askedAt.get(id) ?? turn.now);
-  const last = instant(Math.max(...asked));
-  job.ids = late;
-  job.device = 0;
-  job.askedAt.clear();
-  job.phase = { kind: 'watchdog', until: instantAfter(last, watchdogMs) };
-}
-
 /** Ends a withdrawn job. For a reboot, the devices that the job switched off are switched on again. */
 function withdrawn(turn: StepContext, job: FenceJob): void {
   const { ids, target, recalled = '' } = job;
@@ -338,17 +322,6 @@ function afterOn(turn: StepContext, job: FenceJob, failure: string | undefined):
     turn.effects.push(note('warning', 'power-on-failed', text));
   } else forgetSwitchedOff(turn, job);
   switchOnNextDevice(turn, job, finishJob);
-}
-
-function completeFencing(turn: StepContext, job: FenceJob, by: ProvenBy): void {
-  const { ids, target, action } = job;
-  const devices = by === 'human' ? [] : currentFenceLevel(job).map(({ id }) => id);
-  const tookMs = milliseconds(turn.now - job.startedAt);
-  const provingSince = by === 'device' ? job.provingSince : undefined;
-  turn.effects.push({ kind: 'fenced', ids, target, action, devices, tookMs, by, provingSince });
-  job.ids = [];
-  if (action === 'reboot' && by === 'device') addSwitchedOffDevices(turn, job);
-  job.device = -1;
 }
 
 /** Removes the finished job, and starts a new one for the requests that arrived after its result. */

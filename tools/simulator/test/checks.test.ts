@@ -70,29 +70,52 @@ const ROWS: readonly [
   [
     'two-owners',
     'a service runs twice',
-    (world) => world.host(hatwo).services.activate('web', true),
+    (world) => {
+      world.host(hatwo).services.activate('web', true);
+    },
   ],
   [
     'two-promoted',
     'both instances are promoted',
-    (world) => world.host(hatwo).services.setPromoted('db', true),
+    (world) => {
+      world.host(hatwo).services.setPromoted('db', true);
+    },
   ],
-  ['one-survivor', 'a healthy node goes down', (world) => world.host(hatwo).reset()],
+  [
+    'one-survivor',
+    'a healthy node goes down',
+    (world) => {
+      world.host(hatwo).reset();
+    },
+  ],
   [
     'order',
     'a service starts without its promotion',
-    (world) => begin(world, hatwo, 'web', 'start'),
+    (world) => {
+      begin(world, hatwo, 'web', 'start');
+    },
   ],
   [
     'order',
     'an instance is demoted under a service',
-    (world) => begin(world, haone, 'db', 'demote'),
+    (world) => {
+      begin(world, haone, 'db', 'demote');
+    },
   ],
-  ['started-twice', 'a running instance is started', (world) => begin(world, hatwo, 'db', 'start')],
+  [
+    'started-twice',
+    'a running instance is started',
+    (world) => {
+      begin(world, hatwo, 'db', 'start');
+    },
+  ],
   [
     'overlap',
     'two agents run at once',
-    (world) => ['monitor', 'notify'].map((task) => begin(world, hatwo, 'db', task)),
+    (world) =>
+      ['monitor', 'notify'].map((task) => {
+        begin(world, hatwo, 'db', task);
+      }),
   ],
   ['needless-fence', 'a healthy member is fenced', orderFence],
   ['delivery-order', 'two members deliver different messages', deliverDifferently],

@@ -33,31 +33,27 @@ export function watchAbsentNodes(world: World, cluster: ClusterDesign, waivers: 
       ? 'it has been quorate since it was last down'
       : undefined;
   };
+  const checkAbsent = (node: string, machine: NodeMachine, host: Host): void => {
+    const { replica, witness } = machine.controller;
+    if (witness.watchdogs.has(host.name) && isUnguarded(host))
+      world.report(
+        'false-down',
+        `${node} relies on the watchdog of ${host.name}, which is disarmed while services are active there`,
+      );
+    if (!isCibNodeDown(replica.nodes.get(host.name))) return;
+    const evidence = evidenceOfLife(host, machine.ringSeq);
+    if (evidence !== undefined)
+      world.report('false-down', `${node} considers ${host.name} down, but ${evidence}`);
+  };
   world.on('stepped', ({ node, machine }) => {
-    const { view, replica, witness } = machine.controller;
+    const { view } = machine.controller;
     const { daemon } = world.host(node);
-    if (
-      daemon === undefined ||
-      view.kind !== 'agreed' ||
-      !isQuorate(machine) ||
-      !daemon.isCurrent()
-    )
-      return;
+    if (view.kind !== 'agreed' || !isQuorate(machine) || daemon?.isCurrent() !== true) return;
     if (2 * view.members.length > cluster.nodes && !majorityRings.has(daemon))
       majorityRings.set(daemon, machine.ringSeq);
     if (cluster.olderProtocol !== undefined || waivers.has('one-owner')) return;
-    for (const host of world.hosts) {
-      if (view.members.includes(host.id)) continue;
-      if (witness.watchdogs.has(host.name) && isUnguarded(host))
-        world.report(
-          'false-down',
-          `${node} relies on the watchdog of ${host.name}, which is disarmed while services are active there`,
-        );
-      if (!isCibNodeDown(replica.nodes.get(host.name))) continue;
-      const evidence = evidenceOfLife(host, machine.ringSeq);
-      if (evidence !== undefined)
-        world.report('false-down', `${node} considers ${host.name} down, but ${evidence}`);
-    }
+    for (const host of world.hosts)
+      if (!view.members.includes(host.id)) checkAbsent(node, machine, host);
   });
 }
 

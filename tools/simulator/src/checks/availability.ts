@@ -64,20 +64,22 @@ export class AvailabilityChecker {
   }
 
   #isTolerated({ kind, forMs = 0, target = '', value }: Step, episode: Episode): boolean {
+    if (kind === 'device') return this.#isDeviceFaultTolerated(target, value, episode);
     const isFirstOutage =
       kind === 'restart-arbitrator' &&
       value === undefined &&
       forMs < arbitratorTimeoutMs(this.#cluster) &&
       !episode.hasOutage;
-    const isLossy = kind === 'device' && value === 'unreliable' && episode.affordable === undefined;
-    const isDeadBmc =
-      kind === 'device' &&
-      value === 'silent' &&
-      target.startsWith('bmc') &&
-      this.#cluster.fencing.includes('then');
     episode.hasOutage ||= isFirstOutage;
+    return HARMLESS_KINDS.includes(kind) || isFirstOutage;
+  }
+
+  #isDeviceFaultTolerated(target: string, fault: Step['value'], episode: Episode): boolean {
+    const isLossy = fault === 'unreliable' && episode.affordable === undefined;
+    const isDeadBmc =
+      fault === 'silent' && target.startsWith('bmc') && this.#cluster.fencing.includes('then');
     episode.hasLossyDevice ||= isLossy;
-    return HARMLESS_KINDS.includes(kind) || isFirstOutage || isLossy || isDeadBmc;
+    return isLossy || isDeadBmc;
   }
 
   /** Returns the sets of nodes that the step may cost, or undefined if the design makes no promise about it. */
@@ -91,6 +93,12 @@ export class AvailabilityChecker {
     if (NODE_FAILURES.includes(kind)) return [[node]];
     if (kind !== 'split' && kind !== 'isolate') return undefined;
     const sides = kind === 'split' ? groups : [[node], all.filter((each) => each !== node)];
+    return this.#costOfSplit(sides, episode);
+  }
+
+  #costOfSplit(sides: readonly (readonly string[])[], episode: Episode): Episode['affordable'] {
+    const cluster = this.#cluster;
+    const all = nodeNames(cluster);
     if (isPlainPair(cluster))
       return episode.hasLossyDevice ? sides : [all.filter((each) => each !== cluster.delay?.node)];
     const minority = sides.filter((side) => 2 * side.length < all.length);

@@ -33,6 +33,21 @@ function dependenciesOf({ resources }: ClusterDesign): readonly Dependency[] {
   });
 }
 
+/** The role of each resource that is ready, by "NODE RESOURCE". */
+type Roles = Map<string, 'started' | 'promoted'>;
+
+function checkStart(world: World, roles: Roles, node: string, dependency: Dependency): void {
+  const { first, then, needsPromotion, isColocated } = dependency;
+  const isReady = (place: string): boolean =>
+    needsPromotion ? roles.get(`${place} ${first}`) === 'promoted' : roles.has(`${place} ${first}`);
+  const places = isColocated ? [node] : world.hosts.map(({ name }) => name);
+  if (places.some(isReady)) return;
+  world.report(
+    'order',
+    `${then} is started on ${node} before ${first} has been ${needsPromotion ? 'promoted' : 'started'}`,
+  );
+}
+
 /**
  * Reports `order` if a resource starts before what it depends on is ready, or if a dependency is stopped underneath it.
  * A resource is ready from the end of its start until the beginning of its stop. A crash does not change that, because
@@ -44,10 +59,8 @@ export function watchOrder(
   isStopOrderWaived: () => boolean,
 ): void {
   const dependencies = dependenciesOf(cluster);
-  const roles = new Map<string, 'started' | 'promoted'>();
+  const roles: Roles = new Map();
   const starting = new Set<string>();
-  const isReady = (node: string, { first, needsPromotion }: Dependency): boolean =>
-    needsPromotion ? roles.get(`${node} ${first}`) === 'promoted' : roles.has(`${node} ${first}`);
   world.on('operation-ended', ({ node, op: { resource, task }, rc }) => {
     starting.delete(`${node} ${resource}`);
     if (rc === OCF.promoted || (rc === OCF.ok && task === 'promote'))
@@ -62,15 +75,6 @@ export function watchOrder(
       if (services.get(first) === undefined) roles.delete(`${node} ${first}`);
     }
   });
-  const checkStart = (node: string, dependency: Dependency): void => {
-    const places = dependency.isColocated ? [node] : world.hosts.map(({ name }) => name);
-    if (places.some((place) => isReady(place, dependency))) return;
-    const { first, then, needsPromotion } = dependency;
-    world.report(
-      'order',
-      `${then} is started on ${node} before ${first} has been ${needsPromotion ? 'promoted' : 'started'}`,
-    );
-  };
   const checkStop = (
     node: string,
     task: string,
@@ -93,7 +97,8 @@ export function watchOrder(
   };
   world.on('operation-started', ({ node, op: { resource, task } }) => {
     for (const dependency of dependencies) {
-      if (task === 'start' && resource === dependency.then) checkStart(node, dependency);
+      if (task === 'start' && resource === dependency.then)
+        checkStart(world, roles, node, dependency);
       if ((task === 'stop' || task === 'demote') && resource === dependency.first)
         checkStop(node, task, dependency);
     }

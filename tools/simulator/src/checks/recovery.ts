@@ -81,17 +81,17 @@ export function watchConfirmations(
   world.on('service-started', ({ node, resource }) =>
     activeSince.set(`${node} ${resource}`, world.now()),
   );
-  const judge = ({
-    id,
-    target,
-    state,
-    devices,
-    isConfirmedByHand: isByHand = false,
-  }: FenceHistoryEntry): void => {
-    const began = beganAt.get(id) ?? world.now();
-    beganAt.set(id, began);
-    if (state !== 'done' || judged.has(id)) return;
-    judged.add(id);
+  const judge = (entry: FenceHistoryEntry): void => {
+    const began = beganAt.get(entry.id) ?? world.now();
+    beganAt.set(entry.id, began);
+    if (entry.state !== 'done' || judged.has(entry.id)) return;
+    judged.add(entry.id);
+    checkConfirmation(entry, began);
+  };
+  const checkConfirmation = (
+    { target, devices, isConfirmedByHand: isByHand = false }: FenceHistoryEntry,
+    began: number,
+  ): void => {
     const isByPower = devices.some((device) =>
       world.hardware.wiring.plugs.some((plug) => plug.device === device),
     );

@@ -41,8 +41,6 @@ export function drawCluster(random: Prng, choice: ClusterChoice): ClusterDesign 
   const voting = drawVoting(random, choice);
   const fencing = drawFencing(random, voting, choice);
   const resources = drawResources(random, voting, choice);
-  const mayBeOlder =
-    isPlainPair(voting) && fencing.watchdogMs === undefined && choice.isExplainable !== true;
   const preferred = fencing.delay?.style === 'priority' && { prefers: fencing.delay.node };
   return {
     ...voting,
@@ -55,9 +53,20 @@ export function drawCluster(random: Prng, choice: ClusterChoice): ClusterDesign 
       ...(random.chance(1, 4) && { 'migration-threshold': '2', 'failure-timeout': '20s' }),
     },
     resources: resources.map((resource) => ({ ...resource, ...preferred })),
-    ...(voting.quorum['wait_for_all'] === '1' && random.chance(1, 4) && { hasBlankNode: true }),
+    ...drawExtras(random, { ...voting, ...fencing }, choice),
+  };
+}
+
+function drawExtras(
+  random: Prng,
+  cluster: Voting & Pick<ClusterDesign, 'watchdogMs'>,
+  { isExplainable = false }: ClusterChoice,
+): Partial<ClusterDesign> {
+  const mayBeOlder = isPlainPair(cluster) && cluster.watchdogMs === undefined && !isExplainable;
+  return {
+    ...(cluster.quorum['wait_for_all'] === '1' && random.chance(1, 4) && { hasBlankNode: true }),
     ...(mayBeOlder && random.chance(1, 8) && { olderProtocol: pick(random, RELEASED_PROTOCOLS) }),
-    ...(choice.isExplainable === true && { isExplained: true }),
+    ...(isExplainable && { isExplained: true }),
     ...(random.chance(1, 2) && { hasLauncher: true }),
     ...(random.chance(1, 10) && { hasAttributeAgents: true }),
   };

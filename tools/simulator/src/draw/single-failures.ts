@@ -2,7 +2,7 @@
 import { between, drawFrom, pick } from '@holdfast/world';
 import { HARMLESS_KINDS, NODE_FAILURES } from '../checks/availability.ts';
 import { arbitratorTimeoutMs } from '../cluster/corosync-conf.ts';
-import { nodeNames, type Scenario, type Step } from '../scenario/scenario.ts';
+import { type ClusterDesign, nodeNames, type Scenario, type Step } from '../scenario/scenario.ts';
 import { stepKind } from '../steps/kinds.ts';
 import { AFTER_LOSS, type Drawing } from '../steps/step-kind.ts';
 import { aim, drawStep } from './steps.ts';
@@ -30,18 +30,23 @@ function drawDeviceSteps(
   });
 }
 
+function longestFailoverMs(cluster: ClusterDesign): number {
+  return (
+    (cluster.delay?.ms ?? 0) +
+    4 * cluster.slowestDeviceMs +
+    2 * (cluster.watchdogMs ?? 0) +
+    3 * (cluster.arbitratorTimeoutMs ?? 0) +
+    8000
+  );
+}
+
 export function drawSingleFailures(
   drawing: Drawing,
   count: number,
   isOnlySplits: boolean,
 ): Pick<Scenario, 'steps' | 'lengthMs'> {
   const { random, cluster } = drawing;
-  const failoverMs =
-    (cluster.delay?.ms ?? 0) +
-    4 * cluster.slowestDeviceMs +
-    2 * (cluster.watchdogMs ?? 0) +
-    3 * (cluster.arbitratorTimeoutMs ?? 0) +
-    8000;
+  const failoverMs = longestFailoverMs(cluster);
   const draw = (kind: string, atMs: number): Step =>
     drawStep(drawing, kind, atMs, pick(random, nodeNames(cluster)));
   const longestOutageMs = arbitratorTimeoutMs(cluster) - 300;

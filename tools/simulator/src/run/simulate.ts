@@ -110,7 +110,7 @@ class Run {
   }
 
   play(): void {
-    const { world, cluster, durability } = this.stage;
+    const { world, cluster } = this.stage;
     world.log(
       'world',
       `${cluster.nodes} nodes, fencing by ${cluster.fencing}, resources ${cluster.resources.map(({ id }) => id).join(' ')}`,
@@ -136,6 +136,11 @@ class Run {
       )
     )
       return;
+    this.#checkFinalState(attributes);
+  }
+
+  #checkFinalState(attributes: AttributeAgents | undefined): void {
+    const { world, durability } = this.stage;
     // The last dampened values take effect only after their delay.
     if (attributes !== undefined && !world.run(DAMPENED_ATTRIBUTE.delayMs)) return;
     const daemon = world.hosts[0]?.daemon;

@@ -33,7 +33,9 @@ function startClient(world: World, twin: Host): ArbitratorClient | undefined {
       step(input);
     },
     later: (waitMs, run) => {
-      world.queue.after(waitMs, () => client.isAlive && run());
+      world.queue.after(waitMs, () => {
+        if (client.isAlive) run();
+      });
     },
   };
   const tick = (): void => {

@@ -44,8 +44,15 @@ function outcomeOf(played: Scenario): readonly [string | undefined, number] {
 }
 
 void t.test('a failover loses a write only if it was acknowledged early', (t) => {
-  t.same(outcomeOf(scenario(POWER_LOSS)), [undefined, 2]);
-  t.same(outcomeOf(scenario(POWER_LOSS, { injectedBug: 'acknowledge-early' })), ['writes-lost', 2]);
+  // A write is lost only if the power fails while it is in transit, so try several moments.
+  const cuts = Array.from({ length: 10 }, (_, index) =>
+    POWER_LOSS.map((step) => ({ ...step, atMs: step.atMs + 37 * index })),
+  );
+  for (const cut of cuts) t.same(outcomeOf(scenario(cut)), [undefined, 2]);
+  const checks = cuts.map(
+    (cut) => outcomeOf(scenario(cut, { injectedBug: 'acknowledge-early' }))[0],
+  );
+  t.same(new Set(checks.filter((check) => check !== undefined)), new Set(['writes-lost']));
   t.end();
 });
 

@@ -69,7 +69,8 @@ export function drawScenario({
           isAllowed: (kind) => !isExplainable || isExplainableKind(kind),
           isAdministration: style === 'administration',
         });
-  return { seed, level, cluster, lengthMs, steps };
+  // The later steps of a combination can fall after the end of the faults.
+  return { seed, level, cluster, lengthMs, steps: steps.filter(({ atMs }) => atMs < lengthMs) };
 }
 
 function drawStyle(

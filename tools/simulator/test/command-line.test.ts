@@ -1,5 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import t from 'tap';
 import { readOptions } from '#src/options.js';
@@ -17,7 +18,7 @@ void t.test('the command line is parsed strictly', (t) => {
     { words: ['--seeds', '999999999'], why: /expected an integer from 1 to 1000000/ },
     { words: ['a.json', '--seed', '3'], why: /--seed cannot be combined with the scenario file a/ },
     { words: ['a.json', '--fast'], why: /--fast cannot be combined/ },
-    { words: ['a.json', '--html', 'a.html', '--coverage'], why: undefined },
+    { words: ['a.json', '--html', join(tmpdir(), 'a.html'), '--coverage'], why: undefined },
     { words: ['a.json', '--html', './a.json'], why: /would overwrite a scenario file/ },
     { words: ['--seed', '3', '--seeds', '5'], why: /--seed and --seeds cannot be combined/ },
     { words: ['--cuts', '2', '--nodes', '3'], why: /--cuts simulates two nodes/ },

@@ -14,11 +14,7 @@ import {
 import type { TransitionGraph } from '@holdfast/transition';
 import type { World, WorldEvent } from '@holdfast/world';
 import { cibElement } from '../cluster/cib.ts';
-import {
-  type ClusterDesign,
-  nodeNames,
-  primitivesOf,
-} from '../scenario/scenario.ts';
+import { type ClusterDesign, nodeNames, primitivesOf } from '../scenario/scenario.ts';
 import {
   type ClaimContext,
   mayBeActive,

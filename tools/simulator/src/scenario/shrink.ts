@@ -67,7 +67,8 @@ function without<Value extends object>(value: Value, key: string): Value {
 
 function* simplerClusters(cluster: ClusterDesign, steps: readonly Step[]): Iterable<ClusterDesign> {
   for (const key of [
-    'isExplained', 'hasAttributeAgents',
+    'isExplained',
+    'hasAttributeAgents',
     'hasLauncher',
     'hasBlankNode',
     'olderProtocol',

@@ -1,12 +1,11 @@
 /** Compares the plugs in the CIB with the wiring, and reports fencing that cannot work as the cluster expects. */
-import type { NodeName } from '@holdfast/base';
+import { listOf, type NodeName } from '@holdfast/base';
 import { clusterOption } from '@holdfast/cib';
 import { type DeviceLevel, type FenceDevice, fencePlanFor } from '@holdfast/fencing';
 import { addSecondMethod, correctHostMap, type Fix, switchAllSupplies } from './advice/fixes.ts';
 import type { Design } from './design/design.ts';
 import { deviceKindOf, outletsOf } from './layout/fence-devices.ts';
 import { findPart, ownerOf, type Part, supplyName } from './layout/model.ts';
-import { listOf } from './text.ts';
 
 export type Finding = {
   readonly kind: 'crossed-plug' | 'unused-plug' | 'unswitched-supply' | 'bmc-only' | 'fence-race';

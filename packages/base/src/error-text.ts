@@ -8,3 +8,8 @@ export function errorMessage(cause: unknown): string {
 export function errorStack(cause: unknown): string {
   return cause instanceof Error ? (cause.stack ?? cause.message) : String(cause);
 }
+
+/** Returns true if a file operation has failed because the file does not exist. */
+export function isMissingFileError(cause: unknown): boolean {
+  return cause instanceof Error && 'code' in cause && cause.code === 'ENOENT';
+}

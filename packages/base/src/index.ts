@@ -19,7 +19,7 @@ export { LOG_EVENTS, type LogEvent } from './log-events.ts';
 export type { LogFields } from './log-fields.ts';
 export { type Note, note, type LogSeverity } from './note.ts';
 export { explainOddCharacter, formatCodePoint } from './odd-character.ts';
-export { errorMessage, errorStack } from './error-text.ts';
+export { errorMessage, errorStack, isMissingFileError } from './error-text.ts';
 export { OCF, OCF_OPERATION_STATUS, ocfExitCodeText } from './ocf.ts';
 export { type Prng, prng } from './prng.ts';
 export { fail, ok, type Result } from './result.ts';
@@ -44,6 +44,7 @@ export {
   SECRET_MASK,
 } from './secret.ts';
 export { appendItem } from './short-list.ts';
+export { listOf } from './name-list.ts';
 export { nearestWord } from './nearest-word.ts';
 export { decodeTextFile } from './text-encoding.ts';
 export {

@@ -1,6 +1,7 @@
 /** Selects the change that removes a single point of failure, from the cause of the outage and the design. */
+import { listOf } from '@holdfast/base';
 import type { Cause } from '../run/outcome.ts';
-import { listOf, seconds, shortListOf } from '../text.ts';
+import { seconds, shortListOf } from '../text.ts';
 import {
   addFencingDelay,
   addLink,

@@ -1,12 +1,11 @@
 /** The changes that the analysis recommends, with the commands that apply them. */
-import type { NodeName } from '@holdfast/base';
+import { listOf, type NodeName } from '@holdfast/base';
 import { clusterOption } from '@holdfast/cib';
 import { confArbitratorDevice } from '@holdfast/corosync-conf';
 import { type FenceDevice, fencePlanFor, isWatchdogFenceDevice } from '@holdfast/fencing';
 import type { Design } from '../design/design.ts';
 import { targetsOf } from '../layout/fence-devices.ts';
 import { findPart, ownerOf, partsOf, supplyName } from '../layout/model.ts';
-import { listOf } from '../text.ts';
 
 /** In a command, an uppercase word stands for a value that the administrator must supply. */
 export type Fix = { readonly text: string; readonly commands: readonly string[] };

@@ -1,10 +1,10 @@
 /** Gives advice for the outcomes that depend on the settings of resources: double ownership, stops and placement. */
-import { MINUS_INFINITY } from '@holdfast/base';
+import { listOf, MINUS_INFINITY } from '@holdfast/base';
 import { clusterOption, type LocationConstraint, mergeNvSets, nodeOption } from '@holdfast/cib';
 import type { Design } from '../design/design.ts';
 import { onFailOf, type Service } from '../design/services.ts';
-import { listOf, shortListOf } from '../text.ts';
-import { enableFencing } from './fixes.ts';
+import { shortListOf } from '../text.ts';
+import { enableFencing, type Fix } from './fixes.ts';
 import { type Advice, inspect, type Situation, wiringAdvice } from './situation.ts';
 
 export function adviseTwoOwners(situation: Situation): Advice {
@@ -13,10 +13,7 @@ export function adviseTwoOwners(situation: Situation): Advice {
   if (failure.fault.kind === 'stop-failure' && ignoring.length > 0)
     return {
       problem: 'A failed stop counts as a success, so the resource starts a second time.',
-      fix: {
-        text: 'Fence the node after a failed stop.',
-        commands: setOnFail(ignoring, 'stop', 'fence'),
-      },
+      fix: fenceAfterFailedStop(ignoring),
     };
   if (!isFencingEnabled(design))
     return {
@@ -35,10 +32,9 @@ export function adviseTwoOwners(situation: Situation): Advice {
         commands: impatient.map(({ id }) => `crm resource meta ${id} set requires fencing`),
       },
     };
-  if (
-    wiringAdvice(situation) === undefined &&
-    !clusterOption(design.configuration, 'startup-fencing')
-  )
+  const miswired = wiringAdvice(situation);
+  if (miswired !== undefined) return miswired;
+  if (!clusterOption(design.configuration, 'startup-fencing'))
     return {
       problem: 'A node that boots alone assumes that the others run nothing.',
       fix: {
@@ -46,7 +42,7 @@ export function adviseTwoOwners(situation: Situation): Advice {
         commands: ['crm configure property startup-fencing=true'],
       },
     };
-  return wiringAdvice(situation) ?? inspect(situation, 'A resource is active on two nodes.');
+  return inspect(situation, 'A resource is active on two nodes.');
 }
 
 export function adviseFailedStop(situation: Situation): Advice {
@@ -58,12 +54,13 @@ export function adviseFailedStop(situation: Situation): Advice {
     (service) => (onFailOf(service, 'stop') ?? 'fence') !== 'fence',
   );
   if (blocking.length === 0) return inspect(situation, problem);
+  return { problem, fix: fenceAfterFailedStop(blocking) };
+}
+
+function fenceAfterFailedStop(services: readonly Service[]): Fix {
   return {
-    problem,
-    fix: {
-      text: 'Fence the node after a failed stop.',
-      commands: setOnFail(blocking, 'stop', 'fence'),
-    },
+    text: 'Fence the node after a failed stop.',
+    commands: setOnFail(services, 'stop', 'fence'),
   };
 }
 

@@ -1,7 +1,7 @@
 /** Derives the links and switches that the wiring file leaves out from the addresses in the configuration. */
+import { listOf } from '@holdfast/base';
 import { confArbitratorDevice, type CorosyncConf } from '@holdfast/corosync-conf';
 import type { FencingConfig } from '@holdfast/fencing';
-import { listOf } from '../text.ts';
 import { addPart, changePart, type LayoutDraft } from './draft.ts';
 import { newPart, type Part, partsOf } from './model.ts';
 

@@ -1,10 +1,10 @@
 /** Completes a layout with everything that the wiring file leaves out, and records each assumption. */
-import { ok, type Result, sameNodeName } from '@holdfast/base';
+import { listOf, ok, type Result, sameNodeName } from '@holdfast/base';
 import { confArbitratorDevice, type CorosyncConf } from '@holdfast/corosync-conf';
 import { type FencingConfig, isSbdFenceDevice, sbdDevicePaths } from '@holdfast/fencing';
 import { WATCHDOG_FACTOR } from '@holdfast/watchdog';
 import { ARBITRATOR } from '@holdfast/world';
-import { listOf, seconds } from '../text.ts';
+import { seconds } from '../text.ts';
 import { deriveFenceHardware } from './derive-fencing.ts';
 import { deriveNetwork } from './derive-network.ts';
 import { addPart, changePart, type LayoutDraft } from './draft.ts';

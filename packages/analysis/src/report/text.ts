@@ -1,10 +1,11 @@
 /** Formats the results of an analysis for a terminal of 80 columns. */
+import { listOf } from '@holdfast/base';
 import { type Fix, isSameFix } from '../advice/fixes.ts';
 import type { Analysis, Plan, Row } from '../analyze.ts';
 import type { Design } from '../design/design.ts';
 import { formatLayout } from '../layout/print.ts';
 import { severityOf } from '../run/scenario.ts';
-import { listOf, shortListOf, wrap } from '../text.ts';
+import { shortListOf, wrap } from '../text.ts';
 import { detailText, verdictText } from './verdicts.ts';
 
 const WIDTH = 80;

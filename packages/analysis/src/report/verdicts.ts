@@ -1,6 +1,7 @@
 /** Describes the outcome of one row in a few words. */
+import { listOf } from '@holdfast/base';
 import type { Cause, Outcome } from '../run/outcome.ts';
-import { listOf, shortListOf } from '../text.ts';
+import { shortListOf } from '../text.ts';
 
 export function verdictText({ verdict, recoveryMs = 0, hasMoved }: Outcome): string {
   switch (verdict) {

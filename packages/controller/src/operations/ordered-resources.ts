@@ -1,5 +1,5 @@
 /** Finds the resources whose starts may have to wait for one another. */
-import type { Configuration, Constraint, Resource } from '@holdfast/cib';
+import { type Configuration, type Constraint, everyResource, type Resource } from '@holdfast/cib';
 
 const known = new WeakMap<Configuration, ReadonlyMap<string, ReadonlySet<string>>>();
 
@@ -48,10 +48,9 @@ function orderedIds(constraint: Constraint): readonly string[] {
 
 /** Returns the IDs of the resource and its descendants, and those of their templates that a constraint names. */
 function idsWithin(resource: Resource, named: ReadonlySet<string>): readonly string[] {
-  if (resource.kind === 'primitive') {
-    const { id, template } = resource;
-    return template !== undefined && named.has(template) ? [id, template] : [id];
-  }
-  const children = resource.kind === 'group' ? resource.members : [resource.child ?? []].flat();
-  return [resource.id, ...children.flatMap((child) => idsWithin(child, named))];
+  return [...everyResource([resource])].flatMap((each) =>
+    each.kind === 'primitive' && each.template !== undefined && named.has(each.template)
+      ? [each.id, each.template]
+      : [each.id],
+  );
 }

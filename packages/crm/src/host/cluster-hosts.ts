@@ -3,7 +3,14 @@
  * the others.
  */
 import { readFile } from 'node:fs/promises';
-import { errorMessage, fail, ok, type Result, sameNodeName } from '@holdfast/base';
+import {
+  errorMessage,
+  fail,
+  isMissingFileError,
+  ok,
+  type Result,
+  sameNodeName,
+} from '@holdfast/base';
 import { type CorosyncConf, findLocalConfNode, parseCorosyncConf } from '@holdfast/corosync-conf';
 import type { SshConnection, SshOptions, SshTarget } from '@holdfast/remote';
 import { corosyncConfShowCommand } from './corosync-file.ts';
@@ -129,8 +136,7 @@ export const THIS_HOST: ClusterHostAccess = {
     try {
       return ok(await readFile(path));
     } catch (cause) {
-      if (cause instanceof Error && 'code' in cause && cause.code === 'ENOENT')
-        return ok(undefined);
+      if (isMissingFileError(cause)) return ok(undefined);
       return fail(errorMessage(cause));
     }
   },

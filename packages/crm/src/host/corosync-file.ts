@@ -1,6 +1,6 @@
 /** Locates, validates and writes this node's corosync.conf. */
 import { join } from 'node:path';
-import { errorMessage, fail, ok, type Result } from '@holdfast/base';
+import { errorMessage, fail, isMissingFileError, ok, type Result } from '@holdfast/base';
 import {
   confArbitratorDevice,
   type CorosyncConf,
@@ -33,7 +33,7 @@ export async function corosyncConfShowCommand(
     try {
       return ok({ path, text: await shell.io.readFile(path) });
     } catch (cause) {
-      if (cause instanceof Error && 'code' in cause && cause.code === 'ENOENT') continue;
+      if (isMissingFileError(cause)) continue;
       return fail(`${path} cannot be read: ${errorMessage(cause)}`);
     }
   }

@@ -1,4 +1,5 @@
 /** The lines of an explanation as structured data, from which their text is generated. */
+import { listOf } from '@holdfast/base';
 import type { ActionReason } from './action-reasons.ts';
 import type { ExplainedTerm } from './score-terms.ts';
 import type { CauseStatement } from './statement.ts';
@@ -152,12 +153,6 @@ function resourceStateText({
   if (next.length === 0) return `${runs}; it will stop`;
   if (next.join() === now.join()) return `${runs}${roles}`;
   return `${runs}; it will run on ${listOf(next)}${roles}`;
-}
-
-function listOf(names: readonly string[]): string {
-  return names.length < 2
-    ? names.join('')
-    : `${names.slice(0, -1).join(', ')} and ${names.at(-1) ?? ''}`;
 }
 
 function nodeStateText({ node, now, next }: Content<'node-state'>): string {

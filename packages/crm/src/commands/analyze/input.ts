@@ -1,7 +1,7 @@
 /** Reads the files and the live configuration that `crm analyze` works on. */
 import { join } from 'node:path';
 import type { DesignInput } from '@holdfast/analysis';
-import { errorMessage, fail, ok, type Result } from '@holdfast/base';
+import { errorMessage, fail, isMissingFileError, ok, type Result } from '@holdfast/base';
 import { WATCHDOG_CONF_PATH } from '@holdfast/bootstrap';
 import type { XmlElement } from '@holdfast/cib';
 import { type CorosyncConf, describeConfFault, parseCorosyncConf } from '@holdfast/corosync-conf';
@@ -49,16 +49,16 @@ export function reportInvalidInput(shell: CrmShell, errors: readonly string[]): 
   return SHELL_EXIT_BAD_CONFIGURATION;
 }
 
-function isMissing(cause: unknown): boolean {
-  return cause instanceof Error && 'code' in cause && cause.code === 'ENOENT';
+function reportUnreadable(shell: CrmShell, path: string, cause: unknown): ShellExitCode {
+  const code = isMissingFileError(cause) ? SHELL_EXIT_NO_INPUT : SHELL_EXIT_FAILED;
+  return reportShellError(shell, `cannot read ${path}: ${errorMessage(cause)}`, code);
 }
 
 async function readText(shell: CrmShell, path: string): Read<string> {
   try {
     return ok(await shell.io.readFile(path));
   } catch (cause) {
-    const code = isMissing(cause) ? SHELL_EXIT_NO_INPUT : SHELL_EXIT_FAILED;
-    return fail(reportShellError(shell, `cannot read ${path}: ${errorMessage(cause)}`, code));
+    return fail(reportUnreadable(shell, path, cause));
   }
 }
 
@@ -108,17 +108,16 @@ async function readCib(
 /** This host's SBD file applies only if the analyzed cluster is the one to which the host belongs. */
 async function readSbd(shell: CrmShell, files: AnalyzeFiles): Read<DesignInput['sbd']> {
   const file = files.sbd ?? join(shell.options.root, WATCHDOG_CONF_PATH);
-  if (files.sbd === undefined) {
-    if (files.corosyncConf !== undefined) return ok(undefined);
-    const cause: unknown = await shell.io.readFile(file).then(
-      () => undefined,
-      (error: unknown) => error,
-    );
-    if (isMissing(cause)) return ok({ file, settings: undefined });
+  if (files.sbd === undefined && files.corosyncConf !== undefined) return ok(undefined);
+  let text: string;
+  try {
+    text = await shell.io.readFile(file);
+  } catch (cause) {
+    return files.sbd === undefined && isMissingFileError(cause)
+      ? ok({ file, settings: undefined })
+      : fail(reportUnreadable(shell, file, cause));
   }
-  const text = await readText(shell, file);
-  if (!text.ok) return text;
-  const settings = readWatchdogSettings(text.value, file);
+  const settings = readWatchdogSettings(text, file);
   return settings.ok
     ? ok({ file, settings: settings.value })
     : fail(reportInvalidInput(shell, [settings.fault]));

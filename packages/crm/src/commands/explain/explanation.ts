@@ -1,4 +1,5 @@
 /** The structure and formatting of explanations that do not come from the scheduler. */
+import { listOf } from '@holdfast/base';
 import { clockText, momentText } from '../history/text.ts';
 
 /** A suggested fix. */
@@ -88,5 +89,5 @@ export function secondsText(ms: number): string {
 export function namesText(names: readonly string[]): string {
   const rest = names.length - NAMES_MAX;
   if (rest > 0) return `${names.slice(0, NAMES_MAX).join(', ')} and ${rest} more`;
-  return [names.slice(0, -1).join(', '), names.at(-1) ?? ''].filter(Boolean).join(' and ');
+  return listOf(names);
 }

@@ -1,7 +1,7 @@
 /** Finds SBD's configuration file on a Pacemaker host. */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { errorMessage, fail, ok, type Result } from '@holdfast/base';
+import { errorMessage, fail, isMissingFileError, ok, type Result } from '@holdfast/base';
 import { clusterOption, type Configuration } from '@holdfast/cib';
 import { isSbdFenceDevice, readFencingConfig } from '@holdfast/fencing';
 import { enabledBootUnits } from '../../../host/boot-units.ts';
@@ -27,8 +27,7 @@ export async function readPacemakerSbdFile(
     try {
       found.push({ path, content: await readFile(path) });
     } catch (cause) {
-      const isAbsent = cause instanceof Error && 'code' in cause && cause.code === 'ENOENT';
-      if (!isAbsent) return fail(`${path} cannot be read: ${errorMessage(cause)}`);
+      if (!isMissingFileError(cause)) return fail(`${path} cannot be read: ${errorMessage(cause)}`);
     }
   }
   const [first, second] = found;

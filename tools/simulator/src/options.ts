@@ -80,19 +80,17 @@ const EXCLUSIVE_OPTIONS = [
   ['--cuts', '--ticks'],
 ] as const;
 
-/** Returns an error message if there is no mutation with this name. */
-export function unknownMutation(name: string): string | undefined {
-  const names = loadMutations().map((each) => each.name);
-  if (names.includes(name)) return undefined;
+function unknownMutation(name: string, names: readonly string[]): string {
   const nearest = nearestWord(name, names);
-  return `${name}: expected one of the names that npm run sim:mutants -- --list prints${nearest === undefined ? '' : `; did you mean ${nearest}?`}`;
+  return `--plant ${name}: expected one of the names that npm run sim:mutants -- --list prints${nearest === undefined ? '' : `; did you mean ${nearest}?`}`;
 }
 
 function mutationProblem(name: string | undefined): string | undefined {
   if (name === undefined) return undefined;
   try {
-    const mutation = loadMutations().find((each) => each.name === name);
-    if (mutation === undefined) return `--plant ${unknownMutation(name) ?? name}`;
+    const mutations = new Map(loadMutations().map((each) => [each.name, each]));
+    const mutation = mutations.get(name);
+    if (mutation === undefined) return unknownMutation(name, [...mutations.keys()]);
     // This throws if the mutation no longer matches the compiled code.
     mutatedSources(mutation);
     return undefined;

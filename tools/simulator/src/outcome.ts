@@ -4,7 +4,6 @@ import type { BatchOptions, Job, Outcome } from './batch.ts';
 import { drawScenario } from './draw/scenario.ts';
 import { newOccurrences, watchOccurrences } from './report/occurrences.ts';
 import { newRecording, Recorder, type Replay } from './report/recording.ts';
-import { stepsStartedAt } from './run/player.ts';
 import { simulate } from './run/simulate.ts';
 import { findInconsistency } from './scenario/consistency.ts';
 import type { Scenario } from './scenario/scenario.ts';
@@ -60,6 +59,6 @@ export function completeOutcome(outcome: Outcome, options: BatchOptions): Outcom
 
 function replayOf(scenario: Scenario): Replay {
   const recording = newRecording();
-  const { world, played } = simulate(scenario, (observed) => new Recorder(observed, recording));
-  return { ...recording, startedAt: stepsStartedAt(world), steps: [...played.values()] };
+  const { startedAt, played } = simulate(scenario, (observed) => new Recorder(observed, recording));
+  return { ...recording, startedAt, steps: [...played.values()] };
 }

@@ -8,12 +8,9 @@ import type { NodeMachine } from '@holdfast/node';
 import type { Daemon, Host, World } from '@holdfast/world';
 import type { Waivers } from '../run/waivers.ts';
 import { type ClusterDesign, lowersExpectedVotes } from '../scenario/scenario.ts';
+import { quorateMembers } from './quorum.ts';
 
 const STARTED_ALONE = 'holdfast-started-alone';
-
-function isQuorate({ controller: { view, quorum }, trust }: NodeMachine): boolean {
-  return view.kind === 'agreed' && view.isCounted && quorum.quorate && trust.kind === 'sure';
-}
 
 function isUnguarded({ services, watchdog }: Host): boolean {
   return watchdog?.isArmed() !== true && services.active().length > 0;
@@ -46,14 +43,14 @@ export function watchAbsentNodes(world: World, cluster: ClusterDesign, waivers: 
       world.report('false-down', `${node} considers ${host.name} down, but ${evidence}`);
   };
   world.on('stepped', ({ node, machine }) => {
-    const { view } = machine.controller;
     const { daemon } = world.host(node);
-    if (view.kind !== 'agreed' || !isQuorate(machine) || daemon?.isCurrent() !== true) return;
-    if (2 * view.members.length > cluster.nodes && !majorityRings.has(daemon))
+    const members = quorateMembers(world.host(node));
+    if (daemon === undefined || members === undefined) return;
+    if (2 * members.length > cluster.nodes && !majorityRings.has(daemon))
       majorityRings.set(daemon, machine.ringSeq);
     if (cluster.olderProtocol !== undefined || waivers.has('one-owner')) return;
     for (const host of world.hosts)
-      if (!view.members.includes(host.id)) checkAbsent(node, machine, host);
+      if (!members.includes(host.id)) checkAbsent(node, machine, host);
   });
 }
 

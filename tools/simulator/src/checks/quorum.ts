@@ -11,7 +11,7 @@ import {
 } from '../scenario/scenario.ts';
 
 /** Returns the members of the node's quorate partition, or undefined if the node is not allowed to act. */
-function quorateMembers({ daemon }: Host): readonly number[] | undefined {
+export function quorateMembers({ daemon }: Host): readonly number[] | undefined {
   if (daemon === undefined) return undefined;
   const {
     controller: { view, quorum },

@@ -9,7 +9,7 @@ import { formatSeconds, printLine, runCommand } from '../command.ts';
 import { simulate } from '../run/simulate.ts';
 import { loadMutations, type Mutation } from './mutation.ts';
 
-/** The number of seeds for each mutation. Both take about the same CPU time. */
+/** The number of seeds for each mutation. */
 const SEEDS: Readonly<Record<Level, number>> = { packets: 200, memberships: 500 };
 /** The share of the bugs that must be found. The reverted fixes and the planted bugs must all be found. */
 const BUGS_FOUND_MIN = 0.9;

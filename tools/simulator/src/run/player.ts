@@ -1,5 +1,5 @@
 /** Plays the steps of a scenario at their times, or at the moments at which they are aimed. */
-import type { Host, World } from '@holdfast/world';
+import type { Host } from '@holdfast/world';
 import { type Moment, primitivesOf, type Step } from '../scenario/scenario.ts';
 import { stepKind } from '../steps/kinds.ts';
 import type { Stage } from '../steps/step-kind.ts';
@@ -8,20 +8,14 @@ import { watchMoments } from './moments.ts';
 /** An aimed step is dropped if its moment does not occur within this time. */
 const ARMED_MS = 30_000;
 
-const startTimes = new WeakMap<World, number>();
-
-/** Returns the time from which the steps count, or undefined if no player was started in the world. */
-export function stepsStartedAt(world: World): number | undefined {
-  return startTimes.get(world);
-}
-
 export class Player {
   /** The steps that have taken place, each with its actual time and nodes, so that it no longer needs to be aimed. */
   readonly played = new Map<Step, Step>();
+  /** The time from which the steps count, or undefined until the player is started. */
+  startedAt: number | undefined;
   readonly #stage: Stage;
   readonly #onStep: (step: Step, node: string) => void;
   readonly #armed = new Set<Step>();
-  #startedAt = 0;
   #busyUntil = 0;
   #isOver = false;
 
@@ -35,8 +29,7 @@ export class Player {
 
   start(steps: readonly Step[]): void {
     const { queue } = this.#stage.world;
-    this.#startedAt = queue.now();
-    startTimes.set(this.#stage.world, this.#startedAt);
+    this.startedAt = queue.now();
     // Arm the aimed steps first, because another step at the same time may cause their moment immediately.
     for (const step of steps.filter(({ when }) => when !== undefined)) {
       queue.after(step.atMs, () => this.#armed.add(step));
@@ -69,13 +62,13 @@ export class Player {
   }
 
   #play(step: Step, actor: string | undefined): void {
-    if (this.#isOver) return;
+    if (this.startedAt === undefined || this.#isOver) return;
     const { world } = this.#stage;
     const [host, peer] = [this.#select(step.node, actor), this.#select(step.peer, actor)];
     const fixed = { ...step };
     delete fixed.when;
     delete fixed.delayMs;
-    this.played.set(step, { ...fixed, atMs: world.now() - this.#startedAt, node: host.name });
+    this.played.set(step, { ...fixed, atMs: world.now() - this.startedAt, node: host.name });
     this.#busyUntil = Math.max(
       this.#busyUntil,
       world.now() + (LASTING.has(step.kind) ? Infinity : (step.forMs ?? 0)),

@@ -36,6 +36,8 @@ export type Verdict = {
   readonly violation: Violation | undefined;
   /** The steps that took place, each with the unaimed step that does the same. */
   readonly played: ReadonlyMap<Step, Step>;
+  /** The time from which the steps count, or undefined if the run ended before that. */
+  readonly startedAt: number | undefined;
   /** The number of fencing operations that switched off a running node. */
   readonly shots: number;
   readonly explained: ExplanationCounts;
@@ -64,6 +66,7 @@ export function simulate(scenario: Scenario, observe?: (world: World) => void): 
     world,
     violation: world.violation,
     played: run.player.played,
+    startedAt: run.player.startedAt,
     shots: run.fencing.count,
     explained: run.explained,
   };

@@ -3,22 +3,17 @@ import { RING_PROTOCOL_VERSIONS } from '@holdfast/totem';
 import { type Host, pick, type World } from '@holdfast/world';
 import { daemonSettings } from '../cluster/corosync-conf.ts';
 import { OPERATOR_USER } from '../run/operator.ts';
-import { primitivesOf } from '../scenario/scenario.ts';
 import { isUpToDate, send } from './configuration-actions.ts';
 import { startDaemonAfterward } from './host-faults.ts';
 import {
   type Action,
   AFTER_LOSS,
   AFTER_MOVE,
-  type Drawing,
   drawLongDuration,
+  drawPrimitive,
   type StepKind,
   type StepKinds,
 } from './step-kind.ts';
-
-function drawPrimitive({ random, cluster }: Drawing): { target: string } {
-  return { target: pick(random, cluster.resources.flatMap(primitivesOf)) };
-}
 
 /** Defines a cleanup. Half of them are limited to one resource, and the value `node` limits one to the step's node. */
 function cleanup(verb: string, isOnlyFailed: boolean): StepKind {

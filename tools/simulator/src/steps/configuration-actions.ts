@@ -10,7 +10,6 @@ import {
   isFencedByWatchdog,
   isPromotable,
   type Step,
-  primitivesOf,
   topIdOf,
 } from '../scenario/scenario.ts';
 import { type CibEdit, putObject, renamePrimitive, setResourceValue } from './cib-edits.ts';
@@ -19,6 +18,7 @@ import {
   AFTER_MOVE,
   type Drawing,
   drawLongDuration,
+  drawPrimitive,
   type StepKind,
   type StepKinds,
 } from './step-kind.ts';
@@ -268,9 +268,9 @@ export const CONFIGURATION_ACTIONS: StepKinds = {
   'change-parameter': {
     weight: 5,
     causes: AFTER_MOVE,
-    draw: ({ random, cluster }) => ({
-      target: pick(random, cluster.resources.flatMap(primitivesOf)),
-      value: String(between(random, 1, 999)),
+    draw: (drawing) => ({
+      ...drawPrimitive(drawing),
+      value: String(between(drawing.random, 1, 999)),
     }),
     apply: (action) => {
       const { target = '', value = '' } = action.step;

@@ -10,6 +10,7 @@ import {
   IN_WRITE,
   drawDuration,
   drawLongDuration,
+  drawPrimitive,
   type StepKind,
   type StepKinds,
 } from './step-kind.ts';
@@ -130,9 +131,7 @@ export const HOST_FAULTS: StepKinds = {
   'crash-service': {
     weight: 6,
     causes: AFTER_MOVE,
-    draw: ({ random, cluster }) => ({
-      target: pick(random, cluster.resources.flatMap(primitivesOf)),
-    }),
+    draw: drawPrimitive,
     apply: ({ world, host, step: { target = '' } }) => {
       // A volume is part of the kernel, and has no process that could crash.
       if (world.agentModels.has(target)) return;

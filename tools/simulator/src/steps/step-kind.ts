@@ -1,11 +1,11 @@
 /** The definition of a kind of step: how it is drawn, and what it does. */
 import type { Prng } from '@holdfast/base';
 import type { MethodName } from '@holdfast/ipc';
-import { drawFrom, type Host, type Wiring, type World } from '@holdfast/world';
+import { drawFrom, type Host, pick, type Wiring, type World } from '@holdfast/world';
 import type { DurabilityChecker } from '../checks/durability.ts';
 import type { Operator } from '../run/operator.ts';
 import type { Waivers } from '../run/waivers.ts';
-import type { ClusterDesign, Moment, Step } from '../scenario/scenario.ts';
+import { type ClusterDesign, type Moment, primitivesOf, type Step } from '../scenario/scenario.ts';
 
 export type Drawing = {
   readonly random: Prng;
@@ -102,4 +102,8 @@ export function drawDuration({ random }: Drawing): Pick<Step, 'forMs'> {
 /** Draws a duration that lets the cluster react, and during which further steps are likely to occur. */
 export function drawLongDuration({ random }: Drawing): Pick<Step, 'forMs'> {
   return { forMs: drawFrom(random, [2000, 15_000], [15_000, 60_000]) };
+}
+
+export function drawPrimitive({ random, cluster }: Drawing): Pick<Step, 'target'> {
+  return { target: pick(random, cluster.resources.flatMap(primitivesOf)) };
 }

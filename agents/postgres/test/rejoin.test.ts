@@ -86,8 +86,8 @@ echo new >"$to/PG_15/table"
 ln -s "$to" "$DATA.holdfast-copy/pg_tblspc/16385"`;
     const bench = new Bench(t, { psql: 'echo "$DATA space"', pg_basebackup: `set -e\n${copy}` });
     const place = `${bench.data} space`;
-    for (const folder of ['PG_15', 'copy', 'holdfast-copy'])
-      mkdirSync(join(place, folder), { recursive: true });
+    for (const directory of ['PG_15', 'copy', 'holdfast-copy'])
+      mkdirSync(join(place, directory), { recursive: true });
     writeFileSync(join(place, 'PG_15', 'old table'), 'old');
     const backups = [`${bench.data}.old`, `${bench.data}.copy`];
     for (const backup of backups) mkdirSync(backup);

@@ -3,6 +3,7 @@
  * passwords, it locks out all users temporarily.
  */
 import { once } from 'node:events';
+import { generateSshKeyPair } from '@holdfast/remote';
 import ssh2, { type AuthContext, type Channel, type Connection, type Server } from 'ssh2';
 import type { OutletBank } from './bank.ts';
 import { labNowMs } from './clock.ts';
@@ -46,17 +47,17 @@ export class ConsoleServer {
   /** Set during shutdown, so that the sessions closed by the shutdown are not logged. */
   #isClosed = false;
 
-  private constructor(config: ConsoleConfig, bank: OutletBank) {
+  private constructor(config: ConsoleConfig, bank: OutletBank, hostKey: string) {
     this.#config = config;
     this.#bank = bank;
-    const key = ssh2.utils.generateKeyPairSync('ed25519');
-    this.#server = new ssh2.Server({ hostKeys: [key.private] }, (connection, { ip, port }) => {
+    this.#server = new ssh2.Server({ hostKeys: [hostKey] }, (connection, { ip, port }) => {
       this.#onConnection(connection, { kind: 'console', address: ip, port, user: '' });
     });
   }
 
   static async start(config: ConsoleConfig, bank: OutletBank): Promise<ConsoleServer> {
-    const made = new ConsoleServer(config, bank);
+    const key = await generateSshKeyPair();
+    const made = new ConsoleServer(config, bank, key.private);
     const listening = once(made.#server, 'listening');
     made.#server.listen(config.port, config.address);
     await listening;

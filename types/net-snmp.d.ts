@@ -123,6 +123,7 @@ declare module 'net-snmp' {
     PrivProtocols: Record<'des' | 'aes' | 'aes256b' | 'aes256r', string>;
     ObjectType: {
       Integer: number;
+      Gauge: number;
       OctetString: number;
       OID: number;
       NoSuchObject: number;

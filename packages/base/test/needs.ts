@@ -50,6 +50,7 @@ const PACKAGES = {
   pyflakes3: '/usr/bin/pyflakes3',
   python3: '/usr/bin/python3',
   'python3-pyghmi': '/usr/lib/python3/dist-packages/pyghmi',
+  redfishtool: '/usr/bin/redfishtool',
   'resource-agents': '/usr/lib/ocf/resource.d/heartbeat/IPaddr2',
   'resource-agents-paf': '/usr/lib/ocf/resource.d/heartbeat/pgsqlms',
   sbd: '/usr/sbin/sbd',

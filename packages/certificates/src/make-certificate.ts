@@ -14,6 +14,7 @@ const DAY_MS = 86_400_000;
 const OID = {
   commonName: [0x55, 0x04, 0x03],
   basicConstraints: [0x55, 0x1d, 0x13],
+  subjectAltName: [0x55, 0x1d, 0x11],
   keyUsage: [0x55, 0x1d, 0x0f],
   /** ecdsa-with-SHA256 */
   signature: [0x2a, 0x86, 0x48, 0xce, 0x3d, 0x04, 0x03, 0x02],
@@ -25,6 +26,8 @@ const DER_OCTET_STRING = 0x04;
 const DER_UTF8_STRING = 0x0c;
 const DER_UTC_TIME = 0x17;
 const DER_GENERAL_TIME = 0x18;
+/** The `iPAddress` choice of a `GeneralName`. */
+const DER_IP_ADDRESS = 0x87;
 
 /** A key and its certificate, both in PEM format. */
 export type CertificateWithKey = { readonly key: string; readonly cert: string };
@@ -36,6 +39,8 @@ export type CertificateSubject = {
   readonly issuer?: { readonly commonName: string; readonly key: string };
   /** Whether the certificate may sign other certificates. */
   readonly isAuthority?: boolean;
+  /** The address for which a server's certificate is valid, in dotted notation. Ignored for an authority. */
+  readonly ipv4Address?: string;
 };
 
 /** Creates a key and certificate. Validity starts one day in the past, to allow for clock differences between hosts. */
@@ -53,7 +58,7 @@ export function makeCertificate(subject: CertificateSubject, nowMs: number): Cer
     derElement(DER_SEQUENCE, time(nowMs - DAY_MS), time(nowMs + days * DAY_MS)),
     distinguishedName(commonName),
     publicKey.export({ type: 'spki', format: 'der' }),
-    ...(isAuthority ? [authorityExtensions()] : []),
+    ...(isAuthority ? [authorityExtensions()] : serverExtensions(subject)),
   );
   const whole = signed(body, issuer ? createPrivateKey(issuer.key) : privateKey);
   return { key: keyPem(privateKey), cert: certificatePem(whole) };
@@ -113,6 +118,14 @@ function authorityExtensions(): Buffer {
   const usage = derElement(DER_BIT_STRING, derBytes(1, 0x06));
   const all = [extension(OID.basicConstraints, isAuthority), extension(OID.keyUsage, usage)];
   return derElement(0xa3, derElement(DER_SEQUENCE, ...all));
+}
+
+function serverExtensions({ ipv4Address }: CertificateSubject): Buffer[] {
+  if (ipv4Address === undefined) return [];
+  const address = derElement(DER_IP_ADDRESS, derBytes(...ipv4Address.split('.').map(Number)));
+  const names = derElement(DER_OCTET_STRING, derElement(DER_SEQUENCE, address));
+  const extension = derElement(DER_SEQUENCE, oid(OID.subjectAltName), names);
+  return [derElement(0xa3, derElement(DER_SEQUENCE, extension))];
 }
 
 function oid(bytes: readonly number[]): Buffer {

@@ -11,7 +11,7 @@ import {
   readDeviceFaults,
   reportedPower,
 } from './faults.ts';
-import type { PowerFeed } from './machine.ts';
+import type { PowerFeed, SupplyCondition } from './machine.ts';
 import { Outlet } from './outlet.ts';
 import type { LabProcess } from './processes.ts';
 
@@ -23,6 +23,10 @@ export type OutletView = {
   readonly power: 'on' | 'off';
   /** The machine that the outlet powers, or null if nothing is plugged in. */
   readonly machine: string | null;
+  /** The condition of the connected power supply, or null if the outlet feeds none. */
+  readonly supply: SupplyCondition | null;
+  /** The power that the outlet delivers at this moment, whether or not it is metered. */
+  readonly watts: number;
   /** PID and process group ID of the most recently started command, or null if the outlet is off. */
   readonly pid: number | null;
   readonly processes: readonly LabProcess[];
@@ -76,6 +80,8 @@ export class OutletBank {
       name: outlet.name,
       power: outlet.power,
       machine: outlet.machine ?? null,
+      supply: outlet.supplyCondition ?? null,
+      watts: outlet.watts(),
       pid: outlet.pid ?? null,
       processes: outlet.processes(),
     }));
@@ -118,9 +124,16 @@ export class OutletBank {
 
   /** Switches an outlet manually, bypassing injected faults. Resolves when the switch is complete. */
   async switch(number: number, command: OutletCommand, by: PduEventSource = HAND): Promise<void> {
-    const outlet = this.#find(number);
-    if (outlet === undefined) throw new Error(`there is no outlet ${number}`);
-    await outlet.switch(command, by);
+    await this.#require(number).switch(command, by);
+  }
+
+  /** Breaks or repairs the power supply that is plugged into an outlet. Resolves when the machine has reacted. */
+  async setSupply(
+    number: number,
+    condition: SupplyCondition,
+    by: PduEventSource = HAND,
+  ): Promise<void> {
+    await this.#require(number).setSupplyCondition(condition, by);
   }
 
   /** Injects the given faults and leaves the others unchanged. Throws if a fault is invalid. */
@@ -152,6 +165,12 @@ export class OutletBank {
     const { nodeBusy } = this.#faults;
     if (nodeBusy > 0) this.#faults = { ...this.#faults, nodeBusy: nodeBusy - 1 };
     return nodeBusy > 0;
+  }
+
+  #require(number: number): Outlet {
+    const outlet = this.#find(number);
+    if (outlet === undefined) throw new Error(`there is no outlet ${number}`);
+    return outlet;
   }
 
   #find(number: number): Outlet | undefined {

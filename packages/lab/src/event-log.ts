@@ -3,6 +3,7 @@ import { appendFileSync } from 'node:fs';
 import { labNowMs } from './clock.ts';
 import type { OutletCommand, OutletCommandOutcome } from './command.ts';
 import type { DeviceFaults } from './faults.ts';
+import type { SupplyCondition } from './machine.ts';
 
 /** Maximum number of events in memory. Older events are only in the file. */
 const EVENTS_MAX = 20_000;
@@ -44,6 +45,8 @@ export type PduFact =
   | { readonly kind: 'on'; readonly outlet: number; readonly pid: number }
   /** The command exited on its own. The outlet still has power. */
   | { readonly kind: 'exited'; readonly outlet: number; readonly how: string }
+  /** The power supply on the outlet died or was repaired. The relay did not move. */
+  | { readonly kind: 'supply'; readonly outlet: number; readonly condition: SupplyCondition }
   /** The injected faults that are in effect after this event. */
   | { readonly kind: 'fault'; readonly faults: DeviceFaults }
   /** A user logged in, logged out, or was rejected. */

@@ -6,6 +6,7 @@ import { startSimulatedBmc } from './bmc-server.ts';
 import { type ConsoleConfig, ConsoleServer } from './console-server.ts';
 import { findSimulatedPduFamily, SIMULATED_PDU_FAMILIES } from './families.ts';
 import * as field from './fields.ts';
+import { REDFISH_FIELDS, type RedfishConfig } from './redfish-config.ts';
 import { startRedfish } from './redfish-server.ts';
 import { AUTH_PROTOCOLS, PRIV_PROTOCOLS, type SnmpUser, startSnmpAgent } from './snmp-agent.ts';
 
@@ -23,6 +24,8 @@ export type DeviceKind = {
   readonly drives: 'outlets' | 'machine';
   /** The options that this device kind accepts in addition to name, kind, address and port. */
   readonly fields: Readonly<Record<string, field.FieldSpec>>;
+  /** Returns an error message if options that are valid individually contradict each other. */
+  readonly findConflict?: (fields: field.Fields) => string | undefined;
   /** Starts the device. `given` must already be validated against `fields`. Rejects if the port cannot be bound. */
   readonly open: (given: FaceGiven, bank: OutletBank) => Promise<DeviceServer>;
 };
@@ -31,6 +34,8 @@ type FaceGiven = {
   readonly name: string;
   readonly address: string;
   readonly port: number;
+  /** The lab's directory, in which a device can keep files. */
+  readonly directory: string;
   readonly fields: field.Fields;
 };
 
@@ -53,6 +58,15 @@ const SNMP: DeviceKind = {
     readCommunity: { check: field.textField, default: 'public' },
     writeCommunity: { check: field.textField, default: 'private' },
     users: { check: snmpUsers, default: [] },
+    metered: { check: field.flagField, default: false },
+    meterLagMs: { check: field.integerField(0, 600_000), default: 0 },
+  },
+  findConflict: ({ family, metered, meterLagMs }) => {
+    if (metered !== true)
+      return meterLagMs === 0 ? undefined : 'meterLagMs requires "metered": true';
+    const names = SIMULATED_PDU_FAMILIES.filter(({ meter }) => meter).map(({ name }) => name);
+    if (names.includes(String(family))) return undefined;
+    return `family ${String(family)} has no metered outlets; use one of ${names.join(', ')}`;
   },
   open: (given, bank) => {
     const { fields } = given;
@@ -64,6 +78,7 @@ const SNMP: DeviceKind = {
         family: family.value,
         readCommunity: String(fields['readCommunity']),
         writeCommunity: String(fields['writeCommunity']),
+        meterLagMs: fields['metered'] === true ? Number(fields['meterLagMs']) : undefined,
         // Already validated by `snmpUsers`.
         users: fields['users'] as readonly SnmpUser[],
       },
@@ -87,12 +102,10 @@ const CONSOLE: DeviceKind = {
 
 const REDFISH: DeviceKind = {
   drives: 'machine',
-  fields: { users: { check: LOGINS, default: [{ name: 'admin', password: 'secret' }] } },
-  open: ({ name, address, port, fields }, bank) =>
-    startRedfish(
-      { name, address, port, users: fields['users'] as { name: string; password: string }[] },
-      bank,
-    ),
+  fields: REDFISH_FIELDS,
+  // The fields were validated against `REDFISH_FIELDS` and have the same names as in `RedfishConfig`.
+  open: ({ fields, ...given }, bank) =>
+    startRedfish({ ...given, ...fields } as RedfishConfig, bank),
 };
 
 const BMC: DeviceKind = {

@@ -46,6 +46,8 @@ export type SimulatedPduFamily = {
   readonly names: readonly string[];
   /** Columns that contain the outlet number. */
   readonly indexes: readonly string[];
+  /** The column in which metered models report the active power of an outlet, in watts. */
+  readonly meter?: { readonly oid: string; readonly type: 'integer' | 'gauge' };
   /** Other columns and scalars that real devices have. They have no effect, but some clients query them. */
   readonly others: readonly { readonly oid: string; readonly value: number | string }[];
 };
@@ -70,6 +72,7 @@ export const SIMULATED_PDU_FAMILIES: readonly SimulatedPduFamily[] = [
     controls: [{ oid: `${RPDU}.3.3.1.1.4.{n}`, orders: APC_ORDERS, reads: 'state' }],
     names: [`${RPDU}.3.3.1.1.2.{n}`, `${RPDU}.3.5.1.1.2.{n}`],
     indexes: [`${RPDU}.3.3.1.1.1.{n}`, `${RPDU}.3.5.1.1.1.{n}`],
+    meter: { oid: `${APC}.26.9.4.3.1.7.{n}`, type: 'integer' },
     others: [
       ...APC_IDENTITY,
       { oid: `${RPDU}.3.3.1.1.3.{n}`, value: 1 },
@@ -135,6 +138,7 @@ export const SIMULATED_PDU_FAMILIES: readonly SimulatedPduFamily[] = [
       { oid: `${EATON}.7.6.6.1.5.0.{n}`, orders: { any: 'reboot' }, reads: -1 },
     ],
     names: [`${EATON}.7.6.1.1.3.0.{n}`],
+    meter: { oid: `${EATON}.7.6.5.1.3.0.{n}`, type: 'integer' },
     indexes: [],
     others: [],
   },
@@ -167,6 +171,7 @@ export const SIMULATED_PDU_FAMILIES: readonly SimulatedPduFamily[] = [
       },
     ],
     names: [`${RARITAN}.3.5.3.1.3.1.{n}`],
+    meter: { oid: `${RARITAN}.5.4.3.1.4.1.{n}.5`, type: 'gauge' },
     indexes: [],
     others: [],
   },

@@ -18,13 +18,28 @@ type DeviceFacts = {
   readonly name: string;
   readonly family: SimulatedPduFamily;
   readonly bank: OutletBank;
+  /** How long the meters take to show a change, or undefined if the outlets are not metered. */
+  readonly meterLagMs: number | undefined;
   /** Returns the source of the request being handled. */
   readonly asker: () => PduEventSource;
 };
 
 export function pduSnmpObjects(facts: DeviceFacts): SnmpObject[] {
   const { bank } = facts;
-  return [...scalars(facts), ...bank.outlets.flatMap(({ number }) => outletObjects(facts, number))];
+  return [
+    ...scalars(facts),
+    ...bank.outlets.flatMap(({ number }) => outletObjects(facts, number)),
+    ...meters(facts),
+  ];
+}
+
+function meters({ family: { meter }, bank, meterLagMs }: DeviceFacts): SnmpObject[] {
+  if (meter === undefined || meterLagMs === undefined) return [];
+  return bank.outlets.map((outlet) => ({
+    oid: outletOid(meter.oid, outlet.number),
+    type: meter.type,
+    read: () => outlet.watts(meterLagMs),
+  }));
 }
 
 function scalars({ name, family, bank }: DeviceFacts): SnmpObject[] {

@@ -23,6 +23,7 @@ const USAGE = `usage: holdfast lab FILE                                   run an
        holdfast lab FILE events                            list the events so far
        holdfast lab FILE fault DEVICE NAME=VALUE ...       inject faults; values are JSON
        holdfast lab FILE switch DEVICE OUTLET on|off|reboot
+       holdfast lab FILE supply DEVICE OUTLET dead|working
        holdfast lab FILE press MACHINE on|off|reset`;
 
 /** Makes the lab exit when its standard input is closed. Intended for programs that run a lab as a child process. */
@@ -125,6 +126,8 @@ function readRequest(verb: string, words: readonly string[]): Result<object, str
       return ok({ do: verb });
     case 'switch':
       return ok({ do: verb, device: first, outlet: Number(second), command: third });
+    case 'supply':
+      return ok({ do: verb, device: first, outlet: Number(second), condition: third });
     case 'press':
       return ok({ do: verb, machine: first, button: second });
     case 'fault':

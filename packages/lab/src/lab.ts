@@ -15,7 +15,13 @@ import {
 } from './event-log.ts';
 import { type DeviceServer, findDeviceKind } from './faces.ts';
 import type { DeviceFaults } from './faults.ts';
-import { type PowerFeed, LabMachine, type MachinePower } from './machine.ts';
+import {
+  type PowerFeed,
+  LabMachine,
+  type MachinePower,
+  SUPPLY_CONDITIONS,
+  type SupplyCondition,
+} from './machine.ts';
 import type { DeviceConfig, LabScenario, ScriptStep } from './scenario.ts';
 
 export type LabStatus = {
@@ -169,7 +175,7 @@ export class Lab {
       outlets: this.#outletsOf(config),
       isAlive: () => owner?.hasStandbyPower ?? true,
     });
-    const face = await kind.value.open(config, bank);
+    const face = await kind.value.open({ ...config, directory: this.#scenario.folder }, bank);
     this.#devices.push({ config, bank, face });
   }
 
@@ -200,6 +206,9 @@ export class Lab {
       case 'switch':
         await this.bank(step.device).switch(step.outlet, step.command, by);
         return;
+      case 'supply':
+        await this.bank(step.device).setSupply(step.outlet, step.condition, by);
+        return;
       case 'press':
         await this.machine(step.machine).press(step.button);
     }
@@ -219,13 +228,24 @@ export class Lab {
         await this.bank(String(device)).switch(Number(rest['outlet']), command);
         return {};
       }
+      case 'supply': {
+        const condition = readSupplyCondition(rest['condition']);
+        await this.bank(String(device)).setSupply(Number(rest['outlet']), condition);
+        return {};
+      }
       case 'press':
         await this.machine(String(machine)).press(readButton(rest['button']));
         return {};
       default:
-        throw new Error('field "do" must be status, events, fault, switch or press');
+        throw new Error('field "do" must be status, events, fault, switch, supply or press');
     }
   }
+}
+
+function readSupplyCondition(value: unknown): SupplyCondition {
+  const condition = SUPPLY_CONDITIONS.find((each) => each === value);
+  if (condition !== undefined) return condition;
+  throw new Error('the condition of a power supply must be dead or working');
 }
 
 function readButton(value: unknown): 'on' | 'off' | 'reset' {

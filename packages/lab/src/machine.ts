@@ -2,8 +2,15 @@
  * A simulated machine. It runs while at least one of its power supplies has power and its power button is on. PDUs
  * feed the supplies. A BMC operates the button and runs as long as there is standby power.
  */
+import { labNowMs } from './clock.ts';
 import { type LabWorkload, makeWorkload, type WorkloadConfig } from './load.ts';
+import { makeOutletMeter, type OutletMeter } from './meter.ts';
 import { findLabProcesses, type LabProcess } from './processes.ts';
+
+/** The load of a running machine, which its live power supplies share equally. */
+const RUNNING_WATTS = 240;
+/** The load of each live power supply while the machine is switched off. */
+const STANDBY_WATTS = 8;
 
 export type MachineConfig = WorkloadConfig & {
   readonly name: string;
@@ -25,6 +32,13 @@ type MachineParts = {
 
 export type MachinePower = 'on' | 'off';
 
+/** A dead power supply neither draws nor delivers power, even if its outlet is on. */
+export type SupplyCondition = 'dead' | 'working';
+
+export const SUPPLY_CONDITIONS: readonly SupplyCondition[] = ['dead', 'working'];
+
+type Supply = { input: MachinePower; condition: SupplyCondition; readonly meter: OutletMeter };
+
 /** The connection from an outlet to one power supply. */
 export type PowerFeed = {
   readonly machine: LabMachine;
@@ -38,6 +52,14 @@ export type PowerFeed = {
    * example through its power button.
    */
   readonly power?: () => MachinePower;
+  /** The power supply at the end of the cord. A power button has none. */
+  readonly unit?: {
+    readonly condition: () => SupplyCondition;
+    /** Breaks or repairs the supply, and resolves when the change has taken effect. */
+    readonly setCondition: (condition: SupplyCondition) => Promise<void>;
+    /** Returns the power that the supply drew `lagMs` milliseconds ago. */
+    readonly watts: (lagMs: number) => number;
+  };
 };
 
 /** A simulated machine. Owns its processes until it is powered off. */
@@ -46,7 +68,7 @@ export class LabMachine {
   readonly mark: string;
   readonly #parts: MachineParts;
   readonly #load: LabWorkload;
-  readonly #supplies: MachinePower[] = [];
+  readonly #supplies: Supply[] = [];
   #button: MachinePower = 'on';
   #power: MachinePower = 'off';
   #pid: number | undefined;
@@ -66,7 +88,7 @@ export class LabMachine {
 
   /** A machine that is not connected to any outlet always has mains power. */
   get hasStandbyPower(): boolean {
-    return this.#supplies.length === 0 || this.#supplies.includes('on');
+    return this.#supplies.length === 0 || this.#supplies.some(isLive);
   }
 
   get pid(): number | undefined {
@@ -79,10 +101,16 @@ export class LabMachine {
 
   /** Adds a power supply, which is initially off. */
   feed(): PowerFeed {
-    const index = this.#supplies.push('off') - 1;
+    const supply: Supply = { input: 'off', condition: 'working', meter: makeOutletMeter() };
+    this.#supplies.push(supply);
     return {
       machine: this,
-      supply: (power) => this.#then(() => this.#supply(index, power)),
+      supply: (power) => this.#then(() => this.#changeSupply(supply, { input: power })),
+      unit: {
+        condition: () => supply.condition,
+        setCondition: (condition) => this.#then(() => this.#changeSupply(supply, { condition })),
+        watts: (lagMs) => supply.meter.wattsAt(labNowMs() - lagMs),
+      },
     };
   }
 
@@ -120,9 +148,10 @@ export class LabMachine {
     });
   }
 
-  async #supply(index: number, power: MachinePower): Promise<void> {
-    const returns = power === 'on' && !this.#supplies.includes('on');
-    this.#supplies[index] = power;
+  async #changeSupply(supply: Supply, change: Partial<Supply>): Promise<void> {
+    const hadPower = this.hasStandbyPower;
+    Object.assign(supply, change);
+    const returns = !hadPower && isLive(supply);
     const { restore = 'on' } = this.#parts.config;
     if (returns && restore !== 'last') this.#button = restore;
     await this.#settle();
@@ -147,8 +176,22 @@ export class LabMachine {
   }
 
   #then(act: () => Promise<void>): Promise<void> {
-    const done = this.#queue.then(act);
+    const done = this.#queue.then(act).then(() => {
+      this.#recordLoad();
+    });
     this.#queue = done.catch(() => undefined);
     return done;
   }
+
+  /** Runs after each change, so that a meter reads zero only after the processes that the supply fed have terminated. */
+  #recordLoad(): void {
+    const live = this.#supplies.filter(isLive);
+    const watts = this.#power === 'on' ? Math.round(RUNNING_WATTS / live.length) : STANDBY_WATTS;
+    for (const supply of this.#supplies)
+      supply.meter.record(isLive(supply) ? watts : 0, labNowMs());
+  }
+}
+
+function isLive({ input, condition }: Supply): boolean {
+  return input === 'on' && condition === 'working';
 }

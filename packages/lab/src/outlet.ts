@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { OutletCommand } from './command.ts';
 import type { PduEventLog, PduEventSource } from './event-log.ts';
-import type { PowerFeed, MachinePower } from './machine.ts';
+import type { PowerFeed, MachinePower, SupplyCondition } from './machine.ts';
 import { findLabProcesses, type LabProcess } from './processes.ts';
 
 /** How long a reboot leaves the machine without power. */
@@ -60,6 +60,27 @@ export class Outlet {
   processes(): LabProcess[] {
     const machine = this.#parts.feed?.machine;
     return machine === undefined ? [] : findLabProcesses(machine.mark);
+  }
+
+  /** The condition of the connected power supply, or undefined if the outlet feeds none. */
+  get supplyCondition(): SupplyCondition | undefined {
+    return this.#parts.feed?.unit?.condition();
+  }
+
+  /** Returns the power that the outlet delivered `lagMs` milliseconds ago. */
+  watts(lagMs = 0): number {
+    return this.#parts.feed?.unit?.watts(lagMs) ?? 0;
+  }
+
+  /** Breaks or repairs the connected power supply without moving the relay. Rejects if the outlet feeds none. */
+  async setSupplyCondition(condition: SupplyCondition, by: PduEventSource): Promise<void> {
+    const { log, feed } = this.#parts;
+    if (feed?.unit === undefined)
+      throw new Error(
+        `outlet ${this.number} feeds no power supply; name a PDU outlet with a machine`,
+      );
+    log.add({ kind: 'supply', outlet: this.number, condition }, by);
+    await feed.unit.setCondition(condition);
   }
 
   /** Records a command without executing it. */

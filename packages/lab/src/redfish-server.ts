@@ -1,43 +1,27 @@
-/**
- * The Redfish interface of a machine's BMC. It serves HTTPS with a self-signed certificate and authenticates users by
- * password or session token.
- */
-import { randomBytes } from 'node:crypto';
+/** The HTTPS server of a simulated Redfish BMC. It applies the faults that affect connections and response times. */
 import { once } from 'node:events';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createServer } from 'node:https';
-import { makeCertificate } from '@holdfast/certificates';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { OutletBank } from './bank.ts';
-import { labNowMs } from './clock.ts';
-import type { PduEventSource } from './event-log.ts';
-import { answerRedfish, type RedfishAsked, type RedfishView } from './redfish.ts';
+import { loadRedfishCertificate, type RedfishConfig } from './redfish-config.ts';
+import { type RedfishRequest, RedfishService } from './redfish.ts';
 
 const BODY_BYTES_MAX = 65_536;
-const SESSIONS_MAX = 16;
-
-type RedfishConfig = {
-  readonly name: string;
-  readonly address: string;
-  readonly port: number;
-  readonly users: readonly { readonly name: string; readonly password: string }[];
-};
 
 type RedfishServer = { close(): Promise<void>; readonly sessions: number };
 
-/** Starts the Redfish server. The bank has one outlet, which acts as the machine's power button. */
+/** Starts the Redfish server. Rejects if the port cannot be bound or the certificate is invalid. */
 export async function startRedfish(
   config: RedfishConfig,
   bank: OutletBank,
 ): Promise<RedfishServer> {
-  const tokens = new Map<string, string>();
-  const server = createServer(
-    makeCertificate({ commonName: config.name, days: 3650 }, labNowMs()),
-    (request, response) => {
-      void respond({ config, bank, tokens }, request, response).catch(() => {
-        response.destroy();
-      });
-    },
-  );
+  const service = new RedfishService(config, bank);
+  const server = createServer(loadRedfishCertificate(config), (request, response) => {
+    void respond(service, bank, request, response).catch(() => {
+      response.destroy();
+    });
+  });
   // A BMC without power is unreachable. Dropping the connection is the closest approximation on a loopback interface.
   server.on('connection', (socket) => {
     if (!bank.isAlive) socket.destroy();
@@ -47,7 +31,7 @@ export async function startRedfish(
   await listening;
   return {
     get sessions() {
-      return tokens.size;
+      return service.sessions;
     },
     close: () =>
       new Promise((resolve) => {
@@ -59,96 +43,51 @@ export async function startRedfish(
   };
 }
 
-type Service = {
-  readonly config: RedfishConfig;
-  readonly bank: OutletBank;
-  /** Maps each session token to its user name. */
-  readonly tokens: Map<string, string>;
-};
-
 async function respond(
-  service: Service,
+  service: RedfishService,
+  bank: OutletBank,
   request: IncomingMessage,
   response: ServerResponse,
 ): Promise<void> {
-  const body = await bodyOf(request);
-  const heard = service.bank.hearing();
-  if (!service.bank.isAlive) {
+  const parsed = await readRequest(request);
+  const reception = bank.hearing();
+  // A silent BMC leaves the connection open without responding, so that the client times out.
+  if (reception === undefined && bank.isAlive) return;
+  if (reception !== undefined && reception.delayMs > 0) await sleep(reception.delayMs);
+  const result = bank.isAlive ? service.respond(parsed) : undefined;
+  if (result === undefined || bank.copies(result.isPowerCommand === true) === 0) {
     response.destroy();
     return;
   }
-  // Leave the connection open without responding, so that the client times out.
-  if (heard === undefined) return;
-  setTimeout(() => {
-    const user = userOf(service, request);
-    const asked: RedfishAsked = {
-      method: request.method ?? 'GET',
-      path: (request.url ?? '/').split('?')[0] ?? '/',
-      body,
-      isKnown: user !== undefined,
-    };
-    const { socket } = request;
-    const by: PduEventSource = {
-      kind: 'redfish',
-      address: socket.remoteAddress ?? '',
-      port: socket.remotePort ?? 0,
-      user: user ?? '',
-    };
-    let isOrder = false;
-    const view = viewOf(service, by, () => (isOrder = true));
-    const { status, headers = {}, body: said } = answerRedfish(asked, view);
-    if (service.bank.copies(isOrder) === 0) {
-      response.destroy();
-      return;
-    }
-    response.writeHead(status, { 'OData-Version': '4.0', ...headers, ...typeOf(said) });
-    response.end(said === undefined ? undefined : JSON.stringify(said));
-  }, heard.delayMs);
+  const { status, headers, body } = result;
+  response.writeHead(status, {
+    'OData-Version': '4.0',
+    'Cache-Control': 'no-cache',
+    ...headers,
+    ...typeOf(body),
+  });
+  response.end(body === undefined ? undefined : JSON.stringify(body));
 }
 
-function viewOf(
-  { config, bank, tokens }: Service,
-  by: PduEventSource,
-  onOrder: () => void,
-): RedfishView {
-  const [system] = bank.shown();
+async function readRequest(request: IncomingMessage): Promise<RedfishRequest> {
+  const { headers, socket, method = 'GET', url = '/' } = request;
+  const token = headers['x-auth-token'];
   return {
-    name: config.name,
-    system: system ?? { number: 1, name: '', power: 'off', isPending: false },
-    order: (command) => {
-      onOrder();
-      const outcome = bank.order(1, command, by);
-      return outcome !== undefined && outcome !== 'refused';
-    },
-    logIn: (user, password) => {
-      const isRight = isLogin(config, user, password);
-      bank.log.add({ kind: 'session', what: isRight ? 'opened' : 'denied', user }, by);
-      if (!isRight || tokens.size >= SESSIONS_MAX) return undefined;
-      const token = randomBytes(16).toString('hex');
-      tokens.set(token, user);
-      return token;
-    },
-    logOut: (token) => {
-      const user = tokens.get(token);
-      if (user === undefined) return false;
-      bank.log.add({ kind: 'session', what: 'closed', user }, by);
-      return tokens.delete(token);
-    },
+    method,
+    path: url.replace(/\?.*/s, ''),
+    login: basicLoginOf(headers.authorization ?? ''),
+    token: typeof token === 'string' ? token : undefined,
+    peer: { address: socket.remoteAddress ?? '', port: socket.remotePort ?? 0 },
+    body: await bodyOf(request),
   };
 }
 
-function userOf({ config, tokens }: Service, request: IncomingMessage): string | undefined {
-  const token = request.headers['x-auth-token'];
-  if (typeof token === 'string') return tokens.get(token);
-  const basic = /^Basic (.+)$/.exec(request.headers.authorization ?? '')?.[1];
-  if (basic === undefined) return undefined;
-  const [, user = '', password = ''] =
-    /^([^:]*):(.*)$/s.exec(Buffer.from(basic, 'base64').toString()) ?? [];
-  return isLogin(config, user, password) ? user : undefined;
-}
-
-function isLogin({ users }: RedfishConfig, user: string, password: string): boolean {
-  return users.some((each) => each.name === user && each.password === password);
+function basicLoginOf(authorization: string): RedfishRequest['login'] {
+  const encoded = /^Basic (.+)$/.exec(authorization)?.[1];
+  if (encoded === undefined) return undefined;
+  const [, name = '', password = ''] =
+    /^([^:]*):(.*)$/s.exec(Buffer.from(encoded, 'base64').toString()) ?? [];
+  return { name, password };
 }
 
 /** Returns the request body parsed as JSON, or undefined if it is empty or invalid. */

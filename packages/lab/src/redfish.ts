@@ -1,195 +1,234 @@
-/** A Redfish service for one computer system, implemented as a function from request to response (DMTF DSP0266). */
-import type { ReportedOutlet } from './bank.ts';
+/** A Redfish service (DMTF DSP0266) for one machine. It maps requests to responses and has no socket of its own. */
+import { randomBytes } from 'node:crypto';
+import type { OutletBank } from './bank.ts';
+import { labNowMs } from './clock.ts';
 import type { OutletCommand } from './command.ts';
+import type { PduEventSource } from './event-log.ts';
+import { isFields } from './fields.ts';
+import type { RedfishConfig, RedfishUser } from './redfish-config.ts';
+import {
+  REDFISH_RESET,
+  REDFISH_ROOT,
+  REDFISH_SESSIONS,
+  REDFISH_SYSTEMS,
+  type RedfishInventory,
+  redfishResource,
+} from './redfish-resources.ts';
+import { REDFISH_VENDORS, type RedfishMessage } from './redfish-vendors.ts';
 
-const ROOT = '/redfish/v1';
-const SYSTEM = `${ROOT}/Systems/1`;
-const RESET = `${SYSTEM}/Actions/ComputerSystem.Reset`;
-const SESSIONS = `${ROOT}/SessionService/Sessions`;
+/** The monitor of the most recent reset task. The service keeps no older tasks. */
+const TASK_MONITOR = `${REDFISH_ROOT}/TaskService/TaskMonitors/1`;
 
 /** Maps each reset type to an outlet command. Reset types that require power have no effect while the system is off. */
-const RESETS: Readonly<Record<string, OutletCommand>> = {
-  On: 'on',
-  ForceOn: 'on',
-  ForceOff: 'off',
-  GracefulShutdown: 'off',
-  ForceRestart: 'reboot',
-  GracefulRestart: 'reboot',
-  PowerCycle: 'reboot',
-};
+const RESETS: ReadonlyMap<string, OutletCommand> = new Map([
+  ['On', 'on'],
+  ['ForceOn', 'on'],
+  ['ForceOff', 'off'],
+  ['GracefulShutdown', 'off'],
+  ['ForceRestart', 'reboot'],
+  ['GracefulRestart', 'reboot'],
+  ['PowerCycle', 'reboot'],
+]);
 
-export type RedfishAsked = {
+export type RedfishRequest = {
   readonly method: string;
   readonly path: string;
   readonly body: unknown;
-  /** Whether the request carries valid credentials. */
-  readonly isKnown: boolean;
+  /** The credentials of HTTP Basic authentication. */
+  readonly login: { readonly name: string; readonly password: string } | undefined;
+  /** The value of the `X-Auth-Token` header. */
+  readonly token: string | undefined;
+  readonly peer: { readonly address: string; readonly port: number };
 };
 
-export type RedfishView = {
-  readonly name: string;
-  readonly system: ReportedOutlet;
-  /** Issues a power command. Returns false if it is refused. */
-  readonly order: (command: OutletCommand) => boolean;
-  /** Opens a session and returns its token, or undefined if the login fails. */
-  readonly logIn: (user: string, password: string) => string | undefined;
-  readonly logOut: (token: string) => boolean;
-};
-
-type RedfishAnswer = {
+export type RedfishResponse = {
   readonly status: number;
   readonly body?: object;
   readonly headers?: Readonly<Record<string, string>>;
+  /** Whether the request reached the power button. The `loseAnswers` fault drops only such responses. */
+  readonly isPowerCommand?: boolean;
 };
 
-export function answerRedfish(asked: RedfishAsked, view: RedfishView): RedfishAnswer {
-  const path = asked.path.length > 1 ? asked.path.replace(/\/+$/, '') : asked.path;
-  if (path === '/redfish') return { status: 200, body: { v1: `${ROOT}/` } };
-  if (path === ROOT) return get(asked, root(view));
-  if (path === SESSIONS && asked.method === 'POST') return logIn(asked.body, view);
-  if (!asked.isKnown) {
-    return {
-      ...error(
-        401,
-        'Base.1.8.NoValidSession',
-        'A valid session or valid credentials are required.',
-      ),
-      headers: { 'WWW-Authenticate': 'Basic realm="Redfish"' },
+const UNAUTHORIZED: RedfishResponse = {
+  ...error(401, 'NoValidSession', 'A valid session or valid credentials are required.'),
+  headers: { 'WWW-Authenticate': 'Basic realm="Redfish"' },
+};
+const WRONG_METHOD = error(405, 'OperationNotAllowed', 'The resource does not allow this method.');
+const NOT_FOUND = error(404, 'ResourceMissingAtURI', 'There is no resource at this URI.');
+
+/** The service of one BMC, with its sessions and its cached power state. */
+export class RedfishService {
+  readonly #config: RedfishConfig;
+  readonly #bank: OutletBank;
+  readonly #inventory: RedfishInventory;
+  /** Maps each session token to its user. */
+  readonly #sessions = new Map<string, RedfishUser>();
+  #cached = { state: '', expiresAtMs: 0 };
+
+  /** The bank has one outlet, which acts as the machine's power button. */
+  constructor(config: RedfishConfig, bank: OutletBank) {
+    const vendor = REDFISH_VENDORS[config.vendor];
+    const unused = Array.from({ length: config.systems - 1 }, (_, index) => String(index + 2));
+    this.#config = config;
+    this.#bank = bank;
+    this.#inventory = {
+      name: config.name,
+      vendor,
+      systemIds: [vendor.systemId, ...unused],
+      resetTypes: [...RESETS.keys()],
+      powerState: () => this.#powerState(),
     };
   }
-  if (path.startsWith(`${SESSIONS}/`) && asked.method === 'DELETE') {
-    return view.logOut(path.slice(SESSIONS.length + 1)) ? { status: 204 } : missing(path);
+
+  get sessions(): number {
+    return this.#sessions.size;
   }
-  if (path === RESET) return reset(asked, view);
-  const body = resource(path, view);
-  return body === undefined ? missing(path) : get(asked, body);
-}
 
-function resource(path: string, { name, system }: RedfishView): object | undefined {
-  switch (path) {
-    case `${ROOT}/Systems`:
-      return collection(path, '#ComputerSystemCollection.ComputerSystemCollection', [SYSTEM]);
-    case `${ROOT}/Chassis`:
-      return collection(path, '#ChassisCollection.ChassisCollection', []);
-    case `${ROOT}/Managers`:
-      return collection(path, '#ManagerCollection.ManagerCollection', []);
-    case SYSTEM:
-      return {
-        '@odata.id': SYSTEM,
-        '@odata.type': '#ComputerSystem.v1_13_0.ComputerSystem',
-        Id: '1',
-        Name: system.name,
-        HostName: system.name,
-        SystemType: 'Physical',
-        Manufacturer: 'Holdfast',
-        Model: `simulated behind ${name}`,
-        PowerState: powerState(system),
-        Status: { State: 'Enabled', Health: 'OK' },
-        Actions: {
-          '#ComputerSystem.Reset': {
-            target: RESET,
-            'ResetType@Redfish.AllowableValues': Object.keys(RESETS),
-          },
-        },
-      };
-    default:
-      return undefined;
+  respond(request: RedfishRequest): RedfishResponse {
+    const { vendor } = this.#inventory;
+    const path = request.path.replace(/\/$/, '');
+    if (vendor.trailingSlash === 'redirect' && path === request.path)
+      return { status: 308, headers: { Location: `${path}/` } };
+    if (path === '/redfish') return { status: 200, body: { v1: `${REDFISH_ROOT}/` } };
+    if (path === REDFISH_ROOT) return this.#read(path, request);
+    if (this.#bank.faults.busy) return messageResponse(vendor.sessionLimit);
+    if (path === REDFISH_SESSIONS && request.method === 'POST') return this.#logIn(request);
+    const user = this.#authenticate(request);
+    if (user === undefined) return UNAUTHORIZED;
+    if (path.startsWith(`${REDFISH_SESSIONS}/`) && request.method === 'DELETE')
+      return this.#logOut(path.slice(REDFISH_SESSIONS.length + 1), request);
+    return path.endsWith(REDFISH_RESET)
+      ? this.#reset(path, request, user)
+      : this.#read(path, request);
   }
-}
 
-function powerState({ power, isPending }: ReportedOutlet): string {
-  if (power === 'on') return isPending ? 'PoweringOff' : 'On';
-  return isPending ? 'PoweringOn' : 'Off';
-}
+  #read(path: string, { method }: RedfishRequest): RedfishResponse {
+    if (path === TASK_MONITOR && this.#config.tasks) return this.#task();
+    const body = redfishResource(path, this.#inventory);
+    if (body === undefined) return NOT_FOUND;
+    return method === 'GET' ? { status: 200, body } : WRONG_METHOD;
+  }
 
-function reset({ method, body }: RedfishAsked, view: RedfishView): RedfishAnswer {
-  if (method !== 'POST') return wrongMethod();
-  const kind = fieldOf(body, 'ResetType');
-  const command = kind === undefined ? undefined : RESETS[kind];
-  if (command === undefined) {
-    return error(
-      400,
-      'Base.1.8.ActionParameterNotSupported',
-      `ResetType must be one of ${Object.keys(RESETS).join(', ')}.`,
+  #reset(path: string, request: RedfishRequest, user: RedfishUser): RedfishResponse {
+    const { systemIds, resetTypes } = this.#inventory;
+    const system = systemIds.findIndex((id) => path === `${REDFISH_SYSTEMS}/${id}${REDFISH_RESET}`);
+    if (system < 0) return NOT_FOUND;
+    if (request.method !== 'POST') return WRONG_METHOD;
+    if (user.readOnly === true)
+      return error(403, 'InsufficientPrivilege', 'The account may not switch the power.');
+    const command = RESETS.get(textOf(request.body, 'ResetType'));
+    if (command === undefined)
+      return error(
+        400,
+        'ActionParameterNotSupported',
+        `ResetType must be one of ${resetTypes.join(', ')}.`,
+      );
+    return system === 0 ? this.#switch(command, sourceOf(request, user.name)) : { status: 204 };
+  }
+
+  #switch(command: OutletCommand, by: PduEventSource): RedfishResponse {
+    const { busy, sameState, success } = this.#inventory.vendor;
+    if (this.#bank.takeBusy()) return messageResponse(busy);
+    if (sameState !== undefined && this.#bank.outlets[0]?.power === command)
+      return messageResponse(sameState);
+    const isRefused = this.#bank.order(1, command, by) === 'refused';
+    const accepted = success === undefined ? { status: 204 } : messageResponse(success);
+    const immediate = isRefused
+      ? error(500, 'InternalError', 'The power control failed.')
+      : accepted;
+    return { ...(this.#config.tasks ? runningTask() : immediate), isPowerCommand: true };
+  }
+
+  /** A task monitor returns 202 while the task runs, and then the result of the operation. */
+  #task(): RedfishResponse {
+    if (this.#bank.faults.refuse) return error(500, 'InternalError', 'The power control failed.');
+    return this.#bank.outlets[0]?.isPending === true ? runningTask() : { status: 204 };
+  }
+
+  #powerState(): string {
+    const nowMs = labNowMs();
+    if (nowMs < this.#cached.expiresAtMs) return this.#cached.state;
+    const [shown] = this.#bank.shown();
+    const [steady, changing] =
+      shown?.power === 'on' ? ['On', 'PoweringOff'] : ['Off', 'PoweringOn'];
+    const isChanging = shown?.isPending === true && this.#bank.outlets[0]?.ordered !== shown.power;
+    const state = isChanging ? changing : steady;
+    this.#cached = { state, expiresAtMs: nowMs + this.#config.cacheMs };
+    return state;
+  }
+
+  #authenticate(request: RedfishRequest): RedfishUser | undefined {
+    const { token, login } = request;
+    if (token !== undefined) return this.#sessions.get(token);
+    return login === undefined
+      ? undefined
+      : this.#checkPassword(login.name, login.password, request);
+  }
+
+  #checkPassword(name: string, password: string, request: RedfishRequest): RedfishUser | undefined {
+    const user = this.#config.users.find(
+      (each) => each.name === name && each.password === password,
     );
+    if (user === undefined)
+      this.#bank.log.add({ kind: 'session', what: 'denied', user: name }, sourceOf(request, name));
+    return user;
   }
-  if (view.order(command)) return { status: 204 };
-  return error(
-    503,
-    'Base.1.8.ServiceTemporarilyUnavailable',
-    'The system cannot accept this request at this time.',
-  );
-}
 
-function logIn(body: unknown, view: RedfishView): RedfishAnswer {
-  const user = fieldOf(body, 'UserName');
-  const password = fieldOf(body, 'Password');
-  const token =
-    user === undefined || password === undefined ? undefined : view.logIn(user, password);
-  if (token === undefined || user === undefined) {
-    return error(401, 'Base.1.8.NoValidSession', 'The user name or password is incorrect.');
+  #logIn(request: RedfishRequest): RedfishResponse {
+    const name = textOf(request.body, 'UserName');
+    const user = this.#checkPassword(name, textOf(request.body, 'Password'), request);
+    if (user === undefined) return UNAUTHORIZED;
+    const isFull = this.#sessions.size >= this.#config.sessions;
+    const what = isFull ? 'busy' : 'opened';
+    this.#bank.log.add({ kind: 'session', what, user: name }, sourceOf(request, name));
+    if (isFull) return messageResponse(this.#inventory.vendor.sessionLimit);
+    const token = randomBytes(16).toString('hex');
+    this.#sessions.set(token, user);
+    const location = `${REDFISH_SESSIONS}/${token}`;
+    return {
+      status: 201,
+      headers: { 'X-Auth-Token': token, Location: location },
+      body: {
+        '@odata.id': location,
+        '@odata.type': '#Session.v1_3_0.Session',
+        Id: token,
+        Name: 'Session',
+        UserName: name,
+      },
+    };
   }
-  const place = `${SESSIONS}/${token}`;
+
+  #logOut(token: string, request: RedfishRequest): RedfishResponse {
+    const user = this.#sessions.get(token)?.name;
+    if (user === undefined) return NOT_FOUND;
+    this.#sessions.delete(token);
+    this.#bank.log.add({ kind: 'session', what: 'closed', user }, sourceOf(request, user));
+    return { status: 204 };
+  }
+}
+
+function runningTask(): RedfishResponse {
   return {
-    status: 201,
-    headers: { 'X-Auth-Token': token, Location: place },
-    body: {
-      '@odata.id': place,
-      '@odata.type': '#Session.v1_3_0.Session',
-      Id: token,
-      Name: 'Session',
-      UserName: user,
-    },
+    status: 202,
+    headers: { Location: TASK_MONITOR },
+    body: { '@odata.type': '#Task.v1_4_3.Task', Id: '1', Name: 'Reset', TaskState: 'Running' },
   };
 }
 
-function root({ name }: RedfishView): object {
-  return {
-    '@odata.id': `${ROOT}/`,
-    '@odata.type': '#ServiceRoot.v1_5_0.ServiceRoot',
-    Id: 'RootService',
-    Name: name,
-    RedfishVersion: '1.8.0',
-    Systems: { '@odata.id': `${ROOT}/Systems` },
-    Chassis: { '@odata.id': `${ROOT}/Chassis` },
-    Managers: { '@odata.id': `${ROOT}/Managers` },
-    Links: { Sessions: { '@odata.id': SESSIONS } },
-  };
+function sourceOf({ peer }: RedfishRequest, user: string): PduEventSource {
+  return { kind: 'redfish', ...peer, user };
 }
 
-function collection(path: string, type: string, members: readonly string[]): object {
-  return {
-    '@odata.id': path,
-    '@odata.type': type,
-    Name: path.slice(ROOT.length + 1),
-    'Members@odata.count': members.length,
-    Members: members.map((member) => ({ '@odata.id': member })),
-  };
+function error(status: number, key: string, text: string): RedfishResponse {
+  return messageResponse({ status, id: `Base.1.8.${key}`, text });
 }
 
-function get({ method }: RedfishAsked, body: object): RedfishAnswer {
-  return method === 'GET' ? { status: 200, body } : wrongMethod();
+function messageResponse({ status, id, text }: RedfishMessage): RedfishResponse {
+  const info = [{ '@odata.type': '#Message.v1_0_8.Message', MessageId: id, Message: text }];
+  return { status, body: { error: { code: id, message: text, '@Message.ExtendedInfo': info } } };
 }
 
-function wrongMethod(): RedfishAnswer {
-  return error(
-    405,
-    'Base.1.8.OperationNotAllowed',
-    'This operation is not allowed on this resource.',
-  );
-}
-
-function missing(path: string): RedfishAnswer {
-  return error(404, 'Base.1.8.ResourceMissingAtURI', `The resource at ${path} was not found.`);
-}
-
-function error(status: number, code: string, message: string): RedfishAnswer {
-  const info = [{ '@odata.type': '#Message.v1_0_8.Message', MessageId: code, Message: message }];
-  return { status, body: { error: { code, message, '@Message.ExtendedInfo': info } } };
-}
-
-function fieldOf(body: unknown, field: string): string | undefined {
-  if (typeof body !== 'object' || body === null) return undefined;
-  const value = (body as Record<string, unknown>)[field];
-  return typeof value === 'string' ? value : undefined;
+function textOf(body: unknown, field: string): string {
+  const value = isFields(body) ? body[field] : undefined;
+  return typeof value === 'string' ? value : '';
 }

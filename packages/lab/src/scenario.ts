@@ -6,7 +6,7 @@ import { fail, ok, parseDuration, type Result } from '@holdfast/base';
 import { type DeviceKind, findDeviceKind } from './faces.ts';
 import { NO_DEVICE_FAULTS, readDeviceFaults } from './faults.ts';
 import * as field from './fields.ts';
-import type { MachineConfig } from './machine.ts';
+import { type MachineConfig, SUPPLY_CONDITIONS, type SupplyCondition } from './machine.ts';
 
 export type DeviceConfig = {
   readonly name: string;
@@ -32,6 +32,12 @@ export type ScriptStep = { readonly afterMs: number } & (
       readonly device: string;
       readonly outlet: number;
       readonly command: 'on' | 'off' | 'reboot';
+    }
+  | {
+      readonly kind: 'supply';
+      readonly device: string;
+      readonly outlet: number;
+      readonly condition: SupplyCondition;
     }
   | { readonly kind: 'press'; readonly machine: string; readonly button: 'on' | 'off' | 'reset' }
 );
@@ -138,6 +144,8 @@ function readDevice(value: unknown, place: string): Result<DeviceConfig, string>
   const driven = drivenFields(kind.value);
   const read = field.readFields(value, place, { ...COMMON, ...driven, ...kind.value.fields });
   if (!read.ok) return read;
+  const conflict = kind.value.findConflict?.(read.value);
+  if (conflict !== undefined) return fail(`${place}: ${conflict}`);
   const { name, address, port, poweredBy, machine, feeds, on } = read.value;
   return ok({
     name: String(name),
@@ -175,6 +183,7 @@ function readStep(value: unknown, place: string): Result<ScriptStep, string> {
     fault: { check: field.anyField, default: undefined },
     outlet: { check: field.integerField(1, 1024), default: undefined },
     switch: { check: field.oneOfField('on', 'off', 'reboot'), default: undefined },
+    supply: { check: field.oneOfField(...SUPPLY_CONDITIONS), default: undefined },
     machine: { check: field.nameField, default: undefined },
     press: { check: field.oneOfField('on', 'off', 'reset'), default: undefined },
   });
@@ -182,29 +191,32 @@ function readStep(value: unknown, place: string): Result<ScriptStep, string> {
   const after = parseDuration(String(read.value['after']));
   if (!after.ok) return fail(`${place}: after must be a duration, such as 2s or 500ms`);
   const afterMs: number = after.value;
-  const { device, fault, outlet, machine, switch: command, press } = read.value;
+  const { device, fault, machine, press } = read.value;
   if (device !== undefined && field.isFields(fault)) {
     const faults = readDeviceFaults(NO_DEVICE_FAULTS, fault);
     if (!faults.ok) return fail(`${place}: ${faults.fault}`);
     return ok({ afterMs, kind: 'fault', device: field.textOrEmpty(device), fault });
   }
-  if (device !== undefined && outlet !== undefined && command !== undefined) {
-    return ok({
-      afterMs,
-      kind: 'switch',
-      device: field.textOrEmpty(device),
-      outlet: Number(outlet),
-      // Already validated by `oneOfField` above, as is `press`.
-      command: command as 'on' | 'off' | 'reboot',
-    });
-  }
+  const outletStep = readOutletStep(afterMs, read.value);
+  if (outletStep !== undefined) return ok(outletStep);
   if (machine !== undefined && press !== undefined) {
     const button = press as 'on' | 'off' | 'reset';
     return ok({ afterMs, kind: 'press', machine: field.textOrEmpty(machine), button });
   }
   return fail(
-    `${place} must specify one of these combinations: device and fault; device, outlet and switch; or machine and press`,
+    `${place} must specify one of these combinations: device and fault; device, outlet and switch; device, outlet and supply; or machine and press`,
   );
+}
+
+/** Returns the step that acts on one outlet, or undefined if the validated fields describe no such step. */
+function readOutletStep(afterMs: number, fields: field.Fields): ScriptStep | undefined {
+  const { device, outlet, switch: command, supply } = fields;
+  if (device === undefined || outlet === undefined) return undefined;
+  const target = { afterMs, device: field.textOrEmpty(device), outlet: Number(outlet) };
+  if (command !== undefined)
+    return { ...target, kind: 'switch', command: command as 'on' | 'off' | 'reboot' };
+  if (supply === undefined) return undefined;
+  return { ...target, kind: 'supply', condition: supply as SupplyCondition };
 }
 
 /** Returns an error for the first name that is duplicated or that refers to an undefined machine or device. */

@@ -37,6 +37,8 @@ type SnmpConfig = {
   readonly readCommunity: string;
   readonly writeCommunity: string;
   readonly users: readonly SnmpUser[];
+  /** How long the meters take to show a change, or undefined if the outlets are not metered. */
+  readonly meterLagMs: number | undefined;
 };
 
 /** The datagram being processed. net-snmp completes all checks on one datagram before it reads the next. */
@@ -96,9 +98,7 @@ export async function startSnmpAgent(config: SnmpConfig, bank: OutletBank): Prom
 /** Replaces net-snmp's handlers for all request types. */
 function answerAll(agent: Agent, config: SnmpConfig, bank: OutletBank): void {
   let caller: PduEventSource = { kind: 'hand' };
-  const tree: SnmpTree = makeSnmpTree(
-    pduSnmpObjects({ name: config.name, family: config.family, bank, asker: () => caller }),
-  );
+  const tree: SnmpTree = makeSnmpTree(pduSnmpObjects({ ...config, bank, asker: () => caller }));
   const onRequest = (socket: unknown, peer: Peer, request: SnmpMessage): void => {
     const act = (): void => {
       caller = sourceOf(peer, request);

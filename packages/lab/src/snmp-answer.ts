@@ -108,6 +108,7 @@ function varbindOf({ oid, at }: Found): Varbind {
 
 const TYPES: Readonly<Record<SnmpObject['type'], number>> = {
   integer: snmp.ObjectType.Integer,
+  gauge: snmp.ObjectType.Gauge,
   text: snmp.ObjectType.OctetString,
   oid: snmp.ObjectType.OID,
 };

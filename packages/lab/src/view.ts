@@ -42,8 +42,8 @@ function deviceLines(device: LabStatus['devices'][number]): string[] {
   return [
     `  ${pad(name)} ${kind} ${where}, ${facts.join(', ')}`,
     ...outlets.map(
-      ({ number, name: outlet, power, machine }) =>
-        `    ${String(number).padStart(2)} ${pad(outlet)} ${power.padEnd(4)}${machine === null || machine === outlet ? '' : ` feeds ${machine}`}`,
+      ({ number, name: outlet, power, machine, supply }) =>
+        `    ${String(number).padStart(2)} ${pad(outlet)} ${power.padEnd(4)}${machine === null || machine === outlet ? '' : ` feeds ${machine}`}${supply === 'dead' ? ' (the power supply is dead)' : ''}`,
     ),
   ];
 }
@@ -75,6 +75,8 @@ function fact(event: PduEvent): string {
       return `outlet ${event.outlet} is on`;
     case 'exited':
       return `the machine exited on its own: ${event.how}`;
+    case 'supply':
+      return `the power supply on outlet ${event.outlet} is ${event.condition}`;
     case 'fault':
       return 'faults were injected';
     case 'session':

@@ -2,7 +2,6 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { randomBytes } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -15,63 +14,19 @@ import {
   type PduEvent,
   pduPowerCutOrders,
 } from '@holdfast/lab';
-import { type Bench, bench, drawAddress } from './bench.ts';
+import { bench, drawAddress } from './bench.ts';
 import { COMPUTER, NODE } from './lab.ts';
+import { manager, snmp } from './snmp-manager.ts';
 
 const RPDU = '1.3.6.1.4.1.318.1.1.12';
 const STATE = `${RPDU}.3.5.1.1.4`;
 const COMMAND = `${RPDU}.3.3.1.1.4`;
-
-type Session = {
-  get(
-    oids: string[],
-    done: (error: Error | null, answer: { value: unknown; type: number }[]) => void,
-  ): void;
-  set(variables: object[], done: (error: (Error & { status?: number }) | null) => void): void;
-  close(): void;
-};
-type Manager = {
-  createSession(address: string, community: string, options: object): Session;
-  Version1: number;
-  Version2c: number;
-};
-const snmp = createRequire(import.meta.url)('net-snmp') as Manager;
 
 const TWO = [
   { name: 'haone', command: COMPUTER },
   { name: 'hatwo', command: COMPUTER },
 ];
 const PDU = { name: 'pdu', kind: 'snmp', port: 1161, feeds: ['haone', 'hatwo'], on: false };
-
-function manager(made: Bench, community: string, version: number) {
-  const session = snmp.createSession(made.address, community, {
-    port: 1161,
-    version,
-    timeout: 400,
-    retries: 0,
-  });
-  return {
-    close: () => {
-      session.close();
-    },
-    get: (oid: string) =>
-      new Promise<string>((resolve) => {
-        session.get([oid], (error, answer) => {
-          resolve(
-            error === null
-              ? String(answer[0]?.value)
-              : `error: ${error.message.split(':')[0] ?? ''}`,
-          );
-        });
-      }),
-    set: (oid: string, value: number, type = 2) =>
-      new Promise<string>((resolve) => {
-        session.set([{ oid, type, value: type === 2 ? value : String(value) }], (error) => {
-          resolve(error === null ? 'ok' : `error: ${error.message.split(':')[0] ?? ''}`);
-        });
-      }),
-  };
-}
 
 void t.test('an outlet switches a whole computer on and off', async (t) => {
   const made = await bench(TWO, [PDU]);

@@ -209,6 +209,16 @@ void t.test('the plugs in the CIB are compared with the wiring', (t) => {
       found: 'crossed-plug haone,crossed-plug hatwo',
     },
     {
+      why: 'two Redfish systems at one address',
+      crm: ['haone', 'hatwo']
+        .map(
+          (node) =>
+            `primitive bmc-${node} stonith:fence-redfish params ip=203.0.113.1 systems_uri=/s/${node} pcmk_host_list=${node}\n`,
+        )
+        .join(''),
+      found: 'bmc-only haone,bmc-only hatwo',
+    },
+    {
       why: 'one BMC for both nodes',
       crm: `${PDU}primitive ipmi stonith:fence_ipmilan params ip=203.0.113.1 pcmk_host_list="haone hatwo"`,
       found: 'crossed-plug hatwo',

@@ -84,3 +84,13 @@ export function fenceDeviceParametersFor(device: FenceDevice, target: NodeName):
 export function fenceAgentDelayMs({ parameters }: FenceDevice): Milliseconds {
   return parseDurationLeniently(parameters['delay']) ?? milliseconds(0);
 }
+
+/** Returns whether two Redfish devices name different systems or service roots, and thus separate machines. */
+export function haveDifferentRedfishSystems(one: FenceDevice, other: FenceDevice): boolean {
+  return ['systems', 'redfish'].some((prefix) => {
+    const [first, second] = [one, other].map(({ parameters }) =>
+      (parameters[`${prefix}_uri`] ?? parameters[`${prefix}-uri`] ?? '').replace(/\/$/, ''),
+    );
+    return first !== '' && second !== '' && first !== second;
+  });
+}

@@ -8,6 +8,7 @@ export {
   fenceDeviceTimeoutMs,
   fenceDeviceParametersFor,
   fenceDeviceTries,
+  haveDifferentRedfishSystems,
 } from './device.ts';
 export {
   fenceDeviceFallsBackToStatus,

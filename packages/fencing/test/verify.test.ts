@@ -218,6 +218,8 @@ void t.test('a BMC or outlet shared by two nodes is reported, even across device
     agent,
     parameters: { pcmk_host_list: host, ip: '198.51.100.21', ...more },
   });
+  const redfish = (id: string, host: string, system?: string): Device =>
+    board(id, host, system === undefined ? {} : { systems_uri: system }, 'fence-redfish');
   const outlet = (id: string, map: string, ip = '198.51.100.9'): Device => ({
     id,
     agent: 'fence-pdu',
@@ -233,6 +235,18 @@ void t.test('a BMC or outlet shared by two nodes is reported, even across device
     [
       'another port',
       [board('x', 'a', { ipport: '6231' }), board('y', 'b', { ipport: '6232' })],
+      undefined,
+    ],
+    ['one Redfish BMC', [redfish('x', 'a'), redfish('y', 'b')], /the BMC of a \(x\)/],
+    ['one Redfish system', [redfish('x', 'a', '/s/1'), redfish('y', 'b', '/s/1/')], /the BMC of a/],
+    ['the only Redfish system', [redfish('x', 'a', '/s/1'), redfish('y', 'b')], /the BMC of a/],
+    ['two Redfish systems', [redfish('x', 'a', '/s/1'), redfish('y', 'b', '/s/2')], undefined],
+    [
+      'two Redfish services behind a proxy',
+      [
+        board('x', 'a', { redfish_uri: '/a' }, 'fence_redfish'),
+        board('y', 'b', { 'redfish-uri': '/b' }, 'fence_redfish'),
+      ],
       undefined,
     ],
     ['two devices for one node', [board('x', 'a'), board('y', 'a')], undefined],

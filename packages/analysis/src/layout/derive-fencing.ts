@@ -1,6 +1,10 @@
 /** Derives the PDUs, BMCs and power cords that the wiring file leaves out from the fence devices in the CIB. */
 import { fail, type NodeName, ok, type Result } from '@holdfast/base';
-import type { FenceDevice, FencingConfig } from '@holdfast/fencing';
+import {
+  type FenceDevice,
+  type FencingConfig,
+  haveDifferentRedfishSystems,
+} from '@holdfast/fencing';
 import { deviceAddress, deviceKindOf, outletsOf, targetsOf } from './fence-devices.ts';
 import { addPart, changePart, type LayoutDraft } from './draft.ts';
 import { newPart, ownerOf, type Part, partsOf, supplyName, type WiringError } from './model.ts';
@@ -39,7 +43,7 @@ function namedPart(draft: LayoutDraft, { id }: FenceDevice): Part | undefined {
   return partsOf(draft, 'pdu', 'bmc', 'controller').find(({ name }) => name === id);
 }
 
-/** Returns the part of another fence device that has the same address. */
+/** Returns the part of another fence device that has the same address and does not name another Redfish system. */
 function siblingPart(
   draft: LayoutDraft,
   fencing: FencingConfig,
@@ -47,6 +51,7 @@ function siblingPart(
 ): Part | undefined {
   return fencing.devices
     .filter((each) => deviceAddress(each) === deviceAddress(device))
+    .filter((each) => !haveDifferentRedfishSystems(each, device))
     .flatMap((each) => ownerOf(draft, each) ?? [])[0];
 }
 

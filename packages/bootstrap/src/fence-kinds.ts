@@ -1,6 +1,7 @@
 /** The fencing methods that setup offers, and the fence device that each one configures. */
 import { SECRET_IN_FILE } from '@holdfast/base';
 import { splitWatchdogDisks } from '@holdfast/watchdog';
+import { bmcCertificateParameters, bmcCertificateQuestion } from './bmc-certificate.ts';
 import type { SetupAnswers, SetupQuestion } from './question.ts';
 
 /** A fence device, as passed to `crm configure primitive ID stonith:AGENT params …`. */
@@ -84,8 +85,17 @@ const PDU: FenceKind = {
   caveat: undefined,
 };
 
+function bmcParameters(node: string, answers: SetupAnswers): Readonly<Record<string, string>> {
+  return {
+    pcmk_host_list: node,
+    ip: answers['fence-address'] ?? '',
+    username: answers['fence-user'] ?? '',
+    password: answers['password-file'] ?? '',
+  };
+}
+
 const IPMI: FenceKind = {
-  help: 'the management controller of each host (BMC: iLO, iDRAC, IPMI)',
+  help: 'the management controller (BMC) of each host, over IPMI',
   questions: (node, known) => [
     { option: 'fence-address', text: `BMC address for ${node}` },
     { option: 'fence-user', text: 'BMC user', proposal: known['fence-user'] },
@@ -94,12 +104,7 @@ const IPMI: FenceKind = {
   device: (node, answers) => ({
     id: ownFenceDeviceId(node),
     agent: 'fence-ipmi',
-    parameters: {
-      pcmk_host_list: node,
-      ip: answers['fence-address'] ?? '',
-      username: answers['fence-user'] ?? '',
-      password: answers['password-file'] ?? '',
-    },
+    parameters: bmcParameters(node, answers),
   }),
   isShared: false,
   properties: {},
@@ -108,6 +113,24 @@ const IPMI: FenceKind = {
   isProvable: true,
   caveat:
     'a BMC loses power together with its host; if that matters, add a PDU as a second level (fencing_topology)',
+};
+
+const REDFISH: FenceKind = {
+  ...IPMI,
+  help: 'the management controller (BMC) of each host, over Redfish (iDRAC, iLO, XClarity, OpenBMC)',
+  questions: (node, known) => [
+    { option: 'fence-address', text: `BMC address for ${node}`, check: faultOfHost },
+    bmcCertificateQuestion(known['fence-certificate']),
+    ...IPMI.questions(node, known).filter(({ option }) => option !== 'fence-address'),
+  ],
+  device: (node, answers) => ({
+    id: ownFenceDeviceId(node),
+    agent: 'fence-redfish',
+    parameters: {
+      ...bmcParameters(node, answers),
+      ...bmcCertificateParameters(answers['fence-certificate'] ?? ''),
+    },
+  }),
 };
 
 const MANUAL: FenceKind = {
@@ -183,6 +206,7 @@ const NONE: FenceKind = {
 export const FENCE_KINDS = {
   pdu: PDU,
   ipmi: IPMI,
+  redfish: REDFISH,
   sbd: SBD,
   watchdog: WATCHDOG,
   manual: MANUAL,
@@ -221,13 +245,15 @@ export function answersFromFenceDevice(
   // Our agents can also be configured under the names of their executables.
   switch (agent.replace(/^fence_(holdfast_)?/, 'fence-')) {
     case 'fence-pdu':
-      return {
-        fence: 'pdu',
-        ...(address === undefined ? {} : { 'fence-address': address }),
-        ...(community === undefined ? {} : { 'password-file': community }),
-      };
+      return definedAnswers({ fence: 'pdu', 'fence-address': address, 'password-file': community });
     case 'fence-ipmi':
-      return { fence: 'ipmi', ...(user === undefined ? {} : { 'fence-user': user }) };
+      return definedAnswers({ fence: 'ipmi', 'fence-user': user });
+    case 'fence-redfish':
+      return definedAnswers({
+        fence: 'redfish',
+        'fence-user': user,
+        'fence-certificate': parameters['ssl_ca_file'],
+      });
     case 'fence-sbd':
     case 'external/sbd':
       return {
@@ -241,6 +267,14 @@ export function answersFromFenceDevice(
     default:
       return {};
   }
+}
+
+function definedAnswers(answers: Readonly<Record<string, string | undefined>>): SetupAnswers {
+  return Object.fromEntries(
+    Object.entries(answers).flatMap(([option, answer]) =>
+      answer === undefined ? [] : [[option, answer]],
+    ),
+  );
 }
 
 /** Returns the fencing method of a configured device, or undefined if setup does not create such devices. */
@@ -265,6 +299,12 @@ function faultOfDisks(answer: string, known: string | undefined): string | undef
   return known === undefined || disks.join(',') === known
     ? undefined
     : `the cluster uses ${known} for fencing, and every host must use the same path`;
+}
+
+function faultOfHost(answer: string): string | undefined {
+  return /^([\w.-]+|\[?[\da-f]*:[\da-f]*:[\da-f:.]*\]?)$/i.test(answer)
+    ? undefined
+    : 'enter a host name or an address, without https:// or a port';
 }
 
 function faultOfPlugs(answer: string): string | undefined {

@@ -17,6 +17,8 @@ export type SetupQuestion = {
    * answer.
    */
   readonly isSecret?: boolean;
+  /** The option that names an HTTPS server. If there is no default, the user is shown that server's fingerprint. */
+  readonly certificateOf?: string;
   /** Returns an error message if the answer is invalid, or undefined if it is valid. */
   readonly check?: (answer: string) => string | undefined;
 };

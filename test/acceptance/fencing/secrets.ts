@@ -42,6 +42,7 @@ function lab(): Promise<Bench> {
     [{ name: 'haone' }, { name: 'hatwo' }],
     [
       { name: 'bmc', kind: 'bmc', port: 6230, machine: 'hatwo', users: [bmc], kg: SECRETS.kg },
+      { name: 'redfish', kind: 'redfish', port: 4430, machine: 'hatwo' },
       {
         ...{ name: 'pdu', kind: 'snmp', port: 1161, feeds: FEEDS },
         ...{ writeCommunity: SECRETS.community, users: [{ ...user, auth, priv }] },
@@ -63,6 +64,7 @@ function devices({ address }: Bench): string {
   const bmc = `ip=${address} ipport=6230 username=admin login_timeout=1s ipmi_repeat=200ms`;
   const pdu = `ip=${address} ipport=1161 snmp_timeout=300ms snmp_retries=0`;
   const console = `ip=${address} ipport=2222 username=apc`;
+  const redfish = `ip=${address} ipport=4430 username=admin ssl_insecure=true`;
   const v3 = 'snmp_version=3 username=fencer';
   const { wrong } = SECRETS;
   const rows: readonly [string, string][] = [
@@ -76,6 +78,7 @@ function devices({ address }: Bench): string {
     ['fence_holdfast_pdu', `${pdu} community=${wrong}`],
     ['fence-console', `${console} password=${wrong}`],
     ['fence_holdfast_console', `${console} password=${SECRETS.console} power_timeout=0`],
+    ['fence-redfish', `${redfish} password=${wrong}`],
     ['fence-pdu', `${pdu} community=${SECRETS.community} power_timeout=0`],
     ['fence-ipmi', `${bmc} password=${SECRETS.bmc} hexadecimal_kg=${HEX_KG}`],
   ];

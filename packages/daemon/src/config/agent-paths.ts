@@ -24,6 +24,7 @@ const PLUGINS = [
   'kine',
   'volume',
   'fence-ipmi',
+  'fence-redfish',
   'fence-pdu',
   'fence-console',
   'fence-ssh',

@@ -44,15 +44,21 @@ export async function testFenceLogin(
   return [`${id} failed its test (see above); crm cluster join tests it again from the next node`];
 }
 
-function correctingCommands({ id, parameters }: FenceDeviceSetup, node: string): readonly string[] {
+function correctingCommands(
+  { id, agent, parameters }: FenceDeviceSetup,
+  node: string,
+): readonly string[] {
   const placeholders: Readonly<Record<string, string>> = {
     ip: 'ADDRESS',
     username: 'USER',
     password: 'PASSWORD',
     community: 'COMMUNITY',
     pcmk_host_map: `${node}:OUTLET`,
+    ssl_fingerprint: 'FINGERPRINT',
+    ssl_ca_file: 'FILE',
+    systems_uri: 'PATH',
   };
   return Object.entries(placeholders)
-    .filter(([name]) => name in parameters)
+    .filter(([name]) => name in parameters || (name === 'systems_uri' && agent === 'fence-redfish'))
     .map(([name, value]) => `crm resource param ${id} set ${name} ${value}`);
 }

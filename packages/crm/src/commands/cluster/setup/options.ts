@@ -22,7 +22,7 @@ export const NODE_OPTIONS = [
   },
   {
     name: '--fence',
-    value: { name: 'KIND', kind: ['pdu', 'ipmi', 'sbd', 'watchdog', 'manual', 'none'] },
+    value: { name: 'KIND', kind: ['pdu', 'ipmi', 'redfish', 'sbd', 'watchdog', 'manual', 'none'] },
     help: 'fencing method for this host',
   },
   {
@@ -39,6 +39,11 @@ export const NODE_OPTIONS = [
     name: '--fence-user',
     value: { name: 'USER', kind: 'text' },
     help: 'user name for the fence device',
+  },
+  {
+    name: '--fence-certificate',
+    value: { name: 'TRUST', kind: 'file' },
+    help: "SHA-256 fingerprint of a Redfish BMC's certificate, path of a CA file, or insecure",
   },
   {
     name: '--fence-disk',
@@ -60,6 +65,7 @@ export type NodeOptionsInput = {
   readonly fenceAddress: string | undefined;
   readonly fencePlug: string | undefined;
   readonly fenceUser: string | undefined;
+  readonly fenceCertificate: string | undefined;
   readonly fenceDisk: readonly string[];
   readonly passwordFile: string | undefined;
 };
@@ -77,6 +83,7 @@ export async function givenSetupAnswers(
     'fence-address': input.fenceAddress,
     'fence-plug': input.fencePlug,
     'fence-user': input.fenceUser,
+    'fence-certificate': input.fenceCertificate,
   };
   const answers = Object.fromEntries(
     Object.entries(given).flatMap(([option, answer]) =>

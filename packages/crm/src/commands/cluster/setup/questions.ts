@@ -11,6 +11,7 @@ import {
   type SetupQuestion,
 } from '@holdfast/bootstrap';
 import type { CrmShell } from '../../../core/shell.ts';
+import { readPresentedFingerprint } from '../../../host/presented-certificate.ts';
 
 type QuestionsFor = (answers: SetupAnswers) => readonly SetupQuestion[];
 
@@ -32,12 +33,15 @@ export async function askSetupQuestions(
     return answer === undefined ? [] : (checkSetupAnswer(question, answer) ?? []);
   });
   if (faults.length > 0) return fail(faults);
-  if (shell.io.ask === undefined) return unattended(questionsFor, given);
+  if (shell.io.ask === undefined) return unattended(shell, questionsFor, given);
   let answers = given;
   for (;;) {
     const next = questionsFor(answers).find(({ option }) => answers[option] === undefined);
     if (next === undefined) return ok(answers);
-    const answer = next.isSettled === true ? next.proposal : await askOne(shell, next);
+    const answer =
+      next.isSettled === true
+        ? next.proposal
+        : await askOne(shell, await withPresentedCertificate(shell, next, answers));
     if (answer === undefined) return fail([GIVEN_UP]);
     answers = { ...answers, [next.option]: answer };
   }
@@ -55,12 +59,15 @@ function unusedOptions(
     .map((option) => `--${option} does not apply to --fence ${given['fence'] ?? ''}`);
 }
 
-function unattended(
+async function unattended(
+  shell: CrmShell,
   questionsFor: QuestionsFor,
   given: SetupAnswers,
-): Result<SetupAnswers, readonly string[]> {
+): Promise<Result<SetupAnswers, readonly string[]>> {
   const { answers, missing } = answerSetupUnattended(questionsFor, given);
   if (missing.length === 0) return ok(answers);
+  // The fingerprint is only shown. Without a terminal, the user cannot confirm it.
+  for (const question of missing) await withPresentedCertificate(shell, question, answers);
   return fail([
     'cannot prompt without a terminal; specify these options:',
     ...missing.map(({ option, text, choices }) => {
@@ -68,6 +75,25 @@ function unattended(
       return `  --${option}: ${text}${words}`;
     }),
   ]);
+}
+
+/** If the question is about a server's certificate, prints its fingerprint and makes that the default answer. */
+async function withPresentedCertificate(
+  shell: CrmShell,
+  question: SetupQuestion,
+  answers: SetupAnswers,
+): Promise<SetupQuestion> {
+  const host = answers[question.certificateOf ?? ''];
+  if (host === undefined || question.proposal !== undefined) return question;
+  const presented = await readPresentedFingerprint(host);
+  if (!presented.ok) {
+    shell.io.err(`WARNING: the certificate of ${host} cannot be read: ${presented.fault}\n`);
+    return question;
+  }
+  shell.io.err(
+    `${host} presents a certificate with this SHA-256 fingerprint:\n  ${presented.value}\nCompare it with the fingerprint that the device's own console shows before you accept it.\n`,
+  );
+  return { ...question, proposal: presented.value };
 }
 
 /** Prompts until the answer is valid. Returns undefined if the user cancels. */

@@ -93,6 +93,7 @@ const JOIN: JoinInput = {
   fenceAddress: undefined,
   fencePlug: undefined,
   fenceUser: undefined,
+  fenceCertificate: undefined,
   fenceDisk: [],
   passwordFile: undefined,
   replace: undefined,

@@ -24,6 +24,7 @@ const NOTHING_GIVEN = {
   fenceAddress: undefined,
   fencePlug: undefined,
   fenceUser: undefined,
+  fenceCertificate: undefined,
   fenceDisk: [],
   passwordFile: undefined,
 };

@@ -1,0 +1,175 @@
+/** Tests certificate verification and malformed responses against an HTTPS server on the loopback interface. */
+import { X509Certificate } from 'node:crypto';
+import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
+import { createServer as createHttpServer, type RequestListener, type Server } from 'node:http';
+import { createServer } from 'node:https';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import { wallClockNow } from '@holdfast/base';
+import { eventually } from '@holdfast/base/test/eventually.js';
+import { type CertificateWithKey, makeCertificate } from '@holdfast/certificates';
+import t, { type Test } from 'tap';
+import { runRedfishAgent } from './run.ts';
+
+const ADDRESS = '127.0.0.1';
+const DAY_MS = 86_400_000;
+const SYSTEM = JSON.stringify({
+  '@odata.type': '#ComputerSystem.v1_5_0.ComputerSystem',
+  PowerState: 'Off',
+});
+
+const authority = makeCertificate(
+  { commonName: 'CA', days: 30, isAuthority: true },
+  wallClockNow(),
+);
+
+function signedCertificate(ipv4Address = ADDRESS, ageDays = 0): CertificateWithKey {
+  const issuer = { commonName: 'CA', key: authority.key };
+  return makeCertificate(
+    { commonName: 'bmc', days: 2, issuer, ipv4Address },
+    wallClockNow() - ageDays * DAY_MS,
+  );
+}
+
+function fingerprintOf({ cert }: CertificateWithKey): string {
+  return new X509Certificate(cert).fingerprint256;
+}
+
+/** Starts the server, and returns the parameters of a status query and the headers of the requests so far. */
+async function listen(t: Test, server: Server) {
+  const requests: object[] = [];
+  server.on('request', ({ headers }: { headers: object }) => requests.push(headers));
+  await once(server.listen(0, ADDRESS), 'listening');
+  t.teardown(() => {
+    server.close().closeAllConnections();
+  });
+  const ipport = String((server.address() as AddressInfo).port);
+  return { requests, given: { action: 'status', ip: ADDRESS, ipport, systems_uri: '/s' } };
+}
+
+void t.test('the password is sent only after the certificate has been verified', async (t) => {
+  const [valid, expired, misnamed] = [
+    signedCertificate(),
+    signedCertificate(ADDRESS, 9),
+    signedCertificate('127.0.0.2'),
+  ];
+  const selfSigned = makeCertificate(
+    { commonName: 'bmc', days: 2, ipv4Address: ADDRESS },
+    wallClockNow(),
+  );
+  const caFile = { ssl_ca_file: join(t.testdir(), 'ca.pem') };
+  writeFileSync(caFile.ssl_ca_file, authority.cert);
+  const bare = fingerprintOf(valid).replaceAll(':', '').toLowerCase();
+  const rows: readonly (readonly [
+    string,
+    CertificateWithKey,
+    Readonly<Record<string, string>>,
+    RegExp?,
+  ])[] = [
+    ['a CA file', valid, caFile],
+    ['a fingerprint without colons', valid, { ssl_fingerprint: bare }],
+    [
+      'the second fingerprint, although expired',
+      expired,
+      { ssl_fingerprint: `${bare},${fingerprintOf(expired)}` },
+    ],
+    ['no verification', selfSigned, { ssl_insecure: 'true' }],
+    ['no trust setting', selfSigned, {}, /is not trusted/],
+    [
+      'another certificate',
+      selfSigned,
+      { ssl_fingerprint: bare },
+      /does not match ssl_fingerprint/,
+    ],
+    [
+      "the issuer's fingerprint",
+      valid,
+      { ssl_fingerprint: fingerprintOf(authority) },
+      /does not match/,
+    ],
+    ['another issuer', selfSigned, caFile, /cannot be verified with/],
+    ['another address', misnamed, caFile, /set ip to a name or address that the certificate lists/],
+    ['an expired certificate', expired, caFile, /CERT_HAS_EXPIRED/],
+  ];
+  for (const [why, certificate, trust, error] of rows) {
+    const { requests, given } = await listen(
+      t,
+      createServer(certificate, (_request, response) => response.end(SYSTEM)),
+    );
+    const result = await runRedfishAgent({ ...given, ...trust });
+    t.match(result, error === undefined ? { code: 2 } : { code: 1, output: error }, why);
+    t.equal(requests.length, error === undefined ? 1 : 0, why);
+    if (error === undefined)
+      t.match(requests[0], {
+        accept: 'application/json',
+        'odata-version': '4.0',
+        connection: 'close',
+      });
+    else t.match(result.output, fingerprintOf(certificate), 'the error shows the fingerprint');
+  }
+});
+
+void t.test('a malformed response is an error', async (t) => {
+  const certificate = signedCertificate();
+  const other = await listen(
+    t,
+    createServer(certificate, (_request, response) => response.end(SYSTEM)),
+  );
+  const location = `https://${ADDRESS}:${other.given.ipport}/s`;
+  const rows: readonly (readonly [string, RequestListener, RegExp])[] = [
+    ['a login page', (_request, response) => response.end('<html>Off</html>'), /not a JSON object/],
+    ['an empty body', (_request, response) => response.end(), /not a JSON object/],
+    [
+      'a large body',
+      (_request, response) => response.end(SYSTEM + ' '.repeat(2 ** 21)),
+      /limit of 1 MiB/,
+    ],
+    [
+      'a redirect',
+      (_request, response) => response.writeHead(302, { location }).end(),
+      /only to the configured/,
+    ],
+    [
+      'a cached body',
+      (_request, response) => response.setHeader('Age', 9).end(SYSTEM),
+      /from a cache/,
+    ],
+    [
+      'a truncated body',
+      (_request, response) =>
+        response.setHeader('Content-Length', 999).write(SYSTEM, () => response.destroy()),
+      /no response/,
+    ],
+    ['a body without an end', (_request, response) => response.write(SYSTEM), /timed out/],
+    [
+      'a byte order mark is accepted',
+      (_request, response) => response.end(`\uFEFF${SYSTEM}`),
+      /Status: OFF/,
+    ],
+  ];
+  for (const [why, listener, output] of rows) {
+    const { given } = await listen(t, createServer(certificate, listener));
+    const timeout = /timed out|no response/.test(output.source) ? { shell_timeout: '200ms' } : {};
+    t.match(await runRedfishAgent({ ...given, ...timeout, ssl_insecure: '1' }), { output }, why);
+  }
+  t.same(other.requests, [], 'the target of the redirect received nothing');
+  const plain = await listen(t, createHttpServer());
+  t.match(await runRedfishAgent(plain.given), {
+    code: 1,
+    output: /check that ipport is the HTTPS port/,
+  });
+});
+
+void t.test('a canceled action closes its connection and sends nothing more', async (t) => {
+  const { requests, given } = await listen(t, createServer(signedCertificate()));
+  const controller = new AbortController();
+  const running = runRedfishAgent(
+    { ...given, action: 'off', ssl_insecure: '1', shell_timeout: '1h' },
+    controller.signal,
+  );
+  await eventually('the first request arrives', () => requests.length > 0);
+  controller.abort();
+  t.match(await running, { code: 1 });
+  t.equal(requests.length, 1);
+});

@@ -1,9 +1,6 @@
 /** The agent's parameters. Those that `fence_redfish` also has use the same names. */
 import type { FenceContext } from '@holdfast/agent';
 
-/** A SHA-256 fingerprint: 32 bytes in hexadecimal, with or without colons. */
-const FINGERPRINT = '([0-9A-Fa-f]{2}:?){32}';
-
 export const REDFISH_PARAMETERS = {
   ip: {
     type: 'string',
@@ -37,7 +34,6 @@ export const REDFISH_PARAMETERS = {
   },
   ssl_fingerprint: {
     type: 'string',
-    pattern: `^${FINGERPRINT}(,${FINGERPRINT})?$`,
     shortdesc:
       "SHA-256 fingerprint of the BMC's certificate, or two separated by a comma while you replace it",
   },

@@ -75,10 +75,18 @@ async function readTrust(context: RedfishContext): Promise<DeviceAnswer<Certific
   if (chosen.length > 1)
     return fail(`${chosen.join(' and ')} exclude each other; set only one of them`);
   const { ssl_fingerprint: pinned, ssl_ca_file: path, ssl_insecure: isInsecure } = parameters;
-  if (pinned !== undefined)
-    return ok({ kind: 'pinned', fingerprints: pinned.split(',').map(normalizeFingerprint) });
+  if (pinned !== undefined) return parseFingerprints(pinned);
   if (path !== undefined) return readCaFile(context, path);
   return ok({ kind: isInsecure ? 'insecure' : 'default-authorities' });
+}
+
+function parseFingerprints(list: string): DeviceAnswer<CertificateTrust> {
+  const fingerprints = list.split(',').map((each) => normalizeFingerprint(each.trim()));
+  if (fingerprints.every((each) => /^[\dA-F]{64}$/.test(each)))
+    return ok({ kind: 'pinned', fingerprints });
+  return fail(
+    `ssl_fingerprint=${list}: expected a SHA-256 fingerprint, which has 64 hexadecimal digits; print it with openssl x509 -noout -fingerprint -sha256 -in FILE`,
+  );
 }
 
 async function readCaFile(

@@ -154,7 +154,8 @@ void t.test('invalid parameters are rejected before any request', (t) => {
     [{ password_script: '/bin/broken' }, /failed: exit code 3/],
     [{ systems_uri: '//other.test/1' }, /systems_uri must be a path/],
     [{ shell_timeout: '0' }, /shell_timeout must be longer than 0/],
-    [{ ssl_fingerprint: PIN.slice(0, 40) }, /ssl_fingerprint=.*expected/],
+    [{ ssl_fingerprint: PIN.slice(0, 40) }, /ssl_fingerprint=.*has 64 hexadecimal digits/],
+    [{ ssl_fingerprint: `${PIN},` }, /has 64 hexadecimal digits/],
     [
       { ssl_fingerprint: PIN, ssl_insecure: '1' },
       /ssl_fingerprint and ssl_insecure exclude each other/,

@@ -95,6 +95,7 @@ export const LOG_EVENTS = {
     'op-refused': 'An operation was not started because the membership had changed.',
     'operation-timed-out': 'An operation has exceeded its timeout.',
     'will-not-die': 'The process of an operation was killed but has not exited.',
+    'process-exited': 'A process of a resource has exited, so its monitor is run early.',
     'recurring-ended': 'A recurring operation was canceled before another operation.',
     'interval-ignored': 'An interval is set on an operation that cannot be recurring.',
     unrecorded:
@@ -106,6 +107,8 @@ export const LOG_EVENTS = {
     'agent-output': 'The output of an agent.',
     'output-truncated': "An agent's output exceeded the size limit.",
     'agent-launcher': 'The agent launcher is unavailable, so the daemon will start agents itself.',
+    'process-watcher':
+      'The process watcher is unavailable, so the daemon will poll the processes of resources.',
     'plugin-broken': 'An agent module cannot be loaded.',
     'plugins-restarted': 'The thread that runs agent modules was restarted.',
     'alert-failed': 'An alert agent has failed.',

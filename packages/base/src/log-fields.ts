@@ -27,6 +27,8 @@ export type LogFields = {
     readonly intervalMs: number;
     readonly rc: number;
   };
+  /** `process-exited`: the resource whose process has exited. */
+  readonly resource?: string;
   /** `link-up`, `link-down`: the link number and the node ID of its other end. */
   readonly link?: number;
   readonly peerId?: number;

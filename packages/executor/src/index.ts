@@ -12,3 +12,4 @@ export type {
 } from './protocol.ts';
 export { executorView } from './view.ts';
 export { checkExecutorInvariants } from './invariants.ts';
+export { isRunningResult } from './results.ts';

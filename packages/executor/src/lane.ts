@@ -70,7 +70,8 @@ export type RepeatedOperation = Extract<Running, { readonly kind: 'repeated' }>;
 type Phase =
   | { readonly kind: 'idle'; readonly dueAt: Instant }
   | { readonly kind: 'queued' }
-  | { readonly kind: 'running' };
+  /** `isDueAgain` is set if a process of the resource has exited, which the run in progress may not have seen. */
+  | { readonly kind: 'running'; readonly isDueAgain?: true };
 
 type Recurring = {
   op: Operation;

@@ -20,18 +20,12 @@ import {
   isSameOperationKey,
   type ResourceQueue,
 } from './lane.ts';
+import { advanceMonitor } from './process-exit.ts';
 import type { ExecutorEffect, ExecutorInput, Operation, OperationResult } from './protocol.ts';
-import { advanceMonitor, endRepeat, onRepeatEnded, repeatOperation } from './repeat.ts';
+import { endRepeat, onRepeatEnded, repeatOperation } from './repeat.ts';
 import { endLate, reportDeferredTimeout, reportOperation, tellOverdue } from './reports.ts';
+import { isRunningResult } from './results.ts';
 import { recordOperationWarnings } from './warnings.ts';
-
-/** Exit codes that mean the resource is running: ok, promoted, and their degraded variants (C0.1). */
-const RUNS: ReadonlySet<number> = new Set([
-  OCF.ok,
-  OCF.promoted,
-  OCF.degraded,
-  OCF.promotedDegraded,
-]);
 
 /** Limit for postponing an operation. The DC considers an operation lost one minute after its timeout. */
 const POSTPONED_MS_MAX = 45_000;
@@ -107,8 +101,7 @@ function take(state: ExecutorState, input: ExecutorInput, now: Instant): Executo
       onRepeatEnded(state, input, now);
       return [];
     case 'process-exited':
-      advanceMonitor(state, input.resource, now);
-      return [];
+      return advanceMonitor(state, input.resource, now);
     case 'refuse-waiting':
       return [...state.lanes.values()].flatMap((lane) => refuseQueuedOperations(lane, now));
     case 'tick':
@@ -172,7 +165,7 @@ function exited(
     const { running } = lane;
     if (running?.call !== call) continue;
     lane.running = undefined;
-    rearm(lane, running.op, now);
+    const isDueAgain = rearm(lane, running.op, result, now);
     if (running.kind === 'dying') return onKilledExit(lane, running, result, now);
     // The exit arrived without a preceding `repeat-ended`. The next run will determine the result.
     if (running.kind === 'repeated') return [];
@@ -180,7 +173,7 @@ function exited(
     remember(lane, running.op, result);
     recordOperationWarnings(state, running.op, result, now);
     const effects = reportOperation(lane, running, result);
-    const isOver = effects.length > 0 || result.isRepeatable !== true;
+    const isOver = effects.length > 0 || isDueAgain || result.isRepeatable !== true;
     return isOver ? effects : repeatOperation(lane, running, result.rc);
   }
   return [];
@@ -208,16 +201,23 @@ function postpone(state: ExecutorState, call: CallId, now: Instant): ExecutorEff
   return [];
 }
 
-/** Schedules the next run one interval after the end of this one, whatever its result (C2.1.1). */
-function rearm(lane: ResourceQueue, op: Operation, now: Instant): void {
+/**
+ * Schedules the next run one interval after the end of this one, whatever its result (C2.1.1). Returns true if the
+ * next run is due now instead, because this run may have missed the exit of a process. A failed run is not repeated
+ * early, because a different exit code would count as a second failure.
+ */
+function rearm(lane: ResourceQueue, op: Operation, result: OperationResult, now: Instant): boolean {
   const recurring = lane.recurring.find((each) => isSameOperationKey(each.op, op));
-  if (recurring?.phase.kind !== 'running') return;
-  recurring.phase = { kind: 'idle', dueAt: instantAfter(now, op.intervalMs) };
+  if (recurring?.phase.kind !== 'running') return false;
+  const isDueAgain = recurring.phase.isDueAgain === true && isRunningResult(result);
+  recurring.phase = { kind: 'idle', dueAt: isDueAgain ? now : instantAfter(now, op.intervalMs) };
+  return isDueAgain;
 }
 
-function remember(lane: ResourceQueue, op: Operation, { rc, status }: OperationResult): void {
+function remember(lane: ResourceQueue, op: Operation, result: OperationResult): void {
+  const { rc, status } = result;
   if (op.intervalMs > 0 || status !== 'done') return;
-  if (SHOWS_PARAMETERS.has(op.task) && RUNS.has(rc)) lane.startedWith = op;
+  if (SHOWS_PARAMETERS.has(op.task) && isRunningResult(result)) lane.startedWith = op;
   if (op.task === 'stop' && rc === OCF.ok) lane.startedWith = undefined;
 }
 

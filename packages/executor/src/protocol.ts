@@ -83,7 +83,7 @@ export type ExecutorInput =
    */
   | { readonly kind: 'postponed'; readonly call: CallId }
   | RepeatEnded
-  /** A process of the resource has exited, so its most frequent monitor is due now. */
+  /** A process of the resource has exited, so its most frequent monitor is due now. The driver limits the rate. */
   | { readonly kind: 'process-exited'; readonly resource: string }
   /**
    * Refuses the queued operations because they were requested in a membership view that has ended. Recurring

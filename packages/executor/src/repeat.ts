@@ -1,7 +1,7 @@
 /**
  * Delegates the repetition of monitors to the driver, which minimizes the cost per run when there are many monitors.
  */
-import { type Instant, instant, instantAfter, milliseconds, resourceId } from '@holdfast/base';
+import { type Instant, instant, instantAfter, milliseconds } from '@holdfast/base';
 import {
   type AliveOperation,
   type ExecutorState,
@@ -46,7 +46,10 @@ export function onRepeatEnded(state: ExecutorState, ended: RepeatEnded, now: Ins
   if ('dueInMs' in ended) {
     lane.running = undefined;
     if (own?.phase.kind === 'running')
-      own.phase = { kind: 'idle', dueAt: instantAfter(now, ended.dueInMs) };
+      own.phase = {
+        kind: 'idle',
+        dueAt: own.phase.isDueAgain === true ? now : instantAfter(now, ended.dueInMs),
+      };
     return;
   }
   // A call that was killed in the meantime stays in the `dying` state.
@@ -60,13 +63,4 @@ export function onRepeatEnded(state: ExecutorState, ended: RepeatEnded, now: Ins
   const startedAt = instant(now - ended.runningForMs);
   const killAt = op.timeoutMs > 0 ? instantAfter(startedAt, op.timeoutMs) : undefined;
   lane.running = { kind: 'alive', call, op, startedAt, queueMs: milliseconds(0), killAt };
-}
-
-/** Makes the most frequent monitor due. The next tick queues it, so a node that has been frozen still waits. */
-export function advanceMonitor(state: ExecutorState, resource: string, now: Instant): void {
-  const [monitor] = (state.lanes.get(resourceId(resource))?.recurring ?? [])
-    .filter(({ op }) => op.task === 'monitor')
-    .sort((a, b) => a.op.intervalMs - b.op.intervalMs);
-  if (monitor?.phase.kind === 'idle' && monitor.phase.dueAt > now)
-    monitor.phase = { kind: 'idle', dueAt: now };
 }

@@ -69,3 +69,16 @@ function withoutRun(
 ): OperationResult {
   return { rc, status, reason, output: '', startedAt: epochMs(0), execMs: milliseconds(0) };
 }
+
+/** Exit codes that mean the resource is running: ok, promoted, and their degraded variants (C0.1). */
+const RUNS: ReadonlySet<number> = new Set([
+  OCF.ok,
+  OCF.promoted,
+  OCF.degraded,
+  OCF.promotedDegraded,
+]);
+
+/** Returns true if the agent has finished with an exit code that means that the resource is running. */
+export function isRunningResult({ rc, status }: OperationResult): boolean {
+  return status === 'done' && RUNS.has(rc);
+}

@@ -33,7 +33,7 @@ export async function monitorServiceProcess(
   context: ServiceLookupContext,
   service: ServiceLookup,
 ): Promise<Outcome> {
-  const state = await readServiceState(context, service);
+  const state = await readAndWatchService(context, service);
   if (state.kind === 'running') return success;
   return state.kind === 'failed' ? failed(state.reason) : notRunning(state.reason);
 }
@@ -46,11 +46,21 @@ export async function findServiceProcess(
   context: ServiceLookupContext,
   service: ServiceLookup,
 ): Promise<ProcessInfo | undefined> {
-  const state = await readServiceState(context, service);
+  const state = await readAndWatchService(context, service);
   if (state.kind === 'stopped') return undefined;
   if (state.kind === 'failed' && context.task === 'monitor') throw new Error(state.reason);
   const { pid, startTime } = state.kind === 'running' ? state.main : state.oldest;
   return { pid, startTime, isZombie: false };
+}
+
+/** Reads the state, and has the daemon run the monitor as soon as the main process exits. */
+async function readAndWatchService(
+  context: ServiceLookupContext,
+  service: ServiceLookup,
+): Promise<ServiceState> {
+  const state = await readServiceState(context, service);
+  if (state.kind === 'running') context.watchProcess?.(state.main.pid);
+  return state;
 }
 
 export async function readServiceState(

@@ -126,7 +126,22 @@ export function fenceRecorded(
   return isSbdFenceDevice(run) ? runSbdFenceAgent(tools, run, begin, onEnd) : begin(onEnd);
 }
 
+/** Starts the agent, and updates the resource's watched processes when the agent has finished. */
 export function startAgent(
+  tools: AgentRunnerTools,
+  op: Operation,
+  context: Context,
+  onEnd: (result: OperationResult) => void,
+): AgentRun {
+  if (op.agent.class === 'stonith') return runFenceAgentAsResource(tools, op, context, onEnd);
+  tools.watches.begin(context.mark, op);
+  return startResourceAgent(tools, op, context, (result) => {
+    tools.watches.end(context.mark, result);
+    onEnd(result);
+  });
+}
+
+function startResourceAgent(
   tools: AgentRunnerTools,
   op: Operation,
   context: Context,
@@ -136,8 +151,6 @@ export function startAgent(
   switch (op.agent.class) {
     case 'ocf':
       return runOcfScript(tools, op, mark, onEnd);
-    case 'stonith':
-      return runFenceAgentAsResource(tools, op, context, onEnd);
     case 'systemd':
       return runSystemd({ tools, op, mark, onEnd });
     case 'lsb':

@@ -22,6 +22,9 @@ import {
 import { AgentReloads } from './ocf/reloadable-parameters.ts';
 import { agentVersion, readAgentMetadata } from './metadata/installed-agents.ts';
 import { runAgentDirectly } from './direct-run.ts';
+import { ProcessExits } from './exits/process-exits.ts';
+import { ResourceWatches } from './exits/resource-watches.ts';
+import { ScriptProcessSearch } from './exits/script-search.ts';
 import type { ChildOptions } from './process/child.ts';
 import { agentEnvironment, readHostEnvironment } from './ocf/environment.ts';
 import { HeuristicsRunner } from './heuristics.ts';
@@ -62,7 +65,7 @@ export type RunnersOptions = AgentRunnerOptions & {
   readonly onPostponed?: (call: CallId) => void;
   /** Called when a `repeat` ends. If undefined, no operation is repeatable. */
   readonly onRepeatEnded?: (ended: RepeatEnded) => void;
-  /** Called when a process that a plugin is watching for this resource has exited. */
+  /** Called when a process of a running resource has exited, at most once a second for each resource. */
   readonly onProcessExit?: (resource: string) => void;
   readonly onFenceExit: (call: CallId, end: FenceAgentRunnerExit) => void;
 };
@@ -123,7 +126,7 @@ export function createRunners(given: RunnersOptions): Runners {
   const env = agentEnvironment({ ...options, stateFolder, hostEnvironment });
   const find = (): FoundAgentModules => findAgentModules(root);
   const host = new PluginHost({ modules: options.plugins, find, stateFolder, env }, log);
-  host.onProcessExit = options.onProcessExit;
+  const watches = openResourceWatches(options);
   const journal = new AgentRunJournal(root, log);
   const childOptions = openChildOptions(root, journal);
   const life = randomUUID();
@@ -131,7 +134,7 @@ export function createRunners(given: RunnersOptions): Runners {
   const started = new Set<string>();
   const operations = new AgentCalls<OperationResult>(host, onExit);
   const fences = new AgentCalls<FenceAgentRunnerExit>(host, onFenceExit);
-  const base = { ...options, host, hostEnvironment, stateFolder, childOptions, launcher };
+  const base = { ...options, host, hostEnvironment, stateFolder, childOptions, launcher, watches };
   const ask = recordedAgentQueries(journal, life);
   const metadata = (agent: string): Promise<string | undefined> =>
     ask(agent, 'meta-data', (mark) => readAgentMetadata(base, agent, mark));
@@ -169,6 +172,7 @@ export function createRunners(given: RunnersOptions): Runners {
       fences.close();
       heuristics.cancel();
       launcher.close();
+      watches.close();
       output.close();
       await Promise.all([host.close(), alerts.close()]);
       journal.close();
@@ -215,6 +219,14 @@ function operationCalls(
       monitors.end(call);
     },
   };
+}
+
+function openResourceWatches({ root, log, onProcessExit }: RunnersOptions): ResourceWatches {
+  return new ResourceWatches({
+    exits: new ProcessExits(log),
+    search: new ScriptProcessSearch(root),
+    onExit: (resource) => onProcessExit?.(resource),
+  });
 }
 
 function openChildOptions(root: string, { onSpawned }: AgentRunJournal): ChildOptions {

@@ -1,6 +1,7 @@
 /** The options and result types shared by all ways of running an agent. */
 import type { Note } from '@holdfast/base';
 import type { SbdDiskId } from '@holdfast/fencing';
+import type { ResourceWatches } from './exits/resource-watches.ts';
 import type { ChildOptions } from './process/child.ts';
 import type { AgentRunLauncher } from './process/launched-child.ts';
 import type { PluginHost } from './plugins/host.ts';
@@ -35,6 +36,7 @@ export type AgentRunnerTools = AgentRunnerOptions & {
   readonly stateFolder: string;
   readonly childOptions: ChildOptions;
   readonly launcher: AgentRunLauncher;
+  readonly watches: ResourceWatches;
 };
 
 /** An agent run in progress. Its result is reported exactly once, even after a kill. */

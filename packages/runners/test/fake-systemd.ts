@@ -38,6 +38,7 @@ for unit in "$@"; do
       [ $isFirst = 1 ] || echo
       isFirst=0
       printf 'LoadState=%s\\nActiveState=%s\\n' "$load" "$(state "$unit" active inactive)"
+      case $properties in *MainPID*) printf 'MainPID=%s\\n' "$(state "$unit" pid 0)";; esac
       case $properties in *Description*) printf 'Description=The unit %s\\n' "$unit";; esac
       # Who is on the way is there at the next look.
       if [ -e "$FAKE_SYSTEMD/$unit/next" ]; then mv "$FAKE_SYSTEMD/$unit/next" "$FAKE_SYSTEMD/$unit/active"; fi;;
@@ -58,6 +59,7 @@ export type FakeSystemd = {
   readonly unitFolder: string;
   /** Sets the state of a unit. If `next` is given, the unit changes to that state after the next query. */
   readonly set: (unit: string, load: string, active: string, next?: string) => void;
+  readonly setMainPid: (unit: string, pid: number) => void;
   readonly active: (unit: string) => string;
   /** Makes the next `commands` calls of this kind fail without a response, although they take effect. */
   readonly reexec: (task: string, commands: number) => void;
@@ -80,6 +82,9 @@ export function fakeSystemd(): FakeSystemd {
       writeFileSync(join(directory, unit, 'load'), load);
       writeFileSync(join(directory, unit, 'active'), active);
       if (next !== undefined) writeFileSync(join(directory, unit, 'next'), next);
+    },
+    setMainPid: (unit, pid) => {
+      writeFileSync(join(directory, unit, 'pid'), String(pid));
     },
     active: (unit) => readFileSync(join(directory, unit, 'active'), 'utf8'),
     reexec: (task, commands) => {

@@ -28,6 +28,8 @@ export type Harness = {
   /** Calls that were postponed until the plugins are loaded. */
   readonly postponed: CallId[];
   readonly repeatEnds: RepeatEnded[];
+  /** The resources for which the exit of a process was reported. */
+  readonly processExits: string[];
   /** Repeats the operation under the ID of the last call. */
   readonly repeat: (op: Operation) => {
     readonly call: CallId;
@@ -75,6 +77,7 @@ export function harness(agents: Agents = {}): Harness {
   const notes: Note[] = [];
   const postponed: CallId[] = [];
   const repeatEnds: RepeatEnded[] = [];
+  const processExits: string[] = [];
   const runners = createRunners({
     root,
     ocfPaths: agents.ocfPaths ?? [join(root, 'ocf')],
@@ -89,6 +92,7 @@ export function harness(agents: Agents = {}): Harness {
     },
     onPostponed: (call) => postponed.push(call),
     onRepeatEnded: (ended) => repeatEnds.push(ended),
+    onProcessExit: (resource) => processExits.push(resource),
     onFenceExit: (call, end) => {
       take(fenceEnds, call)(end);
     },
@@ -116,6 +120,7 @@ export function harness(agents: Agents = {}): Harness {
     notes,
     postponed,
     repeatEnds,
+    processExits,
     repeat: (op) => {
       const call = callId(lastCall);
       const end = new Promise<OperationResult>((resolve) => ends.set(call, resolve));
@@ -161,7 +166,7 @@ function take<End>(ends: Map<CallId, (end: End) => void>, call: CallId): (end: E
   return end;
 }
 
-function operation(agent: string, task: string, more: Partial<Operation> = {}): Operation {
+export function operation(agent: string, task: string, more: Partial<Operation> = {}): Operation {
   return {
     resource: resourceId('web'),
     agent: agentName(agent),

@@ -142,7 +142,7 @@ export function isFile(path: string): boolean {
 }
 
 function runPlugin(
-  { host }: AgentRunnerTools,
+  { host, watches }: AgentRunnerTools,
   plugin: string,
   op: Operation,
   { mark, secretNames, onEnd }: Run & { readonly secretNames: readonly string[] },
@@ -158,7 +158,8 @@ function runPlugin(
       const timed = { ...begun, execMs: milliseconds(Math.round(performance.now() - from)) };
       switch (end.kind) {
         case 'done': {
-          const { code, reason, output, warnings = [] } = end.answer;
+          const { code, reason, output, warnings = [], watched = [] } = end.answer;
+          watches.declare(mark, watched, 'plugin');
           onEnd({ ...timed, rc: ocfScriptExitCode(code), reason, output, warnings });
           return;
         }

@@ -52,8 +52,6 @@ export type PluginHostOptions = Omit<PluginThreadData, 'modules'> & {
 
 /** The plugin host. Holds a thread until `close` is called. */
 export class PluginHost {
-  /** Called when a process that a plugin is watching has exited. */
-  onProcessExit: ((resource: string) => void) | undefined;
   readonly #data: Omit<PluginThreadData, 'modules'>;
   readonly #modules: PluginModules;
   readonly #log: (note: Note) => void;
@@ -233,9 +231,6 @@ export class PluginHost {
         return;
       case 'log':
         this.#log(note(message.severity, 'agent', message.text));
-        return;
-      case 'process-exited':
-        this.onProcessExit?.(message.resource);
         return;
       case 'pong':
         this.#pulse.answered();

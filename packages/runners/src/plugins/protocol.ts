@@ -2,6 +2,7 @@
 import type { Warning } from '@holdfast/agent';
 import type { LogSeverity } from '@holdfast/base';
 import type { AgentModule, BrokenAgentModule } from './discovery.ts';
+import type { ProcessId } from '../process/process-tree.ts';
 
 /** A plugin name such as `ocf:holdfast:dummy` or `stonith:fence-pdu`. */
 export type PluginName = string;
@@ -40,6 +41,8 @@ export type PluginAnswer = {
   readonly reason: string;
   readonly output: string;
   readonly warnings?: readonly Warning[];
+  /** The processes that the action passed to `watchProcess`. */
+  readonly watched?: readonly ProcessId[];
 };
 
 export type LoadedPlugin = {
@@ -60,7 +63,6 @@ export type FromPluginThread =
     }
   | { readonly kind: 'done'; readonly ticket: number; readonly answer: PluginAnswer }
   | { readonly kind: 'log'; readonly severity: LogSeverity; readonly text: string }
-  | { readonly kind: 'process-exited'; readonly resource: string }
   /**
    * The response to a ping. `finishing` lists canceled operations that are waiting for file I/O or another short
    * context call.

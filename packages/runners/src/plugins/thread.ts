@@ -28,7 +28,7 @@ import type {
 } from './protocol.ts';
 import { withDirectTools } from './tools.ts';
 import { PluginTranscript } from './transcript.ts';
-import { PluginWatches } from './watches.ts';
+import { DeclaredProcesses } from '../exits/declared-processes.ts';
 import { AGENT_RUN_MARK } from '../process/process-tree.ts';
 
 type Plugin = Agent | FenceAgent;
@@ -54,9 +54,6 @@ let importCount = 0;
 let isLibraryProvided = false;
 /** The operations in progress, by ticket. */
 const underWay = new Map<number, PluginCancellation>();
-const watches = new PluginWatches((resource) => {
-  say({ kind: 'process-exited', resource });
-});
 
 assert(parentPort !== null, 'plugins must run in a separate thread');
 const port = parentPort;
@@ -205,10 +202,10 @@ async function perform(ticket: number, job: PluginJob, mark: string): Promise<vo
   cancellation.signal.addEventListener('abort', () => {
     transcript.noteRunningCommands();
   });
-  const watched = job.kind === 'resource' ? watches.begin(job.resource, job.task) : undefined;
+  const watched = new DeclaredProcesses();
   const world = cancellation.guard({
     ...transcript.record(worldFor(plugin, job, mark, cancellation.signal)),
-    ...(watched && { watchProcess: watched.watch }),
+    ...(job.kind === 'resource' && { watchProcess: watched.add }),
   });
   const answer = await performWith(plugin, job, world).catch((cause: unknown): PluginAnswer => ({
     code: 1,
@@ -216,11 +213,10 @@ async function perform(ticket: number, job: PluginJob, mark: string): Promise<vo
     output: '',
   }));
   underWay.delete(ticket);
-  watched?.end();
   const output = job.kind === 'resource' && answer.output === '' ? transcript.text : answer.output;
   // An agent in plain JavaScript may return anything.
   const reason = typeof answer.reason === 'string' ? answer.reason : '';
-  say({ kind: 'done', ticket, answer: { ...answer, reason, output } });
+  say({ kind: 'done', ticket, answer: { ...answer, reason, output, watched: watched.all } });
 }
 
 function worldFor(

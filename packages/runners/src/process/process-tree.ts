@@ -161,16 +161,23 @@ function readAll(): readonly Process[] {
 }
 
 /** Reads a process's status. Returns undefined if it has exited or is a zombie. */
-export function readProcess(pid: number): OwnedProcess | undefined {
+export function readProcess(
+  pid: number,
+): (OwnedProcess & { readonly session: number }) | undefined {
   const stat = readQuietly(`/proc/${pid}/stat`);
   if (stat === undefined) return undefined;
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   if (fields[0] === 'Z' || fields[0] === 'X') return undefined;
-  return { pid, parent: Number(fields[1]), startTime: fields[19] ?? '' };
+  return {
+    pid,
+    parent: Number(fields[1]),
+    session: Number(fields[3]),
+    startTime: fields[19] ?? '',
+  };
 }
 
 /** Returns the value that an environment variable had when the process started. */
-function variableOf(pid: number, name: string): string | undefined {
+export function variableOf(pid: number, name: string): string | undefined {
   const environment = readQuietly(`/proc/${pid}/environ`);
   const word = `\0${name}=`;
   const [, after] = `\0${environment ?? ''}`.split(word, 2);

@@ -4,6 +4,7 @@
  */
 import { milliseconds, wallClockNow } from '@holdfast/base';
 import type { Operation, OperationResult } from '@holdfast/executor';
+import { DeclaredProcesses } from '../exits/declared-processes.ts';
 import {
   agentResultWithoutRun,
   agentNotInstalledResult,
@@ -29,7 +30,7 @@ const ACTIVE: ReadonlySet<string> = new Set(['active', 'reloading', 'refreshing'
 export const HAS_UNIT_FILE: ReadonlySet<string> = new Set(['loaded', 'masked', 'merged']);
 
 export function runSystemd(asked: AskedOfUnit): AgentRun {
-  const { tools, op, onEnd } = asked;
+  const { tools, op, mark, onEnd } = asked;
   const name = `${op.agent.class}:${op.agent.type}`;
   const path = findSystemctl(tools);
   if (path === undefined) {
@@ -53,6 +54,9 @@ export function runSystemd(asked: AskedOfUnit): AgentRun {
   const startedAt = wallClockNow();
   const from = performance.now();
   void perform(work, op).then((result) => {
+    const watched = new DeclaredProcesses();
+    watched.add(work.mainPid);
+    tools.watches.declare(mark, watched.all, 'systemd');
     // An operation consists of several commands, so report their total time.
     onEnd({ ...result, startedAt, execMs: milliseconds(Math.round(performance.now() - from)) });
   });

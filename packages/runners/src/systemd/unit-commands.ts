@@ -19,7 +19,11 @@ const DROP_IN = '50-holdfast.conf';
 /** The unit that starts this daemon. */
 const OWN_UNIT = 'holdfast.service';
 
-/** Polling interval while a unit is activating or deactivating (C3.1.5). */
+/**
+ * Initial and maximum polling interval while a unit is activating or deactivating (C3.1.5). A unit is briefly
+ * deactivating after its main process has exited, which is when the monitor runs.
+ */
+const PENDING_FIRST_MS = 25;
 const PENDING_MS = 500;
 
 /**
@@ -62,6 +66,7 @@ export class SystemdUnitCommands {
   readonly #asked: AskedOfUnit;
   readonly #systemctl: string;
   #isKilled = false;
+  #mainPid = 0;
   #end: () => void = () => undefined;
 
   constructor(asked: AskedOfUnit, systemctl: string, unit: string) {
@@ -72,6 +77,11 @@ export class SystemdUnitCommands {
 
   get isKilled(): boolean {
     return this.#isKilled;
+  }
+
+  /** The PID of the unit's main process at the last state query, or 0. */
+  get mainPid(): number {
+    return this.#mainPid;
   }
 
   readonly kill = (): void => {
@@ -94,17 +104,18 @@ export class SystemdUnitCommands {
   async look(): Promise<LookedAtUnit> {
     for (let silent = 1; ; silent += 1) {
       const looked = await this.#lookOnce();
+      if (looked.kind === 'read') this.#mainPid = looked.state.mainPid;
       if (looked.kind === 'read' || this.#isKilled || silent >= SILENT_LOOKS_MAX) return looked;
-      await this.#pause();
+      await this.#pause(PENDING_MS);
     }
   }
 
   /** Polls until the unit is neither activating nor deactivating. */
   async settled(): Promise<LookedAtUnit> {
-    for (;;) {
+    for (let pauseMs = PENDING_FIRST_MS; ; pauseMs = Math.min(PENDING_MS, pauseMs * 2)) {
       const looked = await this.look();
       if (looked.kind === 'failed' || !PENDING_UNIT_STATES.has(looked.state.active)) return looked;
-      await this.#pause();
+      await this.#pause(pauseMs);
     }
   }
 
@@ -153,9 +164,9 @@ export class SystemdUnitCommands {
     });
   }
 
-  #pause(): Promise<void> {
+  #pause(pauseMs: number): Promise<void> {
     return new Promise((resolve) => {
-      const timer = setTimeout(resolve, PENDING_MS);
+      const timer = setTimeout(resolve, pauseMs);
       this.#end = () => {
         clearTimeout(timer);
         resolve();

@@ -6,6 +6,8 @@ export type SystemdUnitState = {
   readonly load: string;
   /** The ActiveState of the unit, which is independent of its LoadState. */
   readonly active: string;
+  /** The PID of the unit's main process, or 0 if the unit has none or systemd could not determine it. */
+  readonly mainPid: number;
 };
 
 type UnitReading =
@@ -16,6 +18,8 @@ type Caller = { readonly unit: string; readonly onRead: (reading: UnitReading) =
 
 /** Runs `systemctl` with these arguments. */
 export type Systemctl = (args: readonly string[], onEnd: (ended: ChildEnd) => void) => AgentChild;
+
+const PROPERTIES = ['LoadState', 'ActiveState', 'MainPID'];
 
 export class SystemdUnitStates {
   readonly #systemctl: Systemctl;
@@ -60,7 +64,7 @@ export class SystemdUnitStates {
   #show(callers: readonly Caller[]): void {
     this.#asking = new Set(callers);
     const units = [...new Set(callers.map(({ unit }) => unit))];
-    const args = ['show', '--property=LoadState', '--property=ActiveState', '--', ...units];
+    const args = ['show', ...PROPERTIES.map((name) => `--property=${name}`), '--', ...units];
     this.#child = this.#systemctl(args, (ended) => {
       this.#child = undefined;
       const left = this.#asking;
@@ -88,7 +92,8 @@ function readStates(
     const block = blocks[index] ?? '';
     const load = /^LoadState=(.*)$/m.exec(block)?.[1];
     const active = /^ActiveState=(.*)$/m.exec(block)?.[1];
-    if (load !== undefined && active !== undefined) states.set(unit, { load, active });
+    const mainPid = Number(/^MainPID=(\d+)$/m.exec(block)?.[1] ?? 0);
+    if (load !== undefined && active !== undefined) states.set(unit, { load, active, mainPid });
   }
   return states;
 }

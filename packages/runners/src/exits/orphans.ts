@@ -1,11 +1,12 @@
 /** Lists orphaned processes. The processes that a script leaves running become orphans when the script exits. */
 import { readdirSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import {
   AGENT_RUN_MARK,
   type ProcessId,
   readProcess,
-  variableOf,
+  variableIn,
 } from '../process/process-tree.ts';
 
 /** The scan yields to the event loop after this many processes, so that it never blocks the daemon for long. */
@@ -35,9 +36,11 @@ export async function listOrphanProcesses(): Promise<readonly OrphanProcess[]> {
     const found = readProcess(pid);
     if (found === undefined || !ancestors.has(found.parent) || sessions.has(found.session))
       continue;
-    const mark = variableOf(pid, AGENT_RUN_MARK);
-    const resource = variableOf(pid, 'OCF_RESOURCE_INSTANCE');
-    const root = resource === undefined ? undefined : variableOf(pid, 'HOLDFAST_ROOT');
+    // This read must be asynchronous, because it can block for as long as the process is stuck on a hung mount.
+    const environment = await readFile(`/proc/${pid}/environ`, 'latin1').catch(() => '');
+    const mark = variableIn(environment, AGENT_RUN_MARK);
+    const resource = variableIn(environment, 'OCF_RESOURCE_INSTANCE');
+    const root = variableIn(environment, 'HOLDFAST_ROOT');
     orphans.push({ pid, startTime: found.startTime, mark, resource, root });
   }
   return orphans;

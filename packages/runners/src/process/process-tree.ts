@@ -178,9 +178,12 @@ export function readProcess(
 
 /** Returns the value that an environment variable had when the process started. */
 export function variableOf(pid: number, name: string): string | undefined {
-  const environment = readQuietly(`/proc/${pid}/environ`);
-  const word = `\0${name}=`;
-  const [, after] = `\0${environment ?? ''}`.split(word, 2);
+  return variableIn(readQuietly(`/proc/${pid}/environ`) ?? '', name);
+}
+
+/** Returns the value of a variable in the contents of /proc/PID/environ. */
+export function variableIn(environment: string, name: string): string | undefined {
+  const [, after] = `\0${environment}`.split(`\0${name}=`, 2);
   return after?.split('\0', 1)[0];
 }
 

@@ -1,6 +1,8 @@
 /** The invariants of the controller. Those of the views and of the configuration store have their own files. */
 import { InvariantError } from '@holdfast/base';
 import { checkTransitionInvariants } from '@holdfast/transition';
+import { activeDcWalks } from './dc/draining.ts';
+import type { DcWalk, TransitionRunner } from './dc/runner-state.ts';
 import type { ControllerState } from './state.ts';
 import { checkStoreInvariants, checkStoreRuntimeInvariants } from './store/invariants.ts';
 import { checkViewInvariants } from './view/invariants.ts';
@@ -8,7 +10,7 @@ import { checkViewInvariants } from './view/invariants.ts';
 /** Checks the invariants that no peer, file or operator can violate. The daemon runs this check after every step. */
 export function checkControllerRuntimeInvariants(state: ControllerState): void {
   const { view, transitionRunner, replica, config, batch, store } = state;
-  const { kind } = transitionRunner.phase;
+  const kind = transitionRunner.draining.length > 0 ? 'draining' : transitionRunner.phase.kind;
   if (kind !== 'idle' && (view.kind !== 'agreed' || !view.isCounted))
     throw new InvariantError(
       `a transition runs only in a view that is agreed and counted: phase ${kind}, view ${view.kind}`,
@@ -38,22 +40,31 @@ export function checkControllerInvariants(state: ControllerState): void {
 }
 
 function checkTransitionRunner({ transitionRunner, fencesInFlight }: ControllerState): void {
-  const { phase, completed, dirty } = transitionRunner;
+  const { phase, dirty } = transitionRunner;
   const [fence] = fencesInFlight;
   if (fence !== undefined && (phase.kind === 'scheduling' || phase.kind === 'walking'))
     throw new InvariantError(
       `the DC waits while earlier fencing may still power off a member: ${fence.executor} is fencing ${fence.target}`,
     );
-  if (phase.kind !== 'walking') return;
-  const { transition, inFlight, number } = phase;
+  for (const walk of activeDcWalks(transitionRunner))
+    checkWalk(transitionRunner, walk, walk === phase ? dirty : 'it is draining');
+}
+
+function checkWalk(
+  { completed }: TransitionRunner,
+  walk: DcWalk,
+  outdated: string | undefined,
+): void {
+  const { transition, inFlight, number } = walk;
   checkTransitionInvariants(transition);
-  if (transition.isFinished || inFlight.size + completed.length !== transition.inFlight)
+  const ended = completed.filter((each) => each.walk === walk);
+  if (transition.isFinished || inFlight.size + ended.length !== transition.inFlight)
     throw new InvariantError(
       `the DC waits for exactly the actions in flight: transition ${number} has ${transition.inFlight}, and the DC waits for ${inFlight.size}`,
     );
-  if (dirty !== undefined && !transition.isAborted)
+  if (outdated !== undefined && !transition.isAborted)
     throw new InvariantError(
-      `an outdated transition is aborted: transition ${number} continues although ${dirty}`,
+      `an outdated transition is aborted: transition ${number} continues although ${outdated}`,
     );
 }
 

@@ -80,7 +80,7 @@ function activityOf(state: NodeMachine): string {
       if (deciding.isConfigurationNew) return 'scheduling';
       // Only the DC executes a transition. The other nodes see only the actions that the DC has requested.
       const isFencing = replica.fences.some((fence) => fence.state === 'pending');
-      return underWay.size > 0 || isFencing ? 'transition' : 'idle';
+      return underWay.size > 0 || isFencing || deciding.draining.length > 0 ? 'transition' : 'idle';
     }
     case 'delayed':
     case 'scheduling':

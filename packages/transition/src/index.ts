@@ -5,7 +5,9 @@ export {
   walkTransitionGraphAtOnce,
   type TransitionEffect,
   type TransitionEvent,
+  type TransitionOutcome,
   type TransitionState,
 } from './machine.ts';
+export { remainingTransitionActions } from './remaining.ts';
 export { describeOperation } from './operation-text.ts';
 export { checkTransitionInvariants } from './invariants.ts';

@@ -22,6 +22,8 @@ export type TransitionEvent =
   | { readonly kind: 'due'; readonly id: ActionId }
   /** Monitors are no longer deferred and start in graph order. */
   | { readonly kind: 'monitors-due' }
+  /** These actions of other transitions are now in flight. They count toward the limits of this transition. */
+  | { readonly kind: 'reserved'; readonly actions: readonly GraphAction[] }
   /**
    * The graph is out of date. From now on, only post-notifications are fired, and the transition finishes when all
    * actions in flight have completed.
@@ -60,6 +62,9 @@ export type TransitionState = {
   /** Number of fired actions that have not completed, and the operations among them that count toward the limits. */
   inFlight: number;
   readonly operations: OperationsInFlight;
+  /** The actions in flight of other transitions. `occupied` counts them together with `operations`. */
+  reserved: readonly GraphAction[];
+  readonly occupied: OperationsInFlight;
   readonly postponed: Set<ActionId>;
   /** If set, recurring monitors on nodes with a job limit start only when no other action can start. */
   areMonitorsDeferred: boolean;
@@ -95,6 +100,8 @@ export function newTransition(
     ready: [...steps.values()].filter(({ missing }) => missing === 0),
     inFlight: 0,
     operations: noOperations(),
+    reserved: [],
+    occupied: noOperations(),
     postponed: new Set(),
     areMonitorsDeferred: true,
     abortPriority: 0,
@@ -123,6 +130,9 @@ export function advanceTransition(
     case 'monitors-due':
       state.areMonitorsDeferred = false;
       break;
+    case 'reserved':
+      reserve(state, event.actions);
+      break;
     case 'abort':
       state.isAborted = true;
       state.abortPriority = INFINITY;
@@ -134,10 +144,19 @@ export function advanceTransition(
     effects.push({ kind: 'fire', action });
     return undefined;
   });
-  // Do not wait for postponed actions once a new decision is needed.
-  const isWaiting = state.postponed.size > 0 && state.abortPriority === 0;
-  if (state.inFlight === 0 && !isWaiting) effects.push(finish(state));
+  if (state.inFlight === 0 && !isWaiting(state)) effects.push(finish(state));
   return effects;
+}
+
+/** Returns true if an action is postponed or waits for a job slot, unless a new decision is needed. */
+function isWaiting({ postponed, ready, abortPriority }: TransitionState): boolean {
+  return (postponed.size > 0 || ready.length > 0) && abortPriority === 0;
+}
+
+function reserve(state: TransitionState, actions: readonly GraphAction[]): void {
+  for (const action of state.reserved) countOperation(state.occupied, action, -1);
+  for (const action of actions) countOperation(state.occupied, action, 1);
+  state.reserved = actions;
 }
 
 /** Executes the graph as if every action completed instantly. Returns the action IDs in start order. */
@@ -176,12 +195,14 @@ function takeOff(state: TransitionState, step: Step): void {
   step.standing = 'in-flight';
   state.inFlight += 1;
   countOperation(state.operations, step.action, 1);
+  countOperation(state.occupied, step.action, 1);
 }
 
 function land(state: TransitionState, step: Step, standing: Standing): void {
   step.standing = standing;
   state.inFlight -= 1;
   countOperation(state.operations, step.action, -1);
+  countOperation(state.occupied, step.action, -1);
 }
 
 function recordOutcome(state: TransitionState, step: Step, isGood: boolean): void {
@@ -209,7 +230,7 @@ function abortBelow(state: TransitionState, { kind, priority }: GraphAction): vo
  * Returns true for a clone's `post` notifications and the pseudo-actions around them. They must run even after a
  * failure or an abort, because the next transition would not repeat them.
  */
-function isFollowUp(action: GraphAction): boolean {
+export function isFollowUp(action: GraphAction): boolean {
   if (action.priority < INFINITY) return false;
   return action.kind === 'pseudo' || (action.kind === 'resource' && action.task === 'notify');
 }
@@ -283,9 +304,9 @@ function mayFire(state: TransitionState, { action }: Step): boolean {
   if (action.kind === 'pseudo') return true;
   const { abortPriority } = state;
   const isWanted = abortPriority < INFINITY && action.priority >= abortPriority;
-  return (
-    (isWanted || isFollowUp(action)) && hasCapacityForAction(state.operations, state.limits, action)
-  );
+  // A post-notification must not wait for another transition, because an abort would then drop it.
+  if (isFollowUp(action)) return hasCapacityForAction(state.operations, state.limits, action);
+  return isWanted && hasCapacityForAction(state.occupied, state.limits, action);
 }
 
 function finish(state: TransitionState): TransitionEffect {

@@ -157,10 +157,11 @@ function changeMeanwhile(): Promise<void> {
   c.slow.add('disk start');
   configure(c, a, configurationText({ resources, constraints }));
   configure(c, a, configurationText({ resources: resources + dummy('web'), constraints }));
-  pass(c, 10_000);
   assert.deepEqual(c.log, ['disk start begins on a']);
+  pass(c, 10_000);
+  assert.deepEqual(c.log.slice(1), ['web start on b']);
   endSlow(c, 'disk start');
-  assert.deepEqual(c.log.slice(1).sort(), ['db start on a', 'disk start on a', 'web start on b']);
+  assert.deepEqual(c.log.slice(2), ['disk start on a', 'db start on a']);
   return Promise.resolve();
 }
 

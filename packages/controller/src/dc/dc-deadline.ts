@@ -1,12 +1,18 @@
 /** Computes the next time at which the DC must act if no other event occurs. */
 import { earliestInstant, type Instant } from '@holdfast/base';
 import { type ControllerState, isDc } from '../state.ts';
+import { drainStartTime, lostActionDeadline } from './draining.ts';
 import type { TransitionRunner } from './runner-state.ts';
 
 export function dcDeadline(state: ControllerState): Instant | undefined {
   const { transitionRunner: deciding } = state;
   if (!isDc(state)) return undefined;
-  return earliestInstant(deciding.heldChanges?.until, phaseDeadline(deciding));
+  return earliestInstant(
+    deciding.heldChanges?.until,
+    phaseDeadline(deciding),
+    lostActionDeadline(deciding),
+    drainStartTime(state),
+  );
 }
 
 function phaseDeadline(deciding: TransitionRunner): Instant | undefined {
@@ -17,6 +23,5 @@ function phaseDeadline(deciding: TransitionRunner): Instant | undefined {
   if (phase.kind === 'delayed')
     return earliestInstant(dirty === undefined ? phase.until : undefined, recheckAt, retryAt);
   if (phase.kind === 'scheduling') return retryAt;
-  const flights = [...phase.inFlight.values()].map(({ giveUpAt }) => giveUpAt);
-  return earliestInstant(retryAt, ...flights, ...phase.postponed.values());
+  return earliestInstant(retryAt, ...phase.postponed.values());
 }

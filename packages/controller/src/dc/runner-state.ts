@@ -1,5 +1,6 @@
 /** The DC's state while it runs the scheduler and executes a transition. */
 import { instantAfter, type Instant, milliseconds, type NodeName } from '@holdfast/base';
+import type { Configuration } from '@holdfast/cib';
 import {
   type ActionId,
   advanceTransition,
@@ -13,6 +14,7 @@ import type { ClusterCommand, ViewId } from '../commands.ts';
 
 export type DcActionInFlight = {
   readonly action: GraphAction;
+  readonly firedAt: Instant;
   /** The deadline for the node's result, or undefined if the timeout is tracked elsewhere. */
   readonly giveUpAt: Instant | undefined;
 };
@@ -22,21 +24,32 @@ export type DcTransitionPhase =
   /** The DC is waiting for further events before it runs the scheduler. */
   | { readonly kind: 'delayed'; readonly why: string; readonly until: Instant }
   | { readonly kind: 'scheduling'; readonly seq: number }
-  | {
-      readonly kind: 'walking';
-      readonly transition: TransitionState;
-      /** The actions in progress, keyed by transition key or fencing ID. */
-      readonly inFlight: Map<string, DcActionInFlight>;
-      /** The deadlines of starts that are postponed because their resource has just failed on that node. */
-      readonly postponed: Map<ActionId, Instant>;
-      readonly number: number;
-    };
+  | DcWalk;
 
-type DcEndedAction = { readonly id: ActionId; readonly isGood: boolean };
+/** A transition that the DC is executing. */
+export type DcWalk = {
+  readonly kind: 'walking';
+  readonly transition: TransitionState;
+  /** The configuration from which the transition was calculated. */
+  readonly configuration: Configuration;
+  /** The actions in progress, keyed by transition key or fencing ID. */
+  readonly inFlight: Map<string, DcActionInFlight>;
+  /** The deadlines of starts that are postponed because their resource has just failed on that node. */
+  readonly postponed: Map<ActionId, Instant>;
+  readonly number: number;
+};
+
+export type DcEndedAction = {
+  readonly walk: DcWalk;
+  readonly id: ActionId;
+  readonly isGood: boolean;
+};
 
 /** The state of scheduling and transition execution. It is used only while this node is the DC. */
 export type TransitionRunner = {
   phase: DcTransitionPhase;
+  /** Aborted transitions whose remaining actions no longer block the scheduler (`draining.ts`). */
+  draining: DcWalk[];
   /** The reason why the scheduler must run again, or undefined if nothing has changed since its last run. */
   dirty: string | undefined;
   /** Whether the scheduler has not yet seen the committed configuration (`scheduler-calls.ts`). */
@@ -63,8 +76,11 @@ export type TransitionRunner = {
   retryAt: Instant | undefined;
   /** The node whose fencing failed in this step. */
   retryPlanned: NodeName | undefined;
-  /** The first failure in the current transition, which is the reason for the next scheduler run. */
-  failure: string | undefined;
+  /**
+   * A reason to run the scheduler again that does not abort the current transition: one of its actions has failed, or
+   * an action of a draining transition has succeeded.
+   */
+  rerunReason: string | undefined;
   /** The actions that finished in this step. The transition continues with the actions that depend on them. */
   completed: DcEndedAction[];
   /**
@@ -89,13 +105,14 @@ const MONITORS_DEFERRED_MAX = milliseconds(60_000);
 
 export function beginDcWalk(
   runner: TransitionRunner,
-  transition: TransitionState,
+  plan: Pick<DcWalk, 'transition' | 'configuration'>,
   now: Instant,
-): void {
+): DcWalk {
   runner.lastTransition += 1;
   runner.monitorsDueAt ??= instantAfter(now, MONITORS_DEFERRED_MAX);
   const empty = { inFlight: new Map(), postponed: new Map() };
-  runner.phase = { kind: 'walking', transition, number: runner.lastTransition, ...empty };
+  runner.phase = { kind: 'walking', number: runner.lastTransition, ...plan, ...empty };
+  return runner.phase;
 }
 
 /** Advances the transition by one event, first releasing the deferred monitors if they are due. */
@@ -116,6 +133,7 @@ export function stepDcWalk(
 export function newTransitionRunner(): TransitionRunner {
   return {
     phase: { kind: 'idle' },
+    draining: [],
     dirty: undefined,
     isConfigurationNew: false,
     askedAt: undefined,
@@ -129,7 +147,7 @@ export function newTransitionRunner(): TransitionRunner {
     recheckAt: undefined,
     retryAt: undefined,
     retryPlanned: undefined,
-    failure: undefined,
+    rerunReason: undefined,
     completed: [],
     monitorsDueAt: undefined,
     dampened: new Map(),

@@ -5,7 +5,8 @@
  * dirty ──schedule──> scheduling ──graph──> walking ──finished──> idle
  *
  * If the state becomes dirty during `scheduling`, the scheduler runs again. If it becomes dirty during `walking`, the
- * transition is aborted and the DC waits for the actions in progress.
+ * transition is aborted and the DC waits for the actions in progress. If they take long, the transition is left to
+ * drain, and the next one runs the actions that do not depend on them (`draining.ts`).
  *
  * A failed action does not make the state dirty. The graph continues with its more important actions, and the
  * scheduler runs again when it has finished.
@@ -23,7 +24,10 @@ import {
   advanceTransition as stepTransition,
   newTransition,
   type TransitionEffect,
+  type TransitionOutcome,
 } from '@holdfast/transition';
+import { withoutDeferredActions } from './deferred-actions.ts';
+import { actionsInFlight, activeDcWalks, beginDraining, drainStartTime } from './draining.ts';
 import { dcJobLimits } from './job-limits.ts';
 import {
   askScheduler,
@@ -31,11 +35,11 @@ import {
   lookAtChangedConfiguration,
   releaseHeldChanges,
 } from './scheduler-calls.ts';
+import { sendDcAction } from './send-action.ts';
 import { isTermAwaited } from './term-wait.ts';
 import { beginTransitionDelay, endTransitionDelay } from './transition-delay.ts';
 import { pendingFences } from '../fencing/fence-history.ts';
 import { noteFenceFailure, planFenceRetry } from '../fencing/fence-retries.ts';
-import { multicastFenceOrder } from '../fencing/fence-executor.ts';
 import type { ControllerInput } from '../inputs-and-effects.ts';
 import { formerDcOperationDeadline } from '../operations/operations-under-way.ts';
 import { tellLostOperation } from '../operations/lost-operations.ts';
@@ -43,11 +47,12 @@ import { retryPauseUntil } from '../retries.ts';
 import { type ControllerState, isDc } from '../state.ts';
 import {
   beginDcWalk,
-  type DcActionInFlight,
-  type DcTransitionPhase,
+  type DcEndedAction,
+  type DcWalk,
   stepDcWalk,
+  type TransitionRunner,
 } from './runner-state.ts';
-import { emitEffect, multicastClusterCommand, logEvent } from '../emit-effects.ts';
+import { emitEffect, logEvent } from '../emit-effects.ts';
 
 /** Checks for pending work. Called at the end of every step. */
 export function scheduleTransitionIfNeeded(state: ControllerState, now: Instant): void {
@@ -62,13 +67,32 @@ export function scheduleTransitionIfNeeded(state: ControllerState, now: Instant)
   lookWhenDue(state, now);
   lookAtChangedConfiguration(deciding, now);
   const isDelayOver = endTransitionDelay(state, now);
+  drainWhenDue(state, now);
   if (deciding.dirty === undefined || isFenceOpen(state)) return;
-  if (deciding.phase.kind === 'walking') {
-    const { phase } = deciding;
-    advance(state, stepTransition(phase.transition, { kind: 'abort', why: deciding.dirty }), now);
-  }
+  abortTransition(state, deciding.dirty, now);
   if (!isAtRest(state) || isTermAwaited(state)) return;
   if (isDelayOver || !beginTransitionDelay(state, now)) askScheduler(state, now);
+}
+
+function abortTransition(state: ControllerState, why: string, now: Instant): void {
+  const { phase } = state.transitionRunner;
+  if (phase.kind !== 'walking') return;
+  advance(state, phase, stepTransition(phase.transition, { kind: 'abort', why }), now);
+}
+
+/** Stops waiting for an outdated transition once only long actions remain in flight. */
+function drainWhenDue(state: ControllerState, now: Instant): void {
+  const { transitionRunner: deciding } = state;
+  const startAt = drainStartTime(state);
+  if (startAt === undefined || startAt > now) return;
+  requestRerun(deciding);
+  abortTransition(state, deciding.dirty ?? '', now);
+  if (deciding.phase.kind === 'walking') beginDraining(state, deciding.phase);
+}
+
+function requestRerun(runner: TransitionRunner): void {
+  runner.dirty ??= runner.rerunReason;
+  runner.rerunReason = undefined;
 }
 
 /**
@@ -112,20 +136,31 @@ export function onDcTransitionScheduled(
   if (deciding.phase.kind !== 'scheduling' || deciding.phase.seq !== input.seq) return;
   if (!endSchedulerCall(deciding, now)) return;
   for (const each of input.notes) emitEffect(state, each);
-  deciding.recheckAt = recheckTime(state, input.recheckInMs, now);
-  if (input.graph.actions.length === 0) {
-    deciding.monitorsDueAt = undefined;
-    return;
-  }
-  const walking = newTransition(input.graph, dcJobLimits(state));
-  beginDcWalk(deciding, walking, now);
+  const { draining } = deciding;
+  const { configuration } = state.store;
+  // A draining transition needs no recheck, because each of its results runs the scheduler.
+  if (draining.length === 0) deciding.recheckAt = recheckTime(state, input.recheckInMs, now);
+  const graph = withoutDeferredActions(input.graph, draining, configuration);
+  if (input.graph.actions.length === 0) deciding.monitorsDueAt = undefined;
+  if (graph.actions.length === 0) return;
+  const transition = newTransition(graph, dcJobLimits(state));
+  const walk = beginDcWalk(deciding, { transition, configuration }, now);
+  const deferred = input.graph.actions.length - graph.actions.length;
+  const rest = deferred === 0 ? '' : `; ${deferred} more must wait for operations in progress`;
   logEvent(
     state,
     'info',
     'transition',
-    `transition ${deciding.lastTransition}: ${input.graph.actions.length} actions`,
+    `transition ${walk.number}: ${graph.actions.length} actions${rest}`,
   );
-  advance(state, stepDcWalk(deciding, walking, { kind: 'start' }, now), now);
+  fireWithinLimits(state, walk, now);
+}
+
+/** Fires the ready actions for which the draining transitions leave job slots. */
+function fireWithinLimits(state: ControllerState, walk: DcWalk, now: Instant): void {
+  const { transitionRunner: deciding } = state;
+  const event = { kind: 'reserved', actions: actionsInFlight(deciding.draining) } as const;
+  advance(state, walk, stepDcWalk(deciding, walk.transition, event, now), now);
 }
 
 /**
@@ -144,98 +179,57 @@ function recheckTime(
   );
 }
 
-function advance(state: ControllerState, effects: readonly TransitionEffect[], now: Instant): void {
+function advance(
+  state: ControllerState,
+  walk: DcWalk,
+  effects: readonly TransitionEffect[],
+  now: Instant,
+): void {
   const { transitionRunner: deciding } = state;
   for (const effect of effects) {
-    if (deciding.phase.kind !== 'walking') return;
+    if (deciding.phase !== walk && !deciding.draining.includes(walk)) return;
     switch (effect.kind) {
       case 'fire':
-        fire(state, deciding.phase, effect.action, now);
+        fire(state, walk, effect.action, now);
         break;
       case 'finished':
         logEvent(state, 'info', 'transition', {
-          text: `transition ${deciding.phase.number} is ${effect.outcome}`,
-          transition: deciding.phase.number,
+          text: `transition ${walk.number} is ${effect.outcome}`,
+          transition: walk.number,
           outcome: effect.outcome,
         });
-        deciding.phase = { kind: 'idle' };
-        if (effect.outcome === 'complete') deciding.monitorsDueAt = undefined;
-        if (effect.outcome === 'failed' && deciding.retryAt === undefined)
-          deciding.failure ??= 'a transition failed';
-        deciding.dirty ??= deciding.failure;
-        deciding.failure = undefined;
+        endWalk(deciding, walk, effect.outcome);
         break;
     }
   }
 }
 
-/** Returns the transition key, `<action>:<transition>:<expected exit code>:<DC incarnation>`. */
-function keyOf(
-  { config }: ControllerState,
-  { number }: DcTransitionPhase & { kind: 'walking' },
-  action: GraphAction,
-): string {
-  const target = action.kind === 'resource' ? action.targetRc : 0;
-  return `${action.id}:${number}:${target}:${config.incarnation}`;
+function endWalk(runner: TransitionRunner, walk: DcWalk, outcome: TransitionOutcome): void {
+  if (runner.phase !== walk) {
+    runner.draining = runner.draining.filter((each) => each !== walk);
+    return;
+  }
+  runner.phase = { kind: 'idle' };
+  if (outcome === 'complete') runner.monitorsDueAt = undefined;
+  if (outcome === 'failed' && runner.retryAt === undefined)
+    runner.rerunReason ??= 'a transition failed';
+  requestRerun(runner);
 }
 
-function fire(
-  state: ControllerState,
-  phase: DcTransitionPhase & { kind: 'walking' },
-  action: GraphAction,
-  now: Instant,
-): void {
+function fire(state: ControllerState, phase: DcWalk, action: GraphAction, now: Instant): void {
   const pausedUntil =
     formerDcOperationDeadline(state, action, now) ?? retryPauseUntil(state, action, now);
   if (pausedUntil !== undefined) {
     phase.postponed.set(action.id, pausedUntil);
-    advance(state, stepTransition(phase.transition, { kind: 'postponed', id: action.id }), now);
+    advance(
+      state,
+      phase,
+      stepTransition(phase.transition, { kind: 'postponed', id: action.id }),
+      now,
+    );
     return;
   }
-  const key = keyOf(state, phase, action);
-  // How long the DC waits for an operation's result beyond the operation's own timeout.
-  const delayMs = clusterOption(state.store.configuration, 'cluster-delay');
-  const track = (giveUpAfterMs: number | undefined): void => {
-    const flight: DcActionInFlight = {
-      action,
-      giveUpAt:
-        giveUpAfterMs === undefined
-          ? undefined
-          : instantAfter(now, milliseconds(giveUpAfterMs + delayMs)),
-    };
-    phase.inFlight.set(key, flight);
-  };
-  switch (action.kind) {
-    case 'resource':
-      track(action.timeoutMs + action.startDelayMs);
-      multicastClusterCommand(state, { kind: 'execute', transitionKey: key, action });
-      break;
-    case 'cancel':
-      track(0);
-      multicastClusterCommand(state, {
-        kind: 'cancel',
-        transitionKey: key,
-        node: action.node,
-        resource: action.resource,
-        task: action.task,
-        intervalMs: action.intervalMs,
-      });
-      break;
-    case 'fence':
-      track(undefined);
-      multicastFenceOrder(state, { ...action, id: key, device: undefined, byHand: false }, now);
-      break;
-    case 'shutdown':
-      track(0);
-      multicastClusterCommand(state, { kind: 'shutdown-go', node: action.node }, key);
-      break;
-    case 'forget':
-      track(0);
-      forget(state, action, key);
-      break;
-    case 'pseudo':
-      break;
-  }
+  sendDcAction(state, phase, action, now);
 }
 
 /** Starts the postponed actions that are due. */
@@ -245,35 +239,26 @@ function beginPostponed(state: ControllerState, now: Instant): void {
   for (const [id, at] of phase.postponed) {
     if (at > now) continue;
     phase.postponed.delete(id);
-    advance(state, stepTransition(phase.transition, { kind: 'due', id }), now);
+    advance(state, phase, stepTransition(phase.transition, { kind: 'due', id }), now);
   }
-}
-
-function forget(
-  state: ControllerState,
-  { resource, node, what }: GraphAction & { kind: 'forget' },
-  key: string,
-): void {
-  multicastClusterCommand(state, { kind: 'cleanup', resource, node, what }, key);
 }
 
 /** Records a failed action. `why` is the reason to log for the next scheduler run. */
 export function noteDcActionFailure({ transitionRunner }: ControllerState, why: string): void {
-  transitionRunner.failure ??= why;
+  transitionRunner.rerunReason ??= why;
 }
 
-/** Marks the action in progress under `key` as finished. Returns false if it is not part of the current transition. */
+/** Marks the action in progress under `key` as finished. Returns false if no transition is waiting for it. */
 export function completeDcTransitionAction(
   state: ControllerState,
   key: string,
   isGood: boolean,
 ): boolean {
-  const { phase } = state.transitionRunner;
-  if (phase.kind !== 'walking') return false;
-  const flight = phase.inFlight.get(key);
-  if (flight === undefined) return false;
-  phase.inFlight.delete(key);
-  state.transitionRunner.completed.push({ id: flight.action.id, isGood });
+  const walk = activeDcWalks(state.transitionRunner).find(({ inFlight }) => inFlight.has(key));
+  const flight = walk?.inFlight.get(key);
+  if (walk === undefined || flight === undefined) return false;
+  walk.inFlight.delete(key);
+  state.transitionRunner.completed.push({ walk, id: flight.action.id, isGood });
   if (flight.action.kind === 'fence' && !isGood) noteFenceFailure(state, flight.action.target);
   return true;
 }
@@ -284,16 +269,38 @@ export function continueDcTransition(state: ControllerState, now: Instant): void
   for (;;) {
     const ended = deciding.completed.shift();
     if (ended === undefined) return;
-    if (deciding.phase.kind !== 'walking') continue;
+    const { walk, id, isGood } = ended;
+    const isDraining = deciding.draining.includes(walk);
     planFenceRetry(state, now);
-    const event = { kind: 'completed', id: ended.id, ok: ended.isGood } as const;
-    advance(state, stepDcWalk(deciding, deciding.phase.transition, event, now), now);
+    const event = { kind: 'completed', id, ok: isGood } as const;
+    advance(state, walk, stepDcWalk(deciding, walk.transition, event, now), now);
+    if (isDraining) afterDrainedAction(state, ended, now);
   }
 }
 
+/**
+ * Has the scheduler reconsider the actions that were deferred. A successful operation does not invalidate the current
+ * transition, which therefore continues and may use the free job slot.
+ */
+function afterDrainedAction(
+  state: ControllerState,
+  { walk, isGood }: DcEndedAction,
+  now: Instant,
+): void {
+  const { transitionRunner: deciding } = state;
+  const { phase, dirty } = deciding;
+  deciding.rerunReason ??= `an action of transition ${walk.number} finished`;
+  if (isGood && phase.kind === 'walking' && dirty === undefined)
+    fireWithinLimits(state, phase, now);
+  else requestRerun(deciding);
+}
+
 function giveUpSilent(state: ControllerState, now: Instant): void {
-  const { phase } = state.transitionRunner;
-  if (phase.kind !== 'walking') return;
+  for (const walk of activeDcWalks(state.transitionRunner)) giveUpSilentIn(state, walk, now);
+  continueDcTransition(state, now);
+}
+
+function giveUpSilentIn(state: ControllerState, phase: DcWalk, now: Instant): void {
   for (const [key, flight] of phase.inFlight) {
     const { action, giveUpAt } = flight;
     if (giveUpAt === undefined || giveUpAt > now) continue;
@@ -304,12 +311,11 @@ function giveUpSilent(state: ControllerState, now: Instant): void {
       'action-lost',
       `${node ?? 'a node'} did not report the result of an action in time`,
     );
-    phase.inFlight.set(key, { action, giveUpAt: undefined });
+    phase.inFlight.set(key, { ...flight, giveUpAt: undefined });
     if (action.kind === 'resource' && tellLostOperation(state, action, key, now)) continue;
     completeDcTransitionAction(state, key, false);
     state.transitionRunner.dirty ??= 'an action was lost';
   }
-  continueDcTransition(state, now);
 }
 
 /** Discards all scheduling state, because this node is not, or is no longer, the DC. */
@@ -320,7 +326,8 @@ export function abandonDcTransition(state: ControllerState): void {
   // The held changes belong to a view that has ended.
   deciding.heldChanges = undefined;
   deciding.overtakenSince = undefined;
-  deciding.failure = undefined;
+  deciding.draining = [];
+  deciding.rerunReason = undefined;
   deciding.completed = [];
   deciding.monitorsDueAt = undefined;
   deciding.recheckAt = undefined;

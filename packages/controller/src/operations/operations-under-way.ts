@@ -22,7 +22,7 @@ import {
   type OperationUnderWay,
 } from '../state.ts';
 import { resourceBaseName } from './operation-history.ts';
-import { mayBeOrdered } from './ordered-resources.ts';
+import { mayBeOrdered } from './resource-dependencies.ts';
 
 /**
  * Registers an operation once the DC's request for it has been delivered. Must be called before the resource's history
@@ -159,12 +159,17 @@ const TELLING: ReadonlySet<string> = new Set(['start', 'monitor', 'migrate_to', 
  *
  * A pending stop hides the fact that the resource is still running, and a pending promote hides the fact that it has
  * not been promoted yet, so dependent actions would not wait. The history from before the operation is therefore used.
- * The same action is then scheduled again and waits for the one in progress.
+ * The same action is then scheduled again and waits for the one in progress. This applies to the operations of earlier
+ * views and to those of draining transitions.
  */
 export function dcVisibleCib(state: ControllerState, cib: Cib, now: Instant): Cib {
+  const draining = state.transitionRunner.draining
+    .flatMap(({ inFlight }) => [...inFlight.keys()])
+    .flatMap((key) => state.underWay.get(key) ?? [])
+    .filter(({ task }) => task !== 'notify');
   return withRecordsBefore(
     cib,
-    carriedOperations(state, now).filter(({ task }) => !TELLING.has(task)),
+    [...carriedOperations(state, now), ...draining].filter(({ task }) => !TELLING.has(task)),
   );
 }
 

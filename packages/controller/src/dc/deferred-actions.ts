@@ -1,0 +1,153 @@
+/**
+ * Removes the actions from a new transition that must wait for a draining transition.
+ *
+ * The scheduler does not order actions after operations that are already in progress, and its decisions about their
+ * resources rest on results that are not known yet. Only the part of the graph that is independent of those operations
+ * may run. The rest is calculated again when an operation has finished.
+ *
+ * The actions of a top-level resource are deferred together or not at all. Otherwise, a healthy service could be
+ * stopped for a move, and then stay down until a long operation has finished.
+ */
+import { clusterOption, type Configuration } from '@holdfast/cib';
+import { isStateChangingOperation } from '@holdfast/executor';
+import {
+  type ActionId,
+  type GraphAction,
+  remainingTransitionActions,
+  type TransitionGraph,
+} from '@holdfast/transition';
+import {
+  relatedResources,
+  type ResourceDependencies,
+  resourceDependenciesOf,
+  topLevelResource,
+  visitReachable,
+} from '../operations/resource-dependencies.ts';
+import type { DcWalk } from './runner-state.ts';
+
+type Deferral = {
+  readonly dependencies: ResourceDependencies;
+  /** The actions of each top-level resource that has not been deferred yet, without pseudo-actions. */
+  readonly actionsOf: Map<string, GraphAction[]>;
+  /** The vertices whose prerequisites, and whose dependents, have been deferred. */
+  readonly visited: Readonly<Record<Direction, Set<string>>>;
+  readonly deferred: Set<GraphAction>;
+};
+
+type Direction = 'prerequisites' | 'dependents';
+
+const CLAIMS_CAPACITY: ReadonlySet<string> = new Set(['start', 'migrate_from']);
+
+/** Returns the part of the graph that is independent of the draining transitions. */
+export function withoutDeferredActions(
+  graph: TransitionGraph,
+  draining: readonly DcWalk[],
+  configuration: Configuration,
+): TransitionGraph {
+  if (draining.length === 0) return graph;
+  const deferral = newDeferral(graph, resourceDependenciesOf(configuration));
+  for (const walk of draining) deferRelatedToWalk(deferral, walk);
+  const mustWait = nodeConflicts(
+    draining.flatMap(({ transition }) => remainingTransitionActions(transition)),
+    configuration,
+  );
+  for (const action of graph.actions) if (mustWait(action)) deferral.deferred.add(action);
+  const successors = new Map<ActionId, GraphAction[]>();
+  for (const action of graph.actions) for (const id of action.after) append(successors, id, action);
+  // The loop also visits the actions that are added while it runs.
+  for (const action of deferral.deferred) {
+    for (const next of successors.get(action.id) ?? []) deferral.deferred.add(next);
+    deferRelatedToAction(deferral, action);
+  }
+  const actions = graph.actions.filter((action) => !deferral.deferred.has(action));
+  return { ...graph, actions: actions.every(({ kind }) => kind === 'pseudo') ? [] : actions };
+}
+
+function newDeferral(graph: TransitionGraph, dependencies: ResourceDependencies): Deferral {
+  const actionsOf = new Map<string, GraphAction[]>();
+  for (const action of graph.actions) {
+    const resource = resourceOf(action);
+    if (resource !== undefined) append(actionsOf, topLevelResource(dependencies, resource), action);
+  }
+  const visited = { prerequisites: new Set<string>(), dependents: new Set<string>() };
+  return { dependencies, actionsOf, visited, deferred: new Set() };
+}
+
+/** The dependencies that the transition was calculated with still apply, even if they have since been deleted. */
+function deferRelatedToWalk(deferral: Deferral, { transition, configuration }: DcWalk): void {
+  const earlier = resourceDependenciesOf(configuration);
+  const busy = remainingTransitionActions(transition).flatMap((each) => resourceOf(each) ?? []);
+  for (const resource of new Set(busy)) {
+    deferReachable(deferral, resource, 'prerequisites');
+    deferReachable(deferral, resource, 'dependents');
+    if (earlier === deferral.dependencies) continue;
+    const related = relatedResources(earlier, resource);
+    for (const [id, top] of earlier.topLevel) if (related.has(top)) deferResource(deferral, id);
+  }
+}
+
+/**
+ * The scheduler has placed the dependents on the assumption that the deferred action runs, so they must wait too. The
+ * prerequisites must wait only if the action would have released them.
+ */
+function deferRelatedToAction(deferral: Deferral, action: GraphAction): void {
+  const resource = resourceOf(action);
+  if (resource === undefined) return;
+  deferResource(deferral, resource);
+  if (action.kind !== 'resource' || !isStateChangingOperation(action.task)) return;
+  deferReachable(deferral, resource, 'dependents');
+  if (action.task !== 'start' && action.task !== 'promote')
+    deferReachable(deferral, resource, 'prerequisites');
+}
+
+function deferReachable(deferral: Deferral, resource: string, direction: Direction): void {
+  const { dependencies, visited } = deferral;
+  const start = topLevelResource(dependencies, resource);
+  for (const id of visitReachable(dependencies[direction], start, visited[direction]))
+    deferResource(deferral, id);
+}
+
+function deferResource({ dependencies, actionsOf, deferred }: Deferral, resource: string): void {
+  const top = topLevelResource(dependencies, resource);
+  for (const action of actionsOf.get(top) ?? []) deferred.add(action);
+  actionsOf.delete(top);
+}
+
+/** Returns a predicate for the actions that must wait because of the node on which they run. */
+function nodeConflicts(
+  remaining: readonly GraphAction[],
+  configuration: Configuration,
+): (action: GraphAction) => boolean {
+  // A migrating resource uses capacity on both nodes, but the scheduler counts it on only one.
+  const hasCapacities = clusterOption(configuration, 'placement-strategy') !== 'default';
+  const migrating = new Set(hasCapacities ? remaining.flatMap(migrationNodes) : []);
+  const busyNodes = new Set(remaining.flatMap(nodesOf));
+  return (action) => {
+    if (action.kind === 'shutdown') return busyNodes.has(action.node);
+    if (action.kind !== 'resource') return false;
+    return CLAIMS_CAPACITY.has(action.task) && migrating.has(action.node);
+  };
+}
+
+function nodesOf(action: GraphAction): readonly string[] {
+  return action.kind === 'fence' || action.kind === 'pseudo'
+    ? []
+    : [action.node, ...migrationNodes(action)];
+}
+
+function migrationNodes(action: GraphAction): readonly string[] {
+  if (action.kind !== 'resource' || !action.task.startsWith('migrate_')) return [];
+  const { CRM_meta_migrate_source: source, CRM_meta_migrate_target: target } = action.parameters;
+  return [source, target].filter((name) => name !== undefined);
+}
+
+/** Returns undefined for a pseudo-action, which does nothing to its resource. */
+function resourceOf(action: GraphAction): string | undefined {
+  return action.kind !== 'pseudo' && 'resource' in action ? action.resource : undefined;
+}
+
+function append<Key>(lists: Map<Key, GraphAction[]>, key: Key, action: GraphAction): void {
+  const list = lists.get(key);
+  if (list === undefined) lists.set(key, [action]);
+  else list.push(action);
+}

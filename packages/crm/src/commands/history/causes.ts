@@ -28,8 +28,9 @@ export function tellDecision(
   const place = decisions.indexOf(decision);
   const previous = decisions[place - 1];
   const next = decisions[place + 1];
-  const since = Math.max(previous?.end?.atMs ?? previous?.atMs ?? 0, decision.atMs - BEFORE_MS_MAX);
-  const until = next?.atMs ?? Infinity;
+  const since = Math.max(causesSinceMs(previous, decision), decision.atMs - BEFORE_MS_MAX);
+  // The long operations of a transition may finish after later decisions have been made.
+  const until = Math.max(next?.atMs ?? Infinity, (decision.end?.atMs ?? 0) + 1);
   const after = events.filter(({ atMs }) => atMs >= decision.atMs && atMs < until);
   const caused = new Set<ClusterEvent>();
   const effects = actions.map((action) => {
@@ -44,6 +45,12 @@ export function tellDecision(
     effects,
     meanwhile: after.filter((each) => each.atMs <= endMs && !caused.has(each)),
   };
+}
+
+/** Returns the end of the previous transition, or its start if it was still running when the decision was made. */
+function causesSinceMs(previous: ClusterDecision | undefined, { atMs }: ClusterDecision): number {
+  const endMs = previous?.end?.atMs;
+  return endMs !== undefined && endMs <= atMs ? endMs : (previous?.atMs ?? 0);
 }
 
 const FENCE_END = /^fence-(confirmed|failed|withdrawn|stale)$/;

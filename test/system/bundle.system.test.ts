@@ -1,6 +1,6 @@
 /** Tests that the bundle is self-contained by running a one-node cluster from a directory without node_modules. */
 import { spawnSync } from 'node:child_process';
-import { accessSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { accessSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { INSTALLED_PROGRAMS } from '@holdfast/base/installation';
@@ -79,6 +79,15 @@ void t.test('the bundle has one file for each program and thread', (t) => {
     t.doesNotThrow(() => {
       accessSync(join(bundle, `lib/${name}.js`));
     }, name);
+  }
+  t.end();
+});
+
+void t.test('V8 can store the source text of the daemon at one byte per character', (t) => {
+  for (const name of ['holdfastd-program', ...Object.keys(INSTALLED_PROGRAMS)]) {
+    const source = readFileSync(join(bundle, `lib/${name}.js`), 'utf8');
+    const wide = source.split('\n').filter((line) => /[\u0100-\uffff]/.test(line));
+    t.same(wide, [], `${name} has no character outside Latin-1; use \\u in regular expressions`);
   }
   t.end();
 });

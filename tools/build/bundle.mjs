@@ -80,6 +80,11 @@ async function bundle(programs, splitting) {
     target: 'node20.19',
     conditions: ['@holdfast/source'],
     sourcemap: true,
+    // V8 keeps the source text in memory, at two bytes per character if any character is outside Latin-1. This option
+    // also removes comments, which can contain such characters. Function names are preserved for stack traces.
+    minifyWhitespace: true,
+    // Lines are kept short because Node.js prints the source line of an uncaught exception.
+    lineLimit: 160,
     // Optional native modules of ssh2.
     external: ['cpu-features', '*.node'],
     define: { HOLDFAST_BUNDLE_VERSION: JSON.stringify(version) },

@@ -33,7 +33,7 @@ const LINES_MAX = 20_000;
 const DEPTH_MAX = 8;
 
 /** Typographic quotes and invisible characters, which would become part of the value. */
-const PASTED_CHARACTERS = /[“”„‟‘’‚‛\u00ad\u200b-\u200f\u2028-\u202e\u2060-\u2064\ufeff]/;
+const PASTED_CHARACTERS = /[\u2018-\u201f\u00ad\u200b-\u200f\u2028-\u202e\u2060-\u2064\ufeff]/;
 
 /** Some editors write a byte order mark at the start of a UTF-8 file. */
 const BYTE_ORDER_MARK = /^\uFEFF/;

@@ -5,7 +5,6 @@ import { drawScenario } from './draw/scenario.ts';
 import { newOccurrences, watchOccurrences } from './report/occurrences.ts';
 import { newRecording, Recorder, type Replay } from './report/recording.ts';
 import { simulate } from './run/simulate.ts';
-import { findInconsistency } from './scenario/consistency.ts';
 import type { Scenario } from './scenario/scenario.ts';
 import { shrink } from './scenario/shrink.ts';
 
@@ -42,11 +41,7 @@ export function runJob(job: Job, options: BatchOptions): Outcome {
 export function completeOutcome(outcome: Outcome, options: BatchOptions): Outcome {
   const { scenario, violation } = outcome;
   if (violation !== undefined && options.isShrinking === true) {
-    // A reduction may leave a step that refers to a removed element, and the file reader would refuse that.
-    let minimal = scenario;
-    shrink(scenario, violation.checker, (smaller) => {
-      if (findInconsistency(smaller) === undefined) minimal = smaller;
-    });
+    const minimal = shrink(scenario, violation.checker);
     return {
       ...outcome,
       shrunk: outcomeOf(minimal, { ...options, isShrinking: false, isCovering: false }),

@@ -1,5 +1,6 @@
 /** Tests each checker by causing the harm directly in the world of a settled pair. */
 import { milliseconds, nodeId, nodeName, resourceId } from '@holdfast/base';
+import type { ControllerState } from '@holdfast/controller';
 import type { World } from '@holdfast/world';
 import t from 'tap';
 import { simulate } from '#src/run/simulate.js';
@@ -128,6 +129,68 @@ void t.test('each kind of harm is reported by its checker', (t) => {
     });
     t.equal(violation?.checker, checker, why);
   }
+  t.end();
+});
+
+/** Shows the checkers a changed copy of haone's state, followed by the true state. */
+function showState(world: World, change: (controller: ControllerState) => object): void {
+  const machine = world.host(haone).daemon?.node;
+  if (machine === undefined) throw new Error('the daemon of haone is not running');
+  const controller = { ...machine.controller, ...change(machine.controller) };
+  world.emit('stepped', {
+    node: haone,
+    machine: Object.create(machine, { controller: { value: controller } }) as typeof machine,
+  });
+  world.emit('stepped', { node: haone, machine });
+}
+
+function checkerAfter(scenario: Scenario, cause: (world: World) => void): string | undefined {
+  return simulate(scenario, (world) => {
+    world.queue.at(SETTLED_MS, () => {
+      cause(world);
+    });
+  }).violation?.checker;
+}
+
+void t.test('a daemon must not attest that a member of its ring is down', (t) => {
+  const attest = (down: readonly string[]) => (world: World) => {
+    const offers = new Map([
+      [1, { incarnation: 'haone-1', testimony: { down, watchdogs: {} } }],
+      [2, { incarnation: 'hatwo-1' }],
+    ]);
+    showState(world, () => ({ view: { kind: 'joining', offers, backlog: [] } }));
+  };
+  t.equal(checkerAfter(SCENARIO, attest([])), undefined);
+  t.equal(checkerAfter(SCENARIO, attest([hatwo])), 'false-witness');
+  t.end();
+});
+
+void t.test('a later majority must begin a higher term', (t) => {
+  const scenario = { ...SCENARIO, cluster: { ...SCENARIO.cluster, nodes: 3 } };
+  const beginTerm = (increase: number) => (world: World) => {
+    showState(world, ({ view, store }) => ({
+      view: { ...view, ringSeq: 1000 },
+      store: { ...store, term: store.term + increase },
+    }));
+  };
+  t.equal(checkerAfter(scenario, beginTerm(1)), undefined);
+  t.equal(checkerAfter(scenario, beginTerm(0)), 'stale-term');
+  t.end();
+});
+
+void t.test('a service must not start on a node that SBD cannot fence', (t) => {
+  const scenario: Scenario = {
+    ...SCENARIO,
+    cluster: { ...SCENARIO.cluster, fencing: 'sbd', watchdogMs: 5000 },
+    steps: [
+      { atMs: 1000, kind: 'wrong-sbd-file', node: hatwo, value: 'other-disk', forMs: 55_000 },
+    ],
+  };
+  const start = (world: World): void => {
+    begin(world, hatwo, 'db', 'start');
+  };
+  t.equal(simulate(scenario).violation, undefined);
+  t.equal(checkerAfter(scenario, start), 'unfenceable');
   t.end();
 });
 

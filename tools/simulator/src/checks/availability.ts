@@ -32,6 +32,11 @@ export const HARMLESS_KINDS: readonly string[] = [
   'second-cluster',
 ];
 
+/** A priority delay protects the node with the promoted instance, which need not be the preferred node. */
+function followsPromotion({ delay, resources }: ClusterDesign): boolean {
+  return delay?.style === 'priority' && resources.some(({ kind }) => kind === 'promotable');
+}
+
 export class AvailabilityChecker {
   readonly #world: World;
   readonly #cluster: ClusterDesign;
@@ -77,7 +82,9 @@ export class AvailabilityChecker {
   #isDeviceFaultTolerated(target: string, fault: Step['value'], episode: Episode): boolean {
     const isLossy = fault === 'unreliable' && episode.affordable === undefined;
     const isDeadBmc =
-      fault === 'silent' && target.startsWith('bmc') && this.#cluster.fencing.includes('then');
+      fault === 'silent' &&
+      target.startsWith('bmc') &&
+      this.#cluster.fencing.startsWith('bmc-then');
     episode.hasLossyDevice ||= isLossy;
     return isLossy || isDeadBmc;
   }
@@ -99,14 +106,21 @@ export class AvailabilityChecker {
   #costOfSplit(sides: readonly (readonly string[])[], episode: Episode): Episode['affordable'] {
     const cluster = this.#cluster;
     const all = nodeNames(cluster);
-    if (isPlainPair(cluster))
-      return episode.hasLossyDevice ? sides : [all.filter((each) => each !== cluster.delay?.node)];
+    if (isPlainPair(cluster)) return this.#costOfPairSplit(sides, episode);
     const minority = sides.filter((side) => 2 * side.length < all.length);
     if (cluster.arbitrator === 'lms') return sides;
     if (minority.length > 0) return minority;
     return cluster.arbitrator !== undefined || 'auto_tie_breaker' in cluster.quorum
       ? sides
       : undefined;
+  }
+
+  #costOfPairSplit(sides: readonly (readonly string[])[], episode: Episode): Episode['affordable'] {
+    const cluster = this.#cluster;
+    // With no-quorum-policy=ignore, the fenced node does not wait for its peer when it boots.
+    if (cluster.properties['no-quorum-policy'] === 'ignore') return undefined;
+    if (episode.hasLossyDevice || followsPromotion(cluster)) return sides;
+    return [nodeNames(cluster).filter((each) => each !== cluster.delay?.node)];
   }
 
   #onDown(node: string): void {

@@ -8,6 +8,9 @@ import type { Host, World } from '@holdfast/world';
 
 export const DAMPENED_ATTRIBUTE = { name: 'ping', delayMs: 3000 } as const;
 
+/** While a member has an older ring protocol, values take effect at once. */
+const DAMPENING_PROTOCOL = 3;
+
 type Values = ReadonlyMap<string, string>;
 
 type Seen = {
@@ -27,8 +30,9 @@ export class DampeningChecker {
 
   /** Checks only the DC. Timing on other members is unreliable because they may have been frozen. */
   stepped(host: Host, { controller }: Pick<NodeMachine, 'controller'>): void {
-    const { view, replica } = controller;
-    if (view.kind !== 'agreed' || !view.isCounted || replica.seniority[0] !== host.id) {
+    const { view, replica, protocol } = controller;
+    const isDc = view.kind === 'agreed' && view.isCounted && replica.seniority[0] === host.id;
+    if (!isDc || protocol < DAMPENING_PROTOCOL) {
       this.#seen.delete(host.id);
       return;
     }

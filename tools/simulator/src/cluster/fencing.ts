@@ -10,6 +10,9 @@ type Device = { readonly id: string; readonly kind: 'pdu' | 'bmc' | 'watchdog' |
 /** Maximum difference between the times at which two nodes detect a split and decide to fence. */
 export const SKEW_MS = 4000;
 
+/** The length of the random part of a delay. */
+const DELAY_RANGE_MS = 5000;
+
 /** Returns the PDUs that supply the node. */
 function pdusOf({ fencing }: ClusterDesign, node: string): readonly string[] {
   if (fencing.includes('dual')) return ['pdu-a', 'pdu-b'];
@@ -23,13 +26,13 @@ export function fencingLevels(
 ): readonly (readonly Device[])[] {
   const { fencing } = cluster;
   const levels: (readonly Device[])[] = [];
-  if (fencing.startsWith('bmc')) levels.push([{ id: `bmc-${node}`, kind: 'bmc' }]);
+  if (fencing.includes('bmc')) levels.push([{ id: `bmc-${node}`, kind: 'bmc' }]);
   if (fencing.includes('pdu'))
     levels.push(pdusOf(cluster, node).map((id) => ({ id, kind: 'pdu' })));
   if (isFencedByWatchdog(cluster) && levels.length > 0)
     levels.push([{ id: 'watchdog', kind: 'watchdog' }]);
   if (usesSbd(cluster)) levels.push([{ id: 'sbd', kind: 'sbd' }]);
-  return levels;
+  return fencing.startsWith('sbd') ? levels.reverse() : levels;
 }
 
 export function bmcTimeoutMs({ slowestDeviceMs }: Pick<ClusterDesign, 'slowestDeviceMs'>): number {
@@ -43,7 +46,10 @@ function powerParameters(
   kind: Device['kind'],
 ): Record<string, string> {
   const { delay, slowestDeviceMs } = cluster;
-  const timeout = `${kind === 'bmc' ? bmcTimeoutMs(cluster) : (delay?.ms ?? 0) + 2 * slowestDeviceMs + SKEW_MS}ms`;
+  const longestDelayMs = (delay?.ms ?? 0) + (delay?.style === 'range' ? DELAY_RANGE_MS : 0);
+  // Only a BMC with a level behind it gives up early. A retry must not coincide with the peer's fencing operation.
+  const isFirstLevel = kind === 'bmc' && cluster.fencing.startsWith('bmc-then');
+  const timeout = `${isFirstLevel ? bmcTimeoutMs(cluster) : longestDelayMs + 2 * slowestDeviceMs + SKEW_MS}ms`;
   return {
     pcmk_off_timeout: timeout,
     pcmk_status_timeout: timeout,
@@ -69,7 +75,7 @@ export function deviceParameters(
     }
   for (const [id, parameters] of devices)
     if (delay?.style === 'range' && id.endsWith(delay.node))
-      parameters['pcmk_delay_max'] = `${delay.ms + 5000}ms`;
+      parameters['pcmk_delay_max'] = `${delay.ms + DELAY_RANGE_MS}ms`;
   return devices;
 }
 

@@ -1,5 +1,5 @@
 /** The shared disks of a simulated cluster: how they are configured, and how they are wired. */
-import { assert, milliseconds } from '@holdfast/base';
+import { milliseconds } from '@holdfast/base';
 import { readWatchdogSettings } from '@holdfast/watchdog';
 import type { SbdSpec, Wiring } from '@holdfast/world';
 import { type ClusterDesign, nodeNames } from '../scenario/scenario.ts';
@@ -10,7 +10,7 @@ export const SPARE_DISK = '/dev/sbd-spare';
 const STORAGE_SWITCH = 'storage';
 
 export function usesSbd({ fencing }: Pick<ClusterDesign, 'fencing'>): boolean {
-  return fencing.endsWith('sbd');
+  return fencing.includes('sbd');
 }
 
 /** Returns the disks of the fence device. The path of a disk is also the name of its wiring element. */
@@ -33,7 +33,8 @@ function sbdFileText({ sbdStyle }: ClusterDesign, paths: readonly string[]): str
 export function sbdSpec(cluster: ClusterDesign, paths = sbdPaths(cluster)): SbdSpec | undefined {
   if (paths.length === 0) return undefined;
   const settings = readWatchdogSettings(sbdFileText(cluster, paths), 'sbd');
-  assert(settings.ok, `the generated SBD file is valid: ${JSON.stringify(settings)}`);
+  // The file is valid. If it is refused nevertheless, the node cannot be fenced, and the checks report that.
+  if (!settings.ok) return undefined;
   const disks = settings.value.disks.map((path) => ({ path, element: path }));
   return disks.length === 0 ? undefined : { disks, msgwaitMs: milliseconds(msgwaitMs(cluster)) };
 }

@@ -41,10 +41,17 @@ export function drawCluster(random: Prng, choice: ClusterChoice): ClusterDesign 
   const voting = drawVoting(random, choice);
   const fencing = drawFencing(random, voting, choice);
   const resources = drawResources(random, voting, choice);
-  const preferred = fencing.delay?.style === 'priority' && { prefers: fencing.delay.node };
+  // A clone gives both nodes the same priority, so a priority delay would protect neither.
+  const isSymmetric = resources.every(({ kind }) => kind === 'clone');
+  const delay =
+    fencing.delay?.style === 'priority' && isSymmetric
+      ? { ...fencing.delay, style: 'base' as const }
+      : fencing.delay;
+  const preferred = delay?.style === 'priority' && { prefers: delay.node };
   return {
     ...voting,
     ...fencing,
+    ...(delay && { delay }),
     tokenMs: 1000,
     links: choice.level === 'packets' && random.chance(1, 10) ? 2 : 1,
     properties: drawProperties(random, voting, choice),
@@ -109,7 +116,8 @@ function drawQuorumOptions(
   const options: Options = { wait_for_all: random.chance(shares, 3) ? '1' : '0' };
   if (random.chance(shares, 5))
     Object.assign(options, { last_man_standing: '1', last_man_standing_window: '3000' });
-  else if (isExplainable !== true && random.chance(1, 10)) options['allow_downscale'] = '1';
+  else if (isExplainable !== true && random.chance(1, 10))
+    Object.assign(options, { allow_downscale: '1', expected_votes: '2', wait_for_all: '1' });
   // With an odd number of votes, the tie-breaker requires wait_for_all.
   if ((nodes === 4 || options['wait_for_all'] === '1') && random.chance(1, 2))
     Object.assign(options, {

@@ -3,12 +3,15 @@ import type { Prng } from '@holdfast/base';
 import { between, type Level, pick, randomStream } from '@holdfast/world';
 import { clusterWiring } from '../cluster/fencing.ts';
 import type { ClusterDesign, Scenario } from '../scenario/scenario.ts';
+import { isUpToDate } from '../steps/configuration-actions.ts';
 import { isExplainableKind } from '../steps/kinds.ts';
 import { type ClusterChoice, drawCluster } from './cluster.ts';
+import { drawEpisodes } from './episodes.ts';
 import { withSbd } from './sbd.ts';
 import { drawMembershipWalk } from './membership-walk.ts';
 import { drawSingleFailures } from './single-failures.ts';
 import { drawSteps } from './steps.ts';
+import { TOPICS } from './topics.ts';
 import { withVolume } from './volume.ts';
 
 export type ScenarioChoice = {
@@ -22,15 +25,19 @@ export type ScenarioChoice = {
   readonly cuts?: number | undefined;
 };
 
-/** How many of 24 seeds have each style of scenario. */
+/** How many of 40 seeds have each style of scenario. */
 const STYLE_SHARES = {
   splits: 1,
-  'single-failures': 3,
+  'single-failures': 5,
   explained: 2,
-  walk: 5,
-  administration: 5,
+  walk: 6,
+  administration: 4,
   faults: 8,
+  topic: 14,
 };
+
+/** The number of designs that are drawn at most to find one that suits a topic. */
+const DESIGNS_MAX = 1000;
 
 type Style = keyof typeof STYLE_SHARES;
 
@@ -38,6 +45,22 @@ type Style = keyof typeof STYLE_SHARES;
 function withStorage(seed: number, choice: ClusterChoice, cluster: ClusterDesign): ClusterDesign {
   if (choice.isExplainable === true || choice.isForSplits === true) return cluster;
   return withVolume(randomStream(seed, 'volume'), withSbd(randomStream(seed, 'sbd'), cluster));
+}
+
+/** Draws the scenario of a topic, or returns undefined if no cluster with the given number of nodes suits the topic. */
+function drawTopicScenario(
+  random: Prng,
+  seed: number,
+  choice: ClusterChoice,
+): Scenario | undefined {
+  const topic = pick(random, Object.values(TOPICS));
+  for (let count = 0; count < DESIGNS_MAX; count += 1) {
+    const cluster = withSbd(random, drawCluster(random, choice));
+    if (!isUpToDate(cluster) || !topic.suits(cluster)) continue;
+    const drawing = { random, cluster, wiring: clusterWiring(cluster) };
+    return { seed, level: choice.level, cluster, ...drawEpisodes(drawing, topic) };
+  }
+  return undefined;
 }
 
 export function drawScenario({
@@ -57,6 +80,8 @@ export function drawScenario({
     isForSplits: style === 'splits',
     isForWalk: style === 'walk',
   };
+  const ofTopic = style === 'topic' ? drawTopicScenario(random, seed, choice) : undefined;
+  if (ofTopic !== undefined) return ofTopic;
   const cluster = withStorage(seed, choice, drawCluster(random, choice));
   const drawing = { random, cluster, wiring: clusterWiring(cluster) };
   if (style === 'splits' || style === 'single-failures')
@@ -82,7 +107,7 @@ function drawStyle(
   const isPossible = (style: Style): boolean =>
     style === 'splits'
       ? ticks === undefined && nodeCount === 2
-      : style !== 'single-failures' || ticks === undefined;
+      : !['single-failures', 'topic'].includes(style) || ticks === undefined;
   return pick(
     random,
     styles

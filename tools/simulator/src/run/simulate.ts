@@ -12,8 +12,9 @@ import { DurabilityChecker } from '../checks/durability.ts';
 import { type ExplanationCounts, watchExplanations } from '../checks/explanations.ts';
 import { FencingChecker } from '../checks/fencing.ts';
 import { watchOperations, watchOrder } from '../checks/operations.ts';
-import { watchQuorum } from '../checks/quorum.ts';
-import { watchConfirmations, watchRecovery } from '../checks/recovery.ts';
+import { watchQuorum, watchTerms } from '../checks/quorum.ts';
+import { watchConfirmations, watchRecovery, watchUnfenceableNodes } from '../checks/recovery.ts';
+import { watchWitnesses } from '../checks/witnesses.ts';
 import { cibElement } from '../cluster/cib.ts';
 import { worldOf } from '../cluster/world.ts';
 import type { Scenario, Step } from '../scenario/scenario.ts';
@@ -203,7 +204,10 @@ function watchSafety({ world, cluster, waivers }: Stage): void {
   watchOrder(world, cluster, () => waivers.has('stop-order'));
   watchOperations(world);
   watchAbsentNodes(world, cluster, waivers);
+  watchWitnesses(world, cluster);
   watchRiskReports(world);
+  watchUnfenceableNodes(world, cluster);
   watchQuorum(world, cluster, waivers);
+  watchTerms(world, cluster, waivers);
   watchDeliveryOrder(world);
 }

@@ -16,6 +16,7 @@ export const FENCING_DESIGNS = [
   'pdu-then-watchdog',
   'sbd',
   'bmc-then-sbd',
+  'sbd-then-bmc',
 ] as const;
 
 export type FencingDesign = (typeof FENCING_DESIGNS)[number];
@@ -161,6 +162,10 @@ export function topIdOf(resource: ResourceDesign): string {
 
 export function isFencedByWatchdog({ fencing }: Pick<ClusterDesign, 'fencing'>): boolean {
   return fencing.endsWith('watchdog');
+}
+
+export function hasArbitrator({ arbitrator }: ClusterDesign): boolean {
+  return arbitrator !== undefined;
 }
 
 export function isPlainPair({

@@ -1,5 +1,6 @@
 /** Reduces a failing scenario to a minimal one that violates the same check. */
 import { simulate } from '../run/simulate.ts';
+import { findInconsistency } from './consistency.ts';
 import {
   type ClusterDesign,
   NODE_NAMES,
@@ -17,18 +18,15 @@ type Reduction = (scenario: Scenario) => Iterable<Scenario>;
 const REDUCTIONS: readonly Reduction[] = [withFewerSteps, withSimplerCluster, withShorterTimes];
 
 /** Returns the smallest scenario found in which `checker` still reports the first violation. */
-export function shrink(
-  scenario: Scenario,
-  checker: string,
-  onProgress?: (smaller: Scenario) => void,
-): Scenario {
+export function shrink(scenario: Scenario, checker: string): Scenario {
   let best = scenario;
   let runs = 0;
   const accepts = (candidate: Scenario): boolean => {
+    // A reduction may leave a step that refers to a removed element, and the file reader would refuse that.
+    if (findInconsistency(candidate) !== undefined) return false;
     runs += 1;
     if (runs > RUNS_MAX || simulate(candidate).violation?.checker !== checker) return false;
     best = candidate;
-    onProgress?.(best);
     return true;
   };
   const reduce = (reduction: Reduction): boolean => {

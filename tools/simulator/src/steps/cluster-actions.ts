@@ -112,9 +112,6 @@ export const CLUSTER_ACTIONS: StepKinds = {
         host,
         step: { target = '' },
       } = action;
-      // As in Pacemaker, an instance that is marked as failed no longer counts as promoted, and is stopped directly.
-      if (host.services.get(target)?.isPromoted === true)
-        action.waivers.waive('stop-order', 'a promoted instance is marked as failed');
       send(action, `mark ${target} as failed on ${host.name}`, {
         kind: 'fail-resource',
         resource: target,
@@ -136,7 +133,7 @@ export const CLUSTER_ACTIONS: StepKinds = {
   },
   /** Installs the current release on every node. It takes effect when a daemon is next started. */
   upgrade: {
-    weight: 6,
+    weight: 40,
     suits: (cluster) => !isUpToDate(cluster),
     apply: ({ world }) => {
       world.log('operator', 'installs the current release');
@@ -217,7 +214,7 @@ export const CLUSTER_ACTIONS: StepKinds = {
     },
   },
   'set-secret': {
-    weight: 1,
+    weight: 2,
     methods: ['resource.secret'],
     draw: drawPrimitive,
     apply: (action) => {
@@ -230,7 +227,7 @@ export const CLUSTER_ACTIONS: StepKinds = {
     },
   },
   'review-lost-changes': {
-    weight: 1,
+    weight: 2,
     isExplainable: true,
     apply: (action) => {
       send(action, 'mark the replaced configurations as reviewed', {

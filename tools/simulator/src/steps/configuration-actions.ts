@@ -133,7 +133,7 @@ function unmanaging(change: (action: Action, isOn: boolean) => CibEdit): typeof 
 }
 
 /** Returns a service that has no dependencies in either direction, if there is one. */
-function independentService({ resources }: ClusterDesign): string | undefined {
+export function independentService({ resources }: ClusterDesign): string | undefined {
   return resources.find(
     ({ id, kind, after }) =>
       kind === 'service' && after === undefined && resources.every((other) => other.after !== id),

@@ -44,6 +44,17 @@ function agentFault(effect: 'fails' | 'hangs'): StepKind {
   };
 }
 
+const CRASH_DAEMON: StepKind = {
+  threatens: IN_OPERATION,
+  weight: 10,
+  causes: AFTER_LOSS,
+  draw: ({ random }) => ({ forMs: drawFrom(random, [10, 100], [10, 900], [900, 20_000]) }),
+  apply: (action) => {
+    action.host.crashDaemon();
+    startDaemonAfterward(action);
+  },
+};
+
 export const HOST_FAULTS: StepKinds = {
   unplug: {
     threatens: [...IN_WRITE, ...IN_AGREEMENT],
@@ -71,6 +82,23 @@ export const HOST_FAULTS: StepKinds = {
       });
     },
   },
+  /** The running nodes lose power, and the others get it back. The latter then start without the newest data. */
+  'swap-power': {
+    weight: 2,
+    causes: ['boot', 'view-agreed', 'flush', 'start'],
+    draw: drawLongDuration,
+    apply: ({ world, afterward }) => {
+      const running = world.hosts.filter(({ daemon }) => daemon !== undefined);
+      for (const host of world.hosts.filter((each) => !running.includes(each))) {
+        world.hardware.repair(host.name);
+        host.startDaemon();
+      }
+      for (const { name } of running) world.hardware.fail(name);
+      afterward(() => {
+        for (const { name } of running) world.hardware.repair(name);
+      });
+    },
+  },
   panic: {
     weight: 8,
     causes: AFTER_LOSS,
@@ -79,15 +107,13 @@ export const HOST_FAULTS: StepKinds = {
       host.reset();
     },
   },
-  'crash-daemon': {
-    threatens: IN_OPERATION,
-    weight: 12,
-    causes: AFTER_LOSS,
-    draw: ({ random }) => ({ forMs: drawFrom(random, [10, 100], [10, 900], [900, 20_000]) }),
-    apply: (action) => {
-      action.host.crashDaemon();
-      startDaemonAfterward(action);
-    },
+  'crash-daemon': CRASH_DAEMON,
+  /** The daemon crashes, and its service manager restarts it at once. */
+  'restart-daemon': {
+    ...CRASH_DAEMON,
+    weight: 4,
+    isBrief: true,
+    draw: ({ random }) => ({ forMs: between(random, 10, 300) }),
   },
   freeze: {
     threatens: [...IN_AGREEMENT, 'start'],

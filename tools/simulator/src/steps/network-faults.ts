@@ -11,7 +11,7 @@ import {
   pick,
 } from '@holdfast/world';
 import { arbitratorTimeoutMs } from '../cluster/corosync-conf.ts';
-import { type ClusterDesign, nodeNames } from '../scenario/scenario.ts';
+import { type ClusterDesign, hasArbitrator, nodeNames } from '../scenario/scenario.ts';
 import {
   AFTER_LOSS,
   IN_AGREEMENT,
@@ -22,7 +22,6 @@ import {
   type StepKinds,
 } from './step-kind.ts';
 
-const hasArbitrator = ({ arbitrator }: ClusterDesign): boolean => arbitrator !== undefined;
 const hasDevices = ({ fencing }: ClusterDesign): boolean =>
   fencing !== 'watchdog' && fencing !== 'sbd';
 
@@ -218,6 +217,7 @@ export const NETWORK_FAULTS: StepKinds = {
   /** With a value, the step's node cannot reach the new process for that many milliseconds. */
   'restart-arbitrator': {
     weight: 12,
+    isBrief: true,
     suits: hasArbitrator,
     draw: ({ random, cluster }) => ({
       forMs: drawFrom(random, [10, 500], [500, arbitratorTimeoutMs(cluster) - 500], [3000, 30_000]),

@@ -42,6 +42,8 @@ export type StepKind = {
   readonly causes?: readonly Moment[];
   /** The moments at which a step of this kind is most dangerous. */
   readonly threatens?: readonly Moment[];
+  /** Whether the point of the kind is that it ends quickly, so that a topic must not extend it. */
+  readonly isBrief?: boolean;
   /** The socket methods that send the same request. */
   readonly methods?: readonly MethodName[];
   /** Whether the check of the explanations understands the consequences of this kind. Faults need not say so. */

@@ -1,0 +1,90 @@
+/**
+ * The topics of the search. Most mechanisms exist only in some designs, and react to only a few kinds of steps, so
+ * independent draws rarely exercise them. A topic combines such designs with such steps, but prescribes no order.
+ */
+import { usesSbd } from '../cluster/sbd.ts';
+import {
+  type ClusterDesign,
+  hasArbitrator,
+  isFencedByWatchdog,
+  isPlainPair,
+  type Moment,
+  waitsForAll,
+} from '../scenario/scenario.ts';
+import { independentService } from '../steps/configuration-actions.ts';
+
+/** A kind of step, and the value that it has in this topic. Without a value, the kind draws one. */
+export type Choice = string | readonly [kind: string, value: string];
+
+export type Topic = {
+  readonly suits: (cluster: ClusterDesign) => boolean;
+  /** The steps that create the background of an episode. */
+  readonly conditions: readonly Choice[];
+  /** The steps that begin an episode. */
+  readonly causes: readonly Choice[];
+  /** The steps that follow, either after a pause or at one of `moments`. */
+  readonly sequels: readonly Choice[];
+  readonly moments: readonly Moment[];
+};
+
+export const TOPICS: Readonly<Record<string, Topic>> = {
+  /** A daemon stops while the cluster does not manage its resources. */
+  departures: {
+    suits: (cluster) => cluster.nodes <= 3 && independentService(cluster) !== undefined,
+    conditions: ['maintenance', 'maintenance', 'maintenance', 'unmanage', 'node-maintenance'],
+    causes: ['stop-daemon'],
+    sequels: ['refresh', 'refresh', 'cleanup', 'rename', 'delete-node', 'isolate', 'crash-daemon'],
+    moments: ['decision', 'decision', 'leave', 'view-agreed'],
+  },
+  /** The cluster relies on a lost node to reset itself. */
+  watchdogs: {
+    suits: (cluster) => cluster.fencing === 'watchdog',
+    conditions: ['maintenance', ['no-quorum-policy', 'ignore']],
+    causes: ['isolate', 'isolate', 'split', 'stop-daemon'],
+    sequels: ['stop-daemon', 'fence', 'memberships', 'crash-daemon', 'panic', 'freeze'],
+    moments: ['view-change', 'view-agreed'],
+  },
+  /** Nodes go down and return while others are absent. */
+  returns: {
+    suits: (cluster) => cluster.nodes >= 3 && !isFencedByWatchdog(cluster),
+    conditions: ['disk-full', 'disk-slow'],
+    causes: ['unplug', 'isolate', 'stop-daemon'],
+    sequels: ['memberships', 'memberships', 'isolate', 'panic', 'stop-daemon', 'write'],
+    moments: ['view-agreed', 'flush', 'fence', 'fence-confirmed'],
+  },
+  /** A node of a pair starts without its peer, which may have newer data. */
+  'lone-starts': {
+    suits: (cluster) => isPlainPair(cluster) && !waitsForAll(cluster),
+    conditions: [],
+    causes: ['unplug', 'stop-daemon'],
+    sequels: ['write', 'write', 'write', 'swap-power', 'swap-power', 'blackout'],
+    moments: ['decision', 'commit'],
+  },
+  'shared-disks': {
+    suits: usesSbd,
+    conditions: ['wrong-sbd-file', 'wrong-sbd-file', 'cut-from-disk', 'fail-disk'],
+    causes: ['isolate', 'split', 'move'],
+    sequels: ['isolate', 'panic', 'cut-from-disk', 'crash-daemon', 'standby'],
+    moments: ['view-change', 'fence'],
+  },
+  arbitration: {
+    suits: hasArbitrator,
+    conditions: [['device', 'silent'], 'cut-from-arbitrator', 'second-cluster'],
+    causes: ['split', 'split', 'isolate'],
+    sequels: [
+      'restart-arbitrator',
+      'restart-arbitrator',
+      'reset-arbitrator-connection',
+      'cut-from-arbitrator',
+    ],
+    moments: ['view-change', 'view-agreed', 'decision'],
+  },
+  /** A daemon dies while an agent is running. */
+  interruptions: {
+    suits: (cluster) => cluster.nodes <= 3 && cluster.watchdogMs === undefined,
+    conditions: [['device', 'silent']],
+    causes: ['standby', 'move', 'ban', 'crash-service'],
+    sequels: ['restart-daemon', 'restart-daemon', 'restart-daemon', 'standby', 'ban'],
+    moments: ['start', 'start', 'start', 'promote', 'stop', 'migration'],
+  },
+};

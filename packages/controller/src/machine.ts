@@ -192,6 +192,7 @@ function onQuorum(state: ControllerState, reading: ControllerState['quorum'], no
     const policy = clusterOption(state.store.configuration, 'no-quorum-policy');
     if (!reading.quorate && policy !== 'ignore') withdrawFencesWithoutQuorum(state);
   }
+  if (reading.quorate && state.view.kind === 'agreed') state.witness.lateJoiners.clear();
   state.quorum = reading;
 }
 

@@ -229,3 +229,35 @@ void t.test('a two-node failover takes the same messages and disk writes as with
   t.same(now, before);
   t.end();
 });
+
+void t.test('a frozen partition does not move a resource to a node that has returned', (t) => {
+  const s = scenario('abcde');
+  reconfigure(s, 'a', { 'no-quorum-policy': 'freeze' });
+  ring(s, 'bcde');
+  t.equal(owners(s), 'b');
+  ring(s, 'ab');
+  t.equal(owners(s), 'b', 'web prefers a, which the other nodes still list as down');
+  ring(s, 'cde');
+  t.equal(owners(s), 'c');
+  ring(s, 'acde');
+  t.equal(owners(s), 'a', 'a may run web once it has been in a quorate partition');
+  t.end();
+});
+
+void t.test('a frozen partition moves a resource between the nodes that have stayed', (t) => {
+  const s = scenario('abcde');
+  reconfigure(s, 'a', { 'no-quorum-policy': 'freeze' });
+  ring(s, 'ab');
+  stopDaemon(s, 'a');
+  t.equal(owners(s), 'b');
+  t.end();
+});
+
+void t.test('a frozen partition keeps a resource on a node whose daemon has restarted', (t) => {
+  const s = scenario('abcde');
+  reconfigure(s, 'a', { 'no-quorum-policy': 'freeze' });
+  restartDaemon(s, 'a');
+  ring(s, 'ab');
+  t.equal(owners(s), 'a');
+  t.end();
+});

@@ -6,7 +6,7 @@ export {
   noteStatusRecheck,
   resourceStatusNodeKey,
 } from './model/cluster.ts';
-export { type ClusterNode, hasAvailableNodeStatus } from './model/node.ts';
+export { type ClusterNode, hasAvailableNodeStatus, JOINED_WITHOUT_QUORUM } from './model/node.ts';
 export {
   type AllowedNodes,
   type ResourceStatusRole,

@@ -1,6 +1,14 @@
 /** Builds this member's view of the CIB, for the scheduler and for status queries. */
 import { score } from '@holdfast/base';
-import type { Cib, Configuration, NodeEntry, NvSet, CibStatus } from '@holdfast/cib';
+import {
+  type Cib,
+  type CibStatus,
+  clusterOption,
+  type Configuration,
+  type NodeEntry,
+  type NvSet,
+} from '@holdfast/cib';
+import { JOINED_WITHOUT_QUORUM } from '@holdfast/status';
 import { nodesThatMayRun, unseenConfiguredNodes } from '../configuration/known-nodes.ts';
 import { withUnfenceableInStandby } from '../fencing/sbd-announcements.ts';
 import { replicatedCibVersion } from '../store/cib-store.ts';
@@ -20,7 +28,10 @@ export function cibSnapshot(state: ControllerState): Cib {
     configuration: withWatchdog(state, withMembers(state)),
     status: withUnfenceableInStandby(
       state,
-      withHeld(state, withAbsent(state, replicatedCibStatus(state.replica))),
+      withLateJoiners(
+        state,
+        withHeld(state, withAbsent(state, replicatedCibStatus(state.replica))),
+      ),
     ),
     quorate: state.quorum.quorate,
     dc: dc === undefined ? undefined : nodeNameOf(state, dc),
@@ -29,6 +40,25 @@ export function cibSnapshot(state: ControllerState): Cib {
 
 function withAbsent({ store }: ControllerState, status: CibStatus): CibStatus {
   const nodes = status.nodes.map((node) => absentNodeForScheduler(node, store.configuration));
+  return { ...status, nodes };
+}
+
+/** Marks the members that have joined since quorum was lost, if the policy lets the partition move resources. */
+function withLateJoiners(
+  { quorum, store, witness }: ControllerState,
+  status: CibStatus,
+): CibStatus {
+  if (quorum.quorate) return status;
+  const policy = clusterOption(store.configuration, 'no-quorum-policy');
+  if (policy !== 'freeze' && policy !== 'demote') return status;
+  const nodes = status.nodes.map((node) =>
+    node.inCluster === true && witness.lateJoiners.has(node.name)
+      ? {
+          ...node,
+          transientAttributes: { ...node.transientAttributes, [JOINED_WITHOUT_QUORUM]: 'true' },
+        }
+      : node,
+  );
   return { ...status, nodes };
 }
 

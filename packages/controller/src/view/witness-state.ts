@@ -44,6 +44,8 @@ export type WitnessState = {
   allowsMinority: boolean;
   /** When each node last joined this daemon's ring. */
   readonly joinedAt: Map<NodeName, Instant>;
+  /** Nodes that have joined this daemon's ring since it last had quorum. */
+  readonly lateJoiners: Set<NodeName>;
   /** Targets of local fencing jobs whose watchdog wait was interrupted and therefore cannot confirm a reset. */
   readonly interruptedWaits: Set<NodeName>;
   /** This node's own promise, as last announced. */
@@ -63,6 +65,7 @@ export function newWitnessState(kept: StoppedNodes | undefined): WitnessState {
     secondHand: new Set(),
     allowsMinority: false,
     joinedAt: new Map(),
+    lateJoiners: new Set(),
     interruptedWaits: new Set(),
     announced: 'pending',
     isEngaged: false,

@@ -38,8 +38,10 @@ export function forgetRingMembers(
   for (const name of witness.departing) if (!staying.includes(name)) witness.departing.delete(name);
   for (const name of members.map((id) => nodeNameOf(state, id)))
     if (!witness.departing.has(name)) forgetStoppedNode(state, name);
-  for (const id of members)
-    if (!stayed.includes(id)) witness.joinedAt.set(nodeNameOf(state, id), now);
+  for (const id of members.filter((each) => !stayed.includes(each))) {
+    witness.joinedAt.set(nodeNameOf(state, id), now);
+    witness.lateJoiners.add(nodeNameOf(state, id));
+  }
 }
 
 export function forgetStoppedNode({ witness }: ControllerState, name: NodeName): void {

@@ -1,12 +1,14 @@
 /** Chooses the node for one primitive after its scores are known (A4.7). */
 import { MINUS_INFINITY } from '@holdfast/base';
 import {
+  addNodeScore,
   addScoreEverywhere,
   type ClusterNode,
   type ClusterResource,
   currentNode,
   decideNextRole,
   isFencingAvailable,
+  JOINED_WITHOUT_QUORUM,
   newAllowedNode,
 } from '@holdfast/status';
 import type { SchedulerWork } from '../work/work.ts';
@@ -25,6 +27,7 @@ export function chooseNode(
     addScoreEverywhere(work.cluster, resource, MINUS_INFINITY, 'stopped');
   } else {
     freeze(work, resource);
+    avoidLateJoiners(work, resource);
   }
   printAssignmentScores(work, resource);
   choose(work, resource, preferred, isFinal);
@@ -35,6 +38,17 @@ function freeze({ cluster }: SchedulerWork, resource: ClusterResource): void {
   const { isQuorate, quorumPolicy } = cluster.options;
   if (isQuorate || quorumPolicy !== 'freeze') return;
   decideNextRole(resource, 'no-quorum-freeze');
+}
+
+/**
+ * Keeps a partition without quorum from moving a resource to a node that has joined it since. The quorate partition may
+ * consider that node down, and would then start the resource without fencing the node again.
+ */
+function avoidLateJoiners({ cluster }: SchedulerWork, resource: ClusterResource): void {
+  if (cluster.options.isQuorate || resource.active.length === 0) return;
+  for (const node of cluster.nodes)
+    if (node.attributes.has(JOINED_WITHOUT_QUORUM) && !resource.active.includes(node))
+      addNodeScore(resource, node, MINUS_INFINITY, 'no-quorum');
 }
 
 function choose(

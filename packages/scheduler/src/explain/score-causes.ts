@@ -86,6 +86,8 @@ function explainWord(
     case 'node':
     case 'node-state':
       return nodeStateCause(cluster, node) ?? nodeScoreCause(cluster, node);
+    case 'no-quorum':
+      return noQuorumCause(cluster);
     case 'unmanaged':
       return unmanagedCause(cluster, resource) ?? ruleCause('was-unmanaged');
     case 'multiple-active':

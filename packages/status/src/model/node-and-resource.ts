@@ -105,6 +105,8 @@ export type ScoreCause =
   | 'node'
   /** The node is offline, shutting down, on standby, in maintenance or about to be fenced. */
   | 'node-state'
+  /** The node has joined a partition that does not have quorum. */
+  | 'no-quorum'
   | 'unmanaged'
   | 'multiple-active'
   /** The resource is no longer configured. */

@@ -45,3 +45,9 @@ export function newClusterNode(id: string, name: NodeName, kind: ClusterNode['ki
     fenceCause: undefined,
   };
 }
+
+/**
+ * The attribute by which the controller marks a member that has joined since the partition last had quorum. The quorate
+ * partition may consider such a node down.
+ */
+export const JOINED_WITHOUT_QUORUM = '#joined-without-quorum';

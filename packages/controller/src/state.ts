@@ -25,6 +25,7 @@ import type { CollectedParts } from './payload-parts.ts';
 import { newReplicatedState, type ReplicatedState } from './view/replica.ts';
 import { newWitnessState, type StoppedNodes, type WitnessState } from './view/witness-state.ts';
 import { newTransitionRunner, type TransitionRunner } from './dc/runner-state.ts';
+import { usableStoppedNodes } from './view/kept-witness.ts';
 
 /** The current view and how far this member has progressed in agreeing on it. */
 type View =
@@ -302,11 +303,13 @@ export function controller(config: ControllerConfig, disk: RestoredState): Contr
   const record = parseFenceHistory(disk.fences);
   const name = config.names.get(config.self) ?? nodeName(`node-${config.self}`);
   const history = interruptedOperationHistory(disk.interrupted ?? [], name, config.incarnation);
+  const store = newReplicatedCibStore(disk.root, disk.term);
+  const stopped = usableStoppedNodes(disk.stopped, config, store.configuration);
   return {
     config,
-    store: newReplicatedCibStore(disk.root, disk.term),
+    store,
     replica: { ...newReplicatedState(), ...record },
-    witness: newWitnessState(disk.stopped),
+    witness: newWitnessState(stopped),
     view: { kind: 'none' },
     parts: new Map(),
     protocol: FIRST_COMMAND_PROTOCOL,
@@ -317,7 +320,7 @@ export function controller(config: ControllerConfig, disk: RestoredState): Contr
       accepted: (disk.attributes?.accepted ?? []).map((change, index) => ({
         ...{ id: `${config.incarnation}-${index}`, change, answerAt: instant(0) },
       })),
-      start: disk.stopped?.wasLast === true ? 'met-peer' : 'waiting',
+      start: stopped?.wasLast === true ? 'met-peer' : 'waiting',
       startSentIn: undefined,
       erased: [],
       restored: disk.attributes,

@@ -37,6 +37,7 @@ import {
   witnessNodeDown,
   witnessNodeLeftActive,
 } from './view/witness.ts';
+import { arrivingResources } from './operations/unfinished-migrations.ts';
 
 export function applyLeaveCommand(
   state: ControllerState,
@@ -101,12 +102,13 @@ export function watchdogReleaseWait(state: ControllerState): string | undefined 
  * Returns the resources that may be active on this node. A resource whose history was erased counts as active until
  * it has been probed again.
  */
-function ownActiveResources({ local }: ControllerState): readonly ResourceHistory[] {
+function ownActiveResources(state: ControllerState): readonly ResourceHistory[] {
+  const { local } = state;
   const { history } = local.own;
   const unprobed = local.erased.filter(
     ({ resource }) => !history.some((each) => each.resource === resource),
   );
-  return [...history.filter(mayResourceBeActive), ...unprobed];
+  return [...history.filter(mayResourceBeActive), ...unprobed, ...arrivingResources(state)];
 }
 
 function sayGoodbye(state: ControllerState): void {

@@ -3,10 +3,10 @@ import { emitFenceAlert } from '../alert-events.ts';
 import type { ClusterCommand } from '../commands.ts';
 import { completeDcTransitionAction } from '../dc/transition-runner.ts';
 import { recordFenceBegin, recordFenceEnds, pendingFences } from './fence-history.ts';
-import { markNodeDown } from '../view/replica.ts';
 import { witnessNodeDown } from '../view/witness.ts';
-import { cibNodeRef, type ControllerState, isViewMember, localNodeName } from '../state.ts';
+import { type ControllerState, isViewMember, localNodeName } from '../state.ts';
 import { emitEffect, logEvent } from '../emit-effects.ts';
+import { markFencedNodeDown } from '../operations/unfinished-migrations.ts';
 
 /** Applies a manual confirmation. It has the same effect as one from a device, but is recorded as manual. */
 export function onFenceConfirm(
@@ -23,7 +23,7 @@ export function onFenceConfirm(
   const entry = state.replica.fences.findLast((each) => each.target === target);
   emitFenceAlert(state, entry, 'fenced', end.detail);
   state.replica.attempts.delete(target);
-  markNodeDown(state.replica, cibNodeRef(state, target));
+  markFencedNodeDown(state, target);
   witnessNodeDown(state, target);
   logEvent(state, 'warning', 'fence-by-hand', {
     text: `${by} manually confirmed that ${target} is off`,

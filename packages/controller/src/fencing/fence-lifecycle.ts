@@ -19,17 +19,12 @@ import {
 } from './fence-history.ts';
 import { hasOlderMembers } from '../view/older-members.ts';
 import { witnessNodeDown } from '../view/witness.ts';
-import { isNodeProvenDown, markNodeDown } from '../view/replica.ts';
-import {
-  type ControllerState,
-  cibNodeRef,
-  isViewMember,
-  localNodeName,
-  hasOtherMembers,
-} from '../state.ts';
+import { isNodeProvenDown } from '../view/replica.ts';
+import { type ControllerState, isViewMember, localNodeName, hasOtherMembers } from '../state.ts';
 import { emitEffect, logEvent } from '../emit-effects.ts';
 import { findFencedFailure } from './fence-failure.ts';
 import { sbdAnnouncementOf } from './sbd-announcements.ts';
+import { markFencedNodeDown } from '../operations/unfinished-migrations.ts';
 
 export function onFenceBegin(
   state: ControllerState,
@@ -294,7 +289,7 @@ function proven(
   }
   witnessNodeDown(state, target);
   if (isViewMember(state, target)) replica.fenced.set(target, life);
-  else markNodeDown(replica, cibNodeRef(state, target));
+  else markFencedNodeDown(state, target);
   logEvent(state, 'notice', 'fence-confirmed', {
     text: `${target} was fenced: ${detail}`,
     node: target,

@@ -14,6 +14,7 @@ import { type ControllerState, localNodeName } from '../state.ts';
 import { cleanUpReplicaResource, isNodeProvenDown } from '../view/replica.ts';
 import { clearLocalHistory, mirrorAttributes } from './local-operations.ts';
 import { isFailedOperation, resourceBaseName } from './operation-history.ts';
+import { eraseHistorySafely } from './unfinished-migrations.ts';
 
 type CleanupRequest = OperatorRequest & { kind: 'cleanup' };
 type CleanupCommand = ClusterCommand & { kind: 'cleanup' };
@@ -67,12 +68,14 @@ export function applyCleanup(
     resetShortRuns(state, resource, node);
   }
   const isMeant = (name: NodeName): boolean => node === null || node === name;
-  for (const name of [...state.replica.nodes.keys()].filter(isMeant)) {
-    if (canBeProbed(state, name)) cleanUpReplicaResource(state.replica, name, command);
-    else if (what !== 'history')
-      cleanUpReplicaResource(state.replica, name, { ...command, what: 'failures' });
-    if (name === localNodeName(state) && what !== 'failures') clearLocalHistory(state, resource);
-  }
+  eraseHistorySafely(state, () => {
+    for (const name of [...state.replica.nodes.keys()].filter(isMeant)) {
+      if (canBeProbed(state, name)) cleanUpReplicaResource(state.replica, name, command);
+      else if (what !== 'history')
+        cleanUpReplicaResource(state.replica, name, { ...command, what: 'failures' });
+      if (name === localNodeName(state) && what !== 'failures') clearLocalHistory(state, resource);
+    }
+  });
   mirrorAttributes(state);
   if (tag !== undefined && completeDcTransitionAction(state, tag, true)) return;
   state.replica.attempts.clear();

@@ -41,6 +41,7 @@ import { hasOlderMembers, termRingOffer } from './older-members.ts';
 import { chooseSnapshotSender } from './snapshot-sender.ts';
 import { installSnapshot, snapshotOf } from './snapshots.ts';
 import { forgetRingMembers, judgeAbsentNodes, testimonyOf } from './witness.ts';
+import { eraseHistorySafely } from '../operations/unfinished-migrations.ts';
 
 function viewId(ringId: ViewMembership['ringId']): ViewId {
   return `${ringId.representative}.${ringId.seq}`;
@@ -190,8 +191,10 @@ export function agreeOnView(
   if (view.kind !== 'joining') return [];
   const kept = replica.seniority.filter((id) => hasStayed(state, id, view.offers.get(id)));
   replica.seniority = [...kept, ...view.members.filter((id) => !kept.includes(id))];
-  admitMembers(state, view.offers);
-  judgeAbsentNodes(state, view.offers);
+  eraseHistorySafely(state, () => {
+    admitMembers(state, view.offers);
+    judgeAbsentNodes(state, view.offers);
+  });
   judgeAbsentPromises(state, view.offers);
   takeOverOperations(state, view.offers, now);
   state.view = {

@@ -13,6 +13,7 @@ import {
 } from '../work/relation.ts';
 import { scheduleAction } from '../work/request.ts';
 import { eachOrdering, type OrderingSide, type SchedulerWork } from '../work/work.ts';
+import { stopDependentsOfFailedInstances } from './failed-instances.ts';
 import { restartDependentsOfDemoted } from './implied-demotion.ts';
 import { orderProbes } from './probe-extras.ts';
 import { blockColocated, settleScheduledAction } from './update.ts';
@@ -23,6 +24,7 @@ export function resolveOrderings(work: SchedulerWork): void {
   orderProbes(work);
   for (const action of work.actions.toReversed()) settleScheduledAction(work, action);
   restartDependentsOfDemoted(work);
+  stopDependentsOfFailedInstances(work);
   const hasGuests = work.cluster.nodes.some(({ kind }) => kind === 'guest');
   for (const action of work.actions.toReversed()) {
     if (hasGuests || action.task === 'migrate_to') dropInvalid(action);

@@ -10,6 +10,7 @@ import {
   everyResource,
   metaAttributesOf,
   metaOption,
+  type Resource,
 } from '@holdfast/cib';
 import { delayBounds } from './delays.ts';
 import { fenceAgentDelayMs } from './device.ts';
@@ -68,6 +69,11 @@ function onResources(what: string): CibFault {
   };
 }
 
+function runsAlikeOnBothNodes(configuration: Configuration, resource: Resource): boolean {
+  if (resource.kind !== 'clone' || resource.promotable) return false;
+  return metaOption(metaAttributesOf(configuration, resource), 'clone-max') !== 1;
+}
+
 /**
  * Checks `priority-fencing-delay`. This delay protects the node whose resources have the higher priority, so it has no
  * effect unless priorities are set.
@@ -84,12 +90,19 @@ function checkPriority(
     attribute: 'priority-fencing-delay',
     value: `${priorityMs / 1000}s`,
   } as const;
-  const hasPriority = [...everyResource(configuration.resources)].some(
-    (each) => metaOption(metaAttributesOf(configuration, each), 'priority') > 0,
-  );
-  if (!hasPriority) {
+  const hasPriority = (resource: Resource): boolean =>
+    [...everyResource([resource])].some(
+      (each) => metaOption(metaAttributesOf(configuration, each), 'priority') > 0,
+    );
+  const prioritized = configuration.resources.filter(hasPriority);
+  if (prioritized.length === 0) {
     const what =
       'no resource has a priority, so neither node gets the delay and both may fence each other; set the priority meta-attribute on the important resources';
+    return [{ ...place, what }];
+  }
+  if (prioritized.every((each) => runsAlikeOnBothNodes(configuration, each))) {
+    const what =
+      'only clones that run on both nodes have a priority, so neither node gets the delay and both may fence each other; set the priority meta-attribute on a resource that runs on one node';
     return [{ ...place, what }];
   }
   const longest = Math.max(

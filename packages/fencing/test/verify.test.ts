@@ -25,11 +25,12 @@ type Setup = {
   /** Priority of the resource that is not a fence device. */
   readonly priority?: string;
   readonly constraints?: string;
+  readonly resources?: string;
 };
 
 function faultsOf(setup: Setup, surroundings?: FencingSurroundings): readonly CibFault[] {
   const { nodes = ['a', 'b'], devices, properties = {}, levels = [] } = setup;
-  const { priority = '0', constraints = '' } = setup;
+  const { priority = '0', constraints = '', resources = '' } = setup;
   const meta = `<meta_attributes id="web-m"><nvpair id="web-p" name="priority" value="${priority}"/></meta_attributes>`;
   const pairs = Object.entries(properties)
     .map(([name, value], at) => `<nvpair id="p-${at}" name="${name}" value="${value}"/>`)
@@ -37,7 +38,7 @@ function faultsOf(setup: Setup, surroundings?: FencingSurroundings): readonly Ci
   const names = nodes.map((name, at) => `<node id="${at + 1}" uname="${name}"/>`).join('');
   return verifyCibWithFencing(
     cibWith(
-      `<crm_config><cluster_property_set id="cib-bootstrap-options">${pairs}</cluster_property_set></crm_config><nodes>${names}</nodes><resources>${devices.map(device).join('')}<primitive id="web" class="ocf" provider="h" type="d">${meta}</primitive></resources><constraints>${constraints}</constraints><fencing-topology>${levels.join('')}</fencing-topology>`,
+      `<crm_config><cluster_property_set id="cib-bootstrap-options">${pairs}</cluster_property_set></crm_config><nodes>${names}</nodes><resources>${devices.map(device).join('')}<primitive id="web" class="ocf" provider="h" type="d">${meta}</primitive>${resources}</resources><constraints>${constraints}</constraints><fencing-topology>${levels.join('')}</fencing-topology>`,
     ),
     surroundings,
   );
@@ -277,5 +278,20 @@ void t.test('a BMC or outlet shared by two nodes is reported, even across device
 void t.test('a device that lists no node is reported', (t) => {
   t.match(said({ devices: [{ id: 'bmc' }] }, LIVE), /^bmc: the device lists no nodes/m);
   t.notMatch(said({ devices: [BOTH()] }, LIVE), /names no node/);
+  t.end();
+});
+
+void t.test('a priority delay needs a resource that distinguishes the nodes', (t) => {
+  const warnings = (name: string, value: string): readonly string[] => {
+    const meta = `<nvpair id="c-p" name="priority" value="5"/><nvpair id="c-o" name="${name}" value="${value}"/>`;
+    return faultsOf({
+      devices: [A(), B()],
+      properties: { 'priority-fencing-delay': '15s' },
+      resources: `<clone id="c"><meta_attributes id="c-m">${meta}</meta_attributes><primitive id="db" class="ocf" provider="h" type="d"/></clone>`,
+    }).flatMap(({ attribute, what }) => (attribute === 'priority-fencing-delay' ? what : []));
+  };
+  t.match(warnings('interleave', 'true'), [/only clones that run on both nodes have a priority/]);
+  t.same(warnings('promotable', 'true'), []);
+  t.same(warnings('clone-max', '1'), []);
   t.end();
 });

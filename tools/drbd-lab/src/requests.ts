@@ -41,6 +41,8 @@ function openRequest(client: string): { args: readonly string[]; response: Socke
   try {
     const args = readFileSync(`${client}.request`, 'utf8').split('\n').slice(0, -1);
     const fd = openSync(`${client}.response`, constants.O_WRONLY | constants.O_NONBLOCK);
+    // Only the device client reuses its FIFO.
+    if (args[0] !== 'device') rmSync(`${client}.response`, { force: true });
     rmSync(`${client}.request`, { force: true });
     return { args, response: new Socket({ fd, readable: false }) };
   } catch {

@@ -26,14 +26,18 @@ while is_running && [ "$tries" -lt 400 ]; do
 done
 [ "$tries" = ready ] || { echo "\${0##*/}: the simulated DRBD of this node is not running" >&2; exit 20; }`;
 
-/** The client side of the protocol that requests.ts describes. */
+/**
+ * The client side of the protocol that requests.ts describes. A move of the volume runs dozens of commands, so the
+ * client avoids starting programs: it polls briefly before it calls `sleep`, and the server removes its files.
+ */
 const SEND_REQUEST = `client="$run/client-$$"
-trap 'rm -f "$client.request" "$client.response"' EXIT
 [ -p "$client.response" ] || mkfifo "$client.response" || exit 20
 printf '%s\\n' "\${0##*/}" "$@" >"$client.request"
 exec 3<>"$client.response" 4<"$client.response"
 echo "client-$$" 1<>"$run/requests"
-while is_running && [ -e "$client.request" ]; do sleep 0.002; done
+tries=0
+while [ -e "$client.request" ] && [ "$tries" -lt 500 ]; do tries=$((tries + 1)); done
+while [ -e "$client.request" ] && is_running; do sleep 0.002; done
 exec 3>&-
 while IFS= read -r line <&4; do
   case $line in
@@ -63,7 +67,9 @@ ${body}
     drbdsetup: command,
     uname: script(`[ "$*" = -n ] && echo ${quote(name)} && exit\ncommand -p uname "$@"`),
     cat: script(`case $* in
-  /proc/drbd) set -- "$run/proc" ;;
+  /proc/drbd)
+    set -- "$run/proc"
+    [ -r "$1" ] && while IFS= read -r line; do printf '%s\\n' "$line"; done <"$1" && exit ;;
   /sys/block/drbd0/size) echo ${sizeBytes / SECTOR_BYTES} && exit ;;
 esac
 command -p cat "$@"`),

@@ -154,14 +154,35 @@ function checkerAfter(scenario: Scenario, cause: (world: World) => void): string
 
 void t.test('a daemon must not attest that a member of its ring is down', (t) => {
   const attest = (down: readonly string[]) => (world: World) => {
-    const offers = new Map([
-      [1, { incarnation: 'haone-1', testimony: { down, watchdogs: {} } }],
-      [2, { incarnation: 'hatwo-1' }],
-    ]);
-    showState(world, () => ({ view: { kind: 'joining', offers, backlog: [] } }));
+    showState(world, ({ store }) => {
+      const offer = { term: 1, version: `0.${store.root.attributes['epoch'] ?? ''}.0` };
+      const offers = new Map<number, object>([
+        [1, { ...offer, incarnation: 'haone-1', testimony: { down, watchdogs: {} } }],
+        [2, { ...offer, incarnation: 'hatwo-1' }],
+      ]);
+      return { view: { kind: 'joining', offers, backlog: [] } };
+    });
   };
   t.equal(checkerAfter(SCENARIO, attest([])), undefined);
   t.equal(checkerAfter(SCENARIO, attest([hatwo])), 'false-witness');
+  t.end();
+});
+
+void t.test('a new view must adopt the newest configuration', (t) => {
+  const offerOther = (rival: object) => (world: World) => {
+    showState(world, ({ store }) => {
+      const own = { term: 5, version: `0.${store.root.attributes['epoch'] ?? ''}.0` };
+      const offers = new Map<number, object>([
+        [1, own],
+        [2, { version: '0.1000.0', ...rival }],
+      ]);
+      return { view: { kind: 'joining', offers, backlog: [] } };
+    });
+  };
+  const checkerWith = (rival: object) => checkerAfter(SCENARIO, offerOther(rival));
+  t.equal(checkerWith({ term: 4, hasChangeInTerm: true }), undefined);
+  t.equal(checkerWith({ term: 5, hasChangeInTerm: true }), 'stale-configuration');
+  t.equal(checkerWith({ term: 6 }), 'stale-configuration');
   t.end();
 });
 

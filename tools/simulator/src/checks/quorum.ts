@@ -66,25 +66,3 @@ export function watchQuorum(world: World, cluster: ClusterDesign, waivers: Waive
     world.report('two-quorate-parts', `${partitions} both count the arbitrator's vote`);
   });
 }
-
-/**
- * Reports `stale-term` if a majority begins a term that is not higher than the term of every earlier ring. The
- * configuration of an absent node could then replace the changes that this majority acknowledges. A pair is exempt,
- * because a restarting node waits for its peer.
- */
-export function watchTerms(world: World, cluster: ClusterDesign, waivers: Waivers): void {
-  if (cluster.nodes === 2) return;
-  const termsByRing = new Map<number, number>();
-  world.on('stepped', ({ node, machine }) => {
-    const { view, store } = machine.controller;
-    if (view.kind !== 'agreed' || !view.authoritative || termsByRing.has(view.ringSeq)) return;
-    if (2 * view.members.length <= cluster.nodes || waivers.has('one-quorum')) return;
-    for (const [ringSeq, term] of termsByRing)
-      if (ringSeq < view.ringSeq && term >= store.term)
-        world.report(
-          'stale-term',
-          `${node} begins term ${store.term} in ring ${view.ringSeq}, but ring ${ringSeq} began term ${term}`,
-        );
-    termsByRing.set(view.ringSeq, store.term);
-  });
-}

@@ -95,7 +95,7 @@ function drawVoting(random: Prng, choice: ClusterChoice): Voting {
       nodes,
       arbitrator,
       ...(heuristics && { heuristics }),
-      ...(random.chance(1, 3) && { arbitratorTimeoutMs: 10_000 }),
+      ...(random.chance(1, 2) && { arbitratorTimeoutMs: 10_000 }),
       quorum: { wait_for_all: pick(random, ['0', '0', '1']) },
     };
   }

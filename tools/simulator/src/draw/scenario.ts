@@ -2,9 +2,10 @@
 import type { Prng } from '@holdfast/base';
 import { between, type Level, pick, randomStream } from '@holdfast/world';
 import { clusterWiring } from '../cluster/fencing.ts';
-import type { ClusterDesign, Scenario } from '../scenario/scenario.ts';
+import { type ClusterDesign, hasArbitrator, type Scenario } from '../scenario/scenario.ts';
 import { isUpToDate } from '../steps/configuration-actions.ts';
 import { isExplainableKind } from '../steps/kinds.ts';
+import type { Drawing } from '../steps/step-kind.ts';
 import { type ClusterChoice, drawCluster } from './cluster.ts';
 import { drawEpisodes } from './episodes.ts';
 import { withSbd } from './sbd.ts';
@@ -28,7 +29,8 @@ export type ScenarioChoice = {
 /** How many of 40 seeds have each style of scenario. */
 const STYLE_SHARES = {
   splits: 1,
-  'single-failures': 5,
+  'single-failures': 3,
+  outages: 2,
   explained: 2,
   walk: 6,
   administration: 4,
@@ -47,20 +49,39 @@ function withStorage(seed: number, choice: ClusterChoice, cluster: ClusterDesign
   return withVolume(randomStream(seed, 'volume'), withSbd(randomStream(seed, 'sbd'), cluster));
 }
 
-/** Draws the scenario of a topic, or returns undefined if no cluster with the given number of nodes suits the topic. */
-function drawTopicScenario(
+/** Draws designs until one is suitable. Returns undefined if none with the given number of nodes is. */
+function drawSuitable(
   random: Prng,
-  seed: number,
   choice: ClusterChoice,
-): Scenario | undefined {
-  const topic = pick(random, Object.values(TOPICS));
+  suits: (cluster: ClusterDesign) => boolean,
+): Drawing | undefined {
   for (let count = 0; count < DESIGNS_MAX; count += 1) {
     const cluster = withSbd(random, drawCluster(random, choice));
-    if (!isUpToDate(cluster) || !topic.suits(cluster)) continue;
-    const drawing = { random, cluster, wiring: clusterWiring(cluster) };
-    return { seed, level: choice.level, cluster, ...drawEpisodes(drawing, topic) };
+    if (isUpToDate(cluster) && suits(cluster))
+      return { random, cluster, wiring: clusterWiring(cluster) };
   }
   return undefined;
+}
+
+/** An outage of the arbitrator matters most if a node that loses the vote is reset. */
+function isResetWithoutVote(cluster: ClusterDesign): boolean {
+  return hasArbitrator(cluster) && cluster.watchdogMs !== undefined;
+}
+
+/** Draws a scenario in one of the styles that need a particular design. */
+function drawSpecific(
+  random: Prng,
+  style: Style,
+  choice: ClusterChoice,
+): Pick<Scenario, 'cluster' | 'steps' | 'lengthMs'> | undefined {
+  if (style === 'outages') {
+    const drawing = drawSuitable(random, choice, isResetWithoutVote);
+    return drawing && { cluster: drawing.cluster, ...drawSingleFailures(drawing, 5, false) };
+  }
+  if (style !== 'topic') return undefined;
+  const topic = pick(random, Object.values(TOPICS));
+  const drawing = drawSuitable(random, choice, topic.suits);
+  return drawing && { cluster: drawing.cluster, ...drawEpisodes(drawing, topic) };
 }
 
 export function drawScenario({
@@ -80,8 +101,8 @@ export function drawScenario({
     isForSplits: style === 'splits',
     isForWalk: style === 'walk',
   };
-  const ofTopic = style === 'topic' ? drawTopicScenario(random, seed, choice) : undefined;
-  if (ofTopic !== undefined) return ofTopic;
+  const specific = drawSpecific(random, style, choice);
+  if (specific !== undefined) return { seed, level, ...specific };
   const cluster = withStorage(seed, choice, drawCluster(random, choice));
   const drawing = { random, cluster, wiring: clusterWiring(cluster) };
   if (style === 'splits' || style === 'single-failures')
@@ -107,7 +128,7 @@ function drawStyle(
   const isPossible = (style: Style): boolean =>
     style === 'splits'
       ? ticks === undefined && nodeCount === 2
-      : !['single-failures', 'topic'].includes(style) || ticks === undefined;
+      : !['single-failures', 'outages', 'topic'].includes(style) || ticks === undefined;
   return pick(
     random,
     styles

@@ -40,7 +40,7 @@ export const TOPICS: Readonly<Record<string, Topic>> = {
   watchdogs: {
     suits: (cluster) => cluster.fencing === 'watchdog',
     conditions: ['maintenance', ['no-quorum-policy', 'ignore']],
-    causes: ['isolate', 'isolate', 'split', 'stop-daemon'],
+    causes: ['isolate', 'isolate', 'split', 'disconnect', 'disconnect', 'stop-daemon'],
     sequels: ['stop-daemon', 'fence', 'memberships', 'crash-daemon', 'panic', 'freeze'],
     moments: ['view-change', 'view-agreed'],
   },
@@ -70,7 +70,7 @@ export const TOPICS: Readonly<Record<string, Topic>> = {
   arbitration: {
     suits: hasArbitrator,
     conditions: [['device', 'silent'], 'cut-from-arbitrator', 'second-cluster'],
-    causes: ['split', 'split', 'isolate'],
+    causes: ['split', 'split', 'isolate', 'disconnect'],
     sequels: [
       'restart-arbitrator',
       'restart-arbitrator',

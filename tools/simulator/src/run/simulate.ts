@@ -12,8 +12,9 @@ import { DurabilityChecker } from '../checks/durability.ts';
 import { type ExplanationCounts, watchExplanations } from '../checks/explanations.ts';
 import { FencingChecker } from '../checks/fencing.ts';
 import { watchOperations, watchOrder } from '../checks/operations.ts';
-import { watchQuorum, watchTerms } from '../checks/quorum.ts';
+import { watchQuorum } from '../checks/quorum.ts';
 import { watchConfirmations, watchRecovery, watchUnfenceableNodes } from '../checks/recovery.ts';
+import { watchMerges, watchTerms } from '../checks/terms.ts';
 import { watchWitnesses } from '../checks/witnesses.ts';
 import { cibElement } from '../cluster/cib.ts';
 import { worldOf } from '../cluster/world.ts';
@@ -209,5 +210,6 @@ function watchSafety({ world, cluster, waivers }: Stage): void {
   watchUnfenceableNodes(world, cluster);
   watchQuorum(world, cluster, waivers);
   watchTerms(world, cluster, waivers);
+  watchMerges(world, cluster);
   watchDeliveryOrder(world);
 }

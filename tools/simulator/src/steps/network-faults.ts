@@ -72,6 +72,19 @@ export const NETWORK_FAULTS: StepKinds = {
       );
     },
   },
+  /** The node reaches neither the other nodes nor the arbitrator, as if its network adapter had failed. */
+  disconnect: {
+    weight: 8,
+    suits: hasArbitrator,
+    causes: AFTER_LOSS,
+    draw: drawLongDuration,
+    apply: ({ world, cluster, host, step }) => {
+      host.log(`is cut off from the other nodes and the arbitrator for ${step.forMs ?? 0} ms`);
+      const others = nodeNames(cluster).filter((name) => name !== host.name);
+      world.network.partition([[host.name], others], step.forMs);
+      world.network.cut(host.name, ARBITRATOR, step.forMs);
+    },
+  },
   /** Replaces all cuts between nodes, so that a series of these steps is a series of memberships. */
   memberships: {
     threatens: [...IN_AGREEMENT, ...IN_OPERATION],

@@ -1,0 +1,62 @@
+/**
+ * Checks the use of terms (`docs/internals/decisions/0002-terms-and-two-phases.md`). A wrong term or a wrong choice
+ * loses a change only if several more events follow, so it is reported as soon as it occurs.
+ */
+import type { ControllerState } from '@holdfast/controller';
+import type { Daemon, World } from '@holdfast/world';
+import type { Waivers } from '../run/waivers.ts';
+import type { ClusterDesign } from '../scenario/scenario.ts';
+
+type JoiningView = ControllerState['view'] & { readonly kind: 'joining' };
+
+/**
+ * Reports `stale-term` if a majority begins a term that is not higher than the term of every earlier ring. The
+ * configuration of an absent node could then replace the changes that this majority acknowledges. A pair is exempt,
+ * because a restarting node waits for its peer.
+ */
+export function watchTerms(world: World, cluster: ClusterDesign, waivers: Waivers): void {
+  if (cluster.nodes === 2) return;
+  const termsByRing = new Map<number, number>();
+  world.on('stepped', ({ node, machine }) => {
+    const { view, store } = machine.controller;
+    if (view.kind !== 'agreed' || !view.authoritative || termsByRing.has(view.ringSeq)) return;
+    if (2 * view.members.length <= cluster.nodes || waivers.has('one-quorum')) return;
+    for (const [ringSeq, term] of termsByRing)
+      if (ringSeq < view.ringSeq && term >= store.term)
+        world.report(
+          'stale-term',
+          `${node} begins term ${store.term} in ring ${view.ringSeq}, but ring ${ringSeq} began term ${term}`,
+        );
+    termsByRing.set(view.ringSeq, store.term);
+  });
+}
+
+/** Returns the epochs of the configurations that may win: those of the highest term, and of these the changed ones. */
+function newestEpochs({ offers }: JoiningView): readonly (string | undefined)[] {
+  const highest = Math.max(...[...offers.values()].map(({ term }) => term));
+  const newest = [...offers.values()].filter(({ term }) => term === highest);
+  const changed = newest.filter(({ hasChangeInTerm }) => hasChangeInTerm === true);
+  return (changed.length > 0 ? changed : newest).map(({ version }) => version.split('.')[1]);
+}
+
+/** Reports `stale-configuration` if a new view adopts a configuration although a member has offered a newer one. */
+export function watchMerges(world: World, cluster: ClusterDesign): void {
+  if (cluster.olderProtocol !== undefined) return;
+  const joiningViews = new WeakMap<Daemon, JoiningView>();
+  world.on('stepped', ({ node, machine }) => {
+    const { daemon } = world.host(node);
+    if (daemon === undefined) return;
+    const { view, store } = machine.controller;
+    const joining = joiningViews.get(daemon);
+    if (view.kind === 'joining') joiningViews.set(daemon, view);
+    else joiningViews.delete(daemon);
+    if (view.kind !== 'agreed' || joining?.backlog.length !== 0) return;
+    const { epoch } = store.root.attributes;
+    const epochs = newestEpochs(joining);
+    if (!epochs.includes(epoch))
+      world.report(
+        'stale-configuration',
+        `${node} adopts the configuration with epoch ${epoch}, but the newest one has epoch ${epochs.join(' or ')}`,
+      );
+  });
+}

@@ -1,7 +1,7 @@
 /** Checks that the cluster acts only on proof: a node counts as down, and its resources are recovered, only if it was off. */
 import type { FenceHistoryEntry } from '@holdfast/controller';
 import type { Host, OwnershipLimit, World } from '@holdfast/world';
-import { sbdPaths } from '../cluster/sbd.ts';
+import { sbdPaths, usesSbd } from '../cluster/sbd.ts';
 import {
   type ClusterDesign,
   isFencedByWatchdog,
@@ -91,6 +91,16 @@ function allowsTwoQuorums(cluster: ClusterDesign): boolean {
   );
 }
 
+/** Returns a map that always holds the time at which each node's ring last gained a member. */
+function watchRejoins(world: World): ReadonlyMap<string, number> {
+  const [sizes, times] = [new Map<string, number>(), new Map<string, number>()];
+  world.on('membership', ({ node, membership: { members } }) => {
+    if (members.length > (sizes.get(node) ?? 0)) times.set(node, world.now());
+    sizes.set(node, members.length);
+  });
+  return times;
+}
+
 /**
  * Reports `false-confirmation` if fencing succeeds although the target has run a service the whole time or, with power
  * devices, although it has had power the whole time.
@@ -103,6 +113,7 @@ export function watchConfirmations(
   const activeSince = new Map<string, number>();
   const poweredSince = new Map<string, number>();
   world.on('powered-on', ({ node }) => poweredSince.set(node, world.now()));
+  const rejoinedAt = watchRejoins(world);
   const beganAt = new Map<string, number>();
   const judged = new Set<string>();
   const seen = new WeakSet<FenceHistoryEntry>();
@@ -137,7 +148,9 @@ export function watchConfirmations(
       .host(target)
       .services.active()
       .find((each) => (activeSince.get(`${target} ${each}`) ?? 0) < began);
-    if (survivor !== undefined && !isWaived())
+    // A node that has rejoined need not read its SBD slot in time. The cluster ignores the result in that case.
+    const isObsolete = !isByPower && usesSbd(cluster) && (rejoinedAt.get(target) ?? 0) > began;
+    if (survivor !== undefined && !isObsolete && !isWaived())
       world.report(
         'false-confirmation',
         `${target} counts as fenced, but ${survivor} has been running there since before the fencing began`,

@@ -15,6 +15,8 @@ type Observer = {
   /** The nodes with which the daemon has shared a ring. */
   readonly met: Set<NodeId>;
   members: readonly NodeId[];
+  /** The newest ring. The daemon may still be handling the messages of an earlier one. */
+  ringSeq: number;
   /** The time at which the daemon's ring last gained a member. */
   grownAt: number;
   /** The view that was being agreed after the previous step. */
@@ -26,8 +28,8 @@ type Observer = {
 export function watchWitnesses(world: World, cluster: ClusterDesign): void {
   if (cluster.olderProtocol !== undefined) return;
   const checker = new WitnessChecker(world, cluster);
-  world.on('membership', ({ node, membership: { kind, members } }) => {
-    checker.onMembership(world.host(node), members, kind === 'regular');
+  world.on('membership', ({ node, membership: { kind, members, ringId } }) => {
+    checker.onMembership(world.host(node), members, kind === 'regular' ? ringId.seq : undefined);
   });
   world.on('confirmed-off', ({ node }) => checker.confirmedAt.set(node, world.now()));
   world.on('stepped', ({ node, machine }) => {
@@ -49,12 +51,14 @@ class WitnessChecker {
     this.#cluster = cluster;
   }
 
-  onMembership(host: Host, members: readonly NodeId[], isRegular: boolean): void {
+  onMembership(host: Host, members: readonly NodeId[], ringSeq: number | undefined): void {
     const observer = this.#observerOf(host);
     if (observer === undefined) return;
     if (members.some((id) => !observer.members.includes(id))) observer.grownAt = this.#world.now();
-    if (isRegular) for (const id of members) observer.met.add(id);
     observer.members = members;
+    if (ringSeq === undefined) return;
+    observer.ringSeq = ringSeq;
+    for (const id of members) observer.met.add(id);
   }
 
   onStep(host: Host, controller: ControllerState): void {
@@ -68,7 +72,8 @@ class WitnessChecker {
       for (const other of this.#world.hosts) {
         if (view.members.includes(other.id)) continue;
         if (joining?.backlog.length === 0) this.#checkVerdict(host, controller, joining, other);
-        else if (joining === undefined) this.#checkFenceResult(host, controller, other);
+        else if (joining === undefined && view.ringSeq === observer.ringSeq)
+          this.#checkFenceResult(host, controller, other);
       }
     }
     observer.joining = view.kind === 'joining' ? view : undefined;
@@ -108,12 +113,14 @@ class WitnessChecker {
       );
   }
 
-  /** Checks that the daemon does not adopt a device's confirmation that is older than a member of its ring. */
+  /** Checks that the daemon does not adopt a power device's confirmation that is older than a member of its ring. */
   #checkFenceResult(host: Host, controller: ControllerState, { name }: Host): void {
     if (!this.#isNewlyListed(host, controller, name)) return;
     const entries = controller.replica.fences.filter(({ target }) => target === name);
     const entry = entries.findLast(({ state }) => state === 'done');
-    const isByDevice = entry?.devices.some((device) => device !== 'watchdog') === true;
+    const isByDevice = this.#world.hardware.wiring.plugs.some(({ device }) =>
+      entry?.devices.includes(device),
+    );
     const isExecutor = [entry, entries.at(-1)].some((each) => each?.origin === host.name);
     const isOutdated =
       (this.#observerOf(host)?.grownAt ?? 0) > (this.confirmedAt.get(name) ?? Infinity);
@@ -133,6 +140,7 @@ class WitnessChecker {
       this.#observers.set(daemon, {
         met: new Set(),
         members: [],
+        ringSeq: 0,
         grownAt: 0,
         joining: undefined,
         listed: [],

@@ -9,6 +9,7 @@ export function dcDeadline(state: ControllerState): Instant | undefined {
   if (!isDc(state)) return undefined;
   return earliestInstant(
     deciding.heldChanges?.until,
+    deciding.startupWait === 'over' ? undefined : deciding.startupWait,
     phaseDeadline(deciding),
     lostActionDeadline(deciding),
     drainStartTime(state),

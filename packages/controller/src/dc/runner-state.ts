@@ -52,6 +52,8 @@ export type TransitionRunner = {
   draining: DcWalk[];
   /** The reason why the scheduler must run again, or undefined if nothing has changed since its last run. */
   dirty: string | undefined;
+  /** The end of the wait for other nodes, or undefined before the first view (`startup-wait.ts`). */
+  startupWait: Instant | 'over' | undefined;
   /** Whether the scheduler has not yet seen the committed configuration (`scheduler-calls.ts`). */
   isConfigurationNew: boolean;
   /** When the scheduler was last invoked. Configuration changes do not invoke it again until `restsUntil`. */
@@ -135,6 +137,7 @@ export function newTransitionRunner(): TransitionRunner {
     phase: { kind: 'idle' },
     draining: [],
     dirty: undefined,
+    startupWait: undefined,
     isConfigurationNew: false,
     askedAt: undefined,
     restsUntil: undefined,

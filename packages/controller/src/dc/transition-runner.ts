@@ -53,10 +53,12 @@ import {
   type TransitionRunner,
 } from './runner-state.ts';
 import { emitEffect, logEvent } from '../emit-effects.ts';
+import { trackStartupWait } from './startup-wait.ts';
 
 /** Checks for pending work. Called at the end of every step. */
 export function scheduleTransitionIfNeeded(state: ControllerState, now: Instant): void {
   const { transitionRunner: deciding } = state;
+  trackStartupWait(state, now);
   if (!isDc(state)) {
     abandonDcTransition(state);
     return;
@@ -70,7 +72,7 @@ export function scheduleTransitionIfNeeded(state: ControllerState, now: Instant)
   drainWhenDue(state, now);
   if (deciding.dirty === undefined || isFenceOpen(state)) return;
   abortTransition(state, deciding.dirty, now);
-  if (!isAtRest(state) || isTermAwaited(state)) return;
+  if (!isAtRest(state) || isTermAwaited(state) || deciding.startupWait !== 'over') return;
   if (isDelayOver || !beginTransitionDelay(state, now)) askScheduler(state, now);
 }
 

@@ -39,10 +39,14 @@ export function restart(c: Cluster, host: Host): void {
   feed(c, host, { kind: 'clock', wall: epochMs(1_700_000_000_000 + c.time) });
 }
 
-/** Forms a new view of the given hosts and runs until the cluster is idle. */
+/** Forms a new view of the given hosts and runs until the cluster is idle, which includes a new daemon's search for peers. */
 export function form(c: Cluster, members: readonly Host[]): void {
   beginView(c, members);
   settle(c);
+  for (const { machine } of members) {
+    const { startupWait } = machine.controller.transitionRunner;
+    if (typeof startupWait === 'number') pass(c, startupWait - c.time);
+  }
 }
 
 /** Starts a new view like `form`, but returns before the members have agreed on it. */

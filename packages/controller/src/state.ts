@@ -309,7 +309,7 @@ export function controller(config: ControllerConfig, disk: RestoredState): Contr
     config,
     store,
     replica: { ...newReplicatedState(), ...record },
-    witness: newWitnessState(stopped),
+    witness: newWitnessState(name, stopped),
     view: { kind: 'none' },
     parts: new Map(),
     protocol: FIRST_COMMAND_PROTOCOL,

@@ -244,6 +244,15 @@ void t.test('a frozen partition does not move a resource to a node that has retu
   t.end();
 });
 
+void t.test('a node that boots into a frozen partition does not recover a resource', (t) => {
+  const s = scenario('abc');
+  reconfigure(s, 'a', { 'no-quorum-policy': 'freeze' });
+  ring(s, 'bc', 'a');
+  ask(s.c, node(s, 'a'), { kind: 'fail-resource', resource: 'web', node: nodeName('a') });
+  t.equal(owners(s), 'b');
+  t.end();
+});
+
 void t.test('a frozen partition moves a resource between the nodes that have stayed', (t) => {
   const s = scenario('abcde');
   reconfigure(s, 'a', { 'no-quorum-policy': 'freeze' });

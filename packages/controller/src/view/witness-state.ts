@@ -56,7 +56,7 @@ export type WitnessState = {
   isDisarming: boolean;
 };
 
-export function newWitnessState(kept: StoppedNodes | undefined): WitnessState {
+export function newWitnessState(self: NodeName, kept: StoppedNodes | undefined): WitnessState {
   return {
     down: new Set(kept?.down),
     left: new Map(Object.entries(kept?.left ?? {}).map(([name, life]) => [nodeName(name), life])),
@@ -65,7 +65,7 @@ export function newWitnessState(kept: StoppedNodes | undefined): WitnessState {
     secondHand: new Set(),
     allowsMinority: false,
     joinedAt: new Map(),
-    lateJoiners: new Set(),
+    lateJoiners: new Set([self]),
     interruptedWaits: new Set(),
     announced: 'pending',
     isEngaged: false,

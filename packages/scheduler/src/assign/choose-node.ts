@@ -41,14 +41,17 @@ function freeze({ cluster }: SchedulerWork, resource: ClusterResource): void {
 }
 
 /**
- * Keeps a partition without quorum from moving a resource to a node that has joined it since. The quorate partition may
+ * Keeps a partition without quorum from starting a resource on a node that has joined it since. The quorate partition may
  * consider that node down, and would then start the resource without fencing the node again.
  */
 function avoidLateJoiners({ cluster }: SchedulerWork, resource: ClusterResource): void {
   if (cluster.options.isQuorate || resource.active.length === 0) return;
-  for (const node of cluster.nodes)
-    if (node.attributes.has(JOINED_WITHOUT_QUORUM) && !resource.active.includes(node))
+  for (const node of cluster.nodes) {
+    // A resource counts as active wherever its probe has failed, although it may never have run there.
+    const isRunning = resource.active.includes(node) && !resource.isFailed;
+    if (node.attributes.has(JOINED_WITHOUT_QUORUM) && !isRunning)
       addNodeScore(resource, node, MINUS_INFINITY, 'no-quorum');
+  }
 }
 
 function choose(

@@ -8,6 +8,7 @@
  */
 import type { NodeId, NodeName } from '@holdfast/base';
 import { isCibNodeDaemonStopped, mayResourceBeActive, type ResourceHistory } from '@holdfast/cib';
+import { isStateChangingOperation } from '@holdfast/executor';
 import type { ClusterCommand } from './commands.ts';
 import { answerOperatorRequest } from './configuration/proposals.ts';
 import { completeDcTransitionAction } from './dc/transition-runner.ts';
@@ -63,8 +64,10 @@ export function applyLeaveCommand(
 }
 
 function onShutdownAllowed(state: ControllerState): void {
-  // The DC will approve the shutdown again when it receives the probe result.
-  if (state.local.own.history.some(isBeingProbed)) return;
+  // The DC will approve the shutdown again when it receives the result of the probe or other operation.
+  const { own, running } = state.local;
+  const isBusy = [...running.values()].some(({ task }) => isStateChangingOperation(task));
+  if (isBusy || own.history.some(isBeingProbed)) return;
   const wait = watchdogReleaseWait(state);
   if (wait !== undefined) {
     const text = `${localNodeName(state)} cannot leave yet and is waiting for ${wait}`;

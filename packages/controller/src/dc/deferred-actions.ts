@@ -17,6 +17,7 @@ import {
   type TransitionGraph,
 } from '@holdfast/transition';
 import {
+  mayProbeRenamed,
   relatedResources,
   type ResourceDependencies,
   resourceDependenciesOf,
@@ -122,9 +123,11 @@ function nodeConflicts(
   const hasCapacities = clusterOption(configuration, 'placement-strategy') !== 'default';
   const migrating = new Set(hasCapacities ? remaining.flatMap(migrationNodes) : []);
   const busyNodes = new Set(remaining.flatMap(nodesOf));
+  const operations = remaining.filter((each) => each.kind === 'resource');
   return (action) => {
     if (action.kind === 'shutdown') return busyNodes.has(action.node);
     if (action.kind !== 'resource') return false;
+    if (operations.some((each) => mayProbeRenamed(configuration, action, each))) return true;
     return CLAIMS_CAPACITY.has(action.task) && migrating.has(action.node);
   };
 }

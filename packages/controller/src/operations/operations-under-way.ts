@@ -22,7 +22,7 @@ import {
   type OperationUnderWay,
 } from '../state.ts';
 import { resourceBaseName } from './operation-history.ts';
-import { mayBeOrdered } from './resource-dependencies.ts';
+import { mayBeOrdered, mayProbeRenamed } from './resource-dependencies.ts';
 
 /**
  * Registers an operation once the DC's request for it has been delivered. Must be called before the resource's history
@@ -116,7 +116,10 @@ export function formerDcOperationDeadline(
 ): Instant | undefined {
   if (action.kind !== 'resource' || state.underWay.size === 0) return undefined;
   const found = carriedOperations(state, now).find(
-    (each) => isInTheWay(each, action) || mayDependOn(state, action, each),
+    (each) =>
+      isInTheWay(each, action) ||
+      mayDependOn(state, action, each) ||
+      mayProbeRenamed(state.store.configuration, action, each),
   );
   return found === undefined ? undefined : isLostAt(state, found);
 }

@@ -11,6 +11,8 @@ import {
   everyResource,
   type ResourceSet,
 } from '@holdfast/cib';
+import { isStateChangingOperation } from '@holdfast/executor';
+import type { GraphAction } from '@holdfast/transition';
 import { resourceBaseName } from './operation-history.ts';
 
 type Edges = Map<string, string[]>;
@@ -56,6 +58,25 @@ export function mayBeOrdered(configuration: Configuration, one: string, other: s
 export function topLevelResource({ topLevel }: ResourceDependencies, resource: string): string {
   const id = resourceBaseName(resource);
   return topLevel.get(id) ?? id;
+}
+
+/**
+ * Returns true if the action is a probe that must wait for the operation, because the operation's resource has been
+ * deleted. The probed resource may be the same service under a new name, and the probe would miss a start in progress.
+ */
+export function mayProbeRenamed(
+  configuration: Configuration,
+  action: GraphAction,
+  operation: { readonly node: string; readonly resource: string; readonly task: string },
+): boolean {
+  const isProbe =
+    action.kind === 'resource' && action.task === 'monitor' && action.intervalMs === 0;
+  return (
+    isProbe &&
+    action.node === operation.node &&
+    isStateChangingOperation(operation.task) &&
+    !resourceDependenciesOf(configuration).topLevel.has(resourceBaseName(operation.resource))
+  );
 }
 
 /**

@@ -35,21 +35,36 @@ function onlyEntry(
 /** An entry to compare against, and whether that entry comes from the node whose histories are being searched. */
 type Than = { readonly entry: HistoryEntry; readonly isHere: boolean };
 
-function hasNewerMove(histories: readonly ResourceHistory[], { entry, isHere }: Than): boolean {
+/** Returns the number of the transition that ordered an operation, and the DC that numbered it. */
+function originOf({
+  transitionKey,
+}: HistoryEntry): readonly [number: number, dc: string | undefined] {
+  const [, number, , dc] = transitionKey.split(':');
+  return [Number(number), dc];
+}
+
+/**
+ * Returns true if `each` is newer. The clocks of two nodes differ, so the order of the transitions takes precedence. A
+ * probe precedes the other operations of its transition.
+ */
+function isNewer(each: HistoryEntry, { entry, isHere }: Than): boolean {
+  const [[own, ownDc], [other, otherDc]] = [originOf(each), originOf(entry)];
+  const isOrdered = !isHere && each.intervalMs === 0 && ownDc === otherDc && own >= 0 && other >= 0;
+  if (isOrdered && (own !== other || each.task === 'monitor')) return own > other;
+  return compareEntryAge(each, entry, isHere) > 0;
+}
+
+function hasNewerMove(histories: readonly ResourceHistory[], than: Than): boolean {
   const [only, second] = histories;
   if (only === undefined || second !== undefined) return false;
   return only.ops.some(
-    (each) => each !== entry && MOVING.has(each.task) && compareEntryAge(each, entry, isHere) > 0,
+    (each) => each !== than.entry && MOVING.has(each.task) && isNewer(each, than),
   );
 }
 
-function isStoppedMonitor(histories: readonly ResourceHistory[], { entry, isHere }: Than): boolean {
+function isStoppedMonitor(histories: readonly ResourceHistory[], than: Than): boolean {
   const monitor = onlyEntry(histories, ({ task }) => task === 'monitor');
-  return (
-    monitor?.rc === OCF.notRunning &&
-    monitor.opStatus === DONE &&
-    compareEntryAge(monitor, entry, isHere) > 0
-  );
+  return monitor?.rc === OCF.notRunning && monitor.opStatus === DONE && isNewer(monitor, than);
 }
 
 function hasNewerState(histories: readonly ResourceHistory[], than: Than): boolean {

@@ -66,7 +66,9 @@ export function applyLeaveCommand(
 function onShutdownAllowed(state: ControllerState): void {
   // The DC will approve the shutdown again when it receives the result of the probe or other operation.
   const { own, running } = state.local;
-  const isBusy = [...running.values()].some(({ task }) => isStateChangingOperation(task));
+  const isBusy = [...running.values()].some(
+    ({ task, intervalMs }) => intervalMs === 0 && isStateChangingOperation(task),
+  );
   if (isBusy || own.history.some(isBeingProbed)) return;
   const wait = watchdogReleaseWait(state);
   if (wait !== undefined) {

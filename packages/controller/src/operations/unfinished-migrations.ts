@@ -5,12 +5,21 @@
  * shows it as stopped. Only the source's history records that, and it is erased when the source is fenced, restarted or
  * refreshed.
  */
-import { epochMs, type NodeName, nodeName, resourceId } from '@holdfast/base';
+import {
+  epochMs,
+  instant,
+  type NodeName,
+  nodeName,
+  OCF_OPERATION_STATUS,
+  resourceId,
+} from '@holdfast/base';
 import { type HistoryEntry, mayResourceBeActive, type ResourceHistory } from '@holdfast/cib';
-import { cibNodeRef, type ControllerState, localNodeName } from '../state.ts';
+import { primitivesOf, readClusterStatus } from '@holdfast/status';
+import { cibSnapshot } from '../dc/cib-snapshot.ts';
+import { cibNodeRef, type ControllerState, localNodeName, wallClockMs } from '../state.ts';
 import { markNodeDown, restoreReplicaHistory } from '../view/replica.ts';
 import { interruptedOperationHistory } from './interrupted-operations.ts';
-import { dropResourceHistory } from './operation-history.ts';
+import { dropResourceHistory, resourceBaseName } from './operation-history.ts';
 
 type Migration = {
   readonly source: NodeName;
@@ -60,17 +69,34 @@ export function markFencedNodeDown(state: ControllerState, name: NodeName): void
   });
 }
 
-/** Returns a pending start for each resource that may have migrated to this node without being recorded here. */
+/** Returns the resources that the scheduler considers active on this node, which is shutting down. */
+function resourcesActiveHere(state: ControllerState): ReadonlySet<string> {
+  const here = localNodeName(state);
+  const now = epochMs(wallClockMs(state, state.leavingSince ?? instant(0)));
+  const active = readClusterStatus(cibSnapshot(state), now)
+    .resources.flatMap((each) => primitivesOf(each))
+    .filter((each) => each.active.some(({ name }) => name === here));
+  return new Set(active.map(({ id }) => resourceBaseName(id)));
+}
+
+/**
+ * Returns a pending start for each resource that may have migrated to this node without being recorded here. The source
+ * keeps its `migrate_to` entry indefinitely, so only both histories together show whether a migration is unfinished.
+ */
 export function arrivingResources(state: ControllerState): readonly ResourceHistory[] {
   const here = localNodeName(state);
+  const migrations = recordedMigrations(state).filter(
+    ({ target, record }) =>
+      target === here && isShownAsStopped(state.local.own.history, record.resource),
+  );
+  if (migrations.length === 0) return [];
+  const active = resourcesActiveHere(state);
   const isUnfinished = ({ record, entry }: Migration): boolean =>
-    record.ops.every(({ task, callId }) => task !== 'stop' || callId < entry.callId);
-  const starts = recordedMigrations(state)
-    .filter((each) => each.target === here && isUnfinished(each))
-    .filter(({ record }) => isShownAsStopped(state.local.own.history, record.resource))
-    .map(({ record: { resource, agent }, entry }) => ({
-      ...{ resource: resourceId(resource), agent, task: 'start' },
-      startedAt: epochMs(1000 * (entry.lastRcChange ?? 0)),
-    }));
+    entry.opStatus === OCF_OPERATION_STATUS.pending ||
+    active.has(resourceBaseName(record.resource));
+  const starts = migrations.filter(isUnfinished).map(({ record: { resource, agent }, entry }) => ({
+    ...{ resource: resourceId(resource), agent, task: 'start' },
+    startedAt: epochMs(1000 * entry.lastRcChange),
+  }));
   return interruptedOperationHistory(starts, here, state.config.incarnation);
 }

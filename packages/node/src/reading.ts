@@ -77,7 +77,7 @@ function activityOf(state: NodeMachine): string {
   if (view.kind === 'joining') return 'joining';
   switch (deciding.phase.kind) {
     case 'idle': {
-      if (deciding.isConfigurationNew) return 'scheduling';
+      if (deciding.isConfigurationNew || deciding.startupWait !== 'over') return 'scheduling';
       // Only the DC executes a transition. The other nodes see only the actions that the DC has requested.
       const isFencing = replica.fences.some((fence) => fence.state === 'pending');
       return underWay.size > 0 || isFencing || deciding.draining.length > 0 ? 'transition' : 'idle';

@@ -1,8 +1,17 @@
 /** Tests that a daemon that has just started looks for its peers before it acts on their absence. */
 import t from 'tap';
+import { readNodeMachine } from '@holdfast/node';
 import { pass, settle } from './support/cluster.ts';
 import { shots } from './support/fencing.ts';
-import { beginRing, owners, powerOn, restartDaemon, ring, scenario } from './support/scenario.ts';
+import {
+  beginRing,
+  node,
+  owners,
+  powerOn,
+  restartDaemon,
+  ring,
+  scenario,
+} from './support/scenario.ts';
 
 const TOKEN_MS = 1000;
 const EAGER_PAIR = { quorum: { twoNode: true, waitForAll: false } };
@@ -14,6 +23,7 @@ void t.test(
     powerOn(s, 'b');
     beginRing(s, 'b');
     pass(s.c, TOKEN_MS - 100);
+    t.equal(readNodeMachine(node(s, 'b').machine).activity, 'scheduling');
     ring(s, 'ab');
     t.same(shots(s.c), []);
     t.equal(owners(s), 'a');

@@ -245,3 +245,30 @@ void t.test('a node that shuts down waits only for its own operations', (t) => {
   }
   t.end();
 });
+
+void t.test('a node that shuts down waits for outstanding post-notifications', (t) => {
+  const { c, a, b, apply } = recoveryPair({ resources: '' });
+  c.slow.add('db start');
+  apply({
+    resources: clone('db', { notify: 'true' }),
+    constraints: '<rsc_location id="ban" rsc="db-clone" node="a" score="-INFINITY"/>',
+  });
+  ask(c, a, { kind: 'stop' });
+  endSlow(c, 'db start');
+  t.match(b.told.get('db notify'), { CRM_meta_notify_type: 'post' });
+  t.notOk(a.isUp);
+  t.end();
+});
+
+void t.test('a renamed resource is probed on the target only after its migration', (t) => {
+  const resources = primitive('vm', { 'allow-migrate': 'true' });
+  const { c, b, apply, events } = recoveryPair({ resources, constraints: on('a', 'vm') });
+  c.slow.add('vm migrate_to');
+  apply({ resources, constraints: on('b', 'vm') });
+  form(c, c.hosts);
+  apply({ resources: primitive('guest'), constraints: on('a', 'guest') });
+  b.runs.add('guest');
+  endSlow(c, 'vm migrate_to');
+  t.match(events().join(), /guest stop on b.*guest start on a/);
+  t.end();
+});

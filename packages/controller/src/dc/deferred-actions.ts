@@ -124,8 +124,10 @@ function nodeConflicts(
   const migrating = new Set(hasCapacities ? remaining.flatMap(migrationNodes) : []);
   const busyNodes = new Set(remaining.flatMap(nodesOf));
   const operations = remaining.filter((each) => each.kind === 'resource');
+  // When any node leaves, the view changes, and the DC discards the notifications that it has not sent yet.
+  const isNotifying = operations.some(({ task }) => task === 'notify');
   return (action) => {
-    if (action.kind === 'shutdown') return busyNodes.has(action.node);
+    if (action.kind === 'shutdown') return isNotifying || busyNodes.has(action.node);
     if (action.kind !== 'resource') return false;
     if (operations.some((each) => mayProbeRenamed(configuration, action, each))) return true;
     return CLAIMS_CAPACITY.has(action.task) && migrating.has(action.node);

@@ -63,6 +63,7 @@ export function topLevelResource({ topLevel }: ResourceDependencies, resource: s
 /**
  * Returns true if the action is a probe that must wait for the operation, because the operation's resource has been
  * deleted. The probed resource may be the same service under a new name, and the probe would miss a start in progress.
+ * A migration also starts the service on another node.
  */
 export function mayProbeRenamed(
   configuration: Configuration,
@@ -73,7 +74,7 @@ export function mayProbeRenamed(
     action.kind === 'resource' && action.task === 'monitor' && action.intervalMs === 0;
   return (
     isProbe &&
-    action.node === operation.node &&
+    (action.node === operation.node || operation.task === 'migrate_to') &&
     isStateChangingOperation(operation.task) &&
     !resourceDependenciesOf(configuration).topLevel.has(resourceBaseName(operation.resource))
   );

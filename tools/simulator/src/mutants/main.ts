@@ -9,8 +9,10 @@ import { formatSeconds, printLine, runCommand } from '../command.ts';
 import { simulate } from '../run/simulate.ts';
 import { loadMutations, type Mutation } from './mutation.ts';
 
-/** The number of seeds for each mutation. */
-const SEEDS: Readonly<Record<Level, number>> = { packets: 200, memberships: 500 };
+/** The number of seeds for each injected bug. Both levels need about the same CPU time for theirs. */
+const SEEDS: Readonly<Record<Level, number>> = { packets: 200, memberships: 400 };
+/** Every reverted fix and planted bug must be found, so the search for those continues this many times longer. */
+const SEPARATE_FACTOR = 5;
 /** The share of the bugs that must be found. The reverted fixes and the planted bugs must all be found. */
 const BUGS_FOUND_MIN = 0.9;
 const SEPARATE_AREAS = ['reverted-fixes', 'planted'];
@@ -22,7 +24,8 @@ Applies each mutation in tools/simulator/mutations to the compiled code, and run
   NAME, AREA     run only these mutations, or those of the file AREA.json
   --list         print the mutations instead of running them
   --packets      simulate packets (${SEEDS.packets} seeds) instead of memberships (${SEEDS.memberships} seeds)
-  --seeds COUNT  give up on a mutation after COUNT seeds
+  --seeds COUNT  give up on a mutation after COUNT seeds; by default, reverted fixes and planted bugs
+                 get ${SEPARATE_FACTOR} times as many seeds as the injected bugs
   --from N       start at seed N (default: 1)
   --json         print a JSON object as the last line
   --workers N    test N mutations at a time (default: 2)
@@ -32,7 +35,9 @@ The exit code is 1 if fewer than ${100 * BUGS_FOUND_MIN}% of the bugs are found,
 type Options = {
   readonly mutations: readonly Mutation[];
   readonly level: Level;
-  readonly seeds: readonly number[];
+  readonly firstSeed: number;
+  /** The number of seeds for every mutation, or undefined for the defaults. */
+  readonly seedCount: number | undefined;
   readonly workers: number;
   readonly isList: boolean;
   readonly isJson: boolean;
@@ -74,10 +79,8 @@ function readOptions(argv: readonly string[]): Result<Options, string> {
       (each) => operands.length === 0 || operands.some((word) => isNamedBy(word, each)),
     ),
     level,
-    seeds: Array.from(
-      { length: number('--seeds') ?? SEEDS[level] },
-      (_, index) => (number('--from') ?? 1) + index,
-    ),
+    firstSeed: number('--from') ?? 1,
+    seedCount: number('--seeds'),
     workers: number('--workers') ?? 2,
     ...{ isList: has('--list'), isJson: has('--json'), isHelp: has('--help') },
   });
@@ -111,13 +114,20 @@ async function search(
   );
 }
 
-async function runTrials({ mutations, level, seeds, workers }: Options): Promise<readonly Trial[]> {
+function seedsFor({ area }: Mutation, { level, firstSeed, seedCount }: Options): readonly number[] {
+  const length = seedCount ?? SEEDS[level] * (SEPARATE_AREAS.includes(area) ? SEPARATE_FACTOR : 1);
+  return Array.from({ length }, (_, index) => firstSeed + index);
+}
+
+async function runTrials(options: Options): Promise<readonly Trial[]> {
+  const { mutations, level, workers } = options;
   const waiting = [...mutations];
   const trials: Trial[] = [];
   const width = Math.max(...mutations.map(({ name }) => name.length));
   const work = async (): Promise<void> => {
     for (let mutation = waiting.shift(); mutation !== undefined; mutation = waiting.shift()) {
       const began = performance.now();
+      const seeds = seedsFor(mutation, options);
       const found = await search(mutation.name, level, seeds);
       const realMs = Math.round(performance.now() - began);
       trials.push({ name: mutation.name, area: mutation.area, found, realMs });
@@ -156,7 +166,12 @@ async function run(options: Options): Promise<boolean> {
   const isEnough = summarize(trials);
   if (options.isJson)
     printLine(
-      JSON.stringify({ held: isEnough, level: options.level, seeds: options.seeds.length, trials }),
+      JSON.stringify({
+        held: isEnough,
+        level: options.level,
+        seeds: options.seedCount ?? SEEDS[options.level],
+        trials,
+      }),
     );
   return isEnough;
 }

@@ -3,6 +3,7 @@ import { OCF } from '@holdfast/base';
 import { between, drawFrom } from '../core/random.ts';
 import type { Timing } from '../spec.ts';
 import type { AgentModel, AgentRun } from './model.ts';
+import type { Job } from './services.ts';
 
 /** The promoted instance has the higher score, so that the role does not move without a reason. */
 const SCORES = { promoted: 1000, unpromoted: 100 };
@@ -63,9 +64,9 @@ function isHealthy({ services, op }: AgentRun): boolean {
  * Calls `act` at a random moment of the run, unless a stop has canceled the job by then. Half of the jobs are handed
  * to a service manager, which completes them even if the agent is killed.
  */
-function startJob(run: AgentRun, lengthMs: number, act: (isCanceled: boolean) => void): symbol {
+function startJob(run: AgentRun, lengthMs: number, act: (isCanceled: boolean) => void): Job {
   const { machine, services, op } = run;
-  const job = Symbol(op.resource);
+  const job = [services];
   const isDelegated = machine.random.chance(1, 2);
   services.jobs.set(op.resource, job);
   machine.later(between(machine.random, 0, lengthMs), () => {
@@ -96,7 +97,7 @@ function start(run: AgentRun, lengthMs: number): void {
 function stop(run: AgentRun, lengthMs: number): void {
   const { services, op } = run;
   const service = services.get(op.resource);
-  services.jobs.delete(op.resource);
+  services.cancelJob(op.resource);
   if (service !== undefined) service.isHealthy = false;
   finish(run, service === undefined ? 10 : lengthMs, () => {
     services.deactivate(op.resource);
@@ -116,7 +117,7 @@ function promote(run: AgentRun, lengthMs: number): void {
 
 function demote(run: AgentRun, lengthMs: number): void {
   const { services, op } = run;
-  services.jobs.delete(op.resource);
+  services.cancelJob(op.resource);
   finish(run, lengthMs, () => {
     services.setPromoted(op.resource, false);
     return services.get(op.resource) === undefined ? OCF.notRunning : OCF.ok;
@@ -137,6 +138,7 @@ function migrate(run: AgentRun, lengthMs: number): void {
     target.activate(op.resource, true);
     hasMoved = true;
   });
+  if (target !== undefined) job.push(target);
   target?.jobs.set(op.resource, job);
   finish(run, lengthMs, () => (hasMoved ? OCF.ok : OCF.error));
 }

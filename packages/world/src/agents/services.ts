@@ -7,12 +7,15 @@ import type { Machine } from '../host/machine.ts';
 /** A service is not healthy while it is starting or stopping, or if that operation has failed or was killed. */
 export type Service = { isHealthy: boolean; isPromoted: boolean };
 
+/** The nodes that take part in a start or a migration. */
+export type Job = Services[];
+
 export class Services {
   /**
    * Starts and migrations that a service manager carries out. They continue without the agent until a stop cancels
    * them. A migration is listed on both of its nodes.
    */
-  readonly jobs = new Map<string, symbol>();
+  readonly jobs = new Map<string, Job>();
   readonly #machine: Machine;
   readonly #active = new Map<string, Service>();
 
@@ -66,8 +69,14 @@ export class Services {
     this.deactivate(resource);
   }
 
+  /** Cancels the job on all of its nodes, because a migration cannot finish without both. */
+  cancelJob(resource: string): void {
+    const job = this.jobs.get(resource);
+    for (const { jobs } of job ?? []) if (jobs.get(resource) === job) jobs.delete(resource);
+  }
+
   powerOff(): void {
     this.#active.clear();
-    this.jobs.clear();
+    for (const resource of this.jobs.keys()) this.cancelJob(resource);
   }
 }

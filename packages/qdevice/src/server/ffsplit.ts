@@ -23,7 +23,10 @@ export function decideFfsplit(
     undefined,
   );
   cluster.chosen = best?.members ?? [];
-  const losers = cluster.nodes.filter(({ nodeId }) => !cluster.chosen?.includes(nodeId));
+  // A node that has not reported its partition yet may still win. With wait_for_all, even a brief refusal ends its quorum.
+  const losers = cluster.nodes.filter(
+    ({ nodeId, members }) => members !== undefined && !cluster.chosen?.includes(nodeId),
+  );
   const refusals = losers.map((node) => sendVoteInfo(node, 'nack'));
   return [...refusals, ...grantFfsplit(state, cluster, now)];
 }

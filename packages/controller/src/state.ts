@@ -299,10 +299,35 @@ type RestoredState = {
   readonly stopped?: StoppedNodes | undefined;
 };
 
+function newLocalState(
+  config: ControllerConfig,
+  name: NodeName,
+  disk: RestoredState,
+): ControllerState['local'] {
+  const history = interruptedOperationHistory(disk.interrupted ?? [], name, config.incarnation);
+  return {
+    own: { history, transientAttributes: {} },
+    accepted: (disk.attributes?.accepted ?? []).map((change, index) => ({
+      ...{ id: `${config.incarnation}-${index}`, change, answerAt: instant(0) },
+    })),
+    start: disk.stopped?.wasLast === true ? 'met-peer' : 'waiting',
+    startSentIn: undefined,
+    erased: [],
+    restored: disk.attributes,
+    kept: [],
+    running: new Map(),
+    before: new Map(),
+    fenceEnds: [],
+    deliveredFenceEnds: [],
+    incarnationsSince: instant(0),
+    jobs: new Map(),
+    unsharedFenceRecords: { fences: [], proofs: [] },
+  };
+}
+
 export function controller(config: ControllerConfig, disk: RestoredState): ControllerState {
   const record = parseFenceHistory(disk.fences);
   const name = config.names.get(config.self) ?? nodeName(`node-${config.self}`);
-  const history = interruptedOperationHistory(disk.interrupted ?? [], name, config.incarnation);
   const store = newReplicatedCibStore(disk.root, disk.term);
   const stopped = usableStoppedNodes(disk.stopped, config, store.configuration);
   return {
@@ -315,24 +340,7 @@ export function controller(config: ControllerConfig, disk: RestoredState): Contr
     protocol: FIRST_COMMAND_PROTOCOL,
     previous: '',
     quorum: { quorate: false, totalVotes: 0 },
-    local: {
-      own: { history, transientAttributes: {} },
-      accepted: (disk.attributes?.accepted ?? []).map((change, index) => ({
-        ...{ id: `${config.incarnation}-${index}`, change, answerAt: instant(0) },
-      })),
-      start: stopped?.wasLast === true ? 'met-peer' : 'waiting',
-      startSentIn: undefined,
-      erased: [],
-      restored: disk.attributes,
-      kept: [],
-      running: new Map(),
-      before: new Map(),
-      fenceEnds: [],
-      deliveredFenceEnds: [],
-      incarnationsSince: instant(0),
-      jobs: new Map(),
-      unsharedFenceRecords: { fences: [], proofs: [] },
-    },
+    local: newLocalState(config, name, { ...disk, stopped }),
     initialNodes: new Set(config.names.keys()),
     fencesInFlight: [],
     expectedFenceEnds: new Set(),

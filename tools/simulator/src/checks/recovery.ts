@@ -91,14 +91,23 @@ function allowsTwoQuorums(cluster: ClusterDesign): boolean {
   );
 }
 
-/** Returns a map that always holds the time at which each node's ring last gained a member. */
-function watchRejoins(world: World): ReadonlyMap<string, number> {
+/** Returns a map that always holds the time of each service's latest start, by "NODE RESOURCE". */
+function watchServiceStarts(world: World): ReadonlyMap<string, number> {
+  const times = new Map<string, number>();
+  world.on('service-started', ({ node, resource }) =>
+    times.set(`${node} ${resource}`, world.now()),
+  );
+  return times;
+}
+
+/** Returns a function that tells whether a node's ring has gained a member since a given time. */
+function watchRejoins(world: World): (node: string, since: number) => boolean {
   const [sizes, times] = [new Map<string, number>(), new Map<string, number>()];
   world.on('membership', ({ node, membership: { members } }) => {
     if (members.length > (sizes.get(node) ?? 0)) times.set(node, world.now());
     sizes.set(node, members.length);
   });
-  return times;
+  return (node, since) => (times.get(node) ?? 0) > since;
 }
 
 /**
@@ -110,16 +119,13 @@ export function watchConfirmations(
   cluster: ClusterDesign,
   isWaived: () => boolean,
 ): void {
-  const activeSince = new Map<string, number>();
+  const activeSince = watchServiceStarts(world);
   const poweredSince = new Map<string, number>();
   world.on('powered-on', ({ node }) => poweredSince.set(node, world.now()));
-  const rejoinedAt = watchRejoins(world);
+  const hasRejoinedSince = watchRejoins(world);
   const beganAt = new Map<string, number>();
   const judged = new Set<string>();
   const seen = new WeakSet<FenceHistoryEntry>();
-  world.on('service-started', ({ node, resource }) =>
-    activeSince.set(`${node} ${resource}`, world.now()),
-  );
   const judge = (entry: FenceHistoryEntry): void => {
     const began = beganAt.get(entry.id) ?? world.now();
     beganAt.set(entry.id, began);
@@ -144,13 +150,17 @@ export function watchConfirmations(
         'false-confirmation',
         `${target} counts as reset by its watchdog, although two partitions can be quorate`,
       );
+    if (isByPower || !isObsoleteMessage(target, began)) checkSurvivors(target, began);
+  };
+  // A node that has rejoined need not read its SBD slot in time. The cluster ignores the result in that case.
+  const isObsoleteMessage = (target: string, began: number): boolean =>
+    usesSbd(cluster) && hasRejoinedSince(target, began);
+  const checkSurvivors = (target: string, began: number): void => {
     const survivor = world
       .host(target)
       .services.active()
       .find((each) => (activeSince.get(`${target} ${each}`) ?? 0) < began);
-    // A node that has rejoined need not read its SBD slot in time. The cluster ignores the result in that case.
-    const isObsolete = !isByPower && usesSbd(cluster) && (rejoinedAt.get(target) ?? 0) > began;
-    if (survivor !== undefined && !isObsolete && !isWaived())
+    if (survivor !== undefined && !isWaived())
       world.report(
         'false-confirmation',
         `${target} counts as fenced, but ${survivor} has been running there since before the fencing began`,

@@ -30,7 +30,7 @@ function drawChoice(
 ): Step[] {
   const { random, cluster } = drawing;
   const suitable = choices
-    .map((choice) => (typeof choice === 'string' ? [choice] : choice))
+    .map((choice): readonly [string, string?] => (typeof choice === 'string' ? [choice] : choice))
     .filter(([kind]) => stepKind(kind).suits?.(cluster) !== false);
   if (suitable.length === 0) return [];
   const [kind, value] = pick(random, suitable);

@@ -23,8 +23,11 @@ import { isWitnessed } from '../view/witness.ts';
 export function lostMemberResetMs(state: ControllerState, target: NodeName): number | null {
   const timeoutMs = state.witness.watchdogs.get(target);
   if (timeoutMs === undefined || !absentNodeNames(state).includes(target)) return null;
-  if (!state.quorum.quorate || !partitionRulesOf(state).isExclusive) return null;
-  const { store, config } = state;
+  const { store, config, view } = state;
+  // Until the arbitrator has voted, `quorate` describes the previous view, and the target may be the one that wins.
+  const isVotePending =
+    config.quorumDevice !== undefined && view.kind === 'agreed' && !view.isCounted;
+  if (!state.quorum.quorate || isVotePending || !partitionRulesOf(state).isExclusive) return null;
   const waitMs = watchdogFencingWaitMs(
     store.configuration,
     milliseconds(timeoutMs),

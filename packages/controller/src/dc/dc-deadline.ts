@@ -24,5 +24,6 @@ function phaseDeadline(deciding: TransitionRunner): Instant | undefined {
   if (phase.kind === 'delayed')
     return earliestInstant(dirty === undefined ? phase.until : undefined, recheckAt, retryAt);
   if (phase.kind === 'scheduling') return retryAt;
-  return earliestInstant(retryAt, ...phase.postponed.values());
+  // An outdated transition does not start its postponed actions.
+  return dirty === undefined ? earliestInstant(retryAt, ...phase.postponed.values()) : retryAt;
 }

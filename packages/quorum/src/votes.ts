@@ -162,6 +162,8 @@ export function hasQuorumWithoutNewcomers(
   const expectedVotes = Math.max(...quorate.map(({ info }) => info.expectedVotes));
   if (expectedVotes >= sumVotes(config, config.votes.keys())) return true;
   const stayed = members.filter(({ id }) => epoch.members.includes(id));
+  // If no member of the last quorate membership is missing, there is no other half.
+  if (stayed.length === epoch.members.length) return true;
   const total = memberVotes(stayed);
   const needed = votesNeeded(config, expectedVotes, total);
   return total >= needed || winsTie(config, members, { total, expectedVotes, needed });

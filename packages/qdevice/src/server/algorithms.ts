@@ -37,6 +37,7 @@ export function decideVote(
   node: QnetdNode,
   request: { readonly occasion: QnetdOccasion; readonly now: Instant },
 ): QnetdDecision {
+  if (request.occasion === 'membership') cluster.unreported.delete(node.nodeId);
   const decision =
     cluster.algorithm === 'ffsplit'
       ? answerFfsplit(state, cluster, node, request)

@@ -6,6 +6,7 @@ import type { Instant } from '@holdfast/base';
 import { hasIdentity } from './cluster-identity.ts';
 import { isVoteTakenElsewhere, recordGrant } from './old-votes.ts';
 import type { QnetdEffect } from './protocol.ts';
+import { withReturningMembers } from './returning-nodes.ts';
 import { isTieBreakNode, sameIds, sameRing } from './rings.ts';
 import type { QnetdCluster, QnetdNode, QnetdState } from './state.ts';
 import { sendVoteInfo } from './votes.ts';
@@ -84,8 +85,11 @@ function isBetter(cluster: QnetdCluster, node: QnetdNode, best: QnetdNode | unde
   return members.some((id) => isTieBreakNode(cluster.tieBreaker, configured, id));
 }
 
-function connectedMembers({ nodes }: QnetdCluster, members: readonly number[]): QnetdNode[] {
-  return nodes.filter(({ nodeId }) => members.includes(nodeId));
+function connectedMembers(cluster: QnetdCluster, members: readonly number[]): readonly QnetdNode[] {
+  return withReturningMembers(
+    cluster,
+    cluster.nodes.filter(({ nodeId }) => members.includes(nodeId)),
+  );
 }
 
 function countConnected(cluster: QnetdCluster, members: readonly number[]): number {

@@ -227,6 +227,7 @@ function openCluster(
     heartbeatMs: 0,
     grownAtVersion: 0,
     oldVotes: new Map(),
+    unreported: new Set(),
     reserved: [],
     endingReservations: new Map(),
     hasUnknownPast: !state.knowsPast,

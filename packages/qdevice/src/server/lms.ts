@@ -3,6 +3,7 @@
  * (T7.43).
  */
 import { hasIdentity } from './cluster-identity.ts';
+import { isReturning, withReturningMembers } from './returning-nodes.ts';
 import { isTieBreakNode, sameRing } from './rings.ts';
 import type { QnetdCluster, QnetdNode } from './state.ts';
 
@@ -13,9 +14,16 @@ export function decideLms(cluster: QnetdCluster, node: QnetdNode, isNew: boolean
   const partitions = ringPartitions(cluster);
   const own = partitions.find((nodes) => nodes.includes(node));
   if (own === undefined) return 'wait-for-reply';
+  const isUnknown = (nodes: readonly QnetdNode[]): boolean =>
+    nodes.every(({ nodeId }) => isReturning(cluster, nodeId));
+  if (partitions.some(isUnknown)) return 'wait-for-reply';
   if (partitions.length === 1 || isIncumbent(cluster, node)) return 'ack';
   if (isNew) return 'nack';
-  return winner(cluster, partitions) === own ? 'ack' : 'nack';
+  const best = winner(
+    cluster,
+    partitions.map((nodes) => withReturningMembers(cluster, nodes)),
+  );
+  return best?.some(({ nodeId }) => nodeId === node.nodeId) === true ? 'ack' : 'nack';
 }
 
 /**
@@ -75,7 +83,7 @@ function winner(
     const [first, ...others] = partitions.filter((partition) => mark(partition) === highest);
     if (others.length === 0) return first;
   }
-  const ids = nodes.map(({ nodeId }) => nodeId);
+  const ids = [...nodes, ...partitions.flat()].map(({ nodeId }) => nodeId);
   return partitions.find((partition) =>
     partition.some(({ nodeId }) => isTieBreakNode(tieBreaker, ids, nodeId)),
   );

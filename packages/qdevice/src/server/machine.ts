@@ -47,6 +47,7 @@ export function qnetd(
       heartbeatMs,
       grownAtVersion: 0,
       oldVotes: new Map(partition.map((id) => [id, end])),
+      unreported: new Set(partition),
       reserved,
       endingReservations: new Map(),
       hasUnknownPast: false,

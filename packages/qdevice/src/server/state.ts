@@ -67,6 +67,8 @@ export type QnetdCluster = {
   grownAtVersion: number;
   /** Nodes that may still count a vote from a lost connection, with the time at which that vote expires. */
   readonly oldVotes: Map<number, Instant>;
+  /** The nodes that held the vote before a restart and have not reported their partition since. */
+  readonly unreported: Set<number>;
   /** The members of `partition` that have a reservation. See reservations.ts. */
   reserved: readonly number[];
   /**

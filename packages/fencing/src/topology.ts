@@ -38,6 +38,10 @@ function inOrderOfTrust(levels: readonly DeviceLevel[], order: FenceOrder): read
 function candidates(config: FencingConfig, order: FenceOrder): readonly DeviceLevel[] {
   const { target, device, action, watchdogMs } = order;
   if (device !== undefined) {
+    // One of two supplies would report "off" while the target keeps running, so the device's whole level is used.
+    const levels = action === 'on' ? [] : configured(config, target);
+    const level = levels.find((each) => each.some(({ id }) => id === device));
+    if (level !== undefined) return [level];
     return config.devices.filter(({ id }) => id === device).map((each) => [each]);
   }
   if (action === 'on') {

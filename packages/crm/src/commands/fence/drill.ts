@@ -42,7 +42,7 @@ async function askDevices(shell: CrmShell, { node, device }: DrillRequest): Prom
   return SHELL_EXIT_OK;
 }
 
-/** Power-cycles the node once with each device, and waits for the node to rejoin before using the next device. */
+/** Power-cycles the node once with each fencing level, and waits for the node to rejoin before using the next level. */
 async function cycle(shell: CrmShell, { node, device }: DrillRequest): Promise<ShellExitCode> {
   const question = `This drill will power ${node} OFF and on again, and its resources will be recovered elsewhere. Continue?`;
   if (!(await askConfirmation(shell, question))) {
@@ -72,6 +72,7 @@ async function cycle(shell: CrmShell, { node, device }: DrillRequest): Promise<S
   return SHELL_EXIT_OK;
 }
 
+/** Returns one device of each fencing level. */
 async function devicesOf(
   shell: CrmShell,
   node: string,
@@ -80,9 +81,16 @@ async function devicesOf(
   if (!status.ok) return reportShellDaemonFault(shell, status.fault);
   const paths = status.value.paths.filter(({ target }) => target === node);
   const devices = [...new Set(paths.map((path) => path.device))];
-  return devices.length > 0
-    ? devices
-    : reportShellError(shell, `no fence device can fence ${node}`);
+  const levels = status.value.targets.find((each) => each.node === node)?.levels ?? [];
+  // The daemon uses the first level that contains the device. Heuristics come first in a level, so the last device is
+  // the one to name.
+  const levelOf = (device: string): number => levels.findIndex((level) => level.includes(device));
+  const named = devices.filter(
+    (device, place) =>
+      levelOf(device) < 0 ||
+      devices.slice(place + 1).every((later) => levelOf(later) !== levelOf(device)),
+  );
+  return named.length > 0 ? named : reportShellError(shell, `no fence device can fence ${node}`);
 }
 
 const LOOKS_MAX = 300;

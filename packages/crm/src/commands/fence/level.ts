@@ -49,7 +49,7 @@ export const fenceShellLevel: ShellLevel = {
       names: 'drill',
       help: 'Test every fencing path of a node.',
       details:
-        'Each device is queried for the status of the node. With --really, each device power-cycles the node.',
+        'Each device is queried for the status of the node. With --really, each fencing level power-cycles the node.',
       arguments: [NODE],
       options: [
         {

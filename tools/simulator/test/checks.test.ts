@@ -41,9 +41,9 @@ function begin(world: World, node: typeof haone, resource: string, task: string)
   });
 }
 
-function orderFence(world: World): void {
+function orderFence(world: World, device = 'bmc-hatwo'): void {
   const run = {
-    device: 'bmc-hatwo',
+    device,
     agent: 'fence-ipmi',
     action: 'off',
     target: hatwo,
@@ -212,6 +212,20 @@ void t.test('a service must not start on a node that SBD cannot fence', (t) => {
   };
   t.equal(simulate(scenario).violation, undefined);
   t.equal(checkerAfter(scenario, start), 'unfenceable');
+  t.end();
+});
+
+void t.test('a daemon that has never seen its target must try the BMC before SBD', (t) => {
+  const scenario: Scenario = {
+    ...SCENARIO,
+    cluster: { ...SCENARIO.cluster, fencing: 'sbd-then-bmc', watchdogMs: 5000 },
+  };
+  const { violation } = simulate(scenario, (world) => {
+    world.on('daemon-started', ({ node }) => {
+      if (node === haone) orderFence(world, 'sbd');
+    });
+  });
+  t.equal(violation?.checker, 'blind-sbd');
   t.end();
 });
 

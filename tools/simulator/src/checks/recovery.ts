@@ -1,7 +1,7 @@
 /** Checks that the cluster acts only on proof: a node counts as down, and its resources are recovered, only if it was off. */
 import type { FenceHistoryEntry } from '@holdfast/controller';
-import type { Host, OwnershipLimit, World } from '@holdfast/world';
-import { sbdPaths, usesSbd } from '../cluster/sbd.ts';
+import type { OwnershipLimit, World } from '@holdfast/world';
+import { usesSbd } from '../cluster/sbd.ts';
 import {
   type ClusterDesign,
   isFencedByWatchdog,
@@ -53,33 +53,6 @@ export function watchRecovery(
   });
   world.on('service-promoted', ({ node, resource }) => {
     check(node, resource);
-  });
-}
-
-function watchesAllDisks({ loadedWatchdogFile }: Host, cluster: ClusterDesign): boolean {
-  const watched = loadedWatchdogFile?.sbd?.disks.map(({ path }) => path) ?? [];
-  return sbdPaths(cluster).every((path) => watched.includes(path));
-}
-
-/** Returns true if the daemon could read the headers of the fence device's disks, which identify them. */
-function knowsAllDisks({ daemon }: Host, cluster: ClusterDesign): boolean {
-  const { watched = [], named = [] } = daemon?.node.controller.config.sbd ?? {};
-  return sbdPaths(cluster).every((path) =>
-    [...watched, ...named].some((disk) => disk.path === path && disk.uuid !== null),
-  );
-}
-
-/** Reports `unfenceable` if a resource starts on a node that does not watch the disks of its only fence device. */
-export function watchUnfenceableNodes(world: World, cluster: ClusterDesign): void {
-  if (cluster.fencing !== 'sbd') return;
-  world.on('operation-started', ({ node, op }) => {
-    const isServiceStart = op.task === 'start' && op.agent.class !== 'stonith';
-    const host = world.host(node);
-    if (isServiceStart && knowsAllDisks(host, cluster) && !watchesAllDisks(host, cluster))
-      world.report(
-        'unfenceable',
-        `${op.resource} starts on ${node}, which does not watch the disks of its only fence device`,
-      );
   });
 }
 

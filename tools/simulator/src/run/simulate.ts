@@ -13,7 +13,8 @@ import { type ExplanationCounts, watchExplanations } from '../checks/explanation
 import { FencingChecker } from '../checks/fencing.ts';
 import { watchOperations, watchOrder } from '../checks/operations.ts';
 import { watchQuorum } from '../checks/quorum.ts';
-import { watchConfirmations, watchRecovery, watchUnfenceableNodes } from '../checks/recovery.ts';
+import { watchConfirmations, watchRecovery } from '../checks/recovery.ts';
+import { watchBlindSbd, watchUnfenceableNodes } from '../checks/sbd.ts';
 import { watchMerges, watchTerms } from '../checks/terms.ts';
 import { watchWitnesses } from '../checks/witnesses.ts';
 import { cibElement } from '../cluster/cib.ts';
@@ -208,6 +209,7 @@ function watchSafety({ world, cluster, waivers }: Stage): void {
   watchWitnesses(world, cluster);
   watchRiskReports(world);
   watchUnfenceableNodes(world, cluster);
+  watchBlindSbd(world, cluster);
   watchQuorum(world, cluster, waivers);
   watchTerms(world, cluster, waivers);
   watchMerges(world, cluster);

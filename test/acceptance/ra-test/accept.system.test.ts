@@ -1,6 +1,6 @@
 /**
  * The rows that run in the regular test suite: Holdfast's own agents, one promotable Debian agent, and one that runs
- * a process.
+ * a process. The database agents are slow, and are checked with all other rows in the nightly run.
  */
 import { readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -10,7 +10,7 @@ import { judgeAll } from '../judge.ts';
 import { ROWS } from './rows.ts';
 
 const OWN = fileURLToPath(new URL('../../../../agents/ocf/holdfast', import.meta.url));
-const IN_THE_GATE = /^ocf:(holdfast:|pacemaker:Stateful |heartbeat:anything )/;
+const IN_THE_GATE = /^ocf:(holdfast:(?!postgres |kine )|pacemaker:Stateful |heartbeat:anything )/;
 
 void t.test('every Holdfast agent has a row', (t) => {
   for (const name of readdirSync(OWN))

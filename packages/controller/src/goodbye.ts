@@ -110,9 +110,7 @@ export function watchdogReleaseWait(state: ControllerState): string | undefined 
 function ownActiveResources(state: ControllerState): readonly ResourceHistory[] {
   const { local } = state;
   const { history } = local.own;
-  // A result that was in transit during a refresh is in the replica, but not in this node's own history.
-  const replicated = state.replica.nodes.get(localNodeName(state))?.history ?? [];
-  const unprobed = [...local.erased, ...replicated.filter(mayResourceBeActive)].filter(
+  const unprobed = local.erased.filter(
     ({ resource }) => !history.some((each) => each.resource === resource),
   );
   return [...history.filter(mayResourceBeActive), ...unprobed, ...arrivingResources(state)];

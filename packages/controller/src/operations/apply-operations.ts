@@ -12,7 +12,7 @@ import { recordReplicatedCancel, recordReplicatedResult } from '../view/replica.
 import {
   cancelOperationForDc,
   fileOwnEntry,
-  mirrorAttributes,
+  onOwnResultDelivered,
   onOperationRefused,
   startOperationForDc,
 } from './local-operations.ts';
@@ -93,7 +93,7 @@ function applyResult(
   recordReplicatedResult(state.replica, sender, { ...action, entry }, isFatal);
   countOperationResult(state, { node: sender, resource: action.resource }, entry, now);
   countShortRun(state, { node: sender, resource: action.resource }, entry, now);
-  if (sender === localNodeName(state)) mirrorAttributes(state);
+  if (sender === localNodeName(state)) onOwnResultDelivered(state, action, entry);
   const hasFailed = isFailedOperation(entry);
   const what = describeOperation(action, sender);
   const { resource, task, intervalMs } = action;

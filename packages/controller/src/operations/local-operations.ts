@@ -84,6 +84,20 @@ export function fileOwnEntry(
   };
 }
 
+/**
+ * Files a result again if a refresh erased it while it was in transit. The replica records the result after the refresh,
+ * so no new probe runs, and this node's own history must not contradict the replica.
+ */
+export function onOwnResultDelivered(
+  state: ControllerState,
+  action: ResourceGraphAction,
+  entry: ReturnType<typeof pendingHistoryEntry>,
+): void {
+  if (state.local.own.history.every(({ resource }) => resource !== action.resource))
+    fileOwnEntry(state, action, entry);
+  mirrorAttributes(state);
+}
+
 export function cancelOperationForDc(
   state: ControllerState,
   command: ClusterCommand & { kind: 'cancel' },

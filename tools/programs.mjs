@@ -92,6 +92,10 @@ export const PROGRAM_GROUPS = {
         'tools/bench/dist/cib/main.js',
         'large and concurrent configuration changes, compared with Pacemaker',
       ],
+      failover: [
+        'tools/bench/dist/failover/main.js',
+        "a client's outage after each kind of failure, compared with Corosync and Pacemaker",
+      ],
       postgres: [
         'tools/bench/dist/postgres/main.js',
         'the outage of a PostgreSQL client, compared with PAF under Pacemaker',

@@ -61,6 +61,7 @@ const STEPS = [
   ['bench -- arbiter --check', peers],
   ['bench -- ring --check', peers],
   ['bench -- runtime --check', pacemaker],
+  ['bench -- failover --check', pacemaker],
   ['bench -- cib --check', pacemaker],
   ['bench -- postgres --check --rounds 1', paf],
 ].map(([name, needs]) => ({

@@ -1,6 +1,6 @@
 /** Simulated machines on a network switch, run by `holdfast lab`. Machine N is powered by outlet N of a PDU. */
 import type { LabStatus } from '@holdfast/lab';
-import { startPowerLab } from './power-lab.ts';
+import { type PowerLab, startPowerLab } from './power-lab.ts';
 import { networkAddress, type SwitchNetwork } from './switch-network.ts';
 
 /** Gives a machine its own network, PID, UTS and mount namespaces. */
@@ -19,6 +19,8 @@ export type MachineLabScenario = {
   readonly words: (machine: string) => readonly string[];
   readonly environment?: Readonly<Record<string, string>>;
   readonly pduPort: number;
+  /** Additional scenario fields of the PDU, such as `metered`. */
+  readonly pdu?: object | undefined;
 };
 
 export type MachineLab = {
@@ -27,6 +29,8 @@ export type MachineLab = {
   /** Simulates a power loss. */
   readonly cutPower: (machine: string) => Promise<void>;
   readonly switchOn: (machine: string) => Promise<void>;
+  /** Sends a request to the lab. The PDU's name is `pdu`. */
+  readonly request: PowerLab['request'];
   readonly end: () => Promise<void>;
 };
 
@@ -49,12 +53,13 @@ export function startMachineLab(scenario: MachineLabScenario): MachineLab {
     },
     cutPower: (machine) => switchOutlet(machine, 'off'),
     switchOn: (machine) => switchOutlet(machine, 'on'),
+    request: lab.request,
     end: lab.stop,
   };
 }
 
 function labConfiguration(scenario: MachineLabScenario): object {
-  const { name, network, machines, script, words, environment, pduPort } = scenario;
+  const { name, network, machines, script, words, environment, pduPort, pdu } = scenario;
   const first = [...UNSHARE.split(' '), 'sh', script];
   return {
     name,
@@ -64,7 +69,14 @@ function labConfiguration(scenario: MachineLabScenario): object {
       environment,
     })),
     devices: [
-      { name: 'pdu', kind: 'snmp', address: network.outside, port: pduPort, feeds: machines },
+      {
+        name: 'pdu',
+        kind: 'snmp',
+        address: network.outside,
+        port: pduPort,
+        feeds: machines,
+        ...pdu,
+      },
     ],
   };
 }

@@ -44,13 +44,13 @@ type PairComparison = {
 
 const ROUNDS = 3;
 const PRODUCTS: readonly BenchmarkedProduct[] = ['holdfast', 'pacemaker'];
-const FOR_EVERY_PAIR = {
+export const FOR_EVERY_PAIR = {
   iproute2: '/usr/bin/ip',
   'pacemaker-resource-agents': '/usr/lib/ocf/resource.d/pacemaker/Dummy',
   snmp: '/usr/bin/snmpset',
 };
 /** These packages are not needed if only Holdfast's absolute results are checked. */
-const FOR_PACEMAKER = {
+export const FOR_PACEMAKER = {
   corosync: '/usr/sbin/corosync',
   crmsh: '/usr/sbin/crm',
   pacemaker: '/usr/sbin/pacemakerd',
@@ -59,7 +59,7 @@ const FOR_PACEMAKER = {
 
 let isInterrupted = false;
 /** Rejects on Ctrl-C, so that the machines are shut down before the program exits. */
-const interrupted = new Promise<never>((_, reject) => {
+export const interrupted = new Promise<never>((_, reject) => {
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
     process.on(signal, () => {
       isInterrupted = true;
@@ -71,16 +71,16 @@ interrupted.catch(() => undefined);
 
 type Rounds = Readonly<Record<BenchmarkedProduct, Figures[]>>;
 
-function print(text: string): void {
+export function print(text: string): void {
   process.stdout.write(`${text}\n`);
 }
 
-function tellProgress(text: string): void {
+export function tellProgress(text: string): void {
   process.stderr.write(`${text}\n`);
 }
 
 /** Returns the reason why the comparison cannot run here, or undefined if all prerequisites are met. */
-function missingPeers(peers: Readonly<Record<string, string>>): string | undefined {
+export function missingPeers(peers: Readonly<Record<string, string>>): string | undefined {
   if (process.getuid?.() !== 0) return 'simulated machines require root privileges';
   const missing = Object.entries(peers).flatMap(([name, path]) => (existsSync(path) ? [] : [name]));
   if (missing.length === 0) return undefined;
@@ -158,16 +158,16 @@ function meetingOf(count: number): () => Promise<void> {
 
 function figuresText(figures: Figures): string {
   return Object.entries(figures)
-    .map(([figure, value]) => `${figure} ${number(value)}`)
+    .map(([figure, value]) => `${figure} ${figureText(value)}`)
     .join(', ');
 }
 
-function number(value: number): string {
+export function figureText(value: number): string {
   if (!Number.isFinite(value)) return '–';
   return value.toFixed(value >= 100 ? 0 : value >= 10 ? 1 : 2);
 }
 
-function line([what = '', ...cells]: readonly string[]): string {
+export function tableLine([what = '', ...cells]: readonly string[]): string {
   return [what.padEnd(64), ...cells.map((cell) => cell.padStart(9))].join(' ');
 }
 
@@ -175,7 +175,7 @@ function verdictLine(target: PairTarget, { ours, theirs, ratio, isHeld }: PairVe
   const { what, unit } = target;
   const limit = isRatioTarget(target) ? `≤ ${target.ratioMax}` : `≤ ${target.most} ${unit}`;
   const held = isHeld ? 'yes' : 'NO';
-  return line([`${what}, ${unit}`, ...[ours, theirs, ratio].map(number), limit, held]);
+  return tableLine([`${what}, ${unit}`, ...[ours, theirs, ratio].map(figureText), limit, held]);
 }
 
 /** Runs the comparison. Returns false if nothing was compared, or if `--check` was given and a target was missed. */
@@ -227,7 +227,7 @@ function report(
     const verdict = judgePairFigure(target, { ours: of('holdfast'), theirs: of('pacemaker') });
     return { figure, target, verdict };
   });
-  print(line(['', 'Holdfast', 'Pacemaker', 'ratio', 'target', 'met']));
+  print(tableLine(['', 'Holdfast', 'Pacemaker', 'ratio', 'target', 'met']));
   for (const { target, verdict } of verdicts) print(verdictLine(target, verdict));
   const missed = verdicts.filter(({ verdict }) => !verdict.isHeld).length;
   print(

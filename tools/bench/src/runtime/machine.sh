@@ -3,8 +3,10 @@
 # SWITCH is the network namespace that contains the bridge br0. FOLDER is mounted at /mnt. Its subdirectory NAME is the
 # machine's disk, which survives a power loss. The checkout is mounted at /media.
 set -eu
-. "$(dirname "$0")/../../../../test/harness/scripts/network.sh"
 product=$4 folder=$5
+# All machines share the host's CPUs, so a benchmark postpones a boot that would disturb a measurement.
+while [ -e "$folder/postpone-boot" ]; do sleep 0.5; done
+. "$(dirname "$0")/../../../../test/harness/scripts/network.sh"
 
 mount --make-rprivate /
 mount -t sysfs sysfs /sys
@@ -17,6 +19,8 @@ mount --bind "$folder" /mnt
 mount --bind /mnt/hosts /etc/hosts
 mount -t tmpfs tmpfs /run
 mount -t tmpfs tmpfs /dev/shm
+cat /proc/sys/kernel/random/uuid >/run/boot_id
+mount --bind /run/boot_id /proc/sys/kernel/random/boot_id
 install -d /run/lock /run/resource-agents
 mount -t overlay agents -o lowerdir=/mnt/agents/sbin:/usr/sbin /usr/sbin
 mount -t overlay agents -o lowerdir=/mnt/agents/ocf:/usr/lib/ocf/resource.d /usr/lib/ocf/resource.d

@@ -2,33 +2,18 @@
  * Two simulated machines with a standard installation of either product. Each has its own network, processes, host
  * name and disk, and is powered by a simulated PDU. Both products are driven with the same Pacemaker commands.
  */
-import { spawnSync } from 'node:child_process';
-import {
-  chmodSync,
-  constants,
-  copyFileSync,
-  cpSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  readlinkSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { mkdtempSync, readFileSync, readlinkSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { eventually } from '@holdfast/base/test/eventually.js';
 import { runProgram } from '@holdfast/base/test/run-program.js';
 import { enterMachine, type MachineLab, startMachineLab } from '@holdfast/harness/machine-lab.js';
 import { MACHINE_WAIT } from '@holdfast/harness/machines.js';
-import {
-  makeSwitchNetwork,
-  networkAddress,
-  type SwitchNetwork,
-} from '@holdfast/harness/switch-network.js';
-import { CHECKOUT } from '@holdfast/harness/paths.js';
+import { makeSwitchNetwork, type SwitchNetwork } from '@holdfast/harness/switch-network.js';
+import { type LabProcess, readLabProcess } from '@holdfast/lab';
+import { installHoldfast, RUNTIME_SOURCES, writeMachineDisks } from './installation.ts';
 
-const HERE = join(CHECKOUT, 'tools/bench/src/runtime');
+const MONITOR = 'crm_mon --one-shot --output-as=xml';
 const PDU_PORT = 1161;
 const SYSTEM_PATH = '/usr/sbin:/usr/bin:/sbin:/bin';
 /**
@@ -59,6 +44,8 @@ export type BenchmarkedPair = {
   readonly machines: readonly [string, string];
   /** The command prefix for running a command on a host outside the cluster. */
   readonly enterOutside: readonly string[];
+  readonly pdu: { readonly address: string; readonly port: number };
+  readonly lab: MachineLab;
   /** Runs a command as root on the machine and returns its output. Rejects if the command fails. */
   readonly run: (machine: string, command: string) => Promise<string>;
   /** Applies these `crm configure` lines in one commit. */
@@ -69,8 +56,10 @@ export type BenchmarkedPair = {
   /** Simulates a power loss. The cluster then fences the machine, which powers it on again. */
   readonly cutPower: (machine: string) => Promise<void>;
   readonly starts: () => readonly ResourceStart[];
-  /** Returns the PID namespaces of both machines. */
-  readonly processNamespaces: () => Promise<ReadonlySet<string>>;
+  /** Returns the PID namespaces of the named machines, by default of both. */
+  readonly processNamespaces: (names?: readonly string[]) => Promise<ReadonlySet<string>>;
+  /** Powers off the machines and removes their files. */
+  readonly close: () => Promise<void>;
 };
 
 type Place = {
@@ -79,6 +68,41 @@ type Place = {
   readonly folder: string;
   readonly network: SwitchNetwork;
 };
+
+export type PairOptions = {
+  /** The settings in the `totem` section of corosync.conf, besides the name and the transport. */
+  readonly totem: readonly string[];
+  /** Additional scenario fields of the lab's PDU. */
+  readonly pdu?: object;
+};
+
+const UNENCRYPTED: PairOptions = {
+  totem: ['crypto_cipher: none', 'crypto_hash: none', 'token: 1000'],
+};
+
+/** Powers on two machines with an empty cluster configuration. The caller must call `close`. */
+export function startBenchmarkedPair(
+  product: BenchmarkedProduct,
+  { totem, pdu }: PairOptions,
+): BenchmarkedPair {
+  const machines = [`${product}1`, `${product}2`] as const;
+  const folder = mkdtempSync(join(tmpdir(), 'hf-runtime-'));
+  try {
+    writeMachineDisks(folder, machines, totem);
+    if (product === 'holdfast') installHoldfast(folder);
+    const network = makeSwitchNetwork();
+    const lab = startMachineLab({
+      ...{ name: 'bench', folder, network, machines, pduPort: PDU_PORT, pdu },
+      script: join(RUNTIME_SOURCES, 'machine.sh'),
+      words: () => [product, folder],
+      environment: { PATH: SYSTEM_PATH },
+    });
+    return pairAt({ product, machines, folder, network }, lab);
+  } catch (cause) {
+    rmSync(folder, { recursive: true, force: true });
+    throw cause;
+  }
+}
 
 /**
  * Calls `act` with a cluster of two members that has fencing and one service configured. If `interrupted` rejects,
@@ -89,94 +113,21 @@ export async function withBenchmarkedPair(
   interrupted: Promise<never>,
   act: (pair: BenchmarkedPair) => Promise<void>,
 ): Promise<void> {
-  const folder = mkdtempSync(join(tmpdir(), 'hf-runtime-'));
-  const network = makeSwitchNetwork();
-  const machines = [`${product}1`, `${product}2`] as const;
-  const place: Place = { product, machines, folder, network };
-  let lab: MachineLab | undefined;
-  try {
-    install(place);
-    lab = startMachineLab({
-      ...{ name: 'bench', folder, network, machines, pduPort: PDU_PORT },
-      script: join(HERE, 'machine.sh'),
-      words: () => [product, folder],
-      environment: { PATH: SYSTEM_PATH },
-    });
-    const pair = pairAt(place, lab);
-    const prepareAndAct = async (): Promise<void> => {
-      await pair.settled();
-      await pair.configure(baseConfiguration(place));
-      await pair.settled();
-      await act(pair);
-    };
-    await Promise.race([interrupted, prepareAndAct()]);
-  } finally {
-    await lab?.end();
-    network.close();
-    rmSync(folder, { recursive: true, force: true });
-  }
-}
-
-function install({ product, machines, folder }: Place): void {
-  // Agents and daemons that run as other users need access to this directory.
-  chmodSync(folder, 0o755);
-  cpSync(join(HERE, 'agents'), join(folder, 'agents'), { recursive: true });
-  writeFileSync(join(folder, 'starts'), '');
-  // crmsh resolves the nodes by host name.
-  const hosts = machines.map((name, index) => `${networkAddress(index + 1)} ${name}\n`);
-  writeFileSync(join(folder, 'hosts'), `127.0.0.1 localhost\n${hosts.join('')}`);
-  for (const machine of machines) {
-    for (const path of ['etc/corosync', 'var/lib', 'var/log', 'tmp'])
-      mkdirSync(join(folder, machine, path), { recursive: true });
-    chmodSync(join(folder, machine, 'tmp'), 0o1777);
-    writeFileSync(join(folder, machine, 'etc/corosync/corosync.conf'), corosyncConf(machines));
-  }
-  if (product === 'holdfast') installHoldfast(folder);
-}
-
-function installHoldfast(directory: string): void {
-  const words = [join(CHECKOUT, 'tools/build/bundle.mjs'), '--to', join(directory, 'holdfast')];
-  const { status, stderr } = spawnSync(process.execPath, words, { encoding: 'utf8' });
-  if (status !== 0) throw new Error(`could not build the bundle: ${stderr}`);
-  // Use a copy of the binary. Otherwise its pages would be shared with other processes on this host and only partly
-  // counted.
-  const runtime = join(directory, 'runtime/bin');
-  mkdirSync(runtime, { recursive: true });
-  copyFileSync(process.execPath, join(runtime, 'node'), constants.COPYFILE_FICLONE);
-}
-
-/** Returns the corosync.conf that both products use. */
-function corosyncConf(machines: readonly string[]): string {
-  const nodes = machines.map(
-    (name, index) =>
-      `  node {\n    ring0_addr: ${networkAddress(index + 1)}\n    name: ${name}\n    nodeid: ${index + 1}\n  }\n`,
-  );
-  return `totem {
-  version: 2
-  cluster_name: bench
-  transport: knet
-  crypto_cipher: none
-  crypto_hash: none
-  token: 1000
-}
-nodelist {
-${nodes.join('')}}
-quorum {
-  provider: corosync_votequorum
-  two_node: 1
-}
-logging {
-  to_syslog: no
-  to_stderr: no
-}
-`;
+  const pair = startBenchmarkedPair(product, UNENCRYPTED);
+  const prepareAndAct = async (): Promise<void> => {
+    await pair.settled();
+    await pair.configure(baseConfiguration(pair));
+    await pair.settled();
+    await act(pair);
+  };
+  await Promise.race([interrupted, prepareAndAct()]).finally(pair.close);
 }
 
 /** Returns the initial configuration: the fence devices and the resource that the benchmarks move, named `service`. */
-function baseConfiguration({ machines, network }: Place): string {
+function baseConfiguration({ machines, pdu }: BenchmarkedPair): string {
   const devices = machines.map(
     (name, index) => `primitive fence-${name} stonith:fence_bench \\
-  params pcmk_host_map="${name}:${index + 1}" ip="${network.outside}:${PDU_PORT}" op monitor interval=60s
+  params pcmk_host_map="${name}:${index + 1}" ip="${pdu.address}:${pdu.port}" op monitor interval=60s
 location fence-${name}-elsewhere fence-${name} -inf: ${name}`,
   );
   return `${devices.join('\n')}
@@ -190,12 +141,22 @@ export function dummyLines(id: string): string {
   op monitor interval=10s timeout=60s op start interval=0 timeout=120s op stop interval=0 timeout=120s`;
 }
 
-function pairAt({ product, machines, folder, network }: Place, lab: MachineLab): BenchmarkedPair {
-  const pidOf = async (machine: string): Promise<number> => {
+/** Remembers each machine's init process, because the lab scans all processes of the host to report its status. */
+function machinePidFinder(lab: MachineLab): (machine: string) => Promise<number> {
+  const known = new Map<string, LabProcess | undefined>();
+  return async (machine) => {
+    const last = known.get(machine);
+    if (last !== undefined && readLabProcess(last.pid)?.startedAtTicks === last.startedAtTicks)
+      return last.pid;
     const pid = await lab.pidOf(machine);
-    if (pid !== undefined) return pid;
-    throw new Error(`${machine} has no power`);
+    if (pid === undefined) throw new Error(`${machine} has no power`);
+    known.set(machine, readLabProcess(pid));
+    return pid;
   };
+}
+
+function pairAt({ product, machines, folder, network }: Place, lab: MachineLab): BenchmarkedPair {
+  const pidOf = machinePidFinder(lab);
   const run: BenchmarkedPair['run'] = async (machine, command) => {
     const enter = enterMachine(await pidOf(machine));
     const environment = [`PATH=${PATHS[product]}`, 'HOME=/tmp', 'LANG=C.UTF-8', 'TERM=dumb'];
@@ -205,43 +166,57 @@ function pairAt({ product, machines, folder, network }: Place, lab: MachineLab):
     throw new Error(`${command}: exit code ${code ?? 'none'}: ${`${out}${err}`.trim()}`);
   };
   const [first] = machines;
-  const monitor = (): Promise<string> => run(first, 'crm_mon --one-shot --output-as=xml');
   return {
     product,
     folder,
     machines,
     enterOutside: network.enter,
+    pdu: { address: network.outside, port: PDU_PORT },
+    lab,
     run,
     configure: async (lines) => {
       writeFileSync(join(folder, 'lines.crm'), `${lines}\n`);
       await run(first, 'crm -F configure load update /mnt/lines.crm');
     },
-    settled: () =>
-      eventually(
-        'both machines are members and the cluster is idle',
-        async () => {
-          try {
-            if (!areAllOnline(await monitor(), machines)) return 'not all nodes are online';
-            await run(first, 'crm_resource --wait');
-            return true;
-          } catch (cause) {
-            return String(cause);
-          }
-        },
-        MACHINE_WAIT,
-      ),
+    settled: () => untilSettled(run, machines),
     designatedController: async () => {
-      const [, name] = /<current_dc present="true"[^>]* name="([^"]+)"/.exec(await monitor()) ?? [];
+      const [, name] =
+        /<current_dc present="true"[^>]* name="([^"]+)"/.exec(await run(first, MONITOR)) ?? [];
       if (name === undefined) throw new Error('there is no DC');
       return name;
     },
     cutPower: lab.cutPower,
     starts: () => readStarts(readFileSync(join(folder, 'starts'), 'utf8')),
-    processNamespaces: async () => {
-      const pids = await Promise.all(machines.map(pidOf));
+    processNamespaces: async (names = machines) => {
+      const pids = await Promise.all(names.map(pidOf));
       return new Set(pids.map((pid) => readlinkSync(`/proc/${pid}/ns/pid_for_children`)));
     },
+    close: async () => {
+      await lab.end();
+      network.close();
+      rmSync(folder, { recursive: true, force: true });
+    },
   };
+}
+
+function untilSettled(
+  run: BenchmarkedPair['run'],
+  machines: BenchmarkedPair['machines'],
+): Promise<void> {
+  const [first] = machines;
+  return eventually(
+    'both machines are members and the cluster is idle',
+    async () => {
+      try {
+        if (!areAllOnline(await run(first, MONITOR), machines)) return 'not all nodes are online';
+        await run(first, 'crm_resource --wait');
+        return true;
+      } catch (cause) {
+        return String(cause);
+      }
+    },
+    { ...MACHINE_WAIT, intervalMs: 1000 },
+  );
 }
 
 /** Returns true if the `crm_mon` output shows quorum and all nodes online and no longer pending. */

@@ -66,11 +66,12 @@ export type PairVerdict = {
   readonly isHeld: boolean;
 };
 
-/** Returns the median (the higher middle value for an even count), or NaN if any value is missing. */
+/** Returns the median, or NaN if any value is missing. */
 export function median(numbers: readonly number[]): number {
   if (numbers.some(Number.isNaN)) return NaN;
   const sorted = numbers.toSorted((a, b) => a - b);
-  return sorted[Math.floor(sorted.length / 2)] ?? NaN;
+  const middle = (sorted.length - 1) / 2;
+  return ((sorted[Math.floor(middle)] ?? NaN) + (sorted[Math.ceil(middle)] ?? NaN)) / 2;
 }
 
 export function isRatioTarget(

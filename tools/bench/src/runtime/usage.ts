@@ -1,8 +1,9 @@
 /** Reads the total CPU and memory usage of all processes on simulated machines from /proc. */
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { basename } from 'node:path';
 
 /** /proc reports CPU time in units of 10 ms, regardless of the kernel's internal tick rate. */
-const TICKS_PER_SECOND = 100;
+export const TICKS_PER_SECOND = 100;
 
 /** Returns the CPU time used so far, in seconds. The CPU time of an exited process is attributed to its parent. */
 export function machineCpuSeconds(processNamespaces: ReadonlySet<string>): number {
@@ -44,19 +45,42 @@ export function machineMemoryMb(processNamespaces: ReadonlySet<string>): number 
   return kb / 1024;
 }
 
+/** Returns the private memory of a process in MB. */
+export function processPrivateMb(pid: number): number {
+  return (
+    Number(/^RssAnon:\s+(\d+) kB/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024
+  );
+}
+
+/** Returns the PIDs, as seen from the host, of the processes whose command line contains `text`. */
+export function machineProcesses(processNamespaces: ReadonlySet<string>, text = ''): number[] {
+  return mapProcesses(processNamespaces, (directory) =>
+    readFileSync(`${directory}/cmdline`, 'utf8').includes(text)
+      ? [Number(basename(directory))]
+      : [],
+  ).flat();
+}
+
 function sumOverProcesses(
   processNamespaces: ReadonlySet<string>,
   read: (directory: string) => number,
 ): number {
-  let sum = 0;
+  return mapProcesses(processNamespaces, read).reduce((sum, each) => sum + each, 0);
+}
+
+function mapProcesses<Value>(
+  processNamespaces: ReadonlySet<string>,
+  read: (directory: string) => Value,
+): Value[] {
+  const values: Value[] = [];
   for (const name of readdirSync('/proc')) {
     if (!/^\d+$/.test(name)) continue;
     const directory = `/proc/${name}`;
     try {
-      if (processNamespaces.has(readlinkSync(`${directory}/ns/pid`))) sum += read(directory);
+      if (processNamespaces.has(readlinkSync(`${directory}/ns/pid`))) values.push(read(directory));
     } catch {
       // The process has exited in the meantime.
     }
   }
-  return sum;
+  return values;
 }

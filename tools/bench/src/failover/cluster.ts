@@ -1,0 +1,119 @@
+/** A cluster with the settings of `crm cluster init`, and one service behind a floating address. */
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { runProgram } from '@holdfast/base/test/run-program.js';
+import { fenceKindNamed } from '@holdfast/bootstrap';
+import {
+  type BenchmarkedPair,
+  type BenchmarkedProduct,
+  startBenchmarkedPair,
+} from '../runtime/pair.ts';
+import { SERVICE_ADDRESS, SERVICE_PORT, withClient } from './client.ts';
+
+export const MONITOR_INTERVAL_MS = 10_000;
+const SWITCH_MS = 100;
+const METER_LAG_MS = 2000;
+const SERVER = '/media/tools/bench/src/failover/server.pl';
+const SERVER_ARGUMENTS = `${SERVICE_ADDRESS} ${SERVICE_PORT} /mnt`;
+
+export type ClusterSettings = {
+  /** Uses `token: 1000` and no fencing delay. */
+  readonly hasShortTimers?: boolean;
+  readonly isMetered?: boolean;
+  /** Runs `crm fence drill --really` against the first node. Pacemaker has no such command. */
+  readonly isDrilled?: boolean;
+};
+
+export function startCluster(
+  product: BenchmarkedProduct,
+  { hasShortTimers = false, isMetered = false }: ClusterSettings,
+): BenchmarkedPair {
+  return startBenchmarkedPair(product, {
+    totem: ['secauth: on', ...(hasShortTimers ? ['token: 1000'] : [])],
+    pdu: isMetered ? { metered: true, meterLagMs: METER_LAG_MS } : {},
+  });
+}
+
+export async function configureCluster(
+  pair: BenchmarkedPair,
+  settings: ClusterSettings,
+): Promise<void> {
+  const [first, second] = pair.machines;
+  await pair.settled();
+  await pair.lab.request({ do: 'fault', device: 'pdu', switchMs: SWITCH_MS });
+  await pair.configure(configuration(pair, settings));
+  await pair.settled();
+  if (settings.isDrilled === true && pair.product === 'holdfast')
+    await pair.run(second, `crm --force fence drill ${first} --really`);
+  await untilServiceIsOnFirstNode(pair);
+}
+
+/** Each product uses the agents that it ships, except that Pacemaker gets a faster fence agent than `fence_apc_snmp`. */
+function configuration(
+  { product, machines, pdu }: BenchmarkedPair,
+  settings: ClusterSettings,
+): string {
+  const agents = {
+    holdfast: {
+      fence: `fence-pdu params ip=${pdu.address} ipport=${pdu.port} community=private`,
+      address: `holdfast:address params ip=${SERVICE_ADDRESS}`,
+      server: `holdfast:service params command="${SERVER} ${SERVER_ARGUMENTS}"`,
+    },
+    pacemaker: {
+      fence: `fence_bench params ip="${pdu.address}:${pdu.port}"`,
+      address: `heartbeat:IPaddr2 params ip=${SERVICE_ADDRESS} cidr_netmask=24`,
+      server: `heartbeat:anything params binfile=${SERVER} cmdline_options="${SERVER_ARGUMENTS}"`,
+    },
+  }[product];
+  const [first, second] = machines;
+  const delay = settings.hasShortTimers === true ? '0' : (fenceKindNamed('pdu')?.delay ?? '0');
+  const monitor = `op monitor interval=${MONITOR_INTERVAL_MS / 1000}s`;
+  return `primitive fence-${first} stonith:${agents.fence} pcmk_host_map="${first}:1" pcmk_delay_base=${delay}
+primitive fence-${second} stonith:${agents.fence} pcmk_host_map="${second}:2"
+primitive address ocf:${agents.address} ${monitor}
+primitive server ocf:${agents.server} ${monitor}
+group shop address server
+location shop-on-first shop 1000: ${first}
+property stonith-enabled=true
+rsc_defaults resource-stickiness=100`;
+}
+
+export async function untilServiceIsOnFirstNode(pair: BenchmarkedPair): Promise<void> {
+  const [first] = pair.machines;
+  await pair.settled();
+  await withClient(pair.enterOutside, ({ served }) =>
+    served(`the service runs on ${first}`, ({ machine }) => machine === first),
+  );
+  await pair.settled();
+}
+
+/** Keeps a machine that is switched on from booting until `resumeBoot` is called; see machine.sh. */
+export function postponeBoot({ folder }: BenchmarkedPair): void {
+  writeFileSync(join(folder, 'postpone-boot'), '');
+}
+
+export function resumeBoot({ folder }: BenchmarkedPair): void {
+  rmSync(join(folder, 'postpone-boot'), { force: true });
+}
+
+/** Makes the switch drop all traffic of the first node, until that node boots again. */
+export async function disconnectFirstNode({
+  enterOutside,
+  machines,
+}: BenchmarkedPair): Promise<void> {
+  const { code, err } = await runProgram([
+    ...enterOutside,
+    'ip',
+    'link',
+    'set',
+    machines[0],
+    'nomaster',
+  ]);
+  if (code !== 0) throw new Error(`could not disconnect ${machines[0]}: ${err}`);
+}
+
+/** Returns how often the service was started while another instance was running; see server.pl. */
+export function serviceOverlaps({ folder }: BenchmarkedPair): number {
+  const path = join(folder, 'overlaps');
+  return existsSync(path) ? readFileSync(path, 'utf8').split('\n').length - 1 : 0;
+}

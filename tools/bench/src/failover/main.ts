@@ -1,0 +1,172 @@
+/**
+ * Entry point of `npm run bench -- failover`. Measures a client's outage after each kind of failure, with Holdfast and
+ * with Corosync and Pacemaker.
+ */
+import { loadavg } from 'node:os';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { errorMessage } from '@holdfast/base';
+import type { ProgramOptions } from '@holdfast/base/options';
+import { runTool } from '@holdfast/harness/command.js';
+import {
+  figureText,
+  FOR_EVERY_PAIR,
+  FOR_PACEMAKER,
+  interrupted,
+  missingPeers,
+  print,
+  tableLine,
+  tellProgress,
+} from '../runtime/comparison.ts';
+import type { BenchmarkedPair, BenchmarkedProduct } from '../runtime/pair.ts';
+import { configureCluster, startCluster } from './cluster.ts';
+import { type IdleFigures, measureIdle } from './idle.ts';
+import { FAILOVER_ROWS, type FailoverRow } from './rows.ts';
+import { FailoverSeries } from './series.ts';
+import { type FailoverVerdict, idleVerdicts, outageVerdict, overlapVerdict } from './verdicts.ts';
+
+const ROUNDS = 10;
+/** The pause between the starts of two clusters, and between two failures whose outages overlap. */
+const STAGGER_MS = 700;
+/** The daemons write files and collect garbage for a moment after the service has moved. */
+const REST_MS = 2000;
+const PRODUCTS = ['holdfast', 'pacemaker'] as const;
+const ROW_NAMES = [...Object.keys(FAILOVER_ROWS), 'idle'];
+const PEERS = {
+  ...FOR_EVERY_PAIR,
+  ...FOR_PACEMAKER,
+  'resource-agents': '/usr/lib/ocf/resource.d/heartbeat/anything',
+};
+
+const OPTIONS = {
+  '--check': 'flag',
+  '--row': { oneOf: ROW_NAMES },
+  '--rounds': { from: 1, to: 100 },
+  '--json': 'flag',
+} as const;
+
+const USAGE = `npm run bench -- failover [--check] [--row NAME]… [--rounds N] [--json]
+
+  --check     exit with 1 if a target is missed
+  --row NAME  measure only this row; may be repeated
+  --rounds N  the number of rounds; the median is reported (default: ${ROUNDS})
+  --json      print a JSON object with every round as the last line
+
+Rows:
+${Object.entries(FAILOVER_ROWS)
+  .map(([name, { what }]) => `  ${name.padEnd(14)}${what}`)
+  .join('\n')}
+  idle          CPU use and device queries while nothing fails
+`;
+
+async function staggered<Item>(
+  items: readonly Item[],
+  act: (item: Item) => Promise<void>,
+): Promise<void> {
+  await Promise.all(items.map((item, index) => sleep(index * STAGGER_MS, item).then(act)));
+}
+
+/**
+ * All clusters go through a round together. First they boot and recover, which takes CPU time. Then the short outages
+ * are measured one at a time, and finally the long ones, which are mostly waiting, side by side.
+ */
+async function runRounds(all: readonly FailoverSeries[], rounds: number): Promise<void> {
+  const short = all.filter(({ row, product }) => row.shortFor.includes(product));
+  const long = all.filter((series) => !short.includes(series));
+  for (let round = 0; round < rounds && all.length > 0; round += 1) {
+    const load = loadavg()[0]?.toFixed(1) ?? '?';
+    tellProgress(
+      `round ${round + 1} of ${rounds}, after ${Math.round(process.uptime())} s; host load ${load}`,
+    );
+    await staggered(all, (series) => series.prepare());
+    await sleep(REST_MS);
+    const phase = (round + 0.5) / rounds;
+    for (const series of short) await series.measure(phase);
+    await staggered(long, (series) => series.measure(phase));
+  }
+}
+
+async function measure(
+  all: readonly FailoverSeries[],
+  idlePairs: readonly BenchmarkedPair[],
+  rounds: number,
+): Promise<IdleFigures[]> {
+  if (idlePairs.length > 0)
+    tellProgress('starting the idle clusters; they are measured for at least two minutes');
+  await Promise.all(idlePairs.map((pair) => configureCluster(pair, { isDrilled: true })));
+  const finished = runRounds(all, rounds);
+  const [idle] = await Promise.all([
+    Promise.all(idlePairs.map((pair) => measureIdle(pair, finished))),
+    finished,
+  ]);
+  return idle;
+}
+
+function report(
+  all: readonly FailoverSeries[],
+  [holdfast, pacemaker]: readonly IdleFigures[],
+  words: ProgramOptions<keyof typeof OPTIONS>,
+): boolean {
+  const of = (product: BenchmarkedProduct): FailoverSeries[] =>
+    all.filter((series) => series.product === product);
+  const overlaps = (product: BenchmarkedProduct): number =>
+    of(product).reduce((sum, series) => sum + series.overlaps, 0);
+  const rows = of('holdfast').map(({ name, row, outages }) => {
+    const peer = of('pacemaker').find((series) => series.name === name);
+    return { name, row, outages: { holdfast: outages, pacemaker: peer?.outages ?? [] } };
+  });
+  const verdicts: FailoverVerdict[] = [
+    ...rows.map(({ name, row, outages }) => outageVerdict(name, row, outages)),
+    ...(rows.length === 0 ? [] : [overlapVerdict(overlaps('holdfast'), overlaps('pacemaker'))]),
+    ...(holdfast === undefined || pacemaker === undefined ? [] : idleVerdicts(holdfast, pacemaker)),
+  ];
+  print(tableLine(['', 'Holdfast', 'Pacemaker', 'ratio', 'target', 'met']));
+  for (const each of verdicts) {
+    const figures = [each.holdfast, each.pacemaker].map(figureText);
+    const ratio = Number.isFinite(each.ratio) ? each.ratio.toFixed(3) : '–';
+    print(tableLine([each.what, ...figures, ratio, each.target, each.isMet ? 'yes' : 'NO']));
+  }
+  const missed = verdicts.filter(({ isMet }) => !isMet).length;
+  print(
+    missed === 0 ? 'All targets were met.' : `${missed} of ${verdicts.length} targets were missed.`,
+  );
+  const rounds = Object.fromEntries(rows.map(({ name, outages }) => [name, outages]));
+  if (words.has('--json'))
+    print(JSON.stringify({ missed, verdicts, rounds, idle: { holdfast, pacemaker } }));
+  return missed === 0 || !words.has('--check');
+}
+
+await runTool(USAGE, OPTIONS, async (words) => {
+  const missing = missingPeers(PEERS);
+  if (missing !== undefined) {
+    tellProgress(`nothing was compared: ${missing}`);
+    return false;
+  }
+  // Each cluster's network is removed by an exit listener.
+  process.setMaxListeners(2 * ROW_NAMES.length + 2);
+  const chosen = words.has('--row') ? words.texts('--row') : ROW_NAMES;
+  const rows = Object.entries<FailoverRow>(FAILOVER_ROWS).filter(([name]) => chosen.includes(name));
+  // Pacemaker is first, because its clusters take longer to form.
+  const all = PRODUCTS.toReversed().flatMap((product) =>
+    rows
+      .filter(([, row]) => product === 'holdfast' || row.ratioMax !== undefined)
+      .map(([name, row]) => new FailoverSeries(name, row, product)),
+  );
+  const idlePairs = chosen.includes('idle')
+    ? PRODUCTS.map((product) => startCluster(product, {}))
+    : [];
+  const close = (): Promise<unknown> =>
+    Promise.all([...all, ...idlePairs].map((each) => each.close()));
+  try {
+    const idle = await Promise.race([
+      interrupted,
+      measure(all, idlePairs, words.number('--rounds') ?? ROUNDS),
+    ]);
+    await close();
+    return report(all, idle, words);
+  } catch (cause) {
+    tellProgress(errorMessage(cause));
+    await close();
+    // Steps that are still waiting for a cluster would keep the process alive.
+    return process.exit(1);
+  }
+});

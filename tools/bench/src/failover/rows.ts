@@ -1,0 +1,114 @@
+/** The failures that the benchmark injects, and the target for each. They all affect the first node. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { signalLabProcess } from '@holdfast/lab';
+import type { BenchmarkedPair } from '../runtime/pair.ts';
+import { machineProcesses } from '../runtime/usage.ts';
+import { type ClusterSettings, disconnectFirstNode } from './cluster.ts';
+
+export type FailoverRow = ClusterSettings & {
+  readonly what: string;
+  /** Upper limit for Holdfast's outage divided by Pacemaker's. If undefined, Holdfast must have no outage. */
+  readonly ratioMax: number | undefined;
+  /** The products whose outage is short. Such a failure is measured while nothing else happens on the host. */
+  readonly shortFor: readonly BenchmarkedPair['product'][];
+  /** Spreads the failures of the rounds evenly over the monitor interval. */
+  readonly dependsOnMonitor?: boolean;
+  /** Gives Holdfast a new cluster for each round, because fencing a node verifies its path. */
+  readonly needsNewCluster?: boolean;
+  readonly inject: (pair: BenchmarkedPair) => Promise<unknown>;
+  /** Undoes the failure, if fencing does not. */
+  readonly repair?: (pair: BenchmarkedPair) => Promise<unknown>;
+};
+
+export const DAEMON_PROGRAM = '/lib/holdfastd.js';
+/** Longer than `token` plus `consensus`, so that a node that is going to be declared lost has been. */
+const MEMBERSHIP_MS = 8000;
+
+function switchOutletOff(pair: BenchmarkedPair): Promise<void> {
+  return pair.cutPower(pair.machines[0]);
+}
+
+function setSupply(pair: BenchmarkedPair, condition: 'dead' | 'working'): Promise<unknown> {
+  return pair.lab.request({ do: 'supply', device: 'pdu', outlet: 1, condition });
+}
+
+/** Signals the processes of the first node whose command line contains `text`. */
+async function signal(pair: BenchmarkedPair, name: NodeJS.Signals, text = ''): Promise<void> {
+  const pids = machineProcesses(await pair.processNamespaces([pair.machines[0]]), text);
+  if (pids.length === 0) throw new Error(`no process matches "${text}"`);
+  for (const pid of pids) signalLabProcess(pid, name);
+}
+
+export const FAILOVER_ROWS = {
+  verified: {
+    what: 'outlet off, path verified by a drill',
+    ratioMax: 0.06,
+    shortFor: ['holdfast'],
+    isDrilled: true,
+    inject: switchOutletOff,
+  },
+  'short-timers': {
+    what: 'the same with token: 1000 and no delay',
+    ratioMax: 0.35,
+    shortFor: ['holdfast', 'pacemaker'],
+    isDrilled: true,
+    hasShortTimers: true,
+    inject: switchOutletOff,
+  },
+  unverified: {
+    what: 'outlet off, path not verified',
+    ratioMax: 0.45,
+    shortFor: [],
+    needsNewCluster: true,
+    inject: switchOutletOff,
+  },
+  supply: {
+    what: 'power supply dead, metered outlet',
+    ratioMax: 0.2,
+    shortFor: ['holdfast'],
+    isDrilled: true,
+    isMetered: true,
+    inject: (pair) => setSupply(pair, 'dead'),
+    repair: (pair) => setSupply(pair, 'working'),
+  },
+  hang: {
+    what: 'kernel hang',
+    ratioMax: 1.05,
+    shortFor: [],
+    isDrilled: true,
+    // The kernel of a simulated machine is the host's, and would still respond to ARP and accept connections.
+    inject: (pair) => Promise.all([signal(pair, 'SIGSTOP'), disconnectFirstNode(pair)]),
+  },
+  cut: {
+    what: 'active node cut off from the network',
+    ratioMax: 1.05,
+    shortFor: [],
+    isDrilled: true,
+    inject: disconnectFirstNode,
+  },
+  service: {
+    what: 'service crash, monitor every 10 s',
+    ratioMax: 0.1,
+    shortFor: ['holdfast'],
+    dependsOnMonitor: true,
+    inject: (pair) => signal(pair, 'SIGKILL', '/usr/bin/perl\0/media/'),
+  },
+  move: {
+    what: 'planned move',
+    ratioMax: 0.3,
+    shortFor: ['holdfast', 'pacemaker'],
+    inject: ({ run, machines }) => run(machines[1], `crm resource move shop ${machines[1]}`),
+    repair: ({ run, machines }) => run(machines[1], 'crm_resource --clear --resource shop'),
+  },
+  daemon: {
+    what: 'daemon crash',
+    ratioMax: undefined,
+    shortFor: [],
+    isDrilled: true,
+    inject: async (pair) => {
+      await signal(pair, 'SIGKILL', DAEMON_PROGRAM);
+      await sleep(MEMBERSHIP_MS);
+      await pair.settled();
+    },
+  },
+} as const satisfies Readonly<Record<string, FailoverRow>>;

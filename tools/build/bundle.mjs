@@ -101,7 +101,7 @@ function writeStart(program) {
   const file = `'./${program}-program.js'`;
   const choice =
     program === 'holdfast'
-      ? `['arbiter', 'lab'].includes(process.argv[2]) ? './' + process.argv[2] + '-program.js' : ${file}`
+      ? `['arbiter', 'lab', 'web'].includes(process.argv[2]) ? './' + process.argv[2] + '-program.js' : ${file}`
       : file;
   const text = `#!/usr/bin/env node
 import module from 'node:module';
@@ -172,6 +172,7 @@ await Promise.all([
       'holdfastd-program': 'packages/daemon/dist/main.js',
       'holdfast-program': 'packages/daemon/dist/holdfast-main.js',
       'arbiter-program': 'packages/arbiter/dist/main.js',
+      'web-program': 'packages/web/dist/main.js',
       ...threads,
     },
     false,
@@ -197,7 +198,7 @@ await Promise.all([
     true,
   ),
 ]);
-for (const program of ['holdfastd', 'holdfast', 'crm', 'arbiter', 'lab', ...agents])
+for (const program of ['holdfastd', 'holdfast', 'crm', 'arbiter', 'lab', 'web', ...agents])
   writeStart(program);
 for (const program of Object.keys(alertPrograms)) writeStart(program);
 for (const program of ['holdfastd', 'holdfast', 'crm']) writeLauncher(`sbin/${program}`, program);

@@ -173,6 +173,8 @@ function makeHoldfast(directory) {
   const arbiter = 'holdfast-arbiter';
   put(join(directory, `usr/lib/systemd/system/${arbiter}.service`), template(`${arbiter}.service`));
   put(join(directory, 'etc/default', arbiter), template(`${arbiter}.default`));
+  const web = 'holdfast-web.service';
+  put(join(directory, 'usr/lib/systemd/system', web), template(web));
   put(join(directory, 'etc/logrotate.d/holdfast'), template('holdfast.logrotate'));
   put(join(directory, 'etc/needrestart/conf.d/holdfast.conf'), template('needrestart.conf'));
   putReference(directory);

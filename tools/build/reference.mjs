@@ -18,6 +18,7 @@ import {
 import { ARBITER_HELP } from '../../packages/arbiter/dist/options.js';
 import { HOLDFAST_HELP } from '../../packages/daemon/dist/cli/holdfast-help.js';
 import { HOLDFASTD_HELP } from '../../packages/daemon/dist/cli/options.js';
+import { WEB_HELP } from '../../packages/web/dist/options.js';
 import { agentsPage } from './manual/agents.mjs';
 import { exitCodesPage, logEventsPage } from './manual/codes.mjs';
 import { commandsPage } from './manual/commands.mjs';
@@ -53,9 +54,11 @@ if (help || (man ?? completion ?? manual) === undefined) {
 const programs = [HOLDFASTD_HELP, HOLDFAST_HELP];
 const manualPages = [
   await crmManualPage(),
-  ...[...programs, { ...ARBITER_HELP, name: 'holdfast-arbiter' }].map((program) =>
-    programManualPage(program, installedVersion()),
-  ),
+  ...[
+    ...programs,
+    { ...ARBITER_HELP, name: 'holdfast-arbiter' },
+    { ...WEB_HELP, name: 'holdfast-web' },
+  ].map((program) => programManualPage(program, installedVersion())),
 ];
 if (man !== undefined) {
   for (const page of manualPages)

@@ -70,7 +70,7 @@ export function installedFolder(name: InstalledFolder): string {
 }
 
 /** Returns the path of a command for users and service managers. Its launcher finds a sufficiently recent Node.js. */
-export function installedCommand(name: 'holdfastd' | 'crm'): string {
+export function installedCommand(name: 'holdfastd' | 'holdfast' | 'crm'): string {
   return fileURLToPath(new URL(`${isBundle ? 'sbin' : 'bin'}/${name}`, ROOT));
 }
 

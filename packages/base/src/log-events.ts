@@ -17,6 +17,7 @@ export const LOG_EVENTS = {
     disk: 'The state directory is not writable, or is writable again.',
     'log-lost': 'Log lines were dropped because the log file could not be written.',
     'user-socket': 'The socket for a user could not be created.',
+    web: 'A user has logged in to the dashboard, a screen token has changed, or the web settings are invalid.',
     frozen: 'The daemon was paused for longer than the token timeout and must rejoin.',
     goodbye: 'A node has announced that it is leaving the cluster.',
     'shutdown-waits': 'A shutdown is waiting for resources to stop.',

@@ -9,6 +9,7 @@ const COMPILED = {
   holdfast: 'packages/daemon/dist/holdfast-main.js',
   holdfastd: 'packages/daemon/dist/main.js',
   lab: 'packages/lab/dist/lab-main.js',
+  web: 'packages/web/dist/main.js',
 } as const;
 
 /**

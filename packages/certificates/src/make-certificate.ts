@@ -26,7 +26,8 @@ const DER_OCTET_STRING = 0x04;
 const DER_UTF8_STRING = 0x0c;
 const DER_UTC_TIME = 0x17;
 const DER_GENERAL_TIME = 0x18;
-/** The `iPAddress` choice of a `GeneralName`. */
+/** The `dNSName` and `iPAddress` choices of a `GeneralName`. */
+const DER_DNS_NAME = 0x82;
 const DER_IP_ADDRESS = 0x87;
 
 /** A key and its certificate, both in PEM format. */
@@ -41,6 +42,8 @@ export type CertificateSubject = {
   readonly isAuthority?: boolean;
   /** The address for which a server's certificate is valid, in dotted notation. Ignored for an authority. */
   readonly ipv4Address?: string;
+  /** The host names for which a server's certificate is valid. */
+  readonly dnsNames?: readonly string[];
 };
 
 /** Creates a key and certificate. Validity starts one day in the past, to allow for clock differences between hosts. */
@@ -120,10 +123,12 @@ function authorityExtensions(): Buffer {
   return derElement(0xa3, derElement(DER_SEQUENCE, ...all));
 }
 
-function serverExtensions({ ipv4Address }: CertificateSubject): Buffer[] {
-  if (ipv4Address === undefined) return [];
-  const address = derElement(DER_IP_ADDRESS, derBytes(...ipv4Address.split('.').map(Number)));
-  const names = derElement(DER_OCTET_STRING, derElement(DER_SEQUENCE, address));
+function serverExtensions({ ipv4Address, dnsNames = [] }: CertificateSubject): Buffer[] {
+  const subjects = dnsNames.map((name) => derElement(DER_DNS_NAME, Buffer.from(name)));
+  if (ipv4Address !== undefined)
+    subjects.push(derElement(DER_IP_ADDRESS, derBytes(...ipv4Address.split('.').map(Number))));
+  if (subjects.length === 0) return [];
+  const names = derElement(DER_OCTET_STRING, derElement(DER_SEQUENCE, ...subjects));
   const extension = derElement(DER_SEQUENCE, oid(OID.subjectAltName), names);
   return [derElement(0xa3, derElement(DER_SEQUENCE, extension))];
 }

@@ -36,6 +36,7 @@ export type {
   RpcResourceRun,
   RpcResourceRunEnd,
 } from './methods/resources.ts';
+export type { WebSessionRecord } from './methods/web.ts';
 export { socketPath, socketPathFor, type SocketChoice } from './paths.ts';
 export { READING_METHODS } from './reading-methods.ts';
 export { isMethodName, METHOD_NAMES, type MethodName, type Methods } from './schemas.ts';
@@ -47,6 +48,7 @@ export {
   type ServeOptions,
   type Server,
 } from './server.ts';
+export { sessionClient, type SessionScope } from './session-client.ts';
 export { freeSocketPath } from './socket-file.ts';
 export type { ToolSocketAnswer, ToolSocketClient, ToolSocketCall } from './tool-client.ts';
 export {

@@ -24,7 +24,7 @@ function socketUnder(root: string): string {
   return join(root, 'run/holdfast/holdfast.sock');
 }
 
-/** Returns the path of a user's socket (by UID) or of the read-only socket, both next to the daemon's main socket. */
-export function socketPathFor(path: string, who: number | 'read'): string {
+/** Returns the path of a user's socket (by UID), the read-only socket or the web socket, all next to the daemon's main socket. */
+export function socketPathFor(path: string, who: number | 'read' | 'web'): string {
   return `${path.replace(/\.sock$/, '')}-${who}.sock`;
 }

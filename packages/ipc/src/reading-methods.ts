@@ -1,6 +1,6 @@
 import type { MethodName } from './schemas.ts';
 
-/** Methods that change nothing. The read-only socket serves only these. */
+/** Methods that change nothing in the cluster. The read-only socket serves only these. */
 export const READING_METHODS: ReadonlySet<MethodName> = new Set<MethodName>([
   'attribute.query',
   'cib.history',
@@ -21,4 +21,9 @@ export const READING_METHODS: ReadonlySet<MethodName> = new Set<MethodName>([
   'explain',
   'quorum.device',
   'resource.log',
+  'cluster.watch',
+  'log.read',
+  'web.login',
+  'web.logout',
+  'web.sessions',
 ]);

@@ -43,6 +43,8 @@ export const document: RpcSchema<string> = { type: 'string', minLength: 1 };
 export const texts = list(text);
 export const number: RpcSchema<number> = { type: 'number' };
 export const count: RpcSchema<number> = { type: 'number', minimum: 0 };
+/** A value that is validated elsewhere. */
+export const anything: RpcSchema = {};
 export const flag: RpcSchema<boolean> = { type: 'boolean' };
 
 export function integer(minimum: number, maximum: number): RpcSchema<number> {

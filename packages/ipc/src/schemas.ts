@@ -8,6 +8,7 @@ import { CLUSTER_METHODS } from './methods/cluster.ts';
 import { DECISION_METHODS } from './methods/decisions.ts';
 import { FENCING_METHODS } from './methods/fencing.ts';
 import { RESOURCE_METHODS } from './methods/resources.ts';
+import { WEB_METHODS } from './methods/web.ts';
 import type { ValueOf } from './schema-parts.ts';
 
 export const RPC_METHOD_SCHEMAS = {
@@ -17,6 +18,7 @@ export const RPC_METHOD_SCHEMAS = {
   ...FENCING_METHODS,
   ...CLUSTER_METHODS,
   ...DECISION_METHODS,
+  ...WEB_METHODS,
 };
 
 type Schemas = typeof RPC_METHOD_SCHEMAS;

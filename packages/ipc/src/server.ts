@@ -34,6 +34,11 @@ export type Caller = {
   readonly readOnly: boolean;
   /** The owner of the socket, if ACLs determine the user's permissions. */
   readonly user?: { readonly name: string; readonly groups: readonly string[] } | undefined;
+  /**
+   * Set for a query from the web process, which never receives secrets. ACLs apply to the session of a `user`, but not
+   * to that of `root` or to `metrics`.
+   */
+  readonly web?: 'user' | 'root' | 'metrics';
 };
 
 export type Handler = <Name extends MethodName>(

@@ -28,6 +28,7 @@ export function samplesOf(schema: RpcSchema): readonly unknown[] {
   if (type === 'integer') return [minimum ?? -1];
   if (type === 'boolean') return [true, false];
   if (type === 'null') return [null];
+  if (Object.keys(schema).length === 0) return ['anything'];
   throw new Error(`cannot generate a value for ${JSON.stringify(schema)}; extend samplesOf`);
 }
 

@@ -48,6 +48,10 @@ export const SHELL_LEVELS: Readonly<Record<string, ShellLevelEntry>> = {
     help: "Shows the cluster's past decisions, with their causes and effects.",
     load: async () => (await import('./history/level.ts')).historyShellLevel,
   },
+  web: {
+    help: 'Manages the dashboard and its logins.',
+    load: async () => (await import('./web/level.ts')).webShellLevel,
+  },
   volume: {
     help: 'Shows the status of DRBD-replicated disks and resolves a split brain.',
     load: async () => (await import('./volume/level.ts')).volumeShellLevel,

@@ -18,7 +18,7 @@ const LOOK_EVERY_MS = 100;
 const START_MS_MAX = 30_000;
 
 /** Returns true if systemd manages the node. A node under an alternative root is never managed by systemd. */
-function isSystemdNode(root: string): boolean {
+export function isSystemdNode(root: string): boolean {
   return root === '/' && existsSync('/run/systemd/system');
 }
 

@@ -122,7 +122,7 @@ export function withStatus(cib: XmlElement, xml: string): XmlElement {
 type Outcome<Name extends MethodName> = Result<Methods[Name]['result'], RpcFault>;
 type Reply<Name extends MethodName> = Outcome<Name> | Promise<Outcome<Name>>;
 type Answers = {
-  readonly [Name in MethodName]: (params: Methods[Name]['params']) => Reply<Name>;
+  readonly [Name in MethodName]?: (params: Methods[Name]['params']) => Reply<Name>;
 };
 
 export async function fakeDaemon(
@@ -158,7 +158,11 @@ export async function fakeDaemon(
     path: daemon.path,
     handler: (method, params) => {
       daemon.asked.push({ method, params });
-      return Promise.resolve(answers[method](params));
+      const unknown = fail({
+        code: 'unknown-method',
+        message: `There is no method ${method}.`,
+      } as const);
+      return Promise.resolve(answers[method]?.(params) ?? unknown);
     },
   });
   t.teardown(async () => {

@@ -23,6 +23,7 @@ import {
 } from '@holdfast/cib';
 import { type Caller, type MethodName, readOnlyRefusal, type RpcFault } from '@holdfast/ipc';
 import type { PrivateParameters } from './private-parameters.ts';
+import { cibForMetrics } from '../web/visible-cib.ts';
 
 /** Plain data, so that it can be sent to a worker thread. */
 export type ApiAccess =
@@ -31,8 +32,8 @@ export type ApiAccess =
   | ({ readonly kind: 'reading' } & Masking)
   | ({ readonly kind: 'rules'; readonly permissions: readonly AclPermission[] } & Masking);
 
-/** `privateNames`: the parameters that agents declare as private. */
-type Masking = { readonly privateNames?: readonly string[] };
+/** `privateNames`: the parameters that agents declare as private. `web`: see `Caller`. */
+type Masking = { readonly privateNames?: readonly string[]; readonly web?: Caller['web'] };
 
 export function isRestrictedCaller({ readOnly, user }: Caller): boolean {
   return readOnly || user !== undefined;
@@ -44,11 +45,13 @@ export function apiAccessOf(
   privateParameters: PrivateParameters,
 ): ApiAccess {
   if (!isRestrictedCaller(caller)) return { kind: 'full' };
-  const { user } = caller;
+  const { user, web } = caller;
   const privateNames = privateParameters.namesIn(root);
-  if (!clusterOption(cib.configuration, 'enable-acl')) return { kind: 'reading', privateNames };
+  const masking = { privateNames, ...(web && { web }) };
+  if (web === 'root' || web === 'metrics' || !clusterOption(cib.configuration, 'enable-acl'))
+    return { kind: 'reading', ...masking };
   const permissions = user === undefined ? [] : aclPermissionsFor(root, user);
-  return { kind: 'rules', permissions, privateNames };
+  return { kind: 'rules', permissions, ...masking };
 }
 
 /** Returns the caller's access rights for an earlier CIB, which may refer to agents that are no longer in use. */
@@ -88,9 +91,14 @@ export function visibleApiCib(access: ApiAccess, cib: XmlElement): XmlElement | 
     case 'full':
       return cib;
     case 'reading':
-      return maskCibSecrets(cib, access.privateNames);
-    case 'rules':
-      return aclVisibleCib(cib, access.permissions, access.privateNames);
+      return access.web === 'metrics'
+        ? cibForMetrics(cib)
+        : maskCibSecrets(cib, access.privateNames);
+    case 'rules': {
+      const visible = aclVisibleCib(cib, access.permissions, access.privateNames);
+      // In the shell, users can read the secrets that they may write.
+      return visible && access.web ? maskCibSecrets(visible, access.privateNames) : visible;
+    }
   }
 }
 
@@ -108,6 +116,7 @@ const NEEDS: Readonly<Partial<Record<MethodName, Need>>> = {
   'decision.list': { right: 'read', section: 'status' },
   'decision.query': { right: 'read', section: 'status' },
   explain: { right: 'read', section: 'status' },
+  'log.read': { right: 'read' },
   'fence.history': { right: 'read', section: 'status' },
   'fence.status': { right: 'read', section: 'configuration' },
   'quorum.device': { right: 'read', section: 'status' },
@@ -133,6 +142,10 @@ const FOR_ALL: ReadonlySet<MethodName> = new Set<MethodName>([
   'agent.broken',
   'agent.metadata',
   'agent.boot',
+  'cluster.watch',
+  'web.login',
+  'web.logout',
+  'web.sessions',
 ]);
 
 const NOTHING =

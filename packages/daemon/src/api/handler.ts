@@ -53,18 +53,24 @@ import { maskMetadataSecrets, redactApiAnswer } from './secrets.ts';
 import { apiRefusals, recordRefusal } from './rejected-changes.ts';
 import { checkInline, type RequestChecker } from './request-checks.ts';
 import { ringTimeoutsFromConf } from '@holdfast/node-settings';
+import { readLogPart } from './log-part.ts';
+import { WEB_ANSWERS } from '../web/answers.ts';
+import type { WebService } from '../web/service.ts';
 import type { NodeDriver } from '../node/driver.ts';
 
 type ApiParts = {
   readonly world: NodeDriver;
   readonly runners: Runners;
   readonly version: string;
+  readonly logPath: string;
+  readonly web: WebService;
   /** Restricted users have their own thread, so that they cannot delay root or an agent. */
   readonly checkers: Readonly<Record<'full' | 'restricted', RequestChecker>>;
 };
 
 /** `ApiParts` plus the context of one request. */
 type CallParts = ApiParts & {
+  readonly caller: Caller;
   readonly access: ApiAccess;
   readonly privateParameters: PrivateParameters;
   readonly checkInThread: RequestChecker;
@@ -199,6 +205,10 @@ const ANSWERS: Answers = {
   'decision.list': async ({ world }) => ok({ decisions: await world.parts.disk.decisions.list() }),
   'decision.query': (parts, { number }) =>
     apiDecision(parts.world.parts.disk.decisions, number, parts),
+  'cluster.watch': async ({ world }, { revision, waitMs }) =>
+    ok({ revision: await world.changes.next(revision, waitMs) }),
+  'log.read': ({ logPath }, params) => readLogPart(logPath, params),
+  ...WEB_ANSWERS,
   explain: async (parts, { subject }) => ok({ lines: await explain(parts, subject) }),
 };
 
@@ -229,7 +239,7 @@ export function apiHandler(
       apiSizeRefusal(access, reading.root, params);
     if (refusal !== undefined) return fail(refusal);
     const answer = await ANSWERS[method](
-      { ...parts, access, reading, privateParameters, checkInThread, checkAccess },
+      { ...parts, caller, access, reading, privateParameters, checkInThread, checkAccess },
       withCallerName(params, caller),
     );
     if (access.kind === 'full' || SECRETS_MASKED.has(method)) return answer;

@@ -50,6 +50,7 @@ type Wanted = {
 export class UserSockets {
   readonly #parts: UserSocketsParts;
   readonly #open = new Map<string, readonly Server[]>();
+  #callers: readonly Caller[] = [];
   #timer: NodeJS.Timeout | undefined;
   #isClosed = false;
   /**
@@ -76,6 +77,11 @@ export class UserSockets {
     void this.#compare(this.#namesInForce()).then(() => {
       this.#wait();
     });
+  }
+
+  /** Returns the identity of a user who has a socket. */
+  callerOf(name: string): Caller | undefined {
+    return this.#callers.find(({ user }) => user?.name === name);
   }
 
   async close(): Promise<void> {
@@ -117,6 +123,7 @@ export class UserSockets {
       (await wantedSockets(names)).map((each) => [JSON.stringify(each), each] as const),
     );
     if (this.#isClosed) return;
+    this.#callers = [...wanted.values()].map(({ caller }) => caller);
     const gone = [...this.#open].filter(([key]) => !wanted.has(key));
     for (const [key, servers] of gone) {
       this.#open.delete(key);

@@ -12,6 +12,7 @@ export const HOLDFAST_HELP: ProgramHelp = {
     'holdfast sbd allocate NODE | list | dump',
     `holdfast sbd message NODE ${SBD_MESSAGES.join('|')} [--force]`,
     'holdfast arbiter [certificate CLUSTER | import | status]',
+    'holdfast web [--root DIR]',
     'holdfast lab FILE',
   ],
   rows: [
@@ -38,6 +39,7 @@ export const HOLDFAST_HELP: ProgramHelp = {
       'arbiter',
       'run a quorum device on a third host to break ties in a split cluster; see --help for details',
     ],
+    ['web', 'serve the dashboard, metrics and health checks; started by crm web enable'],
     ['lab', 'simulate power devices on real sockets; run without FILE for details'],
     ['--root DIR', 'use DIR/etc instead of /etc'],
     ['--file FILE', 'write the key to FILE (default: authkey next to the corosync.conf in use)'],

@@ -29,6 +29,7 @@ import type { QuorumAsk } from '@holdfast/quorum';
 import type { RingThread } from '@holdfast/ring-thread';
 import { type Runners, writeAgentSecret } from '@holdfast/runners';
 import type { AlertCaller } from './alert-caller.ts';
+import { ChangeWatch } from './change-watch.ts';
 import { ChangeTimes } from '../members/change-times.ts';
 import type { ConfFile } from '../config/conf-file.ts';
 import type { DecisionRecorder } from '../storage/decision-recorder.ts';
@@ -84,6 +85,7 @@ export class NodeDriver {
   readonly parts: NodeDriverParts;
   readonly lostNodes = new LostNodes();
   readonly changeTimes = new ChangeTimes(wallClockNow());
+  readonly changes = new ChangeWatch();
   readonly #jobs: NodeInput[] = [];
   readonly #answers = new Map<string, (answer: OperatorAnswer) => void>();
   readonly qdevice: QdeviceConnection;
@@ -165,6 +167,7 @@ export class NodeDriver {
     for (const effect of effects) this.#onNodeEffect(effect);
     this.changeTimes.onQuorum(this.parts.node.controller.quorum.quorate, wallClockNow);
     this.diagnostics.update();
+    this.changes.onStep(input, effects);
   }
 
   #onNodeEffect(effect: NodeEffect): void {
@@ -332,10 +335,7 @@ export class NodeDriver {
     clearTimeout(this.#timer);
     this.#timerDue = due;
     if (due === undefined) return;
-    const waitMs = Math.max(0, Math.ceil(due - this.now()));
-    this.#timer = setTimeout(() => {
-      this.#tick();
-    }, waitMs);
+    this.#timer = setTimeout(this.#tick.bind(this), Math.max(0, Math.ceil(due - this.now())));
   }
 
   #tick(): void {

@@ -11,6 +11,7 @@ import { apiHandler } from '#src/api/handler.js';
 import { ConfFile } from '#src/config/conf-file.js';
 import { NodeDriver } from '#src/node/driver.js';
 import { checkInline } from '#src/api/request-checks.js';
+import { WebService } from '#src/web/service.js';
 
 type Parts = ConstructorParameters<typeof NodeDriver>[0];
 
@@ -52,6 +53,8 @@ export async function serveNode(t: Test, node: DrivenNode): Promise<string> {
     world: new TestDriver(node),
     runners: runners as Runners,
     version: '0',
+    logPath: join(directory, 'holdfast.log'),
+    web: Object.create(WebService.prototype) as WebService,
     checkers: { full: checkInline, restricted: checkInline },
   });
   const server = await serve({ path, handler });

@@ -1,0 +1,155 @@
+/** `crm web enable` and `crm web disable`. */
+import { existsSync } from 'node:fs';
+import { chmod, mkdir } from 'node:fs/promises';
+import { isIP, isIPv4 } from 'node:net';
+import { hostname } from 'node:os';
+import { resolve } from 'node:path';
+import { fail, ok, type Result } from '@holdfast/base';
+import { makeCertificate } from '@holdfast/certificates';
+import {
+  DEFAULT_WEB_SETTINGS,
+  METRICS_PORT,
+  parseWebSettings,
+  readWebCertificate,
+  readWebSettings,
+  webPaths,
+  type WebSettings,
+} from '@holdfast/web-settings';
+import {
+  callDaemonFromShell,
+  type CrmShell,
+  printShellInfo,
+  printShellWarning,
+  reportShellError,
+  SHELL_EXIT_OK,
+  SHELL_EXIT_USAGE,
+  type ShellExitCode,
+} from '../../core/shell.ts';
+import { writeHostFile } from '../../host/replace-file.ts';
+import { findWebAccount, startWebProcess, stopWebProcess, type WebAccount } from './process.ts';
+import { webStatusLines } from './status.ts';
+
+type EnableInput = {
+  readonly address: string | undefined;
+  readonly port: number | undefined;
+  readonly host: readonly string[];
+  readonly certificate: string | undefined;
+  readonly key: string | undefined;
+  readonly selfSigned: boolean;
+  readonly metricsAddress: string | undefined;
+  readonly metricsPort: number | undefined;
+  readonly withoutMetrics: boolean;
+};
+
+/** Safari rejects certificates that are valid for longer. */
+const CERTIFICATE_DAYS = 820;
+
+export async function enableWeb(shell: CrmShell, input: EnableInput): Promise<ShellExitCode> {
+  const { root } = shell.options;
+  const previous = await readWebSettings(root);
+  if (!previous.ok) return reportShellError(shell, previous.fault);
+  const changed = changeWebSettings(previous.value, input);
+  if (!changed.ok) return reportShellError(shell, `enable: ${changed.fault}`, SHELL_EXIT_USAGE);
+  const settings = changed.value;
+  const account = await findWebAccount(root);
+  if (!account.ok) return reportShellError(shell, account.fault);
+  if (settings.tls === null && (input.selfSigned || !existsSync(webPaths(root).certificate)))
+    await generateCertificate(shell, settings, account.value);
+  const tls = await readWebCertificate(root, settings);
+  if (!tls.ok) return reportShellError(shell, tls.fault);
+  await applySettings(shell, settings);
+  const started = await startWebProcess(root, settings, account.value);
+  if (!started.ok) return reportShellError(shell, started.fault);
+  shell.io.out(`${webStatusLines(settings, started.value).join('\n')}\n`);
+  printShellInfo(shell, 'to log in, run crm web login');
+  return SHELL_EXIT_OK;
+}
+
+export async function disableWeb(shell: CrmShell): Promise<ShellExitCode> {
+  const { root } = shell.options;
+  const previous = await readWebSettings(root);
+  // An invalid file must not prevent the process from being stopped.
+  const settings = previous.ok ? previous.value : { ...DEFAULT_WEB_SETTINGS, enabled: true };
+  if (settings.enabled) await applySettings(shell, { ...settings, enabled: false });
+  const fault = await stopWebProcess(root);
+  return fault === undefined ? SHELL_EXIT_OK : reportShellError(shell, fault);
+}
+
+function changeWebSettings(previous: WebSettings, input: EnableInput): Result<WebSettings, string> {
+  const { address = previous.dashboard.address, port = previous.dashboard.port } = input;
+  const { certificate, key, selfSigned } = input;
+  if ((certificate === undefined) !== (key === undefined))
+    return fail('--certificate and --key must be given together');
+  if (selfSigned && key !== undefined) return fail('use either --self-signed or --certificate');
+  const metrics = changeMetrics(previous.metrics, input);
+  if (!metrics.ok) return metrics;
+  const given =
+    certificate === undefined || key === undefined
+      ? previous.tls
+      : { certificate: resolve(certificate), key: resolve(key) };
+  const settings: WebSettings = {
+    ...previous,
+    enabled: true,
+    dashboard: { address, port },
+    metrics: metrics.value,
+    hosts: input.host.length > 0 ? input.host : previous.hosts,
+    tls: selfSigned ? null : given,
+  };
+  return parseWebSettings(JSON.stringify(settings));
+}
+
+function changeMetrics(
+  previous: WebSettings['metrics'],
+  { metricsAddress, metricsPort, withoutMetrics }: EnableInput,
+): Result<WebSettings['metrics'], string> {
+  if ((metricsAddress ?? metricsPort) === undefined) return ok(withoutMetrics ? null : previous);
+  if (withoutMetrics) return fail('--without-metrics cannot be combined with a metrics address or port');
+  return ok({
+    address: metricsAddress ?? previous?.address ?? '127.0.0.1',
+    port: metricsPort ?? previous?.port ?? METRICS_PORT,
+  });
+}
+
+/** Creates the settings directory so that the web user can enter it, regardless of the umask. */
+async function createDirectory(root: string): Promise<void> {
+  const { directory } = webPaths(root);
+  if ((await mkdir(directory, { recursive: true })) !== undefined) await chmod(directory, 0o755);
+}
+
+async function generateCertificate(
+  shell: CrmShell,
+  { dashboard, hosts }: WebSettings,
+  account: WebAccount | undefined,
+): Promise<void> {
+  const { root } = shell.options;
+  const names = [...hosts, hostname(), 'localhost'];
+  const addresses = [...hosts, dashboard.address].filter((each) => each !== '0.0.0.0');
+  const subject = {
+    commonName: `Holdfast on ${hostname()}`.slice(0, 64),
+    days: CERTIFICATE_DAYS,
+    dnsNames: [...new Set(names.filter((name) => isIP(name) === 0))],
+    ipv4Address: addresses.find((each) => isIPv4(each)) ?? '127.0.0.1',
+  };
+  const { cert, key } = makeCertificate(subject, shell.io.now());
+  const keyRights =
+    account === undefined ? { mode: 0o600 } : { mode: 0o640, owner: { uid: 0, gid: account.gid } };
+  await createDirectory(root);
+  await writeHostFile(webPaths(root).key, key, keyRights);
+  await writeHostFile(webPaths(root).certificate, cert, { mode: 0o644 });
+}
+
+/** Writes the settings and notifies the daemon. A daemon that is not running reads them when it starts. */
+async function applySettings(shell: CrmShell, settings: WebSettings): Promise<void> {
+  const { root } = shell.options;
+  await createDirectory(root);
+  const text = `${JSON.stringify(settings, undefined, 2)}\n`;
+  await writeHostFile(webPaths(root).settings, text, { mode: 0o644 });
+  const reloaded = await callDaemonFromShell(shell, 'web.reload', {});
+  if (reloaded.ok || reloaded.fault.code === 'unreachable') return;
+  printShellWarning(
+    shell,
+    reloaded.fault.code === 'unknown-method'
+      ? 'holdfastd is an older version without a dashboard: run crm cluster restart to complete the upgrade'
+      : reloaded.fault.message,
+  );
+}

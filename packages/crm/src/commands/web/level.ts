@@ -1,0 +1,79 @@
+/** The `web` level: the web process of this node, and logins to its dashboard. */
+import { defineShellCommand, JSON_OPTION, type ShellLevel } from '../../core/level.ts';
+import { disableWeb, enableWeb } from './enable.ts';
+import { loginToWeb, logoutFromWeb } from './login.ts';
+import { showWebStatus } from './status.ts';
+
+const ADDRESS = { name: 'ADDRESS', kind: 'address' } as const;
+const PORT = { name: 'PORT', kind: { from: 1, to: 65_535 } } as const;
+const FILE = { name: 'FILE', kind: 'file' } as const;
+const NAME = { name: 'NAME', kind: 'text' } as const;
+
+export const webShellLevel: ShellLevel = {
+  name: 'web',
+  commands: [
+    defineShellCommand({
+      names: 'enable',
+      help: 'Start the web process on this node, now and at boot.',
+      details:
+        'Settings that are not given keep their previous values. Without --certificate, a self-signed certificate is generated.',
+      options: [
+        { name: '--address', value: ADDRESS, help: "the dashboard's address; default 127.0.0.1" },
+        { name: '--port', value: PORT, help: "the dashboard's port; default 7630" },
+        {
+          name: '--host',
+          value: NAME,
+          isRepeated: true,
+          help: 'a name under which browsers reach this node; links use the first one',
+        },
+        { name: '--certificate', value: FILE, help: 'use this certificate chain, in PEM format' },
+        { name: '--key', value: FILE, help: "the certificate's private key" },
+        { name: '--self-signed', help: 'generate a new certificate and use it' },
+        {
+          name: '--metrics-address',
+          value: ADDRESS,
+          help: 'the address for metrics and health checks; default 127.0.0.1',
+        },
+        { name: '--metrics-port', value: PORT, help: 'their port; default 9664' },
+        { name: '--without-metrics', help: 'serve only the dashboard' },
+      ],
+      run: enableWeb,
+    }),
+    defineShellCommand({
+      names: 'disable',
+      help: 'Stop the web process on this node, and end all sessions.',
+      run: disableWeb,
+    }),
+    defineShellCommand({
+      names: 'status',
+      help: "Show the dashboard's address, the fingerprint of its certificate, and the sessions.",
+      options: [JSON_OPTION],
+      run: (shell, { json }) => showWebStatus(shell, json),
+    }),
+    defineShellCommand({
+      names: 'login',
+      help: 'Print a link that logs you in to the dashboard.',
+      details:
+        'The link can be used once, within one minute. The session has your permissions, and ends after 30 minutes without activity or after 12 hours.',
+      options: [
+        { name: '--write', help: 'allow changes; by default, a session is read-only' },
+        {
+          name: '--screen',
+          value: NAME,
+          help: 'print a read-only link for a wall screen, which is valid until it is revoked',
+        },
+        JSON_OPTION,
+      ],
+      run: loginToWeb,
+    }),
+    defineShellCommand({
+      names: 'logout',
+      help: 'End your dashboard sessions on this node.',
+      options: [
+        { name: '--all', help: 'end the sessions of all users' },
+        { name: '--screen', value: NAME, help: 'revoke the link of this wall screen' },
+      ],
+      run: logoutFromWeb,
+    }),
+  ],
+};

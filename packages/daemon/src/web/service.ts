@@ -1,0 +1,99 @@
+/** The daemon's side of the web process: its socket, which exists only while the process is enabled, and its logins. */
+import { errorMessage, fail, note, ok, type Result } from '@holdfast/base';
+import { readCibVersion, staleCibBase } from '@holdfast/cib';
+import {
+  type Caller,
+  type Handler,
+  type RpcFault,
+  serve,
+  type Server,
+  socketPathFor,
+} from '@holdfast/ipc';
+import { readWebSettings, WEB_USER } from '@holdfast/web-settings';
+import { hostUserId } from '../api/host-accounts.ts';
+import type { DaemonPaths } from '../config/paths.ts';
+import type { NodeDriver } from '../node/driver.ts';
+import { WebLogins } from './logins.ts';
+import { webSocketHandler } from './socket-handler.ts';
+
+type WebServiceParts = {
+  readonly paths: DaemonPaths;
+  readonly world: NodeDriver;
+  readonly api: Handler;
+  readonly callerOf: (user: string) => Caller | undefined;
+};
+
+const MEBIBYTE = 1024 * 1024;
+/** The web process needs one connection for each of its threads. */
+const LIMITS = { clientsMax: 16, heldBytesMax: 8 * MEBIBYTE, unreadBytesMax: 64 * MEBIBYTE };
+
+export class WebService {
+  readonly logins: WebLogins;
+  readonly #parts: WebServiceParts;
+  #server: Server | undefined;
+  #hasMetrics = false;
+  #isClosed = false;
+  /** Serializes reloads, and lets `close` wait for a socket that is being opened. */
+  #reloading: Promise<unknown> = Promise.resolve();
+
+  constructor(parts: WebServiceParts) {
+    const { paths, world, callerOf } = parts;
+    this.#parts = parts;
+    this.logins = new WebLogins({
+      stateDirectory: paths.state,
+      now: () => world.now(),
+      log: world.parts.log.write,
+      callerOf,
+    });
+  }
+
+  get isEnabled(): boolean {
+    return this.#server !== undefined;
+  }
+
+  /** Applies the settings file. Errors are logged as well as returned. */
+  reload(): Promise<Result<void, RpcFault>> {
+    const reloaded = this.#reloading.then(async (): Promise<Result<void, RpcFault>> => {
+      const message = await this.#apply().catch(errorMessage);
+      if (message === undefined) return ok(undefined);
+      this.#parts.world.parts.log.write(note('warning', 'web', message));
+      return fail({ code: 'failed', message });
+    });
+    this.#reloading = reloaded;
+    return reloaded;
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    await this.#reloading;
+    await this.#server?.close();
+  }
+
+  /** Returns an error message, or undefined on success. */
+  async #apply(): Promise<string | undefined> {
+    const settings = await readWebSettings(this.#parts.paths.root);
+    if (!settings.ok) return settings.fault;
+    this.#hasMetrics = settings.value.metrics !== null;
+    if (settings.value.enabled && !this.#isClosed) {
+      this.#server ??= await this.#serve();
+      return this.logins.screens.load();
+    }
+    this.logins.endAllSessions();
+    await this.#server?.close();
+    this.#server = undefined;
+    return undefined;
+  }
+
+  async #serve(): Promise<Server> {
+    const { paths, world, api } = this.#parts;
+    const handler = webSocketHandler({
+      api,
+      logins: this.logins,
+      hasMetrics: () => this.#hasMetrics,
+      staleBase: (base) =>
+        staleCibBase(readCibVersion(world.parts.node.controller.store.root), base),
+    });
+    const owner = process.getuid?.() === 0 ? await hostUserId(WEB_USER) : undefined;
+    return serve({ path: socketPathFor(paths.socket, 'web'), handler, owner, limits: LIMITS });
+  }
+}

@@ -1,0 +1,32 @@
+/** Removes from a CIB what the web process must not receive. */
+import { maskCibSecrets, withChildren, type XmlElement } from '@holdfast/cib';
+
+/** The elements whose `instance_attributes` are passed to an agent. */
+const WITH_PARAMETERS: ReadonlySet<string> = new Set([
+  'primitive',
+  'template',
+  'group',
+  'clone',
+  'master',
+  'bundle',
+  'op',
+]);
+const HIDDEN_FROM_METRICS: ReadonlySet<string> = new Set(['alerts', 'acls']);
+
+/** Returns the CIB without any resource parameters, alerts or ACLs. */
+export function cibForMetrics(cib: XmlElement): XmlElement {
+  return maskCibSecrets(withoutParameters(cib));
+}
+
+function withoutParameters(element: XmlElement): XmlElement {
+  if (element.name === 'status') return element;
+  const isHidden = ({ name }: XmlElement): boolean =>
+    HIDDEN_FROM_METRICS.has(name) ||
+    (name === 'instance_attributes' && WITH_PARAMETERS.has(element.name));
+  return withChildren(
+    element,
+    element.children.flatMap((child) =>
+      child.kind !== 'element' || isHidden(child) ? [] : [withoutParameters(child)],
+    ),
+  );
+}

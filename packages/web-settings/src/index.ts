@@ -1,0 +1,10 @@
+export { readWebCertificate, readWebSettings, type WebPaths, webPaths, WEB_USER } from './files.ts';
+export {
+  DEFAULT_WEB_SETTINGS,
+  isLoopbackAddress,
+  type ListenAddress,
+  METRICS_PORT,
+  parseWebSettings,
+  webOrigin,
+  type WebSettings,
+} from './settings.ts';

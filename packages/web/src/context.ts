@@ -1,0 +1,17 @@
+/** The parts of the web process that its listeners share. */
+import type { CertificateWithKey } from '@holdfast/certificates';
+import type { Client } from '@holdfast/ipc';
+import type { WebSettings } from '@holdfast/web-settings';
+import type { Listener } from './http/listen.ts';
+
+export type WebContext = {
+  readonly root: string;
+  readonly settings: WebSettings;
+  readonly tls: CertificateWithKey;
+  /** The connection to the daemon's web socket. */
+  readonly daemon: Client;
+  readonly log: (text: string) => void;
+};
+
+/** Opens one port of the web process. Returns undefined if the settings disable it. */
+export type OpenListener = (context: WebContext) => Promise<Listener | undefined>;

@@ -1,0 +1,45 @@
+#!/usr/bin/env node
+/** Entry point of `holdfast web`. */
+import { errorMessage, formatProgramHelp } from '@holdfast/base';
+import { readWebSettings } from '@holdfast/web-settings';
+import { parseWebOptions, WEB_HELP } from './options.ts';
+import { startWebServer } from './server.ts';
+
+const EXIT = { ok: 0, failed: 1, usage: 64, configuration: 78 };
+
+function log(text: string): void {
+  process.stderr.write(`holdfast web: ${text}\n`);
+}
+
+async function serve(root: string): Promise<number> {
+  const settings = await readWebSettings(root);
+  if (!settings.ok || !settings.value.enabled) {
+    log(settings.ok ? 'not enabled on this node; run crm web enable' : settings.fault);
+    return EXIT.configuration;
+  }
+  const server = await startWebServer(root, settings.value, log);
+  process.on('SIGHUP', () => void server.reloadCertificate());
+  process.stdout.write(`listening on port ${settings.value.dashboard.port}\n`);
+  await new Promise<void>((resolve) => {
+    for (const signal of ['SIGTERM', 'SIGINT'] as const) process.once(signal, resolve);
+  });
+  await server.close();
+  return EXIT.ok;
+}
+
+async function main(args: readonly string[]): Promise<number> {
+  const options = parseWebOptions(args);
+  if (!options.ok) {
+    log(`${options.fault} (see holdfast web --help)`);
+    return EXIT.usage;
+  }
+  if (!options.value.isHelp) return serve(options.value.root);
+  process.stdout.write(formatProgramHelp(WEB_HELP));
+  return EXIT.ok;
+}
+
+// Skip the first argument, which is `web`.
+process.exitCode = await main(process.argv.slice(3)).catch((cause: unknown) => {
+  log(errorMessage(cause));
+  return EXIT.failed;
+});

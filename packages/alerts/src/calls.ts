@@ -34,7 +34,8 @@ export function alertCallsFor(
 }
 
 function isSelected({ select }: CibAlert, event: AlertEvent): boolean {
-  if (!select.kinds.includes(event.kind)) return false;
+  // The CIB schema has no selector for failover readiness, so it counts as a node event.
+  if (!select.kinds.includes(event.kind === 'failover' ? 'node' : event.kind)) return false;
   const { attributes: names } = select;
   return event.kind !== 'attribute' || names.length === 0 || names.includes(event.name);
 }

@@ -48,6 +48,8 @@ function valuesOf(event: AlertEvent): Readonly<Record<string, string | number>> 
         rc: event.isGood ? OCF.ok : OCF.error,
         desc: event.description,
       };
+    case 'failover':
+      return { rc: event.isReady ? OCF.ok : OCF.error, desc: event.description };
     case 'resource':
       return {
         rsc: event.resource,

@@ -16,6 +16,14 @@ export type AlertEvent =
       readonly description: string;
     }
   | {
+      /** Failover readiness has changed. */
+      readonly kind: 'failover';
+      /** The reporting node. */
+      readonly node: NodeName;
+      readonly isReady: boolean;
+      readonly description: string;
+    }
+  | {
       readonly kind: 'resource';
       readonly node: NodeName;
       readonly resource: string;

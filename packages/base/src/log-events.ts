@@ -102,6 +102,9 @@ export const LOG_EVENTS = {
     unrecorded:
       'The operation journal is not writable, so no resources will be started on this node.',
     leftovers: 'The previous daemon left unfinished operations.',
+    'failover-not-ready': 'The cluster could not recover from the failure of a node.',
+    'failover-ready': 'The cluster could recover from the failure of any node again.',
+    'failover-unknown': 'Failover readiness could not be calculated.',
     'resource-warning': 'An agent has reported a warning for a running resource.',
     'resource-warning-cleared': 'An agent is no longer reporting a warning.',
     agent: 'A message from an agent module.',

@@ -29,6 +29,12 @@ export const META_ATTRIBUTES = [
       'whether the resource can cause the resources it is colocated with to move',
     ),
   ),
+  defineOption(
+    'needs-failover',
+    'boolean',
+    'true',
+    'whether failover readiness requires that another node can take over the resource',
+  ),
   withLegacyOptionValues(
     { default: 'Started' },
     defineOption('target-role', 'role', 'Started', 'desired state of the resource'),

@@ -1,5 +1,5 @@
 /** Formats the status as text, in the layout that scripts and operators expect. */
-import type { ClusterStatus, FenceRecord, FencingStatus } from '@holdfast/ipc';
+import type { ClusterStatus, FailoverReadiness, FenceRecord, FencingStatus } from '@holdfast/ipc';
 import {
   type CrmMonFacts,
   crmMonPage,
@@ -28,6 +28,7 @@ import {
 import { missingAgentLines } from './missing-resources.ts';
 import { manualMoveLines } from './manual-moves.ts';
 import type { StatusProblem } from './problem-detection.ts';
+import { failoverLines, overrideLines } from './readiness-text.ts';
 import type { CrmStatusView } from './status-view.ts';
 import { describeLastChange, statusForJson } from './status-json.ts';
 
@@ -36,6 +37,8 @@ export type CrmStatus = {
   readonly found: Cluster;
   readonly fences: readonly FenceRecord[];
   readonly fencing: FencingStatus;
+  /** Undefined if the daemon is too old to report it. */
+  readonly failover?: FailoverReadiness | undefined;
   readonly problems: readonly StatusProblem[];
   readonly now: Date;
 };
@@ -48,7 +51,7 @@ export function crmStatusText(status: CrmStatus, view: CrmStatusView): string {
       found,
       cluster.dc !== null,
       cluster.quorum.quorate,
-      simpleWarnings(cluster),
+      simpleWarnings(status),
     );
   const { dc, version } = cluster;
   const facts = liveCrmMonFacts(found, now, { dc, version, fences });
@@ -93,7 +96,7 @@ function statusSections(
   facts: CrmMonFacts,
   view: CrmStatusView,
 ): readonly CrmMonTextSection[] {
-  const { cluster, found, fencing, now } = status;
+  const { cluster, found, fencing, failover, now } = status;
   const { monitor } = view;
   const sections = crmMonTextSections(facts, monitor);
   const places = sections.filter(({ title }) => PLACES.has(title));
@@ -107,6 +110,10 @@ function statusSections(
     ...(monitor.isInactiveShown
       ? []
       : section('Inactive Resources', inactiveLines(found).map(statusBulletLine))),
+    ...section(
+      'Standby and Maintenance',
+      overrideLines(failover, now.getTime()).map(statusBulletLine),
+    ),
     ...section(
       'Moves and Bans (remove with "crm resource clear RESOURCE")',
       manualMoveLines(found, now).map(statusBulletLine),
@@ -185,7 +192,7 @@ function isUnmended(fence: FenceRecord, index: number, fences: readonly FenceRec
   return fence.state === 'failed' && !fences.some(isNewer);
 }
 
-function summaryLines({ cluster, found, now }: CrmStatus): readonly string[] {
+function summaryLines({ cluster, found, failover, now }: CrmStatus): readonly string[] {
   const { quorum, ring, dc, version, node } = cluster;
   const waiting =
     quorum.waitingFor.length === 0 ? '' : ` (waiting for ${quorum.waitingFor.join(', ')})`;
@@ -198,6 +205,7 @@ function summaryLines({ cluster, found, now }: CrmStatus): readonly string[] {
     ...(changed === '' ? [] : [`* Last change:  ${changed}`]),
     `* ${plural(found.nodes.length, 'node')} configured`,
     `* ${instancesText(found)}`,
+    ...failoverLines(failover, now.getTime()).map(statusBulletLine),
   ];
 }
 
@@ -215,15 +223,15 @@ function plural(count: number, what: string): string {
   return `${count} ${what}${count === 1 ? '' : 's'}`;
 }
 
-function simpleWarnings({
-  resourceWarnings = [],
-  alertFailures = [],
-}: ClusterStatus): readonly string[] {
+function simpleWarnings({ cluster, failover }: CrmStatus): readonly string[] {
+  const { resourceWarnings = [], alertFailures = [] } = cluster;
+  const codes = new Set(failover?.causes.map(({ code }) => code));
   return [
     ...resourceWarnings.map(
       ({ resource, node, code }) => `resource warning: ${resource} on ${node} (${code})`,
     ),
     ...new Set(alertFailures.map(({ alert, node }) => `failed alert: ${alert} on ${node}`)),
+    ...(codes.size === 0 ? [] : [`not ready for failover (${[...codes].join(' ')})`]),
   ];
 }
 

@@ -5,6 +5,7 @@ import { type Cib, formatCibVersion, formatXml, statusToXml } from '@holdfast/ci
 import { finishedManualMoves, hasMovesUntilDone, schedule } from '@holdfast/scheduler';
 import { describeOperation, type GraphAction } from '@holdfast/transition';
 import { SchedulerCibUnpacker } from './scheduler/cib-transfer.ts';
+import { answerForecastRequest, type ForecastRequest } from './scheduler/forecasts.ts';
 import type {
   ScheduleReply,
   ScheduleRequest,
@@ -23,8 +24,9 @@ const unpacker = new SchedulerCibUnpacker();
 /** The status section of the last request. */
 let status: Cib['status'] = { nodes: [], tickets: [] };
 
-port.on('message', (request: ScheduleRequest | StatusTextRequest) => {
-  port.postMessage('cib' in request ? answer(request) : writeStatus(request));
+port.on('message', (request: ScheduleRequest | StatusTextRequest | ForecastRequest) => {
+  if ('interrupted' in request) port.postMessage(answerForecastRequest(request));
+  else port.postMessage('cib' in request ? answer(request) : writeStatus(request));
 });
 
 function writeStatus({ statusOf }: StatusTextRequest): StatusTextReply {

@@ -28,9 +28,10 @@ export type {
   ProvenBy,
   SbdDiskId,
 } from './fencer-types.ts';
-export { fenceHeadStartMs } from './level-wait.ts';
+export { fenceHeadStartMs, waitOfFenceLevel } from './level-wait.ts';
 export {
   supportsFenceStatus,
+  isManualFenceDevice,
   isSbdFenceDevice,
   isWatchdogFenceDevice,
   fenceDeviceLeavesTargetOff,

@@ -31,6 +31,12 @@ export type {
   ResourceWarningRecord,
 } from './methods/member-reports.ts';
 export type {
+  FailoverReadiness,
+  NodeReadiness,
+  OverrideRecord,
+  ReadinessCause,
+} from './methods/readiness.ts';
+export type {
   RpcLogPart,
   RpcLogPosition,
   RpcResourceRun,

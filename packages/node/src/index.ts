@@ -4,8 +4,10 @@ export { newNodeMachine, type NodeMachine } from './state.ts';
 export type { NodeConfig, NodeDisk, NodeEffect, NodeInput } from './protocol.ts';
 export { readNodeFencing } from './fencing-status.ts';
 export { hasNodeQdeviceGraceEnded, readNodeQdevice } from './quorum-device.ts';
+export { type MemberLossFacts, type NodeLossFacts, readNodeLossFacts } from './node-loss.ts';
 export { readNodeFenceRace } from './race.ts';
 export {
+  readNodeActivity,
   readNodeFencerActivity,
   readNodeResourceRetries,
   readNodeShutdown,

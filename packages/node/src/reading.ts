@@ -33,7 +33,7 @@ export function readNodeMachine(state: NodeMachine): NodeReading {
     cib: clientVisibleCib(controller, cibSnapshot(controller)),
     root: controller.store.root,
     quorum: quorumView(state.quorum),
-    activity: activityOf(state),
+    activity: readNodeActivity(state),
     isDurable: areChangesDurable(controller),
     fences: controller.replica.fences,
   };
@@ -71,7 +71,7 @@ export function nodePartitionRights({
   return clusterOption(store.configuration, 'no-quorum-policy') === 'ignore' ? 'allowed' : 'lost';
 }
 
-function activityOf(state: NodeMachine): string {
+export function readNodeActivity(state: NodeMachine): string {
   const { view, transitionRunner: deciding, underWay, replica } = state.controller;
   if (view.kind === 'none') return 'waiting';
   if (view.kind === 'joining') return 'joining';

@@ -10,6 +10,7 @@ function textOf(event: AlertEvent): string {
     case 'node':
       return `${event.node} ${event.state}`;
     case 'fencing':
+    case 'failover':
       return event.description;
     case 'resource':
       return `${event.resource} ${event.task} ${event.intervalMs}: ${event.description}`;

@@ -1,5 +1,6 @@
 export { type PlacementBan, placementBans } from './constraints/bans.ts';
 export { scheduleAnswer, scheduleAnswerLines } from './explain/answer.ts';
+export type { DecisionCause } from './explain/cause.ts';
 export { type CauseRemoval, optionWithout } from './explain/cause-removal.ts';
 export { cibWithout } from './explain/cib-without.ts';
 export { afterFixText, explainedFailureText } from './explain/failures.ts';
@@ -7,6 +8,7 @@ export type { ExplanationLine, LineContent, NodeRejection } from './explain/line
 export type { CauseStatement } from './explain/statement.ts';
 export { explainLines, explainText } from './explain/text.ts';
 export { finishedManualMoves, hasMovesUntilDone } from './finished-moves.ts';
+export { recheckAt as scheduleRecheckAt } from './output/recheck.ts';
 export { schedule, type Schedule } from './schedule.ts';
 export { scheduleTimeOf, simulate } from './simulate.ts';
 export {
@@ -15,4 +17,5 @@ export {
   type WhatIfOperationResult,
   parseWhatIfOperationResult,
 } from './virtual/inject.ts';
+export { type NodeLossOutcome, simulateNodeLoss } from './virtual/node-loss.ts';
 export { simulateWhatIf, type WhatIfResult } from './virtual/whatif.ts';

@@ -63,7 +63,7 @@ export const rootLevel: ShellLevel = {
         {
           name: 'SUBJECT',
           kind: 'explain-subject',
-          help: 'a resource, a node, or a topic: fence, quorum, stop, commit, failover',
+          help: 'a resource, a node, or a topic: fence, quorum, stop, commit, failover, readiness',
         },
         {
           name: 'NAME',

@@ -3,7 +3,14 @@
  * names and help texts.
  */
 
-export const EXPLAIN_TOPICS = ['fence', 'quorum', 'stop', 'commit', 'failover'] as const;
+export const EXPLAIN_TOPICS = [
+  'fence',
+  'quorum',
+  'stop',
+  'commit',
+  'failover',
+  'readiness',
+] as const;
 
 export type ExplainTopic = (typeof EXPLAIN_TOPICS)[number];
 
@@ -17,6 +24,7 @@ export const EXPLAIN_TOPIC_HELP: Readonly<Record<ExplainTopic, string>> = {
   stop: 'why a resource has not stopped, or a node has not left the cluster',
   commit: 'why the last configuration change was refused',
   failover: 'how long the recovery from a lost node took, step by step',
+  readiness: 'whether the cluster would recover if a node failed now, and how quickly',
 };
 
 export type ExplainInput = {

@@ -31,7 +31,7 @@ const SLOW_METHODS: ReadonlyMap<MethodName, number> = new Map<MethodName, number
 
 /** Read-only methods. `crm -w` waits for the effects of all other methods. */
 const READING_METHODS =
-  /\.(query|verify|version|status|history|race|list|metadata|boot|stopping|device|refusals|log|test|read)$|^explain$|^web\./;
+  /\.(query|verify|version|status|history|race|list|metadata|boot|stopping|device|refusals|readiness|log|test|read)$|^explain$|^web\./;
 
 export type ShellIo = {
   readonly out: (text: string) => void;

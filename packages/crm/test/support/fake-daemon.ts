@@ -60,6 +60,8 @@ export type FakeDaemon = {
   cib: XmlElement;
   epoch: number;
   isDurable: boolean;
+  /** If undefined, the daemon behaves like a release that does not report readiness. */
+  failover?: Methods['cluster.readiness']['result'];
   /** Whether the ring is encrypted, so that it can distribute secrets. */
   takesSecrets: boolean;
   /** Whether to behave like release 0.1.0, which does not support cleaning up only failed resources. */
@@ -267,6 +269,10 @@ function answersOf(daemon: FakeDaemon): Answers {
     'fence.drill': ({ node, device = 'every device', really }) =>
       ok({ outcome: `${node} by ${device}: ${really ? 'cycled' : 'asked'}` }),
     'fence.status': () => ok(daemon.fencing),
+    'cluster.readiness': () =>
+      daemon.failover === undefined
+        ? fail({ code: 'unknown-method', message: 'there is no method cluster.readiness' })
+        : ok(daemon.failover),
     'fence.race': () => ok(daemon.race),
     'fence.history': () => ok({ entries: daemon.fences }),
     'cluster.status': () =>

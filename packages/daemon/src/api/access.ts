@@ -136,6 +136,7 @@ const FOR_ALL: ReadonlySet<MethodName> = new Set<MethodName>([
   'attribute.query',
   'attribute.update',
   'resource.log',
+  'cluster.readiness',
   'cluster.status',
   'cluster.stopping',
   'agent.list',

@@ -9,7 +9,7 @@ import type { NodeDriver } from '../node/driver.ts';
 import type { PrivateParameters } from './private-parameters.ts';
 import type { RequestChecker } from './request-checks.ts';
 
-type Parts = {
+export type DiagnosticsParts = {
   readonly world: NodeDriver;
   readonly access: ApiAccess;
   readonly checkAccess: RequestChecker;
@@ -22,7 +22,7 @@ const RESPONSE_MS_MAX = 10_000;
 const ALERT_TEST_MS_MAX = 9 * 60_000;
 
 export async function apiResourceLog(
-  parts: Parts,
+  parts: DiagnosticsParts,
   params: Methods['resource.log']['params'],
 ): Promise<Result<Methods['resource.log']['result'], RpcFault>> {
   const { world, reading, privateParameters } = parts;
@@ -44,7 +44,7 @@ export async function apiResourceLog(
 }
 
 export async function apiAlertTest(
-  { world, reading }: Parts,
+  { world, reading }: DiagnosticsParts,
   params: Methods['alert.test']['params'],
 ): Promise<Result<Methods['alert.test']['result'], RpcFault>> {
   const alert = reading.cib.configuration.alerts.find(({ id }) => id === params.alert);
@@ -59,7 +59,7 @@ export async function apiAlertTest(
 
 /** Removes the reports on resources and alerts that the caller may not read: their text may quote any parameter. */
 export async function visibleClusterStatus(
-  parts: Parts,
+  parts: DiagnosticsParts,
   status: ClusterStatus,
 ): Promise<ClusterStatus> {
   const { resourceWarnings = [], failingResources = [], alertFailures = [] } = status;
@@ -80,10 +80,10 @@ export async function visibleClusterStatus(
  * Returns a predicate that tests whether an ID belongs to an element that has one of these names and is fully readable
  * under the caller's ACLs.
  */
-async function readableObjects(
-  { access, checkAccess, reading }: Parts,
+export async function readableObjects(
+  { access, checkAccess, reading }: DiagnosticsParts,
   names: readonly string[],
-): Promise<(id: string) => boolean> {
+): Promise<(id: string | undefined) => boolean> {
   const byId = (root: XmlElement | undefined): ReadonlyMap<string | undefined, XmlElement> => {
     const elements = root === undefined ? [] : [...everyElement(root)];
     return new Map(

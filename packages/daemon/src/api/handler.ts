@@ -40,6 +40,7 @@ import {
 import { apiAttributes, attributeRequestOf } from './attributes.ts';
 import { apiCibHistory, apiCibVersion, seeLostConfigurations } from './versions.ts';
 import { apiAlertTest, apiResourceLog, visibleClusterStatus } from './diagnostics.ts';
+import { apiReadiness } from './readiness.ts';
 import { apiDecision } from './decisions.ts';
 import { verifyChange } from './check-changes.ts';
 import { composeCib } from './cib-document.ts';
@@ -178,6 +179,7 @@ const ANSWERS: Answers = {
   'fence.history': ({ world }) => ok({ entries: apiFenceHistory(world.parts.node) }),
   'cluster.status': async (parts) =>
     ok(await visibleClusterStatus(parts, await clusterStatus(parts))),
+  'cluster.readiness': async (parts) => ok(await apiReadiness(parts)),
   'cluster.stop': async ({ world }) => outcome(await world.request({ kind: 'stop' })),
   'cluster.stopping': ({ world }) => {
     const { waits, escalatesInMs } = readNodeShutdown(world.parts.node, instant(world.now()));

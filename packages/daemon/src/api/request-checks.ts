@@ -6,6 +6,7 @@
 import { attributeChangeFor } from '@holdfast/attributes';
 import type { Cib, XmlElement } from '@holdfast/cib';
 import type { MethodName, RpcFault } from '@holdfast/ipc';
+import { forecastFailover } from '@holdfast/readiness';
 import { type ApiAccess, apiAccessRefusal, visibleApiCib } from './access.ts';
 import { readApiChange, readApiReplacement, verifyApiChange } from './changes.ts';
 import {
@@ -30,6 +31,7 @@ const CHECKS = {
   attributeUpdateRefusal,
   nodeAttributeRefusal,
   visibleAttributes,
+  forecastFailover,
 };
 
 type Checks = typeof CHECKS;

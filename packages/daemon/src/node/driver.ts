@@ -40,6 +40,7 @@ import { LostNodes } from '../members/lost-nodes.ts';
 import { NodeDiagnostics } from '../members/diagnostics.ts';
 import { persistNodeRecord } from '../storage/persist-records.ts';
 import { QdeviceConnection } from '../qdevice/connection.ts';
+import { type NodeReadinessWatch, openReadinessWatch } from '../readiness/open.ts';
 import { ringTimeoutsFromConf } from '@holdfast/node-settings';
 import type { SchedulerWorker } from '../scheduler/worker.ts';
 import type { StateDisk } from '../storage/state-disk.ts';
@@ -90,6 +91,7 @@ export class NodeDriver {
   readonly #answers = new Map<string, (answer: OperatorAnswer) => void>();
   readonly qdevice: QdeviceConnection;
   readonly diagnostics: NodeDiagnostics;
+  #readiness: NodeReadinessWatch | undefined;
   #timer: NodeJS.Timeout | undefined;
   /** The time at which the timer fires. */
   #timerDue: Instant | undefined;
@@ -103,6 +105,10 @@ export class NodeDriver {
       this.nodeInput({ kind: 'qdevice', input });
     });
     this.diagnostics = new NodeDiagnostics(this);
+  }
+
+  get readiness(): NodeReadinessWatch {
+    return (this.#readiness ??= openReadinessWatch(this.parts));
   }
 
   start(): void {
@@ -141,6 +147,7 @@ export class NodeDriver {
   close(): void {
     this.#isClosed = true;
     this.qdevice.close();
+    this.#readiness?.close();
     clearTimeout(this.#timer);
   }
 
@@ -168,6 +175,7 @@ export class NodeDriver {
     this.changeTimes.onQuorum(this.parts.node.controller.quorum.quorate, wallClockNow);
     this.diagnostics.update();
     this.changes.onStep(input, effects);
+    this.readiness.update();
   }
 
   #onNodeEffect(effect: NodeEffect): void {

@@ -5,8 +5,10 @@ import { Worker } from 'node:worker_threads';
 import { formatDuration, milliseconds, note, type Note, wallClockNow } from '@holdfast/base';
 import { installedProgram } from '@holdfast/base/installation';
 import type { Cib } from '@holdfast/cib';
+import type { FailoverForecast, ReadinessInput } from '@holdfast/readiness';
 import type { TransitionGraph } from '@holdfast/transition';
 import { type PackedCib, SchedulerCibPacker } from './cib-transfer.ts';
+import { type ForecastReply, SchedulerForecasts } from './forecasts.ts';
 
 export type ScheduleRequest = {
   readonly seq: number;
@@ -49,6 +51,8 @@ export type SchedulerWorker = {
   readonly schedule: (seq: number, cib: Cib) => void;
   /** Returns the status last passed to `schedule`, as XML. The promise never resolves if the thread exits first. */
   readonly statusText: (seq: number) => Promise<string>;
+  /** Resolves with undefined if a call of `schedule` interrupts the forecast. Only one may run at a time. */
+  readonly forecast: (input: ReadinessInput) => Promise<FailoverForecast | undefined>;
   readonly close: () => Promise<void>;
 };
 
@@ -116,18 +120,21 @@ export function startSchedulerWorker(
   };
   let packer = new SchedulerCibPacker();
   const texts = new Map<number, (text: string) => void>();
+  const forecasts = new SchedulerForecasts();
   const start = (): Worker => {
     packer = new SchedulerCibPacker();
     texts.clear();
+    forecasts.onReply({ forecast: undefined });
     const started = startSchedulerThread(memory);
-    started.on('message', (reply: ScheduleReply | StatusTextReply) => {
-      if ('statusOf' in reply) {
+    started.on('message', (reply: ScheduleReply | StatusTextReply | ForecastReply) => {
+      if ('forecast' in reply) forecasts.onReply(reply);
+      else if ('statusOf' in reply) {
         texts.get(reply.statusOf)?.(reply.text);
         texts.delete(reply.statusOf);
-        return;
+      } else {
+        if (reply.seq === asked) wait.stop();
+        onReply(reply);
       }
-      if (reply.seq === asked) wait.stop();
-      onReply(reply);
     });
     started.on('error', (cause: Error & { readonly code?: string }) => {
       if (cause.code === 'ERR_WORKER_OUT_OF_MEMORY') giveUp(tookTooMuch(memory));
@@ -138,6 +145,7 @@ export function startSchedulerWorker(
   let worker = start();
   return {
     schedule: (seq, cib) => {
+      forecasts.interrupt();
       const request: ScheduleRequest = { seq, cib: packer.pack(cib), wallMs: wallClockNow() };
       asked = seq;
       worker.postMessage(request);
@@ -148,6 +156,7 @@ export function startSchedulerWorker(
         texts.set(seq, resolve);
         worker.postMessage({ statusOf: seq } satisfies StatusTextRequest);
       }),
+    forecast: (input) => forecasts.run(worker, input),
     close: async () => {
       wait.stop();
       await worker.terminate();

@@ -23,6 +23,7 @@ export type LoadedState = {
 /** File name prefix for configurations that lost a conflict with another member's configuration. */
 export const REPLACED_CIB_FILE = 'cib.replaced-';
 const RING_SEQ = 'ring-seq';
+export const OVERRIDES_FILE = 'overrides.json';
 export const QUORUM_RECORD_FILE = 'quorum.json';
 const LIFE = 'life';
 export const FENCE_HISTORY_FILE = 'fences.json';

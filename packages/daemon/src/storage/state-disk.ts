@@ -18,6 +18,7 @@ import { DecisionFiles } from './decision-files.ts';
 import { hasFileErrorCode, replaceFile, writeFlushed } from './durable-files.ts';
 import {
   type FENCE_HISTORY_FILE,
+  type OVERRIDES_FILE,
   incarnationPath,
   type QUORUM_RECORD_FILE,
   REPLACED_CIB_FILE,
@@ -34,7 +35,7 @@ const ROOM_BYTES_MIN = 64 * 1024;
 const PROBE = 'probe';
 
 /** Small files that are always rewritten completely; only the newest content matters. */
-type RecordName = typeof FENCE_HISTORY_FILE | typeof QUORUM_RECORD_FILE;
+type RecordName = typeof FENCE_HISTORY_FILE | typeof QUORUM_RECORD_FILE | typeof OVERRIDES_FILE;
 
 type StateDirectories = {
   readonly state: string;
@@ -84,6 +85,10 @@ export class StateDisk {
       this.#look();
     }, CHECK_EVERY_MS);
     this.#timer.unref();
+  }
+
+  get directory(): string {
+    return this.#folder;
   }
 
   /** A warning for the operator, or undefined if the disk works. */

@@ -33,18 +33,20 @@ export async function answerCrmStatus(
 ): Promise<ToolSocketAnswer> {
   const view = parseSimpleStatusArguments(words);
   if (view === undefined || view.everyMs !== undefined) return CRM_STATUS_IN_SHELL;
-  const [cluster, history, fencing] = await Promise.all([
+  const [cluster, history, fencing, failover] = await Promise.all([
     api('cluster.status', {}, caller),
     api('fence.history', {}, caller),
     api('fence.status', {}, caller),
+    api('cluster.readiness', {}, caller),
   ]);
-  if (!cluster.ok || !history.ok || !fencing.ok) return CRM_STATUS_IN_SHELL;
+  if (!cluster.ok || !history.ok || !fencing.ok || !failover.ok) return CRM_STATUS_IN_SHELL;
   const now = wallClockNow();
   const status = {
     cluster: cluster.value,
     found: readClusterStatus(cib, epochMs(now)),
     fences: history.value.entries,
     fencing: fencing.value,
+    failover: failover.value,
     problems: [],
     now: new Date(now),
   };

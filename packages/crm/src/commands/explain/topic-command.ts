@@ -1,4 +1,4 @@
-/** Implements `crm explain` for the topics `fence`, `quorum`, `stop`, `commit` and `failover`. */
+/** Implements `crm explain` for the topics `fence`, `quorum`, `stop`, `commit`, `failover` and `readiness`. */
 import { fail, ok, type Result, sameNodeName } from '@holdfast/base';
 import { suggestShellWord } from '@holdfast/crm-language';
 import type { RpcFault } from '@holdfast/ipc';
@@ -22,6 +22,7 @@ import { explainFailover, FAILOVER_DAYS, isOwnLogEnough } from './failover.ts';
 import { explainFence } from './fence.ts';
 import { reportUnreachedDaemon } from './no-daemon.ts';
 import { explainQuorum } from './quorum.ts';
+import { explainReadiness } from './readiness.ts';
 import { explainStop } from './stop.ts';
 import type { ExplainInput, ExplainTopic } from '../../core/explain-topics.ts';
 
@@ -130,9 +131,10 @@ async function answerTopic(
             read.value.refusals.filter(({ node }) => (name ?? node) === node),
           ),
         );
-      const message = `holdfastd on ${facts.cluster.node} is an older version that does not record refused changes: run crm cluster restart to complete the upgrade`;
-      return read.fault.code === 'unknown-method' ? fail({ code: 'unsupported', message }) : read;
+      return fail(olderDaemonFault(facts, read.fault, 'record refused changes'));
     }
+    case 'readiness':
+      return answerReadiness(shell, facts, name);
     case 'failover': {
       const toMs = facts.now.getTime();
       const window = { fromMs: (untilMs ?? toMs) - FAILOVER_DAYS * DAY_MS, toMs };
@@ -147,4 +149,20 @@ async function answerTopic(
       return ok(explainFailover(facts, { ...own, ...others }));
     }
   }
+}
+
+async function answerReadiness(
+  shell: CrmShell,
+  facts: ClusterFacts,
+  node: string | undefined,
+): Promise<Result<FullAnswer, RpcFault>> {
+  const read = await callDaemonFromShell(shell, 'cluster.readiness', {});
+  return read.ok
+    ? ok(explainReadiness(read.value, node, shell.io.now()))
+    : fail(olderDaemonFault(facts, read.fault, 'report failover readiness'));
+}
+
+function olderDaemonFault({ cluster }: ClusterFacts, fault: RpcFault, ability: string): RpcFault {
+  const message = `holdfastd on ${cluster.node} is an older version that does not ${ability}: run crm cluster restart to complete the upgrade`;
+  return fault.code === 'unknown-method' ? { code: 'unsupported', message } : fault;
 }

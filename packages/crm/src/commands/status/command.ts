@@ -42,20 +42,30 @@ async function readStatusText(
   shell: CrmShell,
   view: CrmStatusView,
 ): Promise<Result<string, RpcFault>> {
-  if (shell.cibFile !== undefined) {
-    const read = await fetchCib(shell);
-    if (!read.ok) return fail(read.fault);
-    const now = shell.io.now();
-    return ok(cibFileStatusText(readClusterFromXml(read.value.cib, now), new Date(now), view));
-  }
-  const status = await readCrmStatus(shell);
-  if (!status.ok) return status;
-  if (!showsStatusProblems(view) || !hasStatusProblems(status.value))
-    return ok(crmStatusText(status.value, view));
+  if (shell.cibFile !== undefined) return readFileStatusText(shell, view);
+  // The daemon may have to calculate readiness first, so the rest is read afterward.
+  const failover =
+    view.format === 'xml' ? undefined : await callDaemonFromShell(shell, 'cluster.readiness', {});
+  if (failover?.ok === false && failover.fault.code !== 'unknown-method') return failover;
+  const read = await readCrmStatus(shell);
+  if (!read.ok) return read;
+  const status = { ...read.value, failover: failover?.ok === true ? failover.value : undefined };
+  if (!showsStatusProblems(view) || !hasStatusProblems(status))
+    return ok(crmStatusText(status, view));
   // Load the scheduler only when there are problems to explain.
   const { findStatusProblems } = await import('./problems.ts');
-  const problems = await findStatusProblems(shell, status.value);
-  return ok(crmStatusText({ ...status.value, problems }, view));
+  const problems = await findStatusProblems(shell, status);
+  return ok(crmStatusText({ ...status, problems }, view));
+}
+
+async function readFileStatusText(
+  shell: CrmShell,
+  view: CrmStatusView,
+): Promise<Result<string, RpcFault>> {
+  const read = await fetchCib(shell);
+  if (!read.ok) return fail(read.fault);
+  const now = shell.io.now();
+  return ok(cibFileStatusText(readClusterFromXml(read.value.cib, now), new Date(now), view));
 }
 
 export async function readCrmStatus(shell: CrmShell): Promise<Result<CrmStatus, RpcFault>> {

@@ -40,6 +40,7 @@ export async function checkClusterHealth(
   const fencing = await callDaemonFromShell(shell, 'fence.status', {});
   const cib = await fetchCib(shell);
   const status = await callDaemonFromShell(shell, 'cluster.status', {});
+  const failover = await callDaemonFromShell(shell, 'cluster.readiness', {});
   const findings: readonly HealthFinding[] = [
     ...(hosts.ok ? [] : [{ severity: 'error', text: hosts.fault } as const]),
     ...answers.flatMap(({ host, answer }): readonly HealthFinding[] =>
@@ -52,17 +53,24 @@ export async function checkClusterHealth(
       clockOffsetsMs: Object.fromEntries(
         asked.map(({ facts, offsetMs }) => [facts.node, offsetMs]),
       ),
-      fencing: fencing.ok ? fencing.value : undefined,
+      fencing: valueOf(fencing),
       configuration: cib.ok ? readConfiguration(cib.value.cib).configuration : undefined,
-      status: status.ok ? status.value : undefined,
+      status: valueOf(status),
+      failover: valueOf(failover),
       nowMs: shell.io.now(),
     }),
   ];
   if (isJson || shell.options.isJson)
-    shell.io.out(`${JSON.stringify({ findings, nodes }, undefined, 2)}\n`);
+    shell.io.out(
+      `${JSON.stringify({ findings, nodes, failover: valueOf(failover) }, undefined, 2)}\n`,
+    );
   else shell.io.out(healthText(findings, nodes));
   const isWell = findings.every(({ severity }) => severity === 'note');
   return isWell ? SHELL_EXIT_OK : SHELL_EXIT_FAILED;
+}
+
+function valueOf<Value>(result: Result<Value, unknown>): Value | undefined {
+  return result.ok ? result.value : undefined;
 }
 
 /**

@@ -6,9 +6,14 @@ import {
   describeCibFault,
   verifyCibBootUnits,
 } from '@holdfast/cib';
-import { alertFailureText, failingResourceText, resourceWarningText } from '@holdfast/crm-status';
+import {
+  alertFailureText,
+  failingResourceText,
+  readinessCauseText,
+  resourceWarningText,
+} from '@holdfast/crm-status';
 import { readFencingConfig } from '@holdfast/fencing';
-import type { ClusterStatus, FencePath, FencingStatus } from '@holdfast/ipc';
+import type { ClusterStatus, FailoverReadiness, FencePath, FencingStatus } from '@holdfast/ipc';
 import type { NodeHealthFacts } from './facts.ts';
 
 export type HealthFinding = {
@@ -27,6 +32,7 @@ export type ClusterHealthInput = {
   readonly fencing: FencingStatus | undefined;
   readonly configuration: Configuration | undefined;
   readonly status?: ClusterStatus | undefined;
+  readonly failover?: FailoverReadiness | undefined;
   readonly nowMs: number;
 };
 
@@ -44,6 +50,7 @@ const RIVALS = ['pacemaker.service', 'corosync.service'];
 export function findHealthProblems(input: ClusterHealthInput): readonly HealthFinding[] {
   const { nodes, configuration, fencing } = input;
   return [
+    ...failoverProblems(input),
     ...differences(nodes),
     ...clocks(input),
     ...nodes.flatMap(daemonProblems),
@@ -53,6 +60,12 @@ export function findHealthProblems(input: ClusterHealthInput): readonly HealthFi
     ...(fencing === undefined ? [] : fencingProblems(fencing, configuration, input.nowMs)),
     ...nodes.filter(({ hasWatchdog }) => !hasWatchdog).map(withoutWatchdog),
   ];
+}
+
+function failoverProblems({ failover, nowMs }: ClusterHealthInput): readonly HealthFinding[] {
+  return (failover?.causes ?? []).map((cause) =>
+    warning(`not ready for failover: ${readinessCauseText(cause, nowMs)}`),
+  );
 }
 
 /** Reports differences in versions, corosync.conf sections and keys, which must be the same on all nodes. */

@@ -1,0 +1,47 @@
+/** Collects the input of a failover forecast from the node's state. */
+import { wallClockNow } from '@holdfast/base';
+import { cibSnapshot } from '@holdfast/controller';
+import type { CorosyncConf } from '@holdfast/corosync-conf';
+import { type NodeMachine, readNodeLossFacts } from '@holdfast/node';
+import { ringTimeoutsFromConf } from '@holdfast/node-settings';
+import type { ReadinessInput } from '@holdfast/readiness';
+import { memberDiskTroubles } from '../members/disk-reports.ts';
+import { readMemberReports } from '../members/reports.ts';
+import { resourceWarningRecords } from '../members/resource-warnings.ts';
+
+export type ReadinessReading = {
+  readonly input: ReadinessInput;
+  /** Two readings have the same input if these values are identical. The large parts are immutable. */
+  readonly identity: readonly unknown[];
+};
+
+/** Returns undefined while the node has no membership. */
+export function readReadinessInput(
+  node: NodeMachine,
+  conf: CorosyncConf,
+): ReadinessReading | undefined {
+  const facts = readNodeLossFacts(node);
+  if (facts === undefined) return undefined;
+  const cib = cibSnapshot(node.controller);
+  const members = facts.members.map(({ name }) => name);
+  const { tokenMs, consensusMs } = ringTimeoutsFromConf(conf);
+  const rest = {
+    facts,
+    warnings: resourceWarningRecords(readMemberReports(node, 'warnings'), members),
+    disks: memberDiskTroubles(node, cib),
+    detectMs: tokenMs + consensusMs,
+  };
+  const { nodes, tickets } = cib.status;
+  const states = nodes.map(({ name, inCluster, join, expected, transientAttributes }) => [
+    ...[name, inCluster, join, expected, transientAttributes],
+  ]);
+  const utilization = nodes.map(({ transientUtilization }) => transientUtilization);
+  return {
+    input: { ...rest, cib, now: wallClockNow() },
+    identity: [
+      node.controller.store.configuration,
+      JSON.stringify([rest, states, utilization, tickets, cib.quorate]),
+      ...nodes.map(({ history }) => history),
+    ],
+  };
+}

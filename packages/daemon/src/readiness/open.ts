@@ -1,0 +1,47 @@
+/** Connects the readiness tracker to a running node. */
+import { nodeName } from '@holdfast/base';
+import { readNodeActivity } from '@holdfast/node';
+import type { NodeDriver } from '../node/driver.ts';
+import { OVERRIDES_FILE } from '../storage/load-state.ts';
+import { forecastCalculator } from './calculator.ts';
+import { readReadinessInput } from './input.ts';
+import { OverrideRecorder, readSavedOverrides } from './overrides.ts';
+import { ReadinessTracker } from './tracker.ts';
+
+export type NodeReadinessWatch = Pick<ReadinessTracker, 'update' | 'current' | 'close'>;
+
+export function openReadinessWatch(parts: NodeDriver['parts']): NodeReadinessWatch {
+  const { node, confFile, scheduler, log, alerts, disk } = parts;
+  const { controller } = node;
+  const overrides = new OverrideRecorder(
+    controller.store,
+    readSavedOverrides(disk.directory),
+    (text) => {
+      disk.keep(OVERRIDES_FILE, text);
+    },
+  );
+  const tracker = new ReadinessTracker({
+    read: () => readReadinessInput(node, confFile.running),
+    calculate: forecastCalculator(scheduler),
+    isSettled: () => readNodeActivity(node) === 'idle',
+    overrides: () => overrides.records,
+    log: log.write,
+    alert: (isReady, description) => {
+      // Every member reaches the same verdict, so only the DC reports it.
+      if (controller.replica.seniority[0] !== controller.config.self) return;
+      const self = nodeName(confFile.configured.self.name);
+      const event = { kind: 'failover', node: self, isReady, description } as const;
+      alerts.tell(event, controller.store.configuration.alerts);
+    },
+  });
+  return {
+    update: () => {
+      overrides.update(controller.store);
+      tracker.update();
+    },
+    current: () => tracker.current(),
+    close: () => {
+      tracker.close();
+    },
+  };
+}

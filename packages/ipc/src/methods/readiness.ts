@@ -1,0 +1,87 @@
+/** The method that reports whether the cluster could fail over now. */
+import {
+  count,
+  flag,
+  list,
+  oneOf,
+  orNull,
+  record,
+  text,
+  texts,
+  type ValueOf,
+} from '../schema-parts.ts';
+import { nothing } from './common.ts';
+
+const readinessCause = record({
+  /**
+   * A stable identifier: `standby`, `maintenance`, `unmanaged`, `node-offline`, `node-unclean`, `constraint`,
+   * `fail-count`, `agent-missing`, `agent-warning`, `not-promotable`, `fencing`, `quorum`, `disk` or `placement`.
+   * Later versions may add more.
+   */
+  code: text,
+  /** The ID of the node, resource, constraint, device or option that the cause is about. */
+  subject: text,
+  /** The cause as a clause, such as `hatwo is in standby`. */
+  text,
+  /** A command or a short instruction, or null if none is known. */
+  fix: orNull(text),
+  /** When the cause began or, if that is not recorded, when this daemon first saw it. */
+  sinceMs: count,
+  /** The user who made the setting, or null if unknown or not applicable. */
+  by: orNull(text),
+  /** The nodes whose failure the cluster could not recover from because of this cause. */
+  nodes: texts,
+});
+
+export type ReadinessCause = ValueOf<typeof readinessCause>;
+
+const nodeReadiness = record({
+  node: text,
+  isReady: flag,
+  /** The primitives that would be started or promoted on another node. */
+  moves: list(record({ resource: text, to: text, task: oneOf('start', 'promote') })),
+  /** The primitives that would be left without a running or a promoted instance. */
+  lost: texts,
+  /** The estimated time from the failure until the last move has finished. Null if not ready or nothing moves. */
+  estimate: orNull(record({ totalMs: count, detectMs: count, fenceMs: count, startMs: count })),
+});
+
+/** The forecast for the failure of one node. */
+export type NodeReadiness = ValueOf<typeof nodeReadiness>;
+
+const overrideRecord = record({
+  kind: oneOf('standby', 'maintenance', 'unmanaged'),
+  scope: oneOf('cluster', 'node', 'resource'),
+  /** The node's name or the resource's ID. Empty for the cluster. */
+  id: text,
+  /** Both are null if this node was not a member when the setting was made. */
+  by: orNull(text),
+  sinceMs: orNull(count),
+});
+
+/** A setting by which an administrator has suspended part of the cluster's normal work. */
+export type OverrideRecord = ValueOf<typeof overrideRecord>;
+
+const failoverReadiness = record({
+  /**
+   * `not-applicable` if the cluster has only one node or no resource is running. `unknown` if the node has no
+   * membership or no calculation has succeeded.
+   */
+  state: oneOf('ready', 'not-ready', 'not-applicable', 'unknown'),
+  /** When `state` last changed, as seen by this daemon. */
+  sinceMs: count,
+  /** False if the cluster has changed since the calculation and the next one has not finished. */
+  isCurrent: flag,
+  /** One entry for each member. Empty unless `state` is `ready` or `not-ready`. */
+  nodes: list(nodeReadiness),
+  /** The most important cause is first. Empty unless `state` is `not-ready`. */
+  causes: list(readinessCause),
+  overrides: list(overrideRecord),
+});
+
+export type FailoverReadiness = ValueOf<typeof failoverReadiness>;
+
+export const READINESS_METHODS = {
+  /** Responds at once if nothing has changed. Otherwise waits up to a second for a new calculation. */
+  'cluster.readiness': { params: nothing, result: failoverReadiness },
+};

@@ -1,0 +1,57 @@
+/** Reads the facts outside the CIB that determine whether the cluster would recover from the loss of a member. */
+import { type Milliseconds, milliseconds, type NodeName } from '@holdfast/base';
+import { type ReplicatedFenceProof, sbdWatchFindings } from '@holdfast/controller';
+import { watchdogFencingWaitMs } from '@holdfast/fencing';
+import { currentPartitionRules, wouldKeepQuorum } from '@holdfast/quorum';
+import { ringTimes } from './ring-times.ts';
+import type { NodeMachine } from './state.ts';
+
+export type MemberLossFacts = {
+  readonly name: NodeName;
+  /** Whether the other members would be quorate without this one. */
+  readonly keepsQuorum: boolean;
+  /** The time after which its watchdog confirms that it is off, or undefined if waiting cannot confirm that. */
+  readonly watchdogWaitMs: Milliseconds | undefined;
+  /** The reasons why SBD messages would not reach it. */
+  readonly sbdProblems: readonly string[];
+};
+
+export type NodeLossFacts = {
+  readonly configuredNodes: number;
+  readonly members: readonly MemberLossFacts[];
+  readonly proofs: readonly ReplicatedFenceProof[];
+  /** Undefined if there is no arbitrator. */
+  readonly arbitrator: { readonly isCounted: boolean; readonly heartbeatMs: number } | undefined;
+};
+
+/** Returns plain data, or undefined while the members have not agreed on a view and counted its votes. */
+export function readNodeLossFacts(state: NodeMachine): NodeLossFacts | undefined {
+  const { controller, quorum, config } = state;
+  const { view, witness, store, replica } = controller;
+  if (view.kind !== 'agreed' || !view.isCounted) return undefined;
+  const sbd = sbdWatchFindings(controller);
+  const { isExclusive } = currentPartitionRules(quorum);
+  const members = [...controller.config.names]
+    .filter(([id]) => view.members.includes(id))
+    .map(([id, name]): MemberLossFacts => {
+      const armedMs = isExclusive ? witness.watchdogs.get(name) : undefined;
+      return {
+        name,
+        keepsQuorum: wouldKeepQuorum(quorum, id),
+        watchdogWaitMs:
+          armedMs === undefined
+            ? undefined
+            : watchdogFencingWaitMs(store.configuration, milliseconds(armedMs), ringTimes(config)),
+        sbdProblems: sbd.get(name)?.problems ?? [],
+      };
+    });
+  return {
+    configuredNodes: controller.config.names.size,
+    members,
+    proofs: replica.proofs,
+    arbitrator: config.qdevice && {
+      isCounted: view.members.every((id) => quorum.casts.get(id) === 'yes'),
+      heartbeatMs: config.qdevice.heartbeatMs,
+    },
+  };
+}

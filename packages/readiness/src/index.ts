@@ -1,0 +1,7 @@
+export {
+  type FailoverForecast,
+  type ForecastCause,
+  type ReadinessInput,
+  isSameForecastCause,
+} from './model.ts';
+export { forecastFailover } from './forecast.ts';

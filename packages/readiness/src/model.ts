@@ -1,0 +1,44 @@
+/** The input and the result of a failover forecast. Both are plain data, so that they can cross threads. */
+import type { EpochMs } from '@holdfast/base';
+import type { Cib } from '@holdfast/cib';
+import type {
+  DiskTroubleRecord,
+  NodeReadiness,
+  ReadinessCause,
+  ResourceWarningRecord,
+} from '@holdfast/ipc';
+import type { NodeLossFacts } from '@holdfast/node';
+
+export type ReadinessInput = {
+  readonly cib: Cib;
+  readonly now: EpochMs;
+  readonly facts: NodeLossFacts;
+  readonly warnings: readonly ResourceWarningRecord[];
+  readonly disks: readonly DiskTroubleRecord[];
+  /** The time from a node's failure to the new membership: the token and consensus timeouts. */
+  readonly detectMs: number;
+};
+
+/** One reason why a recovery would fail. `sinceMs` and `by` are set only if the input records them. */
+export type Obstacle = Pick<ReadinessCause, 'code' | 'subject' | 'text' | 'fix'> & {
+  readonly sinceMs?: number | undefined;
+  readonly by?: string | undefined;
+};
+
+export type ForecastCause = Obstacle & Pick<ReadinessCause, 'nodes'>;
+
+export type FailoverForecast = {
+  readonly state: 'ready' | 'not-ready' | 'not-applicable';
+  readonly nodes: readonly NodeReadiness[];
+  readonly causes: readonly ForecastCause[];
+  /** The time at which a rule or an expiring failure may change the forecast. */
+  readonly recheckAtMs: number | undefined;
+};
+
+/** Compares two causes without their texts, which may contain changing figures. */
+export function isSameForecastCause(
+  one: Pick<Obstacle, 'code' | 'subject'>,
+  other: Pick<Obstacle, 'code' | 'subject'>,
+): boolean {
+  return one.code === other.code && one.subject === other.subject;
+}

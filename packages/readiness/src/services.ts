@@ -1,0 +1,45 @@
+/** Determines which services a cluster provides, so that the states before and after a failure can be compared. */
+import type { NodeName } from '@holdfast/base';
+import { metaOption } from '@holdfast/cib';
+import {
+  type Cluster,
+  type ClusterResource,
+  primitivesOf,
+  resourceStatusTargetRole,
+} from '@holdfast/status';
+
+/** A primitive in one role. All instances of an anonymous clone are one service, which any of them can provide. */
+export type Service = {
+  readonly resource: ClusterResource;
+  readonly task: 'start' | 'promote';
+  readonly nodes: readonly NodeName[];
+};
+
+/** Returns the services that run on reachable nodes, by a key that does not depend on their placement. */
+export function runningServices({ resources }: Cluster): ReadonlyMap<string, Service> {
+  const services = new Map<string, Service>();
+  for (const resource of resources.flatMap(primitivesOf).filter(isWanted)) {
+    const nodes = resource.active.filter(({ isOnline }) => isOnline).map(({ name }) => name);
+    if (nodes.length === 0) continue;
+    for (const task of tasksOf(resource)) {
+      const key = `${task} ${resource.isUnique ? resource.id : resource.xmlId}`;
+      const known = services.get(key)?.nodes ?? [];
+      services.set(key, { resource, task, nodes: [...known, ...nodes] });
+    }
+  }
+  return services;
+}
+
+function isWanted(resource: ClusterResource): boolean {
+  const isStopping = resource.isManaged && resourceStatusTargetRole(resource) === 'Stopped';
+  return (
+    !resource.isRemoved &&
+    !isStopping &&
+    resource.agent?.class !== 'stonith' &&
+    metaOption(resource.meta, 'needs-failover')
+  );
+}
+
+function tasksOf({ role }: ClusterResource): readonly Service['task'][] {
+  return role === 'Promoted' ? ['start', 'promote'] : ['start'];
+}

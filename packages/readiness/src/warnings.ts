@@ -1,0 +1,62 @@
+/** Interprets the warnings of agents. A warning can reveal a problem before the promotion score reflects it. */
+import type { ResourceWarningRecord } from '@holdfast/ipc';
+import type { Obstacle } from './model.ts';
+
+/** The codes by which an agent reports that the instance on its own node could not be promoted. */
+const NOT_PROMOTABLE: ReadonlySet<string> = new Set([
+  'cannot-query',
+  'no-quorum',
+  'not-promotable',
+  'not-ready',
+  'not-replicating',
+  'not-up-to-date',
+  'suspended',
+  'unsafe-configuration',
+]);
+
+/** The code by which a promoted instance reports that no other instance could replace it. */
+const NO_STANDBY = 'no-standby';
+
+/** The code that explains a missing promotion score, but is no obstacle while the score is set. */
+const DISK_SPACE = 'disk-space';
+
+type Promotion = { readonly resource: string; readonly from: string; readonly to: string };
+
+/** Returns the warnings that predict that the promotion would fail or lose data. */
+export function warningsAgainst(
+  warnings: readonly ResourceWarningRecord[],
+  { resource, from, to }: Promotion,
+): readonly Obstacle[] {
+  const own = warningsOf(warnings, resource);
+  const candidate = own.filter(({ node, code }) => node === to && NOT_PROMOTABLE.has(code));
+  const primary = own.filter(({ node, code }) => node === from && code === NO_STANDBY);
+  return [...candidate, ...primary].slice(0, 1).map(obstacleOf);
+}
+
+/** Returns the warnings that explain why the candidate has no promotion score. */
+export function warningsExplaining(
+  warnings: readonly ResourceWarningRecord[],
+  promotion: Promotion,
+): readonly Obstacle[] {
+  const full = warningsOf(warnings, promotion.resource).filter(
+    ({ node, code }) => node === promotion.to && code === DISK_SPACE,
+  );
+  return [...full.map(obstacleOf), ...warningsAgainst(warnings, promotion)];
+}
+
+function warningsOf(
+  warnings: readonly ResourceWarningRecord[],
+  id: string,
+): readonly ResourceWarningRecord[] {
+  return warnings.filter(({ resource }) => resource.replace(/:\d+$/, '') === id);
+}
+
+function obstacleOf({ resource, node, message, sinceMs }: ResourceWarningRecord): Obstacle {
+  return {
+    code: 'agent-warning',
+    subject: `${resource} on ${node}`,
+    text: `${resource} on ${node} reports: ${message}`,
+    fix: `see crm resource log ${resource.replace(/:\d+$/, '')}`,
+    sinceMs,
+  };
+}

@@ -1,0 +1,108 @@
+/** Simulates the loss of a node until the cluster has settled, on the assumption that every action succeeds. */
+import { assert, type EpochMs, type NodeName } from '@holdfast/base';
+import type { Cib } from '@holdfast/cib';
+import type { Cluster } from '@holdfast/status';
+import type { TransitionGraph } from '@holdfast/transition';
+import { calculateSchedule, type ScheduleCalculation } from '../calculate.ts';
+import type { DecisionCause } from '../explain/cause.ts';
+import { placesOfResource } from '../explain/place.ts';
+import {
+  isManagedQuestion,
+  mayBePromotedQuestion,
+  mayRunThereQuestion,
+  resourceCalled,
+} from '../explain/questions.ts';
+import { sufficientCauses } from '../explain/sufficient-causes.ts';
+import { newScheduleTrials, type ScheduleTrials } from '../explain/trials.ts';
+import { transitionGraphOf } from '../output/transition.ts';
+import { executionOrder } from './execute.ts';
+import { applyWhatIfInjections } from './inject.ts';
+import { statusAfterTransition } from './status-after-transition.ts';
+
+export type NodeLoss = {
+  readonly cib: Cib;
+  readonly now: EpochMs;
+  readonly node: NodeName;
+  /** Whether the remaining nodes have quorum. */
+  readonly isQuorate: boolean;
+  /** Called before every scheduler run. It may throw to abandon the simulation. */
+  readonly checkpoint: () => void;
+};
+
+export type NodeLossOutcome = {
+  /** The transitions that follow the loss, in order. */
+  readonly transitions: readonly TransitionGraph[];
+  /** The cluster after the last transition. */
+  readonly cluster: Cluster;
+  /** Returns the reasons why a resource, given by its instance ID, ends up not running or not promoted on a node. */
+  readonly obstacles: (
+    resource: string,
+    node: NodeName,
+    task: 'start' | 'promote',
+  ) => readonly DecisionCause[];
+};
+
+/** A recovery normally takes one transition. Dependent promotions and moves may need more. */
+const TRANSITIONS_MAX = 4;
+
+export function simulateNodeLoss(loss: NodeLoss): NodeLossOutcome {
+  const { now, checkpoint } = loss;
+  const transitions: TransitionGraph[] = [];
+  let cib = withLostNode(loss);
+  for (;;) {
+    checkpoint();
+    const calculation = calculateSchedule({ cib, now });
+    const { graph } = transitionGraphOf(calculation.work, calculation.graph);
+    const isSettled = graph.actions.every(({ kind }) => kind === 'pseudo');
+    if (isSettled || transitions.length === TRANSITIONS_MAX)
+      return { transitions, cluster: calculation.cluster, obstacles: obstacleFinder(cib, loss) };
+    transitions.push(graph);
+    ({ cib } = statusAfterTransition(cib, calculation, executionOrder(calculation)));
+  }
+}
+
+function withLostNode({ cib, now, node, isQuorate }: NodeLoss): Cib {
+  const injected = applyWhatIfInjections(cib, [{ kind: 'node', node, to: 'fail' }], now);
+  assert(injected.ok, 'the lost node is a node of the cluster');
+  const { attributes, status } = injected.value.cib;
+  const dc = status.nodes.find((each) => each.name !== node && each.inCluster === true);
+  // The cluster removes the transient attributes of a lost node, including its promotion scores.
+  const nodes = status.nodes.map((each) =>
+    each.name === node ? { ...each, transientAttributes: {} } : each,
+  );
+  return {
+    ...injected.value.cib,
+    attributes: { ...attributes, 'dc-uuid': dc?.id ?? '' },
+    status: { ...status, nodes },
+    quorate: isQuorate,
+    dc: dc?.name,
+  };
+}
+
+function obstacleFinder(cib: Cib, { now, checkpoint }: NodeLoss): NodeLossOutcome['obstacles'] {
+  let trials: ScheduleTrials | undefined;
+  return (resource, node, task) => {
+    checkpoint();
+    trials ??= interruptibleTrials(calculateSchedule({ cib, now, isExplained: true }), checkpoint);
+    const unmanaged = sufficientCauses(trials, isManagedQuestion(resource));
+    if (unmanaged.length > 0) return unmanaged;
+    const found = resourceCalled(trials.calculation.cluster, resource);
+    const isThere = found !== undefined && placesOfResource(found).includes(node);
+    const question = task === 'promote' && isThere ? mayBePromotedQuestion : mayRunThereQuestion;
+    return sufficientCauses(trials, question(resource, node));
+  };
+}
+
+function interruptibleTrials(
+  calculation: ScheduleCalculation,
+  checkpoint: () => void,
+): ScheduleTrials {
+  const trials = newScheduleTrials(calculation);
+  return {
+    ...trials,
+    without: (removals) => {
+      checkpoint();
+      return trials.without(removals);
+    },
+  };
+}

@@ -286,7 +286,10 @@ void t.test('topics and their arguments are completed', async (t) => {
     (await completeShellLine({ shell, root, level: root }, line)).candidates
       .map(({ word }) => word)
       .join(' ');
-  t.equal(await words('explain '), 'commit failover fence haone hatwo pdu quorum stop web');
+  t.equal(
+    await words('explain '),
+    'commit failover fence haone hatwo pdu quorum readiness stop web',
+  );
   t.equal(await words('explain fence '), 'haone hatwo');
   t.equal(await words('explain stop w'), 'web');
   t.equal(await words('explain quorum h'), '');

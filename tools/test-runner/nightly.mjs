@@ -32,6 +32,7 @@ const STEPS = [
   ['sim -- --seeds 5000', nothing],
   ['sim -- --fast --from 5001 --seeds 10000', nothing],
   ['sim:mutants', nothing],
+  ['sim:readiness -- --kills 10000', nothing],
   ['sim:ring -- --seeds 2000', nothing],
   ['fuzz -- ring', nothing],
   [`fuzz -- shell --seed ${seed}`, nothing],

@@ -1,0 +1,127 @@
+/** Kills a node of a quiet cluster, and compares what happens with the cluster's own failover forecast. */
+import { epochMs } from '@holdfast/base';
+import { cibSnapshot } from '@holdfast/controller';
+import { readNodeActivity, readNodeLossFacts } from '@holdfast/node';
+import { type FailoverForecast, forecastFailover } from '@holdfast/readiness';
+import { between, type Host, pick, randomStream, type World } from '@holdfast/world';
+import { DurabilityChecker } from '../checks/durability.ts';
+import { clusterWiring } from '../cluster/fencing.ts';
+import { worldOf } from '../cluster/world.ts';
+import { drawCluster } from '../draw/cluster.ts';
+import { withSbd } from '../draw/sbd.ts';
+import { withVolume } from '../draw/volume.ts';
+import { Operator } from '../run/operator.ts';
+import { Player } from '../run/player.ts';
+import { Waivers } from '../run/waivers.ts';
+import { type ClusterDesign, primitivesOf } from '../scenario/scenario.ts';
+import { attachVolume } from '../volume/volume.ts';
+import { drawConditions } from './conditions.ts';
+
+export type Trial = {
+  readonly world: World;
+  readonly cluster: ClusterDesign;
+  readonly victim: string;
+  readonly forecast: FailoverForecast;
+  readonly isReady: boolean;
+  /** The services that were not running again at the end. */
+  readonly missing: readonly string[];
+};
+
+const STEP_MS = 1000;
+/** A cluster is quiet if nothing has changed for this long, which exceeds every monitor interval. */
+const QUIET_MS = 25_000;
+const WAIT_MS_MAX = 300_000;
+
+/** Returns undefined if the seed's cluster never becomes quiet, or has nothing to fail over. */
+export function runReadinessTrial(seed: number): Trial | undefined {
+  const random = randomStream(seed, 'readiness');
+  const level = 'memberships';
+  const cluster = withVolume(random, withSbd(random, drawCluster(random, { level })));
+  const world = worldOf({ seed, level, cluster, steps: [], lengthMs: 0 });
+  const stage = {
+    ...{ world, cluster, waivers: new Waivers(world), operator: new Operator(world) },
+    durability: new DurabilityChecker(world, cluster),
+  };
+  attachVolume(stage);
+  if (!runUntilQuiet(world, cluster)) return undefined;
+  const { steps, lengthMs } = drawConditions({ random, cluster, wiring: clusterWiring(cluster) });
+  new Player(stage, () => undefined).start(steps);
+  world.run(lengthMs + between(random, 1, 20_000));
+  if (steps.length > 0 && !runUntilQuiet(world, cluster)) return undefined;
+  const observer = pick(random, membersOf(world));
+  const forecast = forecastOn(observer, cluster);
+  if (forecast === undefined || forecast.nodes.length === 0) return undefined;
+  const { node: victim, isReady } = pick(random, forecast.nodes);
+  const before = servicesOf(world, cluster);
+  world.log('world', `${observer.name} forecasts ${JSON.stringify(forecast)}`);
+  // A BMC that is the only fence device must keep its power.
+  kill(world, victim, cluster.fencing !== 'bmc' && random.chance(1, 2));
+  const findMissing = (): readonly string[] => {
+    const after = servicesOf(world, cluster);
+    return before.filter((service) => !after.includes(service));
+  };
+  // The services must also stay: a survivor may reset itself later.
+  runUntilStable(world, () => (findMissing().length === 0 ? 'recovered' : undefined));
+  return { world, cluster, victim, forecast, isReady, missing: findMissing() };
+}
+
+function membersOf({ hosts }: World): readonly Host[] {
+  return hosts.filter(({ daemon }) => daemon?.isCurrent() === true);
+}
+
+function forecastOn(host: Host, { tokenMs }: ClusterDesign): FailoverForecast | undefined {
+  const { daemon } = host;
+  const facts = daemon && readNodeLossFacts(daemon.node);
+  if (daemon === undefined || facts === undefined) return undefined;
+  const cib = cibSnapshot(daemon.node.controller);
+  const now = epochMs(host.wallMs());
+  return forecastFailover({ cib, now, facts, warnings: [], disks: [], detectMs: 2.2 * tokenMs });
+}
+
+/** The node stays dead even if its fence device powers it on, so that its return cannot hide a failed recovery. */
+function kill(world: World, victim: string, isUnplugged: boolean): void {
+  const host = world.hosts.find(({ name }) => name === victim);
+  world.log('world', `${victim} ${isUnplugged ? 'is unplugged' : 'breaks down'}`);
+  world.on('powered-on', ({ node }) => {
+    if (node === victim) world.queue.after(0, () => host?.powerOff('panic'));
+  });
+  if (isUnplugged) world.hardware.fail(victim);
+  else host?.powerOff('panic');
+}
+
+/** Returns what is really running, regardless of what the cluster believes. */
+function servicesOf({ hosts }: World, { resources }: ClusterDesign): readonly string[] {
+  return resources.flatMap(primitivesOf).flatMap((id) => {
+    const healthy = hosts
+      .flatMap(({ services }) => services.get(id) ?? [])
+      .filter((each) => each.isHealthy);
+    return [
+      ...(healthy.length > 0 ? [id] : []),
+      ...(healthy.some(({ isPromoted }) => isPromoted) ? [`${id} (promoted)`] : []),
+    ];
+  });
+}
+
+function runUntilQuiet(world: World, cluster: ClusterDesign): boolean {
+  return runUntilStable(world, () => {
+    const nodes = membersOf(world).flatMap(({ daemon }) => daemon?.node ?? []);
+    const views = new Set(
+      nodes.map(({ controller: { view } }) => view.kind === 'agreed' && view.id),
+    );
+    // The nodes of a split cluster know nothing about the services on the other side.
+    const isIdle = views.size === 1 && nodes.every((node) => readNodeActivity(node) === 'idle');
+    return isIdle ? [...views, ...servicesOf(world, cluster)].join() : undefined;
+  });
+}
+
+/** Runs until `read` has returned the same defined value for `QUIET_MS`. Returns false if that does not happen. */
+function runUntilStable(world: World, read: () => string | undefined): boolean {
+  let last = { value: read(), sinceMs: world.now() };
+  for (const end = world.now() + WAIT_MS_MAX; world.now() < end;) {
+    if (!world.run(STEP_MS)) return false;
+    const value = read();
+    if (value !== last.value) last = { value, sinceMs: world.now() };
+    if (value !== undefined && world.now() - last.sinceMs >= QUIET_MS) return true;
+  }
+  return false;
+}

@@ -58,14 +58,23 @@ export function forecastFailover(
 function forecastNode(situation: Situation, member: MemberLossFacts): NodeForecast {
   const { input, cluster, config, services } = situation;
   const { name: node } = member;
-  const notReady = (obstacles: readonly Obstacle[]): NodeForecast => {
-    const lost = namesOf([...services.values()]);
+  const notReady = (
+    obstacles: readonly Obstacle[],
+    affected = [...services.values()],
+  ): NodeForecast => {
+    const lost = namesOf(affected);
     return { readiness: { node, isReady: false, moves: [], lost, estimate: null }, obstacles };
   };
   const absences = absenceObstacles(cluster);
   if (input.facts.members.length === 1) return notReady(absences);
   if (!member.keepsQuorum && cluster.options.quorumPolicy !== 'ignore')
     return notReady([quorumObstacle(situation, node), ...absences]);
+  const stranded = [...services.values()].filter(({ nodes }) =>
+    nodes.every((each) => each === node),
+  );
+  // Once the node is fenced, its resources are managed again, but they wait for the next recheck of the cluster.
+  if (stranded.length > 0 && cluster.nodeByName.get(node.toLowerCase())?.isMaintenance === true)
+    return notReady([maintenanceObstacle(node)], stranded);
   const fencing = forecastFencing({ cluster, config, facts: input.facts, target: member });
   const recovery = forecastRecovery(situation, member);
   const obstacles = [
@@ -74,11 +83,7 @@ function forecastNode(situation: Situation, member: MemberLossFacts): NodeForeca
     ...recovery.obstacles,
   ];
   const { moves, lost, startMs } = recovery;
-  if (!fencing.ok) {
-    const stranded = [...services.values()].filter(({ nodes }) => nodes.every((n) => n === node));
-    const all = [...new Set([...namesOf(stranded), ...lost])];
-    return { readiness: { node, isReady: false, moves: [], lost: all, estimate: null }, obstacles };
-  }
+  if (!fencing.ok) return notReady(obstacles, stranded);
   const isReady = obstacles.length === 0;
   const estimate = isReady && moves.length > 0 ? estimateOf(input, fencing.value, startMs) : null;
   return { readiness: { node, isReady, moves, lost, estimate }, obstacles };
@@ -178,6 +183,11 @@ function absenceObstacles({ nodes }: Cluster): readonly Obstacle[] {
             fix: `crm cluster start (on ${name})`,
           },
     );
+}
+
+function maintenanceObstacle(node: NodeName): Obstacle {
+  const text = `${node} is in maintenance mode`;
+  return { code: 'maintenance', subject: node, text, fix: `crm node ready ${node}` };
 }
 
 function quorumObstacle({ input: { facts } }: Situation, node: NodeName): Obstacle {

@@ -178,6 +178,11 @@ function makeHoldfast(directory) {
   put(join(directory, 'etc/logrotate.d/holdfast'), template('holdfast.logrotate'));
   put(join(directory, 'etc/needrestart/conf.d/holdfast.conf'), template('needrestart.conf'));
   putReference(directory);
+  for (const file of ['alerts.yml', 'grafana.json'])
+    put(
+      join(directory, 'usr/share/holdfast/monitoring', file),
+      read(`packaging/monitoring/${file}`),
+    );
   const doc = join(directory, 'usr/share/doc/holdfast');
   const licenses = readFileSync(join(bundle, 'licenses.txt'), 'utf8');
   put(join(doc, 'copyright'), `${template('holdfast.copyright')}\n${licenses}`);

@@ -27,3 +27,4 @@ export {
 export { compareGenerations, parseGenerations } from './generations.ts';
 export { scoreDrbdPromotion } from './promotion.ts';
 export { type DrbdStatus, isDrbdConnected } from './status.ts';
+export { readDrbdVolumeFacts } from './volume-facts.ts';

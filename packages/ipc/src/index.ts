@@ -30,6 +30,7 @@ export type {
   RefusalRecord,
   ResourceWarningRecord,
 } from './methods/member-reports.ts';
+export type { DrbdVolumeFacts, NodeDevices, NodeServing } from './methods/node-facts.ts';
 export type {
   FailoverReadiness,
   NodeReadiness,

@@ -20,6 +20,8 @@ export const READING_METHODS: ReadonlySet<MethodName> = new Set<MethodName>([
   'decision.list',
   'decision.query',
   'explain',
+  'node.devices',
+  'node.serving',
   'quorum.device',
   'resource.log',
   'cluster.watch',

@@ -7,6 +7,7 @@ import { CIB_METHODS } from './methods/cib.ts';
 import { CLUSTER_METHODS } from './methods/cluster.ts';
 import { DECISION_METHODS } from './methods/decisions.ts';
 import { FENCING_METHODS } from './methods/fencing.ts';
+import { NODE_FACT_METHODS } from './methods/node-facts.ts';
 import { READINESS_METHODS } from './methods/readiness.ts';
 import { RESOURCE_METHODS } from './methods/resources.ts';
 import { WEB_METHODS } from './methods/web.ts';
@@ -18,6 +19,7 @@ export const RPC_METHOD_SCHEMAS = {
   ...RESOURCE_METHODS,
   ...FENCING_METHODS,
   ...CLUSTER_METHODS,
+  ...NODE_FACT_METHODS,
   ...READINESS_METHODS,
   ...DECISION_METHODS,
   ...WEB_METHODS,

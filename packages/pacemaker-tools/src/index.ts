@@ -18,3 +18,4 @@ export { crmMonXmlDocument } from './monitor/xml.ts';
 export { isLongToolCall, isTool, runTool } from './run-tool.ts';
 export { awaitIdleCluster } from './resource/idle.ts';
 export { awaitCleanupProbes } from './resource/probes.ts';
+export { crmMonShownAttributes } from './monitor/attributes.ts';

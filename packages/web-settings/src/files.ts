@@ -12,6 +12,7 @@ export type WebPaths = {
   readonly settings: string;
   readonly certificate: string;
   readonly key: string;
+  readonly metricsToken: string;
 };
 
 /** The files are outside `/etc/holdfast`, which holds the cluster key and may be closed to other users. */
@@ -22,6 +23,7 @@ export function webPaths(root: string): WebPaths {
     settings: join(directory, 'settings.json'),
     certificate: join(directory, 'certificate.pem'),
     key: join(directory, 'key.pem'),
+    metricsToken: join(directory, 'metrics-token'),
   };
 }
 

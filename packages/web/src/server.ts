@@ -4,8 +4,9 @@ import type { OpenListener, WebContext } from './context.ts';
 import { connectToDaemon } from './daemon/connection.ts';
 import { openDashboard } from './dashboard/listener.ts';
 import type { Listener } from './http/listen.ts';
+import { openMetrics } from './metrics/listener.ts';
 
-const LISTENERS: readonly OpenListener[] = [openDashboard];
+const LISTENERS: readonly OpenListener[] = [openDashboard, openMetrics];
 
 export type WebServer = {
   /** Rereads the certificate and its key. If they are invalid, the previous ones remain in use. */

@@ -273,6 +273,8 @@ function answersOf(daemon: FakeDaemon): Answers {
       daemon.failover === undefined
         ? fail({ code: 'unknown-method', message: 'there is no method cluster.readiness' })
         : ok(daemon.failover),
+    'node.devices': () => ok({ watchdog: null, sbd: [], drbd: [] }),
+    'node.serving': () => ok({ isViewValid: true, leaving: [] }),
     'fence.race': () => ok(daemon.race),
     'fence.history': () => ok({ entries: daemon.fences }),
     'cluster.status': () =>

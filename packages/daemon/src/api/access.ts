@@ -119,6 +119,8 @@ const NEEDS: Readonly<Partial<Record<MethodName, Need>>> = {
   'log.read': { right: 'read' },
   'fence.history': { right: 'read', section: 'status' },
   'fence.status': { right: 'read', section: 'configuration' },
+  'node.devices': { right: 'read', section: 'status' },
+  'node.serving': { right: 'read', section: 'status' },
   'quorum.device': { right: 'read', section: 'status' },
   'fence.race': { right: 'read', section: 'configuration' },
   'alert.test': { right: 'write', section: 'configuration' },

@@ -40,6 +40,7 @@ import {
 import { apiAttributes, attributeRequestOf } from './attributes.ts';
 import { apiCibHistory, apiCibVersion, seeLostConfigurations } from './versions.ts';
 import { apiAlertTest, apiResourceLog, visibleClusterStatus } from './diagnostics.ts';
+import { apiNodeDevices, apiNodeServing } from './node-facts.ts';
 import { apiReadiness } from './readiness.ts';
 import { apiDecision } from './decisions.ts';
 import { verifyChange } from './check-changes.ts';
@@ -129,6 +130,8 @@ const ANSWERS: Answers = {
     const edited = parseApiChange({ before, after });
     return edited.ok ? changeApiConfiguration(parts, edited.value, about) : edited;
   },
+  'node.devices': async ({ world }) => ok(await apiNodeDevices(world)),
+  'node.serving': ({ world }) => ok(apiNodeServing(world)),
   'node.attribute': setApiNodeAttribute,
   'attribute.update': async ({ world, ...viewer }, params) => {
     const update = await attributeRequestOf(world.parts.node, params, viewer);

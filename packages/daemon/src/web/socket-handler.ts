@@ -32,6 +32,8 @@ const METRICS_METHODS: ReadonlySet<MethodName> = new Set<MethodName>([
   'decision.list',
   'fence.history',
   'fence.status',
+  'node.devices',
+  'node.serving',
   'quorum.device',
 ]);
 

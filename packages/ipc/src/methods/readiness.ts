@@ -21,7 +21,7 @@ const readinessCause = record({
   code: text,
   /** The ID of the node, resource, constraint, device or option that the cause is about. */
   subject: text,
-  /** The cause as a clause, such as `hatwo is in standby`. */
+  /** The cause as a clause, such as `hatwo is on standby`. */
   text,
   /** A command or a short instruction, or null if none is known. */
   fix: orNull(text),

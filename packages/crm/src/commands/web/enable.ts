@@ -1,4 +1,5 @@
 /** `crm web enable` and `crm web disable`. */
+import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { chmod, mkdir } from 'node:fs/promises';
 import { isIP, isIPv4 } from 'node:net';
@@ -8,6 +9,7 @@ import { fail, ok, type Result } from '@holdfast/base';
 import { makeCertificate } from '@holdfast/certificates';
 import {
   DEFAULT_WEB_SETTINGS,
+  isLoopbackAddress,
   METRICS_PORT,
   parseWebSettings,
   readWebCertificate,
@@ -57,6 +59,7 @@ export async function enableWeb(shell: CrmShell, input: EnableInput): Promise<Sh
     await generateCertificate(shell, settings, account.value);
   const tls = await readWebCertificate(root, settings);
   if (!tls.ok) return reportShellError(shell, tls.fault);
+  await ensureMetricsToken(shell, settings, account.value);
   await applySettings(shell, settings);
   const started = await startWebProcess(root, settings, account.value);
   if (!started.ok) return reportShellError(shell, started.fault);
@@ -103,7 +106,8 @@ function changeMetrics(
   { metricsAddress, metricsPort, withoutMetrics }: EnableInput,
 ): Result<WebSettings['metrics'], string> {
   if ((metricsAddress ?? metricsPort) === undefined) return ok(withoutMetrics ? null : previous);
-  if (withoutMetrics) return fail('--without-metrics cannot be combined with a metrics address or port');
+  if (withoutMetrics)
+    return fail('--without-metrics cannot be combined with a metrics address or port');
   return ok({
     address: metricsAddress ?? previous?.address ?? '127.0.0.1',
     port: metricsPort ?? previous?.port ?? METRICS_PORT,
@@ -131,11 +135,29 @@ async function generateCertificate(
     ipv4Address: addresses.find((each) => isIPv4(each)) ?? '127.0.0.1',
   };
   const { cert, key } = makeCertificate(subject, shell.io.now());
-  const keyRights =
-    account === undefined ? { mode: 0o600 } : { mode: 0o640, owner: { uid: 0, gid: account.gid } };
   await createDirectory(root);
-  await writeHostFile(webPaths(root).key, key, keyRights);
+  await writeHostFile(webPaths(root).key, key, secretRights(account));
   await writeHostFile(webPaths(root).certificate, cert, { mode: 0o644 });
+}
+
+function secretRights(account: WebAccount | undefined): Parameters<typeof writeHostFile>[2] {
+  return account === undefined
+    ? { mode: 0o600 }
+    : { mode: 0o640, owner: { uid: 0, gid: account.gid } };
+}
+
+/** Creates the bearer token that `/metrics` requires if other hosts can reach it. */
+async function ensureMetricsToken(
+  shell: CrmShell,
+  { metrics }: WebSettings,
+  account: WebAccount | undefined,
+): Promise<void> {
+  const { root } = shell.options;
+  const path = webPaths(root).metricsToken;
+  if (metrics === null || isLoopbackAddress(metrics.address) || existsSync(path)) return;
+  await createDirectory(root);
+  await writeHostFile(path, `${randomBytes(32).toString('base64url')}\n`, secretRights(account));
+  printShellInfo(shell, `the bearer token for /metrics is in ${path}`);
 }
 
 /** Writes the settings and notifies the daemon. A daemon that is not running reads them when it starts. */

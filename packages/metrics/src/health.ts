@@ -1,0 +1,76 @@
+/** The verdicts of the health checks for load balancers. */
+import { type CrmStatus, missingStatusResources } from '@holdfast/crm-status';
+import type { NodeServing } from '@holdfast/ipc';
+import { type ClusterResource, everyResourcePart, primitivesOf } from '@holdfast/status';
+
+export type HealthVerdict = { readonly status: 200 | 404 | 503; readonly word: string };
+
+type Local = Pick<CrmStatus, 'cluster' | 'found'> & { readonly serving: NodeServing };
+
+/** Returns the word of the first problem that applies, or else `word`. */
+function verdictOf(word: string, problems: Readonly<Record<string, boolean>>): HealthVerdict {
+  const problem = Object.keys(problems).find((name) => problems[name]);
+  return problem === undefined ? { status: 200, word } : { status: 503, word: problem };
+}
+
+/** Without quorum, or after a freeze, another partition may have taken over. */
+function membershipProblems({ cluster, found, serving }: Local): Readonly<Record<string, boolean>> {
+  const node = found.nodeByName.get(cluster.node.toLowerCase());
+  return {
+    offline: !serving.isViewValid || node?.isOnline !== true,
+    'no-quorum': !cluster.quorum.quorate && found.options.quorumPolicy !== 'ignore',
+    unclean: node?.isUnclean === true,
+  };
+}
+
+export function nodeHealth(local: Local): HealthVerdict {
+  const node = local.found.nodeByName.get(local.cluster.node.toLowerCase());
+  return verdictOf('online', { ...membershipProblems(local), standby: node?.isStandby === true });
+}
+
+export function clusterHealth(local: Local): HealthVerdict {
+  const { found } = local;
+  const primitives = found.resources.flatMap(primitivesOf);
+  return verdictOf('healthy', {
+    ...membershipProblems(local),
+    unclean: found.nodes.some(({ isUnclean }) => isUnclean),
+    blocked: primitives.some(({ isBlocked }) => isBlocked),
+    failed: primitives.some(({ isFailed }) => isFailed),
+    stopped: missingStatusResources(found).some(({ isRemoved }) => !isRemoved),
+  });
+}
+
+/** A group or clone passes only if each of its primitives has an instance on this node that does. */
+export function resourceHealth(
+  local: Local,
+  id: string,
+  role: 'promoted' | 'unpromoted' | undefined,
+): HealthVerdict {
+  const { found, cluster, serving } = local;
+  const parts = everyResourcePart(found.resources)
+    .filter((each) => !each.isRemoved && (each.id === id || each.xmlId === id))
+    .flatMap(primitivesOf);
+  if (parts.length === 0) return { status: 404, word: 'unknown' };
+  const here = parts.filter(({ active }) => active.some(({ name }) => name === cluster.node));
+  const running = new Set(here.map(({ xmlId }) => xmlId));
+  const isLeaving = ({ id: own, xmlId, historyName }: ClusterResource): boolean =>
+    serving.leaving.some((name) => name === own || name === xmlId || name === historyName);
+  const isPromoted = here.some((each) => each.role === 'Promoted');
+  const actual = isPromoted ? 'promoted' : 'unpromoted';
+  return verdictOf(role ?? 'running', {
+    ...membershipProblems(local),
+    stopped: parts.some(({ xmlId }) => !running.has(xmlId)),
+    stopping: here.some(isLeaving),
+    failed: here.some(({ isFailed }) => isFailed),
+    pending: here.some(({ pending }) => pending !== undefined && CHANGES.has(pending.task)),
+    [actual]: role !== undefined && role !== actual,
+  });
+}
+
+const CHANGES: ReadonlySet<string> = new Set([
+  'start',
+  'stop',
+  'promote',
+  'demote',
+  'migrate_from',
+]);

@@ -1,0 +1,3 @@
+export { clusterHealth, type HealthVerdict, nodeHealth, resourceHealth } from './health.ts';
+export { formatMetrics, type MetricsInput } from './metrics.ts';
+export { newMetricTotals } from './totals.ts';

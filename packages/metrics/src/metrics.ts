@@ -1,0 +1,63 @@
+/** Assembles the response to a scrape. */
+import type { CrmStatus } from '@holdfast/crm-status';
+import type { FailoverReadiness, NodeDevices, QuorumDeviceRecord } from '@holdfast/ipc';
+import { corosyncMetrics } from './corosync.ts';
+import { drbdMetrics, sbdMetrics } from './devices.ts';
+import { formatExposition, gauge, type Metric } from './exposition.ts';
+import { fencingMetrics, networkMetrics, readinessMetrics, resourceMetrics } from './holdfast.ts';
+import { pacemakerMetrics } from './pacemaker.ts';
+import { type MetricTotals, totalMetrics } from './totals.ts';
+
+type Status = Omit<CrmStatus, 'problems' | 'failover'> & {
+  readonly arbitrator: QuorumDeviceRecord | null;
+};
+
+/** A part is undefined if the daemon did not provide it. */
+export type MetricsInput = {
+  readonly status: Status | undefined;
+  readonly failover: FailoverReadiness | undefined;
+  readonly devices: NodeDevices | undefined;
+  readonly tookMs: number;
+};
+
+export function formatMetrics(input: MetricsInput, totals: MetricTotals): string {
+  const { status, failover, devices, tookMs } = input;
+  const drbd = devices?.drbd ?? undefined;
+  const collectors = Object.entries({ pacemaker: status, corosync: status, sbd: devices, drbd });
+  return formatExposition([
+    gauge('holdfast_up', 'Whether the daemon responds.', status !== undefined),
+    ...(status === undefined ? [] : statusMetrics(status, totals)),
+    ...(failover === undefined ? [] : readinessMetrics(failover)),
+    ...(devices === undefined ? [] : sbdMetrics(devices)),
+    ...drbdMetrics(drbd ?? []),
+    gauge(
+      'ha_cluster_scrape_success',
+      'Whether a collector has succeeded.',
+      collectors.map(([collector, part]) => [{ collector }, part !== undefined]),
+    ),
+    gauge(
+      'ha_cluster_scrape_duration_seconds',
+      'The time that the daemon needed to provide the data.',
+      collectors.map(([collector]) => [{ collector }, tookMs / 1000]),
+    ),
+  ]);
+}
+
+function statusMetrics(status: Status, totals: MetricTotals): readonly Metric[] {
+  const { cluster, found, arbitrator } = status;
+  const build = { version: cluster.version, cluster: cluster.cluster, node: cluster.node };
+  return [
+    gauge('holdfast_build_info', 'The version and identity of the daemon.', [[build, 1]]),
+    gauge(
+      'holdfast_arbiter_connected',
+      'Whether the arbitrator is connected.',
+      arbitrator?.isConnected ?? [],
+    ),
+    ...pacemakerMetrics(found),
+    ...corosyncMetrics(status),
+    ...fencingMetrics(status),
+    ...networkMetrics(cluster),
+    ...resourceMetrics(status),
+    ...totalMetrics(totals, status),
+  ];
+}

@@ -1,0 +1,77 @@
+import { parseXml } from '@holdfast/cib';
+import { readClusterFromXml } from '@holdfast/crm-status';
+import type { ClusterStatus } from '@holdfast/ipc';
+import t from 'tap';
+import { formatExposition, gauge } from '#src/exposition.js';
+import { clusterHealth, nodeHealth, resourceHealth } from '#src/health.js';
+
+type Local = Parameters<typeof nodeHealth>[0];
+type Given = { readonly node?: string; readonly quorate?: boolean; readonly rc?: number } & Partial<
+  Local['serving']
+>;
+
+function nodeState(id: number, name: string, task: string, rc: number): string {
+  const op = (
+    call: number,
+    operation: string,
+    interval: number,
+    code: number,
+    target: number,
+  ): string =>
+    `<lrm_rsc_op id="db_${operation}_${interval}" operation="${operation}" call-id="${call}" rc-code="${code}" op-status="0" interval="${interval}" transition-key="1:1:${target}:x"/>`;
+  return `<node_state id="${id}" uname="${name}" in_ccm="true" crmd="online" join="member" expected="member">
+    <lrm><lrm_resources><lrm_resource id="db" class="ocf" provider="t" type="db">
+    ${op(1, task, 0, 0, 0)}${op(2, 'monitor', 1000, rc, task === 'promote' ? 8 : 0)}
+    </lrm_resource></lrm_resources></lrm></node_state>`;
+}
+
+function local({
+  node = 'haone',
+  quorate = true,
+  rc = 8,
+  isViewValid = true,
+  leaving = [],
+}: Given): Local {
+  const cib = parseXml(`<cib have-quorum="1" dc-uuid="1"><configuration>
+    <crm_config><cluster_property_set id="o"><nvpair id="f" name="stonith-enabled" value="false"/></cluster_property_set></crm_config>
+    <nodes><node id="1" uname="haone"/><node id="2" uname="hatwo"/></nodes>
+    <resources><master id="dbs"><primitive id="db" class="ocf" provider="t" type="db"/></master></resources>
+    </configuration><status>${nodeState(1, 'haone', 'promote', rc)}${nodeState(2, 'hatwo', 'start', 0)}</status></cib>`);
+  if (!cib.ok) throw new Error(cib.fault.what);
+  const cluster = { node, quorum: { quorate } } as ClusterStatus;
+  return { cluster, found: readClusterFromXml(cib.value, 0), serving: { isViewValid, leaving } };
+}
+
+void t.test('only a healthy promoted instance on a quorate member passes', (t) => {
+  const rows: readonly (readonly [Given, number, string])[] = [
+    [{}, 200, 'promoted'],
+    [{ node: 'hatwo' }, 503, 'unpromoted'],
+    [{ leaving: ['db'] }, 503, 'stopping'],
+    [{ quorate: false }, 503, 'no-quorum'],
+    [{ isViewValid: false }, 503, 'offline'],
+    [{ rc: 9 }, 503, 'failed'],
+  ];
+  for (const id of ['db', 'dbs'])
+    for (const [given, status, word] of rows)
+      t.same(resourceHealth(local(given), id, 'promoted'), { status, word }, `${id} ${word}`);
+  t.equal(resourceHealth(local({ node: 'hatwo' }), 'db', 'unpromoted').status, 200);
+  t.equal(resourceHealth(local({}), 'other', undefined).status, 404);
+  t.same(
+    [nodeHealth(local({ rc: 9 })).word, clusterHealth(local({ rc: 9 })).word],
+    ['online', 'failed'],
+  );
+  t.end();
+});
+
+void t.test('labels are escaped, and no series appears twice', (t) => {
+  const labels = { value: 'a"\\\nb' };
+  const text = formatExposition([
+    gauge('x', 'Help.', [
+      [labels, 0],
+      [labels, 1],
+      [{}, -Infinity],
+    ]),
+  ]);
+  t.equal(text, '# HELP x Help.\n# TYPE x gauge\nx{value="a\\"\\\\\\nb"} 1\nx -Inf\n');
+  t.end();
+});

@@ -1,0 +1,79 @@
+/**
+ * Reads the data for metrics and health checks on demand. A response is never based on data from before its request,
+ * because a demoted node must stop passing its check before the other node is promoted.
+ */
+import { monotonicNow, type Result } from '@holdfast/base';
+import { type Client, type NodeServing, sessionClient } from '@holdfast/ipc';
+import type { MetricsInput } from '@holdfast/metrics';
+import { type ClusterSnapshot, readSnapshot } from '../daemon/snapshot.ts';
+
+export type LocalView = ClusterSnapshot & { readonly serving: NodeServing };
+
+export type MetricsSource = {
+  /** Resolves with undefined if the daemon does not respond in time. */
+  readonly view: () => Promise<LocalView | undefined>;
+  readonly scrape: () => Promise<MetricsInput>;
+};
+
+const VIEW_MS_MAX = 2000;
+const DEVICES_MS_MAX = 5000;
+/** The minimum time between two reads, which limits the load that any number of clients puts on the daemon. */
+const PAUSE_MS = { view: 50, scrape: 250 };
+
+export function metricsSource(daemon: Client): MetricsSource {
+  const client = sessionClient(daemon, {});
+  let previous: ClusterSnapshot | undefined;
+  const readView = async (): Promise<LocalView | undefined> => {
+    // This comes first: an operation that ends between the two requests is then seen in the CIB.
+    const serving = valueOf(await client.call('node.serving', {}));
+    const watch = valueOf(await daemon.call('cluster.watch', { revision: '', waitMs: 0 }));
+    if (serving === undefined || watch === undefined) return undefined;
+    previous = valueOf(await readSnapshot(client, watch.revision, previous));
+    return previous && { ...previous, serving };
+  };
+  const sharedView = batched(readView, PAUSE_MS.view);
+  const view = (): Promise<LocalView | undefined> => within(sharedView(), VIEW_MS_MAX);
+  const scrape = batched(async (): Promise<MetricsInput> => {
+    const startedAt = monotonicNow();
+    const [status, failover, devices] = await Promise.all([
+      view(),
+      within(client.call('cluster.readiness', {}).then(valueOf), VIEW_MS_MAX),
+      within(client.call('node.devices', {}).then(valueOf), DEVICES_MS_MAX),
+    ]);
+    return { status, failover, devices, tookMs: monotonicNow() - startedAt };
+  }, PAUSE_MS.scrape);
+  return { view, scrape };
+}
+
+function valueOf<Value>(result: Result<Value, unknown>): Value | undefined {
+  return result.ok ? result.value : undefined;
+}
+
+/** Returns a function whose callers share the next run of `read`. Runs never overlap. */
+function batched<Value>(read: () => Promise<Value>, pauseMs: number): () => Promise<Value> {
+  let idle: Promise<unknown> = Promise.resolve();
+  let next: Promise<Value> | undefined;
+  const pause = (): Promise<unknown> =>
+    new Promise((resolve) => setTimeout(resolve, pauseMs).unref());
+  return () => {
+    if (next !== undefined) return next;
+    next = idle.then(() => {
+      next = undefined;
+      return read();
+    });
+    idle = next.then(pause, pause);
+    return next;
+  };
+}
+
+async function within<Value>(work: Promise<Value>, limitMs: number): Promise<Value | undefined> {
+  let timer: NodeJS.Timeout | undefined;
+  const timeout = new Promise<undefined>((resolve) => {
+    timer = setTimeout(resolve, limitMs, undefined);
+  });
+  try {
+    return await Promise.race([work, timeout]);
+  } finally {
+    clearTimeout(timer);
+  }
+}

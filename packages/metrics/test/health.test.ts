@@ -11,17 +11,11 @@ type Given = { readonly node?: string; readonly quorate?: boolean; readonly rc?:
 >;
 
 function nodeState(id: number, name: string, task: string, rc: number): string {
-  const op = (
-    call: number,
-    operation: string,
-    interval: number,
-    code: number,
-    target: number,
-  ): string =>
-    `<lrm_rsc_op id="db_${operation}_${interval}" operation="${operation}" call-id="${call}" rc-code="${code}" op-status="0" interval="${interval}" transition-key="1:1:${target}:x"/>`;
+  const op = (call: number, operation: string, code: number, target: number): string =>
+    `<lrm_rsc_op id="db_${operation}_${call}" operation="${operation}" call-id="${call}" rc-code="${code}" op-status="0" interval="${call === 1 ? 0 : 1000}" transition-key="1:1:${target}:x"/>`;
   return `<node_state id="${id}" uname="${name}" in_ccm="true" crmd="online" join="member" expected="member">
     <lrm><lrm_resources><lrm_resource id="db" class="ocf" provider="t" type="db">
-    ${op(1, task, 0, 0, 0)}${op(2, 'monitor', 1000, rc, task === 'promote' ? 8 : 0)}
+    ${op(1, task, 0, 0)}${op(2, 'monitor', rc, task === 'promote' ? 8 : 0)}
     </lrm_resource></lrm_resources></lrm></node_state>`;
 }
 

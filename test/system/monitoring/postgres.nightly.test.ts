@@ -59,7 +59,7 @@ function startOutside(
 ): () => Promise<unknown> {
   const [program = '', ...args] = [...enterOutside, 'sh', '-c', `cd ${directory}\n${command}`];
   const child = spawn(program, args, { stdio: 'ignore' });
-  return () => stopProcess(child);
+  return () => stopProcess(child, 'SIGTERM');
 }
 
 async function untilOutput(

@@ -3,14 +3,7 @@
  * single queue, so the state machine is never reentered. The ring runs in its own thread.
  */
 import { randomInt } from 'node:crypto';
-import {
-  earliestInstant,
-  type Instant,
-  instant,
-  monotonicNow,
-  note,
-  wallClockNow,
-} from '@holdfast/base';
+import { earliestInstant, type Instant, instant, monotonicNow, wallClockNow } from '@holdfast/base';
 import {
   type OperatorAnswer,
   type ReplicatedCibDiskEffect,
@@ -41,7 +34,7 @@ import { NodeDiagnostics } from '../members/diagnostics.ts';
 import { persistNodeRecord } from '../storage/persist-records.ts';
 import { QdeviceConnection } from '../qdevice/connection.ts';
 import { type NodeReadinessWatch, openReadinessWatch } from '../readiness/open.ts';
-import { ringTimeoutsFromConf } from '@holdfast/node-settings';
+import { performConfFileEffect } from './conf-file-effects.ts';
 import type { SchedulerWorker } from '../scheduler/worker.ts';
 import type { StateDisk } from '../storage/state-disk.ts';
 
@@ -222,7 +215,7 @@ export class NodeDriver {
         return;
       case 'reread':
       case 'take-over':
-        this.#onConfFile(effect);
+        performConfFileEffect(this, effect);
         return;
       case 'check-view':
         void this.#checkView();
@@ -285,17 +278,6 @@ export class NodeDriver {
         alerts.tell(effect.event, node.controller.store.configuration.alerts);
         return;
     }
-  }
-
-  #onConfFile({ kind, of }: NodeEffect & { kind: 'reread' | 'take-over' }): void {
-    const { confFile, log, onTakenOver } = this.parts;
-    if (kind === 'reread') {
-      this.nodeInput({ kind, of, ...confFile.reread(of) });
-      return;
-    }
-    for (const text of confFile.takeOver(of)) log.write(note('notice', 'reload', text));
-    this.nodeInput({ kind: 'token-time', tokenMs: ringTimeoutsFromConf(confFile.running).tokenMs });
-    onTakenOver();
   }
 
   /** Performs a disk effect. Each one is acknowledged before the next begins. */

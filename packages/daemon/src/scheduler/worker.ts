@@ -128,10 +128,8 @@ export function startSchedulerWorker(
     const started = startSchedulerThread(memory);
     started.on('message', (reply: ScheduleReply | StatusTextReply | ForecastReply) => {
       if ('forecast' in reply) forecasts.onReply(reply);
-      else if ('statusOf' in reply) {
-        texts.get(reply.statusOf)?.(reply.text);
-        texts.delete(reply.statusOf);
-      } else {
+      else if ('statusOf' in reply) deliverStatusText(texts, reply);
+      else {
         if (reply.seq === asked) wait.stop();
         onReply(reply);
       }
@@ -162,6 +160,14 @@ export function startSchedulerWorker(
       await worker.terminate();
     },
   };
+}
+
+function deliverStatusText(
+  waiting: Map<number, (text: string) => void>,
+  { statusOf, text }: StatusTextReply,
+): void {
+  waiting.get(statusOf)?.(text);
+  waiting.delete(statusOf);
 }
 
 function startSchedulerThread(memory: Memory): Worker {

@@ -31,7 +31,7 @@ const PING_GAP_MS = milliseconds(10);
 const AGAIN = 10;
 /**
  * A path that goes down within this time after coming up is considered to be flapping, and needs more pongs to come up
- * again.
+ * again while another link to the peer is up.
  */
 const STEADY_MS = 10_000;
 const BACKOFF_MAX = 16;
@@ -170,8 +170,10 @@ export function onPong(
     return true;
   }
   path.pongs += 1;
-  if (path.pongs >= settings.pongCount * path.backoff) goUp(state, peer, path);
-  else if (path.backoff === 1) sendPing(state, path, settings);
+  // Holding back the only link to a peer would turn a short interruption into the loss of a node.
+  const backoff = peer.isReachable ? path.backoff : 1;
+  if (path.pongs >= settings.pongCount * backoff) goUp(state, peer, path);
+  else if (backoff === 1) sendPing(state, path, settings);
   return true;
 }
 

@@ -6,6 +6,8 @@ export type {
   LinksSettings,
   LinksState,
   OutFrame,
+  PeerSilenceEvent,
 } from './state.ts';
+export { isStillSilent } from './silence.ts';
 export { linksStatus, type LinksStatus } from './status.ts';
 export { checkLinksInvariants } from './invariants.ts';

@@ -15,6 +15,7 @@ import {
 import { restartMtuSearch } from './mtu.ts';
 import { addFragment } from './reassembly.ts';
 import { datagramCapacityTo, sendFramesOnLinks } from './route.ts';
+import { checkSilence, onPeerHeard, silenceDueAt, unwatchPeer, watchPeers } from './silence.ts';
 import type {
   LinksConfig,
   LinksEffect,
@@ -64,6 +65,7 @@ export function links(config: LinksConfig, now: Instant): LinksState {
       unroutable: 0,
     },
     capacity: 0,
+    silences: 0,
     dueAt: undefined,
     out: [],
     now,
@@ -103,6 +105,10 @@ export function stepLinks(state: LinksState, input: LinksInput, now: Instant): L
       everyPath(state, (path, settings) => {
         if (state.hasStarted && state.interfaces.has(path.link)) sendPing(state, path, settings);
       });
+      break;
+    case 'watch':
+      watchPeers(state, input.peers);
+      work(state);
       break;
     case 'tick':
       work(state);
@@ -158,6 +164,10 @@ function everyPath(
 function work(state: LinksState): void {
   if (!state.hasStarted) return;
   let due = Infinity;
+  for (const peer of state.peers.values()) {
+    checkSilence(state, peer);
+    due = Math.min(due, silenceDueAt(peer));
+  }
   everyPath(state, (path, settings, peer) => {
     runPathTimers(state, peer, path, settings);
     due = Math.min(due, pathDueAt(state, path, settings));
@@ -176,6 +186,7 @@ function onDatagram(state: LinksState, datagram: Datagram): void {
   }
   state.counters.datagramsReceived += 1;
   path.received += 1;
+  onPeerHeard(state, peer);
   switch (inside.kind) {
     case 'ping':
     case 'pong':
@@ -270,7 +281,9 @@ function configure(state: LinksState, settings: LinksSettings): void {
       markPathDown(state, peer, path, 'removed');
       peer.paths.delete(path.link);
     }
-    if (!settings.peers.includes(peer.id)) state.peers.delete(peer.id);
+    if (settings.peers.includes(peer.id)) continue;
+    unwatchPeer(state, peer);
+    state.peers.delete(peer.id);
   }
   const isResized = settings.datagramBytes !== state.settings.datagramBytes;
   state.settings = settings;
@@ -295,5 +308,6 @@ function newPeer(id: NodeId): LinkPeer {
     keyAnnouncement: news,
     pieces: new Map(),
     turn: 0,
+    watch: undefined,
   };
 }

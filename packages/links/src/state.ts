@@ -68,7 +68,20 @@ export type LinksInput =
   | { readonly kind: 'configure'; readonly settings: LinksSettings }
   /** Sets the key announcement that every ping carries from now on (at most 255 bytes). */
   | { readonly kind: 'news'; readonly keyAnnouncement: Uint8Array }
+  /** Selects the peers whose silence is reported. */
+  | { readonly kind: 'watch'; readonly peers: readonly NodeId[] }
   | { readonly kind: 'tick' };
+
+/** The start or end of a watched peer's silence on all links. `silence` numbers the periods of silence. */
+export type PeerSilenceEvent =
+  | {
+      readonly kind: 'silent';
+      readonly peer: NodeId;
+      readonly silence: number;
+      /** The time since the peer's last datagram. */
+      readonly silentMs: number;
+    }
+  | { readonly kind: 'heard'; readonly peer: NodeId };
 
 export type LinkDownReason = 'silent' | 'no-interface' | 'removed' | 'restarted';
 
@@ -112,6 +125,7 @@ export type LinksEffect =
   | { readonly kind: 'capacity'; readonly datagramBytes: number }
   /** The key announcement in a peer's pings has changed. */
   | { readonly kind: 'news'; readonly peer: NodeId; readonly keyAnnouncement: Uint8Array }
+  | PeerSilenceEvent
   | Note;
 
 /** Round-trip times of one path, in milliseconds. */
@@ -177,6 +191,15 @@ export type LinkPath = {
   downs: number;
 };
 
+type PeerWatch = {
+  heardAt: Instant;
+  /** The number of pings since `heardAt`, and the time of the last one. */
+  pings: number;
+  pingedAt: Instant;
+  /** The number of the current period of silence, or undefined if the peer is not silent. */
+  silence: number | undefined;
+};
+
 export type LinkPeer = {
   readonly id: NodeId;
   readonly paths: Map<number, LinkPath>;
@@ -185,6 +208,8 @@ export type LinkPeer = {
   readonly pieces: FragmentReassembly;
   /** The round-robin position in `rr` mode. */
   turn: number;
+  /** Undefined if the peer's silence is not reported. */
+  watch: PeerWatch | undefined;
 };
 
 export type LinkCounters = Record<
@@ -225,6 +250,8 @@ export type LinksState = {
   readonly counters: LinkCounters;
   /** The most recently reported capacity. */
   capacity: number;
+  /** The number of periods of silence that have been reported. */
+  silences: number;
   /** When the next tick is due. */
   dueAt: Instant | undefined;
   out: LinksEffect[];

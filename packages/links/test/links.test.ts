@@ -62,26 +62,32 @@ void t.test('a one-way cut takes the link down in both directions', (t) => {
   t.end();
 });
 
-void t.test('a flapping link takes longer to come back up each time', (t) => {
-  const net = new Net();
-  const downFor = (): number => {
-    net.passes = () => false;
-    net.run(600);
-    net.passes = () => true;
-    const from = net.now;
-    const before = net.node(1).story.length;
-    const withinLimit = loopLimit('the link comes up again', 10_000);
-    while (withinLimit() && net.node(1).story.length === before) net.run(10);
-    return net.now - from;
-  };
-  net.run(20_000);
-  const waits = [downFor(), downFor(), downFor(), downFor()];
-  t.ok((waits[0] ?? 0) < 300, 'the first time, the link comes back immediately');
-  t.ok((waits[3] ?? 0) > 2 * (waits[1] ?? Infinity), `the delay grows: ${waits.join(', ')} ms`);
-  net.run(20_000);
-  t.ok(downFor() < 300, 'the penalty is reset after a stable period');
-  t.end();
-});
+void t.test(
+  'a flapping link takes longer to come back up each time, unless it is the only one',
+  (t) => {
+    let net = new Net({ links: 2 });
+    const downFor = (): number => {
+      net.passes = (_from, _to, link) => link !== 0;
+      net.run(600);
+      net.passes = () => true;
+      const from = net.now;
+      const before = net.node(1).story.length;
+      const withinLimit = loopLimit('the link comes up again', 10_000);
+      while (withinLimit() && net.node(1).story.length === before) net.run(10);
+      return net.now - from;
+    };
+    net.run(20_000);
+    const waits = [downFor(), downFor(), downFor(), downFor()];
+    t.ok((waits[0] ?? 0) < 300, 'the first time, the link comes back immediately');
+    t.ok((waits[3] ?? 0) > 2 * (waits[1] ?? Infinity), `the delay grows: ${waits.join(', ')} ms`);
+    net.run(20_000);
+    t.ok(downFor() < 300, 'the penalty is reset after a stable period');
+    net = new Net();
+    net.run(1000);
+    t.ok(Math.max(downFor(), downFor(), downFor()) < 300, 'the only link comes back immediately');
+    t.end();
+  },
+);
 
 void t.test('passive mode uses the highest-priority link, fails over, and fails back', (t) => {
   const net = new Net({ links: 2, config: { links: [linkSettings(0, 1), linkSettings(1, 9)] } });

@@ -168,6 +168,10 @@ export class Net {
   #carryOut(id: NodeId, node: SimNode, effect: LinksEffect): void {
     const { story } = node;
     switch (effect.kind) {
+      case 'silent':
+      case 'heard':
+        story.push(`${effect.peer} ${effect.kind}`);
+        return;
       case 'transmit':
         node.counter += 1;
         for (const route of effect.routes)

@@ -1,0 +1,49 @@
+/** Tests the fast detection of a peer that has stopped sending. */
+import t from 'tap';
+import { nodeId } from '@holdfast/base';
+import { isStillSilent } from '@holdfast/links';
+import { Net } from './support/net.js';
+
+const [ONE, TWO] = [nodeId(1), nodeId(2)];
+
+function watching(): { readonly net: Net; readonly events: () => string[] } {
+  const net = new Net({ links: 2 });
+  net.input(ONE, { kind: 'watch', peers: [TWO] });
+  net.run(5000);
+  return { net, events: () => net.node(1).story.filter((line) => /^2 (silent|heard)/.test(line)) };
+}
+
+void t.test('a watched peer is silent within 350 ms, until its next datagram', (t) => {
+  const { net, events } = watching();
+  net.passes = (_from, _to, link) => link === 1;
+  net.run(5000);
+  t.same(events(), [], 'one link is enough');
+  net.passes = () => false;
+  net.run(351);
+  t.same(events(), ['2 silent']);
+  t.ok(isStillSilent(net.node(1).state, TWO, 1));
+  net.passes = () => true;
+  net.run(260);
+  t.same(events(), ['2 silent', '2 heard']);
+  net.passes = () => false;
+  net.run(351);
+  t.notOk(isStillSilent(net.node(1).state, TWO, 1), 'a later silence is not the same one');
+  net.input(ONE, { kind: 'watch', peers: [] });
+  net.run(5000);
+  t.same(
+    events(),
+    ['2 silent', '2 heard', '2 silent', '2 heard'],
+    'the silence ends with the watch',
+  );
+  t.end();
+});
+
+void t.test('a pause of the local node does not make its peer silent', (t) => {
+  const { net, events } = watching();
+  net.node(1).isRunning = false;
+  net.run(2000);
+  net.node(1).isRunning = true;
+  net.run(1000);
+  t.same(events(), []);
+  t.end();
+});

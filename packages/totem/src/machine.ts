@@ -23,6 +23,7 @@ import {
 } from '@holdfast/base';
 import { decodeRingFrame } from './codec.ts';
 import { enterGather, onCommitInGather, onForeignRingMessage, onRingJoin } from './gather.ts';
+import { excludeNode } from './early-exclusion.ts';
 import { joinWait, sendLeave } from './send-join.ts';
 import { type CommitToken, type McastMessage, type RingMessage, sameRing } from './message.ts';
 import { onHoldCancel, onRingMcast, onToken, wakeIdleRing } from './operational.ts';
@@ -115,6 +116,9 @@ function take(state: RingState, input: RingInput): void {
       return;
     case 'configure':
       configure(state, input.config);
+      return;
+    case 'exclude':
+      excludeNode(state, input.node);
       return;
     case 'leave':
       sendLeave(state);

@@ -61,6 +61,8 @@ export type RingInput =
    * Changes the nodes, timeouts or limits without interrupting the ring. The node ID and cluster name cannot change.
    */
   | { readonly kind: 'configure'; readonly config: RingConfig }
+  /** Forms a ring without a node that is known to have lost power, instead of waiting for the timeouts. */
+  | { readonly kind: 'exclude'; readonly node: NodeId }
   /** Leaves the ring. Nothing is sent afterward. */
   | { readonly kind: 'leave' }
   | { readonly kind: 'tick' };

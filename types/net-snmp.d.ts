@@ -124,6 +124,7 @@ declare module 'net-snmp' {
     ObjectType: {
       Integer: number;
       Gauge: number;
+      TimeTicks: number;
       OctetString: number;
       OID: number;
       NoSuchObject: number;

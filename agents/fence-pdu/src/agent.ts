@@ -18,7 +18,9 @@ import {
   FIRST_BANK,
   oidOf,
   type OutletPosition,
+  outletStateOf,
 } from './families.ts';
+import { type LocatedOutlet, measureOutlet } from './measure.ts';
 import { type SnmpTarget, getColumn, getInteger, getOid, nextOid, setInteger } from './snmp.ts';
 
 const SYS_OBJECT_ID = '1.3.6.1.2.1.1.2.0';
@@ -63,7 +65,7 @@ const PARAMETERS = {
 type Asked = FenceContext<typeof PARAMETERS>;
 
 /** The device as detected for one invocation of the agent. */
-type Device = { readonly access: SnmpTarget; readonly family: PduFamily };
+type Device = LocatedOutlet['device'];
 
 export const agent = defineFenceAgent({
   name: 'fence-pdu',
@@ -84,16 +86,10 @@ export const agent = defineFenceAgent({
       const found = await locate(context, plug);
       if (!found.ok) return found;
       const { device, place } = found.value;
-      const { oid, on, off, switching = [] } = device.family.state;
-      const state = await getInteger(device.access, oidOf(oid, place));
-      if (!state.ok) return state;
-      if (state.value === on) return ok('on');
-      if (state.value === off) return ok('off');
-      const meaning = switching.includes(state.value) ? ' (still switching)' : '';
-      return fail(
-        `outlet ${plug} is in state ${state.value}${meaning}, which is neither on nor off`,
-      );
+      const state = await getInteger(device.access, oidOf(device.family.state.oid, place));
+      return state.ok ? outletStateOf(device.family, plug, state.value) : state;
     },
+    measure: (context, plug) => measureOutlet(context, plug, () => locate(context, plug)),
     list,
     monitor: async (context) => {
       const device = await deviceOf(context);
@@ -145,13 +141,11 @@ function hasBanks({ state }: PduFamily): boolean {
   return state.oid.includes('{b}');
 }
 
-type Located = { readonly device: Device; readonly place: OutletPosition };
-
 /**
  * Resolves a plug, which is either an outlet number, optionally prefixed with unit and bank, or the outlet's name on
  * the PDU.
  */
-async function locate(context: Asked, plug: string): Promise<DeviceAnswer<Located>> {
+async function locate(context: Asked, plug: string): Promise<DeviceAnswer<LocatedOutlet>> {
   const device = await deviceOf(context);
   if (!device.ok) return device;
   const { family } = device.value;

@@ -34,11 +34,14 @@ export type PduFamily = {
   readonly off: Order;
   /** OID of the column of outlet names, without the outlet index, or undefined if none is known. */
   readonly names?: string;
+  /** OID of the active power of an outlet. Only metered models have it. */
+  readonly meter?: string;
   /** The default unit, used if a plug does not specify one. */
   readonly unit: number;
 };
 
 const RPDU_CONTROL = `${APC}.1.1.12.3.3.1.1.4.{n}`;
+const APC_METER = `${APC}.1.1.26.9.4.3.1.7.{n}`;
 const MASTERSWITCH = `${APC}.1.1.4.4.2.1.3.{n}`;
 
 export const PDU_FAMILIES = [
@@ -49,6 +52,7 @@ export const PDU_FAMILIES = [
     on: { oid: RPDU_CONTROL, value: 1 },
     off: { oid: RPDU_CONTROL, value: 2 },
     names: `${APC}.1.1.12.3.5.1.1.2`,
+    meter: APC_METER,
     unit: 1,
   },
   {
@@ -75,6 +79,7 @@ export const PDU_FAMILIES = [
     on: { oid: RPDU_CONTROL, value: 1 },
     off: { oid: RPDU_CONTROL, value: 2 },
     names: `${APC}.1.1.4.4.2.1.4`,
+    meter: APC_METER,
     unit: 1,
   },
   {
@@ -93,6 +98,7 @@ export const PDU_FAMILIES = [
     on: { oid: `${EATON}.7.6.6.1.4.{u}.{n}`, value: 0 },
     off: { oid: `${EATON}.7.6.6.1.3.{u}.{n}`, value: 0 },
     names: `${EATON}.7.6.1.1.3`,
+    meter: `${EATON}.7.6.5.1.3.{u}.{n}`,
     unit: 0,
   },
   {
@@ -110,6 +116,7 @@ export const PDU_FAMILIES = [
     on: { oid: `${RARITAN}.4.1.2.1.2.{u}.{n}`, value: 1 },
     off: { oid: `${RARITAN}.4.1.2.1.2.{u}.{n}`, value: 0 },
     names: `${RARITAN}.3.5.3.1.3`,
+    meter: `${RARITAN}.5.4.3.1.4.{u}.{n}.5`,
     unit: 1,
   },
   {
@@ -189,6 +196,18 @@ export function familyCalled(sysObjectId: string): Result<PduFamily, string> {
   return fail(
     `the device reports ${sysObjectId}, which belongs to no known family; set family=NAME, or family=generic and the device's OIDs`,
   );
+}
+
+/** Interprets the value of an outlet's state object. */
+export function outletStateOf(
+  { state }: PduFamily,
+  plug: string,
+  value: number,
+): Result<'on' | 'off', string> {
+  if (value === state.on) return ok('on');
+  if (value === state.off) return ok('off');
+  const meaning = state.switching?.includes(value) === true ? ' (still switching)' : '';
+  return fail(`outlet ${plug} is in state ${value}${meaning}, which is neither on nor off`);
 }
 
 /** The position of an outlet. Numbering usually starts at 1. */

@@ -31,6 +31,34 @@ export function getInteger(access: SnmpTarget, oid: string): Promise<DeviceAnswe
   });
 }
 
+type Numbers = { readonly integer: number; readonly others: readonly (number | undefined)[] };
+
+/**
+ * Reads the integer at `oid` and other numbers in one request. A missing one of the others is undefined, except with
+ * SNMPv1, where the whole request fails.
+ */
+export function getNumbers(
+  access: SnmpTarget,
+  oid: string,
+  others: readonly string[],
+): Promise<DeviceAnswer<Numbers>> {
+  return ask(access, (session, done) => {
+    session.get([oid, ...others], (error, varbinds = []) => {
+      const integer = error === null ? integerOf(varbinds[0], oid) : fail(describe(error, access));
+      const numberAt = (other: string): number | undefined => {
+        const value = varbinds.find((varbind) => varbind.oid === other)?.value;
+        return typeof value === 'number' && value >= 0 ? value : undefined;
+      };
+      done(integer.ok ? ok({ integer: integer.value, others: others.map(numberAt) }) : integer);
+    });
+  });
+}
+
+/** Returns true if the device has responded that it lacks an object of an SNMPv1 request. */
+export function isMissingObject(failure: string): boolean {
+  return /nosuchname/i.test(failure);
+}
+
 /** Returns the value of an object of type OID, such as sysObjectID. */
 export function getOid(access: SnmpTarget, oid: string): Promise<DeviceAnswer<string>> {
   return ask(access, (session, done) => {

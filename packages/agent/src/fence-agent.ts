@@ -2,7 +2,7 @@
  * Defines a fence agent. The author implements querying and switching the device, and this module confirms the
  * result.
  */
-import { errorMessage } from '@holdfast/base';
+import { errorMessage, ok } from '@holdfast/base';
 import { readActionParameters } from './agent-request.ts';
 import type { Given, Parametrised } from './check.ts';
 import { findFenceAgentDefinitionFaults } from './definition-faults.ts';
@@ -10,11 +10,13 @@ import { type ActionFacts, type Facts, fenceAgentMetadata } from './metadata.ts'
 import type { ParameterSpecs, ParametersOf } from './parameters.ts';
 import {
   type DeviceAnswer,
+  type PlugMeasurement,
   type PowerState,
   provePowerOff,
   provePowerOn,
   type PowerSwitch,
 } from './power.ts';
+import { readPowerStatus } from './power-status.ts';
 import { type TimedAgentContext, withMonotonicClock, type AgentContext } from './agent-context.ts';
 
 export type FenceContext<Specs> = TimedAgentContext & { readonly parameters: ParametersOf<Specs> };
@@ -32,6 +34,11 @@ export type FenceActions<Specs> = {
     context: FenceContext<Specs>,
     plug: string,
   ) => Promise<DeviceAnswer<PowerState>>;
+  /** Replaces `status` in the cluster's periodic and failover queries, which also use meters and the uptime. */
+  readonly measure?: (
+    context: FenceContext<Specs>,
+    plug: string,
+  ) => Promise<DeviceAnswer<PlugMeasurement>>;
   /**
    * Restarts the plug with a single command whose success proves that everything running on the node has stopped. If
    * this is absent, a reboot switches off, confirms with `status`, and switches on.
@@ -161,8 +168,13 @@ export function defineFenceAgent<const Specs extends ParameterSpecs>(
       if (!standard.ok) return error(standard.fault);
       const context = { ...withMonotonicClock(world), parameters: own.value.parameters };
       const plugs = isSingle ? [MACHINE] : plugsIn(standard.value.parameters.plug);
+      const isDetailed = underscored['pcmk_details'] === 'true';
       try {
-        return await act(definition.actions, context, { ...standard.value.parameters, plugs });
+        return await act(definition.actions, context, {
+          ...standard.value.parameters,
+          plugs,
+          isDetailed,
+        });
       } catch (cause) {
         return error(errorMessage(cause));
       }
@@ -191,7 +203,10 @@ function withUnderscores(given: Given): Given {
   );
 }
 
-type Standard = ParametersOf<typeof STANDARD> & { readonly plugs: readonly string[] };
+type Standard = ParametersOf<typeof STANDARD> & {
+  readonly plugs: readonly string[];
+  readonly isDetailed: boolean;
+};
 
 function plugsIn(list: string | undefined): readonly string[] {
   const plugs = (list ?? '').split(',').map((each) => each.trim());
@@ -259,7 +274,7 @@ async function power<Specs>(
     retryOn: standard.retry_on,
     world: context,
   };
-  if (standard.action === 'status') return status(device);
+  if (standard.action === 'status') return status(actions, context, standard);
   if (standard.action === 'on') {
     const on = await provePowerOn(device);
     return on.ok ? done('Success: powered on') : error(on.fault);
@@ -286,15 +301,18 @@ async function restart(
   return done('Success: rebooted');
 }
 
-/** Reports off only if every outlet is off, because one of two power supplies is enough to keep a machine running. */
-async function status(device: PowerSwitch): Promise<FenceOutcome> {
-  let isOn = false;
-  for (const plug of device.plugs) {
-    const state = await device.status(plug);
-    if (!state.ok) return error(state.fault);
-    if (state.value === 'on') isOn = true;
-  }
-  return isOn ? done('Status: ON') : { code: STATUS_OFF, output: 'Status: OFF' };
+async function status<Specs>(
+  actions: FenceActions<Specs>,
+  context: FenceContext<Specs>,
+  { plugs, isDetailed }: Standard,
+): Promise<FenceOutcome> {
+  const read = await readPowerStatus(plugs, async (plug) => {
+    if (isDetailed && actions.measure !== undefined) return actions.measure(context, plug);
+    const state = await actions.status(context, plug);
+    return state.ok ? ok({ state: state.value }) : state;
+  });
+  if (!read.ok) return error(read.fault);
+  return { code: read.value.isOn ? SUCCESS : STATUS_OFF, output: read.value.output };
 }
 
 function done(output: string): FenceOutcome {

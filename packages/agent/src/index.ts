@@ -59,7 +59,7 @@ export {
   type ParameterSpecs,
   type ParametersOf,
 } from './parameters.ts';
-export type { DeviceAnswer, PowerState } from './power.ts';
+export type { DeviceAnswer, PlugMeasurement, PowerState } from './power.ts';
 export { operationBudgetMs } from './operation-budget.ts';
 export type { ServiceProcess } from './service-process.ts';
 export { startServiceProcess } from './service-start.ts';

@@ -7,6 +7,15 @@ import type { TimedAgentContext } from './agent-context.ts';
 
 export type PowerState = 'on' | 'off';
 
+/** The state of a plug, with whatever else the device reports in the same response. */
+export type PlugMeasurement = {
+  readonly state: PowerState;
+  /** The power that the plug delivers, if it is metered. */
+  readonly watts?: number | undefined;
+  /** The time since the device started. */
+  readonly uptimeMs?: number | undefined;
+};
+
 /** A device's response, or an error if it could not or did not respond. An error must never be treated as "off". */
 export type DeviceAnswer<Value> = Result<Value, string>;
 

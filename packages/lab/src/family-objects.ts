@@ -1,5 +1,6 @@
 /** Builds the SNMP objects of a PDU family on top of an outlet bank. */
 import type { OutletBank, ReportedOutlet } from './bank.ts';
+import { labNowMs } from './clock.ts';
 import type { OutletCommand } from './command.ts';
 import type { PduEventSource } from './event-log.ts';
 import {
@@ -45,9 +46,15 @@ function meters({ family: { meter }, bank, meterLagMs }: DeviceFacts): SnmpObjec
 function scalars({ name, family, bank }: DeviceFacts): SnmpObject[] {
   const rpdu = '1.3.6.1.4.1.318.1.1.12.1';
   const isApc = family.name === 'apc-rpdu';
+  const startedAtMs = labNowMs();
   return [
     text(`${SYSTEM}.1.0`, family.description),
     { oid: `${SYSTEM}.2.0`, type: 'oid', read: () => family.sysObjectId },
+    {
+      oid: `${SYSTEM}.3.0`,
+      type: 'ticks',
+      read: () => Math.floor((labNowMs() - startedAtMs) / 10) % 2 ** 32,
+    },
     text(`${SYSTEM}.4.0`, 'nobody'),
     text(`${SYSTEM}.5.0`, name),
     text(`${SYSTEM}.6.0`, 'lab'),

@@ -109,6 +109,7 @@ function varbindOf({ oid, at }: Found): Varbind {
 const TYPES: Readonly<Record<SnmpObject['type'], number>> = {
   integer: snmp.ObjectType.Integer,
   gauge: snmp.ObjectType.Gauge,
+  ticks: snmp.ObjectType.TimeTicks,
   text: snmp.ObjectType.OctetString,
   oid: snmp.ObjectType.OID,
 };

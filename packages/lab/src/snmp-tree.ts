@@ -5,7 +5,7 @@ type SetVerdict = 'taken' | 'refused' | 'wrong-value';
 export type SnmpObject = {
   /** The OID, including the instance and without a leading dot. */
   readonly oid: string;
-  readonly type: 'integer' | 'gauge' | 'text' | 'oid';
+  readonly type: 'integer' | 'gauge' | 'ticks' | 'text' | 'oid';
   readonly read: () => number | string;
   /** Present if the object reports an outlet's state. Returns the outlet and the reported state. */
   readonly state?: () => { readonly outlet: number; readonly value: 'on' | 'off' };

@@ -121,6 +121,8 @@ export const LOG_EVENTS = {
   fencing: {
     'fence-started': 'A node has started to fence another node.',
     'fence-delay': 'Fencing is waiting for its configured delay.',
+    'fence-delay-ended':
+      'A fencing delay has expired, or was skipped because the target has no power.',
     'fence-delay-capped': '`pcmk_delay_base` is longer than `pcmk_delay_max`.',
     'fence-delay-unreadable': 'The delay of a fence device is invalid.',
     'fence-level': 'A device or fencing level has failed, and the next one will be tried.',
@@ -134,6 +136,13 @@ export const LOG_EVENTS = {
     'fence-taken-over': 'Another node is taking over a fencing operation.',
     'fence-stale': 'A fencing result was ignored because it is out of date.',
     'fenced-alive': 'This node was reported as fenced but is still running.',
+    'power-lost': 'A power device reports that a node that has stopped responding has no power.',
+    'power-unknown':
+      'No power device shows that a lost node has no power, so all timeouts and delays apply.',
+    'power-misreported': 'A power device reports a running node as off.',
+    'power-query-denied': 'A power device has rejected the login, and is no longer queried.',
+    'power-path-verified':
+      'A fencing drill has shown whether a fencing level cuts the power of its node.',
     'power-on-failed': 'A fenced node could not be powered on again.',
   },
   watchdog: {

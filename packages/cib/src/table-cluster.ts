@@ -135,6 +135,12 @@ export const CLUSTER_PROPERTIES = [
     ),
   ),
   defineOption(
+    'fence-evidence',
+    'boolean',
+    'true',
+    'whether failover skips timeouts and fencing delays if a power device reports that the node has no power',
+  ),
+  defineOption(
     'cluster-delay',
     'duration',
     '60s',

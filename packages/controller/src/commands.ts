@@ -60,6 +60,8 @@ export type ViewOffer = {
   readonly sbd?: SbdAnnouncement;
   /** The number of CPU cores available to the member. */
   readonly cores?: number;
+  /** Changes whenever the member's machine boots. */
+  readonly bootId?: string;
   /** The ring in which the member's term began. Sent only in rings of protocol version 8. */
   readonly termRingSeq?: number;
   /**

@@ -27,6 +27,8 @@ export type ControllerConfig = {
   readonly sbd?: SbdAnnouncement | undefined;
   /** Number of processor cores available to this node. */
   readonly cores?: number | undefined;
+  /** Changes whenever this machine boots. */
+  readonly bootId?: string | undefined;
   /**
    * If true, offers use safe delivery: they are delivered only after every member has received them. This is required
    * if one view's vote count affects later counts (tie-breakers, shrinking expected votes). Safe delivery costs two
@@ -283,7 +285,12 @@ export type ControllerEffect =
   | {
       readonly kind: 'agreed';
       readonly ringSeq: number;
-      readonly members: readonly { readonly id: NodeId; readonly info: JoinOfferQuorum }[];
+      readonly members: readonly {
+        readonly id: NodeId;
+        readonly info: JoinOfferQuorum;
+        readonly incarnation: string;
+        readonly bootId: string | undefined;
+      }[];
     }
   /** A quorum command, delivered in the agreed message order. */
   | { readonly kind: 'order'; readonly from: NodeId; readonly order: CarriedQuorumOrder }

@@ -16,6 +16,30 @@ export function failedFenceLines({ attempts, node }: Target, now: number): reado
   return [`  ${tries}; ${next}`];
 }
 
+const EVIDENCE_EFFECTS = {
+  verified: 'skips the membership timeouts and the fencing delay; verified devices',
+  unverified: 'skips only the fencing delay',
+  limited: 'skips only the fencing delay',
+  unavailable: 'skips no timeouts or delays',
+} as const;
+
+/** Describes how the target's power devices would shorten a failover. */
+export function powerEvidenceLines({ powerEvidence }: Target): readonly string[] {
+  if (powerEvidence === undefined) return [];
+  return [
+    `  after a power loss, failover ${EVIDENCE_EFFECTS[powerEvidence.state]}: ${powerEvidence.detail}`,
+  ];
+}
+
+/** Names the nodes whose failover a drill would speed up. Returns an empty string if there are none. */
+export function unverifiedPowerSentence(targets: readonly Target[]): string {
+  const nodes = targets
+    .filter(({ powerEvidence }) => powerEvidence?.state === 'unverified')
+    .map(({ node }) => node);
+  if (nodes.length === 0) return '';
+  return `Fast failover: not verified for ${nodes.join(', ')} (crm fence drill ${nodes.length === 1 ? nodes.join() : 'NODE'} --really)`;
+}
+
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
 const DAY_MS = 24 * HOUR_MS;

@@ -6,7 +6,12 @@ export {
   type ShellActiveNode,
 } from './active-nodes.ts';
 export { fenceHistoryLine } from './fence-line.ts';
-export { failedFenceLines, fenceProofSentence, formatAge } from './fence-text.ts';
+export {
+  failedFenceLines,
+  fenceProofSentence,
+  formatAge,
+  powerEvidenceLines,
+} from './fence-text.ts';
 export { fitStatusText } from './fit-status.ts';
 export {
   hasStatusProblems,

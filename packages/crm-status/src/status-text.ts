@@ -18,7 +18,7 @@ import {
   statusTimeText,
 } from '@holdfast/status';
 import { fenceHistoryLine } from './fence-line.ts';
-import { failedFenceLines, fenceProofSentence } from './fence-text.ts';
+import { failedFenceLines, fenceProofSentence, unverifiedPowerSentence } from './fence-text.ts';
 import { fitStatusText } from './fit-status.ts';
 import {
   markFailingResources,
@@ -177,9 +177,9 @@ function fencingSections({ fences, fencing, now }: CrmStatus): readonly CrmMonTe
   ];
 }
 
-function proofLines({ paths }: FencingStatus, now: Date): readonly string[] {
-  const sentence = fenceProofSentence(paths, now.getTime());
-  return sentence === '' ? [] : [`* ${sentence}`];
+function proofLines({ paths, targets }: FencingStatus, now: Date): readonly string[] {
+  const sentences = [fenceProofSentence(paths, now.getTime()), unverifiedPowerSentence(targets)];
+  return sentences.filter((sentence) => sentence !== '').map((sentence) => `* ${sentence}`);
 }
 
 /**

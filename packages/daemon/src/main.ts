@@ -43,6 +43,7 @@ import { checkDaemonStart } from './cli/start-check.ts';
 import { takeSchedulerReply } from './scheduler/reply.ts';
 import { type SchedulerWorker, startSchedulerWorker } from './scheduler/worker.ts';
 import type { DaemonConfiguration } from './config/node-configuration.ts';
+import { nodeBootId } from './process/boot-id.ts';
 import { resetDaemonProcess } from './process/inherited-state.ts';
 import { StateDisk } from './storage/state-disk.ts';
 import { openSockets } from './api/sockets.ts';
@@ -190,7 +191,7 @@ async function openRing(
     onRefused: (count, why) => {
       log.write(note('error', 'ring-refused', `the ring rejected ${count} messages: ${why}`));
     },
-    onLink: (event) => life.world?.changeTimes.onLink(event, wallClockNow()),
+    onLink: (event) => life.world?.onLinkEvent(event),
     onNote: log.write,
     onBroken: life.onBroken,
   });
@@ -243,7 +244,11 @@ function openWorld(
     life.log.write,
     reportDiskFaults(paths.state, () => life.world),
   );
-  const node = openNodeMachine(configured, left, { watchdogMs: drivers.guard?.promisedMs, sbd });
+  const node = openNodeMachine(configured, left, {
+    watchdogMs: drivers.guard?.promisedMs,
+    sbd,
+    bootId: nodeBootId(paths.run),
+  });
   const world = new NodeDriver({
     root: paths.root,
     node,

@@ -10,7 +10,19 @@ export function completeFencing(turn: StepContext, job: FenceJob, by: ProvenBy):
   const devices = by === 'human' ? [] : currentFenceLevel(job).map(({ id }) => id);
   const tookMs = milliseconds(turn.now - job.startedAt);
   const provingSince = by === 'device' ? job.provingSince : undefined;
-  turn.effects.push({ kind: 'fenced', ids, target, action, devices, tookMs, by, provingSince });
+  const { order, offAt } = job;
+  const drill = order.device !== undefined && offAt !== undefined && { drillOffAt: offAt };
+  turn.effects.push({
+    kind: 'fenced',
+    ids,
+    target,
+    action,
+    devices,
+    tookMs,
+    by,
+    provingSince,
+    ...drill,
+  });
   job.ids = [];
   if (action === 'reboot' && by === 'device') addSwitchedOffDevices(turn, job);
   job.device = -1;

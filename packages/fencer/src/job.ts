@@ -17,7 +17,7 @@ export type FenceStep = 'list' | 'check' | 'off' | 'status' | 'on';
 export type FenceJobPhase =
   /** Ready to run a step as soon as the device is free. */
   | { readonly kind: 'ready'; readonly step: FenceStep }
-  | { readonly kind: 'delaying'; readonly until: Instant }
+  | { readonly kind: 'delaying'; readonly since: Instant; readonly until: Instant }
   /** The device accepted the command but still reports "on". Its status is polled again at `until`. */
   | { readonly kind: 'proving'; readonly until: Instant }
   /** Waiting for the target's own watchdog to reset it. */
@@ -62,11 +62,15 @@ export type FenceJob = {
   later: QueuedFenceRequest[];
   readonly startedAt: Instant;
   levels: readonly DeviceLevel[];
+  /** The levels that were moved behind the first one. */
+  readonly bypassed: readonly DeviceLevel[];
   level: number;
   device: number;
   tries: number;
   /** The shared deadline for all "off" attempts on the current device, or undefined before the first attempt. */
   triesEnd: Instant | undefined;
+  /** The time of the last "off" command. */
+  offAt: Instant | undefined;
   /** Number of repeated status queries since the last "off". */
   polls: number;
   /** Devices that may already have acted. Withdrawing the request cannot undo that. */
@@ -89,7 +93,7 @@ export type FenceJob = {
 export function newFenceJob(
   order: FenceOrder,
   ids: string[],
-  plan: { readonly levels: readonly DeviceLevel[]; readonly startedAt: Instant },
+  plan: Pick<FenceJob, 'levels' | 'bypassed' | 'startedAt'>,
 ): FenceJob {
   return {
     target: order.target,
@@ -107,6 +111,7 @@ export function newFenceJob(
     device: 0,
     tries: 0,
     triesEnd: undefined,
+    offAt: undefined,
     polls: 0,
     touched: [],
     recalled: undefined,

@@ -14,6 +14,7 @@ import {
   redactSecrets,
 } from '@holdfast/base';
 import { beginDrill, clearDrills, expireDrills, onFencerDrillResult, runDrills } from './drill.ts';
+import { endFenceDelay } from './fence-delay.ts';
 import {
   activeFenceDevice,
   currentFenceLevel,
@@ -81,6 +82,9 @@ function take(turn: StepContext, input: FencerInput): void {
     case 'withdraw':
       withdraw(turn, input.target, input.why);
       break;
+    case 'power-lost':
+      endFenceDelay(turn, turn.state.jobs.get(input.target));
+      break;
     case 'tick':
       expire(turn);
       expireDrills(turn);
@@ -90,7 +94,17 @@ function take(turn: StepContext, input: FencerInput): void {
 
 function orderOf(input: FencerInput & { kind: 'request' }): FenceOrder {
   const { target, action, delayMs, device, watchdogMs, isSbdLast } = input;
-  return { target, action, delayMs, device, watchdogMs, isSbdLast };
+  const { preferredDevices, unresponsiveDevices } = input;
+  return {
+    target,
+    action,
+    delayMs,
+    device,
+    watchdogMs,
+    isSbdLast,
+    preferredDevices,
+    unresponsiveDevices,
+  };
 }
 
 export function fencerDeadline(state: FencerState): Instant | undefined {
@@ -250,7 +264,7 @@ function expire(turn: StepContext): void {
     if (due === undefined || due > turn.now) continue;
     switch (phase.kind) {
       case 'delaying':
-        job.phase = { kind: 'ready', step: 'off' };
+        endFenceDelay(turn, job);
         break;
       case 'proving':
         job.phase = { kind: 'ready', step: 'status' };

@@ -31,6 +31,8 @@ export type FencerInput =
    * a device cannot be recalled, so the fencer waits for its result.
    */
   | { readonly kind: 'withdraw'; readonly target: NodeName; readonly why: string }
+  /** The target has no power, so it cannot fence this node. Ends the delay that is in progress, if any. */
+  | { readonly kind: 'power-lost'; readonly target: NodeName }
   | { readonly kind: 'tick' };
 
 export type FencerEffect =

@@ -62,6 +62,7 @@ function remember({ now }: StepContext, job: FenceJob, device: FenceDevice, step
     job.provingSince ??= now;
   }
   if (step !== 'off') return;
+  job.offAt = now;
   aimed(job, device);
   if (fenceDeviceOffCommand(device, job.action).worth === 'exit-code') job.provingSince ??= now;
 }

@@ -13,7 +13,8 @@ import {
 } from './job.ts';
 import { deviceRunFailure, deviceRunText, lateRequests, noDeviceText } from './run-results.ts';
 import { completeFencing, waitAgain } from './confirmation.ts';
-import { fenceJobDelayMs } from './fence-delay.ts';
+import { beginFenceDelay, fenceJobDelayMs } from './fence-delay.ts';
+import { orderLevels } from './level-order.ts';
 import type { DeviceRunEnd } from './runs.ts';
 import type { StepContext } from './state.ts';
 import { forgetSwitchedOff, rememberSwitchedOff, switchOnNextDevice } from './switching-on.ts';
@@ -28,6 +29,7 @@ import {
   fenceLevelsFor,
   fencePlanFor,
   fenceDeviceOffCommand,
+  powerQueryKindOf,
   type ProvenBy,
   fenceDeviceTries,
 } from '@holdfast/fencing';
@@ -37,6 +39,9 @@ const JOBS_MAX = 64;
 
 /** Pauses between status queries while the device still reports "on", before the next "off" attempt. */
 const PROVE_PAUSES_MS = [1000, 2000] as const;
+
+/** The pause between "off" and the status query of a drill, which shows whether the target stops responding. */
+const DRILL_PAUSE_MS = milliseconds(1000);
 
 export function beginFencing(turn: StepContext, order: FenceOrder, ids: string[]): void {
   const { target, action } = order;
@@ -54,7 +59,7 @@ export function beginFencing(turn: StepContext, order: FenceOrder, ids: string[]
     });
     return;
   }
-  const job = newFenceJob(order, ids, { levels, startedAt: turn.now });
+  const job = newFenceJob(order, ids, { ...orderLevels(levels, order), startedAt: turn.now });
   turn.state.jobs.set(target, job);
   approach(turn, job);
 }
@@ -88,17 +93,9 @@ function aim(turn: StepContext, job: FenceJob, device: FenceDevice): void {
     return;
   }
   const waitMs = fenceJobDelayMs(turn, job, device);
-  if (isWatchdogFenceDevice(device)) {
-    waitForWatchdog(turn, job, waitMs);
-    return;
-  }
-  if (waitMs === 0) {
-    job.phase = { kind: 'ready', step: 'off' };
-    return;
-  }
-  job.phase = { kind: 'delaying', until: instantAfter(turn.now, milliseconds(waitMs)) };
-  const text = `${device.id} is waiting ${waitMs} ms before fencing ${job.target}`;
-  turn.effects.push(note('notice', 'fence-delay', text, { node: job.target }));
+  if (isWatchdogFenceDevice(device)) waitForWatchdog(turn, job, waitMs);
+  else if (waitMs === 0) job.phase = { kind: 'ready', step: 'off' };
+  else beginFenceDelay(turn, job, device, waitMs);
 }
 
 function waitForWatchdog(turn: StepContext, job: FenceJob, delayMs: number): void {
@@ -146,9 +143,9 @@ function afterShot(turn: StepContext, job: FenceJob): void {
   const device = currentFenceDevice(job);
   if (device === undefined) return;
   job.hasSwitched = true;
-  if (fenceDeviceOffCommand(device, job.action).worth === 'status')
-    job.phase = { kind: 'ready', step: 'status' };
-  else proveNextDeviceOff(turn, job, 'device');
+  if (job.order.device !== undefined && powerQueryKindOf(device) !== undefined)
+    job.phase = { kind: 'proving', until: instantAfter(turn.now, DRILL_PAUSE_MS) };
+  else proveOnce(turn, job, device);
 }
 
 /**

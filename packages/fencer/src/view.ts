@@ -17,6 +17,13 @@ export function fencerActivity(state: FencerState): readonly FencerActivity[] {
   });
 }
 
+/** Returns the devices that are running an agent for a fencing operation or a drill, or are about to. */
+export function fenceDevicesInUse({ jobs, drills }: FencerState): readonly string[] {
+  const active = [...jobs.values()].filter(({ phase }) => phase.kind !== 'delaying');
+  const ids = active.flatMap((job) => currentFenceDevice(job)?.id ?? []);
+  return [...ids, ...drills.map(({ device }) => device)];
+}
+
 function progressOf(job: FenceJob): FencerProgress {
   const device = currentFenceDevice(job)?.id ?? 'no device';
   const last = job.lastFailure === '' ? '' : ` (last error: ${job.lastFailure})`;

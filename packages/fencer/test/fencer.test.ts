@@ -143,7 +143,7 @@ void t.test('the node with the delay survives because the other is fenced immedi
   t.same(two.tick(2999), []);
   t.same(
     two.tick(3000),
-    ['run pdu off haone(1) #1'],
+    ['info: the fencing delay for haone has expired', 'run pdu off haone(1) #1'],
     'hatwo fences only after the delay, when it would already be off',
   );
   t.end();

@@ -13,7 +13,10 @@ void t.test('the cluster-imposed delay applies once, regardless of the number of
   );
   const one = bench(both);
   t.match(one.ask('f', 'hatwo', wish, 0), [/left is waiting 10000 ms/]);
-  t.same(one.tick(10_000), ['run left off hatwo(2) #1']);
+  t.same(one.tick(10_000), [
+    'info: the fencing delay for hatwo has expired',
+    'run left off hatwo(2) #1',
+  ]);
   one.answer(1, DONE, 10_100);
   t.same(
     one.answer(2, OFF, 10_200),

@@ -188,9 +188,10 @@ void t.test('a withdrawal does not skip a device of a level that shares another 
 
 void t.test('fencing by one of two supplies switches off both before it succeeds', (t) => {
   const devices = [device('left', MAP), device('right', MAP)];
-  const { ask, answer } = bench(config(devices, [level('hatwo', 1, 'left', 'right')]));
+  const { ask, answer, tick } = bench(config(devices, [level('hatwo', 1, 'left', 'right')]));
   t.same(ask('f1', 'hatwo', { action: 'off', device: 'right' }, 0), ['run left off hatwo(2) #1']);
-  answer(1, DONE, 10);
-  t.same(answer(2, OFF, 20), ['run right off hatwo(2) #3']);
+  t.same(answer(1, DONE, 10), [], 'a drill pauses to see whether the target stops responding');
+  tick(1010);
+  t.same(answer(2, OFF, 1020), ['run right off hatwo(2) #3']);
   t.end();
 });

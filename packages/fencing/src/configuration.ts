@@ -23,7 +23,13 @@ export function readFencingConfig(configuration: Configuration): FencingConfig {
     levels: configuration.fencingLevels.flatMap((level) => readLevel(configuration, level)),
     timeoutMs: clusterOption(configuration, 'stonith-timeout'),
     isConcurrent: clusterOption(configuration, 'concurrent-fencing'),
+    powerQueries: powerQueriesOf(configuration),
   };
+}
+
+function powerQueriesOf(configuration: Configuration): NonNullable<FencingConfig['powerQueries']> {
+  if (!clusterOption(configuration, 'stonith-enabled')) return 'none';
+  return clusterOption(configuration, 'fence-evidence') ? 'evidence' : 'checks';
 }
 
 /** A configured fence device. `isDisabled` is set if its target-role is Stopped, in which case it is not used. */

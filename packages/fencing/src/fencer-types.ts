@@ -31,6 +31,11 @@ export type FencingConfig = {
   readonly timeoutMs: Milliseconds;
   /** `concurrent-fencing`: if false, targets are fenced one at a time. Defaults to true. */
   readonly isConcurrent?: boolean;
+  /**
+   * How the power status of the nodes is used: `none` without fencing, `checks` to find wrong reports only
+   * (`fence-evidence=false`), and `evidence` to shorten a failover as well. Defaults to `none`.
+   */
+  readonly powerQueries?: 'none' | 'checks' | 'evidence';
 };
 
 /** The content of a fencing request, without its ID. */
@@ -48,6 +53,10 @@ export type FenceOrder = {
   readonly watchdogMs?: Milliseconds | undefined;
   /** Set if the target is not known to monitor a shared disk, in which case SBD devices are tried after all others. */
   readonly isSbdLast?: boolean | undefined;
+  /** The devices of a verified level that reports no power. That level is tried first. */
+  readonly preferredDevices?: readonly string[] | undefined;
+  /** The devices that have not responded since the target fell silent. Their levels are tried last. */
+  readonly unresponsiveDevices?: readonly string[] | undefined;
 };
 
 /** One run of a fence agent. `action` is the value sent on stdin, after applying pcmk_<action>_action. */
@@ -61,6 +70,8 @@ export type FenceAgentRun = {
   readonly parameters: Readonly<Record<string, string>>;
   readonly timeoutMs: Milliseconds;
   readonly isDrill?: true;
+  /** Set for a periodic or failover query of the power status, which is not part of a fencing operation. */
+  readonly isPowerQuery?: true;
   /** The shared disks that the target has announced; absent if it has made no announcement. */
   readonly sbdWatched?: readonly SbdDiskId[];
   /** If set, the reason why an SBD agent must not fence the target. */
@@ -97,6 +108,8 @@ export type FencerResult =
       readonly by: ProvenBy;
       /** The time of the first device query for this confirmation, or undefined if it did not come from a device. */
       readonly provingSince: Instant | undefined;
+      /** In a drill, the time of the last "off" command. */
+      readonly drillOffAt?: Instant;
     }
   /** The attempt ended without a confirmation. The requester decides whether to retry. */
   | {

@@ -29,7 +29,10 @@ export type {
   SbdDiskId,
 } from './fencer-types.ts';
 export { fenceHeadStartMs, waitOfFenceLevel } from './level-wait.ts';
+export { type PowerQueryKind, powerQueryKindOf } from './power-queries.ts';
 export {
+  FENCE_DEVICE_STATUS_EXIT,
+  proofKindOf,
   supportsFenceStatus,
   isManualFenceDevice,
   isSbdFenceDevice,

@@ -1,6 +1,7 @@
 /** The table of all fence device parameters that the cluster itself reads, regardless of the agent. */
 import type { OptionType } from '@holdfast/cib';
 import { HOST_CHECKS } from './hosts.ts';
+import { QUERY_POWER } from './power-queries.ts';
 import { TRUST_EXIT_CODE } from './proof.ts';
 
 export type FencingParameter = {
@@ -59,6 +60,12 @@ export const FENCING_PARAMETERS: readonly FencingParameter[] = [
     'boolean',
     'false',
     'treat a successful off action as confirmation, for agents that cannot report the power status',
+  ),
+  parameter(
+    QUERY_POWER,
+    'boolean',
+    '',
+    'query the power status periodically and when a node stops responding; default: only with known power agents',
   ),
   ...ACTIONS.flatMap((action) => [
     parameter(`pcmk_${action}_action`, 'text', action, `agent action to run for ${action}`),

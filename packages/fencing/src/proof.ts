@@ -16,7 +16,7 @@ import type { FenceAction, FenceDevice } from './fencer-types.ts';
 export type ProofKind = 'status' | 'exit-code' | 'condition' | 'watchdog';
 
 type KnownAgent = {
-  /** Matches the agent name, with underscores for hyphens and without the prefix of Holdfast's own executables. */
+  /** Matches the canonical name of the agent. */
   readonly name: RegExp;
   readonly worth: ProofKind;
   /**
@@ -40,8 +40,13 @@ const KNOWN_AGENTS: readonly KnownAgent[] = [
 /** The parameter that declares the exit code of an agent without a status query to be reliable. */
 export const TRUST_EXIT_CODE = 'pcmk_trust_exit_code';
 
+/** Returns the agent's name with underscores for hyphens, and without the prefix of Holdfast's own executables. */
+export function canonicalAgentName(agent: string): string {
+  return agent.replaceAll('-', '_').replace(/^fence_holdfast_/, 'fence_');
+}
+
 function knownAgent(agent: string): KnownAgent | undefined {
-  const name = agent.replaceAll('-', '_').replace(/^fence_holdfast_/, 'fence_');
+  const name = canonicalAgentName(agent);
   return KNOWN_AGENTS.find((each) => each.name.test(name));
 }
 

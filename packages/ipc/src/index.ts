@@ -22,6 +22,7 @@ export type {
   FenceRace,
   FenceRecord,
   FencingStatus,
+  PowerEvidenceRecord,
 } from './methods/fencing.ts';
 export type {
   AlertFailureRecord,

@@ -2,6 +2,7 @@ import { earliestInstant, type Instant } from '@holdfast/base';
 import { controllerDeadline } from '@holdfast/controller';
 import { executorDeadline } from '@holdfast/executor';
 import { fencerDeadline } from '@holdfast/fencer';
+import { powerMonitorDeadline } from '@holdfast/power-monitor';
 import { qdeviceClientDeadline } from '@holdfast/qdevice';
 import { quorumDeadline } from '@holdfast/quorum';
 import type { NodeMachine } from './state.ts';
@@ -19,5 +20,10 @@ export function nodeDeadline(state: NodeMachine): Instant | undefined {
     controllerDeadline(state.controller),
   );
   if (trust.kind === 'void') return deciding;
-  return earliestInstant(deciding, executorDeadline(state.executor), fencerDeadline(state.fencer));
+  return earliestInstant(
+    deciding,
+    executorDeadline(state.executor),
+    fencerDeadline(state.fencer),
+    powerMonitorDeadline(state.power),
+  );
 }

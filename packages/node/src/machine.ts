@@ -1,7 +1,7 @@
 /**
- * A complete cluster node as one state machine, composed of quorum, controller, executor and fencer. The effects of
- * each component are routed to the others as inputs. The daemon runs this state machine with real devices, and the
- * simulator runs it with simulated ones.
+ * A complete cluster node as one state machine, composed of quorum, controller, executor, fencer and power monitor. The
+ * effects of each component are routed to the others as inputs. The daemon runs this state machine with real devices,
+ * and the simulator runs it with simulated ones.
  */
 import { type Instant, nodeName } from '@holdfast/base';
 import { type ControllerEffect, type ControllerInput, stepController } from '@holdfast/controller';
@@ -9,6 +9,14 @@ import { type ExecutorEffect, type ExecutorInput, stepExecutor } from '@holdfast
 import { type FencerEffect, type FencerInput, stepFencer } from '@holdfast/fencer';
 import { type QuorumEffect, type QuorumInput, stepQuorum } from '@holdfast/quorum';
 import type { QdeviceClientInput } from '@holdfast/qdevice';
+import { adviseFencing, isPowerQueryCall } from '@holdfast/power-monitor';
+import {
+  delayedTargetsWithoutPower,
+  powerInputsFor,
+  powerMembersOf,
+  toPowerMonitor,
+  updatePowerMonitor,
+} from './power.ts';
 import type { NodeEffect, NodeInput } from './protocol.ts';
 import { quorumRequestAnswer, noteWaitForAll } from './quorum-notes.ts';
 import {
@@ -50,7 +58,11 @@ function take(state: NodeMachine, input: NodeInput, now: Instant, effects: NodeE
       toExecutor(state, input, now, effects);
       break;
     case 'device-result':
-      toFencer(state, input, now, effects);
+      (isPowerQueryCall(input.call) ? toPowerMonitor : toFencer)(state, input, now, effects);
+      break;
+    case 'silent':
+    case 'heard':
+      toPowerMonitor(state, input, now, effects);
       break;
     case 'quorum-ask':
       askQuorum(state, input, now, effects);
@@ -76,16 +88,25 @@ function take(state: NodeMachine, input: NodeInput, now: Instant, effects: NodeE
     case 'view-checked':
       break;
     case 'tick':
-      toQdevice(state, input, now, effects);
-      toQuorum(state, input, now, effects);
-      if (state.trust.kind === 'sure') {
-        toExecutor(state, input, now, effects);
-        toFencer(state, input, now, effects);
-      }
-      toController(state, input, now, effects);
+      tick(state, now, effects);
       break;
   }
   trustAgain(state, now, effects);
+  for (const target of state.trust.kind === 'sure' ? delayedTargetsWithoutPower(state, now) : [])
+    toFencer(state, { kind: 'power-lost', target }, now, effects);
+  updatePowerMonitor(state, now, effects);
+}
+
+function tick(state: NodeMachine, now: Instant, out: NodeEffect[]): void {
+  const input = { kind: 'tick' } as const;
+  toQdevice(state, input, now, out);
+  toQuorum(state, input, now, out);
+  if (state.trust.kind === 'sure') {
+    toExecutor(state, input, now, out);
+    toFencer(state, input, now, out);
+    toPowerMonitor(state, input, now, out);
+  }
+  toController(state, input, now, out);
 }
 
 /**
@@ -215,13 +236,9 @@ function fromController(
     case 'cancel':
       toExecutor(state, effect, now, out);
       return;
-    case 'fence-request': {
-      const { id, target } = effect;
-      const refused = { kind: 'fence-withdrawn', ids: [id], target, why: REFUSED } as const;
-      if (state.trust.kind === 'void') toController(state, refused, now, out);
-      else toFencer(state, { ...effect, kind: 'request' }, now, out);
+    case 'fence-request':
+      requestFencing(state, effect, now, out);
       return;
-    }
     case 'fence-drill':
       toFencer(state, { ...effect, kind: 'drill' }, now, out);
       return;
@@ -229,6 +246,7 @@ function fromController(
       toFencer(state, { ...effect, kind: 'withdraw' }, now, out);
       return;
     case 'agreed':
+      toPowerMonitor(state, powerMembersOf(state, effect), now, out);
       toQuorum(state, { ...effect, kind: 'membership' }, now, out);
       return;
     case 'order':
@@ -238,6 +256,7 @@ function fromController(
     case 'in-force': {
       const config = readFencingConfig(effect.configuration);
       toFencer(state, { kind: 'configure', config }, now, out);
+      toPowerMonitor(state, { kind: 'configure', config }, now, out);
       return;
     }
     case 'multicast':
@@ -259,6 +278,22 @@ function fromController(
       out.push(effect);
       return;
   }
+}
+
+function requestFencing(
+  state: NodeMachine,
+  request: ControllerEffect & { kind: 'fence-request' },
+  now: Instant,
+  out: NodeEffect[],
+): void {
+  const { id, target } = request;
+  if (state.trust.kind === 'void') {
+    toController(state, { kind: 'fence-withdrawn', ids: [id], target, why: REFUSED }, now, out);
+    return;
+  }
+  const { notes, ...advice } = adviseFencing(state.power, target, now);
+  out.push(...notes);
+  toFencer(state, { ...request, ...advice, kind: 'request' }, now, out);
 }
 
 function toExecutor(
@@ -310,6 +345,7 @@ function fromFencer(
     case 'fence-withdrawn':
     case 'fence-progress':
     case 'drilled':
+      for (const input of powerInputsFor(effect)) toPowerMonitor(state, input, now, out);
       toController(state, effect, now, out);
       return;
     case 'run-device':

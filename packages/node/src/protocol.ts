@@ -20,6 +20,7 @@ import type {
   OperationResult,
 } from '@holdfast/executor';
 import type { FenceAgentRun } from '@holdfast/fencing';
+import type { PowerMonitorEffect, PowerMonitorInput } from '@holdfast/power-monitor';
 import type {
   QuorumAsk,
   QuorumConfig,
@@ -57,6 +58,8 @@ export type NodeConfig = {
   readonly outputWaitMs?: Milliseconds;
   /** Number of CPU cores available to this node. */
   readonly cores?: number | undefined;
+  /** Changes whenever this machine boots. */
+  readonly bootId?: string | undefined;
   /** The timeout of this node's armed watchdog, or undefined if it has none. */
   readonly watchdogMs?: Milliseconds | undefined;
   /** The shared disks that this node monitors. */
@@ -70,6 +73,8 @@ export type NodeDisk = {
   readonly quorum: QuorumRecord | undefined;
   /** The text written by the last `persist-fences` effect, or undefined if there was none. */
   readonly fences?: string | undefined;
+  /** The text written by the last `persist-power-records` effect, or undefined if there was none. */
+  readonly powerRecords?: string | undefined;
   /** Resource operations that the previous daemon on this node started but did not finish. */
   readonly interrupted?: readonly InterruptedOperation[] | undefined;
   /** The attributes written by the last `persist-attributes` effect, unless the host has rebooted since. */
@@ -103,6 +108,8 @@ export type NodeInput =
       readonly output: string;
       readonly timedOut: boolean;
     }
+  /** A peer that was named in `watch-peers` has stopped or resumed sending. */
+  | Extract<PowerMonitorInput, { kind: 'silent' | 'heard' }>
   | { readonly kind: 'disk'; readonly token: number; readonly failure: string | undefined }
   | Extract<ControllerInput, { kind: 'member-message' }>
   /** The result of `secret-file`. `fault` is null on success, otherwise the system's error message. */
@@ -172,6 +179,7 @@ export type NodeEffect =
   | Extract<ExecutorEffect, { kind: 'repeat' | 'end-repeat' }>
   | { readonly kind: 'run-device'; readonly call: CallId; readonly run: FenceAgentRun }
   | { readonly kind: 'kill-device'; readonly call: CallId }
+  | Extract<PowerMonitorEffect, { kind: 'watch-peers' | 'exclude-peer' | 'persist-power-records' }>
   | { readonly kind: 'answer'; readonly id: string; readonly answer: OperatorAnswer }
   /**
    * Ask the ring, which detects freezes independently, whether the view is still valid. Respond with `view-checked`.

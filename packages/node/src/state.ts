@@ -1,8 +1,9 @@
-/** The state of a complete node: its four state machines and the data that connects them. */
-import type { NodeId } from '@holdfast/base';
+/** The state of a complete node: its state machines and the data that connects them. */
+import { type NodeId, nodeName } from '@holdfast/base';
 import { controller, type ControllerInput, type ControllerState } from '@holdfast/controller';
 import { executor, type ExecutorState } from '@holdfast/executor';
 import { fencer, type FencerState } from '@holdfast/fencer';
+import { powerMonitor, type PowerMonitorState } from '@holdfast/power-monitor';
 import { newQdeviceClient, type QdeviceClientState } from '@holdfast/qdevice';
 import {
   configuredPartitionRules,
@@ -28,6 +29,7 @@ export type NodeMachine = ViewTrust & {
   readonly controller: ControllerState;
   readonly executor: ExecutorState;
   readonly fencer: FencerState;
+  readonly power: PowerMonitorState;
   /** The most recently logged list of nodes that wait_for_all is waiting for. */
   lastWaitingFor: string;
   /** The members of the transitional membership that precedes the next ring. */
@@ -71,11 +73,13 @@ export function newNodeMachine(config: NodeConfig, disk: NodeDisk): NodeMachine 
       watchdogMs: config.watchdogMs,
       ringTimes: ringTimes(config),
       cores: config.cores,
+      bootId: config.bootId,
       sbd: config.sbd,
       ...controllerVoting(config.quorum),
     },
     disk,
   );
+  const fencing = readFencingConfig(control.store.configuration);
   return {
     config,
     quorum: quorum(config.quorum, disk.quorum),
@@ -83,7 +87,8 @@ export function newNodeMachine(config: NodeConfig, disk: NodeDisk): NodeMachine 
     stagedQdevice: undefined,
     controller: control,
     executor: executor(config.outputWaitMs),
-    fencer: fencer(readFencingConfig(control.store.configuration), config.seed),
+    fencer: fencer(fencing, config.seed),
+    power: powerMonitor(config.names.get(config.self) ?? nodeName(''), fencing, disk.powerRecords),
     lastWaitingFor: '',
     stayed: [],
     trust: { kind: 'sure' },

@@ -184,6 +184,7 @@ void t.test(
   (t) => {
     const { c, a, d } = three({ devices: device('k1') + device('k2') });
     const answer = ask(c, a, { kind: 'fence', node: d.name, action: 'reboot', device: 'k2' });
+    pass(c, 1000);
     t.match(words(answer()), /c confirmed off/);
     const proofs = readNodeFencing(a.machine).paths.filter(({ proof }) => proof !== undefined);
     t.same(

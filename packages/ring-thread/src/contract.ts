@@ -6,7 +6,7 @@ import type { RingCryptoStatus } from './keys.ts';
 
 export type HostLinkEvent = Extract<
   LinksEffect,
-  { kind: 'link-up' | 'link-down' | 'reachable' | 'unreachable' }
+  { kind: 'link-up' | 'link-down' | 'reachable' | 'unreachable' | 'silent' | 'heard' }
 >;
 
 export type HostEvents = {

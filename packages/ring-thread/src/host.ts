@@ -13,6 +13,7 @@ import {
   type Result,
 } from '@holdfast/base';
 import {
+  isStillSilent,
   linksDeadline,
   links,
   type LinksEffect,
@@ -126,6 +127,21 @@ export class RingHost {
     this.#guard(() => {
       const now = this.#now();
       for (const payload of payloads) this.#toRing({ kind: 'multicast', payload, isSafe }, now);
+    });
+  }
+
+  /** Selects the peers whose silence is reported as link events. */
+  watch(peers: readonly NodeId[]): void {
+    this.#guard(() => {
+      this.#toLinks({ kind: 'watch', peers }, this.#now());
+    });
+  }
+
+  /** Forms a ring without the node, unless a datagram from it has arrived since that silence began. */
+  exclude(node: NodeId, silence: number): void {
+    this.#guard(() => {
+      if (isStillSilent(this.#links, node, silence))
+        this.#toRing({ kind: 'exclude', node }, this.#now());
     });
   }
 
@@ -282,6 +298,8 @@ export class RingHost {
         return;
       case 'link-up':
       case 'link-down':
+      case 'silent':
+      case 'heard':
         this.#events.onLink(effect);
         return;
       case 'note':

@@ -46,6 +46,10 @@ export type RingThread = {
    * delivered only after every member has received it.
    */
   readonly multicast: (payload: Uint8Array, isSafe?: boolean) => void;
+  /** Selects the peers whose silence is reported as link events. */
+  readonly watch: (peers: readonly NodeId[]) => void;
+  /** Forms a ring without the node, unless a datagram from it has arrived since that silence began. */
+  readonly exclude: (node: NodeId, silence: number) => void;
   readonly status: () => Promise<RingThreadStatus>;
   /**
    * Applies new members, timeouts, links, addresses and optionally a key. Returns an error if a socket cannot be
@@ -123,6 +127,14 @@ class Life implements RingThread {
     setImmediate(() => {
       this.#sendWaiting();
     });
+  };
+
+  watch: RingThread['watch'] = (peers) => {
+    this.#order({ kind: 'watch', peers });
+  };
+
+  exclude: RingThread['exclude'] = (node, silence) => {
+    this.#order({ kind: 'exclude', node, silence });
   };
 
   status: RingThread['status'] = () => {

@@ -23,6 +23,8 @@ export type ToRingThread =
   /** A batch of payloads. `areSafe` applies to the whole batch. */
   | { readonly kind: 'multicast'; readonly batch: ArrayBuffer; readonly areSafe: boolean }
   | { readonly kind: 'taken'; readonly bytes: number }
+  | { readonly kind: 'watch'; readonly peers: readonly NodeId[] }
+  | { readonly kind: 'exclude'; readonly node: NodeId; readonly silence: number }
   | { readonly kind: 'leave' }
   | { readonly kind: 'status'; readonly id: number }
   | { readonly kind: 'reload'; readonly id: number; readonly change: RingReload }

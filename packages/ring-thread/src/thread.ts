@@ -96,6 +96,12 @@ async function obey(order: ToRingThread): Promise<void> {
     case 'taken':
       behindBytes -= order.bytes;
       return;
+    case 'watch':
+      host.watch(order.peers);
+      return;
+    case 'exclude':
+      host.exclude(order.node, order.silence);
+      return;
     case 'leave':
       host.leave();
       say({ kind: 'left' });

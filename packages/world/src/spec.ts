@@ -11,7 +11,7 @@ export type Range = readonly [least: number, most: number];
 /** The settings that a daemon reads from corosync.conf. */
 export type DaemonSettings = {
   readonly ring: RingConfig;
-  readonly node: Omit<NodeConfig, 'incarnation' | 'seed' | 'watchdogMs' | 'sbd'>;
+  readonly node: Omit<NodeConfig, 'incarnation' | 'bootId' | 'seed' | 'watchdogMs' | 'sbd'>;
   /** If set, the daemon's link state machine monitors these links and selects one. Otherwise, only link 0 exists. */
   readonly links?: Pick<LinksConfig, 'links' | 'mode'> | undefined;
 };
@@ -29,6 +29,8 @@ export type HostSpec = {
   readonly settings: DaemonSettings;
   /** The contents of the CIB file (see `encodeCibFile`), or undefined if the node has none yet. */
   readonly cibFile: string | undefined;
+  /** What the node has learned about power devices in earlier drills (see `recordsWithVerifiedLevels`). */
+  readonly powerRecords?: string | undefined;
   /** The timeout of the host's watchdog, or undefined if it has none. */
   readonly watchdogMs?: Milliseconds | undefined;
   /** The shared disks, which require a watchdog. */

@@ -37,6 +37,8 @@ export type Plug = {
   readonly controller: string;
   /** The element that is switched: an outlet for a PDU, or a node for a BMC. */
   readonly switches: string;
+  /** For a metered outlet, the time that its meter needs to show that the load is gone. */
+  readonly meterLagMs?: number | undefined;
 };
 
 export type Wiring = {

@@ -107,8 +107,16 @@ export function onViewMembership(
   repeatAcceptedChanges(state);
 }
 
-function hostOffer({ sbd, cores }: ControllerState['config']): Pick<ViewOffer, 'sbd' | 'cores'> {
-  return { ...(sbd && { sbd }), ...(cores === undefined ? {} : { cores }) };
+function hostOffer({
+  sbd,
+  cores,
+  bootId,
+}: ControllerState['config']): Pick<ViewOffer, 'sbd' | 'cores' | 'bootId'> {
+  return {
+    ...(sbd && { sbd }),
+    ...(cores !== undefined && { cores }),
+    ...(bootId !== undefined && { bootId }),
+  };
 }
 
 /** Maximum number of ring IDs to remember when consecutive rings break before agreement. */
@@ -205,7 +213,12 @@ export function agreeOnView(
     isCounted: false,
     authoritative: false,
   };
-  const voters = [...view.offers].map(([id, offer]) => ({ id, info: offer.quorum }));
+  const voters = [...view.offers].map(([id, { quorum, incarnation, bootId }]) => ({
+    id,
+    info: quorum,
+    incarnation,
+    bootId,
+  }));
   emitEffect(state, {
     kind: 'agreed',
     ringSeq: view.ringSeq,

@@ -28,6 +28,7 @@ import type { NodeDriver } from '../node/driver.ts';
 import { daemonArbitratorPlacementWarnings } from '../qdevice/placement.ts';
 import { readMemberReports } from '../members/reports.ts';
 import { alertFailureRecords } from '../members/diagnostics.ts';
+import { powerMisreportWarnings } from '../members/power-reports.ts';
 import { resourceWarningRecords } from '../members/resource-warnings.ts';
 import { sbdWatchWarnings } from '../node/sbd-watch.ts';
 import { watchdogFencingWarnings, verifyFencing } from '@holdfast/fencing';
@@ -73,6 +74,7 @@ export async function clusterStatus({ world, version }: StatusParts): Promise<Cl
       ...unconfirmedCommitWarnings(reading.root),
       ...leftActiveWarnings(world.parts.node.controller),
       ...startedAloneWarnings(world.parts.node.controller),
+      ...powerMisreportWarnings(world.parts.node),
       ...guardWarnings(world, reading.cib.configuration),
       ...sealingWarnings(conf, sealing),
       ...diskWarnings(world),

@@ -3,6 +3,7 @@ import { nodeName } from '@holdfast/base';
 import type { OperatorAnswer } from '@holdfast/controller';
 import type { FenceRecord, FencingStatus, Methods } from '@holdfast/ipc';
 import { type NodeMachine, readNodeFencing, readNodeMachine } from '@holdfast/node';
+import { powerEvidenceRecord } from '../members/power-reports.ts';
 import type { NodeDriver } from '../node/driver.ts';
 
 /**
@@ -22,7 +23,10 @@ export function serveFenceDrill(
 export function apiFencingStatus(node: NodeMachine): FencingStatus {
   const { targets, paths } = readNodeFencing(node);
   return {
-    targets: targets.map(({ attempts = null, ...rest }) => ({ ...rest, attempts })),
+    targets: targets.map(({ attempts = null, ...rest }) => {
+      const powerEvidence = powerEvidenceRecord(node, rest.node);
+      return { ...rest, attempts, ...(powerEvidence && { powerEvidence }) };
+    }),
     paths: paths.map(({ target, device, executor, proof }) => ({
       target,
       device,

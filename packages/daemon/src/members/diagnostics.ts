@@ -18,6 +18,7 @@ import type { Runners } from '@holdfast/runners';
 import type { AlertCaller } from '../node/alert-caller.ts';
 import type { DaemonLog } from '../process/log.ts';
 import { MemberCalls } from './calls.ts';
+import { openPowerReportPublisher } from './power-reports.ts';
 import { type MemberReport, reportEntries, reportText, reportTime } from './report-values.ts';
 import { type MemberReportPublisher, publishMemberReport, readMemberReports } from './reports.ts';
 import {
@@ -50,6 +51,7 @@ const ALERT_REFRESH_EVERY = milliseconds(10_000);
 export class NodeDiagnostics {
   readonly #driver: Driver;
   readonly #warnings: ResourceWarningPublisher;
+  readonly #publishPowerFindings: () => void;
   readonly #calls: MemberCalls;
   #alertRevision = 0;
   #alertRefreshAt: Instant | undefined;
@@ -57,6 +59,7 @@ export class NodeDiagnostics {
   constructor(driver: Driver) {
     this.#driver = driver;
     this.#warnings = openResourceWarningPublisher(driver);
+    this.#publishPowerFindings = openPowerReportPublisher(driver);
     this.#calls = new MemberCalls({
       controller: driver.parts.node.controller,
       send: (to, body) => {
@@ -72,6 +75,7 @@ export class NodeDiagnostics {
     const now = this.#driver.now();
     this.#warnings.update(now);
     this.#publishAlertFailures(now);
+    this.#publishPowerFindings();
   }
 
   call<Asked extends Request>(

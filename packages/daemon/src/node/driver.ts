@@ -19,7 +19,7 @@ import {
   stepNode,
 } from '@holdfast/node';
 import type { QuorumAsk } from '@holdfast/quorum';
-import type { RingThread } from '@holdfast/ring-thread';
+import type { HostLinkEvent, RingThread } from '@holdfast/ring-thread';
 import { type Runners, writeAgentSecret } from '@holdfast/runners';
 import type { AlertCaller } from './alert-caller.ts';
 import { ChangeWatch } from './change-watch.ts';
@@ -119,6 +119,11 @@ export class NodeDriver {
     this.#work();
   }
 
+  onLinkEvent(event: HostLinkEvent): void {
+    if (event.kind === 'silent' || event.kind === 'heard') this.nodeInput(event);
+    else this.changeTimes.onLink(event, wallClockNow());
+  }
+
   /** Sends a request to the node, and resolves with its single response. */
   request(request: OperatorRequest): Promise<OperatorAnswer> {
     return this.#ask((id) => ({ kind: 'request', id, request }));
@@ -176,6 +181,12 @@ export class NodeDriver {
       case 'multicast':
         this.parts.ring.multicast(effect.payload, effect.isSafe);
         return;
+      case 'watch-peers':
+        this.parts.ring.watch(effect.peers);
+        return;
+      case 'exclude-peer':
+        this.parts.ring.exclude(effect.peer, effect.silence);
+        return;
       case 'disk-prepare':
       case 'disk-commit':
       case 'disk-discard':
@@ -185,6 +196,7 @@ export class NodeDriver {
       case 'persist-quorum':
       case 'persist-fences':
       case 'persist-attributes':
+      case 'persist-power-records':
         persistNodeRecord(this.parts, effect);
         return;
       case 'fenced-alive':

@@ -1,6 +1,6 @@
 /**
  * Loads a node's persistent state at startup: the CIB or the last good one, the ring sequence number, the quorum
- * record and the fencing history.
+ * record, the fencing history and the records of the power devices.
  */
 import { existsSync, mkdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
@@ -16,6 +16,8 @@ export type LoadedState = {
   readonly quorum: QuorumRecord | undefined;
   /** Completed fencing operations and fencing path checks, in the form in which the node serialized them. */
   readonly fences: string | undefined;
+  /** The verified and the distrusted power devices, in the form in which the node serialized them. */
+  readonly powerRecords: string | undefined;
   /** Messages about damaged files and the fallbacks that were used. */
   readonly trouble: readonly string[];
 };
@@ -27,6 +29,7 @@ export const OVERRIDES_FILE = 'overrides.json';
 export const QUORUM_RECORD_FILE = 'quorum.json';
 const LIFE = 'life';
 export const FENCE_HISTORY_FILE = 'fences.json';
+export const POWER_RECORDS_FILE = 'power.json';
 
 /**
  * Reads all state files. Damaged files are reported, and a damaged CIB is kept under another name. `runDirectory` holds
@@ -44,7 +47,8 @@ export function loadStateDirectory(
     ...cib,
     ringSeq: Math.max(loadRingSeq(directory, trouble), loadRingSeq(runDirectory, [])),
     quorum: loadQuorum(directory, trouble),
-    fences: loadFences(directory),
+    fences: loadText(directory, FENCE_HISTORY_FILE),
+    powerRecords: loadText(directory, POWER_RECORDS_FILE),
     trouble,
   };
 }
@@ -98,8 +102,8 @@ function loadQuorum(directory: string, trouble: string[]): QuorumRecord | undefi
   return record;
 }
 
-function loadFences(directory: string): string | undefined {
-  const path = join(directory, FENCE_HISTORY_FILE);
+function loadText(directory: string, name: string): string | undefined {
+  const path = join(directory, name);
   return existsSync(path) ? readFileSync(path, 'utf8') : undefined;
 }
 

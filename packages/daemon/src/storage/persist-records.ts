@@ -1,7 +1,7 @@
 /** Writes each of the node's small persistent records to its file. */
 import type { NodeEffect } from '@holdfast/node';
 import type { KeptAttributesFile } from './saved-attributes.ts';
-import { FENCE_HISTORY_FILE, QUORUM_RECORD_FILE } from './load-state.ts';
+import { FENCE_HISTORY_FILE, POWER_RECORDS_FILE, QUORUM_RECORD_FILE } from './load-state.ts';
 import type { StateDisk } from './state-disk.ts';
 
 export function persistNodeRecord(
@@ -14,6 +14,9 @@ export function persistNodeRecord(
       return;
     case 'persist-fences':
       disk.keep(FENCE_HISTORY_FILE, effect.text);
+      return;
+    case 'persist-power-records':
+      disk.keep(POWER_RECORDS_FILE, effect.text);
       return;
     case 'persist-attributes':
       attributes.write(effect.attributes);

@@ -19,6 +19,7 @@ import { hasFileErrorCode, replaceFile, writeFlushed } from './durable-files.ts'
 import {
   type FENCE_HISTORY_FILE,
   type OVERRIDES_FILE,
+  type POWER_RECORDS_FILE,
   incarnationPath,
   type QUORUM_RECORD_FILE,
   REPLACED_CIB_FILE,
@@ -35,7 +36,11 @@ const ROOM_BYTES_MIN = 64 * 1024;
 const PROBE = 'probe';
 
 /** Small files that are always rewritten completely; only the newest content matters. */
-type RecordName = typeof FENCE_HISTORY_FILE | typeof QUORUM_RECORD_FILE | typeof OVERRIDES_FILE;
+type RecordName =
+  | typeof FENCE_HISTORY_FILE
+  | typeof POWER_RECORDS_FILE
+  | typeof QUORUM_RECORD_FILE
+  | typeof OVERRIDES_FILE;
 
 type StateDirectories = {
   readonly state: string;

@@ -35,6 +35,19 @@ const fencePath = record({
 /** A fencing path: a device, the node that uses it, and the target. */
 export type FencePath = ValueOf<typeof fencePath>;
 
+const powerEvidence = record({
+  /**
+   * With `verified`, a power loss skips the membership timeouts and the fencing delay. With `unverified` (until a drill)
+   * and `limited`, it skips only the delay.
+   */
+  state: oneOf('verified', 'unverified', 'limited', 'unavailable'),
+  /** The verified devices, or the reason why there are none. */
+  detail: text,
+});
+
+/** How the power devices of a node would shorten a failover. */
+export type PowerEvidenceRecord = ValueOf<typeof powerEvidence>;
+
 const fencingStatus = record({
   targets: list(
     record({
@@ -54,6 +67,8 @@ const fencingStatus = record({
       isHeld: flag,
       /** Maximum time to fence the node, in milliseconds. */
       budgetMs: count,
+      /** Absent if no member queries a power device of the node. */
+      powerEvidence: optional(powerEvidence),
     }),
   ),
   paths: list(fencePath),

@@ -242,6 +242,8 @@ function perform(c: Cluster, host: Host, effect: NodeEffect): void {
       onRun(c, host, effect.call, effect.op);
       return;
     case 'run-device':
+      // This harness does not detect silence. The tests of `world` cover power queries.
+      if (effect.run.isPowerQuery === true) return;
       if (c.isSlow)
         c.unanswered.push(() => {
           feed(c, host, runDevice(c, host, effect));
@@ -265,6 +267,9 @@ function perform(c: Cluster, host: Host, effect: NodeEffect): void {
       host.disk.stopped = effect.stopped;
       c.log.push(`${host.name} leaves`);
       return;
+    case 'watch-peers':
+    case 'exclude-peer':
+    case 'persist-power-records':
     case 'engage-watchdog':
     case 'kill':
     case 'kill-device':

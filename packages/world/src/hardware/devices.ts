@@ -46,9 +46,19 @@ export type DeviceBehaviorName = keyof typeof DEVICE_BEHAVIORS;
 
 export type DeviceReply = { readonly code: number; readonly output: string };
 
-type Controller = { behavior: DeviceBehavior; readonly random: Prng };
+type Controller = {
+  behavior: DeviceBehavior;
+  readonly random: Prng;
+  /** Power queries have their own stream, so that their number does not affect the timing of fencing. */
+  readonly queryRandom: Prng;
+  /** The end of the last restart. A restart does not affect the outlets. */
+  startedAt: number;
+  /** Until this time, the device reports every plug as off. */
+  misreportsUntil: number;
+};
 
 const STATUS_CODES = { on: 0, off: 2 };
+const LOAD_WATTS = 200;
 const SUCCESS: DeviceReply = { code: 0, output: '' };
 
 export class FenceDevices {
@@ -69,8 +79,20 @@ export class FenceDevices {
     this.#controller(controller).behavior = chosen;
   }
 
+  /** Restarts a PDU or BMC. It is unreachable for `downMs`, and then reports every plug as off for `wrongMs`. */
+  restart(controller: string, downMs: number, wrongMs: number): void {
+    this.#controller(controller).startedAt = this.#context.now() + downMs;
+    this.misreport(controller, downMs + wrongMs);
+  }
+
+  /** Makes a PDU or BMC report every plug as off, whatever its true state. */
+  misreport(controller: string, lengthMs: number): void {
+    this.#controller(controller).misreportsUntil = this.#context.now() + lengthMs;
+  }
+
   heal(): void {
-    for (const controller of this.#controllers.values()) controller.behavior = GOOD;
+    for (const controller of this.#controllers.values())
+      Object.assign(controller, { behavior: GOOD, misreportsUntil: 0 });
   }
 
   /** Returns true if the start or monitor of the device's resource succeeds on the node. */
@@ -100,7 +122,9 @@ export class FenceDevices {
       });
       return;
     }
-    const { behavior, random } = this.#controller(name);
+    const controller = this.#controller(name);
+    const { behavior } = controller;
+    const random = run.isPowerQuery === true ? controller.queryRandom : controller.random;
     if (!this.#isReachable(caller, name) || random.chance(behavior.ignoredPerMille, 1000)) return;
     queue.after(drawFrom(random, behavior.workMs), () => {
       if (!this.#hardware.isWorking(name)) return;
@@ -123,7 +147,7 @@ export class FenceDevices {
     }
     const switched = this.#plugsUsedBy(run).map(({ switches }) => switches);
     if (switched.length === 0) return { code: 1, output: `there is no outlet ${run.plug}` };
-    if (run.action === 'status') return this.#status(run, switched);
+    if (run.action === 'status') return this.#status(run);
     const states = { off: [false], on: [true], reboot: [false, true] }[run.action];
     if (states === undefined) return { code: 1, output: `unknown action ${run.action}` };
     if (result === 'correct')
@@ -131,17 +155,51 @@ export class FenceDevices {
     return SUCCESS;
   }
 
-  #status(run: FenceAgentRun, switched: readonly string[]): DeviceReply {
-    if (switched.some((name) => this.#hardware.isSwitchedOn(name)))
-      return { code: STATUS_CODES.on, output: 'Status: ON' };
-    for (const node of this.victimsOf(run))
+  #status(run: FenceAgentRun): DeviceReply {
+    const plugs = this.#plugsUsedBy(run);
+    const isOn = plugs.some(
+      ({ switches, controller }) =>
+        this.#hardware.isSwitchedOn(switches) &&
+        this.#context.now() >= this.#controller(controller).misreportsUntil,
+    );
+    const isQuery = run.isPowerQuery === true;
+    for (const node of isOn || isQuery ? [] : this.victimsOf(run))
       if (!this.#hardware.isWorking(node))
         this.#context.emit('confirmed-off', { node: nodeName(node), at: this.#context.now() });
-    return { code: STATUS_CODES.off, output: 'Status: OFF' };
+    const lines = [`Status: ${isOn ? 'ON' : 'OFF'}`, ...(isQuery ? this.#details(plugs) : [])];
+    return { code: isOn ? STATUS_CODES.on : STATUS_CODES.off, output: lines.join('\n') };
+  }
+
+  /** Returns the uptime and the meter readings of a PDU. A BMC reports neither. */
+  #details(plugs: readonly Plug[]): readonly string[] {
+    const hardware = this.#hardware;
+    const pdu = hardware.wiring.elements.find(
+      ({ name, kind }) => kind === 'pdu' && name === plugs[0]?.controller,
+    );
+    if (pdu === undefined) return [];
+    const uptimeMs = Math.min(
+      hardware.unchangedForMs(pdu.name),
+      this.#context.now() - this.#controller(pdu.name).startedAt,
+    );
+    const watts = plugs.flatMap(({ switches, meterLagMs }) => {
+      if (meterLagMs === undefined) return [];
+      const isLoaded = (node: string): boolean =>
+        hardware.isWorking(node) || hardware.unchangedForMs(node) < meterLagMs;
+      return hardware.isWorking(switches) && hardware.nodesPoweredBy(switches).some(isLoaded)
+        ? LOAD_WATTS
+        : 0;
+    });
+    return [
+      `Uptime: ${Math.floor(uptimeMs)} ms`,
+      ...(watts.length === plugs.length ? [`Watts: ${watts.join()}`] : []),
+    ];
   }
 
   #isReachable(caller: string, controller: string): boolean {
-    return this.#hardware.isWorking(controller) && this.#network.isConnected(caller, controller);
+    const isUp =
+      this.#hardware.isWorking(controller) &&
+      this.#context.now() >= this.#controller(controller).startedAt;
+    return isUp && this.#network.isConnected(caller, controller);
   }
 
   #plugsOf(device: string): readonly Plug[] {
@@ -159,6 +217,9 @@ export class FenceDevices {
     const found = this.#controllers.get(name) ?? {
       behavior: GOOD,
       random: this.#context.random(`device ${name}`),
+      queryRandom: this.#context.random(`queries ${name}`),
+      startedAt: 0,
+      misreportsUntil: 0,
     };
     this.#controllers.set(name, found);
     return found;

@@ -16,6 +16,8 @@ export class Hardware {
   readonly #offSince = new Map<string, number>();
   readonly #listeners: ChangeListener[] = [];
   readonly #working = new Map<string, boolean>();
+  /** The time at which each element last started or stopped working, unless that has never happened. */
+  readonly #changedAt = new Map<string, number>();
 
   constructor(context: Context, wiring: Wiring) {
     this.#context = context;
@@ -24,6 +26,7 @@ export class Hardware {
     for (const route of wiring.routes)
       for (const key of [`${route.from} ${route.to}`, `${route.to} ${route.from}`])
         this.#routes.set(key, [...(this.#routes.get(key) ?? []), route]);
+    for (const name of this.#elements.keys()) this.isWorking(name);
   }
 
   onChange(listener: ChangeListener): void {
@@ -74,6 +77,11 @@ export class Hardware {
     return isWorking;
   }
 
+  /** Returns the time since the element last started or stopped working, or since the simulation began. */
+  unchangedForMs(name: string): number {
+    return this.#context.now() - (this.#changedAt.get(name) ?? 0);
+  }
+
   /** Returns true if a route between the two elements is intact. Without `link`, a route of any link counts. */
   hasRoute(from: string, to: string, link?: number): boolean {
     const routes = this.#routes.size === 0 ? undefined : this.#routes.get(`${from} ${to}`);
@@ -96,7 +104,10 @@ export class Hardware {
 
   #changed(text: string, cause: 'supply' | 'fence'): void {
     this.#context.log('hardware', text);
+    const before = new Map(this.#working);
     this.#working.clear();
+    for (const [name, wasWorking] of before)
+      if (this.isWorking(name) !== wasWorking) this.#changedAt.set(name, this.#context.now());
     for (const listener of this.#listeners) listener(cause);
   }
 }

@@ -20,7 +20,7 @@ import type { Machine } from './machine.ts';
 
 const CLOCK_EVERY_MS = 30_000;
 
-type DaemonParts = Omit<RingOwner, 'deliver'> & {
+type DaemonParts = Omit<RingOwner, 'deliver' | 'onSilence'> & {
   readonly rings: RingProvider;
   readonly guard: Pick<NodeConfig, 'watchdogMs' | 'sbd'>;
   readonly disk: NodeDisk;
@@ -56,10 +56,17 @@ export class Daemon {
     this.#perform = parts.perform;
     const identity = {
       incarnation: `${machine.name}-${incarnation}`,
+      bootId: machine.bootId(),
       seed: machine.random.below(2 ** 31),
     };
     this.node = newNodeMachine({ ...settings.node, ...parts.guard, ...identity }, parts.disk);
-    this.ring = parts.rings.createRing({ ...parts, deliver: this.#onRingEvents });
+    this.ring = parts.rings.createRing({
+      ...parts,
+      deliver: this.#onRingEvents,
+      onSilence: (event) => {
+        this.input(event);
+      },
+    });
     this.#alarm = new Alarm(machine.context, machine.name, this.later, () => {
       const deadline = nodeDeadline(this.node);
       if (deadline !== undefined && deadline <= machine.now()) this.input({ kind: 'tick' });

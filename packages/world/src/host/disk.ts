@@ -24,6 +24,7 @@ export class Disk {
   ringSeq = 0;
   quorum: QuorumRecord | undefined;
   fences: string | undefined;
+  powerRecords: string | undefined;
   /** The node's transient attributes, which are kept in memory and lost on a power failure. */
   attributes: RejoinAttributes | undefined;
   /** State that a daemon passes to its successor after a clean shutdown. It is lost on a power failure. */
@@ -85,8 +86,8 @@ export class Disk {
 
   /** Returns the state that a daemon would find at startup. */
   read(): NodeDisk {
-    const { quorum, fences, attributes } = this;
-    return { ...decode(recovered(this.#files).cib), quorum, fences, attributes };
+    const { quorum, fences, powerRecords, attributes } = this;
+    return { ...decode(recovered(this.#files).cib), quorum, fences, powerRecords, attributes };
   }
 
   /** Like `read`, but also consumes the list of stopped nodes, which only one daemon may use. */

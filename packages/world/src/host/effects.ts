@@ -54,6 +54,15 @@ const HANDLERS: Handlers = {
   'persist-fences': ({ text }, { disk }) => {
     disk.fences = text;
   },
+  'persist-power-records': ({ text }, { disk }) => {
+    disk.powerRecords = text;
+  },
+  'watch-peers': ({ peers }, { daemon }) => {
+    daemon.ring.watch(peers);
+  },
+  'exclude-peer': ({ peer, silence }, { daemon }) => {
+    daemon.ring.exclude(peer, silence);
+  },
   'secret-file': ({ id }, { daemon, disk }) => {
     daemon.input({
       kind: 'secret-file-end',
@@ -165,7 +174,8 @@ function callDevice(
   { daemon, devices, sbdAgent, deviceCalls }: EffectTargets,
 ): void {
   const { machine } = daemon;
-  machine.log(`calls ${run.device}: ${run.action} ${run.plug}`);
+  const isLogged = run.isPowerQuery !== true;
+  if (isLogged) machine.log(`calls ${run.device}: ${run.action} ${run.plug}`);
   if (run.action === 'off' || run.action === 'reboot')
     machine.context.emit('fence-ordered', {
       node: machine.name,
@@ -176,7 +186,7 @@ function callDevice(
     if (!daemon.isAlive) return;
     daemon.later(0, () => {
       if (!deviceCalls.delete(call)) return;
-      machine.log(`${run.device} returns ${code} for ${run.action} ${run.plug}`);
+      if (isLogged) machine.log(`${run.device} returns ${code} for ${run.action} ${run.plug}`);
       daemon.input({ kind: 'device-result', call, code, output, timedOut: false });
     });
   };

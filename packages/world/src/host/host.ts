@@ -64,6 +64,7 @@ export class Host extends Machine {
     this.#environment = environment;
     this.settings = spec.settings;
     this.disk = new Disk(context, spec.name, spec.cibFile);
+    this.disk.powerRecords = spec.powerRecords;
     this.watchdog =
       spec.watchdogMs &&
       new Watchdog(this, spec.watchdogMs, (how) => {

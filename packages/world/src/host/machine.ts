@@ -41,6 +41,10 @@ export class Machine {
     return WALL_START_MS + this.context.now() + this.#wallOffsetMs;
   }
 
+  bootId(): string {
+    return `${this.name}-${this.#boots}`;
+  }
+
   isPowered(): boolean {
     return this.#isPowered;
   }

@@ -2,6 +2,7 @@
 import { milliseconds, type NodeId } from '@holdfast/base';
 import {
   checkLinksInvariants,
+  isStillSilent,
   links,
   linksDeadline,
   type LinksEffect,
@@ -62,6 +63,14 @@ export class LinkLayer {
     this.#step({ kind: 'frames', frames: [{ to, bytes }] });
   }
 
+  watch(peers: readonly NodeId[]): void {
+    this.#step({ kind: 'watch', peers });
+  }
+
+  isStillSilent(peer: NodeId, silence: number): boolean {
+    return isStillSilent(this.#state, peer, silence);
+  }
+
   receive(datagram: LinkDatagram): void {
     this.#step({ ...datagram, isProven: this.#proven.get(datagram.sender) === datagram.epoch });
   }
@@ -77,6 +86,10 @@ export class LinkLayer {
   #perform(effect: LinksEffect): void {
     const { later, deliver, transmit } = this.#connections;
     if (effect.kind === 'prove') this.#proven.set(effect.sender, effect.epoch);
+    if (effect.kind === 'silent' || effect.kind === 'heard')
+      later(0, () => {
+        this.#owner.onSilence(effect);
+      });
     if (effect.kind === 'deliver') {
       const bytes = effect.bytes.slice();
       later(0, () => {

@@ -3,11 +3,12 @@
  * protocol's timing, on which watchdogs and fencing delays depend: a failure is detected after the token timeout, and
  * a node that does not respond is excluded after the consensus timeout.
  */
-import type { Prng } from '@holdfast/base';
+import type { NodeId, Prng } from '@holdfast/base';
 import type { Context } from '../core/context.ts';
 import { between } from '../core/random.ts';
 import type { Network } from '../hardware/network.ts';
 import type { RingEngine, RingOwner, RingProvider } from './engine.ts';
+import { ModelSilence } from './model-silence.ts';
 import { isResponsive, type Member, ModelRing } from './model-token.ts';
 
 type Group = [Member, ...Member[]];
@@ -35,6 +36,8 @@ export class ModelRings implements RingProvider {
     const member: Member = {
       ...{ owner, settings: owner.settings, outbox: [], ring: undefined, installed: undefined },
       ...{ gatheringSince: this.#context.now(), status: 'running', voidUpTo: 0 },
+      silence: new ModelSilence(owner, (peer) => this.#canHear(owner, peer)),
+      excluded: new Set(),
     };
     return {
       start: () => {
@@ -51,6 +54,12 @@ export class ModelRings implements RingProvider {
       configure: (settings) => {
         member.settings = settings;
       },
+      watch: (peers) => {
+        member.silence.watch(peers);
+      },
+      exclude: (peer, silence) => {
+        if (member.silence.isStillSilent(peer, silence)) this.#exclude(member, peer);
+      },
       refresh: () => undefined,
       isOperational: () => member.gatheringSince === undefined && member.ring === member.installed,
       voidUpTo: () => member.voidUpTo,
@@ -63,6 +72,21 @@ export class ModelRings implements RingProvider {
     };
   }
 
+  #canHear({ machine }: RingOwner, peer: NodeId): boolean {
+    const sender = this.#members.find(({ owner }) => owner.machine.id === peer);
+    return (
+      sender !== undefined &&
+      isResponsive(sender) &&
+      this.#network.isOpen(sender.owner.machine.name, machine.name)
+    );
+  }
+
+  #exclude(member: Member, peer: NodeId): void {
+    if (member.ring?.members.some(({ owner }) => owner.machine.id === peer) !== true) return;
+    member.excluded.add(peer);
+    member.gatheringSince ??= this.#context.now();
+  }
+
   #onThaw(member: Member, frozenMs: number): void {
     if (frozenMs < member.settings.ring.tokenMs) return;
     member.voidUpTo = member.ring?.id.seq ?? 0;
@@ -70,6 +94,7 @@ export class ModelRings implements RingProvider {
   }
 
   #poll(): void {
+    for (const member of this.#members) if (isResponsive(member)) member.silence.poll();
     for (const ring of new Set(this.#members.map((member) => member.ring)))
       if (ring !== undefined) this.#watch(ring);
     for (const group of this.#groups()) this.#gather(group);
@@ -110,7 +135,10 @@ export class ModelRings implements RingProvider {
     if (group.every((member) => ring?.isActive(member))) return;
     const since = Math.max(...group.map((member) => (member.gatheringSince ??= now)));
     const isPresent = ({ owner, status }: Member): boolean =>
-      status === 'left' || group.some((each) => each.owner.machine === owner.machine);
+      status === 'left' ||
+      group.some(
+        (each) => each.owner.machine === owner.machine || each.excluded.has(owner.machine.id),
+      );
     const isComplete = group.every((member) => member.ring?.members.every(isPresent) !== false);
     if (isComplete ? now > since : now - since >= settings.ring.consensusMs)
       new ModelRing(this.#network, group).resume();

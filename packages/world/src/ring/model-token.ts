@@ -8,6 +8,7 @@ import { RING_PROTOCOL_VERSIONS, type RingEvent, type RingMembership } from '@ho
 import type { Network } from '../hardware/network.ts';
 import type { DaemonSettings } from '../spec.ts';
 import type { RingOwner } from './engine.ts';
+import type { ModelSilence } from './model-silence.ts';
 
 type Message = { readonly from: NodeId; readonly payload: Uint8Array; readonly isSafe: boolean };
 
@@ -21,6 +22,9 @@ export type Member = {
   installed: ModelRing | undefined;
   /** The time at which the member gave up its ring, or undefined while it still uses that ring. */
   gatheringSince: number | undefined;
+  readonly silence: ModelSilence;
+  /** The nodes that the member does not wait for while it forms its next ring. */
+  readonly excluded: Set<NodeId>;
   status: 'running' | 'crashed' | 'left';
   voidUpTo: number;
 };
@@ -60,6 +64,7 @@ export class ModelRing {
       member.owner.storage.ringSeq = seq;
       member.ring = this;
       member.gatheringSince = undefined;
+      member.excluded.clear();
     }
   }
 

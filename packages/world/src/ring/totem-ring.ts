@@ -15,6 +15,7 @@ import type { Network } from '../hardware/network.ts';
 import type { DaemonSettings } from '../spec.ts';
 import type { RingEngine, RingOwner, RingProvider } from './engine.ts';
 import { type LinkDatagram, LinkLayer } from './link-layer.ts';
+import { ModelSilence } from './model-silence.ts';
 
 type Datagram = Uint8Array | LinkDatagram;
 
@@ -22,6 +23,8 @@ type Transmit = (to: NodeId, datagram: Datagram) => void;
 
 /** Log events that would duplicate the simulation's own line for each membership. */
 const DUPLICATE_EVENTS: ReadonlySet<string> = new Set(['ring', 'membership']);
+
+const SILENCE_POLL_MS = 100;
 
 export class TotemRings implements RingProvider {
   readonly #network: Network;
@@ -34,7 +37,13 @@ export class TotemRings implements RingProvider {
   }
 
   createRing(owner: RingOwner): RingEngine {
-    const created = new TotemRing(owner, (to, datagram) => {
+    const silence = new ModelSilence(
+      owner,
+      (peer) =>
+        this.#rings.get(peer)?.isResponsive() === true &&
+        this.#network.isOpen(this.#names.get(peer) ?? '', owner.machine.name),
+    );
+    const created = new TotemRing(owner, silence, (to, datagram) => {
       const link = datagram instanceof Uint8Array ? 0 : datagram.link;
       this.#network.send(owner.machine.name, this.#names.get(to) ?? String(to), link, () => {
         this.#rings.get(to)?.receive(datagram);
@@ -50,13 +59,16 @@ class TotemRing implements RingEngine {
   readonly #transmit: Transmit;
   readonly #state: RingState;
   readonly #alarm: Alarm;
+  readonly #modelSilence: ModelSilence;
   #links: LinkLayer | undefined;
+  #isPolling = false;
   #isStopped = false;
 
-  constructor(owner: RingOwner, transmit: Transmit) {
+  constructor(owner: RingOwner, modelSilence: ModelSilence, transmit: Transmit) {
     const { machine, settings, storage, incarnation } = owner;
     this.#owner = owner;
     this.#transmit = transmit;
+    this.#modelSilence = modelSilence;
     this.#state = ring(settings.ring, storage.ringSeq, incarnation, machine.now());
     this.#alarm = new Alarm(machine.context, machine.name, this.#later, () => {
       const [deadline, now] = [ringDeadline(this.#state), machine.now()];
@@ -83,6 +95,21 @@ class TotemRing implements RingEngine {
     this.#step({ kind: 'configure', config: settings.ring });
   }
 
+  watch(peers: readonly NodeId[]): void {
+    (this.#links ?? this.#modelSilence).watch(peers);
+    if (this.#links === undefined && !this.#isPolling) this.#later(0, this.#pollSilence);
+    this.#isPolling = true;
+  }
+
+  exclude(node: NodeId, silence: number): void {
+    if ((this.#links ?? this.#modelSilence).isStillSilent(node, silence))
+      this.#step({ kind: 'exclude', node });
+  }
+
+  isResponsive(): boolean {
+    return !this.#isStopped && !this.#owner.machine.isFrozen();
+  }
+
   refresh(): void {
     this.#step({ kind: 'tick' });
   }
@@ -107,6 +134,11 @@ class TotemRing implements RingEngine {
       else if (!this.#isStopped) this.#links?.receive(datagram);
     });
   }
+
+  readonly #pollSilence = (): void => {
+    this.#modelSilence.poll();
+    this.#later(SILENCE_POLL_MS, this.#pollSilence);
+  };
 
   readonly #later = (waitMs: number, run: () => void): void => {
     this.#owner.machine.later(waitMs, () => {

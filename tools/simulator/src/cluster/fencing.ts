@@ -124,6 +124,7 @@ export function clusterWiring(cluster: ClusterDesign): Wiring {
         plug: String(index + 1),
         controller: id,
         switches: kind === 'bmc' ? node : `${id}/${index + 1}`,
+        meterLagMs: cluster.meterLagMs,
       });
     }
   }

@@ -1,6 +1,8 @@
 /** Builds the world of a scenario. */
 import { milliseconds, nodeName } from '@holdfast/base';
-import { encodeCibFile } from '@holdfast/cib';
+import { encodeCibFile, readConfiguration } from '@holdfast/cib';
+import { readFencingConfig } from '@holdfast/fencing';
+import { recordsWithVerifiedLevels } from '@holdfast/power-monitor';
 import { RING_PROTOCOL_VERSIONS } from '@holdfast/totem';
 import {
   between,
@@ -8,9 +10,10 @@ import {
   type HostSpec,
   randomStream,
   type Timing,
+  type Wiring,
   type World,
 } from '@holdfast/world';
-import { NODE_NAMES, type Scenario } from '../scenario/scenario.ts';
+import { NODE_NAMES, nodeNames, type Scenario } from '../scenario/scenario.ts';
 import { cibElement } from './cib.ts';
 import { daemonSettings } from './corosync-conf.ts';
 import { clusterWiring } from './fencing.ts';
@@ -41,9 +44,19 @@ const TIMING: Timing = {
   ],
 };
 
-export function worldOf({ seed, level, cluster }: Scenario): World {
+/** With `wiring`, the hardware can differ from what the cluster's configuration assumes. */
+export function worldOf(
+  { seed, level, cluster }: Scenario,
+  wiring: Wiring = clusterWiring(cluster),
+): World {
   const random = randomStream(seed, 'hosts');
-  const cibFile = encodeCibFile({ root: cibElement(cluster), term: 0 });
+  const root = cibElement(cluster);
+  const cibFile = encodeCibFile({ root, term: 0 });
+  const drilled = cluster.isDrilled === true ? nodeNames(cluster).map(nodeName) : [];
+  const powerRecords = recordsWithVerifiedLevels(
+    readFencingConfig(readConfiguration(root).configuration),
+    drilled,
+  );
   const hosts = daemonSettings(cluster).map((settings, index): HostSpec => {
     const isLast = index === cluster.nodes - 1;
     const newest = (isLast ? cluster.olderProtocol : undefined) ?? RING_PROTOCOL_VERSIONS.newest;
@@ -57,10 +70,11 @@ export function worldOf({ seed, level, cluster }: Scenario): World {
       cibFile: isLast && cluster.hasBlankNode === true ? undefined : cibFile,
       watchdogMs: cluster.watchdogMs === undefined ? undefined : milliseconds(cluster.watchdogMs),
       sbd: sbdSpec(cluster),
+      powerRecords,
       startsAtMs: between(random, 0, 1000),
       wallOffsetMs: between(random, -200, 200),
       hasLauncher: cluster.hasLauncher === true,
     };
   });
-  return createWorld({ seed, level, hosts, wiring: clusterWiring(cluster), timing: TIMING });
+  return createWorld({ seed, level, hosts, wiring, timing: TIMING });
 }

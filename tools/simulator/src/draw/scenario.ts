@@ -84,7 +84,18 @@ function drawSpecific(
   return drawing && { cluster: drawing.cluster, ...drawEpisodes(drawing, topic) };
 }
 
-export function drawScenario({
+/** Half of the clusters have been drilled, and half have metered outlets. */
+export function drawScenario(choice: ScenarioChoice): Scenario {
+  const scenario = drawDesignAndSteps(choice);
+  const random = randomStream(choice.seed, 'power');
+  const power = {
+    ...(random.chance(1, 2) && { isDrilled: true }),
+    ...(random.chance(1, 2) && { meterLagMs: between(random, 0, 3000) }),
+  };
+  return { ...scenario, cluster: { ...scenario.cluster, ...power } };
+}
+
+function drawDesignAndSteps({
   seed,
   level = 'packets',
   nodeCount,

@@ -3,6 +3,7 @@
  *
  *     HOLDFAST_MUTATION=NAME node --import ./tools/simulator/dist/mutants/register.js PROGRAM
  *
+ * `HOLDFAST_MUTATIONS_DIRECTORY` selects another directory than `tools/simulator/mutations`.
  * Node.js also runs this module in each worker thread that inherits `execArgv` and `env`, which is the default.
  * If the mutation cannot be applied, the program does not start and the exit code is 78 (`EX_CONFIG`), so that a
  * caller does not mistake the failure for a detected bug.
@@ -16,7 +17,9 @@ import { loadMutations, mutatedSources } from './mutation.ts';
 const EXIT_CONFIGURATION_ERROR = 78;
 
 function mutatedModules(name: string): MutatedModules {
-  const mutation = loadMutations().find((each) => each.name === name);
+  const mutation = loadMutations(process.env['HOLDFAST_MUTATIONS_DIRECTORY']).find(
+    (each) => each.name === name,
+  );
   if (mutation === undefined)
     throw new Error(
       `there is no mutation named "${name}"; set HOLDFAST_MUTATION to a name from tools/simulator/mutations`,

@@ -71,6 +71,8 @@ const CLUSTER = object(
       hasBlankNode: FLAG,
       olderProtocol: integer(2, 8),
       hasLauncher: FLAG,
+      isDrilled: FLAG,
+      meterLagMs: TIME,
       hasAttributeAgents: FLAG,
       isExplained: FLAG,
     },

@@ -80,6 +80,10 @@ export type ClusterDesign = {
   /** The newest ring protocol of the last node until it is upgraded, if it runs an older release. */
   readonly olderProtocol?: number;
   readonly hasLauncher?: boolean;
+  /** Whether a drill has verified every fencing level, so that a power loss ends the membership timeouts. */
+  readonly isDrilled?: boolean;
+  /** If set, the outlets are metered, and a meter needs this long to show that the load is gone. */
+  readonly meterLagMs?: number;
   /** Whether agents keep setting transient node attributes. */
   readonly hasAttributeAgents?: boolean;
   /** Whether the output of `crm explain` is checked. That is slow, and possible only with basic resources and steps. */

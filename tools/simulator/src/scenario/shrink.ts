@@ -68,6 +68,8 @@ function* simplerClusters(cluster: ClusterDesign, steps: readonly Step[]): Itera
     'isExplained',
     'hasAttributeAgents',
     'hasLauncher',
+    'isDrilled',
+    'meterLagMs',
     'hasBlankNode',
     'olderProtocol',
     'heuristics',

@@ -15,10 +15,10 @@ import {
   secondsText,
   timeText,
   wayOut,
-  type WayOut,
 } from './explanation.ts';
 import { logFieldsOf } from '../../host/daemon-log.ts';
 import type { ClusterFacts } from './facts.ts';
+import { explainLongest, type FailoverStep, SAME_LOSS_MS, stepsOf } from './failover-steps.ts';
 import { explainOpenFence, nodesToFence } from './fence.ts';
 
 export type FailoverQuestion = {
@@ -30,11 +30,6 @@ export type FailoverQuestion = {
   /** One sentence for each log that is missing, giving the reason. */
   readonly missing: readonly string[];
 };
-
-type Step = { readonly name: 'noticed' | 'agreed' | 'fenced' | 'started'; readonly ms: number };
-
-/** All members log the same node loss within this interval, even if their clocks differ slightly. */
-const SAME_LOSS_MS = 30_000;
 
 export function explainFailover(facts: ClusterFacts, question: FailoverQuestion): FullAnswer {
   const failover = chooseFailover(facts, question);
@@ -69,10 +64,19 @@ export function explainFailover(facts: ClusterFacts, question: FailoverQuestion)
   const answer = explainSteps(facts, failover, steps);
   return {
     ...answer,
-    notes: [...answer.notes, ...describeOtherLosses(failover, question)],
+    notes: [
+      ...answer.notes,
+      ...describeEvidence(failover),
+      ...describeOtherLosses(failover, question),
+    ],
     record: told,
     facts: { failover: rest, steps },
   };
+}
+
+function describeEvidence({ powerEvidence }: Failover): readonly string[] {
+  if (powerEvidence === null) return [];
+  return [powerEvidence.isPresent ? `evidence: ${powerEvidence.text}` : powerEvidence.text];
 }
 
 /** Lists the other nodes that were lost at the same time. Each has its own explanation. */
@@ -172,32 +176,11 @@ export function isOwnLogEnough(facts: ClusterFacts, question: FailoverQuestion):
 /** Nodes that are lost together are logged within this interval of each other. */
 const SAME_MOMENT_MS = 100;
 
-function stepsOf({
-  lastSeenMs,
-  noticedMs,
-  agreedMs,
-  fencedMs,
-  resources,
-}: Failover): readonly Step[] {
-  const started = resources.flatMap(({ atMs }) => atMs ?? []);
-  const ends = [
-    ['noticed', noticedMs],
-    ['agreed', agreedMs],
-    ['fenced', fencedMs],
-    ['started', started.length === 0 ? null : Math.max(...started)],
-  ] as const;
-  const steps: Step[] = [];
-  let fromMs = lastSeenMs;
-  for (const [name, atMs] of ends) {
-    if (atMs === null) continue;
-    // A resource that does not require fencing may have started before fencing finished.
-    if (fromMs !== null) steps.push({ name, ms: Math.max(0, atMs - fromMs) });
-    fromMs = Math.max(fromMs ?? atMs, atMs);
-  }
-  return steps;
-}
-
-function explainSteps(facts: ClusterFacts, failover: Failover, steps: readonly Step[]): Answer {
+function explainSteps(
+  facts: ClusterFacts,
+  failover: Failover,
+  steps: readonly FailoverStep[],
+): Answer {
   const { node, lastSeenMs, agreedMs, returnedMs, resources } = failover;
   const sinceMs = lastSeenMs ?? agreedMs;
   const lost = `${node} was lost at ${timeText(sinceMs, facts.now)}`;
@@ -253,59 +236,6 @@ function describeOutcome({ resources, hasUnknownResources }: Failover, took: str
       : 'nothing was recovered';
   const places = [...new Set(done.flatMap(({ node }) => node ?? []))];
   return `${namesText(done.map(({ resource }) => resource))} recovered on ${namesText(places)} after ${took}`;
-}
-
-function explainLongest(
-  facts: ClusterFacts,
-  failover: Failover,
-  { name }: Step,
-): Pick<Answer, 'notes' | 'ways'> {
-  const { node, resources } = failover;
-  const longest = (what: string, way: WayOut): Pick<Answer, 'notes' | 'ways'> => ({
-    notes: [`longest step: ${what}`],
-    ways: [way],
-  });
-  if (name === 'fenced') {
-    const way = wayOut({
-      purpose: 'review the fencing operation',
-      command: `crm explain fence ${node}`,
-    });
-    return longest(describeFenceWait(facts, failover), way);
-  }
-  if (name === 'started') {
-    const last = resources.reduce((a, b) => ((b.atMs ?? 0) > (a.atMs ?? 0) ? b : a));
-    const way = wayOut({
-      purpose: 'see what the resource was waiting for',
-      command: `crm history resource ${last.resource}`,
-    });
-    return longest(`waiting for the ${last.task} of ${last.resource} to finish`, way);
-  }
-  const setting =
-    name === 'noticed' ? 'totem.token' : 'totem.consensus, by default 1.2 times totem.token';
-  const purpose =
-    'lower totem.token on all nodes, at the risk of fencing a node that is merely slow';
-  return longest(
-    `waiting for ${node} to respond (${setting})`,
-    wayOut({ purpose, command: 'crm corosync edit' }),
-  );
-}
-
-function describeFenceWait(
-  { fences }: ClusterFacts,
-  { node, failedFences, isConfirmedByHand, agreedMs }: Failover,
-): string {
-  const failed =
-    failedFences === 0
-      ? ''
-      : `, after ${failedFences} failed fencing ${failedFences === 1 ? 'attempt' : 'attempts'}`;
-  if (isConfirmedByHand) return `waiting for an operator to confirm that ${node} was off${failed}`;
-  const fence = fences.find(
-    ({ target, state, endedAtMs }) =>
-      target === node && state === 'done' && (endedAtMs ?? 0) >= agreedMs - SAME_LOSS_MS,
-  );
-  const devices =
-    fence === undefined || fence.devices.length === 0 ? '' : ` by ${namesText(fence.devices)}`;
-  return `waiting for ${node} to be confirmed off${devices}${failed}`;
 }
 
 function explainUnknown(

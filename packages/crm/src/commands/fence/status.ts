@@ -9,6 +9,7 @@ import {
   fenceHistoryLine,
   fenceProofSentence,
   formatAge,
+  powerEvidenceLines,
 } from '@holdfast/crm-status';
 import type { FencePath, FenceRecord, FencingStatus } from '@holdfast/ipc';
 import { fetchCib } from '../../core/cib/change.ts';
@@ -71,6 +72,7 @@ function statusLines({ targets, paths, pending }: Found, now: number): readonly 
   const lines = targets.flatMap((target) => [
     `${target.node}:`,
     ...targetLines(target),
+    ...powerEvidenceLines(target),
     ...paths.filter((path) => path.target === target.node).map((path) => pathLine(path, now)),
     ...pending
       .filter((each) => each.target === target.node)

@@ -25,6 +25,10 @@ export type Failover = {
    * not use fencing.
    */
   readonly fencedMs: number | null;
+  /** The part of the time until `fencedMs` that was spent in fencing delays. */
+  readonly delayMs: number;
+  /** What the node's power devices reported, or why there was no evidence. Null if the log does not say. */
+  readonly powerEvidence: { readonly isPresent: boolean; readonly text: string } | null;
   readonly isConfirmedByHand: boolean;
   readonly failedFences: number;
   readonly resources: readonly RecoveredResource[];
@@ -64,7 +68,8 @@ export function findFailovers(
       }));
     const recovery = readRecovery(node, wanted, events.slice(place + 1));
     const notice = readNotice(gather);
-    const before = gather?.event === 'gather' ? [gather] : [];
+    const power = findPowerReport(node, events, place);
+    const before = [gather?.event === 'gather' ? gather : [], power ?? []].flat();
     return [
       {
         node,
@@ -73,10 +78,35 @@ export function findFailovers(
         hasUnknownResources: active.some(({ resource }) => !isKnown(resource)),
         ...notice,
         ...recovery,
-        events: [...before, loss, ...recovery.events],
+        powerEvidence:
+          power === undefined
+            ? null
+            : { isPresent: power.event === 'power-lost', text: power.text },
+        events: [...before, loss, ...recovery.events].sort((a, b) => a.atMs - b.atMs),
       },
     ];
   });
+}
+
+/** Returns the power monitor's finding for the node loss at `place`, between the node's last membership and fencing. */
+function findPowerReport(
+  node: string,
+  events: readonly DaemonLogLine[],
+  place: number,
+): DaemonLogLine | undefined {
+  const isBoundary = (line: DaemonLogLine): boolean => {
+    const fields = logFieldsOf(line);
+    if (line.event === 'membership') return fields.members?.includes(node) === true;
+    return line.event === 'start' || (line.event === 'fence-confirmed' && fields.node === node);
+  };
+  const from = events.slice(0, place).findLastIndex(isBoundary) + 1;
+  const [period] = splitAt(events.slice(from), isBoundary);
+  const reports = period.filter(
+    (line) =>
+      (line.event === 'power-lost' || line.event === 'power-unknown') &&
+      logFieldsOf(line).node === node,
+  );
+  return reports.at(-1);
 }
 
 type WantedResource = Pick<RecoveredResource, 'resource' | 'task'>;
@@ -89,7 +119,13 @@ function readNotice(gather: DaemonLogLine | undefined): Pick<Failover, 'lastSeen
 
 type Recovery = Omit<
   Failover,
-  'node' | 'observer' | 'hasUnknownResources' | 'agreedMs' | 'lastSeenMs' | 'noticedMs'
+  | 'node'
+  | 'observer'
+  | 'hasUnknownResources'
+  | 'agreedMs'
+  | 'lastSeenMs'
+  | 'noticedMs'
+  | 'powerEvidence'
 >;
 
 function readRecovery(
@@ -118,6 +154,9 @@ function readRecovery(
   const ending = progress.length === 0 ? (back ?? end) : undefined;
   return {
     fencedMs: proof?.atMs ?? null,
+    delayMs: tries
+      .filter(({ event }) => event === 'fence-delay-ended')
+      .reduce((sum, line) => sum + (logFieldsOf(line).tookMs ?? 0), 0),
     isConfirmedByHand: proof?.event === 'fence-by-hand',
     failedFences: tries.filter(({ event }) => event === 'fence-failed').length,
     resources: found.map(({ resource, task, start }) => ({

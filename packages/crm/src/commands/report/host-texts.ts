@@ -20,6 +20,7 @@ const FILES = [
   'var/lib/holdfast/cib.last.xml',
   'var/lib/holdfast/quorum.json',
   'var/lib/holdfast/fences.json',
+  'var/lib/holdfast/power.json',
   'var/lib/holdfast/from-pacemaker.json',
   'proc/drbd',
 ];

@@ -13,6 +13,7 @@ import {
   printShellInfo,
   reportShellError,
   SHELL_EXIT_OK,
+  callDaemonFromShell,
   type ShellExitCode,
 } from '../../../core/shell.ts';
 import type { AdmissionAnswers } from './admission.ts';
@@ -72,6 +73,7 @@ export async function finishJoin(
   ];
   if (dangers.length > 0)
     shell.io.out(`\nRemaining risks:\n${dangers.map((each) => `  * ${each}\n`).join('')}`);
+  if (drilled === SHELL_EXIT_OK) await offerFastFailover(shell);
   shell.io.out(`
 To create a first service and check its status:
 
@@ -81,6 +83,18 @@ To create a first service and check its status:
   if (drilled !== SHELL_EXIT_OK)
     printShellInfo(shell, `fix the device (crm configure show), then run: crm fence drill ${node}`);
   return drilled;
+}
+
+/** Shows the drills that enable fast failover. They are not run here, because one of them switches this node off. */
+async function offerFastFailover(shell: CrmShell): Promise<void> {
+  const status = await callDaemonFromShell(shell, 'fence.status', {});
+  const drills = (status.ok ? status.value.targets : [])
+    .filter(({ powerEvidence }) => powerEvidence?.state === 'unverified')
+    .map(({ node }) => `    crm fence drill ${node} --really\n`);
+  if (drills.length > 0)
+    shell.io.out(
+      `\nTo fail over within a second of a power loss, let the cluster switch each node off and on once:\n\n${drills.join('')}`,
+    );
 }
 
 /** Returns the remaining risks of this fencing method. */

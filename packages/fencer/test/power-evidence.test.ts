@@ -1,0 +1,35 @@
+/** How the fencer uses what the power devices have reported about a silent target. */
+import t from 'tap';
+import { nodeName } from '@holdfast/base';
+import { bench, config, device, DONE, level } from './support/bench.ts';
+
+const LEVELS = config(
+  [device('bmc', { pcmk_delay_base: '20s' }), device('pdu', { pcmk_delay_base: '3s' })],
+  [level('hatwo', 1, 'bmc'), level('hatwo', 2, 'pdu')],
+);
+
+void t.test('a power loss ends the delay of its own target, which is then fenced as usual', (t) => {
+  const fencer = bench(LEVELS);
+  fencer.ask('f1', 'hatwo', 'off', 0);
+  t.same(fencer.send({ kind: 'power-lost', target: nodeName('haone') }, 100), []);
+  t.same(fencer.send({ kind: 'power-lost', target: nodeName('hatwo') }, 200), [
+    'info: skipping the remaining 19800 ms of the fencing delay, because hatwo has no power',
+    'run bmc off hatwo #1',
+  ]);
+  t.same(fencer.send({ kind: 'power-lost', target: nodeName('hatwo') }, 210), []);
+  t.same(fencer.answer(1, DONE, 220), ['run bmc status hatwo #2']);
+  t.end();
+});
+
+void t.test('a level that is bypassed keeps its delay', (t) => {
+  for (const advice of [{ unresponsiveDevices: ['bmc'] }, { preferredDevices: ['pdu'] }])
+    t.same(bench(LEVELS).ask('f1', 'hatwo', { action: 'off', ...advice }, 0), [
+      'notice: pdu is waiting 23000 ms before fencing hatwo',
+    ]);
+  t.same(
+    bench(LEVELS).ask('f1', 'hatwo', { action: 'off', unresponsiveDevices: ['bmc', 'pdu'] }, 0),
+    ['notice: bmc is waiting 20000 ms before fencing hatwo'],
+    'if no level responds, the order is unchanged',
+  );
+  t.end();
+});

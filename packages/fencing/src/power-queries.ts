@@ -1,0 +1,41 @@
+/** Determines which fence devices can be queried for a node's power status while the cluster is not fencing it. */
+import { parseBoolean } from '@holdfast/cib';
+import type { FenceDevice } from './fencer-types.ts';
+import { canonicalAgentName, isManualFenceDevice, isSbdFenceDevice, proofKindOf } from './proof.ts';
+
+/** The parameter that overrides the choice for one device. */
+export const QUERY_POWER = 'pcmk_query_power';
+
+/**
+ * - `plugin`: one of Holdfast's power agents, which runs inside the daemon and is cheap to call.
+ * - `program`: any other agent. Each query starts a process.
+ * - `bmc-program`: such an agent for a BMC, which can restart between two queries without being noticed.
+ */
+export type PowerQueryKind = 'plugin' | 'program' | 'bmc-program';
+
+const PLUGINS: readonly string[] = ['fence-pdu', 'fence-ipmi', 'fence-redfish'];
+
+/**
+ * Agents are listed instead of excluded, because the name of an unknown agent does not show whether its device allows
+ * several logins, or whether "off" means that the node has no power.
+ */
+const PROGRAMS = /^fence_(pdu|(apc|eaton|tripplite)_snmp|emerson|ipdu|virt|xvm)$/;
+const BMC_PROGRAMS = /^fence_(ipmi|ipmilan|ipmilanplus|idrac|ilo[345]|imm|redfish)$/;
+
+/** These agents use the only login of their device, or do not report power. */
+const NEVER = /^fence_(console|ssh)$/;
+
+/** Returns how the device is queried, or undefined if it must not be. */
+export function powerQueryKindOf(device: FenceDevice): PowerQueryKind | undefined {
+  const choice = parseBoolean(device.parameters[QUERY_POWER]);
+  const name = canonicalAgentName(device.agent);
+  if (choice === false || NEVER.test(name) || !reportsPower(device)) return undefined;
+  if (PLUGINS.includes(device.agent)) return 'plugin';
+  if (BMC_PROGRAMS.test(name)) return 'bmc-program';
+  return choice === true || PROGRAMS.test(name) ? 'program' : undefined;
+}
+
+function reportsPower(device: FenceDevice): boolean {
+  if (isSbdFenceDevice(device) || isManualFenceDevice(device)) return false;
+  return proofKindOf(device) === 'status' && device.isUnfencing !== true;
+}

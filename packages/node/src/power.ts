@@ -1,0 +1,66 @@
+/** Connects the power monitor to the rest of the node: what it needs to know, and what the fencer learns from it. */
+import type { Instant, NodeName } from '@holdfast/base';
+import { type ControllerEffect, isNodeProvenDown, pendingFences } from '@holdfast/controller';
+import { fenceDevicesInUse, type FencerEffect } from '@holdfast/fencer';
+import { powerEvidence, type PowerMonitorInput, stepPowerMonitor } from '@holdfast/power-monitor';
+import type { NodeEffect } from './protocol.ts';
+import type { NodeMachine } from './state.ts';
+
+export function toPowerMonitor(
+  state: NodeMachine,
+  input: PowerMonitorInput,
+  now: Instant,
+  out: NodeEffect[],
+): void {
+  out.push(...stepPowerMonitor(state.power, input, now));
+}
+
+export function powerMembersOf(
+  { config }: NodeMachine,
+  { members }: ControllerEffect & { kind: 'agreed' },
+): PowerMonitorInput {
+  return {
+    kind: 'members',
+    members: members.flatMap(({ id, incarnation, bootId }) => {
+      const name = config.names.get(id);
+      return name === undefined ? [] : [{ id, name, incarnation, bootId }];
+    }),
+  };
+}
+
+/** Returns what a result of the fencer shows about the devices that it used. */
+export function powerInputsFor(effect: FencerEffect): readonly PowerMonitorInput[] {
+  if (effect.kind === 'drilled' && effect.isGood)
+    return [{ kind: 'logged-in', devices: [effect.device] }];
+  if (effect.kind !== 'fenced') return [];
+  const { target, devices, drillOffAt: offAt } = effect;
+  const drills =
+    offAt === undefined ? [] : [{ kind: 'drill-confirmed', target, devices, offAt } as const];
+  return [{ kind: 'logged-in', devices }, ...drills];
+}
+
+/** Tells the power monitor about fencing in progress, and about lost nodes that are now known to be down. */
+export function updatePowerMonitor(state: NodeMachine, now: Instant, out: NodeEffect[]): void {
+  const { power, fencer, controller } = state;
+  if (power.watched.length === 0) return;
+  for (const { name, isMember } of power.peers.values())
+    if (!isMember && isNodeProvenDown(controller.replica, name))
+      toPowerMonitor(state, { kind: 'down', target: name }, now, out);
+  const devices = fenceDevicesInUse(fencer);
+  const targets = pendingFences(controller.replica).map(({ target }) => target);
+  if (devices.join() !== power.busyDevices.join() || targets.join() !== power.fenceTargets.join())
+    toPowerMonitor(state, { kind: 'fencing', devices, targets }, now, out);
+}
+
+/** Returns the targets whose fencing delay is pointless, because they have no power. */
+export function delayedTargetsWithoutPower(
+  { fencer, power }: NodeMachine,
+  now: Instant,
+): readonly NodeName[] {
+  return [...fencer.jobs.values()]
+    .filter(
+      ({ phase, target }) =>
+        phase.kind === 'delaying' && powerEvidence(power, target, now) !== undefined,
+    )
+    .map(({ target }) => target);
+}

@@ -1,0 +1,53 @@
+/** What a node has learned about the power devices of its peers, and keeps across restarts. */
+import { isSecretName, type NodeName, sha256 } from '@holdfast/base';
+import { type FenceDevice, fenceDeviceParametersFor } from '@holdfast/fencing';
+
+/** Both lists contain keys, so an entry no longer applies if its device, plugs or level are reconfigured. */
+export type PowerRecords = {
+  /** The fencing levels that have cut the power of their node in a drill. */
+  readonly verified: readonly string[];
+  /** The paths that have reported a running node as off since their last drill. */
+  readonly distrusted: readonly string[];
+};
+
+/** Maximum number of entries in each list. The oldest entries belong to earlier configurations. */
+const ENTRIES_MAX = 1024;
+
+/** Parameters that affect neither which device is used nor which outlet it switches. */
+const INCIDENTAL = /^(delay|retry_on|.*_(timeout|wait))$/;
+
+export function pathKey(device: FenceDevice, target: NodeName): string {
+  const { plug, parameters } = fenceDeviceParametersFor(device, target);
+  const settings = Object.entries(parameters)
+    .filter(([name]) => !isSecretName(name) && !INCIDENTAL.test(name))
+    .sort(([a], [b]) => (a < b ? -1 : 1));
+  const actions = ['off', 'status'].map((action) => device.parameters[`pcmk_${action}_action`]);
+  return `${target} ${sha256(JSON.stringify([device.agent, plug, settings, actions]))}`;
+}
+
+export function levelKey(target: NodeName, pathKeys: readonly string[]): string {
+  return `${target} ${sha256(pathKeys.toSorted().join())}`;
+}
+
+export function formatPowerRecords({ verified, distrusted }: PowerRecords): string {
+  const lists = {
+    verified: verified.slice(-ENTRIES_MAX),
+    distrusted: distrusted.slice(-ENTRIES_MAX),
+  };
+  return `${JSON.stringify({ version: 1, ...lists })}\n`;
+}
+
+/** Parses the stored records. If they are missing or damaged, no level is verified. */
+export function parsePowerRecords(text: string | undefined): PowerRecords {
+  try {
+    const { verified, distrusted } = JSON.parse(text ?? '') as Readonly<Record<string, unknown>>;
+    if (isKeyList(verified) && isKeyList(distrusted)) return { verified, distrusted };
+  } catch {
+    // Handled like a file with the wrong fields.
+  }
+  return { verified: [], distrusted: [] };
+}
+
+function isKeyList(value: unknown): value is readonly string[] {
+  return Array.isArray(value) && value.every((each) => typeof each === 'string');
+}

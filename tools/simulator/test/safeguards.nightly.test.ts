@@ -1,0 +1,34 @@
+/** Removes each safeguard of fast failover from the compiled code in memory, and checks that a unit test then fails. */
+import { spawnSync } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
+import t from 'tap';
+import { loadMutations, type Mutation, mutatedSources } from '#src/mutants/mutation.js';
+
+const pathOf = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
+const DIRECTORY = pathOf('../safeguards');
+
+const TESTS: Readonly<Record<string, readonly string[]>> = {
+  'power-monitor': ['evidence', 'trust'],
+  links: ['silence'],
+  fencer: ['power-evidence'],
+};
+
+function failsATest({ name, edits }: Mutation): boolean {
+  const owner = edits[0]?.file.split('/')[1] ?? '';
+  const env = { ...process.env, HOLDFAST_MUTATION: name, HOLDFAST_MUTATIONS_DIRECTORY: DIRECTORY };
+  return (TESTS[owner] ?? []).some((test) => {
+    const file = pathOf(`../../../packages/${owner}/dist-test/${test}.test.js`);
+    const { stdout } = spawnSync(
+      process.execPath,
+      ['--import', pathOf('../dist/mutants/register.js'), file],
+      { env, encoding: 'utf8' },
+    );
+    return /^not ok /m.test(stdout);
+  });
+}
+
+t.setTimeout(600_000);
+for (const mutation of loadMutations(DIRECTORY)) {
+  t.doesNotThrow(() => mutatedSources(mutation), `${mutation.name} matches the code`);
+  t.ok(failsATest(mutation), `a test detects: ${mutation.change}`);
+}

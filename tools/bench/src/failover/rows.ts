@@ -13,8 +13,6 @@ export type FailoverRow = ClusterSettings & {
   readonly shortFor: readonly BenchmarkedPair['product'][];
   /** Spreads the failures of the rounds evenly over the monitor interval. */
   readonly dependsOnMonitor?: boolean;
-  /** Gives Holdfast a new cluster for each round, because fencing a node verifies its path. */
-  readonly needsNewCluster?: boolean;
   readonly inject: (pair: BenchmarkedPair) => Promise<unknown>;
   /** Undoes the failure, if fencing does not. */
   readonly repair?: (pair: BenchmarkedPair) => Promise<unknown>;
@@ -59,7 +57,6 @@ export const FAILOVER_ROWS = {
     what: 'outlet off, path not verified',
     ratioMax: 0.45,
     shortFor: [],
-    needsNewCluster: true,
     inject: switchOutletOff,
   },
   supply: {

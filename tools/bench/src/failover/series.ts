@@ -39,7 +39,6 @@ export class FailoverSeries {
   /** Creates the cluster, or waits until it has recovered from the previous round. */
   prepare(): Promise<void> {
     return this.#reportingErrors(async () => {
-      if (this.row.needsNewCluster === true && this.product === 'holdfast') await this.close();
       if (this.#pair === undefined) {
         this.#pair = startCluster(this.product, this.row);
         await configureCluster(this.#pair, this.row);

@@ -6,6 +6,8 @@ set -eu
 product=$4 folder=$5
 # All machines share the host's CPUs, so a benchmark postpones a boot that would disturb a measurement.
 while [ -e "$folder/postpone-boot" ]; do sleep 0.5; done
+# Open TCP connections can keep the network of the previous boot alive.
+ip -n "$3" link delete "$1" 2>/dev/null || true
 . "$(dirname "$0")/../../../../test/harness/scripts/network.sh"
 
 mount --make-rprivate /

@@ -1,5 +1,5 @@
 /**
- * Sends a plugin's calls to crm_attribute, attrd_updater and cibadmin directly to the daemon's tool socket. The
+ * Sends a plugin's calls to crm_attribute, cibadmin and similar commands directly to the daemon's tool socket. The
  * executables merely forward their arguments to that socket, and starting one takes longer than the call itself.
  */
 import { createConnection } from 'node:net';
@@ -7,7 +7,12 @@ import type { AgentContext, Ran, RunOptions } from '@holdfast/agent';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-const PROGRAMS: ReadonlySet<string> = new Set(['crm_attribute', 'attrd_updater', 'cibadmin']);
+const PROGRAMS: ReadonlySet<string> = new Set([
+  'crm_attribute',
+  'attrd_updater',
+  'cibadmin',
+  'corosync-cmapctl',
+]);
 /** The variables that libexec/tool-client sends. */
 const SENT = /^(CIB_|OCF_RESOURCE_INSTANCE$|OCF_RESKEY_(CRM_meta_|crm_feature_set$))/;
 const HEAD_BYTES = 5;

@@ -9,6 +9,7 @@ import { frozenNodeStep } from './steps/frozen-node.ts';
 import { gracefulStep } from './steps/graceful.ts';
 import { singleLoginPduStep } from './steps/one-login.ts';
 import { outdatedCopyStep } from './steps/outdated-copy.ts';
+import { powerEvidenceStep } from './steps/power-evidence.ts';
 import { pulledPlugStep } from './steps/pulled-plug.ts';
 import { secondDeviceStep } from './steps/second-device.ts';
 import { judgeWholeDemo, WHOLE_RUN } from './steps/verdict.ts';
@@ -88,6 +89,12 @@ export const DEMO_STEPS: readonly DemoStep[] = [
     description:
       'The replication cable is cut and then the active node loses power; the other copy lacks sales, so the shop stays closed until that node returns.',
     run: outdatedCopyStep,
+  },
+  {
+    name: '12 power evidence',
+    description:
+      'A drill verifies the PDUs of a node, so when that node loses power, its peer takes over without waiting for the timeouts.',
+    run: powerEvidenceStep,
   },
 ];
 

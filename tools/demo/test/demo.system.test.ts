@@ -62,7 +62,7 @@ function checkReport(t: Test, run: SpawnSyncReturns<string>, names: readonly str
 }
 
 void t.test('all safety invariants hold', { timeout: 600_000 }, (t) => {
-  checkReport(t, runDemo('--json'), [...RELEASED_STEPS, '11 outdated copy']);
+  checkReport(t, runDemo('--json'), [...RELEASED_STEPS, '11 outdated copy', '12 power evidence']);
   for (const file of ['demo.log', 'timeline.html'])
     t.match(readFileSync(join(directory, file), 'utf8'), 'every receipt is on both disks, once');
   t.end();

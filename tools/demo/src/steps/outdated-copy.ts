@@ -17,7 +17,7 @@ import type { DemoNodeName } from '../paths.ts';
 import { describeAudit } from '../shop/receipts.ts';
 import { staysTrue, waitForCondition } from '../until.ts';
 import { auditDisk, FENCE_CONSTRAINT, findPrimary } from '../volume-view.ts';
-import { SUPPLIES } from './second-device.ts';
+import { switchSupplies } from './second-device.ts';
 
 const NAME = '11 outdated copy';
 /** The last wait spans a boot, the probes, the resynchronization and the start of the whole stack. */
@@ -86,12 +86,4 @@ async function checkRefusal(
     held: reason !== undefined,
   });
   return missing;
-}
-
-async function switchSupplies(
-  { pdu }: DemoContext,
-  node: DemoNodeName,
-  power: 'on' | 'off',
-): Promise<void> {
-  await Promise.all(SUPPLIES.map((supply) => pdu.switch(node, power, supply)));
 }

@@ -105,3 +105,11 @@ function configurationFor({ net }: DemoCluster): string {
     '',
   ].join('\n');
 }
+
+export async function switchSupplies(
+  { pdu }: DemoContext,
+  node: DemoNodeName,
+  power: 'on' | 'off',
+): Promise<void> {
+  await Promise.all(SUPPLIES.map((supply) => pdu.switch(node, power, supply)));
+}

@@ -16,7 +16,7 @@ import {
   provePowerOn,
   type PowerSwitch,
 } from './power.ts';
-import { readPowerStatus } from './power-status.ts';
+import { readPowerStatus, unlessAborted } from './power-status.ts';
 import { type TimedAgentContext, withMonotonicClock, type AgentContext } from './agent-context.ts';
 
 export type FenceContext<Specs> = TimedAgentContext & { readonly parameters: ParametersOf<Specs> };
@@ -306,11 +306,12 @@ async function status<Specs>(
   context: FenceContext<Specs>,
   { plugs, isDetailed }: Standard,
 ): Promise<FenceOutcome> {
-  const read = await readPowerStatus(plugs, async (plug) => {
+  const request = readPowerStatus(plugs, async (plug) => {
     if (isDetailed && actions.measure !== undefined) return actions.measure(context, plug);
     const state = await actions.status(context, plug);
     return state.ok ? ok({ state: state.value }) : state;
   });
+  const read = await (isDetailed ? unlessAborted(context.signal, request) : request);
   if (!read.ok) return error(read.fault);
   return { code: read.value.isOn ? SUCCESS : STATUS_OFF, output: read.value.output };
 }

@@ -3,33 +3,24 @@
  * effects of each component are routed to the others as inputs. The daemon runs this state machine with real devices,
  * and the simulator runs it with simulated ones.
  */
-import { type Instant, nodeName } from '@holdfast/base';
-import { type ControllerEffect, type ControllerInput, stepController } from '@holdfast/controller';
-import { type ExecutorEffect, type ExecutorInput, stepExecutor } from '@holdfast/executor';
-import { type FencerEffect, type FencerInput, stepFencer } from '@holdfast/fencer';
-import { type QuorumEffect, type QuorumInput, stepQuorum } from '@holdfast/quorum';
-import type { QdeviceClientInput } from '@holdfast/qdevice';
-import { adviseFencing, isPowerQueryCall } from '@holdfast/power-monitor';
-import {
-  delayedTargetsWithoutPower,
-  powerInputsFor,
-  powerMembersOf,
-  toPowerMonitor,
-  updatePowerMonitor,
-} from './power.ts';
+import type { Instant } from '@holdfast/base';
+import { isPowerQueryCall } from '@holdfast/power-monitor';
+import { delayedTargetsWithoutPower, toPowerMonitor, updatePowerMonitor } from './power.ts';
 import type { NodeEffect, NodeInput } from './protocol.ts';
-import { quorumRequestAnswer, noteWaitForAll } from './quorum-notes.ts';
-import {
-  hasQdeviceVoteEnded,
-  qdeviceQuorum,
-  replaceNodeQdevice,
-  stepNodeQdevice,
-} from './quorum-device.ts';
+import { hasQdeviceVoteEnded } from './quorum-device.ts';
 import { controllerInputFor } from './ring-events.ts';
 import { ringTimesAfterReload } from './ring-times.ts';
-import { controllerReading, controllerVoting, type NodeMachine } from './state.ts';
+import type { NodeMachine } from './state.ts';
 import { isViewTrusted, onViewChecked } from './view-trust.ts';
-import { readFencingConfig } from '@holdfast/fencing';
+import {
+  askQuorum,
+  REFUSED,
+  toController,
+  toExecutor,
+  toFencer,
+  toQdevice,
+  toQuorum,
+} from './routing.ts';
 
 /** Processes one input at time `now` and returns the effects that the driver must perform, in order. */
 export function stepNode(state: NodeMachine, input: NodeInput, now: Instant): NodeEffect[] {
@@ -119,8 +110,6 @@ function refuseWaiting(state: NodeMachine, now: Instant, out: NodeEffect[]): voi
     toFencer(state, { kind: 'withdraw', target, why: REFUSED }, now, out);
 }
 
-const REFUSED = 'it was requested before this node was frozen';
-
 /** Resumes pending work after the members have agreed on a newer view and counted its votes. */
 function trustAgain(state: NodeMachine, now: Instant, out: NodeEffect[]): void {
   const { trust, ringSeq, controller: control } = state;
@@ -129,229 +118,4 @@ function trustAgain(state: NodeMachine, now: Instant, out: NodeEffect[]): void {
   state.trust = { kind: 'sure' };
   toExecutor(state, { kind: 'tick' }, now, out);
   toFencer(state, { kind: 'tick' }, now, out);
-}
-
-function toQuorum(state: NodeMachine, input: QuorumInput, now: Instant, out: NodeEffect[]): void {
-  for (const effect of stepQuorum(state.quorum, input, now)) fromQuorum(state, effect, now, out);
-}
-
-function toQdevice(
-  state: NodeMachine,
-  input: QdeviceClientInput,
-  now: Instant,
-  out: NodeEffect[],
-): void {
-  for (const heard of stepNodeQdevice(state, input, now, out)) toQuorum(state, heard, now, out);
-}
-
-function fromQuorum(
-  state: NodeMachine,
-  effect: QuorumEffect,
-  now: Instant,
-  out: NodeEffect[],
-): void {
-  switch (effect.kind) {
-    case 'quorum': {
-      noteWaitForAll(state, effect.view, out);
-      toController(
-        state,
-        { kind: 'quorum', reading: controllerReading(state.quorum, effect.view) },
-        now,
-        out,
-      );
-      toQdevice(state, qdeviceQuorum(state, effect.view), now, out);
-      return;
-    }
-    case 'order':
-      toController(state, { kind: 'order', order: { ...effect.order } }, now, out);
-      return;
-    case 'answer':
-      out.push({ kind: 'answer', id: effect.id, answer: quorumRequestAnswer(effect) });
-      return;
-    case 'device-poll':
-      toQdevice(state, { ...effect, kind: 'membership' }, now, out);
-      return;
-    case 'device-counted':
-      toQdevice(state, { ...effect, kind: 'counted' }, now, out);
-      return;
-    case 'take-over':
-      out.push(effect);
-      takeOver(state, now, out);
-      return;
-    case 'persist-quorum':
-    case 'reread':
-    case 'note':
-      out.push(effect);
-      return;
-  }
-}
-
-/** Applies the node list of a new quorum configuration. All members do this at the same point in the message order. */
-function takeOver(state: NodeMachine, now: Instant, out: NodeEffect[]): void {
-  const { config } = state.quorum;
-  const names = new Map([...config.names].map(([id, name]) => [id, nodeName(name)]));
-  state.config = { ...state.config, names, quorum: config };
-  toController(state, { kind: 'nodes', names, ...controllerVoting(config) }, now, out);
-  for (const news of replaceNodeQdevice(state, out)) toQdevice(state, news, now, out);
-}
-
-/** Handles a request about votes. Such requests are multicast in the agreed order, so they require an agreed view. */
-function askQuorum(
-  state: NodeMachine,
-  { id, ask }: NodeInput & { kind: 'quorum-ask' },
-  now: Instant,
-  out: NodeEffect[],
-): void {
-  if (state.controller.view.kind === 'agreed') toQuorum(state, { kind: 'ask', id, ask }, now, out);
-  else {
-    const message = 'a new membership is being formed; try again in a moment';
-    const fault = { code: 'not-ready', message } as const;
-    out.push({ kind: 'answer', id, answer: { kind: 'fault', fault } });
-  }
-}
-
-function toController(
-  state: NodeMachine,
-  input: ControllerInput,
-  now: Instant,
-  out: NodeEffect[],
-): void {
-  for (const effect of stepController(state.controller, input, now)) {
-    fromController(state, effect, now, out);
-  }
-}
-
-function fromController(
-  state: NodeMachine,
-  effect: ControllerEffect,
-  now: Instant,
-  out: NodeEffect[],
-): void {
-  switch (effect.kind) {
-    case 'execute':
-      if (state.trust.kind === 'void')
-        toController(state, { kind: 'refused', op: effect.op }, now, out);
-      else toExecutor(state, effect, now, out);
-      return;
-    case 'cancel':
-      toExecutor(state, effect, now, out);
-      return;
-    case 'fence-request':
-      requestFencing(state, effect, now, out);
-      return;
-    case 'fence-drill':
-      toFencer(state, { ...effect, kind: 'drill' }, now, out);
-      return;
-    case 'fence-withdraw':
-      toFencer(state, { ...effect, kind: 'withdraw' }, now, out);
-      return;
-    case 'agreed':
-      toPowerMonitor(state, powerMembersOf(state, effect), now, out);
-      toQuorum(state, { ...effect, kind: 'membership' }, now, out);
-      return;
-    case 'order':
-    case 'leaving':
-      toQuorum(state, effect, now, out);
-      return;
-    case 'in-force': {
-      const config = readFencingConfig(effect.configuration);
-      toFencer(state, { kind: 'configure', config }, now, out);
-      toPowerMonitor(state, { kind: 'configure', config }, now, out);
-      return;
-    }
-    case 'multicast':
-    case 'disk-prepare':
-    case 'disk-commit':
-    case 'disk-discard':
-    case 'disk-store':
-    case 'persist-fences':
-    case 'persist-attributes':
-    case 'secret-file':
-    case 'member-message':
-    case 'fenced-alive':
-    case 'engage-watchdog':
-    case 'alert':
-    case 'schedule':
-    case 'answer':
-    case 'leave':
-    case 'note':
-      out.push(effect);
-      return;
-  }
-}
-
-function requestFencing(
-  state: NodeMachine,
-  request: ControllerEffect & { kind: 'fence-request' },
-  now: Instant,
-  out: NodeEffect[],
-): void {
-  const { id, target } = request;
-  if (state.trust.kind === 'void') {
-    toController(state, { kind: 'fence-withdrawn', ids: [id], target, why: REFUSED }, now, out);
-    return;
-  }
-  const { notes, ...advice } = adviseFencing(state.power, target, now);
-  out.push(...notes);
-  toFencer(state, { ...request, ...advice, kind: 'request' }, now, out);
-}
-
-function toExecutor(
-  state: NodeMachine,
-  input: ExecutorInput,
-  now: Instant,
-  out: NodeEffect[],
-): void {
-  for (const effect of stepExecutor(state.executor, input, now))
-    fromExecutor(state, effect, now, out);
-}
-
-function fromExecutor(
-  state: NodeMachine,
-  effect: ExecutorEffect,
-  now: Instant,
-  out: NodeEffect[],
-): void {
-  switch (effect.kind) {
-    case 'report':
-      toController(state, { ...effect, callId: effect.call }, now, out);
-      return;
-    case 'refused':
-      toController(state, effect, now, out);
-      return;
-    case 'run':
-    case 'kill':
-    case 'repeat':
-    case 'end-repeat':
-    case 'note':
-      out.push(effect);
-      return;
-  }
-}
-
-function toFencer(state: NodeMachine, input: FencerInput, now: Instant, out: NodeEffect[]): void {
-  for (const effect of stepFencer(state.fencer, input, now)) fromFencer(state, effect, now, out);
-}
-
-function fromFencer(
-  state: NodeMachine,
-  effect: FencerEffect,
-  now: Instant,
-  out: NodeEffect[],
-): void {
-  switch (effect.kind) {
-    case 'fenced':
-    case 'fence-failed':
-    case 'fence-withdrawn':
-    case 'fence-progress':
-    case 'drilled':
-      for (const input of powerInputsFor(effect)) toPowerMonitor(state, input, now, out);
-      toController(state, effect, now, out);
-      return;
-    case 'run-device':
-    case 'kill-device':
-    case 'note':
-      out.push(effect);
-      return;
-  }
 }

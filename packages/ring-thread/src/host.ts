@@ -42,6 +42,7 @@ import { RingThreadKeys, readKeyAnnouncement } from './keys.ts';
 import { messageBytesFor } from './message-size.ts';
 import { RingNumbers } from './ring-numbers.ts';
 import { RingBufferPool } from './buffer-pool.ts';
+import { transmit } from './transmit.ts';
 import type { RingThreadOptions, RingReload } from './options.ts';
 
 const SALT_BELOW = 2 ** 47;
@@ -77,7 +78,7 @@ export class RingHost {
     this.#options = options;
     this.#events = events;
     this.#doubles = new DuplicateNodeDetector(events.onNote);
-    const now = this.#now();
+    const now = monotonicNow();
     this.#ring = ring(options.ring, options.ringSeq, options.incarnation, now);
     this.#keys = new RingThreadKeys(options);
     const files = { path: options.ringSeqPath, copy: options.ringSeqCopy };
@@ -99,7 +100,7 @@ export class RingHost {
         },
         onInterface: (link, payloadBytes) => {
           this.#guard(() => {
-            this.#toLinks({ kind: 'interface', link, payloadBytes }, this.#now());
+            this.#toLinks({ kind: 'interface', link, payloadBytes }, monotonicNow());
           });
         },
         onTrouble: (text) => {
@@ -116,7 +117,7 @@ export class RingHost {
   /** Starts looking for the other nodes. */
   start(): void {
     this.#guard(() => {
-      const now = this.#now();
+      const now = monotonicNow();
       this.#toLinks({ kind: 'news', keyAnnouncement: this.#keys.announcement() }, now);
       this.#toLinks({ kind: 'start' }, now);
       this.#toRing({ kind: 'start' }, now);
@@ -125,7 +126,7 @@ export class RingHost {
 
   multicast(payloads: readonly Uint8Array[], isSafe: boolean): void {
     this.#guard(() => {
-      const now = this.#now();
+      const now = monotonicNow();
       for (const payload of payloads) this.#toRing({ kind: 'multicast', payload, isSafe }, now);
     });
   }
@@ -133,7 +134,7 @@ export class RingHost {
   /** Selects the peers whose silence is reported as link events. */
   watch(peers: readonly NodeId[]): void {
     this.#guard(() => {
-      this.#toLinks({ kind: 'watch', peers }, this.#now());
+      this.#toLinks({ kind: 'watch', peers }, monotonicNow());
     });
   }
 
@@ -141,14 +142,14 @@ export class RingHost {
   exclude(node: NodeId, silence: number): void {
     this.#guard(() => {
       if (isStillSilent(this.#links, node, silence))
-        this.#toRing({ kind: 'exclude', node }, this.#now());
+        this.#toRing({ kind: 'exclude', node }, monotonicNow());
     });
   }
 
   /** Announces that this node is leaving. Afterward, nothing is sent or delivered. */
   leave(): void {
     this.#guard(() => {
-      this.#toRing({ kind: 'leave' }, this.#now());
+      this.#toRing({ kind: 'leave' }, monotonicNow());
     });
     this.#isEnded = true;
   }
@@ -156,7 +157,7 @@ export class RingHost {
   /** Applies new members, timeouts, links and optionally a key. Returns an error if a link cannot be opened. */
   async reload(change: RingReload): Promise<Result<undefined, UdpFault>> {
     this.#guard(() => {
-      const now = this.#now();
+      const now = monotonicNow();
       this.#keys.opener.setPeers(change.links.peers);
       this.#toLinks({ kind: 'configure', settings: change.links }, now);
       // The link layer determines the maximum message size.
@@ -172,7 +173,7 @@ export class RingHost {
   /** Returns the current status, after first checking whether this node was frozen. */
   status(): HostStatus {
     this.#guard(() => {
-      this.#toRing({ kind: 'tick' }, this.#now());
+      this.#toRing({ kind: 'tick' }, monotonicNow());
     });
     return {
       ring: ringStatus(this.#ring),
@@ -189,17 +190,13 @@ export class RingHost {
     await this.#transport?.close();
   }
 
-  #now(): Instant {
-    return monotonicNow();
-  }
-
   #onDatagram(bytes: Buffer, link: number): void {
     if (this.#isEnded) return;
     const opened = this.#keys.opener.open(bytes);
-    if (opened.kind === 'rejected') this.#doubles.onRejectedDatagram(opened.sender, this.#now());
+    if (opened.kind === 'rejected') this.#doubles.onRejectedDatagram(opened.sender, monotonicNow());
     else
       this.#guard(() => {
-        this.#toLinks({ ...opened, kind: 'datagram', link }, this.#now());
+        this.#toLinks({ ...opened, kind: 'datagram', link }, monotonicNow());
       });
   }
 
@@ -222,7 +219,7 @@ export class RingHost {
     while (this.#frames.length > 0) {
       const frames = this.#frames;
       this.#frames = [];
-      this.#toLinks({ kind: 'frames', frames }, this.#now());
+      this.#toLinks({ kind: 'frames', frames }, monotonicNow());
     }
     this.#handUp();
   }
@@ -271,7 +268,7 @@ export class RingHost {
   #onLinksEffect(effect: LinksEffect, now: Instant): void {
     switch (effect.kind) {
       case 'transmit':
-        this.#transmit(effect);
+        transmit(effect, this.#keys, this.#rooms, this.#transport);
         return;
       case 'deliver':
         this.#toRing({ kind: 'datagram', bytes: effect.bytes }, now);
@@ -282,10 +279,8 @@ export class RingHost {
       case 'news': {
         const news = readKeyAnnouncement(effect.keyAnnouncement);
         if (news === undefined) return;
-        this.#afterKeys(
-          this.#keys.step({ kind: 'news', peer: effect.peer, announcement: news }, now),
-          now,
-        );
+        const input = { kind: 'news', peer: effect.peer, announcement: news } as const;
+        this.#afterKeys(this.#keys.step(input, now), now);
         return;
       }
       case 'reachable':
@@ -306,17 +301,6 @@ export class RingHost {
         this.#events.onNote(effect);
         return;
     }
-  }
-
-  #transmit({ plain, audience, routes }: LinksEffect & { kind: 'transmit' }): void {
-    const room = this.#rooms.acquire();
-    const bytes = this.#keys.seal(plain, audience, room);
-    let onItsWay = routes.length;
-    const onDone = (): void => {
-      onItsWay -= 1;
-      if (onItsWay === 0 && room !== undefined) this.#rooms.release(room);
-    };
-    for (const { peer, link } of routes) this.#transport?.send(peer, link, bytes, onDone);
   }
 
   /**
@@ -349,11 +333,11 @@ export class RingHost {
       linksDeadline(this.#links),
       this.#keys.deadline(),
     );
-    this.#alarm.set(due, this.#now());
+    this.#alarm.set(due, monotonicNow());
   }
 
   #tick(): void {
-    const now = this.#now();
+    const now = monotonicNow();
     const ofLinks = linksDeadline(this.#links);
     const ofRing = ringDeadline(this.#ring);
     const ofKeys = this.#keys.deadline();

@@ -38,6 +38,7 @@ import { performConfFileEffect } from './conf-file-effects.ts';
 import type { SchedulerWorker } from '../scheduler/worker.ts';
 import type { StateDisk } from '../storage/state-disk.ts';
 
+type RingKind = 'multicast' | 'watch-peers' | 'exclude-peer' | 'check-view';
 type RunnerKind = 'run' | 'kill' | 'repeat' | 'end-repeat' | 'run-device' | 'kill-device';
 type RunnerEffect = Extract<NodeEffect, { kind: RunnerKind | 'alert' | 'engage-watchdog' }>;
 
@@ -179,13 +180,10 @@ export class NodeDriver {
   #onNodeEffect(effect: NodeEffect): void {
     switch (effect.kind) {
       case 'multicast':
-        this.parts.ring.multicast(effect.payload, effect.isSafe);
-        return;
       case 'watch-peers':
-        this.parts.ring.watch(effect.peers);
-        return;
       case 'exclude-peer':
-        this.parts.ring.exclude(effect.peer, effect.silence);
+      case 'check-view':
+        this.#toRing(effect);
         return;
       case 'disk-prepare':
       case 'disk-commit':
@@ -222,15 +220,11 @@ export class NodeDriver {
         this.diagnostics.receive(effect);
         return;
       case 'answer':
-        this.#answers.get(effect.id)?.(effect.answer);
-        this.#answers.delete(effect.id);
+        this.#onAnswer(effect);
         return;
       case 'reread':
       case 'take-over':
         performConfFileEffect(this, effect);
-        return;
-      case 'check-view':
-        void this.#checkView();
         return;
       case 'qdevice':
         this.qdevice.carryOut(effect.effect);
@@ -242,6 +236,19 @@ export class NodeDriver {
         this.parts.log.write(effect);
         return;
     }
+  }
+
+  #toRing(effect: Extract<NodeEffect, { kind: RingKind }>): void {
+    const { ring } = this.parts;
+    if (effect.kind === 'multicast') ring.multicast(effect.payload, effect.isSafe);
+    else if (effect.kind === 'watch-peers') ring.watch(effect.peers);
+    else if (effect.kind === 'exclude-peer') ring.exclude(effect.peer, effect.silence);
+    else void this.#checkView();
+  }
+
+  #onAnswer({ id, answer }: NodeEffect & { kind: 'answer' }): void {
+    this.#answers.get(id)?.(answer);
+    this.#answers.delete(id);
   }
 
   async #checkView(): Promise<void> {

@@ -1,20 +1,23 @@
 /** The delay before a device switches off its target. */
 import { instantAfter, milliseconds, note } from '@holdfast/base';
-import { type FenceDevice, randomFenceDelay } from '@holdfast/fencing';
-import type { FenceJob } from './job.ts';
+import { fenceAgentDelayMs, type FenceDevice, randomFenceDelay } from '@holdfast/fencing';
+import { currentFenceLevel, type FenceJob } from './job.ts';
 import type { StepContext } from './state.ts';
 
 /**
- * Returns the device's delay. The first delay of a job also includes that of the request and those of the bypassed
- * levels, which would otherwise no longer protect the target in a fence race.
+ * Returns the device's delay, plus that of the request, which applies once. The delays of bypassed levels are added,
+ * because they would otherwise no longer protect the target in a fence race.
  */
 export function fenceJobDelayMs(turn: StepContext, job: FenceJob, device: FenceDevice): number {
-  let waitMs = deviceDelayMs(turn, job, device);
-  if (job.hasWaited) return waitMs;
+  let waitMs = deviceDelayMs(turn, job, device) + (job.hasWaited ? 0 : (job.order.delayMs ?? 0));
   job.hasWaited = true;
-  for (const level of job.bypassed)
-    waitMs += Math.max(...level.map((each) => deviceDelayMs(turn, job, each)));
-  return waitMs + (job.order.delayMs ?? 0);
+  const passed = job.ahead.splice(0, job.ahead.indexOf(currentFenceLevel(job)) + 1);
+  const bypassed = passed.filter((level) => job.levels.indexOf(level) > job.level);
+  for (const level of bypassed)
+    waitMs += Math.max(
+      ...level.map((each) => deviceDelayMs(turn, job, each) + fenceAgentDelayMs(each)),
+    );
+  return waitMs;
 }
 
 function deviceDelayMs(turn: StepContext, job: FenceJob, device: FenceDevice): number {

@@ -62,8 +62,8 @@ export type FenceJob = {
   later: QueuedFenceRequest[];
   readonly startedAt: Instant;
   levels: readonly DeviceLevel[];
-  /** The levels that were moved behind the first one. */
-  readonly bypassed: readonly DeviceLevel[];
+  /** The levels that have neither been tried nor bypassed, in the configured order. */
+  readonly ahead: DeviceLevel[];
   level: number;
   device: number;
   tries: number;
@@ -93,7 +93,7 @@ export type FenceJob = {
 export function newFenceJob(
   order: FenceOrder,
   ids: string[],
-  plan: Pick<FenceJob, 'levels' | 'bypassed' | 'startedAt'>,
+  plan: Pick<FenceJob, 'levels' | 'ahead' | 'startedAt'>,
 ): FenceJob {
   return {
     target: order.target,

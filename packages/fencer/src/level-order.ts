@@ -1,13 +1,10 @@
 /** Reorders a target's fencing levels according to what its power devices have reported since it fell silent. */
 import { type DeviceLevel, type FenceOrder, isSbdFenceDevice } from '@holdfast/fencing';
 
-export type OrderedLevels = {
-  readonly levels: readonly DeviceLevel[];
-  /** The levels that were configured to be tried before the one that is now first. */
-  readonly bypassed: readonly DeviceLevel[];
-};
-
-export function orderLevels(planned: readonly DeviceLevel[], order: FenceOrder): OrderedLevels {
+export function orderLevels(
+  planned: readonly DeviceLevel[],
+  order: FenceOrder,
+): readonly DeviceLevel[] {
   const { preferredDevices = [], unresponsiveDevices = [], isSbdLast } = order;
   const rank = (level: DeviceLevel): number => {
     if (isSbdLast === true && level.some(isSbdFenceDevice)) return 3;
@@ -15,7 +12,5 @@ export function orderLevels(planned: readonly DeviceLevel[], order: FenceOrder):
     const isPreferred = preferredDevices.join() === level.map(({ id }) => id).join();
     return isPreferred ? 0 : 1;
   };
-  const levels = planned.toSorted((a, b) => rank(a) - rank(b));
-  const first = planned.findIndex((level) => level === levels[0]);
-  return { levels, bypassed: planned.slice(0, Math.max(0, first)) };
+  return planned.toSorted((a, b) => rank(a) - rank(b));
 }

@@ -59,7 +59,11 @@ export function beginFencing(turn: StepContext, order: FenceOrder, ids: string[]
     });
     return;
   }
-  const job = newFenceJob(order, ids, { ...orderLevels(levels, order), startedAt: turn.now });
+  const job = newFenceJob(order, ids, {
+    levels: orderLevels(levels, order),
+    ahead: [...levels],
+    startedAt: turn.now,
+  });
   turn.state.jobs.set(target, job);
   approach(turn, job);
 }

@@ -1,7 +1,7 @@
 /** How the fencer uses what the power devices have reported about a silent target. */
 import t from 'tap';
 import { nodeName } from '@holdfast/base';
-import { bench, config, device, DONE, level } from './support/bench.ts';
+import { bench, config, device, DONE, FAILED, level } from './support/bench.ts';
 
 const LEVELS = config(
   [device('bmc', { pcmk_delay_base: '20s' }), device('pdu', { pcmk_delay_base: '3s' })],
@@ -18,6 +18,28 @@ void t.test('a power loss ends the delay of its own target, which is then fenced
   ]);
   t.same(fencer.send({ kind: 'power-lost', target: nodeName('hatwo') }, 210), []);
   t.same(fencer.answer(1, DONE, 220), ['run bmc status hatwo #2']);
+  t.end();
+});
+
+void t.test('a level that is bypassed later keeps the delay of its agent', (t) => {
+  const devices = [
+    device('first', { pcmk_off_retries: '1' }),
+    device('bmc', { delay: '15' }),
+    device('pdu'),
+  ];
+  const fencer = bench(
+    config(
+      devices,
+      devices.map(({ id }, index) => level('hatwo', index + 1, id)),
+    ),
+  );
+  t.same(fencer.ask('f1', 'hatwo', { action: 'off', unresponsiveDevices: ['bmc'] }, 0), [
+    'run first off hatwo #1',
+  ]);
+  t.equal(
+    fencer.answer(1, FAILED, 10).at(-1),
+    'notice: pdu is waiting 15000 ms before fencing hatwo',
+  );
   t.end();
 });
 

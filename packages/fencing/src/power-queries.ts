@@ -8,10 +8,9 @@ export const QUERY_POWER = 'pcmk_query_power';
 
 /**
  * - `plugin`: one of Holdfast's power agents, which runs inside the daemon and is cheap to call.
- * - `program`: any other agent. Each query starts a process.
- * - `bmc-program`: such an agent for a BMC, which can restart between two queries without being noticed.
+ * - `program`: any other agent. Each query starts a process, so queries are too rare to notice a restart of the device.
  */
-export type PowerQueryKind = 'plugin' | 'program' | 'bmc-program';
+export type PowerQueryKind = 'plugin' | 'program';
 
 const PLUGINS: readonly string[] = ['fence-pdu', 'fence-ipmi', 'fence-redfish'];
 
@@ -19,8 +18,8 @@ const PLUGINS: readonly string[] = ['fence-pdu', 'fence-ipmi', 'fence-redfish'];
  * Agents are listed instead of excluded, because the name of an unknown agent does not show whether its device allows
  * several logins, or whether "off" means that the node has no power.
  */
-const PROGRAMS = /^fence_(pdu|(apc|eaton|tripplite)_snmp|emerson|ipdu|virt|xvm)$/;
-const BMC_PROGRAMS = /^fence_(ipmi|ipmilan|ipmilanplus|idrac|ilo[345]|imm|redfish)$/;
+const PROGRAMS =
+  /^fence_(pdu|(apc|eaton|tripplite)_snmp|emerson|ipdu|virt|xvm|ipmi|ipmilan|ipmilanplus|idrac|ilo[345]|imm|redfish)$/;
 
 /** These agents use the only login of their device, or do not report power. */
 const NEVER = /^fence_(console|ssh)$/;
@@ -31,7 +30,6 @@ export function powerQueryKindOf(device: FenceDevice): PowerQueryKind | undefine
   const name = canonicalAgentName(device.agent);
   if (choice === false || NEVER.test(name) || !reportsPower(device)) return undefined;
   if (PLUGINS.includes(device.agent)) return 'plugin';
-  if (BMC_PROGRAMS.test(name)) return 'bmc-program';
   return choice === true || PROGRAMS.test(name) ? 'program' : undefined;
 }
 

@@ -63,8 +63,9 @@ export function whyTimeoutsApply(
 ): string | undefined {
   // The wait for a watchdog assumes that both sides of a split notice it at about the same time.
   if (peer.hasWatchdogLevel) return `${peer.name} has a watchdog among its fencing levels`;
-  const bmc = level.paths.find(({ kind }) => kind === 'bmc-program')?.device;
-  if (bmc !== undefined) return `${bmc.agent} cannot show whether ${bmc.id} has restarted`;
+  const external = level.paths.find(({ kind }) => kind === 'program')?.device;
+  if (external !== undefined)
+    return `${external.agent} cannot show whether ${external.id} has restarted`;
   if (state.records.verified.includes(level.key)) return undefined;
   return `no drill has verified ${deviceNames(level)} (crm fence drill ${peer.name} --really)`;
 }
@@ -149,8 +150,8 @@ export function actOnEvidence({ state, now, effects }: StepContext): void {
     if (peer.isMember && !isVerified) isEveryLossVerified = false;
   }
   for (const { peer, silence } of isEveryLossVerified ? silent : []) {
-    if (!peer.isMember || silence.isExcluded) continue;
-    silence.isExcluded = true;
+    if (!peer.isMember || silence.excludedBy !== undefined) continue;
+    silence.excludedBy = powerEvidence(state, peer.name, now);
     effects.push({ kind: 'exclude-peer', peer: peer.id, silence: silence.number });
   }
 }
@@ -180,11 +181,14 @@ export function adviseFencing(
   const situation = situationOf(state, target, now);
   if (situation === undefined) return { notes: [] };
   const { peer, silence } = situation;
-  const level = powerEvidence(state, target, now);
+  const level = silence.excludedBy ?? powerEvidence(state, target, now);
   // An unverified level must not take precedence: if its host map is wrong, it would confirm a running node as off.
   const isVerified = level !== undefined && state.records.verified.includes(level.key);
+  // For the same reason, no level gives way if one of the devices is known to be wrong.
+  const isAnyWrong = peer.paths.some(({ key }) => state.records.distrusted.includes(key));
   const unresponsive = peer.paths.filter(
     (path) =>
+      !isAnyWrong &&
       now - silence.since >= UNRESPONSIVE_MS &&
       isQueriedInSilence(state, peer, path) &&
       (path.lastSentAt ?? -Infinity) > silence.since &&
@@ -194,7 +198,7 @@ export function adviseFencing(
   return {
     preferredDevices: isVerified ? level.devices : undefined,
     unresponsiveDevices: unresponsive.map(({ device }) => device.id),
-    notes: level === undefined ? [note('info', 'power-unknown', text, { node: target })] : [],
+    notes: silence.isLogged ? [] : [note('info', 'power-unknown', text, { node: target })],
   };
 }
 

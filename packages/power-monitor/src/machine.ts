@@ -73,7 +73,7 @@ function take(turn: StepContext, input: PowerMonitorInput): void {
         number: input.silence,
         since,
         isLogged: false,
-        isExcluded: false,
+        excludedBy: undefined,
       });
       return;
     }

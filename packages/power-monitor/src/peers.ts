@@ -4,6 +4,7 @@ import {
   deviceKnowsTarget,
   type DeviceLevel,
   type FenceDevice,
+  fenceDeviceParametersFor,
   fenceLevelsFor,
   fencePlanFor,
   type FencingConfig,
@@ -80,7 +81,8 @@ function pathsOf(
       return [];
     const key = pathKey(device, target);
     const known = before.find((path) => path.key === key && path.device.id === device.id);
-    return [{ ...NEW_PATH, ...known, device, target, kind, key }];
+    const input = fenceDeviceParametersFor(device, target);
+    return [{ ...NEW_PATH, ...known, device, target, kind, input, key }];
   });
 }
 

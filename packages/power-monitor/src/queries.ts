@@ -3,7 +3,6 @@
  * delay a fencing operation. No query is started on a device that the fencer is using.
  */
 import { type CallId, callId, instant, type Instant, milliseconds } from '@holdfast/base';
-import { fenceDeviceParametersFor } from '@holdfast/fencing';
 import type { PowerMonitorState, PowerPath, PowerPeer, Silence, StepContext } from './state.ts';
 
 export const QUERY_TIMEOUT_MS = milliseconds(10_000);
@@ -65,8 +64,13 @@ export function isQueriedInSilence(
   return peer.paths.some((path) => path.device === device && path.baseline !== undefined);
 }
 
-function silenceDueAt({ kind, lastSentAt }: PowerPath, { since }: Silence, now: Instant): number {
-  if (now > since + SILENCE_QUERIED_MS) return Infinity;
+function silenceDueAt(
+  { kind, lastSentAt, failures }: PowerPath,
+  { since }: Silence,
+  now: Instant,
+): number {
+  // The failure of a program may be a rejected login.
+  if (now > since + SILENCE_QUERIED_MS || (kind === 'program' && failures > 0)) return Infinity;
   return (lastSentAt ?? -Infinity) + (kind === 'plugin' ? 250 : 1000);
 }
 
@@ -84,7 +88,7 @@ function startQuery({ state, now, effects }: StepContext, path: PowerPath): void
   state.queries += 1;
   path.query = { call, sentAt: now };
   path.lastSentAt = now;
-  const { plug, parameters } = fenceDeviceParametersFor(device, target);
+  const { plug, parameters } = path.input;
   const run = {
     device: device.id,
     agent: device.agent,

@@ -90,7 +90,7 @@ function onBaseline(turn: StepContext, path: PowerPath, reading: PowerReading): 
   path.baseline = reading.isOff ? undefined : reading;
 }
 
-/** Discards the responses from a period of silence that has ended, and checks a report of no power again. */
+/** Discards the responses from a period of silence that has ended, and queries the devices again. */
 export function onSilenceEnded({ state, now }: StepContext, id: NodeId): void {
   state.silences.delete(id);
   const peer = [...state.peers.values()].find((each) => each.id === id);
@@ -98,5 +98,9 @@ export function onSilenceEnded({ state, now }: StepContext, id: NodeId): void {
     if (path.latest !== undefined && showsNoPower(path.latest, path.baseline))
       path.doubtedAt ??= now;
     path.latest = undefined;
+    if (path.baseline === undefined) continue;
+    // The device may have restarted, and queries during the silence have not renewed the baseline.
+    if (path.failures > 0) path.baseline = undefined;
+    path.lastSentAt = undefined;
   }
 }

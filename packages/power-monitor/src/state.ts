@@ -1,6 +1,6 @@
 /** The power monitor's state, and the context of one step. */
 import type { CallId, Instant, NodeId, NodeName } from '@holdfast/base';
-import type { FenceDevice, FencingConfig, PowerQueryKind } from '@holdfast/fencing';
+import type { FenceAgentRun, FenceDevice, FencingConfig, PowerQueryKind } from '@holdfast/fencing';
 import type { PowerMember, PowerMonitorEffect } from './protocol.ts';
 import type { PowerReading } from './reading.ts';
 import type { PowerRecords } from './records.ts';
@@ -10,6 +10,8 @@ export type PowerPath = {
   readonly device: FenceDevice;
   readonly target: NodeName;
   readonly kind: PowerQueryKind;
+  /** The plug and the parameters for the agent. */
+  readonly input: Pick<FenceAgentRun, 'plug' | 'parameters'>;
   /** Identifies the device and the plugs in the stored records. */
   readonly key: string;
   /** The last response while the node was responding, provided that it said "on". */
@@ -40,7 +42,8 @@ export type Silence = {
   /** The arrival of the peer's last datagram. */
   readonly since: Instant;
   isLogged: boolean;
-  isExcluded: boolean;
+  /** The verified level whose evidence has removed the peer from the ring, if any. */
+  excludedBy: PowerLevel | undefined;
 };
 
 /** One incarnation of another node. */

@@ -47,7 +47,7 @@ function evidenceFor(
     return { evidence: 'verified', detail: verified.map(deviceNames).join(', ') };
   const couldBeVerified =
     !peer.hasWatchdogLevel &&
-    usable.some(({ paths }) => paths.every(({ kind }) => kind !== 'bmc-program'));
+    usable.some(({ paths }) => paths.every(({ kind }) => kind === 'plugin'));
   return {
     evidence: couldBeVerified ? 'unverified' : 'limited',
     detail: [...new Set(limits)].join('; '),

@@ -121,7 +121,7 @@ void t.test('a response must be recent, and must follow the last datagram', (t) 
   stale.lose();
   stale.responses.set('pdu hatwo', null);
   stale.run(1300);
-  t.match(stale.verdict(), /is too old/);
+  t.equal(stale.verdict(), 'expired');
   const late = new Monitor();
   late.lose({ ...OFF, afterMs: 6000 });
   late.run(5200);
@@ -177,7 +177,11 @@ void t.test('fence-evidence=false also discards evidence that exists', (t) => {
   const monitor = new Monitor({ isDrilled: false });
   monitor.lose();
   monitor.send({ kind: 'configure', config: { ...fencing([PDU]), powerQueries: 'checks' } });
-  t.equal(monitor.verdict(), 'fence-evidence is false');
+  t.equal(monitor.verdict(), 'expired');
+  t.equal(
+    verdictAfterLoss(new Monitor({ config: monitor.state.config })),
+    'fence-evidence is false',
+  );
   const count = monitor.queries.length;
   monitor.run(6000);
   t.equal(monitor.queries.length, count);
@@ -196,3 +200,28 @@ void t.test(
     t.end();
   },
 );
+
+void t.test('no level gives way to a device that has reported the running node as off', (t) => {
+  const monitor = withBaseline(OFF, new Monitor({ config: fencing([BMC, PDU]) }));
+  monitor.run(2000);
+  monitor.lose(null, ['bmc']);
+  monitor.run(6000);
+  t.same(monitor.advice().unresponsiveDevices, []);
+  t.end();
+});
+
+void t.test('a harmless silence with failed queries does not cost later evidence', (t) => {
+  const monitor = new Monitor({ config: fencing([{ ...PDU, agent: 'fence_apc_snmp' }]) });
+  monitor.lose({ code: 1 });
+  monitor.run(4000);
+  t.equal(
+    monitor.queries.filter(({ target }) => target === HATWO).length,
+    2,
+    'a program that has failed is not repeated',
+  );
+  monitor.responses.set('pdu hatwo', ON);
+  monitor.send({ kind: 'heard', peer: nodeId(2) });
+  monitor.run(1000);
+  t.equal(verdictAfterLoss(monitor), 'evidence');
+  t.end();
+});

@@ -27,7 +27,6 @@ function failsATest({ name, edits }: Mutation): boolean {
   });
 }
 
-t.setTimeout(600_000);
 for (const mutation of loadMutations(DIRECTORY)) {
   t.doesNotThrow(() => mutatedSources(mutation), `${mutation.name} matches the code`);
   t.ok(failsATest(mutation), `a test detects: ${mutation.change}`);

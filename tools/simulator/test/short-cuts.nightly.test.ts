@@ -4,14 +4,9 @@ import { HAZARDS, runShortCuts } from './support/short-cuts.ts';
 const CUTS_PER_SEED = 48;
 const SEEDS = 30;
 
-t.setTimeout(3_600_000);
 for (const hazard of HAZARDS)
-  void t.test(
-    `${SEEDS * CUTS_PER_SEED} short cuts and pauses cost no node: ${hazard}`,
-    { timeout: 1_200_000 },
-    (t) => {
-      for (let seed = 1; seed <= SEEDS; seed += 1)
-        t.equal(runShortCuts(seed, hazard, CUTS_PER_SEED), undefined, `seed ${seed}`);
-      t.end();
-    },
-  );
+  void t.test(`${SEEDS * CUTS_PER_SEED} short cuts and pauses cost no node: ${hazard}`, (t) => {
+    for (let seed = 1; seed <= SEEDS; seed += 1)
+      t.equal(runShortCuts(seed, hazard, CUTS_PER_SEED), undefined, `seed ${seed}`);
+    t.end();
+  });

@@ -122,7 +122,8 @@ export class Monitor {
   verdict(): string {
     if (this.effects.some(({ kind }) => kind === 'exclude-peer')) return 'excluded';
     if (powerEvidence(this.state, HATWO, instant(this.now)) !== undefined) return 'evidence';
-    return this.advice().notes[0]?.text.replace(/^.*?: /, '') ?? 'not silent';
+    if (!this.state.silences.has(nodeId(2))) return 'not silent';
+    return this.advice().notes[0]?.text.replace(/^.*?: /, '') ?? 'expired';
   }
 
   advice(): ReturnType<typeof adviseFencing> {

@@ -66,12 +66,14 @@ export function runShortCuts(seed: number, hazard: Hazard, count: number): strin
   const random = randomStream(seed, 'cuts');
   const names = world.hosts.map(({ name }) => name);
   while (whyNotIdle(world, cluster) !== undefined && world.now() < 300_000) world.run(500);
-  let loss = whyNotIdle(world, cluster)?.what;
+  const unsettled = whyNotIdle(world, cluster);
+  if (unsettled !== undefined) return unsettled.what;
+  const losses: string[] = [];
   world.on('note', ({ node, note }) => {
     if (note.event === 'node-lost' || note.event === 'fence-started')
-      loss ??= `${node}: ${note.text}`;
+      losses.push(`${node}: ${note.text}`);
   });
-  for (let cut = 1; cut <= count && loss === undefined; cut += 1) {
+  for (let cut = 1; cut <= count; cut += 1) {
     const { controller, switches } = pick(random, world.hardware.wiring.plugs);
     const restartMs = between(random, 20_000, 25_000);
     if (hazard === 'restarted-device' && cut % 3 === 1) {
@@ -92,7 +94,8 @@ export function runShortCuts(seed: number, hazard: Hazard, count: number): strin
     if (random.chance(1, 3)) world.host(node).freeze(lengthMs);
     else world.network.partition([[node], names.filter((name) => name !== node)], lengthMs);
     world.run(lengthMs + 1000);
-    loss &&= `${loss} (cut ${cut}: ${node} for ${lengthMs} ms, ${cluster.nodes} nodes, ${cluster.fencing})`;
+    if (losses.length > 0)
+      return `${losses.join('; ')} (cut ${cut}: ${node} for ${lengthMs} ms, ${cluster.nodes} nodes, ${cluster.fencing})`;
   }
-  return loss ?? world.violation?.text;
+  return world.violation?.text;
 }

@@ -15,8 +15,10 @@ const CASES = join(import.meta.dirname, '../../../test/golden/scheduler/xml');
 const ADDRESS = '127.0.96.64:19664';
 const skip = missing({ packages: ['prometheus-hacluster-exporter', 'pacemaker-cli-utils'] });
 
-/** The exporter reports neither bundles nor the members of cloned groups. */
-function isOmittedByExporter(line: string, cib: string): boolean {
+/** The exporter reports neither bundles nor the members of cloned groups, and only one node for each resource. */
+function isOmittedByExporter(line: string, cib: string, theirs: readonly string[]): boolean {
+  const anywhere = (each: string): string => each.replace(/node="[^"]*"/, '');
+  if (line.includes('_resources{') && theirs.map(anywhere).includes(anywhere(line))) return true;
   const [, clone = '', group = ''] = /clone="([^"]*)",group="([^"]*)"/.exec(line) ?? [];
   return clone !== '' && (group !== '' || cib.includes(`<bundle id="${clone}"`));
 }
@@ -56,7 +58,9 @@ void t.test('the series are equal to those of the exporter', { skip }, async (t)
     const extra = ours.filter((line) => !theirs.includes(line));
     const differences = [
       ...theirs.filter((line) => !ours.includes(line)).map((line) => `missing ${line}`),
-      ...extra.filter((line) => !isOmittedByExporter(line, text)).map((line) => `extra ${line}`),
+      ...extra
+        .filter((line) => !isOmittedByExporter(line, text, theirs))
+        .map((line) => `extra ${line}`),
     ];
     t.same(differences, [], name);
     if (extra.length === 0) compared += 1;

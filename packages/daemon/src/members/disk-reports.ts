@@ -9,15 +9,17 @@ import type { Cib } from '@holdfast/cib';
 import type { DiskTroubleRecord } from '@holdfast/ipc';
 import type { NodeMachine } from '@holdfast/node';
 import { reportText, reportTime } from './report-values.ts';
-import { publishMemberReport, readMemberReports } from './reports.ts';
-import type { NodeDriver } from '../node/driver.ts';
+import { type MemberReportPublisher, publishMemberReport, readMemberReports } from './reports.ts';
+import type { ConfFile } from '../config/conf-file.ts';
+
+type Driver = MemberReportPublisher & { readonly parts: { readonly confFile: ConfFile } };
 
 const ATTRIBUTE = 'holdfast-disk';
 
 /** Returns a function to call after every disk access. A report that could not be sent is retried on the next call. */
 export function reportDiskFaults(
   folder: string,
-  worldNow: () => NodeDriver | undefined,
+  worldNow: () => Driver | undefined,
 ): (trouble: string | undefined) => void {
   // Look up the mount point now because the disk may hang later.
   const mountPoint = mountPointOf(folder);

@@ -1,11 +1,21 @@
 /** Performs the effects by which the members reload corosync.conf together. */
 import { note } from '@holdfast/base';
-import type { NodeEffect } from '@holdfast/node';
+import type { NodeEffect, NodeInput } from '@holdfast/node';
 import { ringTimeoutsFromConf } from '@holdfast/node-settings';
-import type { NodeDriver } from './driver.ts';
+import type { ConfFile } from '../config/conf-file.ts';
+import type { DaemonLog } from '../process/log.ts';
+
+type Driver = {
+  readonly parts: {
+    readonly confFile: ConfFile;
+    readonly log: DaemonLog;
+    readonly onTakenOver: () => void;
+  };
+  readonly nodeInput: (input: NodeInput) => void;
+};
 
 export function performConfFileEffect(
-  driver: NodeDriver,
+  driver: Driver,
   { kind, of }: NodeEffect & { kind: 'reread' | 'take-over' },
 ): void {
   const { confFile, log, onTakenOver } = driver.parts;

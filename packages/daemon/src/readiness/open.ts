@@ -1,16 +1,29 @@
 /** Connects the readiness tracker to a running node. */
 import { nodeName } from '@holdfast/base';
-import { readNodeActivity } from '@holdfast/node';
-import type { NodeDriver } from '../node/driver.ts';
+import { type NodeMachine, readNodeActivity } from '@holdfast/node';
+import type { ConfFile } from '../config/conf-file.ts';
+import type { AlertCaller } from '../node/alert-caller.ts';
+import type { DaemonLog } from '../process/log.ts';
+import type { SchedulerWorker } from '../scheduler/worker.ts';
+import type { StateDisk } from '../storage/state-disk.ts';
 import { OVERRIDES_FILE } from '../storage/load-state.ts';
 import { forecastCalculator } from './calculator.ts';
 import { readReadinessInput } from './input.ts';
 import { OverrideRecorder, readSavedOverrides } from './overrides.ts';
 import { ReadinessTracker } from './tracker.ts';
 
+type WatchParts = {
+  readonly node: NodeMachine;
+  readonly confFile: ConfFile;
+  readonly scheduler: SchedulerWorker;
+  readonly log: DaemonLog;
+  readonly alerts: AlertCaller;
+  readonly disk: StateDisk;
+};
+
 export type NodeReadinessWatch = Pick<ReadinessTracker, 'update' | 'current' | 'close'>;
 
-export function openReadinessWatch(parts: NodeDriver['parts']): NodeReadinessWatch {
+export function openReadinessWatch(parts: WatchParts): NodeReadinessWatch {
   const { node, confFile, scheduler, log, alerts, disk } = parts;
   const { controller } = node;
   const overrides = new OverrideRecorder(

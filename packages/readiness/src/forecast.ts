@@ -112,7 +112,12 @@ function forecastRecovery(situation: Situation, member: MemberLossFacts): Recove
   const { name: node, keepsQuorum: isQuorate } = member;
   const outcome = simulateNodeLoss({ cib: input.cib, now: input.now, node, isQuorate, checkpoint });
   const after = runningServices(outcome.cluster);
-  const lost = [...services].flatMap(([key, service]) => (after.has(key) ? [] : [service]));
+  const atOnce = runningServices(outcome.afterFirst);
+  const lost = [...services].flatMap(([key, service]) => {
+    // A failed instance that the cluster cannot restart is still listed as active, but replaces nothing.
+    const isFailed = service.nodes.includes(node) && after.get(key)?.resource.isFailed === true;
+    return after.has(key) && atOnce.has(key) && !isFailed ? [] : [service];
+  });
   const moves = [...after].flatMap(([key, { resource, task, nodes }]) =>
     nodes
       .filter((to) => services.get(key)?.nodes.includes(to) === false)

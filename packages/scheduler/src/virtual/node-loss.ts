@@ -32,6 +32,8 @@ export type NodeLoss = {
 export type NodeLossOutcome = {
   /** The transitions that follow the loss, in order. */
   readonly transitions: readonly TransitionGraph[];
+  /** The cluster after the first transition. Without a further event, the next one waits for the periodic recheck. */
+  readonly afterFirst: Cluster;
   /** The cluster after the last transition. */
   readonly cluster: Cluster;
   /** Returns the reasons why a resource, given by its instance ID, ends up not running or not promoted on a node. */
@@ -49,13 +51,16 @@ export function simulateNodeLoss(loss: NodeLoss): NodeLossOutcome {
   const { now, checkpoint } = loss;
   const transitions: TransitionGraph[] = [];
   let cib = withLostNode(loss);
+  let afterFirst: Cluster | undefined;
   for (;;) {
     checkpoint();
     const calculation = calculateSchedule({ cib, now });
     const { graph } = transitionGraphOf(calculation.work, calculation.graph);
+    const { cluster } = calculation;
+    if (afterFirst === undefined || transitions.length === 1) afterFirst = cluster;
     const isSettled = graph.actions.every(({ kind }) => kind === 'pseudo');
     if (isSettled || transitions.length === TRANSITIONS_MAX)
-      return { transitions, cluster: calculation.cluster, obstacles: obstacleFinder(cib, loss) };
+      return { transitions, afterFirst, cluster, obstacles: obstacleFinder(cib, loss) };
     transitions.push(graph);
     ({ cib } = statusAfterTransition(cib, calculation, executionOrder(calculation)));
   }

@@ -18,6 +18,8 @@ export type LogFields = {
    * cause.
    */
   readonly headline?: string;
+  /** `standby`: true if the node has entered standby, false if it has left standby. */
+  readonly isStandby?: boolean;
   /** `gather`: the time since the last token arrived. */
   readonly silentMs?: number;
   /** `op-done`, `op-failed`: the operation and its exit code. */

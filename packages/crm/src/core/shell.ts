@@ -88,6 +88,8 @@ type ShellOptions = {
   readonly isJson: boolean;
   /** Whether to commit the valid `configure` lines of a script that also has invalid ones. */
   readonly keepsGoodLines?: boolean;
+  /** Set in the web process, which starts no programs, uses no SSH, and reads the log through the daemon. */
+  readonly isEmbedded?: boolean;
 };
 
 /** A CIB file that serves requests instead of the daemon. */

@@ -17,6 +17,7 @@ import type { NodeInput, NodeMachine } from '@holdfast/node';
 import type { Runners } from '@holdfast/runners';
 import type { AlertCaller } from '../node/alert-caller.ts';
 import type { DaemonLog } from '../process/log.ts';
+import { StandbyLog } from './standby-log.ts';
 import { MemberCalls } from './calls.ts';
 import { openPowerReportPublisher } from './power-reports.ts';
 import { type MemberReport, reportEntries, reportText, reportTime } from './report-values.ts';
@@ -53,6 +54,7 @@ export class NodeDiagnostics {
   readonly #warnings: ResourceWarningPublisher;
   readonly #publishPowerFindings: () => void;
   readonly #calls: MemberCalls;
+  readonly #standby = new StandbyLog();
   #alertRevision = 0;
   #alertRefreshAt: Instant | undefined;
 
@@ -73,6 +75,8 @@ export class NodeDiagnostics {
   update(): void {
     if (this.#driver.parts.node.controller.view.kind !== 'agreed') return;
     const now = this.#driver.now();
+    const { node, log } = this.#driver.parts;
+    this.#standby.update(node.controller.store.configuration, log.write);
     this.#warnings.update(now);
     this.#publishAlertFailures(now);
     this.#publishPowerFindings();

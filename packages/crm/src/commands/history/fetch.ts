@@ -40,7 +40,10 @@ export async function readNodeHistories(
   isLocal: boolean,
 ): Promise<{ readonly histories: readonly NodeHistory[]; readonly missing: readonly string[] }> {
   const own = await readNodeHistory(shell, window);
-  const others = isLocal ? [] : await askOtherNodes(shell, own.node, window);
+  const others =
+    isLocal || shell.options.isEmbedded === true
+      ? []
+      : await askOtherNodes(shell, own.node, window);
   const histories = [own, ...others.flatMap((each) => (each.ok ? [each.value] : []))];
   const unasked = others.flatMap((each) => (each.ok ? [] : [each.fault]));
   return { histories, missing: [...histories.flatMap(({ missing }) => missing), ...unasked] };
@@ -104,6 +107,7 @@ export async function fetchDecision(
 ): Promise<Result<WholeDecision, string>> {
   const own = await callDaemonFromShell(shell, 'decision.query', { number });
   if (own.ok && own.value.decision.node === node) return own;
+  if (shell.options.isEmbedded === true && !own.ok) return fail(own.fault.message);
   const hosts = await findClusterHosts(shell, [node]);
   if (!hosts.ok) return hosts;
   const [answer] = await onClusterHosts(

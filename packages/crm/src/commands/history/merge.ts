@@ -26,7 +26,7 @@ export type ClusterHistory = {
 
 /** Events that are multicast, and therefore appear in every member's log. */
 const REPLICATED =
-  /^(op-done|op-failed|membership|node-lost|goodbye|configuration-changed|fence-(started|taken-over|confirmed|failed|withdrawn|stale))$/;
+  /^(op-done|op-failed|membership|standby|node-lost|goodbye|configuration-changed|fence-(started|taken-over|confirmed|failed|withdrawn|stale))$/;
 
 export function isReplicatedEvent({ event }: Pick<DaemonLogLine, 'event'>): boolean {
   return REPLICATED.test(event);

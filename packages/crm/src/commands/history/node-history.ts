@@ -2,7 +2,14 @@
 import { access, constants } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
-import type { CibVersionRecord, ClusterStatus, DecisionRecord, RpcFault } from '@holdfast/ipc';
+import type { Result } from '@holdfast/base';
+import type {
+  CibVersionRecord,
+  ClusterStatus,
+  DecisionRecord,
+  Methods,
+  RpcFault,
+} from '@holdfast/ipc';
 import { type DaemonLogLine, parseDaemonLogLine } from '../../host/daemon-log.ts';
 import { readDaemonLogs } from '../report/host-texts.ts';
 import type { ReportWindow } from '../report/time-window.ts';
@@ -25,11 +32,11 @@ const LOG = 'var/log/holdfast/holdfast.log';
 export const CONFIGURATION_EVENT = 'configuration-changed';
 
 export async function readNodeHistory(shell: CrmShell, window: ReportWindow): Promise<NodeHistory> {
-  const { root } = shell.options;
-  const logs = await readDaemonLogs(root, window);
-  const logged = logs
-    .filter(({ name }) => name.includes('/holdfast.log'))
-    .flatMap(({ text }) => text.split('\n').flatMap(eventOf));
+  const log = await readOwnLog(shell, window);
+  const logged = (log ?? '')
+    .split('\n')
+    .flatMap(eventOf)
+    .filter(({ atMs }) => atMs >= window.fromMs && atMs <= window.toMs);
   const status = await callDaemonFromShell(shell, 'cluster.status', {});
   const node = status.ok ? status.value.node : (logged.at(-1)?.node ?? hostname());
   const decisions = await callDaemonFromShell(shell, 'decision.list', {});
@@ -37,7 +44,6 @@ export async function readNodeHistory(shell: CrmShell, window: ReportWindow): Pr
   const changes = (versions.ok ? versions.value.versions : [])
     .map(changeOf)
     .filter(({ atMs }) => atMs >= window.fromMs && atMs <= window.toMs);
-  const isLogRefused = await access(join(root, LOG), constants.R_OK).then(() => false, isRefused);
   return {
     node,
     decisions: decisions.ok ? decisions.value.decisions : [],
@@ -45,11 +51,45 @@ export async function readNodeHistory(shell: CrmShell, window: ReportWindow): Pr
     missing: [
       ...(decisions.ok ? [] : [missingDecisions(node, decisions.fault)]),
       ...(status.ok ? missingForDisk(status.value) : []),
-      ...(isLogRefused
+      ...(log === undefined
         ? [`only root can read the log on ${node}, so that node's events are not shown`]
         : []),
     ],
   };
+}
+
+/** The daemon returns the log in parts of 256 KiB. */
+const LOG_PARTS_MAX = 64;
+
+/** Returns the log from the start of the window, or undefined if the user may not read it. */
+async function readOwnLog(shell: CrmShell, window: ReportWindow): Promise<string | undefined> {
+  const { root, isEmbedded = false } = shell.options;
+  if (isEmbedded || (await access(join(root, LOG), constants.R_OK).then(() => false, isRefused)))
+    return readLogFromDaemon(shell, window.fromMs);
+  const logs = await readDaemonLogs(root, window);
+  return logs
+    .filter(({ name }) => name.includes('/holdfast.log'))
+    .map(({ text }) => text)
+    .join('\n');
+}
+
+async function readLogFromDaemon(shell: CrmShell, fromMs: number): Promise<string | undefined> {
+  const parts: string[] = [];
+  let place: Methods['log.read']['params'] = { isRotated: false };
+  while (parts.length < LOG_PARTS_MAX) {
+    const part: Result<Methods['log.read']['result'], RpcFault> = await callDaemonFromShell(
+      shell,
+      'log.read',
+      place,
+    );
+    if (!part.ok) return undefined;
+    const { text, start } = part.value;
+    parts.unshift(text);
+    const first = parseDaemonLogLine(text.slice(0, text.indexOf('\n')));
+    if ((first?.atMs ?? Infinity) < fromMs || (start === 0 && place.isRotated)) break;
+    place = start === 0 ? { isRotated: true } : { ...place, before: start };
+  }
+  return parts.join('');
 }
 
 function missingForDisk({ node, disks = [] }: ClusterStatus): readonly string[] {

@@ -316,7 +316,7 @@ void t.test('a failed fencing operation is shown in the lane of its device', (t)
   const { lanes } = makeTimeline(mergeNodeHistories([]), subjects, { fromMs: NOW, toMs: NOW + 2 });
   t.same(
     lanes.map(({ name, marks }) => `${name} ${marks.length}`),
-    ['ipmi 1', 'pdu 1', 'sbd 0'],
+    ['ipmi 1', 'pdu 1'],
   );
   t.end();
 });

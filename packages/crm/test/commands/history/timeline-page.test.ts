@@ -84,9 +84,62 @@ void t.test(
       [
         ['up,off,up', 0],
         ['fencing', 1],
-        ['', 0],
       ],
     );
     t.end();
   },
 );
+
+void t.test(
+  'a burst of decisions takes one marker, which has the color of fencing only if it fences',
+  (t) => {
+    const decision = (atMs: number, action: string) => ({
+      name: String(atMs),
+      atMs,
+      why: '',
+      summary: [action],
+    });
+    const decisions = [
+      decision(1, 'start web'),
+      decision(2, 'stop web'),
+      decision(HOUR, 'fence hatwo (off)'),
+    ];
+    const page = timelinePage({ ...TIMELINE, decisions }, 'shop', { closeUps: [] });
+    t.same(
+      [...page.matchAll(/data-decisions="([^"]*)".*?class="(\w+)"/gs)].map((found) =>
+        found.slice(1),
+      ),
+      [
+        ['1 2', 'decision'],
+        [String(HOUR), 'fencing'],
+      ],
+    );
+    t.end();
+  },
+);
+
+void t.test('standby and promotion are drawn, and a resource that never ran is not', (t) => {
+  const line = { node: 'haone', nodes: ['haone'], severity: 'notice', text: '' };
+  const operation = { resource: 'db', task: 'promote', intervalMs: 0, rc: 0 };
+  const events = [
+    { ...line, atMs: 100, event: 'op-done', fields: { node: 'haone', operation } },
+    { ...line, atMs: 200, event: 'standby', fields: { node: 'haone', isStandby: true } },
+  ];
+  const resources = [
+    { id: 'db', active: ['haone'], promoted: ['haone'] },
+    { id: 'idle', active: [] },
+  ];
+  const subjects = {
+    nodes: [{ name: 'haone', id: '1', isOnline: true }],
+    resources,
+    links: [],
+    devices: [],
+    fences: [],
+  };
+  const { lanes } = makeTimeline({ decisions: [], events }, subjects, { fromMs: 0, toMs: 400 });
+  t.same(
+    lanes.map(({ spans }) => spans.map(({ state, role }) => role ?? state).join()),
+    ['up,standby', 'unpromoted,promoted'],
+  );
+  t.end();
+});

@@ -2,7 +2,7 @@
 import { errorMessage, ok, type Result } from '@holdfast/base';
 import { readClusterFromXml } from '@holdfast/crm-status';
 import type { ClusterStatus, RpcFault } from '@holdfast/ipc';
-import { type Cluster, everyResourcePart } from '@holdfast/status';
+import { type Cluster, everyResourcePart, topAncestorOf } from '@holdfast/status';
 import type { ReportWindow } from '../../report/time-window.ts';
 import { fetchCib } from '../../../core/cib/change.ts';
 import {
@@ -17,7 +17,7 @@ import { readClusterHistory } from '../fetch.ts';
 import { makeTimeline } from './lanes.ts';
 import { timelineLinkName } from './links.ts';
 import { timelinePage } from './page.ts';
-import type { TimelineSubjects } from './states.ts';
+import type { Timeline, TimelineSubjects } from './states.ts';
 import { timelineText } from './text.ts';
 
 type TimelineRequest = {
@@ -31,24 +31,35 @@ type TimelineRequest = {
 
 const START_MARGIN_MS = 1000;
 
-export async function showTimeline(
+/** Returns the timeline, and the name of its cluster. */
+export async function readTimeline(
   shell: CrmShell,
-  { window, isStartOpen, isLocal, html }: TimelineRequest,
-): Promise<ShellExitCode> {
+  { window, isStartOpen, isLocal }: Omit<TimelineRequest, 'html'>,
+): Promise<Result<{ readonly timeline: Timeline; readonly cluster: string }, RpcFault>> {
   const status = await callDaemonFromShell(shell, 'cluster.status', {});
-  if (!status.ok) return reportShellDaemonFault(shell, status.fault);
+  if (!status.ok) return status;
   const subjects = await readTimelineSubjects(shell, status.value);
-  if (!subjects.ok) return reportShellDaemonFault(shell, subjects.fault);
+  if (!subjects.ok) return subjects;
   const history = await readClusterHistory(shell, window, isLocal);
   const firstMs = isStartOpen ? (history.events[0]?.atMs ?? 0) - START_MARGIN_MS : 0;
   const fromMs = Math.max(window.fromMs, firstMs);
   const timeline = makeTimeline(history, subjects.value, { ...window, fromMs });
+  return ok({ timeline, cluster: status.value.cluster || 'this cluster' });
+}
+
+export async function showTimeline(
+  shell: CrmShell,
+  { html, ...request }: TimelineRequest,
+): Promise<ShellExitCode> {
+  const read = await readTimeline(shell, request);
+  if (!read.ok) return reportShellDaemonFault(shell, read.fault);
+  const { timeline, cluster } = read.value;
   if (html === undefined) {
     shell.io.out(timelineText(timeline, shell.io.size?.().columns));
     return SHELL_EXIT_OK;
   }
   try {
-    await shell.io.writeFile(html, timelinePage(timeline, status.value.cluster || 'this cluster'));
+    await shell.io.writeFile(html, timelinePage(timeline, cluster));
   } catch (cause) {
     return reportShellError(shell, `cannot write ${html}: ${errorMessage(cause)}`);
   }
@@ -67,7 +78,12 @@ async function readTimelineSubjects(
   const found = readClusterFromXml(read.value.cib, shell.io.now());
   const levels = fencing.ok ? fencing.value.targets.flatMap((target) => target.levels) : [];
   return ok({
-    nodes: found.nodes.map(({ id, name, isOnline }) => ({ id, name, isOnline })),
+    nodes: found.nodes.map(({ id, name, isOnline, isStandby }) => ({
+      id,
+      name,
+      isOnline,
+      isStandby,
+    })),
     resources: activePlaces(found),
     fences: fences.ok ? fences.value.entries : [],
     devices: [...new Set(levels.flat())],
@@ -80,10 +96,18 @@ async function readTimelineSubjects(
 
 /** Returns the nodes on which each resource is active. Clone instances are combined under one name. */
 function activePlaces({ resources }: Cluster): TimelineSubjects['resources'] {
-  const places = new Map<string, readonly string[]>();
-  for (const { variant, xmlId, active, agent } of everyResourcePart(resources)) {
+  const places = new Map<string, TimelineSubjects['resources'][number]>();
+  for (const part of everyResourcePart(resources)) {
+    const { variant, xmlId: id, agent, role } = part;
     if (variant !== 'primitive' || agent?.class === 'stonith') continue;
-    places.set(xmlId, [...(places.get(xmlId) ?? []), ...active.map(({ name }) => name)]);
+    const { active = [], promoted = [] } = places.get(id) ?? {};
+    const nodes = part.active.map(({ name }) => name);
+    const roles = { promoted: role === 'Promoted' ? [...promoted, ...nodes] : promoted };
+    places.set(id, {
+      id,
+      active: [...active, ...nodes],
+      ...(topAncestorOf(part).isPromotable && roles),
+    });
   }
-  return [...places].map(([id, active]) => ({ id, active }));
+  return [...places.values()];
 }

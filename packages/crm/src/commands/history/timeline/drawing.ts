@@ -1,18 +1,20 @@
 /** Draws a timeline as SVG, with one lane for each node, link, fence device and resource. */
 import { newXmlElement, type XmlElement } from '@holdfast/cib';
 import { momentText } from '../text.ts';
+import { type DecisionGroup, groupDecisions } from './decisions.ts';
 import { type Timeline, timelineClock, type TimelineLane, type TimelineSpan } from './states.ts';
 
 const WIDTH = 1200;
 const NAME_LETTERS_MAX = 44;
 const LANE_HEIGHT = 20;
 const BAR_HEIGHT = 16;
-const HEAD_HEIGHT = 44;
+const HEAD_HEIGHT = 48;
 const TITLE_HEIGHT = 26;
 /** Minimum width at which a bar is still visible. */
 const BAR_WIDTH_MIN = 2;
 const LETTER_WIDTH = 7;
-const TICKS_MAX = 10;
+const TICK_SPACING = 100;
+const DECISION_WIDTH = 30;
 /** Candidate tick intervals in seconds. */
 const TICK_STEPS_S = [1, 2, 5, 10, 30, 60, 120, 300, 600, 1800, 3600, 7200, 21_600, 43_200];
 const DAY_S = 86_400;
@@ -28,6 +30,7 @@ const TITLES = {
 
 /** Labels for the states that are not node names. */
 const TIMELINE_STATE_NAMES: Readonly<Record<string, string>> = {
+  standby: 'standby',
   down: 'down',
   off: 'off',
   fencing: 'fencing',
@@ -44,13 +47,15 @@ export function withText(
 /** Maps a time to its x coordinate. */
 type Scale = (atMs: number) => number;
 
-export function timelineDrawing(timeline: Timeline): XmlElement {
+/** Draws the timeline. `data-plot` holds the x coordinates of its start and end. */
+export function timelineDrawing(timeline: Timeline, width = WIDTH): XmlElement {
   const { fromMs, toMs, lanes, nodes, decisions } = timeline;
   const clockText = (atMs: number): string => timelineClock(timeline, atMs);
-  const letters = Math.max(TITLES.device.length, ...lanes.map(({ name }) => name.length));
-  const left = (Math.min(NAME_LETTERS_MAX, letters) + 2) * LETTER_WIDTH;
+  const longest = Math.max(TITLES.device.length, ...lanes.map(({ name }) => name.length));
+  const letters = Math.min(NAME_LETTERS_MAX, longest, Math.floor(width / 3 / LETTER_WIDTH));
+  const [left, right] = [(letters + 3) * LETTER_WIDTH, width - DECISION_WIDTH / 2];
   const xOf: Scale = (atMs) =>
-    left + ((atMs - fromMs) / Math.max(1, toMs - fromMs)) * (WIDTH - MARK_RADIUS - left);
+    left + ((atMs - fromMs) / Math.max(1, toMs - fromMs)) * (right - left);
   const rows: XmlElement[] = [];
   let y = HEAD_HEIGHT;
   let kind: TimelineLane['kind'] | undefined;
@@ -60,45 +65,53 @@ export function timelineDrawing(timeline: Timeline): XmlElement {
       y += TITLE_HEIGHT;
     }
     ({ kind } = lane);
-    rows.push(...laneElements(lane, y, { xOf, nodes, clockText }));
+    rows.push(...laneElements(lane, y, { xOf, nodes, clockText, letters }));
     y += LANE_HEIGHT;
   }
-  const lines = decisions.map(({ atMs, name, why }) =>
-    newXmlElement('line', { ...vertical(xOf(atMs), y), class: 'decision' }, [
-      withText('title', `decision ${name}, ${clockText(atMs)}: ${why}`),
-    ]),
-  );
-  const size = `0 0 ${WIDTH} ${y + 8}`;
-  const attributes = { viewBox: size, role: 'img', 'aria-label': 'Timeline of the cluster' };
+  const attributes = {
+    viewBox: `0 0 ${width} ${y + 8}`,
+    role: 'img',
+    'aria-label': 'Timeline of the cluster',
+    'data-plot': `${left} ${right}`,
+  };
+  const groups = groupDecisions(decisions, xOf, DECISION_WIDTH + 2);
   return newXmlElement('svg', attributes, [
     ...ticks(timeline, xOf, y),
     ...rows,
-    ...lines,
-    ...decisionLabels(decisions, xOf),
+    label(0, HEAD_HEIGHT - 6, 'Decisions', 'title'),
+    ...groups.map((group) => decisionMarker(group, clockText)),
   ]);
 }
 
 function vertical(x: number, bottom: number): Readonly<Record<string, string>> {
   const at = x.toFixed(1);
-  return { x1: at, x2: at, y1: String(HEAD_HEIGHT - 8), y2: String(bottom) };
+  return { x1: at, x2: at, y1: '20', y2: String(bottom) };
 }
 
-/** Returns the decision labels, omitting any that would overlap the previous one. */
-function decisionLabels(decisions: Timeline['decisions'], xOf: Scale): readonly XmlElement[] {
-  let freeFrom = 0;
-  return decisions.flatMap(({ atMs, name }) => {
-    const x = xOf(atMs) + 3;
-    const end = x + name.length * LETTER_WIDTH;
-    if (x < freeFrom || end > WIDTH) return [];
-    freeFrom = end + LETTER_WIDTH;
-    return [label(x, HEAD_HEIGHT + 4, name, 'number')];
-  });
+/** Returns a marker with the number of a decision, or with the count of a group. It lies above all lanes. */
+function decisionMarker(
+  { x, decisions, hasFencing }: DecisionGroup,
+  clockText: (atMs: number) => string,
+): XmlElement {
+  const names = decisions.map(({ name }) => name);
+  const [only = ''] = names;
+  const text = names.length === 1 && only.length <= 4 ? only : `×${names.length}`;
+  const lines = decisions.map(
+    ({ atMs, name, why }) => `decision ${name}, ${clockText(atMs)}: ${why}`,
+  );
+  const place = { x: (x - DECISION_WIDTH / 2).toFixed(1), y: String(HEAD_HEIGHT - 18) };
+  const size = { width: String(DECISION_WIDTH), height: String(BAR_HEIGHT), rx: '8' };
+  return newXmlElement('g', { 'data-decisions': names.join(' ') }, [
+    withText('title', lines.join('\n')),
+    newXmlElement('rect', { ...place, ...size, class: hasFencing ? 'fencing' : 'decision' }),
+    label(x, HEAD_HEIGHT - 6, text, 'inside number'),
+  ]);
 }
 
 /** Returns ticks at round local times. The labels include the date if the drawing spans more than a day. */
 function ticks(timeline: Timeline, xOf: Scale, bottom: number): readonly XmlElement[] {
   const { fromMs, toMs, isSimulated = false } = timeline;
-  const leastS = (toMs - fromMs) / 1000 / TICKS_MAX;
+  const leastS = (toMs - fromMs) / 1000 / Math.max(1, (xOf(toMs) - xOf(fromMs)) / TICK_SPACING);
   const stepMs =
     1000 * (TICK_STEPS_S.find((step) => step >= leastS) ?? Math.ceil(leastS / DAY_S) * DAY_S);
   const offsetMs = isSimulated ? 0 : new Date(fromMs).getTimezoneOffset() * 60_000;
@@ -110,7 +123,7 @@ function ticks(timeline: Timeline, xOf: Scale, bottom: number): readonly XmlElem
     const halfWidth = (text.length * LETTER_WIDTH) / 2;
     elements.push(
       newXmlElement('line', { ...vertical(xOf(atMs), bottom), class: 'tick' }),
-      label(Math.min(xOf(atMs), WIDTH - halfWidth), HEAD_HEIGHT - 14, text, 'time'),
+      label(Math.min(xOf(atMs), xOf(toMs) + DECISION_WIDTH / 2 - halfWidth), 14, text, 'time'),
     );
   }
   return elements;
@@ -121,6 +134,8 @@ function label(x: number, y: number, text: string, kind: string): XmlElement {
 }
 
 type Drawn = {
+  /** The maximum length of a lane's name. */
+  readonly letters: number;
   readonly xOf: Scale;
   readonly nodes: readonly string[];
   readonly clockText: (atMs: number) => string;
@@ -131,7 +146,7 @@ function laneElements(
   y: number,
   drawn: Drawn,
 ): readonly XmlElement[] {
-  const { xOf, clockText } = drawn;
+  const { xOf, clockText, letters } = drawn;
   const failures = marks.map(({ atMs, text }) => {
     const place = {
       cx: xOf(atMs).toFixed(1),
@@ -142,12 +157,7 @@ function laneElements(
     return newXmlElement('circle', { ...place, class: 'mark' }, [title]);
   });
   return [
-    label(
-      0,
-      y + 12,
-      name.length > NAME_LETTERS_MAX ? `${name.slice(0, NAME_LETTERS_MAX - 1)}…` : name,
-      '',
-    ),
+    label(0, y + 12, name.length > letters ? `${name.slice(0, letters - 1)}…` : name, ''),
     ...spans.flatMap((span) => barElements(span, y, drawn)),
     ...failures,
   ];
@@ -158,17 +168,23 @@ function barElements(
   y: number,
   { xOf, nodes, clockText }: Drawn,
 ): readonly XmlElement[] {
-  const { fromMs, toMs, state, text } = span;
+  const { fromMs, toMs, state, text, role } = span;
   const x = xOf(fromMs);
   const width = Math.max(BAR_WIDTH_MIN, xOf(toMs) - x);
   const place = nodes.indexOf(state);
   const look: Readonly<Record<string, string>> =
-    place < 0 ? { class: state } : { style: `fill: ${nodeColor(place)}` };
-  const size = { width: width.toFixed(1), height: String(BAR_HEIGHT), rx: '2' };
+    place < 0 ? { class: state } : { fill: nodeColor(place) };
+  // An unpromoted instance has a thin bar, so that the roles can be told apart without colors.
+  const height = role === 'unpromoted' ? 4 : BAR_HEIGHT;
+  const corner = { x: x.toFixed(1), y: String(y + (BAR_HEIGHT - height) / 2) };
+  const size = { width: width.toFixed(1), height: String(height), rx: '2' };
   const title = withText('title', `${clockText(fromMs)} to ${clockText(toMs)}: ${text}`);
-  const bar = newXmlElement('rect', { x: x.toFixed(1), y: String(y), ...size, ...look }, [title]);
-  const name = span.label ?? (place < 0 ? TIMELINE_STATE_NAMES[state] : state);
-  const isNamed = name !== undefined && width > name.length * LETTER_WIDTH + 8;
+  const bar = newXmlElement('rect', { ...corner, ...size, ...look, 'data-from': String(fromMs) }, [
+    title,
+  ]);
+  const name = span.label ?? (place < 0 ? TIMELINE_STATE_NAMES[state] : (role ?? state));
+  const isNamed =
+    name !== undefined && role !== 'unpromoted' && width > name.length * LETTER_WIDTH + 8;
   return isNamed ? [bar, label(x + 4, y + 12, name, 'inside')] : [bar];
 }
 
@@ -178,7 +194,7 @@ function barElements(
  */
 export function nodeColor(place: number): string {
   const hue = Math.round(190 + ((place * GOLDEN_SHARE + 0.15) % 1) * 140);
-  return `hsl(${hue} 50% ${[40, 48, 30][place % 3] ?? 0}%)`;
+  return `hsl(${hue} 50% ${[38, 44, 30][place % 3] ?? 0}%)`;
 }
 
 const GOLDEN_SHARE = 0.618;

@@ -23,11 +23,15 @@ export function makeTimeline(
     lanes: [
       ...nodes,
       ...linkLanes(shown, subjects, window),
-      ...deviceLanes(subjects, window),
-      ...resourceLanes(shown, subjects, { window, nodes }),
+      ...deviceLanes(subjects, window).filter(hasContent),
+      ...resourceLanes(shown, subjects, { window, nodes }).filter(hasContent),
     ],
     decisions: decisions.filter(isWithin),
   };
+}
+
+function hasContent({ spans, marks }: TimelineLane): boolean {
+  return spans.length > 0 || marks.length > 0;
 }
 
 function deviceLanes(

@@ -1,4 +1,4 @@
-/** Builds the timeline lanes for nodes. Each node is shown as a member, as lost, or as confirmed off. */
+/** Builds the timeline lanes for nodes. Each node is shown as a member, in standby, as lost, or as confirmed off. */
 import { logFieldsOf } from '../../../host/daemon-log.ts';
 import type { ReportWindow } from '../../report/time-window.ts';
 import type { ClusterEvent } from '../merge.ts';
@@ -12,6 +12,8 @@ import {
 /** Two partitions detect a split within this interval of each other. */
 const APART_MS = 5000;
 
+type StandbyChange = { readonly atMs: number; readonly text: string; readonly isStandby: boolean };
+
 export function nodeLanes(
   events: readonly ClusterEvent[],
   { nodes }: TimelineSubjects,
@@ -21,7 +23,7 @@ export function nodeLanes(
     const members = membersOf(event);
     return members === undefined ? [] : [{ ...event, members }];
   });
-  return nodes.map(({ name, id, isOnline }) => {
+  return nodes.map(({ name, id, isOnline, isStandby = false }) => {
     const isAlive = (atMs: number): boolean =>
       views.some(
         (view) =>
@@ -49,8 +51,44 @@ export function nodeLanes(
     const marks = events
       .filter((line) => line.event === 'fence-failed' && logFieldsOf(line).node === name)
       .map(({ atMs, text }) => ({ atMs, text }));
-    return { kind: 'node', name, spans: timelineSpans(keepOff(changes), first, window), marks };
+    const start = first === undefined ? [] : [{ ...first, atMs: window.fromMs }];
+    const all = withStandby(
+      [...start, ...keepOff(changes)],
+      standbyChanges(events, name),
+      isStandby,
+    );
+    return { kind: 'node', name, spans: timelineSpans(all, undefined, window), marks };
   });
+}
+
+function standbyChanges(events: readonly ClusterEvent[], name: string): readonly StandbyChange[] {
+  return events.flatMap((event) => {
+    const { node, isStandby } = logFieldsOf(event);
+    return node === name && isStandby !== undefined
+      ? [{ atMs: event.atMs, text: event.text, isStandby }]
+      : [];
+  });
+}
+
+/** Replaces `up` by `standby` while the node is in standby. `isStandbyNow` applies if no change was logged. */
+function withStandby(
+  changes: readonly TimelineChange[],
+  standby: readonly StandbyChange[],
+  isStandbyNow: boolean,
+): readonly TimelineChange[] {
+  let isStandby = standby[0] === undefined ? isStandbyNow : !standby[0].isStandby;
+  let state: string | undefined;
+  return [...changes, ...standby]
+    .sort((a, b) => a.atMs - b.atMs)
+    .map((change) => {
+      if ('state' in change) ({ state } = change);
+      else ({ isStandby } = change);
+      return {
+        atMs: change.atMs,
+        text: change.text,
+        state: state === 'up' && isStandby ? 'standby' : state,
+      };
+    });
 }
 
 /** Keeps a node that is confirmed off in that state, even though later memberships also list it as absent. */

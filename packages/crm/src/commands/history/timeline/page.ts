@@ -13,10 +13,10 @@ svg { width: 100%; height: auto; display: block; }
 text { font: 12px system-ui, sans-serif; fill: CanvasText; }
 .title { font-weight: 600; }
 .tick { stroke: GrayText; stroke-width: 0.5; opacity: 0.5; }
-.decision { stroke: #c2410c; stroke-width: 1; stroke-dasharray: 3 3; }
+.decision { fill: #5b6472; } .standby { fill: #6b7f3a; }
 .up { fill: #3f8f5f; } .down { fill: #a17a00; } .off { fill: #707070; } .fencing { fill: #c2410c; }
 .mark { fill: #d11a2a; stroke: Canvas; } .inside { fill: #fff; pointer-events: none; }
-.time { text-anchor: middle; } .number { fill: #c2410c; }
+.time, .number { text-anchor: middle; }
 .legend span { white-space: nowrap; margin-right: 14px; display: inline-block; }
 .legend svg { width: 14px; height: 12px; display: inline; }
 table { border-collapse: collapse; width: 100%; }
@@ -43,6 +43,7 @@ export type TimelineAnnotations = {
 
 const STATES = {
   up: 'member, or link up',
+  standby: 'standby',
   down: 'not a member, or link down',
   off: 'confirmed off, or shut down',
   fencing: 'fencing',
@@ -99,13 +100,9 @@ function legend({ nodes }: Timeline, states: Readonly<Record<string, string>>): 
   return newXmlElement('p', { class: 'legend' }, [
     ...Object.entries(states).map(([state, text]) => entry(text, box({ class: state }))),
     entry('failure', newXmlElement('circle', { cx: '7', cy: '6', r: '5', class: 'mark' })),
-    entry(
-      'decision',
-      newXmlElement('line', { x1: '7', x2: '7', y1: '0', y2: '12', class: 'decision' }),
-    ),
-    ...nodes.map((name, place) =>
-      entry(`running on ${name}`, box({ style: `fill: ${nodeColor(place)}` })),
-    ),
+    entry('decision (×3: three decisions)', box({ class: 'decision', rx: '6' })),
+    entry('unpromoted', box({ class: 'decision', y: '4', height: '4' })),
+    ...nodes.map((name, place) => entry(`running on ${name}`, box({ fill: nodeColor(place) }))),
   ]);
 }
 

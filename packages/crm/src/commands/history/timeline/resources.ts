@@ -32,15 +32,21 @@ export function resourceLanes(
   const operations = events
     .flatMap(readOperation)
     .filter(({ resource }) => !devices.includes(resource));
-  const current = new Map(resources.map(({ id, active }) => [id, active]));
+  const current = new Map(resources.map((each) => [each.id, each]));
   const ids = [...new Set([...current.keys(), ...operations.map(({ resource }) => resource)])];
   return ids.flatMap((id) => {
     const own = operations.filter(({ resource }) => resource === id);
-    const places = [...new Set([...(current.get(id) ?? []), ...own.map(({ node }) => node)])];
+    const { active = [], promoted } = current.get(id) ?? {};
+    const isPromotable = promoted !== undefined || own.some(({ task }) => task === 'promote');
+    const places = [...new Set([...active, ...own.map(({ node }) => node)])];
     const byNode = places.sort().map((node) => {
       const there = own.filter((each) => each.node === node);
-      const isActive = current.get(id)?.includes(node) === true;
-      return { node, there, spans: placeSpans(node, there, isActive, around) };
+      const now = {
+        isActive: active.includes(node),
+        isPromotable,
+        isPromoted: promoted?.includes(node) === true,
+      };
+      return { node, there, spans: placeSpans(node, there, now, around) };
     });
     const all = byNode.flatMap(({ spans }) => spans).sort((a, b) => a.fromMs - b.fromMs);
     if (!hasOverlap(all)) return [laneOf(id, all, own)];
@@ -80,24 +86,36 @@ function readOperation(line: ClusterEvent): readonly Operation[] {
 function placeSpans(
   node: string,
   operations: readonly Operation[],
-  isActive: boolean,
+  now: { readonly isActive: boolean; readonly isPromotable: boolean; readonly isPromoted: boolean },
   { window, nodes }: Around,
 ): readonly TimelineSpan[] {
+  const roleOf = (isPromoted: boolean): Pick<TimelineSpan, 'role'> =>
+    now.isPromotable ? { role: isPromoted ? 'promoted' : 'unpromoted' } : {};
   const lost = (nodes.find(({ name }) => name === node)?.spans ?? [])
-    .filter(({ state }) => state !== 'up')
+    .filter(({ state }) => state !== 'up' && state !== 'standby')
     .map(({ fromMs, text }): TimelineChange => ({ atMs: fromMs, state: undefined, text }));
-  const changes = [...operations.flatMap((each) => changeBy(each)), ...lost].sort(
-    (a, b) => a.atMs - b.atMs,
-  );
+  const changes = [
+    ...operations.flatMap((each) =>
+      changeBy(each).map((change) => ({
+        ...change,
+        ...roleOf(each.task === 'promote' || each.rc === 8),
+      })),
+    ),
+    ...lost,
+  ].sort((a, b) => a.atMs - b.atMs);
   const [earliest] = operations;
   const ranBefore =
-    earliest === undefined ? isActive : earliest.isRecurring || ENDING.has(earliest.task);
-  const first = ranBefore ? { state: node, text: `on ${node}` } : undefined;
+    earliest === undefined
+      ? now.isActive
+      : earliest.isRecurring || NEEDS_RUNNING.has(earliest.task);
+  const wasPromoted =
+    earliest === undefined ? now.isPromoted : earliest.task === 'demote' || earliest.rc === 8;
+  const first = ranBefore ? { state: node, text: `on ${node}`, ...roleOf(wasPromoted) } : undefined;
   return timelineSpans(changes, first, window);
 }
 
 /** If a resource's first operation is one of these, the resource must already have been running. */
-const ENDING: ReadonlySet<string> = new Set(['stop', 'demote', 'migrate_to']);
+const NEEDS_RUNNING: ReadonlySet<string> = new Set(['stop', 'promote', 'demote', 'migrate_to']);
 
 function changeBy({ atMs, text, task, node, rc, hasFailed }: Operation): readonly TimelineChange[] {
   if (task === 'stop') return hasFailed ? [] : [{ atMs, state: undefined, text }];
@@ -106,6 +124,6 @@ function changeBy({ atMs, text, task, node, rc, hasFailed }: Operation): readonl
     // After any other monitor failure, the resource may still be running.
     return isRunning || rc === 7 ? [{ atMs, state: isRunning ? node : undefined, text }] : [];
   }
-  const begins = task === 'start' || task === 'migrate_from';
+  const begins = ['start', 'migrate_from', 'promote', 'demote'].includes(task);
   return begins && !hasFailed ? [{ atMs, state: node, text }] : [];
 }

@@ -7,8 +7,10 @@ import { clockText } from '../text.ts';
 export type TimelineSpan = {
   readonly fromMs: number;
   readonly toMs: number;
-  /** For a resource, the node on which it runs. Otherwise `up`, `down`, `off` or `fencing`. */
+  /** For a resource, the node on which it runs. Otherwise `up`, `standby`, `down`, `off` or `fencing`. */
   readonly state: string;
+  /** Set for an instance of a promotable clone. */
+  readonly role?: 'promoted' | 'unpromoted';
   readonly text: string;
   /** The text inside the bar. The default is the state. */
   readonly label?: string;
@@ -41,15 +43,21 @@ export type TimelineSubjects = {
     readonly name: string;
     readonly id: string;
     readonly isOnline: boolean;
+    readonly isStandby?: boolean;
   }[];
-  readonly resources: readonly { readonly id: string; readonly active: readonly string[] }[];
+  readonly resources: readonly {
+    readonly id: string;
+    readonly active: readonly string[];
+    /** The nodes with a promoted instance. Absent if the resource is not promotable. */
+    readonly promoted?: readonly string[];
+  }[];
   readonly fences: readonly FenceRecord[];
   readonly devices: readonly string[];
   /** The links of this node. */
   readonly links: readonly { readonly name: string; readonly isUp: boolean }[];
 };
 
-export type TimelineChange = {
+export type TimelineChange = Pick<TimelineSpan, 'role'> & {
   readonly atMs: number;
   /** The new state, or undefined if nothing is shown from this point on. */
   readonly state: string | undefined;
@@ -77,10 +85,11 @@ export function timelineSpans(
   let open = first === undefined ? undefined : { atMs: fromMs, ...first };
   const close = (endMs: number): void => {
     if (open?.state === undefined || endMs <= open.atMs) return;
-    spans.push({ fromMs: open.atMs, toMs: endMs, state: open.state, text: open.text });
+    const { atMs, state, text, role } = open;
+    spans.push({ fromMs: atMs, toMs: endMs, state, text, ...(role && { role }) });
   };
   for (const change of changes) {
-    if (open?.state === change.state) continue;
+    if (open?.state === change.state && open?.role === change.role) continue;
     close(change.atMs);
     open = change;
   }

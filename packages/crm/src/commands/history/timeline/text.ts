@@ -4,7 +4,13 @@ import type { Timeline, TimelineLane } from './states.ts';
 
 const COLUMNS = 100;
 const LETTERS = 'abcdefghijklmnopqrstuvwxyz';
-const SIGNS: Readonly<Record<string, string>> = { up: '=', down: '.', off: '#', fencing: 'F' };
+const SIGNS: Readonly<Record<string, string>> = {
+  up: '=',
+  standby: '-',
+  down: '.',
+  off: '#',
+  fencing: 'F',
+};
 
 export function timelineText(timeline: Timeline, columns = COLUMNS): string {
   const { fromMs, toMs, lanes, nodes, decisions } = timeline;
@@ -17,8 +23,14 @@ export function timelineText(timeline: Timeline, columns = COLUMNS): string {
     `${name.padEnd(indent)}${letters.join('')}`.trimEnd();
   const laneRow = (lane: TimelineLane): string => {
     const letters = Array.from({ length: width }, () => ' ');
-    for (const { fromMs: start, toMs: end, state } of lane.spans)
-      letters.fill(signOf(state, nodes), placeOf(start), placeOf(end) + 1);
+    for (const { fromMs: start, toMs: end, state, role } of lane.spans) {
+      const sign = signOf(state, nodes);
+      letters.fill(
+        role === 'promoted' ? sign.toUpperCase() : sign,
+        placeOf(start),
+        placeOf(end) + 1,
+      );
+    }
     for (const { atMs } of lane.marks) letters[placeOf(atMs)] = '!';
     return row(lane.name, letters);
   };
@@ -44,5 +56,5 @@ function signOf(state: string, nodes: readonly string[]): string {
 
 function legend(nodes: readonly string[]): string {
   const places = nodes.map((name) => `${signOf(name, nodes)} ${name}`).join(', ');
-  return `= up  . lost  # off  F fencing  ! failed  ^ decision (crm history list); resources run on: ${places}`;
+  return `= up  - standby  . lost  # off  F fencing  ! failed  ^ decision (crm history list); resources run on: ${places}; upper case: promoted`;
 }

@@ -5,7 +5,7 @@
 # - for benchmark comparisons: Corosync with its library, a C compiler and Pacemaker's simulator;
 # - for `npm run accept -- agents`: Debian's resource agents and the services that they manage;
 # - for the gate: the Python linters;
-# - with --nightly, for `npm run test:nightly`: crmsh, PAF, redfishtool, debootstrap and QEMU.
+# - with --nightly, for `npm run test:nightly`: Chromium, crmsh, PAF, redfishtool, debootstrap and QEMU.
 # Requires root. Called by `npm run setup:peers`, and by .ci/run on a new machine.
 set -eu
 # The quorum device packages are only unpacked, because installing them would add users and services to this host.
@@ -62,6 +62,7 @@ command -v curl >/dev/null 2>&1 || missing="$missing curl"
 [ -x /usr/sbin/drbdadm ] || missing="$missing drbd-utils"
 if [ "${1:-}" = --nightly ]; then
   [ -x /usr/sbin/pacemakerd ] || missing="$missing pacemaker"
+  [ -x /usr/bin/chromium ] || missing="$missing chromium"
   [ -x /usr/sbin/crm ] || missing="$missing crmsh"
   [ -x /usr/lib/ocf/resource.d/heartbeat/pgsqlms ] || missing="$missing resource-agents-paf"
   [ -x /usr/bin/promtool ] || missing="$missing prometheus"

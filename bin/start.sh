@@ -7,7 +7,7 @@ bundled="$root/build/lib/$1.js"
 program="$root/$2"
 shift 2
 if [ -e "$bundled" ]; then
-  newer="$(find "$root"/packages/*/src "$root"/agents/*/src "$root/libexec" "$root/package-lock.json" \
+  newer="$(find "$root"/packages/*/src "$root"/agents/*/src "$root/packages/web/browser/src" "$root/libexec" "$root/package-lock.json" \
     -newer "$root/build/package.json" -print -quit)"
   [ -n "$newer" ] || program="$bundled"
 fi

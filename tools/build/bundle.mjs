@@ -23,6 +23,7 @@ import { build } from 'esbuild';
 import { copyAgentLibrary, writeAgentTypes } from './agent-library.mjs';
 import { licensesOf } from './licenses.mjs';
 import { writeValidators } from './validators.mjs';
+import { buildWebAssets } from './web-assets.mjs';
 import { ROOT } from './workspaces.mjs';
 
 const { values: options } = parseArgs({
@@ -214,6 +215,7 @@ for (const program of Object.keys(alertPrograms))
   writeLauncher(`agents/alerts/${program.replace('-', '_')}`, program);
 if (existsSync(join(ROOT, 'libexec')))
   cpSync(join(ROOT, 'libexec'), join(FRESH, 'bin'), { recursive: true, verbatimSymlinks: true });
+for (const path of await buildWebAssets(join(FRESH, 'web'))) sources.add(path);
 // Type declarations for the editors and compilers of agent authors.
 writeAgentTypes();
 copyAgentLibrary(join(FRESH, 'agents/types'), /\.d\.ts$/);

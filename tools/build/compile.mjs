@@ -4,6 +4,7 @@ import { existsSync, mkdirSync, readdirSync, rmSync, statSync, writeFileSync } f
 import { dirname, join } from 'node:path';
 import { build } from 'esbuild';
 import { writeValidators } from './validators.mjs';
+import { writeWebAssets } from './web-assets.mjs';
 import { ROOT, workspaceDirectories } from './workspaces.mjs';
 
 /** Matches a relative import of a TypeScript file, in the form in which esbuild prints it. */
@@ -70,5 +71,5 @@ export async function compile({ withTests, report = () => {} }) {
       writeFileSync(path, path.endsWith('.js') ? text.replace(RELATIVE_IMPORT, '$1"$2.js"') : text);
     }
   }
-  await writeValidators();
+  await Promise.all([writeValidators(), writeWebAssets()]);
 }

@@ -119,7 +119,7 @@ await compare('test/tsconfig.json', {
   ...readJson('test/tsconfig.json'),
   references: references('test', importsBelow('test')),
 });
-projects.push('test');
+projects.push('packages/web/browser', 'test');
 await compare('tsconfig.json', { files: [], references: projects.map((path) => ({ path })) });
 await compare(LAYERS, layers);
 

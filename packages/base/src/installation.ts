@@ -17,6 +17,7 @@ export const INSTALLED_PROGRAMS = {
   'ring-thread': 'packages/ring-thread/dist/thread.js',
   'scheduler-thread': 'packages/daemon/dist/scheduler-thread.js',
   'tool-thread': 'packages/daemon/dist/tool-thread.js',
+  'web-thread': 'packages/web/dist/dashboard/thread.js',
   'plugin-thread': 'packages/runners/dist/plugins/thread.js',
   'agent-module': 'packages/runners/dist/plugins/agent-module-main.js',
   'watchdog-keeper': 'packages/watchdog-keeper/dist/main.js',
@@ -67,6 +68,11 @@ export function installedFolder(name: InstalledFolder): string {
   // In an installation, the commands are in /usr/lib/holdfast/bin.
   const place = isBundle && name === 'libexec' ? 'bin' : name;
   return fileURLToPath(new URL(place, ROOT));
+}
+
+/** Returns the directory of the files that the dashboard sends to browsers. */
+export function installedWebAssets(): string {
+  return fileURLToPath(new URL(isBundle ? 'web' : 'packages/web/browser/dist/assets', ROOT));
 }
 
 /** Returns the path of a command for users and service managers. Its launcher finds a sufficiently recent Node.js. */

@@ -20,6 +20,7 @@ export const PEERS = join(ROOT, '.peers');
 /** Maps each Debian package to a file that exists if the package is installed. */
 const PACKAGES = {
   bsdutils: '/usr/bin/script',
+  chromium: '/usr/bin/chromium',
   corosync: '/usr/sbin/corosync',
   'corosync-qdevice': join(PEERS, 'usr/sbin/corosync-qdevice'),
   'corosync-qnetd': join(PEERS, 'usr/bin/corosync-qnetd'),

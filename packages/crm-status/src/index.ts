@@ -1,5 +1,6 @@
 export {
   activeNodesOf,
+  activeNodesOfParts,
   activePrimitives,
   readClusterFromXml,
   runningOn,

@@ -6,3 +6,7 @@ export {
   timelineClock,
   type TimelineLane,
 } from './commands/history/timeline/states.ts';
+export { type EmbeddedCaller, openEmbeddedShell, runEmbeddedCommand } from './embedded.ts';
+export { readTimeline } from './commands/history/timeline/command.ts';
+export { timelineDrawing } from './commands/history/timeline/drawing.ts';
+export { findStatusProblems } from './commands/status/problems.ts';

@@ -83,6 +83,7 @@ export {
   hasSameSecureDigest,
   hasNewSecureDigest,
   oldSecureDigest,
+  SECRETS_MASKED_ATTRIBUTE,
 } from './read/digests.ts';
 export { effectiveFailCount, failCountWithLaunched, rawFailCount } from './read/fail-counts.ts';
 export { hasFailedParametersChanged } from './read/expiry.ts';

@@ -17,7 +17,9 @@ async function serve(root: string): Promise<number> {
     log(settings.ok ? 'not enabled on this node; run crm web enable' : settings.fault);
     return EXIT.configuration;
   }
-  const server = await startWebServer(root, settings.value, log);
+  // The path of a socket is limited to about 100 characters, which an alternative root could exceed.
+  process.chdir(root);
+  const server = await startWebServer(root === '/' ? root : '.', settings.value, log);
   process.on('SIGHUP', () => void server.reloadCertificate());
   process.stdout.write(`listening on port ${settings.value.dashboard.port}\n`);
   await new Promise<void>((resolve) => {

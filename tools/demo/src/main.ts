@@ -2,6 +2,7 @@
 import { loadavg } from 'node:os';
 import { resolve } from 'node:path';
 import { parseProgramOptions } from '@holdfast/base/options';
+import { openDashboards } from './dashboard.ts';
 import { canShowLiveDisplay, openLiveDisplay } from './display/live.ts';
 import { formatClock, renderLine } from './display/style.ts';
 import { drawSummary } from './display/summary.ts';
@@ -69,6 +70,7 @@ async function demonstrate({ folder, keep, steps, plain, json }: Flags): Promise
   if (kept !== undefined) {
     installPlayground(kept);
     print(describePlayground(folder, SHELL_DIRECTORY));
+    print(await openDashboards(kept));
   }
   if (json) print(`${JSON.stringify(report)}\n`);
   return report.held ? 0 : 1;

@@ -20,7 +20,7 @@ export function playgroundCommand(directory: DemoDirectory, name: string): strin
   return absolutePath(join(directory.path, 'bin', name));
 }
 
-/** Writes `haone` and `hatwo`, which run a command on that node, and `buy` and `split-brain`. */
+/** Writes `haone` and `hatwo`, which run a command on that node, and `buy`, `unplug` and `split-brain`. */
 export function installPlayground({ folder, net }: DemoCluster): void {
   const write = (name: string, body: string): void => {
     const script = `#!/bin/sh\ncd ${quoteForShell([PROJECT_DIRECTORY])} || exit\n${body}\n`;
@@ -37,6 +37,8 @@ export function installPlayground({ folder, net }: DemoCluster): void {
   }
   const till = `${net.prefix}.${HOST_NUMBERS.service}:${SERVICE_PORT}`;
   write('buy', `exec ${quoteForShell([process.execPath, CUSTOMER_MAIN, till])} "\${1:-1}"`);
+  const unplug = join(import.meta.dirname, 'unplug-main.js');
+  write('unplug', `exec ${quoteForShell([process.execPath, unplug, folder.labControl])} "$@"`);
   write('split-brain', `exec ${quoteForShell([process.execPath, SPLIT_BRAIN_MAIN, folder.path])}`);
 }
 
@@ -59,6 +61,8 @@ The cluster is still running. Look at it, and buy three times:
 ${haone} crm status
 ${haone} crm explain till
 ${command('buy')} 3
+Cut a node's power; the other node fences it and takes over:
+${command('unplug')} ${primary}
 Cause a split brain, and resolve it:
 ${command('split-brain')}
 ${haone} crm volume status

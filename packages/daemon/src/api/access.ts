@@ -23,7 +23,7 @@ import {
 } from '@holdfast/cib';
 import { type Caller, type MethodName, readOnlyRefusal, type RpcFault } from '@holdfast/ipc';
 import type { PrivateParameters } from './private-parameters.ts';
-import { cibForMetrics } from '../web/visible-cib.ts';
+import { cibForWeb } from '../web/visible-cib.ts';
 
 /** Plain data, so that it can be sent to a worker thread. */
 export type ApiAccess =
@@ -91,13 +91,10 @@ export function visibleApiCib(access: ApiAccess, cib: XmlElement): XmlElement | 
     case 'full':
       return cib;
     case 'reading':
-      return access.web === 'metrics'
-        ? cibForMetrics(cib)
-        : maskCibSecrets(cib, access.privateNames);
+      return access.web ? cibForWeb(cib, access) : maskCibSecrets(cib, access.privateNames);
     case 'rules': {
       const visible = aclVisibleCib(cib, access.permissions, access.privateNames);
-      // In the shell, users can read the secrets that they may write.
-      return visible && access.web ? maskCibSecrets(visible, access.privateNames) : visible;
+      return visible && access.web ? cibForWeb(visible, access) : visible;
     }
   }
 }

@@ -116,7 +116,9 @@ function sessionCaller(
 ): Result<Caller, RpcFault> {
   // A session must not create further sessions. `isRead` acknowledges a warning, which is a change.
   const isReading =
-    READING_METHODS.has(method) && !method.startsWith('web.') && !('isRead' in params);
+    READING_METHODS.has(method) &&
+    !method.startsWith('web.') &&
+    !('isRead' in params && params.isRead === true);
   if (isReading)
     return ok(
       isRestrictedCaller(caller) ? { ...caller, web: 'user' } : { readOnly: true, web: 'root' },

@@ -1,5 +1,7 @@
 /** Removes from a CIB what the web process must not receive. */
-import { maskCibSecrets, withChildren, type XmlElement } from '@holdfast/cib';
+import { maskCibSecrets, withAttributes, withChildren, type XmlElement } from '@holdfast/cib';
+import type { Caller } from '@holdfast/ipc';
+import { SECRETS_MASKED_ATTRIBUTE } from '@holdfast/status';
 
 /** The elements whose `instance_attributes` are passed to an agent. */
 const WITH_PARAMETERS: ReadonlySet<string> = new Set([
@@ -13,9 +15,19 @@ const WITH_PARAMETERS: ReadonlySet<string> = new Set([
 ]);
 const HIDDEN_FROM_METRICS: ReadonlySet<string> = new Set(['alerts', 'acls']);
 
-/** Returns the CIB without any resource parameters, alerts or ACLs. */
-export function cibForMetrics(cib: XmlElement): XmlElement {
-  return maskCibSecrets(withoutParameters(cib));
+/**
+ * Masks all secrets, including those that the user could read in the shell. The CIB for metrics has no resource
+ * parameters, alerts or ACLs.
+ */
+export function cibForWeb(
+  cib: XmlElement,
+  {
+    web,
+    privateNames,
+  }: { readonly web?: Caller['web']; readonly privateNames?: readonly string[] },
+): XmlElement {
+  const masked = maskCibSecrets(web === 'metrics' ? withoutParameters(cib) : cib, privateNames);
+  return withAttributes(masked, { [SECRETS_MASKED_ATTRIBUTE]: 'true' });
 }
 
 function withoutParameters(element: XmlElement): XmlElement {

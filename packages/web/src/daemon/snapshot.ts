@@ -52,10 +52,17 @@ async function readCib(
   client: Client,
   cibReadAt: Instant,
 ): Promise<Result<Pick<ClusterSnapshot, 'cib' | 'found' | 'cibReadAt'>, RpcFault>> {
+  const cib = await queryCib(client);
+  return cib.ok
+    ? ok({ cib: cib.value, found: readClusterFromXml(cib.value, wallClockNow()), cibReadAt })
+    : cib;
+}
+
+export async function queryCib(client: Client): Promise<Result<XmlElement, RpcFault>> {
   const answer = await client.call('cib.query', {});
   if (!answer.ok) return answer;
   const cib = parseXml(answer.value.xml);
-  if (!cib.ok)
-    return fail({ code: 'garbled', message: `The CIB is not valid XML: ${cib.fault.what}.` });
-  return ok({ cib: cib.value, found: readClusterFromXml(cib.value, wallClockNow()), cibReadAt });
+  return cib.ok
+    ? cib
+    : fail({ code: 'garbled', message: `The CIB is not valid XML: ${cib.fault.what}.` });
 }

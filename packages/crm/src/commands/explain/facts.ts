@@ -24,7 +24,7 @@ export async function readClusterFacts(shell: CrmShell, status: CrmStatus): Prom
   const hasLinkDown = cluster.ring.links.some(({ state }) => state !== 'up');
   const isLeaving = found.nodes.some((node) => node.isLeaving && node.name === cluster.node);
   const [interfaces, device, stopping] = await Promise.all([
-    hasLinkDown ? readHostInterfaces() : undefined,
+    hasLinkDown && shell.options.isEmbedded !== true ? readHostInterfaces() : undefined,
     cluster.quorum.device === null ? undefined : callDaemonFromShell(shell, 'quorum.device', {}),
     isLeaving ? callDaemonFromShell(shell, 'cluster.stopping', {}) : undefined,
   ]);

@@ -1,0 +1,214 @@
+/** The overview: problems first, then the nodes and the resources. */
+import type { VNode } from 'preact';
+import { useMemo, useState } from 'preact/hooks';
+import type { Level, Place, ResourceRow } from '#src/dashboard/types.js';
+import {
+  ActionButton,
+  Badge,
+  Card,
+  duration,
+  Icon,
+  Link,
+  type PageProps,
+  STATE_LEVELS,
+  Table,
+} from '../parts.tsx';
+import { Picture } from './picture.tsx';
+
+const ROWS_SHOWN = 40;
+const ITEMS_SHOWN = 4;
+const RANKS = { critical: 0, warning: 1, ok: 2, neutral: 3 };
+const SIGNS = { Started: '●', Promoted: '★', Unpromoted: '○' };
+
+type Item = {
+  readonly text: string;
+  readonly sinceMs: number | null;
+  readonly fix: string | null;
+  readonly notes?: readonly string[];
+  readonly by?: string | null;
+};
+
+function Items({
+  title,
+  level,
+  items,
+  nowMs,
+}: {
+  readonly title: string;
+  readonly level: Level;
+  readonly items: readonly Item[];
+  readonly nowMs: number;
+}): VNode {
+  const line = ({ text, sinceMs, fix, by, notes = [] }: Item): VNode => (
+    <div class="fact item">
+      <Icon level={level} />
+      <div>
+        {text}
+        {sinceMs !== null && (
+          <span class="muted">
+            {' '}
+            · {by && `set by ${by} · `}for {duration(nowMs - sinceMs)}
+          </span>
+        )}
+        {notes.map((note) => (
+          <div class="muted">{note}</div>
+        ))}
+        {fix !== null && (
+          <div class="muted">
+            Fix: <code>{fix}</code>
+          </div>
+        )}
+      </div>
+    </div>
+  );
+  if (items.length === 0) return <></>;
+  return (
+    <Card title={title}>
+      {items.slice(0, ITEMS_SHOWN).map(line)}
+      {items.length > ITEMS_SHOWN && (
+        <details>
+          <summary>{items.length - ITEMS_SHOWN} more</summary>
+          {items.slice(ITEMS_SHOWN).map(line)}
+        </details>
+      )}
+    </Card>
+  );
+}
+
+function cell(place: Place | undefined, isWide: boolean): VNode | undefined {
+  if (place === undefined) return undefined;
+  const text = place.isFailed ? 'Failed' : place.role;
+  return (
+    <span class={`place ${text}`} title={`${text} on ${place.node}`}>
+      <span aria-hidden="true">{place.isFailed ? '✕' : SIGNS[place.role]}</span>{' '}
+      <span class={isWide ? 'role' : 'hidden'}>{text}</span>
+    </span>
+  );
+}
+
+function Resources({ view, act }: PageProps): VNode {
+  const [filter, setFilter] = useState('');
+  const [showsAll, setShowsAll] = useState(false);
+  const table = useMemo(() => {
+    const ranks = new Map(
+      view.resources.map(({ id, state, isFenceDevice }) => [
+        id,
+        2 * RANKS[STATE_LEVELS[state]] + Number(isFenceDevice),
+      ]),
+    );
+    const rank = ({ top }: ResourceRow): number => ranks.get(top) ?? 0;
+    const rows = view.resources
+      .filter(({ id, top, kind, state, places }) =>
+        [id, top, kind, state, ...places.map(({ node }) => node)]
+          .join(' ')
+          .toLowerCase()
+          .includes(filter.toLowerCase()),
+      )
+      .sort((a, b) => rank(a) - rank(b));
+    const cells = rows
+      .slice(0, showsAll ? undefined : ROWS_SHOWN)
+      .map(({ id, top, kind, state, places, isMoved }) => [
+        <div class={id === top ? 'name' : 'name member'}>
+          <Link page="resource" id={id} />{' '}
+          <span class="muted kind">
+            {kind}
+            {isMoved && ' · moved manually'}
+          </span>
+        </div>,
+        <Badge level={STATE_LEVELS[state]}>{state}</Badge>,
+        ...view.nodes.map(({ name }) =>
+          cell(
+            places.find(({ node }) => node === name),
+            view.nodes.length <= 5,
+          ),
+        ),
+      ]);
+    return (
+      <div class={view.nodes.length > 5 ? 'grid dense' : 'grid'}>
+        <Table
+          columns={['Resource', 'State', ...view.nodes.map(({ name }) => name)]}
+          rows={cells}
+        />
+        {rows.length > cells.length && (
+          <button
+            onClick={() => {
+              setShowsAll(true);
+            }}
+          >
+            Show all {rows.length}
+          </button>
+        )}
+      </div>
+    );
+  }, [view, filter, showsAll]);
+  const tools = (
+    <>
+      {view.resources.length > 10 && (
+        <input
+          type="search"
+          aria-label="Filter resources"
+          placeholder="Filter"
+          onInput={(event) => {
+            setFilter(event.currentTarget.value);
+          }}
+        />
+      )}
+      <ActionButton
+        act={act}
+        action={{ name: view.isMaintenance ? 'cluster-ready' : 'cluster-maintenance' }}
+      >
+        {view.isMaintenance ? 'End maintenance mode' : 'Maintenance mode'}
+      </ActionButton>
+    </>
+  );
+  return (
+    <Card title="Resources" tools={tools}>
+      {table}
+    </Card>
+  );
+}
+
+export function OverviewPage(props: PageProps): VNode {
+  const { view, nowMs, act } = props;
+  const past = view.pastFailures.map(({ resource, text, atMs }) => [
+    <Link page="resource" id={resource} />,
+    text,
+    <span>
+      {duration(nowMs - atMs)} ago{' '}
+      <ActionButton act={act} action={{ name: 'cleanup', resource }}>
+        Clean up
+      </ActionButton>
+    </span>,
+  ]);
+  return (
+    <>
+      <div class="columns">
+        <Items
+          title="Problems"
+          level="critical"
+          nowMs={nowMs}
+          items={view.problems.map((each) => ({ ...each, fix: each.advice ?? each.remedy }))}
+        />
+        <Items
+          title="Failover is not ready"
+          level="warning"
+          nowMs={nowMs}
+          items={view.readiness?.causes ?? []}
+        />
+      </div>
+      <Picture {...props} />
+      <Resources {...props} />
+      <Items
+        title="Warnings"
+        level="warning"
+        nowMs={nowMs}
+        items={view.warnings.map((text) => ({ text, sinceMs: null, fix: null }))}
+      />
+      {past.length > 0 && (
+        <Card title="Past failures, since recovered">
+          <Table columns={['Resource', 'Failure', 'When']} rows={past} />
+        </Card>
+      )}
+    </>
+  );
+}

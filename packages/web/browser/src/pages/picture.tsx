@@ -1,0 +1,149 @@
+/** The nodes as a picture. A pair is drawn with its links, replication and arbitrator. */
+import type { VNode } from 'preact';
+import type { ClusterView, NodeRow } from '#src/dashboard/types.js';
+import { Badge, duration, Icon, Link, type PageProps, shortList, STATE_LEVELS } from '../parts.tsx';
+
+type NodeProps = Pick<PageProps, 'view' | 'nowMs'> & { readonly node: NodeRow };
+const CHIPS_MAX = 6;
+
+export function IfItFailed({ view, node }: Omit<NodeProps, 'nowMs'>): VNode {
+  const found = view.readiness?.nodes.find((each) => each.node === node.name);
+  if (found === undefined) return <></>;
+  const { isReady, moves, lost, estimate } = found;
+  const targets = [...new Set(moves.map(({ to }) => to))];
+  const outcome = targets.length === 1 ? `${targets.join()} would take over in` : 'recovery in';
+  const ready =
+    estimate === null
+      ? 'nothing would need to move'
+      : `${outcome} about ${duration(Math.max(1000, estimate.totalMs))}`;
+  const notReady =
+    lost.length === 0 ? 'the cluster would not recover' : `${shortList(lost)} would be lost`;
+  return (
+    <p class="fact">
+      <Icon level={isReady ? 'ok' : 'warning'} />
+      <span>
+        <b>If it failed now:</b> {isReady ? ready : notReady}
+      </span>
+    </p>
+  );
+}
+
+function FenceFact({ view, node, nowMs }: NodeProps): VNode {
+  const paths = view.fencing.paths.filter(({ target }) => target === node.name);
+  const devices = shortList([...new Set(paths.map(({ device }) => device))]);
+  if (paths.length === 0)
+    return (
+      <p class="fact">
+        <Icon level="neutral" />
+        No fence device
+      </p>
+    );
+  const lastMs = Math.max(...paths.map(({ goodAtMs }) => goodAtMs ?? 0));
+  const checked = lastMs === 0 ? 'never tested' : `last worked ${duration(nowMs - lastMs)} ago`;
+  const hasFailed = paths.some(({ last }) => last?.isGood === false);
+  const level = lastMs === 0 ? 'neutral' : 'ok';
+  return (
+    <p class="fact">
+      <Icon level={hasFailed ? 'warning' : level} />
+      <span>
+        <b>Fencing:</b> {devices}; {hasFailed ? 'the last attempt failed' : checked}
+      </span>
+    </p>
+  );
+}
+
+function NodeCard(props: NodeProps): VNode {
+  const { view, node } = props;
+  const here = view.resources.flatMap(({ id, top, places, isFenceDevice }) =>
+    places
+      .filter((place) => place.node === node.name && id === top && !isFenceDevice)
+      .map((place) => ({ id, ...place })),
+  );
+  const isPair = view.nodes.length <= 2;
+  return (
+    <article class={`node ${STATE_LEVELS[node.state]}`}>
+      <header>
+        <h3>
+          <Link page="node" id={node.name} />
+        </h3>
+        {view.dc === node.name && <abbr title="Designated controller">DC</abbr>}
+        <Badge level={STATE_LEVELS[node.state]}>{node.state}</Badge>
+      </header>
+      <div class="chips">
+        {isPair && here.length > 0 && here.length <= CHIPS_MAX ? (
+          here.map(({ id, role }) => (
+            <span class={`chip ${role}`}>
+              {id}
+              {role === 'Started' ? '' : ` · ${role.toLowerCase()}`}
+            </span>
+          ))
+        ) : (
+          <span class="muted">
+            {here.length} {here.length === 1 ? 'resource' : 'resources'}
+          </span>
+        )}
+      </div>
+      <IfItFailed {...props} />
+      {isPair && <FenceFact {...props} />}
+    </article>
+  );
+}
+
+function Wires({ view }: { readonly view: ClusterView }): VNode {
+  const { links, resources, nodes, arbitrator, quorum } = view;
+  const replicated = resources
+    .filter(({ isPromotable, places }) => isPromotable && places.length === 2)
+    .slice(0, 3);
+  return (
+    <div class="wires">
+      {links.map(({ link, state }) => (
+        <div class={`wire ${state === 'up' ? 'ok' : 'critical'}`}>
+          link {link} {state}
+        </div>
+      ))}
+      {replicated.map(({ id, places }) => {
+        const source = places.find(({ role }) => role === 'Promoted')?.node;
+        return (
+          source && (
+            <div class={`wire arrow ${source === nodes[0]?.name ? 'right' : 'left'}`}>
+              {id} from {source}
+            </div>
+          )
+        );
+      })}
+      {arbitrator && (
+        <Badge level={arbitrator.isConnected ? 'ok' : 'warning'}>
+          arbitrator {arbitrator.host}
+          {arbitrator.isConnected ? '' : ' unreachable'}
+        </Badge>
+      )}
+      <span class="muted">
+        {quorum.quorate ? 'Quorate' : 'No quorum'}: {quorum.totalVotes} of {quorum.expectedVotes}{' '}
+        votes
+      </span>
+    </div>
+  );
+}
+
+export function Picture({ view, nowMs }: PageProps): VNode {
+  const isOnline = ({ state }: NodeRow): number => Number(state === 'online');
+  const card = (node: NodeRow): VNode => (
+    <NodeCard key={node.name} view={view} nowMs={nowMs} node={node} />
+  );
+  const [first, second] = view.nodes;
+  if (view.nodes.length === 2 && first && second)
+    return (
+      <section class="pair">
+        <h2 class="hidden">Nodes</h2>
+        {card(first)}
+        <Wires view={view} />
+        {card(second)}
+      </section>
+    );
+  return (
+    <section class="nodes">
+      <h2 class="hidden">Nodes</h2>
+      {view.nodes.toSorted((a, b) => isOnline(a) - isOnline(b)).map(card)}
+    </section>
+  );
+}

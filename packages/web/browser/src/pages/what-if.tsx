@@ -1,0 +1,166 @@
+/** Simulates the events that the user selects, and shows the matrix of `crm analyze`. */
+import type { VNode } from 'preact';
+import { useState } from 'preact/hooks';
+import type { Forecast, Level } from '#src/dashboard/types.js';
+import { pathOf, useQuery } from '../api.ts';
+import {
+  Badge,
+  Card,
+  duration,
+  ForecastView,
+  Icon,
+  type PageProps,
+  shortList,
+  Table,
+  When,
+} from '../parts.tsx';
+
+type Finding = { readonly problem: string; readonly fix: string | null };
+type Analysis = {
+  readonly rows: readonly {
+    readonly failures: readonly string[];
+    readonly verdict: string;
+    readonly cause: string | null;
+    readonly recoveryMs: number | null;
+    readonly unavailable: readonly string[];
+  }[];
+  readonly singlePointsOfFailure: readonly Finding[];
+  readonly findings: readonly Finding[];
+  readonly assumptions: readonly string[];
+  readonly notAnalyzed: readonly string[];
+};
+
+const LEVELS: Readonly<Record<string, Level>> = {
+  continues: 'ok',
+  'fails-over': 'ok',
+  unsafe: 'critical',
+};
+
+function Matrix({ version }: { readonly version: string }): VNode {
+  return (
+    <When loaded={useQuery<Analysis>('analysis', version)}>
+      {({ rows, singlePointsOfFailure, findings, assumptions, notAnalyzed }) => (
+        <>
+          {[...findings, ...singlePointsOfFailure].map(({ problem, fix }) => (
+            <div class="fact item">
+              <Icon level="warning" />
+              <div>
+                {problem}
+                {fix && <div class="muted">Fix: {fix}</div>}
+              </div>
+            </div>
+          ))}
+          <Table
+            columns={['Failure', 'Outcome', 'Details']}
+            rows={rows.map(({ failures, verdict, cause, recoveryMs, unavailable }) => [
+              failures.join(' and '),
+              <Badge level={LEVELS[verdict] ?? 'warning'}>{verdict.replaceAll('-', ' ')}</Badge>,
+              [
+                recoveryMs ? `in ${duration(recoveryMs)}` : '',
+                cause?.replaceAll('-', ' '),
+                unavailable.length > 0 && `unavailable: ${shortList(unavailable)}`,
+              ]
+                .filter(Boolean)
+                .join('; '),
+            ])}
+          />
+          {notAnalyzed.map((text) => (
+            <p class="muted">Not analyzed: {text}</p>
+          ))}
+          {assumptions.map((text) => (
+            <p class="muted">Assumption: {text}</p>
+          ))}
+        </>
+      )}
+    </When>
+  );
+}
+
+export function WhatIfPage({ view }: PageProps): VNode {
+  const [events, setEvents] = useState<ReadonlyMap<string, string>>(new Map());
+  const [others, setOthers] = useState<Readonly<Record<string, string>>>({});
+  const [isAnalyzed, setAnalyzed] = useState(false);
+  const nodesThat = (event: string): string =>
+    [...events].flatMap(([name, each]) => (each === event ? [name] : [])).join(' ');
+  const forecast = useQuery<Forecast>(
+    pathOf('what-if', {
+      fail: nodesThat('fail'),
+      down: nodesThat('down'),
+      up: nodesThat('up'),
+      ...others,
+    }),
+    view,
+  );
+  const primitives = view.resources.filter(
+    ({ kind, places }) => kind.includes(':') && places.length > 0,
+  );
+  return (
+    <>
+      <div class="columns">
+        <Card title="What if…">
+          <div class="switches">
+            {view.nodes.map(({ name, state }) => (
+              <label>
+                {name}
+                <select
+                  onChange={(event) => {
+                    setEvents(new Map([...events, [name, event.currentTarget.value]]));
+                  }}
+                >
+                  <option value="">stays {state}</option>
+                  <option value="fail">fails</option>
+                  <option value="down">is switched off</option>
+                  <option value="up">joins</option>
+                </select>
+              </label>
+            ))}
+            <label>
+              A resource fails
+              <select
+                onChange={(event) => {
+                  setOthers({ ...others, resource: event.currentTarget.value });
+                }}
+              >
+                <option value="">none</option>
+                {primitives.map(({ id }) => (
+                  <option>{id}</option>
+                ))}
+              </select>
+            </label>
+            <label>
+              Quorum
+              <select
+                onChange={(event) => {
+                  setOthers({ ...others, quorum: event.currentTarget.value });
+                }}
+              >
+                <option value="">is unchanged</option>
+                <option value="no">is lost</option>
+              </select>
+            </label>
+          </div>
+        </Card>
+        <Card title="Result">
+          <When loaded={forecast}>{(value) => <ForecastView forecast={value} />}</When>
+        </Card>
+      </div>
+      <Card title="Every single failure">
+        <p class="muted">
+          <code>crm analyze</code> simulates the failure of each node, link and device. This takes a
+          few seconds for a pair.
+        </p>
+        {isAnalyzed ? (
+          <Matrix version={view.version} />
+        ) : (
+          <button
+            onClick={() => {
+              setAnalyzed(true);
+            }}
+          >
+            Analyze
+          </button>
+        )}
+      </Card>
+    </>
+  );
+}

@@ -1,0 +1,79 @@
+/** Computes the live view. */
+import { ok } from '@holdfast/base';
+import { type CibVersion, firstChild } from '@holdfast/cib';
+import { type EmbeddedCaller, findStatusProblems, openEmbeddedShell } from '@holdfast/crm';
+import { hasStatusProblems } from '@holdfast/crm-status';
+import { failedOperationText, type FailedOperation, topAncestorOf } from '@holdfast/status';
+import { type ClusterSnapshot, readSnapshot } from '../../daemon/snapshot.ts';
+import type { ClusterView } from '../types.ts';
+import type { Outcome, Query } from './request.ts';
+import { nodeRow, resourceRows } from './rows.ts';
+import { verdictOf } from './verdict.ts';
+
+type Cached = {
+  readonly snapshot: ClusterSnapshot;
+  readonly inputs: string;
+  readonly view: ClusterView;
+};
+
+const CACHED_RIGHTS_MAX = 8;
+const byRights = new Map<string, Cached>();
+
+export function configurationVersion({ adminEpoch, epoch }: CibVersion): string {
+  return `${adminEpoch}.${epoch}`;
+}
+
+/** `rights` and `revision` come from the daemon, never from the browser. */
+export const clusterView: Query<ClusterView> = async (
+  caller,
+  { rights = '', revision = '' },
+): Promise<Outcome<ClusterView>> => {
+  const cached = byRights.get(rights);
+  const read = await readSnapshot(caller.client, revision, cached?.snapshot);
+  if (!read.ok) return read;
+  const snapshot = read.value;
+  const { cluster, fences, fencing, arbitrator, cibReadAt } = snapshot;
+  const answer = await caller.client.call('cluster.readiness', {});
+  const readiness = answer.ok ? answer.value : null;
+  const inputs = JSON.stringify(
+    [cluster, fences, fencing, arbitrator, cibReadAt, readiness],
+    (key, value: unknown) => (key === 'counters' || key === 'rttMs' ? undefined : value),
+  );
+  const view = cached?.inputs === inputs ? cached.view : await viewOf(caller, snapshot, readiness);
+  if (cached === undefined && byRights.size >= CACHED_RIGHTS_MAX) byRights.clear();
+  byRights.set(rights, { snapshot, inputs, view });
+  return ok(view);
+};
+
+async function viewOf(
+  caller: EmbeddedCaller,
+  snapshot: ClusterSnapshot,
+  readiness: ClusterView['readiness'],
+): Promise<ClusterView> {
+  const { cluster, found, fences, fencing, arbitrator } = snapshot;
+  const resources = resourceRows(found, firstChild(snapshot.cib, 'configuration'));
+  const running = new Set(resources.filter(({ state }) => state === 'running').map(({ id }) => id));
+  const isPast = ({ resource }: FailedOperation): boolean =>
+    running.has(topAncestorOf(resource).xmlId);
+  const failures = found.failures.filter((each) => !isPast(each));
+  const status = { ...snapshot, found: { ...found, failures }, problems: [] };
+  const facts = {
+    ...{ resources, readiness, quorum: cluster.quorum, nodes: found.nodes.map(nodeRow) },
+    isMaintenance: found.options.isMaintenance,
+    problems: hasStatusProblems(status)
+      ? await findStatusProblems(openEmbeddedShell(caller), status)
+      : [],
+  };
+  return {
+    ...facts,
+    ...{ cluster: cluster.cluster, node: cluster.node, dc: cluster.dc, warnings: cluster.warnings },
+    ...{ fences, fencing, arbitrator, verdict: verdictOf(facts) },
+    version: configurationVersion(found.cib.version),
+    links: cluster.ring.links.map(({ link, node, state }) => ({ link, node, state })),
+    pastFailures: found.failures.filter(isPast).map(({ resource, node, entry }) => ({
+      resource: resource.xmlId,
+      text: `${entry.task} failed on ${node.name}: ${failedOperationText(entry)}`,
+      atMs: entry.lastRcChange * 1000,
+    })),
+  };
+}

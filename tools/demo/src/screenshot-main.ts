@@ -1,0 +1,32 @@
+/** `npm run screenshot`: regenerates the README's picture of the dashboard from the demonstration's cluster. */
+import { execFileSync } from 'node:child_process';
+import { join } from 'node:path';
+import { chromium } from 'playwright-core';
+import { PROJECT_DIRECTORY } from './paths.ts';
+
+const PICTURE = join(PROJECT_DIRECTORY, 'docs/dashboard.png');
+
+function demo(...words: readonly string[]): string {
+  const directory = ['--folder', join(PROJECT_DIRECTORY, '.demo-screenshot')];
+  return execFileSync(
+    process.execPath,
+    [join(import.meta.dirname, 'main.js'), ...directory, ...words],
+    { encoding: 'utf8' },
+  );
+}
+
+const browser = await chromium.launch({ executablePath: '/usr/bin/chromium' });
+try {
+  const [link = ''] = /https:\S+/.exec(demo('--keep', '--plain', '--steps', '2')) ?? [];
+  const page = await browser.newPage({
+    ignoreHTTPSErrors: true,
+    viewport: { width: 1200, height: 600 },
+  });
+  await page.goto(link);
+  await page.getByText('failover is ready').waitFor();
+  await page.screenshot({ path: PICTURE, fullPage: true });
+  process.stdout.write(`${PICTURE}\n`);
+} finally {
+  await browser.close();
+  demo('--stop');
+}

@@ -53,6 +53,21 @@ function Verdict({ live: { view, stale, ageMs } }: { readonly live: Live }): VNo
   );
 }
 
+function Navigation({ name }: { readonly name: string }): VNode {
+  return (
+    <nav>
+      {PAGES.map(
+        (page) =>
+          page.title && (
+            <a href={`#/${page.name}`} aria-current={page.name === name && 'page'}>
+              {page.title}
+            </a>
+          ),
+      )}
+    </nav>
+  );
+}
+
 function Dashboard({
   session,
   hash,
@@ -73,16 +88,7 @@ function Dashboard({
           <img src="/icon.svg" alt="Holdfast" />
           {live.view?.cluster}
         </span>
-        <nav>
-          {PAGES.map(
-            (page) =>
-              page.title && (
-                <a href={`#/${page.name}`} aria-current={page.name === name && 'page'}>
-                  {page.title}
-                </a>
-              ),
-          )}
-        </nav>
+        <Navigation name={name} />
         <span class="muted">
           {session.name}
           {session.canWrite ? '' : ' · read-only'}

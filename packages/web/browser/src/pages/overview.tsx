@@ -86,43 +86,64 @@ function cell(place: Place | undefined, isWide: boolean): VNode | undefined {
   );
 }
 
+/** Returns the rows that match the filter, those with problems first. */
+function matchingRows(view: PageProps['view'], filter: string): readonly ResourceRow[] {
+  const ranks = new Map(
+    view.resources.map(({ id, state, isFenceDevice }) => [
+      id,
+      2 * RANKS[STATE_LEVELS[state]] + Number(isFenceDevice),
+    ]),
+  );
+  const rank = ({ top }: ResourceRow): number => ranks.get(top) ?? 0;
+  return view.resources
+    .filter(({ id, top, kind, state, places }) =>
+      [id, top, kind, state, ...places.map(({ node }) => node)]
+        .join(' ')
+        .toLowerCase()
+        .includes(filter.toLowerCase()),
+    )
+    .sort((a, b) => rank(a) - rank(b));
+}
+
+function MaintenanceButton({ view, act }: Pick<PageProps, 'view' | 'act'>): VNode {
+  return (
+    <ActionButton
+      act={act}
+      action={{ name: view.isMaintenance ? 'cluster-ready' : 'cluster-maintenance' }}
+    >
+      {view.isMaintenance ? 'End maintenance mode' : 'Maintenance mode'}
+    </ActionButton>
+  );
+}
+
+function cellsOf(
+  { id, top, kind, state, places, isMoved }: ResourceRow,
+  view: PageProps['view'],
+): readonly (VNode | undefined)[] {
+  return [
+    <div class={id === top ? 'name' : 'name member'}>
+      <Link page="resource" id={id} />{' '}
+      <span class="muted kind">
+        {kind}
+        {isMoved && ' · moved manually'}
+      </span>
+    </div>,
+    <Badge level={STATE_LEVELS[state]}>{state}</Badge>,
+    ...view.nodes.map(({ name }) =>
+      cell(
+        places.find(({ node }) => node === name),
+        view.nodes.length <= 5,
+      ),
+    ),
+  ];
+}
+
 function Resources({ view, act }: PageProps): VNode {
   const [filter, setFilter] = useState('');
   const [showsAll, setShowsAll] = useState(false);
   const table = useMemo(() => {
-    const ranks = new Map(
-      view.resources.map(({ id, state, isFenceDevice }) => [
-        id,
-        2 * RANKS[STATE_LEVELS[state]] + Number(isFenceDevice),
-      ]),
-    );
-    const rank = ({ top }: ResourceRow): number => ranks.get(top) ?? 0;
-    const rows = view.resources
-      .filter(({ id, top, kind, state, places }) =>
-        [id, top, kind, state, ...places.map(({ node }) => node)]
-          .join(' ')
-          .toLowerCase()
-          .includes(filter.toLowerCase()),
-      )
-      .sort((a, b) => rank(a) - rank(b));
-    const cells = rows
-      .slice(0, showsAll ? undefined : ROWS_SHOWN)
-      .map(({ id, top, kind, state, places, isMoved }) => [
-        <div class={id === top ? 'name' : 'name member'}>
-          <Link page="resource" id={id} />{' '}
-          <span class="muted kind">
-            {kind}
-            {isMoved && ' · moved manually'}
-          </span>
-        </div>,
-        <Badge level={STATE_LEVELS[state]}>{state}</Badge>,
-        ...view.nodes.map(({ name }) =>
-          cell(
-            places.find(({ node }) => node === name),
-            view.nodes.length <= 5,
-          ),
-        ),
-      ]);
+    const rows = matchingRows(view, filter);
+    const cells = rows.slice(0, showsAll ? undefined : ROWS_SHOWN).map((row) => cellsOf(row, view));
     return (
       <div class={view.nodes.length > 5 ? 'grid dense' : 'grid'}>
         <Table
@@ -153,12 +174,7 @@ function Resources({ view, act }: PageProps): VNode {
           }}
         />
       )}
-      <ActionButton
-        act={act}
-        action={{ name: view.isMaintenance ? 'cluster-ready' : 'cluster-maintenance' }}
-      >
-        {view.isMaintenance ? 'End maintenance mode' : 'Maintenance mode'}
-      </ActionButton>
+      <MaintenanceButton view={view} act={act} />
     </>
   );
   return (

@@ -102,6 +102,39 @@ function Chart({ timeline: { fromMs, toMs, drawing, decisions }, zoom, open }: C
   );
 }
 
+function DecisionList({
+  view,
+  decisions,
+  open,
+}: Pick<PageProps, 'view'> & Pick<TimelineView, 'decisions'> & Pick<ChartProps, 'open'>): VNode {
+  const rows = decisions
+    .slice(-DECISIONS_SHOWN)
+    .toReversed()
+    .map(({ name, atMs, why, summary }) => [
+      <button
+        onClick={() => {
+          open(name);
+        }}
+      >
+        {name}
+      </button>,
+      moment(atMs),
+      why,
+      shortList(summary) || 'none',
+    ]);
+  return (
+    <Card title={`Decisions made by ${view.node}`}>
+      {view.dc !== null && view.dc !== view.node && (
+        <p class="muted">
+          {view.dc} is making the decisions now. Its dashboard and <code>crm history</code> show
+          them.
+        </p>
+      )}
+      <Table columns={['Decision', 'Time', 'Cause', 'Planned actions']} rows={rows} />
+    </Card>
+  );
+}
+
 export function TimelinePage({ view, nowMs }: PageProps): VNode {
   const [period, setPeriod] = useState<Period>({ last: '43200000' });
   const [filter, setFilter] = useState('');
@@ -134,21 +167,6 @@ export function TimelinePage({ view, nowMs }: PageProps): VNode {
       />
     </>
   );
-  const rows = (loaded.value?.decisions ?? [])
-    .slice(-DECISIONS_SHOWN)
-    .toReversed()
-    .map(({ name, atMs, why, summary }) => [
-      <button
-        onClick={() => {
-          open(name);
-        }}
-      >
-        {name}
-      </button>,
-      moment(atMs),
-      why,
-      shortList(summary) || 'none',
-    ]);
   return (
     <>
       <Card title="Timeline" tools={tools}>
@@ -168,15 +186,7 @@ export function TimelinePage({ view, nowMs }: PageProps): VNode {
         </When>
       </Card>
       {decision !== undefined && <Decision key={decision} id={decision} />}
-      <Card title={`Decisions made by ${view.node}`}>
-        {view.dc !== null && view.dc !== view.node && (
-          <p class="muted">
-            {view.dc} is making the decisions now. Its dashboard and <code>crm history</code> show
-            them.
-          </p>
-        )}
-        <Table columns={['Decision', 'Time', 'Cause', 'Planned actions']} rows={rows} />
-      </Card>
+      <DecisionList view={view} decisions={loaded.value?.decisions ?? []} open={open} />
     </>
   );
 }

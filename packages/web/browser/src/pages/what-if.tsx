@@ -76,10 +76,69 @@ function Matrix({ version }: { readonly version: string }): VNode {
   );
 }
 
+function AnalysisCard({ view }: Pick<PageProps, 'view'>): VNode {
+  const [isAnalyzed, setAnalyzed] = useState(false);
+  return (
+    <Card title="Every single failure">
+      <p class="muted">
+        <code>crm analyze</code> simulates the failure of each node, link and device. This takes a
+        few seconds for a pair.
+      </p>
+      {isAnalyzed ? (
+        <Matrix version={view.version} />
+      ) : (
+        <button
+          onClick={() => {
+            setAnalyzed(true);
+          }}
+        >
+          Analyze
+        </button>
+      )}
+    </Card>
+  );
+}
+
+type OtherEventsProps = {
+  readonly primitives: PageProps['view']['resources'];
+  readonly others: Readonly<Record<string, string>>;
+  readonly setOthers: (others: Readonly<Record<string, string>>) => void;
+};
+
+function OtherEvents({ primitives, others, setOthers }: OtherEventsProps): VNode {
+  return (
+    <>
+      <label>
+        A resource fails
+        <select
+          onChange={(event) => {
+            setOthers({ ...others, resource: event.currentTarget.value });
+          }}
+        >
+          <option value="">none</option>
+          {primitives.map(({ id }) => (
+            <option>{id}</option>
+          ))}
+        </select>
+      </label>
+      <label>
+        Quorum
+        <select
+          onChange={(event) => {
+            setOthers({ ...others, quorum: event.currentTarget.value });
+          }}
+        >
+          <option value="">is unchanged</option>
+          <option value="no">is lost</option>
+        </select>
+      </label>
+    </>
+  );
+}
+
 export function WhatIfPage({ view }: PageProps): VNode {
   const [events, setEvents] = useState<ReadonlyMap<string, string>>(new Map());
   const [others, setOthers] = useState<Readonly<Record<string, string>>>({});
-  const [isAnalyzed, setAnalyzed] = useState(false);
   const nodesThat = (event: string): string =>
     [...events].flatMap(([name, each]) => (each === event ? [name] : [])).join(' ');
   const forecast = useQuery<Forecast>(
@@ -114,53 +173,14 @@ export function WhatIfPage({ view }: PageProps): VNode {
                 </select>
               </label>
             ))}
-            <label>
-              A resource fails
-              <select
-                onChange={(event) => {
-                  setOthers({ ...others, resource: event.currentTarget.value });
-                }}
-              >
-                <option value="">none</option>
-                {primitives.map(({ id }) => (
-                  <option>{id}</option>
-                ))}
-              </select>
-            </label>
-            <label>
-              Quorum
-              <select
-                onChange={(event) => {
-                  setOthers({ ...others, quorum: event.currentTarget.value });
-                }}
-              >
-                <option value="">is unchanged</option>
-                <option value="no">is lost</option>
-              </select>
-            </label>
+            <OtherEvents primitives={primitives} others={others} setOthers={setOthers} />
           </div>
         </Card>
         <Card title="Result">
           <When loaded={forecast}>{(value) => <ForecastView forecast={value} />}</When>
         </Card>
       </div>
-      <Card title="Every single failure">
-        <p class="muted">
-          <code>crm analyze</code> simulates the failure of each node, link and device. This takes a
-          few seconds for a pair.
-        </p>
-        {isAnalyzed ? (
-          <Matrix version={view.version} />
-        ) : (
-          <button
-            onClick={() => {
-              setAnalyzed(true);
-            }}
-          >
-            Analyze
-          </button>
-        )}
-      </Card>
+      <AnalysisCard view={view} />
     </>
   );
 }

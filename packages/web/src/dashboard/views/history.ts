@@ -7,18 +7,21 @@ import { crm, invalid, nameIn, type Query } from './request.ts';
 const DEFAULT_SPAN_MS = 12 * 3_600_000;
 const LANES_MAX = 80;
 
+function isDrawingWidth(pixels: number): boolean {
+  return pixels >= 200 && pixels <= 8000;
+}
+
 export const timeline: Query<TimelineView> = async (
   caller,
-  { from, to, last, width, filter = '' },
+  { from, to, last, width = '1200', filter = '' },
 ) => {
   const nowMs = wallClockNow();
   const toMs = Math.min(nowMs, Number(to ?? nowMs));
   const fromMs = Number(from ?? toMs - Number(last ?? DEFAULT_SPAN_MS));
-  const pixels = Number(width ?? 1200);
+  const pixels = Number(width);
   if (!(fromMs >= 0 && fromMs < toMs))
     return invalid('from and to: expected a period in the past, in milliseconds');
-  if (!(pixels >= 200 && pixels <= 8000))
-    return invalid('width: expected a number from 200 to 8000');
+  if (!isDrawingWidth(pixels)) return invalid('width: expected a number from 200 to 8000');
   // The state within the period follows from the events before and after it.
   const window = { fromMs: Math.min(fromMs, nowMs - DEFAULT_SPAN_MS), toMs: nowMs };
   const read = await readTimeline(openEmbeddedShell(caller), {

@@ -51,13 +51,21 @@ export function pathOf(name: string, fields: Fields): string {
 /** Loads `path`, and again whenever `trigger` changes. At most one request is in progress. */
 export function useQuery<Value>(path: string, trigger: unknown): Loaded<Value> {
   const [loaded, setLoaded] = useState<Loaded<Value> & { readonly path?: string }>({});
+  const [attempt, retry] = useState({});
   const queue = useRef({ last: Promise.resolve(), count: 0 }).current;
   useEffect(() => {
     const turn = (queue.count += 1);
     queue.last = queue.last.then(async () => {
       if (turn === queue.count) setLoaded({ ...(await request<Value>(path)), path });
     });
-  }, [path, trigger]);
+  }, [path, trigger, attempt]);
+  useEffect(() => {
+    const isTemporary = loaded.error !== undefined && (loaded.status ?? 503) === 503;
+    const timer = isTemporary ? setTimeout(retry, RETRY_MS, {}) : undefined;
+    return () => {
+      clearTimeout(timer);
+    };
+  }, [loaded]);
   return loaded.path === path ? loaded : {};
 }
 

@@ -184,3 +184,18 @@ void t.test('validation detects a misspelled parameter', (t) => {
   ]);
   t.end();
 });
+
+for (const version of ['1', '2c'])
+  void t.test(
+    `a power query works without a meter and an uptime (SNMP version ${version})`,
+    async (t) => {
+      const pdu = await device();
+      t.teardown(pdu.close);
+      const act = asked(pdu, (given) => agent.perform(given, world), { snmp_version: version });
+      const query = { action: 'status', plug: '2', pcmk_details: 'true' };
+      t.same(await act(query), { code: 0, output: 'Status: ON' });
+      pdu.put(2, 2);
+      t.same(await act(query), { code: 2, output: 'Status: OFF' });
+      t.match(await act({ ...query, plug: '9' }), { code: 1 });
+    },
+  );

@@ -75,11 +75,14 @@ function silenceDueAt(
 }
 
 function baselineDueAt(path: PowerPath): number {
-  const { doubtedAt, lastSentAt = -Infinity, kind, failures } = path;
-  if (doubtedAt !== undefined) return Math.max(doubtedAt, lastSentAt) + RECHECK_MS;
+  const { baseline, doubtedAt, lastSentAt, kind, failures } = path;
+  if (doubtedAt !== undefined) return Math.max(doubtedAt, lastSentAt ?? doubtedAt) + RECHECK_MS;
+  if (lastSentAt === undefined) return -Infinity;
   // Other agents do not distinguish a rejected login from other failures.
   const steps = kind === 'plugin' ? 0 : Math.min(failures, BACKOFF_STEPS_MAX);
-  return lastSentAt + baselineIntervalMs(path) * 2 ** steps;
+  return (
+    Math.max(lastSentAt, baseline?.receivedAt ?? lastSentAt) + baselineIntervalMs(path) * 2 ** steps
+  );
 }
 
 function startQuery({ state, now, effects }: StepContext, path: PowerPath): void {

@@ -21,7 +21,10 @@ export const CLUSTER: readonly Row[] = [
     run: () =>
       withStand(config([device('a', { pcmk_delay_base: 'n1:0;n2:400ms' })]), async (made) => {
         for (const target of ['n1', 'n3', 'n2']) await made.fence(target, 'off');
-        assert.deepEqual(made.notes(), ['a is waiting 400 ms before fencing n2']);
+        assert.deepEqual(made.notes(), [
+          'a is waiting 400 ms before fencing n2',
+          'the fencing delay for n2 has expired',
+        ]);
       }),
   },
   {

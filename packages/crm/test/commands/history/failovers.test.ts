@@ -1,11 +1,14 @@
 /** Tests reconstructing failovers from the log of one node. */
 import { findFailovers } from '#src/commands/history/failovers.js';
+import type { LogFields } from '@holdfast/base';
+import { stepsOf } from '#src/commands/explain/failover-steps.js';
 import t from 'tap';
 
-type Line = readonly [atMs: number, event: string, text: string];
+type Line = readonly [atMs: number, event: string, text: string, fields?: LogFields];
 
 function failoversIn(...lines: readonly Line[]) {
-  const events = lines.map(([atMs, event, text]) => ({
+  const events = lines.map(([atMs, event, text, fields]) => ({
+    ...(fields && { fields }),
     atMs,
     event,
     text,
@@ -78,5 +81,30 @@ void t.test('failovers without a normal recovery are recognized', (t) => {
   );
   const byHand: Line = [7000, 'fence-by-hand', 'root confirmed by hand that hatwo is off'];
   t.match(failoversIn(LOST, byHand), [{ fencedMs: 7000, isConfirmedByHand: true }]);
+  t.end();
+});
+
+void t.test('the delay is a step of its own, and each failover has its own evidence', (t) => {
+  const node = { node: 'hatwo' };
+  const [first, second] = failoversIn(
+    [1400, 'power-lost', 'pdu reports that hatwo is off', node],
+    NOTICED,
+    LOST,
+    FENCED,
+    BACK,
+    [20_000, NOTICED[1], NOTICED[2]],
+    [21_200, LOST[1], LOST[2]],
+    [21_210, 'power-unknown', 'there is no evidence', node],
+    [31_210, 'fence-delay-ended', 'the delay has expired', { ...node, tookMs: 10_000 }],
+    [31_300, FENCED[1], FENCED[2]],
+  );
+  t.same(first?.powerEvidence, { isPresent: true, text: 'pdu reports that hatwo is off' });
+  t.same(second?.powerEvidence, { isPresent: false, text: 'there is no evidence' });
+  t.same(second && stepsOf(second).map(({ name, ms }) => `${name} ${ms}`), [
+    'noticed 1001',
+    'agreed 1200',
+    'delayed 10000',
+    'fenced 100',
+  ]);
   t.end();
 });

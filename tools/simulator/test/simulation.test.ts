@@ -12,6 +12,11 @@ const WITHOUT_REQUEST: Readonly<Record<string, string>> = {
   'cib.refused': 'records in the history that the shell refused a change',
   'cib.verify': 'only checks a change',
   'resource.run': 'runs an agent outside the cluster, which waives the guarantee of one owner',
+  'session.call': 'calls one of the other methods for a web session',
+  'session.check': 'only affects web sessions',
+  'session.close': 'only affects web sessions',
+  'session.open': 'only affects web sessions',
+  'web.reload': 'only affects the web process',
 };
 
 void t.test('a simulated operator calls every socket method that changes something', (t) => {

@@ -134,7 +134,7 @@ export function onPing(
 ): void {
   const isHeard = how.isProven;
   sendBeat(state, path, { ...beat, kind: 'pong', isHeard, keyAnnouncement: new Uint8Array(0) });
-  const knowsEnough = how.isProven && (path.isUp || path.backoff > 1);
+  const knowsEnough = how.isProven && (path.isUp || backoffOf(state, path) > 1);
   if (knowsEnough || state.now < instantAfter(path.lastPingAt, PING_GAP_MS)) return;
   sendPing(state, path, how.settings);
 }
@@ -170,11 +170,15 @@ export function onPong(
     return true;
   }
   path.pongs += 1;
-  // Holding back the only link to a peer would turn a short interruption into the loss of a node.
-  const backoff = peer.isReachable ? path.backoff : 1;
+  const backoff = backoffOf(state, path);
   if (path.pongs >= settings.pongCount * backoff) goUp(state, peer, path);
   else if (backoff === 1) sendPing(state, path, settings);
   return true;
+}
+
+/** Holding back the only link to a peer would turn a short interruption into the loss of a node. */
+function backoffOf({ peers }: LinksState, path: LinkPath): number {
+  return peers.get(path.peer)?.isReachable === true ? path.backoff : 1;
 }
 
 function addTrip(rtt: RoundTrips, trip: number): void {

@@ -8,7 +8,7 @@ import { cibWith, COLLECTIONS, parsed, primitive } from './support/cases.js';
 const ROADMAP = new URL('../../../docs/roadmap.md', import.meta.url);
 
 /** Roadmap rows for features that are not configured in the CIB. */
-const ELSEWHERE = ['in the shell', 'metrics'];
+const ELSEWHERE = ['in the shell'];
 
 void t.test('the table of unimplemented features matches docs/roadmap.md', (t) => {
   const rows = readFileSync(ROADMAP, 'utf8')

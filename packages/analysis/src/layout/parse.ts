@@ -86,7 +86,7 @@ function logicalLines(text: string): readonly { line: number; words: readonly st
   for (const [index, raw] of text.split(/\r\n|\r|\n/).entries()) {
     const content = raw
       .replace(/#.*/s, '')
-      .replace(/["'‘’“”]/g, '')
+      .replace(/["'\u2018\u2019\u201c\u201d]/g, '')
       .trim();
     const last = isContinued ? found.at(-1) : undefined;
     isContinued = content.endsWith('\\');

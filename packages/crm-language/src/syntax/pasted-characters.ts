@@ -5,8 +5,9 @@ import { findNonXmlCharacter } from '@holdfast/cib';
 type Read = { readonly text: string; readonly end: number };
 
 /** Matches typographic quotes around a whole word or value on one line. They are treated like ASCII quotes. */
-const QUOTED = /(?:[“”„‟]([^“”„‟"]*)[“”‟]|[‘’‚‛]([^‘’‚‛']*)[‘’‛])(?=\s|$)/uy;
-const QUOTES = /^[“”„‟‘’‚‛«»]$/;
+const QUOTED =
+  /(?:[\u201c\u201d\u201e\u201f]([^\u201c\u201d\u201e\u201f"]*)[\u201c\u201d\u201f]|[\u2018\u2019\u201a\u201b]([^\u2018\u2019\u201a\u201b']*)[\u2018\u2019\u201b])(?=\s|$)/uy;
+const QUOTES = /^[\u201c\u201d\u201e\u201f\u2018\u2019\u201a\u201b«»]$/;
 /** Zero-width characters, which have no meaning in a command. */
 const INVISIBLE = /^[\u200b\u2060\ufeff]$/;
 const CONTROL = /^[\p{Cc}\p{Cf}]$/u;
@@ -76,7 +77,7 @@ export function explainQuotedCharacter(text: string): string | undefined {
   return `found the invisible character ${formatCodePoint(character)} in "${text.replace(character, '')}"; delete it`;
 }
 
-const DASHES = /[‐‑‒–—―−]/;
+const DASHES = /[\u2010\u2011\u2012\u2013\u2014\u2015\u2212]/;
 
 /** Returns a hint to append to an error if a word contains a typographic dash instead of an ASCII hyphen. */
 export function explainDash(words: readonly string[]): string {

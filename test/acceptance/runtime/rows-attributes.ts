@@ -113,7 +113,7 @@ async function dampened({ root, client }: OneNode): Promise<void> {
   };
   let last = 0;
   for (const value of ['100', '200', '300']) {
-    told(await callTool(root, `attrd_updater -n pingd -B ${value} -d 3s`));
+    told(await callTool(root, `attrd_updater -n pingd -B ${value} -d 8s`));
     last = performance.now();
     assert.match(told(await callTool(root, 'attrd_updater -n pingd -Q')), new RegExp(`"${value}"`));
     await look();
@@ -124,7 +124,7 @@ async function dampened({ root, client }: OneNode): Promise<void> {
     return seen.length > 1;
   });
   assert.deepEqual(seen, ['', '300']);
-  assert.ok(performance.now() - last > 2900, 'the delay begins anew with each change');
+  assert.ok(performance.now() - last > 7900, 'the delay begins anew with each change');
 }
 
 async function deleted({ root, client }: OneNode): Promise<void> {

@@ -1,6 +1,6 @@
 /**
- * The rows that run in the regular test suite: Holdfast's own agents, one promotable Debian agent, and one that runs
- * a process. The database agents are slow, and are checked with all other rows in the nightly run.
+ * A short selection of rows: Holdfast's own agents except those for databases, one promotable Debian agent, and one
+ * that runs a process. `npm run accept -- ra-test` runs all rows.
  */
 import { readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -10,7 +10,7 @@ import { judgeAll } from '../judge.ts';
 import { ROWS } from './rows.ts';
 
 const OWN = fileURLToPath(new URL('../../../../agents/ocf/holdfast', import.meta.url));
-const IN_THE_GATE = /^ocf:(holdfast:(?!postgres |kine )|pacemaker:Stateful |heartbeat:anything )/;
+const SELECTED = /^ocf:(holdfast:(?!postgres |kine )|pacemaker:Stateful |heartbeat:anything )/;
 
 void t.test('every Holdfast agent has a row', (t) => {
   for (const name of readdirSync(OWN))
@@ -28,7 +28,7 @@ const skip = missing({
 });
 
 void t.test('agents conform to the resource agent contract', { skip }, async (t) => {
-  const rows = ROWS.filter((row) => 'run' in row && IN_THE_GATE.test(row.name));
+  const rows = ROWS.filter((row) => 'run' in row && SELECTED.test(row.name));
   await judgeAll(rows, ({ name, why }) => {
     t.equal(why, '', name);
   });

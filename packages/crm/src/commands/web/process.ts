@@ -60,7 +60,7 @@ export async function startWebProcess(
   if ((await servedCertificate(dashboard)) !== undefined)
     return fail(`another program is using port ${dashboard.port}; choose another one with --port`);
   const whyEnded = await (isSystemdNode(root) ? startUnit(root) : launch(root, account));
-  for (const end = monotonicNow() + WAIT_MS_MAX; monotonicNow() < end; ) {
+  for (const end = monotonicNow() + WAIT_MS_MAX; monotonicNow() < end;) {
     await sleep(POLL_MS);
     const certificate = await servedCertificate(dashboard);
     const reason = await whyEnded();
@@ -120,7 +120,7 @@ export async function stopWebProcess(root: string): Promise<string | undefined> 
     return words.endsWith(`\0web\0--root\0${resolve(root)}\0`);
   };
   if (await isRunning()) process.kill(pid, 'SIGTERM');
-  for (const end = monotonicNow() + WAIT_MS_MAX; await isRunning(); ) {
+  for (const end = monotonicNow() + WAIT_MS_MAX; await isRunning();) {
     if (monotonicNow() > end) return `the web process (PID ${pid}) did not exit`;
     await sleep(POLL_MS);
   }

@@ -57,7 +57,7 @@ function startOutside(
   directory: string,
   command: string,
 ): () => Promise<unknown> {
-  const [program = '', ...args] = [...enterOutside, 'sh', '-c', `cd ${directory}\n${command}`];
+  const [program, ...args] = [...enterOutside, 'sh', '-c', `cd ${directory}\n${command}`];
   const child = spawn(program, args, { stdio: 'ignore' });
   return () => stopProcess(child, 'SIGTERM');
 }

@@ -21,6 +21,7 @@ import {
 import type { QuorumAsk } from '@holdfast/quorum';
 import type { HostLinkEvent, RingThread } from '@holdfast/ring-thread';
 import { type Runners, writeAgentSecret } from '@holdfast/runners';
+import { performRingEffect } from './ring-effects.ts';
 import type { AlertCaller } from './alert-caller.ts';
 import { ChangeWatch } from './change-watch.ts';
 import { ChangeTimes } from '../members/change-times.ts';
@@ -38,7 +39,6 @@ import { performConfFileEffect } from './conf-file-effects.ts';
 import type { SchedulerWorker } from '../scheduler/worker.ts';
 import type { StateDisk } from '../storage/state-disk.ts';
 
-type RingKind = 'multicast' | 'watch-peers' | 'exclude-peer' | 'check-view';
 type RunnerKind = 'run' | 'kill' | 'repeat' | 'end-repeat' | 'run-device' | 'kill-device';
 type RunnerEffect = Extract<NodeEffect, { kind: RunnerKind | 'alert' | 'engage-watchdog' }>;
 
@@ -183,7 +183,7 @@ export class NodeDriver {
       case 'watch-peers':
       case 'exclude-peer':
       case 'check-view':
-        this.#toRing(effect);
+        performRingEffect(this, effect);
         return;
       case 'disk-prepare':
       case 'disk-commit':
@@ -238,22 +238,9 @@ export class NodeDriver {
     }
   }
 
-  #toRing(effect: Extract<NodeEffect, { kind: RingKind }>): void {
-    const { ring } = this.parts;
-    if (effect.kind === 'multicast') ring.multicast(effect.payload, effect.isSafe);
-    else if (effect.kind === 'watch-peers') ring.watch(effect.peers);
-    else if (effect.kind === 'exclude-peer') ring.exclude(effect.peer, effect.silence);
-    else void this.#checkView();
-  }
-
   #onAnswer({ id, answer }: NodeEffect & { kind: 'answer' }): void {
     this.#answers.get(id)?.(answer);
     this.#answers.delete(id);
-  }
-
-  async #checkView(): Promise<void> {
-    const { voidUpTo } = (await this.parts.ring.status()).ring;
-    this.nodeInput({ kind: 'view-checked', voidUpTo });
   }
 
   #askScheduler(effect: NodeEffect & { kind: 'schedule' }): void {

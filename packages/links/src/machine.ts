@@ -163,16 +163,21 @@ function everyPath(
 /** Runs all timers that are due and computes the next deadline. */
 function work(state: LinksState): void {
   if (!state.hasStarted) return;
-  let due = Infinity;
-  for (const peer of state.peers.values()) {
-    checkSilence(state, peer);
-    due = Math.min(due, silenceDueAt(peer));
-  }
+  for (const peer of state.peers.values()) checkSilence(state, peer);
   everyPath(state, (path, settings, peer) => {
     runPathTimers(state, peer, path, settings);
+  });
+  updateDeadline(state);
+}
+
+function updateDeadline(state: LinksState): void {
+  let due = Infinity;
+  for (const peer of state.peers.values()) due = Math.min(due, silenceDueAt(peer));
+  everyPath(state, (path, settings) => {
     due = Math.min(due, pathDueAt(state, path, settings));
   });
-  state.dueAt = due === Infinity ? undefined : instant(due);
+  // A deadline in the past would be taken for a stall of this node.
+  state.dueAt = due === Infinity ? undefined : instant(Math.max(due, state.now));
 }
 
 function onDatagram(state: LinksState, datagram: Datagram): void {
@@ -186,7 +191,8 @@ function onDatagram(state: LinksState, datagram: Datagram): void {
   }
   state.counters.datagramsReceived += 1;
   path.received += 1;
-  onPeerHeard(state, peer);
+  // Move the deadline past the timers that this datagram cancels, so that an idle node does not wake up for them.
+  if (onPeerHeard(state, peer) && state.hasStarted) updateDeadline(state);
   switch (inside.kind) {
     case 'ping':
     case 'pong':
@@ -222,13 +228,13 @@ function onBeat(
   const { isProven, sender, epoch, counter } = datagram;
   if (inside.kind === 'ping') {
     if (isProven) hear(state, peer, inside.keyAnnouncement);
+    peer.isPingedFirst = state.salt < inside.salt;
     onPing(state, path, inside, { settings, isProven });
   } else if (onPong(state, peer, path, { beat: inside, settings }) && !isProven) {
     greet(state, peer);
     state.out.push({ kind: 'prove', sender, epoch, counter });
   }
-  const due = pathDueAt(state, path, settings);
-  if (state.dueAt === undefined || due < state.dueAt) state.dueAt = due;
+  updateDeadline(state);
 }
 
 /** Handles a peer restart: drops the peer's incomplete frames and treats the peer as unreachable until it responds. */
@@ -309,5 +315,6 @@ function newPeer(id: NodeId): LinkPeer {
     pieces: new Map(),
     turn: 0,
     watch: undefined,
+    isPingedFirst: false,
   };
 }

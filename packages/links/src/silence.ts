@@ -7,6 +7,8 @@ import type { LinkPeer, LinksState } from './state.ts';
 
 /** A watched peer is pinged on every link at this interval for as long as nothing arrives from it. */
 const QUIET_MS = 250;
+/** One of two nodes pings this much earlier. Its ping then tells the other node that there is no need to ping. */
+const LEAD_MS = 20;
 /** The time allowed for the response to one of the first pings. */
 const RESPONSE_MS = 50;
 /** The number of unanswered pings after which the peer is silent. */
@@ -26,20 +28,21 @@ export function unwatchPeer(state: LinksState, peer: LinkPeer): void {
   peer.watch = undefined;
 }
 
-/** Records a datagram from the peer, which ends its silence. */
-export function onPeerHeard(state: LinksState, { id, watch }: LinkPeer): void {
-  if (watch === undefined) return;
+/** Records a datagram from the peer, which ends its silence. Returns true if the peer is watched and was quiet. */
+export function onPeerHeard(state: LinksState, { id, watch }: LinkPeer): boolean {
+  if (watch === undefined) return false;
+  const wasQuiet = state.now - watch.heardAt >= RESPONSE_MS;
   watch.heardAt = state.now;
   watch.pings = 0;
-  if (watch.silence === undefined) return;
+  if (watch.silence !== undefined) state.out.push({ kind: 'heard', peer: id });
   watch.silence = undefined;
-  state.out.push({ kind: 'heard', peer: id });
+  return wasQuiet;
 }
 
 /** Returns the time at which `checkSilence` has something to do. */
-export function silenceDueAt({ watch }: LinkPeer): Instant {
+export function silenceDueAt({ watch, isPingedFirst }: LinkPeer): Instant {
   if (watch === undefined) return instant(Infinity);
-  if (watch.pings === 0) return instant(watch.heardAt + QUIET_MS);
+  if (watch.pings === 0) return instant(watch.heardAt + QUIET_MS - (isPingedFirst ? LEAD_MS : 0));
   return instant(watch.pingedAt + (watch.silence === undefined ? RESPONSE_MS : QUIET_MS));
 }
 

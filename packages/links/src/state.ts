@@ -204,6 +204,8 @@ export type LinkPeer = {
   readonly id: NodeId;
   readonly paths: Map<number, LinkPath>;
   isReachable: boolean;
+  /** Whether this node, rather than the peer, ends a quiet period with a ping. The lower salt decides. */
+  isPingedFirst: boolean;
   keyAnnouncement: Uint8Array;
   readonly pieces: FragmentReassembly;
   /** The round-robin position in `rr` mode. */

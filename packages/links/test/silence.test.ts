@@ -1,8 +1,8 @@
 /** Tests the fast detection of a peer that has stopped sending. */
 import t from 'tap';
-import { nodeId } from '@holdfast/base';
+import { milliseconds, type NodeId, nodeId } from '@holdfast/base';
 import { isStillSilent } from '@holdfast/links';
-import { Net } from './support/net.js';
+import { linkSettings, Net } from './support/net.js';
 
 const [ONE, TWO] = [nodeId(1), nodeId(2)];
 
@@ -45,5 +45,26 @@ void t.test('a pause of the local node does not make its peer silent', (t) => {
   net.node(1).isRunning = true;
   net.run(1000);
   t.same(events(), []);
+  t.end();
+});
+
+void t.test('of two nodes that watch each other, only one sends the additional pings', (t) => {
+  const sent = (watchers: readonly (readonly [NodeId, NodeId])[]): number => {
+    const timers = { pingIntervalMs: milliseconds(750), pingTimeoutMs: milliseconds(1500) };
+    const net = new Net({ config: { links: [{ ...linkSettings(0), ...timers }] } });
+    net.delayMs = () => 2;
+    net.run(5100);
+    for (const [node, peer] of watchers) net.input(node, { kind: 'watch', peers: [peer] });
+    const total = (): number =>
+      net.node(1).state.counters.datagramsSent + net.node(2).state.counters.datagramsSent;
+    const before = total();
+    net.run(10_000);
+    return total() - before;
+  };
+  const both = sent([
+    [ONE, TWO],
+    [TWO, ONE],
+  ]);
+  t.ok(both <= 1.1 * sent([[ONE, TWO]]), `${both} datagrams in 10 s`);
   t.end();
 });

@@ -149,10 +149,11 @@ function run(
     child.once('exit', (code, endedBy) => {
       if (code === null) failure ??= `${program} was killed by ${endedBy ?? 'a signal'}`;
       const finish = (): void => {
+        host.clearTimeout(pipesTimer);
         end(code ?? undefined);
       };
+      const pipesTimer = host.setTimeout(finish, PIPES_MS);
       child.once('close', finish);
-      host.setTimeout(finish, PIPES_MS);
     });
   });
 }

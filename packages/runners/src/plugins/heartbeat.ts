@@ -7,8 +7,9 @@ import {
   type PluginHangCheck,
 } from './hang-check.ts';
 
-/** The ping interval. It is shorter while an aborted action is still running. */
+/** The ping interval. It is longer while no action is running, and shorter while an aborted one still is. */
 const ASK_EVERY_MS = 500;
+const ASK_IDLE_MS = 5000;
 const ASK_HURRIED_MS = 50;
 
 /**
@@ -30,6 +31,8 @@ type HeartbeatEvents = {
   readonly onAsk: () => void;
   /** Returns true if an aborted action is still running. */
   readonly isHurried: () => boolean;
+  /** Returns true if no action is running or waiting. */
+  readonly isIdle: () => boolean;
   /** Called if the thread has not responded within its limit. */
   readonly onBlocked: () => void;
 };
@@ -42,6 +45,7 @@ export class PluginHeartbeat {
   #isLoaded = false;
   #silence: PluginHangCheck | undefined;
   #isOverdue = false;
+  #isIdle = false;
   #patience = 1;
   #blockedAt = 0;
   #timer: NodeJS.Timeout | undefined;
@@ -74,6 +78,12 @@ export class PluginHeartbeat {
   answered(): void {
     this.#silence = undefined;
     this.#isOverdue = false;
+    if (this.#isLoaded && this.#events.isIdle()) this.#lookAfter(ASK_IDLE_MS);
+  }
+
+  /** Returns to the usual ping interval. Call this when an action begins. */
+  onAction(): void {
+    if (this.#isIdle) this.lookSoon();
   }
 
   stop(): void {
@@ -83,8 +93,12 @@ export class PluginHeartbeat {
 
   /** Reschedules the next check. Call this when an action is aborted. */
   lookSoon(): void {
+    this.#lookAfter(this.#events.isHurried() ? ASK_HURRIED_MS : ASK_EVERY_MS);
+  }
+
+  #lookAfter(pauseMs: number): void {
     clearTimeout(this.#timer);
-    const pauseMs = this.#events.isHurried() ? ASK_HURRIED_MS : ASK_EVERY_MS;
+    this.#isIdle = pauseMs === ASK_IDLE_MS;
     this.#timer = setTimeout(() => {
       this.#look();
     }, pauseMs).unref();

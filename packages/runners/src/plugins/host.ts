@@ -40,6 +40,8 @@ const SUSPECT_APART_MS = 3000;
 
 /** Delay before a dead thread is restarted. It increases while the thread keeps dying at startup. */
 const RESTART_FIRST_MS = 100;
+/** Plugins allocate little, and V8 would otherwise keep a young generation of up to 48 MB. */
+const YOUNG_GENERATION_MB = 3;
 const RESTART_MAX_MS = 10_000;
 /** After this many threads have failed to become ready, callers stop waiting for the plugins to load. */
 const FALLS_AT_START_MAX = 5;
@@ -75,6 +77,7 @@ export class PluginHost {
       this.#post({ kind: 'ping' });
     },
     isHurried: () => hasAbortedPluginRun(this.#pending),
+    isIdle: () => this.#pending.size === 0 && this.#loadsUnderWay === 0,
     onBlocked: () => {
       this.#restart('a plugin is blocking the plugin thread; restarting the thread');
     },
@@ -135,6 +138,7 @@ export class PluginHost {
     // If no thread is running, the next one loads the new modules at startup.
     if (this.#worker === undefined) return;
     this.#loadsUnderWay += 1;
+    this.#pulse.onAction();
     this.#post({ kind: 'load', modules: this.#modules.usable });
   }
 
@@ -154,6 +158,7 @@ export class PluginHost {
       answersSinceAbort: undefined,
     };
     this.#pending.set(ticket, pending);
+    this.#pulse.onAction();
     if (this.#isReady) this.#send(ticket, pending);
     return ticket;
   }
@@ -202,6 +207,7 @@ export class PluginHost {
     const worker = new Worker(installedProgram('plugin-thread'), {
       workerData,
       name: 'plugins',
+      resourceLimits: { maxYoungGenerationSizeMb: YOUNG_GENERATION_MB },
     });
     this.#worker = worker;
     worker.on('message', (message: FromPluginThread) => {

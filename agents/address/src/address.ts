@@ -7,10 +7,10 @@ import {
   OCF,
   type Outcome,
   success,
-  type TimedAgentContext,
   type Warning,
   withWarnings,
 } from '@holdfast/agent';
+import { type HandoverContext, isHandedOver, publishRelease } from './handover.ts';
 import {
   findInterface,
   findInterfaceFor,
@@ -33,7 +33,7 @@ export type AddressSettings = AddressPlace & {
   readonly isSource: boolean;
 };
 
-type Context = TimedAgentContext & { readonly resource: string; readonly isProbe: boolean };
+type Context = HandoverContext & { readonly isProbe: boolean };
 
 type Found = {
   readonly network: HostNetwork;
@@ -90,7 +90,10 @@ async function findSettingsError(
 
 export async function startAddress(context: Context, settings: AddressSettings): Promise<Outcome> {
   const { ip } = settings;
-  const network = await readHostNetwork(context);
+  const [isTakeover, network] = await Promise.all([
+    needsConflictCheck(settings) && isHandedOver(context, ip),
+    readHostNetwork(context),
+  ]);
   const error = await findSettingsError(context, network, settings);
   if (error !== undefined) return failed(error, OCF.notConfigured);
   const copies = copiesOfResource(network, settings, undefined);
@@ -112,12 +115,17 @@ export async function startAddress(context: Context, settings: AddressSettings):
   if (findInterface(network, nic) === undefined)
     return failed(`interface ${nic} does not exist on this node`, OCF.notInstalled);
 
-  return addAddress(context, { ...settings, nic }, network, present);
+  return addAddress(context, { ...settings, nic, isTakeover }, network, present);
+}
+
+/** For IPv6, the kernel performs the check. */
+function needsConflictCheck({ ip, conflictMs }: AddressSettings): boolean {
+  return conflictMs > 0 && !isIPv6(ip);
 }
 
 async function addAddress(
   context: Context,
-  settings: AddressSettings & { readonly nic: string },
+  settings: AddressSettings & { readonly nic: string; readonly isTakeover: boolean },
   network: HostNetwork,
   present: HostAddress | undefined,
 ): Promise<Outcome> {
@@ -125,7 +133,9 @@ async function addAddress(
   const isUsable = present !== undefined && !present.hasConflict;
   // The kernel does not repeat duplicate address detection for an address that is already configured.
   if (present !== undefined && !isUsable) await removeAddress(context, present);
-  const check = await checkForConflict(context, network, { ip, nic }, settings.conflictMs);
+  const check: ConflictCheck = settings.isTakeover
+    ? { kind: 'deferred' }
+    : await checkForConflict(context, network, { ip, nic }, settings.conflictMs);
   if (check.kind === 'conflict' && !isUsable) return failed(inUse(ip, check.host));
   const prefix = isUsable ? present.prefix : (settings.prefix ?? hostPrefix(ip));
   const fault =
@@ -139,20 +149,34 @@ async function addAddress(
 
 export async function stopAddress(context: Context, settings: AddressSettings): Promise<Outcome> {
   const { copies, record } = await findResource(context, settings);
+  // An address that was never checked, or that another host also uses, is checked again on the next node.
+  const isUnique = record?.warnings.length === 0 && record.isCheckDeferred !== true;
+  const [, fault] = await Promise.all([
+    copies.length > 0 &&
+      isUnique &&
+      needsConflictCheck(settings) &&
+      publishRelease(context, settings.ip),
+    removeCopies(context, settings, { copies, record }),
+  ]);
+  if (fault !== undefined) return failed(fault);
+  await storeRecord(context, undefined);
+  return success;
+}
+
+/** Returns an error message if a copy remains. */
+async function removeCopies(
+  context: Context,
+  settings: AddressSettings,
+  { copies, record }: Omit<Found, 'network'>,
+): Promise<string | undefined> {
+  if (copies.length === 0) return undefined;
   const faults = [];
   for (const copy of copies) faults.push(await removeAddress(context, copy));
   // Check the kernel's state instead of the exit code, because the address may have been removed or added again in
   // the meantime.
-  const [left] =
-    copies.length === 0
-      ? []
-      : copiesOfResource(await readHostNetwork(context), settings, record?.nic);
-  if (left !== undefined)
-    return failed(
-      `could not remove ${left.ip} from ${left.nic}: ${faults.find(Boolean) ?? 'another program added it again'}`,
-    );
-  await storeRecord(context, undefined);
-  return success;
+  const [left] = copiesOfResource(await readHostNetwork(context), settings, record?.nic);
+  if (left === undefined) return undefined;
+  return `could not remove ${left.ip} from ${left.nic}: ${faults.find(Boolean) ?? 'another program added it again'}`;
 }
 
 export async function monitorAddress(
@@ -248,7 +272,8 @@ async function isAnnouncementDue(
   { announceEveryMs }: AddressSettings,
   record: AddressRecord | undefined,
 ): Promise<boolean> {
-  if (record === undefined || record.warnings.length > 0) return true;
+  if (record === undefined || record.warnings.length > 0 || record.isCheckDeferred === true)
+    return true;
   if (record.linkChanges !== ((await readLinkFile(context, record.nic, 'carrier_changes')) ?? ''))
     return true;
   return announceEveryMs > 0 && context.monotonicNow() - record.announcedAtMs >= announceEveryMs;
@@ -285,6 +310,7 @@ async function announce(
     announcedAtMs: context.monotonicNow(),
     linkChanges,
     warnings,
+    isCheckDeferred: check.kind === 'deferred',
   });
   return warnings;
 }

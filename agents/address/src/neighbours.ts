@@ -7,7 +7,7 @@ import { describeFailedCommand, type Ran, type TimedAgentContext } from '@holdfa
 import { findInterface, type HostNetwork } from './host-addresses.ts';
 
 export type ConflictCheck =
-  | { readonly kind: 'none' }
+  | { readonly kind: 'none' | 'deferred' }
   | { readonly kind: 'conflict'; readonly host: string }
   | { readonly kind: 'unknown'; readonly reason: string };
 
@@ -18,17 +18,18 @@ type NeighbourPlace = {
 
 /**
  * Code shared by both Perl scripts. The numbers are Linux constants for socket families, types and options, and the
- * ARP and ICMPv6 message types.
+ * ARP and ICMPv6 message types. Clients wait for these scripts, so they avoid two delays of about 10 ms: loading the
+ * Socket module, and binding a packet socket that is already receiving.
  */
 const SHARED = `
-use Socket 'inet_pton';
 my ($ip, $index, $mac, $count, $ms, @local) = @ARGV;
 die "only Ethernet interfaces are supported\\n" if length $mac != 17;
-my $target = inet_pton($ip =~ /:/ ? 10 : 2, $ip);
+sub ipv6 { require Socket; Socket::inet_pton(10, $_[0]) }
+my $target = $ip =~ /:/ ? ipv6($ip) : pack 'C4', split /[.]/, $ip;
 my $own = pack 'H12', $mac =~ tr/://dr;
 sub arp { my ($kind, $sender) = @_; "\\xff" x 6 . $own . pack('nnnCCn', 0x806, 1, 0x800, 6, 4, $kind) . $own . $sender . "\\0" x 6 . $target }
 sub link_socket {
-  socket(S, 17, 3, unpack 'S', pack 'n', 0x806) && bind(S, pack 'SnlSCCa8', 17, 0x806, $index, 0, 0, 0, '') or die "$!\\n";
+  socket(S, 17, 3, 0) && bind(S, pack 'SnlSCCa8', 17, 0x806, $index, 0, 0, 0, '') or die "$!\\n";
 }
 `;
 
@@ -58,7 +59,7 @@ my ($place, @frames);
 if ($ip =~ /:/) {
   socket(S, 10, 3, 58) && setsockopt(S, 41, 18, pack 'i', 255) && setsockopt(S, 41, 17, pack 'i', $index)
     && bind(S, pack 'SnNa16L', 10, 0, 0, $target, $index) or die "$!\\n";
-  $place = pack 'SnNa16L', 10, 0, 0, inet_pton(10, 'ff02::1'), $index;
+  $place = pack 'SnNa16L', 10, 0, 0, ipv6('ff02::1'), $index;
   @frames = (pack('CCnN', 136, 0, 0, 0x20000000) . $target . "\\2\\1" . $own);
 } else {
   link_socket();
@@ -71,7 +72,7 @@ for (1 .. $count) {
 
 const PROBES = 2;
 const ANNOUNCEMENTS = 3;
-const ANNOUNCE_MS = 60;
+const ANNOUNCE_MS = 30;
 const CONFLICT = 3;
 
 /** Checks whether another host uses an IPv4 address. For IPv6, the kernel performs this check. */

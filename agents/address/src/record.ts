@@ -12,6 +12,8 @@ export type AddressRecord = {
   /** The link's `carrier_changes` at that time. */
   readonly linkChanges: string;
   readonly warnings: readonly Warning[];
+  /** Whether the start left the check for a duplicate address to the next monitor. */
+  readonly isCheckDeferred?: boolean;
 };
 
 function recordPath({ stateFolder, resource }: Context): string {

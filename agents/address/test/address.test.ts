@@ -261,3 +261,50 @@ void t.test('host addresses that end in 0 or 255 are accepted', async (t) => {
   net.addresses.set('10.0.0.254', '31');
   t.match(await ask(net, 'validate-all', { ip: '10.0.0.255' }), { code: 0 }, 'a /31 of the node');
 });
+
+/** Runs the address on haone, stops it there, and returns a function that counts the later ARP checks. */
+async function release(net: Network): Promise<() => number> {
+  await ask(net, 'start', { CRM_meta_on_node: 'haone' });
+  await net.host.sleep(60_000);
+  await ask(net, 'monitor', { CRM_meta_on_node: 'haone', CRM_meta_interval: '10000' });
+  await ask(net, 'stop', { CRM_meta_on_node: 'haone' });
+  const checks = (): number => net.host.commands.filter((each) => each.includes('exit 3')).length;
+  const before = checks();
+  return () => checks() - before;
+}
+
+void t.test('after a planned move, the first monitor checks for a duplicate address', async (t) => {
+  const net = network();
+  const checks = await release(net);
+  net.isTaken = true;
+  t.match(await ask(net, 'start', { CRM_meta_on_node: 'hatwo' }), { code: 0 });
+  t.equal(checks(), 0, 'clients do not wait for the check');
+  const monitor = { CRM_meta_on_node: 'hatwo', CRM_meta_interval: '10000' };
+  t.match(await ask(net, 'monitor', monitor), {
+    code: 0,
+    warnings: [{ code: 'address-conflict' }],
+  });
+  t.equal(checks(), 1);
+});
+
+void t.test('every other start checks for a duplicate address first', async (t) => {
+  const onOtherNode = { CRM_meta_on_node: 'hatwo' };
+  const cases = [
+    ['a restart on the same node', { CRM_meta_on_node: 'haone' }, 0],
+    ['a changed address', { ...onOtherNode, ip: '10.0.0.8' }, 0],
+    ['a later start', onOtherNode, 2001],
+    ['a start outside the cluster', {}, 0],
+  ] as const;
+  for (const [name, parameters, pauseMs] of cases) {
+    const net = network();
+    await release(net);
+    await net.host.sleep(pauseMs);
+    net.isTaken = true;
+    t.match(await ask(net, 'start', parameters), { code: 1, reason: /is in use by/ }, name);
+  }
+  const net = network();
+  await ask(net, 'start', { CRM_meta_on_node: 'haone' });
+  net.isTaken = true;
+  await release(net);
+  t.match(await ask(net, 'start', onOtherNode), { code: 1 }, 'a conflict that was already known');
+});

@@ -37,7 +37,7 @@ const {
   version = JSON.parse(readFileSync(join(ROOT, 'packages/base/package.json'), 'utf8')).version,
 } = options;
 const installation = pathToFileURL(join(ROOT, 'packages/base/dist/installation.js')).href;
-const { INSTALLED_PROGRAMS } = await import(installation);
+const { DAEMON_MALLOC_TUNABLES, INSTALLED_PROGRAMS } = await import(installation);
 const agents = readdirSync(join(ROOT, 'agents')).filter((name) =>
   existsSync(join(ROOT, 'agents', name, 'src/agent.ts')),
 );
@@ -141,6 +141,9 @@ function writeLauncher(place, program) {
     'node="${root%/*}/runtime/bin/node"',
     '[ -x "$node" ] || node=node',
     ...(program === 'crm' ? ASK_DAEMON_FOR_STATUS : []),
+    ...(program === 'holdfastd'
+      ? [`export GLIBC_TUNABLES="\${GLIBC_TUNABLES-${DAEMON_MALLOC_TUNABLES}}"`]
+      : []),
     `exec "$node" "$root/lib/${program}.js" "$@"`,
   ];
   writeFileSync(path, `${lines.join('\n')}\n`);

@@ -24,6 +24,13 @@ export const INSTALLED_PROGRAMS = {
   'watchdog-stand-in': 'packages/watchdog-keeper/dist/stand-in-main.js',
 } as const;
 
+/**
+ * The settings of glibc's allocator with which the launcher starts the daemon. By default, each thread has its own
+ * arena, which keeps the largest amount of memory that the thread has ever used.
+ */
+export const DAEMON_MALLOC_TUNABLES =
+  'glibc.malloc.arena_max=1:glibc.malloc.trim_threshold=262144:glibc.malloc.mmap_threshold=262144';
+
 export type InstalledProgram = keyof typeof INSTALLED_PROGRAMS;
 
 export function installedProgram(name: InstalledProgram): URL {

@@ -1,5 +1,6 @@
 /** Resets the process state that the daemon inherits from its parent and would pass on to agents and their services. */
 import { closeSync, readdirSync, readFileSync } from 'node:fs';
+import { DAEMON_MALLOC_TUNABLES } from '@holdfast/base/installation';
 import { CIB_FILE_VARIABLES } from '@holdfast/cib';
 
 /** Files that agents create are readable only by root and its group (C1.4.3). */
@@ -17,6 +18,9 @@ export function resetDaemonProcess(): void {
   process.umask(UMASK);
   // With these variables set, agents that call crm_attribute would write to a shadow copy instead of the live CIB.
   for (const name of CIB_FILE_VARIABLES) Reflect.deleteProperty(process.env, name);
+  // These settings suit the daemon, but would slow down a service with many threads.
+  if (process.env['GLIBC_TUNABLES'] === DAEMON_MALLOC_TUNABLES)
+    delete process.env['GLIBC_TUNABLES'];
   for (const fd of inheritedFiles()) closeQuietly(fd);
 }
 

@@ -171,6 +171,7 @@ function work(state: LinksState): void {
 }
 
 function updateDeadline(state: LinksState): void {
+  if (!state.hasStarted) return;
   let due = Infinity;
   for (const peer of state.peers.values()) due = Math.min(due, silenceDueAt(peer));
   everyPath(state, (path, settings) => {
@@ -192,7 +193,7 @@ function onDatagram(state: LinksState, datagram: Datagram): void {
   state.counters.datagramsReceived += 1;
   path.received += 1;
   // Move the deadline past the timers that this datagram cancels, so that an idle node does not wake up for them.
-  if (onPeerHeard(state, peer) && state.hasStarted) updateDeadline(state);
+  if (onPeerHeard(state, peer)) updateDeadline(state);
   switch (inside.kind) {
     case 'ping':
     case 'pong':

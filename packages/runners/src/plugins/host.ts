@@ -1,8 +1,7 @@
 /** Supervises the plugin thread: pings it, aborts its operations, and restarts it if it hangs or dies. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Worker } from 'node:worker_threads';
+import type { Worker } from 'node:worker_threads';
 import { assert, note, type Note } from '@holdfast/base';
-import { installedProgram } from '@holdfast/base/installation';
 import { killAgentProcesses } from '../process/child.ts';
 import type { BrokenAgentModule, FoundAgentModules } from './discovery.ts';
 import { PluginModules } from './loaded-modules.ts';
@@ -23,6 +22,7 @@ import type {
   ToPluginThread,
 } from './protocol.ts';
 import { PluginHeartbeat } from './heartbeat.ts';
+import { startPluginThread } from './start-thread.ts';
 
 /** Maximum wait for a thread to terminate. A thread in a system call cannot exit before the call returns. */
 const TERMINATE_MS_MAX = 5000;
@@ -40,8 +40,6 @@ const SUSPECT_APART_MS = 3000;
 
 /** Delay before a dead thread is restarted. It increases while the thread keeps dying at startup. */
 const RESTART_FIRST_MS = 100;
-/** Plugins allocate little, and V8 would otherwise keep a young generation of up to 48 MB. */
-const YOUNG_GENERATION_MB = 3;
 const RESTART_MAX_MS = 10_000;
 /** After this many threads have failed to become ready, callers stop waiting for the plugins to load. */
 const FALLS_AT_START_MAX = 5;
@@ -203,12 +201,7 @@ export class PluginHost {
       this.#tellKnown();
       return;
     }
-    const workerData: PluginThreadData = { ...this.#data, modules };
-    const worker = new Worker(installedProgram('plugin-thread'), {
-      workerData,
-      name: 'plugins',
-      resourceLimits: { maxYoungGenerationSizeMb: YOUNG_GENERATION_MB },
-    });
+    const worker = startPluginThread({ ...this.#data, modules });
     this.#worker = worker;
     worker.on('message', (message: FromPluginThread) => {
       if (worker === this.#worker) this.#take(message);

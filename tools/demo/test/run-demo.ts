@@ -1,0 +1,59 @@
+/**
+ * Runs the demonstration with real processes, in a directory that is removed after the test file.
+ *
+ * All safety invariants must hold. The timing targets are reported but not asserted, because a busy machine misses
+ * them. Check them with `npm start` on an idle machine.
+ */
+import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import t, { type Test } from 'tap';
+import type { PromiseRow } from '@holdfast/demo';
+import { PROJECT_DIRECTORY } from '#src/paths.js';
+import { isTimeLimit } from '#src/report.js';
+
+export const MAIN = fileURLToPath(new URL('../dist/main.js', import.meta.url));
+
+/** The names that release 0.2.0 reports. */
+export const RELEASED_STEPS = [
+  ...['1 cold start', '2 configure', '3 graceful', '4 pulled plug', '5 cut link', '6 frozen node'],
+  ...['7 broken fencing', '8 dead BMC', '9 dead PDU', '10 one login'],
+];
+
+const parent = mkdtempSync(join(PROJECT_DIRECTORY, '.demo-test-'));
+export const directory = join(parent, 'my run');
+export const options = {
+  cwd: PROJECT_DIRECTORY,
+  encoding: 'utf8',
+  env: { ...process.env, INIT_CWD: PROJECT_DIRECTORY, TERM: 'xterm' },
+} as const;
+t.teardown(() => {
+  runDemo('--stop');
+  rmSync(parent, { recursive: true, force: true });
+});
+
+export function runDemo(...args: string[]): SpawnSyncReturns<string> {
+  return spawnSync(process.execPath, [MAIN, '--folder', directory, ...args], options);
+}
+
+export function checkReport(
+  t: Test,
+  run: SpawnSyncReturns<string>,
+  names: readonly string[],
+): void {
+  const last = run.stdout.trimEnd().split('\n').at(-1) ?? '';
+  const report = JSON.parse(last.startsWith('{') ? last : '{"steps":[],"held":false}') as {
+    readonly steps: readonly PromiseRow[];
+    readonly held: boolean;
+  };
+  for (const row of report.steps) {
+    const description = `${row.name}: ${row.promise}: ${row.measured}`;
+    if (isTimeLimit(row)) t.comment(description);
+    else t.ok(row.held, description);
+  }
+  t.strictSame([...new Set(report.steps.map(({ name }) => name))], [...names, 'all steps']);
+  t.equal(run.status, report.held ? 0 : 1, run.stderr.slice(-500));
+  t.notMatch(run.stdout, '\u001b', 'the output in a pipe is plain text');
+  if (!report.held) t.comment(run.stdout);
+}

@@ -21,7 +21,7 @@ function run(title, command, args) {
 
 function checkEverything() {
   run('format', 'npx', ['prettier', '--check', '.']);
-  for (const script of ['types', 'lint', 'layers', 'test'])
+  for (const script of ['types:all', 'lint', 'layers', 'test'])
     run(script, 'npm', ['run', '--silent', script]);
 }
 

@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import { formatSeconds, printProblems, printSlowest, printTotals } from './report.mjs';
 import { describeStep, readTestResults, runStep } from './steps.mjs';
 
-/** The lists run in parallel. The linter reads the declaration files that the type check writes. */
+/** The lists run in parallel, and take about the same time. */
 const STATIC_CHECKS = [
-  ['npm run types', 'npm run lint'],
-  ['npm run layers', 'npx prettier --check .'],
+  ['npm run lint'],
+  ['npm run types:all', 'npm run layers', 'npx prettier --check .'],
 ];
 
 const directory = mkdtempSync(join(tmpdir(), 'holdfast-gate-'));

@@ -29,6 +29,7 @@ const debootstrap = () =>
  */
 const seed = Math.floor(Date.now() / 86_400_000);
 const STEPS = [
+  ['types', nothing],
   ['sim -- --seeds 5000', nothing],
   ['sim -- --fast --from 5001 --seeds 10000', nothing],
   ['sim:mutants', nothing],

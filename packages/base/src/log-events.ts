@@ -53,6 +53,7 @@ export const LOG_EVENTS = {
   quorum: {
     membership: 'The cluster membership has changed.',
     standby: 'A node has entered or left standby.',
+    ticket: 'A ticket was granted, revoked, put in standby or activated.',
     'node-lost': 'A node has left the membership without shutting down.',
     'node-unconfirmed': 'Too few members can confirm that an absent node is still down.',
     'waiting-for': 'The node is waiting for its peers (`wait_for_all`).',

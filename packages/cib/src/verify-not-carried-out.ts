@@ -47,30 +47,6 @@ export const NOT_CARRIED_OUT: readonly NotCarriedOut[] = [
     what: 'resources inside bundles are not supported yet, so the containers will run without this resource; have the container image start it instead (run-command)',
   },
   {
-    missing: 'tickets',
-    find: ({ constraints }) =>
-      constraints.flatMap((constraint) =>
-        constraint.kind === 'ticket'
-          ? [{ element: constraint.id, attribute: 'ticket', value: constraint.ticket }]
-          : [],
-      ),
-    what: 'granting tickets is not supported yet, so resources that require this ticket will not start; delete the constraint',
-  },
-  {
-    missing: 'unfencing that',
-    find: ({ resources, resourceDefaults }) =>
-      primitivesOf(resources)
-        .filter(({ agent }) => agent.class === 'stonith' && NEEDS_UNFENCING.test(agent.type))
-        .filter(({ meta }) => !hasPair([...meta, ...resourceDefaults], 'provides'))
-        .map(({ id, agent }) => ({ element: id, attribute: 'type', value: agent.type })),
-    what: 'nodes can access the disk only after unfencing, and this requirement is not yet detected from the metadata; set meta provides=unfencing',
-  },
-  {
-    missing: '`shutdown-lock`',
-    find: (configuration) => changedProperties(configuration, 'shutdown-lock'),
-    what: 'not supported yet, so when a node shuts down, its resources start elsewhere immediately; stop them first (crm resource stop), and remove this option',
-  },
-  {
     find: (configuration) =>
       changedProperties(
         configuration,
@@ -114,9 +90,6 @@ export const NOT_CARRIED_OUT: readonly NotCarriedOut[] = [
   },
 ];
 
-/** Agents whose metadata declares `automatic="1"` for the `on` action. */
-const NEEDS_UNFENCING = /^fence_(scsi|mpath|compute)$/;
-
 export function verifyCibIsCarriedOut(configuration: Configuration): readonly CibFault[] {
   return NOT_CARRIED_OUT.flatMap(({ find, what }) =>
     find(configuration).map((place): CibFault => ({ severity: 'warning', ...place, what })),
@@ -144,10 +117,6 @@ function placeOf({ id, name, value }: NvPair): Place {
 
 function pairsCalled(sets: readonly NvSet[], name: string): readonly Place[] {
   return sets.flatMap(({ pairs }) => pairs.filter((pair) => pair.name === name).map(placeOf));
-}
-
-function hasPair(sets: readonly NvSet[], name: string): boolean {
-  return pairsCalled(sets, name).length > 0;
 }
 
 function metaPairs(resources: readonly Resource[], name: string): readonly Place[] {

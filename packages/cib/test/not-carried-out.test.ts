@@ -69,12 +69,6 @@ const NAMED: readonly [configuration: string, fault: RegExp][] = [
     ),
     /^b: primitive="in": resources inside bundles are not supported/,
   ],
-  [
-    `${resources(primitive('web'))}<constraints><rsc_ticket id="t" rsc="web" ticket="T"/></constraints>`,
-    /^t: ticket="T": granting tickets is not supported yet/,
-  ],
-  [device('fence_scsi'), /^shot: type="fence_scsi": .*set meta provides=unfencing/],
-  [properties({ 'shutdown-lock': 'true' }), /start elsewhere immediately/],
   [properties({ 'dc-deadtime': '5s' }), /there is no DC election/],
   [properties({ 'load-threshold': '50%' }), /set node-action-limit/],
   [properties({ 'pe-input-series-max': '5' }), /scheduler inputs is fixed/],
@@ -104,8 +98,9 @@ void t.test('each unimplemented setting is reported once, with its location and 
 
 void t.test('default values and implemented settings are not reported', (t) => {
   const quiet = [
-    properties({ 'dc-deadtime': '20', 'shutdown-lock': 'no', 'enable-acl': 'false' }),
-    device('fence_scsi', pairs('meta_attributes', { provides: 'unfencing' })),
+    properties({ 'dc-deadtime': '20', 'shutdown-lock': 'true', 'enable-acl': 'false' }),
+    device('fence_scsi'),
+    `${resources(primitive('web'))}<constraints><rsc_ticket id="t" rsc="web" ticket="T"/></constraints>`,
     monitor('record-pending="false"'),
   ];
   const named = new Set(NOT_CARRIED_OUT.map(({ what }) => what));

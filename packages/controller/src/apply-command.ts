@@ -29,6 +29,7 @@ import { applySecretFile } from './secret-files.ts';
 import { applyLeaveCommand } from './goodbye.ts';
 import { type ControllerState, nodeNameOf } from './state.ts';
 import { emitEffect } from './emit-effects.ts';
+import { applyTicketCommand } from './tickets/replicate-tickets.ts';
 
 type Envelope = ClusterCommandEnvelope;
 
@@ -78,20 +79,13 @@ function voided(state: ControllerState, from: NodeId, envelope: ClusterCommandEn
 
 function apply(state: ControllerState, from: NodeId, sent: Envelope, now: Instant): void {
   const { tag, command } = sent;
+  if (isCibCommand(command)) {
+    applyCibCommand(state, from, command, now);
+    return;
+  }
   switch (command.kind) {
     case 'offer':
     case 'snapshot':
-      return;
-    case 'begin-term':
-    case 'propose':
-    case 'propose-operation':
-    case 'prepared':
-    case 'stored':
-    case 'discarded':
-    case 'next-batch':
-    case 'lost-configuration':
-    case 'lost-configuration-seen':
-      applyCibCommand(state, from, command, now);
       return;
     case 'fence-begin':
     case 'fence-end':
@@ -126,6 +120,10 @@ function apply(state: ControllerState, from: NodeId, sent: Envelope, now: Instan
     case 'secret-file-end':
       applyCarried(state, from, command);
       return;
+    case 'ticket-change':
+    case 'ticket-changed':
+      applyTicketCommand(state, from, command);
+      return;
     case 'shutdown-go':
     case 'watchdog-promise':
     case 'goodbye':
@@ -134,19 +132,23 @@ function apply(state: ControllerState, from: NodeId, sent: Envelope, now: Instan
   }
 }
 
-type CibCommand = Extract<
-  ClusterCommand,
-  {
-    kind:
-      | 'begin-term'
-      | `propose${string}`
-      | 'prepared'
-      | 'stored'
-      | 'discarded'
-      | 'next-batch'
-      | `lost-${string}`;
-  }
->;
+const CIB_COMMANDS = [
+  'begin-term',
+  'propose',
+  'propose-operation',
+  'prepared',
+  'stored',
+  'discarded',
+  'next-batch',
+  'lost-configuration',
+  'lost-configuration-seen',
+] as const;
+
+type CibCommand = Extract<ClusterCommand, { kind: (typeof CIB_COMMANDS)[number] }>;
+
+function isCibCommand(command: ClusterCommand): command is CibCommand {
+  return CIB_COMMANDS.some((kind) => kind === command.kind);
+}
 
 function applyCibCommand(
   state: ControllerState,

@@ -37,6 +37,9 @@ export const TERM_RING_PROTOCOL = 8;
  */
 export const WITNESS_PROTOCOL = 9;
 
+/** From this version on, members hold tickets (`tickets/replicate-tickets.ts`). */
+export const TICKET_PROTOCOL = 9;
+
 /** From this version on, payloads that are too large for the ring are sent in parts (`payload-parts.ts`). */
 export const PARTS_PROTOCOL = 3;
 
@@ -91,6 +94,8 @@ const SINCE: Readonly<Record<ClusterCommand['kind'], number>> = {
   'next-batch': GATHERING_PROTOCOL,
   'watchdog-promise': WITNESS_PROTOCOL,
   'member-message': WITNESS_PROTOCOL,
+  'ticket-change': TICKET_PROTOCOL,
+  'ticket-changed': TICKET_PROTOCOL,
 };
 
 export function isCommandSupported(protocol: number, { kind }: ClusterCommand): boolean {

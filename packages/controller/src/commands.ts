@@ -7,14 +7,8 @@
  * repeated in the `offer` that every member sends at the start of a view.
  */
 import type { AttributeChange, DueAttribute, FailedOperationKey } from '@holdfast/attributes';
-import type { Milliseconds, NodeId, NodeName } from '@holdfast/base';
-import type {
-  HistoryEntry,
-  CibNodeState,
-  ResourceHistory,
-  TicketState,
-  XmlElement,
-} from '@holdfast/cib';
+import type { AgentName, Milliseconds, NodeId, NodeName } from '@holdfast/base';
+import type { HistoryEntry, CibNodeState, ResourceHistory, XmlElement } from '@holdfast/cib';
 import type { RejoinAttributes, JoinOfferAttributes } from './attributes/attribute-state.ts';
 import type { CibOperationProposal, CibPatchProposal } from './store/store-inputs-and-effects.ts';
 import type { OperationResult } from '@holdfast/executor';
@@ -22,6 +16,7 @@ import type { ResourceGraphAction } from '@holdfast/transition';
 import type { AgentSecretFile, CarriedQuorumOrder, JoinOfferQuorum } from './inputs-and-effects.ts';
 import type { FenceAction, ProvenBy, SbdAnnouncement } from '@holdfast/fencing';
 import type { Testimony, WatchdogPromise } from './view/witness-state.ts';
+import type { TicketChange, TicketValue, TicketWrite } from './tickets/ticket-values.ts';
 
 /** The ID of a view, in the form `<representative>.<seq>`. */
 export type ViewId = string;
@@ -72,6 +67,8 @@ export type ViewOffer = {
   /** The member's information about the nodes outside this ring. */
   readonly testimony?: Testimony;
   readonly watchdogPromise?: WatchdogPromise;
+  /** The member's copy of the tickets. Omitted if it has none. */
+  readonly tickets?: readonly TicketValue[];
 };
 
 /**
@@ -83,7 +80,8 @@ export type ReplicaSnapshot = {
   readonly term: number;
   readonly root: XmlElement;
   readonly nodes: readonly CibNodeState[];
-  readonly tickets: readonly TicketState[];
+  /** Always empty. Older members require the field, and would never learn that a ticket in it was revoked. */
+  readonly tickets: readonly [];
   readonly seniority: readonly NodeId[];
   readonly incarnations: Readonly<Record<string, string>>;
   readonly shot: Readonly<Record<string, string>>;
@@ -94,6 +92,15 @@ export type ReplicaSnapshot = {
   /** Absent if the sender is an older member. */
   readonly sbd?: Readonly<Record<string, ReplicatedSbdAnnouncement>>;
   readonly termRingSeq?: number;
+  readonly shutdownLocks?: readonly ShutdownLock[];
+};
+
+/** A resource that may run only on `node`. `since` is the wall clock time of the node's shutdown, in seconds. */
+export type ShutdownLock = {
+  readonly node: NodeName;
+  readonly resource: string;
+  readonly agent: AgentName;
+  readonly since: number;
 };
 
 export type ReplicatedSbdAnnouncement = SbdAnnouncement & { readonly incarnation: string };
@@ -366,6 +373,15 @@ export type ClusterCommand =
   | ({ readonly kind: 'secret-file'; readonly id: string } & AgentSecretFile)
   /** The result of writing a secret file. `fault` is the operating system's error message. */
   | { readonly kind: 'secret-file-end'; readonly id: string; readonly fault: string | null }
+  | {
+      readonly kind: 'ticket-change';
+      readonly id: string;
+      readonly change: TicketChange;
+      readonly write: TicketWrite;
+      readonly user: string;
+    }
+  /** The sender has applied a `ticket-change`. */
+  | { readonly kind: 'ticket-changed'; readonly id: string }
   /** A message for the daemon of a single member. It does not change the cluster state. */
   | { readonly kind: 'member-message'; readonly to: NodeName; readonly body: unknown }
   | { readonly kind: 'order'; readonly order: CarriedQuorumOrder }

@@ -39,6 +39,8 @@ import {
   witnessNodeLeftActive,
 } from './view/witness.ts';
 import { arrivingResources } from './operations/unfinished-migrations.ts';
+import { withImpliedUnfencing } from './fencing/unfencing.ts';
+import { usableStoppedNodes } from './view/kept-witness.ts';
 
 export function applyLeaveCommand(
   state: ControllerState,
@@ -167,8 +169,11 @@ function leave(state: ControllerState, active: string): void {
   for (const [id, waiting] of state.waiting)
     if (waiting.kind === 'stopping') answerOperatorRequest(state, id, { kind: 'outcome', text });
   forgetStoppedNode(state, localNodeName(state));
-  emitEffect(state, {
-    kind: 'leave',
-    stopped: { ...stoppedNodesOf(state), wasLast: isLastRunningNode(state) },
-  });
+  const known = { ...stoppedNodesOf(state), wasLast: isLastRunningNode(state) };
+  // The next daemon makes the same test, but before it has read the metadata of the fence agents.
+  const stopped =
+    state.unfencingAgents.size === 0
+      ? known
+      : usableStoppedNodes(known, state.config, withImpliedUnfencing(state));
+  emitEffect(state, { kind: 'leave', ...(stopped && { stopped }) });
 }

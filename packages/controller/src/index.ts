@@ -4,6 +4,7 @@ export { cibSnapshot } from './dc/cib-snapshot.ts';
 export { CONFIGURATION_CHANGED } from './dc/scheduler-calls.ts';
 export { fenceDevicesFor } from './fencing/fence-drills.ts';
 export { chooseFenceExecutorAmong, priorityFencingDelayMs } from './fencing/fence-executor.ts';
+export { withImpliedUnfencing } from './fencing/unfencing.ts';
 export { pendingFences } from './fencing/fence-history.ts';
 export { isNodeProvenDown } from './view/replica.ts';
 export { membersBeingFenced } from './fencing/fences-across-views.ts';

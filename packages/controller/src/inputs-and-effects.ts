@@ -10,6 +10,7 @@ import type { FenceAction, FenceOrder, FencerResult } from '@holdfast/fencing';
 import type { FencingRingTimes, SbdAnnouncement } from '@holdfast/fencing';
 import type { TransitionGraph } from '@holdfast/transition';
 import type { StoppedNodes } from './view/witness-state.ts';
+import type { TicketChange } from './tickets/ticket-values.ts';
 
 export type ControllerConfig = {
   readonly self: NodeId;
@@ -131,6 +132,12 @@ export type OperatorRequest =
     }
   /** Writes or removes a secret. If `isForMembers` is set, absent nodes are skipped. */
   | ({ readonly kind: 'write-secret'; readonly isForMembers: boolean } & AgentSecretFile)
+  /** Sets and deletes attributes of a ticket in one step. `isCleanup` first deletes all of them. */
+  | ({
+      readonly kind: 'change-ticket';
+      readonly isCleanup?: boolean;
+      readonly user: string;
+    } & TicketChange)
   /** Recovers the resource as if it had failed on the node. */
   | { readonly kind: 'fail-resource'; readonly resource: string; readonly node: NodeName }
   | {
@@ -231,6 +238,8 @@ export type ControllerInput =
   | { readonly kind: 'clock'; readonly wall: EpochMs }
   /** A configuration reload has changed the ring timeouts. */
   | { readonly kind: 'ring-times'; readonly ringTimes: FencingRingTimes }
+  /** The fence agents whose metadata marks the "on" action as `automatic`. */
+  | { readonly kind: 'unfencing-agents'; readonly agents: readonly string[] }
   | { readonly kind: 'tick' };
 
 export type ReplicatedCibDiskEffect = Extract<

@@ -46,6 +46,7 @@ import { type ControllerState, isDc, nodeNameOf } from './state.ts';
 import { cibGatheringDeadline, endCibGatheringInTime } from './configuration/gathering.ts';
 import { handleReplicatedCibEffects, retryCibStore } from './configuration/store-effects.ts';
 import { emitEffect, multicastClusterCommand, logEvent } from './emit-effects.ts';
+import { onUnfencingAgents } from './fencing/unfencing.ts';
 
 export function stepController(
   state: ControllerState,
@@ -150,6 +151,9 @@ function dispatch(state: ControllerState, input: ControllerInput, now: Instant):
       return;
     case 'ring-times':
       state.config = { ...state.config, ringTimes: input.ringTimes };
+      return;
+    case 'unfencing-agents':
+      onUnfencingAgents(state, input.agents);
       return;
     case 'tick':
       return;

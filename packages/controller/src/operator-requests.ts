@@ -24,6 +24,7 @@ import {
 } from './state.ts';
 import { emitEffect, multicastClusterCommand } from './emit-effects.ts';
 import { requestSecretFile } from './secret-files.ts';
+import { requestTicketChange } from './tickets/ticket-requests.ts';
 
 /** Maximum number of requests that may be waiting for a response. */
 const WAITING_MAX = 1024;
@@ -50,6 +51,15 @@ export function onOperatorRequest(
     refuseOperatorRequest(state, id, 'not-ready', text);
     return;
   }
+  dispatchRequest(state, id, request, now);
+}
+
+function dispatchRequest(
+  state: ControllerState,
+  id: string,
+  request: Exclude<OperatorRequest, { kind: 'stop' }>,
+  now: Instant,
+): void {
   switch (request.kind) {
     case 'replace-configuration':
       proposeReplacement(state, id, request, now);
@@ -78,6 +88,9 @@ export function onOperatorRequest(
       break;
     case 'write-secret':
       requestSecretFile(state, id, request);
+      break;
+    case 'change-ticket':
+      requestTicketChange(state, id, request, now);
       break;
     case 'drill':
       if (isKnown(state, id, request.node)) requestFenceDrill(state, id, request);

@@ -3,7 +3,7 @@ import type { TransientNodeAttributes } from '@holdfast/attributes';
 import { instant, type Instant, type NodeId, type NodeName, nodeName } from '@holdfast/base';
 import type { CibNodeState, ResourceHistory, CibVersion, XmlElement } from '@holdfast/cib';
 import { newReplicatedCibStore, type ReplicatedCibStoreState } from './store/cib-store.ts';
-import type { CibProposal, ProposedCibOperation } from './store/store-inputs-and-effects.ts';
+import type { CibProposal } from './store/store-inputs-and-effects.ts';
 import type { InterruptedOperation } from '@holdfast/executor';
 import type { ResourceGraphAction } from '@holdfast/transition';
 import {
@@ -26,6 +26,7 @@ import { newReplicatedState, type ReplicatedState } from './view/replica.ts';
 import { newWitnessState, type StoppedNodes, type WitnessState } from './view/witness-state.ts';
 import { newTransitionRunner, type TransitionRunner } from './dc/runner-state.ts';
 import { usableStoppedNodes } from './view/kept-witness.ts';
+import type { WaitingRequest } from './waiting-request.ts';
 
 /** The current view and how far this member has progressed in agreeing on it. */
 type View =
@@ -120,6 +121,8 @@ type LocalState = {
    * them.
    */
   deliveredFenceEnds: (ClusterCommand & { kind: 'fence-end' })[];
+  /** The number of ticket changes that this daemon has sent. */
+  ticketSerial: number;
   /** When this member last learned the incarnation of each node. */
   incarnationsSince: Instant;
   /** The targets that the local fencer is working on, and whether a device may still power them off. */
@@ -133,52 +136,6 @@ type LocalState = {
     readonly proofs: readonly ReplicatedFenceProof[];
   };
 };
-
-/** A request that is waiting for its response. */
-type WaitingRequest =
-  /** The command has been multicast. The response is sent when the command is delivered. */
-  | { readonly kind: 'sent' }
-  /**
-   * A CIB operation in a ring with members running older versions. `attempts` counts how many times another change was
-   * committed first.
-   */
-  | {
-      readonly kind: 'operation';
-      readonly operation: ProposedCibOperation;
-      readonly user: string;
-      readonly isProposed: boolean;
-      readonly attempts: number;
-    }
-  /** A transient attribute change, tracked in `accepted`. */
-  | { readonly kind: 'attribute-change' }
-  /** Rejected with the error `fault`. The response is sent once the batch has been removed from `disks`. */
-  | {
-      readonly kind: 'discarding';
-      readonly batch: string;
-      readonly fault: string;
-      readonly disks: Set<NodeId>;
-    }
-  /** Committed. The response is sent once every member has the change on disk. */
-  | { readonly kind: 'storing'; readonly version: CibVersion; readonly since: Instant }
-  /** `view` is the view in which fencing was requested. */
-  | { readonly kind: 'fencing'; readonly target: NodeName; readonly view: ViewId }
-  /** `open` holds the device and member pairs that have not responded yet. */
-  | {
-      readonly kind: 'drilling';
-      readonly target: NodeName;
-      readonly view: ViewId;
-      readonly open: Set<string>;
-      readonly proofs: ReplicatedFenceProof[];
-    }
-  /** `open` holds the members that have not reported a result yet. */
-  | {
-      readonly kind: 'writing-secret';
-      readonly open: Set<NodeName>;
-      readonly faults: string[];
-      /** A message naming the absent nodes, or an empty string if none were absent. */
-      readonly without: string;
-    }
-  | { readonly kind: 'stopping' };
 
 /** The recent failures of a resource on a node. */
 export type ResourceFailures = {
@@ -286,6 +243,8 @@ export type ControllerState = {
   /** When to retry a failed write of the committed configuration. */
   storeAgainAt: Instant | undefined;
   readonly alerted: AlertedState;
+  /** The fence agents whose metadata on this host requires unfencing. */
+  unfencingAgents: ReadonlySet<string>;
   effects: ControllerEffect[];
 };
 
@@ -319,6 +278,7 @@ function newLocalState(
     before: new Map(),
     fenceEnds: [],
     deliveredFenceEnds: [],
+    ticketSerial: 0,
     incarnationsSince: instant(0),
     jobs: new Map(),
     unsharedFenceRecords: { fences: [], proofs: [] },
@@ -365,6 +325,7 @@ export function controller(config: ControllerConfig, disk: RestoredState): Contr
     runs: new Map(),
     storeAgainAt: undefined,
     alerted: { view: '', members: new Map(), attributes: new Map() },
+    unfencingAgents: new Set(),
     effects: [],
   };
 }

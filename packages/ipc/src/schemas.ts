@@ -10,6 +10,7 @@ import { FENCING_METHODS } from './methods/fencing.ts';
 import { NODE_FACT_METHODS } from './methods/node-facts.ts';
 import { READINESS_METHODS } from './methods/readiness.ts';
 import { RESOURCE_METHODS } from './methods/resources.ts';
+import { TICKET_METHODS } from './methods/tickets.ts';
 import { WEB_METHODS } from './methods/web.ts';
 import type { ValueOf } from './schema-parts.ts';
 
@@ -17,6 +18,7 @@ export const RPC_METHOD_SCHEMAS = {
   ...CIB_METHODS,
   ...ATTRIBUTE_METHODS,
   ...RESOURCE_METHODS,
+  ...TICKET_METHODS,
   ...FENCING_METHODS,
   ...CLUSTER_METHODS,
   ...NODE_FACT_METHODS,

@@ -69,6 +69,7 @@ function take(state: NodeMachine, input: NodeInput, now: Instant, effects: NodeE
     case 'disk':
     case 'secret-file-end':
     case 'member-message':
+    case 'unfencing-agents':
     case 'scheduled':
     case 'request':
       toController(state, input, now, effects);

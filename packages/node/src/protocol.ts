@@ -111,7 +111,7 @@ export type NodeInput =
   /** A peer that was named in `watch-peers` has stopped or resumed sending. */
   | Extract<PowerMonitorInput, { kind: 'silent' | 'heard' }>
   | { readonly kind: 'disk'; readonly token: number; readonly failure: string | undefined }
-  | Extract<ControllerInput, { kind: 'member-message' }>
+  | Extract<ControllerInput, { kind: 'member-message' | 'unfencing-agents' }>
   /** The result of `secret-file`. `fault` is null on success, otherwise the system's error message. */
   | { readonly kind: 'secret-file-end'; readonly id: string; readonly fault: string | null }
   | {

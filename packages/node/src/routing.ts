@@ -1,6 +1,11 @@
 /** Passes an input to one of the node's state machines, and routes its effects to the others or to the driver. */
 import { type Instant, nodeName } from '@holdfast/base';
-import { type ControllerEffect, type ControllerInput, stepController } from '@holdfast/controller';
+import {
+  type ControllerEffect,
+  type ControllerInput,
+  stepController,
+  withImpliedUnfencing,
+} from '@holdfast/controller';
 import { type ExecutorEffect, type ExecutorInput, stepExecutor } from '@holdfast/executor';
 import { type FencerEffect, type FencerInput, stepFencer } from '@holdfast/fencer';
 import { type QuorumEffect, type QuorumInput, stepQuorum } from '@holdfast/quorum';
@@ -143,7 +148,9 @@ function fromController(
       toQuorum(state, effect, now, out);
       return;
     case 'in-force': {
-      const config = readFencingConfig(effect.configuration);
+      const config = readFencingConfig(
+        withImpliedUnfencing(state.controller, effect.configuration),
+      );
       toFencer(state, { kind: 'configure', config }, now, out);
       toPowerMonitor(state, { kind: 'configure', config }, now, out);
       return;

@@ -171,7 +171,8 @@ const table: readonly Answered[] = [
     },
     answer: [
       'web runs on haone',
-      '  the cluster does not manage it: ticket constraint needs-a: its ticket is not granted, and loss-policy=freeze',
+      '  the cluster does not manage it: ticket constraint needs-a: ticket A is not granted, and loss-policy=freeze',
+      'Fix: crm site ticket grant A',
     ],
   },
   {

@@ -28,6 +28,8 @@ export type ResourceGraphAction = ActionBase & {
   readonly targetRc: number;
   /** Digest recorded with the result (`op-digest`, B3.1), used to detect later parameter changes. */
   readonly opDigest: string | undefined;
+  /** Set on a stop that locks the resource to its node: the time of the node's shutdown, in seconds (B10.5). */
+  readonly shutdownLock?: number;
 };
 
 /** Cancels a recurring operation on `node`. */
@@ -45,6 +47,8 @@ export type FenceGraphAction = ActionBase & {
   readonly action: 'off' | 'on' | 'reboot';
   /** Human-readable reason, such as `haone is unclean`. */
   readonly reason: string;
+  /** For unfencing, the node attributes that record the parameters of the devices (B5.7.1). */
+  readonly digests?: Readonly<Record<string, string>>;
 };
 
 /** Allows a node to shut down once all of its resources have stopped. */

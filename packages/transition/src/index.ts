@@ -1,4 +1,10 @@
-export type { ActionId, TransitionGraph, GraphAction, ResourceGraphAction } from './graph.ts';
+export type {
+  ActionId,
+  FenceGraphAction,
+  TransitionGraph,
+  GraphAction,
+  ResourceGraphAction,
+} from './graph.ts';
 export {
   advanceTransition,
   newTransition,

@@ -1,6 +1,6 @@
 /** Models the effect on a CIB of the commands that an explanation suggests. */
 import { below, elements, type Tree } from '../tree.ts';
-import { idOf, nameOf, nodes, resources, type Scene, section } from '../compare/scene.ts';
+import { element, idOf, nameOf, nodes, resources, type Scene, section } from '../compare/scene.ts';
 import { withoutInstance } from './decision.ts';
 import {
   elementWithId,
@@ -25,6 +25,8 @@ const COMMANDS: readonly (readonly [form: string, read: Reader])[] = [
     'configure location @ @ @: @',
     ([id = '', resource = '', score = '', node = '']) => location(id, { resource, node }, score),
   ],
+  ['site ticket grant @', ([id = '']) => ticket(id, 'granted', 'true')],
+  ['site ticket activate @', ([id = '']) => ticket(id, 'standby', 'false')],
   ['node online @', ([node = '']) => nodeAttribute(node, 'standby')],
   ['node ready @', ([node = '']) => nodeAttribute(node, 'maintenance')],
   ['cluster start \\(on @\\)', ([node = '']) => presence(node)],
@@ -47,6 +49,23 @@ export function readCommand(text: string): NamedElement | undefined {
     if (match !== null) return { ...read(match.slice(1)), key: text };
   }
   return undefined;
+}
+
+function ticket(id: string, name: string, value: string): NamedElement {
+  return {
+    key: '',
+    change: ({ root }) => {
+      const child = (parent: Tree, tag: string, attributes: { id?: string } = {}): Tree => {
+        const known = elements(parent, tag).find((each) => idOf(each) === (attributes.id ?? ''));
+        const found = known ?? element(tag, attributes);
+        if (known === undefined) parent.children.push(found);
+        return found;
+      };
+      const state = child(child(child(root, 'status'), 'tickets'), 'ticket_state', { id });
+      state.attributes.set(name, value);
+      return true;
+    },
+  };
 }
 
 /** Returns true if the node is configured. The shell rejects any other node name. */

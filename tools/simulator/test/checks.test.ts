@@ -199,6 +199,20 @@ void t.test('a later majority must begin a higher term', (t) => {
   t.end();
 });
 
+void t.test('a revoked ticket must not return', (t) => {
+  const withSteps = (...kinds: string[]): Scenario => ({
+    ...SCENARIO,
+    cluster: { ...SCENARIO.cluster, ticketLossPolicy: 'stop' },
+    steps: kinds.map((kind, index) => ({ atMs: 1000 * index, kind })),
+  });
+  const showGrant = (world: World): void => {
+    showState(world, ({ replica }) => ({ replica: { ...replica, tickets: [{ granted: true }] } }));
+  };
+  t.equal(checkerAfter(withSteps('revoke-ticket', 'grant-ticket'), showGrant), undefined);
+  t.equal(checkerAfter(withSteps('grant-ticket', 'revoke-ticket'), showGrant), 'stale-grant');
+  t.end();
+});
+
 void t.test('a service must not start on a node that SBD cannot fence', (t) => {
   const scenario: Scenario = {
     ...SCENARIO,

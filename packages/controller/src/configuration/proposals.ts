@@ -115,6 +115,7 @@ export function answerLostRequests(state: ControllerState, now: Instant): void {
       case 'sent':
       case 'operation':
       case 'discarding':
+      case 'changing-ticket':
         refuseOperatorRequest(
           state,
           id,

@@ -15,6 +15,8 @@ import { replicatedCibVersion } from '../store/cib-store.ts';
 import { absentNodeForScheduler } from '../view/left-active.ts';
 import { replicatedCibStatus } from '../view/replica.ts';
 import { type ControllerState, dcOf, nodeNameOf } from '../state.ts';
+import { withImpliedUnfencing } from '../fencing/unfencing.ts';
+import { withShutdownLocks } from '../operations/shutdown-locks.ts';
 
 /** Returns the committed configuration and the current status. */
 export function cibSnapshot(state: ControllerState): Cib {
@@ -25,12 +27,15 @@ export function cibSnapshot(state: ControllerState): Cib {
         ? state.store.root.attributes
         : { ...state.store.root.attributes, 'dc-uuid': String(dc) },
     version: replicatedCibVersion(state.store),
-    configuration: withWatchdog(state, withMembers(state)),
+    configuration: withImpliedUnfencing(state, withWatchdog(state, withMembers(state))),
     status: withUnfenceableInStandby(
       state,
       withLateJoiners(
         state,
-        withHeld(state, withAbsent(state, replicatedCibStatus(state.replica))),
+        withHeld(
+          state,
+          withShutdownLocks(state, withAbsent(state, replicatedCibStatus(state.replica))),
+        ),
       ),
     ),
     quorate: state.quorum.quorate,

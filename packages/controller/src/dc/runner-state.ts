@@ -41,7 +41,7 @@ export type DcWalk = {
 
 export type DcEndedAction = {
   readonly walk: DcWalk;
-  readonly id: ActionId;
+  readonly action: GraphAction;
   readonly isGood: boolean;
 };
 

@@ -54,6 +54,7 @@ import {
 } from './runner-state.ts';
 import { emitEffect, logEvent } from '../emit-effects.ts';
 import { trackStartupWait } from './startup-wait.ts';
+import { recordUnfencing } from '../fencing/unfencing.ts';
 
 /** Checks for pending work. Called at the end of every step. */
 export function scheduleTransitionIfNeeded(state: ControllerState, now: Instant): void {
@@ -260,7 +261,7 @@ export function completeDcTransitionAction(
   const flight = walk?.inFlight.get(key);
   if (walk === undefined || flight === undefined) return false;
   walk.inFlight.delete(key);
-  state.transitionRunner.completed.push({ walk, id: flight.action.id, isGood });
+  state.transitionRunner.completed.push({ walk, action: flight.action, isGood });
   if (flight.action.kind === 'fence' && !isGood) noteFenceFailure(state, flight.action.target);
   return true;
 }
@@ -271,10 +272,12 @@ export function continueDcTransition(state: ControllerState, now: Instant): void
   for (;;) {
     const ended = deciding.completed.shift();
     if (ended === undefined) return;
-    const { walk, id, isGood } = ended;
+    const { walk, action, isGood } = ended;
+    if (isGood && action.kind === 'fence' && action.action === 'on')
+      recordUnfencing(state, action, now);
     const isDraining = deciding.draining.includes(walk);
     planFenceRetry(state, now);
-    const event = { kind: 'completed', id, ok: isGood } as const;
+    const event = { kind: 'completed', id: action.id, ok: isGood } as const;
     advance(state, walk, stepDcWalk(deciding, walk.transition, event, now), now);
     if (isDraining) afterDrainedAction(state, ended, now);
   }

@@ -19,6 +19,7 @@ import {
   readFencingConfig,
 } from '@holdfast/fencing';
 import { lostMemberResetMs } from './watchdog-promises.ts';
+import { withImpliedUnfencing } from './unfencing.ts';
 
 type PlannedFence = {
   readonly id: string;
@@ -68,8 +69,10 @@ export function chooseFenceExecutor(
   order: FenceOrder,
   tried: readonly NodeName[],
 ): NodeName | undefined {
-  const config = readFencingConfig(state.store.configuration);
-  const first = fencePlanFor(config, order)[0] ?? [];
+  // Only the DC makes the first choice, so that choice may depend on the metadata on its host.
+  const configuration =
+    tried.length === 0 ? withImpliedUnfencing(state) : state.store.configuration;
+  const first = fencePlanFor(readFencingConfig(configuration), order)[0] ?? [];
   if (order.action === 'on' && first.some(({ isUnfencing }) => isUnfencing === true)) {
     return isViewMember(state, order.target) && !tried.includes(order.target)
       ? order.target

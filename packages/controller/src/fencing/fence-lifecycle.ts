@@ -130,6 +130,8 @@ export function reassignFence(
   if (!mayContinueFencing(state, entry)) return false;
   const tried = [...entry.tried, entry.origin];
   const { target, action, id } = entry;
+  // No other node can unfence a node that had to do it itself.
+  if (action === 'on' && entry.origin === target && !hasOlderMembers(state)) return false;
   const device = entry.device ?? undefined;
   const next = chooseFenceExecutor(state, { target, action, device }, tried);
   if (next === undefined || next === target) return false;

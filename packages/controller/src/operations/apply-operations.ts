@@ -22,6 +22,7 @@ import {
   pendingHistoryEntry,
 } from './operation-history.ts';
 import { beginOperation } from './operations-under-way.ts';
+import { trackShutdownLock } from './shutdown-locks.ts';
 
 type OperationCommand = ClusterCommand & {
   kind: 'execute' | 'cancel' | 'result' | 'cancelled' | 'operation-refused' | 'operation-lost';
@@ -91,6 +92,7 @@ function applyResult(
 ): void {
   const isFatal = clusterOption(state.store.configuration, 'start-failure-is-fatal');
   recordReplicatedResult(state.replica, sender, { ...action, entry }, isFatal);
+  trackShutdownLock(state, sender, { action, entry });
   countOperationResult(state, { node: sender, resource: action.resource }, entry, now);
   countShortRun(state, { node: sender, resource: action.resource }, entry, now);
   if (sender === localNodeName(state)) onOwnResultDelivered(state, action, entry);

@@ -15,6 +15,7 @@ import { cleanUpReplicaResource, isNodeProvenDown } from '../view/replica.ts';
 import { clearLocalHistory, mirrorAttributes } from './local-operations.ts';
 import { isFailedOperation, resourceBaseName } from './operation-history.ts';
 import { eraseHistorySafely } from './unfinished-migrations.ts';
+import { releaseRefreshedLocks } from './shutdown-locks.ts';
 
 type CleanupRequest = OperatorRequest & { kind: 'cleanup' };
 type CleanupCommand = ClusterCommand & { kind: 'cleanup' };
@@ -67,6 +68,7 @@ export function applyCleanup(
     resetRetryPauses(state, resource, node);
     resetShortRuns(state, resource, node);
   }
+  if (what !== 'failures') releaseRefreshedLocks(state, command);
   const isMeant = (name: NodeName): boolean => node === null || node === name;
   eraseHistorySafely(state, () => {
     for (const name of [...state.replica.nodes.keys()].filter(isMeant)) {

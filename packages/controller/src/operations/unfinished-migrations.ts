@@ -20,6 +20,7 @@ import { cibNodeRef, type ControllerState, localNodeName, wallClockMs } from '..
 import { markNodeDown, restoreReplicaHistory } from '../view/replica.ts';
 import { interruptedOperationHistory } from './interrupted-operations.ts';
 import { dropResourceHistory, resourceBaseName } from './operation-history.ts';
+import { releaseShutdownLocks } from './shutdown-locks.ts';
 
 type Migration = {
   readonly source: NodeName;
@@ -64,6 +65,7 @@ export function eraseHistorySafely(state: ControllerState, erase: () => void): v
 }
 
 export function markFencedNodeDown(state: ControllerState, name: NodeName): void {
+  releaseShutdownLocks(state, ({ node }) => node === name);
   eraseHistorySafely(state, () => {
     markNodeDown(state.replica, cibNodeRef(state, name));
   });

@@ -26,6 +26,7 @@ import type {
   FenceHistoryEntry,
   ReplicatedFenceProof,
   ReplicatedSbdAnnouncement,
+  ShutdownLock,
 } from '../commands.ts';
 import {
   isCountedFailure,
@@ -34,12 +35,16 @@ import {
   addHistoryEntry,
   resourceBaseName,
 } from '../operations/operation-history.ts';
+import type { TicketValue } from '../tickets/ticket-values.ts';
 
 export type ReplicatedState = {
   nodes: Map<NodeName, CibNodeState>;
   /** Settings by attribute name. They apply to that attribute on every node. */
   attributes: Map<string, AttributeSettings>;
+  ticketValues: readonly TicketValue[];
+  /** Derived from `ticketValues`. */
   tickets: readonly TicketState[];
+  shutdownLocks: readonly ShutdownLock[];
   /** Members ordered by how long they have been members, longest first. The first is the DC. */
   seniority: readonly NodeId[];
   /** The last known incarnation of each node. */
@@ -66,7 +71,9 @@ export function newReplicatedState(): ReplicatedState {
   return {
     nodes: new Map(),
     attributes: new Map(),
+    ticketValues: [],
     tickets: [],
+    shutdownLocks: [],
     seniority: [],
     incarnations: new Map(),
     fenced: new Map(),

@@ -23,7 +23,7 @@ export function snapshotOf(state: ControllerState): ReplicaSnapshot {
     term: store.term,
     root: store.root,
     nodes: [...replica.nodes.values()],
-    tickets: replica.tickets,
+    tickets: [],
     seniority: replica.seniority,
     incarnations: Object.fromEntries(replica.incarnations),
     shot: Object.fromEntries(replica.fenced),
@@ -33,6 +33,7 @@ export function snapshotOf(state: ControllerState): ReplicaSnapshot {
     watchdogs: Object.fromEntries(replica.watchdogs),
     sbd: Object.fromEntries(replica.sbd),
     termRingSeq: replica.termRingSeq,
+    ...(replica.shutdownLocks.length > 0 && { shutdownLocks: replica.shutdownLocks }),
   };
 }
 
@@ -46,7 +47,7 @@ export function installSnapshot(
     snapshot.term !== state.store.term ||
     JSON.stringify(snapshot.root) !== JSON.stringify(state.store.root);
   replica.nodes = new Map(snapshot.nodes.map((node) => [node.name, node]));
-  replica.tickets = snapshot.tickets;
+  replica.shutdownLocks = snapshot.shutdownLocks ?? [];
   replica.seniority = snapshot.seniority;
   replica.incarnations = namedMap(snapshot.incarnations);
   replica.fenced = namedMap(snapshot.shot);

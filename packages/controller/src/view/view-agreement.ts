@@ -41,7 +41,9 @@ import { hasOlderMembers, termRingOffer } from './older-members.ts';
 import { chooseSnapshotSender } from './snapshot-sender.ts';
 import { installSnapshot, snapshotOf } from './snapshots.ts';
 import { forgetRingMembers, judgeAbsentNodes, testimonyOf } from './witness.ts';
-import { eraseHistorySafely } from '../operations/unfinished-migrations.ts';
+import { eraseHistorySafely, markFencedNodeDown } from '../operations/unfinished-migrations.ts';
+import { withCurrentUnfencing } from '../fencing/unfencing.ts';
+import { mergeOfferedTickets, ticketOffer } from '../tickets/replicate-tickets.ts';
 
 function viewId(ringId: ViewMembership['ringId']): ViewId {
   return `${ringId.representative}.${ringId.seq}`;
@@ -101,6 +103,7 @@ export function onViewMembership(
       : { hasChangeInTerm: termOfLastChange(state.store.root) === state.store.term }),
     testimony: testimonyOf(state),
     watchdogPromise: offerWatchdogPromise(state),
+    ...ticketOffer(state),
   });
   answerLostRequests(state, now);
   state.transitionRunner.dampened.clear();
@@ -205,6 +208,8 @@ export function agreeOnView(
   });
   judgeAbsentPromises(state, view.offers);
   takeOverOperations(state, view.offers, now);
+  mergeOfferedTickets(state, view.offers);
+  if (hasOlderMembers(state)) replica.shutdownLocks = [];
   state.view = {
     kind: 'agreed',
     id: view.id,
@@ -245,12 +250,13 @@ function admitMembers(state: ControllerState, offers: ReadonlyMap<NodeId, ViewOf
   for (const [id, name] of state.config.names) {
     const offer = offers.get(id);
     if (offer === undefined) {
-      if (wasFenced(replica, name)) markNodeDown(replica, { id: String(id), name });
+      if (wasFenced(replica, name)) markFencedNodeDown(state, name);
       else recordAbsentNode(state, name);
       continue;
     }
+    const offered = joinOfferAttributes(replica, name, offer, protocol);
+    const attributes = withCurrentUnfencing(state, name, offered);
     replica.fenced.delete(name);
-    const attributes = joinOfferAttributes(replica, name, offer, protocol);
     if (replica.incarnations.get(name) !== offer.incarnation)
       markNodeDown(replica, { id: String(id), name });
     const { incarnation, history } = offer;

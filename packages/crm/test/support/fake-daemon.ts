@@ -256,6 +256,7 @@ function answersOf(daemon: FakeDaemon): Answers {
       daemon.isOld && onlyFailed !== undefined
         ? fail({ code: 'invalid', message: 'it must NOT have additional properties (onlyFailed)' })
         : accept(),
+    'ticket.change': () => ok({ warnings: [] }),
     'resource.fail': () => ok({ outcome: 'done' }),
     'resource.secret': () =>
       daemon.takesSecrets

@@ -59,6 +59,7 @@ import { readLogPart } from './log-part.ts';
 import { WEB_ANSWERS } from '../web/answers.ts';
 import type { WebService } from '../web/service.ts';
 import type { NodeDriver } from '../node/driver.ts';
+import { changeApiTicket } from './tickets.ts';
 
 type ApiParts = {
   readonly world: NodeDriver;
@@ -167,6 +168,7 @@ const ANSWERS: Answers = {
     const messages = warnings.length === 0 ? {} : { warnings: warnings.map((w) => w.message) };
     return ok({ rc, reason, output: output.slice(-OUTPUT_MAX), ...messages });
   },
+  'ticket.change': changeApiTicket,
   'resource.log': apiResourceLog,
   'alert.test': apiAlertTest,
   'fence.request': async (parts, { node, action }) =>

@@ -38,6 +38,7 @@ import { type NodeReadinessWatch, openReadinessWatch } from '../readiness/open.t
 import { performConfFileEffect } from './conf-file-effects.ts';
 import type { SchedulerWorker } from '../scheduler/worker.ts';
 import type { StateDisk } from '../storage/state-disk.ts';
+import { UnfencingAgents } from './unfencing-agents.ts';
 
 type RunnerKind = 'run' | 'kill' | 'repeat' | 'end-repeat' | 'run-device' | 'kill-device';
 type RunnerEffect = Extract<NodeEffect, { kind: RunnerKind | 'alert' | 'engage-watchdog' }>;
@@ -85,6 +86,7 @@ export class NodeDriver {
   readonly #answers = new Map<string, (answer: OperatorAnswer) => void>();
   readonly qdevice: QdeviceConnection;
   readonly diagnostics: NodeDiagnostics;
+  readonly #unfencingAgents: UnfencingAgents;
   #readiness: NodeReadinessWatch | undefined;
   #timer: NodeJS.Timeout | undefined;
   /** The time at which the timer fires. */
@@ -99,6 +101,7 @@ export class NodeDriver {
       this.nodeInput({ kind: 'qdevice', input });
     });
     this.diagnostics = new NodeDiagnostics(this);
+    this.#unfencingAgents = new UnfencingAgents(parts.runners, this.nodeInput.bind(this));
   }
 
   get readiness(): NodeReadinessWatch {
@@ -170,6 +173,7 @@ export class NodeDriver {
   #take(input: NodeInput): void {
     const effects = stepNode(this.parts.node, input, this.now());
     checkNodeRuntimeInvariants(this.parts.node);
+    this.#unfencingAgents.update(this.parts.node.controller.store.configuration);
     for (const effect of effects) this.#onNodeEffect(effect);
     this.changeTimes.onQuorum(this.parts.node.controller.quorum.quorate, wallClockNow);
     this.diagnostics.update();
@@ -245,7 +249,10 @@ export class NodeDriver {
 
   #askScheduler(effect: NodeEffect & { kind: 'schedule' }): void {
     const { scheduler, decisions, node } = this.parts;
-    scheduler.schedule(effect.seq, effect.cib);
+    // If the metadata of a new fence agent changes the input, the controller discards this result.
+    this.#unfencingAgents.whenKnown(() => {
+      if (!this.#isClosed) scheduler.schedule(effect.seq, effect.cib);
+    });
     decisions.onQuestion({ ...effect, root: node.controller.store.root });
   }
 

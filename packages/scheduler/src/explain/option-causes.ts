@@ -11,6 +11,7 @@ import {
 import { optionWithout } from './cause-removal.ts';
 import { type CauseRemedy, type DecisionCause, ruleCause, stating } from './cause.ts';
 import { cleanupRemedy, optionRemedy, wholeOf } from './remedies.ts';
+import { ticketCause } from './ticket-cause.ts';
 
 /** `owner` is undefined if the value comes from the resource defaults. */
 type Origin = { readonly owner: ClusterResource | undefined; readonly value: string };
@@ -139,16 +140,7 @@ function blockCauseOf(cluster: Cluster, resource: ClusterResource): DecisionCaus
     const option = { name: 'multiple-active', usual: 'block', value: 'stop_start' };
     return metaCause(cluster, resource, option);
   }
-  if (blockCause.kind === 'ticket') {
-    const { id } = blockCause;
-    return {
-      kind: 'constraint',
-      id,
-      ...stating({ kind: 'constraint', id, effect: 'ticket-freeze' }),
-      remedy: undefined,
-      removals: [{ kind: 'constraint', id }],
-    };
-  }
+  if (blockCause.kind === 'ticket') return ticketCause(cluster, blockCause, 'ticket-freeze');
   const { entry } = blockCause;
   const failures = cluster.failures.filter((each) => each.entry === entry);
   return failureCause(

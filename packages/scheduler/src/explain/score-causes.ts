@@ -23,6 +23,7 @@ import {
 } from './option-causes.ts';
 import { hasFailedElsewhere } from './failures.ts';
 import { cleanupRemedy, wholeOf } from './remedies.ts';
+import { ticketCause } from './ticket-cause.ts';
 
 const INFINITE = 1_000_000;
 
@@ -56,10 +57,7 @@ export function explainScoreCause(
         removals: [{ kind: 'node-attribute', node: node.name, name: '#health' }],
       };
     case 'ticket':
-      return {
-        ...constraintCause(asked, cause.id),
-        ...stating({ kind: 'constraint', id: cause.id, effect: 'ticket' }),
-      };
+      return ticketCause(asked.cluster, cause, 'ticket');
     case 'colocation':
       return colocationCause(asked.cluster, node, cause);
     case 'operation': {

@@ -113,13 +113,18 @@ function reasonText(because: CauseStatement | undefined): string {
   return because === undefined ? '' : `: ${statementText(because)}`;
 }
 
-function constraintText({ id, effect }: Statement<'constraint'>): string {
+function ticketText(ticket: Statement<'constraint'>['ticket']): string {
+  const state = ticket?.isGranted === true ? 'in standby' : 'not granted';
+  return `${ticket === undefined ? 'its ticket' : `ticket ${ticket.name}`} is ${state}`;
+}
+
+function constraintText({ id, effect, ticket }: Statement<'constraint'>): string {
   if (effect === undefined) return `constraint ${id}`;
   switch (effect) {
     case 'ticket':
-      return `ticket constraint ${id}`;
+      return `ticket constraint ${id}: ${ticketText(ticket)}`;
     case 'ticket-freeze':
-      return `ticket constraint ${id}: its ticket is not granted, and loss-policy=freeze`;
+      return `ticket constraint ${id}: ${ticketText(ticket)}, and loss-policy=freeze`;
     case 'exclusive-discovery':
       return `constraint ${id} restricts it to other nodes with resource-discovery=exclusive`;
     case 'outdated-copy':

@@ -1,7 +1,12 @@
 /** Converts the decision into the transition graph that the controller executes. */
 import { milliseconds, type NodeName } from '@holdfast/base';
 import type { ClusterResource } from '@holdfast/status';
-import type { ActionId, TransitionGraph, GraphAction } from '@holdfast/transition';
+import type {
+  ActionId,
+  FenceGraphAction,
+  TransitionGraph,
+  GraphAction,
+} from '@holdfast/transition';
 import type { ScheduledAction } from '../work/action.ts';
 import type { SchedulerWork } from '../work/work.ts';
 import { feasibleScheduledActions } from './feasible.ts';
@@ -55,6 +60,7 @@ function graphAction(
         target: node.name,
         action: fenceOp(action.meta.get('stonith_action')),
         reason: action.reason ?? `${node.name} is unclean`,
+        ...unfencingDigestsOf(action),
       };
     case 'do_shutdown':
       return { ...base, kind: 'shutdown', node: node.name };
@@ -67,6 +73,12 @@ function graphAction(
 
 function fenceOp(text: string | undefined): 'off' | 'on' | 'reboot' {
   return text === 'off' || text === 'on' ? text : 'reboot';
+}
+
+function unfencingDigestsOf({ meta }: ScheduledAction): Pick<FenceGraphAction, 'digests'> {
+  const all = meta.get('digests_all');
+  if (all === undefined || meta.get('stonith_action') !== 'on') return {};
+  return { digests: { '#digests-all': all, '#digests-secure': meta.get('digests_secure') ?? '' } };
 }
 
 function pseudo(base: Base, { resource, task, node }: ScheduledAction): GraphAction {
@@ -103,8 +115,15 @@ function onResource(
         intervalMs: milliseconds(action.intervalMs),
       };
     default:
-      return operation(teller, base, action, resource);
+      return withShutdownLock(operation(teller, base, action, resource), resource);
   }
+}
+
+function withShutdownLock(action: GraphAction, resource: ClusterResource): GraphAction {
+  const { lockedTo, lockedSince } = resource;
+  if (lockedTo === undefined || action.kind !== 'resource') return action;
+  const isLocking = action.task === 'stop' && action.node === lockedTo.name;
+  return isLocking ? { ...action, shutdownLock: lockedSince } : action;
 }
 
 function operation(

@@ -133,7 +133,8 @@ export type ScoreCause =
   | 'remote-node'
   /** A resource inside a bundle or guest must run on the node of that bundle or guest. */
   | 'guest'
-  | { readonly kind: 'location' | 'health' | 'ticket'; readonly id: string }
+  | { readonly kind: 'location' | 'health'; readonly id: string }
+  | { readonly kind: 'ticket'; readonly id: string; readonly ticket: string }
   /** The promotion score of one member on the node. */
   | { readonly kind: 'promotion-attribute'; readonly resource: ClusterResource }
   /** An instance's preference for promotion on the node. `terms` holds its promotion score at that time. */
@@ -168,7 +169,7 @@ export type ScoreCause =
 /** The reason why a resource is blocked until an administrator intervenes. */
 export type ResourceBlockCause =
   | 'multiple-active'
-  | { readonly kind: 'ticket'; readonly id: string }
+  | { readonly kind: 'ticket'; readonly id: string; readonly ticket: string }
   | { readonly kind: 'operation'; readonly entry: HistoryEntry };
 
 export type ScoreColocation = {

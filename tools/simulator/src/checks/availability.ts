@@ -12,6 +12,7 @@ import {
   type Step,
   waitsForAll,
 } from '../scenario/scenario.ts';
+import { TICKET_ACTIONS } from '../steps/ticket-actions.ts';
 
 type Episode = {
   /** The sets of nodes that the failure may cost. All nodes that go down must be in one of them. */
@@ -76,7 +77,7 @@ export class AvailabilityChecker {
       forMs < arbitratorTimeoutMs(this.#cluster) &&
       !episode.hasOutage;
     episode.hasOutage ||= isFirstOutage;
-    return HARMLESS_KINDS.includes(kind) || isFirstOutage;
+    return HARMLESS_KINDS.includes(kind) || kind in TICKET_ACTIONS || isFirstOutage;
   }
 
   #isDeviceFaultTolerated(target: string, fault: Step['value'], episode: Episode): boolean {

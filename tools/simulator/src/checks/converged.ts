@@ -108,6 +108,7 @@ function sharedState(machine: NodeMachine): {
     'status sections': JSON.stringify(
       [...cib.status.nodes].sort((a, b) => (a.name < b.name ? -1 : 1)),
     ),
+    tickets: JSON.stringify(replica.ticketValues),
     'fencing histories': JSON.stringify([replica.fences, replica.proofs, attempts]),
   };
   return { root, parts };

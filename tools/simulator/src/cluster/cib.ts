@@ -8,6 +8,7 @@ import {
   nodeNames,
   primitivesOf,
   type ResourceDesign,
+  TICKET,
   topIdOf,
 } from '../scenario/scenario.ts';
 import { deviceParameters, fencingLevels } from './fencing.ts';
@@ -87,6 +88,9 @@ export function resourcesElement(cluster: ClusterDesign): XmlElement {
       deviceElement(id, agentOf(id, cluster), parameters),
     ),
     ...cluster.resources.map((resource) => resourceElement(resource, cluster)),
+    ...(cluster.ticketLossPolicy === undefined
+      ? []
+      : [primitiveElement(TICKET.service, { kind: 'service', monitorS: 10 })]),
   ]);
 }
 
@@ -121,12 +125,19 @@ function constraintsOf(resource: ResourceDesign, { resources }: ClusterDesign): 
   ];
 }
 
+function ticketConstraints({ ticketLossPolicy }: ClusterDesign): XmlElement[] {
+  if (ticketLossPolicy === undefined) return [];
+  const { name: ticket, service: rsc } = TICKET;
+  return [
+    newXmlElement('rsc_ticket', { id: `t-${rsc}`, rsc, ticket, 'loss-policy': ticketLossPolicy }),
+  ];
+}
+
 export function constraintsElement(cluster: ClusterDesign): XmlElement {
-  return newXmlElement(
-    'constraints',
-    {},
-    cluster.resources.flatMap((resource) => constraintsOf(resource, cluster)),
-  );
+  return newXmlElement('constraints', {}, [
+    ...cluster.resources.flatMap((resource) => constraintsOf(resource, cluster)),
+    ...ticketConstraints(cluster),
+  ]);
 }
 
 function topologyElements(cluster: ClusterDesign): XmlElement[] {

@@ -12,6 +12,7 @@ import { withSbd } from './sbd.ts';
 import { drawMembershipWalk } from './membership-walk.ts';
 import { drawSingleFailures } from './single-failures.ts';
 import { drawSteps } from './steps.ts';
+import { withTicket } from './tickets.ts';
 import { TOPICS } from './topics.ts';
 import { withVolume } from './volume.ts';
 
@@ -86,7 +87,7 @@ function drawSpecific(
 
 /** Half of the clusters have been drilled, and half have metered outlets. */
 export function drawScenario(choice: ScenarioChoice): Scenario {
-  const scenario = drawDesignAndSteps(choice);
+  const scenario = withTicket(randomStream(choice.seed, 'ticket'), drawDesignAndSteps(choice));
   const random = randomStream(choice.seed, 'power');
   const power = {
     ...(random.chance(1, 2) && { isDrilled: true }),

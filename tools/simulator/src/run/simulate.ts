@@ -16,6 +16,7 @@ import { watchQuorum } from '../checks/quorum.ts';
 import { watchConfirmations, watchRecovery } from '../checks/recovery.ts';
 import { watchBlindSbd, watchUnfenceableNodes } from '../checks/sbd.ts';
 import { watchMerges, watchTerms } from '../checks/terms.ts';
+import { checkTicketService, watchTickets } from '../checks/tickets.ts';
 import { watchWitnesses } from '../checks/witnesses.ts';
 import { cibElement } from '../cluster/cib.ts';
 import { worldOf } from '../cluster/world.ts';
@@ -102,6 +103,7 @@ class Run {
     if (cluster.properties['no-quorum-policy'] === 'ignore')
       waivers.waive('no-lone-fencing', 'quorum is ignored');
     watchSafety(this.stage);
+    watchTickets(this.stage);
     this.#volume = attachVolume(this.stage);
     this.fencing = new FencingChecker(world, cluster, waivers);
     this.explained = watchExplanations(world, cluster, this.fencing.requested);
@@ -155,6 +157,7 @@ class Run {
     durability.check(root);
     this.#volume?.checkPrimary();
     attributes?.check(cib);
+    checkTicketService(this.stage);
     world.log('world', 'the cluster has settled');
   }
 

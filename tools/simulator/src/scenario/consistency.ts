@@ -20,13 +20,14 @@ import {
   primitivesOf,
   type Scenario,
   type Step,
+  TICKET,
   topIdOf,
 } from './scenario.ts';
 
 export const SELECTORS = ['@dc', '@owner', '@actor', '@other'];
 
 /** The IDs that the simulator uses for resources of its own. */
-const RESERVED_IDS = ['extra', 'watchdog'];
+const RESERVED_IDS = ['extra', 'watchdog', TICKET.service];
 
 /** The allowed values of a field: a list, or a range of integers. */
 type Rule = (

@@ -3,7 +3,14 @@ import { fail, ok, type Result } from '@holdfast/base';
 import { Ajv, type ErrorObject, type ValidateFunction } from 'ajv';
 import { STEP_KINDS } from '../steps/kinds.ts';
 import { findInconsistency, SELECTORS } from './consistency.ts';
-import { FENCING_DESIGNS, MOMENTS, NODE_NAMES, RESOURCE_KINDS, type Scenario } from './scenario.ts';
+import {
+  FENCING_DESIGNS,
+  MOMENTS,
+  NODE_NAMES,
+  RESOURCE_KINDS,
+  TICKET_LOSS_POLICIES,
+  type Scenario,
+} from './scenario.ts';
 
 /** A scenario, optionally with a description of the bug that it reproduced. */
 export type ScenarioFile = Scenario & { readonly description?: string };
@@ -75,6 +82,7 @@ const CLUSTER = object(
       meterLagMs: TIME,
       hasAttributeAgents: FLAG,
       isExplained: FLAG,
+      ticketLossPolicy: { enum: TICKET_LOSS_POLICIES },
     },
     delay: object({ node: NODE, ms: TIME, style: { enum: ['base', 'range', 'priority'] } }),
   },

@@ -30,6 +30,11 @@ export const RESOURCE_KINDS = [
   'volume',
 ] as const;
 
+/** The ticket of a site, and the additional service that depends on it. */
+export const TICKET = { name: 'site', service: 'geo' } as const;
+/** The policy `fence` is omitted, because the checks would report its fencing as needless. */
+export const TICKET_LOSS_POLICIES = ['stop', 'demote', 'freeze'] as const;
+
 export type ResourceDesign = {
   /** The ID of the primitive. A group has the primitives `ID-1` and `ID-2`. */
   readonly id: string;
@@ -88,6 +93,8 @@ export type ClusterDesign = {
   readonly hasAttributeAgents?: boolean;
   /** Whether the output of `crm explain` is checked. That is slow, and possible only with basic resources and steps. */
   readonly isExplained?: boolean;
+  /** If set, the cluster has the service of `TICKET`. */
+  readonly ticketLossPolicy?: (typeof TICKET_LOSS_POLICIES)[number];
 };
 
 /** The moments at which a step can be aimed. */

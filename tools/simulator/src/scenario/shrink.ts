@@ -73,6 +73,7 @@ function* simplerClusters(cluster: ClusterDesign, steps: readonly Step[]): Itera
     'hasBlankNode',
     'olderProtocol',
     'heuristics',
+    'ticketLossPolicy',
   ])
     if (key in cluster) yield without(cluster, key);
   for (const section of ['properties', 'resourceDefaults'] as const)

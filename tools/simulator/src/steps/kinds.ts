@@ -6,6 +6,7 @@ import { NETWORK_FAULTS } from './network-faults.ts';
 import { SBD_FAULTS } from './sbd-faults.ts';
 import { SECOND_CLUSTER } from './second-cluster.ts';
 import type { StepKind, StepKinds } from './step-kind.ts';
+import { TICKET_ACTIONS } from './ticket-actions.ts';
 import { VOLUME_FAULTS } from './volume-faults.ts';
 
 export const FAULTS: StepKinds = {
@@ -16,7 +17,11 @@ export const FAULTS: StepKinds = {
   ...VOLUME_FAULTS,
 };
 
-export const OPERATOR_ACTIONS: StepKinds = { ...CONFIGURATION_ACTIONS, ...CLUSTER_ACTIONS };
+export const OPERATOR_ACTIONS: StepKinds = {
+  ...CONFIGURATION_ACTIONS,
+  ...CLUSTER_ACTIONS,
+  ...TICKET_ACTIONS,
+};
 
 export const STEP_KINDS: StepKinds = { ...FAULTS, ...OPERATOR_ACTIONS };
 

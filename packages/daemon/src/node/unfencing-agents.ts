@@ -1,0 +1,81 @@
+/** Finds the configured fence agents whose metadata requires unfencing (`automatic="1"` on the "on" action). */
+import { setTimeout as sleep } from 'node:timers/promises';
+import {
+  childElements,
+  type Configuration,
+  firstChild,
+  parseBoolean,
+  parseXml,
+} from '@holdfast/cib';
+import { everyFenceDevice } from '@holdfast/fencing';
+import type { NodeInput } from '@holdfast/node';
+import type { Runners } from '@holdfast/runners';
+
+/** An agent that hangs must not keep the cluster from scheduling for longer than this. */
+const WAIT_MS_MAX = 5000;
+const LOADING_POLL_MS = 20;
+
+type Agents = Pick<Runners, 'metadata' | 'isLoading'>;
+
+function requiresUnfencing(metadata: string): boolean {
+  if (!metadata.includes('automatic')) return false;
+  const parsed = parseXml(metadata.replace(/<!DOCTYPE[^>]*>/, ''));
+  const actions = parsed.ok ? firstChild(parsed.value, 'actions') : undefined;
+  return (actions === undefined ? [] : childElements(actions, 'action')).some(
+    ({ attributes }) =>
+      attributes['name'] === 'on' && parseBoolean(attributes['automatic']) === true,
+  );
+}
+
+export class UnfencingAgents {
+  readonly #agents: Agents;
+  readonly #onFound: (input: NodeInput) => void;
+  /** An agent that is `missing` is queried again when the configuration changes, but without a wait. */
+  readonly #states = new Map<string, 'reading' | 'missing' | 'plain' | 'unfencing'>();
+  readonly #awaited = new Set<Promise<unknown>>();
+  #configuration: Configuration | undefined;
+
+  constructor(agents: Agents, onFound: (input: NodeInput) => void) {
+    this.#agents = agents;
+    this.#onFound = onFound;
+  }
+
+  /** Starts to read the metadata of the agents that are new in the configuration. */
+  update(configuration: Configuration): void {
+    if (configuration === this.#configuration) return;
+    this.#configuration = configuration;
+    for (const { agent } of everyFenceDevice(configuration).map(({ device }) => device)) {
+      const state = this.#states.get(agent);
+      if (state !== undefined && state !== 'missing') continue;
+      this.#states.set(agent, 'reading');
+      const read = this.#read(agent);
+      if (state === undefined) this.#await(read);
+    }
+  }
+
+  /** Calls `next` when the metadata of all new agents is known, which is usually at once. */
+  whenKnown(next: () => void): void {
+    if (this.#awaited.size === 0) next();
+    else void Promise.all(this.#awaited).then(next);
+  }
+
+  #await(read: Promise<void>): void {
+    const limited = Promise.race([read, sleep(WAIT_MS_MAX, undefined, { ref: false })]);
+    this.#awaited.add(limited);
+    void limited.then(() => this.#awaited.delete(limited));
+  }
+
+  async #read(agent: string): Promise<void> {
+    const query = (): Promise<string | undefined> => this.#agents.metadata(`stonith:${agent}`);
+    let xml = await query();
+    if (xml === undefined && this.#agents.isLoading()) {
+      while (this.#agents.isLoading()) await sleep(LOADING_POLL_MS, undefined, { ref: false });
+      xml = await query();
+    }
+    const state = xml === undefined ? 'missing' : requiresUnfencing(xml) ? 'unfencing' : 'plain';
+    this.#states.set(agent, state);
+    if (state !== 'unfencing') return;
+    const agents = [...this.#states].flatMap(([name, each]) => (each === state ? [name] : []));
+    this.#onFound({ kind: 'unfencing-agents', agents });
+  }
+}

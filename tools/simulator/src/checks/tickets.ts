@@ -1,0 +1,70 @@
+/** Checks that a revoked ticket stays revoked, and that its service follows it. */
+import { areChangesDurable, type ControllerState } from '@holdfast/controller';
+import type { World } from '@holdfast/world';
+import { TICKET } from '../scenario/scenario.ts';
+import type { Stage } from '../steps/step-kind.ts';
+import { ticketRequest } from '../steps/ticket-actions.ts';
+
+/** The time that the idle cluster gets to start or stop the service. */
+const FOLLOW_MS = 30_000;
+const WAIVERS = ['one-owner', 'one-quorum', 'no-lone-fencing'] as const;
+
+/**
+ * Reports `stale-grant` if a daemon holds the ticket after a revocation, although no grant has been requested since.
+ * A revocation that was acknowledged without a warning binds all daemons. Any other binds the one that acknowledged it.
+ */
+export function watchTickets({ world, cluster, waivers }: Stage): void {
+  if (cluster.ticketLossPolicy === undefined) return;
+  const openGrants = new Map<string, string>();
+  const openRevocations = new Set<string>();
+  const bound = new Set<ControllerState | 'all'>();
+  world.on('requested', ({ id, node, request }) => {
+    if (request.kind !== 'change-ticket' || !('granted' in request.values)) return;
+    if (request.values['granted'] === 'true') {
+      openGrants.set(id, node);
+      openRevocations.clear();
+      bound.clear();
+    } else if (openGrants.size === 0) openRevocations.add(id);
+  });
+  world.on('daemon-started', ({ node }) => {
+    for (const [id, origin] of openGrants) if (origin === node) openGrants.delete(id);
+  });
+  world.on('answered', ({ id, node, answer }) => {
+    openGrants.delete(id);
+    if (!openRevocations.delete(id) || answer.kind !== 'outcome') return;
+    const controller = world.host(node).daemon?.node.controller;
+    if (controller === undefined) return;
+    // If an absent node can act on its own, it can also have been granted the ticket on its own.
+    const isExclusive = areChangesDurable(controller) && !WAIVERS.some((each) => waivers.has(each));
+    bound.add(answer.text === '' && isExclusive ? 'all' : controller);
+  });
+  world.on('stepped', ({ node, machine: { controller } }) => {
+    if (!bound.has('all') && !bound.has(controller)) return;
+    if (controller.replica.tickets.some(({ granted }) => granted))
+      world.report('stale-grant', `${node} holds the ticket although it was revoked`);
+  });
+}
+
+function instanceCount({ hosts }: World): number {
+  return hosts.filter(({ services }) => services.get(TICKET.service) !== undefined).length;
+}
+
+/** In a settled cluster, reports `liveness` unless a grant starts the service and standby stops it. */
+export function checkTicketService({ world, cluster, operator }: Stage): void {
+  const host = operator.terminal();
+  const isSupported = world.hosts.every(
+    ({ daemon }) => (daemon?.node.controller.protocol ?? 0) > (cluster.olderProtocol ?? 0),
+  );
+  if (cluster.ticketLossPolicy === undefined || host === undefined || !isSupported) return;
+  for (const [standby, wanted] of [
+    ['false', 1],
+    ['true', 0],
+  ] as const) {
+    const what = `grant the ticket with standby=${standby}`;
+    operator.send(host, what, ticketRequest({ granted: 'true', standby }));
+    if (!world.run(FOLLOW_MS)) return;
+    const count = instanceCount(world);
+    if (count !== wanted)
+      world.report('liveness', `${TICKET.service} runs on ${count} nodes after "${what}"`);
+  }
+}

@@ -159,7 +159,7 @@ function makeHoldfast(directory) {
   const name = directoryName(bundle);
   // `current` is created when the package is configured; see packaging/debian/folders.
   symlinkSync('current/bin', join(lib, 'bin'));
-  for (const script of ['folders', 'commands', 'after-stop'])
+  for (const script of ['folders', 'commands', 'after-stop', 'owns-host', 'may-start'])
     put(join(lib, script), template(script), 0o755);
   mkdirSync(join(directory, 'usr/sbin'));
   for (const [command, program] of [
@@ -169,6 +169,11 @@ function makeHoldfast(directory) {
   ])
     symlinkSync(`../lib/holdfast/current/sbin/${program}`, join(directory, 'usr/sbin', command));
   put(join(directory, 'usr/lib/systemd/system/holdfast.service'), template('holdfast.service'));
+  for (const unit of ['corosync', 'corosync-qdevice', 'pacemaker', 'sbd'])
+    put(
+      join(directory, `usr/lib/systemd/system/${unit}.service.d/holdfast.conf`),
+      template('other-cluster-manager.conf'),
+    );
   put(join(directory, 'etc/default/holdfast'), template('holdfast.default'));
   const arbiter = 'holdfast-arbiter';
   put(join(directory, `usr/lib/systemd/system/${arbiter}.service`), template(`${arbiter}.service`));

@@ -32,6 +32,7 @@ const ROWS = [
   row(2, 'beside crmsh and Pacemaker', 'beside-pacemaker.sh'),
   row(3, 'lintian, manual pages, completion', 'quality.sh'),
   row(4, 'a disk that is full in the middle of an upgrade', 'full-disk.sh'),
+  row(5, 'PAF, pcs and Booth installed on a running node', 'beside-clients.sh'),
 ];
 
 if (!process.argv.includes('--help')) {

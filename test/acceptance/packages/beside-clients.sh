@@ -1,0 +1,42 @@
+# Tests that packages which depend on Pacemaker neither start it nor take Holdfast's commands.
+fail() { echo "$*" >&2; exit 1; }
+is_ours() { [[ "$(readlink -f "/usr/sbin/$1")" == /usr/lib/holdfast/* ]]; }
+is_installed() { [ "$(dpkg-query -W -f '${db:Status-Status}' "$1" 2>/dev/null)" = installed ]; }
+until_status() { for _ in {1..240}; do crm_mon -1 2>&1 | grep -q "$1" && return; sleep 0.25; done; fail "crm_mon never showed: $1"; }
+clients='resource-agents-paf pcs booth'
+
+if [ "${1-}" != offline ]; then
+  apt-get update -q
+  apt-get install -q -y holdfast
+  is_installed pacemaker-resource-agents || fail "Pacemaker's agents were not installed"
+  for name in pacemaker corosync; do ! is_installed $name || fail "the package installed $name"; done
+  apt-get install -q -y --download-only --no-install-recommends $clients pacemaker-cli-utils systemd
+  # The cluster uses a private loopback interface.
+  exec unshare --net bash -euo pipefail "$0" offline
+fi
+
+/usr/lib/holdfast/may-start corosync.service || fail 'Corosync is blocked on a host that Holdfast does not manage'
+ip link set lo up
+crm cluster init --node one --address 127.0.0.1 --fence none
+crm configure primitive d ocf:pacemaker:Dummy op monitor interval=1s
+until_status 'd\s.*Started one'
+before="$(cat /etc/holdfast/corosync.conf)"
+
+apt-get install -q -y --no-install-recommends $clients pacemaker-cli-utils systemd
+for name in pacemaker corosync; do is_installed $name || fail "$name is not installed, so this test proves nothing"; done
+[ "$(cat /etc/holdfast/corosync.conf)" = "$before" ] || fail 'corosync.conf was changed'
+for name in crm crm_mon crm_attribute cibadmin corosync-cmapctl; do is_ours $name || fail "$name was taken"; done
+until_status 'd\s.*Started one'
+for unit in corosync.service pacemaker.service; do
+  SYSTEMD_LOG_LEVEL=debug systemd-analyze verify $unit >/tmp/unit 2>&1 || true
+  grep -q 'Command Line: /usr/lib/holdfast/may-start' /tmp/unit || fail "$unit has no start condition"
+  ! /usr/lib/holdfast/may-start $unit || fail "$unit may start"
+done
+/usr/lib/holdfast/may-start holdfast.service || fail 'Holdfast blocks itself'
+crm --force cluster stop
+systemctl --root=/ enable holdfast.service
+! /usr/lib/holdfast/may-start corosync.service || fail 'Corosync may start at the next boot'
+
+apt-get purge -q -y holdfast
+for name in crm_mon corosync-cmapctl; do [ -x /usr/sbin/$name ] && ! is_ours $name || fail "$name was not given back"; done
+[ ! -e /usr/lib/systemd/system/corosync.service.d/holdfast.conf ] || fail 'the start condition was left'

@@ -70,6 +70,7 @@ if [ "${1:-}" = --nightly ]; then
   [ -x /usr/sbin/haproxy ] || missing="$missing haproxy"
   [ -x /usr/bin/redfishtool ] || missing="$missing redfishtool"
   [ -x /usr/sbin/debootstrap ] || missing="$missing debootstrap"
+  command -v ansible-playbook >/dev/null 2>&1 || missing="$missing ansible-core"
   command -v cpio >/dev/null 2>&1 || missing="$missing cpio"
   command -v qemu-system-x86_64 >/dev/null 2>&1 || missing="$missing qemu-system-x86"
   command -v qemu-img >/dev/null 2>&1 || missing="$missing qemu-utils"

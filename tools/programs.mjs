@@ -11,6 +11,10 @@ export const PROGRAM_GROUPS = {
         'test/dist-test/acceptance/analyze/accept-main.js',
         'ten predictions of `crm analyze`, compared with real daemons',
       ],
+      ansible: [
+        'test/dist-test/acceptance/install/ansible-main.js',
+        'cluster setup on two fresh hosts with the Ansible role',
+      ],
       arbiter: [
         'test/dist-test/acceptance/arbiter/accept-main.js',
         'two nodes and a quorum device, with every combination of link failures',

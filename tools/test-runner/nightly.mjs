@@ -23,6 +23,9 @@ const pacemaker = () => peers() || missing({ packages: ['pacemaker', 'crmsh'] })
 const paf = () => pacemaker() || missing({ packages: ['resource-agents-paf'] });
 const debootstrap = () =>
   peers() || (!existsSync('/usr/sbin/debootstrap') && 'needs Debian packages: debootstrap');
+const ansible = () =>
+  debootstrap() ||
+  (!existsSync('/usr/bin/ansible-playbook') && 'needs Debian packages: ansible-core');
 
 /**
  * A new random seed is used every night. Each step below is an npm script with its arguments, and its prerequisites.
@@ -50,6 +53,7 @@ const STEPS = [
   ['accept -- npm', peers],
   ['accept -- deb', debootstrap],
   ['accept -- install', debootstrap],
+  ['accept -- ansible', ansible],
   ['example:postgres', peers],
   [`accept -- postgres --seed ${seed}`, peers],
   ['accept -- setup-postgres', peers],

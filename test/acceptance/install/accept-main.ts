@@ -3,11 +3,9 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { runTool } from '@holdfast/harness/command.js';
 import { runBuildProgram } from '../packages/npm-project.ts';
-import { print, withFreshHosts } from './hosts.ts';
+import { DEBIAN_CACHE, print, withFreshHosts } from './hosts.ts';
 import { followReadme } from './readme.ts';
 import { followTutorial } from './tutorial.ts';
-
-const CACHE = process.env['HOLDFAST_DEB_FOLDER'] ?? '/var/tmp/holdfast-deb';
 
 const USAGE = `npm run accept -- install [--packages DIR]
 
@@ -17,8 +15,8 @@ Needs root and the Debian packages debootstrap, util-linux and iproute2. The fir
 `;
 
 async function acceptInstallation(given: string | undefined): Promise<boolean> {
-  mkdirSync(CACHE, { recursive: true });
-  const built = mkdtempSync(join(CACHE, 'packages.'));
+  mkdirSync(DEBIAN_CACHE, { recursive: true });
+  const built = mkdtempSync(join(DEBIAN_CACHE, 'packages.'));
   const packages = given ?? built;
   let isInTime = false;
   try {
@@ -26,8 +24,8 @@ async function acceptInstallation(given: string | undefined): Promise<boolean> {
       print('building the packages …');
       runBuildProgram('package-deb.mjs', ['--to', built]);
     }
-    await withFreshHosts({ cache: CACHE, packages }, followTutorial);
-    await withFreshHosts({ cache: CACHE, packages }, async (hosts) => {
+    await withFreshHosts(packages, followTutorial);
+    await withFreshHosts(packages, async (hosts) => {
       isInTime = await followReadme(hosts);
     });
   } finally {

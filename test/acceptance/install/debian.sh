@@ -1,10 +1,12 @@
 #!/bin/bash
 # debian.sh FOLDER PACKAGES ROOT…: creates a Debian 12 system with an SSH server in each ROOT, and installs PACKAGES
-# there with apt, without network access. The downloaded system is cached in FOLDER.
+# there with apt, without network access. The downloaded system is cached in FOLDER. If PACKAGES is empty, the systems
+# get Python for Ansible instead.
 set -euo pipefail
 folder="$1" packages="$2"
 shift 2
-archive="$folder/bookworm-ssh.tar"
+archive="$folder/bookworm-ssh.tar" tools=(openssh-server sudo iproute2)
+[ -n "$packages" ] || archive="$folder/bookworm-ansible.tar" tools+=(python3-apt)
 enter() {
   root="$1"
   shift
@@ -19,7 +21,7 @@ if [ ! -e "$archive" ]; then
   printf '#!/bin/sh\nexit 101\n' >"$fresh/usr/sbin/policy-rc.d"
   chmod +x "$fresh/usr/sbin/policy-rc.d"
   enter "$fresh" apt-get update -q >&2
-  enter "$fresh" apt-get install -q -y --no-install-recommends openssh-server sudo iproute2 >&2
+  enter "$fresh" apt-get install -q -y --no-install-recommends "${tools[@]}" >&2
   enter "$fresh" apt-get clean
   tar -C "$fresh" --numeric-owner --exclude='./dev/*' -cf "$archive.$$" .
   mv "$archive.$$" "$archive"
@@ -29,9 +31,11 @@ for root in "$@"; do
   tar -C "$root" -xf "$archive"
   chmod 755 "$root"
   mknod -m 666 "$root/dev/null" c 1 3
-  mkdir "$root/packages"
-  cp "$packages"/*.deb "$root/packages/"
-  enter "$root" sh -c 'apt-get install -q -y --no-install-recommends /packages/*.deb' >&2
+  if [ -n "$packages" ]; then
+    mkdir "$root/packages"
+    cp "$packages"/*.deb "$root/packages/"
+    enter "$root" sh -c 'apt-get install -q -y --no-install-recommends /packages/*.deb' >&2
+  fi
   # Create a user who may use sudo, as Debian's installer does.
   enter "$root" useradd --create-home --groups sudo --shell /bin/bash anna
   enter "$root" sh -c 'echo anna:tea | chpasswd'

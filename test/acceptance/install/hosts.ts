@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { enterMachine, type MachineLab, startMachineLab } from '@holdfast/harness/machine-lab.js';
 import { MACHINE_WAIT } from '@holdfast/harness/machines.js';
-import { makeSwitchNetwork } from '@holdfast/harness/switch-network.js';
+import { makeSwitchNetwork, type SwitchNetwork } from '@holdfast/harness/switch-network.js';
 import { CHECKOUT } from '../packages/npm-project.ts';
 import { type TerminalRun, typeAtTerminal, type TypedAnswer } from './terminal.ts';
 
@@ -19,6 +19,8 @@ const ENVIRONMENT =
 export type Hosts = {
   readonly lab: MachineLab;
   readonly pduAddress: string;
+  /** The command prefix for running a command on a host outside the cluster. */
+  readonly enterOutside: readonly string[];
   /** Runs a command as root, and returns its output and whether it succeeded. */
   readonly run: (host: Host, command: string) => Promise<{ text: string; isOk: boolean }>;
   /** Runs a command on a terminal and prints what the user sees. Throws if the command fails. */
@@ -34,26 +36,29 @@ export function print(text: string): void {
   process.stdout.write(`${text}\n`);
 }
 
-/** `cache` keeps the Debian base system between runs, and `packages` contains the .deb files. */
+/** Keeps the Debian base system between runs. */
+export const DEBIAN_CACHE = process.env['HOLDFAST_DEB_FOLDER'] ?? '/var/tmp/holdfast-deb';
+
+/** `packages` is the directory of the .deb files. If it is undefined, the hosts get Python instead of Holdfast. */
 export async function withFreshHosts(
-  { cache, packages }: { readonly cache: string; readonly packages: string },
+  packages: string | undefined,
   act: (hosts: Hosts) => Promise<void>,
 ): Promise<void> {
-  const folder = mkdtempSync(join(cache, 'install.'));
+  const folder = mkdtempSync(join(DEBIAN_CACHE, 'install.'));
   const network = makeSwitchNetwork();
   let lab: MachineLab | undefined;
   try {
-    print('installing the packages on two fresh hosts …');
+    print('preparing two fresh hosts …');
     const roots = HOSTS.map((name) => join(folder, name));
     const script = join(SCRIPTS, 'debian.sh');
-    const done = spawnSync(script, [cache, packages, ...roots], { encoding: 'utf8' });
+    const done = spawnSync(script, [DEBIAN_CACHE, packages ?? '', ...roots], { encoding: 'utf8' });
     if (done.status !== 0) throw new Error(done.stderr.split('\n').slice(-15).join('\n'));
     lab = startMachineLab({
       ...{ name: 'install', folder, network, machines: HOSTS, pduPort: 161 },
       script: join(SCRIPTS, 'host.sh'),
       words: (host) => [join(folder, host)],
     });
-    const hosts = hostsOf(folder, lab, network.outside);
+    const hosts = hostsOf(folder, lab, network);
     for (const host of HOSTS) await hosts.untilBooted(host);
     await act(hosts);
   } finally {
@@ -63,7 +68,7 @@ export async function withFreshHosts(
   }
 }
 
-function hostsOf(directory: string, lab: MachineLab, pduAddress: string): Hosts {
+function hostsOf(directory: string, lab: MachineLab, network: SwitchNetwork): Hosts {
   const onHost = async (host: Host, command: string): Promise<readonly string[] | undefined> => {
     const pid = await lab.pidOf(host);
     if (pid === undefined) return undefined;
@@ -93,5 +98,5 @@ function hostsOf(directory: string, lab: MachineLab, pduAddress: string): Hosts 
       ({ isOk }) => isOk,
       MACHINE_WAIT,
     );
-  return { lab, pduAddress, run, type, untilBooted };
+  return { lab, pduAddress: network.outside, enterOutside: network.enter, run, type, untilBooted };
 }

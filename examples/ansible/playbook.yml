@@ -1,0 +1,5 @@
+- name: Install Holdfast and create a two-node cluster
+  hosts: holdfast
+  become: true
+  roles:
+    - holdfast

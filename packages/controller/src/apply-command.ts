@@ -5,6 +5,7 @@ import { applyAttributeCommand } from './attributes/apply-attributes.ts';
 import type { ClusterCommand, ClusterCommandEnvelope } from './commands.ts';
 import { onFenceDrillRequest, onFenceDrillEnd } from './fencing/fence-drills.ts';
 import { onFenceRecords, onFenceProgress, onFenceReleased } from './fencing/fences-across-views.ts';
+import { applyFenceCleanup } from './fencing/fence-cleanup.ts';
 import { onFenceConfirm } from './fencing/fence-confirm.ts';
 import { onFenceAsk, onFenceBegin, onFenceEnd } from './fencing/fence-lifecycle.ts';
 import { applyOperationCommand } from './operations/apply-operations.ts';
@@ -98,6 +99,9 @@ function apply(state: ControllerState, from: NodeId, sent: Envelope, now: Instan
     case 'fence-confirm':
       if (command.kind === 'fence-confirm') applyFenceConfirm(state, from, command, tag);
       else applyFence(state, nodeNameOf(state, from), command, now);
+      return;
+    case 'fence-cleanup':
+      applyFenceCleanup(state, command, from === state.config.self ? tag : undefined);
       return;
     case 'execute':
     case 'cancel':
@@ -209,7 +213,7 @@ function applyCarried(
 
 type FenceCommand = Exclude<
   Extract<ClusterCommand, { kind: `fence-${string}` | `drill-${string}` }>,
-  { kind: 'fence-confirm' }
+  { kind: 'fence-confirm' | 'fence-cleanup' }
 >;
 
 function applyFence(

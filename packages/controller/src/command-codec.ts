@@ -96,6 +96,7 @@ const SINCE: Readonly<Record<ClusterCommand['kind'], number>> = {
   'member-message': WITNESS_PROTOCOL,
   'ticket-change': TICKET_PROTOCOL,
   'ticket-changed': TICKET_PROTOCOL,
+  'fence-cleanup': TICKET_PROTOCOL,
 };
 
 export function isCommandSupported(protocol: number, { kind }: ClusterCommand): boolean {

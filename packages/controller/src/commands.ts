@@ -134,6 +134,11 @@ export type FenceHistoryEntry = {
   readonly failure?: FencedFailure;
   /** Set if an operator, not a device, confirmed that the target is off. Versions up to 0.2.0 do not set it. */
   readonly isConfirmedByHand?: boolean;
+  /**
+   * Set if an operator has cleared the operation from the history. The entry stays, because a member that was absent
+   * would otherwise contribute it again when it rejoins.
+   */
+  readonly isCleared?: boolean;
   /** The reason for fencing while the operation is pending, and the result once it has finished. */
   readonly detail: string;
   /**
@@ -338,6 +343,8 @@ export type ClusterCommand =
       readonly device: string | null;
     }
   | { readonly kind: 'drill-end'; readonly id: string; readonly proof: ReplicatedFenceProof }
+  /** Clears the finished fencing operations against `target`, or against all nodes if it is null. */
+  | { readonly kind: 'fence-cleanup'; readonly target: NodeName | null }
   | {
       readonly kind: 'fence-confirm';
       readonly target: NodeName;

@@ -152,6 +152,7 @@ export type OperatorRequest =
    * state is not changed.
    */
   | { readonly kind: 'drill'; readonly node: NodeName; readonly device: string | undefined }
+  | { readonly kind: 'clear-fence-history'; readonly node: NodeName | undefined }
   | { readonly kind: 'confirm-fenced'; readonly node: NodeName; readonly by: string }
   | { readonly kind: 'stop' };
 

@@ -2,6 +2,7 @@
 import type { AttributeRequest } from '@holdfast/attributes';
 import { type Instant, nearestWord, type NodeName } from '@holdfast/base';
 import { updateAttributes } from './attributes/accepted-changes.ts';
+import { requestFenceCleanup } from './fencing/fence-cleanup.ts';
 import { fenceDevicesFor, requestFenceDrill, noFenceDeviceText } from './fencing/fence-drills.ts';
 import { chooseFenceExecutor } from './fencing/fence-executor.ts';
 import { proposeOperation, proposeReplacement } from './configuration/change-requests.ts';
@@ -91,6 +92,9 @@ function dispatchRequest(
       break;
     case 'change-ticket':
       requestTicketChange(state, id, request, now);
+      break;
+    case 'clear-fence-history':
+      requestFenceCleanup(state, id, request.node);
       break;
     case 'drill':
       if (isKnown(state, id, request.node)) requestFenceDrill(state, id, request);

@@ -48,7 +48,8 @@ export function apiFencingStatus(node: NodeMachine): FencingStatus {
 
 /** Returns the fencing history for clients, without the incarnations that the operations targeted. */
 export function apiFenceHistory(node: NodeMachine): readonly FenceRecord[] {
-  return readNodeMachine(node).fences.map((fence) => ({
+  const fences = readNodeMachine(node).fences.filter(({ isCleared }) => isCleared !== true);
+  return fences.map((fence) => ({
     id: fence.id,
     target: fence.target,
     action: fence.action,

@@ -181,6 +181,13 @@ const ANSWERS: Answers = {
   },
   'fence.confirm': async (parts, { node, user }) =>
     outcome(await parts.world.request({ kind: 'confirm-fenced', node: nodeName(node), by: user })),
+  'fence.cleanup': async ({ world }, { node }) =>
+    outcome(
+      await world.request({
+        kind: 'clear-fence-history',
+        node: node === undefined ? undefined : nodeName(node),
+      }),
+    ),
   'fence.history': ({ world }) => ok({ entries: apiFenceHistory(world.parts.node) }),
   'cluster.status': async (parts) =>
     ok(await visibleClusterStatus(parts, await clusterStatus(parts))),

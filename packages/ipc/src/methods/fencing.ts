@@ -155,5 +155,7 @@ export const FENCING_METHODS = {
   },
   'fence.status': { params: nothing, result: fencingStatus },
   'fence.race': { params: nothing, result: fenceRace },
+  /** Clears the finished operations against a node, or against all nodes, from the history on every member. */
+  'fence.cleanup': { params: record({ node: optional(word), user: word }), result: outcome },
   'fence.history': { params: nothing, result: record({ entries: list(fenceRecord) }) },
 };

@@ -28,5 +28,6 @@ export { findLocalConfNode } from './local-node.ts';
 export type { ConfNode, CorosyncConf, QuorumDeviceNetConf } from './model.ts';
 export { corosyncConfFaultsOnHost, type CorosyncConfHostView } from './on-host.ts';
 export { type ConfExternalNeeds, confExternalNeeds } from './external-needs.ts';
+export { isConfOfOtherCluster, REPLACED_CONF_SUFFIX } from './ownership.ts';
 export { parseCorosyncConf } from './parse.ts';
 export { describeCorosyncQuorumRules } from './rules.ts';

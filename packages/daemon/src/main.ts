@@ -21,6 +21,7 @@ import { type RingThread, startRingThread } from '@holdfast/ring-thread';
 import { describeUdpFault } from '@holdfast/transport-udp';
 import { AlertCaller } from './node/alert-caller.ts';
 import { agentPaths } from './config/agent-paths.ts';
+import { linkCorosyncConf } from './config/conf-link.ts';
 import { ConfFile } from './config/conf-file.ts';
 import { DecisionRecorder } from './storage/decision-recorder.ts';
 import type { LoadedState } from './storage/load-state.ts';
@@ -116,6 +117,8 @@ async function run(
   if (log.refusal !== undefined) return fail({ code: HOLDFASTD_EXIT.io, sentences: [log.refusal] });
   for (const warning of configured.warnings) log.write(note('warning', 'configuration', warning));
   for (const sentence of disk.trouble) log.write(note('error', 'disk', sentence));
+  const linked = linkCorosyncConf(paths.root, conf);
+  if (linked !== undefined) log.write(linked);
   await waitForDaemonAddress(addresses, log);
   const life: Life = {
     world: undefined,

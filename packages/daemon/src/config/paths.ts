@@ -23,9 +23,16 @@ export type DaemonPaths = {
   readonly fence: readonly string[];
 };
 
+/** Returns the standard paths of corosync.conf: Holdfast's and Corosync's. */
+export function confPlacesUnder(root: string): Readonly<Record<'own' | 'inherited', string>> {
+  return {
+    own: join(root, 'etc/holdfast/corosync.conf'),
+    inherited: join(root, 'etc/corosync/corosync.conf'),
+  };
+}
+
 export function pathsUnder(root: string, configuration: string | undefined): DaemonPaths {
-  const own = join(root, 'etc/holdfast/corosync.conf');
-  const inherited = join(root, 'etc/corosync/corosync.conf');
+  const { own, inherited } = confPlacesUnder(root);
   const run = join(root, 'run/holdfast');
   return {
     root,

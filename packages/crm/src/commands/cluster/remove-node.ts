@@ -37,6 +37,7 @@ import {
   hasClusterArbitrator,
   readOwnCorosyncConf,
 } from '../../host/corosync-file.ts';
+import { withoutOtherCluster } from '../../host/other-cluster.ts';
 import { changeCib, fetchCib, findCibNodeName } from '../../core/cib/change.ts';
 import { nothingRunsInCibFile } from '../../core/cib/file.ts';
 import {
@@ -220,7 +221,12 @@ async function stopAndClean(shell: CrmShell, node: ClusterHost): Promise<Result<
       return fail('its daemon is not responding, and its resources may still be running');
     if (![0, 102].includes(stopped.value.code)) return fail(stopped.value.stderr.trim());
     await access.run(crmOnHost(['--root', root, 'cluster', 'disable']));
-    const deleted = await troubleOf(access, ['rm', '-rf', '--', ...files.value]);
+    const deleted = await troubleOf(access, [
+      'rm',
+      '-rf',
+      '--',
+      ...(await withoutOtherCluster(shell, access, files.value)),
+    ]);
     const emptied = await troubleOf(access, ['sh', '-c', EMPTY_DIRECTORY, 'sh', directory]);
     await revokeOnRemovedNode(shell, node.name, access);
     return ok(deleted ?? emptied);

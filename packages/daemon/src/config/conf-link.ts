@@ -1,0 +1,76 @@
+/** Makes `/etc/corosync/corosync.conf`, which pcs and other clients read, a link to Holdfast's own file. */
+import {
+  existsSync,
+  linkSync,
+  lstatSync,
+  mkdirSync,
+  readFileSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+} from 'node:fs';
+import { dirname, relative, resolve } from 'node:path';
+import { errorMessage, type Note, note } from '@holdfast/base';
+import {
+  type CorosyncConf,
+  isConfOfOtherCluster,
+  REPLACED_CONF_SUFFIX,
+} from '@holdfast/corosync-conf';
+import { confPlacesUnder } from './paths.ts';
+
+/**
+ * Creates the link if the daemon runs from Holdfast's standard path. An outdated copy is kept under another name, and
+ * the file of another cluster stays in place. Returns a message for the log, if there is anything to report.
+ */
+export function linkCorosyncConf(root: string, conf: CorosyncConf): Note | undefined {
+  const { own, inherited } = confPlacesUnder(root);
+  if (resolve(conf.file) !== resolve(own)) return undefined;
+  const unlinked = (why: string): Note =>
+    note(
+      'warning',
+      'configuration',
+      `${inherited} is not linked to ${own}, so pcs and similar tools do not see this cluster's nodes: ${why}`,
+    );
+  try {
+    if (lstatSync(inherited, { throwIfNoEntry: false }) === undefined) {
+      mkdirSync(dirname(inherited), { recursive: true });
+      replaceWithLink(inherited, own);
+      return undefined;
+    }
+    if (realpathSync(inherited) === realpathSync(own)) return undefined;
+    if (isConfOfOtherCluster(readFileSync(inherited, 'utf8'), conf))
+      return unlinked(
+        'it does not describe this cluster; if it is unused, remove it and restart holdfastd',
+      );
+    const kept = keepFile(inherited);
+    replaceWithLink(inherited, own);
+    return note(
+      'notice',
+      'configuration',
+      `${inherited} is now a link to ${own}; the previous file is kept as ${kept}`,
+    );
+  } catch (cause) {
+    return unlinked(errorMessage(cause));
+  }
+}
+
+/** Gives the file a second name that is not in use, and returns that name. */
+function keepFile(path: string): string {
+  let kept = `${path}${REPLACED_CONF_SUFFIX}`;
+  for (let number = 2; existsSync(kept); number += 1)
+    kept = `${path}${REPLACED_CONF_SUFFIX}.${number}`;
+  linkSync(path, kept);
+  return kept;
+}
+
+/** The rename is atomic, so a reader always finds one of the two files. */
+function replaceWithLink(path: string, target: string): void {
+  const fresh = `${path}.holdfast-link`;
+  rmSync(fresh, { force: true });
+  symlinkSync(
+    relative(realpathSync(dirname(path)), resolve(realpathSync(dirname(target)), 'corosync.conf')),
+    fresh,
+  );
+  renameSync(fresh, path);
+}

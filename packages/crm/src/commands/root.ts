@@ -1,5 +1,13 @@
 /** The top level of the shell: status, verify, explain and options. All other commands are in sublevels. */
-import { verifyCibBootUnits, describeCibFault, readConfiguration } from '@holdfast/cib';
+import { ok, type Result } from '@holdfast/base';
+import {
+  type CibFault,
+  verifyCibBootUnits,
+  describeCibFault,
+  readConfiguration,
+  type XmlElement,
+} from '@holdfast/cib';
+import type { RpcFault } from '@holdfast/ipc';
 import { type CrmStatusInput, STATUS_ARGUMENTS, STATUS_OPTIONS } from '@holdfast/crm-status';
 import { EXPLAIN_TOPIC_HELP, type ExplainInput } from '../core/explain-topics.ts';
 import { fetchCib } from '../core/cib/change.ts';
@@ -108,25 +116,38 @@ async function runSimulate(shell: CrmShell, words: readonly string[]): Promise<S
 async function verifyLive(shell: CrmShell): Promise<ShellExitCode> {
   const read = await fetchCib(shell);
   if (!read.ok) return reportShellDaemonFault(shell, read.fault);
+  const faults = await liveFaults(shell, read.value.cib);
+  if (!faults.ok) return reportShellDaemonFault(shell, faults.fault);
+  for (const fault of faults.value) {
+    if (fault.severity === 'error') reportShellError(shell, describeCibFault(fault));
+    else printShellWarning(shell, describeCibFault(fault));
+  }
+  return faults.value.some(({ severity }) => severity === 'error') ? 78 : SHELL_EXIT_OK;
+}
+
+type Faults = Promise<Result<readonly CibFault[], RpcFault>>;
+
+/** Without a daemon, a CIB file gets only the checks that need no cluster. */
+async function fileFaults(shell: CrmShell, cib: XmlElement): Faults {
+  const { hasClusterArbitrator } = await import('../host/corosync-file.ts');
+  return ok(cibFaultsWithArbitrator(verifyCibWithFencing(cib), await hasClusterArbitrator(shell)));
+}
+
+async function liveFaults(shell: CrmShell, cib: XmlElement): Faults {
   const status = await callDaemonFromShell(shell, 'cluster.status', {});
-  if (!status.ok) return reportShellDaemonFault(shell, status.fault);
+  if (!status.ok) return shell.cibFile === undefined ? status : fileFaults(shell, cib);
   // An older daemon does not support this request.
   const boot = await callDaemonFromShell(shell, 'agent.boot', {});
-  const { configuration } = readConfiguration(read.value.cib);
+  const { configuration } = readConfiguration(cib);
   const ringAddresses = status.value.ring.addresses;
-  const faults = [
+  return ok([
     ...cibFaultsWithArbitrator(
-      verifyCibWithFencing(read.value.cib, { ringAddresses }),
+      verifyCibWithFencing(cib, { ringAddresses }),
       status.value.quorum.device !== null,
     ),
     ...verifyCibBootUnits(configuration, status.value.node, boot.ok ? boot.value.units : []),
     ...(await verifyAgentSetup(shell, configuration, status.value)),
-  ];
-  for (const fault of faults) {
-    if (fault.severity === 'error') reportShellError(shell, describeCibFault(fault));
-    else printShellWarning(shell, describeCibFault(fault));
-  }
-  return faults.some(({ severity }) => severity === 'error') ? 78 : SHELL_EXIT_OK;
+  ]);
 }
 
 async function explain(shell: CrmShell, input: ExplainInput): Promise<ShellExitCode> {

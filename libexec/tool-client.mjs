@@ -1,10 +1,11 @@
 #!/usr/bin/env node
 // Equivalent of tool-client for hosts without Perl.
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, rmSync, writeFileSync, writeSync } from 'node:fs';
 import { createConnection } from 'node:net';
 import { basename, dirname } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
 
 const program = basename(process.argv[1]);
 const directory = `${process.env.HOLDFAST_ROOT ?? ''}/run/holdfast`;
@@ -79,8 +80,18 @@ function saveSecret(bytes) {
   save(bytes, 0o600);
 }
 
-async function call() {
-  const socket = await connected();
+/** Runs the command without the daemon, and exits. A call that needs the cluster reports `reason`. */
+function runLocally(reason) {
+  const local = fileURLToPath(new URL('tool-client-local', import.meta.url));
+  const words = [program, reason, ...process.argv.slice(2)];
+  process.exit(spawnSync(local, words, { stdio: 'inherit' }).status ?? 102);
+}
+
+async function call(isRepeated) {
+  const socket = await connected().catch((cause) => {
+    if (isRepeated) throw cause;
+    runLocally(cause.message);
+  });
   const variables = Object.entries(process.env).filter(([name]) => SENT.test(name));
   socket.write(
     Buffer.concat([
@@ -102,6 +113,7 @@ async function call() {
     else if (kind === 'S') socket.write(attempt(() => saveSecret(bytes)));
     else if (kind === 'U') socket.write(attempt(() => rmSync(bytes.toString(), { force: true })));
     else if (kind === 'L') repeat = bytes.toString().split('\0');
+    else if (kind === 'l') runLocally('this call runs without holdfastd');
     else if (kind === 'X') return { code: Number(bytes), repeat };
     // An unknown message type comes from a newer daemon. Uppercase types are requests and need a response; all others
     // are ignored.
@@ -131,7 +143,7 @@ for (const signal of ['SIGTERM', 'SIGINT'])
 for (let repeat; ;) {
   let code = 102;
   try {
-    const end = await call();
+    const end = await call(repeat !== undefined);
     ({ code } = end);
     repeat = end.repeat ?? repeat;
   } catch (cause) {

@@ -189,6 +189,8 @@ await Promise.all([
   ),
   // Each level of the shell is loaded on first use.
   bundle({ 'crm-program': 'packages/crm/dist/main.js' }, true),
+  // The code for agents is loaded on first use.
+  bundle({ 'tool-program': 'packages/daemon/dist/tool-main.js' }, true),
   // These programs share the device libraries.
   bundle(
     {
@@ -202,7 +204,7 @@ await Promise.all([
     true,
   ),
 ]);
-for (const program of ['holdfastd', 'holdfast', 'crm', 'arbiter', 'lab', 'web', ...agents])
+for (const program of ['holdfastd', 'holdfast', 'crm', 'arbiter', 'lab', 'web', 'tool', ...agents])
   writeStart(program);
 for (const program of Object.keys(alertPrograms)) writeStart(program);
 for (const program of ['holdfastd', 'holdfast', 'crm']) writeLauncher(`sbin/${program}`, program);
@@ -218,6 +220,7 @@ for (const program of Object.keys(alertPrograms))
   writeLauncher(`agents/alerts/${program.replace('-', '_')}`, program);
 if (existsSync(join(ROOT, 'libexec')))
   cpSync(join(ROOT, 'libexec'), join(FRESH, 'bin'), { recursive: true, verbatimSymlinks: true });
+writeLauncher('bin/tool-client-local', 'tool');
 for (const path of await buildWebAssets(join(FRESH, 'web'))) sources.add(path);
 // Type declarations for the editors and compilers of agent authors.
 writeAgentTypes();

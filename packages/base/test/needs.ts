@@ -19,6 +19,7 @@ export const PEERS = join(ROOT, '.peers');
 
 /** Maps each Debian package to a file that exists if the package is installed. */
 const PACKAGES = {
+  ansible: join(PEERS, 'ansible/bin/ansible-playbook'),
   bsdutils: '/usr/bin/script',
   chromium: '/usr/bin/chromium',
   corosync: '/usr/sbin/corosync',
@@ -47,6 +48,7 @@ const PACKAGES = {
   'pacemaker-cli-utils': '/usr/sbin/cibadmin',
   'pacemaker-common': '/usr/share/pacemaker/pacemaker-3.9.rng',
   'pacemaker-resource-agents': '/usr/lib/ocf/resource.d/pacemaker/Stateful',
+  pcs: join(PEERS, 'pcs/usr/sbin/pcs'),
   postgresql: '/usr/lib/postgresql',
   prometheus: '/usr/bin/promtool',
   'prometheus-hacluster-exporter': '/usr/bin/ha_cluster_exporter',

@@ -21,7 +21,8 @@ export {
 } from './access/secrets.ts';
 export { aclVisibleCib } from './access/visible.ts';
 export { cibBundleCounts } from './bundle-counts.ts';
-export { parseRuleDate } from './calendar.ts';
+export { addRuleDuration, dateSpecFieldsOf, parseRuleDate, type RuleDuration } from './calendar.ts';
+export { ruleDatePhase } from './rule-dates.ts';
 export {
   applyCibChange,
   type CibChangeConflict,

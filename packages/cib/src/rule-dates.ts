@@ -53,6 +53,23 @@ export function nextRuleDateChange(
   return ahead.length === 0 ? undefined : Math.min(...ahead);
 }
 
+/**
+ * Returns whether the expression holds now, will hold later, or held only earlier. A `date_spec` that does not
+ * hold within its years is `between` two matches.
+ */
+export function ruleDatePhase(
+  expression: XmlElement,
+  context: RuleDateContext,
+): 'current' | 'future' | 'past' | 'between' {
+  if (ruleDateHolds(expression, context)) return 'current';
+  const years = firstChild(expression, 'date_spec')?.attributes['years']?.trim();
+  if (years === undefined)
+    return nextRuleDateChange(expression, context) === undefined ? 'past' : 'future';
+  const year = dateSpecFieldsOf(context.nowSeconds + context.offsetSeconds).years;
+  if (inRange(years, year)) return 'between';
+  return Number.parseInt(years, 10) > year ? 'future' : 'past';
+}
+
 /** Returns the times at which the result changes. `gt` and `lt` exclude their bound, and a range includes both ends. */
 function edgesOf(
   operation: string,

@@ -3,6 +3,7 @@
  * `holdfast`: prepares a node before its daemon runs, by creating the shared key, the shared disks and the command
  * links.
  */
+import { mkdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { errorMessage, formatProgramHelp } from '@holdfast/base';
 import { parseProgramOptions } from '@holdfast/base/options';
@@ -10,7 +11,7 @@ import { describeKeyFault, readKeyFile, writeKeyFile } from '@holdfast/datagram-
 import { HOLDFASTD_EXIT } from './cli/exit.ts';
 import { HOLDFAST_HELP } from './cli/holdfast-help.ts';
 import { pathsUnder } from './config/paths.ts';
-import { linkTools, unlinkTools } from './tools/links.ts';
+import { linkTools, standardToolPlaces, unlinkTools } from './tools/links.ts';
 import { runHoldfastSbd, type HoldfastSbdOptions } from './cli/sbd-commands.ts';
 
 function say(sentence: string): void {
@@ -75,19 +76,18 @@ function keygen({ root, file }: Options): number {
   }
 }
 
-const COMMANDS_DIRECTORY = '/usr/sbin';
-
-function changeToolLinks(
-  change: typeof linkTools,
-  directory: string,
-  done: 'linked' | 'removed',
-): number {
+/** Changes the links in `given`, or in the standard directories if it is undefined. */
+function changeToolLinks(action: 'link' | 'unlink', given: string | undefined): number {
+  const places = given === undefined ? standardToolPlaces() : [[given, undefined] as const];
   try {
-    const { changed, others } = change(directory);
-    const names = changed.length === 0 ? 'nothing' : changed.join(', ');
-    process.stdout.write(`${directory}: ${done} ${names}\n`);
-    if (others.length > 0)
-      say(`${directory}: skipped files that do not belong to Holdfast: ${others.join(', ')}`);
+    for (const [directory, names] of places) {
+      if (action === 'link' && given === undefined) mkdirSync(directory, { recursive: true });
+      const { changed, others } = (action === 'link' ? linkTools : unlinkTools)(directory, names);
+      const shown = changed.length === 0 ? 'nothing' : changed.join(', ');
+      process.stdout.write(`${directory}: ${action === 'link' ? 'linked' : 'removed'} ${shown}\n`);
+      if (others.length > 0)
+        say(`${directory}: skipped files that do not belong to Holdfast: ${others.join(', ')}`);
+    }
     return HOLDFASTD_EXIT.ok;
   } catch (cause) {
     say(errorMessage(cause));
@@ -95,11 +95,9 @@ function changeToolLinks(
   }
 }
 
-function runTools([action, directory = COMMANDS_DIRECTORY, ...more]: readonly string[]): number {
-  if (action === 'link' && more.length === 0)
-    return changeToolLinks(linkTools, directory, 'linked');
-  if (action === 'unlink' && more.length === 0)
-    return changeToolLinks(unlinkTools, directory, 'removed');
+function runTools([action, directory, ...more]: readonly string[]): number {
+  if ((action === 'link' || action === 'unlink') && more.length === 0)
+    return changeToolLinks(action, directory);
   say('expected holdfast tools link or holdfast tools unlink, optionally followed by a directory');
   return HOLDFASTD_EXIT.usage;
 }

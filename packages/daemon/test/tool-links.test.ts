@@ -12,6 +12,7 @@ void t.test('every command has an executable', (t) => {
   const others = [
     'tool-client',
     'tool-client.mjs',
+    'tool-client-local',
     'holdfast-exec',
     'agent-launcher.py',
     'crm-status',

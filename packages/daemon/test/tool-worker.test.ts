@@ -1,6 +1,6 @@
 /** Tests running tools in a worker thread. */
 import { readCib } from '@holdfast/cib';
-import { CRM_EXIT, isLongToolCall, type ToolCall } from '@holdfast/pacemaker-tools';
+import { CRM_EXIT, planToolCall, type ToolCall } from '@holdfast/pacemaker-tools';
 import t from 'tap';
 import { ToolWorker } from '#src/tools/worker.js';
 
@@ -56,7 +56,7 @@ void t.test('a call that exceeds the time limit is aborted', async (t) => {
 void t.test('calls with an expression, a patch or a CIB file run in the thread', (t) => {
   const isLong = (line: string, environment = {}): boolean => {
     const [program = '', ...words] = line.split(' ');
-    return isLongToolCall({ ...CALL, program, words, environment });
+    return planToolCall({ ...CALL, program, words, environment }).isLong;
   };
   for (const line of [
     'cibadmin -Q -A //a',

@@ -48,7 +48,7 @@ export {
   watchdogFencingWarnings,
   watchdogFencingWaitMs,
 } from './watchdog.ts';
-export { FENCING_PARAMETERS } from './parameters.ts';
+export { FENCING_PARAMETERS, type FencingParameter } from './parameters.ts';
 export {
   isMissingFenceMeans,
   newCibFaults,

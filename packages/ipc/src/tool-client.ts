@@ -19,6 +19,8 @@ export type ToolSocketAnswer = {
   readonly code: number;
   readonly stdout: string;
   readonly stderr: string;
+  /** If set, the client runs the call in its own process instead. */
+  readonly isLocal?: true;
   readonly repeat?: {
     readonly everyMs: number;
     readonly isDaemon: boolean;
@@ -127,8 +129,9 @@ function readCall(fields: readonly ToolSocketMessage[]): ToolSocketCall {
 }
 
 /** Encodes the caller's output and exit code as one packet. */
-export function writeToolSocketAnswer({ code, stdout, stderr, repeat }: ToolSocketAnswer): Buffer {
-  const parts: Buffer[] = [];
+export function writeToolSocketAnswer(answer: ToolSocketAnswer): Buffer {
+  const { code, stdout, stderr, repeat } = answer;
+  const parts: Buffer[] = answer.isLocal ? [toolSocketMessage('l', String(code))] : [];
   if (stdout !== '') parts.push(toolSocketMessage('O', stdout));
   if (stderr !== '') parts.push(toolSocketMessage('E', stderr));
   if (repeat !== undefined) {

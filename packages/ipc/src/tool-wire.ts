@@ -14,7 +14,8 @@ const HEAD_BYTES = 5;
  *
  * The daemon sends the requests `R` (read a file), `I` (read input), `W` (write a file, whose name precedes the first
  * NUL), `S` (write a secret file), `U` (unlink a file) and `L` (loop, `seconds NUL d NUL file`). It ends with `O`
- * (output), `E` (error output) and `X` (exit code).
+ * (output), `E` (error output) and `X` (exit code). Before these, `l` (local) tells the client to run the call in its
+ * own process; its payload is the exit code for a client that cannot.
  *
  * The daemon ignores unknown messages in a call. A client that sends `V` ignores unknown lowercase messages and
  * responds to unknown uppercase ones with `F`. The 0.2.0 client sends no `V` and treats any unknown message as the

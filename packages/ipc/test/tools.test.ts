@@ -19,11 +19,12 @@ const CLIENTS = ['tool-client', 'tool-client.mjs'].filter(
 
 type End = { readonly code: number; readonly stdout: string; readonly stderr: string };
 
-/** Starts a server in a temporary root directory, and returns a function that runs the client as `crm_test`. */
+/** Starts a server in a temporary root directory, and returns a function that runs the client as `program`. */
 async function start(
   t: Test,
   client: string,
   handler: ToolSocketHandler,
+  program = 'crm_test',
 ): Promise<{
   readonly root: string;
   readonly command: string;
@@ -36,7 +37,7 @@ async function start(
     await server.close();
     await rm(root, { recursive: true });
   });
-  const command = join(root, 'crm_test');
+  const command = join(root, program);
   await symlink(join(LIBEXEC, client), command);
   const call = async (words: readonly string[], env: NodeJS.ProcessEnv = {}): Promise<End> => {
     const options = { env: { PATH: process.env['PATH'], HOLDFAST_ROOT: root, ...env } };
@@ -120,10 +121,16 @@ for (const client of CLIENTS) {
   });
 
   void t.test(`${client}: fails if no daemon is running`, async (t) => {
-    const { call } = await start(t, client, () => new Promise(() => undefined));
-    const nobody = await call([], { HOLDFAST_ROOT: '/nowhere' });
+    const { call } = await start(t, client, () => new Promise(() => undefined), 'cibadmin');
+    const nobody = await call(['--query'], { HOLDFAST_ROOT: '/nowhere' });
     t.equal(nobody.code, 102);
-    t.match(nobody.stderr, /^crm_test: holdfastd does not answer on \/nowhere\/run\/holdfast/);
+    t.match(nobody.stderr, /^cibadmin: holdfastd does not answer on \/nowhere\/run\/holdfast/);
+  });
+
+  void t.test(`${client}: runs a call itself if the daemon hands it back`, async (t) => {
+    const handBack = { code: 3, stdout: '', stderr: '', isLocal: true } as const;
+    const { call } = await start(t, client, () => Promise.resolve(handBack), 'cibadmin');
+    t.match(await call(['--empty']), { code: 0, stdout: /^<cib / });
   });
 
   void t.test(`${client}: fails if the daemon exits without a response`, async (t) => {

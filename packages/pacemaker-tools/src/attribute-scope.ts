@@ -3,6 +3,13 @@ import { compilePosixRegex, searchPattern } from '@holdfast/cib';
 import type { ToolCall } from './call.ts';
 import type { CrmAttributeSection } from './nv-places.ts';
 import type { ToolOptions, OptionTable } from './options.ts';
+import { OUTPUT_OPTIONS } from './output.ts';
+
+export const ATTRIBUTE_WAIT_OPTION = {
+  spelled: '-W --wait',
+  value: 'WHOM',
+  help: 'a change always waits until the cluster has received it',
+} as const;
 
 /** The options of crm_attribute. Legacy spellings are listed after the current ones. */
 export const CRM_ATTRIBUTE_OPTIONS = {
@@ -36,8 +43,18 @@ export const CRM_ATTRIBUTE_OPTIONS = {
   },
   utilization: { spelled: '-z --utilization', help: "a node's capacity" },
   quiet: { spelled: '-q --quiet -Q', help: 'print only the value' },
-  wait: { spelled: '-W --wait', value: 'WHOM' },
-  output: { spelled: '--output-as', value: 'FORMAT', help: 'text or xml' },
+  wait: ATTRIBUTE_WAIT_OPTION,
+  ...OUTPUT_OPTIONS,
+} as const satisfies OptionTable;
+
+const FIXED_NAME = 'this command always uses the same attribute; use crm_attribute';
+
+/** The options of the commands that are aliases for one attribute. */
+export const NAMED_ATTRIBUTE_OPTIONS = {
+  ...CRM_ATTRIBUTE_OPTIONS,
+  name: { spelled: CRM_ATTRIBUTE_OPTIONS.name.spelled, value: 'NAME', refusal: FIXED_NAME },
+  pattern: { spelled: CRM_ATTRIBUTE_OPTIONS.pattern.spelled, value: 'REGEX', refusal: FIXED_NAME },
+  promotion: { spelled: '-p --promotion', value: '[RESOURCE]', refusal: FIXED_NAME },
 } as const satisfies OptionTable;
 
 export type CrmAttributeOptions = Pick<
@@ -55,12 +72,22 @@ const SECTIONS: Readonly<Record<string, CrmAttributeSection>> = {
   reboot: 'status',
 };
 
+/** Returns the value of `--type` or `--lifetime`. They are one setting, so the later one counts. */
+export function writtenSection(options: CrmAttributeOptions): string | undefined {
+  return options.text(options.last('type', 'lifetime') ?? 'type');
+}
+
+/** Returns the section of an attribute that always belongs to a node. It is permanent by default. */
+export function nodeAttributeSection(options: CrmAttributeOptions): CrmAttributeSection {
+  return SECTIONS[writtenSection(options) ?? ''] === 'status' ? 'status' : 'nodes';
+}
+
 /** Returns the CIB section that the options select, or an error (C5.6.2). */
 export function crmAttributeSection(
   options: CrmAttributeOptions,
 ): CrmAttributeSection | { readonly fault: string } {
-  if (options.has('promotion')) return 'status';
-  const written = options.text('type') ?? options.text('lifetime');
+  const written = writtenSection(options);
+  if (written === undefined && options.has('promotion')) return 'status';
   if (written !== undefined)
     return (
       SECTIONS[written] ?? {

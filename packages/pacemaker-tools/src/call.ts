@@ -1,8 +1,8 @@
 /** Types for one invocation of a tool: its input, the requests that it may make, and its result. */
-import type { Result } from '@holdfast/base';
+import type { AgentName, Result } from '@holdfast/base';
 import type { Cib, XmlElement } from '@holdfast/cib';
 import type { CorosyncConf } from '@holdfast/corosync-conf';
-import type { Methods, RpcFault } from '@holdfast/ipc';
+import type { Methods, RpcFault, RpcResourceRunEnd } from '@holdfast/ipc';
 
 export type ToolCall = {
   /** The command's name, as in `commands.ts`. */
@@ -22,12 +22,16 @@ export type ToolCall = {
   readonly nowMs: number;
   /** The Holdfast version. */
   readonly version: string;
+  /** If the call runs in the caller's process, the reason why no daemon serves it. `node` is then only a guess. */
+  readonly unreachable?: string;
 };
 
 export type ToolResult = {
   readonly code: number;
   readonly stdout: string;
   readonly stderr: string;
+  /** Whether `stdout` already has the format that `--output-as` requests. */
+  readonly isFormatted?: true;
   /** If set, the client repeats the call periodically. */
   readonly repeat?: ToolRepeat;
 };
@@ -49,6 +53,11 @@ export type ToolCib = {
   readonly configuration: XmlElement | undefined;
 };
 
+export type AgentValidation = {
+  readonly agent: AgentName;
+  readonly parameters: Readonly<Record<string, string>>;
+};
+
 /**
  * Requests that are specific to tools. Only the client opens files, with the caller's permissions. File errors are
  * system error codes such as `ENOENT`.
@@ -68,6 +77,10 @@ type OwnRequests = {
   'cib.read': { params: Record<string, never>; result: Result<ToolCib, RpcFault> };
   /** Reads the active corosync.conf. */
   'conf.read': { params: Record<string, never>; result: CorosyncConf };
+  /** Reads an environment variable. Only for a tool with `isLocal`. */
+  'environment.read': { params: { name: string }; result: string | undefined };
+  /** Runs an agent's `validate-all` action with the caller's privileges. Only for a tool with `isLocal`. */
+  'agent.validate': { params: AgentValidation; result: RpcResourceRunEnd };
   /** Waits, then returns the wall clock time. */
   'time.wait': { params: { ms: number }; result: { nowMs: number } };
 };

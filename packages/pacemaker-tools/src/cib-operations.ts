@@ -6,11 +6,13 @@ import {
   type CibOperationFault,
   describeCibFault,
   describeCibOperationFault,
+  emptyCib,
   firstChild,
   formatXml,
   newXmlElement,
   sameXml,
   verifyConfiguration,
+  withAttributes,
   type XmlElement,
 } from '@holdfast/cib';
 import type { ToolCall, ToolResult, ToolSteps } from './call.ts';
@@ -45,6 +47,23 @@ export function* runCibadminOperation(
     const isRepeated = operation.kind !== 'patch' && attempt < ATTEMPTS;
     if (fault.code !== CRM_EXIT.old || !isRepeated) return withCall(operation, fault);
   }
+}
+
+/**
+ * Raises `validate-with` to the current schema. Holdfast reads every schema, but clients such as pcs use a newer
+ * syntax only if the CIB declares it.
+ */
+export function* upgradeCibSchema(call: ToolCall): ToolSteps<ToolResult> {
+  const read = yield* readToolCib(call);
+  if (!read.ok) return read.fault;
+  const { root } = read.value;
+  const schema = emptyCib().attributes['validate-with'] ?? '';
+  const declared = root.attributes['validate-with'] ?? '';
+  const isOlder =
+    /^pacemaker-\d/.test(declared) && declared.localeCompare(schema, 'en', { numeric: true }) < 0;
+  if (!isOlder) return toolSuccess('Upgrade unnecessary: Schema is already the latest available\n');
+  const upgraded = withAttributes(root, { 'validate-with': schema });
+  return (yield* replaceCib(call, read.value, upgraded)) ?? toolSuccess('');
 }
 
 /**

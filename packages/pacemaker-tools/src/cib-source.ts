@@ -11,6 +11,7 @@ import {
 import { ask, type ToolCall, type ToolCib, type ToolResult, type ToolSteps } from './call.ts';
 import { CRM_EXIT, toolExitCodeOfFault } from './exit-codes.ts';
 import { toolFailure } from './tool.ts';
+import { readInputFile } from './xml-input.ts';
 
 /** Returns the path of the CIB file, or undefined if the tool operates on the live cluster. */
 export function cibFileOf({ environment }: ToolCall): string | undefined {
@@ -26,8 +27,9 @@ export function* readToolCib(call: ToolCall): ToolSteps<Result<ToolCib, ToolResu
   return fail(toolFailure(call, toolExitCodeOfFault(answer.fault), answer.fault.message));
 }
 
-function* readCibFile(call: ToolCall, path: string): ToolSteps<Result<ToolCib, ToolResult>> {
-  const file = yield* ask('file.read', { path });
+/** Reads a CIB file, or standard input if `path` is `-`. */
+export function* readCibFile(call: ToolCall, path: string): ToolSteps<Result<ToolCib, ToolResult>> {
+  const file = yield* readInputFile(path);
   if (!file.ok)
     return fail(toolFailure(call, CRM_EXIT.noSuch, `could not read ${path}: ${file.fault}`));
   const text = decodeTextFile(file.value);

@@ -17,6 +17,10 @@ import { crmVerify } from './commands/crm-verify.ts';
 import { stonithAdmin } from './commands/stonith-admin.ts';
 import { corosyncQuorumtool } from './commands/corosync-quorumtool.ts';
 import { corosyncCmapctl } from './commands/corosync-cmapctl.ts';
+import { corosyncCfgtool } from './commands/corosync-cfgtool.ts';
+import { crmRule } from './commands/crm-rule.ts';
+import { DAEMON_TOOLS } from './commands/daemon-metadata.ts';
+import { iso8601 } from './commands/iso8601.ts';
 import type { Tool } from './tool.ts';
 
 export const TOOLS = {
@@ -38,6 +42,13 @@ export const TOOLS = {
   stonith_admin: stonithAdmin,
   'corosync-quorumtool': corosyncQuorumtool,
   'corosync-cmapctl': corosyncCmapctl,
+  'corosync-cfgtool': corosyncCfgtool,
+  crm_rule: crmRule,
+  iso8601,
+  ...DAEMON_TOOLS,
 } as const satisfies Readonly<Record<string, Tool>>;
 
 export const TOOL_NAMES: readonly string[] = Object.keys(TOOLS);
+
+/** The commands that clients expect in Pacemaker's daemon directory. */
+export const DAEMON_TOOL_NAMES: readonly string[] = Object.keys(DAEMON_TOOLS);

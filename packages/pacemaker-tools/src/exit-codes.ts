@@ -4,6 +4,7 @@ import type { RpcFault } from '@holdfast/ipc';
 export const CRM_EXIT = {
   ok: 0,
   error: 1,
+  invalidParameter: 2,
   unsupported: 3,
   usage: 64,
   dataError: 65,
@@ -34,8 +35,12 @@ export const CRM_EXIT = {
 const WORDS: Readonly<Record<number, string>> = {
   0: 'OK',
   1: 'Error occurred',
+  2: 'Invalid parameter',
   3: 'Unimplemented',
   4: 'Insufficient privileges',
+  5: 'Not installed',
+  6: 'Not configured',
+  7: 'Not running',
   64: 'Incorrect usage',
   65: 'Invalid data given',
   66: 'Input file not available',

@@ -1,5 +1,5 @@
 /** Manual fencing: off, reboot, on, and an administrator's confirmation that a node is off. */
-import { parseDurationLeniently, sameNodeName, nodeName } from '@holdfast/base';
+import { parseDuration, parseDurationLeniently, sameNodeName, nodeName } from '@holdfast/base';
 import { fencePlanFor, readFencingConfig } from '@holdfast/fencing';
 import { ask, type ToolCall, type ToolResult, type ToolSteps } from './call.ts';
 import { readToolCib } from './cib-source.ts';
@@ -12,11 +12,19 @@ type FenceWish = {
   /** The request is skipped if the same action succeeded within this duration. */
   readonly tolerance: string | undefined;
   readonly tag: string | undefined;
+  /** The time to wait before the request, in addition to the delays of the devices. */
+  readonly delay: string | undefined;
 };
 
 /** Fences a node. Prints nothing if the node is confirmed off (or has been powered on again). */
 export function* stonithAdminFence(call: ToolCall, wish: FenceWish): ToolSteps<ToolResult> {
   const { node, action, tag } = wish;
+  const delay = parseDuration(wish.delay ?? '0');
+  if (!delay.ok) {
+    const sentence = `--delay must be a duration such as 5s, not ${wish.delay ?? ''}; the delays of the devices always apply`;
+    return toolFailure(call, CRM_EXIT.usage, sentence);
+  }
+  if (delay.value > 0) yield* ask('time.wait', { ms: delay.value });
   if (yield* wasDoneLately(wish)) return toolSuccess('');
   const read = yield* readToolCib(call);
   if (!read.ok) return read.fault;

@@ -5,7 +5,7 @@ import { deviceKnowsTarget, fencePlanFor, readFencingConfig } from '@holdfast/fe
 import { ask, type ToolCall, type ToolResult, type ToolSteps } from './call.ts';
 import { readToolCib } from './cib-source.ts';
 import { CRM_EXIT, toolExitCodeOfFault } from './exit-codes.ts';
-import { xmlResult } from './pacemaker-result.ts';
+import { xmlResult, xmlTextElement } from './pacemaker-result.ts';
 import { toolFailure, toolSuccess } from './tool.ts';
 
 /** Lists all fence devices, or only those that can fence `node`. */
@@ -38,9 +38,7 @@ function listOfDevices(
   { name, ids }: { readonly name: string; readonly ids: readonly string[] },
 ): ToolResult {
   if (isXml) {
-    const items = ids.map((text) =>
-      newXmlElement('item', { name: 'device' }, [{ kind: 'text', text }]),
-    );
+    const items = ids.map((text) => xmlTextElement('item', text, { name: 'device' }));
     return xmlResult(call, [newXmlElement('list', { name, count: String(ids.length) }, items)]);
   }
   const count = `${ids.length} fence device${ids.length === 1 ? '' : 's'} found`;
@@ -61,9 +59,7 @@ export function* stonithAdminListTargets(
     .map(({ name }) => name)
     .filter((name) => deviceKnowsTarget(device, name) !== 'no');
   if (!isXml) return toolSuccess(names.map((name) => `${name}\n`).join(''));
-  const items = names.map((text) =>
-    newXmlElement('item', { name: 'target' }, [{ kind: 'text', text }]),
-  );
+  const items = names.map((text) => xmlTextElement('item', text, { name: 'target' }));
   return xmlResult(call, [newXmlElement('list', { name: 'fence targets' }, items)]);
 }
 
@@ -93,10 +89,12 @@ export function* stonithAdminQueryDevice(call: ToolCall, id: string): ToolSteps<
 export function* stonithAdminMetadata(
   call: ToolCall,
   agent: string | undefined,
+  isXml: boolean,
 ): ToolSteps<ToolResult> {
   if (agent === undefined)
     return toolFailure(call, CRM_EXIT.usage, 'specify the agent with --agent');
   const answer = yield* ask('agent.metadata', { agent: `stonith:${agent}` });
+  if (answer.ok && isXml) return xmlResult(call, [xmlTextElement('metadata', answer.value.xml)]);
   if (answer.ok) return toolSuccess(`${answer.value.xml.trimEnd()}\n`);
   const words = `Can't get fence agent meta-data: No such device (${answer.fault.message})`;
   return toolFailure(call, toolExitCodeOfFault(answer.fault), words);

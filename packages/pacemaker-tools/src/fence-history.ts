@@ -1,8 +1,12 @@
 /** The `stonith_admin` queries for the fencing history. */
 import { nodeName, sameNodeName } from '@holdfast/base';
+import { newXmlElement } from '@holdfast/cib';
 import type { FenceRecord } from '@holdfast/ipc';
 import { ask, type ToolCall, type ToolResult, type ToolSteps } from './call.ts';
 import { toolExitCodeOfFault } from './exit-codes.ts';
+import { fenceEventsOf } from './monitor/fences.ts';
+import { fenceEventElement } from './monitor/xml-history.ts';
+import { xmlResult } from './pacemaker-result.ts';
 import { toolFailure, toolSuccess } from './tool.ts';
 
 type HistoryWish = {
@@ -14,6 +18,7 @@ type HistoryWish = {
   readonly isEvery: boolean;
   /** Whether to print only the timestamps, in seconds since the epoch. */
   readonly isQuiet: boolean;
+  readonly isXml: boolean;
 };
 
 export function* stonithAdminHistory(call: ToolCall, wish: HistoryWish): ToolSteps<ToolResult> {
@@ -21,6 +26,11 @@ export function* stonithAdminHistory(call: ToolCall, wish: HistoryWish): ToolSte
   if (!answer.ok) return toolFailure(call, toolExitCodeOfFault(answer.fault), answer.fault.message);
   const ofNode = answer.value.entries.filter((entry) => isOf(entry, wish.node));
   const shown = wish.isEvery ? ofNode : lastSuccesses(ofNode);
+  if (wish.isXml) {
+    const events = fenceEventsOf(shown).map(fenceEventElement);
+    const attributes = { name: 'fencing history', count: String(events.length) };
+    return xmlResult(call, [newXmlElement('list', attributes, events)]);
+  }
   if (wish.isQuiet && shown.length > 0) {
     return toolSuccess(shown.map((entry) => `${secondsOf(entry)}\n`).join(''));
   }
@@ -28,10 +38,27 @@ export function* stonithAdminHistory(call: ToolCall, wish: HistoryWish): ToolSte
   return toolSuccess([...shown.map(lineOf), count].map((line) => `${line}\n`).join(''));
 }
 
-export function* stonithAdminLastFenced(call: ToolCall, node: string): ToolSteps<ToolResult> {
+export function* stonithAdminCleanup(call: ToolCall, node: string): ToolSteps<ToolResult> {
+  const answer = yield* ask('fence.cleanup', {
+    ...(node === '*' ? {} : { node }),
+    user: call.user,
+  });
+  if (!answer.ok) return toolFailure(call, toolExitCodeOfFault(answer.fault), answer.fault.message);
+  return toolSuccess(`cleaning up fencing-history for node ${node}\n`);
+}
+
+export function* stonithAdminLastFenced(
+  call: ToolCall,
+  node: string,
+  isXml: boolean,
+): ToolSteps<ToolResult> {
   const answer = yield* ask('fence.history', {});
   if (!answer.ok) return toolFailure(call, toolExitCodeOfFault(answer.fault), answer.fault.message);
   const [last] = lastSuccesses(answer.value.entries.filter((entry) => isOf(entry, node)));
+  if (isXml) {
+    const found = last && newXmlElement('last-fenced', { target: node, when: timeOf(last) });
+    return xmlResult(call, found ? [found] : []);
+  }
   if (last === undefined) return toolSuccess(`Node ${node} has never been fenced\n`);
   return toolSuccess(`Node ${node} last fenced at: ${timeOf(last)}\n`);
 }

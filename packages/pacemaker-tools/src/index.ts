@@ -1,4 +1,5 @@
 export {
+  type AgentValidation,
   type ToolCall,
   type ToolCib,
   type ToolRepeat,
@@ -8,14 +9,14 @@ export {
   type ToolResult,
   type ToolSteps,
 } from './call.ts';
-export { TOOL_NAMES } from './commands.ts';
+export { DAEMON_TOOL_NAMES, TOOL_NAMES } from './commands.ts';
 export { CRM_EXIT } from './exit-codes.ts';
 export { type CrmMonFacts, type CrmMonView, liveCrmMonFacts } from './monitor/facts.ts';
 export { crmMonPage } from './monitor/html.ts';
 export { type CrmMonSectionChange, crmMonShownSections } from './monitor/sections.ts';
 export { crmMonText, type CrmMonTextSection, crmMonTextSections } from './monitor/text.ts';
 export { crmMonXmlDocument } from './monitor/xml.ts';
-export { isLongToolCall, isTool, runTool } from './run-tool.ts';
+export { isTool, planToolCall, runTool, toolTimeoutResult } from './run-tool.ts';
 export { awaitIdleCluster } from './resource/idle.ts';
 export { awaitCleanupProbes } from './resource/probes.ts';
 export { crmMonShownAttributes } from './monitor/attributes.ts';

@@ -23,3 +23,7 @@ export function targetNodeName(call: ToolCall, given: string | undefined): strin
 export function findKnownNode({ configuration, status }: Cib, name: string): KnownNode | undefined {
   return [...configuration.nodes, ...status.nodes].find((each) => sameNodeName(each.name, name));
 }
+
+export function isCibMember({ status }: Cib, name: string): boolean {
+  return status.nodes.some((each) => sameNodeName(each.name, name) && each.inCluster === true);
+}

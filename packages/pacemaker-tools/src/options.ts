@@ -6,8 +6,10 @@ export type ToolOption = {
   readonly spelled: string;
   /** The placeholder for the option's argument, such as `NAME`, or `[NAME]` if it is optional. */
   readonly value?: string;
-  /** The text for --help. An option without help text is accepted but hidden. */
+  /** The text for --help. An option without help text is hidden. */
   readonly help?: string;
+  /** If set, a call with this option fails. The text gives the reason or an alternative. */
+  readonly refusal?: string;
 };
 
 export type OptionTable = Readonly<Record<string, ToolOption>>;
@@ -85,7 +87,8 @@ function readLong(
 ): string | undefined {
   const at = word.indexOf('=');
   const spelling = at < 0 ? word : word.slice(0, at);
-  const found = known.get(spelling);
+  // The original tools have a `--help-GROUP` option for each group of options.
+  const found = known.get(spelling.startsWith('--help-') ? '--help' : spelling);
   if (found === undefined) return unknown(spelling, known);
   const [name, option] = found;
   if (option.value === undefined) {

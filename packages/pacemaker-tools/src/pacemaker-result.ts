@@ -11,7 +11,7 @@ export function xmlResult(
   end: { readonly code: number; readonly errors?: readonly string[] } = { code: 0 },
 ): ToolResult {
   const { code, errors = [] } = end;
-  const lines = errors.map((text) => newXmlElement('error', {}, [{ kind: 'text', text }]));
+  const lines = errors.map((text) => xmlTextElement('error', text));
   const told = lines.length === 0 ? [] : [newXmlElement('errors', {}, lines)];
   const status = newXmlElement(
     'status',
@@ -21,5 +21,14 @@ export function xmlResult(
   const request = [program, ...words].join(' ');
   const attributes = { 'api-version': API_VERSION, request };
   const root = newXmlElement('pacemaker-result', attributes, [...children, status]);
-  return { code, stdout: formatXml(root), stderr: '' };
+  return { code, stdout: formatXml(root), stderr: '', isFormatted: true };
+}
+
+/** Returns an element that contains only text. */
+export function xmlTextElement(
+  name: string,
+  text: string,
+  attributes: XmlElement['attributes'] = {},
+): XmlElement {
+  return newXmlElement(name, attributes, [{ kind: 'text', text }]);
 }

@@ -1,36 +1,75 @@
 /** Executes a call: finds the tool, parses its options and runs it. */
+import { parseDuration, type Result } from '@holdfast/base';
 import type { ToolCall, ToolResult, ToolSteps } from './call.ts';
 import { cibFileOf } from './cib-source.ts';
 import { TOOLS } from './commands.ts';
 import { CRM_EXIT } from './exit-codes.ts';
 import { toolHelp } from './help.ts';
-import { toolOptionsOf, readOptions, type OptionTable } from './options.ts';
+import { readOptions, type OptionTable, type ToolOptions } from './options.ts';
+import { deliverToolOutput, outputFormatFault } from './output.ts';
 import { COMMON_OPTIONS, toolFailure, toolSuccess, type Tool, versionText } from './tool.ts';
-
-const NO_OPTIONS = toolOptionsOf({ given: [], words: [] });
 
 export function* runTool(call: ToolCall): ToolSteps<ToolResult> {
   const tool = findTool(call.program);
   if (tool === undefined)
     return toolFailure(call, CRM_EXIT.unsupported, 'there is no such command in Holdfast');
-  if (tool.isMissing === true) return yield* tool.run(call, NO_OPTIONS);
-  const table: OptionTable = { ...tool.options, ...commonOptionsFor(tool) };
-  const options = readOptions(call.words, table);
-  if (!options.ok) return toolFailure(call, CRM_EXIT.usage, options.fault);
-  if (options.value.has('help')) return toolSuccess(toolHelp(call.program, tool));
-  if (options.value.has('version')) return toolSuccess(versionText(call));
-  return yield* tool.run(call, options.value);
+  const read = optionsOf(call, tool);
+  if (!read.ok) return toolFailure(call, CRM_EXIT.usage, read.fault);
+  const options = read.value;
+  if (options.has('help')) return toolSuccess(toolHelp(call.program, tool));
+  if (options.has('version')) return toolSuccess(versionText(call));
+  const fault = outputFormatFault(tool, options);
+  if (fault !== undefined) return toolFailure(call, CRM_EXIT.usage, fault);
+  const result = refusalOf(call, tool, options) ?? (yield* tool.run(call, options));
+  return yield* deliverToolOutput(call, options, result);
 }
 
-/** Returns true if the cost of the call depends on an expression or a file that the caller supplies. */
-export function isLongToolCall(call: ToolCall): boolean {
+function refusalOf(call: ToolCall, tool: Tool, options: ToolOptions): ToolResult | undefined {
+  for (const { name } of options.given) {
+    const { spelled = '', refusal } = tool.options[name] ?? {};
+    if (refusal === undefined) continue;
+    const spelling = /--\S+/.exec(spelled)?.[0] ?? spelled;
+    return toolFailure(call, CRM_EXIT.unsupported, `${spelling} is not supported: ${refusal}`);
+  }
+  const limit = tool.timeLimit?.(options);
+  if (limit === undefined || parseDuration(limit).ok) return undefined;
+  return toolFailure(
+    call,
+    CRM_EXIT.usage,
+    `--timeout must be a duration such as 20s, not ${limit}`,
+  );
+}
+
+/** The place and the time in which a call runs. */
+export type ToolCallPlan = {
+  /** Whether the cost of the call depends on an expression or a file that the caller supplies. */
+  readonly isLong: boolean;
+  /** Whether the call must run in the caller's process. */
+  readonly isLocal: boolean;
+  /** The time after which the caller receives `toolTimeoutResult`, or undefined if there is no limit. */
+  readonly limitMs: number | undefined;
+};
+
+const SHORT_CALL: ToolCallPlan = { isLong: false, isLocal: false, limitMs: undefined };
+
+export function planToolCall(call: ToolCall): ToolCallPlan {
   const tool = findTool(call.program);
-  if (tool === undefined) return false;
-  if (tool.isLong === true || cibFileOf(call) !== undefined) return true;
-  if (tool.isLong === undefined) return false;
-  const table: OptionTable = { ...tool.options, ...commonOptionsFor(tool) };
-  const options = readOptions(call.words, table);
-  return options.ok && tool.isLong.some((name) => options.value.has(name));
+  if (tool === undefined) return SHORT_CALL;
+  const read = optionsOf(call, tool);
+  if (!read.ok) return SHORT_CALL;
+  const options = read.value;
+  const { isLong = [] } = tool;
+  const limit = parseDuration(tool.timeLimit?.(options) ?? '0');
+  return {
+    isLong: isLong === true || cibFileOf(call) !== undefined || isLong.some(options.has),
+    isLocal: tool.isLocal?.(options) === true,
+    limitMs: limit.ok && limit.value > 0 ? limit.value : undefined,
+  };
+}
+
+export function toolTimeoutResult(call: ToolCall): ToolResult {
+  const sentence = 'no result within --timeout; the operation may still complete';
+  return toolFailure(call, CRM_EXIT.timeout, sentence);
 }
 
 export function isTool(program: string): boolean {
@@ -41,7 +80,8 @@ function findTool(program: string): Tool | undefined {
   return Object.hasOwn(TOOLS, program) ? TOOLS[program as keyof typeof TOOLS] : undefined;
 }
 
-function commonOptionsFor({ options }: Tool): Partial<typeof COMMON_OPTIONS> {
-  const own = Object.entries(COMMON_OPTIONS).filter(([name]) => !Object.hasOwn(options, name));
-  return Object.fromEntries(own);
+function optionsOf({ words }: ToolCall, { options }: Tool): Result<ToolOptions, string> {
+  const common = Object.entries(COMMON_OPTIONS).filter(([name]) => !Object.hasOwn(options, name));
+  const table: OptionTable = { ...options, ...Object.fromEntries(common) };
+  return readOptions(words, table);
 }

@@ -16,13 +16,8 @@ export function showCrmAttributes(
 ): ToolResult {
   const instead = options.text('default');
   const isXml = options.text('output') === 'xml';
-  if (found.length === 0 && instead === undefined) {
-    if (!isXml) return toolFailure(call, CRM_EXIT.noSuch, NOT_FOUND);
-    return xmlResult(call, [], {
-      code: CRM_EXIT.noSuch,
-      errors: [`${call.program}: ${NOT_FOUND}`],
-    });
-  }
+  if (found.length === 0 && instead === undefined)
+    return toolFailure(call, CRM_EXIT.noSuch, NOT_FOUND);
   const shown = found.length > 0 ? found : [{ name: name ?? '', value: instead ?? '' }];
   if (isXml) {
     const elements = shown.map((each) =>

@@ -17,35 +17,30 @@ type Definition<Table extends OptionTable> = {
    */
   readonly isLong?: true | readonly string[];
   /**
-   * Whether the tool is unimplemented. An unimplemented tool rejects every call, so that a lack of output is not
-   * mistaken for success.
+   * Marks calls that run in the caller's process even if a daemon is running, because they need the caller's
+   * privileges or environment.
    */
-  readonly isMissing?: boolean;
+  readonly isLocal?: (options: ToolOptions<keyof Table & string>) => boolean;
+  /** Returns the time after which the caller stops waiting, as the user wrote it. */
+  readonly timeLimit?: (options: ToolOptions<keyof Table & string>) => string | undefined;
+  /** The values of `--output-as`, for a tool whose options include `OUTPUT_OPTIONS`. Default: text and xml. */
+  readonly formats?: readonly string[];
 };
 
 /** A tool with any option table. */
 export type Tool = Definition<OptionTable>;
 
 export function defineTool<const Table extends OptionTable>(definition: Definition<Table>): Tool {
-  return definition;
-}
-
-/** Defines a placeholder for a tool that is not implemented yet. */
-export function missingTool(summary: string): Tool {
-  return { summary, options: {}, run: refuse, isMissing: true };
-}
-
-function* refuse(call: ToolCall): ToolSteps<ToolResult> {
-  return toolFailure(call, CRM_EXIT.unsupported, 'not supported by Holdfast yet');
+  return definition as Tool;
 }
 
 /**
  * Options that every tool accepts. A tool's own table takes precedence if it uses one of these spellings differently.
  */
 export const COMMON_OPTIONS = {
-  help: { spelled: '--help -? -h --help-all', help: 'show this text' },
+  help: { spelled: '--help -? -h', help: 'show this text' },
   version: { spelled: '--version -$', help: 'show the version' },
-  verbose: { spelled: '-V --verbose', help: "ignored; see the daemon's log for details" },
+  verbose: { spelled: '-V --verbose', help: "debug output always goes to the daemon's log" },
 } as const satisfies OptionTable;
 
 /** Returns a successful result. `stdout` must include its newlines. */
@@ -59,7 +54,7 @@ export function toolFailure({ program }: ToolCall, code: number, sentence: strin
 }
 
 /** The Pacemaker version that these commands emulate. Agents compare against it (C5.8.9). */
-const PACEMAKER_VERSION = '3.0.2';
+export const PACEMAKER_VERSION = '3.0.2';
 
 export function versionText({ version }: ToolCall): string {
   return `Pacemaker ${PACEMAKER_VERSION}\nHoldfast ${version}, with the commands of Pacemaker\n`;

@@ -11,6 +11,11 @@ export const XML_INPUT_OPTIONS = {
   pipe: { spelled: '-p --xml-pipe', help: 'read XML from standard input' },
 } as const;
 
+/** Reads a file that is named on the command line. `-` is standard input. */
+export function* readInputFile(path: string): ToolSteps<Result<Uint8Array, string>> {
+  return path === '-' ? ok(yield* ask('input.read', {})) : yield* ask('file.read', { path });
+}
+
 /** Reads and parses the XML input. Returns undefined if none was specified. */
 export function* readXmlInput(
   options: Pick<ToolOptions<keyof typeof XML_INPUT_OPTIONS>, 'last' | 'text'>,
@@ -21,12 +26,13 @@ export function* readXmlInput(
     case undefined:
       return undefined;
     case 'text':
+      if (given === '-') return parseBytes(yield* ask('input.read', {}), 'STDIN');
       return parseInput(given, 'input string');
     case 'pipe':
       return parseBytes(yield* ask('input.read', {}), 'STDIN');
     case 'file': {
       const path = options.text('file') ?? '';
-      const file = yield* ask('file.read', { path });
+      const file = yield* readInputFile(path);
       if (!file.ok) return fail(unreadable(path, file.fault));
       return parseBytes(file.value, path);
     }

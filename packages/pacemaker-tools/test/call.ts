@@ -17,14 +17,12 @@ export type Answers = {
 
 export type Ended = ToolResult & { readonly asked: readonly ToolRequest[] };
 
-/** Runs a tool. A string `line` is split at spaces; pass an array if an argument contains one. */
-export function callTool(
+export function toolCallOf(
   line: string | readonly string[],
-  answers: Answers = {},
   environment: ToolCall['environment'] = {},
-): Ended {
+): ToolCall {
   const [program = '', ...words] = typeof line === 'string' ? line.split(' ') : line;
-  const call: ToolCall = {
+  return {
     program,
     words,
     environment,
@@ -34,8 +32,16 @@ export function callTool(
     nowMs: Date.UTC(2026, 10, 23, 22, 17, 30),
     version: '0.1.0',
   };
+}
+
+/** Runs a tool. A string `line` is split at spaces; pass an array if an argument contains one. */
+export function callTool(
+  line: string | readonly string[],
+  answers: Answers = {},
+  environment: ToolCall['environment'] = {},
+): Ended {
   const asked: ToolRequest[] = [];
-  const steps = runTool(call);
+  const steps = runTool(toolCallOf(line, environment));
   let step = steps.next();
   const withinLimit = loopLimit('the tool exits', 100_000);
   while (step.done !== true) {

@@ -139,7 +139,7 @@ void t.test('in daemon mode, the page is rewritten periodically', (t) => {
 void t.test('an unsupported option is reported', (t) => {
   const { code, stderr } = fromFile('crm_mon -1W', SMALL);
   t.equal(code, 3);
-  t.equal(stderr, 'crm_mon: --watch-fencing is not supported\n');
+  t.match(stderr, /^crm_mon: --watch-fencing is not supported: .*alert/);
   t.end();
 });
 

@@ -29,14 +29,8 @@ void t.test('a set or an nvpair can be selected by ID', (t) => {
 });
 
 void t.test('an unsupported option names the command to use instead', (t) => {
-  const file = new CibFile();
-  for (const [words, instead] of [
-    ['--digests -r web -N node1', 'crm configure simulate'],
-    ['--validate --class ocf --agent nginx', 'crm ra validate AGENT'],
-  ] as const) {
-    const { code, stderr } = file.run(`crm_resource ${words}`);
-    t.equal(code, 3, words);
-    t.match(stderr, instead);
-  }
+  const { code, stderr } = new CibFile().run('crm_resource --digests -r web -N node1');
+  t.equal(code, 3);
+  t.match(stderr, 'crm configure simulate');
   t.end();
 });

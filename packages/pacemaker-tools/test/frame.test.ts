@@ -2,16 +2,13 @@ import t from 'tap';
 import { CRM_EXIT, TOOL_NAMES } from '#src/index.js';
 import { callTool } from './call.js';
 
-void t.test('a command that is not implemented yet reports this and fails', (t) => {
-  for (const name of TOOL_NAMES) {
-    const { code, stdout, stderr } = callTool([name, '--version']);
-    if (code === CRM_EXIT.ok) t.match(stdout, /^Pacemaker 3\.\d+\.\d+\n/, name);
-    else t.same([code, stderr], [CRM_EXIT.unsupported, `${name}: not supported by Holdfast yet\n`]);
-  }
+void t.test('every command shows the version of Pacemaker that it emulates', (t) => {
+  for (const name of TOOL_NAMES)
+    t.match(callTool([name, '--version']).stdout, /^Pacemaker 3\.\d+\.\d+\n/, name);
   t.end();
 });
 
 void t.test('an unknown command name is reported as unsupported', (t) => {
-  t.equal(callTool('crm_ticket -L').code, CRM_EXIT.unsupported);
+  t.equal(callTool('crm_report').code, CRM_EXIT.unsupported);
   t.end();
 });

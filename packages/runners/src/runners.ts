@@ -56,6 +56,8 @@ import {
 import type { FenceAgentRun } from '@holdfast/fencing';
 
 export type RunnersOptions = AgentRunnerOptions & {
+  /** The root under which third-party agent modules are found, if it differs from `root`. */
+  readonly moduleRoot?: string;
   /**
    * Called exactly once for every `run`, and never synchronously. After a kill, it is called when all processes have
    * exited.
@@ -124,7 +126,7 @@ export function createRunners(given: RunnersOptions): Runners {
   createResourceLogDirectory(root);
   const hostEnvironment = readHostEnvironment();
   const env = agentEnvironment({ ...options, stateFolder, hostEnvironment });
-  const find = (): FoundAgentModules => findAgentModules(root);
+  const find = (): FoundAgentModules => findAgentModules(options.moduleRoot ?? root);
   const host = new PluginHost({ modules: options.plugins, find, stateFolder, env }, log);
   const watches = openResourceWatches(options);
   const journal = new AgentRunJournal(root, log);

@@ -17,5 +17,6 @@ export {
   type WhatIfOperationResult,
   parseWhatIfOperationResult,
 } from './virtual/inject.ts';
+export { whatIfDocument } from './virtual/document.ts';
 export { type NodeLossOutcome, simulateNodeLoss } from './virtual/node-loss.ts';
 export { simulateWhatIf, type WhatIfResult } from './virtual/whatif.ts';

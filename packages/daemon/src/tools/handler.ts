@@ -16,11 +16,12 @@ import {
 import { readNodeMachine } from '@holdfast/node';
 import {
   CRM_EXIT,
-  isLongToolCall,
   isTool,
+  planToolCall,
   runTool,
   type ToolCall,
   type ToolRequest,
+  toolTimeoutResult,
 } from '@holdfast/pacemaker-tools';
 import {
   type ApiAccess,
@@ -73,11 +74,36 @@ async function runCall(
   caller: Caller,
 ): Promise<ToolSocketAnswer> {
   const call = callOf(client, parts, caller);
+  const { isLong, isLocal, limitMs } = planToolCall(call);
+  if (isLocal) return RUN_LOCALLY;
+  const running = runInDaemon(parts, { call, isLong }, client, caller);
+  if (limitMs === undefined) return running;
+  // The client disconnects after the response, which ends the call and this timer.
+  const late = pause(limitMs, client.gone).then(() =>
+    client.gone.aborted ? running : toolTimeoutResult(call),
+  );
+  return Promise.race([running, late]);
+}
+
+/** A client of version 0.2.0 cannot run a call itself, and exits with this code. */
+const RUN_LOCALLY: ToolSocketAnswer = {
+  code: CRM_EXIT.unsupported,
+  stdout: '',
+  stderr: '',
+  isLocal: true,
+};
+
+async function runInDaemon(
+  parts: ToolParts,
+  { call, isLong }: { readonly call: ToolCall; readonly isLong: boolean },
+  client: ToolSocketClient,
+  caller: Caller,
+): Promise<ToolSocketAnswer> {
   if (isRestrictedCaller(caller)) {
     await parts.privateParameters.load(readNodeMachine(parts.world.parts.node).root);
     if (isTool(call.program)) return runLongCall(parts, call, client, caller);
   }
-  if (isLongToolCall(call)) return runLongCall(parts, call, client, caller);
+  if (isLong) return runLongCall(parts, call, client, caller);
   if (call.program === 'crm-configure') return CONFIGURE_IN_SHELL;
   if (call.program === CRM_STATUS_PROGRAM) {
     const cib = cibFor(parts, caller);

@@ -10,7 +10,7 @@ import {
 } from 'node:fs';
 import { basename, join } from 'node:path';
 import { installedFolder } from '@holdfast/base/installation';
-import { TOOL_NAMES } from '@holdfast/pacemaker-tools';
+import { DAEMON_TOOL_NAMES, TOOL_NAMES } from '@holdfast/pacemaker-tools';
 
 /** The client is a Perl script, which starts faster than Node.js. Hosts without Perl use a Node.js version. */
 const PERL = '/usr/bin/perl';
@@ -41,6 +41,17 @@ export function prepareToolDirectory(run: string): string {
   return directory;
 }
 
+/** Returns the directories in which this distribution's clients expect the commands, with the names for each. */
+export function standardToolPlaces(): readonly (readonly [string, readonly string[]])[] {
+  const daemons = existsSync('/etc/debian_version')
+    ? '/usr/lib/pacemaker'
+    : '/usr/libexec/pacemaker';
+  return [
+    ['/usr/sbin', TOOL_NAMES.filter((name) => !DAEMON_TOOL_NAMES.includes(name))],
+    [daemons, DAEMON_TOOL_NAMES],
+  ];
+}
+
 export type ToolLinks = {
   readonly changed: readonly string[];
   /** Files that do not belong to Holdfast and were left unchanged. */
@@ -48,11 +59,11 @@ export type ToolLinks = {
 };
 
 /** Creates a link for every command that does not exist in the directory yet. */
-export function linkTools(directory: string): ToolLinks {
+export function linkTools(directory: string, names = TOOL_NAMES): ToolLinks {
   const changed: string[] = [];
   const others: string[] = [];
   const client = lastingToolClient();
-  for (const name of TOOL_NAMES) {
+  for (const name of names) {
     const path = join(directory, name);
     const found = lstatSync(path, { throwIfNoEntry: false });
     if (found !== undefined) {
@@ -66,8 +77,8 @@ export function linkTools(directory: string): ToolLinks {
 }
 
 /** Removes only the links that `linkTools` created. */
-export function unlinkTools(directory: string): ToolLinks {
-  const there = TOOL_NAMES.filter(
+export function unlinkTools(directory: string, names = TOOL_NAMES): ToolLinks {
+  const there = names.filter(
     (name) => lstatSync(join(directory, name), { throwIfNoEntry: false }) !== undefined,
   );
   const changed = there.filter((name) => isOurLink(join(directory, name)));

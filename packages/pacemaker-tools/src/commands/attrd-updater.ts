@@ -1,10 +1,14 @@
 /** `attrd_updater`: transient attributes (C5.7). */
 import { fail, ok, parseDurationLeniently, type Result } from '@holdfast/base';
+import { newXmlElement } from '@holdfast/cib';
 import type { RpcFault } from '@holdfast/ipc';
+import { ATTRIBUTE_WAIT_OPTION } from '../attribute-scope.ts';
 import { ask, type ToolCall, type ToolResult, type ToolSteps } from '../call.ts';
 import { CRM_EXIT, toolExitCodeOfFault } from '../exit-codes.ts';
 import { findKnownNode, targetNodeName } from '../nodes.ts';
 import type { ToolOptions } from '../options.ts';
+import { OUTPUT_OPTIONS } from '../output.ts';
+import { xmlResult } from '../pacemaker-result.ts';
 import { defineTool, toolFailure, toolSuccess } from '../tool.ts';
 import { changeTransient } from '../transient.ts';
 
@@ -26,11 +30,15 @@ const OPTIONS = {
   all: { spelled: '-A --all', help: 'show the values of all nodes' },
   private: { spelled: '-p --private', help: 'do not write the attribute to the CIB' },
   utilization: { spelled: '-z --utilization', help: "a node's capacity" },
-  set: { spelled: '-s --set', value: 'SET' },
-  lifetime: { spelled: '-l --lifetime', value: 'LIFETIME' },
-  section: { spelled: '-S --section', value: 'SECTION' },
-  wait: { spelled: '-W --wait', value: 'WHOM' },
-  quiet: { spelled: '-q --quiet' },
+  set: { spelled: '-s --set', value: 'SET', refusal: "a node's transient attributes form one set" },
+  lifetime: {
+    spelled: '-l --lifetime -S --section',
+    value: 'LIFETIME',
+    help: 'the attribute is always transient, as in Pacemaker',
+  },
+  wait: ATTRIBUTE_WAIT_OPTION,
+  quiet: { spelled: '-q --quiet', help: 'a change always prints nothing' },
+  ...OUTPUT_OPTIONS,
 } as const;
 
 type Options = ToolOptions<keyof typeof OPTIONS>;
@@ -91,6 +99,11 @@ function* query(
   }
   const { values } = found;
   const shown = options.has('all') ? Object.entries(values) : [[node, values[node] ?? ''] as const];
+  if (options.text('output') === 'xml')
+    return xmlResult(
+      call,
+      shown.map(([host, value]) => newXmlElement('attribute', { name, value, host })),
+    );
   return toolSuccess(
     shown.map(([host, value]) => `name="${name}" host="${host}" value="${value}"\n`).join(''),
   );

@@ -12,12 +12,15 @@ import {
   type XmlElement,
 } from '@holdfast/cib';
 import type { ToolCall, ToolResult, ToolSteps } from '../call.ts';
-import { runCibadminOperation, cibadminFailure } from '../cib-operations.ts';
+import { runCibadminOperation, cibadminFailure, upgradeCibSchema } from '../cib-operations.ts';
 import { readToolCib } from '../cib-source.ts';
 import { CRM_EXIT } from '../exit-codes.ts';
+import { isCibMember } from '../nodes.ts';
 import type { ToolOptions } from '../options.ts';
 import { defineTool, toolFailure, toolSuccess } from '../tool.ts';
 import { readXmlInput, XML_INPUT_OPTIONS } from '../xml-input.ts';
+
+const AS_USER = 'run cibadmin as the user whose ACLs should apply';
 
 const OPTIONS = {
   query: { spelled: '-Q --query', help: 'show the CIB, or a part of it' },
@@ -29,10 +32,7 @@ const OPTIONS = {
   patch: { spelled: '-P --patch', help: 'apply a patch created by crm_diff' },
   erase: { spelled: '-E --erase', help: 'remove the whole configuration' },
   bump: { spelled: '-B --bump', help: 'increment the epoch' },
-  upgrade: {
-    spelled: '-u --upgrade',
-    help: 'ignored; all schema versions are read without upgrading',
-  },
+  upgrade: { spelled: '-u --upgrade', help: 'raise validate-with to the current schema' },
   empty: { spelled: '-a --empty', value: '[SCHEMA]', help: 'show an empty CIB' },
   digest: { spelled: '-5 --md5-sum', help: 'calculate the on-disk digest of the XML' },
   versionedDigest: {
@@ -56,12 +56,16 @@ const OPTIONS = {
     help: 'with --modify: create the object if it does not exist',
   },
   force: { spelled: '-f --force', help: 'confirm an irreversible operation' },
-  user: { spelled: '-U --user', value: 'USER' },
-  access: { spelled: '-S --show-access', value: '[HOW]' },
-  local: { spelled: '-l --local' },
-  timeout: { spelled: '-t --timeout', value: 'SECONDS' },
-  sync: { spelled: '-s --sync-call' },
-  node: { spelled: '-N --node', value: 'NODE' },
+  user: { spelled: '-U --user', value: 'USER', refusal: AS_USER },
+  access: { spelled: '-S --show-access', value: '[HOW]', refusal: AS_USER },
+  timeout: { spelled: '-t --timeout', value: 'SECONDS', help: 'stop waiting after this time' },
+  local: { spelled: '-l --local', help: "a query always reads this node's copy" },
+  sync: { spelled: '-s --sync-call', help: 'a change always waits until it is committed' },
+  node: {
+    spelled: '-N --node',
+    value: 'NODE',
+    help: 'fail unless this node is a member; all members have the same CIB',
+  },
 } as const;
 
 type Options = ToolOptions<keyof typeof OPTIONS>;
@@ -81,15 +85,13 @@ export const cibadmin = defineTool({
   summary: "query and change the cluster's configuration in XML",
   options: OPTIONS,
   isLong: ['xpath', 'patch'],
+  timeLimit: (options) => options.text('timeout'),
   *run(call, options) {
     const [word] = options.words;
     if (word !== undefined)
       return toolFailure(call, CRM_EXIT.usage, `unexpected argument "${word}"`);
-    const asOther = options.last('user', 'access');
-    if (asOther !== undefined) {
-      const words = `--${asOther === 'user' ? 'user' : 'show-access'} is not supported: run cibadmin as the user whose ACLs should apply`;
-      return toolFailure(call, CRM_EXIT.unsupported, words);
-    }
+    const absent = yield* absentNodeFailure(call, options.text('node'));
+    if (absent !== undefined) return absent;
     const command = options.last(...CHANGES, ...OTHERS);
     if (command === undefined) {
       return toolFailure(call, CRM_EXIT.usage, 'specify a command, such as cibadmin --query');
@@ -97,6 +99,17 @@ export const cibadmin = defineTool({
     return yield* runCommand(call, options, command);
   },
 });
+
+function* absentNodeFailure(
+  call: ToolCall,
+  name: string | undefined,
+): ToolSteps<ToolResult | undefined> {
+  if (name === undefined) return undefined;
+  const read = yield* readToolCib(call);
+  if (!read.ok) return read.fault;
+  if (isCibMember(read.value.cib, name)) return undefined;
+  return toolFailure(call, CRM_EXIT.noHost, `${name} is not a member of the cluster`);
+}
 
 const DANGEROUS: ReadonlySet<Command> = new Set(['erase', 'deleteAll', 'upgrade']);
 
@@ -112,7 +125,7 @@ function* runCommand(call: ToolCall, options: Options, command: Command): ToolSt
     case 'empty':
       return toolSuccess(formatXml(emptyOf(options.text('empty'))));
     case 'upgrade':
-      return toolSuccess('');
+      return yield* upgradeCibSchema(call);
     case 'digest':
     case 'versionedDigest':
       return yield* digest(call, options, command);
@@ -128,8 +141,8 @@ function emptyOf(schema: string | undefined): XmlElement {
 }
 
 function scopeOf(options: Options): CibScope {
-  const expression = options.text('xpath');
-  if (expression !== undefined) return { kind: 'xpath', expression };
+  if (options.last('xpath', 'scope') === 'xpath')
+    return { kind: 'xpath', expression: options.text('xpath') ?? '' };
   return { kind: 'section', name: options.text('scope') ?? 'cib' };
 }
 

@@ -2,36 +2,40 @@
  * `corosync-cmapctl`: presents corosync.conf and the membership as cmap keys for programs that read them, such as
  * `fence_scsi`.
  */
+import { fail, ok, type Result } from '@holdfast/base';
 import type { ConfNode, CorosyncConf } from '@holdfast/corosync-conf';
 import type { ClusterStatus } from '@holdfast/ipc';
-import { ask } from '../call.ts';
+import { ask, type ToolCall, type ToolResult, type ToolSteps } from '../call.ts';
 import { CRM_EXIT, toolExitCodeOfFault } from '../exit-codes.ts';
 import { defineTool, toolFailure, toolSuccess } from '../tool.ts';
 
-type Value = readonly [type: 'str' | 'u8' | 'u32', value: string | number];
+type Value = readonly [type: 'str' | 'u8' | 'u32' | 'u64', value: string | number];
 
 export const corosyncCmapctl = defineTool({
   summary: 'show corosync.conf settings and the membership as keys',
   options: {
     get: { spelled: '-g', help: 'match keys exactly (default: match by prefix)' },
-    binary: { spelled: '-b' },
-    map: { spelled: '-m', value: 'MAP' },
+    quiet: { spelled: '-q', help: 'print only the values' },
+    map: { spelled: '-m', value: 'MAP', help: 'icmap (default), or stats for links and counters' },
+    binary: { spelled: '-b', help: 'all values are always shown, because none is binary' },
     set: { spelled: '-s' },
     remove: { spelled: '-d' },
     removeAll: { spelled: '-D' },
+    load: { spelled: '-p', value: 'FILE' },
+    clear: { spelled: '-C', value: '[WHICH]', refusal: 'counters start at zero with the daemon' },
+    track: { spelled: '-t', refusal: 'query the key periodically' },
+    trackAll: { spelled: '-T', refusal: 'query the keys periodically' },
   },
   *run(call, options) {
-    if (options.last('set', 'remove', 'removeAll') !== undefined)
+    if (options.last('set', 'remove', 'removeAll', 'load') !== undefined)
       return toolFailure(
         call,
         CRM_EXIT.error,
         'keys are read-only; edit corosync.conf, then use crm corosync reload',
       );
-    const conf = yield* ask('conf.read', {});
-    const status = yield* ask('cluster.status', {});
-    if (!status.ok)
-      return toolFailure(call, toolExitCodeOfFault(status.fault), status.fault.message);
-    const keys = new Map([...confKeys(conf, call.node.id), ...runtimeKeys(conf, status.value)]);
+    const read = yield* readMap(call, options.text('map') ?? 'icmap');
+    if (!read.ok) return read.fault;
+    const keys = new Map(read.value);
     const isExact = options.has('get');
     const missing = isExact ? options.words.find((word) => !keys.has(word)) : undefined;
     if (missing !== undefined)
@@ -42,7 +46,9 @@ export const corosyncCmapctl = defineTool({
     const lines = [...keys]
       .filter(([key]) => isMeant(key))
       .sort(([a], [b]) => (a < b ? -1 : 1))
-      .map(([key, [type, value]]) => `${key} (${type}) = ${value}\n`);
+      .map(([key, [type, value]]) =>
+        options.has('quiet') ? `${value}\n` : `${key} (${type}) = ${value}\n`,
+      );
     return {
       ...toolSuccess(lines.join('')),
       code: lines.length === 0 ? CRM_EXIT.error : CRM_EXIT.ok,
@@ -51,6 +57,50 @@ export const corosyncCmapctl = defineTool({
 });
 
 type Keys = readonly (readonly [key: string, value: Value])[];
+
+function* readMap(call: ToolCall, map: string): ToolSteps<Result<Keys, ToolResult>> {
+  if (!['default', 'icmap', 'stats'].includes(map))
+    return fail(toolFailure(call, CRM_EXIT.error, `-m must be icmap or stats, not ${map}`));
+  const status = yield* ask('cluster.status', {});
+  if (!status.ok)
+    return fail(toolFailure(call, toolExitCodeOfFault(status.fault), status.fault.message));
+  const conf = yield* ask('conf.read', {});
+  if (map === 'stats') return ok(statisticsKeys(conf, status.value));
+  return ok([...confKeys(conf, call.node.id), ...runtimeKeys(conf, status.value)]);
+}
+
+/** Corosync's names for the ring's counters that mean the same in both. */
+const SRP_COUNTERS: Readonly<Record<string, string>> = {
+  messagesSent: 'mcast_tx',
+  messagesReceived: 'mcast_rx',
+  retransmitted: 'mcast_retx',
+  tokenLosses: 'operational_token_lost',
+  gathers: 'gather_entered',
+  commits: 'commit_entered',
+  rings: 'operational_entered',
+  rotationMsMean: 'mtt_rx_token',
+};
+
+/** Returns the state of the links under knet's names, and every counter of the ring under `stats.holdfast`. */
+function statisticsKeys({ nodes }: CorosyncConf, { ring, counters }: ClusterStatus): Keys {
+  const links = ring.links.flatMap(({ node, link, state, downs, rttMs }): Keys => {
+    const id = nodes.find(({ name }) => name === node)?.id ?? 0;
+    const prefix = `stats.knet.node${id}.link${link}`;
+    return [
+      [`${prefix}.connected`, ['u8', Number(state === 'up')]],
+      [`${prefix}.enabled`, ['u8', 1]],
+      [`${prefix}.down_count`, ['u32', downs]],
+      // knet reports the one-way latency in microseconds.
+      [`${prefix}.latency_ave`, ['u32', Math.round((rttMs ?? 0) * 500)]],
+    ];
+  });
+  const counted = Object.entries(counters).flatMap(([name, count]): Keys => {
+    const srp = SRP_COUNTERS[name];
+    const names = [`stats.holdfast.${name}`, ...(srp === undefined ? [] : [`stats.srp.${srp}`])];
+    return names.map((key) => [key, ['u64', Math.round(count)]]);
+  });
+  return [...links, ...counted];
+}
 
 /** Returns the keys for the settings in the file. Default values are included only for commonly needed keys. */
 function confKeys({ totem, nodes, quorum }: CorosyncConf, self: number): Keys {

@@ -17,10 +17,11 @@ const OPTIONS = {
   hexadecimal: { spelled: '-H', help: 'show node IDs in hexadecimal' },
   addresses: { spelled: '-i', help: 'show addresses instead of names' },
   order: { spelled: '-o', value: 'a|n|i', help: 'sort by address, name or ID' },
-  all: { spelled: '-a' },
+  all: { spelled: '-a', help: 'with -i: show the addresses of all links' },
   expected: { spelled: '-e', value: 'VOTES', help: 'set the expected votes' },
   votes: { spelled: '-v', value: 'VOTES' },
   node: { spelled: '-n', value: 'NODEID' },
+  monitor: { spelled: '-m', refusal: 'use "watch corosync-quorumtool"' },
   forget: { spelled: '-f' },
   version: { spelled: '-V --version', help: 'show the version' },
 } as const;
@@ -33,12 +34,15 @@ export const corosyncQuorumtool = defineTool({
   summary: 'show votes and quorum',
   options: OPTIONS,
   *run(call, options) {
-    if (options.last('votes', 'forget') !== undefined)
+    if (options.last('votes', 'node', 'forget') !== undefined)
       return toolFailure(
         call,
         CRM_EXIT.error,
         'votes are configured in corosync.conf; edit it, then use crm corosync reload',
       );
+    const order = options.text('order') ?? 'a';
+    if (!Object.hasOwn(SORT_KEYS, order))
+      return toolFailure(call, CRM_EXIT.error, `-o must be a, n or i, not ${order}`);
     const expected = options.text('expected');
     if (expected !== undefined) {
       if (!/^[1-9]\d{0,5}$/.test(expected))
@@ -47,10 +51,10 @@ export const corosyncQuorumtool = defineTool({
       const answer = yield* ask('quorum.expect', set);
       return answer.ok ? toolSuccess('') : toolFailure(call, CRM_EXIT.error, answer.fault.message);
     }
-    const conf = yield* ask('conf.read', {});
     const status = yield* ask('cluster.status', {});
     if (!status.ok)
       return toolFailure(call, toolExitCodeOfFault(status.fault), status.fault.message);
+    const conf = yield* ask('conf.read', {});
     const members = memberText(options, conf, status.value);
     if (options.last('status', 'list') === 'list') return toolSuccess(`\n${members}`);
     const text = `${quorumText(call, conf, status.value)}\n${members}`;
@@ -105,11 +109,16 @@ function memberText(options: Options, conf: CorosyncConf, status: ClusterStatus)
     const device = hasDevice ? 'NR'.padStart(11) : '';
     return `${id}${votes}${device} ${label(node)}${node.id === nodeId ? ' (local)' : ''}\n`;
   };
-  const sorted = options.text('order') === 'n' ? [...members].sort(byName) : members;
+  const sortKey = SORT_KEYS[options.text('order') ?? 'a'] ?? (() => '');
+  const sorted = members.sort((a, b) =>
+    sortKey(a).localeCompare(sortKey(b), 'en', { numeric: true }),
+  );
   const columns = `    Nodeid      Votes${hasDevice ? '    Qdevice' : ''} Name\n`;
   return `${heading('Membership information')}${columns}${sorted.map(line).join('')}`;
 }
 
-function byName(a: ConfNode, b: ConfNode): number {
-  return a.name < b.name ? -1 : 1;
-}
+const SORT_KEYS: Readonly<Record<string, (node: ConfNode) => string>> = {
+  a: ({ addresses }) => addresses[0] ?? '',
+  n: ({ name }) => name,
+  i: ({ id }) => String(id),
+};

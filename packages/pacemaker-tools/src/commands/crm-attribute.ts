@@ -1,11 +1,24 @@
 /** `crm_attribute`: node attributes and cluster options (C5.6). */
 import { runCrmAttributeCommand } from '../attribute-command.ts';
 import { CRM_ATTRIBUTE_OPTIONS } from '../attribute-scope.ts';
+import { LIST_OPTIONS_OPTIONS, listOptions } from '../option-metadata.ts';
 import { defineTool } from '../tool.ts';
 
 export const crmAttribute = defineTool({
   summary: 'query and change node attributes and cluster options',
-  options: CRM_ATTRIBUTE_OPTIONS,
+  options: {
+    ...CRM_ATTRIBUTE_OPTIONS,
+    ...LIST_OPTIONS_OPTIONS,
+    listOptions: {
+      spelled: '-L --list-options',
+      value: 'cluster',
+      help: 'list the cluster options',
+    },
+  },
   isLong: ['pattern'],
-  run: (call, options) => runCrmAttributeCommand(call, options),
+  *run(call, options) {
+    if (options.last('listOptions', 'query', 'update', 'delete') === 'listOptions')
+      return listOptions(call, options, ['cluster']);
+    return yield* runCrmAttributeCommand(call, options);
+  },
 });

@@ -13,6 +13,7 @@ import { ask, type ToolCall, type ToolResult, type ToolSteps } from '../call.ts'
 import { CRM_EXIT } from '../exit-codes.ts';
 import type { ToolOptions } from '../options.ts';
 import { defineTool, toolFailure, toolSuccess } from '../tool.ts';
+import { readInputFile } from '../xml-input.ts';
 
 const OPTIONS = {
   original: { spelled: '-o --original', value: 'FILE', help: 'the old CIB' },
@@ -24,7 +25,7 @@ const OPTIONS = {
   new: { spelled: '-n --new', value: 'FILE', help: 'the new CIB' },
   newText: { spelled: '-N --new-string', value: 'XML', help: 'the new CIB, as a string' },
   patch: { spelled: '-p --patch', value: 'FILE', help: 'apply this patch to the old CIB' },
-  cib: { spelled: '-c --cib' },
+  cib: { spelled: '-c --cib', help: 'include the versions in the patch (default)' },
   stdin: { spelled: '-s --stdin', help: 'read unspecified input from standard input' },
   noVersion: { spelled: '-u --no-version', help: 'create a patch that applies to any version' },
 } as const;
@@ -36,11 +37,14 @@ export const crmDiff = defineTool({
   options: OPTIONS,
   isLong: true,
   *run(call, options) {
+    if (options.has('cib') && options.has('noVersion'))
+      return toolFailure(call, CRM_EXIT.usage, '--cib and --no-version exclude each other');
     const before = yield* readPart(call, options, ['original', 'originalText']);
     if (!before.ok) return before.fault;
     const after = yield* readPart(call, options, ['new', 'newText', 'patch']);
     if (!after.ok) return after.fault;
-    if (options.has('patch')) return patched(call, before.value, after.value);
+    if (options.last('new', 'newText', 'patch') === 'patch')
+      return patched(call, before.value, after.value);
     if (before.value.name !== after.value.name) {
       const words = `<${before.value.name}> and <${after.value.name}> cannot be compared`;
       return toolFailure(call, CRM_EXIT.dataError, words);
@@ -71,7 +75,7 @@ function* readPartText(
     return decodeTextFile(yield* ask('input.read', {}));
   }
   if (name.endsWith('Text')) return ok(given);
-  const file = yield* ask('file.read', { path: given });
+  const file = yield* readInputFile(given);
   return file.ok ? decodeTextFile(file.value) : fail(`could not read ${given}: ${file.fault}`);
 }
 

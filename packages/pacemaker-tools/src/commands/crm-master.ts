@@ -3,13 +3,13 @@
  * (C5.6.8).
  */
 import { runCrmAttributeCommand } from '../attribute-command.ts';
-import { CRM_ATTRIBUTE_OPTIONS } from '../attribute-scope.ts';
+import { NAMED_ATTRIBUTE_OPTIONS, nodeAttributeSection } from '../attribute-scope.ts';
 import { defineTool } from '../tool.ts';
 
 export const crmMaster = defineTool({
   summary: "query and change a resource's promotion score (like crm_attribute --promotion)",
   options: {
-    ...CRM_ATTRIBUTE_OPTIONS,
+    ...NAMED_ATTRIBUTE_OPTIONS,
     resource: {
       spelled: '-r --resource',
       value: 'RESOURCE',
@@ -19,7 +19,7 @@ export const crmMaster = defineTool({
   *run(call, options) {
     const resource = options.text('resource') ?? call.environment['OCF_RESOURCE_INSTANCE'] ?? '';
     if (resource === '') return { code: 1, stdout: '', stderr: 'error: No resource specified\n' };
-    const section = options.text('lifetime') === 'reboot' ? 'status' : 'nodes';
+    const section = nodeAttributeSection(options);
     return yield* runCrmAttributeCommand(call, options, { name: `master-${resource}`, section });
   },
 });

@@ -12,18 +12,23 @@ import {
   crmMonShownSections,
   type CrmMonSection,
 } from '../monitor/sections.ts';
+import { narrowCrmMonFacts } from '../monitor/selection.ts';
 import { crmMonSimpleStatus } from '../monitor/simple.ts';
 import { crmMonText, crmMonTextSections } from '../monitor/text.ts';
 import { crmMonXmlElements } from '../monitor/xml.ts';
 import { crmMonTimeText } from '../monitor/xml-history.ts';
 import type { ToolOptions } from '../options.ts';
 import { xmlResult } from '../pacemaker-result.ts';
+import { OUTPUT_OPTIONS, writeToolOutput } from '../output.ts';
 import { defineTool, toolFailure, toolSuccess } from '../tool.ts';
+
+const USE_ALERTS = 'configure an alert with "crm configure alert"';
 
 const OPTIONS = {
   once: { spelled: '-1 --one-shot', help: 'show the status once and exit' },
-  format: { spelled: '--output-as', value: 'FORMAT', help: 'console, text, xml or html' },
-  file: { spelled: '--output-to', value: 'FILE', help: 'write to this file; - is standard output' },
+  ...OUTPUT_OPTIONS,
+  output: { ...OUTPUT_OPTIONS.output, help: 'console, text, xml, html or none' },
+  fancy: { spelled: '--text-fancy', help: 'text is always shown as nested lists' },
   include: {
     spelled: '-I --include',
     value: 'SECTIONS',
@@ -60,15 +65,20 @@ const OPTIONS = {
   asHtml: { spelled: '-h --as-html', value: 'FILE' },
   asXml: { spelled: '-X --as-xml' },
   plain: { spelled: '-N --disable-ncurses' },
-  quiet: { spelled: '-Q --quiet' },
+  quiet: { spelled: '-Q --quiet', help: "omit the line with the daemon's status" },
   detail: { spelled: '-R --show-detail', help: 'show node IDs and one line per instance' },
   brief: { spelled: '-b --brief', help: 'count resources by agent and node' },
-  node: { spelled: '--node', value: 'NODE' },
-  resource: { spelled: '--resource', value: 'RESOURCE' },
-  agent: { spelled: '-E --external-agent', value: 'FILE' },
-  recipient: { spelled: '-e --external-recipient', value: 'TEXT' },
-  watchFencing: { spelled: '-W --watch-fencing' },
-  cgi: { spelled: '-w --web-cgi --html-cgi' },
+  node: { spelled: '--node', value: 'NODE', help: 'show only what concerns this node or tag' },
+  resource: {
+    spelled: '--resource',
+    value: 'RESOURCE',
+    help: 'show only what concerns this resource or tag',
+  },
+  cgi: { spelled: '--html-cgi', help: 'precede the HTML page with a CGI header' },
+  asCgi: { spelled: '-w --web-cgi' },
+  agent: { spelled: '-E --external-agent', value: 'FILE', refusal: USE_ALERTS },
+  recipient: { spelled: '-e --external-recipient', value: 'TEXT', refusal: USE_ALERTS },
+  watchFencing: { spelled: '-W --watch-fencing', refusal: USE_ALERTS },
 } as const;
 
 type Options = ToolOptions<keyof typeof OPTIONS>;
@@ -76,9 +86,13 @@ type Options = ToolOptions<keyof typeof OPTIONS>;
 export const crmMon = defineTool({
   summary: 'show the cluster status',
   options: OPTIONS,
+  formats: ['console', 'text', 'xml', 'html'],
   *run(call, options) {
-    const fault = wrongUse(call, options);
-    if (fault !== undefined) return fault;
+    if (
+      options.has('daemonize') &&
+      (options.text('asHtml') ?? options.text('outputTo') ?? '-') === '-'
+    )
+      return toolFailure(call, CRM_EXIT.usage, '--daemonize requires --output-to');
     const format = formatOf(options);
     const sections = crmMonShownSections(format === 'xml', sectionChanges(options));
     if (!sections.ok) return toolFailure(call, CRM_EXIT.usage, sections.fault);
@@ -93,57 +107,26 @@ export const crmMon = defineTool({
       isBrief: options.has('brief'),
     };
     const repeat = repeatOf(call, options, format);
-    const shown = {
-      ...written(call, options, facts, view),
+    const selection = {
+      node: options.text('node') ?? '*',
+      resource: options.text('resource') ?? '*',
+    };
+    const shown: ToolResult = {
+      ...written(call, options, narrowCrmMonFacts(facts, selection, view.isByNode), view),
+      isFormatted: true,
       ...(repeat === undefined ? {} : { repeat }),
     };
-    const file = fileOf(options);
-    return file === undefined ? shown : yield* save(call, file, shown);
+    return yield* writeToolOutput(call, options.text('asHtml'), shown);
   },
 });
 
-function wrongUse(call: ToolCall, options: Options): ToolResult | undefined {
-  const missing = MISSING.find((name) => options.has(name));
-  if (missing !== undefined) {
-    const spelling = OPTIONS[missing].spelled.split(' ').at(-1);
-    return toolFailure(call, CRM_EXIT.unsupported, `${spelling} is not supported`);
-  }
-  const format = formatOf(options);
-  if (!FORMATS.has(format))
-    return toolFailure(
-      call,
-      CRM_EXIT.usage,
-      `--output-as must be console, text, xml or html, not ${format}`,
-    );
-  if (options.has('daemonize') && fileOf(options) === undefined)
-    return toolFailure(call, CRM_EXIT.usage, '--daemonize requires --output-to');
-  return undefined;
-}
-
-/** Returns the output file, or undefined for standard output. */
-function fileOf(options: Options): string | undefined {
-  const file = options.text('asHtml') ?? options.text('file');
-  return file === '-' ? undefined : file;
-}
-
-function* save(call: ToolCall, path: string, shown: ToolResult): ToolSteps<ToolResult> {
-  const answer = yield* ask('file.write', { path, content: shown.stdout });
-  if (answer.ok) return { ...shown, stdout: '' };
-  return toolFailure(call, CRM_EXIT.ioError, `could not write ${path}: ${answer.fault}`);
-}
-
-/**
- * Unsupported options. They are rejected rather than ignored, so that the output is not mistaken for the requested
- * result.
- */
-const MISSING = ['node', 'resource', 'agent', 'recipient', 'watchFencing', 'cgi'] as const;
-
-const FORMATS: ReadonlySet<string> = new Set(['console', 'text', 'xml', 'html']);
+/** The formats that the deprecated options select. */
+const FORMAT_OF = { asXml: 'xml', asHtml: 'html', asCgi: 'html', plain: 'text' } as const;
 
 function formatOf(options: Options): string {
-  const last = options.last('format', 'asHtml', 'asXml');
-  if (last === 'asXml') return 'xml';
-  return last === 'asHtml' ? 'html' : (options.text('format') ?? 'console');
+  const last = options.last('output', 'asHtml', 'asXml', 'asCgi') ?? options.last('plain');
+  if (last === undefined) return 'console';
+  return last === 'output' ? (options.text('output') ?? '') : FORMAT_OF[last];
 }
 
 /** Returns the section changes in command-line order. */
@@ -195,7 +178,7 @@ function written(
   switch (formatOf(options)) {
     case 'xml': {
       const elements = crmMonXmlElements(facts, view);
-      return options.last('format', 'asXml') === 'asXml'
+      return options.last('output', 'asXml') === 'asXml'
         ? toolSuccess(formatXml(newXmlElement('crm_mon', { version: XML_VERSION }, elements)))
         : xmlResult(call, elements);
     }
@@ -203,18 +186,20 @@ function written(
       const refreshSeconds = options.has('daemonize') ? intervalMs(options) / 1000 : undefined;
       const title = options.text('title') ?? 'Cluster Status';
       const page = { title, stylesheet: options.text('stylesheet'), refreshSeconds };
-      return toolSuccess(crmMonPage(crmMonTextSections(facts, view), page));
+      const header =
+        options.has('cgi') || options.has('asCgi') ? 'Content-Type: text/html\n\n' : '';
+      return toolSuccess(header + crmMonPage(crmMonTextSections(facts, view), page));
     }
     default:
-      return toolSuccess(`${daemonLine(facts)}${crmMonText(crmMonTextSections(facts, view))}`);
+      return toolSuccess(daemonLine(facts, options) + crmMonText(crmMonTextSections(facts, view)));
   }
 }
 
 /** The latest version of the format whose root element is `<crm_mon>`. */
 const XML_VERSION = '2.1.5';
 
-function daemonLine({ live, now }: CrmMonFacts): string {
-  if (live === undefined) return '';
+function daemonLine({ live, now }: CrmMonFacts, options: Options): string {
+  if (live === undefined || options.has('quiet')) return '';
   return `Status of pacemakerd: 'Pacemaker is running' (last updated ${crmMonTimeText(now)})\n`;
 }
 

@@ -3,7 +3,7 @@ import type { Cib } from '@holdfast/cib';
 import type { ToolCall, ToolResult, ToolSteps } from '../call.ts';
 import { readToolCib } from '../cib-source.ts';
 import { CRM_EXIT } from '../exit-codes.ts';
-import { findKnownNode, targetNodeName } from '../nodes.ts';
+import { findKnownNode, isCibMember, targetNodeName } from '../nodes.ts';
 import type { ToolOptions } from '../options.ts';
 import { defineTool, toolFailure, toolSuccess } from '../tool.ts';
 
@@ -24,7 +24,7 @@ const OPTIONS = {
     help: 'remove a node that has left the cluster',
   },
   force: { spelled: '-f --force', help: 'required with --remove' },
-  quiet: { spelled: '-Q --quiet' },
+  quiet: { spelled: '-Q --quiet', help: 'the output is always only the result' },
 } as const;
 
 type Options = ToolOptions<keyof typeof OPTIONS>;
@@ -44,6 +44,9 @@ export const crmNode = defineTool({
     );
     if (command === undefined)
       return toolFailure(call, CRM_EXIT.usage, 'specify what to show, such as crm_node --name');
+    const isNamed = command === 'name' && 'OCF_RESKEY_CRM_meta_on_node' in call.environment;
+    if (call.unreachable !== undefined && !isNamed)
+      return toolFailure(call, CRM_EXIT.disconnected, call.unreachable);
     if (command === 'name') return toolSuccess(`${targetNodeName(call, undefined)}\n`);
     if (command === 'id') return toolSuccess(`${call.node.id}\n`);
     const read = yield* readToolCib(call);
@@ -78,18 +81,14 @@ function* answer(
   }
 }
 
-function isMember(cib: Cib, name: string): boolean {
-  return cib.status.nodes.some((each) => each.name === name && each.inCluster === true);
-}
-
 function memberNames(cib: Cib): readonly string[] {
-  const members = cib.configuration.nodes.filter(({ name }) => isMember(cib, name));
+  const members = cib.configuration.nodes.filter(({ name }) => isCibMember(cib, name));
   return members.map(({ name }) => name);
 }
 
 function listText(cib: Cib): string {
   const lines = cib.configuration.nodes.map(
-    ({ id, name }) => `${id} ${name} ${isMember(cib, name) ? 'member' : 'lost'}\n`,
+    ({ id, name }) => `${id} ${name} ${isCibMember(cib, name) ? 'member' : 'lost'}\n`,
   );
   return lines.join('');
 }

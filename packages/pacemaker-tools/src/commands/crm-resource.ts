@@ -1,5 +1,9 @@
 /** `crm_resource`: shows, changes and moves resources (C5.8.2, C5.8.3). */
+import { crmResourceValidateAgent } from '../agent-validation.ts';
+import type { ToolCall, ToolResult } from '../call.ts';
 import { CRM_EXIT } from '../exit-codes.ts';
+import { LIST_OPTIONS_OPTIONS, listOptions } from '../option-metadata.ts';
+import type { ToolOptions } from '../options.ts';
 import {
   crmResourceListAgents,
   crmResourceListProviders,
@@ -21,6 +25,7 @@ import {
   crmResourceListRaw,
   crmResourceList,
   crmResourceLocate,
+  crmResourceQueryRawXml,
   crmResourceQueryXml,
   crmResourceWhy,
 } from '../resource/show.ts';
@@ -40,7 +45,7 @@ const VERB_OPTIONS = {
   },
   locate: { spelled: '-W --locate', help: 'show where the resource is running' },
   xml: { spelled: '-q --query-xml', help: "show the resource's XML configuration" },
-  rawXml: { spelled: '-w --query-xml-raw', help: 'same as --query-xml' },
+  rawXml: { spelled: '-w --query-xml-raw', help: 'the same, without expanding templates' },
   get: { spelled: '-g --get-parameter', value: 'NAME', help: 'show a parameter' },
   set: {
     spelled: '-p --set-parameter',
@@ -102,7 +107,7 @@ const VERBS: Readonly<Record<keyof typeof VERB_OPTIONS, CrmResourceVerb>> = {
   allOperations: crmResourceListAllOperations,
   locate: crmResourceLocate,
   xml: crmResourceQueryXml,
-  rawXml: crmResourceQueryXml,
+  rawXml: crmResourceQueryRawXml,
   get: crmResourceGetParameter,
   set: crmResourceSetParameter,
   delete: crmResourceDeleteParameter,
@@ -131,43 +136,86 @@ const VERBS: Readonly<Record<keyof typeof VERB_OPTIONS, CrmResourceVerb>> = {
   metadata: crmResourceShowMetadata,
 };
 
-const VALIDATE =
-  'use "crm ra validate AGENT NAME=VALUE …" to validate parameters without a resource';
-
-/**
- * Unsupported options. Each is rejected with a message that suggests an alternative, because silently ignoring the
- * option could be mistaken for success.
- */
-const MISSING = {
-  digests: {
-    spelled: '--digests',
-    instead: 'use "crm configure simulate" to see whether a parameter change restarts a resource',
+/** The options that describe an agent and its parameters for `--validate`, instead of a configured resource. */
+const AGENT_OPTIONS = {
+  class: { spelled: '--class', value: 'CLASS', help: "for --validate: the agent's class" },
+  provider: {
+    spelled: '--provider',
+    value: 'PROVIDER',
+    help: "for --validate: the agent's provider",
   },
-  class: { spelled: '--class', value: 'CLASS', instead: VALIDATE },
-  agent: { spelled: '--agent', value: 'AGENT', instead: VALIDATE },
-  provider: { spelled: '--provider', value: 'PROVIDER', instead: VALIDATE },
-  option: { spelled: '--option', value: 'NAME=VALUE', instead: VALIDATE },
+  agent: { spelled: '--agent', value: 'AGENT', help: "for --validate: the agent's name" },
+  option: { spelled: '--option', value: 'NAME=VALUE', help: 'for --validate --agent: a parameter' },
 } as const;
 
-const verbNames = Object.keys(VERBS) as (keyof typeof VERBS)[];
-const missingNames = Object.keys(MISSING) as (keyof typeof MISSING)[];
+const OPTIONS = {
+  ...VERB_OPTIONS,
+  listOptions: {
+    spelled: '--list-options',
+    value: 'primitive|fencing',
+    help: 'list the meta-attributes, or the parameters of all fence devices',
+  },
+  ...LIST_OPTIONS_OPTIONS,
+  ...CRM_RESOURCE_SETTINGS,
+  ...AGENT_OPTIONS,
+  digests: {
+    spelled: '--digests',
+    refusal: 'use "crm configure simulate" to see whether a parameter change restarts a resource',
+  },
+} as const;
+
+type Options = ToolOptions<keyof typeof OPTIONS>;
+type Verb = keyof typeof VERBS;
+
+const verbNames = Object.keys(VERBS) as Verb[];
+
+/** Queries that have no XML format. */
+const TEXT_ONLY: ReadonlySet<Verb> = new Set([
+  'raw',
+  'operations',
+  'allOperations',
+  'why',
+  'constraints',
+  'stack',
+]);
+
+const verbOf = (options: Options): Verb | 'listOptions' =>
+  options.last(...verbNames, 'listOptions') ?? 'list';
+
+const namesAgent = (options: Options): boolean =>
+  options.last('class', 'provider', 'agent', 'option') !== undefined;
 
 export const crmResource = defineTool({
   summary: 'query and manage cluster resources',
-  options: { ...VERB_OPTIONS, ...CRM_RESOURCE_SETTINGS, ...MISSING },
+  options: OPTIONS,
+  isLocal: (options) => namesAgent(options) && verbOf(options) === 'validate',
+  // These two commands apply the timeout themselves.
+  timeLimit: (options) =>
+    ['wait', 'restart'].includes(verbOf(options)) ? undefined : options.text('timeout'),
   *run(call, options) {
-    const missing = missingNames.find((name) => options.has(name));
-    if (missing !== undefined) {
-      const { spelled, instead } = MISSING[missing];
-      return toolFailure(call, CRM_EXIT.unsupported, `${spelled} is not supported: ${instead}`);
-    }
-    const verb = options.last(...verbNames) ?? 'list';
-    if (options.text('output') === 'xml' && verb !== 'locate')
-      return toolFailure(
-        call,
-        CRM_EXIT.unsupported,
-        `--output-as=xml is not supported with this command`,
-      );
+    const verb = verbOf(options);
+    if (verb === 'listOptions') return listOptions(call, options, ['primitive', 'fencing']);
+    const fault = wrongUse(call, options, verb);
+    if (fault !== undefined) return fault;
+    if (namesAgent(options)) return yield* crmResourceValidateAgent(call, options);
     return yield* VERBS[verb]({ call, options }, options.text(verb));
   },
 });
+
+function wrongUse(call: ToolCall, options: Options, verb: Verb): ToolResult | undefined {
+  // An override that follows an option with an optional level is parsed as that level.
+  const level = verb === 'forceCheck' || verb === 'validate' ? options.text(verb) : undefined;
+  if (/\D/.test(level ?? '') || options.words.some((word) => word.includes('='))) {
+    const sentence =
+      "a resource's parameters cannot be overridden on the command line, and a level must be a number";
+    return toolFailure(call, CRM_EXIT.unsupported, sentence);
+  }
+  if (namesAgent(options) && (verb !== 'validate' || options.has('resource'))) {
+    const sentence =
+      '--class, --provider, --agent and --option require --validate without --resource';
+    return toolFailure(call, CRM_EXIT.usage, sentence);
+  }
+  if (options.text('output') !== 'xml' || !TEXT_ONLY.has(verb)) return undefined;
+  const sentence = '--output-as=xml is not supported with this command';
+  return toolFailure(call, CRM_EXIT.unsupported, sentence);
+}

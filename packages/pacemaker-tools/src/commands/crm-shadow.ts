@@ -56,8 +56,8 @@ const OPTIONS = {
     help: 'required for --commit, --delete, and to overwrite a copy',
   },
   schema: { spelled: '-v --validate-with', value: 'SCHEMA', help: 'schema for --create-empty' },
-  batch: { spelled: '-b --batch', help: 'ignored; a new shell is never opened' },
-  all: { spelled: '-a --all', help: 'ignored; the status section is managed by the cluster' },
+  batch: { spelled: '-b --batch', help: 'a new shell is never opened' },
+  all: { spelled: '-a --all', refusal: 'the status section is managed by the cluster' },
 } as const;
 
 type Options = ToolOptions<keyof typeof OPTIONS>;
@@ -75,8 +75,9 @@ export const crmShadow = defineTool({
   options: OPTIONS,
   isLong: true,
   *run(call, options) {
-    const query = options.last(...queryNames);
-    const change = options.last(...changeNames);
+    const command = options.last(...queryNames, ...changeNames);
+    const query = queryNames.find((name) => name === command);
+    const change = changeNames.find((name) => name === command);
     if (change === undefined && query === undefined)
       return toolFailure(
         call,

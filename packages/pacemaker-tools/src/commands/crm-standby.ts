@@ -1,21 +1,26 @@
 /** `crm_standby`: queries and changes a node's `standby` attribute (C5.6.9). */
 import { runCrmAttributeCommand } from '../attribute-command.ts';
-import { CRM_ATTRIBUTE_OPTIONS } from '../attribute-scope.ts';
+import {
+  NAMED_ATTRIBUTE_OPTIONS,
+  nodeAttributeSection,
+  writtenSection,
+} from '../attribute-scope.ts';
 import { CRM_EXIT } from '../exit-codes.ts';
-import { defineTool, toolSuccess } from '../tool.ts';
+import { showCrmAttributes } from '../show-attributes.ts';
+import { defineTool } from '../tool.ts';
 
 export const crmStandby = defineTool({
   summary: "query and change a node's standby mode",
-  options: CRM_ATTRIBUTE_OPTIONS,
+  options: NAMED_ATTRIBUTE_OPTIONS,
   *run(call, options) {
     const name = 'standby';
     const isChange = options.last('query', 'update', 'delete') !== 'query';
-    const written = options.text('lifetime');
-    const section = written === 'reboot' ? 'status' : 'nodes';
+    const written = writtenSection(options);
+    const section = nodeAttributeSection(options);
     const first = yield* runCrmAttributeCommand(call, options, { name, section });
     if (isChange || first.code !== CRM_EXIT.noSuch || written !== undefined) return first;
     const second = yield* runCrmAttributeCommand(call, options, { name, section: 'status' });
     if (second.code !== CRM_EXIT.noSuch) return second;
-    return toolSuccess(options.has('quiet') ? 'off\n' : 'scope=status  name=standby value=off\n');
+    return showCrmAttributes(call, options, { section: 'status', name }, [{ name, value: 'off' }]);
   },
 });

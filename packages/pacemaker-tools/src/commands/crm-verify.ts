@@ -7,6 +7,7 @@ import { readToolCib } from '../cib-source.ts';
 import { CRM_EXIT } from '../exit-codes.ts';
 import type { ToolOptions } from '../options.ts';
 import { xmlResult } from '../pacemaker-result.ts';
+import { OUTPUT_OPTIONS } from '../output.ts';
 import { defineTool, toolFailure } from '../tool.ts';
 import { readXmlInput, XML_INPUT_OPTIONS } from '../xml-input.ts';
 
@@ -16,7 +17,7 @@ const OPTIONS = {
   save: { spelled: '-S --save-xml', value: 'FILE', help: 'save the checked XML to a file' },
   verbose: { spelled: '-V --verbose', help: 'also show warnings' },
   quiet: { spelled: '-q --quiet', help: 'print nothing; only set the exit code' },
-  output: { spelled: '--output-as', value: 'FORMAT', help: 'text or xml' },
+  ...OUTPUT_OPTIONS,
 } as const;
 
 type Options = ToolOptions<keyof typeof OPTIONS>;
@@ -33,7 +34,7 @@ export const crmVerify = defineTool({
       const written = yield* ask('file.write', { path, content: formatXml(cib.value) });
       if (!written.ok) return toolFailure(call, CRM_EXIT.ioError, `${path}: ${written.fault}`);
     }
-    const status = options.has('live') ? yield* ask('cluster.status', {}) : undefined;
+    const status = isLive(options) ? yield* ask('cluster.status', {}) : undefined;
     const hasArbitrator = status?.ok === true && status.value.quorum.device !== null;
     return report(
       call,
@@ -43,8 +44,12 @@ export const crmVerify = defineTool({
   },
 });
 
+function isLive(options: Options): boolean {
+  return options.last('live', 'text', 'file', 'pipe') === 'live';
+}
+
 function* readChecked(call: ToolCall, options: Options): ToolSteps<Result<XmlElement, ToolResult>> {
-  if (options.has('live')) {
+  if (isLive(options)) {
     const read = yield* readToolCib(call);
     return read.ok ? ok(read.value.root) : read;
   }

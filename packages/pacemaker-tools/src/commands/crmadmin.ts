@@ -1,10 +1,13 @@
 /** `crmadmin`: shows which node is the DC and whether a node's controller responds (C5.8.4). */
-import type { Cib } from '@holdfast/cib';
+import { type Cib, newXmlElement, type XmlElement } from '@holdfast/cib';
 import { ask, type ToolCall, type ToolResult, type ToolSteps } from '../call.ts';
 import { readToolCib } from '../cib-source.ts';
 import { CRM_EXIT, toolExitCodeOfFault } from '../exit-codes.ts';
-import { findKnownNode, type KnownNode } from '../nodes.ts';
+import { pacemakerdElement } from '../monitor/xml.ts';
+import { findKnownNode } from '../nodes.ts';
 import type { ToolOptions } from '../options.ts';
+import { OUTPUT_OPTIONS } from '../output.ts';
+import { xmlResult } from '../pacemaker-result.ts';
 import { defineTool, toolFailure, toolSuccess } from '../tool.ts';
 
 const OPTIONS = {
@@ -12,10 +15,11 @@ const OPTIONS = {
   dc: { spelled: '-D --dc_lookup', help: 'show which node is the DC' },
   nodes: { spelled: '-N --nodes', value: '[TYPE]', help: 'list all nodes with their IDs' },
   pacemakerd: { spelled: '-P --pacemakerd', help: 'show the status of the local daemon' },
-  timeout: { spelled: '-t --timeout', value: 'TIME', help: 'ignored; the response is immediate' },
+  timeout: { spelled: '-t --timeout', value: 'TIME', help: 'stop waiting after this time' },
   export: { spelled: '-B --bash-export', help: 'with --nodes: print shell export commands' },
-  ipcName: { spelled: '-i --ipc-name', value: 'NAME' },
+  ipcName: { spelled: '-i --ipc-name', value: 'NAME', refusal: 'connections have no name' },
   quiet: { spelled: '-q --quiet', help: 'print only the result' },
+  ...OUTPUT_OPTIONS,
 } as const;
 
 type Options = ToolOptions<keyof typeof OPTIONS>;
@@ -23,6 +27,7 @@ type Options = ToolOptions<keyof typeof OPTIONS>;
 export const crmadmin = defineTool({
   summary: "query the cluster's controllers",
   options: OPTIONS,
+  timeLimit: (options) => options.text('timeout'),
   *run(call, options) {
     const command = options.last('status', 'dc', 'nodes', 'pacemakerd');
     if (command === undefined)
@@ -34,11 +39,13 @@ export const crmadmin = defineTool({
       case 'dc':
         return dcResult(call, options, cib);
       case 'nodes':
-        return toolSuccess(nodesText(options, cib));
+        return nodesResult(call, options, cib);
       case 'pacemakerd':
-        return toolSuccess(
-          options.has('quiet') ? 'running\n' : "Status of pacemakerd: 'running'\n",
-        );
+        return shown(call, options, {
+          text: "Status of pacemakerd: 'running'",
+          brief: 'running',
+          xml: pacemakerdElement(new Date(call.nowMs)),
+        });
       case 'status':
         return yield* controllerStatus(call, options, cib);
     }
@@ -47,20 +54,34 @@ export const crmadmin = defineTool({
 
 function dcResult(call: ToolCall, options: Options, { dc }: Cib): ToolResult {
   if (dc === undefined) return toolFailure(call, CRM_EXIT.noDc, 'the cluster currently has no DC');
-  return toolSuccess(options.has('quiet') ? `${dc}\n` : `Designated Controller is: ${dc}\n`);
+  const xml = newXmlElement('dc', { node_name: dc });
+  return shown(call, options, { text: `Designated Controller is: ${dc}`, brief: dc, xml });
 }
 
-function nodesText(options: Options, { configuration }: Cib): string {
-  const type = options.text('nodes') ?? 'cluster,guest,remote,all';
-  const line = ({ id, name }: KnownNode, kind: string): string => {
-    if (options.has('export')) return `export ${name}=${id}\n`;
-    return options.has('quiet') ? `${name}\n` : `${kind} node: ${name} (${id})\n`;
-  };
-  const lines = configuration.nodes
-    .map((node) => ({ node, kind: node.kind === 'remote' ? 'remote' : 'cluster' }))
-    .filter(({ kind }) => type.includes(kind) || type.includes('all'))
-    .map(({ node, kind }) => line(node, kind));
-  return lines.join('');
+/** One result in each format. */
+type Formats = { readonly text: string; readonly brief: string; readonly xml: XmlElement };
+
+function shown(call: ToolCall, options: Options, { text, brief, xml }: Formats): ToolResult {
+  if (options.text('output') === 'xml') return xmlResult(call, [xml]);
+  const lines = options.has('quiet') ? brief : text;
+  return toolSuccess(lines === '' ? '' : `${lines}\n`);
+}
+
+function nodesResult(call: ToolCall, options: Options, { configuration }: Cib): ToolResult {
+  const wanted = options.text('nodes') ?? 'all';
+  const nodes = configuration.nodes
+    .map(({ id, name, kind }) => ({ type: kind === 'remote' ? 'remote' : 'cluster', name, id }))
+    .filter(({ type }) => wanted.includes(type) || wanted.includes('all'));
+  const lines = (line: (node: (typeof nodes)[number]) => string): string =>
+    nodes
+      .map((node) => (options.has('export') ? `export ${node.name}=${node.id}` : line(node)))
+      .join('\n');
+  const elements = nodes.map((node) => newXmlElement('node', node));
+  return shown(call, options, {
+    text: lines(({ type, name, id }) => `${type} node: ${name} (${id})`),
+    brief: lines(({ name }) => name),
+    xml: newXmlElement('nodes', {}, elements),
+  });
 }
 
 const STATES: Readonly<Record<string, string>> = {
@@ -85,7 +106,9 @@ function* controllerStatus(call: ToolCall, options: Options, cib: Cib): ToolStep
       return toolFailure(call, toolExitCodeOfFault(answer.fault), answer.fault.message);
     word = STATES[answer.value.controller] ?? 'S_IDLE';
   }
-  return toolSuccess(
-    options.has('quiet') ? `${word}\n` : `Controller on ${node.name} in state ${word}: ok\n`,
-  );
+  return shown(call, options, {
+    text: `Controller on ${node.name} in state ${word}: ok`,
+    brief: word,
+    xml: newXmlElement('crmd', { node_name: node.name, state: word, result: 'ok' }),
+  });
 }

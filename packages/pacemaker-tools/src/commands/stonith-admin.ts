@@ -1,8 +1,15 @@
 /** `stonith_admin`: fence devices, manual fencing and the fencing history (C5.8.8). */
+import { fail, ok, type Result } from '@holdfast/base';
+import { stonithAdminValidate } from '../agent-validation.ts';
 import type { ToolCall, ToolResult, ToolSteps } from '../call.ts';
+import { readToolCib } from '../cib-source.ts';
 import { CRM_EXIT } from '../exit-codes.ts';
 import { stonithAdminConfirm, stonithAdminFence } from '../fence-commands.ts';
-import { stonithAdminHistory, stonithAdminLastFenced } from '../fence-history.ts';
+import {
+  stonithAdminCleanup,
+  stonithAdminHistory,
+  stonithAdminLastFenced,
+} from '../fence-history.ts';
 import {
   stonithAdminMetadata,
   stonithAdminQueryDevice,
@@ -11,7 +18,13 @@ import {
   stonithAdminListInstalled,
 } from '../fence-devices.ts';
 import type { ToolOptions } from '../options.ts';
+import { OUTPUT_OPTIONS } from '../output.ts';
 import { defineTool, toolFailure } from '../tool.ts';
+
+const IN_CONFIGURATION =
+  'fence devices and levels are defined in the cluster configuration; use crm configure primitive … stonith:… or crm configure fencing_topology';
+
+const NO_HTML = 'this command has no HTML format';
 
 const OPTIONS = {
   list: { spelled: '-l --list', value: 'NODE', help: 'list the devices that can fence this node' },
@@ -46,123 +59,111 @@ const OPTIONS = {
     value: 'TIME',
     help: 'do nothing if the same action succeeded within this time',
   },
-  agent: { spelled: '-a --agent', value: 'AGENT', help: 'fence agent for --metadata' },
+  agent: {
+    spelled: '-a --agent',
+    value: 'AGENT',
+    help: 'fence agent for --metadata or --validate',
+  },
   quiet: { spelled: '-q --quiet', help: 'with --history: print only the timestamps' },
   verbose: {
     spelled: '-V --verbose',
     help: 'with --history: include failed and pending operations',
   },
-  output: { spelled: '--output-as', value: 'FORMAT', help: 'text or xml' },
   timeout: {
     spelled: '-t --timeout',
     value: 'SECONDS',
-    help: "ignored; each device's own timeout applies",
+    help: 'stop waiting after this time; fencing continues',
   },
-  delay: {
-    spelled: '-y --delay',
-    value: 'SECONDS',
-    help: "ignored; each device's own delay applies",
-  },
+  delay: { spelled: '-y --delay', value: 'SECONDS', help: 'wait before requesting the fencing' },
   tag: { spelled: '-T --tag', value: 'TEXT', help: 'identify the requester in the history' },
-  cleanup: { spelled: '-c --cleanup' },
-  broadcast: { spelled: '-b --broadcast' },
-  register: { spelled: '-R --register', value: 'DEVICE' },
-  deregister: { spelled: '-D --deregister', value: 'DEVICE' },
-  registerLevel: { spelled: '-r --register-level', value: 'TARGET' },
-  deregisterLevel: { spelled: '-d --deregister-level', value: 'TARGET' },
-  validate: { spelled: '-K --validate' },
-  option: { spelled: '-o --option', value: 'PARAM' },
-  envOption: { spelled: '-e --env-option', value: 'PARAM' },
-  device: { spelled: '-v --device', value: 'DEVICE' },
-  index: { spelled: '-i --index', value: 'LEVEL' },
+  byId: { spelled: '-n --as-node-id', help: 'the node is given by its ID' },
+  cleanup: { spelled: '-c --cleanup', help: 'with --history: clear the finished operations' },
+  broadcast: { spelled: '-b --broadcast', help: 'all members always share one history' },
+  validate: { spelled: '-K --validate', help: 'validate parameters; requires --agent' },
+  option: { spelled: '-o --option', value: 'NAME=VALUE', help: 'a parameter for --validate' },
+  envOption: {
+    spelled: '-e --env-option',
+    value: 'NAME',
+    help: 'a parameter for --validate, from the variable OCF_RESKEY_NAME',
+  },
+  ...OUTPUT_OPTIONS,
+  cgi: { spelled: '--html-cgi', refusal: NO_HTML },
+  stylesheet: { spelled: '--html-stylesheet', value: 'URL', refusal: NO_HTML },
+  title: { spelled: '--html-title', value: 'TITLE', refusal: NO_HTML },
+  register: { spelled: '-R --register', value: 'DEVICE', refusal: IN_CONFIGURATION },
+  deregister: { spelled: '-D --deregister', value: 'DEVICE', refusal: IN_CONFIGURATION },
+  registerLevel: { spelled: '-r --register-level', value: 'TARGET', refusal: IN_CONFIGURATION },
+  deregisterLevel: { spelled: '-d --deregister-level', value: 'TARGET', refusal: IN_CONFIGURATION },
+  device: { spelled: '-v --device', value: 'DEVICE', refusal: IN_CONFIGURATION },
+  index: { spelled: '-i --index', value: 'LEVEL', refusal: IN_CONFIGURATION },
 } as const;
 
 type Options = ToolOptions<keyof typeof OPTIONS>;
 
-const FENCES = { fence: 'off', reboot: 'reboot', unfence: 'on' } as const;
-const QUESTIONS = [
-  'list',
-  'registered',
-  'installed',
-  'targets',
-  'metadata',
-  'query',
-  'history',
-  'last',
-  'confirm',
-] as const;
-/** Options that Pacemaker provides for running its fencer without a cluster. */
-const DEFINITIONS = [
-  'register',
-  'deregister',
-  'registerLevel',
-  'deregisterLevel',
-  'validate',
-] as const;
+/** A command. `subject` is the argument of the command's own option. */
+type Command = (call: ToolCall, options: Options, subject: string) => ToolSteps<ToolResult>;
+
+const isXml = (options: Options): boolean => options.text('output') === 'xml';
+
+const fenceCommand =
+  (action: 'off' | 'reboot' | 'on'): Command =>
+  (call, options, node) =>
+    stonithAdminFence(call, {
+      ...{ node, action, tag: options.text('tag') },
+      ...{ tolerance: options.text('tolerance'), delay: options.text('delay') },
+    });
+
+const COMMANDS = {
+  fence: fenceCommand('off'),
+  reboot: fenceCommand('reboot'),
+  unfence: fenceCommand('on'),
+  confirm: (call, _options, node) => stonithAdminConfirm(call, node),
+  list: (call, options, node) => stonithAdminListDevices(call, node, isXml(options)),
+  registered: (call, options) => stonithAdminListDevices(call, undefined, isXml(options)),
+  installed: (call, options) => stonithAdminListInstalled(call, isXml(options)),
+  targets: (call, options, device) => stonithAdminListTargets(call, device, isXml(options)),
+  metadata: (call, options) => stonithAdminMetadata(call, options.text('agent'), isXml(options)),
+  query: (call, _options, device) => stonithAdminQueryDevice(call, device),
+  last: (call, options, node) => stonithAdminLastFenced(call, node, isXml(options)),
+  validate: (call, options) => stonithAdminValidate(call, options),
+  history: (call, options, node) =>
+    options.has('cleanup')
+      ? stonithAdminCleanup(call, node)
+      : stonithAdminHistory(call, {
+          ...{ node, isXml: isXml(options) },
+          ...{ isEvery: options.has('verbose'), isQuiet: options.has('quiet') },
+        }),
+} as const satisfies Partial<Record<keyof typeof OPTIONS, Command>>;
+
+const commandNames = Object.keys(COMMANDS) as (keyof typeof COMMANDS)[];
 
 export const stonithAdmin = defineTool({
   summary: 'query fence devices, and fence nodes',
   options: OPTIONS,
+  isLocal: (options) => options.last(...commandNames) === 'validate',
+  timeLimit: (options) => options.text('timeout'),
   *run(call, options) {
-    const definition = options.last(...DEFINITIONS);
-    if (definition !== undefined) return toolFailure(call, CRM_EXIT.unsupported, ELSEWHERE);
-    const fence = options.last('fence', 'reboot', 'unfence');
-    if (fence !== undefined) {
-      return yield* stonithAdminFence(call, {
-        node: options.text(fence) ?? '',
-        action: FENCES[fence],
-        tolerance: options.text('tolerance'),
-        tag: options.text('tag'),
-      });
-    }
-    const command = options.last(...QUESTIONS);
-    if (command === undefined) {
+    const name = options.last(...commandNames);
+    if (name === undefined)
       return toolFailure(
         call,
         CRM_EXIT.usage,
         'specify a command, such as stonith_admin --list-registered',
       );
-    }
-    return yield* answer(call, options, { command, subject: options.text(command) ?? '' });
+    if (options.has('cleanup') && name !== 'history')
+      return toolFailure(call, CRM_EXIT.usage, '--cleanup requires --history');
+    const given = options.text(name) ?? '';
+    const subject = options.has('byId') ? yield* nodeNameOfId(call, given) : ok(given);
+    const command: Command = COMMANDS[name];
+    return subject.ok ? yield* command(call, options, subject.value) : subject.fault;
   },
 });
 
-type Question = {
-  readonly command: (typeof QUESTIONS)[number];
-  readonly subject: string;
-};
-
-function* answer(
-  call: ToolCall,
-  options: Options,
-  { command, subject }: Question,
-): ToolSteps<ToolResult> {
-  const isXml = options.text('output') === 'xml';
-  switch (command) {
-    case 'list':
-      return yield* stonithAdminListDevices(call, subject, isXml);
-    case 'registered':
-      return yield* stonithAdminListDevices(call, undefined, isXml);
-    case 'installed':
-      return yield* stonithAdminListInstalled(call, isXml);
-    case 'targets':
-      return yield* stonithAdminListTargets(call, subject, isXml);
-    case 'metadata':
-      return yield* stonithAdminMetadata(call, options.text('agent'));
-    case 'query':
-      return yield* stonithAdminQueryDevice(call, subject);
-    case 'history':
-      return yield* stonithAdminHistory(call, {
-        node: subject,
-        isEvery: options.has('verbose'),
-        isQuiet: options.has('quiet'),
-      });
-    case 'last':
-      return yield* stonithAdminLastFenced(call, subject);
-    case 'confirm':
-      return yield* stonithAdminConfirm(call, subject);
-  }
+function* nodeNameOfId(call: ToolCall, id: string): ToolSteps<Result<string, ToolResult>> {
+  const read = yield* readToolCib(call);
+  if (!read.ok) return read;
+  const node = read.value.cib.configuration.nodes.find((each) => each.id === id);
+  return node
+    ? ok(node.name)
+    : fail(toolFailure(call, CRM_EXIT.noSuch, `no node has the ID ${id}`));
 }
-
-const ELSEWHERE =
-  'fence devices and levels are defined and validated in the cluster configuration; use crm configure primitive … stonith:… or crm configure fencing_topology';

@@ -1,11 +1,16 @@
 /** The input data for status output, and the values shared by the text and XML formats. */
 import type { Cib } from '@holdfast/cib';
 import type { FenceRecord } from '@holdfast/ipc';
-import type { Cluster, ClusterNode } from '@holdfast/status';
+import { type PlacementBan, placementBans } from '@holdfast/scheduler';
+import { type Cluster, type ClusterNode, type ClusterResource } from '@holdfast/status';
 import type { CrmMonShownSections } from './sections.ts';
 
 export type CrmMonFacts = {
   readonly cluster: Cluster;
+  /** Set if `cluster` has been narrowed to a node or a resource. The summary describes the whole cluster. */
+  readonly whole?: Cluster;
+  /** Returns true if the narrowed status includes the resource, regardless of where it runs. */
+  readonly isSelected?: (resource: ClusterResource) => boolean;
   readonly now: Date;
   /** Data from the live cluster, or undefined if the CIB was read from a file. */
   readonly live: { readonly version: string; readonly fences: readonly FenceRecord[] } | undefined;
@@ -39,6 +44,14 @@ export type CrmMonView = CrmMonShownSections & {
   /** Whether to summarize primitives as counts per agent and node. */
   readonly isBrief: boolean;
 };
+
+/** Returns the bans of the selected resources. As in Pacemaker, selecting a node hides none. */
+export function crmMonBans(facts: CrmMonFacts, prefix: string): readonly PlacementBan[] {
+  const { cluster, whole = cluster, isSelected = () => true } = facts;
+  return placementBans(whole).filter(
+    ({ id, resource }) => id.startsWith(prefix) && isSelected(resource),
+  );
+}
 
 /** Returns the raw value of a cluster property. Pacemaker also stores its own metadata in these properties. */
 function property({ configuration }: Cib, name: string): string | undefined {

@@ -3,7 +3,7 @@ import type { FenceRecord } from '@holdfast/ipc';
 import { statusTimeText } from '@holdfast/status';
 import type { CrmMonSection } from './sections.ts';
 
-type FenceEvent = {
+export type FenceEvent = {
   readonly fence: FenceRecord;
   readonly state: 'failed' | 'pending' | 'success';
 };
@@ -14,16 +14,20 @@ const SECTION_OF: Readonly<Record<FenceEvent['state'], CrmMonSection>> = {
   success: 'fencing-succeeded',
 };
 
+/** Returns the operations in Pacemaker's terms, which have no state for a withdrawn operation. */
+export function fenceEventsOf(fences: readonly FenceRecord[]): FenceEvent[] {
+  return fences.flatMap((fence): readonly FenceEvent[] => {
+    const { state } = fence;
+    if (state === 'withdrawn') return [];
+    return [{ fence, state: state === 'done' ? 'success' : state }];
+  });
+}
+
 export function crmMonFenceEvents(
   fences: readonly FenceRecord[],
   shown: ReadonlySet<CrmMonSection>,
 ): readonly FenceEvent[] {
-  return fences
-    .flatMap((fence): readonly FenceEvent[] => {
-      const { state } = fence;
-      if (state === 'withdrawn') return [];
-      return [{ fence, state: state === 'done' ? 'success' : state }];
-    })
+  return fenceEventsOf(fences)
     .filter(({ state }) => shown.has(SECTION_OF[state]))
     .sort((a, b) => b.fence.startedAtMs - a.fence.startedAtMs);
 }

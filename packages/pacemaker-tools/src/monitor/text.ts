@@ -1,6 +1,5 @@
 /** Renders the status as text sections, each with a title and a list. The HTML format uses the same sections. */
 import { lastCibChange } from '@holdfast/cib';
-import { placementBans } from '@holdfast/scheduler';
 import {
   statusBulletLine,
   type Cluster,
@@ -21,6 +20,7 @@ import {
 } from '@holdfast/status';
 import { crmMonShownAttributes } from './attributes.ts';
 import {
+  crmMonBans,
   crmMonDcVersion,
   crmMonFeatureSet,
   crmMonHasMixedVersions,
@@ -60,7 +60,10 @@ export function crmMonTextSections(
   const section = (name: CrmMonSection, title: string, make: () => readonly string[]) =>
     shown.has(name) ? [{ title, lines: make() }] : [];
   return [
-    { title: 'Cluster Summary', lines: summaryLines(facts, view) },
+    {
+      title: 'Cluster Summary',
+      lines: summaryLines({ ...facts, cluster: facts.whole ?? cluster }, view),
+    },
     ...section('maint-mode', '', () => carelessLines(cluster)),
     ...placeSections(facts, view),
     ...section('attributes', 'Node Attributes', () => attributeLines(cluster, view)),
@@ -70,7 +73,7 @@ export function crmMonTextSections(
     ),
     ...fenceSections(facts, shown),
     ...section('tickets', 'Tickets', () => describeTicketStatus(cluster)),
-    ...section('bans', 'Negative Location Constraints', () => banLines(cluster, banPrefix)),
+    ...section('bans', 'Negative Location Constraints', () => banLines(facts, banPrefix)),
   ].filter(({ title, lines }) => lines.length > 0 || ALWAYS.includes(title));
 }
 
@@ -231,11 +234,9 @@ function fenceSections(
   ];
 }
 
-function banLines(cluster: Cluster, banPrefix: string): readonly string[] {
-  return placementBans(cluster)
-    .filter(({ id }) => id.startsWith(banPrefix))
-    .map(({ id, resource, node, isPromotedOnly }) => {
-      const what = isPromotedOnly ? 'being promoted' : 'running';
-      return `* ${id}\tprevents ${resource.id} from ${what} on ${node.name}`;
-    });
+function banLines(facts: CrmMonFacts, banPrefix: string): readonly string[] {
+  return crmMonBans(facts, banPrefix).map(({ id, resource, node, isPromotedOnly }) => {
+    const what = isPromotedOnly ? 'being promoted' : 'running';
+    return `* ${id}\tprevents ${resource.id} from ${what} on ${node.name}`;
+  });
 }

@@ -10,7 +10,7 @@ import {
   shownStatusHistories,
 } from '@holdfast/status';
 import type { CrmMonFacts } from './facts.ts';
-import { crmMonFenceEvents } from './fences.ts';
+import { crmMonFenceEvents, type FenceEvent } from './fences.ts';
 import type { CrmMonSection } from './sections.ts';
 
 /** Returns each node's operation history, or only its fail counts. */
@@ -95,18 +95,19 @@ export function crmMonFenceElements(
   if (live === undefined) return [];
   const events = crmMonFenceEvents(live.fences, shown);
   if (events.length === 0) return [];
-  const elements = events.map(({ fence, state }) => {
-    const { target, action, origin, endedAtMs, detail } = fence;
-    return newXmlElement('fence_event', {
-      action,
-      target,
-      client: 'holdfastd',
-      origin,
-      status: state,
-      ...(state === 'failed' && detail !== '' ? { 'exit-reason': detail } : {}),
-      ...(state === 'pending' ? {} : { delegate: origin }),
-      ...(endedAtMs === null ? {} : { completed: crmMonTimeText(new Date(endedAtMs)) }),
-    });
+  return [newXmlElement('fence_history', { status: '0' }, events.map(fenceEventElement))];
+}
+
+export function fenceEventElement({ fence, state }: FenceEvent): XmlElement {
+  const { target, action, origin, endedAtMs, detail } = fence;
+  return newXmlElement('fence_event', {
+    action,
+    target,
+    client: 'holdfastd',
+    origin,
+    status: state,
+    ...(state === 'failed' && detail !== '' ? { 'exit-reason': detail } : {}),
+    ...(state === 'pending' ? {} : { delegate: origin }),
+    ...(endedAtMs === null ? {} : { completed: crmMonTimeText(new Date(endedAtMs)) }),
   });
-  return [newXmlElement('fence_history', { status: '0' }, elements)];
 }

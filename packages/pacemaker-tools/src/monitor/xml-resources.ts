@@ -47,7 +47,8 @@ function resourceElement(resource: ClusterResource, choice: Choice): XmlElement 
     case 'primitive':
       return primitiveElement(resource);
     case 'group': {
-      const members = String(resource.children.length);
+      const { configured, children } = resource;
+      const members = String((configured?.kind === 'group' ? configured.members : children).length);
       const attributes = { id, number_resources: members, managed, disabled };
       return newXmlElement('group', attributes, partElements(resource, choice));
     }

@@ -8,7 +8,6 @@ import {
   parseDurationLeniently,
   type XmlElement,
 } from '@holdfast/cib';
-import { placementBans } from '@holdfast/scheduler';
 import {
   type Cluster,
   type ClusterNode,
@@ -19,6 +18,7 @@ import {
 } from '@holdfast/status';
 import { crmMonShownAttributes } from './attributes.ts';
 import {
+  crmMonBans,
   crmMonDcVersion,
   crmMonFeatureSet,
   crmMonHasMixedVersions,
@@ -43,17 +43,17 @@ export function crmMonXmlDocument(facts: CrmMonFacts, view: CrmMonView, request:
 }
 
 export function crmMonXmlElements(facts: CrmMonFacts, view: CrmMonView): readonly XmlElement[] {
-  return [...daemonElements(facts), ...statusElements(facts, view)];
+  const daemon = facts.live === undefined ? [] : [pacemakerdElement(facts.now)];
+  return [...daemon, ...statusElements(facts, view)];
 }
 
-function daemonElements({ live, now }: CrmMonFacts): readonly XmlElement[] {
-  if (live === undefined) return [];
+export function pacemakerdElement(now: Date): XmlElement {
   const attributes = {
     sys_from: 'pacemakerd',
     state: 'running',
     last_updated: crmMonTimeText(now),
   };
-  return [newXmlElement('pacemakerd', attributes)];
+  return newXmlElement('pacemakerd', attributes);
 }
 
 function statusElements(facts: CrmMonFacts, view: CrmMonView): readonly XmlElement[] {
@@ -62,7 +62,7 @@ function statusElements(facts: CrmMonFacts, view: CrmMonView): readonly XmlEleme
   const section = (name: CrmMonSection, tag: string, make: () => readonly XmlElement[]) =>
     shown.has(name) ? list(tag, make()) : [];
   return [
-    ...list('summary', summaryElements(facts, shown)),
+    ...list('summary', summaryElements({ ...facts, cluster: facts.whole ?? cluster }, shown)),
     ...section('nodes', 'nodes', () => cluster.nodes.map((node) => nodeElement(facts, node, view))),
     ...(view.isByNode
       ? []
@@ -74,7 +74,7 @@ function statusElements(facts: CrmMonFacts, view: CrmMonView): readonly XmlEleme
     ...section('failures', 'failures', () => crmMonFailureElements(cluster)),
     ...crmMonFenceElements(facts, shown),
     ...section('tickets', 'tickets', () => ticketElements(cluster)),
-    ...section('bans', 'bans', () => banElements(cluster, view)),
+    ...section('bans', 'bans', () => banElements(facts, view)),
   ];
 }
 
@@ -194,17 +194,15 @@ function ticketElements(cluster: Cluster): readonly XmlElement[] {
   );
 }
 
-function banElements(cluster: Cluster, { banPrefix }: CrmMonView): readonly XmlElement[] {
-  return placementBans(cluster)
-    .filter(({ id }) => id.startsWith(banPrefix))
-    .map(({ id, resource, node, score, isPromotedOnly }) =>
-      newXmlElement('ban', {
-        id,
-        resource: resource.id,
-        node: node.name,
-        weight: String(score),
-        'promoted-only': String(isPromotedOnly),
-        master_only: String(isPromotedOnly),
-      }),
-    );
+function banElements(facts: CrmMonFacts, { banPrefix }: CrmMonView): readonly XmlElement[] {
+  return crmMonBans(facts, banPrefix).map(({ id, resource, node, score, isPromotedOnly }) =>
+    newXmlElement('ban', {
+      id,
+      resource: resource.id,
+      node: node.name,
+      weight: String(score),
+      'promoted-only': String(isPromotedOnly),
+      master_only: String(isPromotedOnly),
+    }),
+  );
 }

@@ -1,16 +1,21 @@
 /** `--force-start` and related options, which run the agent on this node regardless of the cluster's state (C5.8.3). */
-import { formatAgentName } from '@holdfast/base';
-import { historyExitCodeText } from '@holdfast/status';
-import type { RpcResourceRunEnd } from '@holdfast/ipc';
+import { agentActionResult } from '../agent-validation.ts';
 import { ask, type ToolResult } from '../call.ts';
 import { cibFileOf } from '../cib-source.ts';
 import { CRM_EXIT, toolExitCodeOfFault } from '../exit-codes.ts';
 import { toolFailure } from '../tool.ts';
 import { type CrmResourceInstances, readCrmResourceInstances } from './read.ts';
-import { type CrmResourceCall, crmResourceFailure, type CrmResourceVerb } from './verb.ts';
+import {
+  type CrmResourceCall,
+  crmResourceFailure,
+  type CrmResourceVerb,
+  isXmlWanted,
+} from './verb.ts';
 
 /** Operations that can corrupt data if the resource is also running elsewhere. */
 const RISKY: ReadonlySet<string> = new Set(['start', 'promote']);
+
+const NO_AGENT = { class: '', provider: '', type: '' };
 
 /** Returns the handler for one of these options. `name` is the option name, such as `force-check`. */
 export function crmResourceDirectRun(name: string, task: string): CrmResourceVerb {
@@ -26,13 +31,13 @@ export function crmResourceDirectRun(name: string, task: string): CrmResourceVer
     if (!found.ok) return found.fault;
     const refusal = refusalOf(resourceCall, task, found.value);
     if (refusal !== undefined) return refusal;
-    const { xmlId: id = '', agent } = found.value.instances[0] ?? {};
+    const { xmlId: id = '', agent = NO_AGENT } = found.value.instances[0] ?? {};
     const depth = level === undefined || level === '' ? {} : { level: Number(level) };
     const answer = yield* ask('resource.run', { resource: id, task, ...depth, user: call.user });
     if (!answer.ok)
       return crmResourceFailure(call, toolExitCodeOfFault(answer.fault), answer.fault.message);
-    const kind = agent === undefined ? '' : formatAgentName(agent);
-    return endOf(`Operation ${name} for ${id} (${kind})`, answer.value);
+    const action = { action: name, agent, resource: id, end: answer.value };
+    return agentActionResult(call, action, isXmlWanted(resourceCall));
   };
 }
 
@@ -52,11 +57,4 @@ function refusalOf(
   if (elsewhere === undefined) return undefined;
   const words = `${name} is active on ${elsewhere.name}: a second instance here may corrupt its data; stop it first, or use --force`;
   return crmResourceFailure(call, CRM_EXIT.unsafe, words);
-}
-
-function endOf(what: string, { rc, reason, output }: RpcResourceRunEnd): ToolResult {
-  const ended = historyExitCodeText(rc);
-  const stdout = `${what} returned ${rc} (${ended}${reason === '' ? '' : `: ${reason}`})\n`;
-  const stderr = output === '' || output.endsWith('\n') ? output : `${output}\n`;
-  return { code: rc, stdout, stderr };
 }

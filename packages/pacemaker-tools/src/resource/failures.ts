@@ -1,6 +1,6 @@
 /** Clears failures and injects a simulated failure (C4.7, C4.8.6). */
 import { fail, ok, parseDuration, type Result } from '@holdfast/base';
-import { type ClusterNode, everyResourcePart } from '@holdfast/status';
+import { type ClusterNode, everyResourcePart, topAncestorOf } from '@holdfast/status';
 import { ask, type ToolResult, type ToolSteps } from '../call.ts';
 import { cibFileOf } from '../cib-source.ts';
 import { CRM_EXIT, toolExitCodeOfFault } from '../exit-codes.ts';
@@ -65,7 +65,9 @@ function* forget(resourceCall: CrmResourceCall, extent: Extent): ToolSteps<ToolR
   const node = findNode(resourceCall, found.value);
   if (!node.ok) return node.fault;
   const { name, instances, read } = found.value;
-  const primitives = everyResourcePart(instances).filter(({ variant }) => variant === 'primitive');
+  // The failure of a part affects its whole group, clone or bundle.
+  const meant = resourceCall.options.has('force') ? instances : instances.map(topAncestorOf);
+  const primitives = everyResourcePart(meant).filter(({ variant }) => variant === 'primitive');
   const names = [...new Set(primitives.map(({ xmlId }) => xmlId))];
   for (const resource of name === undefined ? [undefined] : names) {
     const answer = yield* ask('resource.cleanup', {

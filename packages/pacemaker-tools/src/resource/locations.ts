@@ -12,7 +12,12 @@ import type { ToolCall, ToolResult, ToolSteps } from '../call.ts';
 import { changeToolCib } from '../change-cib.ts';
 import { CRM_EXIT } from '../exit-codes.ts';
 import { toolFailure, toolSuccess } from '../tool.ts';
-import { readCrmResourceInstances, type CrmResourceInstances } from './read.ts';
+import {
+  type CrmResourceCluster,
+  readCrmResourceChoice,
+  readCrmResourceInstances,
+  type CrmResourceInstances,
+} from './read.ts';
 import {
   crmResourceNotFound,
   crmResourceFailure,
@@ -89,13 +94,15 @@ function* banFrom(
 
 export const crmResourceClear: CrmResourceVerb = function* (resourceCall) {
   const { call, options } = resourceCall;
-  const found = yield* readCrmResourceInstances(resourceCall);
+  const found = options.has('expired')
+    ? yield* readCrmResourceChoice(resourceCall)
+    : yield* readCrmResourceInstances(resourceCall);
   if (!found.ok) return found.fault;
   const { name } = found.value;
   const node = options.has('node') ? namedNode(call, options, found.value) : ok(undefined);
   if (!node.ok) return node.fault;
   const isMeant = (constraint: XmlElement): boolean =>
-    isWish(constraint, name, node.value, options) &&
+    isWish(constraint, name ?? constraint.attributes['rsc'] ?? '', node.value, options) &&
     (!options.has('expired') || isExpired(constraint, call.nowMs));
   let removed: readonly string[] = [];
   const changed = yield* changeConstraints(call, (constraints) => {
@@ -143,6 +150,23 @@ function isExpired(constraint: XmlElement, nowMs: number): boolean {
   return dates.some(({ attributes: { end = '' } }) => Date.parse(end) < nowMs);
 }
 
+/**
+ * Adds or removes the ban that stops one instance of a clone during a restart. It has its own ID, so that removing it
+ * leaves the administrator's bans alone.
+ */
+export function* setRestartBan(
+  call: ToolCall,
+  { resource, node }: Pick<Wish, 'resource' | 'node'>,
+  isBanned: boolean,
+): ToolSteps<ToolResult | undefined> {
+  const id = `cli-ban-${resource}-on-${node}-for-restart`;
+  const ban = newXmlElement('rsc_location', { id, rsc: resource, node, score: '-INFINITY' });
+  return yield* changeConstraints(call, (constraints) => [
+    ...constraints.filter(({ attributes }) => attributes['id'] !== id),
+    ...(isBanned ? [ban] : []),
+  ]);
+}
+
 /** Changes the constraints section. Returns the failure result if the change was rejected, otherwise undefined. */
 function* changeConstraints(
   call: ToolCall,
@@ -166,7 +190,7 @@ function* changeConstraints(
 function namedNode(
   call: ToolCall,
   options: CrmResourceOptions,
-  { cluster }: CrmResourceInstances,
+  { cluster }: CrmResourceCluster,
 ): Result<string, ToolResult> {
   const name = options.text('node') ?? '';
   const node = cluster.nodeByName.get(name.toLowerCase());

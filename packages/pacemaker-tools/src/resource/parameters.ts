@@ -2,6 +2,7 @@
 import { fail, ok, type Result } from '@holdfast/base';
 import {
   childElements,
+  newXmlElement,
   optionNames,
   setNvPair,
   unifyOptionName,
@@ -16,6 +17,7 @@ import {
   changeCrmAttributePairs,
   findCrmAttributePairs,
 } from '../nv-places.ts';
+import { xmlResult, xmlTextElement } from '../pacemaker-result.ts';
 import { toolFailure, toolSuccess } from '../tool.ts';
 import { readCrmResourceInstances } from './read.ts';
 import {
@@ -24,6 +26,7 @@ import {
   type CrmResourceCall,
   type CrmResourceOptions,
   type CrmResourceVerb,
+  isXmlWanted,
 } from './verb.ts';
 
 function setTagOf(options: CrmResourceOptions): string {
@@ -33,7 +36,7 @@ function setTagOf(options: CrmResourceOptions): string {
 }
 
 /**
- * Prints the effective value for the node on which the resource is running. A missing value is reported on standard
+ * Prints the effective value for `--node`, or for the node on which the resource is running. A missing value is reported on standard
  * error, and standard output stays empty.
  */
 export const crmResourceGetParameter: CrmResourceVerb = function* (resourceCall, wanted = '') {
@@ -42,6 +45,10 @@ export const crmResourceGetParameter: CrmResourceVerb = function* (resourceCall,
   const { cluster, instances, name } = found.value;
   const [resource] = instances;
   const tag = setTagOf(resourceCall.options);
+  const named = resourceCall.options.text('node');
+  const node = named === undefined ? undefined : cluster.nodeByName.get(named.toLowerCase());
+  if (named !== undefined && node === undefined)
+    return crmResourceNotFound(resourceCall.call, 'Node', named);
   const value =
     resource === undefined
       ? undefined
@@ -49,9 +56,17 @@ export const crmResourceGetParameter: CrmResourceVerb = function* (resourceCall,
         ? optionValue(resource.meta, tag, wanted)
         : tag === 'utilization'
           ? resource.utilization.get(wanted)
-          : optionValue(instanceParameters(cluster, resource, currentNode(resource)), tag, wanted);
-  if (value !== undefined) return toolSuccess(`${value}\n`);
-  return { ...toolSuccess(''), stderr: `Attribute '${wanted}' not found for '${name}'\n` };
+          : optionValue(
+              instanceParameters(cluster, resource, node ?? currentNode(resource)),
+              tag,
+              wanted,
+            );
+  if (value === undefined)
+    return { ...toolSuccess(''), stderr: `Attribute '${wanted}' not found for '${name}'\n` };
+  if (!isXmlWanted(resourceCall)) return toolSuccess(`${value}\n`);
+  const item = xmlTextElement('item', String(value), { name: wanted });
+  const list = newXmlElement('list', { name: 'attributes', count: '1' }, [item]);
+  return xmlResult(resourceCall.call, [list]);
 };
 
 function optionValue(
@@ -82,6 +97,12 @@ function* changeOne({ call, options }: CrmResourceCall, pair: Pair): ToolSteps<T
   const id = options.text('resource');
   if (id === undefined)
     return toolFailure(call, CRM_EXIT.usage, 'Must supply a resource id with -r');
+  if (options.has('recursive'))
+    return toolFailure(
+      call,
+      CRM_EXIT.unsupported,
+      '--recursive is supported only with --constraints',
+    );
   const tag = setTagOf(options);
   const isForAll = tag === 'meta_attributes' && !options.has('force');
   const place = { id, tag, isForAll, setId: options.text('setName'), pairId: options.text('pair') };

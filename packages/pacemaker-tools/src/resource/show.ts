@@ -1,5 +1,5 @@
 /** The crm_resource commands that show where resources run and their status. */
-import { formatXml, type HistoryEntry, newXmlElement } from '@holdfast/cib';
+import { formatXml, type HistoryEntry, newXmlElement, type XmlElement } from '@holdfast/cib';
 import {
   statusBulletLine,
   type ClusterNode,
@@ -14,18 +14,22 @@ import {
   describeResourceStatus,
 } from '@holdfast/status';
 import type { ToolResult, ToolSteps } from '../call.ts';
-import { xmlResult } from '../pacemaker-result.ts';
+import { crmMonResourceElements } from '../monitor/xml-resources.ts';
+import { xmlResult, xmlTextElement } from '../pacemaker-result.ts';
 import { toolSuccess } from '../tool.ts';
 import { readCrmResourceChoice, readCrmResourceCluster, readCrmResourceInstances } from './read.ts';
+import { withTemplatesExpanded } from './templates.ts';
 import {
   findCrmResourceInstances,
   findCrmResourcePath,
   crmResourceNotFound,
   type CrmResourceCall,
   type CrmResourceVerb,
+  isXmlWanted,
 } from './verb.ts';
 
 const SHOWS_PENDING = { showsPending: true };
+const WITH_INACTIVE = { isInactiveShown: true };
 
 type Place = { readonly node: string; readonly isPromoted: boolean };
 
@@ -45,11 +49,9 @@ export const crmResourceLocate: CrmResourceVerb = function* (resourceCall) {
   const { call, options } = resourceCall;
   const { name, instances } = found.value;
   const places = placesOf(instances);
-  if (options.text('output') === 'xml') {
+  if (isXmlWanted(resourceCall)) {
     const nodes = places.map(({ node, isPromoted }) =>
-      newXmlElement('node', isPromoted ? { state: 'promoted' } : {}, [
-        { kind: 'text', text: node },
-      ]),
+      xmlTextElement('node', node, isPromoted ? { state: 'promoted' } : {}),
     );
     return xmlResult(call, [newXmlElement('nodes', { resource: name }, nodes)]);
   }
@@ -65,6 +67,10 @@ export const crmResourceLocate: CrmResourceVerb = function* (resourceCall) {
 export const crmResourceList: CrmResourceVerb = function* (resourceCall) {
   const found = yield* readCrmResourceCluster(resourceCall);
   if (!found.ok) return found.fault;
+  if (isXmlWanted(resourceCall)) {
+    const elements = crmMonResourceElements(found.value.cluster.resources, WITH_INACTIVE);
+    return xmlResult(resourceCall.call, [newXmlElement('resources', {}, elements)]);
+  }
   const lines = describeResourceStatus(found.value.cluster, SHOWS_PENDING);
   const shown = lines.length === 0 ? ['No resources'] : lines;
   return toolSuccess(
@@ -83,7 +89,16 @@ export const crmResourceListRaw: CrmResourceVerb = function* (resourceCall) {
   return toolSuccess(ids.join(''));
 };
 
-export const crmResourceQueryXml: CrmResourceVerb = function* (resourceCall) {
+export const crmResourceQueryXml: CrmResourceVerb = (resourceCall) =>
+  showConfiguration(resourceCall, withTemplatesExpanded);
+
+export const crmResourceQueryRawXml: CrmResourceVerb = (resourceCall) =>
+  showConfiguration(resourceCall, (element) => element);
+
+function* showConfiguration(
+  resourceCall: CrmResourceCall,
+  prepare: (element: XmlElement, root: XmlElement) => XmlElement,
+): ToolSteps<ToolResult> {
   const found = yield* readCrmResourceInstances(resourceCall);
   if (!found.ok) return found.fault;
   const { read, cluster, name, instances } = found.value;
@@ -91,10 +106,18 @@ export const crmResourceQueryXml: CrmResourceVerb = function* (resourceCall) {
   const [first] = instances;
   if (element === undefined || first === undefined)
     return crmResourceNotFound(resourceCall.call, 'Resource', name);
+  const xml = formatXml(prepare(element, read.root));
+  if (isXmlWanted(resourceCall)) {
+    const children = [
+      ...crmMonResourceElements([first], WITH_INACTIVE),
+      xmlTextElement('xml', xml),
+    ];
+    return xmlResult(resourceCall.call, [newXmlElement('resource_config', {}, children)]);
+  }
   const all = describeResourceStatus({ ...cluster, resources: [first] }, SHOWS_PENDING);
   const lines = first.variant === 'clone' ? all.slice(1).map((line) => line.trimStart()) : all;
-  return toolSuccess(`${lines.join('\n')}\nResource XML:\n${formatXml(element)}`);
-};
+  return toolSuccess(`${lines.join('\n')}\nResource XML:\n${xml}`);
+}
 
 /** Lists the operations of resources that are active on the node where the operation ran. */
 export const crmResourceListOperations: CrmResourceVerb = function* (resourceCall) {

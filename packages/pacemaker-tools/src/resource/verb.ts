@@ -4,6 +4,7 @@ import { type Cluster, type ClusterResource, everyResourcePart } from '@holdfast
 import type { ToolCall, ToolResult, ToolSteps } from '../call.ts';
 import { CRM_EXIT, toolExitCodeWords } from '../exit-codes.ts';
 import type { ToolOptions, OptionTable } from '../options.ts';
+import { OUTPUT_OPTIONS } from '../output.ts';
 import { toolFailure } from '../tool.ts';
 
 export const CRM_RESOURCE_SETTINGS = {
@@ -33,9 +34,12 @@ export const CRM_RESOURCE_SETTINGS = {
   interval: { spelled: '-I --interval', value: 'TIME', help: 'interval of the --operation' },
   timeout: { spelled: '-T --timeout', value: 'TIME', help: 'how long to wait' },
   recursive: { spelled: '--recursive', help: 'for --constraints: follow colocations recursively' },
-  force: { spelled: '-f --force', help: 'skip safety checks' },
+  force: {
+    spelled: '-f --force',
+    help: 'skip safety checks; for --cleanup and --refresh: not the whole group',
+  },
   quiet: { spelled: '-Q --quiet', help: 'print only the value' },
-  output: { spelled: '--output-as', value: 'FORMAT', help: 'text or xml' },
+  ...OUTPUT_OPTIONS,
 } as const satisfies OptionTable;
 
 export type CrmResourceOptions = Pick<
@@ -53,6 +57,10 @@ export type CrmResourceVerb = (
   resourceCall: CrmResourceCall,
   value: string | undefined,
 ) => ToolSteps<ToolResult>;
+
+export function isXmlWanted({ options }: CrmResourceCall): boolean {
+  return options.text('output') === 'xml';
+}
 
 /** Returns a failure in Pacemaker's format: the message, followed by a description of the exit code. */
 export function crmResourceFailure(call: ToolCall, code: number, sentence: string): ToolResult {

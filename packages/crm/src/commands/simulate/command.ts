@@ -1,16 +1,11 @@
 /** `crm simulate`: shows the scheduler's decision for a CIB, and the resulting state. */
 import { epochMs, errorMessage } from '@holdfast/base';
 import {
-  changeChild,
-  type Cib,
   describeCibFault,
   describeCibReadFault,
-  ensureCibNodeEntry,
   formatXml,
   readCib,
   type CibDocument,
-  statusToXml,
-  withAttributes,
 } from '@holdfast/cib';
 import {
   describeWhatIfSimulationFault,
@@ -18,6 +13,7 @@ import {
   scheduleAnswer,
   scheduleTimeOf,
   simulateWhatIf,
+  whatIfDocument,
   type WhatIfResult,
 } from '@holdfast/scheduler';
 import { decompressText } from '../../core/text-file.ts';
@@ -103,8 +99,8 @@ async function save(
   pretended: WhatIfResult,
 ): Promise<ShellExitCode> {
   const files: readonly (readonly [string | undefined, () => string])[] = [
-    [saveInput, () => xmlOf(read, pretended.input)],
-    [saveOutput, () => xmlOf(read, pretended.output())],
+    [saveInput, () => formatXml(whatIfDocument(read, pretended.input))],
+    [saveOutput, () => formatXml(whatIfDocument(read, pretended.output()))],
     [saveDot, pretended.dot],
   ];
   for (const [file, text] of files) {
@@ -117,15 +113,6 @@ async function save(
     }
   }
   return SHELL_EXIT_OK;
-}
-
-/** Returns the original document with the simulated changes applied: added nodes and the status. */
-function xmlOf(read: CibDocument, { configuration, status, quorate }: Cib): string {
-  let whole = withAttributes(read.root, { 'have-quorum': quorate ? '1' : '0' });
-  const known = new Set(read.cib.configuration.nodes);
-  for (const node of configuration.nodes)
-    if (!known.has(node)) whole = ensureCibNodeEntry(whole, node);
-  return formatXml(changeChild(whole, 'status', () => statusToXml(status)));
 }
 
 function show(

@@ -5,7 +5,7 @@
 # - for benchmark comparisons: Corosync with its library, a C compiler and Pacemaker's simulator;
 # - for `npm run accept -- agents`: Debian's resource agents and the services that they manage;
 # - for the gate: the Python linters;
-# - with --nightly, for `npm run test:nightly`: Chromium, crmsh, PAF, redfishtool, debootstrap and QEMU.
+# - with --nightly, for `npm run test:nightly`: Chromium, crmsh, pcs, Ansible, PAF, redfishtool, debootstrap and QEMU.
 # Requires root. Called by `npm run setup:peers`, and by .ci/run on a new machine.
 set -eu
 # The quorum device packages are only unpacked, because installing them would add users and services to this host.
@@ -21,6 +21,22 @@ unpack_peers() {
     for package in ./*.deb; do dpkg -x "$package" .; done
     rm ./*.deb
   )
+}
+# pcs is only unpacked, because its package would add the pcsd service. Debian 12's Ansible has no current Pacemaker
+# modules, so Ansible comes from conda-forge; without micromamba, its test is skipped.
+unpack_clients() {
+  peers="$(dirname "$0")/../.peers"
+  if [ ! -x "$peers/pcs/usr/sbin/pcs" ]; then
+    mkdir -p "$peers/pcs"
+    (
+      cd "$peers/pcs"
+      apt-get download -q pcs python3-dacite
+      for package in ./*.deb; do dpkg -x "$package" .; done
+      rm ./*.deb
+    )
+  fi
+  [ -e "$peers/ansible" ] || ! command -v micromamba >/dev/null 2>&1 ||
+    micromamba create -q -y -p "$(realpath "$peers")/ansible" -c conda-forge ansible
 }
 missing=""
 command -v snmpset >/dev/null 2>&1 || missing="$missing snmp"
@@ -67,6 +83,11 @@ if [ "${1:-}" = --nightly ]; then
   [ -x /usr/lib/ocf/resource.d/heartbeat/pgsqlms ] || missing="$missing resource-agents-paf"
   [ -x /usr/bin/promtool ] || missing="$missing prometheus"
   [ -x /usr/bin/ha_cluster_exporter ] || missing="$missing prometheus-hacluster-exporter"
+  for module in dateutil lxml pycurl pyparsing; do
+    /usr/bin/python3 -c "import $module" 2>/dev/null || missing="$missing python3-$module"
+  done
+  [ -d /usr/lib/python3/dist-packages/OpenSSL ] || missing="$missing python3-openssl"
+  [ -d /usr/lib/python3/dist-packages/pkg_resources ] || missing="$missing python3-pkg-resources"
   [ -x /usr/sbin/haproxy ] || missing="$missing haproxy"
   [ -x /usr/bin/redfishtool ] || missing="$missing redfishtool"
   [ -x /usr/sbin/debootstrap ] || missing="$missing debootstrap"
@@ -77,6 +98,7 @@ if [ "${1:-}" = --nightly ]; then
 fi
 if [ -z "$missing" ]; then
   unpack_peers
+  [ "${1:-}" != --nightly ] || unpack_clients
   echo "peers are installed"
   exit 0
 fi
@@ -96,3 +118,4 @@ apt-get update -q
 # shellcheck disable=SC2086
 apt-get install -q -y --no-install-recommends $missing
 unpack_peers
+[ "${1:-}" != --nightly ] || unpack_clients

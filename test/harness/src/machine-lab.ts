@@ -4,7 +4,8 @@ import { type PowerLab, startPowerLab } from './power-lab.ts';
 import { networkAddress, type SwitchNetwork } from './switch-network.ts';
 
 /** Gives a machine its own network, PID, UTS and mount namespaces. */
-const UNSHARE = 'unshare --mount --uts --ipc --net --pid --fork --kill-child --mount-proc';
+export const UNSHARE_MACHINE: readonly string[] =
+  'unshare --mount --uts --ipc --net --pid --fork --kill-child --mount-proc'.split(' ');
 
 export type MachineLabScenario = {
   readonly name: string;
@@ -60,7 +61,7 @@ export function startMachineLab(scenario: MachineLabScenario): MachineLab {
 
 function labConfiguration(scenario: MachineLabScenario): object {
   const { name, network, machines, script, words, environment, pduPort, pdu } = scenario;
-  const first = [...UNSHARE.split(' '), 'sh', script];
+  const first = [...UNSHARE_MACHINE, 'sh', script];
   return {
     name,
     machines: machines.map((machine, index) => ({

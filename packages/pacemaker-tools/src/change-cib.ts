@@ -69,17 +69,23 @@ export function* storeCib(
 
 /**
  * Replaces the CIB with `root`, provided that the CIB is still at the version that was read. Otherwise returns an
- * error.
+ * error. The live CIB keeps its `validate-with` unless `schema` is given.
  */
 export function* replaceCib(
   call: ToolCall,
   { cib }: ToolCib,
   root: XmlElement,
+  schema?: string,
 ): ToolSteps<ToolResult | undefined> {
   const file = cibFileOf(call);
   if (file !== undefined) return yield* save(call, file, root);
   const base = formatCibVersion(cib.version);
-  const answer = yield* ask('cib.replace', { base, xml: formatXml(root), ...changeNote(call) });
+  const answer = yield* ask('cib.replace', {
+    base,
+    xml: formatXml(root),
+    ...(schema === undefined ? {} : { schema }),
+    ...changeNote(call),
+  });
   return answer.ok ? undefined : refused(call, answer.fault);
 }
 

@@ -63,7 +63,7 @@ export function* upgradeCibSchema(call: ToolCall): ToolSteps<ToolResult> {
     /^pacemaker-\d/.test(declared) && declared.localeCompare(schema, 'en', { numeric: true }) < 0;
   if (!isOlder) return toolSuccess('Upgrade unnecessary: Schema is already the latest available\n');
   const upgraded = withAttributes(root, { 'validate-with': schema });
-  return (yield* replaceCib(call, read.value, upgraded)) ?? toolSuccess('');
+  return (yield* replaceCib(call, read.value, upgraded, schema)) ?? toolSuccess('');
 }
 
 /**

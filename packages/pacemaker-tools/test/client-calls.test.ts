@@ -130,6 +130,8 @@ void t.test('cibadmin --upgrade raises an old schema and keeps a newer one', (t)
     callTool('cibadmin --upgrade --force', answers, { CIB_file: 'f' });
     t.match(files.get('f'), `validate-with="pacemaker-${after ?? ''}"`);
   }
+  const { asked } = callTool('cibadmin --upgrade --force', busyCluster().answers);
+  t.match(asked.at(-1), { name: 'cib.replace', params: { schema: 'pacemaker-3.9' } });
   t.end();
 });
 

@@ -1,6 +1,6 @@
 /** Handles change requests from clients: checks them, passes them to the node, and records those that are rejected. */
 import { fail, maskSecretValue, nodeName, ok, type Result } from '@holdfast/base';
-import { cibNodeAttributeFault, formatCibVersion } from '@holdfast/cib';
+import { cibNodeAttributeFault, formatCibVersion, withAttributes } from '@holdfast/cib';
 import { attributesHere, type OperatorRequest } from '@holdfast/controller';
 import type { Methods, Receipt, RpcFault } from '@holdfast/ipc';
 import { readNodeMachine } from '@holdfast/node';
@@ -17,14 +17,19 @@ type CommitResult = Result<Receipt, RpcFault>;
 
 export async function replaceApiConfiguration(
   parts: CommitParts,
-  { base, xml, user, ...note }: Methods['cib.replace']['params'],
+  { base, xml, schema, user, ...note }: Methods['cib.replace']['params'],
 ): Promise<CommitResult> {
+  if (schema !== undefined && parts.access.kind !== 'full')
+    return fail({ code: 'forbidden', message: 'only root may change the schema' });
+  const declared = schema === undefined ? {} : { 'validate-with': schema };
   const configuration = parseConfiguration(xml);
   const read = configuration.ok
     ? await checkReplacement(parts, { base, sent: configuration.value })
     : configuration;
   const about = { kind: 'replace-configuration', base, user, note: apiChangeNote(note) } as const;
-  const result = read.ok ? await requestApiChange(parts, { ...about, root: read.value }) : read;
+  const result = read.ok
+    ? await requestApiChange(parts, { ...about, root: withAttributes(read.value, declared) })
+    : read;
   if (result.ok || result.fault.code === 'stale') return result;
   const sent = configuration.ok ? configuration.value : undefined;
   recordRefusedRequest(parts.world, { user, words: note.words, sent }, result.fault);

@@ -73,7 +73,14 @@ export const CIB_METHODS = {
    * all errors, or with `no-quorum` if this partition may not make changes.
    */
   'cib.replace': {
-    params: record({ base: word, xml: document, user: word, ...changeNote }),
+    params: record({
+      base: word,
+      xml: document,
+      /** A new value for `validate-with`. Requires full access. The attributes of `<cib>` in `xml` are ignored. */
+      schema: optional(word),
+      user: word,
+      ...changeNote,
+    }),
     result: receipt,
   },
   /**

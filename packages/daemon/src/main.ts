@@ -117,8 +117,9 @@ async function run(
   if (log.refusal !== undefined) return fail({ code: HOLDFASTD_EXIT.io, sentences: [log.refusal] });
   for (const warning of configured.warnings) log.write(note('warning', 'configuration', warning));
   for (const sentence of disk.trouble) log.write(note('error', 'disk', sentence));
-  const linked = linkCorosyncConf(paths.root, conf);
-  if (linked !== undefined) log.write(linked);
+  linkCorosyncConf(paths.root, conf).forEach((each) => {
+    log.write(each);
+  });
   await waitForDaemonAddress(addresses, log);
   const life: Life = {
     world: undefined,

@@ -36,7 +36,7 @@ function hostWith(t: Test, existing: string | undefined) {
   const link = (file = own): string | undefined => {
     const conf = parseCorosyncConf(OWN, file);
     if (!conf.ok) throw new Error(JSON.stringify(conf.fault));
-    return linkCorosyncConf(root, conf.value)?.severity;
+    return linkCorosyncConf(root, conf.value)[0]?.severity;
   };
   return {
     inherited,

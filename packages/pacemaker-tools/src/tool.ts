@@ -31,7 +31,7 @@ type Definition<Table extends OptionTable> = {
 export type Tool = Definition<OptionTable>;
 
 export function defineTool<const Table extends OptionTable>(definition: Definition<Table>): Tool {
-  return definition as Tool;
+  return definition;
 }
 
 /**

@@ -17,8 +17,6 @@ const skip = missing({
   ] as const,
 });
 
-t.setTimeout(3_600_000);
-
 async function succeeds(t: Test, run: OnHost, command: string, output = /^/): Promise<void> {
   const { code, out, err } = await run(command);
   t.equal(code, 0, `${command}: ${err}`);

@@ -21,35 +21,38 @@ import { confPlacesUnder } from './paths.ts';
 
 /**
  * Creates the link if the daemon runs from Holdfast's standard path. An outdated copy is kept under another name, and
- * the file of another cluster stays in place. Returns a message for the log, if there is anything to report.
+ * the file of another cluster stays in place. Returns the messages for the log.
  */
-export function linkCorosyncConf(root: string, conf: CorosyncConf): Note | undefined {
+export function linkCorosyncConf(root: string, conf: CorosyncConf): readonly Note[] {
   const { own, inherited } = confPlacesUnder(root);
-  if (resolve(conf.file) !== resolve(own)) return undefined;
-  const unlinked = (why: string): Note =>
+  if (resolve(conf.file) !== resolve(own)) return [];
+  const unlinked = (why: string): readonly Note[] => [
     note(
       'warning',
       'configuration',
       `${inherited} is not linked to ${own}, so pcs and similar tools do not see this cluster's nodes: ${why}`,
-    );
+    ),
+  ];
   try {
     if (lstatSync(inherited, { throwIfNoEntry: false }) === undefined) {
       mkdirSync(dirname(inherited), { recursive: true });
       replaceWithLink(inherited, own);
-      return undefined;
+      return [];
     }
-    if (realpathSync(inherited) === realpathSync(own)) return undefined;
+    if (realpathSync(inherited) === realpathSync(own)) return [];
     if (isConfOfOtherCluster(readFileSync(inherited, 'utf8'), conf))
       return unlinked(
         'it does not describe this cluster; if it is unused, remove it and restart holdfastd',
       );
     const kept = keepFile(inherited);
     replaceWithLink(inherited, own);
-    return note(
-      'notice',
-      'configuration',
-      `${inherited} is now a link to ${own}; the previous file is kept as ${kept}`,
-    );
+    return [
+      note(
+        'notice',
+        'configuration',
+        `${inherited} is now a link to ${own}; the previous file is kept as ${kept}`,
+      ),
+    ];
   } catch (cause) {
     return unlinked(errorMessage(cause));
   }

@@ -64,11 +64,8 @@ function* forget(resourceCall: CrmResourceCall, extent: Extent): ToolSteps<ToolR
   if (!found.ok) return found.fault;
   const node = findNode(resourceCall, found.value);
   if (!node.ok) return node.fault;
-  const { name, instances, read } = found.value;
-  // The failure of a part affects its whole group, clone or bundle.
-  const meant = resourceCall.options.has('force') ? instances : instances.map(topAncestorOf);
-  const primitives = everyResourcePart(meant).filter(({ variant }) => variant === 'primitive');
-  const names = [...new Set(primitives.map(({ xmlId }) => xmlId))];
+  const { name, read } = found.value;
+  const names = cleanedPrimitives(resourceCall, found.value);
   for (const resource of name === undefined ? [undefined] : names) {
     const answer = yield* ask('resource.cleanup', {
       ...extent,
@@ -88,6 +85,16 @@ function* forget(resourceCall: CrmResourceCall, extent: Extent): ToolSteps<ToolR
   if (!probed.ok)
     return crmResourceFailure(call, toolExitCodeOfFault(probed.fault), probed.fault.message);
   return toolSuccess(`${cleanedText(found.value, names, node.value)}${repliesText(probed.value)}`);
+}
+
+/** The failure of a part affects its whole group, clone or bundle, unless the command is forced. */
+function cleanedPrimitives(
+  { options }: CrmResourceCall,
+  { instances }: CrmResourceChoice,
+): readonly string[] {
+  const meant = options.has('force') ? instances : instances.map(topAncestorOf);
+  const primitives = everyResourcePart(meant).filter(({ variant }) => variant === 'primitive');
+  return [...new Set(primitives.map(({ xmlId }) => xmlId))];
 }
 
 function findNode(

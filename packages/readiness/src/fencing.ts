@@ -14,12 +14,14 @@ import {
 } from '@holdfast/fencing';
 import type { MemberLossFacts, NodeLossFacts } from '@holdfast/node';
 import { type Cluster, failedOperationText, primitivesOf } from '@holdfast/status';
-import type { Obstacle } from './model.ts';
+import type { MissingAgent, Obstacle } from './model.ts';
+import { removedAgentObstacles } from './removed-agents.ts';
 
 export type FenceQuestion = {
   readonly cluster: Cluster;
   readonly config: FencingConfig;
   readonly facts: NodeLossFacts;
+  readonly missingAgents: readonly MissingAgent[];
   readonly target: MemberLossFacts;
 };
 
@@ -101,7 +103,12 @@ function deviceObstacle(
   }
   const [problem] = isSbdFenceDevice(device) ? sbdProblems : [];
   if (problem !== undefined) return { ...about, text: problem, fix: null };
-  return recordedFailure(question, device, executor);
+  const { cluster, missingAgents } = question;
+  const [removed] = cluster.resources
+    .flatMap(primitivesOf)
+    .filter(({ xmlId }) => xmlId === device.id)
+    .flatMap((resource) => removedAgentObstacles(missingAgents, resource, executor));
+  return recordedFailure(question, device, executor) ?? removed;
 }
 
 /** Returns the failure of the path's last use, or a failed operation of the device that no later use has disproved. */

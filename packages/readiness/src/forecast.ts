@@ -14,6 +14,7 @@ import {
   type Obstacle,
   type ReadinessInput,
 } from './model.ts';
+import { removedAgentObstacles } from './removed-agents.ts';
 import { placementObstacles } from './placement.ts';
 import { runningServices, type Service } from './services.ts';
 import { warningsAgainst } from './warnings.ts';
@@ -72,10 +73,7 @@ function forecastNode(situation: Situation, member: MemberLossFacts): NodeForeca
   const stranded = [...services.values()].filter(({ nodes }) =>
     nodes.every((each) => each === node),
   );
-  // Once the node is fenced, its resources are managed again, but they wait for the next recheck of the cluster.
-  if (stranded.length > 0 && cluster.nodeByName.get(node.toLowerCase())?.isMaintenance === true)
-    return notReady([maintenanceObstacle(node)], stranded);
-  const fencing = forecastFencing({ cluster, config, facts: input.facts, target: member });
+  const fencing = forecastFencing({ ...input, cluster, config, target: member });
   const recovery = forecastRecovery(situation, member);
   const obstacles = [
     ...absences.filter(({ code }) => code === 'node-unclean'),
@@ -112,7 +110,7 @@ function forecastRecovery(situation: Situation, member: MemberLossFacts): Recove
   const { name: node, keepsQuorum: isQuorate } = member;
   const outcome = simulateNodeLoss({ cib: input.cib, now: input.now, node, isQuorate, checkpoint });
   const after = runningServices(outcome.cluster);
-  const atOnce = runningServices(outcome.afterFirst);
+  const atOnce = runningServices(outcome.beforeRecheck);
   const lost = [...services].flatMap(([key, service]) => {
     // A failed instance that the cluster cannot restart is still listed as active, but replaces nothing.
     const isFailed = service.nodes.includes(node) && after.get(key)?.resource.isFailed === true;
@@ -121,10 +119,10 @@ function forecastRecovery(situation: Situation, member: MemberLossFacts): Recove
   const moves = [...after].flatMap(([key, { resource, task, nodes }]) =>
     nodes
       .filter((to) => services.get(key)?.nodes.includes(to) === false)
-      .map((to) => ({ resource: resource.xmlId, to, task })),
+      .map((to) => ({ resource, to, task })),
   );
   return {
-    moves,
+    moves: moves.map((move) => ({ ...move, resource: move.resource.xmlId })),
     lost: namesOf(lost),
     obstacles: [
       ...explainLost(input, outcome, { lost, node }),
@@ -152,8 +150,8 @@ function explainLost(
 
 /** Returns the reasons to expect that an action that the scheduler would order would fail. */
 function moveObstacles(
-  { warnings, disks }: ReadinessInput,
-  { resource, to, task }: NodeReadiness['moves'][number],
+  { warnings, disks, missingAgents }: ReadinessInput,
+  { resource, to, task }: Pick<Service, 'resource' | 'task'> & { readonly to: NodeName },
   from: NodeName,
 ): readonly Obstacle[] {
   const disk = disks
@@ -165,9 +163,12 @@ function moveObstacles(
       fix: `free space on the disk of ${to}, or repair it`,
       sinceMs: sinceMs ?? undefined,
     }));
-  return task === 'promote'
-    ? [...warningsAgainst(warnings, { resource, from, to }), ...disk]
-    : disk;
+  const promotion = { resource: resource.xmlId, from, to };
+  return [
+    ...removedAgentObstacles(missingAgents, resource, to),
+    ...(task === 'promote' ? warningsAgainst(warnings, promotion) : []),
+    ...disk,
+  ];
 }
 
 function absenceObstacles({ nodes }: Cluster): readonly Obstacle[] {
@@ -188,11 +189,6 @@ function absenceObstacles({ nodes }: Cluster): readonly Obstacle[] {
             fix: `crm cluster start (on ${name})`,
           },
     );
-}
-
-function maintenanceObstacle(node: NodeName): Obstacle {
-  const text = `${node} is in maintenance mode`;
-  return { code: 'maintenance', subject: node, text, fix: `crm node ready ${node}` };
 }
 
 function quorumObstacle({ input: { facts } }: Situation, node: NodeName): Obstacle {

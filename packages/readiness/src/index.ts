@@ -1,6 +1,7 @@
 export {
   type FailoverForecast,
   type ForecastCause,
+  type MissingAgent,
   type ReadinessInput,
   isSameForecastCause,
 } from './model.ts';

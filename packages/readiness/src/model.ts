@@ -9,12 +9,16 @@ import type {
 } from '@holdfast/ipc';
 import type { NodeLossFacts } from '@holdfast/node';
 
+/** A configured agent that a member has reported as not installed, regardless of what its probes found. */
+export type MissingAgent = { readonly node: string; readonly agent: string };
+
 export type ReadinessInput = {
   readonly cib: Cib;
   readonly now: EpochMs;
   readonly facts: NodeLossFacts;
   readonly warnings: readonly ResourceWarningRecord[];
   readonly disks: readonly DiskTroubleRecord[];
+  readonly missingAgents: readonly MissingAgent[];
   /** The time from a node's failure to the new membership: the token and consensus timeouts. */
   readonly detectMs: number;
 };

@@ -95,3 +95,8 @@ export type TransitionGraph = {
   /** Maximum number of concurrent live migrations per node, or 0 for no limit. */
   readonly migrationLimit: number;
 };
+
+/** Returns true for a fencing action other than unfencing. */
+export function isPowerOffAction(action: GraphAction): action is GraphAction & { kind: 'fence' } {
+  return action.kind === 'fence' && action.action !== 'on';
+}

@@ -5,6 +5,7 @@ export type {
   GraphAction,
   ResourceGraphAction,
 } from './graph.ts';
+export { isPowerOffAction } from './graph.ts';
 export {
   advanceTransition,
   newTransition,

@@ -22,6 +22,7 @@ import { clusterOption } from '@holdfast/cib';
 import {
   type GraphAction,
   advanceTransition as stepTransition,
+  isPowerOffAction,
   newTransition,
   type TransitionEffect,
   type TransitionOutcome,
@@ -44,7 +45,7 @@ import type { ControllerInput } from '../inputs-and-effects.ts';
 import { formerDcOperationDeadline } from '../operations/operations-under-way.ts';
 import { tellLostOperation } from '../operations/lost-operations.ts';
 import { retryPauseUntil } from '../retries.ts';
-import { type ControllerState, isDc } from '../state.ts';
+import { type ControllerState, isDc, isViewMember } from '../state.ts';
 import {
   beginDcWalk,
   type DcEndedAction,
@@ -201,6 +202,8 @@ function advance(
           transition: walk.number,
           outcome: effect.outcome,
         });
+        if (effect.outcome === 'complete' && hasFencedAbsentNode(state, walk))
+          deciding.rerunReason ??= 'a node was fenced';
         endWalk(deciding, walk, effect.outcome);
         break;
     }
@@ -217,6 +220,17 @@ function endWalk(runner: TransitionRunner, walk: DcWalk, outcome: TransitionOutc
   if (outcome === 'failed' && runner.retryAt === undefined)
     runner.rerunReason ??= 'a transition failed';
   requestRerun(runner);
+}
+
+/**
+ * Fencing erases the target's state, which can permit actions that its transition did not contain. For example, the
+ * resources of a node in maintenance mode are managed again once that node is known to be off. A fenced member keeps
+ * its state until the membership changes, which runs the scheduler anyway. An earlier run would fence it again.
+ */
+function hasFencedAbsentNode(state: ControllerState, { transition }: DcWalk): boolean {
+  return [...transition.steps.values()].some(
+    ({ action }) => isPowerOffAction(action) && !isViewMember(state, action.target),
+  );
 }
 
 function fire(state: ControllerState, phase: DcWalk, action: GraphAction, now: Instant): void {

@@ -19,6 +19,7 @@ import type { AlertCaller } from '../node/alert-caller.ts';
 import type { DaemonLog } from '../process/log.ts';
 import { StandbyLog } from './standby-log.ts';
 import { MemberCalls } from './calls.ts';
+import { openMissingAgentPublisher } from './missing-agents.ts';
 import { openPowerReportPublisher } from './power-reports.ts';
 import { type MemberReport, reportEntries, reportText, reportTime } from './report-values.ts';
 import { type MemberReportPublisher, publishMemberReport, readMemberReports } from './reports.ts';
@@ -31,7 +32,7 @@ type Driver = MemberReportPublisher & {
   readonly parts: {
     readonly node: NodeMachine;
     readonly log: DaemonLog;
-    readonly runners: Pick<Runners, 'readLog'>;
+    readonly runners: Pick<Runners, 'readLog' | 'isAgentMissing'>;
     readonly alerts: AlertCaller;
   };
   readonly nodeInput: (input: NodeInput) => void;
@@ -53,6 +54,7 @@ export class NodeDiagnostics {
   readonly #driver: Driver;
   readonly #warnings: ResourceWarningPublisher;
   readonly #publishPowerFindings: () => void;
+  readonly #publishMissingAgents: (now: Instant) => void;
   readonly #calls: MemberCalls;
   readonly #standby = new StandbyLog();
   #alertRevision = 0;
@@ -62,6 +64,7 @@ export class NodeDiagnostics {
     this.#driver = driver;
     this.#warnings = openResourceWarningPublisher(driver);
     this.#publishPowerFindings = openPowerReportPublisher(driver);
+    this.#publishMissingAgents = openMissingAgentPublisher(driver);
     this.#calls = new MemberCalls({
       controller: driver.parts.node.controller,
       send: (to, body) => {
@@ -80,6 +83,7 @@ export class NodeDiagnostics {
     this.#warnings.update(now);
     this.#publishAlertFailures(now);
     this.#publishPowerFindings();
+    this.#publishMissingAgents(now);
   }
 
   call<Asked extends Request>(

@@ -11,7 +11,7 @@ import type { MemberReport } from './report-values.ts';
 
 const PREFIX = 'holdfast-report-';
 
-type ReportName = 'disk' | 'refusal' | 'warnings' | 'alerts' | 'power';
+type ReportName = 'disk' | 'refusal' | 'warnings' | 'alerts' | 'power' | 'agents';
 
 export type MemberReportPublisher = {
   readonly parts: { readonly node: NodeMachine };

@@ -2,8 +2,7 @@
 import { type AgentName, formatAgentName } from '@holdfast/base';
 import type { BrokenAgentModule } from '../plugins/discovery.ts';
 import { listAgents } from './installed-agents.ts';
-import { findFenceAgent } from '../fence/runner.ts';
-import { findOcfAgent } from '../ocf/runner.ts';
+import { isAgentProgram, missingAgentCheck } from './missing-agents.ts';
 import type { AgentRunJournal } from '../journal/operation-journal.ts';
 import type { PluginHost } from '../plugins/host.ts';
 import type { AgentRunnerTools } from '../types.ts';
@@ -20,6 +19,8 @@ export type AgentQueries = {
   /** Returns the agent files that cannot be used. */
   readonly brokenAgents: () => Promise<readonly BrokenAgentModule[]>;
   readonly listAgents: (standard?: string, provider?: string) => Promise<readonly string[]>;
+  /** Returns true if the agent is known not to be installed. Starts no program. */
+  readonly isAgentMissing: (agent: AgentName) => boolean;
 };
 
 export type AskAgents = <Answer>(
@@ -56,6 +57,7 @@ export function agentQueries(
     return waitForPlugins(host);
   };
   return {
+    isAgentMissing: missingAgentCheck(tools),
     metadata: (agent) => refresh().then(() => metadata(agent)),
     brokenAgents: () => refresh().then(() => host.broken),
     listAgents: async (standard, provider) => {
@@ -72,18 +74,9 @@ export function agentQueries(
 export function refreshAgentModules(tools: AgentRunnerTools, agent: AgentName): boolean {
   if (agent.class !== 'ocf' && agent.class !== 'stonith') return false;
   const version = tools.host.version(formatAgentName(agent));
-  if (version === '' || (version === undefined && isExecutable(tools, agent))) return false;
+  if (version === '' || (version === undefined && isAgentProgram(tools, agent))) return false;
   tools.host.refreshModules(version === undefined);
   return true;
-}
-
-function isExecutable(
-  { ocfPaths, fencePaths }: AgentRunnerTools,
-  { class: standard, provider, type }: AgentName,
-): boolean {
-  return standard === 'stonith'
-    ? findFenceAgent(fencePaths, type) !== undefined
-    : findOcfAgent(ocfPaths, provider, type).kind === 'found';
 }
 
 export function waitForPlugins(host: PluginHost): Promise<void> {

@@ -2,7 +2,7 @@
 import { assert, type EpochMs, type NodeName } from '@holdfast/base';
 import type { Cib } from '@holdfast/cib';
 import type { Cluster } from '@holdfast/status';
-import type { TransitionGraph } from '@holdfast/transition';
+import { isPowerOffAction, type TransitionGraph } from '@holdfast/transition';
 import { calculateSchedule, type ScheduleCalculation } from '../calculate.ts';
 import type { DecisionCause } from '../explain/cause.ts';
 import { placesOfResource } from '../explain/place.ts';
@@ -32,8 +32,11 @@ export type NodeLoss = {
 export type NodeLossOutcome = {
   /** The transitions that follow the loss, in order. */
   readonly transitions: readonly TransitionGraph[];
-  /** The cluster after the first transition. Without a further event, the next one waits for the periodic recheck. */
-  readonly afterFirst: Cluster;
+  /**
+   * The cluster after the first transition that fences no node. Without a further event, the next transition waits for
+   * the periodic recheck.
+   */
+  readonly beforeRecheck: Cluster;
   /** The cluster after the last transition. */
   readonly cluster: Cluster;
   /** Returns the reasons why a resource, given by its instance ID, ends up not running or not promoted on a node. */
@@ -51,16 +54,18 @@ export function simulateNodeLoss(loss: NodeLoss): NodeLossOutcome {
   const { now, checkpoint } = loss;
   const transitions: TransitionGraph[] = [];
   let cib = withLostNode(loss);
-  let afterFirst: Cluster | undefined;
+  let beforeRecheck: Cluster | undefined;
   for (;;) {
     checkpoint();
     const calculation = calculateSchedule({ cib, now });
     const { graph } = transitionGraphOf(calculation.work, calculation.graph);
     const { cluster } = calculation;
-    if (afterFirst === undefined || transitions.length === 1) afterFirst = cluster;
+    if (transitions.at(-1)?.actions.some(isPowerOffAction) === false) beforeRecheck ??= cluster;
     const isSettled = graph.actions.every(({ kind }) => kind === 'pseudo');
-    if (isSettled || transitions.length === TRANSITIONS_MAX)
-      return { transitions, afterFirst, cluster, obstacles: obstacleFinder(cib, loss) };
+    if (isSettled || transitions.length === TRANSITIONS_MAX) {
+      beforeRecheck ??= cluster;
+      return { transitions, beforeRecheck, cluster, obstacles: obstacleFinder(cib, loss) };
+    }
     transitions.push(graph);
     ({ cib } = statusAfterTransition(cib, calculation, executionOrder(calculation)));
   }

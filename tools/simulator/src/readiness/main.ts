@@ -9,14 +9,16 @@ const USAGE = `usage: npm run sim:readiness -- [--kills COUNT] [--from SEED] | -
   --story SEED   print the history of one seed
 `;
 const EXIT = { ok: 0, wrong: 1, usage: 64 };
-const PROGRESS_EVERY = 500;
+const PROGRESS_EVERY = 100;
 
-function report({ kills, ready, notReady, cautious, wrongSeeds }: ReadinessTally): void {
+function report(tally: ReadinessTally): void {
+  const { kills, lastSeed, ready, notReady, cautious, wrongSeeds, crashedSeeds } = tally;
+  const crashed = crashedSeeds.length === 0 ? '' : `; CRASHED: seeds ${crashedSeeds.join(' ')}`;
   const needless = Object.entries(cautious).map(([code, count]) => `${count} ${code}`);
   process.stdout.write(
-    `${kills} kills: ${ready} ready and recovered; ${notReady} not ready and not recovered; ` +
+    `${kills} kills up to seed ${lastSeed}: ${ready} ready and recovered; ${notReady} not ready and not recovered; ` +
       `not ready but recovered: ${needless.join(', ') || 'none'}; ` +
-      `READY BUT NOT RECOVERED: ${wrongSeeds.length === 0 ? 'none' : `seeds ${wrongSeeds.join(' ')}`}\n`,
+      `READY BUT NOT RECOVERED: ${wrongSeeds.length === 0 ? 'none' : `seeds ${wrongSeeds.join(' ')}`}${crashed}\n`,
   );
 }
 
@@ -57,7 +59,7 @@ function main(args: readonly string[]): number {
     if (now.kills % PROGRESS_EVERY === 0 && now.kills < Number(kills)) report(now);
   });
   report(tally);
-  return tally.wrongSeeds.length === 0 ? EXIT.ok : EXIT.wrong;
+  return tally.wrongSeeds.length + tally.crashedSeeds.length === 0 ? EXIT.ok : EXIT.wrong;
 }
 
 process.exitCode = main(process.argv.slice(2));

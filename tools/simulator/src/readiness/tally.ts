@@ -1,5 +1,5 @@
 /** Runs readiness trials, and counts how the forecasts compare with the outcomes. */
-import { runReadinessTrial } from './trial.ts';
+import { runReadinessTrial, type Trial } from './trial.ts';
 
 export type ReadinessTally = {
   kills: number;
@@ -11,7 +11,13 @@ export type ReadinessTally = {
   readonly cautious: Record<string, number>;
   /** The seeds for which the forecast was "ready" and a service was lost. */
   readonly wrongSeeds: number[];
+  /** The seeds that ended with an exception, such as a violated invariant. They do not count as kills. */
+  readonly crashedSeeds: number[];
+  lastSeed: number;
 };
+
+/** A run that crashes this often has a general problem, and might never reach its number of kills. */
+const CRASHES_MAX = 100;
 
 /** Runs seeds from `from` on until `kills` nodes have been killed. */
 export function tallyReadiness(
@@ -19,9 +25,11 @@ export function tallyReadiness(
   kills: number,
   onKill?: (tally: ReadinessTally) => void,
 ): ReadinessTally {
-  const tally: ReadinessTally = { kills: 0, ready: 0, notReady: 0, cautious: {}, wrongSeeds: [] };
-  for (let seed = from; tally.kills < kills; seed += 1) {
-    const trial = runReadinessTrial(seed);
+  const counts = { kills: 0, ready: 0, notReady: 0, cautious: {}, lastSeed: 0 };
+  const tally: ReadinessTally = { ...counts, wrongSeeds: [], crashedSeeds: [] };
+  for (let seed = from; tally.kills < kills && tally.crashedSeeds.length < CRASHES_MAX; seed += 1) {
+    tally.lastSeed = seed;
+    const trial = tryTrial(seed, tally);
     if (trial === undefined) continue;
     const { isReady, missing, forecast, victim } = trial;
     const code = forecast.causes.find(({ nodes }) => nodes.includes(victim))?.code ?? '';
@@ -33,4 +41,14 @@ export function tallyReadiness(
     onKill?.(tally);
   }
   return tally;
+}
+
+function tryTrial(seed: number, { crashedSeeds }: ReadinessTally): Trial | undefined {
+  try {
+    return runReadinessTrial(seed);
+  } catch {
+    // `--story SEED` shows the exception.
+    crashedSeeds.push(seed);
+    return undefined;
+  }
 }

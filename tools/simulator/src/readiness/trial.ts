@@ -75,7 +75,8 @@ function forecastOn(host: Host, { tokenMs }: ClusterDesign): FailoverForecast | 
   if (daemon === undefined || facts === undefined) return undefined;
   const cib = cibSnapshot(daemon.node.controller);
   const now = epochMs(host.wallMs());
-  return forecastFailover({ cib, now, facts, warnings: [], disks: [], detectMs: 2.2 * tokenMs });
+  const reports = { warnings: [], disks: [], missingAgents: [] };
+  return forecastFailover({ cib, now, facts, ...reports, detectMs: 2.2 * tokenMs });
 }
 
 /** The node stays dead even if its fence device powers it on, so that its return cannot hide a failed recovery. */

@@ -17,6 +17,7 @@ function report(tally: ReadinessTally): void {
   const needless = Object.entries(cautious).map(([code, count]) => `${count} ${code}`);
   process.stdout.write(
     `${kills} kills up to seed ${lastSeed}: ${ready} ready and recovered; ${notReady} not ready and not recovered; ` +
+      `ready and recovered, but still moving: ${tally.restlessSeeds.length === 0 ? 'none' : `seeds ${tally.restlessSeeds.join(' ')}`}; ` +
       `not ready but recovered: ${needless.join(', ') || 'none'}; ` +
       `READY BUT NOT RECOVERED: ${wrongSeeds.length === 0 ? 'none' : `seeds ${wrongSeeds.join(' ')}`}${crashed}\n`,
   );

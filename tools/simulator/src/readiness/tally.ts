@@ -11,6 +11,8 @@ export type ReadinessTally = {
   readonly cautious: Record<string, number>;
   /** The seeds for which the forecast was "ready" and a service was lost. */
   readonly wrongSeeds: number[];
+  /** The seeds for which the forecast was "ready" and the services ran again, but kept moving. */
+  readonly restlessSeeds: number[];
   /** The seeds that ended with an exception, such as a violated invariant. They do not count as kills. */
   readonly crashedSeeds: number[];
   lastSeed: number;
@@ -26,7 +28,7 @@ export function tallyReadiness(
   onKill?: (tally: ReadinessTally) => void,
 ): ReadinessTally {
   const counts = { kills: 0, ready: 0, notReady: 0, cautious: {}, lastSeed: 0 };
-  const tally: ReadinessTally = { ...counts, wrongSeeds: [], crashedSeeds: [] };
+  const tally: ReadinessTally = { ...counts, wrongSeeds: [], restlessSeeds: [], crashedSeeds: [] };
   for (let seed = from; tally.kills < kills && tally.crashedSeeds.length < CRASHES_MAX; seed += 1) {
     tally.lastSeed = seed;
     const trial = tryTrial(seed, tally);
@@ -35,6 +37,7 @@ export function tallyReadiness(
     const code = forecast.causes.find(({ nodes }) => nodes.includes(victim))?.code ?? '';
     tally.kills += 1;
     if (isReady && missing.length > 0) tally.wrongSeeds.push(seed);
+    else if (isReady && trial.isRestless) tally.restlessSeeds.push(seed);
     else if (isReady) tally.ready += 1;
     else if (missing.length > 0) tally.notReady += 1;
     else tally.cautious[code] = (tally.cautious[code] ?? 0) + 1;

@@ -25,11 +25,15 @@ export type Trial = {
   readonly isReady: boolean;
   /** The services that were not running again at the end. */
   readonly missing: readonly string[];
+  /** True if every service ran again, but the cluster was still moving services at the end. */
+  readonly isRestless: boolean;
 };
 
 const STEP_MS = 1000;
 /** A cluster is quiet if nothing has changed for this long, which exceeds every monitor interval. */
 const QUIET_MS = 25_000;
+/** A service that ran this recently at the end of a trial is being moved, and has not been lost. */
+const MOVE_MS_MAX = 90_000;
 const WAIT_MS_MAX = 300_000;
 
 /** Returns undefined if the seed's cluster never becomes quiet, or has nothing to fail over. */
@@ -56,13 +60,25 @@ export function runReadinessTrial(seed: number): Trial | undefined {
   world.log('world', `${observer.name} forecasts ${JSON.stringify(forecast)}`);
   // A BMC that is the only fence device must keep its power.
   kill(world, victim, cluster.fencing !== 'bmc' && random.chance(1, 2));
-  const findMissing = (): readonly string[] => {
-    const after = servicesOf(world, cluster);
-    return before.filter((service) => !after.includes(service));
-  };
+  return { world, cluster, victim, forecast, isReady, ...observeRecovery(world, cluster, before) };
+}
+
+function observeRecovery(
+  world: World,
+  cluster: ClusterDesign,
+  before: readonly string[],
+): Pick<Trial, 'missing' | 'isRestless'> {
+  const ranAt = new Map<string, number>();
   // The services must also stay: a survivor may reset itself later.
-  runUntilStable(world, () => (findMissing().length === 0 ? 'recovered' : undefined));
-  return { world, cluster, victim, forecast, isReady, missing: findMissing() };
+  const isStable = runUntilStable(world, () => {
+    const running = servicesOf(world, cluster);
+    for (const service of running) ranAt.set(service, world.now());
+    return before.every((service) => running.includes(service)) ? 'recovered' : undefined;
+  });
+  const missing = before.filter(
+    (service) => (ranAt.get(service) ?? -Infinity) < world.now() - MOVE_MS_MAX,
+  );
+  return { missing, isRestless: !isStable && missing.length === 0 };
 }
 
 function membersOf({ hosts }: World): readonly Host[] {

@@ -1,6 +1,21 @@
 /** Extracts failovers from one node's log, so that all timestamps in a failover come from the same clock. */
-import { type DaemonLogLine, logFieldsOf } from '../../host/daemon-log.ts';
-import type { NodeHistory } from './node-history.ts';
+import type { LogFields } from '@holdfast/base';
+
+export type DaemonLogLine = {
+  readonly atMs: number;
+  /** The node that wrote the log. */
+  readonly node: string;
+  readonly severity: string;
+  /** The machine-readable event code, such as `fence-confirmed`. */
+  readonly event: string;
+  readonly text: string;
+  /** Versions up to 0.2.0 neither log nor send these fields. The shell derives them from the text. */
+  readonly fields?: LogFields;
+};
+
+function logFieldsOf({ fields = {} }: DaemonLogLine): LogFields {
+  return fields;
+}
 
 export type RecoveredResource = {
   readonly resource: string;
@@ -41,16 +56,16 @@ export type Failover = {
   readonly events: readonly DaemonLogLine[];
 };
 
-type ResourceKinds = {
+export type FailoverResourceKinds = {
   readonly isKnown: (resource: string) => boolean;
   /** Returns true for a clone instance. The instance itself does not move; only its promoted role does. */
   readonly isInstance: (resource: string) => boolean;
 };
 
 /** Returns the failovers in a node's log, oldest first. */
-export function findFailovers(
-  { node: observer, events }: Pick<NodeHistory, 'node' | 'events'>,
-  { isKnown, isInstance }: ResourceKinds,
+export function failoversInLog(
+  { node: observer, events }: { readonly node: string; readonly events: readonly DaemonLogLine[] },
+  { isKnown, isInstance }: FailoverResourceKinds,
 ): readonly Failover[] {
   return events.flatMap((loss, place) => {
     const { node, active } = loss.event === 'node-lost' ? logFieldsOf(loss) : {};

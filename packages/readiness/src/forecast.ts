@@ -112,9 +112,11 @@ function forecastRecovery(situation: Situation, member: MemberLossFacts): Recove
   const after = runningServices(outcome.cluster);
   const atOnce = runningServices(outcome.beforeRecheck);
   const lost = [...services].flatMap(([key, service]) => {
-    // A failed instance that the cluster cannot restart is still listed as active, but replaces nothing.
-    const isFailed = service.nodes.includes(node) && after.get(key)?.resource.isFailed === true;
-    return after.has(key) && atOnce.has(key) && !isFailed ? [] : [service];
+    const rest = after.get(key);
+    if (rest === undefined || !atOnce.has(key)) return [service];
+    // An instance that has failed or is not monitored is still listed as active, but may not be serving.
+    const isDoubtful = rest.resource.isFailed || !rest.isMonitored;
+    return isDoubtful && service.nodes.includes(node) ? [service] : [];
   });
   const moves = [...after].flatMap(([key, { resource, task, nodes }]) =>
     nodes

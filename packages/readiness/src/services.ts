@@ -13,6 +13,8 @@ export type Service = {
   readonly resource: ClusterResource;
   readonly task: 'start' | 'promote';
   readonly nodes: readonly NodeName[];
+  /** False if every instance is in maintenance mode, which suspends monitors, so that a crash would go unnoticed. */
+  readonly isMonitored: boolean;
 };
 
 /** Returns the services that run on reachable nodes, by a key that does not depend on their placement. */
@@ -23,8 +25,14 @@ export function runningServices({ resources }: Cluster): ReadonlyMap<string, Ser
     if (nodes.length === 0) continue;
     for (const task of tasksOf(resource)) {
       const key = `${task} ${resource.isUnique ? resource.id : resource.xmlId}`;
-      const known = services.get(key)?.nodes ?? [];
-      services.set(key, { resource, task, nodes: [...known, ...nodes] });
+      const known = services.get(key);
+      const isMonitored = known?.isMonitored === true || !resource.isMaintenance;
+      services.set(key, {
+        resource,
+        task,
+        nodes: [...(known?.nodes ?? []), ...nodes],
+        isMonitored,
+      });
     }
   }
   return services;

@@ -36,6 +36,8 @@ export type HistoryEntry = {
   readonly opRestartDigest: string | undefined;
   readonly opSecureParams: string | undefined;
   readonly opSecureDigest: string | undefined;
+  /** Set if the daemon has removed the digests, because the reader may not see the parameters' secrets. */
+  readonly areDigestsMasked?: boolean;
   readonly onNode: NodeName | undefined;
   readonly migrateSource: string | undefined;
   readonly migrateTarget: string | undefined;

@@ -31,7 +31,11 @@ function xml(text: string): XmlElement {
 
 void t.test('digests that include a password are removed', (t) => {
   const entry = '<lrm_rsc_op id="a" op-digest="11" op-restart-digest="22" op-secure-digest="33"/>';
-  t.same(maskCibSecrets(xml(entry)).attributes, { id: 'a', 'op-secure-digest': '33' });
+  t.same(maskCibSecrets(xml(entry)).attributes, {
+    id: 'a',
+    'op-secure-digest': '33',
+    'op-digests-masked': 'true',
+  });
   t.end();
 });
 

@@ -83,7 +83,6 @@ export {
   hasSameSecureDigest,
   hasNewSecureDigest,
   oldSecureDigest,
-  SECRETS_MASKED_ATTRIBUTE,
 } from './read/digests.ts';
 export { effectiveFailCount, failCountWithLaunched, rawFailCount } from './read/fail-counts.ts';
 export { hasFailedParametersChanged } from './read/expiry.ts';
@@ -120,3 +119,4 @@ export {
   resourceStatusTargetRole,
   topAncestorOf,
 } from './read/meta-attributes.ts';
+export { statusWithAssumedDigests } from './assumed-digests.ts';

@@ -41,7 +41,9 @@ export function elementMasker(
 
 function withoutDigests(element: XmlElement): XmlElement {
   const shown = Object.entries(element.attributes).filter(([name]) => !DIGESTS.includes(name));
-  return { ...element, attributes: Object.fromEntries(shown) };
+  if (shown.length === Object.keys(element.attributes).length) return element;
+  // Without the marker, a simulation would take the missing digests for changed parameters.
+  return { ...element, attributes: { ...Object.fromEntries(shown), 'op-digests-masked': 'true' } };
 }
 
 /**

@@ -1,7 +1,6 @@
 /** Removes from a CIB what the web process must not receive. */
-import { maskCibSecrets, withAttributes, withChildren, type XmlElement } from '@holdfast/cib';
+import { maskCibSecrets, withChildren, type XmlElement } from '@holdfast/cib';
 import type { Caller } from '@holdfast/ipc';
-import { SECRETS_MASKED_ATTRIBUTE } from '@holdfast/status';
 
 /** The elements whose `instance_attributes` are passed to an agent. */
 const WITH_PARAMETERS: ReadonlySet<string> = new Set([
@@ -26,8 +25,7 @@ export function cibForWeb(
     privateNames,
   }: { readonly web?: Caller['web']; readonly privateNames?: readonly string[] },
 ): XmlElement {
-  const masked = maskCibSecrets(web === 'metrics' ? withoutParameters(cib) : cib, privateNames);
-  return withAttributes(masked, { [SECRETS_MASKED_ATTRIBUTE]: 'true' });
+  return maskCibSecrets(web === 'metrics' ? withoutParameters(cib) : cib, privateNames);
 }
 
 function withoutParameters(element: XmlElement): XmlElement {

@@ -6,9 +6,6 @@ import type { ClusterNode } from '../model/node.ts';
 import type { ClusterResource } from '../model/resource.ts';
 import { instanceParameters, isHidden, operationParameters } from './parameters.ts';
 
-/** Marks a CIB from which the daemon has removed the secrets and the digests, for the dashboard. */
-export const SECRETS_MASKED_ATTRIBUTE = 'secrets-masked';
-
 const ESCAPES: Readonly<Record<string, string>> = {
   '<': '&lt;',
   '>': '&gt;',
@@ -136,8 +133,7 @@ export function compareHistoryDigests(
   entry: HistoryEntry,
   first: HistoryEntry,
 ): HistoryDigestComparison {
-  // Otherwise, the missing digests would predict a restart of every resource.
-  if (cluster.cib.attributes[SECRETS_MASKED_ATTRIBUTE] === 'true') return 'match';
+  if (entry.areDigestsMasked === true && !cluster.expired.has(entry)) return 'match';
   const digests = operationDigestsFor(cluster, resource, node, entry);
   const recorded = cluster.expired.has(entry) ? 'an expired failure' : entry.opRestartDigest;
   const isCompared = cluster.expired.has(first) || first.opRestartDigest !== undefined;

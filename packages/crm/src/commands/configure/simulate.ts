@@ -1,11 +1,7 @@
 /** Predicts what the cluster would do if the draft were committed. */
 import { epochMs } from '@holdfast/base';
-import {
-  changeChild,
-  cibConfigurationElement,
-  readCibElement,
-  type XmlElement,
-} from '@holdfast/cib';
+import { changeChild, type Cib, cibConfigurationElement, readCibElement } from '@holdfast/cib';
+import { readClusterStatus, statusWithAssumedDigests } from '@holdfast/status';
 import { withCibStatus } from '../../core/cib/change.ts';
 import {
   askConfirmation,
@@ -20,10 +16,22 @@ import {
 const DISTURBING = /^(stop|move|migrate|restart|recover|demote|fence|re-promote)\b/;
 
 /** Returns the scheduler's actions, such as `start web (haone)`. The scheduler is loaded on demand. */
-async function decisionsFor(shell: CrmShell, cib: XmlElement): Promise<readonly string[]> {
+async function decisionsFor(shell: CrmShell, cib: Cib): Promise<readonly string[]> {
   const { schedule } = await import('@holdfast/scheduler');
-  const { notes } = schedule({ cib: readCibElement(cib).cib, now: epochMs(shell.io.now()) });
+  const { notes } = schedule({ cib, now: epochMs(shell.io.now()) });
   return notes.filter(({ event }) => event === 'decision').map(({ text }) => text);
+}
+
+/** Returns the CIB with the current status, before and after the draft's changes. */
+async function cibsAround(
+  shell: CrmShell,
+  { before, cib }: ConfigureDraft,
+): Promise<Record<'now' | 'then', Cib>> {
+  const live = await withCibStatus(shell, before);
+  const edited = changeChild(live, 'configuration', () => cibConfigurationElement(cib));
+  const now = readCibElement(live).cib;
+  const status = statusWithAssumedDigests(readClusterStatus(now, epochMs(shell.io.now())));
+  return { now, then: { ...readCibElement(edited).cib, status } };
 }
 
 /**
@@ -67,10 +75,9 @@ export async function confirmImmediateEffects(
 /** Prints what the cluster will do, and returns `disturbing` if a running service would be disrupted. */
 async function tellDraftEffects(
   shell: CrmShell,
-  { before, cib }: ConfigureDraft,
+  draft: ConfigureDraft,
 ): Promise<'harmless' | 'disturbing'> {
-  const now = await withCibStatus(shell, before);
-  const then = changeChild(now, 'configuration', () => cibConfigurationElement(cib));
+  const { now, then } = await cibsAround(shell, draft);
   const pending = await decisionsFor(shell, now);
   const effects = (await decisionsFor(shell, then)).filter((each) => !pending.includes(each));
   if (effects.length === 0) return 'harmless';
@@ -87,7 +94,7 @@ export async function simulateDraft(
   draft: ConfigureDraft,
   isWithScores: boolean,
 ): Promise<ShellExitCode> {
-  const { cib } = readCibElement(await withCibStatus(shell, draft.cib));
+  const { then: cib } = await cibsAround(shell, draft);
   const { describeWhatIfSimulationFault, simulateWhatIf } = await import('@holdfast/scheduler');
   const now = epochMs(shell.io.now());
   const simulated = simulateWhatIf({ cib, now, timeLine: undefined });

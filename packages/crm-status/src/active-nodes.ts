@@ -7,6 +7,7 @@ import {
   everyResourcePart,
   readClusterStatus,
   topAncestorOf,
+  withFrozenResources,
 } from '@holdfast/status';
 
 export type ShellActiveNode = {
@@ -16,7 +17,7 @@ export type ShellActiveNode = {
 };
 
 export function readClusterFromXml(cib: XmlElement, now: number): Cluster {
-  return readClusterStatus(readCibElement(cib).cib, epochMs(now));
+  return withFrozenResources(readClusterStatus(readCibElement(cib).cib, epochMs(now)));
 }
 
 /** Returns the nodes on which any part of the resource is running, sorted by name. */

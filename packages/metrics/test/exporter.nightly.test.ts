@@ -1,5 +1,5 @@
 /** Compares the Pacemaker series with those that Debian's ha_cluster_exporter derives from Debian's `crm_mon`. */
-import { spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { wallClockNow } from '@holdfast/base';
@@ -12,6 +12,8 @@ import { formatExposition } from '#src/exposition.js';
 import { pacemakerMetrics } from '#src/pacemaker.js';
 
 const CASES = join(import.meta.dirname, '../../../test/golden/scheduler/xml');
+const WRITTEN = 'Tue Mar  5 14:07:09 2024';
+const MAINTENANCE = 'ha_cluster_pacemaker_maintenance_mode_enabled';
 const ADDRESS = '127.0.96.64:19664';
 const skip = missing({ packages: ['prometheus-hacluster-exporter', 'pacemaker-cli-utils'] });
 
@@ -23,13 +25,19 @@ function isOmittedByExporter(line: string, cib: string, theirs: readonly string[
   return clone !== '' && (group !== '' || cib.includes(`<bundle id="${clone}"`));
 }
 
-/** Omits the time of the last change, which many cases do not record, and a series that Debian 12's version lacks. */
 function seriesOf(text: string): readonly string[] {
   return text
     .split('\n')
-    .filter((line) => /^ha_cluster_pacemaker_(?!config_last_change|maintenance_mode)/.test(line))
+    .filter((line) => line.startsWith('ha_cluster_pacemaker_'))
     .map((line) => line.replace(/ (\S+)$/, (_, value: string) => ` ${Number(value) || value}`))
     .sort();
+}
+
+/** Debian 12's version of the exporter predates this series. Later ones take it from this attribute. */
+function maintenanceSeries(file: string): string {
+  const options = { env: { ...process.env, CIB_file: file }, encoding: 'utf8' } as const;
+  const xml = execFileSync('/usr/sbin/crm_mon', ['--output-as=xml'], options);
+  return `${MAINTENANCE} ${Number(xml.includes('maintenance-mode="true"'))}`;
 }
 
 void t.test('the series are equal to those of the exporter', { skip }, async (t) => {
@@ -46,14 +54,17 @@ void t.test('the series are equal to those of the exporter', { skip }, async (t)
     );
   let compared = 0;
   for (const name of readdirSync(CASES)) {
-    const text = readFileSync(join(CASES, name), 'utf8');
-    // Tickets are not implemented, so the status does not show a resource that a ticket has frozen.
-    if (text.includes('loss-policy="freeze"')) continue;
+    // The recorded cases have no time of the last change.
+    const text = readFileSync(join(CASES, name), 'utf8').replace(
+      '<cib ',
+      `<cib cib-last-written="${WRITTEN}" `,
+    );
     writeFileSync(file, text);
-    const theirs = seriesOf(await eventuallyValue('a response', scrape, (body) => body !== ''));
+    const scraped = seriesOf(await eventuallyValue('a response', scrape, (body) => body !== ''));
     const cib = parseXml(text);
     // The exporter fails on some clusters, for example if two series have the same labels.
-    if (theirs.length === 0 || !cib.ok) continue;
+    if (scraped.length === 0 || !cib.ok) continue;
+    const theirs = [...scraped, maintenanceSeries(file)];
     const ours = seriesOf(
       formatExposition(pacemakerMetrics(readClusterFromXml(cib.value, wallClockNow()))),
     );

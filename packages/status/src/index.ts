@@ -120,3 +120,5 @@ export {
   topAncestorOf,
 } from './read/meta-attributes.ts';
 export { statusWithAssumedDigests } from './assumed-digests.ts';
+export { findScheduledResource, resolveResourceReference, resourcesOfSet } from './references.ts';
+export { withFrozenResources } from './frozen-resources.ts';

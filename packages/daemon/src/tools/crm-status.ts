@@ -12,7 +12,7 @@ import {
 } from '@holdfast/crm-status';
 import type { Caller, Handler, ToolSocketAnswer } from '@holdfast/ipc';
 import { CRM_EXIT } from '@holdfast/pacemaker-tools';
-import { readClusterStatus } from '@holdfast/status';
+import { readClusterStatus, withFrozenResources } from '@holdfast/status';
 
 /** The program name that the launcher sends, which is also its first argument. */
 export const CRM_STATUS_PROGRAM = 'crm-status';
@@ -43,7 +43,7 @@ export async function answerCrmStatus(
   const now = wallClockNow();
   const status = {
     cluster: cluster.value,
-    found: readClusterStatus(cib, epochMs(now)),
+    found: withFrozenResources(readClusterStatus(cib, epochMs(now))),
     fences: history.value.entries,
     fencing: fencing.value,
     failover: failover.value,

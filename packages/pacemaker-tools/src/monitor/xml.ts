@@ -14,6 +14,7 @@ import {
   countInstances,
   statusTimeText,
   everyTicket,
+  withFrozenResources,
   nodeHealthStatusOf,
 } from '@holdfast/status';
 import { crmMonShownAttributes } from './attributes.ts';
@@ -57,7 +58,7 @@ export function pacemakerdElement(now: Date): XmlElement {
 }
 
 function statusElements(facts: CrmMonFacts, view: CrmMonView): readonly XmlElement[] {
-  const { cluster } = facts;
+  const cluster = withFrozenResources(facts.cluster);
   const { shown } = view;
   const section = (name: CrmMonSection, tag: string, make: () => readonly XmlElement[]) =>
     shown.has(name) ? list(tag, make()) : [];

@@ -19,8 +19,16 @@ async function serve(root: string): Promise<number> {
   }
   // The path of a socket is limited to about 100 characters, which an alternative root could exceed.
   process.chdir(root);
-  const server = await startWebServer(root === '/' ? root : '.', settings.value, log);
-  process.on('SIGHUP', () => void server.reloadCertificate());
+  const starting = startWebServer(root === '/' ? root : '.', settings.value, log);
+  // Without a handler, a reload during the start would terminate the process.
+  process.on('SIGHUP', () => {
+    starting
+      .then((server) => server.reloadCertificate())
+      .catch((cause: unknown) => {
+        log(errorMessage(cause));
+      });
+  });
+  const server = await starting;
   process.stdout.write(`listening on port ${settings.value.dashboard.port}\n`);
   await new Promise<void>((resolve) => {
     for (const signal of ['SIGTERM', 'SIGINT'] as const) process.once(signal, resolve);

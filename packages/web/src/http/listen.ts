@@ -8,6 +8,7 @@ import type { CertificateWithKey } from '@holdfast/certificates';
 import type { ListenAddress } from '@holdfast/web-settings';
 
 export type HttpLimits = {
+  /** One address may hold half of them, so that it cannot lock out a load balancer's health checks. */
   readonly connectionsMax: number;
   /** The time for the TLS handshake, and again for the headers. */
   readonly headersMsMax: number;
@@ -48,6 +49,8 @@ export async function listen(
   // `closeAllConnections` does not cover connections that are still in the TLS handshake.
   const sockets = new Set<Socket>();
   server.on('connection', (socket: Socket) => {
+    const own = [...sockets].filter(({ remoteAddress }) => remoteAddress === socket.remoteAddress);
+    if (2 * own.length >= connectionsMax) socket.destroy();
     sockets.add(socket);
     socket.once('close', () => sockets.delete(socket));
   });

@@ -59,12 +59,19 @@ groups:
           summary: '{{ $labels.resource }} should be running but is not'
           description: 'On a cluster node, run crm explain {{ $labels.resource }}'
       - alert: HoldfastSplitBrain
+        expr: ha_cluster_drbd_split_brain == 1
+        labels:
+          severity: critical
+        annotations:
+          summary: 'Each copy of DRBD resource {{ $labels.resource }} has data that the other lacks'
+          description: 'On a cluster node, run crm volume status and crm explain readiness'
+      - alert: HoldfastDrbdStandAlone
         expr: holdfast_drbd_standalone == 1
         for: 1m
         labels:
           severity: critical
         annotations:
-          summary: 'DRBD resource {{ $labels.resource }} is not replicating, possibly after a split brain'
+          summary: 'DRBD resource {{ $labels.resource }} has given up its connection and is not replicating'
           description: 'On a cluster node, run crm volume status and crm explain readiness'
       - alert: HoldfastFencingUntested
         expr: time() - holdfast_fence_last_proof_timestamp_seconds > 90 * 86400

@@ -72,6 +72,18 @@ export async function publishPostgresReport(
   return report;
 }
 
+/** Publishes the lag of each connected standby, for the metrics. An unchanged value costs nothing. */
+export async function publishPostgresLags(
+  world: PostgresWorld,
+  standbys: readonly { readonly node: string; readonly lagBytes: number }[],
+): Promise<void> {
+  const name = `replica-lag-${world.resource}`;
+  const text = standbys.map(({ node, lagBytes }) => `${node}=${lagBytes}`).join(' ');
+  await (text === ''
+    ? world.attributes.remove(name, { isPrivate: true })
+    : world.attributes.set(name, text, { isPrivate: true }));
+}
+
 /** Sets or removes the promotion score. The cluster ignores an update that does not change the value. */
 export async function setPromotionScore(
   { promotionScore }: PostgresWorld,

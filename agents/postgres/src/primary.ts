@@ -1,7 +1,12 @@
 /** The primary's monitor: replication, slots, the promotion score, and warnings about lost redundancy. */
 import { type Outcome, promoted } from '@holdfast/agent';
 import { checkPostgresSetup } from './checks.ts';
-import { publishPostgresRole, readPostgresView, setPromotionScore } from './cluster.ts';
+import {
+  publishPostgresRole,
+  readPostgresView,
+  setPromotionScore,
+  publishPostgresLags,
+} from './cluster.ts';
 import { type PostgresConfiguration, readPostgresConfiguration } from './configuration.ts';
 import { checkPostgresDisks } from './disk.ts';
 import { findPostgresPrimary, postgresPromotionScore, type PostgresView } from './election.ts';
@@ -58,6 +63,10 @@ export async function tendPostgresPrimary(
   // When a WAL sender exits, the monitor runs immediately, so commits are not blocked for a whole interval.
   for (const { node, pid } of after.standbys) if (view.nodes.has(node)) world.watchProcess?.(pid);
   warnOfStandbys(world, view, after);
+  await publishPostgresLags(
+    world,
+    after.standbys.filter(({ node }) => view.nodes.has(node)),
+  );
   warnOfConfiguration(world, configuration);
   await checkPostgresSetup(world, view, configuration.settings);
   return promoted;

@@ -6,6 +6,13 @@ export {
   runningOn,
   type ShellActiveNode,
 } from './active-nodes.ts';
+export { type FailoverStep, failoverSteps } from './failover-steps.ts';
+export {
+  type DaemonLogLine,
+  type Failover,
+  type FailoverResourceKinds,
+  failoversInLog,
+} from './failovers.ts';
 export { fenceHistoryLine } from './fence-line.ts';
 export {
   failedFenceLines,

@@ -56,5 +56,6 @@ function overrideLine(override: OverrideRecord, nowMs: number): string {
   const subject = scope === 'cluster' ? 'the cluster' : `${scope} ${id}`;
   const author =
     by === null || sinceMs === null ? '' : `, set by ${by} ${formatAge(sinceMs, nowMs)}`;
-  return `${subject}: ${kind}${author}`;
+  const lifetime = override.isUntilReboot === true ? ' until reboot' : '';
+  return `${subject}: ${kind}${lifetime}${author}`;
 }

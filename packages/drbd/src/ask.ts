@@ -127,6 +127,20 @@ export async function readDrbdCopies(
   return ok(copies);
 }
 
+export type DrbdGenerationsByResource = Readonly<Record<string, readonly DrbdGenerations[]>>;
+
+/** Returns the generations of those of the named resources that the host has. */
+export async function readDrbdGenerations(
+  host: DrbdHost,
+  names: readonly string[],
+): Promise<DrbdGenerationsByResource> {
+  const resources = await readDrbdResources(host);
+  const found: Record<string, readonly DrbdGenerations[]> = {};
+  for (const resource of resources.ok ? resources.value : [])
+    if (names.includes(resource.name)) found[resource.name] = await readGenerations(host, resource);
+  return found;
+}
+
 /** Returns the generation identifiers in volume order. */
 async function readGenerations(
   host: DrbdHost,

@@ -8,8 +8,10 @@ export {
 export {
   describeDrbdFailure,
   type DrbdCommandEnd,
+  type DrbdGenerationsByResource,
   type DrbdHost,
   readDrbdCopies,
+  readDrbdGenerations,
   readDrbdHostRoot,
   readDrbdResources,
   readDrbdStatus,

@@ -31,7 +31,12 @@ export type {
   RefusalRecord,
   ResourceWarningRecord,
 } from './methods/member-reports.ts';
-export type { DrbdVolumeFacts, NodeDevices, NodeServing } from './methods/node-facts.ts';
+export type {
+  DrbdVolumeFacts,
+  NodeDevices,
+  NodeServing,
+  NodeStatistics,
+} from './methods/node-facts.ts';
 export type {
   FailoverReadiness,
   NodeReadiness,

@@ -22,6 +22,7 @@ export const READING_METHODS: ReadonlySet<MethodName> = new Set<MethodName>([
   'explain',
   'node.devices',
   'node.serving',
+  'node.statistics',
   'quorum.device',
   'resource.log',
   'cluster.watch',

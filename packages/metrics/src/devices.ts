@@ -70,6 +70,13 @@ export function drbdMetrics(all: readonly DrbdVolumeFacts[]): readonly Metric[] 
         1,
       ]),
     ),
+    gauge(
+      'ha_cluster_drbd_split_brain',
+      'Whether this copy and another each have data that the other lacks.',
+      volumes.flatMap(({ labels, isSplitBrain }): readonly Sample[] =>
+        isSplitBrain === undefined ? [] : [[labels, isSplitBrain]],
+      ),
+    ),
     ...statisticMetrics(VOLUME_STATISTICS, volumes),
     ...statisticMetrics(PEER_STATISTICS, peers),
     gauge(

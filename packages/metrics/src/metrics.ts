@@ -1,11 +1,17 @@
 /** Assembles the response to a scrape. */
 import type { CrmStatus } from '@holdfast/crm-status';
-import type { FailoverReadiness, NodeDevices, QuorumDeviceRecord } from '@holdfast/ipc';
+import type {
+  FailoverReadiness,
+  NodeDevices,
+  NodeStatistics,
+  QuorumDeviceRecord,
+} from '@holdfast/ipc';
 import { corosyncMetrics } from './corosync.ts';
 import { drbdMetrics, sbdMetrics } from './devices.ts';
 import { formatExposition, gauge, type Metric } from './exposition.ts';
 import { fencingMetrics, networkMetrics, readinessMetrics, resourceMetrics } from './holdfast.ts';
 import { pacemakerMetrics } from './pacemaker.ts';
+import { statisticsMetrics } from './statistics.ts';
 import { type MetricTotals, totalMetrics } from './totals.ts';
 
 type Status = Omit<CrmStatus, 'problems' | 'failover'> & {
@@ -17,16 +23,18 @@ export type MetricsInput = {
   readonly status: Status | undefined;
   readonly failover: FailoverReadiness | undefined;
   readonly devices: NodeDevices | undefined;
+  readonly statistics?: NodeStatistics | undefined;
   readonly tookMs: number;
 };
 
 export function formatMetrics(input: MetricsInput, totals: MetricTotals): string {
-  const { status, failover, devices, tookMs } = input;
+  const { status, failover, devices, statistics, tookMs } = input;
   const drbd = devices?.drbd ?? undefined;
   const collectors = Object.entries({ pacemaker: status, corosync: status, sbd: devices, drbd });
   return formatExposition([
     gauge('holdfast_up', 'Whether the daemon responds.', status !== undefined),
     ...(status === undefined ? [] : statusMetrics(status, totals)),
+    ...(status && statistics ? statisticsMetrics(statistics, status) : []),
     ...(failover === undefined ? [] : readinessMetrics(failover)),
     ...(devices === undefined ? [] : sbdMetrics(devices)),
     ...drbdMetrics(drbd ?? []),

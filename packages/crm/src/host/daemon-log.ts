@@ -1,19 +1,11 @@
 /** Parses `holdfast.log`, which has one JSON object per line. */
 import type { LogFields } from '@holdfast/base';
+import type { DaemonLogLine } from '@holdfast/crm-status';
 import { legacyLogFields } from './legacy-text.ts';
 
-export type DaemonLogLine = {
-  readonly atMs: number;
-  /** The node that wrote the log. */
-  readonly node: string;
-  readonly severity: string;
-  /** The machine-readable event code, such as `fence-confirmed`. */
-  readonly event: string;
-  readonly text: string;
-  /** Use `logFieldsOf` to read these fields, because versions up to 0.2.0 neither log nor send them. */
-  readonly fields?: LogFields;
-};
+export type { DaemonLogLine };
 
+/** Returns the line's fields, which versions up to 0.2.0 neither log nor send. */
 export function logFieldsOf({ event, text, fields }: DaemonLogLine): LogFields {
   return fields ?? legacyLogFields(event, text);
 }

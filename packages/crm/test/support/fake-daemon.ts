@@ -275,6 +275,8 @@ function answersOf(daemon: FakeDaemon): Answers {
         ? fail({ code: 'unknown-method', message: 'there is no method cluster.readiness' })
         : ok(daemon.failover),
     'node.devices': () => ok({ watchdog: null, sbd: [], drbd: [] }),
+    'node.statistics': () =>
+      ok({ members: [], decisions: {}, lastFailover: null, replicaLags: [] }),
     'node.serving': () => ok({ isViewValid: true, leaving: [] }),
     'fence.race': () => ok(daemon.race),
     'fence.history': () => ok({ entries: daemon.fences }),

@@ -118,6 +118,7 @@ const NEEDS: Readonly<Partial<Record<MethodName, Need>>> = {
   'fence.status': { right: 'read', section: 'configuration' },
   'node.devices': { right: 'read', section: 'status' },
   'node.serving': { right: 'read', section: 'status' },
+  'node.statistics': { right: 'read' },
   'quorum.device': { right: 'read', section: 'status' },
   'fence.race': { right: 'read', section: 'configuration' },
   'alert.test': { right: 'write', section: 'configuration' },

@@ -10,6 +10,7 @@ import { checkChange, type CheckParts, checkReplacement } from './check-changes.
 import type { CibReading } from './cib-document.ts';
 import { toApiFault } from './errors.ts';
 import { recordRefusedRequest } from './rejected-changes.ts';
+import { recordTransientOverride } from '../readiness/transient-overrides.ts';
 
 type CommitParts = CheckParts & { readonly reading: CibReading };
 
@@ -59,6 +60,8 @@ export async function setApiNodeAttribute(
 ): Promise<CommitResult> {
   const { node, lifetime, user } = params;
   const refusal = await nodeAttributeFault(parts, params);
+  if (refusal === undefined && lifetime === 'reboot')
+    await recordTransientOverride(parts.world, params);
   const result =
     refusal === undefined
       ? await requestApiChange(parts, { kind: 'set-attribute', ...params, node: nodeName(node) })

@@ -1,7 +1,14 @@
 /** Reads the state of this node's DRBD volumes for the metrics, because the web process may not run programs. */
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { type DrbdHost, readDrbdVolumeFacts } from '@holdfast/drbd';
+import { formatAgentName } from '@holdfast/base';
+import { type Configuration, everyResource } from '@holdfast/cib';
+import {
+  type DrbdGenerationsByResource,
+  type DrbdHost,
+  readDrbdGenerations,
+  readDrbdVolumeFacts,
+} from '@holdfast/drbd';
 import type { NodeDevices } from '@holdfast/ipc';
 
 const COMMAND_MS_MAX = 2000;
@@ -18,7 +25,18 @@ const host: DrbdHost = {
     }),
 };
 
-export async function readDrbdFacts(): Promise<NodeDevices['drbd']> {
+export async function readDrbdFacts({ resources }: Configuration): Promise<NodeDevices['drbd']> {
   // Both DRBD 8.4 and 9 create this file when their module is loaded.
-  return existsSync('/proc/drbd') ? ((await readDrbdVolumeFacts(host)) ?? null) : [];
+  const isUsed =
+    existsSync('/proc/drbd') ||
+    [...everyResource(resources)].some(
+      (each) => each.kind === 'primitive' && formatAgentName(each.agent) === 'ocf:holdfast:volume',
+    );
+  return isUsed ? ((await readDrbdVolumeFacts(host)) ?? null) : [];
+}
+
+export function readLocalDrbdGenerations(
+  names: readonly string[],
+): Promise<DrbdGenerationsByResource> {
+  return readDrbdGenerations(host, names);
 }

@@ -41,6 +41,8 @@ import { apiAttributes, attributeRequestOf } from './attributes.ts';
 import { apiCibHistory, apiCibVersion, seeLostConfigurations } from './versions.ts';
 import { apiAlertTest, apiResourceLog, visibleClusterStatus } from './diagnostics.ts';
 import { apiNodeDevices, apiNodeServing } from './node-facts.ts';
+import { apiNodeStatistics } from './node-statistics.ts';
+import { recordTransientOverride } from '../readiness/transient-overrides.ts';
 import { apiReadiness } from './readiness.ts';
 import { apiDecision } from './decisions.ts';
 import { verifyChange } from './check-changes.ts';
@@ -133,12 +135,13 @@ const ANSWERS: Answers = {
   },
   'node.devices': async ({ world }) => ok(await apiNodeDevices(world)),
   'node.serving': ({ world }) => ok(apiNodeServing(world)),
+  'node.statistics': ({ world }) => ok(apiNodeStatistics(world)),
   'node.attribute': setApiNodeAttribute,
   'attribute.update': async ({ world, ...viewer }, params) => {
     const update = await attributeRequestOf(world.parts.node, params, viewer);
-    return update.ok
-      ? outcome(await world.request({ kind: 'update-attributes', update: update.value }))
-      : update;
+    if (!update.ok) return update;
+    await recordTransientOverride(world, params);
+    return outcome(await world.request({ kind: 'update-attributes', update: update.value }));
   },
   'attribute.query': async ({ world, ...viewer }, { name }) =>
     ok({ attributes: await apiAttributes(world.parts.node, name, viewer) }),

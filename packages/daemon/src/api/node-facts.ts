@@ -5,6 +5,7 @@ import type { NodeDevices, NodeServing } from '@holdfast/ipc';
 import { openSbdDisk } from '@holdfast/sbd';
 import type { NodeDriver } from '../node/driver.ts';
 import { readDrbdFacts } from './drbd-facts.ts';
+import { withSplitBrains } from './drbd-splits.ts';
 
 const LEAVING: ReadonlySet<string> = new Set(['stop', 'demote', 'migrate_to']);
 const REUSE_MS = 5000;
@@ -29,8 +30,11 @@ export function apiNodeDevices(world: NodeDriver): Promise<NodeDevices> {
   return latest.devices;
 }
 
-async function readDevices({ parts: { guard } }: NodeDriver): Promise<NodeDevices> {
-  const drbd = readDrbdFacts();
+async function readDevices(world: NodeDriver): Promise<NodeDevices> {
+  const { guard, node } = world.parts;
+  const drbd = readDrbdFacts(node.controller.store.configuration).then(
+    (volumes) => volumes && withSplitBrains(world, volumes),
+  );
   const sbd = [];
   for (const { path } of guard?.disks ?? []) sbd.push({ path, isReadable: await isReadable(path) });
   const watchdog = guard && { timeoutMs: guard.timeoutMs, msgwaitMs: guard.msgwaitMs ?? null };

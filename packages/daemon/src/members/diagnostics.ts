@@ -12,9 +12,11 @@ import {
   type Result,
 } from '@holdfast/base';
 import { cibSecretValues } from '@holdfast/cib';
+import type { DrbdGenerationsByResource } from '@holdfast/drbd';
 import type { AlertFailureRecord, Methods, RpcFault } from '@holdfast/ipc';
 import type { NodeInput, NodeMachine } from '@holdfast/node';
 import type { Runners } from '@holdfast/runners';
+import { readLocalDrbdGenerations } from '../api/drbd-facts.ts';
 import type { AlertCaller } from '../node/alert-caller.ts';
 import type { DaemonLog } from '../process/log.ts';
 import { StandbyLog } from './standby-log.ts';
@@ -45,7 +47,17 @@ type Request =
       readonly params: Methods['resource.log']['params'];
       readonly privateNames: readonly string[];
     }
-  | { readonly method: 'alert.test'; readonly params: Methods['alert.test']['params'] };
+  | { readonly method: 'alert.test'; readonly params: Methods['alert.test']['params'] }
+  | {
+      readonly method: 'drbd.generations';
+      readonly params: { readonly resources: readonly string[] };
+    };
+
+type Responses = {
+  readonly 'resource.log': Methods['resource.log']['result'];
+  readonly 'alert.test': Methods['alert.test']['result'];
+  readonly 'drbd.generations': DrbdGenerationsByResource;
+};
 
 /** A broken alert fails on every event, so its failure count is sent at most once per interval. */
 const ALERT_REFRESH_EVERY = milliseconds(10_000);
@@ -79,7 +91,8 @@ export class NodeDiagnostics {
     if (this.#driver.parts.node.controller.view.kind !== 'agreed') return;
     const now = this.#driver.now();
     const { node, log } = this.#driver.parts;
-    this.#standby.update(node.controller.store.configuration, log.write);
+    const { store, replica } = node.controller;
+    this.#standby.update(store.configuration, replica.nodes, log.write);
     this.#warnings.update(now);
     this.#publishAlertFailures(now);
     this.#publishPowerFindings();
@@ -90,9 +103,9 @@ export class NodeDiagnostics {
     request: Asked,
     node: NodeName,
     timeoutMs: number,
-  ): Promise<Result<Methods[Asked['method']]['result'], RpcFault>> {
+  ): Promise<Result<Responses[Asked['method']], RpcFault>> {
     return this.#calls.call(node, request, timeoutMs) as Promise<
-      Result<Methods[Asked['method']]['result'], RpcFault>
+      Result<Responses[Asked['method']], RpcFault>
     >;
   }
 
@@ -103,6 +116,8 @@ export class NodeDiagnostics {
   async #serve(request: Request): Promise<Result<unknown, RpcFault>> {
     const { node, runners, alerts } = this.#driver.parts;
     const { config, store } = node.controller;
+    if (request.method === 'drbd.generations')
+      return ok(await readLocalDrbdGenerations(request.params.resources));
     if (request.method === 'resource.log') {
       // Secrets are masked here because only this node has access to its secret files.
       const { params, privateNames } = request;

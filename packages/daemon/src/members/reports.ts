@@ -4,14 +4,15 @@
  * trigger the scheduler.
  */
 import { newestAttribute } from '@holdfast/attributes';
-import { nodeName } from '@holdfast/base';
+import { type NodeName, nodeName } from '@holdfast/base';
 import { attributesHere, type OperatorAnswer, type OperatorRequest } from '@holdfast/controller';
 import type { NodeMachine } from '@holdfast/node';
 import type { MemberReport } from './report-values.ts';
 
 const PREFIX = 'holdfast-report-';
 
-type ReportName = 'disk' | 'refusal' | 'warnings' | 'alerts' | 'power' | 'agents';
+type ReportName =
+  'disk' | 'refusal' | 'warnings' | 'alerts' | 'power' | 'agents' | 'standby' | 'maintenance';
 
 export type MemberReportPublisher = {
   readonly parts: { readonly node: NodeMachine };
@@ -23,19 +24,20 @@ export function isMemberReportAttribute(name: string): boolean {
 }
 
 /**
- * Replaces this node's report, or withdraws it if `report` is null. Returns false if the node has not joined a
+ * Replaces the report of a node (default: this one), or withdraws it if `report` is null. Returns false if the node has not joined a
  * membership yet.
  */
 export async function publishMemberReport(
   world: MemberReportPublisher,
   name: ReportName,
   report: MemberReport | null,
+  node?: NodeName,
 ): Promise<boolean> {
   const { config } = world.parts.node.controller;
   const update = {
     kind: 'set',
     name: { exact: `${PREFIX}${name}` },
-    node: config.names.get(config.self) ?? nodeName(''),
+    node: node ?? config.names.get(config.self) ?? nodeName(''),
     value: report === null ? null : JSON.stringify(report),
     isPrivate: true,
   } as const;

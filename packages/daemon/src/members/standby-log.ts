@@ -1,20 +1,24 @@
-/** Logs when the configuration puts a node in standby or takes it out, so that the timeline can show it. */
+/** Logs when a node enters or leaves standby, so that the timeline can show it. */
 import { note, type Note } from '@holdfast/base';
-import { type Configuration, parseBoolean } from '@holdfast/cib';
+import { type CibNodeState, type Configuration, parseBoolean } from '@holdfast/cib';
 
 export class StandbyLog {
-  #nodes: Configuration['nodes'] | undefined;
+  readonly #wasStandby = new Map<string, boolean>();
 
-  update({ nodes }: Configuration, log: (entry: Note) => void): void {
-    const previous = this.#nodes;
-    this.#nodes = nodes;
-    if (previous === undefined || previous === nodes) return;
-    const before = new Set<string>(previous.filter(isInStandby).map(({ name }) => name));
+  update(
+    { nodes }: Configuration,
+    states: ReadonlyMap<string, CibNodeState>,
+    log: (entry: Note) => void,
+  ): void {
     for (const node of nodes) {
-      const isStandby = isInStandby(node);
-      if (isStandby === before.has(node.name)) continue;
-      const text = `${node.name} has ${isStandby ? 'entered' : 'left'} standby`;
-      log(note('notice', 'standby', text, { node: node.name, isStandby }));
+      const { name } = node;
+      const untilReboot = states.get(name)?.transientAttributes['standby'];
+      const isStandby = parseBoolean(untilReboot) ?? isInStandby(node);
+      const wasStandby = this.#wasStandby.get(name);
+      if (isStandby === wasStandby) continue;
+      this.#wasStandby.set(name, isStandby);
+      const text = `${name} has ${isStandby ? 'entered' : 'left'} standby`;
+      if (wasStandby !== undefined) log(note('notice', 'standby', text, { node: name, isStandby }));
     }
   }
 }

@@ -1,6 +1,7 @@
 /** The daemon's log: one JSON object per line in the log file, and plain lines on a terminal. */
 import { type Note, type LogSeverity, wallClockNow } from '@holdfast/base';
 import { type Logger, pino } from 'pino';
+import { FailoverJournal } from '../members/failover-journal.ts';
 import { LogFile, type LostLogLines } from './log-file.ts';
 
 const PINO_LEVEL: Readonly<Record<LogSeverity, 'debug' | 'info' | 'warn' | 'error' | 'fatal'>> = {
@@ -14,6 +15,7 @@ const PINO_LEVEL: Readonly<Record<LogSeverity, 'debug' | 'info' | 'warn' | 'erro
 
 export type DaemonLog = {
   readonly write: (note: Note, data?: Readonly<Record<string, unknown>>) => void;
+  readonly failovers: Pick<FailoverJournal, 'lines'>;
   /** Starts a new file after log rotation. */
   readonly reopen: () => void;
   readonly close: () => void;
@@ -30,8 +32,11 @@ export function openLog(path: string, node: string, echo: boolean): DaemonLog {
     { level: 'debug', base: { node }, timestamp: () => `,"time":${wallClockNow()}` },
     file,
   );
+  const failovers = new FailoverJournal();
   return {
+    failovers,
     write: (entry, data = {}) => {
+      failovers.add(entry, wallClockNow());
       const { severity, event, text, fields } = entry;
       logger[PINO_LEVEL[severity]]({ ...data, severity, event, fields }, text);
       if (echo && severity !== 'debug' && severity !== 'info') {

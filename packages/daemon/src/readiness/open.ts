@@ -11,6 +11,7 @@ import { forecastCalculator } from './calculator.ts';
 import { readReadinessInput } from './input.ts';
 import { OverrideRecorder, readSavedOverrides } from './overrides.ts';
 import { ReadinessTracker } from './tracker.ts';
+import { transientOverrides } from './transient-overrides.ts';
 
 type WatchParts = {
   readonly node: NodeMachine;
@@ -37,7 +38,7 @@ export function openReadinessWatch(parts: WatchParts): NodeReadinessWatch {
     read: () => readReadinessInput(node, confFile.running),
     calculate: forecastCalculator(scheduler),
     isSettled: () => readNodeActivity(node) === 'idle',
-    overrides: () => overrides.records,
+    overrides: () => [...overrides.records, ...transientOverrides(node)],
     log: log.write,
     alert: (isReady, description) => {
       // Every member reaches the same verdict, so only the DC reports it.

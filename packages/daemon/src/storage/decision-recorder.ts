@@ -3,6 +3,7 @@ import { type Cib, formatCibVersion, lastCibChange, type XmlElement } from '@hol
 import { CONFIGURATION_CHANGED } from '@holdfast/controller';
 import { decisionInputText } from '../api/cib-document.ts';
 import type { DecisionFiles } from './decision-files.ts';
+import { DecisionCounter } from '../scheduler/decision-causes.ts';
 import type { ScheduledDecision, SchedulerWorker } from '../scheduler/worker.ts';
 
 type SchedulerQuestion = {
@@ -14,6 +15,7 @@ type SchedulerQuestion = {
 };
 
 export class DecisionRecorder {
+  readonly counter = new DecisionCounter();
   readonly #node: string;
   readonly #files: Pick<DecisionFiles, 'keep'>;
   #asked: SchedulerQuestion | undefined;
@@ -46,8 +48,10 @@ export class DecisionRecorder {
     const heldUp = transition === null ? summary.join('\n') : '';
     const isKnown = transition === null && (summary.length === 0 || heldUp === this.#heldUp);
     this.#heldUp = heldUp;
-    if (isKnown || this.#asked?.seq !== seq) return;
+    if (this.#asked?.seq !== seq) return;
     const { cib, root, why } = this.#asked;
+    this.counter.add(cib, !isKnown);
+    if (isKnown) return;
     const status = await scheduler.statusText(seq);
     const version = formatCibVersion(cib.version);
     const reason = describeDecisionReason(why, cib);

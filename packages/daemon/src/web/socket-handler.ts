@@ -29,11 +29,11 @@ const METRICS_METHODS: ReadonlySet<MethodName> = new Set<MethodName>([
   'cib.query',
   'cluster.readiness',
   'cluster.status',
-  'decision.list',
   'fence.history',
   'fence.status',
   'node.devices',
   'node.serving',
+  'node.statistics',
   'quorum.device',
 ]);
 

@@ -5,6 +5,7 @@ import {
   flag,
   list,
   number,
+  optional,
   orNull,
   record,
   text,
@@ -31,6 +32,8 @@ const drbdVolume = record({
   role: text,
   disk: text,
   hasQuorum: flag,
+  /** Absent if the volume is disconnected and no other copy could be examined. */
+  isSplitBrain: optional(flag),
   statistics,
   peers: list(record({ id: text, connection: text, role: text, disk: text, statistics })),
 });
@@ -47,8 +50,23 @@ const nodeDevices = record({
 
 export type NodeDevices = ValueOf<typeof nodeDevices>;
 
+const nodeStatistics = record({
+  members: list(record({ id: count, name: text, votes: count })),
+  /** The number of decisions that this daemon has made as DC, by cause. */
+  decisions: dictionary(count),
+  /** The last node loss that this daemon saw. A phase is null if it has not finished or did not occur. */
+  lastFailover: orNull(
+    record({ detectMs: orNull(count), fenceMs: orNull(count), startMs: orNull(count) }),
+  ),
+  /** `source` is the node whose instance reported the lag of the replica on `node`. */
+  replicaLags: list(record({ resource: text, source: text, node: text, bytes: count })),
+});
+
+export type NodeStatistics = ValueOf<typeof nodeStatistics>;
+
 export const NODE_FACT_METHODS = {
   'node.serving': { params: nothing, result: nodeServing },
   /** Returns the state of the watchdog, the SBD disks and DRBD, at most five seconds old. */
   'node.devices': { params: nothing, result: nodeDevices },
+  'node.statistics': { params: nothing, result: nodeStatistics },
 };

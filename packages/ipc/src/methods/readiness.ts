@@ -4,6 +4,7 @@ import {
   flag,
   list,
   oneOf,
+  optional,
   orNull,
   record,
   text,
@@ -57,6 +58,8 @@ const overrideRecord = record({
   /** Both are null if this node was not a member when the setting was made. */
   by: orNull(text),
   sinceMs: orNull(count),
+  /** True for a transient node attribute, which is not part of the configuration. */
+  isUntilReboot: optional(flag),
 });
 
 /** A setting by which an administrator has suspended part of the cluster's normal work. */

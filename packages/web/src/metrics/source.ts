@@ -35,12 +35,13 @@ export function metricsSource(daemon: Client): MetricsSource {
   const view = (): Promise<LocalView | undefined> => within(sharedView(), VIEW_MS_MAX);
   const scrape = batched(async (): Promise<MetricsInput> => {
     const startedAt = monotonicNow();
-    const [status, failover, devices] = await Promise.all([
+    const [status, failover, devices, statistics] = await Promise.all([
       view(),
       within(client.call('cluster.readiness', {}).then(valueOf), VIEW_MS_MAX),
       within(client.call('node.devices', {}).then(valueOf), DEVICES_MS_MAX),
+      within(client.call('node.statistics', {}).then(valueOf), VIEW_MS_MAX),
     ]);
-    return { status, failover, devices, tookMs: monotonicNow() - startedAt };
+    return { status, failover, devices, statistics, tookMs: monotonicNow() - startedAt };
   }, PAUSE_MS.scrape);
   return { view, scrape };
 }
@@ -67,12 +68,15 @@ function batched<Value>(read: () => Promise<Value>, pauseMs: number): () => Prom
 }
 
 async function within<Value>(work: Promise<Value>, limitMs: number): Promise<Value | undefined> {
+  const until = monotonicNow() + limitMs;
   let timer: NodeJS.Timeout | undefined;
   const timeout = new Promise<undefined>((resolve) => {
     timer = setTimeout(resolve, limitMs, undefined);
   });
   try {
-    return await Promise.race([work, timeout]);
+    const value = await Promise.race([work, timeout]);
+    // If this process was frozen, a response from before the freeze can win against the timer.
+    return monotonicNow() <= until ? value : undefined;
   } finally {
     clearTimeout(timer);
   }

@@ -1,42 +1,10 @@
-/** Divides a failover into steps, and explains the step that took longest. */
-import type { Failover } from '../history/failovers.ts';
+/** Explains the step of a failover that took longest. */
+import type { Failover, FailoverStep } from '@holdfast/crm-status';
 import { type Answer, namesText, wayOut, type WayOut } from './explanation.ts';
 import type { ClusterFacts } from './facts.ts';
 
-export type FailoverStep = {
-  readonly name: 'noticed' | 'agreed' | 'delayed' | 'fenced' | 'started';
-  readonly ms: number;
-};
-
 /** All members log the same node loss within this interval, even if their clocks differ slightly. */
 export const SAME_LOSS_MS = 30_000;
-
-export function stepsOf({
-  lastSeenMs,
-  noticedMs,
-  agreedMs,
-  delayMs,
-  fencedMs,
-  resources,
-}: Failover): readonly FailoverStep[] {
-  const started = resources.flatMap(({ atMs }) => atMs ?? []);
-  const ends = [
-    ['noticed', noticedMs],
-    ['agreed', agreedMs],
-    ['delayed', delayMs === 0 ? null : agreedMs + delayMs],
-    ['fenced', fencedMs],
-    ['started', started.length === 0 ? null : Math.max(...started)],
-  ] as const;
-  const steps: FailoverStep[] = [];
-  let fromMs = lastSeenMs;
-  for (const [name, atMs] of ends) {
-    if (atMs === null) continue;
-    // A resource that does not require fencing may have started before fencing finished.
-    if (fromMs !== null) steps.push({ name, ms: Math.max(0, atMs - fromMs) });
-    fromMs = Math.max(fromMs ?? atMs, atMs);
-  }
-  return steps;
-}
 
 export function explainLongest(
   facts: ClusterFacts,

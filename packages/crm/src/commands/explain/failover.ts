@@ -2,10 +2,11 @@
  * Implements `crm explain failover`, which uses the logs to show how long each step of the recovery from a lost node
  * took.
  */
+import { type Failover, type FailoverStep, failoverSteps } from '@holdfast/crm-status';
 import { everyResourcePart, primitivesOf } from '@holdfast/status';
 import type { DaemonLogLine } from '../../host/daemon-log.ts';
 import { legacyFenceHeadline } from '../../host/legacy-text.ts';
-import { type Failover, findFailovers } from '../history/failovers.ts';
+import { findFailovers } from '../history/failovers.ts';
 import type { NodeHistory } from '../history/node-history.ts';
 import { clockText } from '../history/text.ts';
 import {
@@ -18,7 +19,7 @@ import {
 } from './explanation.ts';
 import { logFieldsOf } from '../../host/daemon-log.ts';
 import type { ClusterFacts } from './facts.ts';
-import { explainLongest, type FailoverStep, SAME_LOSS_MS, stepsOf } from './failover-steps.ts';
+import { explainLongest, SAME_LOSS_MS } from './failover-steps.ts';
 import { explainOpenFence, nodesToFence } from './fence.ts';
 
 export type FailoverQuestion = {
@@ -54,7 +55,7 @@ export function explainFailover(facts: ClusterFacts, question: FailoverQuestion)
       facts: { failover: null, steps: [] },
     };
   }
-  const steps = stepsOf(failover);
+  const steps = failoverSteps(failover);
   const { events, ...rest } = failover;
   // Fencing reasons are stripped here and fetched from the daemon instead, because the daemon removes secrets from
   // them.

@@ -1,7 +1,7 @@
 /** Tests reconstructing failovers from the log of one node. */
 import { findFailovers } from '#src/commands/history/failovers.js';
 import type { LogFields } from '@holdfast/base';
-import { stepsOf } from '#src/commands/explain/failover-steps.js';
+import { failoverSteps } from '@holdfast/crm-status';
 import t from 'tap';
 
 type Line = readonly [atMs: number, event: string, text: string, fields?: LogFields];
@@ -100,7 +100,7 @@ void t.test('the delay is a step of its own, and each failover has its own evide
   );
   t.same(first?.powerEvidence, { isPresent: true, text: 'pdu reports that hatwo is off' });
   t.same(second?.powerEvidence, { isPresent: false, text: 'there is no evidence' });
-  t.same(second && stepsOf(second).map(({ name, ms }) => `${name} ${ms}`), [
+  t.same(second && failoverSteps(second).map(({ name, ms }) => `${name} ${ms}`), [
     'noticed 1001',
     'agreed 1200',
     'delayed 10000',

@@ -49,8 +49,10 @@ async function answerOf(program: string, words: readonly string[]): Promise<stri
     const { stdout } = await run(program, [...words], { timeout: ANSWER_MS_MAX });
     answers.set(question, stdout);
   } catch (cause) {
-    const isLate = (cause as ExecException).killed === true;
-    if (!isLate) answers.delete(question);
+    const { killed: isLate = false, stdout = '' } = cause as ExecException;
+    // `id` fails if one of the user's groups has no name, but still lists the others.
+    if (!isLate && stdout !== '') answers.set(question, stdout);
+    else if (!isLate) answers.delete(question);
   }
   return answers.get(question);
 }

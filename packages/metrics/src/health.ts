@@ -1,7 +1,12 @@
 /** The verdicts of the health checks for load balancers. */
 import { type CrmStatus, missingStatusResources } from '@holdfast/crm-status';
 import type { NodeServing } from '@holdfast/ipc';
-import { type ClusterResource, everyResourcePart, primitivesOf } from '@holdfast/status';
+import {
+  type ClusterResource,
+  everyResourcePart,
+  primitivesOf,
+  topAncestorOf,
+} from '@holdfast/status';
 
 export type HealthVerdict = { readonly status: 200 | 404 | 503; readonly word: string };
 
@@ -63,8 +68,20 @@ export function resourceHealth(
     stopping: here.some(isLeaving),
     failed: here.some(({ isFailed }) => isFailed),
     pending: here.some(({ pending }) => pending !== undefined && CHANGES.has(pending.task)),
+    conflict: here.some(isInConflict),
     [actual]: role !== undefined && role !== actual,
   });
+}
+
+/** After partitions have merged, a resource may be active or promoted on too many nodes until the cluster resolves that. */
+function isInConflict(resource: ClusterResource): boolean {
+  if (resource.active.length > 1) return true;
+  if (resource.role !== 'Promoted') return false;
+  const top = topAncestorOf(resource);
+  const promoted = primitivesOf(top).filter(
+    ({ xmlId, role }) => xmlId === resource.xmlId && role === 'Promoted',
+  );
+  return promoted.length > top.promotedMax;
 }
 
 const CHANGES: ReadonlySet<string> = new Set([

@@ -6,9 +6,12 @@ import { formatExposition, gauge } from '#src/exposition.js';
 import { clusterHealth, nodeHealth, resourceHealth } from '#src/health.js';
 
 type Local = Parameters<typeof nodeHealth>[0];
-type Given = { readonly node?: string; readonly quorate?: boolean; readonly rc?: number } & Partial<
-  Local['serving']
->;
+type Given = {
+  readonly node?: string;
+  readonly quorate?: boolean;
+  readonly rc?: number;
+  readonly isPeerPromoted?: boolean;
+} & Partial<Local['serving']>;
 
 function nodeState(id: number, name: string, task: string, rc: number): string {
   const op = (call: number, operation: string, code: number, target: number): string =>
@@ -23,14 +26,18 @@ function local({
   node = 'haone',
   quorate = true,
   rc = 8,
+  isPeerPromoted = false,
   isViewValid = true,
   leaving = [],
 }: Given): Local {
+  const peer = isPeerPromoted
+    ? nodeState(2, 'hatwo', 'promote', 8)
+    : nodeState(2, 'hatwo', 'start', 0);
   const cib = parseXml(`<cib have-quorum="1" dc-uuid="1"><configuration>
     <crm_config><cluster_property_set id="o"><nvpair id="f" name="stonith-enabled" value="false"/></cluster_property_set></crm_config>
     <nodes><node id="1" uname="haone"/><node id="2" uname="hatwo"/></nodes>
     <resources><master id="dbs"><primitive id="db" class="ocf" provider="t" type="db"/></master></resources>
-    </configuration><status>${nodeState(1, 'haone', 'promote', rc)}${nodeState(2, 'hatwo', 'start', 0)}</status></cib>`);
+    </configuration><status>${nodeState(1, 'haone', 'promote', rc)}${peer}</status></cib>`);
   if (!cib.ok) throw new Error(cib.fault.what);
   const cluster = { node, quorum: { quorate } } as ClusterStatus;
   return { cluster, found: readClusterFromXml(cib.value, 0), serving: { isViewValid, leaving } };
@@ -44,6 +51,7 @@ void t.test('only a healthy promoted instance on a quorate member passes', (t) =
     [{ quorate: false }, 503, 'no-quorum'],
     [{ isViewValid: false }, 503, 'offline'],
     [{ rc: 9 }, 503, 'failed'],
+    [{ isPeerPromoted: true }, 503, 'conflict'],
   ];
   for (const id of ['db', 'dbs'])
     for (const [given, status, word] of rows)

@@ -1,6 +1,6 @@
 /** The socket methods for health checks and metrics. Devices are queried only on request. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { monotonicNow } from '@holdfast/base';
+import { monotonicNow, wallClockNow } from '@holdfast/base';
 import type { NodeDevices, NodeServing } from '@holdfast/ipc';
 import { openSbdDisk } from '@holdfast/sbd';
 import type { NodeDriver } from '../node/driver.ts';
@@ -11,7 +11,12 @@ const LEAVING: ReadonlySet<string> = new Set(['stop', 'demote', 'migrate_to']);
 const REUSE_MS = 5000;
 const SBD_READ_MS_MAX = 2000;
 
-export function apiNodeServing({ parts }: NodeDriver): NodeServing {
+export async function apiNodeServing(world: NodeDriver): Promise<NodeServing> {
+  const { parts } = world;
+  // The node notices a freeze only at its next input, and this request may be the first event after the thaw.
+  world.nodeInput({ kind: 'clock', wall: wallClockNow() });
+  // The ring responds in order, so the node's own check is complete by then.
+  if (parts.node.trust.kind === 'asking') await parts.ring.status();
   const { controller, trust } = parts.node;
   const { name } = parts.confFile.configured.self;
   const leaving = [...controller.underWay.values()]

@@ -35,12 +35,14 @@ export function metricsSource(daemon: Client): MetricsSource {
   const view = (): Promise<LocalView | undefined> => within(sharedView(), VIEW_MS_MAX);
   const scrape = batched(async (): Promise<MetricsInput> => {
     const startedAt = monotonicNow();
-    const [status, failover, devices, statistics] = await Promise.all([
-      view(),
+    const rest = Promise.all([
       within(client.call('cluster.readiness', {}).then(valueOf), VIEW_MS_MAX),
       within(client.call('node.devices', {}).then(valueOf), DEVICES_MS_MAX),
       within(client.call('node.statistics', {}).then(valueOf), VIEW_MS_MAX),
     ]);
+    const status = await view();
+    // If the daemon is frozen, waiting longer could exceed the scraper's timeout.
+    const [failover, devices, statistics] = status === undefined ? [] : await rest;
     return { status, failover, devices, statistics, tookMs: monotonicNow() - startedAt };
   }, PAUSE_MS.scrape);
   return { view, scrape };

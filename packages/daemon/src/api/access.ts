@@ -18,6 +18,7 @@ import {
   readCibVersion,
   staleCibBase,
   replaceChild,
+  withAttributes,
   withChildren,
   type XmlElement,
 } from '@holdfast/cib';
@@ -37,6 +38,11 @@ type Masking = { readonly privateNames?: readonly string[]; readonly web?: Calle
 
 export function isRestrictedCaller({ readOnly, user }: Caller): boolean {
   return readOnly || user !== undefined;
+}
+
+/** Returns true if the caller must not see free text, such as commands and logs, which may quote any element. */
+export function hasDenyRule(access: ApiAccess): boolean {
+  return access.kind === 'rules' && access.permissions.some(({ right }) => right === 'deny');
 }
 
 export function apiAccessOf(
@@ -93,7 +99,8 @@ export function visibleApiCib(access: ApiAccess, cib: XmlElement): XmlElement | 
     case 'reading':
       return access.web ? cibForWeb(cib, access) : maskCibSecrets(cib, access.privateNames);
     case 'rules': {
-      const visible = aclVisibleCib(cib, access.permissions, access.privateNames);
+      const source = hasDenyRule(access) ? withAttributes(cib, { 'update-client': '' }) : cib;
+      const visible = aclVisibleCib(source, access.permissions, access.privateNames);
       return visible && access.web ? cibForWeb(visible, access) : visible;
     }
   }
@@ -110,8 +117,8 @@ const NEEDS: Readonly<Partial<Record<MethodName, Need>>> = {
   'cib.confirm': { right: 'write', section: 'configuration' },
   'cib.refusals': { right: 'read', section: 'configuration' },
   'cib.refused': { right: 'write', section: 'configuration' },
-  'decision.list': { right: 'read', section: 'status' },
-  'decision.query': { right: 'read', section: 'status' },
+  'decision.list': { right: 'read' },
+  'decision.query': { right: 'read' },
   explain: { right: 'read', section: 'status' },
   'log.read': { right: 'read' },
   'fence.history': { right: 'read', section: 'status' },
@@ -149,6 +156,13 @@ const FOR_ALL: ReadonlySet<MethodName> = new Set<MethodName>([
   'web.sessions',
 ]);
 
+/** Methods whose results may quote any element, and cannot be filtered. */
+const QUOTING: ReadonlySet<MethodName> = new Set<MethodName>([
+  'decision.list',
+  'decision.query',
+  'log.read',
+]);
+
 const NOTHING =
   'Access control lists are enabled, and no rule grants you read access; ask root to assign you a role (acl_target, acl_group).';
 
@@ -167,6 +181,10 @@ export function apiAccessRefusal(
   if (permissions.every(({ right }) => right === 'deny'))
     return { code: 'forbidden', message: NOTHING };
   if (FOR_ALL.has(method)) return undefined;
+  if (QUOTING.has(method) && hasDenyRule(access)) {
+    const message = `${method} requires read access to all of /cib, but an ACL rule denies you a part of it.`;
+    return { code: 'forbidden', message };
+  }
   const whole = readWholeCib();
   return missingRight(NEEDS[method] ?? { right: 'write' }, method, (section) =>
     aclRightOn(whole, permissions, section),

@@ -111,7 +111,7 @@ const ANSWERS: Answers = {
   },
   'cib.history': async ({ world, access, reading }, { isRead }) => {
     if (isRead === true) seeLostConfigurations(world, access);
-    return apiCibHistory(await world.parts.disk.currentVersions(), reading.root);
+    return apiCibHistory(await world.parts.disk.currentVersions(), reading.root, access);
   },
   'cib.version': async (parts, { name, isRead }) => {
     if (isRead === true) seeLostConfigurations(parts.world, parts.access);
@@ -134,7 +134,7 @@ const ANSWERS: Answers = {
     return edited.ok ? changeApiConfiguration(parts, edited.value, about) : edited;
   },
   'node.devices': async ({ world }) => ok(await apiNodeDevices(world)),
-  'node.serving': ({ world }) => ok(apiNodeServing(world)),
+  'node.serving': async ({ world }) => ok(await apiNodeServing(world)),
   'node.statistics': ({ world }) => ok(apiNodeStatistics(world)),
   'node.attribute': setApiNodeAttribute,
   'attribute.update': async ({ world, ...viewer }, params) => {

@@ -3,7 +3,7 @@ import { note, redactSecretValues, SECRET_MASK, wallClockNow } from '@holdfast/b
 import { cibSecretValues, formatCibVersion, readCibVersion, type XmlElement } from '@holdfast/cib';
 import type { RefusalRecord, RpcFault } from '@holdfast/ipc';
 import type { NodeMachine } from '@holdfast/node';
-import type { ApiAccess } from './access.ts';
+import { type ApiAccess, hasDenyRule } from './access.ts';
 import { reportText, reportTime } from '../members/report-values.ts';
 import { publishMemberReport, readMemberReports } from '../members/reports.ts';
 import type { NodeDriver } from '../node/driver.ts';
@@ -69,8 +69,7 @@ function shorten(text: string): string {
  * callers who are denied any part of the CIB.
  */
 export function apiRefusals(machine: NodeMachine, access: ApiAccess): readonly RefusalRecord[] {
-  const isHidden =
-    access.kind === 'rules' && access.permissions.some(({ right }) => right === 'deny');
+  const isHidden = hasDenyRule(access);
   return [...readMemberReports(machine, 'refusal')]
     .map(([node, { atMs, user, words, code, reasons, version, isOutcomeUnknown }]) => ({
       node,

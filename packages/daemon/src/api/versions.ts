@@ -17,7 +17,7 @@ import {
 } from '@holdfast/controller';
 import type { CibVersionRecord, RpcChangeNote, RpcFault } from '@holdfast/ipc';
 import { statusTimeText } from '@holdfast/status';
-import { type ApiAccess, apiAccessForCib } from './access.ts';
+import { type ApiAccess, apiAccessForCib, hasDenyRule } from './access.ts';
 import type { Viewer } from './decisions.ts';
 import type { CibVersions } from '../storage/cib-versions.ts';
 import type { NodeDriver } from '../node/driver.ts';
@@ -57,6 +57,7 @@ export function seeLostConfigurations(world: NodeDriver, access: ApiAccess): voi
 export async function apiCibHistory(
   versions: CibVersions,
   current: XmlElement,
+  access: ApiAccess,
 ): Promise<Result<{ readonly versions: readonly CibVersionRecord[] }, never>> {
   const isCurrent = ({ attributes }: XmlElement): boolean =>
     ['admin_epoch', 'epoch', 'update-origin', 'cib-last-written'].every(
@@ -68,7 +69,7 @@ export async function apiCibHistory(
     at: root.attributes['cib-last-written'] ?? '',
     user: root.attributes['update-user'] ?? '',
     node: root.attributes['update-origin'] ?? '',
-    words: root.attributes['update-client'] ?? '',
+    words: hasDenyRule(access) ? '' : (root.attributes['update-client'] ?? ''),
     isCurrent: isCurrent(root),
   }));
   return ok({ versions: shown });

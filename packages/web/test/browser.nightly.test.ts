@@ -80,6 +80,23 @@ void t.test(
       /by \w+ on haone.*resource move shop hatwo/,
     );
 
+    await open('what-if', 'crm simulate');
+    await page.getByLabel('hatwo').selectOption('fail');
+    await page.getByText('crm simulate --node-fail hatwo').waitFor();
+    await page.getByText('move shop (hatwo -> haone)').waitFor();
+    await click('Analyze');
+    const row = page.getByRole('row').filter({ hasText: 'hatwo' }).first();
+    await row.waitFor({ timeout: 180_000 });
+    t.match(
+      await page.innerText('main'),
+      /unsafe/,
+      'the matrix shows the danger of a pair without fencing',
+    );
+    const screenshots = process.env['SCREENSHOTS'];
+    if (screenshots !== undefined)
+      await page.screenshot({ path: `${screenshots}/analysis.png`, fullPage: true });
+    await open('', 'Resources');
+
     await hatwo.stop('SIGKILL');
     await page.getByTitle('Started on haone').waitFor();
     t.pass('the failover appears without a reload');

@@ -87,6 +87,10 @@ async function exercise(machines: Machines, pair: FaultedPair): Promise<void> {
   const second = otherMachine(first);
   await untilPrimary(first);
   await untilOutput(prometheus('query?query=sum(holdfast_failover_ready)'), /"4"\]/);
+  await untilOutput(
+    prometheus('query?query=holdfast_replica_lag_bytes'),
+    new RegExp(`"node":"${second}","resource":"db"`),
+  );
   const metrics = `curl -ks https://${ONE}:9664/metrics`;
   t.match(await machines.runOutside(`${metrics} -w '%{http_code}'`), { said: /401$/ });
   const lint = await machines.runOutside(

@@ -3,11 +3,20 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { programPath } from '@holdfast/base/test/programs.js';
-import { drbdMachineCommand, installDrbdPair, setDrbdLink } from '@holdfast/drbd-lab';
+import { runProgram } from '@holdfast/base/test/run-program.js';
+import {
+  connectDrbdDevice,
+  drbdCommandDirectory,
+  drbdMachineCommand,
+  installDrbdPair,
+  setDrbdFencing,
+  setDrbdLink,
+} from '@holdfast/drbd-lab';
 import { clusterFor } from '@holdfast/harness/cluster.js';
 import { waitForMembers } from '@holdfast/harness/membership.js';
 import type { TestNode } from '@holdfast/harness/node.js';
 import t from 'tap';
+import { enableWeb } from './web-pair.ts';
 
 const fenceAgent = (broken: string): string => `case $(cat) in
 *action=metadata*) echo '<resource-agent name="fence_test"><parameters/><actions/></resource-agent>' ;;
@@ -67,6 +76,12 @@ location prefer-haone shop 100: haone\ncommit\n`,
     /hatwo is on standby \(set by \w+, for \d+s\); fix: crm node online hatwo/,
     'node online hatwo',
   );
+  await run('node standby hatwo reboot');
+  t.match(
+    await untilVerdict(hatwo, /standby/),
+    /node hatwo: standby until reboot, set by \w+ just now/,
+  );
+  await check('standby', /hatwo is on standby \(set by \w+, for \d+s\)/, 'node online hatwo');
   await run('maintenance on');
   await check('maintenance', /the cluster is in maintenance mode \(set by /, 'maintenance off');
   await run('resource ban shop hatwo');
@@ -93,9 +108,20 @@ location prefer-haone shop 100: haone\ncommit\n`,
     /tool cannot run on hatwo.*not installed/,
     'resource meta tool set needs-failover false',
   );
+
+  cluster.install('usr/lib/ocf/resource.d/test/removed', RESOURCE_AGENT);
+  await run(
+    '--wait configure',
+    'primitive late ocf:test:removed\nlocation late-home late 100: haone\ncommit\n',
+  );
+  await untilVerdict(hatwo, /^ready/);
+  rmSync(join(hatwo.root, 'usr/lib/ocf/resource.d/test/removed'));
+  await untilVerdict(haone, /late cannot run on hatwo: ocf:test:removed is not installed/);
+  cluster.install('usr/lib/ocf/resource.d/test/removed', RESOURCE_AGENT);
+  await untilVerdict(haone, /^ready/);
 });
 
-void t.test('an outdated disk', async (t) => {
+void t.test('an outdated disk, and a split brain', async (t) => {
   const cluster = clusterFor(t);
   const haone = cluster.node('haone');
   const roots = cluster.nodes.map(({ root }) => root);
@@ -117,11 +143,32 @@ primitive disk ocf:holdfast:volume params drbd_resource=r0 op monitor interval=2
 clone disks disk meta promotable=true notify=true\ncommit\n`;
   t.match(await haone.crm('--wait configure', configuration), { code: 0 });
   await untilVerdict(haone, /^ready \(about/);
+  const web = await enableWeb(t, haone);
+  const untilSplit = (value: number): Promise<string> =>
+    web.until(
+      '/metrics',
+      new RegExp(`^ha_cluster_drbd_split_brain{resource="r0",volume="0"} ${value}`, 'm'),
+    );
   setDrbdLink(roots, 'cut');
   t.match(
     await untilVerdict(haone, /^NOT ready: .*(outdated|not connected)/i),
     /Failover: NOT ready/,
   );
+  await untilSplit(0);
   setDrbdLink(roots, 'up');
   await untilVerdict(haone, /^ready/);
+
+  t.match(await haone.crm('--wait maintenance on'), { code: 0 });
+  setDrbdFencing(roots, 'dont-care');
+  const drbdadm = (root: string, task: string): Promise<unknown> =>
+    runProgram([join(drbdCommandDirectory(root), 'drbdadm'), task, 'r0']);
+  for (const root of roots) await drbdadm(root, 'adjust');
+  setDrbdLink(roots, 'cut');
+  for (const root of roots) {
+    t.match(await drbdadm(root, 'primary'), { code: 0 });
+    const device = connectDrbdDevice(root);
+    device.write(0, Buffer.from(root));
+    device.disconnect();
+  }
+  await untilSplit(1);
 });

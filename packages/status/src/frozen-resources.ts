@@ -15,7 +15,7 @@ export function withFrozenResources(cluster: Cluster): Cluster {
     if (constraint.kind !== 'ticket' || constraint.lossPolicy?.toLowerCase() !== 'freeze') continue;
     if (cluster.tickets.get(constraint.ticket)?.granted === true) continue;
     for (const primitive of activeDependents(cluster, constraint))
-      blockResource(primitive, { kind: 'ticket', id: constraint.id });
+      blockResource(primitive, { kind: 'ticket', id: constraint.id, ticket: constraint.ticket });
   }
   return cluster;
 }

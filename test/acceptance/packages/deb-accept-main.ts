@@ -33,6 +33,7 @@ const ROWS = [
   row(3, 'lintian, manual pages, completion', 'quality.sh'),
   row(4, 'a disk that is full in the middle of an upgrade', 'full-disk.sh'),
   row(5, 'PAF, pcs and Booth installed on a running node', 'beside-clients.sh'),
+  row(6, 'the web process under its own user', 'web.sh'),
 ];
 
 if (!process.argv.includes('--help')) {

@@ -55,18 +55,21 @@ void t.test('a missing file becomes a link, unless the daemon runs from another 
   t.end();
 });
 
-void t.test('outdated copies and the example are replaced, and each is kept', (t) => {
-  const [stale, example] = [
-    confText('shop', 'haone', '10.9.9.9'),
-    confText('debian', 'node1', '127.0.0.1'),
-  ];
-  const { inherited, link, write, read } = hostWith(t, stale);
-  t.equal(link(), 'notice');
-  write(inherited, example);
-  t.equal(link(), 'notice');
-  t.same([read(), read('.before-holdfast'), read('.before-holdfast.2')], [OWN, stale, example]);
-  t.end();
-});
+void t.test(
+  'outdated copies and the example are replaced, and the latest is kept under the name that a rollback restores',
+  (t) => {
+    const [stale, example] = [
+      confText('shop', 'haone', '10.9.9.9'),
+      confText('debian', 'node1', '127.0.0.1'),
+    ];
+    const { inherited, link, write, read } = hostWith(t, stale);
+    t.equal(link(), 'notice');
+    write(inherited, example);
+    t.equal(link(), 'notice');
+    t.same([read(), read('.before-holdfast'), read('.before-holdfast.2')], [OWN, example, stale]);
+    t.end();
+  },
+);
 
 void t.test('the file of another cluster stays in place', (t) => {
   for (const text of [

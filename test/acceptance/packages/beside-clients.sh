@@ -37,6 +37,18 @@ crm --force cluster stop
 systemctl --root=/ enable holdfast.service
 ! /usr/lib/holdfast/may-start corosync.service || fail 'Corosync may start at the next boot'
 
+mv /etc/corosync/corosync.conf /tmp/link
+cp /etc/corosync/corosync.conf.distrib /etc/corosync/corosync.conf
+/usr/lib/holdfast/may-start corosync.service || fail 'another cluster on this host is blocked'
+mv /tmp/link /etc/corosync/corosync.conf
+
+/var/lib/dpkg/info/holdfast.prerm upgrade 0.2.0-1
+is_ours crm_mon && ! is_ours corosync-cfgtool || fail 'a downgrade leaves commands that 0.2.0 cannot give back'
+[ ! -L /etc/corosync/corosync.conf ] || fail 'a downgrade leaves the link'
+dpkg-reconfigure holdfast
+is_ours corosync-cfgtool || fail 'an upgrade does not take over new commands'
+
 apt-get purge -q -y holdfast
+grep -q 'cluster_name: debian' /etc/corosync/corosync.conf || fail "Corosync's file was not given back"
 for name in crm_mon corosync-cmapctl; do [ -x /usr/sbin/$name ] && ! is_ours $name || fail "$name was not given back"; done
 [ ! -e /usr/lib/systemd/system/corosync.service.d/holdfast.conf ] || fail 'the start condition was left'

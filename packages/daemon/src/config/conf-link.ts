@@ -58,11 +58,12 @@ export function linkCorosyncConf(root: string, conf: CorosyncConf): readonly Not
   }
 }
 
-/** Gives the file a second name that is not in use, and returns that name. */
+/** Gives the file a second name, and returns that name. A rollback restores it, so an older file must make way. */
 function keepFile(path: string): string {
-  let kept = `${path}${REPLACED_CONF_SUFFIX}`;
-  for (let number = 2; existsSync(kept); number += 1)
-    kept = `${path}${REPLACED_CONF_SUFFIX}.${number}`;
+  const kept = `${path}${REPLACED_CONF_SUFFIX}`;
+  let number = 2;
+  while (existsSync(`${kept}.${number}`)) number += 1;
+  if (existsSync(kept)) renameSync(kept, `${kept}.${number}`);
   linkSync(path, kept);
   return kept;
 }

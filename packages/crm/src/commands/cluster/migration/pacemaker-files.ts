@@ -17,9 +17,9 @@ import {
   parseCorosyncConf,
   setConfValue,
 } from '@holdfast/corosync-conf';
+import { PACEMAKER_CONF } from '../../../host/corosync-link.ts';
 import { type PacemakerSbdFile, readPacemakerSbdFile } from './sbd-file.ts';
 
-export const PACEMAKER_CONF = 'etc/corosync/corosync.conf';
 export const PACEMAKER_KEY = 'etc/corosync/authkey';
 export const PACEMAKER_CIB = 'var/lib/pacemaker/cib/cib.xml';
 

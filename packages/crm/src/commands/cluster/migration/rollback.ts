@@ -1,6 +1,6 @@
 /** Rolls a host back to Pacemaker, with or without the configuration changes made since the migration. */
 import { existsSync } from 'node:fs';
-import { mkdir, readdir, readFile, readlink, rename, rm, stat } from 'node:fs/promises';
+import { mkdir, readdir, readFile, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fail, ok, type Result } from '@holdfast/base';
 import {
@@ -18,9 +18,9 @@ import {
   withAttributes,
   type XmlElement,
 } from '@holdfast/cib';
-import { REPLACED_CONF_SUFFIX } from '@holdfast/corosync-conf';
+import { restoreCorosyncConf } from '../../../host/corosync-link.ts';
 import { writeHostFile } from '../../../host/replace-file.ts';
-import { PACEMAKER_CIB, PACEMAKER_CONF } from './pacemaker-files.ts';
+import { PACEMAKER_CIB } from './pacemaker-files.ts';
 import { hostFileDigest, type PacemakerMoveRecord } from './record.ts';
 import { switchPacemakerCommands, switchBootUnits, HOLDFAST_UNIT } from './switchover.ts';
 
@@ -118,17 +118,6 @@ async function writePacemakerCib(
   await writeHostFile(path, formatXml(cib), rights);
   await writeHostFile(`${path}.sig`, cibFileDigest(cib), rights);
   return [`${path} now includes the changes; the previous version is saved as ${kept}`];
-}
-
-/** Puts Corosync's file back if the daemon has replaced it with a link to Holdfast's. */
-async function restoreCorosyncConf(root: string): Promise<readonly string[]> {
-  const path = join(root, PACEMAKER_CONF);
-  const target = await readlink(path).catch(() => '');
-  if (!target.endsWith('holdfast/corosync.conf')) return [];
-  const kept = `${path}${REPLACED_CONF_SUFFIX}`;
-  if (existsSync(kept)) await rename(kept, path);
-  else await writeHostFile(path, await readFile(path), { mode: (await stat(path)).mode & 0o777 });
-  return [`${path} is Corosync's own file again`];
 }
 
 /** Removes the files created by the migration. Files that have been edited since then are moved aside instead. */

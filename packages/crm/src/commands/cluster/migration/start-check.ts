@@ -6,7 +6,8 @@ import { fail, ok, type Result } from '@holdfast/base';
 import { installedCommand } from '@holdfast/base/installation';
 import { writeHostFile } from '../../../host/replace-file.ts';
 import { runHostProgram } from '../../../host/run-program.ts';
-import { PACEMAKER_CONF, PACEMAKER_KEY, type PacemakerCluster } from './pacemaker-files.ts';
+import { PACEMAKER_CONF } from '../../../host/corosync-link.ts';
+import { PACEMAKER_KEY, type PacemakerCluster } from './pacemaker-files.ts';
 import { holdfastFilesFor } from './switchover.ts';
 
 /** The output of `holdfastd --check --json`, except for the warnings about corosync.conf, which are differences. */

@@ -4,6 +4,7 @@ import { mkdir, rename, rm, rmdir } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { fail, ok, type Result } from '@holdfast/base';
 import { planSetupUndo, type SetupRecord, type SetupUndo } from '@holdfast/bootstrap';
+import { restoreCorosyncConf } from '../../../host/corosync-link.ts';
 import { awaitDaemonEnd, setDaemonAtBoot } from '../../../host/service.ts';
 import { revokeSshPeers } from '../../../host/ssh/trust.ts';
 import { callDaemonFromShell, type CrmShell } from '../../../core/shell.ts';
@@ -50,6 +51,7 @@ export async function runSetupUndo(
     if (!done.ok) return done;
     if (done.value !== '') messages.push(done.value);
   }
+  messages.push(...(await restoreCorosyncConf(shell.options.root)));
   const revoked = await revokeSshPeers(shell.options.root);
   if (!revoked.ok)
     messages.push(`the SSH keys of the other nodes are still authorized: ${revoked.fault}`);

@@ -16,10 +16,24 @@ type FenceWish = {
   readonly delay: string | undefined;
 };
 
+/** Pacemaker's -1 also disables the delays of the devices. Holdfast keeps those, because they prevent dual fencing. */
+function parseFenceDelay(text = '0'): ReturnType<typeof parseDuration> {
+  return parseDuration(text === '-1' ? '0' : text);
+}
+
+/** Returns the time limit of a call. The timeout begins after the delay, so that the request is always sent. */
+export function fenceTimeLimit(
+  timeout: string | undefined,
+  delay: string | undefined,
+): string | undefined {
+  const [limit, wait] = [parseDuration(timeout ?? '0'), parseFenceDelay(delay)];
+  return limit.ok && wait.ok && limit.value > 0 ? `${limit.value + wait.value}ms` : timeout;
+}
+
 /** Fences a node. Prints nothing if the node is confirmed off (or has been powered on again). */
 export function* stonithAdminFence(call: ToolCall, wish: FenceWish): ToolSteps<ToolResult> {
   const { node, action, tag } = wish;
-  const delay = parseDuration(wish.delay ?? '0');
+  const delay = parseFenceDelay(wish.delay);
   if (!delay.ok) {
     const sentence = `--delay must be a duration such as 5s, not ${wish.delay ?? ''}; the delays of the devices always apply`;
     return toolFailure(call, CRM_EXIT.usage, sentence);

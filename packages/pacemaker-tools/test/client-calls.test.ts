@@ -66,7 +66,7 @@ const ROWS: readonly (readonly [line: string, code: number, stdout: string | Reg
     /<validate agent="fence_dummy" valid="false">/,
   ],
   ['stonith_admin -H * -V --output-as xml', 0, /count="2">\n.*<fence_event.*status="success"/],
-  ['stonith_admin -F node2 --delay -1', 64, ''],
+  ['stonith_admin -F node2 --delay -2', 64, ''],
   [
     'pacemaker-schedulerd metadata',
     0,

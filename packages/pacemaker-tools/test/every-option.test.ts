@@ -42,17 +42,19 @@ const CALLS: Readonly<Record<keyof typeof TOOLS, readonly string[]>> = {
 
 /** Options that request the only behavior that Holdfast has. Their help text says so. */
 const ALWAYS_SO: Readonly<Record<string, readonly string[]>> = {
-  attrd_updater: ['lifetime', 'wait', 'quiet'],
+  attrd_updater: ['lifetime', 'wait', 'quiet', 'set'],
   cibadmin: ['local', 'sync'],
   'corosync-cmapctl': ['binary'],
   crm_attribute: ['wait', 'all'],
+  crm_diff: ['cib'],
   crm_master: ['wait'],
   crm_mon: ['fancy'],
   crm_node: ['quiet'],
   crm_resource: ['all'],
-  crm_shadow: ['batch'],
+  crm_shadow: ['batch', 'all'],
   crm_simulate: ['fancy'],
   crm_standby: ['wait'],
+  crmadmin: ['ipcName'],
   stonith_admin: ['broadcast'],
 };
 
@@ -106,3 +108,15 @@ for (const [program, { options }] of Object.entries(TOOLS))
     t.same(ignored.sort(), [...(ALWAYS_SO[program] ?? [])].sort());
     t.end();
   });
+
+void t.test('stonith_admin sends its request whatever the delay is', (t) => {
+  const call = (...words: readonly string[]): readonly string[] => [
+    'stonith_admin',
+    '-F',
+    'node2',
+    ...words,
+  ];
+  t.equal(planToolCall(toolCallOf(call('--delay', '30', '--timeout', '20'))).limitMs, 50_000);
+  t.equal(effectOf(call('--delay', '-1')), effectOf(call()));
+  t.end();
+});

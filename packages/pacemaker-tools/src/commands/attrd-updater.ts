@@ -30,7 +30,11 @@ const OPTIONS = {
   all: { spelled: '-A --all', help: 'show the values of all nodes' },
   private: { spelled: '-p --private', help: 'do not write the attribute to the CIB' },
   utilization: { spelled: '-z --utilization', help: "a node's capacity" },
-  set: { spelled: '-s --set', value: 'SET', refusal: "a node's transient attributes form one set" },
+  set: {
+    spelled: '-s --set',
+    value: 'SET',
+    help: 'accepted; all transient attributes of a node are in one set',
+  },
   lifetime: {
     spelled: '-l --lifetime -S --section',
     value: 'LIFETIME',

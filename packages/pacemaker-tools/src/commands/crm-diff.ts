@@ -25,7 +25,10 @@ const OPTIONS = {
   new: { spelled: '-n --new', value: 'FILE', help: 'the new CIB' },
   newText: { spelled: '-N --new-string', value: 'XML', help: 'the new CIB, as a string' },
   patch: { spelled: '-p --patch', value: 'FILE', help: 'apply this patch to the old CIB' },
-  cib: { spelled: '-c --cib', help: 'include the versions in the patch (default)' },
+  cib: {
+    spelled: '-c --cib',
+    help: 'include the versions in the patch (default), unless -u is given',
+  },
   stdin: { spelled: '-s --stdin', help: 'read unspecified input from standard input' },
   noVersion: { spelled: '-u --no-version', help: 'create a patch that applies to any version' },
 } as const;
@@ -37,8 +40,6 @@ export const crmDiff = defineTool({
   options: OPTIONS,
   isLong: true,
   *run(call, options) {
-    if (options.has('cib') && options.has('noVersion'))
-      return toolFailure(call, CRM_EXIT.usage, '--cib and --no-version exclude each other');
     const before = yield* readPart(call, options, ['original', 'originalText']);
     if (!before.ok) return before.fault;
     const after = yield* readPart(call, options, ['new', 'newText', 'patch']);

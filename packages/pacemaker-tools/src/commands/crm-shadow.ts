@@ -57,7 +57,7 @@ const OPTIONS = {
   },
   schema: { spelled: '-v --validate-with', value: 'SCHEMA', help: 'schema for --create-empty' },
   batch: { spelled: '-b --batch', help: 'a new shell is never opened' },
-  all: { spelled: '-a --all', refusal: 'the status section is managed by the cluster' },
+  all: { spelled: '-a --all', help: 'accepted; the cluster rebuilds the status section itself' },
 } as const;
 
 type Options = ToolOptions<keyof typeof OPTIONS>;

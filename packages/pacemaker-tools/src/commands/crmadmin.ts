@@ -17,7 +17,7 @@ const OPTIONS = {
   pacemakerd: { spelled: '-P --pacemakerd', help: 'show the status of the local daemon' },
   timeout: { spelled: '-t --timeout', value: 'TIME', help: 'stop waiting after this time' },
   export: { spelled: '-B --bash-export', help: 'with --nodes: print shell export commands' },
-  ipcName: { spelled: '-i --ipc-name', value: 'NAME', refusal: 'connections have no name' },
+  ipcName: { spelled: '-i --ipc-name', value: 'NAME', help: 'accepted; connections need no name' },
   quiet: { spelled: '-q --quiet', help: 'print only the result' },
   ...OUTPUT_OPTIONS,
 } as const;

@@ -4,7 +4,7 @@ import { stonithAdminValidate } from '../agent-validation.ts';
 import type { ToolCall, ToolResult, ToolSteps } from '../call.ts';
 import { readToolCib } from '../cib-source.ts';
 import { CRM_EXIT } from '../exit-codes.ts';
-import { stonithAdminConfirm, stonithAdminFence } from '../fence-commands.ts';
+import { fenceTimeLimit, stonithAdminConfirm, stonithAdminFence } from '../fence-commands.ts';
 import {
   stonithAdminCleanup,
   stonithAdminHistory,
@@ -141,7 +141,7 @@ export const stonithAdmin = defineTool({
   summary: 'query fence devices, and fence nodes',
   options: OPTIONS,
   isLocal: (options) => options.last(...commandNames) === 'validate',
-  timeLimit: (options) => options.text('timeout'),
+  timeLimit: (options) => fenceTimeLimit(options.text('timeout'), options.text('delay')),
   *run(call, options) {
     const name = options.last(...commandNames);
     if (name === undefined)

@@ -1,4 +1,5 @@
 /** The state of the cluster: its nodes, the record, and what each instance publishes. */
+import { errorMessage } from '@holdfast/agent';
 import type { PostgresNodeState, PostgresRole, PostgresView } from './election.ts';
 import { parseXmlAttributes, queryCib, readPostgresRecord } from './record.ts';
 import { formatPostgresReport, parsePostgresReport, type PostgresReport } from './report.ts';
@@ -79,9 +80,14 @@ export async function publishPostgresLags(
 ): Promise<void> {
   const name = `replica-lag-${world.resource}`;
   const text = standbys.map(({ node, lagBytes }) => `${node}=${lagBytes}`).join(' ');
-  await (text === ''
-    ? world.attributes.remove(name, { isPrivate: true })
-    : world.attributes.set(name, text, { isPrivate: true }));
+  const published =
+    text === ''
+      ? world.attributes.remove(name, { isPrivate: true })
+      : world.attributes.set(name, text, { isPrivate: true });
+  // Only the metrics use the attribute, so an error must not fail the primary's monitor.
+  await published.catch((cause: unknown) => {
+    world.log('warning', errorMessage(cause));
+  });
 }
 
 /** Sets or removes the promotion score. The cluster ignores an update that does not change the value. */

@@ -129,15 +129,20 @@ export async function readDrbdCopies(
 
 export type DrbdGenerationsByResource = Readonly<Record<string, readonly DrbdGenerations[]>>;
 
-/** Returns the generations of those of the named resources that the host has. */
+/** Returns the generations of those of the named resources that are up on the host. */
 export async function readDrbdGenerations(
   host: DrbdHost,
   names: readonly string[],
 ): Promise<DrbdGenerationsByResource> {
   const resources = await readDrbdResources(host);
   const found: Record<string, readonly DrbdGenerations[]> = {};
-  for (const resource of resources.ok ? resources.value : [])
-    if (names.includes(resource.name)) found[resource.name] = await readGenerations(host, resource);
+  for (const resource of resources.ok ? resources.value : []) {
+    if (!names.includes(resource.name) || !resource.hosts.includes(resource.host)) continue;
+    // For a resource that is down, drbdadm opens the backing device, which could make a concurrent start fail.
+    const status = await readDrbdStatus(host, resource);
+    if (status.ok && status.value !== undefined)
+      found[resource.name] = await readGenerations(host, resource);
+  }
   return found;
 }
 

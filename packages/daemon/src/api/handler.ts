@@ -135,7 +135,7 @@ const ANSWERS: Answers = {
   },
   'node.devices': async ({ world }) => ok(await apiNodeDevices(world)),
   'node.serving': async ({ world }) => ok(await apiNodeServing(world)),
-  'node.statistics': ({ world }) => ok(apiNodeStatistics(world)),
+  'node.statistics': ({ world, access }) => ok(apiNodeStatistics(world, access)),
   'node.attribute': setApiNodeAttribute,
   'attribute.update': async ({ world, ...viewer }, params) => {
     const update = await attributeRequestOf(world.parts.node, params, viewer);

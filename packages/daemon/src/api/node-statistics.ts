@@ -5,8 +5,9 @@ import { attributesHere } from '@holdfast/controller';
 import { failoversInLog, failoverSteps, type FailoverStep } from '@holdfast/crm-status';
 import type { NodeStatistics } from '@holdfast/ipc';
 import type { NodeDriver } from '../node/driver.ts';
+import { type ApiAccess, hasDenyRule } from './access.ts';
 
-export function apiNodeStatistics(world: NodeDriver): NodeStatistics {
+export function apiNodeStatistics(world: NodeDriver, access: ApiAccess): NodeStatistics {
   const { confFile, decisions, node } = world.parts;
   const { view } = node.controller;
   const members = confFile.running.nodes.filter(
@@ -16,7 +17,8 @@ export function apiNodeStatistics(world: NodeDriver): NodeStatistics {
     members: members.map(({ id, name, votes }) => ({ id, name, votes })),
     decisions: { ...decisions.counter.counts },
     lastFailover: lastFailover(world),
-    replicaLags: replicaLags(world),
+    // The lags name resources, which an ACL rule may hide.
+    replicaLags: hasDenyRule(access) ? [] : replicaLags(world),
   };
 }
 

@@ -10,7 +10,7 @@ import {
   type Warning,
   withWarnings,
 } from '@holdfast/agent';
-import { type HandoverContext, isHandedOver, publishRelease } from './handover.ts';
+import { type HandoverContext, isHandedOver, publishRelease, withdrawRelease } from './handover.ts';
 import {
   findInterface,
   findInterfaceFor,
@@ -158,7 +158,10 @@ export async function stopAddress(context: Context, settings: AddressSettings): 
       publishRelease(context, settings.ip),
     removeCopies(context, settings, { copies, record }),
   ]);
-  if (fault !== undefined) return failed(fault);
+  if (fault !== undefined) {
+    await withdrawRelease(context);
+    return failed(fault);
+  }
   await storeRecord(context, undefined);
   return success;
 }

@@ -20,6 +20,10 @@ export async function publishRelease(context: HandoverContext, ip: string): Prom
     await runUpdater(context, ['--private', '--update', `${ip}@${Math.round(context.now())}`]);
 }
 
+export async function withdrawRelease(context: HandoverContext): Promise<void> {
+  if (context.node !== undefined) await runUpdater(context, ['--delete']);
+}
+
 export async function isHandedOver(context: HandoverContext, ip: string): Promise<boolean> {
   if (context.node === undefined) return false;
   const { stdout } = await runUpdater(context, ['--query', '--all']);

@@ -307,4 +307,12 @@ void t.test('every other start checks for a duplicate address first', async (t) 
   net.isTaken = true;
   await release(net);
   t.match(await ask(net, 'start', onOtherNode), { code: 1 }, 'a conflict that was already known');
+
+  const stuck = network();
+  await ask(stuck, 'start', { CRM_meta_on_node: 'haone' });
+  stuck.addresses.delete = () => false;
+  t.match(await ask(stuck, 'stop', { CRM_meta_on_node: 'haone' }), { code: 1 });
+  stuck.addresses.clear();
+  stuck.isTaken = true;
+  t.match(await ask(stuck, 'start', onOtherNode), { code: 1 }, 'a stop that failed');
 });

@@ -14,6 +14,7 @@ import type { Runners } from '@holdfast/runners';
 /** An agent that hangs must not keep the cluster from scheduling for longer than this. */
 const WAIT_MS_MAX = 5000;
 const LOADING_POLL_MS = 20;
+const RETRY_MS = 10_000;
 
 type Agents = Pick<Runners, 'metadata' | 'isLoading'>;
 
@@ -29,13 +30,16 @@ function requiresUnfencing(metadata: string): boolean {
 
 export class UnfencingAgents {
   readonly #agents: Agents;
+  readonly #retryMs: number;
   readonly #onFound: (input: NodeInput) => void;
-  /** An agent that is `missing` is queried again when the configuration changes, but without a wait. */
+  /** An agent that is `missing` is queried again periodically and when the configuration changes, but without a wait. */
   readonly #states = new Map<string, 'reading' | 'missing' | 'plain' | 'unfencing'>();
   readonly #awaited = new Set<Promise<unknown>>();
   #configuration: Configuration | undefined;
+  #retry: NodeJS.Timeout | undefined;
 
-  constructor(agents: Agents, onFound: (input: NodeInput) => void) {
+  constructor(agents: Agents, onFound: (input: NodeInput) => void, retryMs = RETRY_MS) {
+    this.#retryMs = retryMs;
     this.#agents = agents;
     this.#onFound = onFound;
   }
@@ -44,6 +48,10 @@ export class UnfencingAgents {
   update(configuration: Configuration): void {
     if (configuration === this.#configuration) return;
     this.#configuration = configuration;
+    this.#readUnknown(configuration);
+  }
+
+  #readUnknown(configuration: Configuration): void {
     for (const { agent } of everyFenceDevice(configuration).map(({ device }) => device)) {
       const state = this.#states.get(agent);
       if (state !== undefined && state !== 'missing') continue;
@@ -74,8 +82,16 @@ export class UnfencingAgents {
     }
     const state = xml === undefined ? 'missing' : requiresUnfencing(xml) ? 'unfencing' : 'plain';
     this.#states.set(agent, state);
+    if (state === 'missing') this.#retryLater();
     if (state !== 'unfencing') return;
     const agents = [...this.#states].flatMap(([name, each]) => (each === state ? [name] : []));
     this.#onFound({ kind: 'unfencing-agents', agents });
+  }
+
+  #retryLater(): void {
+    this.#retry ??= setTimeout(() => {
+      this.#retry = undefined;
+      if (this.#configuration !== undefined) this.#readUnknown(this.#configuration);
+    }, this.#retryMs).unref();
   }
 }

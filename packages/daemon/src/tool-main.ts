@@ -6,6 +6,7 @@ import { hostname, userInfo } from 'node:os';
 import { wallClockNow } from '@holdfast/base';
 import { installedVersion } from '@holdfast/base/installation';
 import {
+  CRM_EXIT,
   planToolCall,
   runTool,
   type ToolCall,
@@ -48,4 +49,10 @@ if (limitMs !== undefined)
 const steps = runTool(call);
 let step = steps.next();
 while (step.done !== true) step = steps.next(await answerLocalRequest(step.value, unreachable));
-print(step.value);
+// Only the client of a running daemon can repeat a call.
+const { repeat } = step.value;
+print(
+  repeat
+    ? { code: CRM_EXIT.disconnected, stdout: '', stderr: `${program}: ${unreachable}\n` }
+    : step.value,
+);

@@ -4,7 +4,7 @@ import { fencePlanFor, readFencingConfig } from '@holdfast/fencing';
 import { ask, type ToolCall, type ToolResult, type ToolSteps } from './call.ts';
 import { readToolCib } from './cib-source.ts';
 import { CRM_EXIT, toolExitCodeOfFault } from './exit-codes.ts';
-import { toolFailure, toolSuccess } from './tool.ts';
+import { TOOL_WAIT_MS_MAX, toolFailure, toolSuccess } from './tool.ts';
 
 type FenceWish = {
   readonly node: string;
@@ -34,7 +34,7 @@ export function fenceTimeLimit(
 export function* stonithAdminFence(call: ToolCall, wish: FenceWish): ToolSteps<ToolResult> {
   const { node, action, tag } = wish;
   const delay = parseFenceDelay(wish.delay);
-  if (!delay.ok) {
+  if (!delay.ok || delay.value > TOOL_WAIT_MS_MAX) {
     const sentence = `--delay must be a duration such as 5s, not ${wish.delay ?? ''}; the delays of the devices always apply`;
     return toolFailure(call, CRM_EXIT.usage, sentence);
   }

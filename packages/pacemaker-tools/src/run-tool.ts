@@ -7,7 +7,14 @@ import { CRM_EXIT } from './exit-codes.ts';
 import { toolHelp } from './help.ts';
 import { readOptions, type OptionTable, type ToolOptions } from './options.ts';
 import { deliverToolOutput, outputFormatFault } from './output.ts';
-import { COMMON_OPTIONS, toolFailure, toolSuccess, type Tool, versionText } from './tool.ts';
+import {
+  COMMON_OPTIONS,
+  toolFailure,
+  toolSuccess,
+  type Tool,
+  TOOL_WAIT_MS_MAX,
+  versionText,
+} from './tool.ts';
 
 export function* runTool(call: ToolCall): ToolSteps<ToolResult> {
   const tool = findTool(call.program);
@@ -63,7 +70,7 @@ export function planToolCall(call: ToolCall): ToolCallPlan {
   return {
     isLong: isLong === true || cibFileOf(call) !== undefined || isLong.some(options.has),
     isLocal: tool.isLocal?.(options) === true,
-    limitMs: limit.ok && limit.value > 0 ? limit.value : undefined,
+    limitMs: limit.ok && limit.value > 0 ? Math.min(limit.value, TOOL_WAIT_MS_MAX) : undefined,
   };
 }
 

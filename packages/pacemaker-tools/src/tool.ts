@@ -59,3 +59,6 @@ export const PACEMAKER_VERSION = '3.0.2';
 export function versionText({ version }: ToolCall): string {
   return `Pacemaker ${PACEMAKER_VERSION}\nHoldfast ${version}, with the commands of Pacemaker\n`;
 }
+
+/** The longest time that a tool waits. A timer for more than 24 days would expire at once. */
+export const TOOL_WAIT_MS_MAX = 7 * 86_400_000;

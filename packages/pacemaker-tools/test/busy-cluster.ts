@@ -102,7 +102,7 @@ export function busyCluster(): OneCluster {
     'resource.cleanup': () => ok({ version: '0.1.0', storedOn: [], durable: true, warnings: [] }),
     ...{ 'fence.request': done, 'fence.confirm': done, 'fence.drill': done, 'fence.cleanup': done },
     ...{ 'attribute.update': done, 'attribute.refresh': done },
-    ...{ 'resource.fail': done, 'quorum.expect': done },
+    ...{ 'resource.fail': done, 'quorum.expect': done, 'quorum.unblock': done },
   };
   return Object.assign(cluster, { answers });
 }

@@ -98,6 +98,10 @@ const ROWS: readonly (readonly [line: string, code: number, stdout: string | Reg
   ],
   ['corosync-cfgtool -s -b', 0, /status\t= n3\n[^]*status\t= n1\n$/],
   ['corosync-cmapctl -m stats -q -g stats.knet.node2.link1.down_count', 0, '3\n'],
+  ['corosync-cmapctl -s quorum.cancel_wait_for_all u8 1', 0, ''],
+  ['corosync-cmapctl -s totem.token u32 1', 1, ''],
+  ['corosync-cmapctl -q -g runtime.votequorum.wait_for_all_status', 0, '0\n'],
+  ['stonith_admin -F node2 --delay 9999999', 64, ''],
   ['corosync-cmapctl -m stats stats.srp', 0, 'stats.srp.mcast_retx (u64) = 7\n'],
 ];
 

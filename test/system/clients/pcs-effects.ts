@@ -19,6 +19,8 @@ const without = (text: string): RegExp => new RegExp(`^(?![^]*${text})[^]*</conf
 export const PCS_EFFECTS: readonly PcsEffect[] = [
   { command: /^(cluster )?status$/, output: /Online: \[ n1 n2 \]/ },
   { command: /^status nodes/, output: /Online: n1 n2/ },
+  // Unlike Pacemaker, Holdfast does not require a fence device while there are no resources.
+  { command: /^cluster verify/, code: 0 },
   { command: /^cluster corosync/, output: /ring0_addr: 10\.78\.0\.2/ },
   { command: /^quorum status/, output: /Quorate: +Yes/ },
   { command: /^property config$/, output: /no-quorum-policy: stop/ },

@@ -11,6 +11,9 @@ import { defineTool, toolFailure, toolSuccess } from '../tool.ts';
 
 type Value = readonly [type: 'str' | 'u8' | 'u32' | 'u64', value: string | number];
 
+/** The only key that can be set. `pcs quorum unblock` uses it. */
+const CANCEL_WAIT = 'quorum.cancel_wait_for_all u8 1';
+
 export const corosyncCmapctl = defineTool({
   summary: 'show corosync.conf settings and the membership as keys',
   options: {
@@ -18,7 +21,7 @@ export const corosyncCmapctl = defineTool({
     quiet: { spelled: '-q', help: 'print only the values' },
     map: { spelled: '-m', value: 'MAP', help: 'icmap (default), or stats for links and counters' },
     binary: { spelled: '-b', help: 'all values are always shown, because none is binary' },
-    set: { spelled: '-s' },
+    set: { spelled: '-s', help: `with "${CANCEL_WAIT}": stop waiting for absent nodes` },
     remove: { spelled: '-d' },
     removeAll: { spelled: '-D' },
     load: { spelled: '-p', value: 'FILE' },
@@ -27,12 +30,9 @@ export const corosyncCmapctl = defineTool({
     trackAll: { spelled: '-T', refusal: 'query the keys periodically' },
   },
   *run(call, options) {
-    if (options.last('set', 'remove', 'removeAll', 'load') !== undefined)
-      return toolFailure(
-        call,
-        CRM_EXIT.error,
-        'keys are read-only; edit corosync.conf, then use crm corosync reload',
-      );
+    const change = options.last('set', 'remove', 'removeAll', 'load');
+    if (change !== undefined)
+      return yield* changeKey(call, change === 'set' ? options.words.join(' ') : '');
     const read = yield* readMap(call, options.text('map') ?? 'icmap');
     if (!read.ok) return read.fault;
     const keys = new Map(read.value);
@@ -57,6 +57,15 @@ export const corosyncCmapctl = defineTool({
 });
 
 type Keys = readonly (readonly [key: string, value: Value])[];
+
+function* changeKey(call: ToolCall, setting: string): ToolSteps<ToolResult> {
+  if (setting !== CANCEL_WAIT) {
+    const sentence = 'keys are read-only; edit corosync.conf, then use crm corosync reload';
+    return toolFailure(call, CRM_EXIT.error, sentence);
+  }
+  const answer = yield* ask('quorum.unblock', { user: call.user });
+  return answer.ok ? toolSuccess('') : toolFailure(call, CRM_EXIT.error, answer.fault.message);
+}
 
 function* readMap(call: ToolCall, map: string): ToolSteps<Result<Keys, ToolResult>> {
   if (!['default', 'icmap', 'stats'].includes(map))
@@ -129,11 +138,15 @@ function nodeKeys({ id, name, addresses, votes }: ConfNode, position: number): K
   ];
 }
 
-function runtimeKeys({ nodes, totem }: CorosyncConf, { nodeId, ring }: ClusterStatus): Keys {
+function runtimeKeys(
+  { nodes, totem }: CorosyncConf,
+  { nodeId, ring, quorum }: ClusterStatus,
+): Keys {
   return [
     ['runtime.config.totem.token', ['u32', totem.effectiveTokenMs]],
     ['runtime.config.totem.consensus', ['u32', totem.effectiveConsensusMs]],
     ['runtime.votequorum.this_node_id', ['u32', nodeId]],
+    ['runtime.votequorum.wait_for_all_status', ['u8', Number(quorum.waitingFor.length > 0)]],
     ...nodes.flatMap(({ id, name, addresses }): Keys => {
       const where = addresses.map((address, link) => `r(${link}) ip(${address}) `).join('');
       const status = ring.members.includes(name) ? 'joined' : 'left';

@@ -6,6 +6,8 @@ import {
   readFileSync,
   readlinkSync,
   writeFileSync,
+  renameSync,
+  symlinkSync,
 } from 'node:fs';
 import { join } from 'node:path';
 import { missing } from '@holdfast/base/test/needs.js';
@@ -135,6 +137,10 @@ void t.test(
 
     const again = await crm('--force', 'cluster', 'init', '--from-pacemaker');
     t.match(again.err, 'already switched over');
+    // The daemon does this when it starts.
+    const inherited = join(root, 'etc/corosync/corosync.conf');
+    renameSync(inherited, `${inherited}.before-holdfast`);
+    symlinkSync('../holdfast/corosync.conf', inherited);
     const back = await crm('cluster', 'init', '--back-to-pacemaker');
     t.equal(back.code, 0, back.err);
     const units = readdirSync(join(root, WANTS));

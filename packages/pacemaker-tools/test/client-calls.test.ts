@@ -94,7 +94,7 @@ const ROWS: readonly (readonly [line: string, code: number, stdout: string | Reg
   [
     'corosync-cfgtool -s -i 1',
     0,
-    'Local node ID 1, transport knet\nLINK ID 1\n\taddr\t= 10.0.1.9\n\tstatus:\n\t\tnodeid:          1:\tlocalhost\n\t\tnodeid:          2:\tdisconnected\n',
+    'Local node ID 1, transport knet\nLINK ID 1 udp\n\taddr\t= 10.0.1.9\n\tstatus:\n\t\tnodeid:          1:\tlocalhost\n\t\tnodeid:          2:\tdisconnected\n',
   ],
   ['corosync-cfgtool -s -b', 0, /status\t= n3\n[^]*status\t= n1\n$/],
   ['corosync-cmapctl -m stats -q -g stats.knet.node2.link1.down_count', 0, '3\n'],

@@ -67,7 +67,7 @@ async function testExporter(t: Test, run: OnHost): Promise<void> {
     /^ha_cluster_pacemaker_nodes\{node="n2",status="online",type="member"\} 1/m,
     /^ha_cluster_corosync_quorate 1/m,
     /^ha_cluster_corosync_member_votes\{.*node="n2".*\} 1/m,
-    /^ha_cluster_corosync_rings\{address="10\.78\.0\.1"/m,
+    /^ha_cluster_corosync_ring_errors 0/m,
   ])
     t.match(out, series);
 }

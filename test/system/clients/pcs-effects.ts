@@ -21,6 +21,8 @@ export const PCS_EFFECTS: readonly PcsEffect[] = [
   { command: /^status nodes/, output: /Online: n1 n2/ },
   // Unlike Pacemaker, Holdfast does not require a fence device while there are no resources.
   { command: /^cluster verify/, code: 0 },
+  // Unlike on Pacemaker, there are no checkpoint files for pcs to read.
+  { command: /^config checkpoint/, code: 1, output: /unable to list checkpoints/ },
   { command: /^cluster corosync/, output: /ring0_addr: 10\.78\.0\.2/ },
   { command: /^quorum status/, output: /Quorate: +Yes/ },
   { command: /^property config$/, output: /no-quorum-policy: stop/ },

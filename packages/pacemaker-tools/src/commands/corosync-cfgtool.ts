@@ -97,8 +97,7 @@ function linkLines(ring: Ring, options: Options): readonly string[] | undefined 
           '\tstatus:',
           ...nodes.map((node) => `\t\tnodeid: ${String(node.id).padStart(10)}:\t${stateOf(node)}`),
         ];
-    // Corosync 3.1.7 appends the protocol to the number, and ha_cluster_exporter then finds no links.
-    return [`LINK ID ${link}`, `\taddr\t= ${address}`, ...states];
+    return [`LINK ID ${link} udp`, `\taddr\t= ${address}`, ...states];
   });
 }
 

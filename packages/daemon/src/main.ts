@@ -115,11 +115,9 @@ async function run(
   const { conf, self, addresses } = configured;
   const log = openLog(paths.log, self.name, !options.isQuiet);
   if (log.refusal !== undefined) return fail({ code: HOLDFASTD_EXIT.io, sentences: [log.refusal] });
-  for (const warning of configured.warnings) log.write(note('warning', 'configuration', warning));
+  const warnings = configured.warnings.map((text) => note('warning', 'configuration', text));
+  for (const each of [...warnings, ...linkCorosyncConf(paths.root, conf)]) log.write(each);
   for (const sentence of disk.trouble) log.write(note('error', 'disk', sentence));
-  linkCorosyncConf(paths.root, conf).forEach((each) => {
-    log.write(each);
-  });
   await waitForDaemonAddress(addresses, log);
   const life: Life = {
     world: undefined,

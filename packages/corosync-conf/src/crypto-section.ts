@@ -4,10 +4,10 @@
  */
 import type { CheckedSection, ConfValue } from './check.ts';
 import { addFault, addWarning, type ConfFindings } from './fault.ts';
-import type { CryptoConf, TotemConf } from './model.ts';
+import type { CryptoConf } from './model.ts';
 import { CONF_CIPHERS, CONF_HASHES } from './schema.ts';
 
-const WEAK_CIPHERS: ReadonlySet<string> = new Set(['none', 'aes128', 'aes128-ctr']);
+const WEAK_CIPHERS: ReadonlySet<string> = new Set(['none', '3des', 'aes128', 'aes128-ctr']);
 const WEAK_HASHES: ReadonlySet<string> = new Set(['md5', 'sha1']);
 
 /**
@@ -16,7 +16,7 @@ const WEAK_HASHES: ReadonlySet<string> = new Set(['md5', 'sha1']);
  */
 export function readCryptoSection(
   totem: CheckedSection | undefined,
-  transport: TotemConf['transport'],
+  isWithoutKnet: boolean,
   lastLine: number,
   found: ConfFindings,
 ): CryptoConf {
@@ -26,9 +26,11 @@ export function readCryptoSection(
   const cipherRead = texts.get('crypto_cipher');
   const hashRead = texts.get('crypto_hash');
   const cipher = chosenOf(CONF_CIPHERS, cipherRead, isOn ? 'aes256' : 'none');
-  const hash = chosenOf(CONF_HASHES, hashRead, isOn ? 'sha256' : 'none');
+  // Corosync 2 supplies a hash for a cipher unless secauth is off.
+  const hasHash = isOn || (isWithoutKnet && cipher !== 'none' && secauth === undefined);
+  const hash = chosenOf(CONF_HASHES, hashRead, hasHash ? 'sha256' : 'none');
   const crypto: CryptoConf = { cipher, hash, isWeak: isWeak(cipher, hash) };
-  checkCrypto({ cipher: cipherRead, hash: hashRead }, crypto, transport, found);
+  checkCrypto({ cipher: cipherRead, hash: hashRead }, crypto, found);
   if (hash === 'none') warnUnsealed(secauth, totem?.line ?? lastLine, found);
   return crypto;
 }
@@ -50,21 +52,14 @@ type Given = {
   readonly hash: ConfValue<string> | undefined;
 };
 
-function checkCrypto(
-  given: Given,
-  crypto: CryptoConf,
-  transport: TotemConf['transport'],
-  found: ConfFindings,
-): void {
-  const chosen = given.cipher ?? given.hash;
+function checkCrypto(given: Given, crypto: CryptoConf, found: ConfFindings): void {
+  const isAboutHash = WEAK_HASHES.has(crypto.hash) && !WEAK_CIPHERS.has(crypto.cipher);
+  const chosen = isAboutHash ? given.hash : (given.cipher ?? given.hash);
   if (chosen === undefined) return;
-  const key = given.cipher === undefined ? 'totem.crypto_hash' : 'totem.crypto_cipher';
+  const key = chosen === given.hash ? 'totem.crypto_hash' : 'totem.crypto_cipher';
   const place = { ...chosen, key };
   if (crypto.hash === 'none' && crypto.cipher !== 'none') {
     addFault(found, place, 'needs a crypto_hash other than none', 'set crypto_hash: sha256');
-  } else if (crypto.hash !== 'none' && transport !== 'knet') {
-    const what = `requires transport knet, but the transport is ${transport}`;
-    addFault(found, place, what, 'set transport: knet, or use secauth: on instead');
   } else if (crypto.isWeak) {
     const what = 'selects a weak algorithm and is ignored; traffic is encrypted with AES-256-GCM';
     addWarning(found, place, what, 'set crypto_cipher: aes256 and crypto_hash: sha256');

@@ -26,7 +26,7 @@ export function readLinks(
   const given = new Map<number, CheckedSection>();
   for (const block of totem?.blocks ?? []) {
     if (block.name !== 'interface') continue;
-    const link = block.integers.get('linknumber')?.value ?? 0;
+    const link = block.integers.get('linknumber')?.value ?? ringNumberOf(block, rules, found);
     const earlier = given.get(link);
     given.set(link, earlier === undefined ? block : over(earlier, block));
     checkInterface(block, link, rules, found);
@@ -35,6 +35,25 @@ export function readLinks(
   return Array.from({ length: Math.max(1, rules.links) }, (_, link) =>
     readLink(given.get(link), link, { ...rules, base }),
   );
+}
+
+/**
+ * Returns the link of a Corosync 2 interface section. `ringnumber` counts only in a file with redundant rings over UDP.
+ * Releases up to 0.2.0 accept the other files and ignore it, and all nodes must choose the same ports.
+ */
+function ringNumberOf(block: CheckedSection, rules: LinkRules, found: ConfFindings): number {
+  const read = block.texts.get('ringnumber');
+  if (read === undefined || read.value === '0') return 0;
+  if (rules.transport !== 'knet' && rules.links > 1 && /^[0-7]$/.test(read.value))
+    return Number(read.value);
+  const place = { ...read, key: 'totem.interface.ringnumber' };
+  addWarning(
+    found,
+    place,
+    'has no effect here, so this section applies to link 0',
+    'use linknumber',
+  );
+  return 0;
 }
 
 /** Merges two interface sections for the same link. If a key is repeated, the last value wins. */

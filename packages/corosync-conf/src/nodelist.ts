@@ -3,7 +3,7 @@ import { type NodeId, nodeId, nodeName } from '@holdfast/base';
 import { addressKind, ipv4Number } from './address.ts';
 import { type CheckedSection, mergedSections, type ConfValue } from './check.ts';
 import { addFault, addRefusal, addWarning, type ConfFindings } from './fault.ts';
-import type { ConfNode, TotemConf } from './model.ts';
+import type { ConfNode } from './model.ts';
 
 /** Maximum number of links per node (ring0_addr to ring7_addr). */
 const LINKS_MAX = 8;
@@ -11,7 +11,8 @@ const LINKS_MAX = 8;
 const NODES_MAX = 384;
 
 type NodeRules = {
-  readonly transport: TotemConf['transport'];
+  /** Whether Corosync would use knet, which requires node IDs, and names if there are several links. */
+  readonly isKnet: boolean;
   readonly clearHighBit: boolean;
   /** Default votes per node (`quorum.votes`). */
   readonly votes: number;
@@ -115,7 +116,7 @@ function checkName(
 }
 
 /**
- * Returns the node ID. If nodeid is absent or 0, the ID is the IPv4 address of link 0 as a number, except with knet,
+ * Returns the node ID. If nodeid is absent or 0, the ID is derived from the address of link 0, except with knet,
  * which requires an explicit ID.
  */
 function readId(
@@ -128,21 +129,32 @@ function readId(
   if (given !== undefined && given.value > 0) return nodeId(given.value);
   const place = { line: given?.line ?? block.line, key: 'nodelist.node.nodeid' };
   const state = given === undefined ? 'is missing' : 'is 0, which means unset';
-  if (options.transport === 'knet') {
+  if (options.isKnet) {
     const what = `${state}, but transport knet requires it`;
     addFault(found, place, what, 'give every node a unique nodeid of 1 or higher');
     return undefined;
   }
-  const number = ipv4Number(addresses[0] ?? '');
+  const [first = ''] = addresses;
+  const number = addressKind(first) === 'name' ? hostNameNumber(first) : ipv4Number(first);
   const derived = options.clearHighBit && number !== undefined ? number % 0x8000_0000 : number;
   if (derived === undefined || derived === 0) {
-    const what = `${state}, and it can be derived only from an IPv4 ring0_addr`;
+    const what = `${state}, and it can be derived only from an IPv4 address or a host name in ring0_addr`;
     addFault(found, place, what, 'give every node a unique nodeid of 1 or higher');
     return undefined;
   }
   const what = `${state}: ${derived} is derived from the address, so changing the address would create a new node`;
   addWarning(found, place, what, 'give every node a unique nodeid');
   return nodeId(derived);
+}
+
+/**
+ * Returns a 31-bit FNV-1a hash of a host name. Corosync uses the resolved address, but hosts may resolve a name
+ * differently, and all nodes must derive the same ID.
+ */
+function hostNameNumber(name: string): number {
+  let hash = 0x811c_9dc5;
+  for (const byte of new TextEncoder().encode(name)) hash = Math.imul(hash ^ byte, 0x0100_0193);
+  return hash >>> 1;
 }
 
 function checkUnique(drafts: readonly Draft[], found: ConfFindings): void {
@@ -182,30 +194,16 @@ function checkLinks(drafts: readonly Draft[], options: NodeRules, found: ConfFin
         `add ring${addresses.length}_addr, or remove it from the other nodes`,
       );
     }
-    if (most > 1 && !named) {
+    if (most > 1 && !named && options.isKnet) {
       const what = 'has no name, which is required with multiple links';
       addFault(found, place, what, 'add a name line to the node section');
     }
   }
-  checkLinkCount(drafts, most, options, found);
+  checkLinkCount(drafts, most, found);
 }
 
-function checkLinkCount(
-  drafts: readonly Draft[],
-  most: number,
-  options: NodeRules,
-  found: ConfFindings,
-): void {
+function checkLinkCount(drafts: readonly Draft[], most: number, found: ConfFindings): void {
   const line = drafts[0]?.line ?? 1;
-  if (most > 1 && options.transport !== 'knet') {
-    const place = { line, key: 'totem.transport', value: options.transport };
-    addFault(
-      found,
-      place,
-      `supports only one link, but the nodes have ${most}`,
-      'set transport: knet',
-    );
-  }
   for (let link = 0; link < most; link += 1) {
     const families = new Set(drafts.map(({ addresses }) => addressKind(addresses[link] ?? '?')));
     if (families.has('ipv4') && families.has('ipv6')) {

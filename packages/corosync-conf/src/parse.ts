@@ -10,7 +10,7 @@ import type { CorosyncConf } from './model.ts';
 import { readNodelist } from './nodelist.ts';
 import { readDefaultVotes, readQuorumSection } from './quorum-section.ts';
 import { parseSyntax } from './syntax.ts';
-import { readTotemSection, readTransport } from './totem.ts';
+import { isWithoutKnet, readTotemSection } from './totem.ts';
 
 /**
  * Returns the configuration, or all errors in file order. `file` is used only in messages.
@@ -34,9 +34,9 @@ export function parseCorosyncConf(
   if (!readable) return fail(inOrder([...found.faults, ...found.refusals]));
   const clearHighBit =
     mergedSections(checked, 'totem')?.texts.get('clear_node_high_bit')?.value === 'yes';
-  const transport = readTransport(checked);
+  const isKnet = !isWithoutKnet(checked);
   const votes = readDefaultVotes(checked);
-  const nodes = readNodelist(checked, { transport, clearHighBit, votes, lastLine }, found);
+  const nodes = readNodelist(checked, { isKnet, clearHighBit, votes, lastLine }, found);
   const links = Math.max(1, ...nodes.map(({ addresses }) => addresses.length));
   const totem = readTotemSection(checked, { nodes: nodes.length, links }, lastLine, found);
   const ids = nodes.map(({ id }) => id);

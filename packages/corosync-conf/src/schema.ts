@@ -48,6 +48,7 @@ export const CONF_CIPHERS = [
   'aes128-ctr',
   'aes192-ctr',
   'aes256-ctr',
+  '3des',
 ] as const;
 export const CONF_HASHES = ['none', 'md5', 'sha1', 'sha256', 'sha384', 'sha512'] as const;
 
@@ -131,7 +132,7 @@ const INTERFACE = section(
     ...used(U16, 'mcastport'),
     ...used(TEXT, 'bindnetaddr'),
     ...used(NO_UNLESS_YES, 'broadcast'),
-    ...unused(OLD, TEXT, 'ringnumber'),
+    ...used(TEXT, 'ringnumber'),
     ...unused('applies to IP multicast, and Holdfast uses unicast', TEXT, 'mcastaddr'),
     ...unused('applies to IP multicast, and Holdfast uses unicast', U8, 'ttl'),
     ...used(U8, 'knet_link_priority'),
@@ -168,6 +169,8 @@ const TOTEM = section(
     ...unused(RING, TEXT, 'ip_dscp', 'cancel_token_hold_on_retransmit'),
     ...used(YES_UNLESS_NO, 'block_unlisted_ips'),
     ...unused(OLD, TEXT, 'rrp_mode', 'vsftype', 'interface_name'),
+    ...unused(OLD, TEXT, 'crypto_type', 'crypto_compat', 'crypto_accept'),
+    ...unused(OLD, U32, 'rrp_problem_count_mcast_threshold'),
     ...unused(OLD, U32, 'rrp_problem_count_timeout', 'rrp_problem_count_threshold'),
     ...unused(OLD, U32, 'rrp_token_expired_timeout', 'rrp_autorecovery_check_timeout'),
   },
@@ -246,6 +249,7 @@ const FACILITY: KeyType = {
 const LOG_KEYS = {
   ...used(word('yes', 'no', 'on', 'off'), 'to_stderr', 'to_syslog', 'to_logfile'),
   ...used(TEXT, 'logfile', 'subsys'),
+  ...unused(OLD, TEXT, 'to_file', 'tags'),
   ...used(PRIORITY, 'logfile_priority', 'syslog_priority'),
   ...used(FACILITY, 'syslog_facility'),
   ...used(word('off', 'on', 'trace'), 'debug'),
@@ -270,6 +274,7 @@ export const COROSYNC_CONF_SCHEMA: CorosyncSectionRule = section(
       {
         logger_subsys: section({ ...LOG_KEYS, ...SUBSYS_KEYS }),
         logger: ignored(OLD),
+        logging_daemon: ignored(OLD),
       },
     ),
     system: section({
@@ -278,10 +283,14 @@ export const COROSYNC_CONF_SCHEMA: CorosyncSectionRule = section(
       ...lateUnused(SYSTEM, word('yes', 'no', 'auto'), 'move_to_root_cgroup'),
       ...lateUnused(SYSTEM, TEXT, 'priority', 'state_dir'),
     }),
-    resources: section(unused(SYSTEM, TEXT, 'watchdog_device'), { system: ignored(SYSTEM) }),
+    resources: section(unused(SYSTEM, TEXT, 'watchdog_device', 'watchdog_timeout'), {
+      system: ignored(SYSTEM),
+    }),
     uidgid: { ...section(unused(SYSTEM, TEXT, 'uid', 'gid')), isClosed: true },
     nozzle: ignored('configures a network device that Holdfast does not create'),
     service: ignored(OLD),
+    qb: ignored(OLD),
+    event: ignored(OLD),
     amf: ignored(OLD),
     aisexec: ignored(OLD),
   },

@@ -26,10 +26,24 @@ const IN_SECONDS: ReadonlySet<string> = new Set(['token', 'consensus']);
 /** The number of nodes in the file, and the number of addresses per node. */
 type RingSize = { readonly nodes: number; readonly links: number };
 
-/** Returns the transport, which is needed before the nodelist can be read. */
-export function readTransport(root: CheckedSection): TotemConf['transport'] {
+function readTransport(root: CheckedSection): TotemConf['transport'] {
   const transport = mergedSections(root, 'totem')?.texts.get('transport')?.value;
   return transport === 'udpu' || transport === 'udp' ? transport : 'knet';
+}
+
+/** Keys that Corosync 3 no longer documents. */
+const COROSYNC_2_KEYS = ['rrp_mode', 'ringnumber', 'vsftype'];
+
+/**
+ * Returns true if the file is for a transport other than knet, so that knet's requirements do not apply. In Corosync 2,
+ * a file without a transport meant `udp`.
+ */
+export function isWithoutKnet(root: CheckedSection): boolean {
+  const totem = mergedSections(root, 'totem');
+  if (totem === undefined || totem.texts.has('transport')) return readTransport(root) !== 'knet';
+  return [totem, ...totem.blocks].some(({ texts }) =>
+    COROSYNC_2_KEYS.some((key) => texts.has(key)),
+  );
 }
 
 export function readTotemSection(
@@ -51,7 +65,7 @@ export function readTotemSection(
   const constants = readConstants(totem);
   if (totem !== undefined) checkTimerRelations(totem, { ...timers, ...constants }, found);
   const links = readLinks(totem, { ...size, tokenMs: timers.effectiveTokenMs, transport }, found);
-  const crypto = readCryptoSection(totem, transport, lastLine, found);
+  const crypto = readCryptoSection(totem, isWithoutKnet(root), lastLine, found);
   return {
     clusterName: text('cluster_name'),
     transport,

@@ -29,7 +29,6 @@ void t.test('the sample configuration is parsed unchanged, with warnings', (t) =
   ]);
   t.same(seed.warnings.map(describeConfFault), [
     'c:4: totem.secauth is off: anyone on this network can read cluster traffic, join the cluster and control it; generate a key and set secauth: on.',
-    'c:7: totem.interface.ringnumber "0" has no effect: it applies only to older Corosync versions.',
     'c:8: totem.interface.bindnetaddr is ignored: the addresses in nodelist are used instead; remove the line.',
     'c:9: totem.interface.broadcast "yes" is ignored: datagrams are sent to each node by unicast; remove the line.',
     'c:15: nodelist has a single link: one broken cable would partition the cluster; consider adding a second link.',
@@ -89,12 +88,12 @@ void t.test('with three nodes, the token timeout grows and two_node is rejected'
   t.end();
 });
 
-void t.test('two links use separate ports and require knet and node names', (t) => {
+void t.test('two links use separate ports and with knet require node names', (t) => {
   const two = nodelist(2).replaceAll(/ring0_addr: 10.0.0.(\d)/g, '$&\nring1_addr: 10.1.0.$1');
   const knet = conf({ nodes: two }).replace('udpu', 'knet');
   t.match(read(knet), { totem: { linkPorts: [5405, 5406] } });
   t.same(read(knet).nodes[1]?.addresses, ['10.0.0.2', '10.1.0.2']);
-  t.match(faults(conf({ nodes: two })), [/"udpu" supports only one link, but the nodes have 2/]);
+  t.same(faults(conf({ nodes: two })), []);
   t.match(faults(knet.replace('name: n2\n', '')), [
     /has no name, which is required with multiple links/,
   ]);

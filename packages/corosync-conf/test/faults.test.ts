@@ -68,7 +68,7 @@ void t.test('an invalid file is rejected with the file name, line, value and fix
     {
       text: conf({ nodes: 'node {\nring0_addr: 10.0.0.300\nname: a\n}' }),
       says: [
-        'c:9: nodelist.node.nodeid is missing, and it can be derived only from an IPv4 ring0_addr; give every node a unique nodeid of 1 or higher.',
+        'c:9: nodelist.node.nodeid is missing, and it can be derived only from an IPv4 address or a host name in ring0_addr; give every node a unique nodeid of 1 or higher.',
         'c:10: nodelist.node.ring0_addr "10.0.0.300" is neither an IP address nor a host name; set it to the node\'s address.',
       ],
     },

@@ -114,9 +114,9 @@ void t.test('the cipher settings of an existing configuration are parsed', (t) =
   t.end();
 });
 
-void t.test('a cipher requires a hash and the knet transport', (t) => {
+void t.test('a cipher requires a hash', (t) => {
   t.match(faults(linked(1, 'crypto_cipher: aes256\ncrypto_hash: none')), [/needs a crypto_hash/]);
-  t.match(faults(conf({ totem: 'crypto_cipher: aes256' })), [/requires transport knet/]);
+  t.same(faults(conf({ totem: 'crypto_cipher: aes256' })), []);
   t.same(faults(conf({ totem: 'crypto_cipher: none\ncrypto_hash: none' })), []);
   t.end();
 });

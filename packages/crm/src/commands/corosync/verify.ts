@@ -56,8 +56,7 @@ export async function corosyncConfVerifyCommand(
     ...(await keyFaults(shell, conf)),
     ...(await corosyncConfTimeConflicts(shell, conf)),
   ];
-  if (file === undefined)
-    for (const sentence of await doubtsHere(shell, conf)) printShellWarning(shell, sentence);
+  for (const sentence of await doubtsHere(shell, conf)) printShellWarning(shell, sentence);
   for (const sentence of wrong) reportShellError(shell, sentence);
   if (wrong.length > 0) return SHELL_EXIT_BAD_CONFIGURATION;
   for (const rule of rulesOf(conf)) shell.io.out(`${rule}\n`);

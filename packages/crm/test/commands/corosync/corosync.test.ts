@@ -86,11 +86,6 @@ void t.test('links are shown, added, changed and removed', async (t) => {
       code: 0,
       out: /^Link 0: UDP port 5405, priority 1, ping every 250 ms, down after 500 ms\n {2}haone: 192\.0\.2\.1\n {2}hatwo: 192\.0\.2\.2\n$/,
     },
-    {
-      line: 'corosync link add haone=198.51.100.1 hatwo=198.51.100.2',
-      code: 78,
-      err: /supports only one link.*set transport: knet/,
-    },
     { line: 'corosync set totem.transport knet', code: 0 },
     {
       line: 'corosync link add haone=198.51.100.1',
@@ -295,3 +290,19 @@ void t.test(
     shell.place.shell.client?.close();
   },
 );
+
+void t.test("verify FILE reports the same findings as for the node's own file", async (t) => {
+  const host = () =>
+    Promise.resolve({ hostname: 'haone', addresses: ['192.0.2.2'], resolved: new Map() });
+  const shell = await shellFor({ path: '/nowhere' }, false, '/', { host });
+  const text = FILE.replace(/ring0_addr: \S+/g, (_, at: number) =>
+    at === FILE.indexOf('ring0_addr') ? 'ring0_addr: 192.0.2.1' : 'ring0_addr: 192.0.2.2',
+  );
+  shell.files.set(PATH, text);
+  await shell.run('corosync verify');
+  const own = shell.said.err;
+  shell.said.err = '';
+  await shell.run(`corosync verify ${PATH}`);
+  t.match(own, /are the two nodes swapped/);
+  t.equal(shell.said.err, own);
+});

@@ -77,7 +77,7 @@ export const CLUSTER_PROPERTIES = [
     ['fencing-max-attempts'],
     defineOption(
       'stonith-max-attempts',
-      'integer',
+      'score',
       '10',
       'consecutive fencing failures before the cluster pauses its attempts',
     ),

@@ -24,7 +24,7 @@ import { idsTakenInDraft } from './draft-ids.ts';
 import { isCrmResourceElement } from '../syntax/resource-elements.ts';
 
 /** Attributes that hold the ID of another object. */
-const REFERENCES: readonly string[] = ['rsc', 'with-rsc', 'first', 'then', 'template'];
+const REFERENCES: readonly string[] = ['rsc', 'with-rsc', 'first', 'then', 'template', 'reference'];
 
 /** Renames an object and updates all references to it. */
 export function renameCrmObject(
@@ -143,7 +143,7 @@ export function setDraftValue(
   path: string,
   value: string,
 ): Result<XmlElement, string> {
-  const [id = '', ...rest] = path.split('.');
+  const [id, rest] = splitValuePath(draft, path);
   const name = rest.at(-1);
   const cib = rest.length === 1 ? withOptionName(draft, id, name ?? '') : draft;
   const object = findCrmObject(cib, id);
@@ -153,6 +153,15 @@ export function setDraftValue(
     rest.length === 1 ? setPairBelow(object, name, value) : setOpValue(object, rest, value);
   if (changed === undefined) return fail(`${id} has no ${rest.join('.')}`);
   return ok(replaceXmlElement(cib, object, changed));
+}
+
+/** Splits a path after the object's ID, which may itself contain dots. The longest existing ID wins. */
+function splitValuePath(cib: XmlElement, path: string): readonly [string, readonly string[]] {
+  const parts = path.split('.');
+  const idOf = (length: number): string => parts.slice(0, length).join('.');
+  let length = Math.max(1, parts.length - 1);
+  while (length > 1 && findCrmObject(cib, idOf(length)) === undefined) length -= 1;
+  return [idOf(length), parts.slice(length)];
 }
 
 /** Renames the option to `name` in the object `id`, or in its section if the object is itself a set. */

@@ -13,6 +13,7 @@ import {
   replaceXmlElement,
 } from './cib-objects.ts';
 import { idsOfObject, idsTakenInDraft, keepDraftIds, takeDraftIds } from './draft-ids.ts';
+import { resolveIdReferences } from './id-references.ts';
 import { putNode, putPropertySet, putFencingTopology } from './put-cluster-objects.ts';
 import { putOperation, putResource } from './put-resource.ts';
 
@@ -28,6 +29,17 @@ export function putCrmObject(
   cib: XmlElement,
   parsed: ParsedCrmObject,
   options: PutOptions = {},
+): Result<XmlElement, string> {
+  if (parsed.kind === 'topology' || parsed.kind === 'xml') return putResolved(cib, parsed, options);
+  const resolved = resolveIdReferences(cib, parsed.element);
+  if (!resolved.ok) return resolved;
+  return putResolved(resolved.value.cib, { ...parsed, element: resolved.value.object }, options);
+}
+
+function putResolved(
+  cib: XmlElement,
+  parsed: ParsedCrmObject,
+  options: PutOptions,
 ): Result<XmlElement, string> {
   const { comments = [], isUpdate = false } = options;
   switch (parsed.kind) {

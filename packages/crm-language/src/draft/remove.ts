@@ -7,6 +7,7 @@ import {
   replaceXmlElement,
   cibSectionElements,
 } from './cib-objects.ts';
+import { plainConstraint } from './plain-constraint.ts';
 import { isCrmResourceElement } from '../syntax/resource-elements.ts';
 
 type Removal = {
@@ -117,7 +118,7 @@ function withoutReference(constraint: XmlElement, id: string): XmlElement | unde
   const others = constraint.children.filter(
     (child) => !(child.kind === 'element' && child.name === 'resource_set'),
   );
-  return withChildren(constraint, [...rest, ...others]);
+  return plainConstraint(withChildren(constraint, [...rest, ...others]));
 }
 
 /** Erases the whole configuration. Nodes are erased only if `withNodes` is set. */

@@ -6,6 +6,7 @@ import {
   isKeywordNext,
   CommandSyntaxError,
   nextWord,
+  parseObjectId,
   parseShellId,
   parseShellLabel,
   parseShellOption,
@@ -15,37 +16,59 @@ import type { ParsedCrmObject } from './parsed.ts';
 const RIGHTS: readonly string[] = ['read', 'write', 'deny'];
 
 export function parseAclRole(place: WordCursor): ParsedCrmObject {
-  const id = parseShellId(place, 'the id of the role');
+  const id = parseObjectId(place, 'the id of the role');
   const attributes: Record<string, string> = { id };
   const description = parseShellOption(place, 'description');
   if (description !== undefined) attributes['description'] = description;
   const permissions: XmlElement[] = [];
-  while (!isAtEnd(place)) permissions.push(takePermission(place));
+  while (!isAtEnd(place)) permissions.push(...takePermissions(place));
   if (permissions.length === 0) throw new CommandSyntaxError('expected read, write or deny');
   return { kind: 'acl', element: newXmlElement('acl_role', attributes, permissions) };
 }
 
-function takePermission(place: WordCursor): XmlElement {
+/** Parses one right with its targets. The CIB allows one target in a permission, so each target gets its own. */
+function takePermissions(place: WordCursor): readonly XmlElement[] {
   const kind = nextWord(place, RIGHTS.join(', ')).toLowerCase();
   if (!RIGHTS.includes(kind))
     throw new CommandSyntaxError(`expected ${RIGHTS.join(', ')}, found "${kind}"`);
   const attributes: Record<string, string> = { kind };
   const id = parseShellLabel(place);
-  if (id !== undefined) attributes['id'] = id;
   const description = parseShellOption(place, 'description');
   if (description !== undefined) attributes['description'] = description;
-  while (!isAtEnd(place) && !isKeywordNext(place, ...RIGHTS)) {
-    Object.assign(attributes, permissionTarget(nextWord(place, 'the target of the permission')));
-  }
-  return newXmlElement('acl_permission', attributes);
+  const parts: Target[] = [];
+  while (!isAtEnd(place) && !isKeywordNext(place, ...RIGHTS))
+    parts.push(permissionTarget(nextWord(place, 'the target of the permission')));
+  return targetsOf(parts, kind).map((target, index) =>
+    newXmlElement('acl_permission', {
+      ...attributes,
+      ...(index === 0 && id !== undefined && { id }),
+      ...target,
+    }),
+  );
 }
 
-function permissionTarget(word: string): Readonly<Record<string, string>> {
+type Target = Readonly<Record<string, string>>;
+
+/** Attaches `attr:` to the element types, and orders the targets as crmsh does: those with a type come last. */
+function targetsOf(parts: readonly Target[], kind: string): readonly Target[] {
+  const attributes = parts.filter((part) => 'attribute' in part);
+  const types = parts.filter((part) => 'object-type' in part);
+  const others = parts.filter((part) => !attributes.includes(part) && !types.includes(part));
+  if (attributes.length > 0 && types.length === 0)
+    throw new CommandSyntaxError('attr: applies only to type:, as in type:primitive attr:id');
+  if (parts.length === 0)
+    throw new CommandSyntaxError(`expected a target after "${kind}", such as ref:ID or xpath:PATH`);
+  const narrowed = types.flatMap((type) => attributes.map((each) => ({ ...type, ...each })));
+  return [...others, ...(attributes.length === 0 ? types : narrowed)];
+}
+
+function permissionTarget(word: string): Target {
   const [, prefix = '', rest = ''] = /^([a-z]+):(.+)$/s.exec(word) ?? [];
   switch (prefix) {
     case 'xpath':
       return { xpath: rest };
     case 'ref':
+    case 'reference':
       return { reference: rest };
     case 'type':
     case 'tag':
@@ -108,7 +131,10 @@ export function parseAclTarget(
   place: WordCursor,
   name: 'acl_target' | 'acl_group',
 ): ParsedCrmObject {
-  const id = parseShellId(place, 'a user or group');
+  // Account names such as ann@example.com are not valid XML IDs, which the schema does not require here.
+  const id = parseShellOption(place, 'id') ?? nextWord(place, 'a user or group');
+  if (!/^[\p{L}\p{N}_][\p{L}\p{N}._@$\\-]*$/u.test(id))
+    throw new CommandSyntaxError(`expected a user or group, found "${id}"`);
   const roles: XmlElement[] = [];
   while (!isAtEnd(place)) roles.push(newXmlElement('role', { id: parseShellId(place, 'a role') }));
   if (roles.length === 0) throw new CommandSyntaxError('expected at least one role');
@@ -117,7 +143,7 @@ export function parseAclTarget(
 
 /** Parses the legacy `user` command, which assigns roles with `role:`. */
 export function parseAclUser(place: WordCursor): ParsedCrmObject {
-  const id = parseShellId(place, 'a user');
+  const id = parseObjectId(place, 'a user');
   const children: XmlElement[] = [];
   while (!isAtEnd(place)) {
     const word = nextWord(place, 'role:NAME');

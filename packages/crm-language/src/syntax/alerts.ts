@@ -6,7 +6,7 @@ import {
   mustEnd,
   CommandSyntaxError,
   nextWord,
-  parseShellId,
+  parseObjectId,
   acceptKeyword,
 } from './cursor.ts';
 import type { ParsedCrmObject } from './parsed.ts';
@@ -16,7 +16,7 @@ const BLOCKS = { attributes: 'instance_attributes', meta: 'meta_attributes' } as
 const SELECTIONS: readonly string[] = ['nodes', 'fencing', 'resources'];
 
 export function parseAlert(place: WordCursor): ParsedCrmObject {
-  const id = parseShellId(place, 'the id of the alert');
+  const id = parseObjectId(place, 'the id of the alert');
   const path = nextWord(place, 'the path of the program');
   const attributes = { id, path, ...parseShellDescription(place) };
   const children: XmlElement[] = [];
@@ -58,15 +58,14 @@ function takeAttributeNames(place: WordCursor): readonly XmlElement[] {
   return names;
 }
 
-/** Parses a recipient. Blocks inside its braces belong to the recipient, and blocks after them belong to the alert. */
+/** Parses a recipient with the blocks that follow it. If it is in braces, blocks after them belong to the alert. */
 function takeRecipient(place: WordCursor): XmlElement {
   const isBraced = acceptKeyword(place, '{');
   const value = nextWord(place, 'a recipient');
   const children: XmlElement[] = [];
-  while (isBraced && !acceptKeyword(place, '}')) {
-    const block = parseShellBlock(place, BLOCKS);
-    if (block === undefined) throw new CommandSyntaxError('expected attributes, meta or }');
+  for (let block = parseShellBlock(place, BLOCKS); block; block = parseShellBlock(place, BLOCKS))
     children.push(block);
-  }
+  if (isBraced && !acceptKeyword(place, '}'))
+    throw new CommandSyntaxError('expected attributes, meta or }');
   return newXmlElement('recipient', { value }, children);
 }

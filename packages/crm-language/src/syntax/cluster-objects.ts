@@ -11,6 +11,7 @@ import {
   peekWord,
   CommandSyntaxError,
   nextWord,
+  parseObjectId,
   parseShellId,
   parseShellLabel,
   parseShellOption,
@@ -50,9 +51,10 @@ export function parseProperties(
 }
 
 export function parseNode(place: WordCursor): ParsedCrmObject {
-  const id = parseShellOption(place, '$id') ?? parseShellLabel(place);
+  const id = parseShellOption(place, '$id', 'id') ?? parseShellLabel(place);
   const word = nextWord(place, 'the name of the node');
-  const [uname = '', type, ...more] = word.split(':');
+  const [uname = '', given, ...more] = word.split(':');
+  const type = given?.toLowerCase();
   if (uname === '' || more.length > 0 || (type !== undefined && !NODE_TYPES.includes(type))) {
     throw new CommandSyntaxError(
       `expected name[:${NODE_TYPES.slice(0, 2).join('|')}], found "${word}"`,
@@ -72,7 +74,7 @@ export function parseNode(place: WordCursor): ParsedCrmObject {
 
 export function parseTag(place: WordCursor): ParsedCrmObject {
   const label = parseShellLabel(place);
-  const id = label ?? parseShellId(place, 'the id of the tag');
+  const id = label ?? parseObjectId(place, 'the id of the tag');
   if (!isId(id)) throw new CommandSyntaxError(`expected the id of the tag, found "${id}"`);
   if (peekWord(place) === ':') place.at += 1;
   const objects = [];

@@ -6,18 +6,19 @@ import {
   isAtEnd,
   isId,
   isKeywordNext,
+  knownWord,
   mustEnd,
   peekWord,
   CommandSyntaxError,
   nextWord,
-  parseShellId,
+  parseObjectId,
   acceptKeyword,
   parseShellLabel,
   parseShellOption,
 } from './cursor.ts';
 import type { ParsedCrmObject } from './parsed.ts';
 import { parseShellRules } from './rules.ts';
-import { isRole, ROLES, expandScore } from './scores.ts';
+import { ROLES, expandScore } from './scores.ts';
 
 const KINDS: readonly string[] = ['Mandatory', 'Optional', 'Serialize'];
 const ACTIONS: readonly string[] = ['start', 'stop', 'promote', 'demote'];
@@ -25,7 +26,7 @@ const LOSS_POLICIES: readonly string[] = ['stop', 'demote', 'fence', 'freeze'];
 const DISCOVERIES: readonly string[] = ['always', 'never', 'exclusive'];
 
 /** The meaning of X in `rsc:X`, named after the CIB attribute that stores it. */
-type Qualifier = 'role' | 'action' | 'none';
+type Qualifier = 'role' | 'action';
 
 type Reference = { readonly id: string; readonly qualifier: string | undefined };
 
@@ -38,7 +39,7 @@ type SetDraft = {
 };
 
 export function parseLocation(place: WordCursor): ParsedCrmObject {
-  const id = parseShellId(place, 'the id of the constraint');
+  const id = parseObjectId(place, 'the id of the constraint');
   const attributes: Record<string, string> = { id };
   let sets: readonly XmlElement[] = [];
   const what = nextWord(place, 'a resource, /pattern/ or { resources }');
@@ -60,6 +61,7 @@ export function parseLocation(place: WordCursor): ParsedCrmObject {
   }
   attributes['score'] = takeScore(place);
   attributes['node'] = nextWord(place, 'a node');
+  takeLocationOptions(place, attributes);
   mustEnd(place);
   return { kind: 'constraint', element: newXmlElement('rsc_location', attributes, sets) };
 }
@@ -68,23 +70,16 @@ function takeLocationOptions(place: WordCursor, attributes: Record<string, strin
   for (;;) {
     const role = parseShellOption(place, 'role', '$role');
     const discovery = parseShellOption(place, 'resource-discovery');
-    if (role !== undefined) attributes['role'] = mustBe(role, ROLES, 'a role');
+    if (role !== undefined) attributes['role'] = knownWord(role, ROLES, 'a role');
     else if (discovery !== undefined) {
-      attributes['resource-discovery'] = mustBe(discovery, DISCOVERIES, 'resource-discovery');
+      attributes['resource-discovery'] = knownWord(discovery, DISCOVERIES, 'resource-discovery');
     } else return;
   }
 }
 
 /** Validates a boolean in any spelling that the CIB accepts: true, yes, on, y, 1, or their opposites. */
 function mustBeFlag(word: string, what: string): string {
-  return parseBoolean(word) === undefined ? mustBe(word, ['true', 'false'], what) : word;
-}
-
-function mustBe(word: string, known: readonly string[], what: string): string {
-  if (known.some((each) => each.toLowerCase() === word.toLowerCase())) return word;
-  throw new CommandSyntaxError(
-    `expected ${what} (${known.join(', ')}), found "${word}".${suggestShellWord(word, known)}`,
-  );
+  return parseBoolean(word)?.toString() ?? knownWord(word, ['true', 'false'], what);
 }
 
 function takeScore(place: WordCursor): string {
@@ -100,7 +95,7 @@ function takeScore(place: WordCursor): string {
 }
 
 export function parseColocation(place: WordCursor): ParsedCrmObject {
-  const id = parseShellId(place, 'the id of the constraint');
+  const id = parseObjectId(place, 'the id of the constraint');
   const attributes: Record<string, string> = { id, score: takeScore(place) };
   const sets = takeSets(place, 'role');
   const nodeAttribute = parseShellOption(place, 'node-attribute');
@@ -117,7 +112,7 @@ export function parseColocation(place: WordCursor): ParsedCrmObject {
 }
 
 export function parseOrder(place: WordCursor): ParsedCrmObject {
-  const id = parseShellId(place, 'the id of the constraint');
+  const id = parseObjectId(place, 'the id of the constraint');
   const attributes: Record<string, string> = { id };
   const label = parseShellLabel(place);
   if (label !== undefined) attributes['kind'] = orderKind(label);
@@ -152,7 +147,7 @@ function orderKind(label: string): string {
 }
 
 export function parseTicket(place: WordCursor): ParsedCrmObject {
-  const id = parseShellId(place, 'the id of the constraint');
+  const id = parseObjectId(place, 'the id of the constraint');
   const ticket = parseShellLabel(place);
   if (ticket === undefined)
     throw new CommandSyntaxError('expected a ticket name followed by a colon');
@@ -160,7 +155,7 @@ export function parseTicket(place: WordCursor): ParsedCrmObject {
   const sets = takeSets(place, 'role');
   const policy = parseShellOption(place, 'loss-policy');
   if (policy !== undefined)
-    attributes['loss-policy'] = mustBe(policy, LOSS_POLICIES, 'loss-policy');
+    attributes['loss-policy'] = knownWord(policy, LOSS_POLICIES, 'loss-policy');
   mustEnd(place);
   const [only] = sets;
   if (sets.length !== 1 || only?.bracket !== '' || only.references.length !== 1) {
@@ -201,9 +196,9 @@ function asPair(sets: readonly SetDraft[]): readonly [Reference, Reference] | un
 
 /** Parses the sets that follow `{`, up to the closing brace. */
 function takeBracedSets(place: WordCursor): readonly XmlElement[] {
-  const sets = takeSets(place, 'none');
+  const sets = takeSets(place, 'role');
   if (!acceptKeyword(place, '}')) throw new CommandSyntaxError('expected "}" after the resources');
-  return asXml(sets, 'none');
+  return asXml(sets, 'role');
 }
 
 function takeSets(place: WordCursor, qualifier: Qualifier): readonly SetDraft[] {
@@ -273,15 +268,8 @@ function takeReference(place: WordCursor, qualifier: Qualifier): Reference {
   if (!isId(id) || more.length > 0)
     throw new CommandSyntaxError(`expected a resource, found "${word}"`);
   if (behind === undefined) return { id, qualifier: undefined };
-  switch (qualifier) {
-    case 'none':
-      throw new CommandSyntaxError(`expected a resource, found "${word}"`);
-    case 'role':
-      if (!isRole(behind)) mustBe(behind, ROLES, `a role for ${id}`);
-      return { id, qualifier: behind };
-    case 'action':
-      return { id, qualifier: mustBe(behind, ACTIONS, `an action for ${id}`) };
-  }
+  const [known, what] = qualifier === 'role' ? [ROLES, 'a role'] : [ACTIONS, 'an action'];
+  return { id, qualifier: knownWord(behind, known, `${what} for ${id}`) };
 }
 
 function asXml(sets: readonly SetDraft[], qualifier: Qualifier): readonly XmlElement[] {

@@ -68,6 +68,23 @@ export function parseShellId(place: WordCursor, what: string): string {
   return word;
 }
 
+/** Consumes the ID of the object that is being defined, which may be written `id=ID`. */
+export function parseObjectId(place: WordCursor, what: string): string {
+  const id = parseShellOption(place, 'id', '$id');
+  if (id === undefined) return parseShellId(place, what);
+  if (!isId(id)) throw new CommandSyntaxError(`expected ${what}, found "${id}"`);
+  return id;
+}
+
+/** Returns the known word that equals `word` apart from case, because the CIB schema accepts only that spelling. */
+export function knownWord(word: string, known: readonly string[], what: string): string {
+  const found = known.find((each) => each.toLowerCase() === word.toLowerCase());
+  if (found !== undefined) return found;
+  throw new CommandSyntaxError(
+    `expected ${what} (${known.join(', ')}), found "${word}".${suggestShellWord(word, known)}`,
+  );
+}
+
 export function isId(word: string): boolean {
   return /^[\p{L}_][\p{L}\p{N}._-]*$/u.test(word);
 }

@@ -65,6 +65,10 @@ function write(object: XmlElement, isRoot: boolean): string {
   return `<${object.name}${attributes}>${sorted.map(({ text }) => text).join('')}</>`;
 }
 
+/** Attributes whose values the parser rewrites in the schema's spelling. */
+const KEYWORD_VALUED =
+  /(^|-)(role|action)$|^(symmetrical|loss-policy|resource-discovery|on-fail|requires)$/;
+
 /** Default attribute values, by element. Setting an attribute to its default is equivalent to omitting it. */
 const UNSAID: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   rule: { 'boolean-op': 'and' },
@@ -86,6 +90,9 @@ function withDefaults(object: XmlElement, isRoot: boolean): Readonly<Record<stri
   const isOwnName = isRoot && object.name === 'node' && attributes['id'] === attributes['uname'];
   if (isNameless || isOwnName) delete attributes['id'];
   leaveUnsaid(object.name, attributes);
+  for (const [name, value] of Object.entries(attributes))
+    if (KEYWORD_VALUED.test(name))
+      attributes[name] = parseBoolean(value)?.toString() ?? value.toLowerCase();
   const isOneShot = object.name === 'op' && attributes['name']?.startsWith('monitor') === false;
   return isOneShot ? { interval: '0s', ...attributes } : attributes;
 }

@@ -47,10 +47,17 @@ const PARSERS: Readonly<Record<string, (place: WordCursor) => ParsedCrmObject>> 
 /** The commands that define an object, for completion and suggestions. */
 export const OBJECT_COMMANDS: readonly string[] = Object.keys(PARSERS);
 
+const WITH_SETS: readonly string[] = ['colocation', 'collocation', 'order', 'rsc_ticket'];
+
+/** Separates the brackets of a resource set from the adjacent word, as in `(a b)`. */
+function splitBrackets(word: string): readonly string[] {
+  return word.split(/^([([])|([)\]])$/).filter(Boolean);
+}
+
 /** Parses one object. An error is a single sentence that names the offending word. */
 export function parseCrmObject(words: readonly string[]): Result<ParsedCrmObject, string> {
-  const place = wordCursor(words);
   const command = (words[0] ?? '').toLowerCase();
+  const place = wordCursor(WITH_SETS.includes(command) ? words.flatMap(splitBrackets) : words);
   const parser = Object.hasOwn(PARSERS, command) ? PARSERS[command] : undefined;
   if (parser === undefined) {
     return fail(

@@ -2,29 +2,31 @@
  * Parses the resource commands `primitive`, `rsc_template`, `group`, `clone`, `ms` and `bundle`, and also `monitor`,
  * which adds an operation.
  */
-import { newXmlElement, OP_ATTRIBUTES, type XmlElement } from '@holdfast/cib';
+import { newXmlElement, type XmlElement } from '@holdfast/cib';
 import {
   type WordCursor,
   suggestShellWord,
   isAtEnd,
   isId,
   isKeywordNext,
+  knownWord,
   mustEnd,
   peekWord,
   CommandSyntaxError,
   nextWord,
+  parseObjectId,
   parseShellId,
   acceptKeyword,
   parseShellOption,
 } from './cursor.ts';
+import { parseShellOperation } from './operations.ts';
 import type { ParsedCrmObject } from './parsed.ts';
-import { isRole, ROLES } from './scores.ts';
+import { ROLES } from './scores.ts';
 import {
   RESOURCE_BLOCKS,
   parseShellAttributes,
   parseShellBlock,
   parseShellDescription,
-  parseShellPair,
   parseShellSet,
 } from './sets.ts';
 
@@ -37,9 +39,6 @@ const CLASSES: readonly string[] = [
   'upstart',
   'nagios',
 ];
-/** Names that agents expect among an operation's parameters rather than its attributes. */
-const OF_AGENTS: ReadonlySet<string> = new Set(['depth', 'trace_ra']);
-const OP_NAMES = new Set<string>(OP_ATTRIBUTES.map(({ name }) => name));
 const ENGINES: readonly string[] = ['docker', 'podman', 'rkt'];
 
 type PrimitiveParts = {
@@ -56,7 +55,7 @@ type PrimitiveParts = {
 };
 
 export function parsePrimitive(place: WordCursor, isTemplate: boolean): ParsedCrmObject {
-  const id = parseShellId(place, 'the id of the resource');
+  const id = parseObjectId(place, 'the id of the resource');
   const type = nextWord(place, 'an agent such as ocf:heartbeat:IPaddr2');
   if (isTemplate && type.startsWith('@')) {
     throw new CommandSyntaxError('a template must name an agent, not another template');
@@ -89,7 +88,7 @@ function takePrimitivePart(place: WordCursor, parts: PrimitiveParts): void {
   } else if (isKeywordNext(place, 'operations', 'op')) {
     parts.operations ??= { attributes: {}, ops: [], at: blocks.length };
     if (acceptKeyword(place, 'operations')) parts.operations.attributes = takeOperationsId(place);
-    else if (acceptKeyword(place, 'op')) parts.operations.ops.push(takeOp(place));
+    else if (acceptKeyword(place, 'op')) parts.operations.ops.push(parseShellOperation(place));
   } else if (blocks.length === 0 && (peekWord(place) ?? '').includes('=')) {
     blocks.push(parseShellSet(place, 'instance_attributes'));
   } else {
@@ -119,16 +118,15 @@ function agentAttributes(text: string): Readonly<Record<string, string>> {
       `unknown agent class "${first}".${suggestShellWord(first, CLASSES)}`,
     );
   }
-  if ((first === 'ocf') !== (parts.length === 3)) {
+  if (first === 'ocf')
+    return parts.length === 2
+      ? agentAttributes(second)
+      : { class: first, provider: second, type: third };
+  if (parts.length === 3)
     throw new CommandSyntaxError(
-      first === 'ocf'
-        ? `an OCF agent needs a provider, as in ocf:heartbeat:${second}`
-        : `an agent of class ${first} does not take a provider: use ${first}:${third}`,
+      `an agent of class ${first} does not take a provider: use ${first}:${third}`,
     );
-  }
-  return first === 'ocf'
-    ? { class: first, provider: second, type: third }
-    : { class: first, type: second };
+  return { class: first, type: second };
 }
 
 function takeOperationsId(place: WordCursor): Readonly<Record<string, string>> {
@@ -138,58 +136,8 @@ function takeOperationsId(place: WordCursor): Readonly<Record<string, string>> {
   return id === undefined ? {} : { id };
 }
 
-/** Parses an operation after the keyword `op`: its name, its attributes, and agent parameters specific to it. */
-function takeOp(place: WordCursor): XmlElement {
-  const name = nextWord(place, 'the name of the operation');
-  if (!isId(name))
-    throw new CommandSyntaxError(`expected the name of an operation, found "${name}"`);
-  const attributes: Record<string, string> = { name };
-  const instance: XmlElement[] = [];
-  const blocks: XmlElement[] = [];
-  while (!isAtEnd(place)) {
-    const block = parseShellBlock(place, {
-      op_params: 'instance_attributes',
-      op_meta: 'meta_attributes',
-    });
-    if (block !== undefined) {
-      blocks.push(block);
-      continue;
-    }
-    const pair = (peekWord(place) ?? '').includes('=') ? parseShellPair(place) : undefined;
-    if (pair === undefined) break;
-    takeOpAttribute(attributes, instance, pair);
-  }
-  if (attributes['interval'] === undefined && !name.startsWith('monitor'))
-    attributes['interval'] = '0s';
-  const implied = instance.length === 0 ? [] : [newXmlElement('instance_attributes', {}, instance)];
-  return newXmlElement('op', attributes, [...implied, ...blocks]);
-}
-
-function takeOpAttribute(
-  attributes: Record<string, string>,
-  instance: XmlElement[],
-  pair: XmlElement,
-): void {
-  const name = pair.attributes['name'] ?? '';
-  if (OP_NAMES.has(name) && !OF_AGENTS.has(name)) {
-    if (instance.length > 0) {
-      throw new CommandSyntaxError(
-        `${name} must come before the agent's parameters (such as OCF_CHECK_LEVEL)`,
-      );
-    }
-    attributes[name] = pair.attributes['value'] ?? '';
-    return;
-  }
-  if (!/^OCF_/.test(name) && name !== 'trace_ra') {
-    throw new CommandSyntaxError(
-      `unknown operation attribute "${name}".${suggestShellWord(name, OP_NAMES)} To pass a parameter to the agent, use op_params ${name}=…`,
-    );
-  }
-  instance.push(pair);
-}
-
 export function parseGroup(place: WordCursor): ParsedCrmObject {
-  const id = parseShellId(place, 'the id of the group');
+  const id = parseObjectId(place, 'the id of the group');
   const members: string[] = [];
   while (!isAtEnd(place) && !isBlockNext(place)) members.push(parseShellId(place, 'a resource'));
   if (members.length === 0) throw new CommandSyntaxError('a group needs at least one resource');
@@ -202,7 +150,7 @@ export function parseGroup(place: WordCursor): ParsedCrmObject {
 }
 
 export function parseClone(place: WordCursor, name: 'clone' | 'master'): ParsedCrmObject {
-  const id = parseShellId(place, 'the id of the clone');
+  const id = parseObjectId(place, 'the id of the clone');
   const member = parseShellId(place, 'the resource to clone');
   const { attributes, blocks } = takeCollectionRest(place);
   return {
@@ -236,7 +184,8 @@ function takeCollectionRest(place: WordCursor): {
 }
 
 export function parseBundle(place: WordCursor): ParsedCrmObject {
-  const id = parseShellId(place, 'the id of the bundle');
+  const id = parseObjectId(place, 'the id of the bundle');
+  const attributes = { id, ...parseShellDescription(place) };
   const engine = nextWord(place, `the container engine (${ENGINES.join(', ')})`);
   if (!ENGINES.includes(engine))
     throw new CommandSyntaxError(`expected ${ENGINES.join(' or ')}, found "${engine}"`);
@@ -252,7 +201,7 @@ export function parseBundle(place: WordCursor): ParsedCrmObject {
     else if (acceptKeyword(place, 'primitive')) members.push(parseShellId(place, 'a resource'));
     else mustEnd(place);
   }
-  return { kind: 'resource', element: newXmlElement('bundle', { id }, blocks), members };
+  return { kind: 'resource', element: newXmlElement('bundle', attributes, blocks), members };
 }
 
 function takeMapped(place: WordCursor, name: string, mapping: string): XmlElement {
@@ -271,11 +220,8 @@ export function parseMonitor(place: WordCursor): ParsedCrmObject {
   if (!isId(resource) || more.length > 0 || interval === '') {
     throw new CommandSyntaxError('expected monitor RESOURCE[:ROLE] INTERVAL[:TIMEOUT]');
   }
-  if (role !== undefined && !isRole(role)) {
-    throw new CommandSyntaxError(`expected a role (${ROLES.join(', ')}), found "${role}"`);
-  }
   const attributes: Record<string, string> = { name: 'monitor', interval };
-  if (role !== undefined) attributes['role'] = role;
+  if (role !== undefined) attributes['role'] = knownWord(role, ROLES, 'a role');
   if (timeout !== undefined) attributes['timeout'] = timeout;
   return { kind: 'op', resource, element: newXmlElement('op', attributes) };
 }

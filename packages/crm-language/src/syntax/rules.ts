@@ -3,6 +3,7 @@ import { newXmlElement, type XmlElement } from '@holdfast/cib';
 import {
   type WordCursor,
   isKeywordNext,
+  knownWord,
   peekWord,
   CommandSyntaxError,
   nextWord,
@@ -10,7 +11,7 @@ import {
   parseShellLabel,
   parseShellOption,
 } from './cursor.ts';
-import { isRole, ROLES, expandScore } from './scores.ts';
+import { ROLES, expandScore } from './scores.ts';
 
 const COMPARISONS: readonly string[] = ['lt', 'gt', 'lte', 'gte', 'eq', 'ne'];
 const VALUE_TYPES: readonly string[] = ['string', 'number', 'integer', 'version'];
@@ -46,8 +47,8 @@ function takeRule(place: WordCursor): XmlElement {
   if (id !== undefined) attributes['id'] = id;
   const role = parseShellOption(place, '$role', 'role');
   if (role !== undefined) {
-    if (!isRole(role))
-      throw new CommandSyntaxError(`expected a role (${ROLES.join(', ')}), found "${role}"`);
+    knownWord(role, ROLES, 'a role');
+    // The schema prescribes no spelling here, and crmsh keeps the user's.
     attributes['role'] = role;
   }
   const label = parseShellLabel(place);
@@ -93,8 +94,14 @@ function takeTerm(place: WordCursor): XmlElement {
     operation: comparison,
     attribute,
     ...typed,
-    value: nextWord(place, 'a value'),
+    ...comparedValue(nextWord(place, 'a value')),
   });
+}
+
+/** Reads a literal value, or `param{NAME}` or `meta{NAME}`, which refer to a value of the resource. */
+function comparedValue(word: string): Readonly<Record<string, string>> {
+  const [, source, value = word] = /^(param|meta|literal)\{(.+)\}$/.exec(word) ?? [];
+  return source === undefined ? { value } : { value, 'value-source': source };
 }
 
 /** Parses a date expression after the keyword `date`. */
@@ -122,8 +129,9 @@ function takeDate(place: WordCursor): XmlElement {
 }
 
 function takeRange(place: WordCursor): XmlElement {
+  const early = parseShellOption(place, 'end');
   const start = parseShellOption(place, 'start');
-  const end = parseShellOption(place, 'end');
+  const end = early ?? parseShellOption(place, 'end');
   const attributes: Record<string, string> = { operation: 'in_range' };
   if (start !== undefined) attributes['start'] = start;
   if (end !== undefined) attributes['end'] = end;

@@ -1,10 +1,12 @@
 /** Converts scores and roles between their typed, stored and displayed forms. */
 
 /**
- * Converts a score such as `inf`, `infinity`, `-inf`, `+inf` or `100` to its stored form, or returns undefined if it
+ * Converts a score such as `inf`, `infinity`, `-inf`, `mandatory` or `100` to its stored form, or returns undefined if it
  * is not a valid score.
  */
 export function expandScore(word: string): string | undefined {
+  if (/^mandatory$/i.test(word)) return 'INFINITY';
+  if (/^advisory$/i.test(word)) return '0';
   const match = /^([+-]?)(inf|infinity|\d{1,9})$/i.exec(word);
   if (match === null) return undefined;
   const [, sign = '', magnitude = ''] = match;
@@ -24,7 +26,3 @@ export const ROLES: readonly string[] = [
   'Master',
   'Slave',
 ];
-
-export function isRole(word: string): boolean {
-  return ROLES.some((role) => role.toLowerCase() === word.toLowerCase());
-}

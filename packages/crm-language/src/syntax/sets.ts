@@ -91,8 +91,9 @@ export function parseShellPair(place: WordCursor): XmlElement | undefined {
   }
   const cut = word.indexOf('=');
   if (cut < 0) return takeBareName(place, word);
-  const [, id, name = ''] = /^(?:\$([^:]+):)?(.*)$/s.exec(word.slice(0, cut)) ?? [];
-  if (!/^[^\s=]+$/.test(name) || name.startsWith('$')) {
+  // `$ID:NAME=…` gives the pair an ID, and `$NAME=…` uses its name as the ID.
+  const [, id, name = id ?? ''] = /^(?:\$([^:]+)(?::|$))?(.+)?$/s.exec(word.slice(0, cut)) ?? [];
+  if (!/^[^\s=]+$/.test(name) || name.startsWith('$') || /^\$id(-ref)?=/.test(word)) {
     throw new CommandSyntaxError(`expected name=value, found "${word}"`);
   }
   place.at += 1;

@@ -25,7 +25,7 @@ export function showConstraint(
 function showLocation(object: XmlElement, options: ShowOptions): readonly string[] {
   const { id = '', rsc, 'rsc-pattern': pattern, role, score, node } = object.attributes;
   const discovery = object.attributes['resource-discovery'];
-  const sets = childElements(object, 'resource_set').map((set) => showSet(set, 'none'));
+  const sets = showSets(object, 'role');
   const what = pattern !== undefined ? `/${pattern}/` : (rsc ?? `{ ${sets.join(' ')} }`);
   const head = [
     'location',
@@ -94,10 +94,31 @@ function qualified(id: string, behind: string | undefined): string {
 }
 
 function showSets(object: XmlElement, qualifier: string): readonly string[] {
-  return childElements(object, 'resource_set').map((set) => showSet(set, qualifier));
+  const sets = childElements(object, 'resource_set');
+  const count = sets.reduce((sum, set) => sum + childElements(set).length, 0);
+  // Without brackets, this many resources would be read as a constraint without sets.
+  const isLikePlain = count === PLAIN_COUNTS[object.name] && sets.every(isSequentialSet);
+  let isAfterBare = false;
+  return sets.map((set, index) => {
+    const isMerged =
+      isAfterBare && sets[index - 1]?.attributes[qualifier] === set.attributes[qualifier];
+    const needsBrackets = isMerged || (isLikePlain && index === 0);
+    isAfterBare = isSequentialSet(set) && !needsBrackets;
+    return showSet(set, qualifier, needsBrackets);
+  });
 }
 
-function showSet(set: XmlElement, qualifier: string): string {
+const PLAIN_COUNTS: Readonly<Record<string, number>> = {
+  rsc_colocation: 2,
+  rsc_order: 2,
+  rsc_ticket: 1,
+};
+
+function isSequentialSet({ attributes }: XmlElement): boolean {
+  return ['sequential', 'require-all'].every((name) => parseBoolean(attributes[name]) !== false);
+}
+
+function showSet(set: XmlElement, qualifier: string, needsBrackets: boolean): string {
   const behind = set.attributes[qualifier];
   const ids = childElements(set, 'resource_ref').map(({ attributes }) =>
     qualified(attributes['id'] ?? '', behind),
@@ -105,5 +126,6 @@ function showSet(set: XmlElement, qualifier: string): string {
   const isSequential = parseBoolean(set.attributes['sequential']) !== false;
   const requiresAll = parseBoolean(set.attributes['require-all']) !== false;
   if (!requiresAll) return `[ ${ids.join(' ')}${isSequential ? ' sequential=true' : ''} ]`;
-  return isSequential ? ids.join(' ') : `( ${ids.join(' ')} )`;
+  if (!isSequential) return `( ${ids.join(' ')} )`;
+  return needsBrackets ? `( ${ids.join(' ')} sequential=true )` : ids.join(' ');
 }

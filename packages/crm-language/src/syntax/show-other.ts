@@ -31,7 +31,7 @@ export function showBundle(object: XmlElement, options: ShowOptions): readonly s
     .filter(isCrmResourceElement)
     .map(({ attributes }) => `primitive ${attributes['id'] ?? ''}`);
   return [
-    `bundle ${object.attributes['id'] ?? ''}`,
+    ['bundle', object.attributes['id'] ?? '', ...showDescription(object)].join(' '),
     ...parts,
     ...showShellBlocks(object, { meta: 'meta_attributes' }, options),
     ...members,

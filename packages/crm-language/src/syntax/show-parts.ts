@@ -81,10 +81,11 @@ export function showRule(rule: XmlElement, { referenced }: ShowOptions): string 
 
 function showTerm(term: XmlElement): string {
   if (term.name === 'date_expression') return showDate(term);
-  const { operation = '', attribute = '', type, value } = term.attributes;
+  const { operation = '', attribute = '', type, value, 'value-source': source } = term.attributes;
   if (value === undefined) return `${operation} ${quoteWord(attribute)}`;
   const comparison = type === undefined ? operation : `${type}:${operation}`;
-  return `${quoteWord(attribute)} ${comparison} ${value === '' ? '""' : quoteWord(value)}`;
+  const compared = source === undefined ? value : `${source}{${value}}`;
+  return `${quoteWord(attribute)} ${comparison} ${compared === '' ? '""' : quoteWord(compared)}`;
 }
 
 function showDate(term: XmlElement): string {

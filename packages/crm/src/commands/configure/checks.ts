@@ -29,7 +29,7 @@ import {
 } from '@holdfast/crm-language';
 import { fetchAgentMetadata, resolveAgentType } from '../../core/agents.ts';
 import { cibNodeNames } from '../../core/cib/change.ts';
-import { checkResourceParameters } from './parameters.ts';
+import { checkResourceParameters, operationWarnings } from './parameters.ts';
 import {
   callDaemonFromShell,
   type ConfigureDraft,
@@ -142,6 +142,8 @@ async function checkAgent(
   }
   const metadata = await fetchAgentMetadata(shell, fullName(source));
   if (!metadata.ok) return [{ id, text: metadata.fault.message }];
+  for (const text of operationWarnings(opsOf(resource), metadata.value))
+    printShellWarning(shell, `${id}: ${text}`);
   return checkResourceParameters(
     resource,
     metadata.value,

@@ -6,12 +6,14 @@ import {
   effectiveOptionItems,
   findOption,
   mergeNvSets,
+  parseBoolean,
   readConfiguration,
   type XmlElement,
 } from '@holdfast/cib';
 import {
   cibSectionElements,
   eraseDraft,
+  everyResourceElement,
   findCrmObject,
   findResourceElement,
   moveConstraintsIn,
@@ -102,7 +104,9 @@ export async function removeObjects(
   words: readonly string[],
 ): Promise<ShellExitCode> {
   const isForced = shell.options.isForced || words.some((word) => /^(--force|-f)$/.test(word));
-  const ids = words.filter((word) => !/^(--force|-f)$/.test(word));
+  const named = words.filter((word) => !/^(--force|-f)$/.test(word));
+  const dependent = primitivesOfTemplates(draft.cib, named);
+  const ids = [...dependent, ...named];
   const missing = ids.filter((id) => findCrmObject(draft.cib, id) === undefined);
   for (const id of missing)
     reportShellError(shell, `object ${id} does not exist.${suggestCrmObject(draft.cib, id)}`);
@@ -114,6 +118,7 @@ export async function removeObjects(
   );
   if (running.length > 0 && !isForced)
     return reportShellError(shell, whyNotRemoved(draft.before, running), SHELL_EXIT_UNSAFE);
+  for (const id of dependent) printShellInfo(shell, `${id} was deleted along with its template`);
   let next = draft.cib;
   for (const id of ids) {
     const moved = moveConstraintsOut(next, id);
@@ -124,6 +129,13 @@ export async function removeObjects(
   }
   draft.cib = next;
   return SHELL_EXIT_OK;
+}
+
+/** Returns the primitives, other than those in `ids`, that cannot exist without one of the templates in `ids`. */
+function primitivesOfTemplates(cib: XmlElement, ids: readonly string[]): readonly string[] {
+  return everyResourceElement(cib).flatMap(({ attributes: { id = '', template } }) =>
+    template !== undefined && ids.includes(template) && !ids.includes(id) ? [id] : [],
+  );
 }
 
 function whyNotRemoved(cib: XmlElement, running: readonly string[]): string {
@@ -149,7 +161,16 @@ async function runningResources(
   return ids.filter((id) => activeNodesOf(cluster, id).length > 0);
 }
 
-export function showProperty(shell: CrmShell, draft: ConfigureDraft, name: string): ShellExitCode {
+export function showProperty(
+  shell: CrmShell,
+  draft: ConfigureDraft,
+  name: string | undefined,
+  isBoolean: boolean,
+): ShellExitCode {
+  if (name === undefined) {
+    for (const option of CLUSTER_PROPERTIES) shell.io.out(`${option.name}\n`);
+    return SHELL_EXIT_OK;
+  }
   const setTag = 'cluster_property_set';
   const pairs = cibSectionElements(draft.cib, 'crm_config').flatMap((set) => childElements(set));
   const [pair] = effectiveOptionItems(
@@ -163,7 +184,7 @@ export function showProperty(shell: CrmShell, draft: ConfigureDraft, name: strin
   const value =
     effective?.[1] ?? pair?.attributes['value'] ?? findOption(CLUSTER_PROPERTIES, name)?.fallback;
   if (value === undefined) return reportShellError(shell, `unknown property ${name}`);
-  shell.io.out(`${value}\n`);
+  shell.io.out(`${isBoolean ? String(parseBoolean(value) === true) : value}\n`);
   return SHELL_EXIT_OK;
 }
 

@@ -49,7 +49,7 @@ const SELECTION = {
 /** Arguments of `simulate`. The extra output that is optional in crmsh's `ptest` is always shown. */
 const SIMULATION_PARTS = {
   name: 'PART',
-  kind: ['scores', 'actions', 'utilization', 'nograph', 'v', 'vv', 'vvv', 'vvvv'],
+  kind: ['scores', 'actions', 'utilization', 'nograph', 'v', 'vv', 'vvv', 'vvvv', 'vvvvv'],
   isOptional: true,
   isRepeated: true,
   help: 'scores: show the placement scores; the others are accepted for compatibility with crmsh',
@@ -67,9 +67,12 @@ const READING: readonly ShellCommand[] = [
   defineShellCommand({
     names: 'get_property get-property',
     help: 'Show a cluster property, or its default.',
-    arguments: [{ name: 'NAME', kind: 'property' }],
-    options: [{ name: '--true', short: '-t', help: 'accepted for compatibility with crmsh' }],
-    run: (shell, { name }) => withDraft(shell, (draft) => showProperty(shell, draft, name)),
+    arguments: [
+      { name: 'NAME', kind: 'property', isOptional: true, help: 'default: list the names' },
+    ],
+    options: [{ name: '--true', short: '-t', help: 'print a boolean as true or false' }],
+    run: (shell, input) =>
+      withDraft(shell, (draft) => showProperty(shell, draft, input.name, input.true)),
   }),
   defineShellCommand({
     names: 'verify',
@@ -89,7 +92,11 @@ const READING: readonly ShellCommand[] = [
   defineShellCommand({
     names: 'graph',
     help: 'Write the resources and their constraints as a Graphviz graph.',
-    arguments: [{ name: 'FILE', kind: 'file', isOptional: true }],
+    details: 'To get an image, pipe the output into a Graphviz command such as "dot -Tsvg".',
+    arguments: [
+      { name: 'TYPE', kind: ['dot'], isOptional: true },
+      { name: 'FILE', kind: 'file', isOptional: true },
+    ],
     run: (shell, { file = '-' }) =>
       withDraft(shell, (draft) => writeDraftText(shell, file, crmConfigurationGraph(draft.cib))),
   }),

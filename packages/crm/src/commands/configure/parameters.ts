@@ -71,6 +71,36 @@ function checkProof(
   ];
 }
 
+/** The actions that the cluster runs for every resource, whether or not the metadata lists them. */
+const BASIC_ACTIONS: readonly string[] = ['start', 'stop', 'monitor'];
+
+/** Returns warnings about operations, and parameters of operations, that the agent does not know. */
+export function operationWarnings(
+  ops: readonly XmlElement[],
+  { name: agent, actions, parameters }: ShellAgentMetadata,
+): readonly string[] {
+  const known = [...BASIC_ACTIONS, ...actions.map((action) => action['name'] ?? '')];
+  const isParameter = ({ name = '', value }: XmlElement['attributes']): boolean =>
+    /^(OCF_|$)/.test(name) ||
+    ANYBODYS.test(name) ||
+    (name === 'depth' && value === '0') ||
+    parameters.some((each) => each.name === name);
+  return ops.flatMap((op) => {
+    const { name = '' } = op.attributes;
+    if (actions.length > 0 && !known.includes(name)) {
+      const hint = name === 'defaults' ? ' Use op_defaults.' : suggestShellWord(name, known);
+      return [`${agent} has no action "${name}", so this operation has no effect.${hint}`];
+    }
+    return nvpairsOf(op, 'instance_attributes')
+      .filter(({ attributes }) => !isParameter(attributes))
+      .map(({ attributes: { name: parameter = '' } }) =>
+        parameter === 'depth'
+          ? `op ${name}: agents ignore depth; use OCF_CHECK_LEVEL`
+          : `op ${name}: ${parameter} is neither an operation attribute nor a parameter of ${agent}`,
+      );
+  });
+}
+
 function spell({ isFence }: Known, name: string): string {
   return isFence ? name.replaceAll('-', '_') : name;
 }

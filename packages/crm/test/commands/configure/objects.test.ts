@@ -92,3 +92,36 @@ void t.test('a move with a lifetime is cleared by naming its node', async (t) =>
   t.equal(cibSectionElements(daemon.cib, 'constraints').length, 0);
   shell.place.shell.client?.close();
 });
+
+void t.test('operations that have no effect are accepted with a warning', async (t) => {
+  const shell = await shellFor(await fakeDaemon(t));
+  await shell.run('configure');
+  for (const [index, [op, warning]] of (
+    [
+      ['monitor interval=10s timeout=20s depth=0', /^$/],
+      ['monitor interval=10s OCF_CHECK_LEVEL=10', /^$/],
+      ['monitor interval=10s depth=10', /agents ignore depth; use OCF_CHECK_LEVEL/],
+      ['monitor interval=10s color=red', /color is neither an operation attribute nor a parameter/],
+      ['defaults timeout=60s', /has no action "defaults".* Use op_defaults/],
+      ['moniter interval=10s', /has no action "moniter".* Did you mean monitor/],
+    ] as const
+  ).entries()) {
+    shell.said.err = '';
+    t.equal(await shell.run(`primitive p${index} Dummy op ${op}`), 0, op);
+    t.match(shell.said.err, warning, op);
+  }
+  shell.place.shell.client?.close();
+});
+
+void t.test("crmsh's forms of delete, get-property and graph", async (t) => {
+  const shell = await shellFor(await fakeDaemon(t));
+  for (const line of [
+    ...['configure', 'rsc_template base Dummy', 'primitive a @base', 'delete base'],
+    ...['property maintenance-mode=on stonith-max-attempts=INFINITY', 'graph dot -'],
+    ...['show type:primitive', 'get-property -t maintenance-mode', 'get-property'],
+  ])
+    t.equal(await shell.run(line), 0, `${line}: ${shell.said.err}`);
+  t.match(shell.said.err, /a was deleted along with its template/);
+  t.match(shell.said.out, /^digraph[^]*^true\n[^]*^stonith-enabled$/m);
+  shell.place.shell.client?.close();
+});

@@ -130,7 +130,7 @@ async function planFirstNode(
   const answers = asked.value;
   const kind = fenceKindNamed(answers['fence']);
   if (kind === undefined) return fail(['unknown fencing method']);
-  const watchdog = await findNodeWatchdog(shell, kind, answers);
+  const watchdog = await findNodeWatchdog(shell, kind, answers, { path: input.watchdog });
   if (!watchdog.ok) return fail([watchdog.fault]);
   const conf = confOfFirstNode(shell, { name: input.name, record, node, answers });
   const files = conf.ok

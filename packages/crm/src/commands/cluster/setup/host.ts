@@ -39,6 +39,12 @@ export function checkSetupPreconditions({
     : `${other.name} is running on this host (PID ${other.pid}); stop it first: systemctl disable --now ${other.name === 'pacemakerd' ? 'pacemaker' : other.name}`;
 }
 
+type WatchdogWishes = {
+  readonly isNeededByCluster?: boolean | undefined;
+  /** The device that the user has named. */
+  readonly path?: string | undefined;
+};
+
 /**
  * Returns the watchdog to arm and the disks to monitor, or undefined if neither the chosen fencing method nor the
  * cluster needs a watchdog.
@@ -47,15 +53,15 @@ export async function findNodeWatchdog(
   { options: { root } }: CrmShell,
   kind: FenceKind | undefined,
   answers: SetupAnswers,
-  isNeededByCluster = false,
+  { isNeededByCluster = false, path: given }: WatchdogWishes = {},
 ): Promise<Result<NodeWatchdog | undefined, string>> {
   const isChosen = kind?.needsWatchdog === true;
-  if (!isChosen && !isNeededByCluster) return ok(undefined);
-  const device = watchdogDevice(root);
-  if (device === undefined)
-    return fail(
-      `this host has no watchdog device: load the watchdog driver or softdog (modprobe softdog)${isNeededByCluster ? '; a fence device of the cluster needs it' : ', or choose another --fence'}`,
-    );
+  if (!isChosen && !isNeededByCluster)
+    return given === undefined
+      ? ok(undefined)
+      : fail('--watchdog applies only to --fence sbd and --fence watchdog');
+  const device = watchdogDevice(root, given);
+  if (device === undefined) return fail(noWatchdogText(given, isNeededByCluster));
   const disks = sharedFenceDisks(answers);
   for (const path of disks) {
     const disk = await openSbdDisk(path);
@@ -65,13 +71,19 @@ export async function findNodeWatchdog(
   return ok({ device, disks });
 }
 
+function noWatchdogText(given: string | undefined, isNeededByCluster: boolean): string {
+  return `this host has no watchdog device${given === undefined ? '' : ` ${given}`}: load the watchdog driver or softdog (modprobe softdog)${isNeededByCluster ? '; a fence device of the cluster needs it' : ', or choose another --fence'}`;
+}
+
 /**
  * Returns the watchdog device. A node with a non-default root shares its machine with other nodes and must not reset
  * it.
  */
-function watchdogDevice(root: string): string | undefined {
+function watchdogDevice(root: string, given: string | undefined): string | undefined {
   if (root !== '/') return 'stand-in';
-  return ['/dev/watchdog0', '/dev/watchdog'].find((path) => existsSync(path));
+  return (given === undefined ? ['/dev/watchdog0', '/dev/watchdog'] : [given]).find((path) =>
+    existsSync(path),
+  );
 }
 
 /** Returns the command that opens the active firewall for cluster traffic, or undefined if no firewall is detected. */

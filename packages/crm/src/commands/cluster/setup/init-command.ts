@@ -1,5 +1,12 @@
 /** Defines `cluster init`, which sets up a cluster on this host. */
 import type { ConfArbitrator } from '@holdfast/corosync-conf';
+import {
+  CRMSH_INIT_OPTIONS,
+  CRMSH_NODE_OPTIONS,
+  translateCrmshOptions,
+  withCrmshAlternatives,
+  withSetupShell,
+} from './crmsh-options.ts';
 import { NODE_OPTIONS } from './options.ts';
 import {
   type CrmShell,
@@ -78,56 +85,74 @@ async function initQdevice(shell: CrmShell, input: QdeviceInput): Promise<ShellE
   return setUpArbitrator(shell, { host: input.qnetdHostname, ...arbitratorOptions(input) });
 }
 
-export const clusterInitCommand = defineShellCommand({
-  names: 'init',
-  help: 'Create a new cluster with this host as its first node, or migrate a Pacemaker cluster.',
-  details: `Prompts for any setting that it cannot detect. Each prompt has a matching option, and there are no prompts without a terminal. It then generates the key that encrypts cluster traffic, writes corosync.conf, starts the daemon and adds this host's fence device. Add the next host with: crm cluster join.
+const INIT_OPTIONS = [
+  {
+    name: '--name',
+    short: '-n',
+    value: { name: 'NAME', kind: 'text' },
+    help: 'name the cluster (default: ha- and eight random characters)',
+  },
+  ...NODE_OPTIONS,
+  { name: '--force', help: 'replace files from another cluster, keeping backups next to them' },
+  { name: '--undo', help: 'roll back what init or join did on this host' },
+  { name: '--from-pacemaker', help: 'migrate a Pacemaker cluster to Holdfast' },
+  { name: '--dry-run', help: 'only show what would be done' },
+  { name: '--back-to-pacemaker', help: 'revert the migration from Pacemaker' },
+  {
+    name: '--changes',
+    value: { name: 'WHAT', kind: ['keep', 'drop'] },
+    help: 'whether --back-to-pacemaker keeps the changes made since the migration',
+  },
+  ...QDEVICE_OPTIONS,
+  ...CRMSH_NODE_OPTIONS,
+  ...CRMSH_INIT_OPTIONS,
+] as const;
+
+type InitInput = ShellInput<readonly [typeof STAGE], typeof INIT_OPTIONS>;
+
+async function runInit(shell: CrmShell, input: InitInput): Promise<ShellExitCode> {
+  if (input.stage === 'qdevice') return initQdevice(shell, input);
+  const { fromPacemaker, backToPacemaker, undo, dryRun } = input;
+  if ([fromPacemaker, backToPacemaker, undo].filter(Boolean).length > 1) {
+    const text = 'init: --undo, --from-pacemaker and --back-to-pacemaker are mutually exclusive';
+    return reportShellError(shell, text, SHELL_EXIT_USAGE);
+  }
+  if (fromPacemaker || backToPacemaker) {
+    const { moveBackToPacemaker, moveInFromPacemaker } = await import('../migration/commands.ts');
+    return fromPacemaker
+      ? moveInFromPacemaker(shell, { isDryRun: dryRun })
+      : moveBackToPacemaker(shell, input.changes);
+  }
+  if (dryRun || input.changes !== undefined) {
+    const text =
+      'init: --dry-run and --changes apply only to --from-pacemaker and --back-to-pacemaker';
+    return reportShellError(shell, text, SHELL_EXIT_USAGE);
+  }
+  return createCluster(shell, input);
+}
+
+async function createCluster(shell: CrmShell, input: InitInput): Promise<ShellExitCode> {
+  const arbitrator = arbitratorOptions(input);
+  const isAsked = Object.values(arbitrator).some((value) => value !== undefined);
+  if (isAsked && input.qnetdHostname === undefined) return refuseWithoutHost(shell, 'init');
+  const { setUpFirstNode, undoClusterInit } = await import('./first-node.ts');
+  if (input.undo) return undoClusterInit(shell);
+  const own = translateCrmshOptions(input, (await import('./host.ts')).hostAddresses());
+  if (!own.ok) return reportShellError(shell, `init: ${own.fault}`, SHELL_EXIT_USAGE);
+  return setUpFirstNode(shell, { ...input, ...own.value, arbitrator });
+}
+
+export const clusterInitCommand = withCrmshAlternatives(
+  defineShellCommand({
+    names: 'init',
+    help: 'Create a new cluster with this host as its first node, or migrate a Pacemaker cluster.',
+    details: `Prompts for any setting that it cannot detect. Each prompt has a matching option, and there are no prompts without a terminal. It then generates the key that encrypts cluster traffic, writes corosync.conf, starts the daemon and adds this host's fence device. Add the next host with: crm cluster join.
 To resume an interrupted setup, run the command again. --undo rolls the setup back and restores any replaced files, as long as this is the only node in the cluster.
 --from-pacemaker reads the corosync.conf and CIB of a Pacemaker installation on this host, reports what will change, and compares what Pacemaker and Holdfast would do with them. Once Pacemaker is stopped on every node, it migrates this host's configuration, CIB, key and boot-time services. With --dry-run it only prints the report, which also works while Pacemaker is running.
 With --qnetd-hostname, the cluster is created with an arbitrator (docs/operate/arbiter.md). If you also use --fence watchdog, two nodes need no power fencing. The qdevice stage adds an arbitrator to a running cluster or changes its settings. Every node must be able to reach the arbitrator and receives a certificate from it, and corosync.conf is then updated on all nodes and reloaded.
 --back-to-pacemaker reverts the migration. --changes determines whether CIB changes made since then are written to Pacemaker's CIB or dropped.`,
-  arguments: [STAGE],
-  options: [
-    {
-      name: '--name',
-      value: { name: 'NAME', kind: 'text' },
-      help: 'name the cluster (default: ha- and eight random characters)',
-    },
-    ...NODE_OPTIONS,
-    { name: '--force', help: 'replace files from another cluster, keeping backups next to them' },
-    { name: '--undo', help: 'roll back what init or join did on this host' },
-    { name: '--from-pacemaker', help: 'migrate a Pacemaker cluster to Holdfast' },
-    { name: '--dry-run', help: 'only show what would be done' },
-    { name: '--back-to-pacemaker', help: 'revert the migration from Pacemaker' },
-    {
-      name: '--changes',
-      value: { name: 'WHAT', kind: ['keep', 'drop'] },
-      help: 'whether --back-to-pacemaker keeps the changes made since the migration',
-    },
-    ...QDEVICE_OPTIONS,
-  ],
-  run: async (shell, input) => {
-    if (input.stage === 'qdevice') return initQdevice(shell, input);
-    const { fromPacemaker, backToPacemaker, undo, dryRun } = input;
-    if ([fromPacemaker, backToPacemaker, undo].filter(Boolean).length > 1) {
-      const text = 'init: --undo, --from-pacemaker and --back-to-pacemaker are mutually exclusive';
-      return reportShellError(shell, text, SHELL_EXIT_USAGE);
-    }
-    if (fromPacemaker || backToPacemaker) {
-      const { moveBackToPacemaker, moveInFromPacemaker } = await import('../migration/commands.ts');
-      return fromPacemaker
-        ? moveInFromPacemaker(shell, { isDryRun: dryRun })
-        : moveBackToPacemaker(shell, input.changes);
-    }
-    if (dryRun || input.changes !== undefined) {
-      const text =
-        'init: --dry-run and --changes apply only to --from-pacemaker and --back-to-pacemaker';
-      return reportShellError(shell, text, SHELL_EXIT_USAGE);
-    }
-    const arbitrator = arbitratorOptions(input);
-    const isAsked = Object.values(arbitrator).some((value) => value !== undefined);
-    if (isAsked && input.qnetdHostname === undefined) return refuseWithoutHost(shell, 'init');
-    const { setUpFirstNode, undoClusterInit } = await import('./first-node.ts');
-    return undo ? undoClusterInit(shell) : setUpFirstNode(shell, { ...input, arbitrator });
-  },
-});
+    arguments: [STAGE],
+    options: INIT_OPTIONS,
+    run: (shell, input) => withSetupShell(shell, input, (own) => runInit(own, input)),
+  }),
+);

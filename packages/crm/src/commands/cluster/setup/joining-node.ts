@@ -202,7 +202,7 @@ type ReachedMembers = {
 
 async function carryOutJoin(
   shell: CrmShell,
-  { force, noTrust }: JoinInput,
+  { force, noTrust, watchdog: path }: JoinInput,
   { host, others }: ReachedMembers,
   { cluster, newcomer, answers, begun }: JoinPlan,
 ): Promise<Result<Pick<JoinedNode, 'members' | 'record' | 'sshRisks'>, string>> {
@@ -213,7 +213,10 @@ async function carryOutJoin(
   // A replacement node inherits the fence device, but needs its own watchdog.
   const fencing = { ...cluster.known, ...answers };
   const way = fenceKindNamed(fencing['fence']);
-  const watchdog = await findNodeWatchdog(shell, way, fencing, cluster.needsWatchdog);
+  const watchdog = await findNodeWatchdog(shell, way, fencing, {
+    isNeededByCluster: cluster.needsWatchdog,
+    path,
+  });
   if (!watchdog.ok) return watchdog;
   const { conf } = files.value;
   const steps = joiningNodeSteps(shell, files.value, watchdog.value);

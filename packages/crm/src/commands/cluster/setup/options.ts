@@ -68,6 +68,7 @@ export type NodeOptionsInput = {
   readonly fenceCertificate: string | undefined;
   readonly fenceDisk: readonly string[];
   readonly passwordFile: string | undefined;
+  readonly watchdog?: string | undefined;
 };
 
 /** Returns the answers given as options, keyed by question name. The password is read from its file. */

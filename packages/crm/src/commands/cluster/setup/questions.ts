@@ -69,7 +69,7 @@ async function unattended(
   // The fingerprint is only shown. Without a terminal, the user cannot confirm it.
   for (const question of missing) await withPresentedCertificate(shell, question, answers);
   return fail([
-    'cannot prompt without a terminal; specify these options:',
+    'cannot prompt without a terminal or with --yes; specify these options:',
     ...missing.map(({ option, text, choices }) => {
       const words = choices === undefined ? '' : ` (${choices.map(({ word }) => word).join(', ')})`;
       return `  --${option}: ${text}${words}`;

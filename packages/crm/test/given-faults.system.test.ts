@@ -1,8 +1,10 @@
 /** Regression tests for small inputs that caused trouble for users. */
+import { randomBytes } from 'node:crypto';
+import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { missing, SHARED } from '@holdfast/base/test/needs.js';
 import t from 'tap';
-import { crm } from './support/crm.js';
+import { crm, crmProcess } from './support/crm.js';
 
 const FAULTS = 'cases/faults';
 
@@ -47,3 +49,55 @@ for (const { file, why, says } of ROWS) {
     for (const text of says) t.match(err + out, text);
   });
 }
+
+const OFFLINE: readonly (readonly [file: string, words: string, says: RegExp])[] = [
+  ['max-attempts-infinity.xml', 'verify', /^(?![^]*max-attempts)/],
+  ['verify-file-needs-daemon.xml', 'verify', /^(?![^]*ERROR)/],
+  ['old-name-has-no-effect.xml', 'configure property stonith-enabled=true', /fencing is enabled/],
+  ['max-attempts-infinity.xml', 'configure load update op-depth.crm', /^(?![^]*depth)/],
+  [
+    'max-attempts-infinity.xml',
+    'configure load update op-unknown-action.crm',
+    /no action "defaults"/,
+  ],
+];
+
+const skip = missing({ shared: [FAULTS], packages: ['resource-agents'] });
+
+void t.test('a CIB file is verified and changed without a daemon', { skip }, async (t) => {
+  const copy = join(t.testdir(), 'cib.xml');
+  for (const [file, line, says] of OFFLINE) {
+    copyFileSync(join(SHARED, FAULTS, file), copy);
+    const words = line
+      .split(' ')
+      .map((word) => (word.endsWith('.crm') ? join(SHARED, FAULTS, word) : word));
+    const { code, err } = await crmProcess({ path: '/nowhere' }, words, '', { CIB_file: copy });
+    t.equal(code, 0, `${line}: ${err}`);
+    t.match(err, says, line);
+  }
+});
+
+void t.test('a Corosync 2 file with a cipher is accepted', { skip }, async (t) => {
+  const root = t.testdir({ etc: { holdfast: {} } });
+  writeFileSync(join(root, 'etc/holdfast/authkey'), randomBytes(128), { mode: 0o400 });
+  const path = join(SHARED, FAULTS, 'corosync2-udpu-cipher.conf');
+  const result = await crm({ path: '/nowhere' }, ['--root', root, 'corosync', 'verify', path]);
+  t.match(result, { code: 0, err: /encrypted with AES-256-GCM/ });
+});
+
+void t.test("the scheduler's actions are those of Pacemaker", { skip }, async (t) => {
+  const actions = (text: string): readonly string[] =>
+    (text.match(/^ {2}\* (Resource action:|Fencing ).*/gm) ?? [])
+      .map((line) => line.replace(/ +/g, ' '))
+      .sort();
+  for (const name of [
+    'order-tag-promote',
+    'remote-fenced-reconnect',
+    'unfence-changed',
+    'promote-broken-group',
+  ]) {
+    const path = join(SHARED, FAULTS, 'scheduler', name);
+    const { out } = await crm({ path: '/nowhere' }, ['simulate', '--xml-file', `${path}.xml`]);
+    t.same(actions(out), actions(readFileSync(`${path}.expected.txt`, 'utf8')), name);
+  }
+});

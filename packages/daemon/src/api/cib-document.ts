@@ -1,6 +1,8 @@
 /** Composes the CIB with its status section, for clients and tools. */
 import {
   changeChild,
+  childElements,
+  setNvPair,
   type Cib,
   type Configuration,
   ensureCibNodeEntry,
@@ -17,6 +19,7 @@ import {
 import { withoutMemberMarks } from '@holdfast/controller';
 import type { ToolCib } from '@holdfast/pacemaker-tools';
 import { type ApiAccess, visibleApiCib } from './access.ts';
+import { everyFenceDevice } from '@holdfast/fencing';
 
 /** `root` is the document on disk, which has no status. */
 export type CibReading = { readonly cib: Cib; readonly root: XmlElement };
@@ -32,7 +35,7 @@ export function composeCib({ cib, root }: CibReading, isWithStatus = true): XmlE
 /**
  * Returns a decision's input as a document from which `crm simulate` can reproduce the decision. `status` is the text
  * of the status section. The document also includes scheduler input that is not in the stored configuration: members
- * without a node entry, and watchdogs.
+ * without a node entry, watchdogs, and unfencing that an agent's metadata requires.
  */
 export function decisionInputText(reading: CibReading, status: string, atMs: number): string {
   const { nodes, properties } = reading.cib.configuration;
@@ -49,8 +52,33 @@ export function decisionInputText(reading: CibReading, status: string, atMs: num
         withChildren(section, [...section.children, ...added]),
       ),
     );
+  whole = withUnfencingOf(whole, written, reading.cib.configuration);
   const text = formatCib(changeChild(whole, 'status', () => newXmlElement('status')));
   return `${text.slice(0, text.lastIndexOf('  <status/>'))}${status}</cib>\n`;
+}
+
+function unfencingDeviceIds(configuration: Configuration): readonly string[] {
+  return everyFenceDevice(configuration).flatMap(({ device }) =>
+    device.isUnfencing === true ? [device.id] : [],
+  );
+}
+
+function withUnfencingOf(cib: XmlElement, written: Configuration, used: Configuration): XmlElement {
+  const explicit = unfencingDeviceIds(written);
+  const implied = unfencingDeviceIds(used).filter((id) => !explicit.includes(id));
+  if (implied.length === 0) return cib;
+  const change = (element: XmlElement): XmlElement => {
+    const { id = '' } = element.attributes;
+    if (element.name !== 'primitive')
+      return withChildren(element, childElements(element).map(change));
+    const pair = { name: 'provides', value: 'unfencing' };
+    return implied.includes(id)
+      ? setNvPair(element, 'meta_attributes', `${id}-implied-unfencing`, pair)
+      : element;
+  };
+  return changeChild(cib, 'configuration', (configuration) =>
+    changeChild(configuration, 'resources', change),
+  );
 }
 
 function propertySetToXml({ id, pairs }: Configuration['properties'][number]): XmlElement {

@@ -8,14 +8,18 @@
 # - with --nightly, for `npm run test:nightly`: Chromium, crmsh, pcs, Ansible, PAF, redfishtool, debootstrap and QEMU.
 # Requires root. Called by `npm run setup:peers`, and by .ci/run on a new machine.
 set -eu
-# The quorum device packages are only unpacked, because installing them would add users and services to this host.
+# The quorum device packages and Booth are only unpacked, because installing them would add users and services to this
+# host.
+mode="${1:-}"
 unpack_peers() {
   peers="$(dirname "$0")/../.peers"
-  [ ! -x "$peers/usr/bin/corosync-qnetd" ] || return 0
+  packages=""
+  [ -x "$peers/usr/bin/corosync-qnetd" ] || packages="corosync-qnetd corosync-qdevice libnss3-tools"
+  [ "$mode" != --nightly ] || [ -x "$peers/usr/sbin/boothd" ] || packages="$packages booth"
+  [ -n "$packages" ] || return 0
   mkdir -p "$peers"
   (
     cd "$peers"
-    packages="corosync-qnetd corosync-qdevice libnss3-tools"
     # shellcheck disable=SC2086
     apt-get download -q $packages || { apt-get update -q && apt-get download -q $packages; }
     for package in ./*.deb; do dpkg -x "$package" .; done
@@ -78,6 +82,7 @@ command -v curl >/dev/null 2>&1 || missing="$missing curl"
 [ -x /usr/sbin/drbdadm ] || missing="$missing drbd-utils"
 if [ "${1:-}" = --nightly ]; then
   [ -x /usr/sbin/pacemakerd ] || missing="$missing pacemaker"
+  [ -e /usr/lib/libplumbgpl.so.2 ] || missing="$missing libplumb2 libplumbgpl2"
   [ -x /usr/bin/chromium ] || missing="$missing chromium"
   [ -x /usr/sbin/crm ] || missing="$missing crmsh"
   [ -x /usr/lib/ocf/resource.d/heartbeat/pgsqlms ] || missing="$missing resource-agents-paf"

@@ -20,6 +20,7 @@ export const PEERS = join(ROOT, '.peers');
 /** Maps each Debian package to a file that exists if the package is installed. */
 const PACKAGES = {
   ansible: join(PEERS, 'ansible/bin/ansible-playbook'),
+  booth: join(PEERS, 'usr/sbin/boothd'),
   bsdutils: '/usr/bin/script',
   chromium: '/usr/bin/chromium',
   corosync: '/usr/sbin/corosync',

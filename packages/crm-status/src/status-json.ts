@@ -5,6 +5,7 @@ import {
   type Cluster,
   type ClusterNode,
   type ClusterResource,
+  everyTicket,
   type FailedOperation,
   resourceStatusTargetRole,
 } from '@holdfast/status';
@@ -48,21 +49,31 @@ type FailureView = {
   readonly queueMs: number;
 };
 
+type TicketView = { readonly id: string; readonly isGranted: boolean; readonly isStandby: boolean };
+
 type View = {
   readonly nodes: readonly NodeView[];
   readonly resources: readonly ResourceView[];
   readonly failures: readonly FailureView[];
   readonly lastChange: string;
+  /** Absent if the cluster has no tickets. */
+  readonly tickets?: readonly TicketView[];
 };
 
 export function statusForJson(cluster: Cluster): View {
   const isThere = ({ isRemoved, active }: ClusterResource): boolean =>
     !isRemoved || active.length > 0;
+  const tickets = everyTicket(cluster).map(({ id, granted, standby }) => ({
+    id,
+    isGranted: granted,
+    isStandby: standby,
+  }));
   return {
     nodes: cluster.nodes.map(nodeView),
     resources: cluster.resources.filter(isThere).map((part) => resourceView([part])),
     failures: cluster.failures.map(failureView),
     lastChange: describeLastChange(cluster.cib),
+    ...(tickets.length > 0 && { tickets }),
   };
 }
 

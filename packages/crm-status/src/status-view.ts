@@ -89,7 +89,8 @@ export function crmStatusView(input: Partial<CrmStatusInput>): CrmStatusView {
   const include = SECTION_NAMES.filter(([, names]) => has(...names)).map(([section]) => section);
   const sections = crmMonShownSections(format === 'xml', [
     ...(format === 'xml' ? [] : [EXCLUDED]),
-    ...include.map((names) => ({ kind: 'include', names }) as const),
+    // The section is empty, and therefore omitted, in a cluster without tickets.
+    ...['tickets', ...include].map((names) => ({ kind: 'include', names }) as const),
   ]);
   assert(sections.ok, 'all section names are valid for crm_mon');
   return {
@@ -121,7 +122,6 @@ const SECTION_NAMES: readonly (readonly [
   names: readonly (StatusWord | StatusFlag)[],
 ])[] = [
   ['failcounts', ['full', 'failcounts']],
-  ['tickets', ['full', 'tickets']],
   ['attributes', ['full', 'showNodeAttributes']],
   ['bans', ['negLocations']],
   ['fencing', ['fenceHistory']],

@@ -5,6 +5,7 @@ import { attrdUpdater } from './commands/attrd-updater.ts';
 import { crmNode } from './commands/crm-node.ts';
 import { crmFailcount } from './commands/crm-failcount.ts';
 import { crmStandby } from './commands/crm-standby.ts';
+import { crmTicket } from './commands/crm-ticket.ts';
 import { crmadmin } from './commands/crmadmin.ts';
 import { pacemakerd } from './commands/pacemakerd.ts';
 import { crmMon } from './commands/crm-mon.ts';
@@ -30,6 +31,7 @@ export const TOOLS = {
   crm_node: crmNode,
   crm_failcount: crmFailcount,
   crm_standby: crmStandby,
+  crm_ticket: crmTicket,
   crmadmin,
   pacemakerd,
   crm_mon: crmMon,

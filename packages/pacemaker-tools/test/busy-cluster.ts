@@ -99,6 +99,7 @@ export function busyCluster(): OneCluster {
     'agent.metadata': () => ok({ xml: '<resource-agent/>' }),
     'agent.validate': () => ({ rc: 6, reason: 'no address', output: 'ip is required\n' }),
     'resource.run': () => ok({ rc: 0, reason: '', output: '' }),
+    'ticket.change': () => ok({ warnings: [] }),
     'resource.cleanup': () => ok({ version: '0.1.0', storedOn: [], durable: true, warnings: [] }),
     ...{ 'fence.request': done, 'fence.confirm': done, 'fence.drill': done, 'fence.cleanup': done },
     ...{ 'attribute.update': done, 'attribute.refresh': done },

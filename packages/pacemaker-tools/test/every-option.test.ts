@@ -29,6 +29,7 @@ const CALLS: Readonly<Record<keyof typeof TOOLS, readonly string[]>> = {
   crm_shadow: ['', '-e copy', '-D copy'],
   crm_simulate: ['-L', '-x cib.xml -I f', '-L -S -d node2'],
   crm_standby: ['-v on', '-G', '-G -l forever', '-l reboot -v on'],
+  crm_ticket: ['', '-l', '-t T -g', '-t T -G none', '-t T -S a'],
   crm_verify: ['-L', '-x cib.xml', '-L -V'],
   crmadmin: ['-N', '-D'],
   iso8601: ['-d 2020-01-01T10:00+02:00'],
@@ -55,6 +56,7 @@ const ALWAYS_SO: Readonly<Record<string, readonly string[]>> = {
   crm_simulate: ['fancy'],
   crm_standby: ['wait'],
   crmadmin: ['ipcName'],
+  crm_ticket: ['quiet'],
   stonith_admin: ['broadcast'],
 };
 

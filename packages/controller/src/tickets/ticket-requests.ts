@@ -49,7 +49,9 @@ function checkedChange(
   return obstacle === undefined ? ok(change) : fail(obstacle);
 }
 
-function invalidPart({ ticket, values }: TicketRequest): string | undefined {
+function invalidPart({ ticket, values, isCleanup }: TicketRequest): string | undefined {
+  if (isCleanup !== true && Object.keys(values).length === 0)
+    return 'the request changes no attribute';
   if (!/^[^\s\p{C}]+$/u.test(ticket) || ticket.length > LENGTH_MAX)
     return `"${ticket}" is not a valid ticket name; use at most ${LENGTH_MAX} characters, without spaces`;
   for (const [name, value] of Object.entries(values)) {

@@ -44,6 +44,10 @@ export const SHELL_LEVELS: Readonly<Record<string, ShellLevelEntry>> = {
     help: 'Tests the alerts that are defined with "configure alert".',
     load: async () => (await import('./alert.ts')).alertShellLevel,
   },
+  site: {
+    help: 'Grants and revokes the tickets of a cluster that is one of several sites.',
+    load: async () => (await import('./site.ts')).siteShellLevel,
+  },
   history: {
     help: "Shows the cluster's past decisions, with their causes and effects.",
     load: async () => (await import('./history/level.ts')).historyShellLevel,

@@ -9,7 +9,6 @@ const INSTEAD: ReadonlyMap<string, string> = new Map([
   ['template', 'use "rsc_template" and a plain file with "crm configure load update FILE"'],
   ['assist', 'use "rsc_template" for settings shared by several resources'],
   ['sbd', 'prepare the disks with "holdfast sbd", then specify them in "crm cluster init"'],
-  ['site', 'tickets can only be simulated: "crm simulate --ticket-grant TICKET"'],
   ['history exclude', 'filter with "resource", "node" or "events NODE"'],
   ['history detail', 'use "show" for all details of a decision'],
   ['history setnodes', 'use "events NODE …" to select nodes'],
@@ -28,6 +27,9 @@ const INSTEAD: ReadonlyMap<string, string> = new Map([
     'history graph',
     'use "show DECISION --save-input FILE", then "crm simulate --xml-file FILE --save-dot FILE"',
   ],
+  ...['geo_init', 'geo_join', 'geo_init_arbitrator'].map(
+    (name) => [`cluster ${name}`, 'write booth.conf as docs/operate/tickets.md describes'] as const,
+  ),
   ['cluster crash_test', 'use "crm fence drill NODE --really" to fence a node'],
   [
     'configure rsctest',

@@ -109,8 +109,8 @@ export function visibleApiCib(access: ApiAccess, cib: XmlElement): XmlElement | 
 type Need = { readonly right: 'read' | 'write'; readonly section?: 'status' | 'configuration' };
 
 /**
- * The permission that each method requires when ACLs are enabled. Unlisted methods, such as fencing, tickets, vote
- * changes and direct agent calls, require write access to the whole CIB.
+ * The permission that each method requires when ACLs are enabled. Unlisted methods, such as fencing, vote changes and
+ * direct agent calls, require write access to the whole CIB.
  */
 const NEEDS: Readonly<Partial<Record<MethodName, Need>>> = {
   'cib.history': { right: 'read', section: 'configuration' },
@@ -142,6 +142,7 @@ const FOR_ALL: ReadonlySet<MethodName> = new Set<MethodName>([
   'node.attribute',
   'attribute.query',
   'attribute.update',
+  'ticket.change',
   'resource.log',
   'cluster.readiness',
   'cluster.status',

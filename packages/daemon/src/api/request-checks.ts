@@ -15,6 +15,7 @@ import {
   visibleAttributes,
 } from './attribute-access.ts';
 import { composeCib, type CibReading, toolCibFor } from './cib-document.ts';
+import { ticketChangeRefusal } from './ticket-access.ts';
 
 const CHECKS = {
   accessRefusal: (
@@ -30,6 +31,7 @@ const CHECKS = {
   attributeChangeFor,
   attributeUpdateRefusal,
   nodeAttributeRefusal,
+  ticketChangeRefusal,
   visibleAttributes,
   forecastFailover,
 };

@@ -65,7 +65,10 @@ export function describeFailCountStatus(cluster: Cluster): readonly string[] {
 }
 
 /** Returns all tickets that have a recorded state or are referenced by a constraint. */
-export function everyTicket({ tickets, cib }: Cluster): readonly TicketState[] {
+export function everyTicket({
+  tickets,
+  cib,
+}: Pick<Cluster, 'tickets' | 'cib'>): readonly TicketState[] {
   const named = cib.configuration.constraints
     .filter((constraint) => constraint.kind === 'ticket')
     .map(({ ticket }) => ticket);

@@ -134,8 +134,7 @@ function readId(
     addFault(found, place, what, 'give every node a unique nodeid of 1 or higher');
     return undefined;
   }
-  const [first = ''] = addresses;
-  const number = addressKind(first) === 'name' ? hostNameNumber(first) : ipv4Number(first);
+  const number = addressNumber(addresses[0] ?? '');
   const derived = options.clearHighBit && number !== undefined ? number % 0x8000_0000 : number;
   if (derived === undefined || derived === 0) {
     const what = `${state}, and it can be derived only from an IPv4 address or a host name in ring0_addr`;
@@ -145,6 +144,10 @@ function readId(
   const what = `${state}: ${derived} is derived from the address, so changing the address would create a new node`;
   addWarning(found, place, what, 'give every node a unique nodeid');
   return nodeId(derived);
+}
+
+function addressNumber(address: string): number | undefined {
+  return addressKind(address) === 'name' ? hostNameNumber(address) : ipv4Number(address);
 }
 
 /**

@@ -29,10 +29,14 @@ export function plainConstraint(constraint: XmlElement): XmlElement {
     plain[attribute] = side.id;
     if (side.qualifier !== undefined) plain[`${attribute}-${qualifier}`] = side.qualifier;
   }
-  // A set defaults to "start", but "then-action" defaults to "first-action".
-  if ((plain['first-action'] ?? 'start') !== 'start') plain['then-action'] ??= 'start';
   const rest = children.filter((child) => child.kind !== 'element' || !sets.includes(child));
-  return newXmlElement(name, plain, rest);
+  return newXmlElement(name, withThenAction(plain), rest);
+}
+
+/** The action of a set defaults to "start", but "then-action" defaults to "first-action". */
+function withThenAction(plain: XmlElement['attributes']): XmlElement['attributes'] {
+  const { 'first-action': first = 'start', 'then-action': then = 'start' } = plain;
+  return first === 'start' ? plain : { ...plain, 'then-action': then };
 }
 
 function isPlain(set: XmlElement, qualifier: string): boolean {

@@ -69,6 +69,12 @@ function write(object: XmlElement, isRoot: boolean): string {
 const KEYWORD_VALUED =
   /(^|-)(role|action)$|^(symmetrical|loss-policy|resource-discovery|on-fail|requires)$/;
 
+function respellKeywords(attributes: Record<string, string>): void {
+  for (const [name, value] of Object.entries(attributes))
+    if (KEYWORD_VALUED.test(name))
+      attributes[name] = parseBoolean(value)?.toString() ?? value.toLowerCase();
+}
+
 /** Default attribute values, by element. Setting an attribute to its default is equivalent to omitting it. */
 const UNSAID: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   rule: { 'boolean-op': 'and' },
@@ -90,9 +96,7 @@ function withDefaults(object: XmlElement, isRoot: boolean): Readonly<Record<stri
   const isOwnName = isRoot && object.name === 'node' && attributes['id'] === attributes['uname'];
   if (isNameless || isOwnName) delete attributes['id'];
   leaveUnsaid(object.name, attributes);
-  for (const [name, value] of Object.entries(attributes))
-    if (KEYWORD_VALUED.test(name))
-      attributes[name] = parseBoolean(value)?.toString() ?? value.toLowerCase();
+  respellKeywords(attributes);
   const isOneShot = object.name === 'op' && attributes['name']?.startsWith('monitor') === false;
   return isOneShot ? { interval: '0s', ...attributes } : attributes;
 }

@@ -91,14 +91,17 @@ export function parseShellPair(place: WordCursor): XmlElement | undefined {
   }
   const cut = word.indexOf('=');
   if (cut < 0) return takeBareName(place, word);
-  // `$ID:NAME=…` gives the pair an ID, and `$NAME=…` uses its name as the ID.
-  const [, id, name = id ?? ''] = /^(?:\$([^:]+)(?::|$))?(.+)?$/s.exec(word.slice(0, cut)) ?? [];
-  if (!/^[^\s=]+$/.test(name) || name.startsWith('$') || /^\$id(-ref)?=/.test(word)) {
-    throw new CommandSyntaxError(`expected name=value, found "${word}"`);
-  }
   place.at += 1;
+  return newXmlElement('nvpair', pairAttributes(word, cut));
+}
+
+/** `$ID:NAME=…` gives the pair an ID, and `$NAME=…` uses its name as the ID. */
+function pairAttributes(word: string, cut: number): Readonly<Record<string, string>> {
+  const [, id, name = id ?? ''] = /^(?:\$([^:]+)(?::|$))?(.+)?$/s.exec(word.slice(0, cut)) ?? [];
+  if (!/^[^\s=]+$/.test(name) || name.startsWith('$') || /^\$id(-ref)?=/.test(word))
+    throw new CommandSyntaxError(`expected name=value, found "${word}"`);
   const pair = { name, value: word.slice(cut + 1) };
-  return newXmlElement('nvpair', id === undefined ? pair : { id, ...pair });
+  return id === undefined ? pair : { id, ...pair };
 }
 
 /** Parses a name without a value, such as `verbose`, which older agents use as a flag. */

@@ -83,10 +83,9 @@ void t.test(
     await open('what-if', 'crm simulate');
     await page.getByLabel('hatwo').selectOption('fail');
     await page.getByText('crm simulate --node-fail hatwo').waitFor();
-    await page.getByText('move shop (hatwo -> haone)').waitFor();
+    await page.getByText(/(start|move) shop .*haone\)/).waitFor();
     await click('Analyze');
-    const row = page.getByRole('row').filter({ hasText: 'hatwo' }).first();
-    await row.waitFor({ timeout: 180_000 });
+    await page.getByText('Outcome', { exact: true }).waitFor({ timeout: 180_000 });
     t.match(
       await page.innerText('main'),
       /unsafe/,

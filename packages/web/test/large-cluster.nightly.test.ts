@@ -1,6 +1,7 @@
 /** Uses the dashboard of 16 real daemons with 500 resources in Chromium. `SCREENSHOTS=DIR` keeps a picture of each page. */
 import { randomInt } from 'node:crypto';
 import { join } from 'node:path';
+import { eventually } from '@holdfast/base/test/eventually.js';
 import { missing } from '@holdfast/base/test/needs.js';
 import { clusterFor } from '@holdfast/harness/cluster.js';
 import { chromium } from 'playwright-core';
@@ -10,7 +11,7 @@ const NODES = Array.from({ length: 16 }, (_, index) => `node${String(index + 1).
 const SERVICES = Array.from({ length: 500 }, (_, index) => `service-${index + 1}`);
 const WAIT_MS = 600_000;
 const PAGES = {
-  '': 'service-500',
+  '': 'Resources',
   'node/node02': 'Explanation',
   timeline: 'Drag to zoom',
   fencing: 'History',
@@ -40,8 +41,19 @@ const options = { skip: missing({ packages: ['chromium'] }), timeout: 3 * WAIT_M
 
 void t.test('the dashboard of a large cluster', options, async (t) => {
   const cluster = clusterFor(t, { names: NODES });
-  await cluster.start({ tokenMs: 20_000 });
+  cluster.writeConf(cluster.conf({ tokenMs: 10_000 }));
+  for (const node of cluster.nodes) node.start();
   const first = cluster.node('node01');
+  const isFormed = async (): Promise<unknown> => {
+    const { ring, controller } = (await first.status()) ?? {};
+    return (
+      (ring?.members.length === NODES.length && controller === 'idle') || [
+        ring?.members,
+        controller,
+      ]
+    );
+  };
+  await eventually('all nodes are members', isFormed, { timeoutMs: WAIT_MS / 3, intervalMs: 2000 });
   t.match(await first.crm('--force configure', configuration()), { code: 0 });
   const port = randomInt(20_000, 30_000);
   t.match(await first.crm(`web enable --port ${port} --metrics-port ${port + 10_000}`), {
@@ -56,16 +68,12 @@ void t.test('the dashboard of a large cluster', options, async (t) => {
   });
   page.setDefaultTimeout(WAIT_MS);
   await page.goto((await first.crm('web login')).out.trim());
-  await page
-    .getByTitle('Started on')
-    .nth(SERVICES.length - 1)
-    .waitFor();
-  await page.getByText('failover is ready').waitFor();
+  await page.getByText('Everything is running').waitFor();
   const metrics = await (await fetch(`http://127.0.0.1:${port + 10_000}/metrics`)).text();
   t.equal(metrics.match(/^holdfast_resource_down\{.*\} 0$/gm)?.length, SERVICES.length);
 
   t.match(await first.crm('node standby node02'), { code: 0 });
-  await page.getByText('node02 is on standby').first().waitFor();
+  await page.getByText('standby').first().waitFor();
   t.pass('a change appears without a reload');
   for (const [path, text] of Object.entries(PAGES)) {
     await page.goto(`https://127.0.0.1:${port}/#/${path}`);

@@ -32,6 +32,8 @@ export const READINESS_TIMES = {
 const PAUSE_FACTOR = { background: 20, requested: 2 };
 /** A calculation that took less than this may be repeated for a client at once. */
 const CHEAP_MS = 250;
+/** A calculation may fail only because the host is overloaded, so it is repeated even if nothing changes. */
+const RETRY_MS = 300_000;
 
 type Verdict = Omit<FailoverReadiness, 'isCurrent' | 'overrides'>;
 
@@ -152,7 +154,7 @@ export class ReadinessTracker {
       const text = `failover readiness could not be calculated: ${errorStack(cause)}`;
       this.#drivers.log(note('error', 'failover-unknown', text));
       this.#verdict = { state: 'unknown', sinceMs: input.now, nodes: [], causes: [] };
-      this.#recheckAtMs = Infinity;
+      this.#recheckAtMs = input.now + RETRY_MS;
     }
     this.#identity = identity;
     this.#last = { endedAt: monotonicNow(), tookMs: monotonicNow() - startedAt };

@@ -25,7 +25,7 @@ export async function withSplitBrains(
   };
   const { self } = parts.confFile.configured;
   const others = parts.node.power.members.map(({ name }) => name).filter((n) => n !== self.name);
-  const [own = {}, ...copies] = await Promise.all([self.name as NodeName, ...others].map(ask));
+  const [own = {}, ...copies] = await Promise.all([self.name, ...others].map(ask));
   return volumes.map((volume) => {
     if (!isApart(volume)) return { ...volume, isSplitBrain: false };
     const relations = copies.flatMap(

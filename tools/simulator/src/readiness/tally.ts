@@ -33,14 +33,7 @@ export function tallyReadiness(
     tally.lastSeed = seed;
     const trial = tryTrial(seed, tally);
     if (trial === undefined) continue;
-    const { isReady, missing, forecast, victim } = trial;
-    const code = forecast.causes.find(({ nodes }) => nodes.includes(victim))?.code ?? '';
-    tally.kills += 1;
-    if (isReady && missing.length > 0) tally.wrongSeeds.push(seed);
-    else if (isReady && trial.isRestless) tally.restlessSeeds.push(seed);
-    else if (isReady) tally.ready += 1;
-    else if (missing.length > 0) tally.notReady += 1;
-    else tally.cautious[code] = (tally.cautious[code] ?? 0) + 1;
+    countTrial(tally, trial, seed);
     onKill?.(tally);
   }
   return tally;
@@ -54,4 +47,15 @@ function tryTrial(seed: number, { crashedSeeds }: ReadinessTally): Trial | undef
     crashedSeeds.push(seed);
     return undefined;
   }
+}
+
+function countTrial(tally: ReadinessTally, trial: Trial, seed: number): void {
+  const { isReady, missing, forecast, victim } = trial;
+  const code = forecast.causes.find(({ nodes }) => nodes.includes(victim))?.code ?? '';
+  tally.kills += 1;
+  if (isReady && missing.length > 0) tally.wrongSeeds.push(seed);
+  else if (isReady && trial.isRestless) tally.restlessSeeds.push(seed);
+  else if (isReady) tally.ready += 1;
+  else if (missing.length > 0) tally.notReady += 1;
+  else tally.cautious[code] = (tally.cautious[code] ?? 0) + 1;
 }

@@ -26,7 +26,7 @@ export const ROWS: readonly Row[] = [
       [RECORDED, '## N by id'],
       [
         'packages/pacemaker-tools/frame',
-        'a command that is not implemented yet reports this and fails',
+        'every command shows the version of Pacemaker that it emulates',
       ],
     ],
   },

@@ -92,8 +92,7 @@ void t.test('a stop that a resource in maintenance blocks says so', options, asy
     (text) => /\bapp\b/.test(text) && /\bdb\b/.test(text),
   );
   await node.crm('resource maintenance app off');
-  const { out, err } = await stop;
-  t.match(out + err, /\bapp\b/);
+  t.match(await stop, { code: 0, err: /haone has left the cluster/ });
 });
 
 void t.test("agents' calls of crm_mon and crm_attribute", options, async (t) => {

@@ -37,6 +37,8 @@ export function verdictOf(facts: Facts): ClusterView['verdict'] {
   if (warning !== undefined) return { level: 'warning', text: warning };
   if (resources.every(({ places }) => places.length === 0))
     return { level: 'neutral', text: 'No resources are running.' };
+  if (readiness?.state === 'unknown')
+    return { level: 'neutral', text: 'Everything is running, but failover readiness is unknown.' };
   return {
     level: 'ok',
     text:

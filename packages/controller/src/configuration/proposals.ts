@@ -49,6 +49,8 @@ function receipt(state: ControllerState): OperatorAnswer {
 function riskOf(state: ControllerState): string {
   const unproven = unprovenNames(state);
   const isInTerm = state.view.kind === 'agreed' && state.view.authoritative;
+  if (!isInTerm && unproven.length === 0)
+    return 'this partition has no quorum or has only just formed; if another node takes over from it, this change will be lost';
   return isInTerm
     ? `${absentNodeNames(state).join(', ')} could start without this partition, in which case this change may be lost; set wait_for_all: 1 in corosync.conf to prevent that`
     : `${unproven.join(', ')} is not confirmed down; if it takes over from this partition, this change will be lost`;

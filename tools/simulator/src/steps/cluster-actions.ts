@@ -58,6 +58,11 @@ function confirmOff({ world, operator, peer, waivers }: Action): void {
       isAnswered = true;
     },
   );
+  // Clearing the history must not affect the confirmation, or any fencing that is still pending.
+  operator.send(terminal, 'clear the fencing history', {
+    kind: 'clear-fence-history',
+    node: undefined,
+  });
 }
 
 /** Returns the members of the host's view if no other node runs a daemon or a service, and undefined otherwise. */
@@ -188,7 +193,7 @@ export const CLUSTER_ACTIONS: StepKinds = {
     weight: 6,
     isExplainable: true,
     causes: ['decision', 'start', 'promote'],
-    methods: ['fence.confirm'],
+    methods: ['fence.confirm', 'fence.cleanup'],
     apply: confirmOff,
   },
   unblock: quorumOverride('unblock'),

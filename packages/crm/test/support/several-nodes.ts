@@ -3,7 +3,7 @@
  * run locally.
  */
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { ok } from '@holdfast/base';
@@ -86,7 +86,10 @@ export async function nodesBench(t: Test, isForced = false, fencing = true): Pro
             ok({ code: end.status ?? -1, stdout: end.stdout, stderr: end.stderr.toString() }),
           );
         },
-        readFile: (name) => Promise.resolve(ok(readFileSync(at(node, name)))),
+        readFile: (name) =>
+          Promise.resolve(
+            ok(existsSync(at(node, name)) ? readFileSync(at(node, name)) : undefined),
+          ),
         writeFile: (name, content) => {
           writeFileSync(at(node, name), content);
           return Promise.resolve(ok(undefined));

@@ -156,7 +156,7 @@ void t.test("a removed node's files are deleted, and any that remain are reporte
   );
   for (const file of inherited) {
     mkdirSync(dirname(file), { recursive: true });
-    writeFileSync(file, 'of this cluster');
+    writeFileSync(file, conf);
   }
   t.equal(await shell.runCommand('cluster', 'remove', 'hathree'), 0, shell.said.err);
   t.notOk(existsSync(at('hathree', key)), 'a key at a custom path is also deleted');

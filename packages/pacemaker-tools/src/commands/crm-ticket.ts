@@ -161,7 +161,12 @@ function withTicket(root: XmlElement, change: Change, nowMs: number): XmlElement
   const [old] = ticketStateElements(root, id);
   const isNewGrant = values['granted'] === 'true' && old?.attributes['granted'] !== 'true';
   const dated = isNewGrant ? { 'last-granted': String(Math.floor(nowMs / 1000)) } : {};
-  const pairs = Object.entries({ id, ...(!cleanup && old?.attributes), ...dated, ...values });
+  const pairs = Object.entries<string | null>({
+    id,
+    ...(!cleanup && old?.attributes),
+    ...dated,
+    ...values,
+  });
   const kept = pairs.filter((pair): pair is [string, string] => pair[1] !== null);
   const states = kept.length > 1 ? [newXmlElement('ticket_state', Object.fromEntries(kept))] : [];
   return changeChild(root, 'status', (status) =>

@@ -37,13 +37,12 @@ export function verdictOf(facts: Facts): ClusterView['verdict'] {
   if (warning !== undefined) return { level: 'warning', text: warning };
   if (resources.every(({ places }) => places.length === 0))
     return { level: 'neutral', text: 'No resources are running.' };
+  return verdictWithoutProblems(readiness);
+}
+
+function verdictWithoutProblems(readiness: Facts['readiness']): ClusterView['verdict'] {
   if (readiness?.state === 'unknown')
     return { level: 'neutral', text: 'Everything is running, but failover readiness is unknown.' };
-  return {
-    level: 'ok',
-    text:
-      readiness?.state === 'ready'
-        ? 'Everything is running, and failover is ready.'
-        : 'Everything is running.',
-  };
+  const isReady = readiness?.state === 'ready';
+  return { level: 'ok', text: `Everything is running${isReady ? ', and failover is ready' : ''}.` };
 }

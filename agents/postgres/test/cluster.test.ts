@@ -1,5 +1,10 @@
 import t from 'tap';
-import { formatPostgresRole, nodeStateOf, parsePostgresRole } from '#src/cluster.js';
+import {
+  formatPostgresRole,
+  nodeStateOf,
+  parsePostgresRole,
+  publishPostgresLags,
+} from '#src/cluster.js';
 import type { PostgresRole } from '#src/election.js';
 import { readPostgresAddresses } from '#src/settings.js';
 
@@ -43,4 +48,32 @@ void t.test('addresses may contain colons', (t) => {
   );
   t.same([...readPostgresAddresses('')], []);
   t.end();
+});
+
+void t.test('the replica lags are published, and an error does not fail the monitor', async (t) => {
+  const calls: unknown[] = [];
+  let isBroken = false;
+  const update = (...args: readonly unknown[]): Promise<void> => {
+    calls.push(args);
+    return isBroken ? Promise.reject(new Error('no daemon')) : Promise.resolve();
+  };
+  const logged: unknown[] = [];
+  const world = {
+    resource: 'db',
+    attributes: { set: update, remove: update },
+    log: (...args: readonly unknown[]) => logged.push(args),
+  } as unknown as Parameters<typeof publishPostgresLags>[0];
+  const standbys = [
+    { node: 'hatwo', lagBytes: 0 },
+    { node: 'hathree', lagBytes: 4096 },
+  ];
+  await publishPostgresLags(world, standbys);
+  await publishPostgresLags(world, []);
+  t.same(calls, [
+    ['replica-lag-db', 'hatwo=0 hathree=4096', { isPrivate: true }],
+    ['replica-lag-db', { isPrivate: true }],
+  ]);
+  isBroken = true;
+  for (const each of [standbys, []]) await publishPostgresLags(world, each);
+  t.same(logged, Array(2).fill(['warning', 'no daemon']));
 });

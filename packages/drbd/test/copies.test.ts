@@ -8,6 +8,7 @@ import {
   noteDrbdAloneTime,
   planDrbdRecovery,
   readDrbdCopies,
+  readDrbdGenerations,
 } from '@holdfast/drbd';
 import t from 'tap';
 import { compareGenerations, parseGenerations } from '#src/generations.js';
@@ -148,3 +149,20 @@ void t.test('a backup copy is kept only if it does not fill the disk', (t) => {
   t.equal(hasRoomForDrbdCopy(1, { freeBytes: 100 * 1024 ** 2, totalBytes: GIB }), false);
   t.end();
 });
+
+for (const version of [8, 9] as const)
+  void t.test(`DRBD ${version}: the metrics leave a volume that is down alone`, async (t) => {
+    const pair = new FakeDrbdPair({ version });
+    const commands: string[] = [];
+    const host = {
+      run: (command: readonly string[]) => {
+        commands.push(command.join(' '));
+        return Promise.resolve(pair.run('haone', command) ?? { code: 1, stdout: '', stderr: '' });
+      },
+    };
+    t.strictSame(await readDrbdGenerations(host, ['r0']), {});
+    t.notMatch(commands.join('\n'), 'get-gi', 'its backing device is not opened');
+    up(pair);
+    t.equal((await readDrbdGenerations(host, ['r0']))['r0']?.length, 1);
+    t.strictSame(await readDrbdGenerations(host, ['other']), {});
+  });

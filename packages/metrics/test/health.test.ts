@@ -4,6 +4,7 @@ import type { ClusterStatus } from '@holdfast/ipc';
 import t from 'tap';
 import { formatExposition, gauge } from '#src/exposition.js';
 import { clusterHealth, nodeHealth, resourceHealth } from '#src/health.js';
+import { statisticsMetrics } from '#src/statistics.js';
 
 type Local = Parameters<typeof nodeHealth>[0];
 type Given = {
@@ -75,5 +76,16 @@ void t.test('labels are escaped, and no series appears twice', (t) => {
     ]),
   ]);
   t.equal(text, '# HELP x Help.\n# TYPE x gauge\nx{value="a\\"\\\\\\nb"} 1\nx -Inf\n');
+  t.end();
+});
+
+void t.test('only the promoted instance reports the lag of its replicas', (t) => {
+  const replicaLags = [
+    { resource: 'db', source: 'haone', node: 'hatwo', bytes: 7 },
+    { resource: 'db', source: 'hatwo', node: 'haone', bytes: 9 },
+  ];
+  const statistics = { members: [], decisions: {}, lastFailover: null, replicaLags };
+  const lags = statisticsMetrics(statistics, local({})).find(({ name }) => name.includes('lag'));
+  t.strictSame(lags?.samples, [[{ resource: 'db', node: 'hatwo' }, 7]]);
   t.end();
 });

@@ -218,7 +218,8 @@ export function missingEntryCauses(
   node: ClusterNode,
   resource: ClusterResource,
 ): readonly DecisionCause[] {
-  const exclusive = exclusiveConstraints(cluster, resource);
+  const exclusive = EXCLUSIVE.get(resource) ?? exclusiveConstraints(cluster, resource);
+  EXCLUSIVE.set(resource, exclusive);
   if (exclusive.length > 0) return exclusive;
   if (cluster.options.isSymmetric) return [undiscoveredCause(node)];
   const id = wholeOf(resource).xmlId;
@@ -231,6 +232,9 @@ export function missingEntryCauses(
     },
   ];
 }
+
+/** Finding these causes evaluates every constraint, and they are the same for all nodes. */
+const EXCLUSIVE = new WeakMap<ClusterResource, readonly DecisionCause[]>();
 
 const DISCOVERY = 'resource-discovery-enabled';
 

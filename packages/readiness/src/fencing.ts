@@ -3,6 +3,8 @@ import { fail, type NodeName, OCF, ok, type Result } from '@holdfast/base';
 import { clusterOption } from '@holdfast/cib';
 import {
   type DeviceLevel,
+  deviceKnowsTarget,
+  everyFenceDevice,
   type FenceDevice,
   fenceDeviceTimeoutMs,
   fencePlanFor,
@@ -52,10 +54,17 @@ export function forecastFencing(question: FenceQuestion): Result<number, readonl
     obstacles.push(...(found[0] ?? []));
     spentMs += Math.max(...level.map((device) => fenceDeviceTimeoutMs(device, 'off', config)));
   }
-  return fail(levels.length === 0 ? [noDeviceObstacle(name)] : obstacles);
+  return fail(levels.length === 0 ? [noDeviceObstacle(cluster, name)] : obstacles);
 }
 
-function noDeviceObstacle(name: NodeName): Obstacle {
+function noDeviceObstacle({ cib }: Cluster, name: NodeName): Obstacle {
+  const id = everyFenceDevice(cib.configuration).find(
+    ({ device, isDisabled }) => isDisabled && deviceKnowsTarget(device, name) !== 'no',
+  )?.device.id;
+  if (id !== undefined) {
+    const text = `fence device ${id} is disabled`;
+    return { code: 'fencing', subject: id, text, fix: `crm resource start ${id}` };
+  }
   const fix = 'add a fence device for it (docs/operate/fencing.md)';
   return { code: 'fencing', subject: name, text: `no device can fence ${name}`, fix };
 }

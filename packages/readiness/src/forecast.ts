@@ -4,7 +4,7 @@ import { type FencingConfig, readFencingConfig } from '@holdfast/fencing';
 import type { NodeReadiness } from '@holdfast/ipc';
 import type { MemberLossFacts } from '@holdfast/node';
 import { type NodeLossOutcome, scheduleRecheckAt, simulateNodeLoss } from '@holdfast/scheduler';
-import { type Cluster, readClusterStatus, topAncestorOf } from '@holdfast/status';
+import { type Cluster, primitivesOf, readClusterStatus, topAncestorOf } from '@holdfast/status';
 import { type ActionDurations, criticalPathMs, recordedDurations } from './duration.ts';
 import { forecastFencing } from './fencing.ts';
 import {
@@ -25,6 +25,8 @@ type Situation = {
   readonly config: FencingConfig;
   readonly services: ReadonlyMap<string, Service>;
   readonly durations: ActionDurations;
+  /** The number of scheduler runs that may explain the loss of one member. */
+  readonly trialsMax: number;
   readonly checkpoint: () => void;
 };
 
@@ -32,6 +34,12 @@ type NodeForecast = { readonly readiness: NodeReadiness; readonly obstacles: rea
 
 /** The number of lost resources for which causes are sought. Each costs several scheduler runs. */
 const EXPLAINED_MAX = 5;
+
+/**
+ * Limits the scheduler runs that explain a forecast, in resources times nodes, summed over all runs. A large cluster
+ * therefore gets only the obstacles that the scheduler met, and not those that it would meet next.
+ */
+const TRIAL_SIZE_MAX = 20_000;
 
 /** An arbitrator revokes the vote of a silent node after this many heartbeat intervals. */
 const ARBITRATOR_INTERVALS = 1.5;
@@ -49,7 +57,9 @@ export function forecastFailover(
     return { state: 'not-applicable', nodes: [], causes: [], recheckAtMs };
   const config = readFencingConfig(cib.configuration);
   const durations = recordedDurations(cib);
-  const situation = { input, cluster, config, services, durations, checkpoint };
+  const size = cluster.resources.flatMap(primitivesOf).length * cluster.nodes.length;
+  const trialsMax = Math.floor(TRIAL_SIZE_MAX / size / facts.members.length);
+  const situation = { input, cluster, config, services, durations, trialsMax, checkpoint };
   const forecasts = facts.members.map((member) => forecastNode(situation, member));
   const causes = mergeCauses(forecasts);
   const nodes = forecasts.map(({ readiness }) => readiness);
@@ -106,9 +116,10 @@ type Recovery = Pick<NodeReadiness, 'moves' | 'lost'> & {
 
 /** Predicts the recovery that follows successful fencing. */
 function forecastRecovery(situation: Situation, member: MemberLossFacts): Recovery {
-  const { input, services, durations, checkpoint } = situation;
+  const { input, services, durations, trialsMax, checkpoint } = situation;
+  const { cib, now } = input;
   const { name: node, keepsQuorum: isQuorate } = member;
-  const outcome = simulateNodeLoss({ cib: input.cib, now: input.now, node, isQuorate, checkpoint });
+  const outcome = simulateNodeLoss({ cib, now, node, isQuorate, trialsMax, checkpoint });
   const after = runningServices(outcome.cluster);
   const atOnce = runningServices(outcome.beforeRecheck);
   const lost = [...services].flatMap(([key, service]) => {

@@ -1,5 +1,6 @@
 /** Explains why the scheduler would not recover a service on any other node. */
 import { type NodeName, OCF } from '@holdfast/base';
+import { type Cib, type LocationConstraint, manualMoveKind, type Rule } from '@holdfast/cib';
 import type { DecisionCause, NodeLossOutcome } from '@holdfast/scheduler';
 import {
   type Cluster,
@@ -25,17 +26,45 @@ export type LostService = {
 const CANDIDATES_MAX = 3;
 
 export function placementObstacles(lost: LostService): readonly Obstacle[] {
-  const { outcome, service, node } = lost;
-  const candidates = outcome.cluster.nodes
-    .filter(({ name, kind }) => name !== node && kind === 'member')
-    .toSorted((a, b) => Number(b.isOnline) - Number(a.isOnline))
-    .slice(0, CANDIDATES_MAX);
-  const found = candidates.flatMap((candidate) => obstaclesOn(lost, candidate));
+  const { service } = lost;
+  const found = candidatesFor(lost).flatMap((candidate) => obstaclesOn(lost, candidate));
   if (found.length > 0) return found;
   const { xmlId } = service.resource;
   const what = service.task === 'promote' ? 'be promoted' : 'run';
-  const text = `${xmlId} would not ${what} without ${node}`;
+  const text = `${xmlId} could not ${what} on the remaining nodes`;
   return [{ code: 'placement', subject: xmlId, text, fix: `see crm explain ${xmlId}` }];
+}
+
+/** Returns the nodes to explain. Nodes on which the resource is not meant to run count only if there are no others. */
+function candidatesFor({ outcome, service, node }: LostService): readonly ClusterNode[] {
+  const { cluster } = outcome;
+  const others = cluster.nodes.filter(({ name, kind }) => name !== node && kind === 'member');
+  const intended = others.filter(
+    ({ name }) =>
+      !outcome.barriers(placedId(service), name).some((cause) => isByDesign(cluster.cib, cause)),
+  );
+  return (intended.length > 0 ? intended : others)
+    .toSorted((a, b) => Number(b.isOnline) - Number(a.isOnline))
+    .slice(0, CANDIDATES_MAX);
+}
+
+/** Returns the ID under which the scheduler places the service. */
+function placedId({ resource }: Service): string {
+  const top = topAncestorOf(resource);
+  return top.variant === 'group' ? resource.id : top.id;
+}
+
+/** Returns true for an opt-in cluster, and for a location constraint that is neither manual nor conditional. */
+function isByDesign(cib: Cib, { id, statement }: DecisionCause): boolean {
+  if (statement.kind !== 'constraint') return statement.kind === 'opt-in';
+  const { what, rules = [] } = locationOf(cib, id) ?? {};
+  if (what === undefined || rules.flatMap(attributesOf).length > 0) return false;
+  return !(what.kind === 'resource' && manualMoveKind(id, what.id));
+}
+
+function locationOf({ configuration }: Cib, id: string): LocationConstraint | undefined {
+  const constraint = configuration.constraints.find((each) => each.id === id);
+  return constraint?.kind === 'location' ? constraint : undefined;
 }
 
 function obstaclesOn(lost: LostService, candidate: ClusterNode): readonly Obstacle[] {
@@ -45,7 +74,7 @@ function obstaclesOn(lost: LostService, candidate: ClusterNode): readonly Obstac
   if (missing !== undefined) return [missing];
   const top = topAncestorOf(resource);
   const causes = outcome
-    .obstacles(top.variant === 'group' ? resource.id : top.id, candidate.name, task)
+    .obstacles(placedId(service), candidate.name, task)
     .filter((cause) => cause.isLink !== true && !isLossItself(cause, node));
   return causes.flatMap((cause) => {
     const { statement } = cause;
@@ -106,8 +135,28 @@ function obstacleOf(cluster: Cluster, cause: DecisionCause, { id, candidate }: P
   return {
     ...obstacle,
     text: `${id} cannot take over on ${candidate}: ${text}`,
+    fix: attributeFix(cluster, cause, candidate) ?? fix,
     ...originOf(cluster, cause, candidate),
   };
+}
+
+/** A rule on an attribute such as `pingd` reports a condition of the node, which deleting the rule would only hide. */
+function attributeFix(
+  { cib }: Cluster,
+  { id }: DecisionCause,
+  candidate: NodeName,
+): string | undefined {
+  const names = new Set(locationOf(cib, id)?.rules.flatMap(attributesOf));
+  return names.size === 0
+    ? undefined
+    : `check the node attribute ${[...names].join(', ')} of ${candidate}`;
+}
+
+function attributesOf({ expressions }: Rule): readonly string[] {
+  return expressions.flatMap((each) => {
+    if (each.kind === 'rule') return attributesOf(each.rule);
+    return each.kind === 'attribute' && !each.attribute.startsWith('#') ? [each.attribute] : [];
+  });
 }
 
 const NODE_STATE_CODES: Readonly<Record<string, string>> = {
@@ -143,7 +192,6 @@ function originOf(
     );
     return { sinceMs: last && last.entry.lastRcChange * 1000 };
   }
-  const constraint = cib.configuration.constraints.find((each) => each.id === id);
-  const manual = constraint?.kind === 'location' ? constraint.manual : undefined;
+  const manual = locationOf(cib, id)?.manual;
   return { by: manual?.by, sinceMs: manual?.at };
 }

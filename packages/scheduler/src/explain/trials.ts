@@ -21,11 +21,17 @@ export type ScheduleTrials = {
   readonly extend: () => void;
 };
 
-export function newScheduleTrials(calculation: ScheduleCalculation): ScheduleTrials {
+/** `trialsMax` lowers the limit. `checkpoint` is called before every scheduler run, and may throw to abandon it. */
+type TrialOptions = { readonly trialsMax?: number; readonly checkpoint?: () => void };
+
+export function newScheduleTrials(
+  calculation: ScheduleCalculation,
+  { trialsMax = Infinity, checkpoint }: TrialOptions = {},
+): ScheduleTrials {
   const { cluster, work } = calculation;
   const decided = new Map<string, ScheduleCalculation>();
   const kept = Math.max(TRIALS_MIN, Math.floor(ACTIONS_MAX / Math.max(1, work.actions.length)));
-  let left = kept;
+  let left = Math.min(kept, trialsMax);
   const now = clusterStatusTimeMs(cluster);
   const without = (removals: readonly CauseRemoval[]): ScheduleCalculation | undefined => {
     if (removals.length === 0) return calculation;
@@ -34,6 +40,7 @@ export function newScheduleTrials(calculation: ScheduleCalculation): ScheduleTri
     const known = decided.get(key);
     if (known !== undefined || left <= 0) return known;
     left -= 1;
+    checkpoint?.();
     const cib = cibWithout(cluster.cib, [...distinct.values()]);
     const made = calculateSchedule({ cib, now, isExplained: true });
     const [oldest] = decided.keys();

@@ -3,15 +3,17 @@ import { assert, type EpochMs, type NodeName } from '@holdfast/base';
 import type { Cib } from '@holdfast/cib';
 import type { Cluster } from '@holdfast/status';
 import { isPowerOffAction, type TransitionGraph } from '@holdfast/transition';
-import { calculateSchedule, type ScheduleCalculation } from '../calculate.ts';
+import { calculateSchedule } from '../calculate.ts';
 import type { DecisionCause } from '../explain/cause.ts';
 import { placesOfResource } from '../explain/place.ts';
 import {
   isManagedQuestion,
   mayBePromotedQuestion,
   mayRunThereQuestion,
+  nodeCalled,
   resourceCalled,
 } from '../explain/questions.ts';
+import { nodeStandingOn } from '../explain/standing.ts';
 import { sufficientCauses } from '../explain/sufficient-causes.ts';
 import { newScheduleTrials, type ScheduleTrials } from '../explain/trials.ts';
 import { transitionGraphOf } from '../output/transition.ts';
@@ -25,6 +27,8 @@ export type NodeLoss = {
   readonly node: NodeName;
   /** Whether the remaining nodes have quorum. */
   readonly isQuorate: boolean;
+  /** The number of additional scheduler runs that may be spent on finding obstacles that others conceal. */
+  readonly trialsMax: number;
   /** Called before every scheduler run. It may throw to abandon the simulation. */
   readonly checkpoint: () => void;
 };
@@ -45,6 +49,8 @@ export type NodeLossOutcome = {
     node: NodeName,
     task: 'start' | 'promote',
   ) => readonly DecisionCause[];
+  /** Returns the causes that exclude a node for a resource. Unlike `obstacles`, it runs no trials. */
+  readonly barriers: (resource: string, node: NodeName) => readonly DecisionCause[];
 };
 
 /** A recovery normally takes one transition. Dependent promotions and moves may need more. */
@@ -64,7 +70,7 @@ export function simulateNodeLoss(loss: NodeLoss): NodeLossOutcome {
     const isSettled = graph.actions.every(({ kind }) => kind === 'pseudo');
     if (isSettled || transitions.length === TRANSITIONS_MAX) {
       beforeRecheck ??= cluster;
-      return { transitions, beforeRecheck, cluster, obstacles: obstacleFinder(cib, loss) };
+      return { transitions, beforeRecheck, cluster, ...explainOutcome(cib, loss) };
     }
     transitions.push(graph);
     ({ cib } = statusAfterTransition(cib, calculation, executionOrder(calculation)));
@@ -89,30 +95,28 @@ function withLostNode({ cib, now, node, isQuorate }: NodeLoss): Cib {
   };
 }
 
-function obstacleFinder(cib: Cib, { now, checkpoint }: NodeLoss): NodeLossOutcome['obstacles'] {
-  let trials: ScheduleTrials | undefined;
-  return (resource, node, task) => {
-    checkpoint();
-    trials ??= interruptibleTrials(calculateSchedule({ cib, now, isExplained: true }), checkpoint);
-    const unmanaged = sufficientCauses(trials, isManagedQuestion(resource));
-    if (unmanaged.length > 0) return unmanaged;
-    const found = resourceCalled(trials.calculation.cluster, resource);
-    const isThere = found !== undefined && placesOfResource(found).includes(node);
-    const question = task === 'promote' && isThere ? mayBePromotedQuestion : mayRunThereQuestion;
-    return sufficientCauses(trials, question(resource, node));
+function explainOutcome(cib: Cib, loss: NodeLoss): Pick<NodeLossOutcome, 'obstacles' | 'barriers'> {
+  let cached: ScheduleTrials | undefined;
+  const explained = (): ScheduleTrials => {
+    if (cached !== undefined) return cached;
+    loss.checkpoint();
+    cached = newScheduleTrials(calculateSchedule({ cib, now: loss.now, isExplained: true }), loss);
+    return cached;
   };
-}
-
-function interruptibleTrials(
-  calculation: ScheduleCalculation,
-  checkpoint: () => void,
-): ScheduleTrials {
-  const trials = newScheduleTrials(calculation);
   return {
-    ...trials,
-    without: (removals) => {
-      checkpoint();
-      return trials.without(removals);
+    obstacles: (resource, node, task) => {
+      const trials = explained();
+      const unmanaged = sufficientCauses(trials, isManagedQuestion(resource));
+      if (unmanaged.length > 0) return unmanaged;
+      const found = resourceCalled(trials.calculation.cluster, resource);
+      const isThere = found !== undefined && placesOfResource(found).includes(node);
+      const question = task === 'promote' && isThere ? mayBePromotedQuestion : mayRunThereQuestion;
+      return sufficientCauses(trials, question(resource, node));
+    },
+    barriers: (id, name) => {
+      const { cluster } = explained().calculation;
+      const [resource, node] = [cluster.byId.get(id), nodeCalled(cluster, name)];
+      return resource && node ? nodeStandingOn(cluster, resource, node).barriers : [];
     },
   };
 }

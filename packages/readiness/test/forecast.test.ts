@@ -1,0 +1,90 @@
+import t from 'tap';
+import { forecastFailover } from '#src/forecast.js';
+import { after, settledCluster } from './support/settled.ts';
+
+const dummy = (id: string, more = ''): string => `primitive ${id} ocf:holdfast:dummy ${more}`;
+const PDU = 'primitive pdu stonith:fence-pdu params pcmk_host_list="a b"';
+const WEB = [dummy('web'), 'location home web 100: a'];
+
+const PAIRS: Readonly<Record<string, readonly [readonly string[], ...object[]]>> = {
+  'no obstacle': [[PDU, ...WEB]],
+  'a disabled fence device': [
+    [`${PDU} meta target-role=Stopped`, ...WEB],
+    { code: 'fencing', fix: 'crm resource start pdu', nodes: ['a', 'b'] },
+  ],
+  'a node that no device can fence': [
+    [PDU.replace('"a b"', 'b'), ...WEB],
+    { code: 'fencing', text: 'no device can fence a', nodes: ['a'] },
+  ],
+  'a peer in maintenance mode': [
+    [PDU, ...WEB, 'node 2: b attributes maintenance=on'],
+    { code: 'maintenance', fix: 'crm node ready b' },
+  ],
+  'too little capacity for both resources': [
+    [
+      ...[PDU, 'property placement-strategy=balanced'],
+      ...['node 1: a utilization cpu=4', 'node 2: b utilization cpu=4'],
+      ...[dummy('web', 'meta priority=1 utilization cpu=3'), dummy('db', 'utilization cpu=3')],
+    ],
+    { code: 'placement', subject: 'db', text: /capacity/, nodes: ['a', 'b'] },
+  ],
+  'a peer without connectivity': [
+    [
+      ...[PDU, 'node 1: a attributes pingd=1', dummy('web')],
+      'location connected web rule -inf: not_defined pingd or pingd lte 0',
+    ],
+    { code: 'constraint', subject: 'connected', fix: 'check the node attribute pingd of b' },
+  ],
+};
+
+for (const [name, [lines, ...causes]] of Object.entries(PAIRS))
+  void t.test(`a pair with ${name}`, (t) => {
+    const forecast = forecastFailover(settledCluster(['a', 'b'], lines));
+    t.match(forecast, { state: causes.length === 0 ? 'ready' : 'not-ready', causes });
+    t.equal(forecast.causes.length, causes.length);
+    t.end();
+  });
+
+void t.test('a resource that keeps running without its ticket would not be recovered', (t) => {
+  const lines = [PDU, ...WEB, 'rsc_ticket needs-site site: web loss-policy=freeze'];
+  const input = settledCluster(['a', 'b'], lines, [
+    { kind: 'ticket', ticket: 'site', to: 'grant' },
+  ]);
+  t.equal(forecastFailover(input).state, 'ready');
+  const cib = after(input.cib, [{ kind: 'ticket', ticket: 'site', to: 'revoke' }]);
+  t.match(forecastFailover({ ...input, cib }).causes, [{ fix: 'crm site ticket grant site' }]);
+  t.end();
+});
+
+void t.test('a full disk and a lost arbitrator are named', (t) => {
+  const input = settledCluster(['a', 'b'], [PDU, ...WEB]);
+  const disk = { node: 'b', trouble: 'ENOSPC', folder: '/var', mountPoint: '/', sinceMs: 1 };
+  t.match(forecastFailover({ ...input, disks: [disk] }).causes, [{ code: 'disk', nodes: ['a'] }]);
+  const members = input.facts.members.map((each) => ({ ...each, keepsQuorum: false }));
+  const facts = { ...input.facts, members, arbitrator: { isCounted: false, heartbeatMs: 1000 } };
+  t.match(forecastFailover({ ...input, facts }).causes, [{ subject: 'arbitrator' }]);
+  t.end();
+});
+
+void t.test('a large cluster names only the real cause, in few scheduler runs', (t) => {
+  const nodes = Array.from({ length: 16 }, (_, index) => `n${index + 1}`);
+  const services = Array.from({ length: 80 }, (_, index) => [
+    dummy(`s${index}`),
+    ...[0, 1].map(
+      (rank) =>
+        `location s${index}-${rank} s${index} resource-discovery=exclusive ${9 - rank}: n${((index + rank) % 16) + 1}`,
+    ),
+  ]);
+  const input = settledCluster(nodes, [
+    ...['property stonith-enabled=false', 'node 9: n9 attributes standby=on'],
+    ...services.flat(),
+  ]);
+  let runs = 0;
+  const { causes } = forecastFailover(input, () => (runs += 1));
+  t.same(
+    causes.map(({ text, nodes: affected }) => [text, affected]),
+    [['n9 is on standby', ['n8', 'n10']]],
+  );
+  t.ok(runs <= 3 * nodes.length, `${runs} runs`);
+  t.end();
+});

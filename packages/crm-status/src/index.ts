@@ -34,7 +34,12 @@ export {
   fencedFailureText,
   subjectNotices,
 } from './resource-notices.ts';
-export { estimateText, failoverSummary, readinessCauseText } from './readiness-text.ts';
+export {
+  estimateText,
+  failoverSummary,
+  hasForecastFailed,
+  readinessCauseText,
+} from './readiness-text.ts';
 export { resourceWarningText } from './resource-warnings.ts';
 export { STATUS_ARGUMENTS, STATUS_OPTIONS, STATUS_WORDS } from './status-table.ts';
 export { cibFileStatusText, type CrmStatus, crmStatusText } from './status-text.ts';

@@ -28,6 +28,11 @@ export function readinessCauseText(cause: ReadinessCause, nowMs?: number): strin
   return `${text}${details}${fix === null ? '' : `; fix: ${fix}`}`;
 }
 
+/** Returns true if the calculation has failed. An unknown verdict that is not current is still being calculated. */
+export function hasForecastFailed(readiness: FailoverReadiness | undefined): boolean {
+  return readiness?.state === 'unknown' && readiness.isCurrent;
+}
+
 /** Formats an estimate in whole seconds, rounded up. */
 export function estimateText(ms: number): string {
   return formatDuration(milliseconds(Math.ceil(ms / 1000) * 1000));
@@ -39,8 +44,7 @@ export function failoverLines(
   nowMs: number,
 ): readonly string[] {
   if (readiness === undefined || readiness.state === 'not-applicable') return [];
-  const isOutdated = !readiness.isCurrent && readiness.state !== 'unknown';
-  const suffix = isOutdated ? ' [being recalculated]' : '';
+  const suffix = readiness.isCurrent ? '' : ' [being recalculated]';
   return [`Failover: ${failoverSummary(readiness, nowMs)}${suffix}`];
 }
 

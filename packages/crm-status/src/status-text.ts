@@ -28,7 +28,7 @@ import {
 import { missingAgentLines } from './missing-resources.ts';
 import { manualMoveLines } from './manual-moves.ts';
 import type { StatusProblem } from './problem-detection.ts';
-import { failoverLines, overrideLines } from './readiness-text.ts';
+import { failoverLines, hasForecastFailed, overrideLines } from './readiness-text.ts';
 import type { CrmStatusView } from './status-view.ts';
 import { describeLastChange, statusForJson } from './status-json.ts';
 
@@ -232,6 +232,7 @@ function simpleWarnings({ cluster, failover }: CrmStatus): readonly string[] {
     ),
     ...new Set(alertFailures.map(({ alert, node }) => `failed alert: ${alert} on ${node}`)),
     ...(codes.size === 0 ? [] : [`not ready for failover (${[...codes].join(' ')})`]),
+    ...(hasForecastFailed(failover) ? ['failover readiness unknown'] : []),
   ];
 }
 

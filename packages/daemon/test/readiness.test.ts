@@ -44,6 +44,25 @@ void t.test('a forecast is reused, and each change of the verdict raises one ale
   t.same(alerts, ['failover is NOT ready: b is on standby (set by ann)', 'failover is ready']);
 });
 
+void t.test('an outdated forecast is never reported as ready', async (t) => {
+  const afterChange = async (forecast: FailoverForecast): Promise<unknown> => {
+    let isChanged = false;
+    const tracker = new ReadinessTracker({
+      read: () => ({ input, identity: [isChanged] }),
+      calculate: () => (isChanged ? new Promise(() => undefined) : Promise.resolve(forecast)),
+      isSettled: () => true,
+      overrides: () => [],
+      log: () => undefined,
+      alert: () => undefined,
+    });
+    t.match(await tracker.current(), { state: forecast.state, isCurrent: true });
+    isChanged = true;
+    return tracker.current(1);
+  };
+  t.match(await afterChange(READY), { state: 'unknown', isCurrent: false });
+  t.match(await afterChange(NOT_READY), { state: 'not-ready', isCurrent: false });
+});
+
 void t.test('a forecast gives way to a real decision, and its errors are returned', (t) => {
   t.same(answerForecastRequest({ input, interrupted: Int32Array.of(1) }), { forecast: undefined });
   t.match(answerForecastRequest({ input, interrupted: Int32Array.of(0) }), { error: /TypeError/ });

@@ -194,7 +194,7 @@ const ANSWERS: Answers = {
   'fence.history': ({ world }) => ok({ entries: apiFenceHistory(world.parts.node) }),
   'cluster.status': async (parts) =>
     ok(await visibleClusterStatus(parts, await clusterStatus(parts))),
-  'cluster.readiness': async (parts) => ok(await apiReadiness(parts)),
+  'cluster.readiness': async (parts, { waitMs }) => ok(await apiReadiness(parts, waitMs)),
   'cluster.stop': async ({ world }) => outcome(await world.request({ kind: 'stop' })),
   'cluster.stopping': ({ world }) => {
     const { waits, escalatesInMs } = readNodeShutdown(world.parts.node, instant(world.now()));

@@ -5,8 +5,11 @@ import { type DiagnosticsParts, readableObjects } from './diagnostics.ts';
 const HIDDEN = 'the details require read access to the whole configuration';
 
 /** A cause may quote any part of the configuration, so a caller who cannot read all of it gets only the verdicts. */
-export async function apiReadiness(parts: DiagnosticsParts): Promise<FailoverReadiness> {
-  const readiness = await parts.world.readiness.current();
+export async function apiReadiness(
+  parts: DiagnosticsParts,
+  waitMs: number | undefined,
+): Promise<FailoverReadiness> {
+  const readiness = await parts.world.readiness.current(waitMs);
   if (parts.access.kind !== 'rules') return readiness;
   const isReadable = await readableObjects(parts, ['configuration']);
   if (isReadable(undefined)) return readiness;

@@ -53,7 +53,7 @@ export function openReadinessWatch(parts: WatchParts): NodeReadinessWatch {
       overrides.update(controller.store);
       tracker.update();
     },
-    current: () => tracker.current(),
+    current: (waitMs) => tracker.current(waitMs),
     close: () => {
       tracker.close();
     },

@@ -65,8 +65,8 @@ export class ReadinessTracker {
     }, this.#times.checkMs).unref();
   }
 
-  async current(): Promise<FailoverReadiness> {
-    const until = monotonicNow() + this.#times.waitMs;
+  async current(waitMs = this.#times.waitMs): Promise<FailoverReadiness> {
+    const until = monotonicNow() + waitMs;
     let reading = this.#drivers.read();
     // A calculation may give way to a real decision, or be outdated when it ends.
     for (let tries = 0; tries < 3 && reading !== undefined; tries += 1) {
@@ -76,9 +76,11 @@ export class ReadinessTracker {
       reading = this.#drivers.read();
     }
     const overrides = this.#drivers.overrides();
-    if (reading !== undefined)
-      return { ...this.#verdict, isCurrent: this.#isCurrent(reading), overrides };
-    const { sinceMs } = this.#verdict;
+    const { state, sinceMs } = this.#verdict;
+    const isCurrent = reading !== undefined && this.#isCurrent(reading);
+    // The change may be the one that prevents a failover, so only a warning outlives its input.
+    if (isCurrent || (reading !== undefined && state === 'not-ready'))
+      return { ...this.#verdict, isCurrent, overrides };
     return { state: 'unknown', sinceMs, nodes: [], causes: [], isCurrent: false, overrides };
   }
 

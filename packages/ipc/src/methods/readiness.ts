@@ -2,6 +2,7 @@
 import {
   count,
   flag,
+  integer,
   list,
   oneOf,
   optional,
@@ -11,7 +12,6 @@ import {
   texts,
   type ValueOf,
 } from '../schema-parts.ts';
-import { nothing } from './common.ts';
 
 const readinessCause = record({
   /**
@@ -68,7 +68,7 @@ export type OverrideRecord = ValueOf<typeof overrideRecord>;
 const failoverReadiness = record({
   /**
    * `not-applicable` if the cluster has only one node or no resource is running. `unknown` if the node has no
-   * membership or no calculation has succeeded.
+   * membership, if the calculation has failed, or if the cluster has changed since a verdict other than `not-ready`.
    */
   state: oneOf('ready', 'not-ready', 'not-applicable', 'unknown'),
   /** When `state` last changed, as seen by this daemon. */
@@ -85,6 +85,9 @@ const failoverReadiness = record({
 export type FailoverReadiness = ValueOf<typeof failoverReadiness>;
 
 export const READINESS_METHODS = {
-  /** Responds at once if nothing has changed. Otherwise waits up to a second for a new calculation. */
-  'cluster.readiness': { params: nothing, result: failoverReadiness },
+  /** Responds at once if nothing has changed. Otherwise waits up to `waitMs` (default: 1000) for a new calculation. */
+  'cluster.readiness': {
+    params: record({ waitMs: optional(integer(1, 1000)) }),
+    result: failoverReadiness,
+  },
 };

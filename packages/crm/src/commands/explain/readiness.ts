@@ -1,10 +1,17 @@
 /** Implements `crm explain readiness`, which shows what would happen if each node failed now. */
-import { estimateText, readinessCauseText } from '@holdfast/crm-status';
+import { estimateText, hasForecastFailed, readinessCauseText } from '@holdfast/crm-status';
 import type { FailoverReadiness, NodeReadiness } from '@holdfast/ipc';
 import { type FullAnswer, namesText, secondsText } from './explanation.ts';
 
 const WITHOUT_FORECAST = {
-  unknown: ['failover readiness is unknown', 'this node has no membership yet, or see its log'],
+  failed: [
+    'failover readiness is unknown',
+    'the calculation failed: see failover-unknown in the log',
+  ],
+  unknown: [
+    'failover readiness is unknown',
+    'it is being recalculated, or this node has no membership yet',
+  ],
   'not-applicable': [
     'there is nothing to fail over',
     'no resource that needs failover is running, or the cluster has only one node',
@@ -20,7 +27,7 @@ export function explainReadiness(
   const { state, sinceMs } = readiness;
   const common = { ways: [], sinceMs, record: [], facts: { failover: readiness } };
   if (state === 'unknown' || state === 'not-applicable') {
-    const [verdict, reason] = WITHOUT_FORECAST[state];
+    const [verdict, reason] = WITHOUT_FORECAST[hasForecastFailed(readiness) ? 'failed' : state];
     return { ...common, state: verdict, reason, notes: [] };
   }
   const nodes = readiness.nodes.filter((each) => (node ?? each.node) === each.node);

@@ -17,6 +17,8 @@ type Cached = {
 };
 
 const CACHED_RIGHTS_MAX = 8;
+/** A change is shown at once, and the forecast of a large cluster follows in a later view. */
+const READINESS_WAIT_MS = 100;
 const byRights = new Map<string, Cached>();
 
 export function configurationVersion({ adminEpoch, epoch }: CibVersion): string {
@@ -33,7 +35,7 @@ export const clusterView: Query<ClusterView> = async (
   if (!read.ok) return read;
   const snapshot = read.value;
   const { cluster, fences, fencing, arbitrator, cibReadAt } = snapshot;
-  const answer = await caller.client.call('cluster.readiness', {});
+  const answer = await caller.client.call('cluster.readiness', { waitMs: READINESS_WAIT_MS });
   const readiness = answer.ok ? answer.value : null;
   const inputs = JSON.stringify(
     [cluster, fences, fencing, arbitrator, cibReadAt, readiness],

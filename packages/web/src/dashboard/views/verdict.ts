@@ -41,6 +41,8 @@ export function verdictOf(facts: Facts): ClusterView['verdict'] {
 }
 
 function verdictWithoutProblems(readiness: Facts['readiness']): ClusterView['verdict'] {
+  if (readiness?.isCurrent === false)
+    return { level: 'neutral', text: 'Everything is running; checking failover readiness.' };
   if (readiness?.state === 'unknown')
     return { level: 'neutral', text: 'Everything is running, but failover readiness is unknown.' };
   const isReady = readiness?.state === 'ready';

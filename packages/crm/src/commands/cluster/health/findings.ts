@@ -9,6 +9,7 @@ import {
 import {
   alertFailureText,
   failingResourceText,
+  hasForecastFailed,
   readinessCauseText,
   resourceWarningText,
 } from '@holdfast/crm-status';
@@ -63,6 +64,12 @@ export function findHealthProblems(input: ClusterHealthInput): readonly HealthFi
 }
 
 function failoverProblems({ failover, nowMs }: ClusterHealthInput): readonly HealthFinding[] {
+  if (hasForecastFailed(failover))
+    return [warning('failover readiness could not be calculated: see failover-unknown in the log')];
+  if (failover?.state === 'unknown')
+    return [
+      { severity: 'note', text: 'failover readiness is being recalculated: check again shortly' },
+    ];
   return (failover?.causes ?? []).map((cause) =>
     warning(`not ready for failover: ${readinessCauseText(cause, nowMs)}`),
   );

@@ -67,7 +67,8 @@ export function simulateNodeLoss(loss: NodeLoss): NodeLossOutcome {
     const { graph } = transitionGraphOf(calculation.work, calculation.graph);
     const { cluster } = calculation;
     if (transitions.at(-1)?.actions.some(isPowerOffAction) === false) beforeRecheck ??= cluster;
-    const isSettled = graph.actions.every(({ kind }) => kind === 'pseudo');
+    // A simulated cancellation leaves the monitor in the history, so it would be scheduled again forever.
+    const isSettled = graph.actions.every(({ kind }) => kind === 'pseudo' || kind === 'cancel');
     if (isSettled || transitions.length === TRANSITIONS_MAX) {
       beforeRecheck ??= cluster;
       return { transitions, beforeRecheck, cluster, ...explainOutcome(cib, loss) };

@@ -16,14 +16,14 @@ import {
 } from '@holdfast/fencing';
 import type { MemberLossFacts, NodeLossFacts } from '@holdfast/node';
 import { type Cluster, failedOperationText, primitivesOf } from '@holdfast/status';
-import type { MissingAgent, Obstacle } from './model.ts';
-import { removedAgentObstacles } from './removed-agents.ts';
+import type { MissingFile, Obstacle } from './model.ts';
+import { missingFileObstacles } from './missing-files.ts';
 
 export type FenceQuestion = {
   readonly cluster: Cluster;
   readonly config: FencingConfig;
   readonly facts: NodeLossFacts;
-  readonly missingAgents: readonly MissingAgent[];
+  readonly missingFiles: readonly MissingFile[];
   readonly target: MemberLossFacts;
 };
 
@@ -112,11 +112,11 @@ function deviceObstacle(
   }
   const [problem] = isSbdFenceDevice(device) ? sbdProblems : [];
   if (problem !== undefined) return { ...about, text: problem, fix: null };
-  const { cluster, missingAgents } = question;
+  const { cluster, missingFiles } = question;
   const [removed] = cluster.resources
     .flatMap(primitivesOf)
     .filter(({ xmlId }) => xmlId === device.id)
-    .flatMap((resource) => removedAgentObstacles(missingAgents, resource, executor));
+    .flatMap((resource) => missingFileObstacles(missingFiles, resource, executor));
   return recordedFailure(question, device, executor) ?? removed;
 }
 

@@ -14,7 +14,7 @@ import {
   type Obstacle,
   type ReadinessInput,
 } from './model.ts';
-import { removedAgentObstacles } from './removed-agents.ts';
+import { missingFileObstacles } from './missing-files.ts';
 import { placementObstacles } from './placement.ts';
 import { runningServices, type Service } from './services.ts';
 import { warningsAgainst } from './warnings.ts';
@@ -163,7 +163,7 @@ function explainLost(
 
 /** Returns the reasons to expect that an action that the scheduler would order would fail. */
 function moveObstacles(
-  { warnings, disks, missingAgents }: ReadinessInput,
+  { warnings, disks, missingFiles }: ReadinessInput,
   { resource, to, task }: Pick<Service, 'resource' | 'task'> & { readonly to: NodeName },
   from: NodeName,
 ): readonly Obstacle[] {
@@ -178,7 +178,7 @@ function moveObstacles(
     }));
   const promotion = { resource: resource.xmlId, from, to };
   return [
-    ...removedAgentObstacles(missingAgents, resource, to),
+    ...missingFileObstacles(missingFiles, resource, to),
     ...(task === 'promote' ? warningsAgainst(warnings, promotion) : []),
     ...disk,
   ];

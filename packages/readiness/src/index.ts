@@ -1,7 +1,7 @@
 export {
   type FailoverForecast,
   type ForecastCause,
-  type MissingAgent,
+  type MissingFile,
   type ReadinessInput,
   isSameForecastCause,
 } from './model.ts';

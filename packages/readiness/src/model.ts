@@ -9,8 +9,11 @@ import type {
 } from '@holdfast/ipc';
 import type { NodeLossFacts } from '@holdfast/node';
 
-/** A configured agent that a member has reported as not installed, regardless of what its probes found. */
-export type MissingAgent = { readonly node: string; readonly agent: string };
+/** An agent or a secret parameter that a member has reported as missing, regardless of what its probes found. */
+export type MissingFile = { readonly node: string } & (
+  | { readonly kind: 'agent'; readonly agent: string }
+  | { readonly kind: 'secret'; readonly resource: string; readonly parameter: string }
+);
 
 export type ReadinessInput = {
   readonly cib: Cib;
@@ -18,7 +21,7 @@ export type ReadinessInput = {
   readonly facts: NodeLossFacts;
   readonly warnings: readonly ResourceWarningRecord[];
   readonly disks: readonly DiskTroubleRecord[];
-  readonly missingAgents: readonly MissingAgent[];
+  readonly missingFiles: readonly MissingFile[];
   /** The time from a node's failure to the new membership: the token and consensus timeouts. */
   readonly detectMs: number;
 };

@@ -1,3 +1,5 @@
+import { nodeName } from '@holdfast/base';
+import { simulateNodeLoss } from '@holdfast/scheduler';
 import t from 'tap';
 import { forecastFailover } from '#src/forecast.js';
 import { after, settledCluster } from './support/settled.ts';
@@ -63,6 +65,29 @@ void t.test('a full disk and a lost arbitrator are named', (t) => {
   const members = input.facts.members.map((each) => ({ ...each, keepsQuorum: false }));
   const facts = { ...input.facts, members, arbitrator: { isCounted: false, heartbeatMs: 1000 } };
   t.match(forecastFailover({ ...input, facts }).causes, [{ subject: 'arbitrator' }]);
+  t.end();
+});
+
+void t.test('a missing secret counts only on the node that would need it', (t) => {
+  const input = settledCluster(['a', 'b'], [PDU, ...WEB]);
+  const without = (resource: string, node: string): unknown =>
+    forecastFailover({
+      ...input,
+      missingFiles: [{ kind: 'secret', node, resource, parameter: 'password' }],
+    }).causes.map(({ code, subject, nodes }) => [code, subject, nodes]);
+  t.same(without('web', 'b'), [['secret-missing', 'web on b', ['a']]]);
+  t.same(without('web', 'a'), []);
+  t.same(without('pdu', 'a'), [['secret-missing', 'pdu on a', ['b']]]);
+  t.end();
+});
+
+void t.test('monitors that are being cancelled do not keep the simulation going', (t) => {
+  const lines = ['property stonith-enabled=false', dummy('web', 'op monitor interval=10s')];
+  const input = settledCluster(['a', 'b'], lines);
+  const { configuration } = settledCluster(['a', 'b'], [...lines.slice(0, 1), dummy('web')]).cib;
+  const loss = { now: input.now, isQuorate: true, trialsMax: 0, checkpoint: () => undefined };
+  const cib = { ...input.cib, configuration };
+  t.same(simulateNodeLoss({ ...loss, cib, node: nodeName('b') }).transitions, []);
   t.end();
 });
 

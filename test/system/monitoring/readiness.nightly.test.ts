@@ -1,6 +1,7 @@
 /** Tests on real daemons that each cause that prevents a failover is named, and that its fix restores readiness. */
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { md5 } from '@holdfast/base';
 import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { programPath } from '@holdfast/base/test/programs.js';
 import { runProgram } from '@holdfast/base/test/run-program.js';
@@ -118,6 +119,17 @@ location prefer-haone shop 100: haone\ncommit\n`,
   rmSync(join(hatwo.root, 'usr/lib/ocf/resource.d/test/removed'));
   await untilVerdict(haone, /late cannot run on hatwo: ocf:test:removed is not installed/);
   cluster.install('usr/lib/ocf/resource.d/test/removed', RESOURCE_AGENT);
+  await untilVerdict(haone, /^ready/);
+
+  const secret = 'var/lib/pacemaker/lrm/secrets/late/password';
+  const storeSecret = (node: TestNode): void => {
+    node.write(secret, 'sesame');
+    node.write(`${secret}.sign`, md5('sesame'));
+  };
+  storeSecret(haone);
+  await run('--wait resource param late set password lrm://');
+  await untilVerdict(haone, /late cannot run on hatwo: its secret parameter password is missing/);
+  storeSecret(hatwo);
   await untilVerdict(haone, /^ready/);
 });
 

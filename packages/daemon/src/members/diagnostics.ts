@@ -21,7 +21,7 @@ import type { AlertCaller } from '../node/alert-caller.ts';
 import type { DaemonLog } from '../process/log.ts';
 import { StandbyLog } from './standby-log.ts';
 import { MemberCalls } from './calls.ts';
-import { openMissingAgentPublisher } from './missing-agents.ts';
+import { openMissingFilePublisher } from './missing-files.ts';
 import { openPowerReportPublisher } from './power-reports.ts';
 import { type MemberReport, reportEntries, reportText, reportTime } from './report-values.ts';
 import { type MemberReportPublisher, publishMemberReport, readMemberReports } from './reports.ts';
@@ -34,7 +34,7 @@ type Driver = MemberReportPublisher & {
   readonly parts: {
     readonly node: NodeMachine;
     readonly log: DaemonLog;
-    readonly runners: Pick<Runners, 'readLog' | 'isAgentMissing'>;
+    readonly runners: Pick<Runners, 'readLog' | 'isAgentMissing' | 'isSecretMissing'>;
     readonly alerts: AlertCaller;
   };
   readonly nodeInput: (input: NodeInput) => void;
@@ -76,7 +76,7 @@ export class NodeDiagnostics {
     this.#driver = driver;
     this.#warnings = openResourceWarningPublisher(driver);
     this.#publishPowerFindings = openPowerReportPublisher(driver);
-    this.#publishMissingAgents = openMissingAgentPublisher(driver);
+    this.#publishMissingAgents = openMissingFilePublisher(driver);
     this.#calls = new MemberCalls({
       controller: driver.parts.node.controller,
       send: (to, body) => {

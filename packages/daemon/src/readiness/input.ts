@@ -6,7 +6,7 @@ import { type NodeMachine, readNodeLossFacts } from '@holdfast/node';
 import { ringTimeoutsFromConf } from '@holdfast/node-settings';
 import type { ReadinessInput } from '@holdfast/readiness';
 import { memberDiskTroubles } from '../members/disk-reports.ts';
-import { missingAgentRecords } from '../members/missing-agents.ts';
+import { missingFileRecords } from '../members/missing-files.ts';
 import { readMemberReports } from '../members/reports.ts';
 import { resourceWarningRecords } from '../members/resource-warnings.ts';
 
@@ -30,7 +30,7 @@ export function readReadinessInput(
     facts,
     warnings: resourceWarningRecords(readMemberReports(node, 'warnings'), members),
     disks: memberDiskTroubles(node, cib),
-    missingAgents: missingAgentRecords(node, members),
+    missingFiles: missingFileRecords(node, members),
     detectMs: tokenMs + consensusMs,
   };
   const { nodes, tickets } = cib.status;

@@ -4,6 +4,7 @@ import type { BrokenAgentModule } from '../plugins/discovery.ts';
 import { listAgents } from './installed-agents.ts';
 import { isAgentProgram, missingAgentCheck } from './missing-agents.ts';
 import type { AgentRunJournal } from '../journal/operation-journal.ts';
+import { readSecret } from '../ocf/secrets.ts';
 import type { PluginHost } from '../plugins/host.ts';
 import type { AgentRunnerTools } from '../types.ts';
 
@@ -21,6 +22,8 @@ export type AgentQueries = {
   readonly listAgents: (standard?: string, provider?: string) => Promise<readonly string[]>;
   /** Returns true if the agent is known not to be installed. Starts no program. */
   readonly isAgentMissing: (agent: AgentName) => boolean;
+  /** Returns true if the file of a secret parameter is absent, empty or damaged. */
+  readonly isSecretMissing: (resource: string, parameter: string) => boolean;
 };
 
 export type AskAgents = <Answer>(
@@ -58,6 +61,8 @@ export function agentQueries(
   };
   return {
     isAgentMissing: missingAgentCheck(tools),
+    isSecretMissing: (resource, parameter) =>
+      'fault' in readSecret(tools.root, resource, parameter),
     metadata: (agent) => refresh().then(() => metadata(agent)),
     brokenAgents: () => refresh().then(() => host.broken),
     listAgents: async (standard, provider) => {

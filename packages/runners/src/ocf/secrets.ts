@@ -96,7 +96,7 @@ export function storedSecretLines(root: string, resource: string): readonly stri
   }
 }
 
-function readSecret(
+export function readSecret(
   root: string,
   resource: string,
   name: string,

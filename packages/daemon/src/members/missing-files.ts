@@ -1,0 +1,75 @@
+/**
+ * Reports the configured agents and secret parameters that this node lacks. A resource is probed only once on a node
+ * where it does not run, so nothing else would notice that one of them was removed later.
+ */
+import {
+  formatAgentName,
+  type Instant,
+  instantAfter,
+  milliseconds,
+  SECRET_IN_FILE,
+} from '@holdfast/base';
+import { type Configuration, everyResource, instanceAttributesOf } from '@holdfast/cib';
+import type { NodeMachine } from '@holdfast/node';
+import type { MissingFile } from '@holdfast/readiness';
+import type { Runners } from '@holdfast/runners';
+import { type MemberReport, reportEntries, reportText } from './report-values.ts';
+import { type MemberReportPublisher, publishMemberReport, readMemberReports } from './reports.ts';
+
+type Driver = MemberReportPublisher & {
+  readonly parts: { readonly runners: Pick<Runners, 'isAgentMissing' | 'isSecretMissing'> };
+};
+
+const CHECK_EVERY = milliseconds(10_000);
+const ENTRIES_MAX = 100;
+
+/** Returns a function to call after each input to the node. */
+export function openMissingFilePublisher(driver: Driver): (now: Instant) => void {
+  const { node, runners } = driver.parts;
+  let checkAt: Instant | undefined;
+  return (now) => {
+    if (checkAt !== undefined && now < checkAt) return;
+    checkAt = instantAfter(now, CHECK_EVERY);
+    const { config, store } = node.controller;
+    const entries = missingEntries(store.configuration, runners);
+    const published = readMemberReports(node, 'agents').get(config.names.get(config.self) ?? '');
+    if (JSON.stringify(entries) !== JSON.stringify(reportEntries(published)))
+      void publishMemberReport(driver, 'agents', entries.length === 0 ? null : { entries });
+  };
+}
+
+function missingEntries(
+  { resources }: Configuration,
+  { isAgentMissing, isSecretMissing }: Driver['parts']['runners'],
+): readonly MemberReport[] {
+  const primitives = [...everyResource(resources)].filter((each) => each.kind === 'primitive');
+  const agents = new Map(primitives.map(({ agent }) => [formatAgentName(agent), agent]));
+  const secrets = primitives.flatMap((primitive) =>
+    [...instanceAttributesOf(primitive, {}, [])]
+      .filter(([name, value]) => value === SECRET_IN_FILE && isSecretMissing(primitive.id, name))
+      .map(([parameter]) => ({ resource: primitive.id, parameter })),
+  );
+  return [
+    ...[...agents].flatMap(([name, agent]) => (isAgentMissing(agent) ? [{ agent: name }] : [])),
+    ...secrets,
+  ].slice(0, ENTRIES_MAX);
+}
+
+export function missingFileRecords(
+  node: NodeMachine,
+  members: readonly string[],
+): readonly MissingFile[] {
+  const reports = readMemberReports(node, 'agents');
+  return members.flatMap((name) =>
+    reportEntries(reports.get(name)).map(({ agent, resource, parameter }): MissingFile =>
+      agent === undefined
+        ? {
+            kind: 'secret',
+            node: name,
+            resource: reportText(resource),
+            parameter: reportText(parameter),
+          }
+        : { kind: 'agent', node: name, agent: reportText(agent) },
+    ),
+  );
+}

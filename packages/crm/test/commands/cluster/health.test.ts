@@ -82,3 +82,14 @@ void t.test('each problem is reported with its fix', (t) => {
   }
   t.end();
 });
+
+void t.test('a failed forecast is a warning, and one in progress is a note', (t) => {
+  const severities = (isCurrent: boolean): readonly string[] =>
+    findHealthProblems({
+      ...{ nodes: [WELL], clockOffsetsMs: {}, fencing: undefined, configuration: undefined },
+      failover: { state: 'unknown', isCurrent, sinceMs: 0, nodes: [], causes: [], overrides: [] },
+      nowMs: 0,
+    }).map(({ severity }) => severity);
+  t.same([true, false].map(severities), [['warning'], ['note']]);
+  t.end();
+});

@@ -36,7 +36,9 @@ function Details({
           <Table columns={['Name', 'Value']} rows={details.parameters} />
         </Card>
         <Card title="Constraints">
-          <Text>{details.constraints}</Text>
+          <div class="excerpt" tabIndex={0}>
+            <Text>{details.constraints}</Text>
+          </div>
         </Card>
       </div>
       <Card title="Operations">

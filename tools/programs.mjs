@@ -100,6 +100,10 @@ export const PROGRAM_GROUPS = {
         'tools/bench/dist/failover/main.js',
         "a client's outage after each kind of failure, compared with Corosync and Pacemaker",
       ],
+      forecast: [
+        'tools/bench/dist/scheduler/forecast-main.js',
+        'the failover forecast for a large cluster, compared with one scheduler run',
+      ],
       postgres: [
         'tools/bench/dist/postgres/main.js',
         'the outage of a PostgreSQL client, compared with PAF under Pacemaker',

@@ -68,16 +68,27 @@ void t.test('the dashboard of a large cluster', options, async (t) => {
   });
   page.setDefaultTimeout(WAIT_MS);
   await page.goto((await first.crm('web login')).out.trim());
-  await page.getByText('Everything is running').waitFor();
-  const metrics = await (await fetch(`http://127.0.0.1:${port + 10_000}/metrics`)).text();
-  t.equal(metrics.match(/^holdfast_resource_down\{.*\} 0$/gm)?.length, SERVICES.length);
+  await page.getByText('Everything is running, and failover is ready').waitFor();
+  // Sixteen daemons share this host, so one of them may miss the time limit of a scrape.
+  const hasAllSeries = async (): Promise<unknown> => {
+    const metrics = await (await fetch(`http://127.0.0.1:${port + 10_000}/metrics`)).text();
+    const count = metrics.match(/^holdfast_resource_down\{.*\} 0$/gm)?.length;
+    return count === SERVICES.length || { count };
+  };
+  await eventually('every resource has a series', hasAllSeries, {
+    timeoutMs: WAIT_MS / 3,
+    intervalMs: 2000,
+  });
 
   t.match(await first.crm('node standby node02'), { code: 0 });
   await page.getByText('standby').first().waitFor();
   t.pass('a change appears without a reload');
+  await page.getByText('Resources are running, but failover is not ready').waitFor();
+  t.match((await first.crm('status')).out, /Failover: NOT ready: node02 is on standby/);
   for (const [path, text] of Object.entries(PAGES)) {
     await page.goto(`https://127.0.0.1:${port}/#/${path}`);
     await page.getByText(text).first().waitFor();
+    await page.getByText('Loading…').first().waitFor({ state: 'detached' });
     t.equal(await page.evaluate('document.documentElement.scrollWidth'), 1440, `/${path} fits`);
     const directory = process.env['SCREENSHOTS'];
     if (directory === undefined) continue;

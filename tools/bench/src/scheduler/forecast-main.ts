@@ -1,0 +1,57 @@
+/** Entry point of `npm run bench -- forecast`. Compares the failover forecast with one scheduler run. */
+import { epochMs } from '@holdfast/base';
+import { describeCibReadFault, readCib } from '@holdfast/cib';
+import { runTool } from '@holdfast/harness/command.js';
+import { forecastFailover, type ReadinessInput } from '@holdfast/readiness';
+import { schedule } from '@holdfast/scheduler';
+import { benchCib } from './input.ts';
+
+const SIZE = { n: 500, nodes: 16, state: 'steady' } as const;
+/** The target, in scheduler runs per node. */
+const RATIO_MAX = 8;
+const USAGE = `npm run bench -- forecast [--check] [--json]
+
+  --check  exit with 1 if a forecast costs more than ${RATIO_MAX} scheduler runs per node
+  --json   print a JSON object as the last line
+`;
+
+/** In maintenance mode, the forecast also has to explain a lost resource for every node. */
+const CASES = { ready: 'false', maintenance: 'true' };
+
+function inputOf(maintenanceMode: string): ReadinessInput {
+  const option = `<nvpair id="maintenance" name="maintenance-mode" value="${maintenanceMode}"/>`;
+  const read = readCib(benchCib(SIZE).replace('</cluster_property_set>', `${option}$&`));
+  if (!read.ok) throw new Error(describeCibReadFault(read.fault));
+  const { cib } = read.value;
+  const members = cib.configuration.nodes.map(({ name }) => ({
+    ...{ name, keepsQuorum: true, watchdogWaitMs: undefined, sbdProblems: [] },
+  }));
+  return {
+    ...{ cib, now: epochMs(1_700_000_000_000), detectMs: 3000 },
+    ...{ warnings: [], disks: [], missingFiles: [] },
+    facts: { configuredNodes: members.length, members, proofs: [], arbitrator: undefined },
+  };
+}
+
+function measure<Value>(work: () => Value): { readonly value: Value; readonly cpuMs: number } {
+  const before = process.cpuUsage();
+  const value = work();
+  const { user, system } = process.cpuUsage(before);
+  return { value, cpuMs: (user + system) / 1000 };
+}
+
+await runTool(USAGE, { '--check': 'flag', '--json': 'flag' } as const, (words) => {
+  const rows = Object.entries(CASES).map(([name, maintenanceMode]) => {
+    const input = inputOf(maintenanceMode);
+    const { value, cpuMs } = measure(() => forecastFailover(input));
+    const { cib, now } = input;
+    const runs = measure(() => value.nodes.map(() => schedule({ cib, now }).graph.actions.length));
+    const ratio = cpuMs / runs.cpuMs;
+    process.stdout.write(
+      `${name}: ${value.state} after ${(cpuMs / 1000).toFixed(1)} s of CPU time, or ${ratio.toFixed(1)} scheduler runs per node\n`,
+    );
+    return { name, state: value.state, cpuMs, ratio };
+  });
+  if (words.has('--json')) process.stdout.write(`${JSON.stringify({ rows })}\n`);
+  return !words.has('--check') || rows.every(({ ratio }) => ratio <= RATIO_MAX);
+});

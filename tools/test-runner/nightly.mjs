@@ -64,6 +64,7 @@ const STEPS = [
   ['accept -- setup-service', missingForMachines],
   ['bench -- start --check', nothing],
   ['bench -- scheduler --check', peersAndCases],
+  ['bench -- forecast --check', nothing],
   ['bench -- arbiter --check', peers],
   ['bench -- ring --check', peers],
   ['bench -- runtime --check', pacemaker],

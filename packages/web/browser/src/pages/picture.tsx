@@ -126,7 +126,9 @@ function Wires({ view }: { readonly view: ClusterView }): VNode {
 }
 
 export function Picture({ view, nowMs }: PageProps): VNode {
-  const isOnline = ({ state }: NodeRow): number => Number(state === 'online');
+  const unready = new Set(view.readiness?.causes.flatMap(({ nodes }) => nodes));
+  const rank = ({ name, state }: NodeRow): number =>
+    state === 'online' ? 2 - Number(unready.has(name)) : 0;
   const card = (node: NodeRow): VNode => (
     <NodeCard key={node.name} view={view} nowMs={nowMs} node={node} />
   );
@@ -143,7 +145,7 @@ export function Picture({ view, nowMs }: PageProps): VNode {
   return (
     <section class="nodes">
       <h2 class="hidden">Nodes</h2>
-      {view.nodes.toSorted((a, b) => isOnline(a) - isOnline(b)).map(card)}
+      {view.nodes.toSorted((a, b) => rank(a) - rank(b)).map(card)}
     </section>
   );
 }

@@ -11,7 +11,6 @@ export {
 export { type HostAddress, isPossibleMemberAddress, isSameAddress } from './host-network.ts';
 export { formatJoinCode, JOIN_SECRET_BYTES, type JoinCode, parseJoinCode } from './join-code.ts';
 export {
-  CLUSTER_CONF_PATH,
   CLUSTER_STATE_PATH,
   firstNodeConf,
   type NewNodeInput,

@@ -1,9 +1,9 @@
 /**
  * The files that a new node needs, relative to its root directory, and the steps that write them and start the node.
  */
+import { HOLDFAST_CONF_PATH } from '@holdfast/corosync-conf';
 import type { SetupStep } from './steps.ts';
 
-export const CLUSTER_CONF_PATH = 'etc/holdfast/corosync.conf';
 const CLUSTER_KEY_PATH = 'etc/holdfast/authkey';
 export const WATCHDOG_CONF_PATH = 'etc/holdfast/sbd';
 export const CLUSTER_STATE_PATH = 'var/lib/holdfast';
@@ -81,7 +81,7 @@ export function newNodeSteps(input: NewNodeInput): readonly SetupStep[] {
   return [
     { kind: 'empty-folder', path: CLUSTER_STATE_PATH },
     ...(key === undefined ? [] : [key === 'new' ? keyFile : { ...keyFile, content: key }]),
-    { kind: 'file', path: CLUSTER_CONF_PATH, mode: confMode, content: conf },
+    { kind: 'file', path: HOLDFAST_CONF_PATH, mode: confMode, content: conf },
     ...(armed === undefined
       ? []
       : [{ kind: 'file', path: WATCHDOG_CONF_PATH, mode: 0o644, content: armed } as const]),

@@ -31,3 +31,4 @@ export { type ConfExternalNeeds, confExternalNeeds } from './external-needs.ts';
 export { isConfOfOtherCluster, REPLACED_CONF_SUFFIX } from './ownership.ts';
 export { parseCorosyncConf } from './parse.ts';
 export { describeCorosyncQuorumRules } from './rules.ts';
+export { COROSYNC_CONF_PATH, COROSYNC_CONF_PLACES, HOLDFAST_CONF_PATH } from './paths.ts';

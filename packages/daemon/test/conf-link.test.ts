@@ -10,10 +10,9 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { parseCorosyncConf } from '@holdfast/corosync-conf';
+import { COROSYNC_CONF_PATH, HOLDFAST_CONF_PATH, parseCorosyncConf } from '@holdfast/corosync-conf';
 import t, { type Test } from 'tap';
 import { linkCorosyncConf } from '#src/config/conf-link.js';
-import { confPlacesUnder } from '#src/config/paths.js';
 
 const confText = (cluster: string, node: string, address: string): string =>
   `totem {\nversion: 2\ncluster_name: ${cluster}\n}\nnodelist {\nnode {\nname: ${node}\nnodeid: 1\nring0_addr: ${address}\n}\n}\nquorum {\nprovider: corosync_votequorum\n}\n`;
@@ -25,7 +24,8 @@ function hostWith(t: Test, existing: string | undefined) {
   t.teardown(() => {
     rmSync(root, { recursive: true });
   });
-  const { own, inherited } = confPlacesUnder(root);
+  const own = join(root, HOLDFAST_CONF_PATH);
+  const inherited = join(root, COROSYNC_CONF_PATH);
   const write = (path: string, text: string): void => {
     mkdirSync(dirname(path), { recursive: true });
     rmSync(path, { force: true });

@@ -48,6 +48,12 @@ is_ours crm_mon && ! is_ours corosync-cfgtool || fail 'a downgrade leaves comman
 dpkg-reconfigure holdfast
 is_ours corosync-cfgtool || fail 'an upgrade does not take over new commands'
 
+crm cluster init --undo 2>&1 | grep 'shell is holdfast-crm' || fail 'init --undo does not report the commands'
+[ -x /usr/sbin/crm_mon ] && ! is_ours crm_mon || fail 'init --undo does not give the commands back'
+holdfast-crm cluster init --node one --address 127.0.0.1 --fence none
+holdfast-crm --force cluster stop
+/usr/lib/holdfast/commands divert
+
 apt-get purge -q -y holdfast
 grep -q 'cluster_name: debian' /etc/corosync/corosync.conf || fail "Corosync's file was not given back"
 for name in crm_mon corosync-cmapctl; do [ -x /usr/sbin/$name ] && ! is_ours $name || fail "$name was not given back"; done

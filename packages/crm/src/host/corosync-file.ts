@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { errorMessage, fail, isMissingFileError, ok, type Result } from '@holdfast/base';
 import {
   confArbitratorDevice,
+  COROSYNC_CONF_PLACES,
   type CorosyncConf,
   describeConfFault,
   parseCorosyncConf,
@@ -19,8 +20,6 @@ import {
 /** The sysexits(3) codes for a missing file and for an invalid one. */
 export const SHELL_EXIT_NO_INPUT: ShellExitCode = 66;
 export const SHELL_EXIT_BAD_CONFIGURATION: ShellExitCode = 78;
-
-export const COROSYNC_CONF_PLACES = ['etc/holdfast/corosync.conf', 'etc/corosync/corosync.conf'];
 
 export type ShellConfText = { readonly path: string; readonly text: string };
 

@@ -2,17 +2,15 @@
 import { existsSync } from 'node:fs';
 import { readFile, readlink, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { REPLACED_CONF_SUFFIX } from '@holdfast/corosync-conf';
+import { COROSYNC_CONF_PATH, REPLACED_CONF_SUFFIX } from '@holdfast/corosync-conf';
 import { writeHostFile } from './replace-file.ts';
-
-export const PACEMAKER_CONF = 'etc/corosync/corosync.conf';
 
 /**
  * Puts back the file that the link replaced, and returns a message if there was a link. If there is no such file,
  * the link becomes a copy of Holdfast's file, or is removed if that file is gone.
  */
 export async function restoreCorosyncConf(root: string): Promise<readonly string[]> {
-  const path = join(root, PACEMAKER_CONF);
+  const path = join(root, COROSYNC_CONF_PATH);
   const target = await readlink(path).catch(() => '');
   if (!target.endsWith('holdfast/corosync.conf')) return [];
   const kept = `${path}${REPLACED_CONF_SUFFIX}`;

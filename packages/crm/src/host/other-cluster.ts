@@ -1,6 +1,6 @@
 /** Protects the files of a Corosync cluster that shares a host with this one. */
 import { dirname, join } from 'node:path';
-import { isConfOfOtherCluster } from '@holdfast/corosync-conf';
+import { COROSYNC_CONF_PATH, isConfOfOtherCluster } from '@holdfast/corosync-conf';
 import type { CrmShell } from '../core/shell.ts';
 import type { ClusterHostAccess } from './cluster-hosts.ts';
 import { readOwnCorosyncConf } from './corosync-file.ts';
@@ -11,7 +11,7 @@ export async function withoutOtherCluster(
   access: ClusterHostAccess,
   paths: readonly string[],
 ): Promise<readonly string[]> {
-  const conf = join(shell.options.root, 'etc/corosync/corosync.conf');
+  const conf = join(shell.options.root, COROSYNC_CONF_PATH);
   const [own, theirs] = await Promise.all([readOwnCorosyncConf(shell), access.readFile(conf)]);
   const text = theirs.ok ? theirs.value?.toString() : '';
   if (text === undefined || (own.ok && !isConfOfOtherCluster(text, own.value.conf))) return paths;

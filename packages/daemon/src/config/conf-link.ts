@@ -10,21 +10,23 @@ import {
   rmSync,
   symlinkSync,
 } from 'node:fs';
-import { dirname, relative, resolve } from 'node:path';
+import { dirname, join, relative, resolve } from 'node:path';
 import { errorMessage, type Note, note } from '@holdfast/base';
 import {
+  COROSYNC_CONF_PATH,
   type CorosyncConf,
+  HOLDFAST_CONF_PATH,
   isConfOfOtherCluster,
   REPLACED_CONF_SUFFIX,
 } from '@holdfast/corosync-conf';
-import { confPlacesUnder } from './paths.ts';
 
 /**
  * Creates the link if the daemon runs from Holdfast's standard path. An outdated copy is kept under another name, and
  * the file of another cluster stays in place. Returns the messages for the log.
  */
 export function linkCorosyncConf(root: string, conf: CorosyncConf): readonly Note[] {
-  const { own, inherited } = confPlacesUnder(root);
+  const own = join(root, HOLDFAST_CONF_PATH);
+  const inherited = join(root, COROSYNC_CONF_PATH);
   if (resolve(conf.file) !== resolve(own)) return [];
   const unlinked = (why: string): readonly Note[] => [
     note(

@@ -3,6 +3,7 @@
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { COROSYNC_CONF_PATH, HOLDFAST_CONF_PATH } from '@holdfast/corosync-conf';
 
 export type DaemonPaths = {
   readonly root: string;
@@ -23,20 +24,12 @@ export type DaemonPaths = {
   readonly fence: readonly string[];
 };
 
-/** Returns the standard paths of corosync.conf: Holdfast's and Corosync's. */
-export function confPlacesUnder(root: string): Readonly<Record<'own' | 'inherited', string>> {
-  return {
-    own: join(root, 'etc/holdfast/corosync.conf'),
-    inherited: join(root, 'etc/corosync/corosync.conf'),
-  };
-}
-
 export function pathsUnder(root: string, configuration: string | undefined): DaemonPaths {
-  const { own, inherited } = confPlacesUnder(root);
+  const own = join(root, HOLDFAST_CONF_PATH);
   const run = join(root, 'run/holdfast');
   return {
     root,
-    configuration: configuration ?? (existsSync(own) ? own : inherited),
+    configuration: configuration ?? (existsSync(own) ? own : join(root, COROSYNC_CONF_PATH)),
     state: join(root, 'var/lib/holdfast'),
     run,
     socket: join(run, 'holdfast.sock'),

@@ -19,7 +19,7 @@ import {
   withChildren,
   type XmlElement,
 } from '@holdfast/cib';
-import { removeConfNode } from '@holdfast/corosync-conf';
+import { COROSYNC_CONF_PLACES, removeConfNode } from '@holdfast/corosync-conf';
 import { cibFaultsWithArbitrator, verifyCibWithFencing } from '@holdfast/fencing';
 import {
   type ClusterHost,
@@ -31,13 +31,13 @@ import {
 } from '../../host/cluster-hosts.ts';
 import { clusterKeyPath } from '../../host/cluster-key.ts';
 import {
-  COROSYNC_CONF_PLACES,
   corosyncConfShowCommand,
   corosyncConfWriteCommand,
   hasClusterArbitrator,
   readOwnCorosyncConf,
 } from '../../host/corosync-file.ts';
 import { withoutOtherCluster } from '../../host/other-cluster.ts';
+import { restoreDivertedCommands } from '../../host/packaged-commands.ts';
 import { changeCib, fetchCib, findCibNodeName } from '../../core/cib/change.ts';
 import { nothingRunsInCibFile } from '../../core/cib/file.ts';
 import {
@@ -229,6 +229,8 @@ async function stopAndClean(shell: CrmShell, node: ClusterHost): Promise<Result<
     ]);
     const emptied = await troubleOf(access, ['sh', '-c', EMPTY_DIRECTORY, 'sh', directory]);
     await revokeOnRemovedNode(shell, node.name, access);
+    for (const line of await restoreDivertedCommands(root, access))
+      printShellInfo(shell, `${node.name}: ${line}`);
     return ok(deleted ?? emptied);
   });
   if (end?.answer.ok === true) {

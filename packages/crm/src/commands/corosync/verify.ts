@@ -2,12 +2,13 @@
 import { join } from 'node:path';
 import { errorMessage } from '@holdfast/base';
 import {
+  confExternalNeeds,
   type CorosyncConf,
+  corosyncConfFaultsOnHost,
   describeConfFault,
   describeCorosyncQuorumRules,
   effectiveQuorumConf,
-  corosyncConfFaultsOnHost,
-  confExternalNeeds,
+  HOLDFAST_CONF_PATH,
   parseCorosyncConf,
 } from '@holdfast/corosync-conf';
 import { describeKeyFault } from '@holdfast/datagram-crypto';
@@ -22,7 +23,6 @@ import {
 } from '../../core/shell.ts';
 import { callDaemonFromShell } from '../../core/shell.ts';
 import {
-  COROSYNC_CONF_PLACES,
   SHELL_EXIT_BAD_CONFIGURATION,
   SHELL_EXIT_NO_INPUT,
   corosyncConfShowCommand,
@@ -99,8 +99,10 @@ async function nameFaults(shell: CrmShell, conf: CorosyncConf): Promise<readonly
  */
 async function keyFaults(shell: CrmShell, conf: CorosyncConf): Promise<readonly string[]> {
   const own = await corosyncConfShowCommand(shell);
-  const [usual = ''] = COROSYNC_CONF_PLACES;
-  const fault = clusterKeyFault(conf, own.ok ? own.value.path : join(shell.options.root, usual));
+  const fault = clusterKeyFault(
+    conf,
+    own.ok ? own.value.path : join(shell.options.root, HOLDFAST_CONF_PATH),
+  );
   if (fault === undefined) return [];
   if (fault.kind !== 'forbidden')
     return [`${conf.file}: encryption is enabled. ${describeKeyFault(fault)}`];

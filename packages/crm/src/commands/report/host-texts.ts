@@ -3,6 +3,7 @@ import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { installedVersion } from '@holdfast/base/installation';
+import { COROSYNC_CONF_PLACES } from '@holdfast/corosync-conf';
 import { runHostProgram } from '../../host/run-program.ts';
 import { logLinesWithin, type ReportWindow } from './time-window.ts';
 
@@ -10,8 +11,7 @@ export type ReportText = { readonly name: string; readonly text: string };
 
 /** Paths relative to the root. Key and secret files are excluded. */
 const FILES = [
-  'etc/holdfast/corosync.conf',
-  'etc/corosync/corosync.conf',
+  ...COROSYNC_CONF_PLACES,
   'etc/holdfast/sbd',
   'etc/default/holdfast',
   'etc/hosts',

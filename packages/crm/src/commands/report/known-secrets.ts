@@ -3,7 +3,7 @@ import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { secretsInValue } from '@holdfast/base';
 import { cibSecretValues, parseXml } from '@holdfast/cib';
-import { getConfValues } from '@holdfast/corosync-conf';
+import { COROSYNC_CONF_PLACES, getConfValues } from '@holdfast/corosync-conf';
 import { PACEMAKER_SECRETS } from '../../host/secret-files.ts';
 import { fetchPrivateNames } from '../../core/cib/private-parameters.ts';
 import type { CrmShell } from '../../core/shell.ts';
@@ -13,7 +13,6 @@ const CIBS = [
   'var/lib/holdfast/cib.last.xml',
   'var/lib/pacemaker/cib/cib.xml',
 ];
-const CONFS = ['etc/holdfast/corosync.conf', 'etc/corosync/corosync.conf'];
 const ENVIRONMENTS = ['etc/default/holdfast', 'etc/default/pacemaker', 'etc/environment'];
 
 export async function collectReportSecrets(
@@ -24,7 +23,7 @@ export async function collectReportSecrets(
   const read = (path: string): Promise<string> =>
     readFile(join(root, path), 'utf8').catch(() => '');
   const cibs = [liveCib ?? '', ...(await Promise.all(CIBS.map(read)))];
-  const confs = await Promise.all(CONFS.map(read));
+  const confs = await Promise.all(COROSYNC_CONF_PLACES.map(read));
   const environments = await Promise.all(ENVIRONMENTS.map(read));
   const trees = cibs.flatMap((text) => {
     const parsed = parseXml(text);

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { errorMessage, fail, ok, type Result, sameNodeName } from '@holdfast/base';
 import { CLUSTER_STATE_PATH, WATCHDOG_CONF_PATH } from '@holdfast/bootstrap';
 import { encodeCibFile, everyElement, parseXml, setCibClusterProperty } from '@holdfast/cib';
+import { COROSYNC_CONF_PLACES } from '@holdfast/corosync-conf';
 import type { CrmShell } from '../../../core/shell.ts';
-import { COROSYNC_CONF_PLACES } from '../../../host/corosync-file.ts';
 import { hostAddresses } from '../setup/host.ts';
 import {
   type Backup,

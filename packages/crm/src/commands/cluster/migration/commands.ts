@@ -1,5 +1,6 @@
 /** `crm cluster init --from-pacemaker`, and the rollback to Pacemaker. */
 import { hostname } from 'node:os';
+import { fail } from '@holdfast/base';
 import { parseXml, readConfiguration, type XmlElement } from '@holdfast/cib';
 import { findLocalConfNode } from '@holdfast/corosync-conf';
 import { type HostProcess, hostProcessesNamed } from '../../../host/processes.ts';
@@ -67,8 +68,15 @@ export async function moveInFromPacemaker(
   const running = hostProcessesNamed(root, PACEMAKER_DAEMONS);
   const local = await localNodeName(shell, cluster);
   const self = local ?? hostname();
-  const checked = await checkStartAfterSwitch(root, cluster, local);
-  if (!checked.ok) return refuseSwitch(shell, checked.fault);
+  const checked =
+    cluster.obstacles.length > 0
+      ? fail(cluster.obstacles)
+      : await checkStartAfterSwitch(root, cluster, local);
+  if (!checked.ok) {
+    const differences = pacemakerDifferences(cluster);
+    if (differences.length > 0) tellDifferences(shell, differences);
+    return refuseSwitch(shell, checked.fault);
+  }
   const probes = await probeConfiguredResources(root, cluster.cib, self);
   tellDifferences(shell, [...pacemakerDifferences(cluster), ...checked.value, ...probes.missing]);
   tellPlacement(shell, await placementOf(cluster, running));

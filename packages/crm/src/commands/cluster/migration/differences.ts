@@ -36,6 +36,10 @@ const DIFFERENCES: readonly Concern[] = [
     what: 'a fence agent that cannot report the power state cannot confirm that a node is off, unless pcmk_trust_exit_code=true is set',
   },
   {
+    concerns: (configuration) => fenceAgentsOf(configuration).includes('external/sbd'),
+    what: "Holdfast's fence-sbd runs in place of the cluster-glue plugin external/sbd, with the same parameters; no package is needed",
+  },
+  {
     concerns: (configuration) =>
       [...everyResource(configuration.resources)].some((each) =>
         metaOption(metaAttributesOf(configuration, each), 'allow-migrate'),

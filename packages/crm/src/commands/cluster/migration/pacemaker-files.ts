@@ -12,12 +12,12 @@ import {
   type XmlElement,
 } from '@holdfast/cib';
 import {
+  COROSYNC_CONF_PATH,
   type CorosyncConf,
   describeConfFault,
   parseCorosyncConf,
   setConfValue,
 } from '@holdfast/corosync-conf';
-import { PACEMAKER_CONF } from '../../../host/corosync-link.ts';
 import { type PacemakerSbdFile, readPacemakerSbdFile } from './sbd-file.ts';
 
 export const PACEMAKER_KEY = 'etc/corosync/authkey';
@@ -32,13 +32,15 @@ export type PacemakerCluster = {
   readonly key: Uint8Array | undefined;
   /** Undefined if the cluster does not use SBD. */
   readonly sbd: PacemakerSbdFile | undefined;
+  /** The reasons why this host cannot be switched over as it is. */
+  readonly obstacles: readonly string[];
 };
 
-/** Returns the host's Pacemaker configuration, or all reasons why it cannot be taken over. */
+/** Returns the host's Pacemaker configuration, or all errors if it cannot be read. */
 export async function readPacemakerCluster(
   root: string,
 ): Promise<Result<PacemakerCluster, readonly string[]>> {
-  const path = join(root, PACEMAKER_CONF);
+  const path = join(root, COROSYNC_CONF_PATH);
   const text = await readFile(path, 'utf8').catch(() => undefined);
   if (text === undefined)
     return fail([`${path} cannot be read: is Corosync configured on this host?`]);
@@ -49,9 +51,13 @@ export async function readPacemakerCluster(
   const { configuration } = readConfiguration(cib.value);
   const sbd = await readPacemakerSbdFile(root, configuration);
   const unsupported = verifyCibCorosyncClients(configuration).map(describeCibFault);
-  if (conf.ok && sbd.ok && unsupported.length === 0)
-    return ok({ ...conf.value, cib: cib.value, key, sbd: sbd.value });
-  return fail([...unsupported, ...(conf.ok ? [] : conf.fault), ...(sbd.ok ? [] : [sbd.fault])]);
+  const obstacles = [
+    ...unsupported,
+    ...(conf.ok ? [] : conf.fault),
+    ...(sbd.ok ? [] : [sbd.fault]),
+  ];
+  if (!conf.ok) return fail(obstacles);
+  return ok({ ...conf.value, cib: cib.value, key, sbd: sbd.ok ? sbd.value : undefined, obstacles });
 }
 
 /** Reads the CIB from disk and verifies its signature, as Pacemaker does at startup. */

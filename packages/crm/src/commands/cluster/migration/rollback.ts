@@ -19,10 +19,11 @@ import {
   type XmlElement,
 } from '@holdfast/cib';
 import { restoreCorosyncConf } from '../../../host/corosync-link.ts';
+import { switchPacemakerCommands } from '../../../host/packaged-commands.ts';
 import { writeHostFile } from '../../../host/replace-file.ts';
 import { PACEMAKER_CIB } from './pacemaker-files.ts';
 import { hostFileDigest, type PacemakerMoveRecord } from './record.ts';
-import { switchPacemakerCommands, switchBootUnits, HOLDFAST_UNIT } from './switchover.ts';
+import { switchBootUnits, HOLDFAST_UNIT } from './switchover.ts';
 
 const STATE_DIRECTORY = 'var/lib/holdfast';
 const HOLDFAST_CIB = `${STATE_DIRECTORY}/cib.xml`;

@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fail, ok, type Result } from '@holdfast/base';
 import { installedCommand } from '@holdfast/base/installation';
+import { COROSYNC_CONF_PATH, HOLDFAST_CONF_PATH } from '@holdfast/corosync-conf';
 import { writeHostFile } from '../../../host/replace-file.ts';
 import { runHostProgram } from '../../../host/run-program.ts';
-import { PACEMAKER_CONF } from '../../../host/corosync-link.ts';
 import { PACEMAKER_KEY, type PacemakerCluster } from './pacemaker-files.ts';
 import { holdfastFilesFor } from './switchover.ts';
 
@@ -33,10 +33,10 @@ export async function checkStartAfterSwitch(
       ...(node === undefined ? [] : ['--node', node]),
     ];
     const { code, stdout, stderr } = await runHostProgram(installedCommand('holdfastd'), words);
-    const conf = join(staged, 'etc/holdfast/corosync.conf');
+    const conf = join(staged, HOLDFAST_CONF_PATH);
     const linesOf = (text: string): readonly string[] =>
       text
-        .replaceAll(conf, join(root, PACEMAKER_CONF))
+        .replaceAll(conf, join(root, COROSYNC_CONF_PATH))
         .replaceAll(join(staged, 'etc/holdfast/authkey'), join(root, PACEMAKER_KEY))
         .replaceAll(join(staged, 'etc/holdfast/sbd'), cluster.sbd?.path ?? '')
         .split('\n')

@@ -6,10 +6,11 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { fail, ok, type Result } from '@holdfast/base';
 import { encodeCibFile } from '@holdfast/cib';
+import { HOLDFAST_CONF_PATH } from '@holdfast/corosync-conf';
 import { changeBootUnit, enabledBootUnits } from '../../../host/boot-units.ts';
 import { corosyncConfMode } from '../../../host/cluster-key.ts';
+import { switchPacemakerCommands } from '../../../host/packaged-commands.ts';
 import { writeHostFile } from '../../../host/replace-file.ts';
-import { runHostProgram } from '../../../host/run-program.ts';
 import type { PacemakerCluster } from './pacemaker-files.ts';
 import {
   hostFileDigest,
@@ -26,8 +27,6 @@ const PACEMAKER_UNITS = [
   'corosync.service',
   'sbd.service',
 ];
-/** Packaged script that selects which package provides `crm` and the related commands. */
-const COMMANDS = 'usr/lib/holdfast/commands';
 
 type NewFile = {
   readonly path: string;
@@ -40,7 +39,7 @@ export function holdfastFilesFor(cluster: PacemakerCluster): readonly NewFile[] 
   const { confText, conf, cib, key } = cluster;
   const sbd = cluster.sbd?.content;
   return [
-    { path: 'etc/holdfast/corosync.conf', content: confText, mode: corosyncConfMode(conf) },
+    { path: HOLDFAST_CONF_PATH, content: confText, mode: corosyncConfMode(conf) },
     ...(key === undefined ? [] : [{ path: 'etc/holdfast/authkey', content: key, mode: 0o400 }]),
     ...(sbd === undefined ? [] : [{ path: 'etc/holdfast/sbd', content: sbd, mode: 0o644 }]),
     {
@@ -108,23 +107,4 @@ export async function switchBootUnits(
     said.push(fault === undefined ? `${unit} ${how}` : `${unit} could not be ${to}d: ${fault}`);
   }
   return said;
-}
-
-/**
- * If Holdfast was installed from a package, points `crm` and the related commands to Holdfast, or back to crmsh and
- * Pacemaker.
- */
-export async function switchPacemakerCommands(
-  root: string,
-  to: 'divert' | 'restore',
-): Promise<readonly string[]> {
-  const program = join(root, COMMANDS);
-  if (!existsSync(program)) return [];
-  const { code, stderr } = await runHostProgram(program, [to]);
-  const whose = to === 'divert' ? "Holdfast's" : "Pacemaker's again";
-  return [
-    code === 0
-      ? `crm, crm_mon and the other commands in /usr/sbin are ${whose}`
-      : `${program} ${to} failed: ${stderr.trim()}`,
-  ];
 }

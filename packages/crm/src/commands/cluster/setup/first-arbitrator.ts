@@ -2,12 +2,15 @@
 import { fail, ok, type Result } from '@holdfast/base';
 import {
   ARBITRATOR_CERTIFICATE_PATH,
-  CLUSTER_CONF_PATH,
   type NewNodeInput,
   NO_ARBITRATOR,
   type SetupAnswers,
 } from '@holdfast/bootstrap';
-import { type ConfArbitrator, setConfArbitrator } from '@holdfast/corosync-conf';
+import {
+  type ConfArbitrator,
+  HOLDFAST_CONF_PATH,
+  setConfArbitrator,
+} from '@holdfast/corosync-conf';
 import { certificateForArbitrator, checkHostForArbitrator } from '../arbitrator/configure.ts';
 import { clusterNameConflict, warnAboutArbitratorPlacement } from '../arbitrator/checks.ts';
 import { THIS_HOST } from '../../../host/cluster-hosts.ts';
@@ -31,7 +34,7 @@ export async function planFirstArbitrator(
   if (host === NO_ARBITRATOR) return ok({ conf });
   const text = setConfArbitrator(conf, { ...options, host });
   if (!text.ok) return fail([text.fault]);
-  const read = await readStartableConf(shell, { path: CLUSTER_CONF_PATH, text: text.value });
+  const read = await readStartableConf(shell, { path: HOLDFAST_CONF_PATH, text: text.value });
   if (!read.ok) return read;
   const ready = await checkHostForArbitrator(THIS_HOST, read.value);
   if (!ready.ok) return fail([ready.fault]);

@@ -3,7 +3,6 @@ import { randomBytes } from 'node:crypto';
 import { hostname } from 'node:os';
 import { fail, monotonicNow, ok, type Result } from '@holdfast/base';
 import {
-  CLUSTER_CONF_PATH,
   type FenceKind,
   fenceKindCaveat,
   fenceKindNamed,
@@ -15,7 +14,11 @@ import {
   type SetupRecord,
   type SetupStep,
 } from '@holdfast/bootstrap';
-import { type ConfArbitrator, parseCorosyncConf } from '@holdfast/corosync-conf';
+import {
+  type ConfArbitrator,
+  HOLDFAST_CONF_PATH,
+  parseCorosyncConf,
+} from '@holdfast/corosync-conf';
 import {
   callDaemonFromShell,
   type CrmShell,
@@ -172,7 +175,7 @@ function confOfFirstNode(
   const begunAs = record === undefined ? undefined : readSetupConf(shell)?.totem.clusterName;
   const name = given ?? begunAs ?? uniqueClusterName();
   const conf = firstNodeConf(name, node, ringAddresses(answers));
-  const read = parseCorosyncConf(conf, CLUSTER_CONF_PATH);
+  const read = parseCorosyncConf(conf, HOLDFAST_CONF_PATH);
   return read.ok && read.value.totem.clusterName === name
     ? ok(conf)
     : fail(`--name "${name}" is not valid in corosync.conf; use letters, digits and hyphens`);

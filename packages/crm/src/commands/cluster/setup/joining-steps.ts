@@ -3,12 +3,11 @@ import { join, relative } from 'node:path';
 import { fail, ok, type Result } from '@holdfast/base';
 import {
   ARBITRATOR_CERTIFICATE_PATHS,
-  CLUSTER_CONF_PATH,
   newNodeSteps,
   type NodeWatchdog,
   type SetupStep,
 } from '@holdfast/bootstrap';
-import { describeConfFault, parseCorosyncConf } from '@holdfast/corosync-conf';
+import { describeConfFault, HOLDFAST_CONF_PATH, parseCorosyncConf } from '@holdfast/corosync-conf';
 import { clusterKeyPath, corosyncConfMode } from '../../../host/cluster-key.ts';
 import type { CrmShell } from '../../../core/shell.ts';
 import type { AdmissionAnswers } from './admission.ts';
@@ -19,7 +18,7 @@ export function joiningNodeSteps(
   { conf, key, certificates = {} }: AdmissionAnswers['prepare'],
   watchdog: NodeWatchdog | undefined,
 ): Result<readonly SetupStep[], string> {
-  const parsed = parseCorosyncConf(conf, join(root, CLUSTER_CONF_PATH));
+  const parsed = parseCorosyncConf(conf, join(root, HOLDFAST_CONF_PATH));
   if (!parsed.ok) return fail(parsed.fault.map(describeConfFault).join(' '));
   const keyPath = clusterKeyPath(parsed.value);
   return ok(

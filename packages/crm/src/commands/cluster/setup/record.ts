@@ -3,13 +3,12 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { sameNodeName } from '@holdfast/base';
 import {
-  CLUSTER_CONF_PATH,
   CLUSTER_STATE_PATH,
   formatSetupRecord,
   parseSetupRecord,
   type SetupRecord,
 } from '@holdfast/bootstrap';
-import { type CorosyncConf, parseCorosyncConf } from '@holdfast/corosync-conf';
+import { type CorosyncConf, HOLDFAST_CONF_PATH, parseCorosyncConf } from '@holdfast/corosync-conf';
 import { writeHostFile } from '../../../host/replace-file.ts';
 import type { CrmShell } from '../../../core/shell.ts';
 
@@ -40,7 +39,7 @@ export function clusterConfNodes(shell: CrmShell): CorosyncConf['nodes'] {
 
 /** Returns the corosync.conf at the path that a setup uses, or undefined if it is missing or unreadable. */
 export function readSetupConf({ options: { root } }: CrmShell): CorosyncConf | undefined {
-  const path = join(root, CLUSTER_CONF_PATH);
+  const path = join(root, HOLDFAST_CONF_PATH);
   try {
     const conf = parseCorosyncConf(readFileSync(path, 'utf8'), path);
     return conf.ok ? conf.value : undefined;

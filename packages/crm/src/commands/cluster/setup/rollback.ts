@@ -4,7 +4,9 @@ import { mkdir, rename, rm, rmdir } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { fail, ok, type Result } from '@holdfast/base';
 import { planSetupUndo, type SetupRecord, type SetupUndo } from '@holdfast/bootstrap';
+import { THIS_HOST } from '../../../host/cluster-hosts.ts';
 import { restoreCorosyncConf } from '../../../host/corosync-link.ts';
+import { restoreDivertedCommands } from '../../../host/packaged-commands.ts';
 import { awaitDaemonEnd, setDaemonAtBoot } from '../../../host/service.ts';
 import { revokeSshPeers } from '../../../host/ssh/trust.ts';
 import { callDaemonFromShell, type CrmShell } from '../../../core/shell.ts';
@@ -52,6 +54,7 @@ export async function runSetupUndo(
     if (done.value !== '') messages.push(done.value);
   }
   messages.push(...(await restoreCorosyncConf(shell.options.root)));
+  messages.push(...(await restoreDivertedCommands(shell.options.root, THIS_HOST)));
   const revoked = await revokeSshPeers(shell.options.root);
   if (!revoked.ok)
     messages.push(`the SSH keys of the other nodes are still authorized: ${revoked.fault}`);

@@ -127,6 +127,8 @@ export const LOG_EVENTS = {
       'A fencing delay has expired, or was skipped because the target has no power.',
     'fence-delay-capped': '`pcmk_delay_base` is longer than `pcmk_delay_max`.',
     'fence-delay-unreadable': 'The delay of a fence device is invalid.',
+    'fence-metadata-missing':
+      'The metadata of a fence agent is not available, so it is unknown whether the agent requires unfencing.',
     'fence-level': 'A device or fencing level has failed, and the next one will be tried.',
     'fence-confirmed': 'A node is confirmed off, or has been powered on.',
     'fence-by-hand': 'An administrator has confirmed that a node is off.',

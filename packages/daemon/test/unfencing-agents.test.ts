@@ -10,16 +10,41 @@ const CIB = `<cib><configuration><resources>
 const METADATA =
   '<resource-agent><actions><action name="on" automatic="1"/></actions></resource-agent>';
 
-void t.test('metadata that could not be read is read again', async (t) => {
-  const responses = [undefined, METADATA];
+const FOUND = [{ kind: 'unfencing-agents', agents: ['fence_scsi'] }];
+
+function watch(runners: ConstructorParameters<typeof UnfencingAgents>[0], retryMs: number) {
   const found: NodeInput[] = [];
+  const events: string[] = [];
   const agents = new UnfencingAgents(
-    { metadata: () => Promise.resolve(responses.shift()), isLoading: () => false },
-    (input) => found.push(input),
-    1,
+    runners,
+    { onFound: (input) => found.push(input), log: ({ event }) => events.push(event) },
+    { waitMs: 1, retryMs },
   );
   const cib = readCib(CIB);
   if (cib.ok) agents.update(cib.value.cib.configuration);
+  return { agents, found, events };
+}
+
+void t.test('metadata that could not be read is read again', async (t) => {
+  const responses = [undefined, undefined, METADATA];
+  const metadata = () => Promise.resolve(responses.shift());
+  const loaded = () => Promise.resolve();
+  const { found, events } = watch({ metadata, isLoading: () => false, loaded }, 1);
   await eventually('the agent is reported', () => found.length > 0);
-  t.same(found, [{ kind: 'unfencing-agents', agents: ['fence_scsi'] }]);
+  t.same([found, events], [FOUND, ['fence-metadata-missing']]);
+});
+
+void t.test('scheduling continues with a warning while the agents are loading', async (t) => {
+  const responses = [undefined, METADATA];
+  const metadata = () => Promise.resolve(responses.shift());
+  const waiting: (() => void)[] = [];
+  const loaded = () => new Promise<void>((resolve) => waiting.push(resolve));
+  const { agents, found, events } = watch({ metadata, isLoading: () => true, loaded }, 600_000);
+  let isScheduled = false;
+  agents.whenKnown(() => (isScheduled = true));
+  await eventually('scheduling continues', () => isScheduled);
+  t.same([found, events], [[], ['fence-metadata-missing']]);
+  for (const resolve of waiting) resolve();
+  await eventually('the agent is reported', () => found.length > 0);
+  t.same(found, FOUND);
 });

@@ -97,6 +97,8 @@ export type Runners = AgentQueries & {
   readonly heuristics: Pick<HeuristicsRunner, 'run' | 'cancel'>;
   /** Returns true while the set of agents is still unknown. */
   readonly isLoading: () => boolean;
+  /** Resolves when the set of agents is known. */
+  readonly loaded: () => Promise<void>;
   /**
    * Kills all running agents except alert agents, without reporting their results, and terminates the plugin thread.
    * Services keep running.
@@ -168,6 +170,7 @@ export function createRunners(given: RunnersOptions): Runners {
     heuristics,
     ...agentQueries(tools, ask, metadata),
     isLoading: () => host.isLoading,
+    loaded: () => new Promise(host.whenKnown.bind(host)),
     close: async () => {
       clearInterval(postponing);
       operations.close();

@@ -101,7 +101,8 @@ export class NodeDriver {
       this.nodeInput({ kind: 'qdevice', input });
     });
     this.diagnostics = new NodeDiagnostics(this);
-    this.#unfencingAgents = new UnfencingAgents(parts.runners, this.nodeInput.bind(this));
+    const listener = { onFound: this.nodeInput.bind(this), log: parts.log.write };
+    this.#unfencingAgents = new UnfencingAgents(parts.runners, listener);
   }
 
   get readiness(): NodeReadinessWatch {

@@ -1,5 +1,6 @@
 /** Finds the configured fence agents whose metadata requires unfencing (`automatic="1"` on the "on" action). */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { type Note, note } from '@holdfast/base';
 import {
   childElements,
   type Configuration,
@@ -11,12 +12,14 @@ import { everyFenceDevice } from '@holdfast/fencing';
 import type { NodeInput } from '@holdfast/node';
 import type { Runners } from '@holdfast/runners';
 
-/** An agent that hangs must not keep the cluster from scheduling for longer than this. */
-const WAIT_MS_MAX = 5000;
-const LOADING_POLL_MS = 20;
-const RETRY_MS = 10_000;
+/** An agent that hangs must not keep the cluster from scheduling for longer than `waitMs`. */
+const TIMES = { waitMs: 5000, retryMs: 10_000 };
 
-type Agents = Pick<Runners, 'metadata' | 'isLoading'>;
+type Agents = Pick<Runners, 'metadata' | 'isLoading' | 'loaded'>;
+type Listener = {
+  readonly onFound: (input: NodeInput) => void;
+  readonly log: (entry: Note) => void;
+};
 
 function requiresUnfencing(metadata: string): boolean {
   if (!metadata.includes('automatic')) return false;
@@ -30,18 +33,18 @@ function requiresUnfencing(metadata: string): boolean {
 
 export class UnfencingAgents {
   readonly #agents: Agents;
-  readonly #retryMs: number;
-  readonly #onFound: (input: NodeInput) => void;
+  readonly #times: typeof TIMES;
+  readonly #listener: Listener;
   /** An agent that is `missing` is queried again periodically and when the configuration changes, but without a wait. */
   readonly #states = new Map<string, 'reading' | 'missing' | 'plain' | 'unfencing'>();
   readonly #awaited = new Set<Promise<unknown>>();
   #configuration: Configuration | undefined;
   #retry: NodeJS.Timeout | undefined;
 
-  constructor(agents: Agents, onFound: (input: NodeInput) => void, retryMs = RETRY_MS) {
-    this.#retryMs = retryMs;
+  constructor(agents: Agents, listener: Listener, times = TIMES) {
     this.#agents = agents;
-    this.#onFound = onFound;
+    this.#listener = listener;
+    this.#times = times;
   }
 
   /** Starts to read the metadata of the agents that are new in the configuration. */
@@ -57,7 +60,7 @@ export class UnfencingAgents {
       if (state !== undefined && state !== 'missing') continue;
       this.#states.set(agent, 'reading');
       const read = this.#read(agent);
-      if (state === undefined) this.#await(read);
+      if (state === undefined) this.#await(agent, read);
     }
   }
 
@@ -67,17 +70,23 @@ export class UnfencingAgents {
     else void Promise.all(this.#awaited).then(next);
   }
 
-  #await(read: Promise<void>): void {
-    const limited = Promise.race([read, sleep(WAIT_MS_MAX, undefined, { ref: false })]);
+  #await(agent: string, read: Promise<void>): void {
+    const limited = Promise.race([read, sleep(this.#times.waitMs, undefined, { ref: false })]);
     this.#awaited.add(limited);
-    void limited.then(() => this.#awaited.delete(limited));
+    void limited.then(() => {
+      this.#awaited.delete(limited);
+      const state = this.#states.get(agent);
+      if (state !== 'reading' && state !== 'missing') return;
+      const text = `the metadata of the fence agent ${agent} is not available on this node; until it is, its devices are unfenced only if they have provides=unfencing`;
+      this.#listener.log(note('warning', 'fence-metadata-missing', text));
+    });
   }
 
   async #read(agent: string): Promise<void> {
     const query = (): Promise<string | undefined> => this.#agents.metadata(`stonith:${agent}`);
     let xml = await query();
     if (xml === undefined && this.#agents.isLoading()) {
-      while (this.#agents.isLoading()) await sleep(LOADING_POLL_MS, undefined, { ref: false });
+      await this.#agents.loaded();
       xml = await query();
     }
     const state = xml === undefined ? 'missing' : requiresUnfencing(xml) ? 'unfencing' : 'plain';
@@ -85,13 +94,13 @@ export class UnfencingAgents {
     if (state === 'missing') this.#retryLater();
     if (state !== 'unfencing') return;
     const agents = [...this.#states].flatMap(([name, each]) => (each === state ? [name] : []));
-    this.#onFound({ kind: 'unfencing-agents', agents });
+    this.#listener.onFound({ kind: 'unfencing-agents', agents });
   }
 
   #retryLater(): void {
     this.#retry ??= setTimeout(() => {
       this.#retry = undefined;
       if (this.#configuration !== undefined) this.#readUnknown(this.#configuration);
-    }, this.#retryMs).unref();
+    }, this.#times.retryMs).unref();
   }
 }

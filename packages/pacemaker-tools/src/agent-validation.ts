@@ -11,14 +11,23 @@ import { toolFailure } from './tool.ts';
 
 type Options<Name extends string> = {
   readonly given: readonly GivenOption[];
+  readonly words: readonly string[];
   readonly text: (name: Name | 'agent' | 'output') => string | undefined;
 };
+
+type Parameters = Readonly<Record<string, string>>;
+
+/** Returns the arguments of the form NAME=VALUE, which override a resource's parameters for one call of its agent. */
+export function parameterOverrides(words: readonly string[]): Parameters {
+  const pairs = words.map((word) => /^([^=]+)=(.*)$/s.exec(word)).filter((pair) => pair !== null);
+  return Object.fromEntries(pairs.map(([, name = '', value = '']) => [name, value]));
+}
 
 /** Returns the parameters of `--option` and `--env-option`. */
 function* parametersOf(
   call: ToolCall,
   given: readonly GivenOption[],
-): ToolSteps<Result<Readonly<Record<string, string>>, ToolResult>> {
+): ToolSteps<Result<Parameters, ToolResult>> {
   const pairs: (readonly [string, string])[] = [];
   for (const { name, value = '' } of given) {
     if (name === 'option') {
@@ -79,11 +88,13 @@ export function* crmResourceValidateAgent(
   const given = yield* parametersOf(call, options.given);
   if (!given.ok) return given.fault;
   const level = options.text('validate');
-  const parameters = { ...given.value, ...(level === undefined ? {} : { OCF_CHECK_LEVEL: level }) };
+  const overrides = parameterOverrides(options.words);
+  const depth = level === undefined ? {} : { OCF_CHECK_LEVEL: level };
+  const parameters = { ...given.value, ...overrides, ...depth };
   const end = yield* ask('agent.validate', { agent, parameters });
   return agentActionResult(
     call,
-    { action: 'validate', agent, end },
+    { action: 'validate', agent, overrides, end },
     options.text('output') === 'xml',
   );
 }
@@ -93,13 +104,14 @@ type AgentAction = {
   readonly action: string;
   readonly agent: AgentName;
   readonly resource?: string;
+  readonly overrides: Parameters;
   readonly end: RpcResourceRunEnd;
 };
 
 /** Reports the result of an agent that `crm_resource` has called directly. The exit code is the agent's. */
 export function agentActionResult(
   call: ToolCall,
-  { action, agent, resource, end }: AgentAction,
+  { action, agent, resource, overrides, end }: AgentAction,
   isXml: boolean,
 ): ToolResult {
   const { rc, reason } = end;
@@ -118,7 +130,14 @@ export function agentActionResult(
     ...{ code: String(rc), message, execution_code: '0', execution_message: 'complete' },
     ...(reason === '' ? {} : { reason }),
   });
-  const children = [newXmlElement('overrides'), status, ...commandElements(end)];
+  const overridden = Object.entries(overrides).map(([name, value]) =>
+    newXmlElement('override', {
+      ...(resource === undefined ? {} : { rsc: resource }),
+      name,
+      value,
+    }),
+  );
+  const children = [newXmlElement('overrides', {}, overridden), status, ...commandElements(end)];
   return xmlResult(call, [newXmlElement('resource-agent-action', attributes, children)], {
     code: rc,
   });

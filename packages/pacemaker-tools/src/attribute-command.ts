@@ -39,6 +39,11 @@ export function* runCrmAttributeCommand(
   options: CrmAttributeOptions,
   given: { readonly name?: string; readonly section?: CrmAttributeSection } = {},
 ): ToolSteps<ToolResult> {
+  const written = options.text('name');
+  if (given.name !== undefined && written !== undefined && written !== given.name) {
+    const sentence = `this command uses the attribute ${given.name}; for ${written}, use crm_attribute`;
+    return toolFailure(call, CRM_EXIT.usage, sentence);
+  }
   const subject = subjectOf(call, options, given);
   if (!subject.ok) return toolFailure(call, CRM_EXIT.usage, subject.fault);
   switch (options.last('query', 'update', 'delete')) {

@@ -47,16 +47,6 @@ export const CRM_ATTRIBUTE_OPTIONS = {
   ...OUTPUT_OPTIONS,
 } as const satisfies OptionTable;
 
-const FIXED_NAME = 'this command always uses the same attribute; use crm_attribute';
-
-/** The options of the commands that are aliases for one attribute. */
-export const NAMED_ATTRIBUTE_OPTIONS = {
-  ...CRM_ATTRIBUTE_OPTIONS,
-  name: { spelled: CRM_ATTRIBUTE_OPTIONS.name.spelled, value: 'NAME', refusal: FIXED_NAME },
-  pattern: { spelled: CRM_ATTRIBUTE_OPTIONS.pattern.spelled, value: 'REGEX', refusal: FIXED_NAME },
-  promotion: { spelled: '-p --promotion', value: '[RESOURCE]', refusal: FIXED_NAME },
-} as const satisfies OptionTable;
-
 export type CrmAttributeOptions = Pick<
   ToolOptions<keyof typeof CRM_ATTRIBUTE_OPTIONS>,
   'has' | 'text' | 'last'

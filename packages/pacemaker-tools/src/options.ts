@@ -10,6 +10,11 @@ export type ToolOption = {
   readonly help?: string;
   /** If set, a call with this option fails. The text gives the reason or an alternative. */
   readonly refusal?: string;
+  /**
+   * The unsupported option that this one qualifies. Without that option, the original tool runs the call as if this one
+   * were absent. Holdfast does the same, and prints a warning.
+   */
+  readonly qualifies?: string;
 };
 
 export type OptionTable = Readonly<Record<string, ToolOption>>;

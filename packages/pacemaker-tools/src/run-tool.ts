@@ -28,14 +28,29 @@ export function* runTool(call: ToolCall): ToolSteps<ToolResult> {
   const fault = outputFormatFault(tool, options);
   if (fault !== undefined) return toolFailure(call, CRM_EXIT.usage, fault);
   const result = refusalOf(call, tool, options) ?? (yield* tool.run(call, options));
-  return yield* deliverToolOutput(call, options, result);
+  const delivered = yield* deliverToolOutput(call, options, result);
+  return { ...delivered, stderr: qualifierWarnings(call, tool, options) + delivered.stderr };
+}
+
+function longSpelling(spelled: string): string {
+  return /--\S+/.exec(spelled)?.[0] ?? spelled;
+}
+
+function qualifierWarnings({ program }: ToolCall, tool: Tool, { has }: ToolOptions): string {
+  return Object.entries(tool.options)
+    .map(([name, { spelled, qualifies }]) =>
+      qualifies !== undefined && has(name)
+        ? `${program}: warning: ${longSpelling(spelled)} applies only to ${qualifies}\n`
+        : '',
+    )
+    .join('');
 }
 
 function refusalOf(call: ToolCall, tool: Tool, options: ToolOptions): ToolResult | undefined {
   for (const { name } of options.given) {
     const { spelled = '', refusal } = tool.options[name] ?? {};
     if (refusal === undefined) continue;
-    const spelling = /--\S+/.exec(spelled)?.[0] ?? spelled;
+    const spelling = longSpelling(spelled);
     return toolFailure(call, CRM_EXIT.unsupported, `${spelling} is not supported: ${refusal}`);
   }
   const limit = tool.timeLimit?.(options);

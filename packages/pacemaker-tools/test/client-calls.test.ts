@@ -52,7 +52,7 @@ const ROWS: readonly (readonly [line: string, code: number, stdout: string | Reg
   ['cibadmin -Q -N node9', 68, ''],
   ['crm_resource -r web -q', 0, /<primitive id="web" class="ocf"[^]*name="fake"/],
   ['crm_resource -r web -w', 0, /<primitive id="web" template="base">/],
-  ['crm_resource -r web --force-check fake=1', 3, ''],
+  ['crm_resource -r web --force-check fake=1', 64, ''],
   ['crm_resource --clear --expired', 0, ''],
   [
     'crm_resource --validate --class ocf --provider p --agent A --output-as xml',

@@ -18,7 +18,7 @@ const CALLS: Readonly<Record<keyof typeof TOOLS, readonly string[]>> = {
   crm_attribute: ATTRIBUTE_CALLS,
   crm_diff: ['-o cib.xml -N <cib/>', '-o cib.xml -N <cib/> -u', '-o cib.xml'],
   crm_failcount: ['-r bad -G', '-r bad -D', '-r bad -G -n start'],
-  crm_master: ['-r db -v 1', '-r db -d 0', '-r db', '-r db -l reboot -v 1'],
+  crm_master: ['-v 1', '-r db -v 1', '-r db -d 0', '-r db', '-r db -l reboot -v 1'],
   crm_mon: ['-1', '', '--output-as=html', '-d --output-to=f'],
   crm_node: ['-n', '-i', '-R node9'],
   crm_resource: [

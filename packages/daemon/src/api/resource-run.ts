@@ -23,7 +23,7 @@ type Self = { readonly id: number; readonly name: string };
 export function directOperation(
   cib: Cib,
   { id, name }: Self,
-  { resource, task, level }: RpcResourceRun,
+  { resource, task, level, overrides }: RpcResourceRun,
 ): Result<Operation, RpcFault> {
   const cluster = readClusterStatus(cib, wallClockNow());
   const part = everyResourcePart(cluster.resources).find(({ xmlId }) => xmlId === resource);
@@ -42,6 +42,7 @@ export function directOperation(
     startDelayMs: milliseconds(0),
     parameters: {
       ...Object.fromEntries(instanceParameters(cluster, part, cluster.nodeByName.get(name))),
+      ...overrides,
       ...(level === undefined ? {} : { OCF_CHECK_LEVEL: `${level}` }),
       CRM_meta_timeout: `${timeoutMs}`,
       CRM_meta_on_node: name,

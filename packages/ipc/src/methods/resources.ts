@@ -35,6 +35,8 @@ const resourceRun = record({
   task: oneOf<string>('start', 'stop', 'monitor', 'promote', 'demote', 'validate-all'),
   /** The monitor's check level. */
   level: optional(count),
+  /** Parameters that replace the configured ones for this call. Since 0.3.0. */
+  overrides: optional(dictionary(text)),
   user: word,
 });
 

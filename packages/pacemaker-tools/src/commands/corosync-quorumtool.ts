@@ -20,7 +20,7 @@ const OPTIONS = {
   all: { spelled: '-a', help: 'with -i: show the addresses of all links' },
   expected: { spelled: '-e', value: 'VOTES', help: 'set the expected votes' },
   votes: { spelled: '-v', value: 'VOTES' },
-  node: { spelled: '-n', value: 'NODEID' },
+  node: { spelled: '-n', value: 'NODEID', qualifies: '-v' },
   monitor: { spelled: '-m', refusal: 'use "watch corosync-quorumtool"' },
   forget: { spelled: '-f' },
   version: { spelled: '-V --version', help: 'show the version' },
@@ -34,7 +34,7 @@ export const corosyncQuorumtool = defineTool({
   summary: 'show votes and quorum',
   options: OPTIONS,
   *run(call, options) {
-    if (options.last('votes', 'node', 'forget') !== undefined)
+    if (options.last('votes', 'forget') !== undefined)
       return toolFailure(
         call,
         CRM_EXIT.error,

@@ -3,13 +3,13 @@
  * (C5.6.8).
  */
 import { runCrmAttributeCommand } from '../attribute-command.ts';
-import { NAMED_ATTRIBUTE_OPTIONS, nodeAttributeSection } from '../attribute-scope.ts';
+import { CRM_ATTRIBUTE_OPTIONS, nodeAttributeSection } from '../attribute-scope.ts';
 import { defineTool } from '../tool.ts';
 
 export const crmMaster = defineTool({
   summary: "query and change a resource's promotion score (like crm_attribute --promotion)",
   options: {
-    ...NAMED_ATTRIBUTE_OPTIONS,
+    ...CRM_ATTRIBUTE_OPTIONS,
     resource: {
       spelled: '-r --resource',
       value: 'RESOURCE',
@@ -17,7 +17,8 @@ export const crmMaster = defineTool({
     },
   },
   *run(call, options) {
-    const resource = options.text('resource') ?? call.environment['OCF_RESOURCE_INSTANCE'] ?? '';
+    const named = options.text('resource') ?? options.text('promotion');
+    const resource = named ?? call.environment['OCF_RESOURCE_INSTANCE'] ?? '';
     if (resource === '') return { code: 1, stdout: '', stderr: 'error: No resource specified\n' };
     const section = nodeAttributeSection(options);
     return yield* runCrmAttributeCommand(call, options, { name: `master-${resource}`, section });

@@ -1,5 +1,5 @@
 /** `crm_resource`: shows, changes and moves resources (C5.8.2, C5.8.3). */
-import { crmResourceValidateAgent } from '../agent-validation.ts';
+import { crmResourceValidateAgent, parameterOverrides } from '../agent-validation.ts';
 import type { ToolCall, ToolResult } from '../call.ts';
 import { CRM_EXIT } from '../exit-codes.ts';
 import { LIST_OPTIONS_OPTIONS, listOptions } from '../option-metadata.ts';
@@ -202,14 +202,21 @@ export const crmResource = defineTool({
   },
 });
 
-function wrongUse(call: ToolCall, options: Options, verb: Verb): ToolResult | undefined {
+function wrongArgument(options: Options, verb: Verb): string | undefined {
   // An override that follows an option with an optional level is parsed as that level.
   const level = verb === 'forceCheck' || verb === 'validate' ? options.text(verb) : undefined;
-  if (/\D/.test(level ?? '') || options.words.some((word) => word.includes('='))) {
-    const sentence =
-      "a resource's parameters cannot be overridden on the command line, and a level must be a number";
-    return toolFailure(call, CRM_EXIT.unsupported, sentence);
-  }
+  if (level !== undefined && /\D/.test(level))
+    return `the check level must be a number, not ${level}; put parameter overrides after --`;
+  const [name] = Object.keys(parameterOverrides(options.words));
+  const runsAgent = verb === 'validate' || verb.startsWith('force');
+  return name === undefined || runsAgent
+    ? undefined
+    : `${name} can be overridden only with --validate, --force-start and similar commands`;
+}
+
+function wrongUse(call: ToolCall, options: Options, verb: Verb): ToolResult | undefined {
+  const argument = wrongArgument(options, verb);
+  if (argument !== undefined) return toolFailure(call, CRM_EXIT.usage, argument);
   if (namesAgent(options) && (verb !== 'validate' || options.has('resource'))) {
     const sentence =
       '--class, --provider, --agent and --option require --validate without --resource';

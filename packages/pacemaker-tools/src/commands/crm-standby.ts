@@ -1,17 +1,16 @@
 /** `crm_standby`: queries and changes a node's `standby` attribute (C5.6.9). */
 import { runCrmAttributeCommand } from '../attribute-command.ts';
-import {
-  NAMED_ATTRIBUTE_OPTIONS,
-  nodeAttributeSection,
-  writtenSection,
-} from '../attribute-scope.ts';
+import { CRM_ATTRIBUTE_OPTIONS, nodeAttributeSection, writtenSection } from '../attribute-scope.ts';
 import { CRM_EXIT } from '../exit-codes.ts';
 import { showCrmAttributes } from '../show-attributes.ts';
 import { defineTool } from '../tool.ts';
 
 export const crmStandby = defineTool({
   summary: "query and change a node's standby mode",
-  options: NAMED_ATTRIBUTE_OPTIONS,
+  options: {
+    ...CRM_ATTRIBUTE_OPTIONS,
+    promotion: { spelled: '-p --promotion', value: '[RESOURCE]', refusal: 'use crm_attribute' },
+  },
   *run(call, options) {
     const name = 'standby';
     const isChange = options.last('query', 'update', 'delete') !== 'query';

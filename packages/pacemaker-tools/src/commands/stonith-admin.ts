@@ -94,8 +94,8 @@ const OPTIONS = {
   deregister: { spelled: '-D --deregister', value: 'DEVICE', refusal: IN_CONFIGURATION },
   registerLevel: { spelled: '-r --register-level', value: 'TARGET', refusal: IN_CONFIGURATION },
   deregisterLevel: { spelled: '-d --deregister-level', value: 'TARGET', refusal: IN_CONFIGURATION },
-  device: { spelled: '-v --device', value: 'DEVICE', refusal: IN_CONFIGURATION },
-  index: { spelled: '-i --index', value: 'LEVEL', refusal: IN_CONFIGURATION },
+  device: { spelled: '-v --device', value: 'DEVICE', qualifies: '--register-level' },
+  index: { spelled: '-i --index', value: 'LEVEL', qualifies: '--register-level' },
 } as const;
 
 type Options = ToolOptions<keyof typeof OPTIONS>;
@@ -150,12 +150,16 @@ export const stonithAdmin = defineTool({
         CRM_EXIT.usage,
         'specify a command, such as stonith_admin --list-registered',
       );
-    if (options.has('cleanup') && name !== 'history')
-      return toolFailure(call, CRM_EXIT.usage, '--cleanup requires --history');
+    // With another command, --cleanup has no effect in Pacemaker either.
+    const isUnused = options.has('cleanup') && name !== 'history';
     const given = options.text(name) ?? '';
     const subject = options.has('byId') ? yield* nodeNameOfId(call, given) : ok(given);
     const command: Command = COMMANDS[name];
-    return subject.ok ? yield* command(call, options, subject.value) : subject.fault;
+    const result = subject.ok ? yield* command(call, options, subject.value) : subject.fault;
+    const warning = isUnused
+      ? `${call.program}: warning: --cleanup applies only to --history\n`
+      : '';
+    return { ...result, stderr: warning + result.stderr };
   },
 });
 

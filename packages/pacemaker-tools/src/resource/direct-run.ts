@@ -1,5 +1,5 @@
 /** `--force-start` and related options, which run the agent on this node regardless of the cluster's state (C5.8.3). */
-import { agentActionResult } from '../agent-validation.ts';
+import { agentActionResult, parameterOverrides } from '../agent-validation.ts';
 import { ask, type ToolResult } from '../call.ts';
 import { cibFileOf } from '../cib-source.ts';
 import { CRM_EXIT, toolExitCodeOfFault } from '../exit-codes.ts';
@@ -32,11 +32,13 @@ export function crmResourceDirectRun(name: string, task: string): CrmResourceVer
     const refusal = refusalOf(resourceCall, task, found.value);
     if (refusal !== undefined) return refusal;
     const { xmlId: id = '', agent = NO_AGENT } = found.value.instances[0] ?? {};
-    const depth = level === undefined || level === '' ? {} : { level: Number(level) };
-    const answer = yield* ask('resource.run', { resource: id, task, ...depth, user: call.user });
+    const depth = level ? { level: Number(level) } : {};
+    const overrides = parameterOverrides(resourceCall.options.words);
+    const extra = { ...depth, ...(Object.keys(overrides).length > 0 && { overrides }) };
+    const answer = yield* ask('resource.run', { resource: id, task, ...extra, user: call.user });
     if (!answer.ok)
       return crmResourceFailure(call, toolExitCodeOfFault(answer.fault), answer.fault.message);
-    const action = { action: name, agent, resource: id, end: answer.value };
+    const action = { action: name, agent, resource: id, overrides, end: answer.value };
     return agentActionResult(call, action, isXmlWanted(resourceCall));
   };
 }

@@ -19,6 +19,7 @@ import {
 } from '../nv-places.ts';
 import { xmlResult, xmlTextElement } from '../pacemaker-result.ts';
 import { toolFailure, toolSuccess } from '../tool.ts';
+import { colocatedDependents } from './dependents.ts';
 import { readCrmResourceInstances } from './read.ts';
 import {
   findCrmResourcePath,
@@ -97,16 +98,12 @@ function* changeOne({ call, options }: CrmResourceCall, pair: Pair): ToolSteps<T
   const id = options.text('resource');
   if (id === undefined)
     return toolFailure(call, CRM_EXIT.usage, 'Must supply a resource id with -r');
-  if (options.has('recursive'))
-    return toolFailure(
-      call,
-      CRM_EXIT.unsupported,
-      '--recursive is supported only with --constraints',
-    );
   const tag = setTagOf(options);
   const isForAll = tag === 'meta_attributes' && !options.has('force');
   const place = { id, tag, isForAll, setId: options.text('setName'), pairId: options.text('pair') };
-  const changed = yield* changeCrmResourcePair(call, place, pair);
+  // As in Pacemaker, only the setting of a meta-attribute follows colocations.
+  const isRecursive = options.has('recursive') && tag === 'meta_attributes' && pair.value !== null;
+  const changed = yield* changeCrmResourcePair(call, { ...place, isRecursive }, pair);
   return changed.ok ? toolSuccess(changed.value) : changed.fault;
 }
 
@@ -121,26 +118,45 @@ type PairPlace = PairChoice & {
   readonly id: string;
   /** If true and the resource is cloned, the clone is changed instead. */
   readonly isForAll: boolean;
+  /** If true, the resources that are colocated with this one are changed too. */
+  readonly isRecursive?: boolean;
 };
 
 /** Sets a pair, or deletes it if the value is null. Returns the message to print. */
 export function* changeCrmResourcePair(
   call: ToolCall,
-  { id, isForAll, ...choice }: PairPlace,
+  { isRecursive = false, ...place }: PairPlace,
   pair: Pair,
 ): ToolSteps<Result<string, ToolResult>> {
-  return yield* changeToolCib(call, (root) => {
-    const found = findCrmResourcePath(root, id);
-    if (found === undefined) return fail(crmResourceNotFound(call, 'Resource', id));
-    const target = isForAll ? withinClone(found) : found;
-    const stored = target.at(-1) ?? root;
-    const before = unifyOptionName(stored, choice.tag, pair.name);
-    const resource = before.attributes['id'] ?? id;
-    const after = setPair(before, choice, pair);
-    const parent = `'${id}' is an instance of '${resource}', so '${pair.name}' is changed on the clone\n`;
-    const told = `${target === found ? '' : parent}${changeText(before, after, { choice, pair })}`;
-    return ok([replaceElement(root, stored, after), told] as const);
+  return yield* changeToolCib(call, (root, { cib }) => {
+    const first = withPair(root, place, pair);
+    if (first === undefined) return fail(crmResourceNotFound(call, 'Resource', place.id));
+    let [tree, told] = first;
+    for (const id of isRecursive ? colocatedDependents(cib.configuration, place.id) : []) {
+      // The IDs of a set and of a pair belong to the named resource.
+      const next = withPair(tree, { id, tag: place.tag, isForAll: place.isForAll }, pair);
+      if (next !== undefined) [tree, told] = [next[0], told + next[1]];
+    }
+    return ok([tree, told] as const);
   });
+}
+
+/** Returns the changed CIB and the message to print, or undefined if the resource does not exist. */
+function withPair(
+  root: XmlElement,
+  { id, isForAll, ...choice }: Omit<PairPlace, 'isRecursive'>,
+  pair: Pair,
+): readonly [XmlElement, string] | undefined {
+  const found = findCrmResourcePath(root, id);
+  if (found === undefined) return undefined;
+  const target = isForAll ? withinClone(found) : found;
+  const stored = target.at(-1) ?? root;
+  const before = unifyOptionName(stored, choice.tag, pair.name);
+  const resource = before.attributes['id'] ?? id;
+  const after = setPair(before, choice, pair);
+  const parent = `'${id}' is an instance of '${resource}', so '${pair.name}' is changed on the clone\n`;
+  const told = `${target === found ? '' : parent}${changeText(before, after, { choice, pair })}`;
+  return [replaceElement(root, stored, after), told];
 }
 
 /** Sets or deletes a pair. If no pair matches the given IDs, one is created with those IDs. */

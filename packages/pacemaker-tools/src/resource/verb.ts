@@ -33,7 +33,10 @@ export const CRM_RESOURCE_SETTINGS = {
   },
   interval: { spelled: '-I --interval', value: 'TIME', help: 'interval of the --operation' },
   timeout: { spelled: '-T --timeout', value: 'TIME', help: 'how long to wait' },
-  recursive: { spelled: '--recursive', help: 'for --constraints: follow colocations recursively' },
+  recursive: {
+    spelled: '--recursive',
+    help: 'for --constraints and --meta --set-parameter: follow colocations',
+  },
   force: {
     spelled: '-f --force',
     help: 'skip safety checks; for --cleanup and --refresh: not the whole group',
@@ -44,7 +47,7 @@ export const CRM_RESOURCE_SETTINGS = {
 
 export type CrmResourceOptions = Pick<
   ToolOptions<keyof typeof CRM_RESOURCE_SETTINGS>,
-  'has' | 'text' | 'last'
+  'has' | 'text' | 'last' | 'words'
 >;
 
 export type CrmResourceCall = {

@@ -1,14 +1,12 @@
 /**
  * Two sites of two nodes each and an arbitrator, in network namespaces, under Debian's `boothd`.
  *
- * On current kernels, Debian 12's Booth hangs while it lists the host's addresses. The daemon skips that step with
- * `-D -s`, but the client does not, so `booth grant` cannot be used. The test records a lease in the ticket's attributes
- * instead, as a previous `boothd` would have. The daemons then elect that site, and `boothd` grants the ticket.
+ * The hosts have no IPv6 addresses. Debian 12's Booth hangs while it lists them, because current kernels send the end
+ * of that list in the same netlink datagram as its entries.
  */
-import { type ChildProcess, spawn } from 'node:child_process';
+import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { wallClockNow } from '@holdfast/base';
 import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { missing, PEERS } from '@holdfast/base/test/needs.js';
 import { runProgram } from '@holdfast/base/test/run-program.js';
@@ -23,11 +21,10 @@ import { stopProcess } from '@holdfast/harness/processes.js';
 import t, { type Test } from 'tap';
 
 const BOOTHD = join(PEERS, 'usr/sbin/boothd');
+const BOOTH = join(PEERS, 'usr/sbin/booth');
 const LIBEXEC = join(PEERS, '../libexec');
 /** The hosts that run `boothd`. Each site also has the host with the next number. */
 const HOSTS = { east: 1, west: 3, arbitrator: 5 } as const;
-/** The number that `boothd` derives from the eastern site's address, and logs as its node ID. */
-const EAST_ID = '1140502308';
 const WAIT = { timeoutMs: 120_000, intervalMs: 500 };
 
 const CONFIGURATION = `configure
@@ -90,6 +87,18 @@ function cutEast(hosts: NamespaceHosts, isCut: boolean): void {
   }
 }
 
+function disableIpv6(hosts: NamespaceHosts): void {
+  for (const host of Object.values(HOSTS)) {
+    const [program = '', ...words] = hosts.enter(host);
+    execFileSync(program, [
+      ...words,
+      'sh',
+      '-c',
+      'echo 1 >/proc/sys/net/ipv6/conf/all/disable_ipv6',
+    ]);
+  }
+}
+
 async function startSites(test: Test) {
   const hosts = createNamespaceHosts(5, 1);
   const daemons: ChildProcess[] = [];
@@ -97,6 +106,7 @@ async function startSites(test: Test) {
     await Promise.all(daemons.map((daemon) => stopProcess(daemon, 'SIGKILL')));
     hosts.close();
   });
+  disableIpv6(hosts);
   const sites = { east: siteCluster(test, hosts, 'east'), west: siteCluster(test, hosts, 'west') };
   const directory = join(sites.east.directory, 'booth');
   const [conf, journal] = [join(directory, 'booth.conf'), join(directory, 'journal')];
@@ -116,18 +126,7 @@ async function startSites(test: Test) {
   const startBooth = (name: keyof typeof HOSTS): void => {
     const host = HOSTS[name];
     const lock = join(directory, `${name}.pid`);
-    const own = [
-      BOOTHD,
-      'daemon',
-      '-D',
-      '-S',
-      '-s',
-      hosts.addressOf(host, 0),
-      '-c',
-      conf,
-      '-l',
-      lock,
-    ];
+    const own = [BOOTHD, 'daemon', '-S', '-c', conf, '-l', lock];
     const [program = '', ...words] = [...hosts.enter(host), ...own];
     const env = environment(name);
     const daemon = spawn(program, words, { env, stdio: ['ignore', 'ignore', 'pipe'] });
@@ -139,17 +138,15 @@ async function startSites(test: Test) {
   return {
     ...{ hosts, sites, lines, waitOptions },
     startBooth,
-    ticket: (site: 'east' | 'west', words: string) =>
-      runProgram(
-        [
-          ...hosts.enter(HOSTS[site]),
-          join(LIBEXEC, 'crm_ticket'),
-          '-t',
-          'shop',
-          ...words.split(' '),
-        ],
-        { env: environment(site) },
-      ),
+    booth: (site: 'east' | 'west', ...words: readonly string[]) =>
+      runProgram([
+        ...hosts.enter(HOSTS[site]),
+        BOOTH,
+        words[0] ?? '',
+        '-c',
+        conf,
+        ...words.slice(1),
+      ]),
     journalOf: (count: number) =>
       eventuallyValue(
         `${count} journal lines`,
@@ -165,15 +162,22 @@ const skip =
   (missingPacketFilter() ?? false);
 
 void t.test('Booth moves a service to the other site', { skip, timeout: 900_000 }, async (t) => {
-  const { hosts, sites, lines, waitOptions, startBooth, ticket, journalOf } = await startSites(t);
+  const { hosts, sites, lines, waitOptions, startBooth, booth, journalOf } = await startSites(t);
   const show = async (site: 'east' | 'west'): Promise<string> =>
     (await sites[site].node(`${site}2`).crm('site ticket show shop')).out;
   t.match((await sites.east.node('east2').crm('explain db')).out, /ticket shop is not granted/);
   t.same(lines(), [], 'the service does not start without the ticket');
 
-  const expires = Math.floor(wallClockNow() / 1000) + 20;
-  await ticket('east', `-S owner -v ${EAST_ID} -S term -v 1 -S expires -v ${expires}`);
+  const untilListed = (site: 'east' | 'west', text: string) =>
+    eventuallyValue(
+      `booth list shows ${text}`,
+      () => booth(site, 'list'),
+      ({ out }) => out.includes(text),
+      waitOptions,
+    );
   for (const name of ['arbitrator', 'west', 'east'] as const) startBooth(name);
+  for (const site of ['west', 'east'] as const) await untilListed(site, 'leader: NONE');
+  t.match(await booth('east', 'grant', '-w', 'shop'), { code: 0 });
   t.same(await journalOf(1), ['east starts']);
   t.match((await sites.east.node('east2').crm('status')).out, /Tickets:\n +\* shop: granted/);
   t.equal(await show('west'), 'ticket shop is revoked\n');
@@ -183,14 +187,7 @@ void t.test('Booth moves a service to the other site', { skip, timeout: 900_000 
   t.same(await journalOf(3), takeover, 'the service stops before the other site starts it');
 
   cutEast(hosts, false);
-  const { out: owner } = await ticket('west', '-G owner');
-  t.not(owner.trim(), EAST_ID);
-  await eventuallyValue(
-    'the eastern site learns the new owner',
-    () => ticket('east', '-G owner'),
-    ({ out }) => out === owner,
-    waitOptions,
-  );
+  await untilListed('east', `leader: ${hosts.addressOf(HOSTS.west, 0)}`);
   t.same([await show('east'), lines()], ['ticket shop is revoked\n', takeover]);
 
   for (const node of sites.west.nodes) await node.crm('cluster stop');
@@ -210,4 +207,8 @@ void t.test('Booth moves a service to the other site', { skip, timeout: 900_000 
     [],
     'the service has stayed in the west',
   );
+
+  t.match(await booth('west', 'revoke', '-w', 'shop'), { code: 0 });
+  t.equal((await journalOf(all.length + 1)).at(-1), 'west stopped');
+  t.equal(await show('west'), 'ticket shop is revoked\n');
 });

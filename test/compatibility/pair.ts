@@ -75,7 +75,11 @@ export function exchange(path: string, line: string): Promise<unknown> {
 
 export type Answer = {
   readonly result?: Readonly<Record<string, unknown>>;
-  readonly error?: { readonly code: number; readonly data?: { readonly code?: string } };
+  readonly error?: {
+    readonly code: number;
+    readonly message: string;
+    readonly data?: { readonly code?: string };
+  };
 };
 
 export async function ask(pair: Pair, name: string, method: string, params = {}): Promise<Answer> {

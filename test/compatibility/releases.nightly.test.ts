@@ -110,6 +110,42 @@ async function replaceDaemon(t: Test, pair: Pair, name: string, checkout: string
   t.strictSame((await ask(pair, name, 'fence.history')).result, { entries: [] }, 'no fencing');
 }
 
+/** A revocation cannot reach a released daemon, so a pair with such a member must not run a ticket's resources. */
+async function testTickets(t: Test, old: string): Promise<void> {
+  const pair = await startRelease(t, old);
+  const shop = (): readonly string[] => journal(pair).filter((line) => line.endsWith(' shop'));
+  const grant = async (name: string): Promise<unknown> => {
+    const params = { ticket: 'site', values: { granted: 'true' }, user: 'root' };
+    return (await ask(pair, name, 'ticket.change', params)).error?.message;
+  };
+  const restart = async (name: string, checkout: string): Promise<void> => {
+    await pair.cluster.node(name).stop('SIGTERM');
+    startNode({ ...pair, checkout }, name);
+    await untilIdle(pair);
+  };
+  await restart('haone', CHECKOUT);
+  const constraint = 'rsc_ticket shop-site site: shop loss-policy=stop';
+  await crm(
+    t,
+    pair,
+    CHECKOUT,
+    `configure\nprimitive shop ocf:test:journal\n${constraint}\ncommit\n`,
+  );
+  t.match(await grant('haone'), /older version of Holdfast; upgrade every node/);
+  await untilIdle(pair);
+  t.strictSame(shop(), [], 'the released DC does not start the resource');
+
+  await restart('hatwo', CHECKOUT);
+  await crm(t, pair, CHECKOUT, 'configure location shop-home shop inf: haone');
+  t.equal(await grant('haone'), undefined);
+  await eventually('the resource starts', () => shop().length === 1);
+  await restart('hatwo', old);
+  await eventually('the resource stops when a released daemon joins', () => shop().length === 2);
+  await restart('hatwo', CHECKOUT);
+  t.match(await crm(t, pair, CHECKOUT, 'site ticket show site'), /revoked/);
+  t.strictSame(shop(), ['start shop', 'stop shop'], 'the upgrade does not restore the grant');
+}
+
 for (const release of RELEASES) {
   const { version } = release;
   const options = { skip: missingRelease(release), timeout: 900_000 };
@@ -132,6 +168,10 @@ for (const release of RELEASES) {
     t.match(await crm(t, pair, old, 'fence history'), /hatwo/);
     const status: unknown = JSON.parse(await crm(t, pair, CHECKOUT, 'cluster status --json'));
     t.match(status, { lost: [{ node: 'hatwo' }], quorumSinceMs: Number, disks: Array });
+  });
+
+  void t.test(`${version}: tickets in a mixed pair`, options, async (t) => {
+    await testTickets(t, await builtRelease(release));
   });
 
   void t.test(`${version}: state directories`, options, async (t) => {

@@ -9,12 +9,16 @@ import { IpcError } from './faults.ts';
  * process is considered alive.
  */
 const PROBE_MS_MAX = 1000;
+/** The capacity of `sun_path` on Linux. Node.js silently truncates a longer path. */
+const PATH_BYTES_MAX = 107;
 
 /**
  * Frees `path` for a new socket. An existing socket is moved aside and then probed again, so that two daemons
  * starting at the same time cannot take the path from each other.
  */
 export async function freeSocketPath(path: string): Promise<void> {
+  if (Buffer.byteLength(path) > PATH_BYTES_MAX)
+    throw taken(path, `a socket path is limited to ${PATH_BYTES_MAX} bytes; use a shorter --root`);
   const found = await kindOf(path);
   if (found === 'nothing') return;
   if (found === 'other') throw taken(path, 'it is not a socket');

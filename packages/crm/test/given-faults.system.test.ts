@@ -32,6 +32,16 @@ const ROWS: readonly Row[] = [
     says: [/vm1 +stop on haone[^]*libvirtd +stop on haone/],
   },
   {
+    file: 'scheduler/rule-uname-remote.xml',
+    why: 'a rule on #uname matches a remote node',
+    says: [/Promote +db:\d +\( Unpromoted -> Promoted rem \)/, /Start +job +\( +rem \)/],
+  },
+  {
+    file: 'scheduler/migrated-then-fenced.xml',
+    why: 'a machine that has migrated is left alone',
+    says: [/Transition Summary:\n\nExecuting/],
+  },
+  {
     file: 'corosync-logging-on-off.conf',
     why: 'on and off are yes and no',
     says: [/two_node: one node is enough for quorum/],

@@ -173,8 +173,7 @@ export function createRunners(given: RunnersOptions): Runners {
     loaded: () => new Promise(host.whenKnown.bind(host)),
     close: async () => {
       clearInterval(postponing);
-      operations.close();
-      fences.close();
+      for (const calls of [operations, fences]) calls.close();
       heuristics.cancel();
       launcher.close();
       watches.close();

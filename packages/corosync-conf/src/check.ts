@@ -176,7 +176,15 @@ function unknownKey(
   const what = `is not a known key ${within}`;
   if (rule.isClosed) addFault(found, place, what, wayOut ?? 'remove the line');
   else if (wayOut === undefined) addWarning(found, place, what, 'remove the line');
+  else if (home === undefined && isDispensable(entry.key, rule))
+    addWarning(found, place, what, wayOut);
   else addRefusal(found, place, what, wayOut);
+}
+
+/** Returns true if the key that was probably meant would have no effect, or only repeats the node list. */
+function isDispensable(key: string, { keys }: CorosyncSectionRule): boolean {
+  const meant = nearestWord(key, Object.keys(keys));
+  return meant === 'bindnetaddr' || (meant !== undefined && keys[meant]?.unused !== undefined);
 }
 
 function unknownSection(

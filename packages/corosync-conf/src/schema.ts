@@ -149,7 +149,7 @@ const TOTEM = section(
     ...used(U32, 'token_retransmit', 'hold', 'consensus', 'join', 'send_join', 'merge'),
     ...used(U32, 'downcheck', 'fail_recv_const', 'seqno_unchanged_const', 'window_size'),
     ...used(U32, 'max_messages', 'miss_count_const', 'token_warning', 'netmtu'),
-    ...used(TEXT, 'cluster_name', 'keyfile'),
+    ...used(TEXT, 'cluster_name', 'cluster_uuid', 'keyfile'),
     ...used({ kind: 'secret' }, 'key'),
     ...used(word('udpu', 'udp', 'knet'), 'transport'),
     ...late(word('on', 'off'), 'secauth'),

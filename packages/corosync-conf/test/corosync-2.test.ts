@@ -56,3 +56,12 @@ qb {\nipc_type: shm\n}\namf {\nmode: disabled\n}\nservice {\nname: pacemaker\nve
   t.match(warnings, /logging\.to_file "yes" has no effect/);
   t.end();
 });
+
+void t.test('a misspelled key is only a warning if the right one is not needed', (t) => {
+  const warningsOf = (totem: string) => parsed(totem).warnings.map(describeConfFault).join('\n');
+  t.match(warningsOf('interface {\nBindnetaddr: 192.0.2.1\n}'), /did you mean "bindnetaddr"/);
+  t.match(warningsOf('rrp_mod: none'), /did you mean "rrp_mode"/);
+  t.throws(() => parsed('tokn: 5000'), /did you mean "token"/);
+  t.notMatch(warningsOf('cluster_uuid: 0123456789abcdef'), /cluster_uuid/, 'pcs writes this key');
+  t.end();
+});

@@ -26,6 +26,7 @@ export {
 export { crmConfigurationGraph } from './draft/graph.ts';
 export { restoreMaskedValues } from './draft/masked-values.ts';
 export { putCrmObject } from './draft/put.ts';
+export { withRecommendedTimeouts } from './draft/recommended-timeouts.ts';
 export { eraseDraft, removeCrmObject, removeCrmReferences } from './draft/remove.ts';
 export { prepareReplacement } from './draft/replace-objects.ts';
 export {
@@ -34,6 +35,7 @@ export {
   selectCrmObjects,
   showCrmObjects,
   showSelectedObjects,
+  takeObscuredNames,
 } from './draft/select.ts';
 export { DEFAULT_PROPERTY_SET_IDS } from './syntax/cluster-objects.ts';
 export { showComment, stripCrmComments } from './syntax/comments.ts';

@@ -2,7 +2,8 @@
 import { emptyCib, formatXml, type XmlElement } from '@holdfast/cib';
 import t from 'tap';
 import { findCrmObject } from '#src/draft/cib-objects.js';
-import { setDraftValue } from '#src/draft/edit-objects.js';
+import { renameCrmObject, setDraftValue } from '#src/draft/edit-objects.js';
+import { withRecommendedTimeouts } from '#src/draft/recommended-timeouts.js';
 import { removeCrmObject } from '#src/draft/remove.js';
 import {
   loadConfiguration,
@@ -33,6 +34,7 @@ void t.test('each form is stored as its usual equivalent', (t) => {
     ['primitive id=n ocf:Dummy', 'primitive n Dummy'],
     ['group id=n c d', 'group n c d'],
     ['tag id=n a', 'tag n a'],
+    ['property id=n a=b', 'property n: a=b'],
     ['primitive n Dummy meta $id-ref=a', 'primitive n Dummy meta $id-ref=a-meta_attributes'],
     ['primitive n Dummy operations $id-ref=a', 'primitive n Dummy operations $id-ref=a-operations'],
     ['location n b rule $id-ref=la', 'location n b rule $id-ref=la-rule'],
@@ -110,5 +112,54 @@ void t.test('set finds an object whose ID contains a dot', (t) => {
   const cib = loadConfiguration(BASE, 'primitive n.1 Dummy params fake=1');
   const changed = setDraftValue(cib, 'n.1.fake', '2');
   t.equal(changed.ok && shown(changed.value), 'primitive n.1 Dummy params fake=2');
+  t.end();
+});
+
+void t.test('deleting an object leaves no reference to it', (t) => {
+  for (const [lines, id, expected] of [
+    ['primitive n Dummy meta $id-ref=a', 'a', 'primitive n Dummy meta priority=1'],
+    ['primitive n Dummy operations $id-ref=a', 'a', /^primitive n .*op monitor interval=10$/],
+    [
+      'primitive n Dummy params @a-instance_attributes-fake:state',
+      'a',
+      /^primitive n Dummy params \S*state=1$/,
+    ],
+    ['role n read ref:a read ref:b', 'a', 'role n read ref:b'],
+    ['role r read ref:a\nrole s read ref:b\nacl_target n r s', 'r', 'acl_target n s'],
+  ] as const) {
+    const removal = removeCrmObject(loadConfiguration(BASE, lines), id);
+    t.match(removal && shown(removal.cib), expected, lines);
+  }
+  const levels = removeCrmObject(loadConfiguration(BASE, 'fencing_topology n1: x c n2: c d'), 'x');
+  t.match(levels && showConfiguration(levels.cib), /n1: c \\\n\tn2: c d\n/);
+  t.end();
+});
+
+void t.test('renaming a role updates its users', (t) => {
+  const cib = loadConfiguration(BASE, 'role r read ref:a\nacl_target n r');
+  const renamed = renameCrmObject(cib, 'r', 's');
+  t.equal(renamed.ok && shown(renamed.value), 'acl_target n s');
+  t.end();
+});
+
+void t.test("a node's default value does not overwrite the value of a rule", (t) => {
+  const ruled = 'node n attributes 2: rule date spec years=2020 a=1';
+  for (const [lines, expected] of [
+    [`node n\n${ruled} attributes 1: a=2`, `${ruled} attributes 1: a=2`],
+    [`${ruled} attributes 1: a=2\nnode n attributes 1: a=3`, `${ruled} attributes 1: a=3`],
+    [`${ruled}\nnode n attributes a=2`, `${ruled} attributes a=2`],
+  ] as const)
+    t.equal(shown(loadConfiguration(BASE, lines)), expected, lines);
+  t.end();
+});
+
+void t.test('recommended timeouts are added, and configured ones are kept', (t) => {
+  const cib = loadConfiguration(BASE, 'primitive n Dummy op monitor interval=5 op stop timeout=9');
+  const actions = ['start', 'stop', 'monitor', 'reload'].map((name) => ({ name, timeout: '20s' }));
+  const changed = withRecommendedTimeouts(cib, findCrmObject(cib, 'n') ?? cib, actions);
+  t.equal(
+    changed.ok && shown(changed.value),
+    'primitive n Dummy op monitor interval=5 timeout=20s op stop timeout=9 interval=0s op start interval=0s timeout=20s',
+  );
   t.end();
 });

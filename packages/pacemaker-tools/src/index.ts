@@ -20,3 +20,4 @@ export { isTool, planToolCall, runTool, toolTimeoutResult } from './run-tool.ts'
 export { awaitIdleCluster } from './resource/idle.ts';
 export { awaitCleanupProbes } from './resource/probes.ts';
 export { crmMonShownAttributes } from './monitor/attributes.ts';
+export { OPTION_LISTS } from './option-metadata.ts';

@@ -21,6 +21,7 @@ import {
   replaceXmlElement,
 } from './cib-objects.ts';
 import { idsTakenInDraft } from './draft-ids.ts';
+import { ID_REFERENCE } from './orphans.ts';
 import { isCrmResourceElement } from '../syntax/resource-elements.ts';
 
 /** Attributes that hold the ID of another object. */
@@ -39,7 +40,7 @@ export function renameCrmObject(
   if (idsTakenInDraft(cib).has(to)) return fail(`the id ${to} is already in use`);
   return ok(
     mapElements(cib, (each) => {
-      const isReference = /^(resource_ref|obj_ref)$/.test(each.name);
+      const isReference = ID_REFERENCE.test(each.name);
       const attributes: Record<string, string> = {};
       if (each.attributes['id'] === from && (isReference || each.name === object.name)) {
         attributes['id'] = to;

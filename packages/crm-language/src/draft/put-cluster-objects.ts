@@ -37,9 +37,7 @@ export function putNode(cib: XmlElement, object: XmlElement): XmlElement {
   let next = withAttributes(existing, { uname, ...rest, ...(id === undefined ? {} : { id }) });
   next = addComments(next, object);
   for (const block of childElements(object)) {
-    next = isPlainSet(block)
-      ? setPairs(next, block, attributeSetId(cib, next, block.name))
-      : addBlock(next, block);
+    next = isPlainSet(block) ? mergeNodeSet(cib, next, block) : addBlock(next, block);
   }
   return replaceXmlElement(cib, existing, assignIds(next, takeDraftIds(cib)));
 }
@@ -49,6 +47,23 @@ function isPlainSet(set: XmlElement): boolean {
   return childElements(set).every(
     ({ name, attributes }) => name === 'nvpair' && attributes['value'] !== undefined,
   );
+}
+
+/** Merges the pairs into the node's sets that have no rule and, if the block has a score, the same score. */
+function mergeNodeSet(cib: XmlElement, node: XmlElement, block: XmlElement): XmlElement {
+  const { score } = block.attributes;
+  const sets = childElements(node, block.name).filter(
+    (set) =>
+      firstChild(set, 'rule') === undefined &&
+      (score === undefined || set.attributes['score'] === score),
+  );
+  if (sets.length === 0 && score !== undefined) return addBlock(node, block);
+  const holder = withChildren(node, sets);
+  const merged = childElements(setPairs(holder, block, attributeSetId(cib, holder, block.name)));
+  const kept = node.children.map(
+    (child) => merged[sets.findIndex((set) => set === child)] ?? child,
+  );
+  return withChildren(node, [...kept, ...merged.slice(sets.length)]);
 }
 
 function setPairs(owner: XmlElement, set: XmlElement, id: string): XmlElement {

@@ -7,14 +7,10 @@ import {
   replaceXmlElement,
   cibSectionElements,
 } from './cib-objects.ts';
+import { type Removal, repairOrphans } from './orphans.ts';
 import { plainConstraint } from './plain-constraint.ts';
+import { levelIndex, levelTarget } from '../syntax/show-objects.ts';
 import { isCrmResourceElement } from '../syntax/resource-elements.ts';
-
-type Removal = {
-  readonly cib: XmlElement;
-  /** Messages that describe what else was removed. */
-  readonly notes: readonly string[];
-};
 
 /**
  * Returns `cib` without the object, or undefined if it does not exist. Members of a collective resource move to the
@@ -24,7 +20,7 @@ export function removeCrmObject(cib: XmlElement, id: string): Removal | undefine
   const object = findCrmObject(cib, id);
   if (object === undefined) return undefined;
   if (!isCrmResourceElement(object))
-    return { cib: replaceXmlElement(cib, object, undefined), notes: [] };
+    return repairOrphans(cib, { cib: replaceXmlElement(cib, object, undefined), notes: [] });
   const members = childElements(object).filter(isCrmResourceElement);
   let next = replaceXmlElement(cib, object, undefined);
   for (const member of members) {
@@ -32,7 +28,7 @@ export function removeCrmObject(cib: XmlElement, id: string): Removal | undefine
       withChildren(found, [...found.children, member]),
     );
   }
-  return removeCrmReferences(next, id);
+  return repairOrphans(cib, removeCrmReferences(next, id));
 }
 
 /**
@@ -82,7 +78,14 @@ function removeReferences(cib: XmlElement, id: string): Removal {
     if (rest.children.length === tag.children.length) continue;
     next = replaceXmlElement(next, tag, childElements(rest).length === 0 ? undefined : rest);
   }
-  for (const level of cibSectionElements(next, 'fencing-topology')) {
+  const levels = removeFenceDevice(next, id);
+  return { cib: levels.cib, notes: [...notes, ...levels.notes] };
+}
+
+function removeFenceDevice(cib: XmlElement, id: string): Removal {
+  const notes: string[] = [];
+  let next = cib;
+  for (const level of cibSectionElements(cib, 'fencing-topology')) {
     const devices = (level.attributes['devices'] ?? '').split(',');
     if (!devices.includes(id)) continue;
     const rest = devices.filter((device) => device !== id);
@@ -93,7 +96,23 @@ function removeReferences(cib: XmlElement, id: string): Removal {
     );
     notes.push(`${id} was removed from the fencing topology`);
   }
-  return { cib: next, notes };
+  const hasLostLevel =
+    cibSectionElements(next, 'fencing-topology').length <
+    cibSectionElements(cib, 'fencing-topology').length;
+  return { cib: hasLostLevel ? renumberLevels(next) : next, notes };
+}
+
+/** Closes the gaps in each target's fencing levels, because the language cannot express a gap. */
+function renumberLevels(cib: XmlElement): XmlElement {
+  const levels = cibSectionElements(cib, 'fencing-topology');
+  return levels.reduce((next, level) => {
+    const earlier = levels
+      .filter((each) => levelTarget(each) === levelTarget(level))
+      .map(levelIndex)
+      .filter((index) => index < levelIndex(level));
+    const index = String(new Set(earlier).size + 1);
+    return replaceXmlElement(next, level, withAttributes(level, { index }));
+  }, cib);
 }
 
 /**

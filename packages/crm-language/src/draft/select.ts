@@ -20,6 +20,7 @@ import {
   cibSectionElements,
 } from './cib-objects.ts';
 import { isCrmResourceElement } from '../syntax/resource-elements.ts';
+import { globMatcher } from './glob.ts';
 import { suggestCrmObject } from './edit-objects.ts';
 
 /** Object kinds in display order. Each kind precedes the kinds that depend on it. */
@@ -135,13 +136,28 @@ function selected(
     case 'tag':
       return tagged(all, cib, rest);
     case 'related':
-      if (findCrmObject(cib, rest) === undefined) return undefined;
+      if (findCrmObject(cib, rest) === undefined) return nonEmpty(ofAgent(all, rest));
       return all.filter((each) => isRelated(each, rest));
-    default: {
-      const objects = findObjects(cib, word);
-      return objects.length === 0 ? undefined : objects;
-    }
+    default:
+      return nonEmpty(/[*?]/.test(word) ? matching(all, word) : findObjects(cib, word));
   }
+}
+
+function nonEmpty(objects: readonly XmlElement[]): readonly XmlElement[] | undefined {
+  return objects.length === 0 ? undefined : objects;
+}
+
+function matching(all: readonly XmlElement[], glob: string): readonly XmlElement[] {
+  const matches = globMatcher(glob);
+  return all.filter((each) => matches(labelOf(each)));
+}
+
+/** Returns the primitives and templates whose agent is `agent`, given as a type or in full. */
+function ofAgent(all: readonly XmlElement[], agent: string): readonly XmlElement[] {
+  return all.filter(({ attributes: { class: standard, provider, type } }) => {
+    if (standard === undefined) return false;
+    return agent === type || agent === [standard, provider, type].filter(Boolean).join(':');
+  });
 }
 
 function ofType(all: readonly XmlElement[], cib: XmlElement, type: string): readonly XmlElement[] {
@@ -178,6 +194,19 @@ export type CrmObjectsText = {
   readonly objects: readonly XmlElement[];
   readonly isXml: boolean;
 };
+
+/** Separates the arguments `obscure:GLOB` of `show` from the selection, and returns the names that they match. */
+export function takeObscuredNames(
+  cib: XmlElement,
+  words: readonly string[],
+): { readonly names: readonly string[]; readonly selection: readonly string[] } {
+  const globs = words.filter((word) => word.startsWith('obscure:'));
+  const matchers = globs.map((word) => globMatcher(word.slice('obscure:'.length)));
+  const names = (globs.length === 0 ? [] : [...everyElement(cib)])
+    .flatMap(({ name, attributes }) => (name === 'nvpair' ? (attributes['name'] ?? []) : []))
+    .filter((name) => matchers.some((matches) => matches(name)));
+  return { names: [...new Set(names)], selection: words.filter((word) => !globs.includes(word)) };
+}
 
 /** Formats the objects chosen by `[xml] [selection]` as commands or as XML. */
 export function showSelectedObjects(

@@ -32,7 +32,7 @@ export function parseProperties(
   place: WordCursor,
   section: 'crm_config' | 'rsc_defaults' | 'op_defaults',
 ): ParsedCrmObject {
-  const given = parseShellOption(place, '$id') ?? parseShellLabel(place);
+  const given = parseShellOption(place, '$id', 'id') ?? parseShellLabel(place);
   if (given !== undefined && !isId(given))
     throw new CommandSyntaxError(`expected an id, found "${given}"`);
   const tag = section === 'crm_config' ? 'cluster_property_set' : 'meta_attributes';

@@ -90,16 +90,16 @@ export function showTag(object: XmlElement): readonly string[] {
 export function showTopology(levels: readonly XmlElement[]): readonly string[] {
   const targets = new Map<string, XmlElement[]>();
   for (const level of levels) {
-    const target = targetOf(level);
+    const target = levelTarget(level);
     targets.set(target, [...(targets.get(target) ?? []), level]);
   }
   const lines = [...targets].map(([target, its]) =>
-    [target, ...its.sort((a, b) => indexOf(a) - indexOf(b)).map(devicesOf)].join(' '),
+    [target, ...its.sort((a, b) => levelIndex(a) - levelIndex(b)).map(devicesOf)].join(' '),
   );
   return ['fencing_topology', ...lines];
 }
 
-function targetOf({ attributes }: XmlElement): string {
+export function levelTarget({ attributes }: XmlElement): string {
   const pattern = attributes['target-pattern'];
   if (pattern !== undefined) return `pattern:${pattern}`;
   const attribute = attributes['target-attribute'];
@@ -107,7 +107,7 @@ function targetOf({ attributes }: XmlElement): string {
   return `${attributes['target'] ?? ''}:`;
 }
 
-function indexOf(level: XmlElement): number {
+export function levelIndex(level: XmlElement): number {
   return Number(level.attributes['index'] ?? '0');
 }
 

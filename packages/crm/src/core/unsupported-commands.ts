@@ -35,11 +35,6 @@ const INSTEAD: ReadonlyMap<string, string> = new Map([
     'configure rsctest',
     'use "crm ra validate AGENT NAME=VALUE …" to check parameters, or "crm maintenance action RESOURCE start" to call the agent directly',
   ],
-  ['configure validate-all', 'use "crm ra validate AGENT NAME=VALUE …" to check parameters'],
-  [
-    'configure default-timeouts',
-    '"crm ra info AGENT" shows the recommended timeouts; "op_defaults timeout=60s" sets one for all operations',
-  ],
 ]);
 
 /** Returns a message that suggests an alternative, or undefined if the word is not a known crmsh command. */

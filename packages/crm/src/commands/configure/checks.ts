@@ -140,7 +140,7 @@ async function checkAgent(
   if (source === undefined || (template !== undefined && source.name !== 'template')) {
     return [{ id, text: `there is no template ${template ?? ''}` }];
   }
-  const metadata = await fetchAgentMetadata(shell, fullName(source));
+  const metadata = await fetchAgentMetadata(shell, agentNameOf(source));
   if (!metadata.ok) return [{ id, text: metadata.fault.message }];
   for (const text of operationWarnings(opsOf(resource), metadata.value))
     printShellWarning(shell, `${id}: ${text}`);
@@ -151,7 +151,7 @@ async function checkAgent(
   ).map((text) => ({ id, text }));
 }
 
-function fullName({ attributes }: XmlElement): string {
+export function agentNameOf({ attributes }: XmlElement): string {
   const { class: standard = '', provider, type = '' } = attributes;
   return provider === undefined ? `${standard}:${type}` : `${standard}:${provider}:${type}`;
 }

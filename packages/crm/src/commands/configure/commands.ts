@@ -23,6 +23,7 @@ import {
   putCrmObject,
   removeCrmObject,
   showSelectedObjects,
+  takeObscuredNames,
   suggestCrmObject,
 } from '@holdfast/crm-language';
 import { activeNodesOf, readClusterFromXml } from '@holdfast/crm-status';
@@ -91,8 +92,9 @@ export async function showObjects(
   draft: ConfigureDraft,
   words: readonly string[],
 ): Promise<ShellExitCode> {
-  const privateNames = await fetchPrivateNames(shell, [draft.cib]);
-  const shown = showSelectedObjects({ ...draft, privateNames }, words);
+  const { names, selection } = takeObscuredNames(draft.cib, words);
+  const privateNames = [...(await fetchPrivateNames(shell, [draft.cib])), ...names];
+  const shown = showSelectedObjects({ ...draft, privateNames }, selection);
   if (!shown.ok) return reportShellError(shell, shown.fault);
   shell.io.out(shown.value.text);
   return SHELL_EXIT_OK;

@@ -24,6 +24,7 @@ import {
   verifyDraft,
   withDraft,
 } from './draft.ts';
+import { setDefaultTimeouts, validatePrimitive } from './agent-advice.ts';
 import { editDraft, filterDraft } from './edit.ts';
 import { loadDraft, saveDraft, writeDraftText } from './files.ts';
 import { CONFIGURE_COMMIT_COMMANDS } from './commit.ts';
@@ -43,7 +44,7 @@ const SELECTION = {
   kind: 'object',
   isOptional: true,
   isRepeated: true,
-  help: 'or a selector: changed, type:T, tag:T, related:ID; combine them with "and" or "or"',
+  help: 'or a selector: a pattern with * and ?, changed, type:T, tag:T, related:ID, related:AGENT; combine them with "and" or "or"',
 } as const;
 
 /** Arguments of `simulate`. The extra output that is optional in crmsh's `ptest` is always shown. */
@@ -61,6 +62,7 @@ const READING: readonly ShellCommand[] = [
     names: 'show',
     usage: 'show [xml] [ID …]',
     help: 'Show the configuration.',
+    details: 'Secrets are masked. To mask other values too, add obscure:PATTERN with their names.',
     arguments: [SELECTION],
     run: (shell, words) => withDraft(shell, (draft) => showObjects(shell, draft, words)),
   }),
@@ -81,6 +83,12 @@ const READING: readonly ShellCommand[] = [
       withDraft(shell, (draft) =>
         verifyDraft(shell, { ...draft, before: eraseDraft(draft.cib, true) }),
       ),
+  }),
+  defineShellCommand({
+    names: 'validate-all validate_all',
+    help: "Check whether a primitive's agent accepts its parameters on this node.",
+    arguments: [{ name: 'ID', kind: 'resource' }],
+    run: (shell, { id }) => withDraft(shell, (draft) => validatePrimitive(shell, draft, id)),
   }),
   defineShellCommand({
     names: 'simulate ptest',
@@ -153,6 +161,12 @@ const CHANGING: readonly ShellCommand[] = [
     most: 2,
     run: (shell, [path = '', value = '']) =>
       changeDraft(shell, (cib) => setDraftValue(cib, path, value)),
+  }),
+  defineShellCommand({
+    names: 'default-timeouts default_timeouts',
+    help: 'Give operations without a timeout the timeout that their agent recommends.',
+    arguments: [{ name: 'ID', kind: 'resource', isRepeated: true }],
+    run: (shell, { id }) => withDraft(shell, (draft) => setDefaultTimeouts(shell, draft, id)),
   }),
   defineFreeShellCommand({
     names: 'edit',

@@ -16,6 +16,7 @@ import {
   type CrmShell,
 } from '../../core/shell.ts';
 import { defineFreeShellCommand, defineShellCommand, type ShellLevel } from '../../core/level.ts';
+import { optionListMetadata } from './option-lists.ts';
 
 const CLASSES: readonly string[] = ['lsb', 'ocf', 'service', 'stonith', 'systemd'];
 
@@ -55,6 +56,7 @@ export const agentLevel: ShellLevel = {
     defineShellCommand({
       names: 'info meta',
       help: "Show an agent's description and parameters.",
+      details: 'The name "cluster" shows the cluster properties instead.',
       arguments: [{ name: 'AGENT', kind: 'agent', help: '[CLASS:[PROVIDER:]]TYPE' }],
       run: (shell, { agent }) => info(shell, agent),
     }),
@@ -156,6 +158,11 @@ async function providers(
 }
 
 async function info(shell: CrmShell, agent: string): Promise<ShellExitCode> {
+  const options = optionListMetadata(agent);
+  if (options !== undefined) {
+    shell.io.out(infoText(options));
+    return SHELL_EXIT_OK;
+  }
   const metadata = await fetchAgentMetadata(
     shell,
     agent.includes(':') ? agent : await resolveAgentType(shell, agent),
@@ -192,9 +199,8 @@ function infoText({ name, summary, description, parameters, actions }: ShellAgen
     '',
     ...parameterLines,
     '',
-    "Operations' defaults (advisory minimum):",
-    '',
-    ...actionLines,
-    '',
+    ...(actions.length === 0
+      ? []
+      : ["Operations' defaults (advisory minimum):", '', ...actionLines, '']),
   ].join('\n');
 }

@@ -136,7 +136,9 @@ function takeArguments(
 ): string | undefined {
   // Arguments after a repeated argument take the last words, as in `save [ID …] FILE`.
   const repeated = table.findIndex(({ isRepeated }) => isRepeated === true);
-  const last = repeated === -1 ? [] : table.slice(repeated + 1);
+  const after = repeated === -1 ? [] : table.slice(repeated + 1);
+  // An optional one is recognized by its form instead, as in `standby [NODE …] [reboot|forever]`.
+  const last = after.some(({ isOptional }) => isOptional === true) ? [] : after;
   const cut = Math.max(0, words.length - last.length);
   const first = table.slice(0, table.length - last.length);
   return (

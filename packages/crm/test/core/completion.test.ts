@@ -20,7 +20,7 @@ void t.test('completions depend on the position in the line', async (t) => {
     ['resource param web s', 'set show'],
     ['resource param web set fa', 'fake'],
     ['resource meta web set target', 'target-role'],
-    ['node standby haone ', 'forever reboot'],
+    ['node standby haone ', 'forever haone hatwo reboot'],
     ['fence drill hatwo --', '--device --really'],
     ['simulate --format s', 'scores summary'],
     ['help resource unm', 'unmanage'],
@@ -74,7 +74,7 @@ void t.test('completions come from the selected cluster or shadow copy', async (
     [{}, `--socket ${other.path}`, 'elsewhere'],
     [{}, '-c nothing', ''],
   ] as const) {
-    const line = `${before} node maintenance `;
+    const line = `${before} node ready `;
     const found = await crmProcess(daemon, ['--complete', line], '', {
       CIB_shadow_dir: directory,
       ...environment,

@@ -1,7 +1,12 @@
 /** The `cluster` commands that act on all nodes. Their implementations are loaded on demand. */
 import { defineShellCommand, JSON_OPTION, type ShellCommand } from '../../core/level.ts';
+import { reportShellError, SHELL_EXIT_USAGE } from '../../core/shell.ts';
 
 const NODES = { name: 'NODE', kind: 'node', isOptional: true, isRepeated: true } as const;
+const CHECKSUM = {
+  name: '--checksum',
+  help: "print each node's SHA-256 digest instead of the differences",
+} as const;
 
 export const CLUSTER_TOOL_COMMANDS: readonly ShellCommand[] = [
   defineShellCommand({
@@ -36,16 +41,30 @@ export const CLUSTER_TOOL_COMMANDS: readonly ShellCommand[] = [
     names: 'diff',
     help: 'Show how a file differs on the other nodes.',
     arguments: [{ name: 'FILE', kind: 'file' }, NODES],
-    run: async (shell, { file, node }) =>
-      (await import('./run-on-nodes.ts')).diffOnCluster(shell, file, node),
+    options: [CHECKSUM],
+    run: async (shell, { file, node, checksum }) =>
+      (await import('./run-on-nodes.ts')).diffOnCluster(shell, file, node, checksum),
   }),
   defineShellCommand({
     names: 'remove',
     help: 'Stop another node and permanently remove it from the cluster.',
     details: `The node's resources are moved away first. The node is then removed from corosync.conf on all nodes, from the ring and from the CIB, and its key, watchdog configuration and copy of the CIB are deleted. The command is refused if the remaining cluster would be unsafe (for example, two nodes without fencing), or if the node is unreachable and not confirmed off.`,
-    arguments: [{ name: 'NODE', kind: 'node' }],
-    run: async (shell, { node }) =>
-      (await import('./remove-node.ts')).removeNodeFromCluster(shell, node),
+    arguments: [{ name: 'NODE', kind: 'node', isOptional: true }],
+    options: [
+      {
+        name: '--cluster-node',
+        short: '-c',
+        value: { name: 'NODE', kind: 'node' },
+        help: "crmsh's way to name the node",
+      },
+      { name: '--yes', short: '-y', help: 'do not ask for confirmation; the safety checks remain' },
+    ],
+    run: async (shell, { node, clusterNode, yes }) => {
+      const name = node ?? clusterNode;
+      if (name === undefined || (clusterNode ?? name) !== name)
+        return reportShellError(shell, 'remove: specify exactly one node', SHELL_EXIT_USAGE);
+      return (await import('./remove-node.ts')).removeNodeFromCluster(shell, name, yes);
+    },
   }),
   defineShellCommand({
     names: 'rename',
@@ -76,8 +95,9 @@ export const COROSYNC_TOOL_COMMANDS: readonly ShellCommand[] = [
     names: 'diff',
     help: 'Show how corosync.conf differs on the other nodes.',
     arguments: [NODES],
-    run: async (shell, { node }) =>
-      (await import('../corosync/distribute.ts')).diffCorosyncConf(shell, node),
+    options: [CHECKSUM],
+    run: async (shell, { node, checksum }) =>
+      (await import('../corosync/distribute.ts')).diffCorosyncConf(shell, node, checksum),
   }),
   defineShellCommand({
     names: 'push',

@@ -52,17 +52,17 @@ import {
   SHELL_EXIT_UNSAFE,
   type ShellExitCode,
 } from '../../core/shell.ts';
+import { NODE_STOP_MS_MAX } from './service-on-nodes.ts';
 import { revokeOnRemainingNodes, revokeOnRemovedNode } from './setup/ssh-revocation.ts';
 import { writeConfOnNodes } from '../corosync/distribute.ts';
 
-/** Timeout for stopping the node, which includes moving its resources away. */
-const STOP_MS_MAX = 30 * 60_000;
 /** Empties a directory. The directory itself may be a mount point, which cannot be removed. */
 const EMPTY_DIRECTORY = '[ ! -d "$1" ] || find "$1/" -mindepth 1 -delete';
 
 export async function removeNodeFromCluster(
   shell: CrmShell,
   typed: string,
+  isConfirmed: boolean,
 ): Promise<ShellExitCode> {
   if (shell.cibFile !== undefined)
     return reportShellDaemonFault(shell, nothingRunsInCibFile(shell.cibFile.path));
@@ -93,16 +93,22 @@ export async function removeNodeFromCluster(
       `the cluster would not be safe without ${name}; fix the problems above, or use --force`,
       SHELL_EXIT_UNSAFE,
     );
-  if (!(await askConfirmation(shell, `Stop ${name} and permanently remove it from the cluster?`)))
+  if (!(await confirmsRemoval(shell, name, isConfirmed)))
     return reportShellError(
       shell,
-      'nothing was removed; use --force to remove the node without confirmation',
+      'nothing was removed; use --yes to remove the node without confirmation',
       SHELL_EXIT_UNSAFE,
     );
   const left = await stopAndClean(shell, node.value);
   if (!left.ok) return reportShellError(shell, left.fault, SHELL_EXIT_UNSAFE);
   await revokeOnRemainingNodes(shell, hosts.value, name);
   return forgetNode(shell, hosts.value, name);
+}
+
+async function confirmsRemoval(shell: CrmShell, name: string, isYes: boolean): Promise<boolean> {
+  return (
+    isYes || askConfirmation(shell, `Stop ${name} and permanently remove it from the cluster?`)
+  );
 }
 
 /**
@@ -213,7 +219,7 @@ async function stopAndClean(shell: CrmShell, node: ClusterHost): Promise<Result<
   const list = [...files.value, directory].join(', ');
   const [end] = await onClusterHosts(shell, [node], async (access) => {
     const stop = crmOnHost(['--force', '--root', root, 'cluster', 'stop']);
-    const stopped = await access.run(stop, { timeoutMs: STOP_MS_MAX });
+    const stopped = await access.run(stop, { timeoutMs: NODE_STOP_MS_MAX });
     if (!stopped.ok) return stopped;
     // Exit code 102 means that no daemon is responding. The node's resources may still be running unless it left
     // cleanly.

@@ -1,8 +1,10 @@
 /** Runs commands and handles files on several nodes at once: `cluster run`, `copy` and `diff`. */
+import { createHash } from 'node:crypto';
 import { stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { fail, ok } from '@holdfast/base';
 import {
+  type ClusterHost,
   type ClusterHostAnswer,
   findClusterHosts,
   onClusterHosts,
@@ -90,12 +92,17 @@ export async function diffOnCluster(
   shell: CrmShell,
   file: string,
   nodes: readonly string[],
+  isChecksum: boolean,
 ): Promise<ShellExitCode> {
   const path = resolve(file);
   const hosts = await findClusterHosts(shell);
   if (!hosts.ok) return reportShellError(shell, hosts.fault);
   const chosen = selectClusterHosts(hosts.value, nodes);
   if (!chosen.ok) return reportShellError(shell, chosen.fault);
+  if (isChecksum) {
+    const compared = hosts.value.filter((host) => host.isLocal || chosen.value.includes(host));
+    return compareDigests(shell, path, compared);
+  }
   const self = hosts.value.find(({ isLocal }) => isLocal)?.name ?? 'here';
   const others = chosen.value.filter(({ isLocal }) => !isLocal);
   const answers = await onClusterHosts(shell, others, async (access, { name }) => {
@@ -113,4 +120,23 @@ export async function diffOnCluster(
   }
   const isSame = answers.every(({ answer }) => answer.ok && answer.value === '');
   return isSame ? SHELL_EXIT_OK : SHELL_EXIT_FAILED;
+}
+
+async function compareDigests(
+  shell: CrmShell,
+  path: string,
+  hosts: readonly ClusterHost[],
+): Promise<ShellExitCode> {
+  const answers = await onClusterHosts(shell, hosts, async (access) => {
+    const read = await access.readFile(path);
+    if (!read.ok) return read;
+    if (read.value === undefined) return fail(`${path} does not exist`);
+    return ok(createHash('sha256').update(read.value).digest('hex'));
+  });
+  for (const { host, answer } of answers) {
+    if (answer.ok) shell.io.out(`${host.name}: ${answer.value}\n`);
+    else reportShellError(shell, `${host.name}: ${answer.fault}`);
+  }
+  const digests = new Set(answers.map(({ answer }) => (answer.ok ? answer.value : undefined)));
+  return digests.size === 1 && !digests.has(undefined) ? SHELL_EXIT_OK : SHELL_EXIT_FAILED;
 }

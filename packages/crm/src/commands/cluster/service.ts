@@ -1,4 +1,4 @@
-/** Defines `cluster start`, `stop`, `restart`, `enable` and `disable`, which control this node's daemon. */
+/** Defines `cluster start`, `stop`, `restart`, `enable` and `disable`, which control the daemon. */
 import { setDaemonAtBoot, startDaemonOfHost, awaitDaemonEnd } from '../../host/service.ts';
 import { readSetupRecord } from './setup/record.ts';
 import {
@@ -11,42 +11,72 @@ import {
   SHELL_EXIT_INTERRUPTED,
   SHELL_EXIT_OK,
   SHELL_EXIT_UNSAFE,
+  SHELL_EXIT_USAGE,
   type ShellExitCode,
 } from '../../core/shell.ts';
 import { defineShellCommand, type ShellCommand } from '../../core/level.ts';
+import type { ServiceAction } from './service-on-nodes.ts';
 import { watchStopFromShell } from './stop-progress.ts';
 
-export const CLUSTER_SERVICE_COMMANDS: readonly ShellCommand[] = [
-  defineShellCommand({
-    names: 'start',
-    help: 'Start the daemon on this node.',
-    run: start,
-  }),
-  defineShellCommand({
-    names: 'stop',
+type ServiceCommand = {
+  readonly action: ServiceAction;
+  readonly help: string;
+  readonly details?: string;
+  readonly runLocally: (shell: CrmShell) => Promise<ShellExitCode>;
+};
+
+const STEPS = {
+  start,
+  stop,
+  enable: (shell: CrmShell) => atBoot(shell, true),
+  disable: (shell: CrmShell) => atBoot(shell, false),
+};
+
+const COMMANDS: readonly ServiceCommand[] = [
+  { action: 'start', help: 'Start the daemon on this node.', runLocally: start },
+  {
+    action: 'stop',
     help: 'Stop all resources on this node and leave the cluster.',
     details: `Resources are moved to other nodes first. The command reports what it is waiting for and returns when this node has left. Ctrl-C stops waiting but does not cancel the shutdown. On a terminal, the command asks for confirmation unless crm is run with --force.`,
-    run: stop,
-  }),
-  defineShellCommand({
-    names: 'restart',
+    runLocally: confirmAndStop,
+  },
+  {
+    action: 'restart',
     help: 'Stop all resources on this node, leave the cluster, and rejoin.',
-    run: async (shell) => {
-      const stopped = await stop(shell);
-      return stopped === SHELL_EXIT_OK ? start(shell) : stopped;
-    },
-  }),
-  defineShellCommand({
-    names: 'enable',
-    help: 'Start the cluster on this node at boot.',
-    run: (shell) => atBoot(shell, true),
-  }),
-  defineShellCommand({
-    names: 'disable',
+    runLocally: async (shell) => (await confirmAndStop(shell)) || start(shell),
+  },
+  { action: 'enable', help: 'Start the cluster on this node at boot.', runLocally: STEPS.enable },
+  {
+    action: 'disable',
     help: 'Do not start the cluster on this node at boot; use crm cluster start instead.',
-    run: (shell) => atBoot(shell, false),
-  }),
+    runLocally: STEPS.disable,
+  },
 ];
+
+export const CLUSTER_SERVICE_COMMANDS: readonly ShellCommand[] = COMMANDS.map(
+  ({ action, runLocally, ...texts }) =>
+    defineShellCommand({
+      names: action,
+      ...texts,
+      arguments: [
+        {
+          name: 'NODE',
+          kind: 'node',
+          isOptional: true,
+          isRepeated: true,
+          help: 'act on these nodes instead, over SSH',
+        },
+      ],
+      options: [{ name: '--all', help: 'act on all nodes, over SSH' }],
+      run: async (shell, { node, all }) => {
+        if (all && node.length > 0)
+          return reportShellError(shell, 'specify either --all or nodes', SHELL_EXIT_USAGE);
+        if (!all && node.length === 0) return runLocally(shell);
+        const { controlNodes } = await import('./service-on-nodes.ts');
+        return controlNodes(shell, action, node, (step) => STEPS[step](shell));
+      },
+    }),
+);
 
 async function start(shell: CrmShell): Promise<ShellExitCode> {
   const { root } = shell.options;
@@ -60,14 +90,18 @@ async function start(shell: CrmShell): Promise<ShellExitCode> {
   return SHELL_EXIT_OK;
 }
 
-/** Stops the node and reports what it is waiting for. The shutdown continues even if this command is interrupted. */
-async function stop(shell: CrmShell): Promise<ShellExitCode> {
+async function confirmAndStop(shell: CrmShell): Promise<ShellExitCode> {
   if (
     shell.io.confirm !== undefined &&
     !(await askConfirmation(shell, 'Stop all resources on this node and leave the cluster?'))
   ) {
     return reportShellError(shell, 'nothing was stopped', SHELL_EXIT_UNSAFE);
   }
+  return stop(shell);
+}
+
+/** Stops the node and reports what it is waiting for. The shutdown continues even if this command is interrupted. */
+async function stop(shell: CrmShell): Promise<ShellExitCode> {
   const stopped = callDaemonFromShell(shell, 'cluster.stop', { user: shell.options.user });
   const answer = await watchStopFromShell(shell, stopped);
   if (answer === 'interrupted') {

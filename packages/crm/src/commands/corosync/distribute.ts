@@ -59,10 +59,11 @@ export async function writeConfOnNodes(
 export async function diffCorosyncConf(
   shell: CrmShell,
   nodes: readonly string[],
+  isChecksum: boolean,
 ): Promise<ShellExitCode> {
   const read = await corosyncConfShowCommand(shell);
   if (!read.ok) return reportShellError(shell, read.fault, SHELL_EXIT_NO_INPUT);
-  return diffOnCluster(shell, read.value.path, nodes);
+  return diffOnCluster(shell, read.value.path, nodes, isChecksum);
 }
 
 /** Copies another node's file to this node. */

@@ -36,9 +36,12 @@ import { defineShellCommand, PAIR_ARGUMENTS, type ShellLevel } from '../../core/
 import { newerAttributeValue } from './attributes.ts';
 import { clearNodeStateFromShell, deleteNodeFromShell } from './delete.ts';
 import { fenceNodeFromShell, resolveNodeName } from './fence.ts';
+import { changeStandby } from './standby.ts';
 
 const NODE = { name: 'NODE', kind: 'node' } as const;
 const THIS_NODE = { ...NODE, isOptional: true, help: 'default: the local node' } as const;
+const NODES = { ...THIS_NODE, isRepeated: true } as const;
+const ALL_NODES = { name: '--all', help: 'act on all nodes' } as const;
 
 export const nodeLevel: ShellLevel = {
   name: 'node',
@@ -47,7 +50,7 @@ export const nodeLevel: ShellLevel = {
       names: 'standby',
       help: 'Put a node in standby, moving all resources off it.',
       arguments: [
-        THIS_NODE,
+        NODES,
         {
           name: 'LIFETIME',
           kind: ['reboot', 'forever'],
@@ -55,21 +58,27 @@ export const nodeLevel: ShellLevel = {
           help: 'reboot: until the node leaves the cluster; forever (default): until "online"',
         },
       ],
-      run: (shell, { node, lifetime = 'forever' }) =>
-        setAttribute(shell, node, { name: 'standby', value: 'on', lifetime }),
+      options: [ALL_NODES],
+      run: (shell, input) => changeStandby(shell, input, input.lifetime ?? 'forever'),
     }),
     defineShellCommand({
       names: 'online',
       help: 'Take a node out of standby, so that it can run resources again.',
-      arguments: [THIS_NODE],
-      run: (shell, { node }) => online(shell, node),
+      arguments: [NODES],
+      options: [ALL_NODES],
+      run: (shell, input) => changeStandby(shell, input, 'off'),
     }),
     defineShellCommand({
       names: 'maintenance',
       help: 'Put a node in maintenance mode, leaving its resources unmanaged.',
-      arguments: [THIS_NODE],
-      run: (shell, { node }) =>
-        setAttribute(shell, node, { name: 'maintenance', value: 'true', lifetime: 'forever' }),
+      arguments: [
+        THIS_NODE,
+        { name: 'STATE', kind: ['on', 'off'], isOptional: true, help: 'off: the same as "ready"' },
+      ],
+      run: (shell, { node, state }) => {
+        const value = String(state !== 'off');
+        return setAttribute(shell, node, { name: 'maintenance', value, lifetime: 'forever' });
+      },
     }),
     defineShellCommand({
       names: 'ready',
@@ -162,25 +171,6 @@ async function setAttribute(
       user: shell.options.user,
     }),
   );
-}
-
-/** Ends both permanent standby and standby until reboot. */
-async function online(shell: CrmShell, name: string | undefined): Promise<ShellExitCode> {
-  const known = await resolveNodeName(shell, name);
-  if (!known.ok) return reportShellDaemonFault(shell, known.fault);
-  const node = known.value;
-  const read = await fetchCib(shell);
-  if (!read.ok) return reportShellDaemonFault(shell, read.fault);
-  const state = readCibStatus(read.value.cib).nodes.find((each) => each.name === node);
-  if (state?.transientAttributes['standby'] !== undefined) {
-    const code = await setAttribute(shell, node, {
-      name: 'standby',
-      value: null,
-      lifetime: 'reboot',
-    });
-    if (code !== SHELL_EXIT_OK) return code;
-  }
-  return setAttribute(shell, node, { name: 'standby', value: 'off', lifetime: 'forever' });
 }
 
 async function attribute(

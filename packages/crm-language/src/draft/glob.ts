@@ -1,4 +1,4 @@
-/** Matches names against the patterns of `show`, in which `*` stands for any text and `?` for one character. */
+/** Matches names against the patterns of `show`, in which `*` matches any text and `?` matches one character. */
 
 export function globMatcher(glob: string): (name: string) => boolean {
   const source = glob

@@ -150,13 +150,14 @@ export function ActionButton({
   );
 }
 
+/** The number and its unit stay on one line. */
 export function duration(ms: number): string {
   const seconds = Math.max(0, Math.round(ms / 1000));
-  if (seconds < 120) return `${seconds} s`;
-  if (seconds < 7200) return `${Math.round(seconds / 60)} min`;
+  if (seconds < 120) return `${seconds}\u00a0s`;
+  if (seconds < 7200) return `${Math.round(seconds / 60)}\u00a0min`;
   return seconds < 172_800
-    ? `${Math.round(seconds / 3600)} h`
-    : `${Math.round(seconds / 86_400)} days`;
+    ? `${Math.round(seconds / 3600)}\u00a0h`
+    : `${Math.round(seconds / 86_400)}\u00a0days`;
 }
 
 export function moment(atMs: number): string {

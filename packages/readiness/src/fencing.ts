@@ -16,7 +16,7 @@ import {
 } from '@holdfast/fencing';
 import type { MemberLossFacts, NodeLossFacts } from '@holdfast/node';
 import { type Cluster, failedOperationText, primitivesOf } from '@holdfast/status';
-import type { MissingFile, Obstacle } from './model.ts';
+import type { FailingQuery, MissingFile, Obstacle } from './model.ts';
 import { missingFileObstacles } from './missing-files.ts';
 
 export type FenceQuestion = {
@@ -24,6 +24,7 @@ export type FenceQuestion = {
   readonly config: FencingConfig;
   readonly facts: NodeLossFacts;
   readonly missingFiles: readonly MissingFile[];
+  readonly failingQueries: readonly FailingQuery[];
   readonly target: MemberLossFacts;
 };
 
@@ -117,7 +118,32 @@ function deviceObstacle(
     .flatMap(primitivesOf)
     .filter(({ xmlId }) => xmlId === device.id)
     .flatMap((resource) => missingFileObstacles(missingFiles, resource, executor));
-  return recordedFailure(question, device, executor) ?? removed;
+  return (
+    recordedFailure(question, device, executor) ??
+    removed ??
+    queryFailure(question, device, executor)
+  );
+}
+
+/**
+ * A device's monitor does not name a target, so only these queries reveal a wrong plug. Usually two members query a
+ * path. If both fail, it is assumed to be broken for the others too.
+ */
+function queryFailure(
+  { failingQueries, target: { name } }: FenceQuestion,
+  { id }: FenceDevice,
+  executor: NodeName,
+): Obstacle | undefined {
+  const failing = failingQueries.filter(({ target, device }) => target === name && device === id);
+  const found = failing.find((each) => each.executor === executor) ?? failing[1];
+  return (
+    found && {
+      code: 'fencing',
+      subject: id,
+      text: `${found.executor} cannot query ${id} for ${name}: ${found.failure}`,
+      fix: `repair the device or its parameters, then run crm fence drill ${name}`,
+    }
+  );
 }
 
 /** Returns the failure of the path's last use, or a failed operation of the device that no later use has disproved. */

@@ -1,6 +1,7 @@
 export {
   type FailoverForecast,
   type ForecastCause,
+  type FailingQuery,
   type MissingFile,
   type ReadinessInput,
   isSameForecastCause,

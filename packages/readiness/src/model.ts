@@ -15,6 +15,14 @@ export type MissingFile = { readonly node: string } & (
   | { readonly kind: 'secret'; readonly resource: string; readonly parameter: string }
 );
 
+/** A fence device that does not respond properly when `executor` queries it for the power state of `target`. */
+export type FailingQuery = {
+  readonly executor: string;
+  readonly target: string;
+  readonly device: string;
+  readonly failure: string;
+};
+
 export type ReadinessInput = {
   readonly cib: Cib;
   readonly now: EpochMs;
@@ -22,6 +30,7 @@ export type ReadinessInput = {
   readonly warnings: readonly ResourceWarningRecord[];
   readonly disks: readonly DiskTroubleRecord[];
   readonly missingFiles: readonly MissingFile[];
+  readonly failingQueries: readonly FailingQuery[];
   /** The time from a node's failure to the new membership: the token and consensus timeouts. */
   readonly detectMs: number;
 };

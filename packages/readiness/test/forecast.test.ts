@@ -81,6 +81,24 @@ void t.test('a missing secret counts only on the node that would need it', (t) =
   t.end();
 });
 
+void t.test('a fencing path whose power queries fail is not relied on', (t) => {
+  const causes = (nodes: readonly string[], executors: readonly string[]): unknown =>
+    forecastFailover({
+      ...settledCluster(nodes, [PDU.replace('a b', nodes.join(' ')), ...WEB]),
+      failingQueries: executors.map((executor) => ({
+        executor,
+        target: 'a',
+        device: 'pdu',
+        failure: 'no outlet 99',
+      })),
+    }).causes.map(({ text, nodes: affected }) => [text, affected]);
+  const expected = [['b cannot query pdu for a: no outlet 99', ['a']]];
+  t.same(causes(['a', 'b'], ['b']), expected);
+  t.same(causes(['a', 'b', 'c', 'd'], ['b']), [], 'another member can fence');
+  t.same(causes(['a', 'b', 'c', 'd'], ['b', 'c']), expected);
+  t.end();
+});
+
 void t.test('monitors that are being cancelled do not keep the simulation going', (t) => {
   const lines = ['property stonith-enabled=false', dummy('web', 'op monitor interval=10s')];
   const input = settledCluster(['a', 'b'], lines);

@@ -1,7 +1,9 @@
 /** Shares what this node's power monitor has found, so that every member can show it. */
+import type { NodeName } from '@holdfast/base';
 import type { PowerEvidenceRecord } from '@holdfast/ipc';
 import type { NodeMachine } from '@holdfast/node';
 import { powerMonitorStatus } from '@holdfast/power-monitor';
+import type { FailingQuery } from '@holdfast/readiness';
 import { type MemberReport, reportEntries, reportText } from './report-values.ts';
 import { type MemberReportPublisher, publishMemberReport, readMemberReports } from './reports.ts';
 
@@ -13,7 +15,10 @@ export function openPowerReportPublisher(driver: MemberReportPublisher): () => v
   return () => {
     if (node.power.revision === revision) return;
     revision = node.power.revision;
-    const entries = powerMonitorStatus(node.power);
+    const entries = powerMonitorStatus(node.power).map((finding) => ({
+      ...finding,
+      failures: failingQueries(node.power, finding.target),
+    }));
     const text = JSON.stringify(entries);
     if (text === published) return;
     published = text;
@@ -23,6 +28,34 @@ export function openPowerReportPublisher(driver: MemberReportPublisher): () => v
       },
     );
   };
+}
+
+/** Ignores a single failure, unless it has ended the queries, as a denied login does. */
+function failingQueries(
+  { peers, denied }: NodeMachine['power'],
+  target: NodeName,
+): readonly MemberReport[] {
+  return (peers.get(target)?.paths ?? []).flatMap(({ device: { id }, failure, failures }) =>
+    failure !== undefined && (failures > 1 || denied.has(id)) ? [{ device: id, failure }] : [],
+  );
+}
+
+/** Returns the fencing paths whose periodic queries are failing. */
+export function failingQueryRecords(
+  node: NodeMachine,
+  members: readonly string[],
+): readonly FailingQuery[] {
+  const reports = readMemberReports(node, 'power');
+  return members.flatMap((executor) =>
+    reportEntries(reports.get(executor)).flatMap(({ target, failures }) =>
+      reportEntries({ entries: failures }).map(({ device, failure }) => ({
+        executor,
+        target: reportText(target),
+        device: reportText(device),
+        failure: reportText(failure),
+      })),
+    ),
+  );
 }
 
 function findings(node: NodeMachine): readonly MemberReport[] {

@@ -7,6 +7,7 @@ import { ringTimeoutsFromConf } from '@holdfast/node-settings';
 import type { ReadinessInput } from '@holdfast/readiness';
 import { memberDiskTroubles } from '../members/disk-reports.ts';
 import { missingFileRecords } from '../members/missing-files.ts';
+import { failingQueryRecords } from '../members/power-reports.ts';
 import { readMemberReports } from '../members/reports.ts';
 import { resourceWarningRecords } from '../members/resource-warnings.ts';
 
@@ -31,6 +32,7 @@ export function readReadinessInput(
     warnings: resourceWarningRecords(readMemberReports(node, 'warnings'), members),
     disks: memberDiskTroubles(node, cib),
     missingFiles: missingFileRecords(node, members),
+    failingQueries: failingQueryRecords(node, members),
     detectMs: tokenMs + consensusMs,
   };
   const { nodes, tickets } = cib.status;

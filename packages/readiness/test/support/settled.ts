@@ -43,6 +43,6 @@ export function settledCluster(
   return {
     cib: after(configured, [...joins, ...events]),
     facts: { configuredNodes: nodes.length, members, proofs: [], arbitrator: undefined },
-    ...{ now, warnings: [], disks: [], missingFiles: [], detectMs: 3000 },
+    ...{ now, warnings: [], disks: [], missingFiles: [], failingQueries: [], detectMs: 3000 },
   };
 }

@@ -28,7 +28,7 @@ function inputOf(maintenanceMode: string): ReadinessInput {
   }));
   return {
     ...{ cib, now: epochMs(1_700_000_000_000), detectMs: 3000 },
-    ...{ warnings: [], disks: [], missingFiles: [] },
+    ...{ warnings: [], disks: [], missingFiles: [], failingQueries: [] },
     facts: { configuredNodes: members.length, members, proofs: [], arbitrator: undefined },
   };
 }

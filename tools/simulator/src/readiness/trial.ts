@@ -91,7 +91,7 @@ function forecastOn(host: Host, { tokenMs }: ClusterDesign): FailoverForecast | 
   if (daemon === undefined || facts === undefined) return undefined;
   const cib = cibSnapshot(daemon.node.controller);
   const now = epochMs(host.wallMs());
-  const reports = { warnings: [], disks: [], missingFiles: [] };
+  const reports = { warnings: [], disks: [], missingFiles: [], failingQueries: [] };
   return forecastFailover({ cib, now, facts, ...reports, detectMs: 2.2 * tokenMs });
 }
 

@@ -1,16 +1,16 @@
 /** Reorders a target's fencing levels according to what its power devices have reported since it fell silent. */
-import { type DeviceLevel, type FenceOrder, isSbdFenceDevice } from '@holdfast/fencing';
+import { type DeviceLevel, type FenceOrder, withUntrustedSbdLast } from '@holdfast/fencing';
 
 export function orderLevels(
   planned: readonly DeviceLevel[],
   order: FenceOrder,
 ): readonly DeviceLevel[] {
-  const { preferredDevices = [], unresponsiveDevices = [], isSbdLast } = order;
+  const { preferredDevices = [], unresponsiveDevices = [] } = order;
   const rank = (level: DeviceLevel): number => {
-    if (isSbdLast === true && level.some(isSbdFenceDevice)) return 3;
     if (level.some(({ id }) => unresponsiveDevices.includes(id))) return 2;
     const isPreferred = preferredDevices.join() === level.map(({ id }) => id).join();
     return isPreferred ? 0 : 1;
   };
-  return planned.toSorted((a, b) => rank(a) - rank(b));
+  const ranked = planned.toSorted((a, b) => rank(a) - rank(b));
+  return withUntrustedSbdLast(ranked, order);
 }

@@ -55,3 +55,13 @@ void t.test('a level that is bypassed keeps its delay', (t) => {
   );
   t.end();
 });
+
+void t.test('an SBD disk that the target may not watch stays behind an unresponsive BMC', (t) => {
+  const levels = config(
+    [{ ...device('disk'), agent: 'external/sbd' }, device('bmc')],
+    [level('hatwo', 1, 'disk'), level('hatwo', 2, 'bmc')],
+  );
+  const order = { action: 'off', isSbdLast: true, unresponsiveDevices: ['bmc'] } as const;
+  t.same(bench(levels).ask('f1', 'hatwo', order, 0), ['run bmc off hatwo #1']);
+  t.end();
+});

@@ -42,7 +42,13 @@ export {
   TRUST_EXIT_CODE,
 } from './proof.ts';
 export { type RaceCut, forecastRace, type RaceForecast } from './race.ts';
-export { fenceBudgetMs, type DeviceLevel, fenceLevelsFor, fencePlanFor } from './topology.ts';
+export {
+  fenceBudgetMs,
+  type DeviceLevel,
+  fenceLevelsFor,
+  fencePlanFor,
+  withUntrustedSbdLast,
+} from './topology.ts';
 export {
   watchdogFencingTimeConflicts,
   watchdogFencingWarnings,

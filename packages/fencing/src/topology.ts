@@ -23,13 +23,17 @@ const IMPLIED_WATCHDOG: FenceDevice = { id: 'watchdog', agent: 'fence_watchdog',
  */
 export function fencePlanFor(config: FencingConfig, order: FenceOrder): readonly DeviceLevel[] {
   const levels = candidates(config, order);
-  if (order.action !== 'on') return inOrderOfTrust(levels.filter(levelProvesOff), order);
+  if (order.action !== 'on') return withUntrustedSbdLast(levels.filter(levelProvesOff), order);
   return levels
     .map((level) => level.filter(supportsFenceStatus))
     .filter((level) => level.length > 0);
 }
 
-function inOrderOfTrust(levels: readonly DeviceLevel[], order: FenceOrder): readonly DeviceLevel[] {
+/** Moves the levels that use SBD to the end if the target is not known to watch the disks. */
+export function withUntrustedSbdLast(
+  levels: readonly DeviceLevel[],
+  order: FenceOrder,
+): readonly DeviceLevel[] {
   if (order.isSbdLast !== true) return levels;
   const onDisk = levels.filter((level) => level.some(isSbdFenceDevice));
   return [...levels.filter((level) => !onDisk.includes(level)), ...onDisk];

@@ -1,7 +1,7 @@
 /** Tests each checker by causing the harm directly in the world of a settled pair. */
 import { milliseconds, nodeId, nodeName, resourceId } from '@holdfast/base';
 import type { ControllerState } from '@holdfast/controller';
-import type { World } from '@holdfast/world';
+import type { Daemon, World } from '@holdfast/world';
 import t from 'tap';
 import { simulate } from '#src/run/simulate.js';
 import type { Scenario } from '#src/scenario/scenario.js';
@@ -132,10 +132,15 @@ void t.test('each kind of harm is reported by its checker', (t) => {
   t.end();
 });
 
+function machineOf(world: World, node: typeof haone): Daemon['node'] {
+  const machine = world.host(node).daemon?.node;
+  if (machine === undefined) throw new Error(`the daemon of ${node} is not running`);
+  return machine;
+}
+
 /** Shows the checkers a changed copy of haone's state, followed by the true state. */
 function showState(world: World, change: (controller: ControllerState) => object): void {
-  const machine = world.host(haone).daemon?.node;
-  if (machine === undefined) throw new Error('the daemon of haone is not running');
+  const machine = machineOf(world, haone);
   const controller = { ...machine.controller, ...change(machine.controller) };
   world.emit('stepped', {
     node: haone,
@@ -196,6 +201,40 @@ void t.test('a later majority must begin a higher term', (t) => {
   };
   t.equal(checkerAfter(scenario, beginTerm(1)), undefined);
   t.equal(checkerAfter(scenario, beginTerm(0)), 'stale-term');
+  t.end();
+});
+
+void t.test('a node must not stay quorate after it has lost a majority', (t) => {
+  const cluster = { ...SCENARIO.cluster, nodes: 3, quorum: { last_man_standing: '1' } };
+  const keepQuorumWith = (count: number) => (world: World) => {
+    const machine = machineOf(world, haone);
+    const quorum = { ...machine.quorum, members: machine.quorum.members.slice(0, count) };
+    world.emit('stepped', {
+      node: haone,
+      machine: Object.create(machine, { quorum: { value: quorum } }) as typeof machine,
+    });
+  };
+  t.equal(checkerAfter({ ...SCENARIO, cluster }, keepQuorumWith(2)), undefined);
+  t.equal(checkerAfter({ ...SCENARIO, cluster }, keepQuorumWith(1)), 'divided-quorum');
+  t.end();
+});
+
+void t.test('the halves of a split pair must not both begin a term', (t) => {
+  const split = (isSecondInTerm: boolean) => (world: World) => {
+    const machines = [haone, hatwo].map((node) => machineOf(world, node));
+    const controllers = machines.map(({ controller }) => controller);
+    machines.forEach((machine, index) => {
+      const authoritative = index === 0 || isSecondInTerm;
+      const view = { ...machine.controller.view, members: [index + 1], authoritative };
+      Object.assign(machine, { controller: { ...machine.controller, view } });
+    });
+    world.emit('stepped', { node: haone, machine: machineOf(world, haone) });
+    machines.forEach((machine, index) =>
+      Object.assign(machine, { controller: controllers[index] }),
+    );
+  };
+  t.equal(checkerAfter(SCENARIO, split(false)), undefined);
+  t.equal(checkerAfter(SCENARIO, split(true)), 'two-terms');
   t.end();
 });
 

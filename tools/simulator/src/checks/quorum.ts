@@ -1,6 +1,6 @@
 /** Checks that two separate partitions are never quorate at the same time, if the quorum options promise that. */
 import { quorumView } from '@holdfast/quorum';
-import type { Host, World } from '@holdfast/world';
+import type { Daemon, Host, World } from '@holdfast/world';
 import type { Waivers } from '../run/waivers.ts';
 import {
   type ClusterDesign,
@@ -34,7 +34,7 @@ function votedMembers({ daemon }: Host): readonly number[] | undefined {
 }
 
 /** Calls `report` whenever two partitions without a common member both satisfy `membersOf`. */
-function watchPartitions(
+export function watchPartitions(
   world: World,
   membersOf: typeof quorateMembers,
   report: (partitions: string) => void,
@@ -52,6 +52,33 @@ function watchPartitions(
   });
 }
 
+/**
+ * Reports `divided-quorum` if a node remains quorate although the members that it has just lost are a majority of the
+ * votes that they expect. If those members are running and can reach each other, there are two quorate partitions.
+ */
+function watchLostMajorities(world: World, waivers: Waivers): void {
+  type Count = { readonly members: readonly number[]; readonly expectedVotes: number };
+  const quorateCounts = new WeakMap<Daemon, Count>();
+  world.on('stepped', ({ node, machine: { quorum } }) => {
+    const { daemon } = world.host(node);
+    if (daemon === undefined) return;
+    const previous = quorateCounts.get(daemon);
+    if (!quorum.isQuorate) {
+      quorateCounts.delete(daemon);
+      return;
+    }
+    const members = quorum.members.map(({ id }) => id);
+    quorateCounts.set(daemon, { members, expectedVotes: quorum.expectedVotes });
+    if (previous === undefined || waivers.has('one-quorum')) return;
+    const lost = previous.members.filter((id) => !members.some((member) => member === id));
+    if (2 * lost.length > previous.expectedVotes)
+      world.report(
+        'divided-quorum',
+        `${node} is quorate in partition ${members.join(' ')}, but ${lost.join(' ')} have a majority of ${previous.expectedVotes} expected votes`,
+      );
+  });
+}
+
 export function watchQuorum(world: World, cluster: ClusterDesign, waivers: Waivers): void {
   if (isPlainPair(cluster)) return;
   const isExclusive = !lowersExpectedVotes(cluster) || waitsForAll(cluster);
@@ -61,6 +88,7 @@ export function watchQuorum(world: World, cluster: ClusterDesign, waivers: Waive
     if (waivers.has('one-quorum') && isFencedByWatchdog(cluster))
       waivers.waive('one-owner', `${text} after an override of quorum`);
   });
+  if (lowersExpectedVotes(cluster)) watchLostMajorities(world, waivers);
   if (cluster.arbitrator === undefined) return;
   watchPartitions(world, votedMembers, (partitions) => {
     world.report('two-quorate-parts', `${partitions} both count the arbitrator's vote`);

@@ -3,9 +3,10 @@
  * loses a change only if several more events follow, so it is reported as soon as it occurs.
  */
 import type { ControllerState } from '@holdfast/controller';
-import type { Daemon, World } from '@holdfast/world';
+import type { Daemon, Host, World } from '@holdfast/world';
 import type { Waivers } from '../run/waivers.ts';
-import type { ClusterDesign } from '../scenario/scenario.ts';
+import { type ClusterDesign, isPlainPair } from '../scenario/scenario.ts';
+import { quorateMembers, watchPartitions } from './quorum.ts';
 
 type JoiningView = ControllerState['view'] & { readonly kind: 'joining' };
 
@@ -28,6 +29,24 @@ export function watchTerms(world: World, cluster: ClusterDesign, waivers: Waiver
           `${node} begins term ${store.term} in ring ${view.ringSeq}, but ring ${ringSeq} began term ${term}`,
         );
     termsByRing.set(view.ringSeq, store.term);
+  });
+}
+
+/** Returns the members of the node's partition if that partition has begun a term. */
+function membersInTerm(host: Host): readonly number[] | undefined {
+  const view = host.daemon?.node.controller.view;
+  return view?.kind === 'agreed' && view.authoritative ? quorateMembers(host) : undefined;
+}
+
+/**
+ * Reports `two-terms` if both halves of a split pair have begun a term. Both are quorate, and the changes that one of
+ * them acknowledges as durable would be lost. In other clusters, `two-quorate-parts` covers this.
+ */
+export function watchPairTerms(world: World, cluster: ClusterDesign, waivers: Waivers): void {
+  if (!isPlainPair(cluster)) return;
+  watchPartitions(world, membersInTerm, (partitions) => {
+    if (!waivers.has('one-quorum') && !waivers.has('one-owner'))
+      world.report('two-terms', `${partitions} have both begun a term`);
   });
 }
 

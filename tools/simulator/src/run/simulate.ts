@@ -15,7 +15,7 @@ import { watchOperations, watchOrder } from '../checks/operations.ts';
 import { watchQuorum } from '../checks/quorum.ts';
 import { watchConfirmations, watchRecovery } from '../checks/recovery.ts';
 import { watchBlindSbd, watchUnfenceableNodes } from '../checks/sbd.ts';
-import { watchMerges, watchTerms } from '../checks/terms.ts';
+import { watchMerges, watchPairTerms, watchTerms } from '../checks/terms.ts';
 import { checkTicketService, watchTickets } from '../checks/tickets.ts';
 import { watchWitnesses } from '../checks/witnesses.ts';
 import { cibElement } from '../cluster/cib.ts';
@@ -215,6 +215,7 @@ function watchSafety({ world, cluster, waivers }: Stage): void {
   watchBlindSbd(world, cluster);
   watchQuorum(world, cluster, waivers);
   watchTerms(world, cluster, waivers);
+  watchPairTerms(world, cluster, waivers);
   watchMerges(world, cluster);
   watchDeliveryOrder(world);
 }

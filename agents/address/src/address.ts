@@ -19,7 +19,12 @@ import {
   hostPrefix,
   readHostNetwork,
 } from './host-addresses.ts';
-import { announceAddress, checkForConflict, type ConflictCheck } from './neighbours.ts';
+import {
+  announceAddress,
+  checkForConflict,
+  type ConflictCheck,
+  needsConflictCheck,
+} from './neighbours.ts';
 import { type AddressPlace, copiesOfResource, findNodeClaim } from './ownership.ts';
 import { type AddressRecord, readRecord, storeRecord } from './record.ts';
 import { findSubnetError } from './subnet.ts';
@@ -44,6 +49,8 @@ type Found = {
 /** Maximum wait for IPv6 duplicate address detection, which takes the kernel about a second. */
 const TENTATIVE_MS_MAX = 4000;
 const TENTATIVE_POLL_MS = 100;
+/** How long the result of a check for a duplicate is trusted: twice the default `announce_interval`. */
+const CHECK_AGE_MS_MAX = 120_000;
 
 const DOWN: readonly (string | undefined)[] = ['down', 'lowerlayerdown', 'notpresent'];
 
@@ -91,12 +98,16 @@ async function findSettingsError(
 export async function startAddress(context: Context, settings: AddressSettings): Promise<Outcome> {
   const { ip } = settings;
   const [isTakeover, network] = await Promise.all([
-    needsConflictCheck(settings) && isHandedOver(context, ip),
+    needsConflictCheck(ip, settings.conflictMs) && isHandedOver(context, ip),
     readHostNetwork(context),
   ]);
-  const error = await findSettingsError(context, network, settings);
-  if (error !== undefined) return failed(error, OCF.notConfigured);
   const copies = copiesOfResource(network, settings, undefined);
+  const [present] = copies;
+  const [error, nic] = await Promise.all([
+    findSettingsError(context, network, settings),
+    present?.nic ?? settings.nic ?? findInterfaceFor(context, network, ip),
+  ]);
+  if (error !== undefined) return failed(error, OCF.notConfigured);
   const stray = network.addresses.find(
     (each) => each.ip === ip && each.nic !== 'lo' && !copies.includes(each),
   );
@@ -104,9 +115,6 @@ export async function startAddress(context: Context, settings: AddressSettings):
     return failed(
       `${ip} is already configured on ${stray.nic} of this node; remove it, or set nic=${stray.nic}`,
     );
-
-  const [present] = copies;
-  const nic = present?.nic ?? settings.nic ?? (await findInterfaceFor(context, network, ip));
   if (nic === undefined)
     return failed(
       `no interface on this node is in the subnet of ${ip}; set nic and cidr_netmask`,
@@ -116,11 +124,6 @@ export async function startAddress(context: Context, settings: AddressSettings):
     return failed(`interface ${nic} does not exist on this node`, OCF.notInstalled);
 
   return addAddress(context, { ...settings, nic, isTakeover }, network, present);
-}
-
-/** For IPv6, the kernel performs the check. */
-function needsConflictCheck({ ip, conflictMs }: AddressSettings): boolean {
-  return conflictMs > 0 && !isIPv6(ip);
 }
 
 async function addAddress(
@@ -149,12 +152,10 @@ async function addAddress(
 
 export async function stopAddress(context: Context, settings: AddressSettings): Promise<Outcome> {
   const { copies, record } = await findResource(context, settings);
-  // An address that was never checked, or that another host also uses, is checked again on the next node.
-  const isUnique = record?.warnings.length === 0 && record.isCheckDeferred !== true;
   const [, fault] = await Promise.all([
     copies.length > 0 &&
-      isUnique &&
-      needsConflictCheck(settings) &&
+      needsConflictCheck(settings.ip, settings.conflictMs) &&
+      isKnownToBeUnique(context, record) &&
       publishRelease(context, settings.ip),
     removeCopies(context, settings, { copies, record }),
   ]);
@@ -164,6 +165,15 @@ export async function stopAddress(context: Context, settings: AddressSettings): 
   }
   await storeRecord(context, undefined);
   return success;
+}
+
+/** Returns true if a recent check found no other host with the address. Otherwise, the next node checks first. */
+function isKnownToBeUnique(context: Context, record: AddressRecord | undefined): boolean {
+  return (
+    record?.warnings.length === 0 &&
+    record.isCheckDeferred !== true &&
+    context.monotonicNow() - record.announcedAtMs <= CHECK_AGE_MS_MAX
+  );
 }
 
 /** Returns an error message if a copy remains. */
@@ -255,12 +265,13 @@ async function waitUntilUnique(
 }
 
 async function removeAddress(
-  { run }: Context,
+  { run, files }: Context,
   { ip, nic, prefix, peer }: Pick<HostAddress, 'ip' | 'nic' | 'prefix' | 'peer'>,
 ): Promise<string | undefined> {
   // Without `promote_secondaries`, removing the primary address also removes the other addresses in the subnet.
-  const keepOthers = 'echo 1 > "/proc/sys/net/ipv4/conf/$0/promote_secondaries"';
-  if (!isIPv6(ip) && prefix < 32) await run(['sh', '-c', keepOthers, nic]);
+  const setting = `/proc/sys/net/ipv4/conf/${nic}/promote_secondaries`;
+  if (!isIPv6(ip) && prefix < 32 && (await files.read(setting))?.trim() !== '1')
+    await run(['sh', '-c', 'echo 1 > "$0"', setting]);
   const address = peer === undefined ? [`${ip}/${prefix}`] : [ip, 'peer', `${peer}/${prefix}`];
   const removed = await run(['ip', 'address', 'delete', ...address, 'dev', nic]);
   return removed.code === 0 ? undefined : describeFailedCommand(removed);
@@ -292,7 +303,7 @@ async function announce(
   check: ConflictCheck,
 ): Promise<readonly Warning[]> {
   const linkChanges = (await readLinkFile(context, nic, 'carrier_changes')) ?? '';
-  const fault = await announceAddress(context, network, { ip, nic });
+  const fault = await announceAddress(context, network, { ip, nic }, check);
   const warnings: Warning[] = [];
   if (check.kind === 'conflict')
     warnings.push({ code: 'address-conflict', message: inUse(ip, check.host) });

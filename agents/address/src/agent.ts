@@ -49,7 +49,7 @@ const PARAMETERS = {
     reloadable: true,
     shortdesc: 'How long to check for a duplicate address on start',
     longdesc:
-      'The start fails if another host responds. If another node has just stopped the address, as in a planned move, the first monitor performs the check instead and reports a warning. 0 disables the check, for example if the router answers ARP requests for all addresses. For IPv6 the kernel performs the check, which takes a second.',
+      'The start fails if another host responds. If another node has checked the address in the last two minutes and has just stopped it, as in a planned move, the first monitor performs the check instead and reports a warning. 0 disables the check, for example if the router answers ARP requests for all addresses. For IPv6 the kernel performs the check, which takes a second.',
   },
   announce_interval: {
     type: 'duration',

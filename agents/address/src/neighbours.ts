@@ -3,6 +3,7 @@
  * sockets, so this module uses Perl, which is installed on every Debian system and supports raw sockets with a core
  * module.
  */
+import { isIPv6 } from 'node:net';
 import { describeFailedCommand, type Ran, type TimedAgentContext } from '@holdfast/agent';
 import { findInterface, type HostNetwork } from './host-addresses.ts';
 
@@ -75,14 +76,19 @@ const ANNOUNCEMENTS = 3;
 const ANNOUNCE_MS = 30;
 const CONFLICT = 3;
 
-/** Checks whether another host uses an IPv4 address. For IPv6, the kernel performs this check. */
+/** For IPv6, the kernel performs the check. */
+export function needsConflictCheck(ip: string, forMs: number): boolean {
+  return forMs > 0 && !isIPv6(ip);
+}
+
+/** Checks whether another host uses an IPv4 address. */
 export async function checkForConflict(
   context: TimedAgentContext,
   network: HostNetwork,
   place: NeighbourPlace,
   forMs: number,
 ): Promise<ConflictCheck> {
-  if (forMs === 0 || place.ip.includes(':') || !hasNeighbours(network, place))
+  if (!needsConflictCheck(place.ip, forMs) || !hasNeighbours(network, place))
     return { kind: 'none' };
   // Linux answers ARP requests on every interface, so a reply may come from this node.
   const local = network.interfaces.map(({ hardwareAddress }) => hardwareAddress);
@@ -94,14 +100,20 @@ export async function checkForConflict(
     : { kind: 'unknown', reason: describeFailedCommand(ran) };
 }
 
-/** Updates the neighbor caches of the other hosts. Returns an error message, or undefined on success. */
+/**
+ * Updates the neighbor caches of the other hosts. Returns an error message, or undefined on success.
+ *
+ * The announcement is repeated in case a packet is lost. After a deferred check, the next monitor repeats it instead.
+ */
 export async function announceAddress(
   context: TimedAgentContext,
   network: HostNetwork,
   place: NeighbourPlace,
+  check: ConflictCheck,
 ): Promise<string | undefined> {
   if (!hasNeighbours(network, place)) return undefined;
-  const ran = await runScript(context, network, place, [ANNOUNCE, ANNOUNCEMENTS, ANNOUNCE_MS]);
+  const count = check.kind === 'deferred' ? 1 : ANNOUNCEMENTS;
+  const ran = await runScript(context, network, place, [ANNOUNCE, count, ANNOUNCE_MS]);
   return ran.code === 0 ? undefined : describeFailedCommand(ran);
 }
 

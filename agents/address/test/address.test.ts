@@ -279,6 +279,11 @@ void t.test('after a planned move, the first monitor checks for a duplicate addr
   net.isTaken = true;
   t.match(await ask(net, 'start', { CRM_meta_on_node: 'hatwo' }), { code: 0 });
   t.equal(checks(), 0, 'clients do not wait for the check');
+  t.match(
+    net.host.commands.findLast((each) => each.includes('@frames')),
+    / 1 30$/,
+    'one packet',
+  );
   const monitor = { CRM_meta_on_node: 'hatwo', CRM_meta_interval: '10000' };
   t.match(await ask(net, 'monitor', monitor), {
     code: 0,
@@ -307,6 +312,13 @@ void t.test('every other start checks for a duplicate address first', async (t) 
   net.isTaken = true;
   await release(net);
   t.match(await ask(net, 'start', onOtherNode), { code: 1 }, 'a conflict that was already known');
+
+  const unmonitored = network();
+  await ask(unmonitored, 'start', { CRM_meta_on_node: 'haone' });
+  await unmonitored.host.sleep(121_000);
+  await ask(unmonitored, 'stop', { CRM_meta_on_node: 'haone' });
+  unmonitored.isTaken = true;
+  t.match(await ask(unmonitored, 'start', onOtherNode), { code: 1 }, 'a check that is too old');
 
   const stuck = network();
   await ask(stuck, 'start', { CRM_meta_on_node: 'haone' });

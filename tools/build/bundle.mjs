@@ -19,7 +19,7 @@ import {
 import { dirname, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
-import { build } from 'esbuild';
+import { build, transform } from 'esbuild';
 import { copyAgentLibrary, writeAgentTypes } from './agent-library.mjs';
 import { licensesOf } from './licenses.mjs';
 import { writeValidators } from './validators.mjs';
@@ -54,6 +54,11 @@ const writtenValidators = {
         export const resultValidator = (method) => require('./result.cjs')[method];
         export const answerValidator = (method) => require('./answer.cjs')[method];`,
     }));
+    // Generated code has no names worth keeping, and V8 holds the source text in memory.
+    onLoad({ filter: /packages\/ipc\/dist\/validators\/\w+\.cjs$/ }, async ({ path }) => {
+      const { code } = await transform(readFileSync(path), { minify: true, format: 'cjs' });
+      return { contents: code };
+    });
   },
 };
 
@@ -84,6 +89,7 @@ async function bundle(programs, splitting) {
     // V8 keeps the source text in memory, at two bytes per character if any character is outside Latin-1. This option
     // also removes comments, which can contain such characters. Function names are preserved for stack traces.
     minifyWhitespace: true,
+    minifySyntax: true,
     // Lines are kept short because Node.js prints the source line of an uncaught exception.
     lineLimit: 160,
     // Optional native modules of ssh2.

@@ -29,7 +29,7 @@ export const INSTALLED_PROGRAMS = {
  * arena, which keeps the largest amount of memory that the thread has ever used.
  */
 export const DAEMON_MALLOC_TUNABLES =
-  'glibc.malloc.arena_max=1:glibc.malloc.trim_threshold=262144:glibc.malloc.mmap_threshold=262144';
+  'glibc.malloc.arena_max=1:glibc.malloc.trim_threshold=131072:glibc.malloc.mmap_threshold=65536';
 
 export type InstalledProgram = keyof typeof INSTALLED_PROGRAMS;
 

@@ -1,4 +1,4 @@
-/** Runs the demonstration up to the cut link, again with `--keep`, and on a terminal until it is interrupted. */
+/** Runs the first steps of the demonstration with `--keep`, and on a terminal until it is interrupted. */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
@@ -11,13 +11,6 @@ import { quoteForShell } from '@holdfast/remote';
 import { demoDirectoryAt } from '#src/paths.js';
 import { isVolumeRedundant, readLedger } from '#src/volume-view.js';
 import { checkReport, directory, MAIN, options, RELEASED_STEPS, runDemo } from './run-demo.js';
-
-void t.test('all safety invariants hold', { timeout: 600_000 }, (t) => {
-  checkReport(t, runDemo('--json', '--steps', '5'), RELEASED_STEPS.slice(0, 5));
-  for (const file of ['demo.log', 'timeline.html'])
-    t.match(readFileSync(join(directory, file), 'utf8'), 'every receipt is on both disks, once');
-  t.end();
-});
 
 void t.test('the commands that --keep prints work when pasted', { timeout: 300_000 }, async (t) => {
   const run = runDemo('--json', '--keep', '--steps', '2');

@@ -2,7 +2,7 @@
  * Predicts the outcome of each possible network split from the configured delays: which node fences which, at what
  * time, and which node survives. This lets operators know the outcome before a cable fails.
  */
-import { formatDuration, milliseconds, type NodeName } from '@holdfast/base';
+import { formatDuration, listOf, milliseconds, type NodeName } from '@holdfast/base';
 import { fenceDeviceTimeoutMs } from './device.ts';
 import type { FenceOrder, FencingConfig } from './fencer-types.ts';
 import { waitOfFenceLevel, withoutManualFencing } from './level-wait.ts';
@@ -38,6 +38,8 @@ const SKEW_MS = 3000;
 export type RaceCluster = {
   readonly nodes: readonly NodeName[];
   readonly fencer: FencingConfig;
+  /** True if `stonith-enabled` is false. */
+  readonly isFencingDisabled?: boolean;
   /** Time from a split to the new membership: the token and consensus timeouts plus a small margin. */
   readonly detectMs: number;
   /** Returns true if the side has quorum immediately after a split of the full cluster. */
@@ -84,6 +86,7 @@ function splits(nodes: readonly NodeName[]): readonly (readonly NodeName[])[] {
 function judge(cluster: RaceCluster, a: readonly NodeName[], b: readonly NodeName[]): RaceCut {
   const hasA = cluster.isQuorate(a);
   const hasB = cluster.isQuorate(b);
+  if (cluster.isFencingDisabled === true && (hasA || hasB)) return withoutFencing(a, b);
   const shotsA = hasA ? b.map((target) => shotAt(cluster, a, target)) : [];
   const shotsB = hasB ? a.map((target) => shotAt(cluster, b, target)) : [];
   const shots = [...shotsA, ...shotsB].flatMap((shot) => shot ?? []);
@@ -97,6 +100,12 @@ function judge(cluster: RaceCluster, a: readonly NodeName[], b: readonly NodeNam
     return { ...common, ...oneSided(winners, losers, ours) };
   }
   return { ...common, ...duel([a, shotsA], [b, shotsB]) };
+}
+
+function withoutFencing(a: readonly NodeName[], b: readonly NodeName[]): RaceCut {
+  const verdict =
+    "fencing is disabled (stonith-enabled): a side that has quorum starts the other side's resources at once, so they MAY RUN TWICE";
+  return { sides: [a, b], shots: [], survivors: [...a, ...b], verdict, isSafe: false };
 }
 
 function shotAt(
@@ -126,7 +135,7 @@ function oneSided(
   losers: readonly NodeName[],
   shots: readonly (ForecastFence | undefined)[],
 ): Verdict {
-  const words = `${winners.join(' and ')} ${winners.length === 1 ? 'has' : 'have'} quorum`;
+  const words = `${listOf(winners)} ${winners.length === 1 ? 'has' : 'have'} quorum`;
   const missing = losers.filter((_, index) => shots[index] === undefined);
   if (missing.length > 0) {
     const verdict = `${words}, but there is no fence device for ${missing.join(', ')}, whose resources will therefore not be recovered`;
@@ -176,7 +185,7 @@ function won(
   const roomMs = marginMs - SKEW_MS;
   const timeoutMs = Math.max(...shots.map((shot) => shot?.timeoutMs ?? 0));
   const devices = [...new Set(shots.flatMap((shot) => shot?.devices ?? []))].join(', ');
-  const who = winners.join(' and ');
+  const who = listOf(winners);
   const survives = `${who} survive${winners.length === 1 ? 's' : ''}`;
   const verdict =
     roomMs >= timeoutMs

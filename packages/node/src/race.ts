@@ -1,5 +1,6 @@
 /** Predicts the outcome of a network partition for the current cluster state. */
 import type { NodeId, NodeName } from '@holdfast/base';
+import { clusterOption } from '@holdfast/cib';
 import { chooseFenceExecutorAmong, priorityFencingDelayMs } from '@holdfast/controller';
 import { forecastRace, type RaceForecast, readFencingConfig } from '@holdfast/fencing';
 import type { QdeviceClientConfig } from '@holdfast/qdevice';
@@ -19,9 +20,11 @@ export function readNodeFenceRace(
   const idsOf = (side: readonly NodeName[]): readonly NodeId[] =>
     [...names].flatMap(([id, name]) => (side.includes(name) ? [id] : []));
   const arbitrator = state.qdevice?.config;
+  const { configuration } = state.controller.store;
   const forecast = forecastRace({
     nodes: [...names.values()],
-    fencer: readFencingConfig(state.controller.store.configuration),
+    fencer: readFencingConfig(configuration),
+    isFencingDisabled: !clusterOption(configuration, 'stonith-enabled'),
     detectMs,
     isQuorate: (side) =>
       arbitrator === undefined

@@ -26,7 +26,7 @@ function device({ id, list, base, most, timeout }: Row): string {
   return `<primitive id="${id}" class="stonith" type="fence-pdu"><instance_attributes id="${id}-i">${pairs.join('')}</instance_attributes></primitive>`;
 }
 
-function clusterOf(names: readonly string[], devices: readonly Row[]): Cluster {
+function clusterOf(names: readonly string[], devices: readonly Row[], isEnabled = true): Cluster {
   const c = cluster(names, names.length === 2);
   const [first] = c.hosts;
   if (first === undefined) throw new Error('no host');
@@ -36,13 +36,17 @@ function clusterOf(names: readonly string[], devices: readonly Row[]): Cluster {
   configure(
     c,
     first,
-    `<crm_config><cluster_property_set id="cib-bootstrap-options"><nvpair id="o1" name="stonith-enabled" value="true"/><nvpair id="o2" name="stonith-timeout" value="20s"/></cluster_property_set></crm_config><nodes>${nodes}</nodes><resources>${devices.map(device).join('')}</resources><constraints/>`,
+    `<crm_config><cluster_property_set id="cib-bootstrap-options"><nvpair id="o1" name="stonith-enabled" value="${isEnabled}"/><nvpair id="o2" name="stonith-timeout" value="20s"/></cluster_property_set></crm_config><nodes>${nodes}</nodes><resources>${devices.map(device).join('')}</resources><constraints/>`,
   );
   return c;
 }
 
-function cuts(names: readonly string[], devices: readonly Row[]): readonly RaceCut[] {
-  const [first] = clusterOf(names, devices).hosts;
+function cuts(
+  names: readonly string[],
+  devices: readonly Row[],
+  isEnabled = true,
+): readonly RaceCut[] {
+  const [first] = clusterOf(names, devices, isEnabled).hosts;
   if (first === undefined) throw new Error('no host');
   return readNodeFenceRace(first.machine, DETECT_MS, 0).cuts;
 }
@@ -134,5 +138,14 @@ void t.test('neither half of four nodes has quorum', (t) => {
   const half = all.find(({ sides }) => sides[0]?.join('') === 'ab');
   t.match(half?.verdict, /neither side has quorum/);
   t.same(half?.shots, []);
+  t.end();
+});
+
+void t.test('with fencing disabled, no node is fenced, whatever devices are configured', (t) => {
+  for (const devices of [[], [{ id: 'fence-a', list: 'a', base: '15s' }, FENCE_B]]) {
+    const [cut] = cuts(PAIR, devices, false);
+    t.same([cut?.shots, cut?.survivors, cut?.isSafe], [[], PAIR, false]);
+    t.match(cut?.verdict, /^fencing is disabled.*MAY RUN TWICE/);
+  }
   t.end();
 });

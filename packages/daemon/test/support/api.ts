@@ -28,7 +28,8 @@ class TestDriver extends NodeDriver {
   constructor(node: DrivenNode) {
     const running = { value: { quorum: {}, nodes: [] } };
     const confFile = Object.create(ConfFile.prototype, { running }) as ConfFile;
-    const parts: Partial<Parts> = { node: node.machine, guard: undefined, confFile };
+    const log: Partial<Parts['log']> = { write: () => undefined };
+    const parts = { node: node.machine, guard: undefined, confFile, log };
     super(parts as Parts);
     this.#node = node;
   }

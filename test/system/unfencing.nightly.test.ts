@@ -39,7 +39,9 @@ void t.test(
     });
     t.same(calls(), ['on\n', 'on\n']);
     t.notMatch(node.log(), /web stop on/);
-    const client = await node.client();
+    // Only the DC stores decisions.
+    const dc = cluster.nodes.find((each) => each.log().includes('"event":"decision"')) ?? node;
+    const client = await dc.client();
     const list = await client.call('decision.list', {});
     const number = Math.max(...(list.ok ? list.value.decisions : []).map((each) => each.number));
     const decision = await client.call('decision.query', { number });

@@ -1,6 +1,6 @@
 /** Tests that every node unfences itself once before it runs resources. */
 import t from 'tap';
-import { feed, settle } from './support/cluster.ts';
+import { answerDevices, feed, settle } from './support/cluster.ts';
 import { states } from './support/fencing.ts';
 import {
   node,
@@ -35,6 +35,17 @@ void t.test('a node is unfenced once, and again after the device has changed', (
   const key = '<nvpair id="k-k" name="key" value="2"/>';
   reconfigure(s, 'a', {}, (xml) => withProvides(xml).replace('<nvpair id="kill-l"', `${key}$&`));
   t.ok(fences(s).length > first.length);
+  t.equal(owners(s), 'a');
+  t.end();
+});
+
+void t.test('an unfencing that ends an aborted transition is not repeated', (t) => {
+  const s = scenario('ab', PAIR);
+  s.c.isSlow = true;
+  reconfigure(s, 'a', {}, withProvides);
+  reconfigure(s, 'a', { 'batch-limit': '5' }, withProvides);
+  answerDevices(s.c);
+  t.same(fences(s), ['a done a', 'b done b']);
   t.equal(owners(s), 'a');
   t.end();
 });

@@ -90,6 +90,8 @@ export type TransitionRunner = {
    * aborted.
    */
   monitorsDueAt: Instant | undefined;
+  /** The nodes whose unfencing the DC has multicast but not yet applied. The scheduler would unfence them again. */
+  readonly unrecordedUnfencings: Set<NodeName>;
   /** The attributes whose dampening delay is running, keyed by name. */
   readonly dampened: Map<string, DcDampenedAttribute>;
   /** The view in which a new term has already been requested. */
@@ -153,6 +155,7 @@ export function newTransitionRunner(): TransitionRunner {
     rerunReason: undefined,
     completed: [],
     monitorsDueAt: undefined,
+    unrecordedUnfencings: new Set(),
     dampened: new Map(),
     termAsked: undefined,
     introduced: undefined,

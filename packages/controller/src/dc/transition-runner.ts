@@ -75,6 +75,7 @@ export function scheduleTransitionIfNeeded(state: ControllerState, now: Instant)
   if (deciding.dirty === undefined || isFenceOpen(state)) return;
   abortTransition(state, deciding.dirty, now);
   if (!isAtRest(state) || isTermAwaited(state) || deciding.startupWait !== 'over') return;
+  if (deciding.unrecordedUnfencings.size > 0) return;
   if (isDelayOver || !beginTransitionDelay(state, now)) askScheduler(state, now);
 }
 
@@ -348,6 +349,7 @@ export function abandonDcTransition(state: ControllerState): void {
   deciding.draining = [];
   deciding.rerunReason = undefined;
   deciding.completed = [];
+  deciding.unrecordedUnfencings.clear();
   deciding.monitorsDueAt = undefined;
   deciding.recheckAt = undefined;
   deciding.retryAt = undefined;

@@ -17,6 +17,15 @@ export function recordUnfencing(
   const at = String(Math.floor(wallClockMs(state, now) / 1000));
   for (const [name, value] of Object.entries({ ...digests, [UNFENCED]: at }))
     multicastClusterCommand(state, { kind: 'attribute', node, name, value });
+  state.transitionRunner.unrecordedUnfencings.add(node);
+}
+
+/** Ends the scheduler's wait for an unfencing record when the last of its attributes has been applied. */
+export function noteAttributeApplied(
+  { transitionRunner }: ControllerState,
+  { node, name }: { readonly node: NodeName; readonly name: string },
+): void {
+  if (name === UNFENCED) transitionRunner.unrecordedUnfencings.delete(node);
 }
 
 /**

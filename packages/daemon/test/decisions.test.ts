@@ -48,6 +48,18 @@ void t.test('stored decisions survive a daemon restart', async (t) => {
   t.same(told, ['deleted the stored decisions because the disk is full']);
 });
 
+void t.test('listing the decisions during the first write loses none of them', async (t) => {
+  const files = new DecisionFiles(stateFolder(t), () => undefined);
+  const written = files.keep(MADE, [], '<cib/>');
+  await Promise.resolve();
+  await Promise.all([written, files.list(), files.list()]);
+  await files.keep(MADE, [], '<cib/>');
+  t.same(
+    (await files.list()).map(({ number }) => number),
+    [2, 1],
+  );
+});
+
 void t.test('a failure to store decisions is logged once and is not fatal', async (t) => {
   const directory = stateFolder(t);
   writeFileSync(join(directory, 'decisions'), 'not a directory');

@@ -118,7 +118,9 @@ export class DecisionFiles {
   }
 
   async #files(): Promise<DecisionOnDisk[]> {
-    this.#kept ??= await this.#look();
+    const found = this.#kept ?? (await this.#look());
+    // A concurrent call may have finished first, and a write may already have added to its list.
+    this.#kept ??= found;
     return this.#kept;
   }
 

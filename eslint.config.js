@@ -113,7 +113,12 @@ export default defineConfig(
       'no-restricted-imports': [
         'error',
         {
-          patterns: ['node:*', '@holdfast/base/installation', '@holdfast/base/options'],
+          patterns: [
+            'node:*',
+            '@holdfast/base/idle-collection',
+            '@holdfast/base/installation',
+            '@holdfast/base/options',
+          ],
           paths: [
             {
               name: '@holdfast/base',
@@ -136,7 +141,10 @@ export default defineConfig(
     },
   },
   {
-    files: ['packages/base/src/{digest,installation}.ts', 'packages/ipmi/src/crypto.ts'],
+    files: [
+      'packages/base/src/{digest,idle-collection,installation}.ts',
+      'packages/ipmi/src/crypto.ts',
+    ],
     rules: { 'no-restricted-imports': 'off', 'no-restricted-globals': 'off' },
   },
   {

@@ -45,6 +45,7 @@ import { takeSchedulerReply } from './scheduler/reply.ts';
 import { type SchedulerWorker, startSchedulerWorker } from './scheduler/worker.ts';
 import type { DaemonConfiguration } from './config/node-configuration.ts';
 import { nodeBootId } from './process/boot-id.ts';
+import { reduceMemoryUse } from './process/memory.ts';
 import { resetDaemonProcess } from './process/inherited-state.ts';
 import { StateDisk } from './storage/state-disk.ts';
 import { openSockets } from './api/sockets.ts';
@@ -53,6 +54,7 @@ import { NodeDriver } from './node/driver.ts';
 type Running = { readonly world: NodeDriver; readonly server: Server; readonly log: DaemonLog };
 
 async function main(): Promise<void> {
+  reduceMemoryUse();
   resetDaemonProcess();
   const invocation = parseHoldfastdOptions(process.argv.slice(2));
   if (!invocation.ok) {

@@ -1,6 +1,7 @@
 /** The entry point of the ring thread. It runs the ring host and communicates with the parent thread. */
 import { parentPort, workerData } from 'node:worker_threads';
 import { assert, errorStack, monotonicNow, note } from '@holdfast/base';
+import { collectGarbageWhenIdle } from '@holdfast/base/idle-collection';
 import type { RingEvent } from '@holdfast/totem';
 import { RingHost } from './host.ts';
 import { yieldToGarbageCollector } from './collector.ts';
@@ -154,3 +155,4 @@ function raiseLater(): void {
 }
 
 if (options.wantsPriority) raiseLater();
+collectGarbageWhenIdle();

@@ -15,6 +15,7 @@ import {
 } from '@holdfast/agent';
 import { appendTrace, processHost } from '@holdfast/agent/process';
 import { assert, errorMessage } from '@holdfast/base';
+import { collectGarbageWhenIdle } from '@holdfast/base/idle-collection';
 import { provideAgentLibrary } from './agent-library.ts';
 import type { AgentModule, BrokenAgentModule } from './discovery.ts';
 import { PluginCancellation } from './cancellation.ts';
@@ -66,6 +67,7 @@ say({ kind: 'begun', thread: threadNumber() });
 port.on('message', (message: ToPluginThread) => {
   take(message);
 });
+collectGarbageWhenIdle();
 let loaded = loadAll(modules);
 await loaded;
 

@@ -1,6 +1,7 @@
 /** Measures one input with the Holdfast scheduler and with `crm_simulate`, each in a separate process. */
 import { spawnSync } from 'node:child_process';
 import { RING_GC_FLAG } from '@holdfast/ring-thread';
+import { DAEMON_COMPILER_FLAG } from '@holdfast/daemon/memory.js';
 import { DAEMON_THREAD_HEAP_FLAG, SCHEDULER_MEMORY } from '@holdfast/daemon/scheduler-worker.js';
 
 export type Measured = {
@@ -15,9 +16,10 @@ const RUN_MS_MAX = 600_000;
 const { maxOldGenerationSizeMb, maxYoungGenerationSizeMb } = SCHEDULER_MEMORY;
 /**
  * Node.js flags that reproduce the conditions of the daemon's scheduler: the same memory limits (the young generation
- * is three semi-spaces), and the garbage collector settings that the ring thread applies to the whole process.
+ * is three semi-spaces), and the compiler and garbage collector settings that apply to the whole process.
  */
 const DAEMON_FLAGS = [
+  DAEMON_COMPILER_FLAG,
   RING_GC_FLAG,
   DAEMON_THREAD_HEAP_FLAG,
   `--max-old-space-size=${maxOldGenerationSizeMb}`,

@@ -1,0 +1,61 @@
+/**
+ * Collects garbage in a thread that is idle. V8 lets each heap grow by at least 8 MB between full collections, and
+ * does not return that memory afterward, so every thread would eventually be that much larger than necessary.
+ */
+import { performance } from 'node:perf_hooks';
+import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
+
+const MB = 2 ** 20;
+const CHECK_INTERVAL_MS = 10_000;
+const GROWTH_BYTES_MIN = MB;
+/** A collection pauses the thread for about 2 ms per MB, so larger heaps are left to V8's incremental collector. */
+const HEAP_BYTES_MAX = 24 * MB;
+/** A thread is idle if it was busy for at most this share of the last interval. */
+const UTILIZATION_MAX = 0.05;
+
+export type HeapSample = {
+  /** The size of the old generation. */
+  readonly bytes: number;
+  /** Its smallest size since the last collection. */
+  readonly lowestBytes: number;
+  readonly utilization: number;
+};
+
+export function isCollectionDue({ bytes, lowestBytes, utilization }: HeapSample): boolean {
+  return (
+    bytes - lowestBytes >= GROWTH_BYTES_MIN &&
+    bytes <= HEAP_BYTES_MAX &&
+    utilization <= UTILIZATION_MAX
+  );
+}
+
+/** Makes V8's collector available to `collectGarbageWhenIdle`. Must be called before any thread is started. */
+export function exposeGarbageCollector(): void {
+  setFlagsFromString('--expose-gc');
+}
+
+/** Starts the checks for the calling thread. Nothing is collected unless the process has exposed the collector. */
+export function collectGarbageWhenIdle(intervalMs = CHECK_INTERVAL_MS): void {
+  // V8 defines `gc` only in contexts that are created after the flag was set, which excludes the main thread's.
+  const collect = globalThis.gc ?? (runInNewContext('globalThis.gc') as typeof globalThis.gc);
+  if (collect === undefined) return;
+  let lowestBytes = Infinity;
+  let previous = performance.eventLoopUtilization();
+  setInterval(() => {
+    const bytes = oldGenerationBytes();
+    const { utilization } = performance.eventLoopUtilization(previous);
+    lowestBytes = Math.min(lowestBytes, bytes);
+    if (isCollectionDue({ bytes, lowestBytes, utilization })) {
+      collect();
+      lowestBytes = oldGenerationBytes();
+    }
+    previous = performance.eventLoopUtilization();
+  }, intervalMs).unref();
+}
+
+function oldGenerationBytes(): number {
+  return getHeapSpaceStatistics()
+    .filter((space) => !space.space_name.startsWith('new_'))
+    .reduce((sum, space) => sum + space.space_used_size, 0);
+}

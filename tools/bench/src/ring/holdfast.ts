@@ -1,6 +1,6 @@
 /**
  * A benchmarked Holdfast cluster. Each node is a process that runs the ring in its own thread and the measurement in
- * the main thread.
+ * the main thread, with the daemon's settings for V8 and the allocator.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
@@ -9,6 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { DAEMON_MALLOC_TUNABLES } from '@holdfast/base/installation';
 import type {
   BenchmarkCluster,
   BenchmarkClusterChoice,
@@ -47,7 +48,10 @@ class Node {
       JSON.stringify(choice),
     ];
     const [command = '', ...args] = words;
-    this.child = spawn(command, args, { stdio: ['ignore', 'ignore', 'inherit', 'ipc'] });
+    this.child = spawn(command, args, {
+      env: { GLIBC_TUNABLES: DAEMON_MALLOC_TUNABLES, ...process.env },
+      stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
+    });
     this.child.on('message', (answer: BenchmarkNodeAnswer) => {
       this.#hear(answer);
     });

@@ -3,6 +3,7 @@
  * over the IPC channel.
  */
 import type { NodeId } from '@holdfast/base';
+import { reduceMemoryUse } from '@holdfast/daemon/memory.js';
 import {
   defaultRingThreadOptions,
   type RingThreadOptions,
@@ -133,6 +134,7 @@ async function tellStatus(): Promise<void> {
   });
 }
 
+reduceMemoryUse();
 const { thread, ...opened } = await startRingThread(options(), {
   onDelivered,
   onMembership: ({ kind, members }) => {

@@ -1,5 +1,6 @@
 /** Measures one input with the Holdfast scheduler and with `crm_simulate`, each in a separate process. */
 import { spawnSync } from 'node:child_process';
+import { DAEMON_MALLOC_TUNABLES } from '@holdfast/base/installation';
 import { RING_GC_FLAG } from '@holdfast/ring-thread';
 import { DAEMON_COMPILER_FLAG } from '@holdfast/daemon/memory.js';
 import { DAEMON_THREAD_HEAP_FLAG, SCHEDULER_MEMORY } from '@holdfast/daemon/scheduler-worker.js';
@@ -29,6 +30,7 @@ const DAEMON_FLAGS = [
 /** Runs `child-main.js` on the file and returns the medians of its runs after warm-up. */
 export function measureEngine(child: string, file: string, runs: number): Measured {
   const done = spawnSync(process.execPath, [...DAEMON_FLAGS, child, file, String(runs)], {
+    env: { GLIBC_TUNABLES: DAEMON_MALLOC_TUNABLES, ...process.env },
     encoding: 'utf8',
     timeout: RUN_MS_MAX,
   });

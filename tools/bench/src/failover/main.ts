@@ -69,19 +69,31 @@ async function staggered<Item>(
  * All clusters go through a round together. First they boot and recover, which takes CPU time. Then the short outages
  * are measured one at a time, and finally the long ones, which are mostly waiting, side by side.
  */
-async function runRounds(all: readonly FailoverSeries[], rounds: number): Promise<void> {
+async function runRound(all: readonly FailoverSeries[], phase: number): Promise<void> {
   const short = all.filter(({ row, product }) => row.shortFor.includes(product));
   const long = all.filter((series) => !short.includes(series));
+  await staggered(all, (series) => series.prepare());
+  await sleep(REST_MS);
+  for (const series of short) await series.measure(phase);
+  await staggered(long, (series) => series.measure(phase));
+}
+
+/** A round in which Pacemaker failed is repeated once. A round in which Holdfast failed always misses the target. */
+async function runRounds(all: readonly FailoverSeries[], rounds: number): Promise<void> {
   for (let round = 0; round < rounds && all.length > 0; round += 1) {
     const load = loadavg()[0]?.toFixed(1) ?? '?';
     tellProgress(
       `round ${round + 1} of ${rounds}, after ${Math.round(process.uptime())} s; host load ${load}`,
     );
-    await staggered(all, (series) => series.prepare());
-    await sleep(REST_MS);
     const phase = (round + 0.5) / rounds;
-    for (const series of short) await series.measure(phase);
-    await staggered(long, (series) => series.measure(phase));
+    await runRound(all, phase);
+    const failed = all.filter(
+      ({ product, outages }) => product === 'pacemaker' && Number.isNaN(outages[round]),
+    );
+    if (failed.length === 0) continue;
+    tellProgress(`repeating Pacemaker's round for: ${failed.map(({ name }) => name).join(', ')}`);
+    for (const { outages } of failed) outages.pop();
+    await runRound(failed, phase);
   }
 }
 

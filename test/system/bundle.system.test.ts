@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { accessSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { INSTALLED_PROGRAMS } from '@holdfast/base/installation';
+import { DAEMON_MALLOC_TUNABLES, INSTALLED_PROGRAMS } from '@holdfast/base/installation';
 import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { clusterFor } from '@holdfast/harness/cluster.js';
 import { stopProcess } from '@holdfast/harness/processes.js';
@@ -80,6 +80,23 @@ void t.test('the bundle has one file for each program and thread', (t) => {
       accessSync(join(bundle, `lib/${name}.js`));
     }, name);
   }
+  t.end();
+});
+
+void t.test('each command that starts the daemon configures the allocator', (t) => {
+  const directory = t.testdir({ 'show.cjs': 'console.log(process.env.GLIBC_TUNABLES);' });
+  const start = (command: string, GLIBC_TUNABLES?: string): string[] => {
+    const NODE_OPTIONS = `--require ${JSON.stringify(join(directory, 'show.cjs'))}`;
+    const env = { ...process.env, NODE_OPTIONS, GLIBC_TUNABLES };
+    return spawnSync(command, ['--version'], { encoding: 'utf8', env }).stdout.split('\n');
+  };
+  const npmCommand = join(directory, 'link with spaces');
+  symlinkSync(join(bundle, 'lib/holdfastd.js'), npmCommand);
+  for (const command of [join(bundle, 'sbin/holdfastd'), npmCommand]) {
+    t.match(start(command), [DAEMON_MALLOC_TUNABLES, /^holdfastd \d/], command);
+    t.equal(start(command, '')[0], '', "the user's setting takes precedence");
+  }
+  t.match(run(process.execPath, [npmCommand, '--version']), /^holdfastd \d/, 'run by node');
   t.end();
 });
 

@@ -103,6 +103,16 @@ async function bundle(programs, splitting) {
   for (const path of Object.keys(metafile.inputs)) sources.add(path);
 }
 
+/** glibc reads the settings of its allocator only when a process starts. */
+const EXPORT_MALLOC_TUNABLES = `export GLIBC_TUNABLES="\${GLIBC_TUNABLES-${DAEMON_MALLOC_TUNABLES}}"`;
+
+/**
+ * The first lines of the daemon's entry script, which npm installs as `holdfastd`. The shell runs the second line and
+ * Node.js ignores it, so the file can be executed or passed to `node`.
+ */
+const DAEMON_SCRIPT_HEADER = `#!/bin/sh
+':' //; ${EXPORT_MALLOC_TUNABLES}; exec node "$0" "$@"`;
+
 /** Writes the entry script that users, systemd and other managers start. Node.js 22 caches compiled code in `cache`. */
 function writeStart(program) {
   const file = `'./${program}-program.js'`;
@@ -110,7 +120,7 @@ function writeStart(program) {
     program === 'holdfast'
       ? `['arbiter', 'lab', 'web'].includes(process.argv[2]) ? './' + process.argv[2] + '-program.js' : ${file}`
       : file;
-  const text = `#!/usr/bin/env node
+  const text = `${program === 'holdfastd' ? DAEMON_SCRIPT_HEADER : '#!/usr/bin/env node'}
 import module from 'node:module';
 import { fileURLToPath } from 'node:url';
 module.enableCompileCache?.(fileURLToPath(new URL('../cache', import.meta.url)));
@@ -147,9 +157,7 @@ function writeLauncher(place, program) {
     'node="${root%/*}/runtime/bin/node"',
     '[ -x "$node" ] || node=node',
     ...(program === 'crm' ? ASK_DAEMON_FOR_STATUS : []),
-    ...(program === 'holdfastd'
-      ? [`export GLIBC_TUNABLES="\${GLIBC_TUNABLES-${DAEMON_MALLOC_TUNABLES}}"`]
-      : []),
+    ...(program === 'holdfastd' ? [EXPORT_MALLOC_TUNABLES] : []),
     `exec "$node" "$root/lib/${program}.js" "$@"`,
   ];
   writeFileSync(path, `${lines.join('\n')}\n`);

@@ -54,7 +54,6 @@ import { NodeDriver } from './node/driver.ts';
 type Running = { readonly world: NodeDriver; readonly server: Server; readonly log: DaemonLog };
 
 async function main(): Promise<void> {
-  reduceMemoryUse();
   resetDaemonProcess();
   const invocation = parseHoldfastdOptions(process.argv.slice(2));
   if (!invocation.ok) {
@@ -73,6 +72,7 @@ async function main(): Promise<void> {
       await checkDaemonStart(invocation.value.options, invocation.value.kind === 'check-json');
       return;
     case 'run': {
+      reduceMemoryUse();
       const started = await start(invocation.value.options);
       if (!started.ok) refuseToStart(started.fault);
     }

@@ -6,7 +6,7 @@ import {
 } from '@holdfast/attributes';
 import type { CibNodeState } from '@holdfast/cib';
 import type { ClusterCommand } from '../commands.ts';
-import { noteAttributeApplied } from '../fencing/unfencing.ts';
+import { confirmUnfencingRecord } from '../fencing/unfencing.ts';
 import { mirrorAttributes } from '../operations/local-operations.ts';
 import type { ControllerState } from '../state.ts';
 
@@ -18,7 +18,7 @@ export function applyAttributeCommand(
   const before = new Map(nodes);
   const [first] = countedAnew(state, command);
   mirrorAttributes(state);
-  if (command.kind === 'attribute') noteAttributeApplied(state, command);
+  if (command.kind === 'attribute') confirmUnfencingRecord(state, command);
   // Rewriting an unchanged value does not trigger the scheduler.
   if (first === undefined) return;
   if ([...nodes].some(([name, node]) => isReason(before.get(name), node)))

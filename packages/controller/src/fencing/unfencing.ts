@@ -21,7 +21,7 @@ export function recordUnfencing(
 }
 
 /** Ends the scheduler's wait for an unfencing record when the last of its attributes has been applied. */
-export function noteAttributeApplied(
+export function confirmUnfencingRecord(
   { transitionRunner }: ControllerState,
   { node, name }: { readonly node: NodeName; readonly name: string },
 ): void {

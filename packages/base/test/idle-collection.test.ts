@@ -14,13 +14,27 @@ void t.test('only a small heap that has grown is collected, and only in an idle 
   t.end();
 });
 
-/** Runs a process that waits until a large array has been collected. */
-function runProgram(setup: string): { status: number | null; stdout: string } {
-  const module = import.meta.resolve('@holdfast/base/idle-collection');
-  const program = `
-    import { collectGarbageWhenIdle, exposeGarbageCollector } from ${JSON.stringify(module)};
-    ${setup}
-    collectGarbageWhenIdle(50);
+/** Runs `program` in a new process, so that V8's flags do not affect the tests. */
+function runProgram(program: string): { status: number | null; stdout: string } {
+  const module = JSON.stringify(import.meta.resolve('@holdfast/base/idle-collection'));
+  const imports = `import { collectGarbageWhenIdle, exposeGarbageCollector } from ${module};`;
+  return spawnSync(process.execPath, ['--input-type=module', '-e', imports + program], {
+    encoding: 'utf8',
+  });
+}
+
+/** Returns a program that promotes a large array to the old generation, drops it, and waits for its collection. */
+function garbageProgram({
+  isCollecting,
+  waitMs,
+}: {
+  isCollecting: boolean;
+  waitMs: number;
+}): string {
+  return `
+    exposeGarbageCollector();
+    const gc = (await import('node:vm')).runInNewContext('gc');
+    if (${isCollecting}) collectGarbageWhenIdle(50);
     let array;
     const registry = new FinalizationRegistry(() => {
       console.log('collected');
@@ -28,27 +42,26 @@ function runProgram(setup: string): { status: number | null; stdout: string } {
     });
     setTimeout(() => {
       registry.register((array = new Array(500_000).fill(0)), '');
-      // Two minor collections move the array to the old generation.
-      const minor = globalThis.minor ?? (() => {});
-      minor(), minor();
+      gc({ type: 'minor' });
+      gc({ type: 'minor' });
       array = undefined;
     }, 200);
-    setTimeout(() => registry, Number(process.argv[1]));`;
-  const waitMs = setup === '' ? '500' : '5000';
-  return spawnSync(process.execPath, ['--input-type=module', '-e', program, waitMs], {
-    encoding: 'utf8',
-  });
+    setTimeout(() => registry, ${waitMs});`;
 }
 
 void t.test('garbage in the old generation is collected', (t) => {
-  const setup = `exposeGarbageCollector();
-    const gc = (await import('node:vm')).runInNewContext('gc');
-    globalThis.minor = () => gc({ type: 'minor' });`;
-  t.match(runProgram(setup), { status: 0, stdout: /^collected\n$/ });
+  const collecting = runProgram(garbageProgram({ isCollecting: true, waitMs: 5000 }));
+  t.match(collecting, { status: 0, stdout: /^collected\n$/ });
+  const control = runProgram(garbageProgram({ isCollecting: false, waitMs: 500 }));
+  t.match(control, { status: 0, stdout: /^$/ }, 'V8 does not collect it by itself');
   t.end();
 });
 
 void t.test('a process that has not exposed the collector is not affected', (t) => {
-  t.match(runProgram(''), { status: 0, stdout: /^$/ });
+  const program = `
+    collectGarbageWhenIdle(50);
+    setTimeout(() => (globalThis.array = new Array(500_000).fill(0)), 100);
+    setTimeout(() => console.log(typeof gc), 400);`;
+  t.match(runProgram(program), { status: 0, stdout: /^undefined\n$/ });
   t.end();
 });

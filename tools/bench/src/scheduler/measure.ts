@@ -2,7 +2,6 @@
 import { spawnSync } from 'node:child_process';
 import { DAEMON_MALLOC_TUNABLES } from '@holdfast/base/installation';
 import { RING_GC_FLAG } from '@holdfast/ring-thread';
-import { DAEMON_COMPILER_FLAG } from '@holdfast/daemon/memory.js';
 import { DAEMON_THREAD_HEAP_FLAG, SCHEDULER_MEMORY } from '@holdfast/daemon/scheduler-worker.js';
 
 export type Measured = {
@@ -17,10 +16,9 @@ const RUN_MS_MAX = 600_000;
 const { maxOldGenerationSizeMb, maxYoungGenerationSizeMb } = SCHEDULER_MEMORY;
 /**
  * Node.js flags that reproduce the conditions of the daemon's scheduler: the same memory limits (the young generation
- * is three semi-spaces), and the compiler and garbage collector settings that apply to the whole process.
+ * is three semi-spaces), and the garbage collector settings that apply to the whole process.
  */
 const DAEMON_FLAGS = [
-  DAEMON_COMPILER_FLAG,
   RING_GC_FLAG,
   DAEMON_THREAD_HEAP_FLAG,
   `--max-old-space-size=${maxOldGenerationSizeMb}`,

@@ -15,6 +15,11 @@ export type FenceDevice = {
    * Used for fabric and reservation devices.
    */
   readonly isUnfencing?: boolean;
+  /**
+   * Set unless the device is known to cut power. `access` means that it cuts a running node off from storage or a
+   * network, which a reboot must not undo. `unknown` means that the agent's metadata is not available yet.
+   */
+  readonly cuts?: 'access' | 'unknown';
 };
 
 /** One level of a target's topology: all devices of a level must succeed. */

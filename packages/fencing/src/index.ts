@@ -1,3 +1,5 @@
+export { canSwitchOn, fenceAgentAction, hasCustomPowerCommands } from './actions.ts';
+export { effectiveFenceAction } from './configured-actions.ts';
 export { arbitratorPlacementWarnings } from './arbitrator-placement.ts';
 export { everyFenceDevice, readFencingConfig } from './configuration.ts';
 export { randomFenceDelay } from './delays.ts';
@@ -29,6 +31,7 @@ export type {
   SbdDiskId,
 } from './fencer-types.ts';
 export { fenceHeadStartMs, waitOfFenceLevel } from './level-wait.ts';
+export { deniedLoginRetryMs } from './login-retry.ts';
 export { type PowerQueryKind, powerQueryKindOf } from './power-queries.ts';
 export {
   FENCE_DEVICE_STATUS_EXIT,

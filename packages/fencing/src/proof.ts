@@ -3,6 +3,7 @@
  * command is sufficient.
  */
 import { parseBoolean } from '@holdfast/cib';
+import { effectiveFenceAction } from './configured-actions.ts';
 import type { FenceAction, FenceDevice } from './fencer-types.ts';
 
 /**
@@ -60,7 +61,7 @@ export function proofKindOf({ agent, parameters }: FenceDevice): ProofKind {
 export type FenceOffCommand = { readonly action: 'off' | 'reboot'; readonly worth: ProofKind };
 
 export function fenceDeviceOffCommand(device: FenceDevice, wanted: FenceAction): FenceOffCommand {
-  const isReboot = wanted === 'reboot' && device.parameters['pcmk_reboot_action'] !== 'off';
+  const isReboot = effectiveFenceAction(device, wanted) === 'reboot';
   const reboot = isReboot ? knownAgent(device.agent)?.reboot : undefined;
   return reboot === undefined
     ? { action: 'off', worth: proofKindOf(device) }

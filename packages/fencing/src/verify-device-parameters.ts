@@ -1,6 +1,7 @@
 /** Checks the parameters of one fence device for invalid or probably unintended values. */
 import { nearestWord } from '@holdfast/base';
 import { type CibFault, parseDurationLeniently, optionValueFault } from '@holdfast/cib';
+import { whyFenceActionIsIgnored } from './actions.ts';
 import type { ConfiguredFenceDevice } from './configuration.ts';
 import { delayEntries, readDelayEntry, UNREADABLE_DELAY_MS } from './delays.ts';
 import { fenceDeviceTimeoutMs } from './device.ts';
@@ -155,13 +156,19 @@ function misfits(
       return isSbdFenceDevice(device) && value === 'onoff'
         ? [warning('with onoff, a reboot leaves the node off permanently; use cycle')]
         : [];
-    case 'delay':
     case 'power_wait':
     case 'power_timeout':
       return tooLong(device, name, config);
     default:
-      return [];
+      return actionFaults(device, name);
   }
+}
+
+function actionFaults(device: FenceDevice, name: string): readonly Fault[] {
+  const action = /^pcmk_(\w+)_action$/.exec(name)?.[1];
+  if (action === undefined || findFencingParameter(name) === undefined) return [];
+  const why = whyFenceActionIsIgnored(device, action);
+  return why === undefined ? [] : [warning(`this is ignored because ${why}; remove ${name}`)];
 }
 
 function hasHosts({ parameters }: FenceDevice): boolean {
@@ -176,7 +183,7 @@ function isBelowBase(base: string | undefined, most: string): boolean {
 }
 
 /**
- * Warns if the agent would be killed before its own delay or timeout elapses, in which case its "off" could never
+ * Warns if the agent would be killed before its own wait or timeout elapses, in which case its "off" could never
  * succeed.
  */
 function tooLong(

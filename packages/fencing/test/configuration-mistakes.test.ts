@@ -235,10 +235,29 @@ const RIGHT: readonly Row[] = [
       pcmk_host_argument: 'port',
     },
   },
+  { why: 'an outlet that never stays off', given: { pcmk_off_action: 'reboot' } },
+  { why: 'a monitor that does not log in', given: { pcmk_monitor_action: 'metadata' } },
   { why: 'an outlet that stays off', given: { pcmk_reboot_action: 'off' } },
 ];
 
 void t.test('correct configurations produce no messages', (t) => {
   for (const row of RIGHT) t.same(faultsOf(row), [], row.why);
+  t.end();
+});
+
+void t.test('a replaced action that is ignored is reported with the fix', (t) => {
+  const ignored = {
+    off: 'monitor',
+    on: 'reboot',
+    reboot: 'diag',
+    status: 'list',
+    monitor: 'off',
+    list: 'cycle',
+    metadata: 'x',
+  };
+  for (const [action, value] of Object.entries(ignored)) {
+    const name = `pcmk_${action}_action`;
+    t.match(JSON.stringify(faultsOf({ why: name, given: { [name]: value } })), `; remove ${name}`);
+  }
   t.end();
 });

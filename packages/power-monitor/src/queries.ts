@@ -3,6 +3,7 @@
  * delay a fencing operation. No query is started on a device that the fencer is using.
  */
 import { type CallId, callId, instant, type Instant, milliseconds } from '@holdfast/base';
+import { fenceAgentAction } from '@holdfast/fencing';
 import type { PowerMonitorState, PowerPath, PowerPeer, Silence, StepContext } from './state.ts';
 
 export const QUERY_TIMEOUT_MS = milliseconds(10_000);
@@ -95,7 +96,7 @@ function startQuery({ state, now, effects }: StepContext, path: PowerPath): void
   const run = {
     device: device.id,
     agent: device.agent,
-    action: device.parameters['pcmk_status_action'] ?? 'status',
+    action: fenceAgentAction(device, 'status'),
     target,
     plug,
     parameters: kind === 'plugin' ? { ...parameters, pcmk_details: 'true' } : parameters,

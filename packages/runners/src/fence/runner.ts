@@ -21,7 +21,12 @@ import {
   type AgentRunnerTools,
   type FenceAgentRunnerExit,
 } from '../types.ts';
-import { type FenceAgentRun, isRetryableFencingFailure, fenceDeviceTries } from '@holdfast/fencing';
+import {
+  fenceAgentAction,
+  type FenceAgentRun,
+  isRetryableFencingFailure,
+  fenceDeviceTries,
+} from '@holdfast/fencing';
 
 const DONE = 0;
 const FAILED = 1;
@@ -45,7 +50,11 @@ type FenceRequest = {
 };
 
 export function fenceAgentRequest(run: FenceAgentRun, mark: string): FenceRequest {
-  const given = { ...run.parameters, action: run.action, nodename: run.target };
+  const given = {
+    ...run.parameters,
+    action: run.action,
+    ...((run.plug !== '' || run.action !== 'monitor') && { nodename: run.target }),
+  };
   return { device: run.device, agent: run.agent, given, timeoutMs: run.timeoutMs, mark };
 }
 
@@ -227,10 +236,11 @@ function monitorDevice(
   const begun = agentResultWithoutRun(AGENT_RUNNER_EXIT_CODES.ok, 'done', '');
   const from = performance.now();
   const own = Object.entries(op.parameters).filter(([name]) => !isForOthers(name));
-  const action = op.parameters['pcmk_monitor_action'] ?? 'monitor';
+  const device = { id: op.resource, agent, parameters: op.parameters };
+  const action = fenceAgentAction(device, 'monitor');
   const given = { ...Object.fromEntries(own), action };
   const request = { device: op.resource, agent, given, timeoutMs: 0, mark };
-  const tries = fenceDeviceTries({ id: op.resource, agent, parameters: op.parameters }, 'monitor');
+  const tries = fenceDeviceTries(device, 'monitor');
   return tryAgent(tools, request, tries, ({ code, output: said }) => {
     const output = redactSecrets(said, op.parameters);
     const execMs = milliseconds(Math.round(performance.now() - from));

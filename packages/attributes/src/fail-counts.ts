@@ -49,3 +49,8 @@ export function clearFailCountAttributes(
     setAttributeAtOnce(table, node, name, null);
   }
 }
+
+/** Returns the resource whose failures an attribute records, or undefined for any other attribute. */
+export function resourceOfFailureAttribute(name: string): string | undefined {
+  return NAME.exec(name)?.[1];
+}

@@ -4,6 +4,7 @@ export {
   incrementFailCountAttribute,
   type FailedOperation,
   type FailedOperationKey,
+  resourceOfFailureAttribute,
 } from './fail-counts.ts';
 export {
   attributeChangeFor,

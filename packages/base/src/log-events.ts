@@ -135,7 +135,7 @@ export const LOG_EVENTS = {
     'fence-failed': 'A fencing operation has failed.',
     'fence-retry': 'Fencing has failed and will be retried.',
     'fence-gave-up':
-      'Fencing has failed too many times and will be retried only after a change or the periodic recheck.',
+      'Fencing has failed too many times and will be retried when a device responds, or after a change or the periodic recheck.',
     'fence-withdrawn': 'A fencing request is no longer needed.',
     'fence-taken-over': 'Another node is taking over a fencing operation.',
     'fence-stale': 'A fencing result was ignored because it is out of date.',
@@ -147,7 +147,10 @@ export const LOG_EVENTS = {
     'power-query-denied': 'A power device has rejected the login, and is no longer queried.',
     'power-path-verified':
       'A fencing drill has shown whether a fencing level cuts the power of its node.',
-    'power-on-failed': 'A fenced node could not be powered on again.',
+    'power-on-failed': 'A fenced node could not be powered on again. The command will be repeated.',
+    'power-on-canceled': 'A fenced node will not be powered on again.',
+    'power-restored': 'A device has confirmed that a fenced node is powered on again.',
+    'fence-device-responds': 'A fence device that had failed responds, and is tried again.',
   },
   watchdog: {
     watchdog: 'A message about the setup of the watchdog.',

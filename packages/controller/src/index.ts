@@ -6,6 +6,7 @@ export { fenceDevicesFor } from './fencing/fence-drills.ts';
 export { chooseFenceExecutorAmong, priorityFencingDelayMs } from './fencing/fence-executor.ts';
 export { withImpliedUnfencing } from './fencing/unfencing.ts';
 export { pendingFences } from './fencing/fence-history.ts';
+export { resourcesWithFailCount } from './fencing/fence-retries.ts';
 export { isNodeProvenDown } from './view/replica.ts';
 export { membersBeingFenced } from './fencing/fences-across-views.ts';
 export { controllerDeadline, stepController } from './machine.ts';

@@ -270,6 +270,7 @@ export type ControllerEffect =
       readonly intervalMs: Milliseconds;
       readonly userData: string;
     }
+  | { readonly kind: 'fence-cleanup' }
   | ({ readonly kind: 'fence-request'; readonly id: string } & FenceOrder)
   | {
       readonly kind: 'fence-drill';

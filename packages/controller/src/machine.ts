@@ -8,6 +8,7 @@
  */
 import { earliestInstant, type Instant, instantAfter, milliseconds } from '@holdfast/base';
 import { clusterOption, ensureCibNodeEntry, formatCibVersion } from '@holdfast/cib';
+import type { FencerResult } from '@holdfast/fencing';
 import { stepReplicatedCibStore as stepStore, replicatedCibVersion } from './store/cib-store.ts';
 import { proposeOwnChange, proposeWaitingOperations } from './configuration/change-requests.ts';
 import { emitMemberAndAttributeAlerts } from './alert-events.ts';
@@ -26,6 +27,7 @@ import { onFencerDrillResult } from './fencing/fence-drills.ts';
 import { onFencerProgress, withdrawFencesWithoutQuorum } from './fencing/fences-across-views.ts';
 import { formatFenceHistory } from './fencing/fence-history.ts';
 import { onFencerResult } from './fencing/fence-results.ts';
+import { onFenceDeviceResponse } from './fencing/fence-retries.ts';
 import { dropAbsentPromises, trackWatchdogPromises } from './fencing/watchdog-promises.ts';
 import { trackStartedAlone } from './view/started-alone.ts';
 import { trackMinorityRules } from './view/witness.ts';
@@ -126,13 +128,10 @@ function dispatch(state: ControllerState, input: ControllerInput, now: Instant):
     case 'fenced':
     case 'fence-failed':
     case 'fence-withdrawn':
-      onFencerResult(state, input, now);
-      return;
     case 'fence-progress':
-      onFencerProgress(state, input);
-      return;
+    case 'device-responds':
     case 'drilled':
-      onFencerDrillResult(state, input, now);
+      fromFencer(state, input, now);
       return;
     case 'secret-file-end':
       onSecretFileEnd(state, input);
@@ -156,6 +155,25 @@ function dispatch(state: ControllerState, input: ControllerInput, now: Instant):
       onUnfencingAgents(state, input.agents);
       return;
     case 'tick':
+      return;
+  }
+}
+
+function fromFencer(state: ControllerState, input: FencerResult, now: Instant): void {
+  switch (input.kind) {
+    case 'fenced':
+    case 'fence-failed':
+    case 'fence-withdrawn':
+      onFencerResult(state, input, now);
+      return;
+    case 'fence-progress':
+      onFencerProgress(state, input);
+      return;
+    case 'device-responds':
+      onFenceDeviceResponse(state, input);
+      return;
+    case 'drilled':
+      onFencerDrillResult(state, input, now);
       return;
   }
 }

@@ -3,11 +3,10 @@ import { assert, instant, instantAfter, milliseconds } from '@holdfast/base';
 import type { ProvenBy } from '@holdfast/fencing';
 import { currentFenceLevel, type FenceJob } from './job.ts';
 import type { StepContext } from './state.ts';
-import { addSwitchedOffDevices } from './switching-on.ts';
 
 export function completeFencing(turn: StepContext, job: FenceJob, by: ProvenBy): void {
   const { ids, target, action } = job;
-  const devices = by === 'human' ? [] : currentFenceLevel(job).map(({ id }) => id);
+  const devices = currentFenceLevel(job).map(({ id }) => id);
   const tookMs = milliseconds(turn.now - job.startedAt);
   const provingSince = by === 'device' ? job.provingSince : undefined;
   const { order, offAt } = job;
@@ -24,8 +23,6 @@ export function completeFencing(turn: StepContext, job: FenceJob, by: ProvenBy):
     ...drill,
   });
   job.ids = [];
-  if (action === 'reboot' && by === 'device') addSwitchedOffDevices(turn, job);
-  job.device = -1;
 }
 
 /** Waits for the full watchdog timeout again, measured from the arrival of the last late request. */

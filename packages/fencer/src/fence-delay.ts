@@ -1,22 +1,50 @@
-/** The delay before a device switches off its target. */
-import { instantAfter, milliseconds, note } from '@holdfast/base';
-import { fenceAgentDelayMs, type FenceDevice, randomFenceDelay } from '@holdfast/fencing';
-import { currentFenceLevel, type FenceJob } from './job.ts';
-import type { StepContext } from './state.ts';
+/**
+ * The delay before a device switches off its target.
+ *
+ * A delay gives the target time to fence this node first. If the network that has separated the nodes also carries the
+ * devices, the target cannot use that time, and both "off" commands would arrive together when the network returns.
+ * The delay therefore runs only while all remaining devices of the level respond to probes, and applies again to every
+ * retry and every later level.
+ */
+import { instant, type Instant, instantAfter, note } from '@holdfast/base';
+import {
+  fenceAgentDelayMs,
+  type FenceDevice,
+  fenceDeviceTimeoutMs,
+  fenceDeviceTries,
+  isRetryableFencingFailure,
+  powerQueryKindOf,
+  randomFenceDelay,
+  waitOfFenceLevel,
+} from '@holdfast/fencing';
+import { activeFenceDevice, currentFenceLevel, type FenceDelay, type FenceJob } from './job.ts';
+import { findPath, isPowerSwitch, isUnreachable, pathOf } from './paths.ts';
+import type { DevicePath, FencerState, StepContext } from './state.ts';
 
 /**
- * Returns the device's delay, plus that of the request, which applies once. The delays of bypassed levels are added,
- * because they would otherwise no longer protect the target in a fence race.
+ * The pause after an unreachable device has returned, which applies even without a delay. The ring has probably
+ * returned too and will withdraw the request, and the peer's "off" may already be on its way to this node.
+ */
+const REJOIN_MS = 3000;
+
+/** The number of times that a delay starts again. Without a limit, an unreliable device would prevent recovery. */
+const RESTARTS_MAX = 2;
+
+/**
+ * Returns the device's delay, plus the delays that have not been served: that of the request, and those of the levels
+ * that were unreachable or are bypassed. Otherwise, they would no longer protect the target in a fence race.
  */
 export function fenceJobDelayMs(turn: StepContext, job: FenceJob, device: FenceDevice): number {
-  let waitMs = deviceDelayMs(turn, job, device) + (job.hasWaited ? 0 : (job.order.delayMs ?? 0));
-  job.hasWaited = true;
-  const passed = job.ahead.splice(0, job.ahead.indexOf(currentFenceLevel(job)) + 1);
+  const current = currentFenceLevel(job);
+  let waitMs = deviceDelayMs(turn, job, device) + job.owedDelayMs;
+  const passed = job.ahead.splice(0, job.ahead.indexOf(current) + 1);
   const bypassed = passed.filter((level) => job.levels.indexOf(level) > job.level);
   for (const level of bypassed)
-    waitMs += Math.max(
-      ...level.map((each) => deviceDelayMs(turn, job, each) + fenceAgentDelayMs(each)),
-    );
+    waitMs += Math.max(...level.map((each) => deviceDelayMs(turn, job, each)));
+  job.owedDelayMs = waitMs;
+  const laterMs = waitOfFenceLevel(current.slice(job.device + 1), job.target).leastMs;
+  job.longestDelayMs = Math.max(job.longestDelayMs, waitMs + laterMs);
+  if (job.device === 0 && current.some(isPowerSwitch)) waitMs = job.longestDelayMs - laterMs;
   return waitMs;
 }
 
@@ -30,30 +58,121 @@ function deviceDelayMs(turn: StepContext, job: FenceJob, device: FenceDevice): n
     const text = `${device.id}: the delay for fencing ${job.target} is invalid; using ${waitMs / 1000} s. See crm verify`;
     turn.effects.push(note('error', 'fence-delay-unreadable', text, { node: job.target }));
   }
-  return waitMs;
+  return waitMs + fenceAgentDelayMs(device);
 }
 
-export function beginFenceDelay(
+/** Makes "off" the job's next step, after the delay and once the level's devices are known to respond. */
+export function beginFenceDelay(turn: StepContext, job: FenceJob, waitMs: number): void {
+  const { now, effects } = turn;
+  const probed = currentFenceLevel(job).slice(job.device).filter(isPowerSwitch);
+  const paths = probed.map(({ id }) => pathOf(turn, id, job.target));
+  const isDoubtful =
+    paths.some((path) => isUnreachable(path, now)) || rejoinEnd(turn, job, probed) > now;
+  if (waitMs === 0 && (!isDoubtful || job.order.isManual === true)) {
+    job.phase = { kind: 'ready', step: 'off' };
+    return;
+  }
+  for (const path of paths) path.nextProbeAt = now;
+  const silent = new Set(probed.map(({ id }) => id));
+  const until = silent.size === 0 ? instant(now + waitMs) : giveUpTime(turn, job);
+  job.phase = {
+    kind: 'delaying',
+    since: now,
+    waitMs,
+    probed,
+    silent,
+    until,
+    failures: [],
+    restarts: 0,
+  };
+  const { id } = activeFenceDevice(job);
+  const text =
+    waitMs === 0
+      ? `${id} was unreachable; waiting for it to respond before fencing ${job.target}`
+      : `${id} is waiting ${waitMs} ms before fencing ${job.target}`;
+  effects.push(note('notice', 'fence-delay', text, { node: job.target }));
+}
+
+/** An unreachable level takes as long to fail here as it does on the node that sends "off" without a delay. */
+function giveUpTime({ state, now }: StepContext, job: FenceJob): Instant {
+  const own = instantAfter(now, fenceDeviceTimeoutMs(activeFenceDevice(job), 'off', state.config));
+  return job.phase.kind === 'delaying' ? own : (job.triesEnd ?? own);
+}
+
+/** A device that may have only one login gets no pause, because it may merely have been serving the other node. */
+function rejoinEnd(
+  { state, now }: StepContext,
+  job: FenceJob,
+  devices: readonly FenceDevice[],
+): number {
+  const returns = devices
+    .filter((device) => powerQueryKindOf(device) !== undefined)
+    .flatMap(({ id }) => findPath(state, id, job.target)?.returnedAt ?? []);
+  return Math.max(now, ...returns.map((at) => at + REJOIN_MS));
+}
+
+export function needsProbe({ phase }: FenceJob, path: DevicePath): boolean {
+  if (phase.kind !== 'delaying') return false;
+  if (phase.silent.has(path.device)) return true;
+  return phase.waitMs > 0 && phase.restarts < RESTARTS_MAX && path.nextProbeAt < phase.until;
+}
+
+/** Starts or interrupts the delay after a probe. Returns false if the device has failed for this job. */
+export function onDelayProbe(
   turn: StepContext,
   job: FenceJob,
   device: FenceDevice,
-  waitMs: number,
-): void {
-  const { now, effects } = turn;
-  job.phase = { kind: 'delaying', since: now, until: instantAfter(now, milliseconds(waitMs)) };
-  const text = `${device.id} is waiting ${waitMs} ms before fencing ${job.target}`;
-  effects.push(note('notice', 'fence-delay', text, { node: job.target }));
+  { failure, isLate = false }: { readonly failure?: string; readonly isLate?: boolean },
+): boolean {
+  const { phase } = job;
+  if (phase.kind !== 'delaying') return true;
+  if (failure !== undefined || isLate) interrupt(turn, job, phase, device);
+  if (failure !== undefined) {
+    phase.failures.push(device.id);
+    const tries = job.tries + phase.failures.filter((id) => id === device.id).length;
+    return tries < fenceDeviceTries(device, 'off') && isRetryableFencingFailure(failure);
+  }
+  if (phase.silent.delete(device.id) && phase.silent.size === 0) {
+    phase.until = instant(rejoinEnd(turn, job, phase.probed) + phase.waitMs);
+    phase.failures = [];
+  }
+  return true;
+}
+
+function interrupt(turn: StepContext, job: FenceJob, phase: FenceDelay, { id }: FenceDevice): void {
+  if (phase.silent.size === 0) {
+    phase.restarts += 1;
+    phase.until = giveUpTime(turn, job);
+    const text = `the fencing delay for ${job.target} starts again, because ${id} did not respond promptly`;
+    turn.effects.push(note('notice', 'fence-delay', text, { node: job.target }));
+  }
+  phase.silent.add(id);
+}
+
+/** Returns the time at which the delay ends or its level fails. The delay does not end while a probe is unanswered. */
+export function fenceDelayDeadline(
+  state: FencerState,
+  job: FenceJob,
+  phase: FenceDelay,
+): Instant | undefined {
+  const isProbing = phase.probed.some(
+    ({ id }) => findPath(state, id, job.target)?.run !== undefined,
+  );
+  return phase.silent.size === 0 && isProbing ? undefined : phase.until;
 }
 
 /** Ends the job's delay, if it is in one. A delay ends early only if the target has no power. */
 export function endFenceDelay({ now, effects }: StepContext, job: FenceJob | undefined): void {
   if (job?.phase.kind !== 'delaying') return;
-  const { since, until } = job.phase;
+  const { since, until, silent, waitMs } = job.phase;
   const fields = { node: job.target, tookMs: Math.round(now - since) };
+  const leftMs = silent.size > 0 ? waitMs : Math.round(until - now);
   const text =
     now < until
-      ? `skipping the remaining ${Math.round(until - now)} ms of the fencing delay, because ${job.target} has no power`
+      ? `skipping the remaining ${leftMs} ms of the fencing delay, because ${job.target} has no power`
       : `the fencing delay for ${job.target} has expired`;
   effects.push(note('info', 'fence-delay-ended', text, fields));
+  job.owedDelayMs = 0;
+  if (job.triesEnd !== undefined) job.triesEnd = instant(job.triesEnd + now - since);
   job.phase = { kind: 'ready', step: 'off' };
 }

@@ -5,8 +5,7 @@
  * waits for the delay, sends "off", and confirms that the status is off. If a device fails and its retries are
  * exhausted, the job moves to the next level, or fails if there is none.
  *
- * When all devices of a level are off, the target is fenced. For a reboot, each device is then switched on again; a
- * failure to do so is only logged.
+ * When all devices of a level are off, the target is fenced. The job ends there, and `power-on.ts` completes a reboot.
  */
 import { assert, type CallId, type Instant, type NodeName } from '@holdfast/base';
 import type { FenceAction, FenceDevice, FenceOrder, DeviceLevel } from '@holdfast/fencing';
@@ -14,10 +13,30 @@ import type { FenceAction, FenceDevice, FenceOrder, DeviceLevel } from '@holdfas
 /** `list` and `check` only query whether the device can fence the target. */
 export type FenceStep = 'list' | 'check' | 'off' | 'status' | 'on';
 
+/** The time within which a device is expected to execute a command. This is the agents' default `power_timeout`. */
+export const RELAY_MS_MAX = 20_000;
+
+/** The wait before an "off". See `fence-delay.ts`. */
+export type FenceDelay = {
+  readonly kind: 'delaying';
+  readonly since: Instant;
+  readonly waitMs: number;
+  /** The devices that must respond throughout the delay, and the IDs of those that currently do not. */
+  readonly probed: readonly FenceDevice[];
+  readonly silent: Set<string>;
+  /** The end of the delay or, while a device is silent, the time at which the level fails. */
+  until: Instant;
+  /** The IDs of the devices whose probes have failed since the delay last began, once for each failure. */
+  failures: string[];
+  restarts: number;
+};
+
 export type FenceJobPhase =
   /** Ready to run a step as soon as the device is free. */
   | { readonly kind: 'ready'; readonly step: FenceStep }
-  | { readonly kind: 'delaying'; readonly since: Instant; readonly until: Instant }
+  | FenceDelay
+  /** Waiting for the pending "on" to reach the disk. */
+  | { readonly kind: 'storing'; readonly revision: number; readonly until: Instant }
   /** The device accepted the command but still reports "on". Its status is polled again at `until`. */
   | { readonly kind: 'proving'; readonly until: Instant }
   /** Waiting for the target's own watchdog to reset it. */
@@ -26,10 +45,13 @@ export type FenceJobPhase =
       readonly kind: 'running';
       readonly step: FenceStep;
       readonly call: CallId;
+      readonly startedAt: Instant;
       readonly killAt: Instant;
     }
   /** The job is no longer needed. */
   | { readonly kind: 'over' };
+
+export type FenceJobOutcome = 'fenced' | 'failed' | 'withdrawn';
 
 /** A request that has not been assigned to a job yet. */
 export type QueuedFenceRequest = { readonly id: string; readonly order: FenceOrder };
@@ -61,7 +83,9 @@ export type FenceJob = {
    */
   later: QueuedFenceRequest[];
   readonly startedAt: Instant;
-  levels: readonly DeviceLevel[];
+  /** The manual operations that switched off the target before this job, and that a reboot therefore overrides. */
+  readonly earlierManualOffs: readonly string[];
+  readonly levels: readonly DeviceLevel[];
   /** The levels that have neither been tried nor bypassed, in the configured order. */
   readonly ahead: DeviceLevel[];
   level: number;
@@ -75,10 +99,16 @@ export type FenceJob = {
   polls: number;
   /** Devices that may already have acted. Withdrawing the request cannot undo that. */
   touched: FenceDevice[];
+  /** The IDs of the devices that have confirmed "off". */
+  readonly confirmed: Set<string>;
+  /** The devices whose last "off" is unconfirmed, with the latest time at which it can have been sent. */
+  readonly unsettled: Map<string, Instant>;
   /** The reason for the withdrawal, if the request was withdrawn while a device was already acting on it. */
   recalled: string | undefined;
-  /** Whether the request's own delay has been applied. It applies only once. */
-  hasWaited: boolean;
+  /** The delay that has not been served yet, which begins as the request's own. */
+  owedDelayMs: number;
+  /** The longest delay of a level so far, which every retry and every later level waits for as well. */
+  longestDelayMs: number;
   /** Whether any device was found to be able to fence the target. */
   isKnown: boolean;
   /** The error message of the last failed attempt, or an empty string. */
@@ -93,7 +123,7 @@ export type FenceJob = {
 export function newFenceJob(
   order: FenceOrder,
   ids: string[],
-  plan: Pick<FenceJob, 'levels' | 'ahead' | 'startedAt'>,
+  plan: Pick<FenceJob, 'levels' | 'ahead' | 'startedAt' | 'earlierManualOffs'>,
 ): FenceJob {
   return {
     target: order.target,
@@ -114,8 +144,11 @@ export function newFenceJob(
     offAt: undefined,
     polls: 0,
     touched: [],
+    confirmed: new Set(),
+    unsettled: new Map(),
     recalled: undefined,
-    hasWaited: false,
+    owedDelayMs: order.delayMs ?? 0,
+    longestDelayMs: 0,
     isKnown: false,
     lastFailure: '',
     failedDevice: undefined,
@@ -152,8 +185,11 @@ export function fencingInFlight(job: FenceJob): boolean {
   return job.action !== 'on' && job.ids.length > 0;
 }
 
-/** Records a failure of the current device. */
-export function recordFailure(job: FenceJob, failure: string): void {
-  job.failedDevice = activeFenceDevice(job).id;
+export function recordFailure(
+  job: FenceJob,
+  failure: string,
+  device = activeFenceDevice(job),
+): void {
+  job.failedDevice = device.id;
   job.lastFailure = `${job.failedDevice}: ${failure}`;
 }

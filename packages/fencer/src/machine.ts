@@ -1,48 +1,42 @@
 /**
  * The fencer: turns fencing requests into device runs, and completes each request with a confirmation or a failure. A
- * target counts as confirmed off only if a device reports "off" when queried, an administrator confirms that it is
- * off, or its watchdog timeout has elapsed.
+ * target counts as confirmed off only if a device reports "off" when queried or its
+ * watchdog timeout has elapsed.
  */
 
-import {
-  earliestInstant,
-  type Instant,
-  milliseconds,
-  type NodeName,
-  note,
-  prng,
-  redactSecrets,
-} from '@holdfast/base';
-import { beginDrill, clearDrills, expireDrills, onFencerDrillResult, runDrills } from './drill.ts';
-import { endFenceDelay } from './fence-delay.ts';
-import {
-  activeFenceDevice,
-  currentFenceLevel,
-  isSameFenceRequest,
-  fencingInFlight,
-  type FenceJob,
-} from './job.ts';
+import { type CallId, instant, type Instant, prng, redactSecrets } from '@holdfast/base';
+import { onClusterChanged, onConfigured, UNKNOWN_CLUSTER } from './cluster.ts';
+import { backgroundTasks, findDevice } from './device-use.ts';
+import { beginDrill, onFencerDrillResult, runDrills } from './drill.ts';
+import { endFenceDelay, fenceDelayDeadline } from './fence-delay.ts';
+import { activeFenceDevice, isSameFenceRequest, type FenceJob } from './job.ts';
+import { forgetPaths } from './paths.ts';
+import { parsePowerOnRecords } from './power-on-records.ts';
+import { onPowerOnResult, powerOnDueAt, reviewPowerOns, runPowerOns } from './power-on.ts';
+import { onProbeResult, probeDueAt, runProbes } from './probes.ts';
 import type { FencerEffect, FencerInput } from './protocol.ts';
-import { type DeviceRunEnd, runNextFenceStep, FENCE_DEVICE_TIMED_OUT } from './runs.ts';
-import type { FencerState, StepContext } from './state.ts';
-import {
-  afterFenceStep,
-  beginFencing,
-  proveNextDeviceOff,
-  startQueuedFenceRequests,
-} from './steps.ts';
+import { type DeviceRunEnd, FENCE_DEVICE_TIMED_OUT } from './run-results.ts';
+import { recordStepEnd, runNextFenceStep } from './runs.ts';
+import type { BackgroundTask, FencerState, StepContext } from './state.ts';
+import { afterFenceStep, proveNextDeviceOff } from './step-results.ts';
+import { beginFencing, giveUpDevice } from './steps.ts';
+import { withdraw } from './withdrawal.ts';
 import { reportFencingProgress } from './view.ts';
 import type { FenceOrder, FencingConfig } from '@holdfast/fencing';
 
 /** Maximum number of requests per job. */
 const IDS_MAX = 256;
 
-export function fencer(config: FencingConfig, seed: number): FencerState {
+/** `stored` is the text of the last `persist-power-on` effect, if there was one. */
+export function fencer(config: FencingConfig, seed: number, stored?: string): FencerState {
   return {
     config,
     dice: prng(seed),
     jobs: new Map(),
-    switchedOff: new Map(),
+    cluster: UNKNOWN_CLUSTER,
+    paths: [],
+    powerOns: parsePowerOnRecords(stored),
+    powerOnRevision: 0,
     drills: [],
     lastCall: 0,
   };
@@ -53,11 +47,12 @@ export function stepFencer(state: FencerState, input: FencerInput, now: Instant)
   const turn: StepContext = { state, now, effects };
   const before = new Map(state.jobs);
   take(turn, input);
-  for (const job of state.jobs.values()) {
-    clearDrills(turn, job);
-    runNextFenceStep(turn, job);
-  }
+  reviewPowerOns(turn);
+  for (const job of state.jobs.values()) runNextFenceStep(turn, job);
   runDrills(turn);
+  runPowerOns(turn);
+  // Evidence of a power loss may end a new delay at once, so its first probe waits for the next input.
+  if (input.kind !== 'request') runProbes(turn);
   reportFencingProgress(turn, before);
   return effects;
 }
@@ -65,19 +60,25 @@ export function stepFencer(state: FencerState, input: FencerInput, now: Instant)
 function take(turn: StepContext, input: FencerInput): void {
   switch (input.kind) {
     case 'configure':
-      turn.state.config = input.config;
+      onConfigured(turn, input.config);
+      break;
+    case 'cluster':
+      onClusterChanged(turn, input.cluster);
+      break;
+    case 'fence-cleanup':
+      forgetPaths(turn, ({ attempts }) => attempts > 0);
+      break;
+    case 'power-on-stored':
+      onStored(turn.state, input.revision);
       break;
     case 'request':
-      request(turn, input.id, orderOf(input));
+      request(turn, input.id, input);
       break;
     case 'drill':
       beginDrill(turn, input);
       break;
     case 'device-result':
       onResult(turn, { ...input, failure: input.timedOut ? FENCE_DEVICE_TIMED_OUT : undefined });
-      break;
-    case 'confirm':
-      confirm(turn, input.target);
       break;
     case 'withdraw':
       withdraw(turn, input.target, input.why);
@@ -87,37 +88,38 @@ function take(turn: StepContext, input: FencerInput): void {
       break;
     case 'tick':
       expire(turn);
-      expireDrills(turn);
       break;
   }
 }
 
-function orderOf(input: FencerInput & { kind: 'request' }): FenceOrder {
-  const { target, action, delayMs, device, watchdogMs, isSbdLast } = input;
-  const { preferredDevices, unresponsiveDevices } = input;
-  return {
-    target,
-    action,
-    delayMs,
-    device,
-    watchdogMs,
-    isSbdLast,
-    preferredDevices,
-    unresponsiveDevices,
-  };
+function onStored({ jobs }: FencerState, revision: number): void {
+  for (const job of jobs.values())
+    if (job.phase.kind === 'storing' && job.phase.revision <= revision)
+      job.phase = { kind: 'ready', step: 'off' };
 }
 
 export function fencerDeadline(state: FencerState): Instant | undefined {
-  const drills = state.drills.map((drill) => drill.run?.killAt);
-  return earliestInstant(...[...state.jobs.values()].map(dueOf), ...drills);
+  let next = Infinity;
+  for (const job of state.jobs.values()) next = Math.min(next, dueOf(state, job) ?? Infinity);
+  for (const task of backgroundTasks(state)) next = Math.min(next, taskDueAt(state, task));
+  return next === Infinity ? undefined : instant(next);
 }
 
-function dueOf({ phase }: FenceJob): Instant | undefined {
+function taskDueAt(state: FencerState, task: BackgroundTask): number {
+  if (task.run !== undefined) return task.run.killAt;
+  if (task.kind === 'drill') return Infinity;
+  return task.kind === 'path' ? probeDueAt(state, task) : powerOnDueAt(state, task);
+}
+
+function dueOf(state: FencerState, job: FenceJob): Instant | undefined {
+  const { phase } = job;
   switch (phase.kind) {
     case 'ready':
     case 'over':
       return undefined;
     case 'delaying':
+      return fenceDelayDeadline(state, job, phase);
+    case 'storing':
     case 'proving':
     case 'watchdog':
       return phase.until;
@@ -137,156 +139,87 @@ function request(turn: StepContext, id: string, order: FenceOrder): void {
     const reason = `${IDS_MAX} requests to fence ${target} are already pending`;
     const failed = { ids: [id], target, action, reason, isHopeless: false };
     turn.effects.push({ kind: 'fence-failed', ...failed });
-  } else if (job.ids.length > 0 && isSameFenceRequest(job.order, order)) {
+  } else if (isSameFenceRequest(job.order, order)) {
     job.ids.push(id);
     job.askedAt.set(id, turn.now);
     job.recalled = undefined;
-  } else {
-    job.later.push({ id, order });
-    if (isOnlySwitchingOn(job) && order.action !== 'on') leaveOff(turn, job);
-  }
-}
-
-/** Returns true if the target is confirmed off and only the best-effort power-on remains. */
-function isOnlySwitchingOn(job: FenceJob): boolean {
-  return job.action === 'reboot' && job.ids.length === 0;
-}
-
-/**
- * Abandons the power-on. A hung "on" must not delay the next fencing operation, because after a split the slower side
- * loses the fence race.
- */
-function leaveOff(turn: StepContext, job: FenceJob): void {
-  if (job.phase.kind === 'running')
-    turn.effects.push({ kind: 'kill-device', call: job.phase.call });
-  job.phase = { kind: 'over' };
-  continueFenceJob(turn, job);
+  } else job.later.push({ id, order });
 }
 
 /** Handles the end of a device run. Results of abandoned calls are ignored. */
 function onResult(turn: StepContext, ended: DeviceRunEnd): void {
-  if (onFencerDrillResult(turn, ended)) return;
+  onBackgroundResult(turn, ended);
   for (const job of turn.state.jobs.values()) {
     if (job.phase.kind === 'running' && job.phase.call === ended.call) {
-      const { step: run } = job.phase;
+      const { step: run, startedAt } = job.phase;
       // The output of `list` is only parsed and never logged, so it is not redacted. Masking could hide the target's
       // name.
       const isRead = run === 'list' && ended.code === 0;
       const secrets = isRead ? {} : activeFenceDevice(job).parameters;
       const output = redactSecrets(ended.output, secrets);
+      recordStepEnd(turn, job, { ...ended, step: run, startedAt });
       afterFenceStep(turn, job, { ...ended, output, step: run });
       return;
     }
   }
 }
 
-/** Handles an administrator's confirmation, which satisfies every request to power off or reboot the target. */
-function confirm(turn: StepContext, target: NodeName): void {
-  const job = turn.state.jobs.get(target);
-  if (job === undefined) return;
-  const startedAt = job.startedAt;
-  for (const action of ['reboot', 'off'] as const) {
-    const ids = takeRequests(turn, job, action);
-    if (ids.length === 0) continue;
-    const tookMs = milliseconds(turn.now - startedAt);
-    const proof = { devices: [], by: 'human', provingSince: undefined } as const;
-    turn.effects.push({ kind: 'fenced', ids, target, action, tookMs, ...proof });
+function onBackgroundResult(turn: StepContext, result: DeviceRunEnd): void {
+  const task = backgroundTasks(turn.state).find(({ run }) => run?.call === result.call);
+  if (task?.run === undefined) return;
+  const secrets = findDevice(turn.state, task.device)?.parameters;
+  const output = secrets === undefined ? '' : redactSecrets(result.output, secrets);
+  const ended = { ...result, ...task.run, output };
+  task.run = undefined;
+  switch (task.kind) {
+    case 'drill':
+      onFencerDrillResult(turn, task, ended);
+      break;
+    case 'path':
+      onProbeResult(turn, task, ended);
+      break;
+    case 'power-on':
+      onPowerOnResult(turn, task, ended);
+      break;
   }
-  continueFenceJob(turn, job);
 }
 
-/**
- * Withdraws the requests to fence a target. Requests that have not reached a device end immediately. A command that
- * was already sent to a device cannot be recalled, so its result is awaited, but no further device is used.
- */
-function withdraw(turn: StepContext, target: NodeName, why: string): void {
-  const job = turn.state.jobs.get(target);
-  if (job === undefined) return;
-  if (fencingInFlight(job) && job.touched.length > 0) {
-    job.recalled = why;
-    endLater(turn, job, why);
-    if (job.phase.kind === 'ready' || job.phase.kind === 'delaying') askOnce(job);
-    return;
-  }
-  const ids = (['reboot', 'off'] as const).flatMap((each) => takeRequests(turn, job, each));
-  if (ids.length > 0) {
-    const text = `fencing of ${target} was withdrawn: ${why}`;
-    turn.effects.push(note('notice', 'fence-withdrawn', text, { node: target }));
-    turn.effects.push({ kind: 'fence-withdrawn', ids, target, why });
-  }
-  continueFenceJob(turn, job);
-}
-
-/** Between two steps, queries the most recently used device to find out whether the target is off. */
-function askOnce(job: FenceJob): void {
-  const last = job.touched.at(-1);
-  const index = currentFenceLevel(job).findIndex((device) => device === last);
-  // An earlier level may have used a later device of this one. Moving forward would skip devices that are still on.
-  if (index >= 0 && index < job.device) job.device = index;
-  job.phase = { kind: 'ready', step: 'status' };
-}
-
-function endLater(turn: StepContext, job: FenceJob, why: string): void {
-  const ids = job.later.filter(({ order }) => order.action !== 'on').map(({ id }) => id);
-  job.later = job.later.filter(({ order }) => order.action === 'on');
-  if (ids.length > 0) turn.effects.push({ kind: 'fence-withdrawn', ids, target: job.target, why });
-}
-
-/** Removes the unanswered requests for `action` from the target's job, and kills any device run for them. */
-function takeRequests(
-  turn: StepContext,
-  job: FenceJob,
-  action: FenceOrder['action'],
-): readonly string[] {
-  const taken = job.later.filter(({ order }) => order.action === action).map(({ id }) => id);
-  job.later = job.later.filter(({ order }) => order.action !== action);
-  if (job.action !== action || job.ids.length === 0) return taken;
-  const ids = [...job.ids, ...taken];
-  job.ids = [];
-  if (job.phase.kind === 'running') {
-    turn.effects.push({ kind: 'kill-device', call: job.phase.call });
-  }
-  job.phase = { kind: 'over' };
-  return ids;
-}
-
-/** If the job has no requests left, removes it and starts the target's queued requests. */
-function continueFenceJob(turn: StepContext, job: FenceJob): void {
-  if (job.phase.kind !== 'over') return;
-  turn.state.jobs.delete(job.target);
-  startQueuedFenceRequests(turn, job.later);
+function timeOut(turn: StepContext, call: CallId): void {
+  turn.effects.push({ kind: 'kill-device', call });
+  onResult(turn, { call, code: 1, output: '', failure: FENCE_DEVICE_TIMED_OUT });
 }
 
 function expire(turn: StepContext): void {
-  for (const job of [...turn.state.jobs.values()]) {
-    const { phase } = job;
-    const due = dueOf(job);
-    if (due === undefined || due > turn.now) continue;
-    switch (phase.kind) {
-      case 'delaying':
-        endFenceDelay(turn, job);
-        break;
-      case 'proving':
-        job.phase = { kind: 'ready', step: 'status' };
-        break;
-      case 'watchdog':
-        proveNextDeviceOff(turn, job, 'watchdog');
-        break;
-      case 'running': {
-        const { call, step: run } = phase;
-        turn.effects.push({ kind: 'kill-device', call });
-        afterFenceStep(turn, job, {
-          call,
-          code: 1,
-          output: '',
-          failure: FENCE_DEVICE_TIMED_OUT,
-          step: run,
-        });
-        break;
-      }
-      case 'ready':
-      case 'over':
-        break;
+  const { state, now } = turn;
+  for (const { run } of backgroundTasks(state))
+    if (run !== undefined && run.killAt <= now) timeOut(turn, run.call);
+  for (const job of [...state.jobs.values()])
+    if ((dueOf(state, job) ?? Infinity) <= now) expirePhase(turn, job);
+}
+
+function expirePhase(turn: StepContext, job: FenceJob): void {
+  const { phase } = job;
+  switch (phase.kind) {
+    case 'delaying': {
+      const silent = phase.probed.find(({ id }) => phase.silent.has(id));
+      if (silent === undefined) endFenceDelay(turn, job);
+      else giveUpDevice(turn, job, FENCE_DEVICE_TIMED_OUT, silent);
+      break;
     }
+    case 'storing':
+      job.phase = { kind: 'ready', step: 'off' };
+      break;
+    case 'proving':
+      job.phase = { kind: 'ready', step: 'status' };
+      break;
+    case 'watchdog':
+      proveNextDeviceOff(turn, job, 'watchdog');
+      break;
+    case 'running':
+      timeOut(turn, phase.call);
+      break;
+    case 'ready':
+    case 'over':
+      break;
   }
 }

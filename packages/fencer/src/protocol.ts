@@ -2,7 +2,34 @@
 import type { CallId, NodeName, Note } from '@holdfast/base';
 import type { FenceAgentRun, FenceOrder, FencingConfig, FencerResult } from '@holdfast/fencing';
 
+/** The part of the cluster's state that decides which devices are probed, and whether power may be restored. */
+export type FencerCluster = {
+  readonly self: NodeName | undefined;
+  /** Empty while this node has no valid, agreed membership. */
+  readonly members: readonly NodeName[];
+  readonly nodeCount: number;
+  readonly isQuorate: boolean;
+  /** The nodes that another member is fencing. */
+  readonly fencedByOthers: readonly NodeName[];
+  /** The nodes whose fencing has failed, and those among them for which no retry is planned. */
+  readonly failedTargets: readonly NodeName[];
+  readonly abandonedTargets: readonly NodeName[];
+  /** The devices whose resources have a fail count on this node. */
+  readonly failedDevices: readonly string[];
+  /** The operations with which an administrator has switched off a node, or confirmed that it is off. */
+  readonly manualOffs: readonly {
+    readonly id: string;
+    readonly target: NodeName;
+    readonly isPending: boolean;
+  }[];
+};
+
 export type FencerInput =
+  | { readonly kind: 'cluster'; readonly cluster: FencerCluster }
+  /** An administrator has cleared failures, so every device may be tried again at once. */
+  | { readonly kind: 'fence-cleanup' }
+  /** The write for a `persist-power-on` effect has ended, successfully or not. */
+  | { readonly kind: 'power-on-stored'; readonly revision: number }
   | { readonly kind: 'configure'; readonly config: FencingConfig }
   /** Requests fencing of `target`. Identical requests in progress are merged, and each ID gets a result. */
   | ({ readonly kind: 'request'; readonly id: string } & FenceOrder)
@@ -24,11 +51,9 @@ export type FencerInput =
       readonly output: string;
       readonly timedOut: boolean;
     }
-  /** An administrator confirms that the target is off. Its pending requests complete as manually confirmed. */
-  | { readonly kind: 'confirm'; readonly target: NodeName; readonly by: string }
   /**
    * Stops fencing the target because another node has fenced it or it has rejoined. A command that was already sent to
-   * a device cannot be recalled, so the fencer waits for its result.
+   * a device cannot be recalled, so the fencer stops the agent and queries the status.
    */
   | { readonly kind: 'withdraw'; readonly target: NodeName; readonly why: string }
   /** The target has no power, so it cannot fence this node. Ends the delay that is in progress, if any. */
@@ -38,5 +63,7 @@ export type FencerInput =
 export type FencerEffect =
   | { readonly kind: 'run-device'; readonly call: CallId; readonly run: FenceAgentRun }
   | { readonly kind: 'kill-device'; readonly call: CallId }
+  /** Write and flush the pending "on" commands, and respond with `power-on-stored`. */
+  | { readonly kind: 'persist-power-on'; readonly text: string; readonly revision: number }
   | FencerResult
   | Note;

@@ -1,7 +1,17 @@
 /** Interprets the results of device runs and the timing of fencing requests. */
+import type { CallId } from '@holdfast/base';
 import type { FenceOrder, ProvenBy } from '@holdfast/fencing';
 import type { FenceJob, FenceStep } from './job.ts';
-import type { DeviceRunEnd } from './runs.ts';
+
+export const FENCE_DEVICE_TIMED_OUT = 'it did not respond in time';
+
+export type DeviceRunEnd = {
+  readonly call: CallId;
+  readonly code: number;
+  readonly output: string;
+  /** Set if the run produced no result, with the reason. */
+  readonly failure: string | undefined;
+};
 
 export function noDeviceText({ target, device }: FenceOrder): string {
   return device === undefined

@@ -1,25 +1,28 @@
-/** Fence agent runs. A run starts when its device is free, and ends with a result or a timeout. */
-import { instantAfter, type CallId, callId, type Instant, milliseconds } from '@holdfast/base';
-import { currentFenceDevice, type FenceJob, type FenceJobPhase, type FenceStep } from './job.ts';
+/** The agent runs of a job. A run starts when its device is free, and ends with a result or a timeout. */
+import { instantAfter, type Instant, milliseconds } from '@holdfast/base';
+import { claimDevice, startDeviceRun } from './device-use.ts';
+import {
+  activeFenceDevice,
+  currentFenceDevice,
+  type FenceJob,
+  type FenceJobPhase,
+  type FenceStep,
+} from './job.ts';
+import { isPowerSwitch, pathOf, recordPathFailure, recordPathResponse } from './paths.ts';
+import { preparePowerOn } from './power-on.ts';
+import { type DeviceRunEnd, deviceRunText } from './run-results.ts';
 import type { FencerState, StepContext } from './state.ts';
 import {
+  FENCE_DEVICE_STATUS_EXIT,
   type FenceDevice,
   supportsFenceStatus,
-  fenceDeviceActionLimit,
   fenceDeviceOffCommand,
   fenceDeviceTimeoutMs,
-  fenceDeviceParametersFor,
+  proofKindOf,
 } from '@holdfast/fencing';
 
-export const FENCE_DEVICE_TIMED_OUT = 'it did not respond in time';
-
-export type DeviceRunEnd = {
-  readonly call: CallId;
-  readonly code: number;
-  readonly output: string;
-  /** Set if the run produced no result, with the reason. */
-  readonly failure: string | undefined;
-};
+/** The longest wait for the pending "on" to be stored. A failing disk must not prevent fencing. */
+const STORE_MS_MAX = milliseconds(1000);
 
 /** The agent action for each step. `pcmk_<action>_action` overrides it. */
 const ACTIONS: Readonly<Record<FenceStep, string>> = {
@@ -35,18 +38,39 @@ export function runNextFenceStep(turn: StepContext, job: FenceJob): void {
   const { phase } = job;
   const device = currentFenceDevice(job);
   if (phase.kind !== 'ready' || device === undefined) return;
-  if (isFenceDeviceBusy(turn.state, device) || waitsForOthers(turn.state, job)) return;
-  const killAt = endOf(turn, job, device, phase);
-  const action = actionOf(job, device, phase.step);
-  const call = startDeviceRun(turn, {
-    device,
-    step: phase.step,
-    action,
-    target: job.target,
-    killAt,
-  });
-  remember(turn, job, device, phase.step);
-  job.phase = { kind: 'running', step: phase.step, call, killAt };
+  if (waitsForOthers(turn.state, job) || !claimDevice(turn, device, job)) return;
+  const { step } = phase;
+  if (step === 'off' && preparePowerOn(turn, job, device)) {
+    const until = instantAfter(turn.now, STORE_MS_MAX);
+    job.phase = { kind: 'storing', revision: turn.state.powerOnRevision, until };
+    return;
+  }
+  const timeoutMs = Math.max(1, endOf(turn, job, device, phase) - turn.now);
+  const action = actionOf(job, device, step);
+  const run = startDeviceRun(turn, { device, action, target: job.target, timeoutMs });
+  remember(turn, job, device, step);
+  job.phase = { kind: 'running', step, ...run };
+}
+
+/** Records what the end of a step shows about its device. */
+export function recordStepEnd(
+  turn: StepContext,
+  job: FenceJob,
+  ended: DeviceRunEnd & { readonly step: FenceStep; readonly startedAt: Instant },
+): void {
+  const { step, code, startedAt } = ended;
+  const device = activeFenceDevice(job);
+  const path = pathOf(turn, device.id, job.target);
+  const isOff = ACTIONS[step] === 'status' && code === FENCE_DEVICE_STATUS_EXIT.off;
+  if (ended.failure === undefined && (code === 0 || isOff)) recordPathResponse(path, turn.now);
+  else
+    recordPathFailure(path, { startedAt, failure: deviceRunText(ended), isProbe: false }, turn.now);
+  if (step !== 'off') return;
+  job.unsettled.set(device.id, turn.now);
+  path.attemptedAt = turn.now;
+  if (isPowerSwitch(device)) path.attempts += 1;
+  // A heuristic switches nothing, so it may be repeated indefinitely.
+  else if (proofKindOf(device) === 'condition') path.attempts = 1;
 }
 
 /** Returns the agent action for a step. SBD agents are sent "reboot" instead of "off". */
@@ -90,53 +114,6 @@ function endOf(
   if (!isTried) return own;
   job.triesEnd ??= own;
   return job.triesEnd;
-}
-
-export function startDeviceRun(
-  turn: StepContext,
-  what: {
-    readonly device: FenceDevice;
-    readonly step: FenceStep;
-    readonly action: string;
-    readonly target: FenceJob['target'];
-    readonly killAt: Instant;
-    readonly isDrill?: true;
-  },
-): CallId {
-  const { device, step, action, target, killAt } = what;
-  turn.state.lastCall += 1;
-  const call = callId(turn.state.lastCall);
-  const told =
-    step === 'list'
-      ? { ...fenceDeviceParametersFor(device, target), plug: target }
-      : fenceDeviceParametersFor(device, target);
-  turn.effects.push({
-    kind: 'run-device',
-    call,
-    run: {
-      device: device.id,
-      agent: device.agent,
-      action: device.parameters[`pcmk_${action}_action`] ?? action,
-      target,
-      ...told,
-      ...(what.isDrill && { isDrill: true }),
-      timeoutMs: milliseconds(Math.round(killAt - turn.now)),
-    },
-  });
-  return call;
-}
-
-/** Returns true if the device has reached its `pcmk_action_limit` of concurrent runs, including drills. */
-export function isFenceDeviceBusy(state: FencerState, device: FenceDevice): boolean {
-  const limit = fenceDeviceActionLimit(device);
-  if (limit === undefined) return false;
-  let running = state.drills.filter(
-    (drill) => drill.run !== undefined && drill.device === device.id,
-  ).length;
-  for (const job of state.jobs.values()) {
-    if (job.phase.kind === 'running' && currentFenceDevice(job)?.id === device.id) running += 1;
-  }
-  return running >= limit;
 }
 
 /** Without `concurrent-fencing`, only the oldest job may proceed. */

@@ -1,6 +1,7 @@
 /** The fencer's current activity, for status output. */
 import type { Instant, NodeName } from '@holdfast/base';
-import { currentFenceDevice, fencingInFlight, type FenceJob } from './job.ts';
+import { currentFenceDevice, fencingInFlight, type FenceDelay, type FenceJob } from './job.ts';
+import { whyPowerOnWaits } from './power-on.ts';
 import type { FencerState, StepContext } from './state.ts';
 import type { FencerProgress } from '@holdfast/fencing';
 
@@ -17,11 +18,22 @@ export function fencerActivity(state: FencerState): readonly FencerActivity[] {
   });
 }
 
-/** Returns the devices that are running an agent for a fencing operation or a drill, or are about to. */
-export function fenceDevicesInUse({ jobs, drills }: FencerState): readonly string[] {
+/** Returns a warning for each node whose power should have been restored by now. */
+export function powerOnWarnings(state: FencerState): readonly string[] {
+  return state.powerOns.flatMap((record) => {
+    const { target, device, failure, isOnlyForMember } = record;
+    const why = (isOnlyForMember ? undefined : whyPowerOnWaits(state, record)) ?? failure;
+    if (why === undefined || state.jobs.has(target)) return [];
+    return `${device} has not confirmed that ${target} is powered on again: ${why}; this will be retried automatically`;
+  });
+}
+
+/** Returns the devices that are in use for a fencing operation, a drill or the restoration of power. */
+export function fenceDevicesInUse({ jobs, drills, powerOns }: FencerState): readonly string[] {
   const active = [...jobs.values()].filter(({ phase }) => phase.kind !== 'delaying');
   const ids = active.flatMap((job) => currentFenceDevice(job)?.id ?? []);
-  return [...ids, ...drills.map(({ device }) => device)];
+  const restoring = powerOns.filter(({ run }) => run !== undefined);
+  return [...ids, ...[...drills, ...restoring].map(({ device }) => device)];
 }
 
 function progressOf(job: FenceJob): FencerProgress {
@@ -34,12 +46,13 @@ function progressOf(job: FenceJob): FencerProgress {
     case 'over':
       return { ...base, phase: 'queued', words: 'ends' };
     case 'ready':
+    case 'storing':
       return { ...base, phase: 'queued', words: `waiting for ${device}${last}` };
     case 'delaying':
       return {
         ...base,
         phase: 'delaying',
-        words: `waiting for the fencing delay on ${device} to expire${last}`,
+        words: `${delayText(phase, device)}${last}`,
         until: phase.until,
       };
     case 'proving':
@@ -70,6 +83,12 @@ function progressOf(job: FenceJob): FencerProgress {
       };
     }
   }
+}
+
+function delayText({ silent }: FenceDelay, device: string): string {
+  return silent.size === 0
+    ? `waiting for the fencing delay on ${device} to expire`
+    : `waiting for ${[...silent].join(' and ')} to respond`;
 }
 
 /** Reports the progress that has changed since the last report. `before` holds the jobs at the start of this step. */

@@ -16,7 +16,8 @@ void t.test(
       'fenced hatwo (reboot) by pdu after 150 for f1',
       'run pdu on hatwo(2) #3',
     ]);
-    t.same(answer(3, DONE, 200), []);
+    t.same(answer(3, DONE, 200), ['run pdu status hatwo(2) #4']);
+    t.same(answer(4, ON, 250), ['info: pdu has powered hatwo back on']);
     t.same(view(), []);
     t.equal(due(), undefined);
     t.end();
@@ -31,14 +32,15 @@ void t.test('the "off" action leaves the target off', (t) => {
   t.end();
 });
 
-void t.test('an "on" that fails after the target is confirmed off only logs a warning', (t) => {
-  const { ask, answer, view } = bench(config([device('pdu', MAP)]));
+void t.test('an "on" that fails after the target is confirmed off is repeated', (t) => {
+  const { ask, answer, view, tick } = bench(config([device('pdu', MAP)]));
   ask('f1', 'hatwo', 'reboot', 0);
   answer(1, DONE, 10);
   answer(2, OFF, 20);
   t.same(answer(3, FAILED, 30, 'Timed out\n'), [
-    'warning: pdu could not power hatwo back on: it failed with exit code 1 (Timed out)',
+    'warning: pdu could not power hatwo back on: it failed with exit code 1 (Timed out); retrying until it succeeds',
   ]);
+  t.same(tick(5030), ['run pdu on hatwo(2) #4']);
   t.same(view(), []);
   t.end();
 });
@@ -104,7 +106,7 @@ void t.test(
       'failed hatwo (reboot) for f1: pdu: it did not respond in time',
     ]);
     t.same(answer(2, DONE, 5100), [], 'the result of the killed agent is ignored');
-    t.equal(due(), undefined);
+    t.equal(due(), 35_000, 'only the restoration of power remains');
     t.end();
   },
 );
@@ -138,22 +140,29 @@ void t.test('the node with the delay survives because the other is fenced immedi
   t.same(two.ask('f1', 'haone', 'reboot', 0), [
     'notice: pdu is waiting 3000 ms before fencing haone',
   ]);
+  t.same(two.respond(0, 2999), [], 'the device is only queried');
   t.equal(two.due(), 3000);
   t.same(two.view(), ['haone: waiting for the fencing delay on pdu to expire']);
-  t.same(two.tick(2999), []);
   t.same(
     two.tick(3000),
-    ['info: the fencing delay for haone has expired', 'run pdu off haone(1) #1'],
+    ['info: the fencing delay for haone has expired', 'run pdu off haone(1) #4'],
     'hatwo fences only after the delay, when it would already be off',
   );
   t.end();
 });
 
-void t.test('a retry does not wait for the delay again', (t) => {
-  const { ask, tick, answer } = bench(config([device('pdu', { ...MAP, pcmk_delay_base: '1s' })]));
+void t.test('a retry waits for the delay again', (t) => {
+  const { ask, respond, answer } = bench(
+    config([device('pdu', { ...MAP, pcmk_delay_base: '1s' })]),
+  );
   ask('f1', 'hatwo', 'reboot', 0);
-  tick(1000);
-  t.same(answer(1, FAILED, 1100), ['run pdu off hatwo(2) #2']);
+  t.equal(respond(0, 1000).at(-1), 'run pdu off hatwo(2) #2');
+  t.same(answer(2, FAILED, 1100), [
+    'notice: pdu is waiting 1000 ms before fencing hatwo',
+    'run pdu status hatwo(2) #3',
+  ]);
+  t.same(respond(1100, 2099), []);
+  t.equal(respond(2099, 2100).at(-1), 'run pdu off hatwo(2) #4');
   t.end();
 });
 
@@ -207,7 +216,11 @@ void t.test('when level 1 fails, level 2 is used', (t) => {
     'run pdu off hatwo(2) #2',
   ]);
   answer(2, DONE, 20);
-  t.match(answer(3, OFF, 30), [/^fenced hatwo \(reboot\) by pdu/, 'run pdu on hatwo(2) #4']);
+  t.match(
+    answer(3, OFF, 30),
+    [/^fenced hatwo \(reboot\) by pdu/, 'run ipmi on hatwo #4', 'run pdu on hatwo(2) #5'],
+    'the failed "off" may have been executed',
+  );
   t.end();
 });
 
@@ -232,12 +245,10 @@ void t.test(
     t.same(answer(6, OFF, 44), [
       'fenced hatwo (reboot) by left+right after 44 for f1',
       'run left on hatwo(2) #7',
-    ]);
-    t.same(answer(7, FAILED, 50), [
-      'warning: left could not power hatwo back on: it failed with exit code 1',
       'run right on hatwo(2) #8',
     ]);
-    t.same(answer(8, DONE, 60), []);
+    t.match(answer(7, FAILED, 50), [/^warning: left could not power hatwo back on/]);
+    t.same(answer(8, DONE, 60), ['run right status hatwo(2) #9']);
     t.end();
   },
 );
@@ -263,7 +274,7 @@ void t.test('a supply cut by a failed level is restored when the node is powered
     [device('bmc', once), device('left', once), device('right', once)],
     [level('hatwo', 1, 'bmc'), level('hatwo', 2, 'left', 'right')],
   );
-  const { ask, answer, state } = bench(setup);
+  const { ask, answer, respond, state } = bench(setup);
   ask('f1', 'hatwo', 'reboot', 0);
   answer(1, FAILED, 10);
   answer(2, DONE, 20);
@@ -271,10 +282,15 @@ void t.test('a supply cut by a failed level is restored when the node is powered
   t.match(answer(4, FAILED, 40), [/^failed hatwo/], 'fencing is not confirmed, and left stays off');
   ask('f2', 'hatwo', 'reboot', 50);
   answer(5, DONE, 60);
-  t.match(answer(6, OFF, 70), [/^fenced hatwo \(reboot\) by bmc/, 'run bmc on hatwo(2) #7']);
-  t.same(answer(7, DONE, 80), ['run left on hatwo(2) #8']);
-  t.same(answer(8, DONE, 90), []);
-  t.equal(state.switchedOff.size, 0);
+  t.match(answer(6, OFF, 70), [
+    /^fenced hatwo \(reboot\) by bmc/,
+    'run bmc on hatwo(2) #7',
+    'run left on hatwo(2) #8',
+    'run right on hatwo(2) #9',
+  ]);
+  for (const call of [7, 8, 9]) answer(call, DONE, 80);
+  respond(80, 90_000);
+  t.same(state.powerOns, []);
   t.end();
 });
 

@@ -5,7 +5,7 @@ import { bench, config, device, DONE, FAILED, level, OFF } from './support/bench
 
 const MAP = { pcmk_host_map: 'haone:1;hatwo:2' };
 
-void t.test('the cluster-imposed delay applies once, regardless of the number of devices', (t) => {
+void t.test('the cluster-imposed delay applies once for each level', (t) => {
   const wish = { action: 'off', delayMs: milliseconds(10_000) } as const;
   const both = config(
     [device('left', MAP), device('right', MAP)],
@@ -13,14 +13,14 @@ void t.test('the cluster-imposed delay applies once, regardless of the number of
   );
   const one = bench(both);
   t.match(one.ask('f', 'hatwo', wish, 0), [/left is waiting 10000 ms/]);
-  t.same(one.tick(10_000), [
+  t.same(one.respond(0, 10_000), [
     'info: the fencing delay for hatwo has expired',
-    'run left off hatwo(2) #1',
+    'run left off hatwo(2) #21',
   ]);
-  one.answer(1, DONE, 10_100);
+  one.answer(21, DONE, 10_100);
   t.same(
-    one.answer(2, OFF, 10_200),
-    ['run right off hatwo(2) #3'],
+    one.answer(22, OFF, 10_200),
+    ['run right off hatwo(2) #23'],
     'the second supply is cut immediately',
   );
 
@@ -28,12 +28,8 @@ void t.test('the cluster-imposed delay applies once, regardless of the number of
     config([device('left', { ...MAP, pcmk_off_retries: '1' }), device('right', MAP)]),
   );
   other.ask('f', 'hatwo', wish, 0);
-  other.tick(10_000);
-  const next = other.answer(1, FAILED, 10_100);
-  t.ok(
-    next.includes('run right off hatwo(2) #2'),
-    `a fallback device also starts immediately: ${next.join()}`,
-  );
+  t.equal(other.respond(0, 10_000).at(-1), 'run left off hatwo(2) #11');
+  t.match(other.answer(11, FAILED, 10_100), [/trying right next/, /right is waiting 10000 ms/]);
   t.end();
 });
 

@@ -11,13 +11,14 @@ const LEVELS = config(
 void t.test('a power loss ends the delay of its own target, which is then fenced as usual', (t) => {
   const fencer = bench(LEVELS);
   fencer.ask('f1', 'hatwo', 'off', 0);
+  fencer.respond(0, 0);
   t.same(fencer.send({ kind: 'power-lost', target: nodeName('haone') }, 100), []);
   t.same(fencer.send({ kind: 'power-lost', target: nodeName('hatwo') }, 200), [
     'info: skipping the remaining 19800 ms of the fencing delay, because hatwo has no power',
-    'run bmc off hatwo #1',
+    'run bmc off hatwo #2',
   ]);
   t.same(fencer.send({ kind: 'power-lost', target: nodeName('hatwo') }, 210), []);
-  t.same(fencer.answer(1, DONE, 220), ['run bmc status hatwo #2']);
+  t.same(fencer.answer(2, DONE, 220), ['run bmc status hatwo #3']);
   t.end();
 });
 
@@ -36,10 +37,7 @@ void t.test('a level that is bypassed later keeps the delay of its agent', (t) =
   t.same(fencer.ask('f1', 'hatwo', { action: 'off', unresponsiveDevices: ['bmc'] }, 0), [
     'run first off hatwo #1',
   ]);
-  t.equal(
-    fencer.answer(1, FAILED, 10).at(-1),
-    'notice: pdu is waiting 15000 ms before fencing hatwo',
-  );
+  t.equal(fencer.answer(1, FAILED, 10)[1], 'notice: pdu is waiting 15000 ms before fencing hatwo');
   t.end();
 });
 

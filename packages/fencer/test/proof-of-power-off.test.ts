@@ -27,7 +27,7 @@ void t.test(
       'fenced hatwo (reboot) by ping+pdu after 30 for f1',
       'run pdu on hatwo(2) #4',
     ]);
-    t.same(answer(4, DONE, 40), [], 'the heuristic gets no "on"');
+    t.same(answer(4, DONE, 40), ['run pdu status hatwo(2) #5'], 'the heuristic gets no "on"');
     t.end();
   },
 );
@@ -55,7 +55,7 @@ void t.test('fencing can be withdrawn if only a heuristic has run', (t) => {
   const { ask, answer, send } = bench(config([ping, slow], [level('hatwo', 1, 'ping', 'pdu')]));
   ask('f1', 'hatwo', 'reboot', 0);
   answer(1, DONE, 10);
-  t.match(send(BACK, 100), [/fencing of hatwo was withdrawn/, 'withdrawn hatwo for f1']);
+  t.match(send(BACK, 100), [/fencing of hatwo was withdrawn/, 'withdrawn hatwo for f1', 'kill #2']);
   t.end();
 });
 

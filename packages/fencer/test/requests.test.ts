@@ -1,5 +1,5 @@
 /**
- * Tests which fencing requests get a result, and when: merged and differing requests, manual confirmation,
+ * Tests which fencing requests get a result, and when: merged and differing requests,
  * withdrawal, and limits.
  */
 import t from 'tap';
@@ -89,14 +89,13 @@ void t.test('different requests are not merged, so off after reboot turns the no
   ask('f3', 'hatwo', 'on', 2);
   ask('f4', 'hatwo', 'off', 3);
   answer(1, DONE, 10);
-  t.match(answer(2, OFF, 20), [/^fenced hatwo \(reboot\).* for f1$/, 'run pdu on hatwo(2) #3']);
-  t.same(answer(3, DONE, 30), ['run pdu off hatwo(2) #4']);
-  answer(4, DONE, 40);
-  t.same(answer(5, OFF, 50), [
-    'fenced hatwo (off) by pdu after 20 for f2,f4',
-    'run pdu on hatwo(2) #6',
+  t.match(answer(2, OFF, 20), [/^fenced hatwo \(reboot\).* for f1$/, 'run pdu off hatwo(2) #3']);
+  answer(3, DONE, 40);
+  t.same(answer(4, OFF, 50), [
+    'fenced hatwo (off) by pdu after 30 for f2,f4',
+    'run pdu on hatwo(2) #5',
   ]);
-  t.same(answer(6, DONE, 60), ['fenced hatwo (on) by pdu after 10 for f3']);
+  t.same(answer(5, DONE, 60), ['fenced hatwo (on) by pdu after 10 for f3']);
   t.end();
 });
 
@@ -105,24 +104,6 @@ void t.test('a requested "on" fails once its retries are exhausted', (t) => {
   t.same(ask('f1', 'hatwo', 'on', 0), ['run pdu on hatwo(2) #1']);
   t.same(answer(1, FAILED, 10), ['run pdu on hatwo(2) #2']);
   t.same(answer(2, FAILED, 20), ['failed hatwo (on) for f1: pdu: it failed with exit code 1']);
-  t.end();
-});
-
-void t.test('manual confirmation completes all off and reboot requests for the target', (t) => {
-  const { ask, answer, send, view } = bench(config([device('pdu', MAP)]));
-  ask('f1', 'hatwo', 'reboot', 0);
-  ask('f2', 'hatwo', 'off', 1);
-  ask('f3', 'hatwo', 'on', 2);
-  t.same(send({ kind: 'confirm', target: nodeName('hatwo'), by: 'root' }, 500), [
-    'kill #1',
-    'fenced hatwo (reboot) by a human after 500 for f1',
-    'fenced hatwo (off) by a human after 500 for f2',
-    'run pdu on hatwo(2) #2',
-  ]);
-  t.same(answer(1, FAILED, 510), [], 'the result of the killed agent is ignored');
-  t.same(answer(2, DONE, 520), ['fenced hatwo (on) by pdu after 20 for f3']);
-  t.same(view(), []);
-  t.same(send({ kind: 'confirm', target: nodeName('haone'), by: 'root' }, 600), []);
   t.end();
 });
 

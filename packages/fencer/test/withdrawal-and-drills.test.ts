@@ -8,24 +8,25 @@ const hatwo = nodeName('hatwo');
 const BACK = { kind: 'withdraw', target: hatwo, why: 'it is back' } as const;
 
 void t.test('an action already sent to a device completes despite a withdrawal', (t) => {
-  const { ask, answer, send, view } = bench(config([device('pdu', MAP)]));
+  const { ask, answer, send, tick, view } = bench(config([device('pdu', MAP)]));
   ask('f1', 'hatwo', 'reboot', 0);
-  t.same(send(BACK, 10), [], 'there is no result until the device responds');
-  t.same(view(), ['hatwo: pdu: off, attempt 1; no further attempts']);
-  t.same(answer(1, DONE, 20), ['run pdu status hatwo(2) #2']);
-  t.same(answer(2, OFF, 30), [
-    'fenced hatwo (reboot) by pdu after 30 for f1',
+  t.same(send(BACK, 10), ['kill #1'], 'the agent stops retransmitting');
+  t.same(tick(210), ['run pdu status hatwo(2) #2']);
+  t.same(view(), ['hatwo: pdu: status, attempt 1; no further attempts']);
+  t.same(answer(2, OFF, 230), [
+    'fenced hatwo (reboot) by pdu after 230 for f1',
     'run pdu on hatwo(2) #3',
   ]);
   t.end();
 });
 
 void t.test('a withdrawn operation that fails is not retried', (t) => {
-  const { ask, answer, send, view } = bench(config([device('pdu', MAP)]));
+  const { ask, answer, respond, send, view } = bench(config([device('pdu', MAP)]));
   ask('f1', 'hatwo', 'reboot', 0);
   send(BACK, 10);
-  t.same(answer(1, FAILED, 20), ['withdrawn hatwo for f1', 'run pdu on hatwo(2) #2']);
-  t.same(answer(2, DONE, 30), []);
+  t.same(answer(1, FAILED, 20), []);
+  t.same(respond(20, 20_000), [], 'a slow relay may still switch');
+  t.match(respond(20_000, 21_000), ['withdrawn hatwo for f1', /^run pdu on /]);
   t.same(view(), []);
   t.end();
 });
@@ -40,7 +41,7 @@ void t.test('a withdrawal restores the supply that was cut and leaves the other 
   answer(1, DONE, 10);
   send(BACK, 15);
   t.same(answer(2, OFF, 20), ['withdrawn hatwo for f1', 'run left on hatwo(2) #3']);
-  t.same(answer(3, DONE, 30), []);
+  t.same(answer(3, DONE, 30), ['run left status hatwo(2) #4']);
   t.end();
 });
 
@@ -181,8 +182,12 @@ void t.test('a withdrawal does not skip a device of a level that shares another 
   t.same(b.ask('r', 'hatwo', 'off', 0), ['run b off hatwo #1']);
   // The outlet switches off, but its response is lost. Level 2 starts with the delay of the other outlet.
   b.answer(1, FAILED, 100);
-  t.same(b.send(BACK, 200), ['run a status hatwo #2'], 'the outlet that is still on is queried');
-  t.same(b.answer(2, FAILED, 300), ['withdrawn hatwo for r']);
+  t.same(
+    b.send(BACK, 200),
+    ['kill #3', 'run a status hatwo #4'],
+    'the outlet that is still on is queried',
+  );
+  t.same(b.answer(4, FAILED, 300), ['withdrawn hatwo for r', 'kill #2']);
   t.end();
 });
 

@@ -64,12 +64,16 @@ type AgentInput = {
  * under the name given by `pcmk_host_argument`. If the device already sets that parameter to a value other than
  * `dynamic`, the configured value is kept.
  */
-export function fenceDeviceParametersFor(device: FenceDevice, target: NodeName): AgentInput {
+export function fenceDeviceParametersFor(
+  device: FenceDevice,
+  target: NodeName | undefined,
+): AgentInput {
   const own: Record<string, string> = Object.fromEntries(
     Object.entries(device.parameters).filter(
       ([name]) => !name.startsWith('pcmk_') && name !== 'action',
     ),
   );
+  if (target === undefined) return { plug: '', parameters: own };
   const argument = device.parameters['pcmk_host_argument'] ?? 'plug';
   const given = own[argument] ?? (argument === 'plug' ? own['port'] : undefined);
   if (given !== undefined && given !== 'dynamic') return { plug: given, parameters: own };
@@ -77,10 +81,7 @@ export function fenceDeviceParametersFor(device: FenceDevice, target: NodeName):
   return { plug, parameters: argument === 'none' ? own : { ...own, [argument]: plug } };
 }
 
-/**
- * Returns the `delay` parameter, which is how long the agent itself waits before powering off the target. Agents read
- * it as whole seconds.
- */
+/** Returns the agent's `delay` parameter. The fencer waits for it on the agent's behalf. */
 export function fenceAgentDelayMs({ parameters }: FenceDevice): Milliseconds {
   return parseDurationLeniently(parameters['delay']) ?? milliseconds(0);
 }

@@ -49,6 +49,10 @@ export type FenceOrder = {
   readonly action: FenceAction;
   /** The `priority-fencing-delay` to apply before the first device is used. It is added to the device's own delay. */
   readonly delayMs?: Milliseconds | undefined;
+  /** Set if an administrator has requested the operation. */
+  readonly isManual?: boolean | undefined;
+  /** The devices that responded promptly before the target fell silent, but no longer do. */
+  readonly unreachableDevices?: readonly string[] | undefined;
   /** Restricts fencing to this device, for a drill. */
   readonly device?: string | undefined;
   /**
@@ -69,6 +73,7 @@ export type FenceAgentRun = {
   readonly device: string;
   readonly agent: string;
   readonly action: string;
+  /** For a monitor of the whole device, this is the local node, and `plug` is empty. */
   readonly target: NodeName;
   /** The plug or port from the host map, or the target's name if the map has none. */
   readonly plug: string;
@@ -102,7 +107,7 @@ export type FencerProgress = {
 
 /** Results and progress reports, sent to the requester. */
 export type FencerResult =
-  /** The target is confirmed off. For a reboot it is also powered on again, but a failed "on" is only logged. */
+  /** The target is confirmed off. For a reboot, the fencer then restores the power. */
   | {
       readonly kind: 'fenced';
       readonly ids: readonly string[];
@@ -140,6 +145,12 @@ export type FencerResult =
       readonly kind: 'fence-progress';
       readonly target: NodeName;
       readonly progress: FencerProgress | undefined;
+    }
+  /** A device that had failed to fence `target`, or whose resource had failed, responds to queries. */
+  | {
+      readonly kind: 'device-responds';
+      readonly device: string;
+      readonly target: NodeName | undefined;
     }
   /** A drill has ended. `words` is the device's response, or the reason why the drill failed. */
   | {

@@ -1,7 +1,7 @@
 /** Determines which devices fence a target, in which order, and the maximum time that this may take. */
 import { milliseconds, type Milliseconds, type NodeName, sameNodeName } from '@holdfast/base';
 import { delayBounds } from './delays.ts';
-import { fenceDeviceTimeoutMs } from './device.ts';
+import { fenceAgentDelayMs, fenceDeviceTimeoutMs } from './device.ts';
 import { deviceKnowsTarget } from './hosts.ts';
 import type { FenceDevice, FenceLevel, FenceOrder, FencingConfig } from './fencer-types.ts';
 import {
@@ -95,9 +95,10 @@ export function fenceBudgetMs(config: FencingConfig, order: FenceOrder): Millise
   const devices = fencePlanFor(config, order).flat();
   const spent = devices.reduce((sum, device) => {
     const { mostMs } = delayBounds(device, order.target);
+    const delayMs = mostMs + fenceAgentDelayMs(device);
     const action =
       order.action === 'on' ? 'on' : fenceDeviceOffCommand(device, order.action).action;
-    return sum + fenceDeviceTimeoutMs(device, action, config) + (action === 'on' ? 0 : mostMs);
+    return sum + fenceDeviceTimeoutMs(device, action, config) + (action === 'on' ? 0 : delayMs);
   }, order.delayMs ?? 0);
   return milliseconds(Math.floor(spent * BUDGET_FACTOR));
 }

@@ -9,6 +9,7 @@ export { readNodeFenceRace } from './race.ts';
 export {
   readNodeActivity,
   readNodeFencerActivity,
+  readNodePowerOnWarnings,
   readNodeResourceRetries,
   readNodeShutdown,
   readNodeMachine,

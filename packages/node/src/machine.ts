@@ -20,6 +20,7 @@ import {
   toFencer,
   toQdevice,
   toQuorum,
+  updateFencerCluster,
 } from './routing.ts';
 
 /** Processes one input at time `now` and returns the effects that the driver must perform, in order. */
@@ -50,6 +51,9 @@ function take(state: NodeMachine, input: NodeInput, now: Instant, effects: NodeE
       break;
     case 'device-result':
       (isPowerQueryCall(input.call) ? toPowerMonitor : toFencer)(state, input, now, effects);
+      break;
+    case 'power-on-stored':
+      toFencer(state, input, now, effects);
       break;
     case 'silent':
     case 'heard':
@@ -86,6 +90,7 @@ function take(state: NodeMachine, input: NodeInput, now: Instant, effects: NodeE
   trustAgain(state, now, effects);
   for (const target of state.trust.kind === 'sure' ? delayedTargetsWithoutPower(state, now) : [])
     toFencer(state, { kind: 'power-lost', target }, now, effects);
+  updateFencerCluster(state, now, effects);
   updatePowerMonitor(state, now, effects);
 }
 

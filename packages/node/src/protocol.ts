@@ -20,6 +20,7 @@ import type {
   OperationResult,
 } from '@holdfast/executor';
 import type { FenceAgentRun } from '@holdfast/fencing';
+import type { FencerEffect, FencerInput } from '@holdfast/fencer';
 import type { PowerMonitorEffect, PowerMonitorInput } from '@holdfast/power-monitor';
 import type {
   QuorumAsk,
@@ -75,6 +76,8 @@ export type NodeDisk = {
   readonly fences?: string | undefined;
   /** The text written by the last `persist-power-records` effect, or undefined if there was none. */
   readonly powerRecords?: string | undefined;
+  /** The text written by the last `persist-power-on` effect, or undefined if there was none. */
+  readonly powerOn?: string | undefined;
   /** Resource operations that the previous daemon on this node started but did not finish. */
   readonly interrupted?: readonly InterruptedOperation[] | undefined;
   /** The attributes written by the last `persist-attributes` effect, unless the host has rebooted since. */
@@ -108,6 +111,7 @@ export type NodeInput =
       readonly output: string;
       readonly timedOut: boolean;
     }
+  | Extract<FencerInput, { kind: 'power-on-stored' }>
   /** A peer that was named in `watch-peers` has stopped or resumed sending. */
   | Extract<PowerMonitorInput, { kind: 'silent' | 'heard' }>
   | { readonly kind: 'disk'; readonly token: number; readonly failure: string | undefined }
@@ -154,8 +158,7 @@ export type NodeEffect =
   /** Effects for the component that reads corosync.conf. */
   | Extract<QuorumEffect, { kind: 'reread' | 'take-over' }>
   /**
-   * Write the fencing history when convenient. The history is purely informational, so only the newest text needs to
-   * be written.
+   * Write the fencing history when convenient. Only the newest text needs to be written.
    */
   | { readonly kind: 'persist-fences'; readonly text: string }
   /** Write a secret file for an agent, or remove the file if the value is null. */
@@ -179,6 +182,7 @@ export type NodeEffect =
   | Extract<ExecutorEffect, { kind: 'repeat' | 'end-repeat' }>
   | { readonly kind: 'run-device'; readonly call: CallId; readonly run: FenceAgentRun }
   | { readonly kind: 'kill-device'; readonly call: CallId }
+  | Extract<FencerEffect, { kind: 'persist-power-on' }>
   | Extract<PowerMonitorEffect, { kind: 'watch-peers' | 'exclude-peer' | 'persist-power-records' }>
   | { readonly kind: 'answer'; readonly id: string; readonly answer: OperatorAnswer }
   /**

@@ -11,7 +11,7 @@ import {
   type ShutdownWait,
   shutdownWaits,
 } from '@holdfast/controller';
-import { fencerActivity } from '@holdfast/fencer';
+import { fencerActivity, powerOnWarnings } from '@holdfast/fencer';
 import { isQuorumAwaitingDevice, type QuorumView, quorumView } from '@holdfast/quorum';
 import type { WatchdogPartitionRights } from '@holdfast/watchdog';
 import type { NodeMachine } from './state.ts';
@@ -125,4 +125,8 @@ export function readNodeFencerActivity(state: NodeMachine, now: Instant): readon
         : `, for ${formatDuration(milliseconds(Math.max(0, each.until - now)))} more`;
     return `${each.target}: ${each.doing}${wait}`;
   });
+}
+
+export function readNodePowerOnWarnings({ fencer }: NodeMachine): readonly string[] {
+  return powerOnWarnings(fencer);
 }

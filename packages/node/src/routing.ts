@@ -11,6 +11,7 @@ import { type FencerEffect, type FencerInput, stepFencer } from '@holdfast/fence
 import { type QuorumEffect, type QuorumInput, stepQuorum } from '@holdfast/quorum';
 import type { QdeviceClientInput } from '@holdfast/qdevice';
 import { adviseFencing } from '@holdfast/power-monitor';
+import { changedFencerCluster } from './fencer-cluster.ts';
 import { powerInputsFor, powerMembersOf, toPowerMonitor } from './power.ts';
 import type { NodeEffect, NodeInput } from './protocol.ts';
 import { quorumRequestAnswer, noteWaitForAll } from './quorum-notes.ts';
@@ -133,6 +134,9 @@ function fromController(
     case 'fence-request':
       requestFencing(state, effect, now, out);
       return;
+    case 'fence-cleanup':
+      toFencer(state, effect, now, out);
+      return;
     case 'fence-drill':
       toFencer(state, { ...effect, kind: 'drill' }, now, out);
       return;
@@ -147,14 +151,9 @@ function fromController(
     case 'leaving':
       toQuorum(state, effect, now, out);
       return;
-    case 'in-force': {
-      const config = readFencingConfig(
-        withImpliedUnfencing(state.controller, effect.configuration),
-      );
-      toFencer(state, { kind: 'configure', config }, now, out);
-      toPowerMonitor(state, { kind: 'configure', config }, now, out);
+    case 'in-force':
+      configureFencing(state, effect, now, out);
       return;
-    }
     case 'multicast':
     case 'disk-prepare':
     case 'disk-commit':
@@ -174,6 +173,17 @@ function fromController(
       out.push(effect);
       return;
   }
+}
+
+function configureFencing(
+  state: NodeMachine,
+  effect: ControllerEffect & { kind: 'in-force' },
+  now: Instant,
+  out: NodeEffect[],
+): void {
+  const config = readFencingConfig(withImpliedUnfencing(state.controller, effect.configuration));
+  toFencer(state, { kind: 'configure', config }, now, out);
+  toPowerMonitor(state, { kind: 'configure', config }, now, out);
 }
 
 function requestFencing(
@@ -231,7 +241,13 @@ export function toFencer(
   now: Instant,
   out: NodeEffect[],
 ): void {
+  if (input.kind !== 'cluster') updateFencerCluster(state, now, out);
   for (const effect of stepFencer(state.fencer, input, now)) fromFencer(state, effect, now, out);
+}
+
+export function updateFencerCluster(state: NodeMachine, now: Instant, out: NodeEffect[]): void {
+  const cluster = changedFencerCluster(state);
+  if (cluster !== undefined) toFencer(state, { kind: 'cluster', cluster }, now, out);
 }
 
 function fromFencer(
@@ -245,12 +261,14 @@ function fromFencer(
     case 'fence-failed':
     case 'fence-withdrawn':
     case 'fence-progress':
+    case 'device-responds':
     case 'drilled':
       for (const input of powerInputsFor(effect)) toPowerMonitor(state, input, now, out);
       toController(state, effect, now, out);
       return;
     case 'run-device':
     case 'kill-device':
+    case 'persist-power-on':
     case 'note':
       out.push(effect);
       return;

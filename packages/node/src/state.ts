@@ -29,6 +29,8 @@ export type NodeMachine = ViewTrust & {
   readonly controller: ControllerState;
   readonly executor: ExecutorState;
   readonly fencer: FencerState;
+  /** The values from which the fencer's view of the cluster was last derived. */
+  fencerClusterSources: readonly unknown[];
   readonly power: PowerMonitorState;
   /** The most recently logged list of nodes that wait_for_all is waiting for. */
   lastWaitingFor: string;
@@ -87,7 +89,8 @@ export function newNodeMachine(config: NodeConfig, disk: NodeDisk): NodeMachine 
     stagedQdevice: undefined,
     controller: control,
     executor: executor(config.outputWaitMs),
-    fencer: fencer(fencing, config.seed),
+    fencer: fencer(fencing, config.seed, disk.powerOn),
+    fencerClusterSources: [],
     power: powerMonitor(config.names.get(config.self) ?? nodeName(''), fencing, disk.powerRecords),
     lastWaitingFor: '',
     stayed: [],

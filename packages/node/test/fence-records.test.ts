@@ -62,6 +62,8 @@ void t.test(
     c.log.length = 0;
     form(c, [a, b]);
     answerDevices(c);
+    c.isSlow = false;
+    pass(c, 21_000);
     const join = readNodeMachine(b.machine).cib.status.nodes.find(
       ({ name }) => name === a.name,
     )?.join;
@@ -104,8 +106,11 @@ void t.test('fencing stops after the maximum number of attempts, until something
   pass(c, 10_000);
   t.match(attempts(), { failures: 3, nextAtMs: null });
   t.ok(b.said.some((line) => line.startsWith('fence-gave-up')));
-  pass(c, 60_000);
-  t.equal(attempts()?.failures, 3, 'no further attempt is made');
+  const sent = shots(c).length;
+  pass(c, 50_000);
+  t.equal(shots(c).length, sent, 'no further attempt is made for a minute');
+  pass(c, 10_000);
+  t.equal(shots(c).length, 2 * sent, 'a device that responds to queries then gets another round');
   c.device = { off: 0, status: 2 };
   ask(c, b, { kind: 'cleanup', resource: undefined, node: undefined });
   t.ok(b.runs.has('web'), 'a cleanup triggers another attempt');

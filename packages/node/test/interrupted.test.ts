@@ -86,7 +86,7 @@ function of(
 
 /** Returns the logged operations, excluding those of fence devices. */
 function done({ c }: Pair): readonly string[] {
-  return c.log.filter((line) => !line.startsWith('kill '));
+  return c.log.filter((line) => !/\bkill /.test(line));
 }
 
 function failures({ a }: Pair): readonly string[] {

@@ -167,7 +167,10 @@ function evidenceText({ state, peer }: Situation, level: PowerLevel): string {
   return `${reports.join(' and ')}${limit}`;
 }
 
-export type FencingAdvice = Pick<FenceOrder, 'preferredDevices' | 'unresponsiveDevices'> & {
+export type FencingAdvice = Pick<
+  FenceOrder,
+  'preferredDevices' | 'unresponsiveDevices' | 'unreachableDevices'
+> & {
   /** Explains why there is no evidence for a silent target. */
   readonly notes: readonly Note[];
 };
@@ -198,8 +201,20 @@ export function adviseFencing(
   return {
     preferredDevices: isVerified ? level.devices : undefined,
     unresponsiveDevices: unresponsive.map(({ device }) => device.id),
+    unreachableDevices: peer.paths
+      .filter((path) => hasStoppedResponding(situation, path))
+      .map(({ device }) => device.id),
     notes: silence.isLogged ? [] : [note('info', 'power-unknown', text, { node: target })],
   };
+}
+
+/** Returns true if a query has failed or is outstanding, and the device is much later than at its baseline. */
+function hasStoppedResponding({ silence, now }: Situation, path: PowerPath): boolean {
+  const { baseline, latest, failure, query } = path;
+  if (failure === undefined && (query === undefined || baseline === undefined)) return false;
+  const usualMs = baseline === undefined ? 0 : baseline.receivedAt - baseline.sentAt;
+  const since = failure === undefined ? query?.sentAt : latest?.receivedAt;
+  return now - (since ?? silence.since) > FRESH_MS + 4 * usualMs;
 }
 
 function missingEvidenceText(situation: Situation): string {

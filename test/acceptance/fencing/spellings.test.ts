@@ -3,9 +3,9 @@
  * identically.
  */
 import t from 'tap';
-import { epochMs, instant, nodeName } from '@holdfast/base';
+import { epochMs, nodeName } from '@holdfast/base';
 import { type Cib, readCib } from '@holdfast/cib';
-import { fencer, stepFencer } from '@holdfast/fencer';
+import { bench } from '@holdfast/fencer/test/support/bench.js';
 import { forecastRace, readFencingConfig, verifyFencing } from '@holdfast/fencing';
 import { schedule } from '@holdfast/scheduler';
 
@@ -37,14 +37,13 @@ function clusterWith({ instance = {}, meta = {} }: Given): Cib {
 
 /** Returns the delay and the agent timeout that the fencer uses to power off hatwo. */
 function shotAt(cib: Cib): { waitMs?: number; timeoutMs?: number } {
-  const state = fencer(readFencingConfig(cib.configuration), 1);
-  const order = { kind: 'request', id: 'f', target: hatwo, action: 'off' } as const;
-  let effects = stepFencer(state, order, instant(0));
-  const { phase } = state.jobs.get(hatwo) ?? {};
-  const waitMs = phase?.kind === 'delaying' ? phase.until : 0;
-  if (waitMs > 0) effects = stepFencer(state, { kind: 'tick' }, instant(waitMs));
-  const run = effects.find((each) => each.kind === 'run-device');
-  return run === undefined ? {} : { waitMs, timeoutMs: run.run.timeoutMs };
+  const { state, ask, respond } = bench(readFencingConfig(cib.configuration));
+  ask('f', hatwo, 'off', 0);
+  const first = state.jobs.get(hatwo)?.phase;
+  if (first?.kind === 'delaying') respond(0, first.waitMs);
+  const phase = state.jobs.get(hatwo)?.phase;
+  if (phase?.kind !== 'running') return {};
+  return { waitMs: phase.startedAt, timeoutMs: phase.killAt - phase.startedAt };
 }
 
 /** Returns the predicted delay before hatwo is fenced. */

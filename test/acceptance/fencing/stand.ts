@@ -141,6 +141,12 @@ export function stand(setup: FencingConfig): Stand {
       case 'note':
         notes.push(effect.text);
         return;
+      case 'persist-power-on':
+        queueMicrotask(() => {
+          send({ kind: 'power-on-stored', revision: effect.revision });
+        });
+        return;
+      case 'device-responds':
       case 'fence-progress':
         return;
       case 'drilled':
@@ -176,8 +182,8 @@ export function stand(setup: FencingConfig): Stand {
     rest: async () => {
       await eventuallyValue(
         'all fencing jobs end',
-        () => state.jobs,
-        (jobs) => jobs.size === 0,
+        () => state,
+        ({ jobs, powerOns }) => jobs.size === 0 && powerOns.every(({ run }) => run === undefined),
       );
     },
     drill: (id, target) =>

@@ -78,6 +78,8 @@ export type TransitionRunner = {
   retryAt: Instant | undefined;
   /** The node whose fencing failed in this step. */
   retryPlanned: NodeName | undefined;
+  /** The earliest time for the next attempt to fence each node. */
+  readonly fencePauses: Map<NodeName, Instant>;
   /**
    * A reason to run the scheduler again that does not abort the current transition: one of its actions has failed, or
    * an action of a draining transition has succeeded.
@@ -152,6 +154,7 @@ export function newTransitionRunner(): TransitionRunner {
     recheckAt: undefined,
     retryAt: undefined,
     retryPlanned: undefined,
+    fencePauses: new Map(),
     rerunReason: undefined,
     completed: [],
     monitorsDueAt: undefined,

@@ -40,7 +40,7 @@ import { sendDcAction } from './send-action.ts';
 import { isTermAwaited } from './term-wait.ts';
 import { beginTransitionDelay, endTransitionDelay } from './transition-delay.ts';
 import { pendingFences } from '../fencing/fence-history.ts';
-import { noteFenceFailure, planFenceRetry } from '../fencing/fence-retries.ts';
+import { fencePauseUntil, noteFenceFailure, planFenceRetry } from '../fencing/fence-retries.ts';
 import type { ControllerInput } from '../inputs-and-effects.ts';
 import { formerDcOperationDeadline } from '../operations/operations-under-way.ts';
 import { tellLostOperation } from '../operations/lost-operations.ts';
@@ -236,7 +236,9 @@ function hasFencedAbsentNode(state: ControllerState, { transition }: DcWalk): bo
 
 function fire(state: ControllerState, phase: DcWalk, action: GraphAction, now: Instant): void {
   const pausedUntil =
-    formerDcOperationDeadline(state, action, now) ?? retryPauseUntil(state, action, now);
+    formerDcOperationDeadline(state, action, now) ??
+    retryPauseUntil(state, action, now) ??
+    fencePauseUntil(state, action, now);
   if (pausedUntil !== undefined) {
     phase.postponed.set(action.id, pausedUntil);
     advance(
@@ -354,4 +356,5 @@ export function abandonDcTransition(state: ControllerState): void {
   deciding.recheckAt = undefined;
   deciding.retryAt = undefined;
   deciding.retryPlanned = undefined;
+  deciding.fencePauses.clear();
 }

@@ -151,10 +151,7 @@ export function formatFenceHistory({ fences, proofs }: FenceRecords): string {
   return `${JSON.stringify({ version: 1, fences: ended, proofs })}\n`;
 }
 
-/**
- * Parses the history file. Unreadable records are ignored, because the history is informational and no decision
- * depends on it.
- */
+/** Parses the history file. Unreadable records are ignored, because no confirmation depends on the history. */
 export function parseFenceHistory(text: string | undefined): FenceRecords {
   const read = parse(text ?? '');
   if (typeof read !== 'object' || read === null) return { fences: [], proofs: [] };

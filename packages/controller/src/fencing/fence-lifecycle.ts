@@ -8,7 +8,11 @@ import { emitFenceAlert } from '../alert-events.ts';
 import { FENCE_ORIGIN_PROTOCOL } from '../command-codec.ts';
 import type { ClusterCommand, FenceHistoryEntry } from '../commands.ts';
 import { completeDcTransitionAction } from '../dc/transition-runner.ts';
-import { chooseFenceExecutor, multicastFenceOrder } from './fence-executor.ts';
+import {
+  chooseFenceExecutor,
+  multicastFenceOrder,
+  priorityFencingDelayMs,
+} from './fence-executor.ts';
 import {
   recordFenceBegin,
   changePendingFences,
@@ -88,7 +92,7 @@ export function isFenceRunning(
 }
 
 /** Passes a pending fencing operation to the local fencer if this member is its executor. */
-function requestHere(state: ControllerState, id: string, delayMs = 0): void {
+function requestHere(state: ControllerState, id: string, delayMs: number): void {
   const entry = pendingFences(state.replica).find((each) => each.id === id);
   if (entry === undefined || localNodeName(state) !== entry.origin) return;
   const { target, action, device, watchdogMs } = entry;
@@ -97,6 +101,7 @@ function requestHere(state: ControllerState, id: string, delayMs = 0): void {
     id,
     target,
     action,
+    isManual: entry.byHand,
     delayMs: milliseconds(delayMs),
     device: device ?? undefined,
     watchdogMs: watchdogMs === null ? undefined : milliseconds(watchdogMs),
@@ -149,7 +154,11 @@ export function reassignFence(
     headline,
     node: target,
   });
-  requestHere(state, id);
+  requestHere(
+    state,
+    id,
+    entry.byHand ? 0 : priorityFencingDelayMs(state, target, entry.startedAtMs),
+  );
   return true;
 }
 

@@ -6,7 +6,7 @@ import type { ResourceHistory } from '@holdfast/cib';
 import type { ClusterCommand } from '../commands.ts';
 import { ATTRIBUTES_PROTOCOL } from '../command-codec.ts';
 import { completeDcTransitionAction } from '../dc/transition-runner.ts';
-import { multicastClusterCommand } from '../emit-effects.ts';
+import { emitEffect, multicastClusterCommand } from '../emit-effects.ts';
 import type { OperatorRequest } from '../inputs-and-effects.ts';
 import { resetRetryPauses } from '../retries.ts';
 import { resetShortRuns } from '../short-runs.ts';
@@ -81,6 +81,7 @@ export function applyCleanup(
   mirrorAttributes(state);
   if (tag !== undefined && completeDcTransitionAction(state, tag, true)) return;
   state.replica.attempts.clear();
+  if (tag !== undefined) emitEffect(state, { kind: 'fence-cleanup' });
   state.transitionRunner.dirty ??= 'failures were cleared';
 }
 

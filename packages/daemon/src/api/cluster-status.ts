@@ -10,7 +10,12 @@ import { failingResources, leftActiveWarnings, startedAloneWarnings } from '@hol
 import type { CorosyncConf } from '@holdfast/corosync-conf';
 import type { ClusterStatus } from '@holdfast/ipc';
 import type { LinksStatus } from '@holdfast/links';
-import { readNodeFencerActivity, readNodeMachine, readNodeResourceRetries } from '@holdfast/node';
+import {
+  readNodeFencerActivity,
+  readNodeMachine,
+  readNodePowerOnWarnings,
+  readNodeResourceRetries,
+} from '@holdfast/node';
 import type { RingCryptoStatus, RingThreadStatus } from '@holdfast/ring-thread';
 import type { RingProtocolStatus } from '@holdfast/totem';
 import { unconfirmedCommitWarnings } from './versions.ts';
@@ -73,6 +78,7 @@ export async function clusterStatus({ world, version }: StatusParts): Promise<Cl
     warnings: [
       ...unconfirmedCommitWarnings(reading.root),
       ...leftActiveWarnings(world.parts.node.controller),
+      ...readNodePowerOnWarnings(world.parts.node),
       ...startedAloneWarnings(world.parts.node.controller),
       ...powerMisreportWarnings(world.parts.node),
       ...guardWarnings(world, reading.cib.configuration),

@@ -20,7 +20,7 @@ import {
 } from '@holdfast/node';
 import type { QuorumAsk } from '@holdfast/quorum';
 import type { HostLinkEvent, RingThread } from '@holdfast/ring-thread';
-import { type Runners, writeAgentSecret } from '@holdfast/runners';
+import type { Runners } from '@holdfast/runners';
 import { performRingEffect } from './ring-effects.ts';
 import type { AlertCaller } from './alert-caller.ts';
 import { ChangeWatch } from './change-watch.ts';
@@ -200,16 +200,15 @@ export class NodeDriver {
       case 'persist-fences':
       case 'persist-attributes':
       case 'persist-power-records':
-        persistNodeRecord(this.parts, effect);
+      case 'persist-power-on':
+      case 'secret-file':
+        persistNodeRecord(this.parts, effect, this.nodeInput.bind(this));
         return;
       case 'fenced-alive':
         this.#endAtOnce(effect.reaction === 'panic' ? 'panic' : 'fenced');
         return;
       case 'schedule':
         this.#askScheduler(effect);
-        return;
-      case 'secret-file':
-        void this.#writeSecret(effect);
         return;
       case 'run':
       case 'kill':
@@ -255,11 +254,6 @@ export class NodeDriver {
       if (!this.#isClosed) scheduler.schedule(effect.seq, effect.cib);
     });
     decisions.onQuestion({ ...effect, root: node.controller.store.root });
-  }
-
-  async #writeSecret(effect: NodeEffect & { kind: 'secret-file' }): Promise<void> {
-    const fault = (await writeAgentSecret(this.parts.root, effect, effect.value)) ?? null;
-    this.nodeInput({ kind: 'secret-file-end', id: effect.id, fault });
   }
 
   #toRunners(effect: RunnerEffect): void {

@@ -18,6 +18,8 @@ export type LoadedState = {
   readonly fences: string | undefined;
   /** The verified and the distrusted power devices, in the form in which the node serialized them. */
   readonly powerRecords: string | undefined;
+  /** The fenced nodes whose power has yet to be restored, in the form in which the node serialized them. */
+  readonly powerOn: string | undefined;
   /** Messages about damaged files and the fallbacks that were used. */
   readonly trouble: readonly string[];
 };
@@ -30,6 +32,7 @@ export const QUORUM_RECORD_FILE = 'quorum.json';
 const LIFE = 'life';
 export const FENCE_HISTORY_FILE = 'fences.json';
 export const POWER_RECORDS_FILE = 'power.json';
+export const POWER_ON_FILE = 'power-on.json';
 
 /**
  * Reads all state files. Damaged files are reported, and a damaged CIB is kept under another name. `runDirectory` holds
@@ -49,6 +52,7 @@ export function loadStateDirectory(
     quorum: loadQuorum(directory, trouble),
     fences: loadText(directory, FENCE_HISTORY_FILE),
     powerRecords: loadText(directory, POWER_RECORDS_FILE),
+    powerOn: loadText(directory, POWER_ON_FILE),
     trouble,
   };
 }

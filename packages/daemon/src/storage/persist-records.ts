@@ -1,12 +1,23 @@
 /** Writes each of the node's small persistent records to its file. */
-import type { NodeEffect } from '@holdfast/node';
+import type { NodeEffect, NodeInput } from '@holdfast/node';
+import { writeAgentSecret } from '@holdfast/runners';
 import type { KeptAttributesFile } from './saved-attributes.ts';
-import { FENCE_HISTORY_FILE, POWER_RECORDS_FILE, QUORUM_RECORD_FILE } from './load-state.ts';
+import {
+  FENCE_HISTORY_FILE,
+  POWER_ON_FILE,
+  POWER_RECORDS_FILE,
+  QUORUM_RECORD_FILE,
+} from './load-state.ts';
 import type { StateDisk } from './state-disk.ts';
 
 export function persistNodeRecord(
-  { disk, attributes }: { readonly disk: StateDisk; readonly attributes: KeptAttributesFile },
-  effect: Extract<NodeEffect, { kind: `persist-${string}` }>,
+  {
+    root,
+    disk,
+    attributes,
+  }: { readonly root: string; readonly disk: StateDisk; readonly attributes: KeptAttributesFile },
+  effect: Extract<NodeEffect, { kind: `persist-${string}` | 'secret-file' }>,
+  reply: (input: NodeInput) => void,
 ): void {
   switch (effect.kind) {
     case 'persist-quorum':
@@ -17,6 +28,16 @@ export function persistNodeRecord(
       return;
     case 'persist-power-records':
       disk.keep(POWER_RECORDS_FILE, effect.text);
+      return;
+    case 'persist-power-on':
+      void disk.keepNow(POWER_ON_FILE, effect.text).then(() => {
+        reply({ kind: 'power-on-stored', revision: effect.revision });
+      });
+      return;
+    case 'secret-file':
+      void writeAgentSecret(root, effect, effect.value).then((fault) => {
+        reply({ kind: 'secret-file-end', id: effect.id, fault: fault ?? null });
+      });
       return;
     case 'persist-attributes':
       attributes.write(effect.attributes);

@@ -19,6 +19,7 @@ import { hasFileErrorCode, replaceFile, writeFlushed } from './durable-files.ts'
 import {
   type FENCE_HISTORY_FILE,
   type OVERRIDES_FILE,
+  type POWER_ON_FILE,
   type POWER_RECORDS_FILE,
   incarnationPath,
   type QUORUM_RECORD_FILE,
@@ -38,6 +39,7 @@ const PROBE = 'probe';
 /** Small files that are always rewritten completely; only the newest content matters. */
 type RecordName =
   | typeof FENCE_HISTORY_FILE
+  | typeof POWER_ON_FILE
   | typeof POWER_RECORDS_FILE
   | typeof QUORUM_RECORD_FILE
   | typeof OVERRIDES_FILE;
@@ -127,6 +129,13 @@ export class StateDisk {
     const isQueued = this.#unwritten.has(name);
     this.#unwritten.add(name);
     if (!isQueued || this.#trouble !== undefined) void this.#enqueue(() => this.#writeRecords());
+  }
+
+  /** Stores a record, and resolves when the write has been attempted. */
+  async keepNow(name: RecordName, text: string): Promise<void> {
+    this.#records.set(name, text);
+    this.#unwritten.add(name);
+    await this.#enqueue(() => this.#retryOnFullDisk(() => this.#writeRecords()));
   }
 
   /**

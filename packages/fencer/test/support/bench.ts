@@ -1,5 +1,6 @@
 /** A test harness for the fencer that takes inputs from the test and formats effects as text. */
-import { callId, type Instant, instant, nodeName } from '@holdfast/base';
+import { type CallId, callId, type Instant, instant, nodeName } from '@holdfast/base';
+import { loopLimit } from '@holdfast/base/test/loop-limit.js';
 import {
   checkFencerInvariants,
   fencerDeadline,
@@ -24,24 +25,37 @@ export type Wish = FenceAction | Omit<FenceOrder, 'target'>;
 
 export type Bench = {
   readonly state: FencerState;
+  /** The stored "on" commands. A write completes at once unless the disk is stalled. */
+  readonly disk: { text: string | undefined; isStalled: boolean };
   readonly send: (input: FencerInput, ms: number) => string[];
   readonly ask: (id: string, target: string, wish: Wish, ms: number) => string[];
   /** Delivers the result of a device call. `code` is the exit code of the fence agent. */
   readonly answer: (call: number, code: number, ms: number, output?: string) => string[];
   readonly tick: (ms: number) => string[];
+  /** Lets time pass while every status query reports "on" at once. Returns the other effects. */
+  readonly respond: (fromMs: number, toMs: number) => string[];
   readonly due: () => Instant | undefined;
   readonly view: () => string[];
 };
 
-export function bench(setup: FencingConfig, seed = 1): Bench {
-  const state = fencer(setup, seed);
+export function bench(setup: FencingConfig, seed = 1, stored?: string): Bench {
+  const state = fencer(setup, seed, stored);
+  const disk = { text: stored, isStalled: false };
+  const queries = new Set<CallId>();
   const send = (input: FencerInput, ms: number): string[] => {
     const effects = stepFencer(state, input, instant(ms));
     checkFencerInvariants(state);
-    return effects.flatMap(say);
+    for (const effect of effects)
+      if (effect.kind === 'run-device' && effect.run.action === 'status') queries.add(effect.call);
+    const write = effects.findLast((effect) => effect.kind === 'persist-power-on');
+    const said = effects.flatMap(say);
+    if (write === undefined || disk.isStalled) return said;
+    disk.text = write.text;
+    return [...said, ...send({ kind: 'power-on-stored', revision: write.revision }, ms)];
   };
   return {
     state,
+    disk,
     send,
     ask: (id, target, wish, ms) => {
       const order = typeof wish === 'string' ? { action: wish } : wish;
@@ -50,6 +64,20 @@ export function bench(setup: FencingConfig, seed = 1): Bench {
     answer: (call, code, ms, output = '') =>
       send({ kind: 'device-result', call: callId(call), code, output, timedOut: false }, ms),
     tick: (ms) => send({ kind: 'tick' }, ms),
+    respond: (fromMs, toMs) => {
+      const said: string[] = [];
+      const limit = loopLimit('responding to queries');
+      for (let ms = fromMs; ms <= toMs; ms = Math.max(ms, fencerDeadline(state) ?? Infinity)) {
+        limit();
+        said.push(...send({ kind: 'tick' }, ms));
+        for (const call of queries)
+          said.push(
+            ...send({ kind: 'device-result', call, code: ON, output: '', timedOut: false }, ms),
+          );
+        queries.clear();
+      }
+      return said.filter((line) => !/^run \S+ status /.test(line));
+    },
     due: () => fencerDeadline(state),
     view: () => fencerActivity(state).map(({ target, doing }) => `${target}: ${doing}`),
   };
@@ -65,13 +93,16 @@ function say(effect: FencerEffect): string | readonly string[] {
     case 'kill-device':
       return `kill #${effect.call}`;
     case 'fenced': {
-      const by = effect.by === 'human' ? 'a human' : effect.devices.join('+');
+      const by = effect.devices.join('+');
       return `fenced ${effect.target} (${effect.action}) by ${by} after ${effect.tookMs} for ${effect.ids.join(',')}`;
     }
     case 'fence-failed':
       return `failed ${effect.target} (${effect.action}) for ${effect.ids.join(',')}: ${effect.reason}`;
     case 'fence-withdrawn':
       return `withdrawn ${effect.target} for ${effect.ids.join(',')}`;
+    case 'device-responds':
+      return `${effect.device} responds`;
+    case 'persist-power-on':
     case 'fence-progress':
       return [];
     case 'drilled':

@@ -12,6 +12,18 @@ export function runDevice(
 ): NodeInput {
   const { action, target, device } = effect.run;
   const isCutOff = c.cutOff.has(host.name);
+  // The query that follows an "on" finds the power restored.
+  if (
+    action === 'status' &&
+    host.machine.fencer.powerOns.some(({ run }) => run?.call === effect.call)
+  )
+    return {
+      kind: 'device-result',
+      call: effect.call,
+      code: isCutOff ? 1 : 0,
+      output: '',
+      timedOut: false,
+    };
   const told = action === 'off' ? c.device.off : action === 'status' ? c.device.status : 0;
   const code = isCutOff ? 1 : told;
   const output = action === 'list' ? c.hosts.map(({ name }) => name).join('\n') : '';

@@ -219,6 +219,9 @@ function perform(c: Cluster, host: Host, effect: NodeEffect): void {
     case 'persist-fences':
       host.disk.fences = effect.text;
       return;
+    case 'persist-power-on':
+      feed(c, host, { kind: 'power-on-stored', revision: effect.revision });
+      return;
     case 'secret-file': {
       const { id, resource, parameter, value } = effect;
       const fault = host.disk.fails ?? null;

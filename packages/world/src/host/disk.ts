@@ -7,14 +7,16 @@
 import { assert, type Prng } from '@holdfast/base';
 import { type CibFile, decodeCibFile, emptyCib, isNewerCibFile } from '@holdfast/cib';
 import type { RejoinAttributes, ReplicatedCibDiskEffect, StoppedNodes } from '@holdfast/controller';
-import type { NodeDisk } from '@holdfast/node';
+import type { NodeDisk, NodeEffect } from '@holdfast/node';
 import type { QuorumRecord } from '@holdfast/quorum';
 import type { Context } from '../core/context.ts';
 import { between } from '../core/random.ts';
 
 type Files = { cib: string | undefined; prepared: string | undefined };
 
-type Write = { readonly work: ReplicatedCibDiskEffect; readonly failure: string | undefined };
+type Work = ReplicatedCibDiskEffect | (NodeEffect & { kind: 'persist-power-on' });
+
+type Write = { readonly work: Work; readonly failure: string | undefined };
 
 const WRITE_MS_MAX = 15;
 
@@ -25,6 +27,7 @@ export class Disk {
   quorum: QuorumRecord | undefined;
   fences: string | undefined;
   powerRecords: string | undefined;
+  powerOn: string | undefined;
   /** The node's transient attributes, which are kept in memory and lost on a power failure. */
   attributes: RejoinAttributes | undefined;
   /** State that a daemon passes to its successor after a clean shutdown. It is lost on a power failure. */
@@ -50,9 +53,9 @@ export class Disk {
   }
 
   /** Queues a write. Writes run sequentially, and `done` is called on completion, with the error if there is one. */
-  submit(work: ReplicatedCibDiskEffect, done: (failure: string | undefined) => void): void {
+  submit(work: Work, done: (failure: string | undefined) => void): void {
     const { queue } = this.#context;
-    const needsSpace = work.kind === 'disk-prepare' || work.kind === 'disk-store';
+    const needsSpace = 'text' in work;
     const write = {
       work,
       failure: this.isFull && needsSpace ? 'ENOSPC: no space left on device' : undefined,
@@ -86,8 +89,15 @@ export class Disk {
 
   /** Returns the state that a daemon would find at startup. */
   read(): NodeDisk {
-    const { quorum, fences, powerRecords, attributes } = this;
-    return { ...decode(recovered(this.#files).cib), quorum, fences, powerRecords, attributes };
+    const { quorum, fences, powerRecords, powerOn, attributes } = this;
+    return {
+      ...decode(recovered(this.#files).cib),
+      quorum,
+      fences,
+      powerRecords,
+      powerOn,
+      attributes,
+    };
   }
 
   /** Like `read`, but also consumes the list of stopped nodes, which only one daemon may use. */
@@ -100,7 +110,8 @@ export class Disk {
   #complete({ work, failure }: Write): void {
     if (failure !== undefined) return;
     this.#beforeRename = work.kind === 'disk-commit' ? this.#files : undefined;
-    this.#files = filesAfter(this.#files, work);
+    if (work.kind === 'persist-power-on') this.powerOn = work.text;
+    else this.#files = filesAfter(this.#files, work);
   }
 }
 

@@ -54,6 +54,7 @@ const HANDLERS: Handlers = {
   'persist-fences': ({ text }, { disk }) => {
     disk.fences = text;
   },
+  'persist-power-on': writeToDisk,
   'persist-power-records': ({ text }, { disk }) => {
     disk.powerRecords = text;
   },
@@ -131,7 +132,9 @@ export function performEffect(effect: NodeEffect, targets: EffectTargets): void 
 
 function writeToDisk(work: Parameters<Disk['submit']>[0], { daemon, disk }: EffectTargets): void {
   disk.submit(work, (failure) => {
-    daemon.input({ kind: 'disk', token: work.token, failure });
+    if (work.kind === 'persist-power-on')
+      daemon.input({ kind: 'power-on-stored', revision: work.revision });
+    else daemon.input({ kind: 'disk', token: work.token, failure });
   });
 }
 

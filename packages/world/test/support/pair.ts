@@ -20,6 +20,9 @@ export type PairOptions = {
   readonly level?: Level;
   /** The XML that defines `web`. */
   readonly web?: string;
+  /** The agent and the parameters of the PDU, other than its host map. By default, a delay protects hatwo. */
+  readonly pdu?: Readonly<Record<string, string>>;
+  readonly properties?: Readonly<Record<string, string>>;
 };
 
 export type Pair = {
@@ -31,9 +34,6 @@ export type Pair = {
 };
 
 const NAMES = ['haone', 'hatwo'];
-const PDU = `<primitive id="fence" class="stonith" type="fence-pdu"><instance_attributes id="f">
-  <nvpair id="f-map" name="pcmk_host_map" value="haone:1;hatwo:2"/>
-  <nvpair id="f-delay" name="pcmk_delay_base" value="hatwo:5s"/></instance_attributes></primitive>`;
 const SBD = `<primitive id="fence" class="stonith" type="fence-sbd"><instance_attributes id="f">
   <nvpair id="f-devices" name="devices" value="/dev/shared"/>
   <nvpair id="f-delay" name="pcmk_delay_base" value="haone:5s"/></instance_attributes></primitive>`;
@@ -45,13 +45,24 @@ const PDU_LOCATION = '<rsc_location id="l-fence" rsc="fence" node="hatwo" score=
 const WEB = `<primitive id="web" class="ocf" provider="holdfast" type="service">
   <operations><op id="m" name="monitor" interval="10s"/></operations></primitive>`;
 
-function cibFile({ fencing = 'pdu', web = WEB }: PairOptions): string {
+function nvpairs(values: Readonly<Record<string, string>>): string {
+  return Object.entries(values)
+    .map(([name, value]) => `<nvpair id="p-${name}" name="${name}" value="${value}"/>`)
+    .join('');
+}
+
+function pduXml({ agent = 'fence-pdu', ...given }: PairOptions['pdu'] = {}): string {
+  const parameters = { pcmk_host_map: 'haone:1;hatwo:2', pcmk_delay_base: 'hatwo:5s', ...given };
+  return `<primitive id="fence" class="stonith" type="${agent}"><instance_attributes id="f">${nvpairs(parameters)}</instance_attributes></primitive>`;
+}
+
+function cibFile({ fencing = 'pdu', web = WEB, pdu, properties = {} }: PairOptions): string {
   const wait = fencing === 'watchdog' ? '-1' : '0';
   const cib =
     parseXml(`<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0"><configuration>
-    <crm_config><cluster_property_set id="o"><nvpair id="w" name="stonith-watchdog-timeout" value="${wait}"/></cluster_property_set></crm_config>
+    <crm_config><cluster_property_set id="o"><nvpair id="w" name="stonith-watchdog-timeout" value="${wait}"/>${nvpairs(properties)}</cluster_property_set></crm_config>
     <nodes><node id="1" uname="haone"/><node id="2" uname="hatwo"/></nodes>
-    <resources>${{ pdu: PDU, sbd: SBD, watchdog: '' }[fencing]}${web}</resources>
+    <resources>${{ pdu: pduXml(pdu), sbd: SBD, watchdog: '' }[fencing]}${web}</resources>
     <constraints><rsc_location id="l-web" rsc="web" node="haone" score="10"/>${fencing === 'pdu' ? PDU_LOCATION : ''}</constraints>
     <rsc_defaults><meta_attributes id="d"><nvpair id="d-s" name="resource-stickiness" value="100"/></meta_attributes></rsc_defaults>
   </configuration><status/></cib>`);

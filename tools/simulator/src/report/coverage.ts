@@ -62,6 +62,7 @@ const EFFECTS: Readonly<Record<NodeEffect['kind'], true>> = {
   'run-device': true,
   'watch-peers': true,
   'exclude-peer': true,
+  'persist-power-on': true,
   'persist-power-records': true,
   'kill-device': true,
   'engage-watchdog': true,

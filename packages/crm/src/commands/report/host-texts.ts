@@ -21,6 +21,7 @@ const FILES = [
   'var/lib/holdfast/quorum.json',
   'var/lib/holdfast/fences.json',
   'var/lib/holdfast/power.json',
+  'var/lib/holdfast/power-on.json',
   'var/lib/holdfast/from-pacemaker.json',
   'proc/drbd',
 ];

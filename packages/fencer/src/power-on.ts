@@ -1,0 +1,252 @@
+/**
+ * Restores power after a reboot, and after a fencing operation that failed or was withdrawn.
+ *
+ * The pending "on" is stored before the "off" is sent, and is repeated until the device reports that the power is on.
+ * Otherwise, one lost command or the death of this node would leave the outlet off, and a pair with `wait_for_all`
+ * would never start again.
+ */
+import { instant, type NodeName, note } from '@holdfast/base';
+import {
+  canSwitchOn,
+  deniedLoginRetryMs,
+  effectiveFenceAction,
+  FENCE_DEVICE_STATUS_EXIT,
+  type FenceDevice,
+  type FenceOrder,
+  fenceDeviceParametersFor,
+  fenceDeviceTimeoutMs,
+  isRetryableFencingFailure,
+  proofKindOf,
+} from '@holdfast/fencing';
+import {
+  claimDevice,
+  findDevice,
+  killBackgroundRun,
+  startDeviceRun,
+  tasksToInterrupt,
+} from './device-use.ts';
+import { currentFenceLevel, type FenceJob, type FenceJobOutcome, RELAY_MS_MAX } from './job.ts';
+import { findPath, isPowerSwitch } from './paths.ts';
+import { formatPowerOnRecords, pendingPowerOn } from './power-on-records.ts';
+import { type DeviceRunEnd, deviceRunText } from './run-results.ts';
+import type { FencerState, PendingPowerOn, StepContext } from './state.ts';
+
+const RETRY_MS = 5000;
+
+/** After failed fencing, the power stays off for this long, because the next attempt would only cut it again. */
+const AFTER_FAILURE_MS = 30_000;
+
+/** The time for which a device is watched if its "off" was not seen to take effect. */
+const UNSETTLED_MS = 3 * RELAY_MS_MAX;
+
+/** After this time, a node without power has left the membership, and an administrator may have acted elsewhere. */
+const RECENT_MS = 120_000;
+
+/** The time that the members need to merge their fencing histories, or to begin another attempt. */
+const POSTPONE_MS = 2000;
+
+function isRestorable(device: FenceDevice): boolean {
+  const cutsAccess = device.isUnfencing === true || device.cuts === 'access';
+  return isPowerSwitch(device) && canSwitchOn(device) && !cutsAccess;
+}
+
+/** Records that the device is about to switch off the job's target. Returns true if a write must be awaited. */
+export function preparePowerOn(turn: StepContext, job: FenceJob, device: FenceDevice): boolean {
+  const { state } = turn;
+  const { target, action, order } = job;
+  const isOnlyForMember = effectiveFenceAction(device, action) === 'off';
+  if (!isRestorable(device) || (isOnlyForMember && order.isManual === true)) return false;
+  if (hasLaterManualOff(state, job)) return false;
+  const isSame = (each: PendingPowerOn): boolean =>
+    each.target === target && each.device === device.id;
+  if (state.powerOns.find(isSame)?.isOnlyForMember === isOnlyForMember) return false;
+  const record = pendingPowerOn({
+    target,
+    device: device.id,
+    earlierManualOffs: job.earlierManualOffs,
+    isOnlySupply:
+      currentFenceLevel(job).filter(isPowerSwitch).length === 1 &&
+      !fenceDeviceParametersFor(device, target).plug.includes(','),
+    isOnlyForMember,
+  });
+  store(turn, [...state.powerOns.filter((each) => !isSame(each)), record]);
+  return true;
+}
+
+/** Returns the manual "off" operations that a request follows. One that is pending outranks an automatic reboot. */
+export function manualOffsBefore({ cluster }: FencerState, order: FenceOrder): readonly string[] {
+  return cluster.manualOffs
+    .filter(({ target, isPending }) => target === order.target && (!isPending || order.isManual))
+    .map(({ id }) => id);
+}
+
+function hasLaterManualOff(
+  { cluster }: FencerState,
+  { target, earlierManualOffs }: FenceJob | PendingPowerOn,
+): boolean {
+  return cluster.manualOffs.some(
+    (each) => each.target === target && !earlierManualOffs.includes(each.id),
+  );
+}
+
+function store(turn: StepContext, records: PendingPowerOn[]): void {
+  const { state, effects } = turn;
+  for (const each of state.powerOns) if (!records.includes(each)) killBackgroundRun(turn, each);
+  state.powerOns = records;
+  state.powerOnRevision += 1;
+  const text = formatPowerOnRecords(records);
+  effects.push({ kind: 'persist-power-on', text, revision: state.powerOnRevision });
+}
+
+function remove(turn: StepContext, record: PendingPowerOn): void {
+  const others = turn.state.powerOns.filter((each) => each !== record);
+  store(turn, others);
+}
+
+function recordsOf({ powerOns }: FencerState, target: NodeName): readonly PendingPowerOn[] {
+  return powerOns.filter((each) => each.target === target);
+}
+
+/** Schedules the pending commands of a job that has ended. */
+export function releasePowerOn(turn: StepContext, job: FenceJob, outcome: FenceJobOutcome): void {
+  const { state, now } = turn;
+  for (const record of job.action === 'on' ? [] : recordsOf(state, job.target)) {
+    const isTouched = job.touched.some(({ id }) => id === record.device);
+    if (outcome === 'fenced' && record.isOnlyForMember) remove(turn, record);
+    if (outcome === 'failed' && !isTouched) continue;
+    record.releasedAt = now;
+    record.step = 'on';
+    record.dueAt = instant(now + (outcome === 'failed' ? AFTER_FAILURE_MS : 0));
+    if (isTouched && job.unsettled.has(record.device))
+      record.unsettledUntil = instant(now + UNSETTLED_MS);
+  }
+}
+
+/** Makes the pending commands unconditional, because fencing was withdrawn from a target that has rejoined. */
+export function requirePowerOn(turn: StepContext, target: NodeName): void {
+  const records = recordsOf(turn.state, target).filter((each) => each.isOnlyForMember);
+  for (const record of records) record.isOnlyForMember = false;
+  if (records.length > 0) store(turn, turn.state.powerOns);
+}
+
+export function postponePowerOn({ state, now }: StepContext, target: NodeName): void {
+  for (const record of recordsOf(state, target))
+    if (record.dueAt !== undefined)
+      record.dueAt = instant(Math.max(record.dueAt, now + POSTPONE_MS));
+}
+
+/** Returns the reason why the command must not be sent now, or undefined if it may be. */
+export function whyPowerOnWaits(state: FencerState, record: PendingPowerOn): string | undefined {
+  const { cluster } = state;
+  const { target, device } = record;
+  if (state.jobs.has(target) || cluster.fencedByOthers.includes(target))
+    return `${target} is being fenced`;
+  if (record.isOnlyForMember && !cluster.members.includes(target))
+    return `${target} is meant to stay off`;
+  if (findDevice(state, device)?.cuts === 'unknown')
+    return `it is not known whether ${device} switches power`;
+  if (cluster.failedTargets.includes(target) && findPath(state, device, target)?.outage)
+    return `${device} does not respond`;
+  return record.releasedAt !== undefined || knowsManualOffs(state, target)
+    ? undefined
+    : `an administrator may have switched off ${target} from a node that is absent`;
+}
+
+/** Returns true if enough of the other nodes are members. The survivor of a pair needs no other node. */
+function knowsManualOffs({ cluster }: FencerState, target: NodeName): boolean {
+  const present = cluster.members.filter((name) => name !== target);
+  return cluster.isQuorate || 2 * present.length > cluster.nodeCount - 1;
+}
+
+function whyCanceled(state: FencerState, record: PendingPowerOn): string | undefined {
+  const device = findDevice(state, record.device);
+  if (hasLaterManualOff(state, record))
+    return 'an administrator has switched it off or confirmed that it is off';
+  if (state.jobs.has(record.target)) return undefined;
+  if (device === undefined) return 'the device has been disabled or deleted';
+  return isRestorable(device) ? undefined : 'the device does not restore power';
+}
+
+/** Returns the time at which the record's next run can start, which is infinite if it has to wait. */
+export function powerOnDueAt(state: FencerState, record: PendingPowerOn): number {
+  const device = findDevice(state, record.device);
+  if (device === undefined || record.run !== undefined) return Infinity;
+  if (whyPowerOnWaits(state, record) !== undefined) return Infinity;
+  return tasksToInterrupt(state, device, record) === undefined
+    ? Infinity
+    : (record.dueAt ?? Infinity);
+}
+
+/** Removes the commands that are no longer wanted, and interrupts those that have to wait. */
+export function reviewPowerOns(turn: StepContext): void {
+  const { state, now, effects } = turn;
+  for (const record of state.powerOns) {
+    const { target, device } = record;
+    if (now - (record.releasedAt ?? now) > RECENT_MS) record.releasedAt = undefined;
+    const why = whyCanceled(state, record);
+    if (why !== undefined) {
+      const text = `${device} will not power ${target} back on, because ${why}`;
+      effects.push(note('notice', 'power-on-canceled', text, { node: target }));
+      remove(turn, record);
+    } else if (whyPowerOnWaits(state, record) !== undefined) killBackgroundRun(turn, record);
+    else if (record.dueAt === undefined) {
+      record.dueAt = instant(now + POSTPONE_MS);
+      record.unsettledUntil = instant(now + UNSETTLED_MS);
+    }
+  }
+}
+
+export function runPowerOns(turn: StepContext): void {
+  const { state, now } = turn;
+  for (const record of state.powerOns) {
+    const { target, step: action } = record;
+    const device = findDevice(state, record.device);
+    if (device === undefined || powerOnDueAt(state, record) > now) continue;
+    claimDevice(turn, device, record);
+    const timeoutMs = fenceDeviceTimeoutMs(device, action, state.config);
+    record.run = startDeviceRun(turn, { device, action, target, timeoutMs });
+  }
+}
+
+export function onPowerOnResult(
+  turn: StepContext,
+  record: PendingPowerOn,
+  ended: DeviceRunEnd,
+): void {
+  const { state, now, effects } = turn;
+  if (ended.failure !== undefined || ended.code !== 0) {
+    const isOff = record.step === 'status' && ended.code === FENCE_DEVICE_STATUS_EXIT.off;
+    const text = isOff ? 'it reports that the power is off' : undefined;
+    retry(turn, record, ended.failure ?? text ?? `it failed with ${deviceRunText(ended)}`);
+    return;
+  }
+  const device = findDevice(state, record.device);
+  if (record.step === 'on' && device !== undefined && proofKindOf(device) === 'status')
+    record.step = 'status';
+  else if (now < (record.unsettledUntil ?? now)) record.dueAt = instant(now + RETRY_MS);
+  else {
+    const text = `${record.device} has powered ${record.target} back on`;
+    effects.push(note('info', 'power-restored', text, { node: record.target }));
+    remove(turn, record);
+  }
+}
+
+function retry(turn: StepContext, record: PendingPowerOn, failure: string): void {
+  const { state, now, effects } = turn;
+  const { target, device } = record;
+  // The target evidently has power. If the device were repaired next month, it must not switch anything.
+  const isRunning = record.releasedAt === undefined && state.cluster.members.includes(target);
+  if (record.isOnlySupply && isRunning && now >= (record.unsettledUntil ?? now)) {
+    remove(turn, record);
+    return;
+  }
+  if (record.failure === undefined) {
+    const text = `${device} could not power ${target} back on: ${failure}; retrying until it succeeds`;
+    effects.push(note('warning', 'power-on-failed', text, { node: target }));
+  }
+  record.failure = failure;
+  record.step = 'on';
+  record.denials = isRetryableFencingFailure(failure) ? 0 : record.denials + 1;
+  const pauseMs = record.denials === 0 ? RETRY_MS : deniedLoginRetryMs(record.denials);
+  record.dueAt = instant(now + pauseMs);
+}

@@ -1,0 +1,221 @@
+/** Decides how a job continues after each run of an agent, and when its target is confirmed off. */
+import { instantAfter, milliseconds } from '@holdfast/base';
+import {
+  activeFenceDevice,
+  RELAY_MS_MAX,
+  currentFenceLevel,
+  currentFenceDevice,
+  type FenceJob,
+  type FenceStep,
+  recordFailure,
+} from './job.ts';
+import { type DeviceRunEnd, deviceRunFailure, deviceRunText, lateRequests } from './run-results.ts';
+import { completeFencing, waitAgain } from './confirmation.ts';
+import { isPowerSwitch, pathOf } from './paths.ts';
+import type { StepContext } from './state.ts';
+import {
+  fenceDeviceFallsBackToStatus,
+  type FenceDevice,
+  isTargetListed,
+  isRetryableFencingFailure,
+  fenceDeviceOffCommand,
+  powerQueryKindOf,
+  type ProvenBy,
+  fenceDeviceTries,
+} from '@holdfast/fencing';
+import { aim, approach, finishJob, giveUpDevice, prepareOff, withdrawn } from './steps.ts';
+
+/** Pauses between status queries while the device still reports "on", before the next "off" attempt. */
+const PROVE_PAUSES_MS = [1000, 2000] as const;
+
+/** The pause between "off" and the status query of a drill, which shows whether the target stops responding. */
+const DRILL_PAUSE_MS = milliseconds(1000);
+
+export function afterFenceStep(
+  turn: StepContext,
+  job: FenceJob,
+  ended: DeviceRunEnd & { readonly step: FenceStep },
+): void {
+  const failure = ended.failure ?? deviceRunFailure(ended);
+  switch (ended.step) {
+    case 'list':
+    case 'check':
+      afterAsking(turn, job, ended);
+      return;
+    case 'off':
+      job.polls = 0;
+      if (failure === undefined) afterShot(turn, job);
+      else tryAgain(turn, job, failure);
+      return;
+    case 'status':
+      if (failure === undefined) proveNextDeviceOff(turn, job, 'device');
+      else if (job.recalled !== undefined) awaitRelay(turn, job, failure);
+      else if (ended.failure === undefined && ended.code === 0) askAgain(turn, job, failure);
+      else tryAgain(turn, job, failure);
+      return;
+    case 'on':
+      if (failure === undefined) switchOnNextDevice(turn, job);
+      else tryAgain(turn, job, failure);
+      return;
+  }
+}
+
+/** Continues after the agent has reported that the "off" command succeeded. */
+function afterShot(turn: StepContext, job: FenceJob): void {
+  const device = currentFenceDevice(job);
+  if (device === undefined) return;
+  job.hasSwitched = true;
+  if (job.order.device !== undefined && powerQueryKindOf(device) !== undefined)
+    job.phase = { kind: 'proving', until: instantAfter(turn.now, DRILL_PAUSE_MS) };
+  else proveOnce(turn, job, device);
+}
+
+/**
+ * Handles a `list` or `check` result. A device without a list may fall back to a status query, and one that cannot
+ * fence the target is skipped.
+ */
+function afterAsking(
+  turn: StepContext,
+  job: FenceJob,
+  ended: DeviceRunEnd & { readonly step: FenceStep },
+): void {
+  const device = currentFenceDevice(job);
+  if (device === undefined) return;
+  const hasAnswered = ended.failure === undefined;
+  if (ended.step === 'list') {
+    const isList = hasAnswered && ended.code === 0;
+    if (isList && isTargetListed(ended.output, device, job.target)) aim(turn, job, device);
+    else if (!isList && fenceDeviceFallsBackToStatus(device))
+      job.phase = { kind: 'ready', step: 'check' };
+    else giveUpDevice(turn, job, isList ? '' : `cannot list targets: ${deviceRunText(ended)}`);
+    return;
+  }
+  if (hasAnswered && (ended.code === 0 || ended.code === 2)) aim(turn, job, device);
+  else giveUpDevice(turn, job, `it does not recognize ${job.target}: ${deviceRunText(ended)}`);
+}
+
+/** Polls the status again before the next "off" attempt, because relays can be slow. */
+function askAgain(turn: StepContext, job: FenceJob, failure: string): void {
+  const pause = PROVE_PAUSES_MS[job.polls];
+  if (pause === undefined) {
+    tryAgain(turn, job, failure);
+    return;
+  }
+  job.polls += 1;
+  recordFailure(job, failure);
+  job.phase = { kind: 'proving', until: instantAfter(turn.now, milliseconds(pause)) };
+}
+
+/** Polls the status of a withdrawn job for as long as the device may still execute the "off". */
+function awaitRelay(turn: StepContext, job: FenceJob, failure: string): void {
+  const sentAt = job.unsettled.get(activeFenceDevice(job).id) ?? -Infinity;
+  if (turn.now >= sentAt + RELAY_MS_MAX || !isRetryableFencingFailure(failure))
+    withdrawn(turn, job);
+  else
+    job.phase = {
+      kind: 'proving',
+      until: instantAfter(turn.now, milliseconds(PROVE_PAUSES_MS[0])),
+    };
+}
+
+function tryAgain(turn: StepContext, job: FenceJob, failure: string): void {
+  const device = currentFenceDevice(job);
+  if (device === undefined) return;
+  pathOf(turn, device.id, job.target).lastFailure = failure;
+  const again = job.action === 'on' ? 'on' : 'off';
+  const isInTime = job.triesEnd === undefined || job.triesEnd > turn.now;
+  const hasTries =
+    job.tries < fenceDeviceTries(device, again) && isRetryableFencingFailure(failure);
+  if (job.recalled === undefined && hasTries && isInTime) {
+    recordFailure(job, failure);
+    if (again === 'on') job.phase = { kind: 'ready', step: again };
+    else prepareOff(turn, job, isPowerSwitch(device) ? job.longestDelayMs : 0);
+    return;
+  }
+  giveUpDevice(turn, job, failure);
+}
+
+/**
+ * Continues after one device is confirmed off. Moves to the level's next device; after the last one, the target is
+ * fenced.
+ */
+export function proveNextDeviceOff(turn: StepContext, job: FenceJob, by: ProvenBy): void {
+  const { id } = activeFenceDevice(job);
+  job.confirmed.add(id);
+  job.unsettled.delete(id);
+  pathOf(turn, id, job.target).attempts = 0;
+  job.device += 1;
+  const next = currentFenceDevice(job);
+  if (next !== undefined) {
+    if (job.recalled !== undefined) withdrawn(turn, job);
+    else if (job.isReproving) proveOnce(turn, job, next);
+    else approach(turn, job);
+    return;
+  }
+  if (by === 'device' && recheckLevel(turn, job)) return;
+  job.recalled = undefined;
+  const late = lateRequests(job, by);
+  job.ids = job.ids.filter((each) => !late.includes(each));
+  if (job.ids.length > 0) completeFencing(turn, job, by);
+  if (late.length > 0) {
+    if (by === 'watchdog') waitAgain(turn, job, late);
+    else proveAgain(turn, job, late);
+    return;
+  }
+  finishJob(turn, job, 'fenced');
+}
+
+/**
+ * Queries the devices once more after several of them have been switched off. A node with two power supplies is off
+ * only while both outlets are, and an operator or another partition may have switched the first one on again in the
+ * meantime. Returns false if no further query is needed.
+ */
+function recheckLevel(turn: StepContext, job: FenceJob): boolean {
+  const queried = currentFenceLevel(job).filter(
+    (device) => fenceDeviceOffCommand(device, job.action).worth === 'status',
+  );
+  if (!job.hasSwitched || queried.length < 2) return false;
+  queryLevelAgain(turn, job);
+  return true;
+}
+
+/**
+ * Queries all devices of the level again on behalf of requests that arrived late. No power commands are sent as long
+ * as all devices report "off".
+ */
+function proveAgain(turn: StepContext, job: FenceJob, late: string[]): void {
+  job.ids = late;
+  job.tries = 0;
+  job.triesEnd = undefined;
+  queryLevelAgain(turn, job);
+}
+
+function queryLevelAgain(turn: StepContext, job: FenceJob): void {
+  job.device = 0;
+  job.polls = 0;
+  job.hasSwitched = false;
+  job.provingSince = undefined;
+  job.askingSince = undefined;
+  job.isReproving = true;
+  const first = currentFenceDevice(job);
+  if (first !== undefined) proveOnce(turn, job, first);
+}
+
+/** Queries the device's status again, or skips the device if it cannot be queried. */
+function proveOnce(turn: StepContext, job: FenceJob, device: FenceDevice): void {
+  if (fenceDeviceOffCommand(device, job.action).worth === 'status')
+    job.phase = { kind: 'ready', step: 'status' };
+  else proveNextDeviceOff(turn, job, 'device');
+}
+
+/** Continues a request for "on" with the level's next device, or completes it. */
+function switchOnNextDevice(turn: StepContext, job: FenceJob): void {
+  job.device += 1;
+  job.tries = 0;
+  job.triesEnd = undefined;
+  if (currentFenceDevice(job) !== undefined) job.phase = { kind: 'ready', step: 'on' };
+  else {
+    completeFencing(turn, job, 'device');
+    finishJob(turn, job, 'fenced');
+  }
+}

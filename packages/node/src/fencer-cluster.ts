@@ -1,0 +1,55 @@
+/** Derives the fencer's view of the cluster from the controller's state. */
+import { pendingFences, resourcesWithFailCount } from '@holdfast/controller';
+import type { FencerCluster } from '@holdfast/fencer';
+import type { NodeMachine } from './state.ts';
+
+/** Returns the current view, or undefined if it has not changed. Called in every step, so the usual case is cheap. */
+export function changedFencerCluster(state: NodeMachine): FencerCluster | undefined {
+  const { controller, config, fencer, trust, fencerClusterSources: before } = state;
+  const { replica, view, quorum } = controller;
+  const self = config.names.get(config.self);
+  const attributes = self === undefined ? undefined : replica.nodes.get(self)?.transientAttributes;
+  // Each of these is replaced when it changes. The attempts change only together with the history, or by removal.
+  const sources = [
+    view,
+    trust,
+    quorum,
+    config,
+    fencer.config,
+    attributes,
+    replica.fences,
+    replica.attempts.size,
+  ];
+  if (sources.every((each, index) => each === before[index])) return undefined;
+  state.fencerClusterSources = sources;
+  const cluster = fencerCluster(state);
+  return JSON.stringify(cluster) === JSON.stringify(fencer.cluster) ? undefined : cluster;
+}
+
+function fencerCluster({ controller, config, fencer, trust }: NodeMachine): FencerCluster {
+  const { replica, view, quorum } = controller;
+  const self = config.names.get(config.self);
+  const isValid = view.kind === 'agreed' && trust.kind === 'sure';
+  const attempts = [...replica.attempts];
+  const failed = resourcesWithFailCount(controller);
+  return {
+    self,
+    members: isValid ? view.members.flatMap((id) => config.names.get(id) ?? []) : [],
+    nodeCount: config.names.size,
+    isQuorate: isValid && view.isCounted && quorum.quorate,
+    fencedByOthers: pendingFences(replica)
+      .filter(({ origin, action }) => origin !== self && action !== 'on')
+      .map(({ target }) => target),
+    failedTargets: attempts.map(([target]) => target),
+    abandonedTargets: attempts.flatMap(([target, { nextAtMs }]) =>
+      nextAtMs === null ? target : [],
+    ),
+    failedDevices: fencer.config.devices.map(({ id }) => id).filter((id) => failed.has(id)),
+    manualOffs: replica.fences
+      .filter(
+        ({ byHand, action, isConfirmedByHand }) =>
+          (byHand && action === 'off') || isConfirmedByHand,
+      )
+      .map(({ id, target, state }) => ({ id, target, isPending: state === 'pending' })),
+  };
+}

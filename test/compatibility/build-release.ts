@@ -11,6 +11,7 @@ export type Release = { readonly version: string; readonly commit: string };
 export const RELEASES: readonly Release[] = [
   { version: '0.1.0', commit: '9b96fc7' },
   { version: '0.2.0', commit: '50cce140' },
+  { version: '0.3.0', commit: '1f4e8f29' },
 ];
 
 const CLONE = join(import.meta.dirname, '../../..');

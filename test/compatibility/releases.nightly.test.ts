@@ -110,8 +110,31 @@ async function replaceDaemon(t: Test, pair: Pair, name: string, checkout: string
   t.strictSame((await ask(pair, name, 'fence.history')).result, { entries: [] }, 'no fencing');
 }
 
-/** A revocation cannot reach a released daemon, so a pair with such a member must not run a ticket's resources. */
-async function testTickets(t: Test, old: string): Promise<void> {
+const WITHOUT_TICKETS = ['0.1.0', '0.2.0'];
+
+/** Starts a pair in which haone runs the current daemon, and hatwo the released one. */
+async function startMixedPair(t: Test, old: string): Promise<Pair> {
+  const pair = await startRelease(t, old);
+  await replaceDaemon(t, pair, 'haone', CHECKOUT);
+  return pair;
+}
+
+async function testSharedTickets(t: Test, old: string): Promise<void> {
+  const pair = await startMixedPair(t, old);
+  const constraint = 'rsc_ticket shop-site site: shop loss-policy=stop';
+  await crm(t, pair, old, `configure\nprimitive shop ocf:test:journal\n${constraint}\ncommit\n`);
+  for (const [name, granted, action] of [
+    ['haone', 'true', 'start shop'],
+    ['hatwo', 'false', 'stop shop'],
+  ] as const) {
+    const params = { ticket: 'site', values: { granted }, user: 'root' };
+    t.equal((await ask(pair, name, 'ticket.change', params)).error, undefined);
+    await eventually(action, () => journal(pair).includes(action));
+  }
+}
+
+/** A revocation cannot reach a daemon without tickets, so a pair with such a member must not run a ticket's resources. */
+async function testRefusedTickets(t: Test, old: string): Promise<void> {
   const pair = await startRelease(t, old);
   const shop = (): readonly string[] => journal(pair).filter((line) => line.endsWith(' shop'));
   const grant = async (name: string): Promise<unknown> => {
@@ -171,7 +194,15 @@ for (const release of RELEASES) {
   });
 
   void t.test(`${version}: tickets in a mixed pair`, options, async (t) => {
-    await testTickets(t, await builtRelease(release));
+    const test = WITHOUT_TICKETS.includes(version) ? testRefusedTickets : testSharedTickets;
+    await test(t, await builtRelease(release));
+  });
+
+  void t.test(`${version}: fencing in a mixed pair`, options, async (t) => {
+    const pair = await startMixedPair(t, await builtRelease(release));
+    await fenceSecond(pair);
+    t.match(await readPersistentState(pair), { fences: [{ target: 'hatwo', state: 'done' }] });
+    t.match(await crm(t, pair, CHECKOUT, 'status'), /db\s.*Started haone/);
   });
 
   void t.test(`${version}: state directories`, options, async (t) => {

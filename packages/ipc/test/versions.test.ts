@@ -11,7 +11,7 @@ import { connect, isMethodName, METHOD_NAMES, type MethodName, serve } from '@ho
 import { Ajv } from 'ajv';
 import t, { type Test } from 'tap';
 import { readRpcResult } from '#src/check.js';
-import { reduceToShape, shapeOfSchema } from '#src/result-shape.js';
+import { openSchema, reduceToShape, shapeOfSchema } from '#src/result-shape.js';
 import type { RpcSchema } from '#src/schema-parts.js';
 import { RPC_METHOD_SCHEMAS } from '#src/schemas.js';
 import { unversionedResult } from '#src/unversioned-results.js';
@@ -21,20 +21,22 @@ import { samplesOf, withNewFields } from './schema-samples.ts';
 type Recording = Readonly<Record<string, RpcSchema>>;
 
 /** Released versions and their schemas, oldest first. */
-const RELEASES = ['0.1.0', '0.2.0'].map((version) => {
+const RELEASES = ['0.1.0', '0.2.0', '0.3.0'].map((version) => {
   const path = `../../../test/compatibility/released/results-${version}.json`;
   const schemas = JSON.parse(readFileSync(new URL(path, import.meta.url), 'utf8')) as Recording;
   return { version, schemas };
 });
+/** The clients of these releases announce no version. Later clients tolerate additions. */
+const UNVERSIONED = RELEASES.slice(0, 2);
 const ajv = new Ajv({ validateSchema: false, meta: false, code: { optimize: false } });
 
 const resultsOf = (method: MethodName): readonly unknown[] =>
   samplesOf(RPC_METHOD_SCHEMAS[method].result);
 const paramsOf = (method: MethodName): unknown => samplesOf(RPC_METHOD_SCHEMAS[method].params)[0];
 
-/** Returns the reasons for which released clients would reject the result. */
+/** Returns the reasons for which unversioned clients would reject the result. */
 function rejections(method: MethodName, result: unknown): readonly string[] {
-  return RELEASES.flatMap(({ version, schemas: { [method]: schema } }) =>
+  return UNVERSIONED.flatMap(({ version, schemas: { [method]: schema } }) =>
     schema === undefined || ajv.validate(schema, result)
       ? []
       : [`${version} rejects ${JSON.stringify(result)}: ${ajv.errorsText()}`],
@@ -57,13 +59,13 @@ async function startServer(t: Test, next: { result: unknown }): Promise<string> 
   return path;
 }
 
-void t.test('both released clients accept every response to an unversioned request', async (t) => {
+void t.test('0.1.0 and 0.2.0 accept every response to an unversioned request', async (t) => {
   const next = { result: undefined as unknown };
   const socket = createConnection(await startServer(t, next));
   const lines = createInterface(socket);
   t.teardown(() => socket.destroy());
   for (const method of METHOD_NAMES) {
-    const oldest = RELEASES.map(({ schemas }) => schemas[method]).find(Boolean);
+    const oldest = UNVERSIONED.map(({ schemas }) => schemas[method]).find(Boolean);
     const request = JSON.stringify({ jsonrpc: '2.0', id: 1, method, params: paramsOf(method) });
     const rejected: string[] = [];
     const received: unknown[] = [];
@@ -110,6 +112,17 @@ void t.test('a client that announces its version receives every field', async (t
       received.push(await client.call(method, paramsOf(method) as never));
     t.strictSame(received, resultsOf(method).map(ok), method);
   }
+});
+
+void t.test('released clients that announce their version accept every full result', (t) => {
+  for (const { version, schemas } of RELEASES.slice(UNVERSIONED.length)) {
+    for (const method of METHOD_NAMES.filter((name) => name in schemas)) {
+      const accepts = ajv.compile(openSchema(schemas[method] ?? {}));
+      const rejected = resultsOf(method).filter((result) => !accepts(result));
+      t.strictSame(rejected, [], `${method} for ${version}`);
+    }
+  }
+  t.end();
 });
 
 void t.test('fields of a later release are withheld or ignored at any depth', (t) => {

@@ -148,6 +148,8 @@ export const LOG_EVENTS = {
     'power-path-verified':
       'A fencing drill has shown whether a fencing level cuts the power of its node.',
     'power-on-failed': 'A fenced node could not be powered on again. The command will be repeated.',
+    'fence-self':
+      'This node is resetting itself, because no other node can fence it with a device.',
     'power-on-canceled': 'A fenced node will not be powered on again.',
     'power-restored': 'A device has confirmed that a fenced node is powered on again.',
     'fence-device-responds': 'A fence device that had failed responds, and is tried again.',

@@ -224,7 +224,7 @@ function applyFence(
 ): void {
   switch (command.kind) {
     case 'fence-begin':
-      onFenceBegin(state, command);
+      onFenceBegin(state, command, now);
       return;
     case 'fence-end':
       onFenceEnd(state, from, command);

@@ -180,6 +180,10 @@ export type ReplicatedFenceProof = {
   readonly atMs: number;
   /** The time of the last successful check, or null if there was none. */
   readonly goodAtMs: number | null;
+  /** The time at which the path last took the target down. */
+  readonly cycledAtMs?: number | undefined;
+  /** Set if the path was found not to control the target. It identifies the settings to which that applies. */
+  readonly wrongPath?: string | undefined;
 };
 
 /** An operation that a member was told to run and that has not finished. */
@@ -323,6 +327,8 @@ export type ClusterCommand =
        * older members pass that record on to clients that reject unknown fields.
        */
       readonly device?: string | null;
+      /** Asks this incarnation of the target to reset itself. */
+      readonly resetLife?: string;
     }
   /** The sender no longer has any operation in progress that could power the target off. */
   | { readonly kind: 'fence-released'; readonly target: NodeName }

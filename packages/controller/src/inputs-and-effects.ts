@@ -287,7 +287,7 @@ export type ControllerEffect =
    * before any later one.
    */
   | { readonly kind: 'persist-attributes'; readonly attributes: RejoinAttributes }
-  /** The cluster has confirmed that this node is off, but the node is still running. Apply `fence-reaction`. */
+  /** The cluster has confirmed this running node as off, or the node must reset itself (`panic`). */
   | { readonly kind: 'fenced-alive'; readonly reaction: 'stop' | 'panic' }
   | { readonly kind: 'fence-withdraw'; readonly target: NodeName; readonly why: string }
   /** The active configuration has changed. Settings derived from it must be read again. */

@@ -28,6 +28,7 @@ import { onFencerProgress, withdrawFencesWithoutQuorum } from './fencing/fences-
 import { formatFenceHistory } from './fencing/fence-history.ts';
 import { onFencerResult } from './fencing/fence-results.ts';
 import { onFenceDeviceResponse } from './fencing/fence-retries.ts';
+import { awaitedResetDeadline, onFencerFailure, trackAwaitedResets } from './fencing/self-reset.ts';
 import { dropAbsentPromises, trackWatchdogPromises } from './fencing/watchdog-promises.ts';
 import { trackStartedAlone } from './view/started-alone.ts';
 import { trackMinorityRules } from './view/witness.ts';
@@ -59,6 +60,7 @@ export function stepController(
   dispatch(state, input, now);
   trackMinorityRules(state);
   trackWatchdogPromises(state);
+  trackAwaitedResets(state, now);
   trackStartedAlone(state);
   continueDcTransition(state, now);
   retryCibStore(state, now);
@@ -97,6 +99,7 @@ export function controllerDeadline(state: ControllerState): Instant | undefined 
     acceptedChangesDeadline(state),
     dcDampeningDeadline(state),
     undoDeadline(state),
+    awaitedResetDeadline(state),
     shutdownEscalationAt(state),
   );
 }
@@ -161,8 +164,10 @@ function dispatch(state: ControllerState, input: ControllerInput, now: Instant):
 
 function fromFencer(state: ControllerState, input: FencerResult, now: Instant): void {
   switch (input.kind) {
-    case 'fenced':
     case 'fence-failed':
+      onFencerFailure(state, input, now);
+      return;
+    case 'fenced':
     case 'fence-withdrawn':
       onFencerResult(state, input, now);
       return;

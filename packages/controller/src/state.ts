@@ -1,4 +1,5 @@
 /** The controller's state. It is plain data, modified only by `stepController` and the functions that it calls. */
+import type { FencerResult } from '@holdfast/fencing';
 import type { TransientNodeAttributes } from '@holdfast/attributes';
 import { instant, type Instant, type NodeId, type NodeName, nodeName } from '@holdfast/base';
 import type { CibNodeState, ResourceHistory, CibVersion, XmlElement } from '@holdfast/cib';
@@ -121,6 +122,11 @@ type LocalState = {
    * them.
    */
   deliveredFenceEnds: (ClusterCommand & { kind: 'fence-end' })[];
+  /** The failures of the local fencer that are held back while the target resets itself. */
+  awaitedResets: {
+    readonly failure: FencerResult & { kind: 'fence-failed' };
+    readonly until: Instant;
+  }[];
   /** The number of ticket changes that this daemon has sent. */
   ticketSerial: number;
   /** When this member last learned the incarnation of each node. */
@@ -279,6 +285,7 @@ function newLocalState(
     fenceEnds: [],
     deliveredFenceEnds: [],
     ticketSerial: 0,
+    awaitedResets: [],
     incarnationsSince: instant(0),
     jobs: new Map(),
     unsharedFenceRecords: { fences: [], proofs: [] },

@@ -24,14 +24,14 @@ void t.test(
     const state = member();
     const victim = nodeName('hathree');
     state.replica.incarnations.set(HAONE, 'haone-1').set(HATWO, 'hatwo-1');
-    onFenceBegin(state, begin('f1', victim, HATWO));
-    onFenceBegin(state, begin('f2', victim, HAONE));
+    onFenceBegin(state, begin('f1', victim, HATWO), instant(0));
+    onFenceBegin(state, begin('f2', victim, HAONE), instant(0));
     t.same(
       pendingFences(state.replica).map(({ id, origin }) => `${id} ${origin}`),
       ['f1 hatwo', 'f2 hatwo'],
     );
     t.notOk(taken(state).some(({ kind }) => kind === 'fence-request'));
-    onFenceBegin(state, { ...begin('f3', victim, HAONE), action: 'on' });
+    onFenceBegin(state, { ...begin('f3', victim, HAONE), action: 'on' }, instant(0));
     t.match(
       taken(state),
       [{ kind: 'note' }, { kind: 'fence-request', id: 'f3' }],
@@ -45,7 +45,7 @@ void t.test('a running node exits when it is confirmed off', (t) => {
   const state = member();
   state.replica.incarnations.set(HAONE, 'haone-1').set(HATWO, 'hatwo-1');
   const end = (target: NodeName): readonly string[] => {
-    onFenceBegin(state, begin(`f-${target}`, target, HATWO));
+    onFenceBegin(state, begin(`f-${target}`, target, HATWO), instant(0));
     onFenceEnd(state, HAONE, {
       ...{ kind: 'fence-end', ids: [`f-${target}`], target, outcome: 'fenced', by: 'device' },
       ...{ life: null, devices: ['pdu'], detail: 'it is off', isHopeless: false, tookMs: 5 },

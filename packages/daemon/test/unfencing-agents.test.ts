@@ -14,15 +14,22 @@ const FOUND = [{ kind: 'unfencing-agents', agents: ['fence_scsi'] }];
 
 function watch(runners: ConstructorParameters<typeof UnfencingAgents>[0], retryMs: number) {
   const found: NodeInput[] = [];
+  const kinds: (string | undefined)[] = [];
   const events: string[] = [];
   const agents = new UnfencingAgents(
     runners,
-    { onFound: (input) => found.push(input), log: ({ event }) => events.push(event) },
+    {
+      onFound: (input) =>
+        input.kind === 'fence-agent-kinds'
+          ? kinds.push(input.cuts.get('fence_scsi'))
+          : found.push(input),
+      log: ({ event }) => events.push(event),
+    },
     { waitMs: 1, retryMs },
   );
   const cib = readCib(CIB);
   if (cib.ok) agents.update(cib.value.cib.configuration);
-  return { agents, found, events };
+  return { agents, kinds, found, events };
 }
 
 void t.test('metadata that could not be read is read again', async (t) => {
@@ -47,4 +54,26 @@ void t.test('scheduling continues with a warning while the agents are loading', 
   for (const resolve of waiting) resolve();
   await eventually('the agent is reported', () => found.length > 0);
   t.same(found, FOUND);
+});
+
+void t.test('an agent counts as a power device only once its metadata shows that', async (t) => {
+  for (const [actions, expected] of [
+    ['<action name="on"/><action name="reboot"/>', undefined],
+    ['<action name="on"/><action name="off"/>', 'access'],
+    ['<action name="on" on_target="1"/><action name="reboot"/>', 'access'],
+    ['<action name="on" automatic="1"/><action name="reboot"/>', 'access'],
+  ] as const) {
+    const responses = [
+      undefined,
+      'Traceback',
+      `<resource-agent><actions>${actions}</actions></resource-agent>`,
+    ];
+    const metadata = () => Promise.resolve(responses.shift());
+    const { kinds } = watch(
+      { metadata, isLoading: () => false, loaded: () => Promise.resolve() },
+      1,
+    );
+    await eventually('the metadata is read', () => kinds.length > 1);
+    t.same(kinds, ['unknown', expected], actions);
+  }
 });

@@ -113,14 +113,24 @@ export function claimDevice(turn: StepContext, device: FenceDevice, user: Device
   return tasks !== undefined;
 }
 
+/** `verdict` is false for a failure, and `off` if the device has reported that status. */
 export function endDrill(
   { state, now, effects }: StepContext,
   drill: FencerDrill,
-  isGood: boolean,
+  verdict: boolean | 'off',
   words: string,
 ): void {
   state.drills = state.drills.filter((each) => each !== drill);
   const { id, target, device, startedAt } = drill;
   const tookMs = milliseconds(now - startedAt);
-  effects.push({ kind: 'drilled', id, target, device, isGood, words, tookMs });
+  effects.push({
+    kind: 'drilled',
+    id,
+    target,
+    device,
+    isGood: verdict !== false,
+    isOff: verdict === 'off',
+    words,
+    tookMs,
+  });
 }

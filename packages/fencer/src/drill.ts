@@ -81,11 +81,11 @@ function verdictOf(
   device: FenceDevice | undefined,
   code: number,
   words: string,
-): [isGood: boolean, words: string] {
+): [verdict: boolean | 'off', words: string] {
   // The runner has sent a test message and is reporting the result.
   if (device !== undefined && isSbdFenceDevice(device) && words !== '') return [code === 0, words];
   const said = words === '' ? '' : ` (${words})`;
-  if (code === 2) return [true, `status: off${said}`];
+  if (code === 2) return ['off', `status: off${said}`];
   if (code !== 0) return [false, `its status cannot be read: exit code ${code}${said}`];
   const isAsked = device === undefined || supportsFenceStatus(device);
   return [true, isAsked ? `status: on${said}` : `the device responds${said}`];

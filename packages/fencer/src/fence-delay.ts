@@ -8,6 +8,7 @@
  */
 import { instant, type Instant, instantAfter, note } from '@holdfast/base';
 import {
+  isPowerSwitch,
   fenceAgentDelayMs,
   type FenceDevice,
   fenceDeviceTimeoutMs,
@@ -18,7 +19,7 @@ import {
   waitOfFenceLevel,
 } from '@holdfast/fencing';
 import { activeFenceDevice, currentFenceLevel, type FenceDelay, type FenceJob } from './job.ts';
-import { findPath, isPowerSwitch, isUnreachable, pathOf } from './paths.ts';
+import { findPath, isUnreachable, pathOf } from './paths.ts';
 import type { DevicePath, FencerState, StepContext } from './state.ts';
 
 /**
@@ -27,8 +28,8 @@ import type { DevicePath, FencerState, StepContext } from './state.ts';
  */
 const REJOIN_MS = 3000;
 
-/** The number of times that a delay starts again. Without a limit, an unreliable device would prevent recovery. */
-const RESTARTS_MAX = 2;
+/** After these numbers of restarts, probes become rare and then end. Otherwise, an unreliable device would prevent recovery. */
+export const RESTARTS = { rare: 2, max: 4 } as const;
 
 /**
  * Returns the device's delay, plus the delays that have not been served: that of the request, and those of the levels
@@ -114,7 +115,7 @@ function rejoinEnd(
 export function needsProbe({ phase }: FenceJob, path: DevicePath): boolean {
   if (phase.kind !== 'delaying') return false;
   if (phase.silent.has(path.device)) return true;
-  return phase.waitMs > 0 && phase.restarts < RESTARTS_MAX && path.nextProbeAt < phase.until;
+  return phase.waitMs > 0 && phase.restarts < RESTARTS.max && path.nextProbeAt < phase.until;
 }
 
 /** Starts or interrupts the delay after a probe. Returns false if the device has failed for this job. */

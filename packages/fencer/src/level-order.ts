@@ -1,16 +1,33 @@
 /** Reorders a target's fencing levels according to what its power devices have reported since it fell silent. */
-import { type DeviceLevel, type FenceOrder, withUntrustedSbdLast } from '@holdfast/fencing';
+import {
+  type DeviceLevel,
+  type FenceOrder,
+  proofKindOf,
+  withUntrustedSbdLast,
+} from '@holdfast/fencing';
 
 export function orderLevels(
   planned: readonly DeviceLevel[],
   order: FenceOrder,
 ): readonly DeviceLevel[] {
   const { preferredDevices = [], unresponsiveDevices = [] } = order;
+  const suspects = [...(order.distrustedDevices ?? []), ...(order.doubtedDevices ?? [])];
   const rank = (level: DeviceLevel): number => {
+    if (level.some(({ id }) => suspects.includes(id))) return 3;
     if (level.some(({ id }) => unresponsiveDevices.includes(id))) return 2;
     const isPreferred = preferredDevices.join() === level.map(({ id }) => id).join();
     return isPreferred ? 0 : 1;
   };
   const ranked = planned.toSorted((a, b) => rank(a) - rank(b));
   return withUntrustedSbdLast(ranked, order);
+}
+
+/** One supply without power is not a contradiction if the level has another, which must then be switched off too. */
+export function isLevelDistrusted(
+  level: DeviceLevel,
+  { distrustedDevices = [] }: FenceOrder,
+): boolean {
+  return level.every(
+    (device) => proofKindOf(device) === 'condition' || distrustedDevices.includes(device.id),
+  );
 }

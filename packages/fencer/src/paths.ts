@@ -3,10 +3,7 @@ import { instant, type Instant, type NodeName } from '@holdfast/base';
 import {
   type FenceDevice,
   hasCustomPowerCommands,
-  isManualFenceDevice,
   isRetryableFencingFailure,
-  isSbdFenceDevice,
-  supportsFenceStatus,
 } from '@holdfast/fencing';
 import { killBackgroundRun } from './device-use.ts';
 import { FENCE_DEVICE_TIMED_OUT } from './run-results.ts';
@@ -25,11 +22,6 @@ const FAILURE_AGE_MS_MAX = 60_000;
 const UNSPACED_OFFS = { standard: 60, custom: 2 } as const;
 const SPACED_OFFS = 12;
 const FIRST_OFF_PAUSE_MS = 20_000;
-
-/** Returns true if a query shows whether the device would receive a power command. */
-export function isPowerSwitch(device: FenceDevice): boolean {
-  return supportsFenceStatus(device) && !isSbdFenceDevice(device) && !isManualFenceDevice(device);
-}
 
 export function findPath(
   { paths }: FencerState,

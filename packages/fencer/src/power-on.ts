@@ -7,6 +7,7 @@
  */
 import { instant, type NodeName, note } from '@holdfast/base';
 import {
+  isPowerSwitch,
   canSwitchOn,
   deniedLoginRetryMs,
   effectiveFenceAction,
@@ -26,7 +27,7 @@ import {
   tasksToInterrupt,
 } from './device-use.ts';
 import { currentFenceLevel, type FenceJob, type FenceJobOutcome, RELAY_MS_MAX } from './job.ts';
-import { findPath, isPowerSwitch } from './paths.ts';
+import { findPath } from './paths.ts';
 import { formatPowerOnRecords, pendingPowerOn } from './power-on-records.ts';
 import { type DeviceRunEnd, deviceRunText } from './run-results.ts';
 import type { FencerState, PendingPowerOn, StepContext } from './state.ts';

@@ -4,6 +4,7 @@
  */
 import { instant } from '@holdfast/base';
 import {
+  isPowerSwitch,
   deniedLoginRetryMs,
   FENCE_DEVICE_STATUS_EXIT,
   type FenceDevice,
@@ -18,15 +19,9 @@ import {
   startDeviceRun,
   tasksToInterrupt,
 } from './device-use.ts';
-import { needsProbe, onDelayProbe } from './fence-delay.ts';
+import { needsProbe, onDelayProbe, RESTARTS } from './fence-delay.ts';
 import { currentFenceDevice, currentFenceLevel, type FenceJob } from './job.ts';
-import {
-  isPowerSwitch,
-  nextOffAt,
-  pathOf,
-  recordPathFailure,
-  recordPathResponse,
-} from './paths.ts';
+import { nextOffAt, pathOf, recordPathFailure, recordPathResponse } from './paths.ts';
 import { postponePowerOn } from './power-on.ts';
 import { type DeviceRunEnd, deviceRunText } from './run-results.ts';
 import type { BackgroundRun, DevicePath, FencerState, StepContext } from './state.ts';
@@ -193,7 +188,8 @@ function pauseMs(state: FencerState, path: DevicePath, device: FenceDevice): num
   if (target === undefined) return RESOURCE_PAUSE_MS;
   const phase = jobAwaiting(state, path)?.phase;
   if (phase?.kind !== 'delaying') return FENCING_PAUSE_MS;
-  if (outage !== undefined || powerQueryKindOf(device) !== undefined) return DELAY_PAUSE_MS;
-  // The device may have only one login, which the other node needs in order to win the race.
+  const isFrequent = powerQueryKindOf(device) !== undefined && phase.restarts < RESTARTS.rare;
+  if (outage !== undefined || isFrequent) return DELAY_PAUSE_MS;
+  // A device that is not queried may have only one login, which the other node needs in order to win the race.
   return Math.max(DELAY_PAUSE_MS, phase.waitMs / 2);
 }

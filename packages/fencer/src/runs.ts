@@ -8,11 +8,12 @@ import {
   type FenceJobPhase,
   type FenceStep,
 } from './job.ts';
-import { isPowerSwitch, pathOf, recordPathFailure, recordPathResponse } from './paths.ts';
+import { pathOf, recordPathFailure, recordPathResponse } from './paths.ts';
 import { preparePowerOn } from './power-on.ts';
 import { type DeviceRunEnd, deviceRunText } from './run-results.ts';
 import type { FencerState, StepContext } from './state.ts';
 import {
+  isPowerSwitch,
   FENCE_DEVICE_STATUS_EXIT,
   type FenceDevice,
   supportsFenceStatus,

@@ -11,9 +11,10 @@ import {
 } from './job.ts';
 import { type DeviceRunEnd, deviceRunFailure, deviceRunText, lateRequests } from './run-results.ts';
 import { completeFencing, waitAgain } from './confirmation.ts';
-import { isPowerSwitch, pathOf } from './paths.ts';
+import { pathOf } from './paths.ts';
 import type { StepContext } from './state.ts';
 import {
+  isPowerSwitch,
   fenceDeviceFallsBackToStatus,
   type FenceDevice,
   isTargetListed,
@@ -48,7 +49,7 @@ export function afterFenceStep(
       else tryAgain(turn, job, failure);
       return;
     case 'status':
-      if (failure === undefined) proveNextDeviceOff(turn, job, 'device');
+      if (failure === undefined) afterOffStatus(turn, job);
       else if (job.recalled !== undefined) awaitRelay(turn, job, failure);
       else if (ended.failure === undefined && ended.code === 0) askAgain(turn, job, failure);
       else tryAgain(turn, job, failure);
@@ -68,6 +69,16 @@ function afterShot(turn: StepContext, job: FenceJob): void {
   if (job.order.device !== undefined && powerQueryKindOf(device) !== undefined)
     job.phase = { kind: 'proving', until: instantAfter(turn.now, DRILL_PAUSE_MS) };
   else proveOnce(turn, job, device);
+}
+
+/** If the relay has only just switched, a drill pauses again to see whether the target stops responding. */
+function afterOffStatus(turn: StepContext, job: FenceJob): void {
+  const isLate =
+    job.order.device !== undefined && job.polls > 0 && job.polls <= PROVE_PAUSES_MS.length;
+  if (isLate) {
+    job.polls = PROVE_PAUSES_MS.length + 1;
+    afterShot(turn, job);
+  } else proveNextDeviceOff(turn, job, 'device');
 }
 
 /**

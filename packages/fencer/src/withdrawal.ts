@@ -7,7 +7,7 @@ import {
   type FenceJobPhase,
   fencingInFlight,
 } from './job.ts';
-import { isPowerSwitch } from './paths.ts';
+import { isPowerSwitch } from '@holdfast/fencing';
 import { requirePowerOn } from './power-on.ts';
 import type { StepContext } from './state.ts';
 import { withdrawn } from './steps.ts';

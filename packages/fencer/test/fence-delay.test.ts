@@ -30,7 +30,7 @@ void t.test('the delay starts with the response of the last device of the level'
   t.end();
 });
 
-void t.test('a failed or late probe restarts the delay, but only twice', (t) => {
+void t.test('a failed or late probe restarts the delay, but only four times', (t) => {
   const fencer = delaying([device('pdu', DELAYED)]);
   fencer.respond(0, 8000);
   fencer.tick(9000);
@@ -39,7 +39,12 @@ void t.test('a failed or late probe restarts the delay, but only twice', (t) => 
   fencer.tick(13_000);
   t.match(fencer.answer(fencer.state.lastCall, FAILED, 13_000), [/starts again/]);
   fencer.respond(13_000, 14_000);
-  t.equal(fencer.due(), 24_000);
+  for (const ms of [19_000, 25_000]) {
+    fencer.tick(ms);
+    t.match(fencer.answer(fencer.state.lastCall, FAILED, ms), [/starts again/]);
+    fencer.respond(ms, ms + 1000);
+  }
+  t.equal(fencer.due(), 36_000);
   t.end();
 });
 

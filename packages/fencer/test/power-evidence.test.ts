@@ -63,3 +63,25 @@ void t.test('an SBD disk that the target may not watch stays behind an unrespons
   t.same(bench(levels).ask('f1', 'hatwo', order, 0), ['run bmc off hatwo #1']);
   t.end();
 });
+
+void t.test('a level with a suspect device comes last, even after an unresponsive one', (t) => {
+  const levels = config(
+    [device('a'), device('b')],
+    [level('hatwo', 1, 'a'), level('hatwo', 2, 'b')],
+  );
+  for (const advice of [{ doubtedDevices: ['a'] }, { distrustedDevices: ['a'] }])
+    t.same(
+      bench(levels).ask('f', 'hatwo', { action: 'off', unresponsiveDevices: ['b'], ...advice }, 0),
+      ['run b off hatwo #1'],
+    );
+  t.end();
+});
+
+void t.test('a level is refused only if none of its supplies is trusted', (t) => {
+  const both = config([device('a'), device('b')], [level('hatwo', 1, 'a', 'b')]);
+  const ask = (...distrustedDevices: string[]) =>
+    bench(both).ask('f', 'hatwo', { action: 'off', distrustedDevices }, 0);
+  t.same(ask('a'), ['run a off hatwo #1']);
+  t.match(ask('a', 'b'), [/^failed hatwo .* it cannot confirm fencing/]);
+  t.end();
+});

@@ -53,6 +53,10 @@ export type FenceOrder = {
   readonly isManual?: boolean | undefined;
   /** The devices that responded promptly before the target fell silent, but no longer do. */
   readonly unreachableDevices?: readonly string[] | undefined;
+  /** The devices that are known not to control the target. A level that has no other is not used. */
+  readonly distrustedDevices?: readonly string[] | undefined;
+  /** The devices that may not control the target. Their levels are tried after all others. */
+  readonly doubtedDevices?: readonly string[] | undefined;
   /** Restricts fencing to this device, for a drill. */
   readonly device?: string | undefined;
   /**
@@ -159,6 +163,11 @@ export type FencerResult =
       readonly target: NodeName;
       readonly device: string;
       readonly isGood: boolean;
+      readonly isOff?: boolean;
+      /** Identifies the path if the check has shown that it does not control the target. */
+      readonly wrongPath?: string | undefined;
+      /** Whether that was shown by switching it off. */
+      readonly hasSwitched?: boolean;
       readonly words: string;
       readonly tookMs: Milliseconds;
     };

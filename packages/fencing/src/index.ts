@@ -32,12 +32,13 @@ export type {
 } from './fencer-types.ts';
 export { fenceHeadStartMs, waitOfFenceLevel } from './level-wait.ts';
 export { deniedLoginRetryMs } from './login-retry.ts';
-export { type PowerQueryKind, powerQueryKindOf } from './power-queries.ts';
+export { type PowerQueryKind, powerQueryKindOf, withAgentKinds } from './power-queries.ts';
 export {
   FENCE_DEVICE_STATUS_EXIT,
   proofKindOf,
   supportsFenceStatus,
   isManualFenceDevice,
+  isPowerSwitch,
   isSbdFenceDevice,
   isWatchdogFenceDevice,
   fenceDeviceLeavesTargetOff,

@@ -1,7 +1,7 @@
 /** The table of all fence device parameters that the cluster itself reads, regardless of the agent. */
 import type { OptionType } from '@holdfast/cib';
 import { HOST_CHECKS } from './hosts.ts';
-import { QUERY_POWER } from './power-queries.ts';
+import { QUERY_POWER, SWITCHES_POWER } from './power-queries.ts';
 import { TRUST_EXIT_CODE } from './proof.ts';
 
 export type FencingParameter = {
@@ -66,6 +66,12 @@ export const FENCING_PARAMETERS: readonly FencingParameter[] = [
     'boolean',
     '',
     'query the power status periodically and when a node stops responding; default: only with known power agents',
+  ),
+  parameter(
+    SWITCHES_POWER,
+    'boolean',
+    '',
+    "whether a reboot may switch the device on again; default: if the agent's metadata shows that it switches power",
   ),
   ...ACTIONS.flatMap((action) => [
     parameter(`pcmk_${action}_action`, 'text', action, `agent action to run for ${action}`),

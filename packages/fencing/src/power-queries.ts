@@ -1,10 +1,13 @@
 /** Determines which fence devices can be queried for a node's power status while the cluster is not fencing it. */
 import { parseBoolean } from '@holdfast/cib';
-import type { FenceDevice } from './fencer-types.ts';
+import type { FenceDevice, FencingConfig } from './fencer-types.ts';
 import { canonicalAgentName, isManualFenceDevice, isSbdFenceDevice, proofKindOf } from './proof.ts';
 
 /** The parameter that overrides the choice for one device. */
 export const QUERY_POWER = 'pcmk_query_power';
+
+/** The parameter that declares whether a device switches power, regardless of its agent's metadata. */
+export const SWITCHES_POWER = 'pcmk_switches_power';
 
 /**
  * - `plugin`: one of Holdfast's power agents, which runs inside the daemon and is cheap to call.
@@ -35,5 +38,22 @@ export function powerQueryKindOf(device: FenceDevice): PowerQueryKind | undefine
 
 function reportsPower(device: FenceDevice): boolean {
   if (isSbdFenceDevice(device) || isManualFenceDevice(device)) return false;
-  return proofKindOf(device) === 'status' && device.isUnfencing !== true;
+  return (
+    proofKindOf(device) === 'status' && device.isUnfencing !== true && device.cuts !== 'access'
+  );
+}
+
+/** Marks the devices that are not known to switch power. `kinds` is what the agents' metadata shows. */
+export function withAgentKinds(
+  config: FencingConfig,
+  kinds: ReadonlyMap<string, FenceDevice['cuts']>,
+): FencingConfig {
+  const devices = config.devices.map((device) => {
+    const choice = parseBoolean(device.parameters[SWITCHES_POWER]);
+    if (choice === false) return { ...device, cuts: 'access' as const };
+    const isPower = choice ?? PROGRAMS.test(canonicalAgentName(device.agent));
+    const cuts = isPower ? undefined : kinds.get(device.agent);
+    return cuts === undefined ? device : { ...device, cuts };
+  });
+  return { ...config, devices };
 }

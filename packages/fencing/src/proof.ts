@@ -95,6 +95,11 @@ export function isSbdFenceDevice({ agent }: Pick<FenceDevice, 'agent'>): boolean
   return knownAgent(agent)?.reboot !== undefined;
 }
 
+/** Returns true for a device, such as a PDU or a BMC, that keeps its target off until it receives "on". */
+export function isPowerSwitch(device: FenceDevice): boolean {
+  return supportsFenceStatus(device) && !isSbdFenceDevice(device) && !isManualFenceDevice(device);
+}
+
 /** Returns true if the target is confirmed off once all of the level's devices have succeeded. */
 export function levelProvesOff(level: readonly FenceDevice[]): boolean {
   return level.some((device) => proofKindOf(device) !== 'condition');

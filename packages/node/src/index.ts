@@ -1,3 +1,4 @@
+export { distrustedPaths } from './distrusted-paths.ts';
 export { nodeDeadline } from './deadline.ts';
 export { stepNode } from './machine.ts';
 export { newNodeMachine, type NodeMachine } from './state.ts';

@@ -5,7 +5,7 @@
  */
 import type { Instant } from '@holdfast/base';
 import { isPowerQueryCall } from '@holdfast/power-monitor';
-import { delayedTargetsWithoutPower, toPowerMonitor, updatePowerMonitor } from './power.ts';
+import { delayedTargetsWithoutPower, powerMonitorUpdates } from './power.ts';
 import type { NodeEffect, NodeInput } from './protocol.ts';
 import { hasQdeviceVoteEnded } from './quorum-device.ts';
 import { controllerInputFor } from './ring-events.ts';
@@ -18,7 +18,9 @@ import {
   toController,
   toExecutor,
   toFencer,
+  toPowerMonitor,
   toQdevice,
+  configureFencing,
   toQuorum,
   updateFencerCluster,
 } from './routing.ts';
@@ -55,6 +57,10 @@ function take(state: NodeMachine, input: NodeInput, now: Instant, effects: NodeE
     case 'power-on-stored':
       toFencer(state, input, now, effects);
       break;
+    case 'fence-agent-kinds':
+      state.fenceAgentKinds = input.cuts;
+      configureFencing(state, state.controller.store, now, effects);
+      break;
     case 'silent':
     case 'heard':
       toPowerMonitor(state, input, now, effects);
@@ -87,11 +93,15 @@ function take(state: NodeMachine, input: NodeInput, now: Instant, effects: NodeE
       tick(state, now, effects);
       break;
   }
+  afterInput(state, now, effects);
+}
+
+function afterInput(state: NodeMachine, now: Instant, effects: NodeEffect[]): void {
   trustAgain(state, now, effects);
   for (const target of state.trust.kind === 'sure' ? delayedTargetsWithoutPower(state, now) : [])
     toFencer(state, { kind: 'power-lost', target }, now, effects);
   updateFencerCluster(state, now, effects);
-  updatePowerMonitor(state, now, effects);
+  for (const input of powerMonitorUpdates(state)) toPowerMonitor(state, input, now, effects);
 }
 
 function tick(state: NodeMachine, now: Instant, out: NodeEffect[]): void {

@@ -3,6 +3,7 @@ import { type Milliseconds, milliseconds, type NodeName } from '@holdfast/base';
 import { type ReplicatedFenceProof, sbdWatchFindings } from '@holdfast/controller';
 import { watchdogFencingWaitMs } from '@holdfast/fencing';
 import { currentPartitionRules, wouldKeepQuorum } from '@holdfast/quorum';
+import { distrustedPaths } from './distrusted-paths.ts';
 import { ringTimes } from './ring-times.ts';
 import type { NodeMachine } from './state.ts';
 
@@ -20,6 +21,8 @@ export type NodeLossFacts = {
   readonly configuredNodes: number;
   readonly members: readonly MemberLossFacts[];
   readonly proofs: readonly ReplicatedFenceProof[];
+  /** The checks that have shown that a path does not control its target. */
+  readonly distrusted?: readonly ReplicatedFenceProof[];
   /** Undefined if there is no arbitrator. */
   readonly arbitrator: { readonly isCounted: boolean; readonly heartbeatMs: number } | undefined;
 };
@@ -49,6 +52,7 @@ export function readNodeLossFacts(state: NodeMachine): NodeLossFacts | undefined
     configuredNodes: controller.config.names.size,
     members,
     proofs: replica.proofs,
+    distrusted: distrustedPaths(state),
     arbitrator: config.qdevice && {
       isCounted: view.members.every((id) => quorum.casts.get(id) === 'yes'),
       heartbeatMs: config.qdevice.heartbeatMs,

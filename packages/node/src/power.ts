@@ -2,18 +2,8 @@
 import type { Instant, NodeName } from '@holdfast/base';
 import { type ControllerEffect, isNodeProvenDown, pendingFences } from '@holdfast/controller';
 import { fenceDevicesInUse, type FencerEffect } from '@holdfast/fencer';
-import { powerEvidence, type PowerMonitorInput, stepPowerMonitor } from '@holdfast/power-monitor';
-import type { NodeEffect } from './protocol.ts';
+import { powerEvidence, type PowerMonitorInput } from '@holdfast/power-monitor';
 import type { NodeMachine } from './state.ts';
-
-export function toPowerMonitor(
-  state: NodeMachine,
-  input: PowerMonitorInput,
-  now: Instant,
-  out: NodeEffect[],
-): void {
-  out.push(...stepPowerMonitor(state.power, input, now));
-}
 
 export function powerMembersOf(
   { config }: NodeMachine,
@@ -39,17 +29,19 @@ export function powerInputsFor(effect: FencerEffect): readonly PowerMonitorInput
   return [{ kind: 'logged-in', devices }, ...drills];
 }
 
-/** Tells the power monitor about fencing in progress, and about lost nodes that are now known to be down. */
-export function updatePowerMonitor(state: NodeMachine, now: Instant, out: NodeEffect[]): void {
+/** Returns the news for the power monitor: fencing in progress, and lost nodes that are now known to be down. */
+export function powerMonitorUpdates(state: NodeMachine): readonly PowerMonitorInput[] {
   const { power, fencer, controller } = state;
-  if (power.watched.length === 0) return;
+  if (power.watched.length === 0) return [];
+  const inputs: PowerMonitorInput[] = [];
   for (const { name, isMember } of power.peers.values())
     if (!isMember && isNodeProvenDown(controller.replica, name))
-      toPowerMonitor(state, { kind: 'down', target: name }, now, out);
+      inputs.push({ kind: 'down', target: name });
   const devices = fenceDevicesInUse(fencer);
   const targets = pendingFences(controller.replica).map(({ target }) => target);
   if (devices.join() !== power.busyDevices.join() || targets.join() !== power.fenceTargets.join())
-    toPowerMonitor(state, { kind: 'fencing', devices, targets }, now, out);
+    inputs.push({ kind: 'fencing', devices, targets });
+  return inputs;
 }
 
 /** Returns the targets whose fencing delay is pointless, because they have no power. */

@@ -112,6 +112,8 @@ export type NodeInput =
       readonly timedOut: boolean;
     }
   | Extract<FencerInput, { kind: 'power-on-stored' }>
+  /** The configured fence agents that are not known to switch power. */
+  | { readonly kind: 'fence-agent-kinds'; readonly cuts: ReadonlyMap<string, 'access' | 'unknown'> }
   /** A peer that was named in `watch-peers` has stopped or resumed sending. */
   | Extract<PowerMonitorInput, { kind: 'silent' | 'heard' }>
   | { readonly kind: 'disk'; readonly token: number; readonly failure: string | undefined }
@@ -165,7 +167,7 @@ export type NodeEffect =
   | ({ readonly kind: 'secret-file'; readonly id: string } & AgentSecretFile)
   /** Store the attributes until the host reboots. Do this before performing any later effect. */
   | { readonly kind: 'persist-attributes'; readonly attributes: RejoinAttributes }
-  /** The cluster has confirmed this node as off. Exit immediately, and reset the machine if `reaction` is `panic`. */
+  /** This node is fenced. Exit immediately, and reset the machine if `reaction` is `panic`. */
   | { readonly kind: 'fenced-alive'; readonly reaction: 'stop' | 'panic' }
   /** Run the alert agents for this event without waiting for them. */
   | { readonly kind: 'alert'; readonly event: AlertEvent }

@@ -10,14 +10,16 @@ import { type ExecutorEffect, type ExecutorInput, stepExecutor } from '@holdfast
 import { type FencerEffect, type FencerInput, stepFencer } from '@holdfast/fencer';
 import { type QuorumEffect, type QuorumInput, stepQuorum } from '@holdfast/quorum';
 import type { QdeviceClientInput } from '@holdfast/qdevice';
-import { adviseFencing } from '@holdfast/power-monitor';
+import type { Configuration } from '@holdfast/cib';
+import { adviseFencing, type PowerMonitorInput, stepPowerMonitor } from '@holdfast/power-monitor';
+import { checkedAgainstTarget, checkForFinding, distrustAdvice } from './distrusted-paths.ts';
 import { changedFencerCluster } from './fencer-cluster.ts';
-import { powerInputsFor, powerMembersOf, toPowerMonitor } from './power.ts';
+import { powerInputsFor, powerMembersOf } from './power.ts';
 import type { NodeEffect, NodeInput } from './protocol.ts';
 import { quorumRequestAnswer, noteWaitForAll } from './quorum-notes.ts';
 import { qdeviceQuorum, replaceNodeQdevice, stepNodeQdevice } from './quorum-device.ts';
 import { controllerReading, controllerVoting, type NodeMachine } from './state.ts';
-import { readFencingConfig } from '@holdfast/fencing';
+import { readFencingConfig, withAgentKinds } from '@holdfast/fencing';
 
 export const REFUSED = 'it was requested before this node was frozen';
 
@@ -175,13 +177,14 @@ function fromController(
   }
 }
 
-function configureFencing(
+export function configureFencing(
   state: NodeMachine,
-  effect: ControllerEffect & { kind: 'in-force' },
+  { configuration }: { readonly configuration: Configuration },
   now: Instant,
   out: NodeEffect[],
 ): void {
-  const config = readFencingConfig(withImpliedUnfencing(state.controller, effect.configuration));
+  const read = readFencingConfig(withImpliedUnfencing(state.controller, configuration));
+  const config = withAgentKinds(read, state.fenceAgentKinds);
   toFencer(state, { kind: 'configure', config }, now, out);
   toPowerMonitor(state, { kind: 'configure', config }, now, out);
 }
@@ -199,7 +202,12 @@ function requestFencing(
   }
   const { notes, ...advice } = adviseFencing(state.power, target, now);
   out.push(...notes);
-  toFencer(state, { ...request, ...advice, kind: 'request' }, now, out);
+  toFencer(
+    state,
+    { ...request, ...advice, ...distrustAdvice(state, request), kind: 'request' },
+    now,
+    out,
+  );
 }
 
 export function toExecutor(
@@ -264,7 +272,7 @@ function fromFencer(
     case 'device-responds':
     case 'drilled':
       for (const input of powerInputsFor(effect)) toPowerMonitor(state, input, now, out);
-      toController(state, effect, now, out);
+      toController(state, checkedAgainstTarget(state, effect), now, out);
       return;
     case 'run-device':
     case 'kill-device':
@@ -272,5 +280,20 @@ function fromFencer(
     case 'note':
       out.push(effect);
       return;
+  }
+}
+
+export function toPowerMonitor(
+  state: NodeMachine,
+  input: PowerMonitorInput,
+  now: Instant,
+  out: NodeEffect[],
+): void {
+  for (const effect of stepPowerMonitor(state.power, input, now)) {
+    if (effect.kind !== 'path-finding') out.push(effect);
+    else {
+      const check = checkForFinding(state, effect);
+      if (check !== undefined) toController(state, check, now, out);
+    }
   }
 }

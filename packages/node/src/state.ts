@@ -17,7 +17,7 @@ import {
 import type { NodeConfig, NodeDisk } from './protocol.ts';
 import { ringTimes } from './ring-times.ts';
 import type { ViewTrust } from './view-trust.ts';
-import { readFencingConfig } from '@holdfast/fencing';
+import { type FenceDevice, readFencingConfig, withAgentKinds } from '@holdfast/fencing';
 
 export type NodeMachine = ViewTrust & {
   config: NodeConfig;
@@ -31,6 +31,7 @@ export type NodeMachine = ViewTrust & {
   readonly fencer: FencerState;
   /** The values from which the fencer's view of the cluster was last derived. */
   fencerClusterSources: readonly unknown[];
+  fenceAgentKinds: ReadonlyMap<string, FenceDevice['cuts']>;
   readonly power: PowerMonitorState;
   /** The most recently logged list of nodes that wait_for_all is waiting for. */
   lastWaitingFor: string;
@@ -81,7 +82,7 @@ export function newNodeMachine(config: NodeConfig, disk: NodeDisk): NodeMachine 
     },
     disk,
   );
-  const fencing = readFencingConfig(control.store.configuration);
+  const fencing = withAgentKinds(readFencingConfig(control.store.configuration), new Map());
   return {
     config,
     quorum: quorum(config.quorum, disk.quorum),
@@ -92,6 +93,7 @@ export function newNodeMachine(config: NodeConfig, disk: NodeDisk): NodeMachine 
     fencer: fencer(fencing, config.seed, disk.powerOn),
     fencerClusterSources: [],
     power: powerMonitor(config.names.get(config.self) ?? nodeName(''), fencing, disk.powerRecords),
+    fenceAgentKinds: new Map(),
     lastWaitingFor: '',
     stayed: [],
     trust: { kind: 'sure' },

@@ -1,7 +1,7 @@
 /** Tests that a node is held while fencing is in progress, and that all members share the fencing history. */
 import t from 'tap';
 import { readNodeFencing, readNodeMachine } from '@holdfast/node';
-import { answerDevices, ask, boot, form, pass } from './support/cluster.ts';
+import { answerDevices, ask, boot, feed, form, pass } from './support/cluster.ts';
 import { device, shots, states, three, two, words } from './support/fencing.ts';
 
 void t.test('a node that returns while fencing is in progress is not readmitted', (t) => {
@@ -189,6 +189,8 @@ void t.test(
   (t) => {
     const { c, a, d } = three({ devices: device('k1') + device('k2') });
     const answer = ask(c, a, { kind: 'fence', node: d.name, action: 'reboot', device: 'k2' });
+    for (const host of c.hosts.filter(({ isUp }) => isUp))
+      feed(c, host, { kind: 'silent', peer: d.id, silence: 1, silentMs: 0 });
     pass(c, 1000);
     t.match(words(answer()), /c confirmed off/);
     const proofs = readNodeFencing(a.machine).paths.filter(({ proof }) => proof !== undefined);

@@ -5,7 +5,7 @@
 import { type Instant, type NodeName, type Note, note } from '@holdfast/base';
 import type { FenceOrder } from '@holdfast/fencing';
 import { baselineIntervalMs, isQueriedInSilence, QUERY_TIMEOUT_MS } from './queries.ts';
-import { hasRestarted, type PowerReading, showsNoPower } from './reading.ts';
+import { hasRestarted, measuresNoLoad, type PowerReading, showsNoPower } from './reading.ts';
 import type {
   PowerLevel,
   PowerMonitorState,
@@ -119,8 +119,7 @@ function objectionToOwnPlug(
   const reading = own.latest;
   if (reading === undefined || !isFresh(reading, now))
     return `${device.id} has not responded about ${state.self}`;
-  const isMeterDead =
-    latest?.isOff === false && reading.watts?.every((watts) => watts === 0) === true;
+  const isMeterDead = latest?.isOff === false && measuresNoLoad(reading);
   return reading.isOff || isMeterDead
     ? `${device.id} reports no power for ${state.self} as well`
     : undefined;
@@ -187,11 +186,8 @@ export function adviseFencing(
   const level = silence.excludedBy ?? powerEvidence(state, target, now);
   // An unverified level must not take precedence: if its host map is wrong, it would confirm a running node as off.
   const isVerified = level !== undefined && state.records.verified.includes(level.key);
-  // For the same reason, no level gives way if one of the devices is known to be wrong.
-  const isAnyWrong = peer.paths.some(({ key }) => state.records.distrusted.includes(key));
   const unresponsive = peer.paths.filter(
     (path) =>
-      !isAnyWrong &&
       now - silence.since >= UNRESPONSIVE_MS &&
       isQueriedInSilence(state, peer, path) &&
       (path.lastSentAt ?? -Infinity) > silence.since &&

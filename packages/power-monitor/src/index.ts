@@ -2,6 +2,12 @@ export { adviseFencing, powerEvidence } from './evidence.ts';
 export { powerMonitor, powerMonitorDeadline, stepPowerMonitor } from './machine.ts';
 export type { PowerMember, PowerMonitorEffect, PowerMonitorInput } from './protocol.ts';
 export { isPowerQueryCall } from './queries.ts';
-export { recordsWithVerifiedLevels } from './verification.ts';
+export {
+  doubtedDevices,
+  isPeerResponding,
+  misreportText,
+  recordsWithVerifiedLevels,
+} from './verification.ts';
 export type { PowerMonitorState } from './state.ts';
 export { type PowerFinding, powerMonitorStatus } from './status.ts';
+export { pathKey } from './records.ts';

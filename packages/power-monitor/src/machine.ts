@@ -25,7 +25,7 @@ export function powerMonitor(
     watched: [],
     records: parsePowerRecords(stored),
     pending: new Map(),
-    denied: new Set(),
+    denied: new Map(),
     busyDevices: [],
     fenceTargets: [],
     queries: 0,
@@ -105,7 +105,7 @@ function configure(turn: StepContext, config: FencingConfig): void {
   if (JSON.stringify(config) === JSON.stringify(before)) return;
   const settingsOf = ({ devices }: FencingConfig, id: string): string =>
     JSON.stringify(devices.find((device) => device.id === id) ?? null);
-  for (const id of state.denied)
+  for (const id of state.denied.keys())
     if (settingsOf(config, id) !== settingsOf(before, id)) state.denied.delete(id);
   state.config = config;
   planPeers(turn);

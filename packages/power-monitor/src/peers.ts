@@ -89,7 +89,8 @@ function pathsOf(
 const NEW_PATH = {
   baseline: undefined,
   doubtedAt: undefined,
-  isMisreporting: false,
+  misreport: undefined,
+  excusedUntil: 0,
   latest: undefined,
   failures: 0,
   failure: undefined,

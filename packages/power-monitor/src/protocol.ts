@@ -54,6 +54,17 @@ export type PowerMonitorEffect =
   | { readonly kind: 'watch-peers'; readonly peers: readonly NodeId[] }
   /** Form a ring without the peer, unless that period of silence has ended. */
   | { readonly kind: 'exclude-peer'; readonly peer: NodeId; readonly silence: number }
+  /**
+   * What a device has shown while its target was running: `power`; `no-power`; `recovered`, which is power after a
+   * brief wrong report by a device that had restarted; or `survived`, if a drill has switched it off.
+   */
+  | {
+      readonly kind: 'path-finding';
+      readonly target: NodeName;
+      readonly device: string;
+      readonly verdict: 'power' | 'no-power' | 'recovered' | 'survived';
+      readonly text: string;
+    }
   /** Store this text, and pass it to the next daemon. */
   | { readonly kind: 'persist-power-records'; readonly text: string }
   | Note;

@@ -46,13 +46,18 @@ export function runQueries(turn: StepContext): Instant | undefined {
 
 function queryDueAt({ state, now }: StepContext, peer: PowerPeer, path: PowerPath): number {
   const { id } = path.device;
-  if (state.denied.has(id) || state.busyDevices.includes(id)) return Infinity;
+  if (state.busyDevices.includes(id)) return Infinity;
+  const retryAt = state.denied.get(id)?.retryAt;
   const silence = state.silences.get(peer.id);
   if (silence !== undefined)
-    return isQueriedInSilence(state, peer, path) ? silenceDueAt(path, silence, now) : Infinity;
+    return retryAt === undefined && isQueriedInSilence(state, peer, path)
+      ? silenceDueAt(path, silence, now)
+      : Infinity;
   // Fencing may switch off one of two power supplies while the node is still running.
   const isRunning = peer.isMember && !state.fenceTargets.includes(peer.name);
-  return isRunning && path.target === peer.name ? baselineDueAt(path) : Infinity;
+  return isRunning && path.target === peer.name
+    ? Math.max(baselineDueAt(path), retryAt ?? -Infinity)
+    : Infinity;
 }
 
 /** A device without a baseline can give no evidence, so it is not queried. */

@@ -25,7 +25,11 @@ export function parsePowerDetails(output: string): Pick<PowerReading, 'watts' | 
 export function showsNoPower(reading: PowerReading, baseline: PowerReading | undefined): boolean {
   if (reading.isOff) return true;
   const didDrawPower = baseline?.watts?.every((watts) => watts > 0) === true;
-  return didDrawPower && reading.watts?.every((watts) => watts === 0) === true;
+  return didDrawPower && measuresNoLoad(reading);
+}
+
+export function measuresNoLoad(reading: PowerReading | undefined): boolean {
+  return reading?.watts?.every((watts) => watts === 0) === true;
 }
 
 /** Allows for devices that count their uptime in whole seconds. */

@@ -2,12 +2,16 @@
 import { isSecretName, type NodeName, sha256 } from '@holdfast/base';
 import { type FenceDevice, fenceDeviceParametersFor } from '@holdfast/fencing';
 
-/** Both lists contain keys, so an entry no longer applies if its device, plugs or level are reconfigured. */
+/** The lists contain keys, so an entry no longer applies if its device, plugs or level are reconfigured. */
 export type PowerRecords = {
   /** The fencing levels that have cut the power of their node in a drill. */
   readonly verified: readonly string[];
   /** The paths that have reported a running node as off since their last drill. */
   readonly distrusted: readonly string[];
+  /** The paths whose meter has shown the load of their node, so that 0 W means that the node is not connected. */
+  readonly loaded: readonly string[];
+  /** The paths that have passed a drill although their meter showed 0 W, as some do for a small load. */
+  readonly unmetered: readonly string[];
 };
 
 /** Maximum number of entries in each list. The oldest entries belong to earlier configurations. */
@@ -29,23 +33,35 @@ export function levelKey(target: NodeName, pathKeys: readonly string[]): string 
   return `${target} ${sha256(pathKeys.toSorted().join())}`;
 }
 
-export function formatPowerRecords({ verified, distrusted }: PowerRecords): string {
-  const lists = {
-    verified: verified.slice(-ENTRIES_MAX),
-    distrusted: distrusted.slice(-ENTRIES_MAX),
-  };
+export const NO_POWER_RECORDS: PowerRecords = {
+  verified: [],
+  distrusted: [],
+  loaded: [],
+  unmetered: [],
+};
+
+export function formatPowerRecords(records: PowerRecords): string {
+  const lists = Object.fromEntries(
+    Object.entries(records).map(([name, keys]) => [name, keys.slice(-ENTRIES_MAX)]),
+  );
   return `${JSON.stringify({ version: 1, ...lists })}\n`;
 }
 
 /** Parses the stored records. If they are missing or damaged, no level is verified. */
 export function parsePowerRecords(text: string | undefined): PowerRecords {
   try {
-    const { verified, distrusted } = JSON.parse(text ?? '') as Readonly<Record<string, unknown>>;
-    if (isKeyList(verified) && isKeyList(distrusted)) return { verified, distrusted };
+    const {
+      verified,
+      distrusted,
+      loaded = [],
+      unmetered = [],
+    } = JSON.parse(text ?? '') as Readonly<Record<string, unknown>>;
+    if (isKeyList(verified) && isKeyList(distrusted) && isKeyList(loaded) && isKeyList(unmetered))
+      return { verified, distrusted, loaded, unmetered };
   } catch {
     // Handled like a file with the wrong fields.
   }
-  return { verified: [], distrusted: [] };
+  return NO_POWER_RECORDS;
 }
 
 function isKeyList(value: unknown): value is readonly string[] {

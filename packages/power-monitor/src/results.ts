@@ -1,10 +1,30 @@
 /** Records the results of queries: baselines while a node responds, and the latest status while it is silent. */
-import { type CallId, type NodeId, note, redactSecrets } from '@holdfast/base';
-import { FENCE_DEVICE_STATUS_EXIT, isRetryableFencingFailure } from '@holdfast/fencing';
+import {
+  type CallId,
+  formatDuration,
+  milliseconds,
+  type NodeId,
+  note,
+  redactSecrets,
+} from '@holdfast/base';
+import {
+  deniedLoginRetryMs,
+  FENCE_DEVICE_STATUS_EXIT,
+  isRetryableFencingFailure,
+} from '@holdfast/fencing';
 import { QUERY_TIMEOUT_MS, RECHECK_MS } from './queries.ts';
-import { parsePowerDetails, type PowerReading, showsNoPower } from './reading.ts';
+import {
+  hasRestarted,
+  measuresNoLoad,
+  parsePowerDetails,
+  type PowerReading,
+  showsNoPower,
+} from './reading.ts';
 import type { PowerPath, PowerPeer, StepContext } from './state.ts';
-import { distrustPath } from './verification.ts';
+import { distrustPath, misreportText, recordLoad } from './verification.ts';
+
+/** The longest time for which a device that has just started may report wrong values. */
+const STARTING_MS_MAX = 180_000;
 
 type QueryResult = { readonly call: CallId; readonly code: number; readonly output: string };
 
@@ -42,7 +62,7 @@ export function expireQueries(turn: StepContext): void {
 }
 
 function onFailure(
-  { state, effects }: StepContext,
+  { state, now, effects }: StepContext,
   peer: PowerPeer,
   path: PowerPath,
   failure: string,
@@ -54,9 +74,11 @@ function onFailure(
     path.baseline = undefined;
     path.doubtedAt = undefined;
   }
-  if (isRetryableFencingFailure(failure) || state.denied.has(id)) return;
-  state.denied.add(id);
-  const text = `${id} will not be queried until it is reconfigured or passes a drill: ${failure}`;
+  const { count, retryAt } = state.denied.get(id) ?? { count: 0, retryAt: now };
+  if (isRetryableFencingFailure(failure) || now < retryAt) return;
+  const pauseMs = milliseconds(deniedLoginRetryMs(count + 1));
+  state.denied.set(id, { count: count + 1, retryAt: now + pauseMs });
+  const text = `${id} will not be queried for ${formatDuration(pauseMs)}: ${failure}`;
   effects.push(note('warning', 'power-query-denied', text, { node: peer.name }));
 }
 
@@ -68,6 +90,7 @@ function onReading(
 ): void {
   const silence = turn.state.silences.get(peer.id);
   path.failure = undefined;
+  turn.state.denied.delete(path.device.id);
   if (silence !== undefined) {
     if (reading.sentAt > silence.since) path.latest = reading;
   } else if (path.target === peer.name && !turn.state.fenceTargets.includes(peer.name))
@@ -79,15 +102,41 @@ function onReading(
  * node still responds when the device repeats it.
  */
 function onBaseline(turn: StepContext, path: PowerPath, reading: PowerReading): void {
-  if (showsNoPower(reading, path.baseline) && !path.isMisreporting) {
+  const { state, now } = turn;
+  const isUnloaded = state.records.loaded.includes(path.key) && measuresNoLoad(reading);
+  const misreport = reading.isOff ? 'off' : isUnloaded ? 'no-load' : undefined;
+  const isNew =
+    path.misreport === undefined && (isUnloaded || showsNoPower(reading, path.baseline));
+  if (isNew) {
     path.doubtedAt ??= reading.receivedAt;
     if (reading.sentAt < path.doubtedAt + RECHECK_MS) return;
-    if (reading.isOff) distrustPath(turn, path);
+    path.excusedUntil = mayBeStarting(path, reading) ? now + STARTING_MS_MAX : 0;
   }
+  recordBaseline(turn, path, misreport, reading);
+  if (isNew && misreport !== undefined) distrustPath(turn, path);
+}
+
+/** A meter lags and has dropouts. The state of an outlet is wrong only while the device starts. */
+function mayBeStarting({ baseline }: PowerPath, reading: PowerReading): boolean {
+  return !reading.isOff || baseline === undefined || hasRestarted(reading, baseline) === true;
+}
+
+function recordBaseline(
+  turn: StepContext,
+  path: PowerPath,
+  misreport: PowerPath['misreport'],
+  reading: PowerReading,
+): void {
   path.doubtedAt = undefined;
   path.failures = 0;
-  path.isMisreporting = reading.isOff;
-  path.baseline = reading.isOff ? undefined : reading;
+  path.misreport = misreport;
+  path.baseline = misreport === undefined ? reading : undefined;
+  const finding = { kind: 'path-finding', target: path.target, device: path.device.id } as const;
+  if (misreport === undefined) {
+    const verdict = turn.now < path.excusedUntil ? 'recovered' : 'power';
+    turn.effects.push({ ...finding, verdict, text: 'status: on' });
+    if (reading.watts !== undefined && !measuresNoLoad(reading)) recordLoad(turn, path);
+  } else turn.effects.push({ ...finding, verdict: 'no-power', text: misreportText(path) });
 }
 
 /** Discards the responses from a period of silence that has ended, and queries the devices again. */

@@ -18,8 +18,10 @@ export type PowerPath = {
   baseline: PowerReading | undefined;
   /** The arrival of a response that showed no power, while it is unknown whether the node was still running. */
   doubtedAt: Instant | undefined;
-  /** Whether the device reports the node as off although the node is running. */
-  isMisreporting: boolean;
+  /** What the device reports although the node is running, if that is wrong. */
+  misreport: 'off' | 'no-load' | undefined;
+  /** If the current wrong reports end by this time, they are attributed to a restart of the device or its meter. */
+  excusedUntil: number;
   /** The last response to a query that was sent during the node's current silence. */
   latest: PowerReading | undefined;
   /** The number of failed queries since the baseline, and the reason for the last failure. */
@@ -73,8 +75,8 @@ export type PowerMonitorState = {
   watched: readonly NodeId[];
   records: PowerRecords;
   readonly pending: Map<NodeName, PendingVerification>;
-  /** The devices that have rejected the login. They are not queried, because devices lock out users. */
-  readonly denied: Set<string>;
+  /** The devices that have rejected the login. They are queried rarely, because devices lock out users. */
+  readonly denied: Map<string, { readonly count: number; readonly retryAt: number }>;
   busyDevices: readonly string[];
   fenceTargets: readonly NodeName[];
   queries: number;

@@ -26,7 +26,7 @@ export function powerMonitorStatus(state: PowerMonitorState): readonly PowerFind
     .map((peer) => ({
       target: peer.name,
       ...evidenceFor(state, peer),
-      errors: peer.paths.filter(({ isMisreporting }) => isMisreporting).map(misreportText),
+      errors: peer.paths.filter(({ misreport }) => misreport !== undefined).map(misreportText),
     }));
 }
 

@@ -1,6 +1,7 @@
 /** Each condition of evidence, with a case that only this condition rejects. */
+import { doubtedDevices } from '@holdfast/power-monitor';
 import t from 'tap';
-import { nodeId } from '@holdfast/base';
+import { nodeId, nodeName } from '@holdfast/base';
 import { device, level } from '@holdfast/fencing/test/support/device.js';
 import { fencing, HATWO, member, Monitor, OFF, ON, PDU, type Response } from './support/monitor.ts';
 
@@ -206,7 +207,7 @@ void t.test('no level gives way to a device that has reported the running node a
   monitor.run(2000);
   monitor.lose(null, ['bmc']);
   monitor.run(6000);
-  t.same(monitor.advice().unresponsiveDevices, []);
+  t.same(doubtedDevices(monitor.state, nodeName('hatwo')), ['pdu']);
   t.end();
 });
 

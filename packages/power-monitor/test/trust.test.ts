@@ -78,7 +78,7 @@ void t.test(
 );
 
 void t.test(
-  'a denied login is not repeated until the device is reconfigured or passes a drill',
+  'a denied login is repeated at once only if the device is reconfigured or passes a drill',
   (t) => {
     const monitor = new Monitor();
     monitor.responses.set('pdu hatwo', { code: 1, output: 'login denied: unknown user' });
@@ -89,7 +89,7 @@ void t.test(
       kind: 'configure',
       config: fencing([device('pdu', { ...PDU.parameters, password: 'new' })]),
     });
-    monitor.run(60_000);
+    monitor.run(50_000);
     t.equal(monitor.queries.length, 3);
     monitor.send({ kind: 'logged-in', devices: ['pdu'] });
     t.equal(monitor.queries.length, 4);
@@ -176,5 +176,20 @@ void t.test('a verification applies to the parameters that select the outlet', (
   }
   for (const stored of ['', 'null', '{"verified":7}', '{"verified":[],"distr'])
     t.equal(evidenceOf(new Monitor({ stored })), 'unverified', `damaged records: ${stored}`);
+  t.end();
+});
+
+void t.test('after a denied login, the queries resume slowly enough to avoid a lockout', (t) => {
+  const monitor = new Monitor();
+  const counts: number[] = [];
+  monitor.responses.set('pdu hatwo', { code: 1, output: 'login denied' });
+  for (const minutes of [1, 1, 5, 20]) {
+    monitor.run(minutes * 60_000);
+    counts.push(monitor.queries.length);
+  }
+  t.same(counts, [2, 3, 4, 4]);
+  monitor.responses.set('pdu hatwo', { code: 0 });
+  monitor.run(6 * 60_000);
+  t.ok(monitor.queries.length > 10, 'one success restores the usual interval');
   t.end();
 });

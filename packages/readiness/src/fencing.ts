@@ -119,10 +119,21 @@ function deviceObstacle(
     .filter(({ xmlId }) => xmlId === device.id)
     .flatMap((resource) => missingFileObstacles(missingFiles, resource, executor));
   return (
+    distrust(question, device) ??
     recordedFailure(question, device, executor) ??
     removed ??
     queryFailure(question, device, executor)
   );
+}
+
+function distrust(
+  { facts, target: { name } }: FenceQuestion,
+  { id }: FenceDevice,
+): Obstacle | undefined {
+  const found = facts.distrusted?.find(({ target, device }) => target === name && device === id);
+  const fix = `correct the cabling or the host map, then run crm fence drill ${name} --really`;
+  const text = `${id} has shown no power for ${name} while it was running`;
+  return found && { code: 'fencing', subject: id, text, fix, sinceMs: found.atMs };
 }
 
 /**
@@ -156,7 +167,7 @@ function recordedFailure(
   const proof = facts.proofs.find(
     (each) => each.target === name && each.device === id && each.executor === executor,
   );
-  if (proof?.isGood === false)
+  if (proof?.isGood === false && proof.wrongPath === undefined)
     return {
       ...about,
       text: `${executor} could not use ${id} for ${name}: ${proof.words}`,

@@ -131,3 +131,22 @@ void t.test('a large cluster names only the real cause, in few scheduler runs', 
   t.ok(runs <= 3 * nodes.length, `${runs} runs`);
   t.end();
 });
+
+void t.test('a path that one member distrusts is not relied on by any', (t) => {
+  const input = settledCluster(['a', 'b', 'c'], [PDU.replace('a b', 'a b c'), ...WEB]);
+  const path = { target: nodeName('a'), device: 'pdu', executor: nodeName('b') };
+  const check = {
+    kind: 'asked',
+    isGood: false,
+    words: '',
+    tookMs: 0,
+    atMs: 1,
+    goodAtMs: null,
+  } as const;
+  const facts = { ...input.facts, distrusted: [{ ...path, ...check }] };
+  t.match(forecastFailover({ ...input, facts }), {
+    state: 'not-ready',
+    causes: [{ text: 'pdu has shown no power for a while it was running', nodes: ['a'] }],
+  });
+  t.end();
+});

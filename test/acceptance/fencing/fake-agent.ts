@@ -31,17 +31,17 @@ function metadata(variant: Variant): string {
  * Returns the agent's shell script. Its parameters are:
  * - `id`: the device name in the journal
  * - `mode`, `monitor_mode`: pass or fail
- * - `delay`: seconds that a power action takes
+ * - `work`: seconds that a power action takes
  * - `mock_dynamic_hosts`: the output of `list`
  * - `says`: the error message on failure
  */
 function script(variant: Variant): string {
   const knows = ACTIONS[variant].map((name) => name.replace(/".*/, '')).join('|');
   return `
-mode=pass monitor_mode=pass delay=0 mock_dynamic_hosts= id=? plug=- nodename=- says='the device refuses'
+mode=pass monitor_mode=pass work=0 mock_dynamic_hosts= id=? plug=- nodename=- says='the device refuses'
 while IFS='=' read -r name value; do
   case "$name" in
-    action|mode|monitor_mode|delay|mock_dynamic_hosts|id|plug|nodename|says) eval "$name=\\$value" ;;
+    action|mode|monitor_mode|work|mock_dynamic_hosts|id|plug|nodename|says) eval "$name=\\$value" ;;
   esac
 done
 note() { echo "$1 $id $nodename $plug" >> "$HOLDFAST_ROOT/journal"; }
@@ -57,7 +57,7 @@ END
   list) note list; [ -n "$mock_dynamic_hosts" ] || fails; printf '%s\\n' "$mock_dynamic_hosts" ;;
   status) note status; [ "$monitor_mode" = pass ] || fails; [ ! -e "$state" ] || exit 2 ;;
   ${knows})
-    note "$action"; sleep "$delay"; [ "$mode" = pass ] || fails
+    note "$action"; sleep "$work"; [ "$mode" = pass ] || fails
     if [ "$action" = off ]; then : > "$state"; else rm -f "$state"; fi ;;
   *) note "refused-$action"; says="there is no action $action"; fails ;;
 esac

@@ -62,7 +62,10 @@ export const ASKING: readonly Row[] = [
         assert.equal(await fence('n3', 'reboot'), 'fenced n3 by good');
         await rest();
         const steps = journal().map((line) => line.split(' ')[0]);
-        assert.deepEqual([steps, notes()], [['off', 'status', 'on'], []]);
+        assert.deepEqual(
+          [steps, notes()],
+          [['off', 'status', 'on', 'status'], ['good has powered n3 back on']],
+        );
       }),
   },
   {

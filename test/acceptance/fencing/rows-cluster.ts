@@ -93,7 +93,7 @@ export const CLUSTER: readonly Row[] = [
 ];
 
 async function queue(): Promise<void> {
-  const slow = device('slow', { delay: '1', pcmk_off_timeout: '9s' });
+  const slow = device('slow', { work: '1', pcmk_off_timeout: '9s' });
   await withStand(config([slow]), async ({ fence, journal, timeouts }) => {
     const from = performance.now();
     const ends = await Promise.all([fence('n1', 'off'), fence('n2', 'off')]);
@@ -127,7 +127,7 @@ function confirm(): Promise<void> {
  */
 async function concurrent(): Promise<void> {
   const devices = ['n1', 'n2'].map((node) =>
-    device(`for-${node}`, { pcmk_host_list: node, delay: '0.5' }),
+    device(`for-${node}`, { pcmk_host_list: node, work: '0.5' }),
   );
   for (const isConcurrent of [true, false]) {
     await withStand({ ...config(devices), isConcurrent }, async ({ fence, journal }) => {

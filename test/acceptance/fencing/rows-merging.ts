@@ -4,7 +4,7 @@ import type { Row } from '../row.ts';
 import { config, device, level, withStand } from './stand.ts';
 import type { FencingConfig } from '@holdfast/fencing';
 
-const SLOW = device('slow', { delay: '0.3' });
+const SLOW = device('slow', { work: '0.3' });
 
 function merged(setup: FencingConfig, requests: number): () => Promise<void> {
   return () =>

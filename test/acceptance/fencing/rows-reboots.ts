@@ -14,7 +14,9 @@ function reboot(setup: FencingConfig, must: readonly string[], by: string): () =
     withStand(setup, async ({ fence, rest, ran }) => {
       assert.equal(await fence('n3', 'reboot'), `fenced n3 by ${by}`);
       await rest();
-      assert.deepEqual(ran(), must);
+      // The devices are switched on concurrently.
+      const offs = must.filter((line) => !line.startsWith('on ')).length;
+      assert.deepEqual([...ran().slice(0, offs), ...ran().slice(offs).sort()], must);
     });
 }
 
@@ -92,7 +94,7 @@ export const REBOOTS: readonly Row[] = [
     name: 'a level with two devices is tried after a failed level',
     run: reboot(
       config(COMPLEX, [level(1, 'bad1'), level(2, 'good1', 'good2')]),
-      ['off bad1', 'off good1', 'off good2', 'on good1', 'on good2'],
+      ['off bad1', 'off good1', 'off good2', 'on bad1', 'on good1', 'on good2'],
       'good1+good2',
     ),
   },
@@ -101,8 +103,17 @@ export const REBOOTS: readonly Row[] = [
     name: 'devices after a failed device are not called',
     run: reboot(
       config(COMPLEX, [level(1, 'bad1'), level(2, 'good1', 'bad2', 'good3'), level(3, 'good2')]),
-      // The device that the failed level switched off is also switched on again.
-      ['off bad1', 'off good1', 'off bad2', 'off good2', 'on good2', 'on good1'],
+      // Every device that may have executed its "off" is switched on again.
+      [
+        'off bad1',
+        'off good1',
+        'off bad2',
+        'off good2',
+        'on bad1',
+        'on bad2',
+        'on good1',
+        'on good2',
+      ],
       'good2',
     ),
   },

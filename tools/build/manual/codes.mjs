@@ -18,7 +18,8 @@ const DAEMON_MEANINGS = {
   permission: 'no permission to read or write a file',
   config: 'invalid configuration',
   fenced: 'this node was fenced, and the daemon must stay down',
-  panic: 'this node was fenced with `fence-reaction=panic`, and the machine must be reset',
+  panic:
+    'this node is fencing itself or was fenced with `fence-reaction=panic`, and the machine must be reset',
   refused: 'a dangerous operation was not confirmed',
   exists: 'the file already exists',
 };

@@ -89,8 +89,12 @@ export function countFailedFence(
 export function recordFenceProof(state: ReplicatedState, proof: ReplicatedFenceProof): void {
   const before = state.proofs.find((each) => keyOf(each) === keyOf(proof));
   const goodAtMs = proof.isGood ? proof.atMs : (before?.goodAtMs ?? null);
+  const cycledAtMs = proof.isGood && proof.kind === 'cycled' ? proof.atMs : before?.cycledAtMs;
   const others = state.proofs.filter((each) => each !== before);
-  state.proofs = inOrder([...others, { ...proof, goodAtMs }]);
+  state.proofs = inOrder([
+    ...others,
+    { ...proof, goodAtMs, ...(cycledAtMs !== undefined && { cycledAtMs }) },
+  ]);
 }
 
 function keyOf({ target, device, executor }: ReplicatedFenceProof): string {

@@ -2,7 +2,7 @@
  * The cluster-wide lifecycle of a fencing operation. Its start and its result are multicast, and the fencer of one
  * member executes it. A successful result applies only to the incarnation that the operation targeted.
  */
-import { type Instant, milliseconds, type NodeName } from '@holdfast/base';
+import type { Instant, NodeName } from '@holdfast/base';
 import { clusterOption } from '@holdfast/cib';
 import { emitFenceAlert } from '../alert-events.ts';
 import { FENCE_ORIGIN_PROTOCOL } from '../command-codec.ts';
@@ -27,17 +27,19 @@ import { isNodeProvenDown } from '../view/replica.ts';
 import { type ControllerState, isViewMember, localNodeName, hasOtherMembers } from '../state.ts';
 import { emitEffect, logEvent } from '../emit-effects.ts';
 import { findFencedFailure } from './fence-failure.ts';
-import { sbdAnnouncementOf } from './sbd-announcements.ts';
+import { requestLocalFencing } from './fence-request.ts';
+import { fenceLocalNode } from './self-reset.ts';
 import { markFencedNodeDown } from '../operations/unfinished-migrations.ts';
 
 export function onFenceBegin(
   state: ControllerState,
   command: ClusterCommand & { kind: 'fence-begin' },
+  now: Instant,
 ): void {
   const { id, target, action, reason, byHand, delayMs, atMs } = command;
   const origin = alreadyAt(state, command) ?? command.origin;
   const failure = findFencedFailure(state.replica, command);
-  recordFenceBegin(state.replica, {
+  const entry: FenceHistoryEntry = {
     id,
     target,
     life: state.replica.incarnations.get(target) ?? '',
@@ -56,14 +58,15 @@ export function onFenceBegin(
     devices: [],
     startedAtMs: atMs,
     endedAtMs: null,
-  });
+  };
+  recordFenceBegin(state.replica, entry);
   const headline = `${origin} is fencing ${target} (${action})`;
   logEvent(state, 'warning', 'fence-started', {
     text: `${headline}: ${reason}`,
     headline,
     node: target,
   });
-  requestHere(state, id, delayMs);
+  if (!fenceLocalNode(state, entry, now)) requestHere(state, id, delayMs);
 }
 
 /**
@@ -95,18 +98,7 @@ export function isFenceRunning(
 function requestHere(state: ControllerState, id: string, delayMs: number): void {
   const entry = pendingFences(state.replica).find((each) => each.id === id);
   if (entry === undefined || localNodeName(state) !== entry.origin) return;
-  const { target, action, device, watchdogMs } = entry;
-  emitEffect(state, {
-    kind: 'fence-request',
-    id,
-    target,
-    action,
-    isManual: entry.byHand,
-    delayMs: milliseconds(delayMs),
-    device: device ?? undefined,
-    watchdogMs: watchdogMs === null ? undefined : milliseconds(watchdogMs),
-    isSbdLast: (sbdAnnouncementOf(state, target)?.watched.length ?? 0) === 0,
-  });
+  requestLocalFencing(state, entry, delayMs);
 }
 
 /**

@@ -8,6 +8,7 @@
 import type { NodeName } from '@holdfast/base';
 import type { ClusterCommand, FenceHistoryEntry, ViewOffer } from '../commands.ts';
 import { isFenceRunning, reassignFence } from './fence-lifecycle.ts';
+import { resetLocalNode } from './self-reset.ts';
 import { answerForgottenFences } from './fence-answers.ts';
 import {
   changePendingFences,
@@ -202,13 +203,15 @@ export function onFencerProgress(
 export function onFenceProgress(
   state: ControllerState,
   from: NodeName,
-  { target, progress, device }: ClusterCommand & { kind: 'fence-progress' },
+  { target, progress, device, resetLife }: ClusterCommand & { kind: 'fence-progress' },
 ): void {
   const own = pendingFences(state.replica).filter(
     (each) => each.target === target && each.origin === from,
   );
   const ids = own.map(({ id }) => id);
   changePendingFences(state.replica, ids, (each) => ({ ...each, progress, lastDevice: device }));
+  if (own.length > 0 && target === localNodeName(state) && resetLife === state.config.incarnation)
+    resetLocalNode(state, `${from} is fencing it, and only its watchdog can do that`);
 }
 
 export function onFenceReleased(

@@ -8,7 +8,7 @@
  * withdrawn in another partition. Only a daemon that received a promise directly can attest to it, so a restarted node
  * cannot attest to any.
  */
-import { milliseconds, type NodeId, type NodeName } from '@holdfast/base';
+import { type Milliseconds, milliseconds, type NodeId, type NodeName } from '@holdfast/base';
 import { clusterOption, readConfiguration } from '@holdfast/cib';
 import { watchdogFencingWaitMs } from '@holdfast/fencing';
 import type { ClusterCommand, ViewOffer } from '../commands.ts';
@@ -21,19 +21,27 @@ import { isWitnessed } from '../view/witness.ts';
 
 /** Returns how long to wait for a lost node to be reset, or null if waiting cannot confirm a reset. */
 export function lostMemberResetMs(state: ControllerState, target: NodeName): number | null {
-  const timeoutMs = state.witness.watchdogs.get(target);
-  if (timeoutMs === undefined || !absentNodeNames(state).includes(target)) return null;
-  const { store, config, view } = state;
+  if (!absentNodeNames(state).includes(target)) return null;
+  const { config, view } = state;
   // Until the arbitrator has voted, `quorate` describes the previous view, and the target may be the one that wins.
   const isVotePending =
     config.quorumDevice !== undefined && view.kind === 'agreed' && !view.isCounted;
-  if (!state.quorum.quorate || isVotePending || !partitionRulesOf(state).isExclusive) return null;
-  const waitMs = watchdogFencingWaitMs(
-    store.configuration,
+  if (!state.quorum.quorate || isVotePending) return null;
+  return promisedResetMs(state, target) ?? null;
+}
+
+/** Returns how long the wait would be if the node were lost, or undefined if its watchdog cannot be relied on. */
+export function promisedResetMs(
+  state: ControllerState,
+  target: NodeName,
+): Milliseconds | undefined {
+  const timeoutMs = state.witness.watchdogs.get(target);
+  if (timeoutMs === undefined || !partitionRulesOf(state).isExclusive) return undefined;
+  return watchdogFencingWaitMs(
+    state.store.configuration,
     milliseconds(timeoutMs),
-    config.ringTimes,
+    state.config.ringTimes,
   );
-  return waitMs ?? null;
 }
 
 /** Returns true if this node's watchdog, once engaged, will reset the node whenever another partition is quorate. */

@@ -1,7 +1,7 @@
 /** Shares what this node's power monitor has found, so that every member can show it. */
 import type { NodeName } from '@holdfast/base';
 import type { PowerEvidenceRecord } from '@holdfast/ipc';
-import type { NodeMachine } from '@holdfast/node';
+import { distrustedPaths, type NodeMachine } from '@holdfast/node';
 import { powerMonitorStatus } from '@holdfast/power-monitor';
 import type { FailingQuery } from '@holdfast/readiness';
 import { type MemberReport, reportEntries, reportText } from './report-values.ts';
@@ -30,7 +30,7 @@ export function openPowerReportPublisher(driver: MemberReportPublisher): () => v
   };
 }
 
-/** Ignores a single failure, unless it has ended the queries, as a denied login does. */
+/** Ignores a single failure, unless it has suspended the queries, as a denied login does. */
 function failingQueries(
   { peers, denied }: NodeMachine['power'],
   target: NodeName,
@@ -81,10 +81,10 @@ export function powerEvidenceRecord(
   return undefined;
 }
 
-/** Returns a warning for each device that reports a running member as off. */
+/** Returns a warning for each device that reports, or is distrusted for having reported, a running member as off. */
 export function powerMisreportWarnings(node: NodeMachine): readonly string[] {
   const errors = findings(node).flatMap(({ errors }) =>
     Array.isArray(errors) ? errors.map(reportText) : [],
   );
-  return [...new Set(errors)];
+  return [...new Set([...errors, ...distrustedPaths(node).map(({ words }) => words)])];
 }

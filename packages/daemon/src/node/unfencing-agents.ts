@@ -1,4 +1,4 @@
-/** Finds the configured fence agents whose metadata requires unfencing (`automatic="1"` on the "on" action). */
+/** Reads from the metadata of the configured fence agents whether they switch power, and whether they need unfencing. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Note, note } from '@holdfast/base';
 import {
@@ -21,14 +21,19 @@ type Listener = {
   readonly log: (entry: Note) => void;
 };
 
-function requiresUnfencing(metadata: string): boolean {
-  if (!metadata.includes('automatic')) return false;
+/** An agent that cuts `access` leaves its target running. It has no reboot action, or the target must run its "on". */
+type AgentKind = 'power' | 'access' | 'unfencing';
+
+/** Returns undefined if the metadata lists no actions. */
+function agentKind(metadata: string): AgentKind | undefined {
   const parsed = parseXml(metadata.replace(/<!DOCTYPE[^>]*>/, ''));
-  const actions = parsed.ok ? firstChild(parsed.value, 'actions') : undefined;
-  return (actions === undefined ? [] : childElements(actions, 'action')).some(
-    ({ attributes }) =>
-      attributes['name'] === 'on' && parseBoolean(attributes['automatic']) === true,
-  );
+  const list = parsed.ok ? firstChild(parsed.value, 'actions') : undefined;
+  if (list === undefined) return undefined;
+  const actions = childElements(list, 'action').map(({ attributes }) => attributes);
+  const on = actions.find(({ name }) => name === 'on') ?? {};
+  if (parseBoolean(on['automatic'] ?? on['required']) === true) return 'unfencing';
+  const hasReboot = actions.some(({ name }) => name === 'reboot');
+  return hasReboot && parseBoolean(on['on_target']) !== true ? 'power' : 'access';
 }
 
 export class UnfencingAgents {
@@ -36,7 +41,7 @@ export class UnfencingAgents {
   readonly #times: typeof TIMES;
   readonly #listener: Listener;
   /** An agent that is `missing` is queried again periodically and when the configuration changes, but without a wait. */
-  readonly #states = new Map<string, 'reading' | 'missing' | 'plain' | 'unfencing'>();
+  readonly #states = new Map<string, 'reading' | 'missing' | AgentKind>();
   readonly #awaited = new Set<Promise<unknown>>();
   #configuration: Configuration | undefined;
   #retry: NodeJS.Timeout | undefined;
@@ -60,7 +65,9 @@ export class UnfencingAgents {
       if (state !== undefined && state !== 'missing') continue;
       this.#states.set(agent, 'reading');
       const read = this.#read(agent);
-      if (state === undefined) this.#await(agent, read);
+      if (state !== undefined) continue;
+      this.#await(agent, read);
+      this.#reportKinds();
     }
   }
 
@@ -77,7 +84,7 @@ export class UnfencingAgents {
       this.#awaited.delete(limited);
       const state = this.#states.get(agent);
       if (state !== 'reading' && state !== 'missing') return;
-      const text = `the metadata of the fence agent ${agent} is not available on this node; until it is, its devices are unfenced only if they have provides=unfencing`;
+      const text = `the metadata of the fence agent ${agent} is not available on this node; until it is, its devices are unfenced only if they have provides=unfencing, and a reboot switches them on again only if they have pcmk_switches_power=true`;
       this.#listener.log(note('warning', 'fence-metadata-missing', text));
     });
   }
@@ -89,12 +96,21 @@ export class UnfencingAgents {
       await this.#agents.loaded();
       xml = await query();
     }
-    const state = xml === undefined ? 'missing' : requiresUnfencing(xml) ? 'unfencing' : 'plain';
+    const state = agentKind(xml ?? '') ?? 'missing';
     this.#states.set(agent, state);
     if (state === 'missing') this.#retryLater();
+    else this.#reportKinds();
     if (state !== 'unfencing') return;
     const agents = [...this.#states].flatMap(([name, each]) => (each === state ? [name] : []));
     this.#listener.onFound({ kind: 'unfencing-agents', agents });
+  }
+
+  #reportKinds(): void {
+    const cuts = new Map<string, 'access' | 'unknown'>();
+    for (const [agent, state] of this.#states)
+      if (state !== 'power')
+        cuts.set(agent, state === 'reading' || state === 'missing' ? 'unknown' : 'access');
+    this.#listener.onFound({ kind: 'fence-agent-kinds', cuts });
   }
 
   #retryLater(): void {

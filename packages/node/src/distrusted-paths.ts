@@ -1,0 +1,130 @@
+/**
+ * Tracks the fencing paths that are known not to control their node. Such a path would confirm a running node as off.
+ *
+ * The finding is stored with the path's last check, which is replicated and persistent, so it also applies on members
+ * that do not query the device. It lapses if the path is reconfigured, or if a drill really takes the node down.
+ */
+import { milliseconds, type NodeName } from '@holdfast/base';
+import type { ReplicatedFenceProof } from '@holdfast/controller';
+import {
+  type FenceOrder,
+  fencePlanFor,
+  type FencerResult,
+  isPowerSwitch,
+  powerQueryKindOf,
+} from '@holdfast/fencing';
+import {
+  doubtedDevices,
+  isPeerResponding,
+  misreportText,
+  pathKey,
+  type PowerMonitorEffect,
+} from '@holdfast/power-monitor';
+import type { NodeMachine } from './state.ts';
+
+type Check = FencerResult & { kind: 'drilled' };
+
+function keyOf({ fencer }: NodeMachine, id: string, target: NodeName): string | undefined {
+  const device = fencer.config.devices.find((each) => each.id === id);
+  return device && pathKey(device, target);
+}
+
+/** Returns the checks that have found a path to be wrong and still apply. */
+export function distrustedPaths(state: NodeMachine): readonly ReplicatedFenceProof[] {
+  const { proofs } = state.controller.replica;
+  return proofs
+    .filter(({ wrongPath, device, target }) => {
+      return wrongPath !== undefined && wrongPath === keyOf(state, device, target);
+    })
+    .filter(
+      ({ device, target, atMs }) =>
+        !proofs.some(
+          (later) =>
+            later.target === target && later.device === device && (later.cycledAtMs ?? 0) > atMs,
+        ),
+    );
+}
+
+function distrustedDevicesOf(state: NodeMachine, target: NodeName): readonly string[] {
+  return distrustedPaths(state).flatMap((each) => (each.target === target ? each.device : []));
+}
+
+/** A drill may use a distrusted path, because its result is compared with the behavior of the target. */
+export function distrustAdvice(
+  state: NodeMachine,
+  { target, device, action }: FenceOrder,
+): Pick<FenceOrder, 'distrustedDevices' | 'doubtedDevices'> {
+  if (action === 'on' || (device !== undefined && isPeerResponding(state.power, target, device)))
+    return {};
+  return {
+    distrustedDevices: distrustedDevicesOf(state, target),
+    doubtedDevices: doubtedDevices(state.power, target),
+  };
+}
+
+/** Returns the check that records a finding of the power monitor, or undefined if the finding changes nothing. */
+export function checkForFinding(
+  state: NodeMachine,
+  finding: PowerMonitorEffect & { kind: 'path-finding' },
+): Check | undefined {
+  const { target, device, verdict, text: words } = finding;
+  const own = distrustedPaths(state).find(
+    (each) =>
+      each.target === target && each.device === device && each.executor === state.power.self,
+  );
+  const check = {
+    kind: 'drilled',
+    id: '',
+    target,
+    device,
+    words,
+    tookMs: milliseconds(0),
+  } as const;
+  if (verdict === 'survived' || (verdict === 'no-power' && own === undefined))
+    return {
+      ...check,
+      isGood: false,
+      wrongPath: keyOf(state, device, target),
+      hasSwitched: verdict === 'survived',
+    };
+  if (verdict === 'no-power' || own?.kind !== 'asked') return undefined;
+  return verdict === 'recovered' || hasOtherSupply(state, target, device)
+    ? { ...check, isGood: true }
+    : undefined;
+}
+
+/** Returns true if a second supply explains why the node kept running while the device reported no power. */
+function hasOtherSupply(state: NodeMachine, target: NodeName, device: string): boolean {
+  const distrusted = distrustedDevicesOf(state, target);
+  return fencePlanFor(state.fencer.config, { target, action: 'off' })
+    .filter((level) => level.some(({ id }) => id === device))
+    .every((level) => level.some((each) => isPowerSwitch(each) && !distrusted.includes(each.id)));
+}
+
+/** Turns a successful drill into a failure if it contradicts what is known about the target. */
+export function checkedAgainstTarget(state: NodeMachine, result: FencerResult): FencerResult {
+  if (result.kind === 'drilled') return checkedQuery(state, result);
+  if (result.kind !== 'fenced' || result.drillOffAt === undefined) return result;
+  const { ids, target, action, devices } = result;
+  if (!devices.some((id) => isPeerResponding(state.power, target, id))) return result;
+  const reason = `${target} kept responding after it was switched off with ${devices.join(' and ')}; check pcmk_host_map, and that the fencing level covers every power supply`;
+  return { kind: 'fence-failed', ids, target, action, reason, isHopeless: true };
+}
+
+function checkedQuery(state: NodeMachine, check: Check): Check {
+  const { target, isOff, isGood } = check;
+  const device = state.fencer.config.devices.find(({ id }) => id === check.device);
+  if (device === undefined || !isPowerSwitch(device)) return check;
+  const wrong = { ...check, isGood: false, wrongPath: pathKey(device, target) };
+  const known = distrustedPaths(state).find(
+    (each) => each.target === target && each.device === device.id,
+  );
+  // "On" does not show that the outlet supplies the node. For a device that is not queried, there is no better test.
+  if (known !== undefined && (!isGood || powerQueryKindOf(device) !== undefined))
+    return { ...wrong, words: known.words, hasSwitched: known.kind === 'cycled' };
+  if (isOff !== true || !state.fencer.cluster.members.includes(target)) return check;
+  const words = misreportText({ device, target });
+  const isFenced = state.fencer.jobs.has(target) || state.controller.replica.fenced.has(target);
+  const cutsAccess = device.isUnfencing === true || device.cuts === 'access';
+  return isFenced || cutsAccess ? { ...check, isGood: false, words } : { ...wrong, words };
+}

@@ -44,6 +44,8 @@ export type HostSpec = {
 
 /** How long things take in a world without faults. */
 export type Timing = {
+  /** The time after which a fence agent gives up on an unreachable device. By default, it tries until it is killed. */
+  readonly fenceAgentTimeoutMs?: number;
   readonly bootMs: Range;
   /** Each list of ranges is a distribution: one range is picked at random, and then a duration from that range. */
   readonly startMs: readonly [Range, ...Range[]];

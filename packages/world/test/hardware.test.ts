@@ -45,7 +45,10 @@ function rack() {
       target: nodeName('hatwo'),
       parameters: {},
     };
-    devices.run('haone', { ...run, timeoutMs: milliseconds(20_000) }, (given) => (reply = given));
+    devices.run(
+      { node: 'haone', reply: (given) => (reply = given), onLost: () => undefined },
+      { ...run, timeoutMs: milliseconds(20_000) },
+    );
     context.run(20_000);
     return reply?.code;
   };

@@ -34,6 +34,8 @@ export const SIMULATOR_USAGE = `npm run sim -- [--seed N | --seeds COUNT [--from
   --nodes N      use N nodes in every cluster, from 2 to 5 (default: random)
   --ticks M      inject faults for M virtual seconds (default: random)
   --cuts C       simulate only C link cuts in two-node clusters, with devices of varying speed
+  --outages C    simulate only C reboots of a switch that carries the ring and the devices of a pair
+  --unattended   simulate only runs in which no operator acts
   --plant NAME   inject a bug; npm run sim:mutants -- --list prints the names
   --story        print the full history of a single run
   --save FILE    write the scenario of a single run, or the minimal scenario of a failure
@@ -53,6 +55,8 @@ const ARGUMENTS = {
   '--nodes': { from: 2, to: 5 },
   '--ticks': { ...NUMBER_RANGE, to: 3600 },
   '--cuts': { from: 1, to: 100 },
+  '--outages': { from: 1, to: 100 },
+  '--unattended': 'flag',
   '--plant': 'text',
   '--save': 'text',
   '--html': 'text',
@@ -72,12 +76,19 @@ const DRAWING_OPTIONS = [
   '--nodes',
   '--ticks',
   '--cuts',
+  '--outages',
+  '--unattended',
 ] as const;
 
 const EXCLUSIVE_OPTIONS = [
   ['--seed', '--seeds'],
   ['--seed', '--from'],
   ['--cuts', '--ticks'],
+  ['--outages', '--ticks'],
+  ['--outages', '--cuts'],
+  ['--outages', '--nodes'],
+  ['--unattended', '--ticks'],
+  ['--unattended', '--cuts'],
 ] as const;
 
 function unknownMutation(name: string, names: readonly string[]): string {
@@ -143,6 +154,8 @@ export function readOptions(argv: readonly string[]): Result<SimulatorOptions, s
       nodeCount: words.number('--nodes'),
       ticks: words.number('--ticks'),
       cuts: words.number('--cuts'),
+      outages: words.number('--outages'),
+      isUnattended: words.has('--unattended'),
     },
     files: words.operands,
     mutation,

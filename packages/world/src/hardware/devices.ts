@@ -13,7 +13,9 @@ export type DeviceBehavior = {
   readonly workMs: Range;
   /** Time from the action until the agent has the response. */
   readonly replyMs: Range;
-  /** Requests per thousand that never reach the device. */
+  /** Additional time that a relay needs. It switches even if the agent has been killed meanwhile. */
+  readonly relayMs?: number;
+  /** Requests per thousand that the device accepts and then ignores, so that the agent hangs. */
   readonly ignoredPerMille: number;
   /** Requests per thousand that are executed but get no response. */
   readonly unansweredPerMille: number;
@@ -46,6 +48,14 @@ export type DeviceBehaviorName = keyof typeof DEVICE_BEHAVIORS;
 
 export type DeviceReply = { readonly code: number; readonly output: string };
 
+/** A running fence agent. */
+export type DeviceCaller = {
+  readonly node: string;
+  readonly reply: (reply: DeviceReply) => void;
+  /** Called if the request or its response is lost because the device is unreachable. */
+  readonly onLost: () => void;
+};
+
 type Controller = {
   behavior: DeviceBehavior;
   readonly random: Prng;
@@ -58,6 +68,11 @@ type Controller = {
 };
 
 const STATUS_CODES = { on: 0, off: 2 };
+const RELAY_STATES: Readonly<Record<string, readonly boolean[]>> = {
+  off: [false],
+  on: [true],
+  reboot: [false, true],
+};
 const LOAD_WATTS = 200;
 const SUCCESS: DeviceReply = { code: 0, output: '' };
 
@@ -112,8 +127,8 @@ export class FenceDevices {
     );
   }
 
-  /** Runs a fence agent once. If the device does not respond, `reply` is never called. */
-  run(caller: string, run: FenceAgentRun, reply: (reply: DeviceReply) => void): void {
+  /** Sends one request. If the device hangs, the caller is never notified. */
+  run({ node: caller, reply, onLost }: DeviceCaller, run: FenceAgentRun): void {
     const { queue } = this.#context;
     const name = (this.#plugsUsedBy(run)[0] ?? this.#plugsOf(run.device)[0])?.controller;
     if (name === undefined) {
@@ -125,12 +140,19 @@ export class FenceDevices {
     const controller = this.#controller(name);
     const { behavior } = controller;
     const random = run.isPowerQuery === true ? controller.queryRandom : controller.random;
-    if (!this.#isReachable(caller, name) || random.chance(behavior.ignoredPerMille, 1000)) return;
-    queue.after(drawFrom(random, behavior.workMs), () => {
-      if (!this.#hardware.isWorking(name)) return;
-      const result = this.#execute(run, behavior);
-      if (!this.#isReachable(caller, name) || random.chance(behavior.unansweredPerMille, 1000))
+    if (!this.#isReachable(caller, name)) {
+      onLost();
+      return;
+    }
+    if (random.chance(behavior.ignoredPerMille, 1000)) return;
+    const relayMs = run.action in RELAY_STATES ? (behavior.relayMs ?? 0) : 0;
+    queue.after(drawFrom(random, behavior.workMs) + relayMs, () => {
+      const result = this.#hardware.isWorking(name) ? this.#execute(run, behavior) : undefined;
+      if (result === undefined || !this.#isReachable(caller, name)) {
+        onLost();
         return;
+      }
+      if (random.chance(behavior.unansweredPerMille, 1000)) return;
       queue.after(drawFrom(random, behavior.replyMs), () => {
         reply(result);
       });
@@ -148,7 +170,7 @@ export class FenceDevices {
     const switched = this.#plugsUsedBy(run).map(({ switches }) => switches);
     if (switched.length === 0) return { code: 1, output: `there is no outlet ${run.plug}` };
     if (run.action === 'status') return this.#status(run);
-    const states = { off: [false], on: [true], reboot: [false, true] }[run.action];
+    const states = RELAY_STATES[run.action];
     if (states === undefined) return { code: 1, output: `unknown action ${run.action}` };
     if (result === 'correct')
       for (const isOn of states) for (const name of switched) this.#hardware.switch(name, isOn);

@@ -9,9 +9,10 @@ type ChangeListener = (cause: 'supply' | 'fence') => void;
 export class Hardware {
   readonly wiring: Wiring;
   readonly #context: Context;
-  readonly #elements: ReadonlyMap<string, WiringElement>;
+  readonly #elements: Map<string, WiringElement>;
   readonly #routes = new Map<string, Route[]>();
   readonly #failed = new Set<string>();
+  readonly #destroyed = new Set<string>();
   /** The time at which each element that is switched off was switched off. */
   readonly #offSince = new Map<string, number>();
   readonly #listeners: ChangeListener[] = [];
@@ -40,8 +41,27 @@ export class Hardware {
     this.#changed(`${name} fails`, 'supply');
   }
 
+  /** Makes an element fail beyond repair. */
+  destroy(name: string): void {
+    this.#destroyed.add(name);
+    this.fail(name);
+  }
+
+  suppliesOf(name: string): readonly string[] {
+    return this.#elements.get(name)?.poweredBy ?? [];
+  }
+
+  /** Connects everything that the outlets supply to another source, without an interruption. */
+  rewire(outlets: readonly string[], source: string): void {
+    for (const [name, element] of this.#elements)
+      if (element.poweredBy.some((each) => outlets.includes(each)))
+        this.#elements.set(name, { ...element, poweredBy: [source] });
+    this.#changed(`the cords in ${outlets.join(' and ')} are moved to ${source}`, 'supply');
+  }
+
   repair(name: string): void {
-    if (this.#failed.delete(name)) this.#changed(`${name} works again`, 'supply');
+    if (!this.#destroyed.has(name) && this.#failed.delete(name))
+      this.#changed(`${name} works again`, 'supply');
   }
 
   repairAll(): void {
@@ -69,7 +89,7 @@ export class Hardware {
   isWorking(name: string): boolean {
     let isWorking = this.#working.get(name);
     if (isWorking === undefined) {
-      const supplies = this.#elements.get(name)?.poweredBy ?? [];
+      const supplies = this.suppliesOf(name);
       const hasPower = supplies.length === 0 || supplies.some((each) => this.isWorking(each));
       isWorking = hasPower && !this.#failed.has(name) && this.isSwitchedOn(name);
       this.#working.set(name, isWorking);
@@ -96,7 +116,7 @@ export class Hardware {
   /** Returns the nodes whose power depends on the element, at least in part. */
   nodesPoweredBy(name: string): readonly string[] {
     const dependsOn = (each: string): boolean =>
-      each === name || (this.#elements.get(each)?.poweredBy ?? []).some(dependsOn);
+      each === name || this.suppliesOf(each).some(dependsOn);
     return this.wiring.elements
       .filter((element) => element.kind === 'node' && dependsOn(element.name))
       .map((element) => element.name);

@@ -1,6 +1,6 @@
 /** Performs the effects of one daemon's state machine. */
 import { type CallId, epochMs, milliseconds, type Note } from '@holdfast/base';
-import { fenceAgentDelayMs, isSbdFenceDevice } from '@holdfast/fencing';
+import { isSbdFenceDevice } from '@holdfast/fencing';
 import type { NodeEffect } from '@holdfast/node';
 import { schedule } from '@holdfast/scheduler';
 import type { AgentRunner } from '../agents/runner.ts';
@@ -36,6 +36,9 @@ type Effect<Kind extends NodeEffect['kind']> = NodeEffect & { readonly kind: Kin
 type Handlers = {
   readonly [Kind in NodeEffect['kind']]: (effect: Effect<Kind>, targets: EffectTargets) => void;
 };
+
+/** An agent repeats its request at this interval while the device is unreachable. */
+const RETRANSMIT_MS = 1000;
 
 const HANDLERS: Handlers = {
   multicast: ({ payload, isSafe }, { daemon }) => {
@@ -159,24 +162,12 @@ function runScheduler({ seq, cib }: Effect<'schedule'>, { daemon, timing }: Effe
   });
 }
 
-/** An agent waits for its `delay` parameter on the calling node, so the command is never sent if that node is fenced. */
-function runFenceAgent(effect: Effect<'run-device'>, targets: EffectTargets): void {
-  const { call, run } = effect;
-  const isFencing = run.action === 'off' || run.action === 'reboot';
-  const delayMs = isFencing ? fenceAgentDelayMs({ ...run, id: run.device }) : 0;
-  targets.deviceCalls.add(call);
-  if (delayMs === 0) callDevice(effect, targets);
-  else
-    targets.daemon.later(delayMs, () => {
-      if (targets.deviceCalls.has(call)) callDevice(effect, targets);
-    });
-}
-
-function callDevice(
+function runFenceAgent(
   { call, run }: Effect<'run-device'>,
-  { daemon, devices, sbdAgent, deviceCalls }: EffectTargets,
+  { daemon, devices, sbdAgent, deviceCalls, timing }: EffectTargets,
 ): void {
   const { machine } = daemon;
+  deviceCalls.add(call);
   const isLogged = run.isPowerQuery !== true;
   if (isLogged) machine.log(`calls ${run.device}: ${run.action} ${run.plug}`);
   if (run.action === 'off' || run.action === 'reboot')
@@ -193,6 +184,16 @@ function callDevice(
       daemon.input({ kind: 'device-result', call, code, output, timedOut: false });
     });
   };
+  const givesUpAt = machine.context.now() + (timing.fenceAgentTimeoutMs ?? Infinity);
+  const onLost = (): void => {
+    if (!daemon.isAlive) return;
+    daemon.later(RETRANSMIT_MS, () => {
+      if (machine.context.now() >= givesUpAt)
+        reply({ code: 1, output: 'the device does not respond' });
+      else if (deviceCalls.has(call)) devices.run(caller, run);
+    });
+  };
+  const caller = { node: machine.name, reply, onLost };
   if (isSbdFenceDevice(run)) sbdAgent.run(daemon, run, () => deviceCalls.has(call), reply);
-  else devices.run(machine.name, run, reply);
+  else devices.run(caller, run);
 }

@@ -22,6 +22,7 @@ export type PairOptions = {
   readonly web?: string;
   /** The agent and the parameters of the PDU, other than its host map. By default, a delay protects hatwo. */
   readonly pdu?: Readonly<Record<string, string>>;
+  readonly meterLagMs?: number;
   readonly properties?: Readonly<Record<string, string>>;
 };
 
@@ -141,6 +142,7 @@ export function simulatedPair(options: PairOptions = {}): Pair {
         plug: String(index + 1),
         controller: 'pdu',
         switches,
+        meterLagMs: options.meterLagMs,
       })),
     },
   });

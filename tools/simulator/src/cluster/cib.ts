@@ -68,10 +68,15 @@ function resourceElement(resource: ResourceDesign, cluster: ClusterDesign): XmlE
   ]);
 }
 
-function agentOf(id: string, { sbdStyle }: ClusterDesign): string {
+function agentOf(id: string, { fenceAgents = 'plugin', sbdStyle }: ClusterDesign): string {
   if (id === 'sbd' && sbdStyle === 'legacy') return 'external/sbd';
   if (id === 'watchdog' || id === 'sbd') return `fence-${id}`;
-  return id.startsWith('bmc') ? 'fence-ipmi' : 'fence-pdu';
+  const agents = {
+    plugin: ['fence-ipmi', 'fence-pdu'],
+    program: ['fence_ipmilan', 'fence_apc_snmp'],
+    unknown: ['fence_board', 'fence_outlet'],
+  } as const;
+  return agents[fenceAgents][id.startsWith('bmc') ? 0 : 1];
 }
 
 function deviceElement(id: string, type: string, parameters: Values): XmlElement {

@@ -76,5 +76,9 @@ export function worldOf(
       hasLauncher: cluster.hasLauncher === true,
     };
   });
-  return createWorld({ seed, level, hosts, wiring, timing: TIMING });
+  const timing = {
+    ...TIMING,
+    ...(cluster.fenceAgents === 'plugin' && { fenceAgentTimeoutMs: 5000 }),
+  };
+  return createWorld({ seed, level, hosts, wiring, timing });
 }

@@ -14,6 +14,7 @@ import { drawSingleFailures } from './single-failures.ts';
 import { drawSteps } from './steps.ts';
 import { withTicket } from './tickets.ts';
 import { TOPICS } from './topics.ts';
+import { drawUnattended } from './unattended.ts';
 import { withVolume } from './volume.ts';
 
 export type ScenarioChoice = {
@@ -25,6 +26,10 @@ export type ScenarioChoice = {
   readonly ticks?: number | undefined;
   /** If set, the scenario consists of this many network splits of a two-node cluster. */
   readonly cuts?: number | undefined;
+  /** If set, the scenario consists of this many reboots of the only switch of a two-node cluster. */
+  readonly outages?: number | undefined;
+  /** Draws a run without an operator. By default, one seed in eight does. */
+  readonly isUnattended?: boolean | undefined;
 };
 
 /** How many of 40 seeds have each style of scenario. */
@@ -87,6 +92,11 @@ function drawSpecific(
 
 /** Half of the clusters have been drilled, and half have metered outlets. */
 export function drawScenario(choice: ScenarioChoice): Scenario {
+  const { seed, level = 'packets', nodeCount: nodes, outages, isUnattended } = choice;
+  const site = randomStream(seed, 'unattended');
+  const isDrawn = site.chance(1, 8) && (choice.cuts ?? choice.ticks) === undefined;
+  if (isDrawn || isUnattended === true || outages !== undefined)
+    return { seed, level, ...drawUnattended(site, { level, nodes }, outages) };
   const scenario = withTicket(randomStream(choice.seed, 'ticket'), drawDesignAndSteps(choice));
   const random = randomStream(choice.seed, 'power');
   const power = {

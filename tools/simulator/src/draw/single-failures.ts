@@ -30,7 +30,7 @@ function drawDeviceSteps(
   });
 }
 
-function longestFailoverMs(cluster: ClusterDesign): number {
+export function longestFailoverMs(cluster: ClusterDesign): number {
   return (
     (cluster.delay?.ms ?? 0) +
     4 * cluster.slowestDeviceMs +

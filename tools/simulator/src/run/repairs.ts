@@ -19,7 +19,7 @@ export class Repairs {
   constructor(stage: Stage, onSwitchOn: (element: string) => void) {
     this.#stage = stage;
     this.#onSwitchOn = onSwitchOn;
-    this.#round();
+    if (stage.cluster.isUnattended !== true) this.#round();
     // A fault that was in effect before the repair may still make an operation fail or a node restart afterward.
     const redo = (): void => {
       if (this.#phase === 'done') this.#phase = 'restoring';

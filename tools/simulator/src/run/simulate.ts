@@ -17,6 +17,8 @@ import { watchConfirmations, watchRecovery } from '../checks/recovery.ts';
 import { watchBlindSbd, watchUnfenceableNodes } from '../checks/sbd.ts';
 import { watchMerges, watchPairTerms, watchTerms } from '../checks/terms.ts';
 import { checkTicketService, watchTickets } from '../checks/tickets.ts';
+import { watchDualFencing, whyOperatorIsNeeded } from '../checks/unattended.ts';
+import { longestFailoverMs } from '../draw/single-failures.ts';
 import { watchWitnesses } from '../checks/witnesses.ts';
 import { cibElement } from '../cluster/cib.ts';
 import { worldOf } from '../cluster/world.ts';
@@ -33,6 +35,9 @@ import { Waivers } from './waivers.ts';
 const SETTLE_MS_MAX = 300_000;
 /** How long the cluster must stay idle to be considered settled. */
 const REST_MS = 2000;
+/** Without an operator: the time limit in addition to two failovers, and the time for which the result must hold. */
+const UNATTENDED_MS_MAX = 120_000;
+const STAYS_UP_MS = 30_000;
 const CHECK_EVERY_MS = 500;
 
 export type Verdict = {
@@ -133,6 +138,10 @@ class Run {
     attributes?.end();
     this.fencing.onRepair();
     this.#repairs.repairAll();
+    if (cluster.isUnattended === true) {
+      this.#recoverUnattended();
+      return;
+    }
     this.#idleSince = undefined;
     const unfinished = {
       checker: 'liveness',
@@ -145,6 +154,21 @@ class Run {
     )
       return;
     this.#checkFinalState(attributes);
+  }
+
+  #recoverUnattended(): void {
+    const { world, cluster } = this.stage;
+    const limitMs = UNATTENDED_MS_MAX + 2 * longestFailoverMs(cluster);
+    const end = world.now() + limitMs;
+    for (let goodSince = world.now(); world.now() < goodSince + STAYS_UP_MS;) {
+      if (!world.run(CHECK_EVERY_MS)) return;
+      const problem = whyOperatorIsNeeded(world, cluster);
+      if (problem === undefined) continue;
+      goodSince = world.now();
+      if (goodSince > end)
+        world.report('unattended', `${limitMs / 1000} s after the last fault, ${problem}`);
+    }
+    world.log('world', 'the cluster has settled');
   }
 
   #checkFinalState(attributes: AttributeAgents | undefined): void {
@@ -218,4 +242,5 @@ function watchSafety({ world, cluster, waivers }: Stage): void {
   watchPairTerms(world, cluster, waivers);
   watchMerges(world, cluster);
   watchDeliveryOrder(world);
+  if (cluster.isUnattended === true) watchDualFencing(world);
 }

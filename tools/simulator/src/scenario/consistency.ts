@@ -59,11 +59,16 @@ function fieldRules(cluster: ClusterDesign): Readonly<Record<string, FieldRules>
   );
   const agentFault = { target: optional(primitive), value: optional(task) };
   const cleanup = { target: optional(primitive), value: optional(among('all', 'node')) };
+  const time = { value: optional({ from: 0, to: 86_400_000 }) };
   const disk = { target: optional(among(...sbdPaths(cluster))) };
   return {
     split: { hasGroups: true },
     memberships: { hasGroups: true },
-    'restart-arbitrator': { value: optional({ from: 0, to: 86_400_000 }) },
+    'restart-arbitrator': time,
+    'switch-reboot': time,
+    'site-power-loss': time,
+    'slow-relays': time,
+    'move-cords': { value: optional(among('on', 'off')) },
     degrade: { value: { from: 0, to: 1000 } },
     'fail-element': { target: among(...elements.map(({ name }) => name)) },
     device: { target: optional(device), value: among(...Object.keys(DEVICE_BEHAVIORS)) },

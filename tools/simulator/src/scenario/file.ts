@@ -4,6 +4,7 @@ import { Ajv, type ErrorObject, type ValidateFunction } from 'ajv';
 import { STEP_KINDS } from '../steps/kinds.ts';
 import { findInconsistency, SELECTORS } from './consistency.ts';
 import {
+  FENCE_AGENT_KINDS,
   FENCING_DESIGNS,
   MOMENTS,
   NODE_NAMES,
@@ -78,6 +79,8 @@ const CLUSTER = object(
       hasBlankNode: FLAG,
       olderProtocol: integer(2, 8),
       hasLauncher: FLAG,
+      isUnattended: FLAG,
+      fenceAgents: { enum: FENCE_AGENT_KINDS },
       isDrilled: FLAG,
       meterLagMs: TIME,
       hasAttributeAgents: FLAG,

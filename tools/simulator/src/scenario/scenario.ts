@@ -21,6 +21,9 @@ export const FENCING_DESIGNS = [
 
 export type FencingDesign = (typeof FENCING_DESIGNS)[number];
 
+/** Holdfast's own fence agents, external ones whose devices are queried, and external ones that it does not know. */
+export const FENCE_AGENT_KINDS = ['plugin', 'program', 'unknown'] as const;
+
 export const RESOURCE_KINDS = [
   'service',
   'group',
@@ -68,6 +71,10 @@ export type ClusterDesign = {
   readonly arbitratorTimeoutMs?: number;
   readonly heuristics?: 'on' | 'sync';
   readonly fencing: FencingDesign;
+  /** The default is `plugin`. */
+  readonly fenceAgents?: (typeof FENCE_AGENT_KINDS)[number];
+  /** If set, no operator switches on outlets, starts daemons or clears failures. */
+  readonly isUnattended?: boolean;
   readonly delay?: FenceDelay;
   /** The time that a working fence device may need. The timeouts are configured accordingly. */
   readonly slowestDeviceMs: number;

@@ -5,6 +5,7 @@ import { HOST_FAULTS } from './host-faults.ts';
 import { NETWORK_FAULTS } from './network-faults.ts';
 import { SBD_FAULTS } from './sbd-faults.ts';
 import { SECOND_CLUSTER } from './second-cluster.ts';
+import { SITE_FAULTS } from './site-faults.ts';
 import type { StepKind, StepKinds } from './step-kind.ts';
 import { TICKET_ACTIONS } from './ticket-actions.ts';
 import { VOLUME_FAULTS } from './volume-faults.ts';
@@ -14,6 +15,7 @@ export const FAULTS: StepKinds = {
   ...NETWORK_FAULTS,
   ...SBD_FAULTS,
   ...SECOND_CLUSTER,
+  ...SITE_FAULTS,
   ...VOLUME_FAULTS,
 };
 

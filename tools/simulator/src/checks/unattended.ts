@@ -1,0 +1,38 @@
+/** Checks that a cluster recovers by itself once its faults have ended. */
+import type { World } from '@holdfast/world';
+import { deviceParameters } from '../cluster/fencing.ts';
+import { type ClusterDesign, primitivesOf } from '../scenario/scenario.ts';
+
+/** Reports at once if fencing has switched off every node, even if a command in flight restores one later. */
+export function watchDualFencing(world: World): void {
+  const { hardware, hosts } = world;
+  const isOff = (name: string): boolean => !hardware.isSwitchedOn(name);
+  world.on('powered-off', () => {
+    if (hosts.every(({ name }) => isOff(name) || hardware.suppliesOf(name).every(isOff)))
+      world.report('all-off', 'fencing has switched off every node');
+  });
+}
+
+/** Returns the first thing that an operator would have to repair, or undefined if there is none. */
+export function whyOperatorIsNeeded(world: World, cluster: ClusterDesign): string | undefined {
+  const { hardware } = world;
+  const off = [...hardware.switchedOff().keys()].find(
+    (name) => hardware.nodesPoweredBy(name).length > 0,
+  );
+  if (off !== undefined) return `${off} is switched off`;
+  const hosts = world.hosts.filter((host) => host.isPowered());
+  const devices = [...deviceParameters(cluster).keys()];
+  for (const { name, daemon } of hosts) {
+    const controller = daemon?.node.controller;
+    if (controller?.quorum.quorate !== true) return `${name} has no quorum`;
+    const attributes = Object.keys(controller.replica.nodes.get(name)?.transientAttributes ?? {});
+    const failed = devices.find((id) =>
+      attributes.some((each) => each.startsWith(`fail-count-${id}#`)),
+    );
+    if (failed !== undefined) return `${failed} still has a fail count on ${name}`;
+  }
+  const down = cluster.resources
+    .flatMap(primitivesOf)
+    .find((id) => !hosts.some(({ services }) => services.get(id)?.isHealthy === true));
+  return down && `${down} is not running`;
+}

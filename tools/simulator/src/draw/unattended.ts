@@ -1,0 +1,143 @@
+/**
+ * Draws runs without an operator. Their designs and faults avoid the states that docs/guarantees.md lists as needing a
+ * person, so the cluster must recover from every one of them.
+ */
+import type { Prng } from '@holdfast/base';
+import { between, drawFrom, pick } from '@holdfast/world';
+import {
+  type ClusterDesign,
+  FENCE_AGENT_KINDS,
+  isPlainPair,
+  nodeNames,
+  primitivesOf,
+  type Scenario,
+  type Step,
+} from '../scenario/scenario.ts';
+import { type ClusterChoice, drawCluster } from './cluster.ts';
+import { longestFailoverMs } from './single-failures.ts';
+
+type Site = { readonly random: Prng; readonly cluster: ClusterDesign; readonly node: string };
+
+/** Returns steps whose times count from the start of the episode. */
+type Episode = (site: Site) => readonly Step[];
+
+/** Time for the nodes to boot and for the resources to start after an episode. */
+const RECOVERY_MS = 45_000;
+
+/** Half of the outages end at about the same time as the fencing delay would. */
+const switchReboot: Episode = ({ random, cluster, node }) => {
+  const delayEndMs = Math.min(110_000, (cluster.delay?.ms ?? 0) + 2 * cluster.tokenMs);
+  const forMs = drawFrom(random, [1000, 120_000], [delayEndMs - 1000, delayEndMs + 5000]);
+  return [{ atMs: 0, kind: 'switch-reboot', node, forMs, value: String(between(random, 0, 1500)) }];
+};
+
+const powerLoss: Episode = ({ random, node }) => {
+  const forMs = between(random, 10_000, 30_000);
+  const value = String(drawFrom(random, [0, 2500], [2500, 9000]));
+  return [
+    { atMs: 0, kind: 'site-power-loss', node, forMs, value },
+    { atMs: forMs, kind: 'boot-devices', forMs: drawFrom(random, [0, 2000], [10_000, 60_000]) },
+  ];
+};
+
+function deviceFault({ random, cluster }: Site, forMs: number): Step {
+  const value = pick(random, [undefined, undefined, 'failing', 'silent', 'lying', 'broken']);
+  const isBoot = value === undefined || cluster.fencing === 'watchdog';
+  return { atMs: 0, forMs, ...(isBoot ? { kind: 'boot-devices' } : { kind: 'device', value }) };
+}
+
+const interruptedReboot: Episode = (site) => {
+  const { random, node } = site;
+  const aimed = {
+    when: pick(random, ['fence', 'fence-confirmed'] as const),
+    delayMs: drawFrom(random, [0, 5], [5, 1500]),
+  };
+  return [
+    {
+      atMs: 0,
+      kind: pick(random, ['freeze', 'unplug']),
+      node,
+      forMs: between(random, 5000, 40_000),
+    },
+    { ...deviceFault(site, between(random, 2000, 40_000)), ...aimed },
+  ];
+};
+
+/** The service cannot be stopped on its node, and sometimes not on the next one either. */
+const failedStops: Episode = ({ random, cluster }) => {
+  const [target = ''] = cluster.resources.flatMap(primitivesOf);
+  const stop = { atMs: 0, kind: 'agent-fails', target, value: 'stop' };
+  const again = [stop, { atMs: 0, kind: 'agent-fails', target, value: 'start' }];
+  return [
+    stop,
+    ...(random.chance(1, 2) ? again : []),
+    { atMs: 1, kind: 'crash-service', target, forMs: 60_000 },
+  ];
+};
+
+/** The move is noticed only by a device that is queried, and without a meter only if the old outlet is off. */
+const movedCords: Episode = (site) => {
+  const { random, cluster, node } = site;
+  if (cluster.fenceAgents !== 'plugin') return switchReboot(site);
+  const value = cluster.meterLagMs === undefined ? 'off' : pick(random, ['off', 'on']);
+  return [
+    { atMs: 15_000, kind: 'move-cords', node, value },
+    { atMs: 40_000, kind: 'freeze', node, forMs: between(random, 10_000, 50_000) },
+  ];
+};
+
+const deadNode: Episode = (site) => [
+  deviceFault(site, between(site.random, 5000, 150_000)),
+  { atMs: 1, kind: 'destroy', node: site.node },
+];
+
+const EPISODES = [switchReboot, powerLoss, powerLoss, interruptedReboot, failedStops];
+
+/** These leave the cluster without redundancy, so no other episode follows. */
+const LAST_EPISODES = [movedCords, deadNode, deadNode];
+
+function drawSite(random: Prng, choice: ClusterChoice, isOnlyOutages: boolean): ClusterDesign {
+  const nodes = choice.nodes ?? (isOnlyOutages ? 2 : pick(random, [2, 2, 2, 3]));
+  const isForSplits = isOnlyOutages || (nodes === 2 && random.chance(1, 2));
+  const drawn = drawCluster(random, {
+    level: choice.level,
+    nodes,
+    isForSplits,
+    isExplainable: true,
+  });
+  return {
+    ...drawn,
+    quorum: { wait_for_all: isPlainPair(drawn) ? '1' : '0' },
+    properties: {},
+    resources: drawn.resources.slice(0, isOnlyOutages ? 1 : undefined),
+    ...{ isExplained: false, hasBlankNode: false, hasAttributeAgents: false, isUnattended: true },
+    fenceAgents: pick(random, ['plugin', ...FENCE_AGENT_KINDS]),
+    ...(random.chance(1, 2) && { isDrilled: true }),
+    ...(random.chance(1, 2) && { meterLagMs: between(random, 0, 3000) }),
+  };
+}
+
+/** If `outages` is given, the run consists of that many reboots of the switch of a pair. */
+export function drawUnattended(
+  random: Prng,
+  choice: ClusterChoice,
+  outages: number | undefined,
+): Pick<Scenario, 'cluster' | 'steps' | 'lengthMs'> {
+  const cluster = drawSite(random, choice, outages !== undefined);
+  const episodes =
+    outages === undefined
+      ? [pick(random, EPISODES), pick(random, [...EPISODES, ...LAST_EPISODES])]
+      : Array.from({ length: outages }, () => switchReboot);
+  const steps: Step[] = [];
+  let lengthMs = 0;
+  for (const episode of episodes) {
+    const fromMs = lengthMs === 0 ? 100 : lengthMs + longestFailoverMs(cluster) + RECOVERY_MS;
+    const value = String(between(random, 0, cluster.slowestDeviceMs - 100));
+    steps.push({ atMs: fromMs - 1, kind: 'slow-relays', value });
+    for (const step of episode({ random, cluster, node: pick(random, nodeNames(cluster)) })) {
+      steps.push({ ...step, atMs: fromMs + step.atMs });
+      lengthMs = Math.max(lengthMs, fromMs + step.atMs + (step.forMs ?? 0) + 2000);
+    }
+  }
+  return { cluster, steps, lengthMs };
+}

@@ -1,0 +1,68 @@
+/** Faults of a whole site and of its power wiring. They are drawn only for runs without an operator. */
+import { DEVICE_BEHAVIORS, type World } from '@holdfast/world';
+import type { ClusterDesign } from '../scenario/scenario.ts';
+import type { StepKind, StepKinds } from './step-kind.ts';
+
+function siteFault(apply: StepKind['apply']): StepKind {
+  return { weight: 1, suits: ({ isUnattended }: ClusterDesign) => isUnattended === true, apply };
+}
+
+function controllersOf({ hardware }: World): readonly string[] {
+  return [...new Set(hardware.wiring.plugs.map(({ controller }) => controller))];
+}
+
+export const SITE_FAULTS: StepKinds = {
+  /** One switch carries the ring and the devices. The port of the step's node returns `value` milliseconds late. */
+  'switch-reboot': siteFault(({ world, host, step: { forMs = 0, value = '0' } }) => {
+    const names = [...world.hosts.map(({ name }) => name), ...controllersOf(world)];
+    world.log(
+      'network',
+      `the switch reboots for ${forMs} ms, and the port of ${host.name} needs ${value} ms more`,
+    );
+    world.network.partition(
+      names.map((name) => [name]),
+      forMs,
+    );
+    world.network.partition(
+      [[host.name], names.filter((name) => name !== host.name)],
+      forMs + Number(value),
+    );
+  }),
+  /** The step's node loses power first. The other nodes and the devices follow `value` milliseconds later. */
+  'site-power-loss': siteFault(({ world, host, step: { forMs = 0, value = '0' }, afterward }) => {
+    const { hardware, queue } = world;
+    const feeds = hardware.wiring.elements.filter(({ kind }) => kind === 'feed');
+    hardware.fail(host.name);
+    queue.after(Math.min(Number(value), forMs), () => {
+      for (const { name } of feeds) hardware.fail(name);
+    });
+    afterward(() => {
+      for (const { name } of [host, ...feeds]) hardware.repair(name);
+    });
+  }),
+  /** The devices boot, and are unreachable until the step ends. Their outlets keep their states. */
+  'boot-devices': siteFault(({ world, step: { forMs = 0 } }) => {
+    world.log('world', `the fence devices need ${forMs} ms to boot`);
+    for (const name of controllersOf(world)) world.devices.restart(name, forMs, 0);
+  }),
+  /** The devices respond promptly, but switch only after `value` milliseconds. */
+  'slow-relays': siteFault(({ world, step: { value = '0' } }) => {
+    world.log('world', `the relays need ${value} ms`);
+    const behavior = {
+      ...DEVICE_BEHAVIORS.good,
+      workMs: [10, 100],
+      relayMs: Number(value),
+    } as const;
+    for (const name of controllersOf(world)) world.devices.setBehavior(name, behavior);
+  }),
+  /** The node's cords are moved to a wall socket. With the value `off`, its old outlets are switched off. */
+  'move-cords': siteFault(({ world: { hardware }, host, step }) => {
+    const outlets = hardware.suppliesOf(host.name).filter((name) => name !== 'feed-0');
+    hardware.rewire(outlets, 'feed-0');
+    for (const name of step.value === 'off' ? outlets : []) hardware.switch(name, false);
+  }),
+  /** The node's hardware fails, and is not repaired. */
+  destroy: siteFault(({ world, host }) => {
+    world.hardware.destroy(host.name);
+  }),
+};

@@ -16,7 +16,9 @@ import {
   provePowerOn,
   type PowerSwitch,
 } from './power.ts';
-import { readPowerStatus, unlessAborted } from './power-status.ts';
+import { callDevice, checkedMeasurement, checkedPowerState, queryDevice } from './fence-guards.ts';
+import { STANDARD_FENCE_PARAMETERS } from './fence-parameters.ts';
+import { readPowerStatus } from './power-status.ts';
 import { type TimedAgentContext, withMonotonicClock, type AgentContext } from './agent-context.ts';
 
 export type FenceContext<Specs> = TimedAgentContext & { readonly parameters: ParametersOf<Specs> };
@@ -24,7 +26,10 @@ export type FenceContext<Specs> = TimedAgentContext & { readonly parameters: Par
 export type Outlet = { readonly plug: string; readonly name: string };
 
 export type FenceActions<Specs> = {
-  /** Tells the device to switch. The result is confirmed separately with `status`. */
+  /**
+   * Tells the device to switch. The result is confirmed separately with `status`. When `context.signal` is aborted,
+   * this must stop sending and return.
+   */
   readonly set: (
     context: FenceContext<Specs>,
     plug: string,
@@ -82,47 +87,8 @@ export type FenceAgent = Parametrised &
     readonly perform: (given: Given, world: AgentContext) => Promise<FenceOutcome>;
   };
 
-/** The parameters that every power fence agent accepts in addition to its own. */
-const STANDARD = {
-  action: {
-    type: 'string',
-    shortdesc: 'Fencing action',
-    default: 'reboot',
-    values: [
-      'on',
-      'off',
-      'reboot',
-      'status',
-      'monitor',
-      'list',
-      'list-status',
-      'metadata',
-      'validate-all',
-    ],
-  },
-  plug: { type: 'string', shortdesc: 'Outlets, separated by commas', aliases: ['port'] },
-  power_wait: {
-    type: 'duration',
-    default: '0',
-    shortdesc: 'How long to wait after a power command before checking the status',
-  },
-  power_timeout: {
-    type: 'duration',
-    default: '20',
-    shortdesc: 'How long to wait for the device to report the new power state',
-  },
-  delay: { type: 'duration', default: '0', shortdesc: 'How long to wait before powering off' },
-  retry_on: {
-    type: 'integer',
-    default: 1,
-    minimum: 0,
-    maximum: 10,
-    shortdesc: 'Number of times to retry powering on',
-  },
-} as const satisfies ParameterSpecs;
-
 const WITHOUT_PLUG: ParameterSpecs = Object.fromEntries(
-  Object.entries(STANDARD).filter(([name]) => name !== 'plug'),
+  Object.entries(STANDARD_FENCE_PARAMETERS).filter(([name]) => name !== 'plug'),
 );
 
 /** The plug name used by an agent without outlets. */
@@ -141,7 +107,7 @@ export function defineFenceAgent<const Specs extends ParameterSpecs>(
   const { name, version, shortdesc, longdesc } = definition;
   const { isSingle = false } = definition;
   const parameters: ParameterSpecs = {
-    ...(isSingle ? WITHOUT_PLUG : STANDARD),
+    ...(isSingle ? WITHOUT_PLUG : STANDARD_FENCE_PARAMETERS),
     ...definition.parameters,
   };
   const facts: Facts = {
@@ -164,7 +130,7 @@ export function defineFenceAgent<const Specs extends ParameterSpecs>(
       if (DESCRIBED.includes(underscored['action'] ?? '')) return done(metadata());
       const own = readActionParameters(definition.parameters, underscored);
       if (!own.ok) return error(own.fault);
-      const standard = readActionParameters(STANDARD, underscored);
+      const standard = readActionParameters(STANDARD_FENCE_PARAMETERS, underscored);
       if (!standard.ok) return error(standard.fault);
       const context = { ...withMonotonicClock(world), parameters: own.value.parameters };
       const plugs = isSingle ? [MACHINE] : plugsIn(standard.value.parameters.plug);
@@ -203,7 +169,7 @@ function withUnderscores(given: Given): Given {
   );
 }
 
-type Standard = ParametersOf<typeof STANDARD> & {
+type Standard = ParametersOf<typeof STANDARD_FENCE_PARAMETERS> & {
   readonly plugs: readonly string[];
   readonly isDetailed: boolean;
 };
@@ -223,7 +189,7 @@ async function act<Specs>(
     case 'validate-all':
       return done('the parameters are valid');
     case 'monitor': {
-      const reached = await actions.monitor(context);
+      const reached = await queryDevice(context.signal, () => actions.monitor(context));
       return reached.ok ? done('the device is reachable') : error(reached.fault);
     }
     case 'list':
@@ -242,8 +208,9 @@ async function list<Specs>(
   context: FenceContext<Specs>,
   withStatus: boolean,
 ): Promise<FenceOutcome> {
-  if (actions.list === undefined) return error('this agent cannot list outlets');
-  const outlets = await actions.list(context);
+  const { list: listOutlets } = actions;
+  if (listOutlets === undefined) return error('this agent cannot list outlets');
+  const outlets = await queryDevice(context.signal, () => listOutlets.call(actions, context));
   if (!outlets.ok) return error(outlets.fault);
   const lines: string[] = [];
   for (const { plug, name } of outlets.value) {
@@ -251,7 +218,7 @@ async function list<Specs>(
       lines.push(`${plug},${name}`);
       continue;
     }
-    const state = await actions.status(context, plug);
+    const state = await powerState(actions, context, plug);
     lines.push(`${plug},${name},${state.ok ? state.value : 'unknown'}`);
   }
   return done(lines.join('\n'));
@@ -267,8 +234,8 @@ async function power<Specs>(
   const device: PowerSwitch = {
     plugs,
     nameOf: (plug) => (plug === MACHINE ? plug : `outlet ${plug}`),
-    set: (plug, wanted) => actions.set(context, plug, wanted),
-    status: (plug) => actions.status(context, plug),
+    set: (plug, wanted) => callDevice(context.signal, () => actions.set(context, plug, wanted)),
+    status: (plug) => powerState(actions, context, plug),
     waitMs: standard.power_wait,
     timeoutMs: standard.power_timeout,
     retryOn: standard.retry_on,
@@ -282,7 +249,7 @@ async function power<Specs>(
   if (standard.delay > 0) await context.sleep(standard.delay);
   const { reboot } = actions;
   if (standard.action === 'reboot' && reboot !== undefined)
-    return restart(plugs, (plug) => reboot(context, plug));
+    return restart(plugs, (plug) => callDevice(context.signal, () => reboot(context, plug)));
   const off = await provePowerOff(device);
   if (!off.ok) return error(off.fault);
   if (standard.action === 'off') return done('Success: powered off');
@@ -306,14 +273,28 @@ async function status<Specs>(
   context: FenceContext<Specs>,
   { plugs, isDetailed }: Standard,
 ): Promise<FenceOutcome> {
-  const request = readPowerStatus(plugs, async (plug) => {
-    if (isDetailed && actions.measure !== undefined) return actions.measure(context, plug);
-    const state = await actions.status(context, plug);
+  const { measure } = actions;
+  const read = await readPowerStatus(plugs, async (plug) => {
+    if (isDetailed && measure !== undefined) {
+      const measured = await queryDevice(context.signal, () =>
+        measure.call(actions, context, plug),
+      );
+      return measured.ok ? checkedMeasurement(measured.value) : measured;
+    }
+    const state = await powerState(actions, context, plug);
     return state.ok ? ok({ state: state.value }) : state;
   });
-  const read = await (isDetailed ? unlessAborted(context.signal, request) : request);
   if (!read.ok) return error(read.fault);
   return { code: read.value.isOn ? SUCCESS : STATUS_OFF, output: read.value.output };
+}
+
+async function powerState<Specs>(
+  actions: FenceActions<Specs>,
+  context: FenceContext<Specs>,
+  plug: string,
+): Promise<DeviceAnswer<PowerState>> {
+  const state = await queryDevice(context.signal, () => actions.status(context, plug));
+  return state.ok ? checkedPowerState(state.value) : state;
 }
 
 function done(output: string): FenceOutcome {

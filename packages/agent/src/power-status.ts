@@ -1,28 +1,8 @@
 /** The `status` action of a fence agent. */
-import { fail, ok } from '@holdfast/base';
+import { ok } from '@holdfast/base';
 import type { DeviceAnswer, PlugMeasurement } from './power.ts';
 
 type PowerStatus = { readonly isOn: boolean; readonly output: string };
-
-/**
- * Returns as soon as `signal` is aborted, and leaves the read-only request to its own timeout. A plugin that is slow to
- * cancel would otherwise be ended by restarting the thread that all plugins share.
- */
-export function unlessAborted<Value>(
-  signal: AbortSignal,
-  request: Promise<DeviceAnswer<Value>>,
-): Promise<DeviceAnswer<Value>> {
-  return new Promise((resolve, reject) => {
-    const onAbort = (): void => {
-      resolve(fail('the query was canceled'));
-    };
-    if (signal.aborted) onAbort();
-    signal.addEventListener('abort', onAbort, { once: true });
-    void request.then(resolve, reject).finally(() => {
-      signal.removeEventListener('abort', onAbort);
-    });
-  });
-}
 
 /** Reports off only if every outlet is off, because one of two power supplies is enough to keep a machine running. */
 export async function readPowerStatus(

@@ -77,6 +77,7 @@ async function waitFor(
   for (;;) {
     const state = await device.status(plug);
     if (state.ok && state.value === wanted) return ok(undefined);
+    if (device.world.signal.aborted) return fail('the action was canceled');
     const said = state.ok ? `the device reports ${state.value}` : state.fault;
     if (device.world.monotonicNow() >= until) {
       return fail(

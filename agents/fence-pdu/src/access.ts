@@ -105,7 +105,10 @@ const PRIV = { AES: 'aes', 'AES-256': 'aes256b', 'AES-256-Reeder': 'aes256r' } a
 /** SNMPv3 requires passwords of at least eight characters (RFC 3414 §11.2). */
 const PASSWORD_MIN = 8;
 
-export function snmpTargetOf(values: AccessValues): Result<SnmpTarget, string> {
+export function snmpTargetOf(
+  values: AccessValues,
+  signal: AbortSignal,
+): Result<SnmpTarget, string> {
   const credentials = credentialsOf(values);
   if (!credentials.ok) return credentials;
   return ok({
@@ -114,6 +117,7 @@ export function snmpTargetOf(values: AccessValues): Result<SnmpTarget, string> {
     credentials: credentials.value,
     timeoutMs: values.snmp_timeout,
     retries: values.snmp_retries,
+    signal,
   });
 }
 

@@ -190,7 +190,7 @@ const known = new WeakMap<Asked, Device>();
 async function deviceOf(context: Asked): Promise<DeviceAnswer<Device>> {
   const before = known.get(context);
   if (before !== undefined) return ok(before);
-  const access = snmpTargetOf(context.parameters);
+  const access = snmpTargetOf(context.parameters, context.signal);
   if (!access.ok) return access;
   const family = await familyOf(context, access.value);
   if (!family.ok) return family;

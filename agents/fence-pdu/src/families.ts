@@ -36,6 +36,8 @@ export type PduFamily = {
   readonly names?: string;
   /** OID of the active power of an outlet. Only metered models have it. */
   readonly meter?: string;
+  /** OIDs of the meter's "available" flag and of its state. The value of an unavailable meter is meaningless. */
+  readonly sensor?: { readonly available: string; readonly state: string };
   /** The default unit, used if a plug does not specify one. */
   readonly unit: number;
 };
@@ -117,6 +119,10 @@ export const PDU_FAMILIES = [
     off: { oid: `${RARITAN}.4.1.2.1.2.{u}.{n}`, value: 0 },
     names: `${RARITAN}.3.5.3.1.3`,
     meter: `${RARITAN}.5.4.3.1.4.{u}.{n}.5`,
+    sensor: {
+      available: `${RARITAN}.5.4.3.1.2.{u}.{n}.5`,
+      state: `${RARITAN}.5.4.3.1.3.{u}.{n}.5`,
+    },
     unit: 1,
   },
   {

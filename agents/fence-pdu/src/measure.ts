@@ -6,6 +6,8 @@ import { getNumbers, isMissingObject, type SnmpTarget } from './snmp.ts';
 
 const SYS_UPTIME = '1.3.6.1.2.1.1.3.0';
 const TICK_MS = 10;
+const SNMP_TRUE = 1;
+const SENSOR_UNAVAILABLE = -1;
 
 /** The time for which the family of a PDU and the number of a named outlet are reused. */
 const CACHED_MS = 600_000;
@@ -17,16 +19,20 @@ export type LocatedOutlet = {
 
 type CachedOutlet = LocatedOutlet & {
   readonly untilMs: number;
-  /** The uptime and the meter, without those that an SNMPv1 device has turned out to lack. */
+  /** The uptime, the meter and its sensor's flag and state, without those that an SNMPv1 device has turned out to lack. */
   readonly optionalOids: string[];
 };
 
-type Context = { readonly parameters: object; readonly monotonicNow: () => number };
+type Context = {
+  readonly parameters: object;
+  readonly monotonicNow: () => number;
+  readonly signal: AbortSignal;
+};
 
 const cache = new Map<string, CachedOutlet>();
 
 export async function measureOutlet(
-  { parameters, monotonicNow }: Context,
+  { parameters, monotonicNow, signal }: Context,
   plug: string,
   locate: () => Promise<DeviceAnswer<LocatedOutlet>>,
 ): Promise<DeviceAnswer<PlugMeasurement>> {
@@ -37,11 +43,14 @@ export async function measureOutlet(
     const located = await locate();
     if (!located.ok) return located;
     const { device, place } = located.value;
-    const { meter } = device.family;
-    const optionalOids = [SYS_UPTIME, ...(meter === undefined ? [] : [oidOf(meter, place)])];
+    const { meter, sensor } = device.family;
+    const templates = [meter, sensor?.available, sensor?.state].filter(
+      (each) => each !== undefined,
+    );
+    const optionalOids = [SYS_UPTIME, ...templates.map((each) => oidOf(each, place))];
     outlet = { device, place, optionalOids, untilMs: monotonicNow() + CACHED_MS };
   }
-  const measured = await readOutlet(outlet, plug);
+  const measured = await readOutlet(outlet, plug, signal);
   if (measured.ok) cache.set(key, outlet);
   else cache.delete(key);
   return measured;
@@ -50,19 +59,25 @@ export async function measureOutlet(
 async function readOutlet(
   outlet: CachedOutlet,
   plug: string,
+  signal: AbortSignal,
 ): Promise<DeviceAnswer<PlugMeasurement>> {
   const { device, place, optionalOids } = outlet;
-  const read = await getNumbers(device.access, oidOf(device.family.state.oid, place), optionalOids);
+  // The cached signal belongs to an earlier query.
+  const access = { ...device.access, signal };
+  const read = await getNumbers(access, oidOf(device.family.state.oid, place), optionalOids);
   if (!read.ok)
     return isMissingObject(read.fault) && optionalOids.pop() !== undefined
-      ? readOutlet(outlet, plug)
+      ? readOutlet(outlet, plug, signal)
       : read;
   const state = outletStateOf(device.family, plug, read.value.integer);
   if (!state.ok) return state;
-  const [ticks, watts] = read.value.others;
+  const [ticks, watts, available, sensorState] = read.value.others;
+  const isMetered =
+    device.family.sensor === undefined ||
+    (available === SNMP_TRUE && sensorState !== SENSOR_UNAVAILABLE);
   return ok({
     state: state.value,
-    watts,
+    watts: isMetered ? watts : undefined,
     uptimeMs: ticks === undefined ? undefined : ticks * TICK_MS,
   });
 }

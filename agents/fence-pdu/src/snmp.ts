@@ -16,6 +16,8 @@ export type SnmpTarget = {
   /** Timeout for each attempt. */
   readonly timeoutMs: number;
   readonly retries: number;
+  /** Ends a request and its retransmissions. */
+  readonly signal: AbortSignal;
 };
 
 /** Maximum number of rows to read from an outlet column. No rack PDU has more. */
@@ -47,7 +49,7 @@ export function getNumbers(
       const integer = error === null ? integerOf(varbinds[0], oid) : fail(describe(error, access));
       const numberAt = (other: string): number | undefined => {
         const value = varbinds.find((varbind) => varbind.oid === other)?.value;
-        return typeof value === 'number' && value >= 0 ? value : undefined;
+        return typeof value === 'number' ? value : undefined;
       };
       done(integer.ok ? ok({ integer: integer.value, others: others.map(numberAt) }) : integer);
     });
@@ -137,14 +139,26 @@ function ask<Value>(
   access: SnmpTarget,
   question: (session: Session, done: (answer: DeviceAnswer<Value>) => void) => void,
 ): Promise<DeviceAnswer<Value>> {
+  const { signal } = access;
+  const canceled = fail('the request was canceled');
+  if (signal.aborted) return Promise.resolve(canceled);
   return new Promise((resolve) => {
     const session = open(access);
+    let isOpen = true;
     const done = (answer: DeviceAnswer<Value>): void => {
+      // Closing the session fails its pending request, which calls this function again.
+      if (!isOpen) return;
+      isOpen = false;
+      signal.removeEventListener('abort', cancel);
       resolve(answer);
       session.close();
     };
+    const cancel = (): void => {
+      done(canceled);
+    };
+    signal.addEventListener('abort', cancel);
     session.on('error', (cause) => {
-      resolve(fail(describe(cause, access)));
+      done(fail(describe(cause, access)));
     });
     question(session, done);
   });

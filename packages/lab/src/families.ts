@@ -47,7 +47,12 @@ export type SimulatedPduFamily = {
   /** Columns that contain the outlet number. */
   readonly indexes: readonly string[];
   /** The column in which metered models report the active power of an outlet, in watts. */
-  readonly meter?: { readonly oid: string; readonly type: 'integer' | 'gauge' };
+  readonly meter?: {
+    readonly oid: string;
+    readonly type: 'integer' | 'gauge';
+    /** The column that shows whether the sensor is available (1) or not (2). */
+    readonly available?: string;
+  };
   /** Other columns and scalars that real devices have. They have no effect, but some clients query them. */
   readonly others: readonly { readonly oid: string; readonly value: number | string }[];
 };
@@ -171,7 +176,11 @@ export const SIMULATED_PDU_FAMILIES: readonly SimulatedPduFamily[] = [
       },
     ],
     names: [`${RARITAN}.3.5.3.1.3.1.{n}`],
-    meter: { oid: `${RARITAN}.5.4.3.1.4.1.{n}.5`, type: 'gauge' },
+    meter: {
+      oid: `${RARITAN}.5.4.3.1.4.1.{n}.5`,
+      type: 'gauge',
+      available: `${RARITAN}.5.4.3.1.2.1.{n}.5`,
+    },
     indexes: [],
     others: [],
   },

@@ -36,11 +36,15 @@ export function pduSnmpObjects(facts: DeviceFacts): SnmpObject[] {
 
 function meters({ family: { meter }, bank, meterLagMs }: DeviceFacts): SnmpObject[] {
   if (meter === undefined || meterLagMs === undefined) return [];
-  return bank.outlets.map((outlet) => ({
-    oid: outletOid(meter.oid, outlet.number),
-    type: meter.type,
-    read: () => outlet.watts(meterLagMs),
-  }));
+  const { oid, type, available } = meter;
+  const noReading = available === undefined ? -1 : 0;
+  return bank.outlets.flatMap((outlet): SnmpObject[] => {
+    const read = (): number => (bank.faults.meterDown ? noReading : outlet.watts(meterLagMs));
+    const value = { oid: outletOid(oid, outlet.number), type, read };
+    if (available === undefined) return [value];
+    const readFlag = (): number => (bank.faults.meterDown ? 2 : 1);
+    return [value, { oid: outletOid(available, outlet.number), type: 'integer', read: readFlag }];
+  });
 }
 
 function scalars({ name, family, bank }: DeviceFacts): SnmpObject[] {

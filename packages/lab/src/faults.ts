@@ -30,6 +30,8 @@ export type DeviceFaults = {
   readonly busy: boolean;
   /** Number of commands that a BMC rejects with "node busy". Later retries are executed. */
   readonly nodeBusy: number;
+  /** The meters have no reading. */
+  readonly meterDown: boolean;
 };
 
 export const NO_DEVICE_FAULTS: DeviceFaults = {
@@ -45,6 +47,7 @@ export const NO_DEVICE_FAULTS: DeviceFaults = {
   duplicate: false,
   busy: false,
   nodeBusy: 0,
+  meterDown: false,
 };
 
 const SLOW_MS_MAX = 600_000;
@@ -130,6 +133,7 @@ const CHECKS: Readonly<Record<keyof DeviceFaults, Check>> = {
   loseAnswers: number(LOST_MAX),
   duplicate: flag,
   busy: flag,
+  meterDown: flag,
   nodeBusy: number(LOST_MAX),
 };
 

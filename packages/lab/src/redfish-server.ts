@@ -8,6 +8,7 @@ import { loadRedfishCertificate, type RedfishConfig } from './redfish-config.ts'
 import { type RedfishRequest, RedfishService } from './redfish.ts';
 
 const BODY_BYTES_MAX = 65_536;
+const IDLE_CONNECTION_MS = 60_000;
 
 type RedfishServer = { close(): Promise<void>; readonly sessions: number };
 
@@ -22,6 +23,7 @@ export async function startRedfish(
       response.destroy();
     });
   });
+  server.keepAliveTimeout = IDLE_CONNECTION_MS;
   // A BMC without power is unreachable. Dropping the connection is the closest approximation on a loopback interface.
   server.on('connection', (socket) => {
     if (!bank.isAlive) socket.destroy();

@@ -4,6 +4,7 @@ import {
   defineFenceAgent,
   type FenceContext,
   type PowerState,
+  unlessAborted,
 } from '@holdfast/agent';
 import { fail, ok } from '@holdfast/base';
 import { CONSOLE_BUSY, type ConsoleLogin, logIn, type LoginFault } from './connection.ts';
@@ -67,14 +68,7 @@ export const agent = defineFenceAgent({
   parameters: PARAMETERS,
   actions: {
     set: (context, plug, wanted) =>
-      inside(context, async (console) => {
-        const row = await find(console, plug);
-        if (!row.ok) return row;
-        const told = await console.order(row.value.outlet, wanted);
-        if (!told.ok) return told;
-        await settle(context, console, { outlet: row.value.outlet, wanted });
-        return ok(undefined);
-      }),
+      unlessAborted(context.signal, switchOutlet(context, plug, wanted)),
     status: (context, plug) =>
       inside(context, async (console) => {
         const row = await find(console, plug);
@@ -96,6 +90,21 @@ export const agent = defineFenceAgent({
       }),
   },
 });
+
+function switchOutlet(
+  context: Asked,
+  plug: string,
+  wanted: PowerState,
+): Promise<DeviceAnswer<void>> {
+  return inside(context, async (console) => {
+    const row = await find(console, plug);
+    if (!row.ok) return row;
+    const told = await console.order(row.value.outlet, wanted);
+    if (!told.ok) return told;
+    await settle(context, console, { outlet: row.value.outlet, wanted });
+    return ok(undefined);
+  });
+}
 
 /**
  * Finds an outlet by number or name. An outlet that the console does not list is an error and is never treated as
@@ -155,7 +164,7 @@ async function inside<Value>(
     }
     const { kind } = entered.fault;
     const isWorthAnotherTry = kind === 'busy' || kind === 'no-answer';
-    if (!isWorthAnotherTry || context.monotonicNow() >= until)
+    if (!isWorthAnotherTry || context.signal.aborted || context.monotonicNow() >= until)
       return fail(describe(entered.fault, context));
     await context.sleep(BUSY_PAUSE_MS);
   }
@@ -189,7 +198,7 @@ function describe({ kind, said }: LoginFault, { parameters }: Asked): string {
   }
 }
 
-async function loginOf({ parameters, files }: Asked): Promise<DeviceAnswer<ConsoleLogin>> {
+async function loginOf({ parameters, files, signal }: Asked): Promise<DeviceAnswer<ConsoleLogin>> {
   const { ip, ipport, username, password, identity_file } = parameters;
   if (password === undefined && identity_file === undefined) {
     return fail('password or identity_file is required');
@@ -207,5 +216,6 @@ async function loginOf({ parameters, files }: Asked): Promise<DeviceAnswer<Conso
     hostKey: parameters.host_key,
     isLegacy: parameters.legacy_ssh,
     timeoutMs: parameters.login_timeout,
+    signal,
   });
 }

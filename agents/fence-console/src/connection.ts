@@ -1,4 +1,5 @@
 /** An SSH connection to a console. Sends and receives text, and classifies login failures. */
+import { createConnection, type Socket } from 'node:net';
 import { fail, ok, type Result } from '@holdfast/base';
 import { sshFingerprint } from '@holdfast/remote';
 import type { Channel, Client } from 'ssh2';
@@ -16,6 +17,8 @@ export type ConsoleLogin = {
   readonly isLegacy: boolean;
   /** Timeout for connecting and logging in. */
   readonly timeoutMs: number;
+  /** Resets the connection when aborted. */
+  readonly signal: AbortSignal;
 };
 
 /** The reason why a login failed. Only `busy` and `no-answer` are worth retrying. */
@@ -48,6 +51,8 @@ const LEGACY = {
 export async function logIn(login: ConsoleLogin): Promise<Result<ConsoleConnection, LoginFault>> {
   // Import ssh2 lazily, because it is large and most clusters do not use a console.
   const { default: ssh2 } = await import('ssh2');
+  if (login.signal.aborted) return fail({ kind: 'no-answer', said: 'the login was canceled' });
+  const socket = openSocket(login);
   return new Promise((resolve) => {
     const client = new ssh2.Client();
     let isStranger = false;
@@ -57,7 +62,7 @@ export async function logIn(login: ConsoleLogin): Promise<Result<ConsoleConnecti
     };
     client.on('error', (cause) => {
       resolve(fail(faultOf(cause, isStranger, login)));
-      client.destroy();
+      reset(socket);
     });
     client.on('close', () => {
       resolve(fail({ kind: 'busy', said: 'the console closed the connection before login' }));
@@ -65,17 +70,46 @@ export async function logIn(login: ConsoleLogin): Promise<Result<ConsoleConnecti
     client.on('ready', () => {
       client.setNoDelay(true);
       client.shell({ term: 'vt100', cols: 120, rows: 60 }, (cause, channel) => {
-        if ((cause ?? undefined) === undefined) resolve(ok(talkOver(client, channel)));
+        if ((cause ?? undefined) === undefined) resolve(ok(talkOver(client, channel, socket)));
         else
           resolve(fail({ kind: 'busy', said: `could not open a shell: ${cause?.message ?? ''}` }));
       });
     });
-    connect(client, login, verify);
+    try {
+      connect(client, socket, login, verify);
+    } catch (cause) {
+      // The private key is invalid.
+      reset(socket);
+      throw cause;
+    }
   });
 }
 
-function connect(client: Client, login: ConsoleLogin, verify: (key: Buffer) => boolean): void {
+function openSocket({ ip, port, signal }: ConsoleLogin): Socket {
+  const socket = createConnection(port, ip);
+  const cancel = (): void => {
+    reset(socket);
+  };
+  signal.addEventListener('abort', cancel);
+  return socket.once('close', () => {
+    signal.removeEventListener('abort', cancel);
+  });
+}
+
+/** Resets a connection. After a normal close, the kernel would retransmit an unacknowledged command for minutes. */
+function reset(socket: Socket): void {
+  if (!socket.connecting && socket.writable) socket.resetAndDestroy();
+  else socket.destroy();
+}
+
+function connect(
+  client: Client,
+  sock: Socket,
+  login: ConsoleLogin,
+  verify: (key: Buffer) => boolean,
+): void {
   client.connect({
+    sock,
     host: login.ip,
     port: login.port,
     username: login.username,
@@ -109,9 +143,10 @@ function faultOf(
   return { kind: 'no-answer', said: `${login.ip} port ${login.port}: ${cause.message}` };
 }
 
-function talkOver(client: Client, channel: Channel): ConsoleConnection {
+function talkOver(client: Client, channel: Channel, socket: Socket): ConsoleConnection {
   let text = '';
   let isOver = false;
+  let isAnswered = true;
   let look: () => void = () => undefined;
   channel.on('data', (data) => {
     text = (text + data.toString('latin1')).slice(-TEXT_MAX);
@@ -128,6 +163,7 @@ function talkOver(client: Client, channel: Channel): ConsoleConnection {
       const done = (answer: Result<string, string>): void => {
         clearTimeout(timer);
         look = () => undefined;
+        isAnswered = answer.ok;
         resolve(answer);
       };
       look = () => {
@@ -146,13 +182,14 @@ function talkOver(client: Client, channel: Channel): ConsoleConnection {
     });
   return {
     send: (words) => {
-      channel.write(words);
+      if (socket.writable) channel.write(words);
     },
     until,
     clear: () => {
       text = '';
     },
     end: () => {
+      if (!isAnswered) reset(socket);
       client.end();
       client.destroy();
     },

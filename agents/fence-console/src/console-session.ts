@@ -124,7 +124,8 @@ function menus(talk: ConsoleConnection, timeoutMs: number, firstScreen: string):
   };
 }
 
-const OUTLET_ROW = /^\s*(\d+)- +(.*\S) +(ON|OFF)(\*?)\s*$/gim;
+/** The state is in capitals or in a column of its own, unlike the last word of a menu entry such as "Immediate Off". */
+const OUTLET_ROW = /^\s*(\d+)- +(.*\S) +(ON|OFF|(?<= {2})[Oo](?:n|ff))(\*?)\s*$/gm;
 
 /** Access to the current screen and to menu navigation. */
 type Walker = {

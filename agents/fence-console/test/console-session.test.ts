@@ -122,3 +122,8 @@ void t.test('a console that is neither a command line nor a menu is rejected', a
   const { talk } = talking('login incorrect\r\n$ ', () => '');
   t.match(await detectConsole(talk, 100), { ok: false });
 });
+
+void t.test('a menu entry that ends in "Off" is not an outlet that is off', async (t) => {
+  const { talk } = talking('\r\n 1- Device Manager\r\n> ', () => '\r\n 2- Immediate Off\r\n> ');
+  t.match(await (await entered(talk)).rows(), { ok: false });
+});

@@ -1,5 +1,10 @@
 /** Fence agent that controls a BMC over IPMI 2.0 (RMCP+). */
-import { type DeviceAnswer, defineFenceAgent, type FenceContext } from '@holdfast/agent';
+import {
+  type DeviceAnswer,
+  defineFenceAgent,
+  type FenceContext,
+  unlessAborted,
+} from '@holdfast/agent';
 import { fail, ok, type Result } from '@holdfast/base';
 import {
   COMPLETION_CODE,
@@ -32,7 +37,10 @@ export const agent = defineFenceAgent({
       ask(context, async (session) => {
         const told = await session.ask(chassisPowerCommand(wanted), true);
         if (told.ok) return ok(undefined);
-        if (!isUndecided(told.fault)) return told;
+        if (!isUndecided(told.fault))
+          return isRejection(told.fault) && (await readPower(session)) === wanted
+            ? ok(undefined)
+            : told;
         context.log('warning', `${tell(context, told.fault)}; checking the power status`);
         return ok(undefined);
       }),
@@ -54,6 +62,24 @@ export const agent = defineFenceAgent({
       }),
   },
 });
+
+/** A BMC that responds with one of these codes is not ready, so its power status may be outdated. */
+const NOT_READY: readonly number[] = [
+  COMPLETION_CODE.busy,
+  COMPLETION_CODE.starting,
+  COMPLETION_CODE.updatingFirmware,
+  COMPLETION_CODE.updatingRecords,
+];
+
+/** Returns whether a command may have been rejected because the power is already in the requested state. */
+function isRejection(fault: IpmiFault): boolean {
+  return fault.kind === 'command-refused' && !NOT_READY.includes(fault.completion);
+}
+
+async function readPower(session: IpmiSession): Promise<string | undefined> {
+  const response = await session.ask(CHASSIS_STATUS_COMMAND, true);
+  return response.ok ? readChassisStatus(response.value)?.power : undefined;
+}
 
 const UNDECIDED: readonly number[] = [
   COMPLETION_CODE.notInThisState,
@@ -94,8 +120,11 @@ async function ask<Value>(
   });
   if (!login.ok) return fail(tell(context, login.fault));
   const address = { host: parameters.ip, port: parameters.ipport };
-  const answer = await withIpmiSession(address, login.value, work);
-  return answer.ok ? answer : fail(tell(context, answer.fault));
+  const request = withIpmiSession(address, login.value, work, context.signal).then((answer) =>
+    answer.ok ? answer : fail(tell(context, answer.fault)),
+  );
+  // A canceled session logs out in the background.
+  return unlessAborted(context.signal, request);
 }
 
 type Secrets = { readonly password: string; readonly kg: Uint8Array | undefined };

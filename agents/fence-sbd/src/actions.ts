@@ -1,6 +1,12 @@
 /** The actions of an SBD fence agent, independent of its parameter names. */
 import { hostname } from 'node:os';
-import type { DeviceAnswer, FenceActions, FenceContext, PowerState } from '@holdfast/agent';
+import {
+  type DeviceAnswer,
+  type FenceActions,
+  type FenceContext,
+  type PowerState,
+  unlessAborted,
+} from '@holdfast/agent';
 import { fail, ok } from '@holdfast/base';
 import {
   isSbdFencingMessage,
@@ -37,7 +43,14 @@ export function sbdFenceActions<Specs>(
     wanted: SbdMessage,
   ): Promise<DeviceAnswer<void>> => {
     const word = wanted === 'clear' ? wanted : (settingsOf(context.parameters).message ?? wanted);
-    return onDisks(context, (disks) => writeSlotMessage(disks, plug, { word, from: hostname() }));
+    return onDisks(context, async (disks) => {
+      const delivery = writeSlotMessage(disks, plug, { word, from: hostname() });
+      const result = await unlessAborted(context.signal, delivery);
+      if (!context.signal.aborted || word === 'clear') return delivery;
+      // A canceled run need not wait for msgwait, but must not end while its message has yet to be written.
+      const state = await status(disks, plug);
+      return state.ok && state.value === 'off' ? result : delivery;
+    });
   };
   return {
     set: (context, plug, wanted) => send(context, plug, wanted === 'off' ? 'off' : 'clear'),

@@ -33,6 +33,7 @@ export type IpmiFault =
   | { readonly kind: 'useless-answer'; readonly what: string }
   /** The host name does not resolve, or the socket could not be opened. */
   | { readonly kind: 'unreachable'; readonly cause: string }
+  | { readonly kind: 'canceled' }
   /** The login settings are invalid. */
   | { readonly kind: 'bad-login'; readonly what: string };
 
@@ -72,6 +73,8 @@ export function describeIpmiFault(fault: IpmiFault, said: FaultContext): string 
       return `${where}: ${fault.what}`;
     case 'unreachable':
       return `${where} cannot be reached: ${fault.cause}`;
+    case 'canceled':
+      return 'the command was canceled';
     case 'bad-login':
       return fault.what;
   }

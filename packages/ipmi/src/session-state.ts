@@ -25,6 +25,8 @@ export type SessionInput =
   | { readonly kind: 'trouble'; readonly cause: string }
   | { readonly kind: 'ask'; readonly ask: NumberedCommand }
   /** Closes the session. No command may be outstanding. */
+  /** Fails the outstanding and queued commands, so that they are not sent again. The session stays open. */
+  | { readonly kind: 'cancel' }
   | { readonly kind: 'leave' }
   | { readonly kind: 'tick' };
 

@@ -56,6 +56,8 @@ export function stepIpmiSession(
       return [];
     case 'ask':
       return onAsk(state, input.ask, now);
+    case 'cancel':
+      return onCancel(state);
     case 'leave':
       return onLeave(state, now);
     case 'tick':
@@ -159,6 +161,19 @@ function onAsk(state: SessionState, ask: NumberedCommand, now: Instant): Session
   assert(state.waiting.length < ASKS_MAX, 'the command queue is not full');
   state.waiting.push(ask);
   return askNext(state, now);
+}
+
+function onCancel({ phase, waiting }: SessionState): SessionEffect[] {
+  const commands = waiting.splice(0);
+  if (phase.kind === 'ready' && phase.current !== undefined) {
+    commands.unshift(phase.current.ask);
+    phase.current = undefined;
+  }
+  return commands.map(({ number }) => ({
+    kind: 'failed',
+    ask: number,
+    fault: { kind: 'canceled' },
+  }));
 }
 
 function askNext(state: SessionState, now: Instant): SessionEffect[] {

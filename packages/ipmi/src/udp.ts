@@ -19,19 +19,31 @@ type Answer = Result<Uint8Array, IpmiFault>;
 
 const SEED_BYTES = 32;
 
-/** Opens a session, passes it to `work`, and closes it regardless of the outcome. Rejects only if `work` does. */
+/**
+ * Opens a session, passes it to `work`, and closes it regardless of the outcome. Rejects only if `work` does.
+ *
+ * After `signal` is aborted, no command of `work` is sent or retransmitted. A login in progress is still completed,
+ * because a half-open session cannot be closed and would occupy the BMC until it expires.
+ */
 export async function withIpmiSession<Value>(
   address: BmcAddress,
   login: IpmiLogin,
   work: (session: IpmiSession) => Promise<Result<Value, IpmiFault>>,
+  signal?: AbortSignal,
 ): Promise<Result<Value, IpmiFault>> {
   const connected = await connect(address);
   if (!connected.ok) return connected;
   const session = new IpmiSession(connected.value, login);
+  const cancel = (): void => {
+    session.cancel();
+  };
+  if (signal?.aborted === true) cancel();
+  signal?.addEventListener('abort', cancel);
   try {
     const opened = await session.open();
     return opened.ok ? await work(session) : opened;
   } finally {
+    signal?.removeEventListener('abort', cancel);
     await session.close();
   }
 }
@@ -42,6 +54,7 @@ export class IpmiSession {
   readonly #state: SessionState;
   readonly #asks = new Map<number, (answer: Answer) => void>();
   #asked = 0;
+  #isCanceled = false;
   #timer: NodeJS.Timeout | undefined;
   #onOpened: (opened: Result<void, IpmiFault>) => void = () => undefined;
   #onEnded: () => void = () => undefined;
@@ -66,11 +79,18 @@ export class IpmiSession {
 
   /** Sends a command. Set `isRepeatable` only if the command is idempotent. */
   ask(command: IpmiCommand, isRepeatable: boolean): Promise<Answer> {
+    if (this.#isCanceled) return Promise.resolve(fail({ kind: 'canceled' }));
     return new Promise((resolve) => {
       this.#asked += 1;
       this.#asks.set(this.#asked, resolve);
       this.#take({ kind: 'ask', ask: { number: this.#asked, command, isRepeatable } });
     });
+  }
+
+  /** Fails all current and future commands. */
+  cancel(): void {
+    this.#isCanceled = true;
+    this.#take({ kind: 'cancel' });
   }
 
   async close(): Promise<void> {

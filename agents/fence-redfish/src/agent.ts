@@ -3,10 +3,12 @@ import {
   type DeviceAnswer,
   defineFenceAgent,
   type FenceAgent,
+  type PlugMeasurement,
   type PowerState,
 } from '@holdfast/agent';
 import { fail, ok } from '@holdfast/base';
 import { RedfishClient } from './client.ts';
+import { type BmcMemory, recallBmc } from './memory.ts';
 import { REDFISH_PARAMETERS, type RedfishContext } from './parameters.ts';
 import { NO_RESET_ACTION, switchPower } from './reset.ts';
 import { readSettings } from './settings.ts';
@@ -16,13 +18,27 @@ import { httpsTransport } from './transport.ts';
 export const agent = defineRedfishAgent(httpsTransport);
 
 export function defineRedfishAgent(makeTransport: typeof httpsTransport): FenceAgent {
+  const memories = new Map<string, BmcMemory>();
+  const connect = async (
+    context: RedfishContext,
+    isPeriodic: boolean,
+  ): Promise<DeviceAnswer<SystemHandle>> => {
+    const settings = await readSettings(context);
+    if (!settings.ok) return settings;
+    const memory = recallBmc(memories, context, settings.value);
+    const transport = makeTransport(settings.value, context.signal);
+    const client = new RedfishClient(context, settings.value, transport, { memory, isPeriodic });
+    if (isPeriodic && memory.link !== undefined) return ok({ client, link: memory.link });
+    return withAddress(context, await findSystem(client));
+  };
   // All steps of one action share a context, so the password is read and the system is located once per action.
   const systems = new WeakMap<RedfishContext, DeviceAnswer<SystemHandle>>();
   const withSystem = async <Value>(
     context: RedfishContext,
     work: (handle: SystemHandle) => Promise<DeviceAnswer<Value>>,
+    isPeriodic = false,
   ): Promise<DeviceAnswer<Value>> => {
-    const handle = systems.get(context) ?? (await connect(context, makeTransport));
+    const handle = systems.get(context) ?? (await connect(context, isPeriodic));
     systems.set(context, handle);
     if (!handle.ok) return handle;
     return withAddress(context, await work(handle.value));
@@ -38,22 +54,17 @@ export function defineRedfishAgent(makeTransport: typeof httpsTransport): FenceA
     actions: {
       set: (context, _plug, wanted) => withSystem(context, (handle) => switchPower(handle, wanted)),
       status: (context) => withSystem(context, status),
+      measure: (context) => withSystem(context, measure, true),
       monitor: (context) => withSystem(context, monitor),
     },
   });
 }
 
-async function connect(
-  context: RedfishContext,
-  makeTransport: typeof httpsTransport,
-): Promise<DeviceAnswer<SystemHandle>> {
-  const settings = await readSettings(context);
-  if (!settings.ok) return settings;
-  const transport = makeTransport(settings.value, context.signal);
-  return withAddress(
-    context,
-    await findSystem(new RedfishClient(context, settings.value, transport)),
-  );
+async function measure(handle: SystemHandle): Promise<DeviceAnswer<PlugMeasurement>> {
+  const state = await status(handle);
+  // The path can change with the firmware, so it is discovered again after a failure.
+  handle.client.memory.link = state.ok ? handle.link : undefined;
+  return state.ok ? ok({ state: state.value }) : state;
 }
 
 async function status(handle: SystemHandle): Promise<DeviceAnswer<PowerState>> {

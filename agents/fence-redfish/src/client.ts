@@ -5,6 +5,7 @@
 import type { DeviceAnswer } from '@holdfast/agent';
 import { fail, ok, redactSecretValues, type Result } from '@holdfast/base';
 import { isJsonObject } from './json.ts';
+import type { BmcMemory } from './memory.ts';
 import { describeResponse, isBusy } from './messages.ts';
 import type { RedfishContext } from './parameters.ts';
 import type { RedfishSettings } from './settings.ts';
@@ -15,17 +16,33 @@ const REDIRECT_STATUSES: readonly number[] = [301, 302, 307, 308];
 const QUOTE_CHARS_MAX = 300;
 /** The pause before a request is repeated. */
 export const RETRY_PAUSE_MS = 250;
+const LOGIN_PAUSE_MS = 1000;
+
+type ClientUse = {
+  readonly memory: BmcMemory;
+  /** Whether the action is one of the cluster's periodic queries. */
+  readonly isPeriodic: boolean;
+};
 
 type Exchange = Result<HttpResponse, TransportError>;
 
 export class RedfishClient {
   readonly context: RedfishContext;
+  readonly memory: BmcMemory;
+  readonly #isPeriodic: boolean;
   readonly #settings: RedfishSettings;
   readonly #transport: Transport;
   /** Set when the BMC rejects the credentials. They are not sent again, because BMCs lock an account after a few failures. */
   #denial: TransportError | undefined;
 
-  constructor(context: RedfishContext, settings: RedfishSettings, transport: Transport) {
+  constructor(
+    context: RedfishContext,
+    settings: RedfishSettings,
+    transport: Transport,
+    use: ClientUse,
+  ) {
+    this.memory = use.memory;
+    this.#isPeriodic = use.isPeriodic;
     this.context = context;
     this.#settings = settings;
     this.#transport = transport;
@@ -50,6 +67,8 @@ export class RedfishClient {
       return fail(
         `the response to ${request} comes from a cache and is ${ageSeconds} s old; connect to the BMC directly`,
       );
+    // The service root requires no login.
+    if (link !== this.context.parameters.redfish_uri) this.memory.isLoginValid = true;
     return ok(json);
   }
 
@@ -130,15 +149,24 @@ export class RedfishClient {
     return fail({ kind: 'permanent', text });
   }
 
-  async #sendOnce({ pathname, search }: URL, body: object | undefined): Promise<Exchange> {
+  async #sendOnce(url: URL, body: object | undefined): Promise<Exchange> {
     if (this.#denial !== undefined) return fail(this.#denial);
     const {
       username,
       login_timeout: connectMs,
       shell_timeout: responseMs,
     } = this.context.parameters;
-    const sent = await this.#transport({ path: pathname + search, body, connectMs, responseMs });
+    const keepsAlive = this.#isPeriodic && this.context.parameters.keep_alive;
+    const path = url.pathname + url.search;
+    const sent = await this.#transport({ path, body, connectMs, responseMs, keepsAlive });
     if (!sent.ok || sent.value.status !== 401 || isBusy(sent.value)) return sent;
+    // A stray 401 must not fail fencing, so credentials that were valid until now get one more attempt.
+    const mayBeStray = this.memory.isLoginValid === true && !this.#isPeriodic;
+    this.memory.isLoginValid = false;
+    if (mayBeStray) {
+      await this.context.sleep(LOGIN_PAUSE_MS);
+      return this.#sendOnce(url, body);
+    }
     const text = `login denied for user ${username} (HTTP 401); check the user name and password, that the account is not locked, and that HTTP Basic authentication is enabled`;
     this.#denial = { kind: 'permanent', text };
     return fail(this.#denial);

@@ -69,6 +69,11 @@ export const REDFISH_PARAMETERS = {
     default: '10',
     shortdesc: 'Timeout for a response, and for retrying a request while the BMC is busy',
   },
+  keep_alive: {
+    type: 'boolean',
+    default: true,
+    shortdesc: 'Keep the connection open between periodic power queries',
+  },
   settle_time: {
     type: 'duration',
     default: '3',

@@ -11,7 +11,7 @@ import type { DeviceAnswer, PowerState } from '@holdfast/agent';
 import { fail, ok } from '@holdfast/base';
 import { RETRY_PAUSE_MS } from './client.ts';
 import { textAt } from './json.ts';
-import { isStateConflict } from './messages.ts';
+import { isBusy, isStateConflict } from './messages.ts';
 import { type ComputerSystem, readSystem, type SystemHandle } from './system.ts';
 import type { HttpResponse } from './transport.ts';
 
@@ -37,6 +37,11 @@ type ResetOutcome =
   | { readonly kind: 'accepted' }
   /** The BMC rejected the command because of the power state, which may already be the requested one. */
   | { readonly kind: 'conflict'; readonly reason: string }
+  /**
+   * The system was already in the requested state, but the command failed in a way that a malfunctioning BMC could
+   * also cause. The state must then persist until the deadline.
+   */
+  | { readonly kind: 'failed'; readonly reason: string }
   /** The response was lost, or the result of the task is not known. */
   | { readonly kind: 'unknown'; readonly reason: string };
 
@@ -68,30 +73,36 @@ export async function switchPower(
     await context.sleep(mayBeStale ? context.parameters.settle_time : RETRY_PAUSE_MS);
     system = await readSystem(handle);
     if (!system.ok) break;
-    const problem = remainingProblem(reset, outcome.value, system.value);
+    const checkedAt = context.monotonicNow();
+    const problem = remainingProblem(reset, outcome.value, system.value, checkedAt);
     if (problem === undefined) return ok(undefined);
-    if (context.signal.aborted || context.monotonicNow() >= deadline) return fail(problem);
+    if (context.signal.aborted || checkedAt >= deadline) return fail(problem);
   }
   return system;
 }
 
 /** Returns the reason why the command must be repeated, or undefined if the status poll can now decide. */
 function remainingProblem(
-  { wanted, mayBeStale }: Reset,
+  { wanted, mayBeStale, deadline }: Reset,
   outcome: ResetOutcome,
   after: ComputerSystem,
+  now: number,
 ): string | undefined {
   if (!EXPECTED_STATES[wanted].includes(after.state))
     return outcome.kind === 'accepted'
       ? 'the BMC accepted ForceOff, but does not report Off'
       : outcome.reason;
+  if (mayBeStale && outcome.kind === 'failed' && now < deadline) return outcome.reason;
   return mayBeStale && outcome.kind === 'unknown' ? outcome.reason : undefined;
 }
 
 async function sendReset(reset: Reset): Promise<DeviceAnswer<ResetOutcome>> {
   const { client } = reset.handle;
   const { resetTarget } = reset.before;
-  if (resetTarget === undefined) return fail(NO_RESET_ACTION);
+  if (resetTarget === undefined)
+    return isNeedless(reset)
+      ? ok({ kind: 'failed', reason: NO_RESET_ACTION })
+      : fail(NO_RESET_ACTION);
   const resetType = resetTypeFor(reset);
   const sent = await client.send(resetTarget, { ResetType: resetType });
   if (!sent.ok) {
@@ -102,12 +113,26 @@ async function sendReset(reset: Reset): Promise<DeviceAnswer<ResetOutcome>> {
   if (response.status === 202) return awaitTask(reset, response);
   if (isSuccess(response)) return ok({ kind: 'accepted' });
   const reason = `${resetType} was rejected (${client.describe(response)})`;
-  if (isStateConflict(response)) return ok({ kind: 'conflict', reason });
   const advice =
     response.status === 403
       ? `; allow user ${client.context.parameters.username} to switch the power`
       : '';
-  return fail(reason + advice);
+  return judgeRejection(reset, response, reason + advice);
+}
+
+/** BMCs reject a needless command with many different responses, so the power state decides. */
+function judgeRejection(
+  reset: Reset,
+  response: HttpResponse,
+  reason: string,
+): DeviceAnswer<ResetOutcome> {
+  if (isStateConflict(response)) return ok({ kind: 'conflict', reason });
+  if (!isNeedless(reset) || response.status === 403 || isBusy(response)) return fail(reason);
+  return ok({ kind: response.status === 400 ? 'conflict' : 'failed', reason });
+}
+
+function isNeedless({ wanted, before }: Reset): boolean {
+  return EXPECTED_STATES[wanted].includes(before.state);
 }
 
 export const NO_RESET_ACTION =
@@ -156,12 +181,9 @@ function taskProgress(response: HttpResponse): 'running' | 'completed' | 'failed
   return UNREADABLE_TASK_STATUSES.includes(status) ? 'unreadable' : 'failed';
 }
 
-function taskFailure(
-  { handle: { client } }: Reset,
-  response: HttpResponse,
-): DeviceAnswer<ResetOutcome> {
-  const reason = `the reset task failed (${client.describe(response)})`;
-  return isStateConflict(response) ? ok({ kind: 'conflict', reason }) : fail(reason);
+function taskFailure(reset: Reset, response: HttpResponse): DeviceAnswer<ResetOutcome> {
+  const reason = `the reset task failed (${reset.handle.client.describe(response)})`;
+  return judgeRejection(reset, response, reason);
 }
 
 async function hasTakenEffect({ handle, wanted }: Reset): Promise<boolean> {

@@ -42,6 +42,11 @@ export async function readSettings(
   return ok({ origin, trust: trust.value, password: password.value, credentials });
 }
 
+/** Returns a key that differs if the address, the credentials or the certificate settings differ. */
+export function identityOf({ origin, credentials, trust }: RedfishSettings): string {
+  return JSON.stringify([origin.host, credentials, trust]);
+}
+
 export function normalizeFingerprint(fingerprint: string): string {
   return fingerprint.replaceAll(':', '').toUpperCase();
 }

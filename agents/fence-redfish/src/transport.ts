@@ -1,10 +1,20 @@
 /**
- * Sends one HTTPS request on a connection of its own, because BMCs mishandle persistent connections. The certificate
- * is verified before the first byte of the request is written, so an unverified server never receives the password.
+ * Sends HTTPS requests. Only periodic queries reuse a connection: a kept one can be dead without any sign, and fencing
+ * must not wait to find that out. The certificate is verified before the first byte of a request is written, so an
+ * unverified server never receives the password.
  */
-import type { IncomingMessage, request as httpRequest } from 'node:http';
+import type { IncomingMessage } from 'node:http';
 import type { TLSSocket } from 'node:tls';
-import { errorMessage, fail, ok, type Result } from '@holdfast/base';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { errorMessage, fail, monotonicNow, ok, type Result } from '@holdfast/base';
+import {
+  type BmcConnection,
+  closeConnection,
+  keepConnection,
+  resetConnection,
+  takeConnection,
+  withoutKeptConnections,
+} from './connections.ts';
 import { type CertificateTrust, normalizeFingerprint, type RedfishSettings } from './settings.ts';
 
 /** The description of a computer system takes a few tens of kilobytes. */
@@ -27,6 +37,8 @@ export type HttpRequest = {
   readonly body: object | undefined;
   readonly connectMs: number;
   readonly responseMs: number;
+  /** Whether the request may use a kept connection, and leave its connection open. */
+  readonly keepsAlive: boolean;
 };
 
 export type HttpResponse = {
@@ -49,38 +61,81 @@ export type TransportError = {
 
 export type Transport = (request: HttpRequest) => Promise<Result<HttpResponse, TransportError>>;
 
+type Exchange = Result<HttpResponse, TransportError>;
+
+const CANCELED: Exchange = fail({ kind: 'permanent', text: 'the operation was canceled' });
+
+/** A kept connection is given up if a response takes this much longer than twice its slowest one. */
+const STALE_MARGIN_MS = 1000;
+
 export function httpsTransport(settings: RedfishSettings, signal: AbortSignal): Transport {
-  return async (request) => {
-    // The daemon loads every built-in agent, so these modules are loaded only if a Redfish device is used.
-    const [tls, http, net] = await Promise.all([
-      import('node:tls'),
-      import('node:http'),
-      import('node:net'),
-    ]);
-    if (signal.aborted) return fail({ kind: 'permanent', text: 'the operation was canceled' });
-    const { origin, trust } = settings;
-    const host = origin.hostname.replace(/^\[(.*)\]$/, '$1');
-    const socket = tls.connect({
-      host,
-      port: Number(origin.port || 443),
-      ...(net.isIP(host) === 0 ? { servername: host } : {}),
-      ...(trust.kind === 'ca-file' ? { ca: trust.pem } : {}),
-      // `certificateProblem` decides instead, so that its message can include the certificate's fingerprint.
-      rejectUnauthorized: false,
-    });
-    const cancel = (): void => void socket.destroy(new Error('the operation was canceled'));
-    signal.addEventListener('abort', cancel);
-    try {
-      const connected = await handshake(socket, request.connectMs);
-      if (!connected.ok) return connected;
-      const problem = certificateProblem(socket, trust);
+  const sendOnNewConnection: Transport = async (request) => {
+    if (signal.aborted) return CANCELED;
+    const { connection, connected } = await openConnection(settings, request.connectMs);
+    return useConnection(connection, signal, async () => {
+      const secured = await connected;
+      if (!secured.ok) return secured;
+      const problem = certificateProblem(connection.socket, settings.trust);
       if (problem !== undefined) return fail({ kind: 'permanent', text: problem });
-      return await exchange(http.request, socket, settings, request);
-    } finally {
-      signal.removeEventListener('abort', cancel);
-      socket.destroy();
-    }
+      return exchange(connection, request);
+    });
   };
+  return async (request) => {
+    if (!request.keepsAlive)
+      return withoutKeptConnections(settings, () => sendOnNewConnection(request));
+    const kept = takeConnection(settings);
+    if (kept === undefined) return sendOnNewConnection(request);
+    const responseMs = Math.min(request.responseMs, 2 * kept.slowestMs + STALE_MARGIN_MS);
+    const sent = await useConnection(kept, signal, () =>
+      exchange(kept, { ...request, responseMs }),
+    );
+    return sent.ok ? sent : sendOnNewConnection(request);
+  };
+}
+
+async function openConnection(
+  settings: RedfishSettings,
+  timeoutMs: number,
+): Promise<{ connection: BmcConnection; connected: Promise<Result<void, TransportError>> }> {
+  // The daemon loads every built-in agent, so these modules are loaded only if a Redfish device is used.
+  const [tls, net] = await Promise.all([import('node:tls'), import('node:net')]);
+  const { origin, trust } = settings;
+  const host = origin.hostname.replace(/^\[(.*)\]$/, '$1');
+  const tcp = net.connect(Number(origin.port || 443), host);
+  const socket = tls.connect({
+    socket: tcp,
+    host,
+    ...(net.isIP(host) === 0 ? { servername: host } : {}),
+    ...(trust.kind === 'ca-file' ? { ca: trust.pem } : {}),
+    // `certificateProblem` decides instead, so that its message can include the certificate's fingerprint.
+    rejectUnauthorized: false,
+  });
+  const connection = { settings, tcp, socket, openedAt: monotonicNow(), slowestMs: 0 };
+  return { connection, connected: handshake(socket, timeoutMs) };
+}
+
+/** Runs one exchange, and then keeps, closes or resets the connection. */
+async function useConnection(
+  connection: BmcConnection,
+  signal: AbortSignal,
+  send: () => Promise<Exchange>,
+): Promise<Exchange> {
+  const cancel = (): void => {
+    resetConnection(connection);
+  };
+  signal.addEventListener('abort', cancel);
+  let sent = CANCELED;
+  try {
+    if (!signal.aborted) sent = await send();
+    return sent;
+  } finally {
+    // By the next turn, the HTTP client has released the socket, and has ended it unless both sides keep it alive.
+    await nextTurn();
+    signal.removeEventListener('abort', cancel);
+    if (!sent.ok) resetConnection(connection);
+    else if (sent.value.status < 400) keepConnection(connection);
+    else closeConnection(connection);
+  }
 }
 
 function handshake(socket: TLSSocket, timeoutMs: number): Promise<Result<void, TransportError>> {
@@ -134,12 +189,15 @@ function adviceFor(reason: string): string {
   return 'add the root authority and all intermediate authorities to the file';
 }
 
-function exchange(
-  sendRequest: typeof httpRequest,
-  socket: TLSSocket,
-  { origin, credentials }: RedfishSettings,
-  { path, body, responseMs }: HttpRequest,
-): Promise<Result<HttpResponse, TransportError>> {
+async function exchange(
+  connection: BmcConnection,
+  { path, body, responseMs, keepsAlive }: HttpRequest,
+): Promise<Exchange> {
+  const { request: sendRequest } = await import('node:http');
+  const { socket, settings } = connection;
+  const { origin, credentials } = settings;
+  if (!socket.writable) return fail({ kind: 'unreachable', text: 'the connection was closed' });
+  const sentAt = monotonicNow();
   const payload = body === undefined ? undefined : JSON.stringify(body);
   const headers = {
     Host: origin.host,
@@ -147,7 +205,7 @@ function exchange(
     Accept: 'application/json',
     'Accept-Encoding': 'identity',
     'Cache-Control': 'no-cache',
-    Connection: 'close',
+    Connection: keepsAlive ? 'keep-alive' : 'close',
     'OData-Version': '4.0',
     'User-Agent': 'holdfast-fence-redfish',
     ...(payload === undefined
@@ -165,6 +223,7 @@ function exchange(
       const outgoing = sendRequest({ method, path, headers, createConnection: () => socket });
       outgoing.on('error', onError);
       outgoing.on('response', (incoming) => {
+        connection.slowestMs = Math.max(connection.slowestMs, monotonicNow() - sentAt);
         readResponse(incoming).then(finish, onError);
       });
       outgoing.end(payload);

@@ -99,11 +99,27 @@ void t.test('the credentials reach only the BMC, and no message', (t) => {
       resets: ['ForceOff', 'ForceOff'],
     },
     {
-      why: 'a denied login is not repeated',
+      why: 'a login that was valid is repeated only once',
       script: { [SYSTEM]: [system('On'), { status: 401 }] },
       code: 1,
       output: /login denied/,
-      requests: 5,
+      requests: 6,
+    },
+    {
+      why: 'a login that was never valid',
+      script: { [SYSTEMS]: [{ status: 401 }] },
+      code: 1,
+      requests: 2,
+    },
+    {
+      why: 'a stray 401 for the command',
+      script: { [RESET]: [{ status: 401 }, { status: 204 }] },
+      code: 0,
+    },
+    {
+      why: 'a stray 401 for the confirmation',
+      script: { [SYSTEM]: [system('On'), { status: 401 }, system('Off')] },
+      code: 0,
     },
     {
       why: 'a session limit is not a denial',

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { createServer as createHttpServer, type RequestListener, type Server } from 'node:http';
 import { createServer } from 'node:https';
-import type { AddressInfo } from 'node:net';
+import type { AddressInfo, Socket } from 'node:net';
 import { join } from 'node:path';
 import { wallClockNow } from '@holdfast/base';
 import { eventually } from '@holdfast/base/test/eventually.js';
@@ -162,7 +162,11 @@ void t.test('a malformed response is an error', async (t) => {
 });
 
 void t.test('a canceled action closes its connection and sends nothing more', async (t) => {
-  const { requests, given } = await listen(t, createServer(signedCertificate()));
+  const errors: unknown[] = [];
+  const server = createServer(signedCertificate(), ({ socket }) =>
+    socket.on('error', (cause) => errors.push(cause)),
+  );
+  const { requests, given } = await listen(t, server);
   const controller = new AbortController();
   const running = runRedfishAgent(
     { ...given, action: 'off', ssl_insecure: '1', shell_timeout: '1h' },
@@ -172,4 +176,44 @@ void t.test('a canceled action closes its connection and sends nothing more', as
   controller.abort();
   t.match(await running, { code: 1 });
   t.equal(requests.length, 1);
+  await eventually('the connection is reset', () => errors.length > 0);
+  t.match(errors[0], { code: 'ECONNRESET' });
+});
+
+void t.test('periodic queries keep their connection and the path of the system', async (t) => {
+  const sockets: Socket[] = [];
+  const dead = new Set<Socket | undefined>();
+  const pages: Record<string, string> = {
+    '/redfish/v1/': '{"Systems":{"@odata.id":"/all"}}',
+    '/all': '{"Members":[{"@odata.id":"/s"}]}',
+  };
+  const server = createServer(signedCertificate(), ({ url = '', socket }, response) => {
+    if (!dead.has(socket)) response.end(pages[url] ?? SYSTEM);
+  }).on('secureConnection', (socket) => sockets.push(socket));
+  const { requests, given } = await listen(t, server);
+  const device = {
+    action: 'status',
+    ip: ADDRESS,
+    ipport: given.ipport,
+    ssl_insecure: '1',
+    shell_timeout: '1h',
+  };
+  const query = async (more = {}) => {
+    const [opened, received] = [sockets.length, requests.length];
+    const { code } = await runRedfishAgent({ ...device, pcmk_details: 'true', ...more });
+    return `exit ${code}, connections ${sockets.length - opened}, requests ${requests.length - received}`;
+  };
+  t.equal(await query(), 'exit 2, connections 1, requests 3');
+  for (let count = 0; count < 20; count += 1)
+    t.equal(await query(), 'exit 2, connections 0, requests 1');
+  sockets.at(-1)?.destroy();
+  t.equal(await query(), 'exit 2, connections 1, requests 1', 'the BMC closed the connection');
+  dead.add(sockets.at(-1));
+  t.equal(await query(), 'exit 2, connections 1, requests 2', 'the connection died silently');
+  t.equal(await query({ password: 'new' }), 'exit 2, connections 1, requests 3');
+  t.equal(await query({ pcmk_details: 'false' }), 'exit 2, connections 3, requests 3', 'fencing');
+  t.equal(await query({ keep_alive: 'false' }), 'exit 2, connections 1, requests 1');
+  await eventually('no connection is kept', () => sockets.every(({ destroyed }) => destroyed));
+  await query();
+  t.match(await query({ ssl_insecure: '0' }), /exit 1.*requests 0/, 'new certificate settings');
 });

@@ -160,8 +160,8 @@ void t.test('an Off that precedes the command is not trusted at once', (t) =>
       output: /no response/,
     },
     {
-      why: 'a failed command',
-      script: { ...states('Off'), [RESET]: [{ status: 500 }] },
+      why: 'a failed command and a stale Off',
+      script: { ...states('Off', 'Off', 'Off', 'On'), [RESET]: [{ status: 500 }] },
       code: 1,
       output: /HTTP 500/,
     },
@@ -226,3 +226,30 @@ void t.test('a reboot switches off, confirms, and switches on', (t) =>
     { why: 'an unconfirmed off', script: states('On'), code: 1, resets: ['ForceOff'] },
   ]),
 );
+
+void t.test('a needless command that is rejected is judged by the power state', async (t) => {
+  const rows: readonly (readonly [Reply, number])[] = [
+    [rejection(400, 'Base.1.8.ChassisPowerStateOnRequired'), 3000],
+    [rejection(400, 'Base.1.8.ActionParameterNotSupported'), 3000],
+    [{ status: 405 }, 10_000],
+    [{ status: 500 }, 10_000],
+    [STARTED, 10_000],
+  ];
+  for (const [reply, leastMs] of rows) {
+    const why = JSON.stringify(reply);
+    const script = (...names: string[]): Script => ({
+      ...states(...names),
+      [RESET]: [reply],
+      [TASK]: [{ json: { TaskState: 'Exception' } }],
+    });
+    await check(t, 'off', [
+      { why, script: script('Off'), code: 0, leastMs },
+      { why, script: script('Off', 'On'), code: 1 },
+      { why, script: script('PoweringOff'), code: 1 },
+    ]);
+    await check(t, 'on', [
+      { why, script: script('On'), code: 0 },
+      { why, script: script('Off'), code: 1 },
+    ]);
+  }
+});

@@ -1,0 +1,77 @@
+/** Keeps verified connections open between the periodic queries, and closes connections. */
+import type { Socket } from 'node:net';
+import type { TLSSocket } from 'node:tls';
+import { monotonicNow } from '@holdfast/base';
+import { identityOf, type RedfishSettings } from './settings.ts';
+
+const IDLE_MS_MAX = 120_000;
+/** A connection is replaced after this time, so that an expired or replaced certificate is noticed. */
+const AGE_MS_MAX = 3_600_000;
+
+export type BmcConnection = {
+  readonly settings: RedfishSettings;
+  readonly tcp: Socket;
+  readonly socket: TLSSocket;
+  readonly openedAt: number;
+  /** The longest time that the BMC has needed for a response. */
+  slowestMs: number;
+};
+
+/** The idle connections, each with the function that removes it from this map. */
+const idle = new Map<BmcConnection, () => void>();
+/** The requests in progress for which no connection to their BMC may be kept. */
+const priorityRequests = new Set<{ readonly host: string }>();
+
+export function keepConnection(connection: BmcConnection): void {
+  const { socket, settings, openedAt } = connection;
+  const close = (): void => {
+    closeConnection(connection);
+  };
+  const isInTheWay = [...priorityRequests].some(({ host }) => host === settings.origin.host);
+  if (isInTheWay || !socket.writable || monotonicNow() - openedAt > AGE_MS_MAX) {
+    close();
+    return;
+  }
+  const timer = setTimeout(close, IDLE_MS_MAX).unref();
+  // Unsolicited data would be taken for the response to the next query.
+  socket.on('data', close).on('end', close).on('close', close).unref();
+  idle.set(connection, () => {
+    idle.delete(connection);
+    clearTimeout(timer);
+    socket.off('data', close).off('end', close).off('close', close).ref();
+  });
+}
+
+/** Returns an idle connection that was opened with the same address, credentials and certificate settings. */
+export function takeConnection(settings: RedfishSettings): BmcConnection | undefined {
+  const found = [...idle.keys()].find((each) => identityOf(each.settings) === identityOf(settings));
+  if (found !== undefined) idle.get(found)?.();
+  return found;
+}
+
+/** Runs `work` while no connection to the BMC is kept, because a BMC may serve very few at a time. */
+export async function withoutKeptConnections<Value>(
+  { origin: { host } }: RedfishSettings,
+  work: () => Promise<Value>,
+): Promise<Value> {
+  const request = { host };
+  priorityRequests.add(request);
+  for (const each of idle.keys()) if (each.settings.origin.host === host) closeConnection(each);
+  try {
+    return await work();
+  } finally {
+    priorityRequests.delete(request);
+  }
+}
+
+export function closeConnection(connection: BmcConnection): void {
+  idle.get(connection)?.();
+  connection.socket.destroy();
+  connection.tcp.destroy();
+}
+
+/** Resets a connection. After a normal close, the kernel would retransmit an unacknowledged command for minutes. */
+export function resetConnection({ tcp, socket }: BmcConnection): void {
+  if (!tcp.connecting && tcp.writable && socket.writable) tcp.resetAndDestroy();
+  socket.destroy(new Error('the operation was canceled'));
+}

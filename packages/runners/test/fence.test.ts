@@ -22,6 +22,7 @@ void t.test(
       'ip=127.0.0.1',
       'nodename=haone',
       'plug=3',
+      'port=3',
     ]);
     t.match(await h.fence({ agent: 'fence_off', action: 'status' }), { code: 2, timedOut: false });
     t.match(await h.fence({ agent: 'fence_bad' }), { code: 1, output: 'Unable to connect\n' });
@@ -117,4 +118,25 @@ void t.test('a fence plugin behaves like an executable', async (t) => {
   });
   t.match(await h.runners.metadata('stonith:fence-test'), /<resource-agent name="fence-test"/);
   await h.close();
+});
+
+void t.test('exit code 2 means off unless the output shows another reason', async (t) => {
+  const rows = [
+    ['if then', 1],
+    ['[ x -eq 1 ]', 1],
+    ['. /nonexistent', 1],
+    ['set -u; echo $unset', 1],
+    ['grep -q on /nonexistent', 1],
+    ['echo "Usage: fence_x on|off"; exit 2', 1],
+    ['echo "unknown action: status" >&2; exit 2', 1],
+    ['echo "Status: ON"; exit 2', 1],
+    ['echo "Ignoring unknown option x" >&2; exit 2', 2],
+    ['echo "invalid option x" >&2; echo "Status: OFF"; exit 2', 2],
+  ] as const;
+  const h = harness({
+    fence: Object.fromEntries(rows.map(([text], index) => [`fence_${index}`, text])),
+  });
+  t.teardown(h.close);
+  for (const [index, [text, code]] of rows.entries())
+    t.match(await h.fence({ agent: `fence_${index}`, action: 'status' }), { code }, text);
 });

@@ -3,8 +3,7 @@ import { privateAgentParameters } from '@holdfast/cib';
 import { join } from 'node:path';
 import { milliseconds, redactSecrets } from '@holdfast/base';
 import type { Operation, OperationResult } from '@holdfast/executor';
-import { type ChildEnd, startChild } from '../process/child.ts';
-import { agentEnvironment } from '../ocf/environment.ts';
+import { startFenceExecutable } from './executable.ts';
 import { whyAgentIsMissing } from '../ocf/missing-agent.ts';
 import { isFile } from '../ocf/runner.ts';
 import type { PluginEnd } from '../plugins/pending-operations.ts';
@@ -30,7 +29,6 @@ import {
 
 const DONE = 0;
 const FAILED = 1;
-const OFF = 2;
 
 /**
  * If an agent has not started because its plugin is not ready, its timeout is extended by `WAIT_MS`, at most
@@ -39,21 +37,25 @@ const OFF = 2;
 const WAIT_MS = 1000;
 const WAITS_MAX = 20;
 
+/** Limits an operation that has no timeout, because an agent may wait indefinitely for a dead device. */
+const UNLIMITED_MONITOR_MS = 60_000;
+
 type FenceRequest = {
   /** The device whose secrets are passed to the agent. Absent for a metadata query. */
   readonly device?: string;
   readonly agent: string;
   readonly given: Readonly<Record<string, string>>;
-  /** The timeout, or 0 for no limit. */
+  /** The timeout, or 0 if the caller kills the run when its own timeout expires. */
   readonly timeoutMs: number;
   readonly mark: string;
 };
 
 export function fenceAgentRequest(run: FenceAgentRun, mark: string): FenceRequest {
+  const hasTarget = run.action !== 'list' && (run.plug !== '' || run.action !== 'monitor');
   const given = {
     ...run.parameters,
     action: run.action,
-    ...((run.plug !== '' || run.action !== 'monitor') && { nodename: run.target }),
+    ...(hasTarget && { nodename: run.target }),
   };
   return { device: run.device, agent: run.agent, given, timeoutMs: run.timeoutMs, mark };
 }
@@ -119,14 +121,7 @@ function start(
   }
   const path = findFenceAgent(tools.fencePaths, agent);
   if (path === undefined) return undefined;
-  const stdin = Object.entries(given)
-    .map(([name, value]) => `${name}=${value.replaceAll('\n', ' ')}\n`)
-    .join('');
-  const { childOptions: options } = tools;
-  const env = agentEnvironment(tools);
-  return startChild({ path, args: [], env, options, mark, stdin }, (ended) => {
-    end(...processEnd(ended));
-  });
+  return startFenceExecutable(tools, { path, given, mark }, end);
 }
 
 function whyFenceAgentIsMissing(tools: AgentRunnerTools, agent: string): string {
@@ -148,29 +143,6 @@ function pluginEnd(ended: PluginEnd): [number, string] {
     case 'died':
       return [FAILED, ended.reason];
   }
-}
-
-function processEnd({ how, stdout, stderr }: ChildEnd): [number, string] {
-  switch (how.kind) {
-    case 'exited':
-      return [how.code, wordsOf(how.code, stdout, stderr)];
-    case 'signalled':
-      return [FAILED, `the fence agent was terminated by ${how.signal}`];
-    case 'killed':
-      return [FAILED, 'the fence agent was killed'];
-    case 'not-started':
-      return [FAILED, `the fence agent could not be run: ${how.errno}`];
-  }
-}
-
-/**
- * Selects the relevant output. A result is on stdout, regardless of any warnings on stderr. The reason for a failure
- * is on stderr.
- */
-function wordsOf(code: number, stdout: string, stderr: string): string {
-  const isAnswer = code === DONE || code === OFF;
-  const [first, second] = isAnswer ? [stdout, stderr] : [stderr, stdout];
-  return first.trim() === '' ? second : first;
 }
 
 /**
@@ -239,7 +211,8 @@ function monitorDevice(
   const device = { id: op.resource, agent, parameters: op.parameters };
   const action = fenceAgentAction(device, 'monitor');
   const given = { ...Object.fromEntries(own), action };
-  const request = { device: op.resource, agent, given, timeoutMs: 0, mark };
+  const timeoutMs = op.timeoutMs > 0 ? 0 : UNLIMITED_MONITOR_MS;
+  const request = { device: op.resource, agent, given, timeoutMs, mark };
   const tries = fenceDeviceTries(device, 'monitor');
   return tryAgent(tools, request, tries, ({ code, output: said }) => {
     const output = redactSecrets(said, op.parameters);

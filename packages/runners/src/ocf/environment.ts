@@ -14,7 +14,7 @@ const BASH = '/bin/bash';
 const SYSLOG_SOCKET = '/dev/log';
 
 /** Agents and their libraries read these variables to identify the cluster manager. */
-const CLUSTER: AgentRunnerEnvironment = {
+export const CLUSTER_ENVIRONMENT: AgentRunnerEnvironment = {
   HA_cluster_type: 'corosync',
   HA_quorum_type: 'corosync',
   HA_mcp: 'true',
@@ -70,7 +70,7 @@ export function ocfScriptBaseEnvironment(tools: Host): AgentRunnerEnvironment {
   if (known?.hasSyslog === hasSyslog) return known.env;
   const env = agentEnvironment(tools);
   const facility = env['HA_LOGFACILITY'] ?? (hasSyslog ? 'daemon' : undefined);
-  Object.assign(env, CLUSTER, {
+  Object.assign(env, CLUSTER_ENVIRONMENT, {
     SHELL: existsSync(BASH) ? BASH : env['SHELL'],
     HA_LOGFACILITY: facility,
     HA_logfacility: facility,

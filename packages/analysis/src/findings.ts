@@ -1,10 +1,16 @@
 /** Compares the plugs in the CIB with the wiring, and reports fencing that cannot work as the cluster expects. */
 import { listOf, type NodeName } from '@holdfast/base';
 import { clusterOption } from '@holdfast/cib';
-import { type DeviceLevel, type FenceDevice, fencePlanFor } from '@holdfast/fencing';
+import {
+  type DeviceLevel,
+  type FenceDevice,
+  fencePlanFor,
+  switchingDevicesOf,
+  deviceKindOf,
+  outletsOf,
+} from '@holdfast/fencing';
 import { addSecondMethod, correctHostMap, type Fix, switchAllSupplies } from './advice/fixes.ts';
 import type { Design } from './design/design.ts';
-import { deviceKindOf, outletsOf } from './layout/fence-devices.ts';
 import { findPart, ownerOf, type Part, supplyName } from './layout/model.ts';
 
 export type Finding = {
@@ -31,7 +37,7 @@ export function wiringFindings(design: Design): readonly Finding[] {
 function levelFindings(design: Design, node: NodeName, level: DeviceLevel): readonly Finding[] {
   const wrong = level.flatMap((device) => plugFindings(design, node, device));
   if (wrong.length > 0) return wrong;
-  const switching = level.filter((device) => deviceKindOf(device) !== 'condition');
+  const switching = switchingDevicesOf(level);
   if (!switching.every((device) => ownerOf(design.layout, device)?.kind === 'pdu')) return [];
   const switched = switching.flatMap((device) => switchedOutlets(design, node, device));
   const live = (findPart(design.layout, node)?.power ?? [])

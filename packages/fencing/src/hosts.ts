@@ -44,7 +44,7 @@ export function deviceKnowsTarget(device: FenceDevice, target: NodeName): Target
   }
 }
 
-function isListed({ parameters }: FenceDevice, target: NodeName): boolean {
+export function isListed({ parameters }: FenceDevice, target: NodeName): boolean {
   const names = [
     ...parseHostList(parameters['pcmk_host_list'] ?? ''),
     ...parseHostMap(parameters['pcmk_host_map'] ?? '').keys(),

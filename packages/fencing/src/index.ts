@@ -30,6 +30,21 @@ export type {
   ProvenBy,
   SbdDiskId,
 } from './fencer-types.ts';
+export {
+  deviceAddress,
+  deviceKindOf,
+  isWiredTo,
+  normalizeOutlet,
+  outletsOf,
+  plugsOf,
+  switchingDevicesOf,
+  targetsOf,
+} from './hardware.ts';
+export {
+  completedFenceLevels,
+  fencingTopologyCommand,
+  isPartialFencingLevel,
+} from './verify-supplies.ts';
 export { fenceHeadStartMs, waitOfFenceLevel } from './level-wait.ts';
 export { deniedLoginRetryMs } from './login-retry.ts';
 export { type PowerQueryKind, powerQueryKindOf, withAgentKinds } from './power-queries.ts';

@@ -5,6 +5,7 @@ import { parseHostList, parseHostMap, deviceKnowsTarget } from './hosts.ts';
 import type { FenceDevice, FencingConfig } from './fencer-types.ts';
 import { supportsFenceStatus, isSbdFenceDevice } from './proof.ts';
 import { fenceLevelsFor, fencePlanFor } from './topology.ts';
+import { cutsRedundantConnections } from './verify-supplies.ts';
 
 /** Facts about a live cluster that are not in its CIB, needed to find shared points of failure. */
 export type FencingSurroundings = {
@@ -123,22 +124,22 @@ function checkLevelTargets(
 
 /**
  * Warns about a node without a second fencing path. With only one, a single failed cable, login or power supply
- * prevents recovery.
+ * prevents recovery. A level for redundant supplies is exempt, because the advice would lead to splitting it.
  */
 function checkSecond(fencer: FencingConfig, node: NodeName): readonly CibFault[] {
   const { devices } = fencer;
   if (devices.length === 0) return [];
   const hasLevels = fenceLevelsFor(fencer, node).length > 0;
   const ways = hasLevels
-    ? fencePlanFor(fencer, { target: node, action: 'off' }).map((level) =>
-        level.map(({ id }) => id),
-      )
-    : devices.filter((device) => deviceKnowsTarget(device, node) !== 'no').map(({ id }) => [id]);
+    ? fencePlanFor(fencer, { target: node, action: 'off' })
+    : devices
+        .filter((device) => deviceKnowsTarget(device, node) !== 'no')
+        .map((device) => [device]);
   const [only, second] = ways;
-  if (second !== undefined) return [];
+  if (second !== undefined || cutsRedundantConnections(only ?? [])) return [];
   const what =
     only === undefined
       ? `no fence device can fence this node, so its resources will not be recovered if it is lost`
-      : `${only.join(' and ')} is the only way to fence this node: if it fails along with the node, no resources will be recovered; add a second device or level (fencing_topology)`;
+      : `${only.map(({ id }) => id).join(' and ')} is the only way to fence this node: if it fails along with the node, no resources will be recovered; add a second device or level (fencing_topology)`;
   return [{ severity: 'warning', element: node, attribute: '', value: '', what }];
 }

@@ -20,6 +20,7 @@ import { checkFencingLevels } from './verify-levels.ts';
 import { checkFenceDevicePlacement } from './verify-device-placement.ts';
 import { checkRace, FENCE_RACE } from './verify-race.ts';
 import { checkSharedSwitches } from './verify-shared-switch.ts';
+import { checkSupplies } from './verify-supplies.ts';
 import { checkLiveFencing, type FencingSurroundings } from './verify-live-cluster.ts';
 import { checkFenceDeviceParameters } from './verify-device-parameters.ts';
 
@@ -63,6 +64,10 @@ export function verifyFencing(
     ...checkFencingLevels(configuration, devices),
     ...checkFenceDevicePlacement(configuration, fencer),
     ...checkSharedSwitches(fencer.devices, membersOf(configuration)),
+    ...checkSupplies(
+      { ...fencer, devices: devices.map(({ device }) => device) },
+      configuration.nodes.map(({ name }) => name),
+    ),
     ...checkMeans(configuration, devices),
     ...checkRace(configuration, fencer, membersOf(configuration)),
     ...(surroundings === undefined

@@ -2,9 +2,15 @@
 import { listOf, type NodeName } from '@holdfast/base';
 import { clusterOption } from '@holdfast/cib';
 import { confArbitratorDevice } from '@holdfast/corosync-conf';
-import { type FenceDevice, fencePlanFor, isWatchdogFenceDevice } from '@holdfast/fencing';
+import {
+  type FenceDevice,
+  fencePlanFor,
+  isWatchdogFenceDevice,
+  completedFenceLevels,
+  fencingTopologyCommand,
+  targetsOf,
+} from '@holdfast/fencing';
 import type { Design } from '../design/design.ts';
-import { targetsOf } from '../layout/fence-devices.ts';
 import { findPart, ownerOf, partsOf, supplyName } from '../layout/model.ts';
 
 /** In a command, an uppercase word stands for a value that the administrator must supply. */
@@ -26,22 +32,6 @@ function levelsOf({ fencing }: Design, node: NodeName): readonly (readonly strin
   return fencePlanFor(fencing, { target: node, action: 'off' }).map((level) =>
     level.map(({ id }) => id),
   );
-}
-
-function topologyCommand(
-  design: Design,
-  change: (
-    node: NodeName,
-    levels: readonly (readonly string[])[],
-  ) => readonly (readonly string[])[],
-): string {
-  const targets = design.nodes.flatMap((node) => {
-    const levels = change(node, levelsOf(design, node));
-    return levels.length === 0
-      ? []
-      : [`${node}: ${levels.map((level) => level.join(',')).join(' ')}`];
-  });
-  return `crm configure fencing_topology ${targets.join(' ')}`;
 }
 
 export function nodesWithoutDevice(design: Design): readonly NodeName[] {
@@ -117,8 +107,8 @@ export function addSecondMethod(design: Design): Fix {
     ],
     [
       needsLevel,
-      topologyCommand(design, (_, levels) => [
-        ...levels.filter((level) => !level.includes(id)),
+      fencingTopologyCommand(fencing, nodes, (node) => [
+        ...levelsOf(design, node).filter((level) => !level.includes(id)),
         [id],
       ]),
     ],
@@ -231,14 +221,10 @@ export function switchAllSupplies(design: Design, node: NodeName): Fix {
   ];
   const [only] = pdusOf(node).length === 1 ? devicesFor(node, pdusOf(node).join('')) : [];
   if (only !== undefined) return correctHostMap(design, only);
-  const isPduLevel = (level: readonly string[]): boolean =>
-    level.some((id) => ownerOf(layout, { id })?.kind === 'pdu');
-  const command = topologyCommand(design, (target, levels) => {
-    const merged = pdusOf(target).flatMap((pdu) => devicesFor(target, pdu)[0]?.id ?? []);
-    const first = levels.findIndex(isPduLevel);
-    return levels.flatMap((level, index) =>
-      index === first ? [merged] : isPduLevel(level) ? [] : [level],
-    );
+  const isPdu = (device: FenceDevice): boolean => ownerOf(layout, device)?.kind === 'pdu';
+  const command = fencingTopologyCommand(fencing, design.nodes, (target) => {
+    const wired = pdusOf(target).flatMap((pdu) => devicesFor(target, pdu));
+    return completedFenceLevels(fencing, target, wired, isPdu);
   });
   return {
     text: "Put the devices for all of a node's supplies on one fencing level, so that all of them must be off.",

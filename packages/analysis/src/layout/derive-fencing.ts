@@ -4,8 +4,12 @@ import {
   type FenceDevice,
   type FencingConfig,
   haveDifferentRedfishSystems,
+  isWiredTo,
+  deviceAddress,
+  deviceKindOf,
+  outletsOf,
+  targetsOf,
 } from '@holdfast/fencing';
-import { deviceAddress, deviceKindOf, outletsOf, targetsOf } from './fence-devices.ts';
 import { addPart, changePart, type LayoutDraft } from './draft.ts';
 import { newPart, ownerOf, type Part, partsOf, supplyName, type WiringError } from './model.ts';
 
@@ -33,7 +37,10 @@ export function deriveFenceHardware(
       const text = `no PDU has the fence device ${device.id}; add device=${device.id} to the line of the PDU that it operates`;
       return fail({ line: undefined, text });
     }
-    addHardware(draft, device, targets);
+    const supplied = nodes.filter(
+      (node) => !wired.includes(node) && isWiredTo(fencing, device, node),
+    );
+    addHardware(draft, device, deviceKindOf(device) === 'pdu' ? supplied : targets);
   }
   for (const node of nodes) if (!wired.includes(node)) deriveSupplies(draft, fencing, node);
   return ok(undefined);
@@ -143,7 +150,7 @@ function deriveSupplies(draft: LayoutDraft, fencing: FencingConfig, node: NodeNa
   const used = new Set(draft.parts.flatMap(({ power }) => power.map(supplyName)));
   const power = fencing.devices.flatMap((device) => {
     const pdu = ownerOf(draft, device);
-    if (pdu?.kind !== 'pdu' || targetsOf(fencing, device, [node]).length === 0) return [];
+    if (pdu?.kind !== 'pdu' || !isWiredTo(fencing, device, node)) return [];
     return outletsOf(device, node)
       .map((outlet) => ({ source: pdu.name, outlet }))
       .filter((supply) => !used.has(supplyName(supply)) && used.add(supplyName(supply)));

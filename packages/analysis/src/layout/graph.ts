@@ -1,12 +1,17 @@
 /** Converts a layout to the graph that the simulation uses. */
 import { type NodeName, ok, type Result } from '@holdfast/base';
-import type { FenceDevice, FencingConfig } from '@holdfast/fencing';
+import {
+  type FenceDevice,
+  type FencingConfig,
+  normalizeOutlet,
+  deviceKindOf,
+  plugsOf,
+  targetsOf,
+} from '@holdfast/fencing';
 import type { ElementKind, Plug, Wiring, WiringElement } from '@holdfast/world';
-import { deviceKindOf, plugsOf, targetsOf } from './fence-devices.ts';
 import {
   findPart,
   type Layout,
-  normalizeOutlet,
   ownerOf,
   type Part,
   type PartKind,

@@ -80,9 +80,3 @@ export function ownerOf({ parts }: Layout, { id }: { readonly id: string }): Par
 export function supplyName({ source, outlet }: Supply): string {
   return outlet === undefined ? source : `${source}:${outlet}`;
 }
-
-/** Returns an outlet's name in a form that can be compared: `1.2.05` and `1:2:5` are the same outlet. */
-export function normalizeOutlet(outlet: string): string {
-  const text = outlet.trim().toLowerCase();
-  return /^\d+([.:]\d+)*$/.test(text) ? text.split(/[.:]/).map(Number).join(':') : text;
-}

@@ -7,11 +7,11 @@ import {
   parseDuration,
   type Result,
 } from '@holdfast/base';
+import { normalizeOutlet } from '@holdfast/fencing';
 import {
   type Layout,
   type Link,
   newPart,
-  normalizeOutlet,
   type Part,
   PART_KINDS,
   type PartKind,

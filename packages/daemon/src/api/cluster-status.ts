@@ -36,7 +36,7 @@ import { alertFailureRecords } from '../members/diagnostics.ts';
 import { powerMisreportWarnings } from '../members/power-reports.ts';
 import { resourceWarningRecords } from '../members/resource-warnings.ts';
 import { sbdWatchWarnings } from '../node/sbd-watch.ts';
-import { watchdogFencingWarnings, verifyFencing } from '@holdfast/fencing';
+import { isPartialFencingLevel, watchdogFencingWarnings, verifyFencing } from '@holdfast/fencing';
 
 type StatusParts = {
   readonly world: NodeDriver;
@@ -157,10 +157,14 @@ function diskWarnings({ parts: { disk, log } }: NodeDriver): readonly string[] {
   return [...warnings, ...disk.replacedWarnings];
 }
 
-/** Returns the configuration errors that prevent fence devices and levels from behaving as configured. */
+/** Returns the configuration problems that prevent fence devices and levels from working as intended. */
 function unreadableSettings(configuration: Configuration): readonly string[] {
   return verifyFencing(configuration)
-    .filter(({ severity, element }) => severity === 'error' && !COMMON_PLACES.has(element))
+    .filter(
+      (fault) =>
+        isPartialFencingLevel(fault) ||
+        (fault.severity === 'error' && !COMMON_PLACES.has(fault.element)),
+    )
     .map(describeCibFault);
 }
 

@@ -1,17 +1,12 @@
 /** Determines from a fence device's agent and parameters what kind of hardware it operates. */
 import type { NodeName } from '@holdfast/base';
-import {
-  deviceKnowsTarget,
-  type FenceDevice,
-  fenceDeviceParametersFor,
-  fenceLevelsFor,
-  type FencingConfig,
-  isSbdFenceDevice,
-  isWatchdogFenceDevice,
-} from '@holdfast/fencing';
-import { normalizeOutlet } from './model.ts';
+import { fenceDeviceParametersFor } from './device.ts';
+import type { FenceDevice, FencingConfig } from './fencer-types.ts';
+import { deviceKnowsTarget, isListed } from './hosts.ts';
+import { isSbdFenceDevice, isWatchdogFenceDevice } from './proof.ts';
+import { type DeviceLevel, fenceLevelsFor } from './topology.ts';
 
-export type DeviceKind =
+type DeviceKind =
   | 'bmc'
   | 'pdu'
   /** A hypervisor, cloud or blade chassis, which switches any node and does not share its power. */
@@ -32,7 +27,7 @@ export type DeviceKind =
 const KINDS: readonly (readonly [RegExp, DeviceKind])[] = [
   [/^(ipmi|ilo(?!_moonshot)|i?drac|imm$|redfish|amt|rsa$|rsb$|alom|riloe|ibmrsa)/, 'bmc'],
   [
-    /^(pdu|console|apc|eaton|wti|raritan|netio|emerson|cyberpower|tripplite|ipdu|eps|powerman|rackpdu|baytech)/,
+    /^(pdu|console|apc|eaton|wti|raritan|netio|emerson|cyberpower|tripplite|ipdu|eps|powerman|rackpdu|baytech|lindy|servertech)/,
     'pdu',
   ],
   [
@@ -52,10 +47,25 @@ export function deviceKindOf(device: FenceDevice): DeviceKind {
   return KINDS.find(([pattern]) => pattern.test(name))?.[1] ?? 'unknown';
 }
 
+/** Returns true for a device that disables ports of an Ethernet or Fibre Channel switch. */
+export function isNetworkSwitch(device: FenceDevice): boolean {
+  return deviceKindOf(device) === 'fabric' && !/scsi|mpath|nvme/.test(device.agent);
+}
+
+/** Returns the devices of a level without those that only check a condition. */
+export function switchingDevicesOf(level: DeviceLevel): DeviceLevel {
+  return level.filter((device) => deviceKindOf(device) !== 'condition');
+}
+
+/** The ports of SSH, Telnet, HTTP, SNMP and HTTPS. Any other port may be forwarded to separate hardware. */
+const STANDARD_PORTS = ['22', '23', '80', '161', '443'];
+
 /** Returns a key that is equal for two devices that send their commands to the same hardware. */
 export function deviceAddress({ id, parameters }: FenceDevice): string {
   const address = parameters['ip'] ?? parameters['ipaddr'];
-  return address === undefined ? `device ${id}` : `${address} ${parameters['ipport'] ?? ''}`;
+  if (address === undefined) return `device ${id}`;
+  const port = parameters['ipport'] ?? parameters['udpport'] ?? '';
+  return `${address.toLowerCase()} ${STANDARD_PORTS.includes(port) ? '' : port}`;
 }
 
 /** Returns the nodes against which the cluster may use the device. */
@@ -71,6 +81,11 @@ export function targetsOf(
   });
 }
 
+/** Returns true if the device may be used against the node, or lists it although the node's levels omit the device. */
+export function isWiredTo(fencing: FencingConfig, device: FenceDevice, node: NodeName): boolean {
+  return isListed(device, node) || targetsOf(fencing, device, [node]).length > 0;
+}
+
 /** Returns the plugs that the device receives for a target, as written in the CIB. */
 export function plugsOf(device: FenceDevice, target: NodeName): readonly string[] {
   return fenceDeviceParametersFor(device, target).plug.split(',');
@@ -78,4 +93,10 @@ export function plugsOf(device: FenceDevice, target: NodeName): readonly string[
 
 export function outletsOf(device: FenceDevice, target: NodeName): readonly string[] {
   return plugsOf(device, target).map(normalizeOutlet);
+}
+
+/** Returns an outlet's name in a form that can be compared: `1.2.05` and `1:2:5` are the same outlet. */
+export function normalizeOutlet(outlet: string): string {
+  const text = outlet.trim().toLowerCase();
+  return /^\d+([.:]\d+)*$/.test(text) ? text.split(/[.:]/).map(Number).join(':') : text;
 }

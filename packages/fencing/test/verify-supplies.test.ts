@@ -1,0 +1,53 @@
+/** Tests the warning about levels that leave one of a node's power supplies or storage paths connected. */
+import { nodeName } from '@holdfast/base';
+import type { FenceDevice, FenceLevel } from '@holdfast/fencing';
+import { checkSupplies } from '#src/verify-supplies.js';
+import t from 'tap';
+import { config, device, level } from './support/device.js';
+
+function at(id: string, host: number, agent = 'fence-pdu', more = {}): FenceDevice {
+  return { ...device(id, { ip: `192.0.2.${host}`, pcmk_host_map: 'a:1', ...more }), agent };
+}
+
+const LEFT = at('left', 1);
+const PAIR = [LEFT, at('right', 2)];
+const BMC = at('bmc', 3, 'fence-ipmi');
+const BOTH = 'a: left,right';
+const pair = (agent: string, more = {}): FenceDevice[] => [
+  at('left', 1, agent, more),
+  at('right', 2, agent, more),
+];
+
+const ROWS: readonly (readonly [why: string, FenceDevice[], FenceLevel[], topology?: string])[] = [
+  ['no topology', PAIR, [], BOTH],
+  ['separate levels', PAIR, [level('a', 1, 'left'), level('a', 2, 'right')], BOTH],
+  ['a PDU in no level', PAIR, [level('a', 1, 'left')], BOTH],
+  ['one PDU as a fallback', PAIR, [level('a', 1, 'left', 'right'), level('a', 2, 'right')], BOTH],
+  ['external agents', pair('fence_apc_snmp'), [], BOTH],
+  ['two storage switches', pair('fence_ifmib'), [], BOTH],
+  ['named outlets', pair('fence_wti', { pcmk_host_map: '' }), [], `${BOTH} b: left,right`],
+  ['two outlets of one PDU', [LEFT, at('right', 1, 'fence-pdu', { plug: '2' })], [], BOTH],
+  ['a forwarded port', [LEFT, at('right', 1, 'fence-pdu', { ipport: '1162' })], [], BOTH],
+  ['a third supply', [...PAIR, at('top', 4)], [level('a', 1, 'left', 'right')], `${BOTH},top`],
+  ['the BMC is kept', [...PAIR, BMC], [], 'a: bmc left,right'],
+  ['other targets are kept', PAIR, [level('b', 1, 'x'), level('c', 1, 'y')], `${BOTH} b: x c: y`],
+  [
+    'a condition is kept',
+    [...PAIR, at('ping', 5, 'fence_heuristics_ping')],
+    [level('a', 1, 'ping', 'left')],
+    'a: ping,left,right',
+  ],
+  ['one level', PAIR, [level('A', 1, 'right', 'left')]],
+  ['a BMC in the level', [...PAIR, BMC], [level('a', 1, 'left', 'bmc')]],
+  ['a PDU and a BMC', [LEFT, BMC], []],
+  ['a PDU for each node', [LEFT, at('right', 2, 'fence-pdu', { pcmk_host_map: 'b:1' })], []],
+  ['one outlet over two protocols', [LEFT, at('ssh', 1, 'fence-console', { ipport: '22' })], []],
+];
+
+void t.test('a partial level is reported with the command that completes it', (t) => {
+  for (const [why, devices, levels, topology] of ROWS) {
+    const [fault] = checkSupplies(config(devices, levels), [nodeName('a'), nodeName('b')]);
+    t.equal(fault?.what.replace(/.*crm configure fencing_topology /, ''), topology, why);
+  }
+  t.end();
+});

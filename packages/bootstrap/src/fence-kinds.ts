@@ -1,7 +1,7 @@
 /** The fencing methods that setup offers, and the fence device that each one configures. */
-import { SECRET_IN_FILE } from '@holdfast/base';
 import { splitWatchdogDisks } from '@holdfast/watchdog';
 import { bmcCertificateParameters, bmcCertificateQuestion } from './bmc-certificate.ts';
+import { pduAnswerKeys, pduParameters, pduQuestions, SECOND_PDU_SUFFIX } from './pdu.ts';
 import type { SetupAnswers, SetupQuestion } from './question.ts';
 
 /** A fence device, as passed to `crm configure primitive ID stonith:AGENT params …`. */
@@ -14,8 +14,13 @@ export type FenceDeviceSetup = {
 export type FenceKind = {
   readonly help: string;
   /** Returns the setup questions for a node. `known` holds the answers derived from the previous node's device. */
-  readonly questions: (node: string, known: SetupAnswers) => readonly SetupQuestion[];
-  readonly device: (node: string, answers: SetupAnswers) => FenceDeviceSetup | undefined;
+  readonly questions: (
+    node: string,
+    known: SetupAnswers,
+    answers?: SetupAnswers,
+  ) => readonly SetupQuestion[];
+  /** Returns the devices that must all succeed to fence the node. */
+  readonly devices: (node: string, answers: SetupAnswers) => readonly FenceDeviceSetup[];
   /** Whether one device serves all nodes. If so, the first node creates it. */
   readonly isShared: boolean;
   /** The cluster options that this method requires. */
@@ -41,42 +46,15 @@ export function ownFenceDeviceId(node: string): string {
 const BY_A_PERSON =
   'when a node is lost, its resources are recovered only after you run: crm fence confirm NODE';
 
-function communityQuestion(known: string | undefined): SetupQuestion {
-  // The secret file belongs to the previous node's device, and no other device can read it.
-  const isInFile = known === SECRET_IN_FILE;
-  const enter = isInFile ? '' : ` (Enter: ${known === undefined ? 'private' : 'as before'})`;
-  return {
-    option: 'password-file',
-    text: `SNMP community with write access${enter}`,
-    isSecret: true,
-    proposal: isInFile ? undefined : (known ?? 'private'),
-  };
-}
-
 const PDU: FenceKind = {
   help: 'a network-controlled power strip (PDU, over SNMP)',
-  questions: (node, known) => [
-    {
-      option: 'fence-address',
-      text: `Address of the PDU that powers ${node}`,
-      proposal: known['fence-address'],
-    },
-    {
-      option: 'fence-plug',
-      text: `PDU outlets for ${node}, separated by commas`,
-      check: faultOfPlugs,
-    },
-    communityQuestion(known['password-file']),
-  ],
-  device: (node, answers) => ({
-    id: ownFenceDeviceId(node),
-    agent: 'fence-pdu',
-    parameters: {
-      pcmk_host_map: `${node}:${answers['fence-plug'] ?? ''}`,
-      ip: answers['fence-address'] ?? '',
-      community: answers['password-file'] ?? '',
-    },
-  }),
+  questions: pduQuestions,
+  devices: (node, answers) =>
+    pduParameters(node, answers).map((parameters, index) => ({
+      id: `${ownFenceDeviceId(node)}${index === 0 ? '' : SECOND_PDU_SUFFIX}`,
+      agent: 'fence-pdu',
+      parameters,
+    })),
   isShared: false,
   properties: {},
   needsWatchdog: false,
@@ -101,11 +79,13 @@ const IPMI: FenceKind = {
     { option: 'fence-user', text: 'BMC user', proposal: known['fence-user'] },
     { option: 'password-file', text: 'BMC password', isSecret: true },
   ],
-  device: (node, answers) => ({
-    id: ownFenceDeviceId(node),
-    agent: 'fence-ipmi',
-    parameters: bmcParameters(node, answers),
-  }),
+  devices: (node, answers) => [
+    {
+      id: ownFenceDeviceId(node),
+      agent: 'fence-ipmi',
+      parameters: bmcParameters(node, answers),
+    },
+  ],
   isShared: false,
   properties: {},
   needsWatchdog: false,
@@ -123,24 +103,28 @@ const REDFISH: FenceKind = {
     bmcCertificateQuestion(known['fence-certificate']),
     ...IPMI.questions(node, known).filter(({ option }) => option !== 'fence-address'),
   ],
-  device: (node, answers) => ({
-    id: ownFenceDeviceId(node),
-    agent: 'fence-redfish',
-    parameters: {
-      ...bmcParameters(node, answers),
-      ...bmcCertificateParameters(answers['fence-certificate'] ?? ''),
+  devices: (node, answers) => [
+    {
+      id: ownFenceDeviceId(node),
+      agent: 'fence-redfish',
+      parameters: {
+        ...bmcParameters(node, answers),
+        ...bmcCertificateParameters(answers['fence-certificate'] ?? ''),
+      },
     },
-  }),
+  ],
 };
 
 const MANUAL: FenceKind = {
   help: 'no device: an administrator checks and confirms that a lost node is off',
   questions: () => [],
-  device: () => ({
-    id: 'fence-by-hand',
-    agent: 'fence-manual',
-    parameters: { pcmk_host_check: 'none' },
-  }),
+  devices: () => [
+    {
+      id: 'fence-by-hand',
+      agent: 'fence-manual',
+      parameters: { pcmk_host_check: 'none' },
+    },
+  ],
   isShared: true,
   properties: {},
   needsWatchdog: false,
@@ -152,11 +136,13 @@ const MANUAL: FenceKind = {
 const WATCHDOG: FenceKind = {
   help: 'the watchdog of each host: for two nodes with an arbitrator, or for three or more nodes',
   questions: () => [],
-  device: () => ({
-    id: 'fence-watchdog',
-    agent: 'fence-watchdog',
-    parameters: { pcmk_host_check: 'none' },
-  }),
+  devices: () => [
+    {
+      id: 'fence-watchdog',
+      agent: 'fence-watchdog',
+      parameters: { pcmk_host_check: 'none' },
+    },
+  ],
   isShared: true,
   properties: { 'stonith-watchdog-timeout': '-1' },
   needsWatchdog: true,
@@ -176,11 +162,13 @@ const SBD: FenceKind = {
       check: (answer) => faultOfDisks(answer, known['fence-disk']),
     },
   ],
-  device: (_node, answers) => ({
-    id: 'fence-sbd',
-    agent: 'fence-sbd',
-    parameters: { devices: sharedFenceDisks(answers).join(',') },
-  }),
+  devices: (_node, answers) => [
+    {
+      id: 'fence-sbd',
+      agent: 'fence-sbd',
+      parameters: { devices: sharedFenceDisks(answers).join(',') },
+    },
+  ],
   isShared: true,
   properties: {},
   needsWatchdog: true,
@@ -193,7 +181,7 @@ const SBD: FenceKind = {
 const NONE: FenceKind = {
   help: 'no fencing, for testing only: a broken network link can cause data corruption',
   questions: () => [],
-  device: () => undefined,
+  devices: () => [],
   isShared: true,
   properties: { 'stonith-enabled': 'false' },
   needsWatchdog: false,
@@ -230,6 +218,7 @@ export function fenceKindNamed(name: string | undefined): FenceKind | undefined 
 export function answersFromFenceDevice(
   agent: string,
   parameters: Readonly<Record<string, string>>,
+  id = '',
 ): SetupAnswers {
   const {
     ip,
@@ -242,10 +231,11 @@ export function answersFromFenceDevice(
   } = parameters;
   const address = ip ?? ipaddr;
   const user = username ?? login;
+  const pdu = pduAnswerKeys(id);
   // Our agents can also be configured under the names of their executables.
   switch (agent.replace(/^fence_(holdfast_)?/, 'fence-')) {
     case 'fence-pdu':
-      return definedAnswers({ fence: 'pdu', 'fence-address': address, 'password-file': community });
+      return definedAnswers({ fence: 'pdu', [pdu.address]: address, [pdu.community]: community });
     case 'fence-ipmi':
       return definedAnswers({ fence: 'ipmi', 'fence-user': user });
     case 'fence-redfish':
@@ -305,12 +295,6 @@ function faultOfHost(answer: string): string | undefined {
   return /^([\w.-]+|\[?[\da-f]*:[\da-f]*:[\da-f:.]*\]?)$/i.test(answer)
     ? undefined
     : 'enter a host name or an address, without https:// or a port';
-}
-
-function faultOfPlugs(answer: string): string | undefined {
-  return /^[^\s;]+$/.test(answer)
-    ? undefined
-    : 'enter an outlet such as 5, or 5,6 for two power supplies';
 }
 
 /** Returns the risk that remains with this fencing method, or undefined if there is none. */

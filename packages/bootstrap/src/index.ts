@@ -20,6 +20,7 @@ export {
   type NodeWatchdog,
   WATCHDOG_CONF_PATH,
 } from './node-files.ts';
+export { singleOutletRisks } from './pdu.ts';
 export {
   answerSetupUnattended,
   checkPromptedAnswer,

@@ -103,6 +103,6 @@ function fenceQuestions(
       proposal: known['fence'],
       choices: FENCE_KIND_NAMES.map((word) => ({ word, help: FENCE_KINDS[word].help })),
     },
-    ...(kind?.questions(node, known) ?? []),
+    ...(kind?.questions(node, known, answers) ?? []),
   ];
 }

@@ -38,7 +38,10 @@ void t.test(
       [{ 'fence-certificate': 'insecure' }, { ssl_insecure: 'true' }],
     ] as const;
     for (const [answer, trust] of rows) {
-      const device = fenceKindNamed(answers['fence'])?.device('hatwo', { ...answers, ...answer });
+      const device = fenceKindNamed(answers['fence'])?.devices('hatwo', {
+        ...answers,
+        ...answer,
+      })[0];
       t.strictSame(device, {
         id: 'fence-hatwo',
         agent: 'fence-redfish',

@@ -167,7 +167,7 @@ void t.test('the second host is asked only for what cannot be derived from the f
     missing.map(({ option }) => option),
     ['fence-plug'],
   );
-  t.same(fenceKindNamed(answers['fence'])?.device('hatwo', { ...answers, 'fence-plug': '2' }), {
+  t.same(fenceKindNamed(answers['fence'])?.devices('hatwo', { ...answers, 'fence-plug': '2' })[0], {
     id: 'fence-hatwo',
     agent: 'fence-pdu',
     parameters: { pcmk_host_map: 'hatwo:2', ip: '198.51.100.10', community: 'tea' },
@@ -211,7 +211,7 @@ void t.test('a list of shared disks is accepted with any separator', (t) => {
   for (const separator of [',', ', ', ';', ' ']) {
     const answers = { fence: 'sbd', 'fence-disk': disks.join(separator) };
     t.strictSame(sharedFenceDisks(answers), disks, separator);
-    const device = fenceKindNamed('sbd')?.device('haone', answers);
+    const device = fenceKindNamed('sbd')?.devices('haone', answers)[0];
     t.match(device, { parameters: { devices: disks.join(',') } });
     const known = answersFromFenceDevice('fence-sbd', { devices: disks.join(',') });
     const questions = fenceKindNamed('sbd')?.questions('hatwo', known) ?? [];

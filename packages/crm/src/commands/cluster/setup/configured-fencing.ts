@@ -18,6 +18,7 @@ export function configuredFencingAnswers(cib: XmlElement): SetupAnswers {
     answersFromFenceDevice(
       device.attributes['type'] ?? '',
       nvpairValues(device, 'instance_attributes'),
+      device.attributes['id'],
     ),
   );
   const { configuration } = readConfiguration(cib);

@@ -1,8 +1,16 @@
 /** Configures the fence device of a new node, tests it from the other nodes, and prints the results as a table. */
-import { formatDuration, milliseconds } from '@holdfast/base';
+import { formatDuration, milliseconds, nodeName } from '@holdfast/base';
 import type { FenceDeviceSetup, FenceKind, SetupAnswers } from '@holdfast/bootstrap';
 import type { FencePath } from '@holdfast/ipc';
-import { clusterOption, readConfiguration } from '@holdfast/cib';
+import {
+  clusterOption,
+  newXmlElement,
+  readConfiguration,
+  withChildren,
+  type XmlElement,
+} from '@holdfast/cib';
+import { changeCibSection } from '@holdfast/crm-language';
+import { type FenceLevel, fenceLevelsFor, readFencingConfig } from '@holdfast/fencing';
 import { putObjectInDraft } from '../../configure/commands.ts';
 import { commitDraft, withDraft } from '../../configure/draft.ts';
 import { fetchCib } from '../../../core/cib/change.ts';
@@ -35,12 +43,13 @@ export function configureFencing(shell: CrmShell, setup: FenceSetup): Promise<Sh
   return withDraft(shell, async (draft) => {
     const shared =
       kind.isShared && others.length > 0 ? configuredFenceDeviceId(draft.cib, kind) : undefined;
-    const device = shared === undefined ? kind.device(node, answers) : undefined;
-    for (const words of fencingCommands(kind, device, others.length === 0)) {
+    const devices = shared === undefined ? kind.devices(node, answers) : [];
+    for (const words of fencingCommands(kind, devices, others.length === 0)) {
       const put = await putObjectInDraft(shell, draft, words, true);
       if (put !== SHELL_EXIT_OK) return put;
     }
-    const id = shared ?? device?.id;
+    if (devices.length > 1) draft.cib = withCommonLevel(draft.cib, node, devices);
+    const id = shared ?? devices[0]?.id;
     if (id !== undefined) {
       const delayed = withFenceDelay(draft.cib, { id, kind, node, others });
       if (!delayed.ok) return reportShellError(shell, delayed.fault);
@@ -50,26 +59,46 @@ export function configureFencing(shell: CrmShell, setup: FenceSetup): Promise<Sh
   });
 }
 
+/** Adds a level with all of the devices after the node's existing levels, unless it has such a level already. */
+function withCommonLevel(
+  cib: XmlElement,
+  node: string,
+  devices: readonly FenceDeviceSetup[],
+): XmlElement {
+  const ids = devices.map(({ id }) => id);
+  const levels = fenceLevelsFor(
+    readFencingConfig(readConfiguration(cib).configuration),
+    nodeName(node),
+  );
+  if (levels.some((level) => ids.every((id) => level.devices.includes(id)))) return cib;
+  const index = String((levels.at(-1)?.index ?? 0) + 1);
+  const level = newXmlElement('fencing-level', {
+    id: `fencing-${node}-supplies-${index}`,
+    target: node,
+    index,
+    devices: ids.join(','),
+  });
+  return changeCibSection(cib, 'fencing-topology', (section) =>
+    withChildren(section, [...section.children, level]),
+  );
+}
+
 /** Returns the arguments of the `crm configure` commands that set up fencing. */
 function fencingCommands(
   kind: FenceKind,
-  device: FenceDeviceSetup | undefined,
+  devices: readonly FenceDeviceSetup[],
   isFirst: boolean,
 ): readonly (readonly string[])[] {
   // A joining node without a device must not disable fencing for the other nodes.
-  const properties = isFirst || device !== undefined ? kind.properties : {};
-  const primitive =
-    device === undefined
-      ? []
-      : [
-          'primitive',
-          device.id,
-          `stonith:${device.agent}`,
-          'params',
-          ...assignments(device.parameters),
-        ];
+  const properties = isFirst || devices.length > 0 ? kind.properties : {};
   return [
-    primitive,
+    ...devices.map(({ id, agent, parameters }) => [
+      'primitive',
+      id,
+      `stonith:${agent}`,
+      'params',
+      ...assignments(parameters),
+    ]),
     Object.keys(properties).length === 0 ? [] : ['property', ...assignments(properties)],
     // Stickiness keeps running resources in place when another node joins.
     isFirst ? ['rsc_defaults', 'resource-stickiness=100'] : [],
@@ -102,12 +131,34 @@ export async function drillFencing(
   const paths = status.value.paths.filter(({ target }) => nodes.includes(target));
   shell.io.out('\nFencing path test results (no node was powered off):\n');
   for (const line of fencePathTable(paths)) shell.io.out(`  ${line}\n`);
+  const read = await fetchCib(shell);
+  const fencing = read.ok
+    ? readFencingConfig(readConfiguration(read.value.cib).configuration)
+    : undefined;
   const unfenced = nodes.filter(
-    (node) => !paths.some(({ target, last }) => target === node && last?.isGood === true),
+    (node) =>
+      !hasWorkingLevel(
+        paths.filter(({ target }) => target === node),
+        fencing === undefined ? [] : fenceLevelsFor(fencing, nodeName(node)),
+      ),
   );
   for (const node of unfenced) shell.io.out(`  ${node}: CANNOT be fenced by any node\n`);
   for (const fault of faults) shell.io.err(`WARNING: ${fault}\n`);
   return unfenced.length === 0 ? SHELL_EXIT_OK : SHELL_EXIT_FAILED;
+}
+
+/** Returns true if one of a target's paths passed its test, and no device that is needed together with it failed. */
+function hasWorkingLevel(paths: readonly FencePath[], levels: readonly FenceLevel[]): boolean {
+  return paths.some(({ device, executor, last }) => {
+    const hasFailed = (id: string): boolean =>
+      paths.some(
+        (path) => path.device === id && path.executor === executor && path.last?.isGood === false,
+      );
+    const isInWorkingLevel = levels.some(
+      ({ devices }) => devices.includes(device) && !devices.some(hasFailed),
+    );
+    return last?.isGood === true && (levels.length === 0 || isInWorkingLevel);
+  });
 }
 
 /** Returns a message for each weakness in the cluster's fencing. */

@@ -1,6 +1,7 @@
 /** Tests the first node's fence device at once, because a drill is possible only after another node has joined. */
 import { milliseconds, nodeName, redactSecrets } from '@holdfast/base';
 import type { FenceDeviceSetup } from '@holdfast/bootstrap';
+import { fenceDeviceParametersFor } from '@holdfast/fencing';
 import type { CrmShell } from '../../../core/shell.ts';
 import { runLocalFenceAgent } from '../../../host/local-agents.ts';
 
@@ -8,25 +9,33 @@ const STATUS_MS_MAX = 20_000;
 /** The exit code of the `status` action if the target is off. */
 const STATUS_OFF = 2;
 
-/** Queries the power status of this host, prints the result, and returns a remaining risk if the query failed. */
-export async function testFenceLogin(
+/** Tests each device, and returns the remaining risks. */
+export async function testFenceLogins(
   shell: CrmShell,
   node: string,
-  device: FenceDeviceSetup | undefined,
+  devices: readonly FenceDeviceSetup[],
 ): Promise<readonly string[]> {
-  const address = device?.parameters['ip'];
-  if (device === undefined || address === undefined) return [];
+  const risks: string[] = [];
+  for (const device of devices) risks.push(...(await testFenceLogin(shell, node, device)));
+  return risks;
+}
+
+/** Queries the power status of this host, prints the result, and returns a remaining risk if the query failed. */
+async function testFenceLogin(
+  shell: CrmShell,
+  node: string,
+  device: FenceDeviceSetup,
+): Promise<readonly string[]> {
+  const address = device.parameters['ip'];
+  if (address === undefined) return [];
   const { id, agent, parameters } = device;
-  const outlets = parameters['pcmk_host_map']?.slice(node.length + 1);
-  const own = Object.entries(parameters).filter(([name]) => !name.startsWith('pcmk_'));
   shell.io.out(`Testing the login to the fence device at ${address} …\n`);
   const { code, output, timedOut } = await runLocalFenceAgent(shell.options.root, {
     device: id,
     agent,
     action: 'status',
     target: nodeName(node),
-    plug: outlets ?? node,
-    parameters: Object.fromEntries(own),
+    ...fenceDeviceParametersFor(device, nodeName(node)),
     timeoutMs: milliseconds(STATUS_MS_MAX),
     isDrill: true,
   });

@@ -6,6 +6,7 @@ import {
   fenceKindNamed,
   type SetupAnswers,
   type SetupRecord,
+  singleOutletRisks,
 } from '@holdfast/bootstrap';
 import { catchHostFault } from '../../../host/system-errors.ts';
 import {
@@ -65,6 +66,7 @@ export async function finishJoin(
   const drilled = way?.isProvable === false ? SHELL_EXIT_OK : await drillFencing(shell, members);
   const dangers = [
     ...describeFenceKind(way, cluster, others),
+    ...singleOutletRisks(node, answers),
     // Purely manual fencing needs no delays.
     ...([way, there].every((each) => each?.isProvable === false)
       ? []

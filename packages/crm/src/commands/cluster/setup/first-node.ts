@@ -13,6 +13,7 @@ import {
   type SetupAnswers,
   type SetupRecord,
   type SetupStep,
+  singleOutletRisks,
 } from '@holdfast/bootstrap';
 import {
   type ConfArbitrator,
@@ -41,7 +42,7 @@ import {
 } from './record.ts';
 import { runSetupUndo } from './rollback.ts';
 import { configureFencing } from './fence-device.ts';
-import { testFenceLogin } from './fence-login.ts';
+import { testFenceLogins } from './fence-login.ts';
 import { planFirstArbitrator, withArbitratorAnswer } from './first-arbitrator.ts';
 import { checkSetupPreconditions, findNodeWatchdog, firewallHint, hostAddresses } from './host.ts';
 import { awaitMembers } from './membership.ts';
@@ -107,7 +108,11 @@ export async function setUpFirstNode(
     `${node} is the first node of an encrypted cluster, on ${ringAddresses(plan.value.answers).join(' and ')} (${seconds} s).\n`,
   );
   const { kind, answers } = plan.value;
-  printNextSteps(shell, plan.value, await testFenceLogin(shell, node, kind.device(node, answers)));
+  printNextSteps(
+    shell,
+    plan.value,
+    await testFenceLogins(shell, node, kind.devices(node, answers)),
+  );
   return SHELL_EXIT_OK;
 }
 
@@ -206,7 +211,7 @@ function ringAddresses(answers: SetupAnswers): readonly string[] {
 
 function printNextSteps(
   shell: CrmShell,
-  { answers, kind }: FirstNodePlan,
+  { node, answers, kind }: FirstNodePlan,
   fenceRisks: readonly string[],
 ): void {
   const caveat = fenceKindCaveat(kind, answers['qnetd-hostname'] !== NO_ARBITRATOR);
@@ -214,6 +219,7 @@ function printNextSteps(
   const hint = firewallHint(shell.options.root);
   const notes = [
     ...fenceRisks,
+    ...singleOutletRisks(node, answers),
     'a single node provides no redundancy',
     ...(addresses.length > 1
       ? []

@@ -28,12 +28,17 @@ export const NODE_OPTIONS = [
   {
     name: '--fence-address',
     value: { name: 'ADDRESS', kind: 'host' },
-    help: 'address of the fence device',
+    help: 'address of the fence device; for power supplies on two PDUs, both, separated by a comma',
   },
   {
     name: '--fence-plug',
     value: { name: 'OUTLET', kind: 'text' },
     help: 'outlet that powers this host',
+  },
+  {
+    name: '--fence-second-plug',
+    value: { name: 'OUTLET', kind: 'text' },
+    help: 'outlet of the second PDU that powers this host',
   },
   {
     name: '--fence-user',
@@ -56,6 +61,11 @@ export const NODE_OPTIONS = [
     value: { name: 'FILE', kind: 'file' },
     help: "file with the device's password or SNMP community; - for standard input",
   },
+  {
+    name: '--second-password-file',
+    value: { name: 'FILE', kind: 'file' },
+    help: "file with the second PDU's SNMP community, if it differs",
+  },
 ] as const;
 
 export type NodeOptionsInput = {
@@ -68,6 +78,8 @@ export type NodeOptionsInput = {
   readonly fenceCertificate: string | undefined;
   readonly fenceDisk: readonly string[];
   readonly passwordFile: string | undefined;
+  readonly fenceSecondPlug?: string | undefined;
+  readonly secondPasswordFile?: string | undefined;
   readonly watchdog?: string | undefined;
 };
 
@@ -76,13 +88,14 @@ export async function givenSetupAnswers(
   shell: CrmShell,
   input: NodeOptionsInput,
 ): Promise<Result<SetupAnswers, readonly string[]>> {
-  const { address, fenceDisk, passwordFile } = input;
+  const { address, fenceDisk, passwordFile, secondPasswordFile } = input;
   const given = {
     address: address.length === 0 ? undefined : address.join(','),
     'fence-disk': fenceDisk.length === 0 ? undefined : fenceDisk.join(','),
     fence: input.fence,
     'fence-address': input.fenceAddress,
     'fence-plug': input.fencePlug,
+    'fence-second-plug': input.fenceSecondPlug,
     'fence-user': input.fenceUser,
     'fence-certificate': input.fenceCertificate,
   };
@@ -91,14 +104,18 @@ export async function givenSetupAnswers(
       answer === undefined ? [] : [[option, answer] as const],
     ),
   );
-  if (passwordFile === undefined) return ok(answers);
-  try {
-    const [password = ''] = (await shell.io.readFile(passwordFile)).split(/\r?\n/);
-    return ok({ ...answers, 'password-file': password });
-  } catch (cause) {
-    const why = errorMessage(cause);
-    return fail([`--password-file ${passwordFile} cannot be read: ${why}`]);
+  if (passwordFile === '-' && secondPasswordFile === '-')
+    return fail(['only one of --password-file and --second-password-file can read standard input']);
+  const files = { 'password-file': passwordFile, 'second-password-file': secondPasswordFile };
+  for (const [option, file] of Object.entries(files)) {
+    if (file === undefined) continue;
+    try {
+      answers[option] = (await shell.io.readFile(file)).split(/\r?\n/)[0] ?? '';
+    } catch (cause) {
+      return fail([`--${option} ${file} cannot be read: ${errorMessage(cause)}`]);
+    }
   }
+  return ok(answers);
 }
 
 /** Validates a node name. The name identifies the node throughout the cluster, so `localhost` is not allowed. */

@@ -26,9 +26,12 @@ export async function askSetupQuestions(
   questionsFor: QuestionsFor,
   given: SetupAnswers,
 ): Promise<Result<SetupAnswers, readonly string[]>> {
-  const unused = unusedOptions(questionsFor(given), given);
+  // A joining node inherits its fencing method. A second supply must never be ignored, even if --fence is omitted.
+  const hasSecondSupply = 'fence-second-plug' in given;
+  const checked = hasSecondSupply ? { fence: 'pdu', ...given } : given;
+  const unused = unusedOptions(questionsFor(checked), checked);
   if (unused.length > 0) return fail(unused);
-  const faults = questionsFor(given).flatMap((question) => {
+  const faults = questionsFor(checked).flatMap((question) => {
     const answer = given[question.option];
     return answer === undefined ? [] : (checkSetupAnswer(question, answer) ?? []);
   });
@@ -56,7 +59,11 @@ function unusedOptions(
   const known = new Set(questions.map(({ option }) => option));
   return Object.keys(given)
     .filter((option) => !known.has(option))
-    .map((option) => `--${option} does not apply to --fence ${given['fence'] ?? ''}`);
+    .map((option) =>
+      given['fence'] === 'pdu' && option.includes('second-')
+        ? `--${option} needs the addresses of both PDUs: --fence-address FIRST,SECOND`
+        : `--${option} does not apply to --fence ${given['fence'] ?? ''}`,
+    );
 }
 
 async function unattended(

@@ -4,7 +4,7 @@ import type { OutletBank } from './bank.ts';
 import { SIMULATED_BMC_FIELDS, simulatedBmcConfig } from './bmc-config.ts';
 import { startSimulatedBmc } from './bmc-server.ts';
 import { type ConsoleConfig, ConsoleServer } from './console-server.ts';
-import { findSimulatedPduFamily, SIMULATED_PDU_FAMILIES } from './families.ts';
+import { findSimulatedPduFamily, SIMULATED_SNMP_FAMILIES } from './families.ts';
 import * as field from './fields.ts';
 import { REDFISH_FIELDS, type RedfishConfig } from './redfish-config.ts';
 import { startRedfish } from './redfish-server.ts';
@@ -52,7 +52,7 @@ const SNMP: DeviceKind = {
   drives: 'outlets',
   fields: {
     family: {
-      check: field.oneOfField(...SIMULATED_PDU_FAMILIES.map(({ name }) => name)),
+      check: field.oneOfField(...SIMULATED_SNMP_FAMILIES.map(({ name }) => name)),
       default: 'apc-rpdu',
     },
     readCommunity: { check: field.textField, default: 'public' },
@@ -64,7 +64,7 @@ const SNMP: DeviceKind = {
   findConflict: ({ family, metered, meterLagMs }) => {
     if (metered !== true)
       return meterLagMs === 0 ? undefined : 'meterLagMs requires "metered": true';
-    const names = SIMULATED_PDU_FAMILIES.filter(({ meter }) => meter).map(({ name }) => name);
+    const names = SIMULATED_SNMP_FAMILIES.filter(({ meter }) => meter).map(({ name }) => name);
     if (names.includes(String(family))) return undefined;
     return `family ${String(family)} has no metered outlets; use one of ${names.join(', ')}`;
   },

@@ -266,10 +266,27 @@ export const SIMULATED_PDU_FAMILIES: readonly SimulatedPduFamily[] = [
   },
 ];
 
+const IF_ENTRY = '1.3.6.1.2.1.2.2.1';
+
+/** A managed network switch (IF-MIB, RFC 2863). Each outlet is a port, and its state is the port's `ifAdminStatus`. */
+const NETWORK_SWITCH: SimulatedPduFamily = {
+  name: 'if-mib',
+  // The enterprise number for examples, from RFC 5612.
+  sysObjectId: `${ENTERPRISES}.32473.1`,
+  description: 'Ethernet switch (simulated by Holdfast)',
+  states: [{ oid: `${IF_ENTRY}.8.{n}`, on: 1, off: 2 }],
+  controls: [{ oid: `${IF_ENTRY}.7.{n}`, orders: { 1: 'on', 2: 'off' }, reads: 'state' }],
+  names: [`${IF_ENTRY}.2.{n}`, '1.3.6.1.2.1.31.1.1.1.1.{n}', '1.3.6.1.2.1.31.1.1.1.18.{n}'],
+  indexes: [`${IF_ENTRY}.1.{n}`],
+  others: [],
+};
+
+export const SIMULATED_SNMP_FAMILIES = [...SIMULATED_PDU_FAMILIES, NETWORK_SWITCH];
+
 export function findSimulatedPduFamily(name: string): Result<SimulatedPduFamily, string> {
-  const family = SIMULATED_PDU_FAMILIES.find((each) => each.name === name);
+  const family = SIMULATED_SNMP_FAMILIES.find((each) => each.name === name);
   if (family !== undefined) return ok(family);
-  const names = SIMULATED_PDU_FAMILIES.map((each) => each.name).join(', ');
+  const names = SIMULATED_SNMP_FAMILIES.map((each) => each.name).join(', ');
   return fail(`unknown PDU family ${name}; valid families are ${names}`);
 }
 

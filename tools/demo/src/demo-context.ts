@@ -28,6 +28,8 @@ import { waitForValue, waitForCondition } from './until.ts';
 import type { DemoCluster } from './demo-cluster.ts';
 import { isVolumeRedundant } from './volume-view.ts';
 
+const LOG_ENTRY_LIMIT_MS = 45_000;
+
 /** The cluster's own link, and the cable over which the volume is replicated. */
 export type LinkName = 'ring' | 'replication';
 
@@ -209,4 +211,18 @@ export async function explain(
   const lines = out.split('\n').filter((line) => line.trim() !== '');
   for (const line of [`explain ${resource}`, ...lines]) stage.timeline.say('crm', line);
   return lines.map((line) => line.trim());
+}
+
+/** Waits until the node has logged the event, prints the message, and returns its time. */
+export async function showLogEntry(
+  stage: DemoContext,
+  node: DemoNodeName,
+  event: string,
+  sinceMs: number,
+): Promise<number> {
+  const { msg, time } = await waitForValue(`${node} logs ${event}`, LOG_ENTRY_LIMIT_MS, () =>
+    stage.log(node, sinceMs).find((entry) => entry.event === event),
+  );
+  stage.timeline.say(node, msg);
+  return time;
 }

@@ -19,7 +19,7 @@ export type PowerClient = {
   status(device?: PduName): Promise<Device>;
   switch(name: DemoNodeName, command: OutletCommand, device?: PduName): Promise<void>;
   fault(
-    fault: { readonly lie?: boolean; readonly silent?: boolean },
+    fault: { readonly lie?: boolean; readonly silent?: boolean; readonly switchMs?: number },
     device?: string,
   ): Promise<void>;
   /** Returns the events of all devices and machines whose `seq` is greater than `after`. */

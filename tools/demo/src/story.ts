@@ -12,6 +12,7 @@ import { outdatedCopyStep } from './steps/outdated-copy.ts';
 import { powerEvidenceStep } from './steps/power-evidence.ts';
 import { pulledPlugStep } from './steps/pulled-plug.ts';
 import { secondDeviceStep } from './steps/second-device.ts';
+import { switchRebootStep } from './steps/switch-reboot.ts';
 import { judgeWholeDemo, WHOLE_RUN } from './steps/verdict.ts';
 
 export type DemoStep = {
@@ -95,6 +96,12 @@ export const DEMO_STEPS: readonly DemoStep[] = [
     description:
       'A drill verifies the PDUs of a node, so when that node loses power, its peer takes over without waiting for the timeouts.',
     run: powerEvidenceStep,
+  },
+  {
+    name: '13 switch reboot',
+    description:
+      'The switch for the cluster link and all fence devices reboots; when it returns, the nodes must not power off each other.',
+    run: switchRebootStep,
   },
 ];
 

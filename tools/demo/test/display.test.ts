@@ -67,7 +67,7 @@ void t.test('every step fits a terminal of 80 by 24, with its whole description'
     t.ok(lines.every((line) => line.length <= 79 && !/[\t\n]/.test(line)));
     t.match(lines.map((line) => line.trim()).join(' '), description);
     t.match(lines.at(-1), 'the latest check');
-    if (name === '4 pulled plug') t.match(lines[14], /^ Step 4 of 12: pulled plug +✔ ✘ ✔ ● · /);
+    if (name === '4 pulled plug') t.match(lines[14], /^ Step 4 of 13: pulled plug +✔ ✘ ✔ ● · /);
   }
   t.end();
 });

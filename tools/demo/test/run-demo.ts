@@ -15,10 +15,11 @@ import { isTimeLimit } from '#src/report.js';
 
 export const MAIN = fileURLToPath(new URL('../dist/main.js', import.meta.url));
 
-/** The names that release 0.2.0 reports. */
+/** The names that release 0.3.0 reports. */
 export const RELEASED_STEPS = [
   ...['1 cold start', '2 configure', '3 graceful', '4 pulled plug', '5 cut link', '6 frozen node'],
   ...['7 broken fencing', '8 dead BMC', '9 dead PDU', '10 one login'],
+  ...['11 outdated copy', '12 power evidence'],
 ];
 
 const parent = mkdtempSync(join(PROJECT_DIRECTORY, '.demo-test-'));

@@ -8,6 +8,7 @@ import {
   countServiceStarts,
   type DemoContext,
   outageSince,
+  showLogEntry,
   survivorOf,
   waitForBothNodes,
   waitForReceipts,
@@ -16,7 +17,6 @@ import {
 import type { DemoNodeName } from '../paths.ts';
 import { formatSeconds } from '../report.ts';
 import { describeAudit } from '../shop/receipts.ts';
-import { waitForValue } from '../until.ts';
 import { auditDisk } from '../volume-view.ts';
 import { switchSupplies } from './second-device.ts';
 
@@ -75,18 +75,4 @@ async function runCommand(stage: DemoContext, node: DemoNodeName, command: strin
   stage.timeline.say('crm', command);
   const { code, out } = await stage.crm(node, command.split(' '));
   if (code !== 0) throw new Error(`crm ${command}: ${out}`);
-}
-
-/** Waits until the node has logged the event, prints the message, and returns its time. */
-async function showLogEntry(
-  stage: DemoContext,
-  node: DemoNodeName,
-  event: string,
-  sinceMs: number,
-): Promise<number> {
-  const { msg, time } = await waitForValue(`${node} logs ${event}`, LIMIT_MS, () =>
-    stage.log(node, sinceMs).find((entry) => entry.event === event),
-  );
-  stage.timeline.say(node, msg);
-  return time;
 }

@@ -75,6 +75,10 @@ export const PROGRAM_GROUPS = {
         'test/dist-test/acceptance/vm/recipe-main.js',
         '`crm setup service` and a power cut, on two virtual machines',
       ],
+      'switch-reboots': [
+        'test/dist-test/acceptance/switch-reboots/accept-main.js',
+        '30 outages of a switch that carries both the ring and the PDU',
+      ],
       vm: [
         'test/dist-test/acceptance/vm/accept-main.js',
         'the cluster from a DRBD guide on two virtual machines',

@@ -47,6 +47,7 @@ const STEPS = [
   [`accept -- power-cuts --seed ${seed}`, nothing],
   ['accept -- ring', peers],
   ['accept -- arbiter', peers],
+  ['accept -- switch-reboots', peers],
   ['accept -- analyze', peers],
   ['accept -- agents', peers],
   ['accept -- ra-test', peers],

@@ -11,6 +11,8 @@ export type NamespaceHosts = {
   readonly enter: (node: number) => readonly string[];
   /** Unplugs or reconnects a node's cable on a link. */
   readonly plug: (node: number, link: number, isIn: boolean) => void;
+  /** Stops or resumes all forwarding on a link. The nodes keep their carrier. */
+  readonly forward: (link: number, isOn: boolean) => void;
   /** Removes the interface from the host. `addInterface` restores it with its address. */
   readonly removeInterface: (node: number, link: number) => void;
   readonly addInterface: (node: number, link: number) => void;
@@ -92,6 +94,9 @@ export function createNamespaceHosts(nodes: number, links: number): NamespaceHos
     enter: (node) => ['nsenter', `--net=/run/netns/${nameOf(node)}`],
     plug: (node, link, isIn) => {
       ip(`-n ${hub} link set p${link}n${node} ${isIn ? 'up' : 'down'}`);
+    },
+    forward: (link, isOn) => {
+      ip(`-n ${hub} link set br${link} ${isOn ? 'up' : 'down'}`);
     },
     removeInterface: (node, link) => {
       ip(`-n ${nameOf(node)} link del eth${link}`);

@@ -38,6 +38,7 @@ export function fencer(config: FencingConfig, seed: number, stored?: string): Fe
     powerOns: parsePowerOnRecords(stored),
     powerOnRevision: 0,
     drills: [],
+    withdrawnAt: undefined,
     lastCall: 0,
   };
 }
@@ -87,6 +88,7 @@ function take(turn: StepContext, input: FencerInput): void {
       endFenceDelay(turn, turn.state.jobs.get(input.target));
       break;
     case 'tick':
+      turn.state.withdrawnAt = undefined;
       expire(turn);
       break;
   }
@@ -99,7 +101,7 @@ function onStored({ jobs }: FencerState, revision: number): void {
 }
 
 export function fencerDeadline(state: FencerState): Instant | undefined {
-  let next = Infinity;
+  let next = state.withdrawnAt ?? Infinity;
   for (const job of state.jobs.values()) next = Math.min(next, dueOf(state, job) ?? Infinity);
   for (const task of backgroundTasks(state)) next = Math.min(next, taskDueAt(state, task));
   return next === Infinity ? undefined : instant(next);

@@ -39,6 +39,7 @@ export function runNextFenceStep(turn: StepContext, job: FenceJob): void {
   const { phase } = job;
   const device = currentFenceDevice(job);
   if (phase.kind !== 'ready' || device === undefined) return;
+  if (phase.step === 'off' && turn.state.withdrawnAt !== undefined) return;
   if (waitsForOthers(turn.state, job) || !claimDevice(turn, device, job)) return;
   const { step } = phase;
   if (step === 'off' && preparePowerOn(turn, job, device)) {

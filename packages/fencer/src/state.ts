@@ -92,6 +92,11 @@ export type FencerState = {
   powerOns: PendingPowerOn[];
   /** The number of the last `persist-power-on` effect. */
   powerOnRevision: number;
+  /**
+   * Set from a withdrawal until the next tick, and no "off" is sent meanwhile. Targets are withdrawn one by one, so the
+   * device that one job frees must not be used by a job that is about to be withdrawn too.
+   */
+  withdrawnAt: Instant | undefined;
   lastCall: number;
 };
 

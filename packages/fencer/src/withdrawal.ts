@@ -22,6 +22,7 @@ const AGENT_EXIT_MS = milliseconds(200);
 export function withdraw(turn: StepContext, target: NodeName, why: string): void {
   const job = turn.state.jobs.get(target);
   if (job === undefined) return;
+  if (turn.state.jobs.size > 1) turn.state.withdrawnAt = turn.now;
   endLater(turn, job, why);
   if (!fencingInFlight(job)) return;
   job.recalled = why;

@@ -200,3 +200,15 @@ void t.test('fencing by one of two supplies switches off both before it succeeds
   t.same(answer(2, OFF, 1020), ['run right off hatwo(2) #3']);
   t.end();
 });
+
+void t.test('a withdrawal does not free the device for a job that is withdrawn with it', (t) => {
+  for (const isWithdrawnToo of [true, false]) {
+    const { ask, send, tick, due } = bench(config([device('pdu', MAP)]));
+    ask('f1', 'hatwo', 'off', 0);
+    ask('f2', 'haone', 'off', 0);
+    t.same(send(BACK, 10), ['kill #1']);
+    if (isWithdrawnToo) send({ ...BACK, target: nodeName('haone') }, 10);
+    t.same([due(), tick(10)], [10, isWithdrawnToo ? [] : ['run pdu off haone(1) #2']]);
+  }
+  t.end();
+});

@@ -53,6 +53,8 @@ export type ViewOffer = {
   readonly running?: readonly JoinOfferOperation[];
   /** The shared disks that the member monitors. */
   readonly sbd?: SbdAnnouncement;
+  /** The announcements that the member has received. The snapshot may come from a daemon that has none. */
+  readonly knownSbd?: Readonly<Record<string, ReplicatedSbdAnnouncement>>;
   /** The number of CPU cores available to the member. */
   readonly cores?: number;
   /** Changes whenever the member's machine boots. */

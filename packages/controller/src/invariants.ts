@@ -68,10 +68,11 @@ function checkWalk(
     );
 }
 
-function checkPendingFences({ view, replica }: ControllerState): void {
+function checkPendingFences({ view, replica, expectedFenceEnds }: ControllerState): void {
   if (view.kind !== 'agreed') return;
   for (const { state, id, target, origin, originLife } of replica.fences) {
-    if (state !== 'pending') continue;
+    // An earlier executor may have announced a result, which ends the operation when it is delivered.
+    if (state !== 'pending' || expectedFenceEnds.has(id)) continue;
     const isMember = replica.nodes.get(origin)?.inCluster === true;
     if (!isMember || replica.incarnations.get(origin) !== originLife)
       throw new InvariantError(

@@ -27,6 +27,9 @@ export function recordSbdAnnouncements(
   replica: ReplicatedState,
   offers: ReadonlyMap<NodeName, ViewOffer>,
 ): void {
+  for (const { knownSbd = {} } of offers.values())
+    for (const [name, announced] of Object.entries(knownSbd))
+      if (!replica.sbd.has(nodeName(name))) replica.sbd.set(nodeName(name), announced);
   for (const [name, { sbd, watchdogMs, incarnation }] of offers) {
     const announced = sbd ?? (watchdogMs === null ? undefined : NO_DISKS);
     if (announced === undefined) replica.sbd.delete(name);

@@ -97,6 +97,7 @@ export function onViewMembership(
     ...(state.local.restored === undefined ? {} : { restored: state.local.restored }),
     running: joinOfferOperations(state, now),
     ...hostOffer(state.config),
+    knownSbd: Object.fromEntries(state.replica.sbd),
     ...termRingOffer(state),
     ...(hasOlderMembers(state)
       ? {}

@@ -186,6 +186,8 @@ export type ReplicatedFenceProof = {
   readonly cycledAtMs?: number | undefined;
   /** Set if the path was found not to control the target. It identifies the settings to which that applies. */
   readonly wrongPath?: string | undefined;
+  /** Whether that finding lapses if the device reports power again, because the device may just have started. */
+  readonly isProvisional?: boolean | undefined;
 };
 
 /** An operation that a member was told to run and that has not finished. */

@@ -2,7 +2,7 @@
 import {
   type DeviceLevel,
   type FenceOrder,
-  proofKindOf,
+  type FenceDevice,
   withUntrustedSbdLast,
 } from '@holdfast/fencing';
 
@@ -22,12 +22,10 @@ export function orderLevels(
   return withUntrustedSbdLast(ranked, order);
 }
 
-/** One supply without power is not a contradiction if the level has another, which must then be switched off too. */
-export function isLevelDistrusted(
+/** One device is enough, because a dead power supply cannot be distinguished from a cord that is plugged in elsewhere. */
+export function distrustedDeviceOf(
   level: DeviceLevel,
   { distrustedDevices = [] }: FenceOrder,
-): boolean {
-  return level.every(
-    (device) => proofKindOf(device) === 'condition' || distrustedDevices.includes(device.id),
-  );
+): FenceDevice | undefined {
+  return level.find((device) => distrustedDevices.includes(device.id));
 }

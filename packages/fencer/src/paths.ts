@@ -13,7 +13,7 @@ import type { DevicePath, FencerState, StepContext } from './state.ts';
 const UNREACHABLE_MS = 5000;
 
 /** A failure that is older than this says nothing about the present. */
-const FAILURE_AGE_MS_MAX = 60_000;
+const FAILURE_AGE_MS_MAX = 180_000;
 
 /**
  * An "off" that a responding device does not confirm may have power-cycled the target. After a number of such
@@ -88,7 +88,7 @@ export function recordPathFailure(path: DevicePath, run: FailedRun, now: Instant
 /** Records that the power monitor has found the device to be unreachable. */
 export function recordUnreachable(path: DevicePath, now: Instant): void {
   const startedAt = instant(now - UNREACHABLE_MS - 1);
-  recordPathFailure(path, { startedAt, failure: '', isProbe: false }, now);
+  recordPathFailure(path, { startedAt, failure: '', isProbe: true }, now);
 }
 
 export function recordPathResponse(path: DevicePath, now: Instant): void {

@@ -9,6 +9,8 @@ import { instant, type NodeName, note } from '@holdfast/base';
 import {
   isPowerSwitch,
   canSwitchOn,
+  deviceKnowsTarget,
+  fenceLevelsFor,
   deniedLoginRetryMs,
   effectiveFenceAction,
   FENCE_DEVICE_STATUS_EXIT,
@@ -74,10 +76,33 @@ export function preparePowerOn(turn: StepContext, job: FenceJob, device: FenceDe
   return true;
 }
 
-/** Returns the manual "off" operations that a request follows. One that is pending outranks an automatic reboot. */
+/** Completes a manual "on" with the levels that it has not used, because one of them may have switched the node off. */
+export function powerOnOtherLevels(turn: StepContext, job: FenceJob): void {
+  const { state, now } = turn;
+  const { target, earlierManualOffs } = job;
+  const hasTopology = fenceLevelsFor(state.config, target).length > 0;
+  const records = [...new Set(job.levels.flat())]
+    .filter((device) => isRestorable(device) && !currentFenceLevel(job).includes(device))
+    .filter((device) => hasTopology || deviceKnowsTarget(device, target) === 'yes')
+    .filter(({ id }) => recordsOf(state, target).every(({ device }) => device !== id))
+    .map(({ id: device }) => ({
+      ...pendingPowerOn({
+        target,
+        device,
+        earlierManualOffs,
+        isOnlySupply: true,
+        isOnlyForMember: false,
+      }),
+      releasedAt: now,
+      dueAt: now,
+    }));
+  if (records.length > 0) store(turn, [...state.powerOns, ...records]);
+}
+
+/** Returns the manual "off" operations that a request follows. One that is in effect outranks an automatic reboot. */
 export function manualOffsBefore({ cluster }: FencerState, order: FenceOrder): readonly string[] {
   return cluster.manualOffs
-    .filter(({ target, isPending }) => target === order.target && (!isPending || order.isManual))
+    .filter(({ target, isInEffect }) => target === order.target && (!isInEffect || order.isManual))
     .map(({ id }) => id);
 }
 

@@ -20,7 +20,7 @@ import {
   tasksToInterrupt,
 } from './device-use.ts';
 import { needsProbe, onDelayProbe, RESTARTS } from './fence-delay.ts';
-import { currentFenceDevice, currentFenceLevel, type FenceJob } from './job.ts';
+import { activeFenceDevice, currentFenceLevel, type FenceJob } from './job.ts';
 import { nextOffAt, pathOf, recordPathFailure, recordPathResponse } from './paths.ts';
 import { postponePowerOn } from './power-on.ts';
 import { type DeviceRunEnd, deviceRunText } from './run-results.ts';
@@ -73,10 +73,11 @@ function neededFrom(state: FencerState, path: DevicePath, device: FenceDevice): 
   if (target === undefined)
     return cluster.failedDevices.includes(device.id) ? retryAt(path, device) : Infinity;
   const job = jobs.get(target);
-  if (job !== undefined && jobAwaiting(state, path) === job)
-    return needsProbe(job, path) ? -Infinity : Infinity;
-  if (job !== undefined && currentFenceDevice(job)?.id === device.id) return Infinity;
-  if (path.outage !== undefined && cluster.failedTargets.includes(target)) return -Infinity;
+  const waiting = jobAwaiting(state, path);
+  if (waiting !== undefined) return needsProbe(waiting, path) ? -Infinity : Infinity;
+  if (job !== undefined && activeFenceDevice(job).id === device.id) return Infinity;
+  const isWanted = job?.phase.kind === 'delaying' || cluster.failedTargets.includes(target);
+  if (path.outage !== undefined && isWanted) return -Infinity;
   return isAbandoned(state, path) ? retryAt(path, device) : Infinity;
 }
 

@@ -20,7 +20,8 @@ export type FencerCluster = {
   readonly manualOffs: readonly {
     readonly id: string;
     readonly target: NodeName;
-    readonly isPending: boolean;
+    /** Whether the operation is pending, or the node is known not to have run since. */
+    readonly isInEffect: boolean;
   }[];
 };
 

@@ -24,6 +24,7 @@ import {
   type ProvenBy,
   fenceDeviceTries,
 } from '@holdfast/fencing';
+import { powerOnOtherLevels } from './power-on.ts';
 import { aim, approach, finishJob, giveUpDevice, prepareOff, withdrawn } from './steps.ts';
 
 /** Pauses between status queries while the device still reports "on", before the next "off" attempt. */
@@ -227,6 +228,7 @@ function switchOnNextDevice(turn: StepContext, job: FenceJob): void {
   if (currentFenceDevice(job) !== undefined) job.phase = { kind: 'ready', step: 'on' };
   else {
     completeFencing(turn, job, 'device');
+    if (job.order.isManual === true) powerOnOtherLevels(turn, job);
     finishJob(turn, job, 'fenced');
   }
 }

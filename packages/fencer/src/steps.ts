@@ -13,7 +13,7 @@ import {
 } from './job.ts';
 import { noDeviceText } from './run-results.ts';
 import { beginFenceDelay, fenceJobDelayMs } from './fence-delay.ts';
-import { isLevelDistrusted, orderLevels } from './level-order.ts';
+import { distrustedDeviceOf, orderLevels } from './level-order.ts';
 import { findPath, forgetPaths, nextOffAt, pathOf, recordUnreachable } from './paths.ts';
 import { manualOffsBefore, releasePowerOn } from './power-on.ts';
 import type { StepContext } from './state.ts';
@@ -87,12 +87,14 @@ export function aim(turn: StepContext, job: FenceJob, device: FenceDevice): void
     return;
   }
   const waitMs = fenceJobDelayMs(turn, job, device);
-  if (isLevelDistrusted(currentFenceLevel(job), job.order)) {
+  const distrusted = distrustedDeviceOf(currentFenceLevel(job), job.order);
+  if (distrusted !== undefined) {
     const earlier = job.lastFailure === '' ? '' : `; ${job.lastFailure}`;
     giveUpDevice(
       turn,
       job,
       `it cannot confirm fencing, because it has shown no power for ${job.target} while that node was running${earlier}`,
+      distrusted,
     );
   } else if (isWatchdogFenceDevice(device)) waitForWatchdog(turn, job, waitMs);
   else prepareOff(turn, job, waitMs);

@@ -78,3 +78,14 @@ void t.test('without a delay, a device that was unreachable gives the ring time 
   t.equal(offTime(fencer, 4000), 7000);
   t.end();
 });
+
+void t.test('a level that returns ends the wait for one that is still unreachable', (t) => {
+  const fencer = bench(
+    config([device('bmc'), device('pdu')], [level('n2', 1, 'bmc'), level('n2', 2, 'pdu')]),
+  );
+  fencer.ask('f', 'n2', { action: 'reboot', unreachableDevices: ['bmc', 'pdu'] }, 0);
+  t.same(fencer.tick(0), ['run bmc status n2 #1', 'run pdu status n2 #2']);
+  t.match(fencer.answer(2, ON, 9000), ['pdu responds', /trying pdu next/]);
+  t.equal(offTime(fencer, 9000), 12_000);
+  t.end();
+});

@@ -77,11 +77,11 @@ void t.test('a level with a suspect device comes last, even after an unresponsiv
   t.end();
 });
 
-void t.test('a level is refused only if none of its supplies is trusted', (t) => {
+void t.test('a level is refused if any of its supplies is distrusted', (t) => {
   const both = config([device('a'), device('b')], [level('hatwo', 1, 'a', 'b')]);
   const ask = (...distrustedDevices: string[]) =>
     bench(both).ask('f', 'hatwo', { action: 'off', distrustedDevices }, 0);
-  t.same(ask('a'), ['run a off hatwo #1']);
-  t.match(ask('a', 'b'), [/^failed hatwo .* it cannot confirm fencing/]);
+  t.same(ask('c'), ['run a off hatwo #1']);
+  t.match(ask('b'), [/^failed hatwo .* b: it cannot confirm fencing/]);
   t.end();
 });

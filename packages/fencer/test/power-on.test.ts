@@ -54,7 +54,7 @@ void t.test('a restarted daemon restores power without quorum, also after a late
 });
 
 void t.test('in a larger cluster, it first learns what administrators have done', (t) => {
-  for (const manualOffs of [[], [{ id: 'm', target: n2, isPending: false }]]) {
+  for (const manualOffs of [[], [{ id: 'm', target: n2, isInEffect: false }]]) {
     const fencer = restarted();
     cluster(fencer, { nodeCount: 3 }, 0);
     t.same(fencer.respond(0, 60_000), []);
@@ -133,5 +133,12 @@ void t.test('a custom "off" that is never confirmed is not repeated indefinitely
 void t.test('a damaged file switches nothing on', (t) => {
   for (const text of ['', 'null', '{"pending":[null,{"target":"n2"}]}', '{"pending":3}'])
     t.same(bench(config([pdu]), 1, text).state.powerOns, [], text);
+  t.end();
+});
+
+void t.test('a manual "on" also reaches the devices of later levels', (t) => {
+  const { ask, answer } = bench(config([device('bmc', { pcmk_host_list: 'n2' }), pdu]));
+  ask('f', 'n2', { action: 'on', isManual: true }, 0);
+  t.same(answer(1, DONE, 10), ['fenced n2 (on) by bmc after 10 for f', 'run pdu on n2 #2']);
   t.end();
 });

@@ -53,7 +53,7 @@ export type FenceOrder = {
   readonly isManual?: boolean | undefined;
   /** The devices that responded promptly before the target fell silent, but no longer do. */
   readonly unreachableDevices?: readonly string[] | undefined;
-  /** The devices that are known not to control the target. A level that has no other is not used. */
+  /** The devices that are known not to control the target. Their levels are not used. */
   readonly distrustedDevices?: readonly string[] | undefined;
   /** The devices that may not control the target. Their levels are tried after all others. */
   readonly doubtedDevices?: readonly string[] | undefined;
@@ -168,6 +168,7 @@ export type FencerResult =
       readonly wrongPath?: string | undefined;
       /** Whether that was shown by switching it off. */
       readonly hasSwitched?: boolean;
+      readonly isProvisional?: boolean | undefined;
       readonly words: string;
       readonly tookMs: Milliseconds;
     };

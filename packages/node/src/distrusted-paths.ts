@@ -80,21 +80,26 @@ export function checkForFinding(
     words,
     tookMs: milliseconds(0),
   } as const;
-  if (verdict === 'survived' || (verdict === 'no-power' && own === undefined))
-    return {
-      ...check,
-      isGood: false,
-      wrongPath: keyOf(state, device, target),
-      hasSwitched: verdict === 'survived',
-    };
-  if (verdict === 'no-power' || own?.kind !== 'asked') return undefined;
-  return verdict === 'recovered' || hasOtherSupply(state, target, device)
-    ? { ...check, isGood: true }
-    : undefined;
+  if (verdict === 'power')
+    return own !== undefined && isExplained(state, own) ? { ...check, isGood: true } : undefined;
+  const wrong = { ...check, isGood: false, wrongPath: keyOf(state, device, target) };
+  if (verdict === 'survived') return { ...wrong, hasSwitched: true };
+  const isProvisional = verdict === 'starting';
+  const isNews = own === undefined || (own.isProvisional === true && !isProvisional);
+  // An operation that failed or was withdrawn may have left one of two supplies off.
+  const isOwnDoing = state.fencer.powerOns.some(
+    (each) => each.target === target && each.device === device && !each.isOnlySupply,
+  );
+  return isNews && !isOwnDoing ? { ...wrong, isProvisional } : undefined;
 }
 
-/** Returns true if a second supply explains why the node kept running while the device reported no power. */
-function hasOtherSupply(state: NodeMachine, target: NodeName, device: string): boolean {
+/** Returns true if a restart or a second supply explains why the node kept running while the device reported no power. */
+function isExplained(
+  state: NodeMachine,
+  { target, device, kind, isProvisional }: ReplicatedFenceProof,
+): boolean {
+  if (isProvisional === true) return true;
+  if (kind === 'cycled') return false;
   const distrusted = distrustedDevicesOf(state, target);
   return fencePlanFor(state.fencer.config, { target, action: 'off' })
     .filter((level) => level.some(({ id }) => id === device))
@@ -121,7 +126,12 @@ function checkedQuery(state: NodeMachine, check: Check): Check {
   );
   // "On" does not show that the outlet supplies the node. For a device that is not queried, there is no better test.
   if (known !== undefined && (!isGood || powerQueryKindOf(device) !== undefined))
-    return { ...wrong, words: known.words, hasSwitched: known.kind === 'cycled' };
+    return {
+      ...wrong,
+      words: known.words,
+      isProvisional: known.isProvisional,
+      hasSwitched: known.kind === 'cycled',
+    };
   if (isOff !== true || !state.fencer.cluster.members.includes(target)) return check;
   const words = misreportText({ device, target });
   const isFenced = state.fencer.jobs.has(target) || state.controller.replica.fenced.has(target);

@@ -1,5 +1,10 @@
 /** Derives the fencer's view of the cluster from the controller's state. */
-import { pendingFences, resourcesWithFailCount } from '@holdfast/controller';
+import {
+  type ControllerState,
+  type FenceHistoryEntry,
+  pendingFences,
+  resourcesWithFailCount,
+} from '@holdfast/controller';
 import type { FencerCluster } from '@holdfast/fencer';
 import type { NodeMachine } from './state.ts';
 
@@ -50,6 +55,26 @@ function fencerCluster({ controller, config, fencer, trust }: NodeMachine): Fenc
         ({ byHand, action, isConfirmedByHand }) =>
           (byHand && action === 'off') || isConfirmedByHand,
       )
-      .map(({ id, target, state }) => ({ id, target, isPending: state === 'pending' })),
+      .map((entry) => ({
+        id: entry.id,
+        target: entry.target,
+        isInEffect: isInEffect(controller, entry),
+      })),
   };
+}
+
+/** The time within which the loss of a node is attributed to a manual "off" that could not be confirmed. */
+const LOST_WITHIN_MS = 30_000;
+
+function isInEffect({ replica }: ControllerState, off: FenceHistoryEntry): boolean {
+  const { target, life, state, startedAtMs, endedAtMs } = off;
+  if (state === 'pending') return true;
+  if (off.isConfirmedByHand === true || life !== replica.incarnations.get(target)) return false;
+  const later = replica.fences.filter(
+    (each) => each.target === target && each.startedAtMs > startedAtMs,
+  );
+  if (later.some(({ byHand }) => byHand)) return false;
+  return (
+    state === 'done' || later.some((each) => each.startedAtMs < (endedAtMs ?? 0) + LOST_WITHIN_MS)
+  );
 }

@@ -55,14 +55,14 @@ export type PowerMonitorEffect =
   /** Form a ring without the peer, unless that period of silence has ended. */
   | { readonly kind: 'exclude-peer'; readonly peer: NodeId; readonly silence: number }
   /**
-   * What a device has shown while its target was running: `power`; `no-power`; `recovered`, which is power after a
-   * brief wrong report by a device that had restarted; or `survived`, if a drill has switched it off.
+   * What a device has shown while its target was running: `power`; `no-power`; `starting`, which is no power from a
+   * device or meter that may soon correct itself; or `survived`, if a drill has switched it off.
    */
   | {
       readonly kind: 'path-finding';
       readonly target: NodeName;
       readonly device: string;
-      readonly verdict: 'power' | 'no-power' | 'recovered' | 'survived';
+      readonly verdict: 'power' | 'no-power' | 'starting' | 'survived';
       readonly text: string;
     }
   /** Store this text, and pass it to the next daemon. */

@@ -133,10 +133,12 @@ function recordBaseline(
   path.baseline = misreport === undefined ? reading : undefined;
   const finding = { kind: 'path-finding', target: path.target, device: path.device.id } as const;
   if (misreport === undefined) {
-    const verdict = turn.now < path.excusedUntil ? 'recovered' : 'power';
-    turn.effects.push({ ...finding, verdict, text: 'status: on' });
+    turn.effects.push({ ...finding, verdict: 'power', text: 'status: on' });
     if (reading.watts !== undefined && !measuresNoLoad(reading)) recordLoad(turn, path);
-  } else turn.effects.push({ ...finding, verdict: 'no-power', text: misreportText(path) });
+  } else {
+    const verdict = turn.now < path.excusedUntil ? 'starting' : 'no-power';
+    turn.effects.push({ ...finding, verdict, text: misreportText(path) });
+  }
 }
 
 /** Discards the responses from a period of silence that has ended, and queries the devices again. */

@@ -45,9 +45,10 @@ void t.test('an outlet that was off under its node stays distrusted when it is o
     moveCord();
     world.hardware.switch('outlet-1', false);
     world.run(70_000);
-    world.hardware.switch('outlet-1', true);
     hatwo.crashDaemon();
     hatwo.startDaemon();
+    world.run(20_000);
+    world.hardware.switch('outlet-1', true);
     world.run(70_000);
     t.match(ask(DRILL), 'FAILED, fence reports that haone is off, but haone is running');
     t.notOk(takesOver(), JSON.stringify(options));

@@ -194,3 +194,16 @@ void t.test('no replaced action power-cycles a node repeatedly or prevents recov
     }
   t.end();
 });
+
+void t.test(
+  'the automatic fencing that follows an unconfirmed manual "off" leaves the node off',
+  (t) => {
+    const { world, haone, hatwo, runUntil, isServing } = site();
+    hatwo.request('r', { kind: 'fence', node: haone.name, action: 'off' });
+    runUntil('haone is off', () => !haone.isPowered());
+    world.devices.restart('pdu', 200_000, 0);
+    world.run(300_000);
+    t.same([haone.isPowered(), isServing()], [false, true]);
+    t.end();
+  },
+);

@@ -87,6 +87,7 @@ export function onFencerDrillResult(
     executor: localNodeName(state),
     kind: input.hasSwitched === true ? 'cycled' : 'asked',
     wrongPath: input.wrongPath,
+    isProvisional: input.isProvisional,
     isGood,
     words,
     tookMs: Math.round(milliseconds(input.tookMs)),

@@ -3,7 +3,7 @@ import { instant } from '@holdfast/base';
 import type { FencingConfig } from '@holdfast/fencing';
 import { findDevice } from './device-use.ts';
 import { forgetPaths, pathOf } from './paths.ts';
-import { postponePowerOn } from './power-on.ts';
+import { endRelayWatch, postponePowerOn } from './power-on.ts';
 import { RESOURCE_PAUSE_MS, RETRY_MS_MAX } from './probes.ts';
 import type { FencerCluster } from './protocol.ts';
 import type { StepContext } from './state.ts';
@@ -28,6 +28,7 @@ export function onClusterChanged(turn: StepContext, cluster: FencerCluster): voi
   forgetPaths(turn, ({ target }) => target !== undefined && joined.includes(target));
   for (const { target, releasedAt } of state.powerOns)
     if (joined.length > 0 && releasedAt === undefined) postponePowerOn(turn, target);
+  for (const target of joined) endRelayWatch(turn, target);
   for (const device of cluster.failedDevices) {
     if (before.failedDevices.includes(device)) continue;
     const path = pathOf(turn, device, undefined);

@@ -155,6 +155,15 @@ export function requirePowerOn(turn: StepContext, target: NodeName): void {
   if (records.length > 0) store(turn, turn.state.powerOns);
 }
 
+/** Stops watching for a late relay once the target has rejoined, so that a later, deliberate "off" is not undone. */
+export function endRelayWatch({ state, now }: StepContext, target: NodeName): void {
+  for (const record of recordsOf(state, target)) {
+    if (record.step !== 'status' || record.releasedAt === undefined) continue;
+    record.unsettledUntil = undefined;
+    record.dueAt = now;
+  }
+}
+
 export function postponePowerOn({ state, now }: StepContext, target: NodeName): void {
   for (const record of recordsOf(state, target))
     if (record.dueAt !== undefined)

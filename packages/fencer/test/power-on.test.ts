@@ -142,3 +142,15 @@ void t.test('a manual "on" also reaches the devices of later levels', (t) => {
   t.same(answer(1, DONE, 10), ['fenced n2 (on) by bmc after 10 for f', 'run pdu on n2 #2']);
   t.end();
 });
+
+void t.test('an outlet is no longer watched once it is on and its node has rejoined', (t) => {
+  const fencer = bench(config([pdu]));
+  fencer.ask('f', 'n2', 'reboot', 0);
+  for (const call of [1, 2]) fencer.answer(call, FAILED, 0);
+  t.same(fencer.tick(30_000), ['run pdu on n2 #3']);
+  fencer.answer(3, DONE, 30_000);
+  t.same(fencer.respond(30_000, 36_000), []);
+  cluster(fencer, { members: [n1, n2] }, 36_000);
+  t.same(fencer.respond(36_000, 36_000), ['info: pdu has powered n2 back on']);
+  t.end();
+});

@@ -236,7 +236,7 @@ function applyFence(
       onFenceProgress(state, from, command);
       return;
     case 'fence-released':
-      onFenceReleased(state, from, command);
+      onFenceReleased(state, from, command, now);
       return;
     case 'fence-news':
       onFenceRecords(state, from, command);

@@ -5,9 +5,10 @@
  * executor announces the operation in its offer, and scheduling waits until the operation has finished. A node is
  * therefore never readmitted while fencing against it is pending.
  */
-import type { NodeName } from '@holdfast/base';
+import type { Instant, NodeName } from '@holdfast/base';
 import type { ClusterCommand, FenceHistoryEntry, ViewOffer } from '../commands.ts';
 import { isFenceRunning, reassignFence } from './fence-lifecycle.ts';
+import { onFencerResult } from './fence-results.ts';
 import { resetLocalNode } from './self-reset.ts';
 import { answerForgottenFences } from './fence-answers.ts';
 import {
@@ -218,14 +219,31 @@ export function onFenceReleased(
   state: ControllerState,
   holder: NodeName,
   { target }: ClusterCommand & { kind: 'fence-released' },
+  now: Instant,
 ): void {
   const before = state.fencesInFlight.length;
   state.fencesInFlight = state.fencesInFlight.filter(
     (hold) => hold.executor !== holder || hold.target !== target,
   );
   if (state.fencesInFlight.length === before) return;
+  if (holder === localNodeName(state)) withdrawAbandoned(state, target, now);
   if (state.fencesInFlight.length === 0)
     state.transitionRunner.dirty ??= 'fencing of cluster members is no longer in progress';
+}
+
+/**
+ * Withdraws the local operations that were kept pending for a job whose result does not name them. A node that was
+ * absent when an operation ended may bring it back as pending, while a later job against the same target is running.
+ */
+function withdrawAbandoned(state: ControllerState, target: NodeName, now: Instant): void {
+  const { local, replica, supersededFences } = state;
+  const reported = local.fenceEnds.flatMap(({ ids }) => ids);
+  for (const { id, ...fence } of pendingFences(replica)) {
+    const isOwn = fence.target === target && fence.origin === localNodeName(state);
+    if (!isOwn || !supersededFences.has(id) || reported.includes(id)) continue;
+    const why = `${target} has rejoined the cluster`;
+    onFencerResult(state, { kind: 'fence-withdrawn', ids: [id], target, why }, now);
+  }
 }
 
 /** Returns the members that a fencing operation in progress may still power off, for status output. */

@@ -69,6 +69,11 @@ export class AvailabilityChecker {
     if (episode.affordable === undefined) this.#episode = undefined;
   }
 
+  /** An operator who switches an outlet on before a fencing race is decided may change its winner. */
+  onManualSwitch(): void {
+    if (this.#episode?.victims.size === 0) this.#episode = undefined;
+  }
+
   #isTolerated({ kind, forMs = 0, target = '', value }: Step, episode: Episode): boolean {
     if (kind === 'device') return this.#isDeviceFaultTolerated(target, value, episode);
     const isFirstOutage =

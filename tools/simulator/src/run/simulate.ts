@@ -119,6 +119,7 @@ class Run {
     });
     this.#repairs = new Repairs(this.stage, (element) => {
       this.fencing.onManualSwitch(element);
+      this.#availability.onManualSwitch();
     });
   }
 

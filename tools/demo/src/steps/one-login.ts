@@ -1,4 +1,6 @@
 /** Step 10: without a delay, both nodes fence at the same time, but the PDU allows only one login at a time. */
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { labNowMs } from '@holdfast/lab';
 import { DEVICE_LOGINS, deviceAddressOptions } from '../devices.ts';
 import { type DemoNodeName, NODE_NAMES, otherNode, outletOf } from '../paths.ts';
@@ -15,11 +17,16 @@ import { FENCING_TOPOLOGY } from './second-device.ts';
 
 const NAME = '10 one login';
 const LIMIT_MS = 45_000;
+const POWER_ON_LIMIT_MS = 120_000;
 const WATCH_MS = 2000;
+const NEWER_PDUS = ['rack-pdu', 'second-pdu'] as const;
 
 export async function singleLoginPduStep(stage: DemoContext): Promise<string> {
   const { timeline, pdu } = stage;
-  await plugInto(stage, 'old');
+  await waitForPowerRestored(stage);
+  await switchOutlets(stage, 'on', ['old-pdu']);
+  await switchOutlets(stage, 'off', NEWER_PDUS);
+  timeline.say('PDU', 'both nodes are now powered by the old PDU');
   await configure(stage, configurationFor(stage.world));
   const cursor = await pdu.cursor();
   const from = labNowMs();
@@ -59,9 +66,25 @@ export async function singleLoginPduStep(stage: DemoContext): Promise<string> {
   await stage.link('ring', 'heal');
   timeline.say('link', 'healed');
   await waitForBothNodes(stage, LIMIT_MS);
-  await plugInto(stage, 'new');
+  await switchOutlets(stage, 'on', NEWER_PDUS);
+  // The loser's interrupted reboot would switch the old outlet back on for as long as its device is configured.
   await configure(stage, [FENCING_TOPOLOGY, `delete ${NODE_NAMES.map(consoleOf).join(' ')}`]);
+  await waitForPowerRestored(stage);
+  await switchOutlets(stage, 'off', ['old-pdu']);
+  timeline.say('PDU', 'both nodes are back on the two newer PDUs');
   return `${survivor} won the race; only ${loser} lost power`;
+}
+
+/** Waits until no daemon has a pending "on", which would undo switching an outlet off by hand. */
+async function waitForPowerRestored({ world }: DemoContext): Promise<void> {
+  const isPending = async (name: DemoNodeName): Promise<boolean> => {
+    const path = join(world.folder.root(name), 'var/lib/holdfast/power-on.json');
+    return (await readFile(path, 'utf8').catch(() => '')).includes('"target"');
+  };
+  await waitForCondition('all reboots have restored the power', POWER_ON_LIMIT_MS, async () => {
+    const pending = await Promise.all(NODE_NAMES.map(isPending));
+    return !pending.includes(true);
+  });
 }
 
 function isServedOn(stage: DemoContext, name: DemoNodeName): boolean {
@@ -69,23 +92,14 @@ function isServedOn(stage: DemoContext, name: DemoNodeName): boolean {
   return last?.node === name && last.kind !== 'stop';
 }
 
-/**
- * Moves the nodes to other PDUs without a power loss by switching on the new outlets before switching off the old
- * ones.
- */
-async function plugInto(stage: DemoContext, which: 'old' | 'new'): Promise<void> {
-  const all = (command: 'on' | 'off', pdus: readonly ('old-pdu' | 'rack-pdu' | 'second-pdu')[]) =>
-    Promise.all(
-      pdus.flatMap((each) => NODE_NAMES.map((name) => stage.pdu.switch(name, command, each))),
-    );
-  const modern = ['rack-pdu', 'second-pdu'] as const;
-  await all('on', which === 'old' ? ['old-pdu'] : modern);
-  await all('off', which === 'old' ? modern : ['old-pdu']);
-  const text =
-    which === 'old'
-      ? 'both nodes are now powered by the old PDU'
-      : 'both nodes are back on the two newer PDUs';
-  stage.timeline.say('PDU', text);
+async function switchOutlets(
+  { pdu }: DemoContext,
+  command: 'on' | 'off',
+  pdus: readonly ('old-pdu' | 'rack-pdu' | 'second-pdu')[],
+): Promise<void> {
+  await Promise.all(
+    pdus.flatMap((each) => NODE_NAMES.map((name) => pdu.switch(name, command, each))),
+  );
 }
 
 async function configure(stage: DemoContext, lines: readonly string[]): Promise<void> {

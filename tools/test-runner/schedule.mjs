@@ -1,7 +1,8 @@
 // Decides which test files share a process, and how many processes run at the same time.
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { rootCertificates } from 'node:tls';
 import { ROOT } from '../build/workspaces.mjs';
 import { canIsolateTests, runFiles } from './run-files.mjs';
 
@@ -42,7 +43,17 @@ function cleanEnvironment(configDirectory) {
   const kept = Object.entries(process.env).filter(
     ([name]) => !/^(CIB_|OCF_|PCMK_|HOLDFAST_(ROOT|SOCKET)$|EDITOR$|VISUAL$)/.test(name),
   );
-  return { ...Object.fromEntries(kept), XDG_CONFIG_HOME: configDirectory };
+  const { NODE_EXTRA_CA_CERTS: certificates, ...others } = Object.fromEntries(kept);
+  const forNpm = certificatesForNpm(certificates, configDirectory);
+  return { ...forNpm, ...others, XDG_CONFIG_HOME: configDirectory };
+}
+
+/** Node.js parses the extra certificates at every start, which can triple its startup time. Only npm needs them. */
+function certificatesForNpm(extraFile, directory) {
+  if (extraFile === undefined || !existsSync(extraFile)) return {};
+  const path = join(directory, 'certificates.pem');
+  writeFileSync(path, [...rootCertificates, readFileSync(extraFile, 'utf8')].join('\n'));
+  return { npm_config_cafile: path };
 }
 
 function durationOf({ source, suite }) {

@@ -15,6 +15,8 @@ export async function runProgram(main: () => Promise<number>): Promise<void> {
     if (!existsSync('/proc/self/stat'))
       throw new DemoRefusal('The demonstration needs Linux: it finds processes through /proc.');
     process.chdir(PROJECT_DIRECTORY);
+    // Every process on the simulated hosts would parse these certificates at startup, which lengthens each outage.
+    delete process.env['NODE_EXTRA_CA_CERTS'];
     process.exitCode = await main();
   } catch (cause) {
     process.stderr.write(`${describe(cause)}\n`);

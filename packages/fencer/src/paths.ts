@@ -67,7 +67,11 @@ type FailedRun = {
   readonly isProbe: boolean;
 };
 
-export function recordPathFailure(path: DevicePath, run: FailedRun, now: Instant): void {
+export function recordPathFailure(
+  { state, now }: StepContext,
+  path: DevicePath,
+  run: FailedRun,
+): void {
   const { since, lastFailedAt, hasProbeFailed, timeouts, denials } = path.outage ?? {
     since: run.startedAt,
     lastFailedAt: now,
@@ -82,13 +86,17 @@ export function recordPathFailure(path: DevicePath, run: FailedRun, now: Instant
     timeouts: run.failure === FENCE_DEVICE_TIMED_OUT ? timeouts + 1 : 0,
     denials: isRetryableFencingFailure(run.failure) ? 0 : denials + 1,
   };
-  if (run.isProbe) path.attempts = 0;
+  if (!run.isProbe) return;
+  path.attempts = 0;
+  // The outage also explains a failure of the device's resource, so its next cleanup need not wait.
+  const ofResource = findPath(state, path.device, undefined);
+  if (ofResource !== undefined) ofResource.attempts = 0;
 }
 
 /** Records that the power monitor has found the device to be unreachable. */
-export function recordUnreachable(path: DevicePath, now: Instant): void {
-  const startedAt = instant(now - UNREACHABLE_MS - 1);
-  recordPathFailure(path, { startedAt, failure: '', isProbe: true }, now);
+export function recordUnreachable(turn: StepContext, path: DevicePath): void {
+  const startedAt = instant(turn.now - UNREACHABLE_MS - 1);
+  recordPathFailure(turn, path, { startedAt, failure: '', isProbe: true });
 }
 
 export function recordPathResponse(path: DevicePath, now: Instant): void {

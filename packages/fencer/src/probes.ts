@@ -138,7 +138,7 @@ export function onProbeResult(
   const failure = ended.failure ?? (isGood ? undefined : `it failed with ${deviceRunText(ended)}`);
   if (failure === undefined) onResponse(turn, path, device, turn.now - ended.startedAt);
   else {
-    recordPathFailure(path, { startedAt: ended.startedAt, failure, isProbe: true }, turn.now);
+    recordPathFailure(turn, path, { startedAt: ended.startedAt, failure, isProbe: true });
     const job = jobAwaiting(turn.state, path);
     if (job !== undefined && !onDelayProbe(turn, job, device, { failure }))
       giveUpDevice(turn, job, failure, device);

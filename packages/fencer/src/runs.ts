@@ -65,8 +65,7 @@ export function recordStepEnd(
   const path = pathOf(turn, device.id, job.target);
   const isOff = ACTIONS[step] === 'status' && code === FENCE_DEVICE_STATUS_EXIT.off;
   if (ended.failure === undefined && (code === 0 || isOff)) recordPathResponse(path, turn.now);
-  else
-    recordPathFailure(path, { startedAt, failure: deviceRunText(ended), isProbe: false }, turn.now);
+  else recordPathFailure(turn, path, { startedAt, failure: deviceRunText(ended), isProbe: false });
   if (step !== 'off') return;
   job.unsettled.set(device.id, turn.now);
   path.attemptedAt = turn.now;

@@ -54,7 +54,7 @@ export function beginFencing(turn: StepContext, order: FenceOrder, ids: string[]
   turn.state.jobs.set(target, job);
   for (const id of order.unreachableDevices ?? [])
     if (findPath(turn.state, id, target) === undefined)
-      recordUnreachable(pathOf(turn, id, target), turn.now);
+      recordUnreachable(turn, pathOf(turn, id, target));
   approach(turn, job);
 }
 

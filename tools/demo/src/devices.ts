@@ -11,6 +11,9 @@ import {
 } from './paths.ts';
 import { join } from 'node:path';
 
+/** A machine needs time to boot. A daemon that started at once would take this host's CPU from the peer's takeover. */
+const FIRMWARE = ['/bin/sh', '-c', 'sleep 2; exec "$@"', 'firmware'];
+
 /** The PDU names. Initially, only the first PDU powers the nodes. */
 export type PduName = 'rack-pdu' | 'second-pdu' | 'old-pdu';
 
@@ -67,10 +70,13 @@ export function labScenario(directory: DemoDirectory, net: DemoNetwork, mark: st
       name,
       directory: PROJECT_DIRECTORY,
       forgets: [absolutePath(join(directory.root(name), 'run'))],
-      command: drbdMachineCommand(absolutePath(directory.root(name)), [
-        ...[process.execPath, DAEMON_MAIN, '--root', directory.root(name), '--node', name],
-        ...['--bind', `${net.prefix}.${HOST_NUMBERS[name]}`],
-      ]),
+      command: [
+        ...FIRMWARE,
+        ...drbdMachineCommand(absolutePath(directory.root(name)), [
+          ...[process.execPath, DAEMON_MAIN, '--root', directory.root(name), '--node', name],
+          ...['--bind', `${net.prefix}.${HOST_NUMBERS[name]}`],
+        ]),
+      ],
     })),
     devices: [
       pdu('rack-pdu', { kind: 'snmp', writeCommunity: DEVICE_LOGINS.writeCommunity }),

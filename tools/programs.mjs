@@ -75,6 +75,10 @@ export const PROGRAM_GROUPS = {
         'test/dist-test/acceptance/vm/recipe-main.js',
         '`crm setup service` and a power cut, on two virtual machines',
       ],
+      soak: [
+        'test/dist-test/acceptance/soak/accept-main.js',
+        '90 minutes of constant change, with limits on memory, descriptors and disk space',
+      ],
       'switch-reboots': [
         'test/dist-test/acceptance/switch-reboots/accept-main.js',
         '30 outages of a switch that carries both the ring and the PDU',

@@ -48,6 +48,7 @@ const STEPS = [
   ['accept -- ring', peers],
   ['accept -- arbiter', peers],
   ['accept -- switch-reboots', peers],
+  ['accept -- soak', peers],
   ['accept -- analyze', peers],
   ['accept -- agents', peers],
   ['accept -- ra-test', peers],

@@ -37,7 +37,9 @@ const {
   version = JSON.parse(readFileSync(join(ROOT, 'packages/base/package.json'), 'utf8')).version,
 } = options;
 const installation = pathToFileURL(join(ROOT, 'packages/base/dist/installation.js')).href;
-const { DAEMON_MALLOC_TUNABLES, INSTALLED_PROGRAMS } = await import(installation);
+const { DAEMON_MALLOC_TUNABLES, DAEMON_THREAD_POOL_SIZE, INSTALLED_PROGRAMS } = await import(
+  installation
+);
 const agents = readdirSync(join(ROOT, 'agents')).filter((name) =>
   existsSync(join(ROOT, 'agents', name, 'src/agent.ts')),
 );
@@ -103,15 +105,15 @@ async function bundle(programs, splitting) {
   for (const path of Object.keys(metafile.inputs)) sources.add(path);
 }
 
-/** glibc reads the settings of its allocator only when a process starts. */
-const EXPORT_MALLOC_TUNABLES = `export GLIBC_TUNABLES="\${GLIBC_TUNABLES-${DAEMON_MALLOC_TUNABLES}}"`;
+/** glibc and libuv read their settings only when a process starts. */
+const EXPORT_DAEMON_SETTINGS = `export GLIBC_TUNABLES="\${GLIBC_TUNABLES-${DAEMON_MALLOC_TUNABLES}}" UV_THREADPOOL_SIZE="\${UV_THREADPOOL_SIZE-${DAEMON_THREAD_POOL_SIZE}}"`;
 
 /**
  * The first lines of the daemon's entry script, which npm installs as `holdfastd`. The shell runs the second line and
  * Node.js ignores it, so the file can be executed or passed to `node`.
  */
 const DAEMON_SCRIPT_HEADER = `#!/bin/sh
-':' //; ${EXPORT_MALLOC_TUNABLES}; exec node "$0" "$@"`;
+':' //; ${EXPORT_DAEMON_SETTINGS}; exec node "$0" "$@"`;
 
 /** Writes the entry script that users, systemd and other managers start. Node.js 22 caches compiled code in `cache`. */
 function writeStart(program) {
@@ -157,7 +159,7 @@ function writeLauncher(place, program) {
     'node="${root%/*}/runtime/bin/node"',
     '[ -x "$node" ] || node=node',
     ...(program === 'crm' ? ASK_DAEMON_FOR_STATUS : []),
-    ...(program === 'holdfastd' ? [EXPORT_MALLOC_TUNABLES] : []),
+    ...(program === 'holdfastd' ? [EXPORT_DAEMON_SETTINGS] : []),
     `exec "$node" "$root/lib/${program}.js" "$@"`,
   ];
   writeFileSync(path, `${lines.join('\n')}\n`);

@@ -9,8 +9,28 @@
  * Its settings are hex-encoded `name=value` entries in HOLDFAST_KEEPER_SETTINGS. Its state file has one
  * `name value` line for each fact; service-record.ts reads it.
  */
-export const SERVICE_KEEPER_SCRIPT = String.raw`
+
+/**
+ * The keeper's log writer, a separate process so that a hanging disk blocks neither the keeper nor the service. It
+ * acknowledges each length-prefixed chunk, drops what cannot be written, and exits with the keeper.
+ */
+const LOG_WRITER_SCRIPT = String.raw`
 my $LOG_BYTES_MAX = 1024 * 1024;
+my $log = $ENV{LOG};
+mkdir($log =~ s{/[^/]*$}{}r);
+while (read(STDIN, my $length, 4)) {
+  read(STDIN, my $text, unpack('N', $length));
+  unlink $log if -l $log;
+  rename($log, "$log.1") if (-s $log) + length $text > $LOG_BYTES_MAX;
+  if (open(my $file, '>>:raw', $log)) { syswrite($file, $text) }
+  syswrite(STDOUT, '.');
+}
+`;
+
+export const SERVICE_KEEPER_SCRIPT = String.raw`
+my $LOG_WRITER_SCRIPT = <<'END';${LOG_WRITER_SCRIPT}END
+my $LOG_WAIT_SECONDS = 1;
+my $UNWRITTEN_BYTES_MAX = 256 * 1024;
 my $TAIL_BYTES_MAX = 2048;
 my $HANDOVER_TICKS_MAX = 60 * 100;
 my ($WNOHANG, $F_SETPIPE_SZ, $PR_SET_CHILD_SUBREAPER) = (1, 1031, 36);
@@ -23,7 +43,8 @@ my %SYSCALLS = (
 );
 
 my (%setting, @command, @environment, %state, $output);
-my $tail = '';
+my ($toWriter, $fromWriter, $isWriterBusy);
+my ($tail, $unwritten) = ('', '');
 for (split /,/, delete $ENV{HOLDFAST_KEEPER_SETTINGS}) {
   my ($name, $value) = split /=/, pack('H*', $_), 2;
   if ($name eq 'argument') { push @command, $value }
@@ -52,13 +73,39 @@ sub save_state {
   return close($file) && rename("$setting{state}.new", $setting{state});
 }
 
-# Output that cannot be written is dropped, so that a full disk does not block the service.
+sub is_readable {
+  vec(my $ready = '', fileno($_[0]), 1) = 1;
+  return scalar select($ready, undef, undef, $_[1]);
+}
+
+# The writer is an orphan without the service's marks, so that a stop does not wait for it.
+sub start_log_writer {
+  pipe(my $requests, $toWriter) && pipe($fromWriter, my $responses) or return;
+  binmode $_ for $toWriter, $fromWriter;
+  my $pid = fork() // return;
+  return waitpid($pid, 0) if $pid;
+  exit 0 if fork() // 1;
+  open(STDIN, '<&', $requests) && open(STDOUT, '>&', $responses) && chdir('/') or exit 1;
+  $SIG{$_} = 'IGNORE' for qw(HUP INT QUIT TERM PIPE XFSZ);
+  %ENV = (LOG => $setting{log}, SCRIPT => $LOG_WRITER_SCRIPT);
+  exec($^X, '-e', 'eval $ENV{SCRIPT}', 'holdfast-service-log') or exit 1;
+}
+
+sub await_log_writer {
+  my $count;
+  1 while ($count = is_readable($fromWriter, $_[0])) < 0;
+  $isWriterBusy = !($count && sysread($fromWriter, my $response, 1));
+}
+
+# While the writer is late, output is buffered and then dropped.
 sub write_log {
-  my $log = $setting{log};
-  unlink $log if -l $log;
-  rename($log, "$log.1") if (-s $log) + length $_[0] > $LOG_BYTES_MAX;
-  open(my $file, '>>:raw', $log) or return;
-  syswrite($file, $_[0]);
+  $unwritten .= $_[0] if length $unwritten < $UNWRITTEN_BYTES_MAX;
+  await_log_writer(0) if $isWriterBusy;
+  while ($fromWriter && !$isWriterBusy && length $unwritten) {
+    # A chunk fits into the empty pipe, so this write does not block.
+    syswrite($toWriter, pack('N/a*', substr($unwritten, 0, 60000, '')));
+    await_log_writer($LOG_WAIT_SECONDS);
+  }
 }
 
 sub log_event {
@@ -69,8 +116,8 @@ sub log_event {
 
 # Returns the number of bytes copied: 0 at the end of the output, and undef if none were ready.
 sub copy_output {
-  vec(my $ready = '', fileno($output), 1) = 1;
-  return undef if select($ready, undef, undef, $_[0]) <= 0;
+  write_log('');
+  return undef if is_readable($output, $_[0]) <= 0;
   my $count = sysread($output, my $text, 65536);
   return $count unless $count;
   write_log($text);
@@ -146,6 +193,7 @@ sub on_main_exit {
 sub start_service {
   $state{keeper} = process_id($$);
   save_state() or return;
+  start_log_writer();
   syscall($PRCTL, $PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0) if $PRCTL;
   $state{cgroup} = $setting{cgroup} if $setting{cgroup} && (mkdir($setting{cgroup}) || -d $setting{cgroup});
   chmod(0755, $state{cgroup}) if $state{cgroup};
@@ -171,11 +219,11 @@ sub start_service {
   drain_output();
 }
 
-mkdir($setting{log} =~ s{/[^/]*$}{}r);
 if ($setting{resume}) {
   # The first keeper was killed. This one only copies the output.
   chdir '/';
   open($output, '<:raw', $setting{resume}) or exit 1;
+  start_log_writer();
   1 while copy_output(undef) // 1;
 } else {
   start_service();

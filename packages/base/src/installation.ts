@@ -31,6 +31,9 @@ export const INSTALLED_PROGRAMS = {
 export const DAEMON_MALLOC_TUNABLES =
   'glibc.malloc.arena_max=1:glibc.malloc.trim_threshold=131072:glibc.malloc.mmap_threshold=65536';
 
+/** The size of libuv's thread pool in the daemon. Every write to a hanging disk occupies one thread. */
+export const DAEMON_THREAD_POOL_SIZE = '15';
+
 export type InstalledProgram = keyof typeof INSTALLED_PROGRAMS;
 
 export function installedProgram(name: InstalledProgram): URL {

@@ -18,6 +18,7 @@ export const LOG_EVENTS = {
     'log-lost': 'Log lines were dropped because the log file could not be written.',
     'user-socket': 'The socket for a user could not be created.',
     web: 'A user has logged in to the dashboard, a screen token has changed, or the web settings are invalid.',
+    stalled: 'The daemon or the disk of a member made no progress, so another node takes over.',
     frozen: 'The daemon was paused for longer than the token timeout and must rejoin.',
     goodbye: 'A node has announced that it is leaving the cluster.',
     'shutdown-waits': 'A shutdown is waiting for resources to stop.',

@@ -26,6 +26,7 @@ import { ConfFile } from './config/conf-file.ts';
 import { DecisionRecorder } from './storage/decision-recorder.ts';
 import type { LoadedState } from './storage/load-state.ts';
 import { reportDiskFaults } from './members/disk-reports.ts';
+import { watchHungDisks } from './members/open-hung-disks.ts';
 import { HOLDFASTD_EXIT, refuseToStart, type StartFault } from './cli/exit.ts';
 import { type WatchdogGuard, openWatchdogGuard } from './node/watchdog.ts';
 import { KeptAttributesFile } from './storage/saved-attributes.ts';
@@ -153,7 +154,6 @@ async function run(
   const server = await openSockets(paths, parts);
   if (!server.ok) {
     await closeDrivers(drivers);
-    log.close();
     return server;
   }
   world.parts.left.then(
@@ -165,6 +165,7 @@ async function run(
   const text = `holdfastd ${parts.version}: node ${self.name} (${self.id}) of cluster ${cluster} at ${where}`;
   log.write(note('notice', 'start', text));
   world.start();
+  watchHungDisks(world);
   drivers.guard?.begin(world.parts);
   return ok(undefined);
 }
@@ -271,7 +272,6 @@ function openWorld(
     left: hasLeft,
     onLeft,
     onEndAtOnce: (code) => {
-      life.log.close();
       process.exit(HOLDFASTD_EXIT[code]);
     },
     onBroken: life.onBroken,
@@ -309,7 +309,6 @@ async function endPolitely({ world, server, log }: Running, drivers: Drivers): P
   await closeDrivers(drivers);
   await server.close();
   log.write(note('notice', 'end', 'this node has left the cluster'));
-  log.close();
   process.exit(HOLDFASTD_EXIT.ok);
 }
 

@@ -8,8 +8,9 @@ import type { DecisionRecord } from '@holdfast/ipc';
 import { schedule } from '@holdfast/scheduler';
 import t, { type Test } from 'tap';
 import { decisionInputText } from '#src/api/cib-document.js';
-import { DecisionFiles, surplusDecisionCount } from '#src/storage/decision-files.js';
+import { DecisionFiles } from '#src/storage/decision-files.js';
 import { DecisionRecorder } from '#src/storage/decision-recorder.js';
+import { surplusDecisions } from '#src/storage/decision-retention.js';
 
 const MADE: Omit<DecisionRecord, 'number'> = {
   ...{ node: 'haone', atMs: 1_790_000_000_123, why: 'the configuration changed' },
@@ -41,7 +42,7 @@ void t.test('stored decisions survive a daemon restart', async (t) => {
     ...{ actions: ['web start on haone'], xml: '<cib/>' },
   });
   t.equal(await next.find(3), undefined);
-  next.makeRoom();
+  await next.makeRoom();
   t.same(await next.list(), []);
   await next.keep(MADE, [], '<cib/>');
   t.same((await next.list())[0]?.number, 3, 'numbers are not reused');
@@ -74,13 +75,29 @@ void t.test('a failure to store decisions is logged once and is not fatal', asyn
 
 void t.test('the oldest decisions are deleted to meet the count and size limits', (t) => {
   const kept = (count: number, bytes: number) =>
-    Array.from({ length: count }, (_, index) => ({ number: index + 1, bytes }));
-  t.equal(surplusDecisionCount([]), 0);
-  t.equal(surplusDecisionCount(kept(500, 1000)), 0);
-  t.equal(surplusDecisionCount(kept(503, 1000)), 3);
-  t.equal(surplusDecisionCount(kept(20, 2 ** 21)), 4, '32 MiB');
-  t.equal(surplusDecisionCount(kept(1, 2 ** 30)), 0, 'the newest decision is always kept');
+    Array.from({ length: count }, (_, index) => ({ number: index + 1, bytes, topic: `${index}` }));
+  t.equal(surplusDecisions([]).length, 0);
+  t.equal(surplusDecisions(kept(500, 1000)).length, 0);
+  t.equal(surplusDecisions(kept(503, 1000)).length, 3);
+  t.equal(surplusDecisions(kept(20, 2 ** 21)).length, 4, '32 MiB');
+  t.equal(surplusDecisions(kept(1, 2 ** 30)).length, 0, 'the newest decision is always kept');
   t.end();
+});
+
+void t.test('a crash loop displaces only its own decisions', async (t) => {
+  const directory = stateFolder(t);
+  const keep = async (line: string, count: number) => {
+    const files = new DecisionFiles(directory, () => undefined);
+    for (let index = 0; index < count; index += 1)
+      await files.keep({ ...MADE, summary: [line] }, [], '<cib/>');
+    return files;
+  };
+  await keep('fence hatwo (reboot)', 2);
+  await keep('recover web (haone)', 490);
+  const numbers = (await (await keep('recover web (haone)', 20)).list()).map(
+    ({ number }) => number,
+  );
+  t.same([numbers.length, numbers[0], numbers.slice(-4)], [500, 512, [16, 3, 2, 1]]);
 });
 
 const STATE = (id: number, name: string, inside: string): string =>

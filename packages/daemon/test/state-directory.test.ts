@@ -167,7 +167,7 @@ void t.test('a prepared change is stored even if its file was removed', async (t
   await files.store(text);
 });
 
-void t.test('manually saved files are decoded according to their encoding', (t) => {
+void t.test('manually saved files are decoded according to their encoding', async (t) => {
   const directory = t.testdir();
   const text = '<cib epoch="4"><!-- für später --><configuration/></cib>';
   const cibFile = join(directory, CIB_FILE);
@@ -180,12 +180,11 @@ void t.test('manually saved files are decoded according to their encoding', (t) 
 
   const conf = join(directory, 'corosync.conf');
   writeFileSync(conf, '\ufefftotem {\r\n}\r\n', 'utf16le');
-  t.same(readConfText(conf), { ok: true, value: 'totem {\r\n}\r\n' });
+  t.same(await readConfText(conf), { ok: true, value: 'totem {\r\n}\r\n' });
   writeFileSync(conf, 'name: für', 'latin1');
   t.match(
-    readConfText(conf),
+    await readConfText(conf),
     { ok: true, value: 'name: f\ufffdr' },
     'the invalid byte is replaced, and the parser warns about it later',
   );
-  t.end();
 });

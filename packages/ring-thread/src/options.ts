@@ -25,6 +25,8 @@ export type RingThreadOptions = {
   readonly key: Uint8Array | undefined;
   /** Whether to request real-time scheduling. */
   readonly wantsPriority: boolean;
+  /** How long the parent thread may stall before the ring is suspended. Default: `MAIN_THREAD_STALL_MS_MAX`. */
+  readonly stallMsMax?: number;
 };
 
 /** The options that a reload can change. */

@@ -19,6 +19,7 @@ import {
   type ToRingThread,
   unpackDelivered,
 } from './thread-messages.ts';
+import { answerProgressCheck } from './main-thread-watch.ts';
 
 export type RingThreadEvents = {
   /**
@@ -210,6 +211,9 @@ class Life implements RingThread {
         return;
       case 'note':
         this.#events.onNote(message.note);
+        return;
+      case 'check-progress':
+        answerProgressCheck(message.missed);
         return;
       case 'left':
         this.#onLeft();

@@ -12,6 +12,7 @@ import type { RingMembership, RingEvent } from '@holdfast/totem';
 import type { UdpFault } from '@holdfast/transport-udp';
 import type { HostStatus, HostLinkEvent } from './contract.ts';
 import type { RingReload } from './options.ts';
+import type { MissedChecks } from './main-thread-watch.ts';
 
 export type RingThreadStatus = HostStatus & {
   /** The scheduling priority that the thread was granted. */
@@ -39,6 +40,7 @@ export type FromRingThread =
   | { readonly kind: 'refused'; readonly count: number; readonly text: string }
   | { readonly kind: 'link'; readonly event: HostLinkEvent }
   | { readonly kind: 'note'; readonly note: Note }
+  | { readonly kind: 'check-progress'; readonly missed: MissedChecks }
   | { readonly kind: 'left' }
   | { readonly kind: 'status'; readonly id: number; readonly status: RingThreadStatus }
   | { readonly kind: 'reloaded'; readonly id: number; readonly result: OpenResult }

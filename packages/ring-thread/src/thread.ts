@@ -1,6 +1,6 @@
 /** The entry point of the ring thread. It runs the ring host and communicates with the parent thread. */
 import { parentPort, workerData } from 'node:worker_threads';
-import { assert, errorStack, monotonicNow, note } from '@holdfast/base';
+import { assert, errorStack, monotonicNow, note, type Note } from '@holdfast/base';
 import { collectGarbageWhenIdle } from '@holdfast/base/idle-collection';
 import type { RingEvent } from '@holdfast/totem';
 import { RingHost } from './host.ts';
@@ -13,6 +13,7 @@ import {
   type ToRingThread,
   unpackThreadPayloads,
 } from './thread-messages.ts';
+import { newMissedChecks, watchMainThread } from './main-thread-watch.ts';
 
 /** Maximum number of bytes delivered but not yet consumed. A daemon that lags this far behind is considered hung. */
 const BEHIND_BYTES_MAX = 256 * 1024 * 1024;
@@ -26,6 +27,10 @@ let behindBytes = 0;
 
 function say(message: FromRingThread, ...moved: ArrayBuffer[]): void {
   port?.postMessage(message, moved);
+}
+
+function log(entry: Note): void {
+  say({ kind: 'note', note: entry });
 }
 
 /** Passes events to the parent thread in order. Consecutive deliveries share a batch. */
@@ -77,19 +82,26 @@ const host = new RingHost(options, {
   onLink: (event) => {
     say({ kind: 'link', event });
   },
-  onNote: (each) => {
-    say({ kind: 'note', note: each });
-  },
+  onNote: log,
   onBroken: (cause) => {
     const words = errorStack(cause);
     say({ kind: 'broken', words });
   },
 });
 
+function watchParent(): void {
+  const missed = newMissedChecks();
+  const ask = (): void => {
+    say({ kind: 'check-progress', missed });
+  };
+  watchMainThread(missed, { ask, log }, options.stallMsMax);
+}
+
 async function obey(order: ToRingThread): Promise<void> {
   switch (order.kind) {
     case 'start':
       host.start();
+      watchParent();
       return;
     case 'multicast':
       host.multicast(unpackThreadPayloads(order.batch), order.areSafe);
@@ -147,7 +159,7 @@ async function raise(): Promise<void> {
   yieldToGarbageCollector();
   priority = await raiseRingThreadPriority();
   const text = `the ring thread is running with ${priority}`;
-  say({ kind: 'note', note: note('info', 'ring-priority', text) });
+  log(note('info', 'ring-priority', text));
 }
 
 function raiseLater(): void {

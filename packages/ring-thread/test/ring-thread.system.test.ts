@@ -228,3 +228,25 @@ void t.test('a clean leave is noticed promptly, and the restarted node can rejoi
   t.pass();
   await end(place, [one, again]);
 });
+
+void t.test(
+  'a node whose main thread stalls drops out of the ring, and then rejoins',
+  async (t) => {
+    const place = newPlace();
+    const stalled = await startMember({ ...optionsOf(place, 1, { nodes: 2 }), stallMsMax: 600 });
+    const peer = await startMember(optionsOf(place, 2, { nodes: 2 }));
+    t.teardown(() => end(place, [stalled, peer]));
+    await eventually('both are together', () => areTogether([stalled, peer]));
+    const before = peer.memberships.length;
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 8000);
+    await eventually('the node notices its freeze', () => stalled.notes.includes('frozen'));
+    await eventually('the peer was alone', () =>
+      peer.memberships.slice(before).some(({ members }) => members.length === 1),
+    );
+    await eventually('both are together again', () => areTogether([stalled, peer]));
+    t.same(
+      [stalled, peer].map(({ notes }) => notes.includes('stalled')),
+      [true, false],
+    );
+  },
+);

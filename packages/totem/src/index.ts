@@ -1,5 +1,5 @@
 export { decodeRingFrame, encodeRingFrame } from './codec.ts';
-export { ringDeadline, ringFrozenMs, stepRing } from './machine.ts';
+export { MAIN_THREAD_STALL_MS_MAX, ringDeadline, ringFrozenMs, stepRing } from './machine.ts';
 export type { RingMessage } from './message.ts';
 export { RING_PAYLOAD_BYTES_MAX } from './queue.ts';
 export type { RingProtocolStatus } from './version-negotiation.ts';

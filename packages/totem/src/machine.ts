@@ -69,6 +69,9 @@ export function ringDeadline(state: RingState): Instant | undefined {
   return earliestInstant(token, retransmit, hold, join, consensus, merge);
 }
 
+/** A driver must freeze the ring when the thread that consumes its events has made no progress for this long. */
+export const MAIN_THREAD_STALL_MS_MAX = milliseconds(60_000);
+
 /**
  * Returns the duration of a freeze that exceeded the token timeout, or undefined if there was no such freeze. Because
  * a freeze invalidates the node's view of the ring, the driver must call this function before acting.

@@ -2,7 +2,6 @@
  * The watchdog keeper, a process separate from the daemon that holds the watchdog open. The keeper runs until the
  * daemon shuts down cleanly. If the daemon or the keeper exits in any other way, the machine is reset.
  */
-import { closeSync, fsyncSync, openSync, writeSync } from 'node:fs';
 import { constants, setPriority } from 'node:os';
 import {
   errorStack,
@@ -12,7 +11,6 @@ import {
   note,
   type Note,
   type Result,
-  wallClockNow,
 } from '@holdfast/base';
 import {
   checkKeeperRuntimeInvariants,
@@ -32,6 +30,7 @@ import {
 import { type WatchdogDevice, openWatchdog } from './device.ts';
 import { type WatchdogKeeperSlots, claimWatchdogKeeperSlots } from './sbd-slots.ts';
 import { openWatchdogStandIn } from './stand-in.ts';
+import { appendToKeeperLog, flushKeeperLog } from './keeper-log.ts';
 
 /** The state of a running keeper. */
 type Post = {
@@ -54,19 +53,7 @@ function say(message: FromKeeper): void {
 /** Logs to the daemon, and also flushes the entry to the keeper's own log because the machine may be about to reset. */
 function tell(path: string, told: Note): void {
   say({ kind: 'said', note: told });
-  appendToLog(path, told);
-}
-
-function appendToLog(path: string, told: Note): void {
-  try {
-    const file = openSync(path, 'a');
-    const { severity, event, text } = told;
-    writeSync(file, `${JSON.stringify({ time: wallClockNow(), severity, event, text })}\n`);
-    fsyncSync(file);
-    closeSync(file);
-  } catch {
-    // A full disk must not prevent the watchdog from being fed.
-  }
+  appendToKeeperLog(path, told);
 }
 
 async function begin(options: KeeperOptions): Promise<void> {
@@ -82,12 +69,12 @@ async function begin(options: KeeperOptions): Promise<void> {
   }
   // All nodes rely on the timeout in the disk header, so it takes precedence over this node's settings file.
   const timeoutMs = disks?.value.header.watchdogMs ?? settings.timeoutMs;
-  // After an unexplained reset, this entry shows whether the watchdog was in use. Write the entry before arming the
-  // watchdog, because the disk may be slow.
-  appendToLog(
+  // After an unexplained reset, this entry shows whether the watchdog was in use.
+  appendToKeeperLog(
     log,
     note('info', 'watchdog', `arming the watchdog with a timeout of ${timeoutMs / 1000} s`),
   );
+  await flushKeeperLog();
   const opened = openDevice(options, timeoutMs);
   if (!opened.ok) {
     refuse(opened.fault);
@@ -169,7 +156,9 @@ function carryOut(current: Post, effect: WatchdogGuardEffect): void {
       void disarm(current);
       return;
     case 'end-machine':
-      device.endMachine(effect.how);
+      void flushKeeperLog().then(() => {
+        device.endMachine(effect.how);
+      });
       return;
     case 'leave':
       say({ kind: 'leave' });
@@ -201,7 +190,7 @@ async function disarm({ options, device, disks, state }: Post): Promise<void> {
       return;
     }
   }
-  device.disarm(() => process.exit(0));
+  device.disarm(() => void flushKeeperLog().then(() => process.exit(0)));
 }
 
 function setTimer({ state }: Post): void {

@@ -23,7 +23,7 @@ export async function reloadCorosyncConf(
 ): Promise<Result<ReloadReport, RpcFault>> {
   const { confFile } = world.parts;
   if (isDry) {
-    const read = confFile.compare();
+    const read = await confFile.compare();
     if (!read.ok) return fail({ code: 'invalid', message: read.fault });
     return ok(reportOf(read.value, 'dry run: nothing was changed; this is what a reload would do'));
   }

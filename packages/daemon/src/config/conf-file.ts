@@ -44,6 +44,7 @@ export class ConfFile {
   #running: CorosyncConf;
   #configured: DaemonConfiguration;
   #staged: { readonly of: string; readonly reading: Staged } | undefined;
+  #latestReload: string | undefined;
   #last: ConfComparison | undefined;
 
   constructor(configured: DaemonConfiguration, timeConflicts: TimeConflicts) {
@@ -76,18 +77,20 @@ export class ConfFile {
   }
 
   /** Reads the file and returns what a reload would change, without changing anything. */
-  compare(): Result<ConfComparison, string> {
+  compare(): Promise<Result<ConfComparison, string>> {
     return this.#read();
   }
 
   /**
    * Reads the file for the reload identified by `of`. The result is staged until it is applied or the file is read
-   * again.
+   * again. Returns undefined if another reload has begun in the meantime.
    */
-  reread(of: string): Reading {
+  async reread(of: string): Promise<Reading | undefined> {
+    this.#latestReload = of;
     this.#staged = undefined;
     this.#last = undefined;
-    const read = this.#read();
+    const read = await this.#read();
+    if (this.#latestReload !== of) return undefined;
     if (!read.ok) return { reading: { kind: 'fault', text: read.fault } };
     const config = quorumConfig(read.value.merged, this.#self);
     if (!config.ok) return { reading: { kind: 'fault', text: config.fault.join(' ') } };
@@ -114,8 +117,8 @@ export class ConfFile {
     ];
   }
 
-  #read(): Result<Staged, string> {
-    const text = readConfText(this.#running.file);
+  async #read(): Promise<Result<Staged, string>> {
+    const text = await readConfText(this.#running.file);
     if (!text.ok) return fail(text.fault.sentences.join(' '));
     const parsed = parseCorosyncConf(text.value, this.#running.file);
     const faults = parsed.ok ? parsed.value.refusals : parsed.fault;

@@ -36,7 +36,6 @@ export async function configureDaemonInTime(
     const configured = await loadConfiguration(paths.configuration, options);
     if (configured.ok || configured.fault.isPassing !== true) {
       log?.write(note('notice', 'name-awaited', 'finished waiting for name resolution'));
-      log?.close();
       return configured;
     }
     if (log === undefined) {

@@ -1,5 +1,5 @@
 /** Builds the node's configuration from its files, and detects and reports all configuration errors at startup. */
-import { readFileSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
 import { hostname, networkInterfaces } from 'node:os';
 import { decodeTextFile, fail, ok, type Result } from '@holdfast/base';
 import {
@@ -39,7 +39,7 @@ export async function loadConfiguration(
   file: string,
   { node, bind }: NodeSelection,
 ): Promise<Result<DaemonConfiguration, StartFault>> {
-  const text = readConfText(file);
+  const text = await readConfText(file);
   if (!text.ok) return text;
   const parsed = parseCorosyncConf(text.value, file);
   if (!parsed.ok)
@@ -76,9 +76,9 @@ export async function deriveConfiguration(
 }
 
 /** Returns the text of the file, or an error message if it cannot be read. */
-export function readConfText(file: string): Result<string, StartFault> {
+export async function readConfText(file: string): Promise<Result<string, StartFault>> {
   try {
-    const bytes = readFileSync(file);
+    const bytes = await readFile(file);
     const text = decodeTextFile(bytes);
     // A character in a legacy encoding must not stop a cluster that has been running with this file. The parser warns
     // about the character.

@@ -48,7 +48,7 @@ export async function onHangup(world: NodeDriver): Promise<void> {
 async function reloadEverywhere(world: NodeDriver): Promise<Note> {
   const { confFile } = world.parts;
   const { file } = confFile.running;
-  const compared = confFile.compare();
+  const compared = await confFile.compare();
   if (!compared.ok) return note('error', 'reload', `nothing was changed: ${compared.fault}`);
   const { now, afterRestart } = compared.value;
   if (now.length + afterRestart.length === 0)

@@ -4,13 +4,14 @@
  */
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { nodeName, wallClockNow } from '@holdfast/base';
+import { type NodeName, nodeName, wallClockNow } from '@holdfast/base';
 import type { Cib } from '@holdfast/cib';
 import type { DiskTroubleRecord } from '@holdfast/ipc';
 import type { NodeMachine } from '@holdfast/node';
 import { reportText, reportTime } from './report-values.ts';
 import { type MemberReportPublisher, publishMemberReport, readMemberReports } from './reports.ts';
 import type { ConfFile } from '../config/conf-file.ts';
+import { DISK_HANGS } from '../storage/disk-queue.ts';
 
 type Driver = MemberReportPublisher & { readonly parts: { readonly confFile: ConfFile } };
 
@@ -27,7 +28,7 @@ export function reportDiskFaults(
   let isAsking = false;
   return (trouble) => {
     const world = worldNow();
-    const isKnown = (told === undefined) === (trouble === undefined);
+    const isKnown = [undefined, DISK_HANGS].every((kind) => (told === kind) === (trouble === kind));
     if (isKnown || isAsking || world === undefined) return;
     isAsking = true;
     const node = nodeName(world.parts.confFile.configured.self.name);
@@ -74,4 +75,11 @@ export function peersDiskWarnings({ status }: Cib, self: string): readonly strin
       `${name} cannot write its state (${trouble}); the node will keep running, but the configuration cannot be changed until its disk is working again`,
     ];
   });
+}
+
+export function peersWithHungDisk({ controller }: NodeMachine): readonly NodeName[] {
+  const { view, config, replica } = controller;
+  return (view.kind === 'agreed' ? view.members : [])
+    .flatMap((id) => (id === config.self ? [] : (config.names.get(id) ?? [])))
+    .filter((name) => replica.nodes.get(name)?.transientAttributes[ATTRIBUTE] === DISK_HANGS);
 }

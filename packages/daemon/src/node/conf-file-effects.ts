@@ -20,7 +20,9 @@ export function performConfFileEffect(
 ): void {
   const { confFile, log, onTakenOver } = driver.parts;
   if (kind === 'reread') {
-    driver.nodeInput({ kind, of, ...confFile.reread(of) });
+    void confFile.reread(of).then((read) => {
+      if (read !== undefined) driver.nodeInput({ kind, of, ...read });
+    });
     return;
   }
   for (const text of confFile.takeOver(of)) log.write(note('notice', 'reload', text));

@@ -1,6 +1,6 @@
 /** Resets the process state that the daemon inherits from its parent and would pass on to agents and their services. */
-import { closeSync, readdirSync, readFileSync } from 'node:fs';
-import { DAEMON_MALLOC_TUNABLES } from '@holdfast/base/installation';
+import { access, closeSync, readdirSync, readFileSync } from 'node:fs';
+import { DAEMON_MALLOC_TUNABLES, DAEMON_THREAD_POOL_SIZE } from '@holdfast/base/installation';
 import { CIB_FILE_VARIABLES } from '@holdfast/cib';
 
 /** Files that agents create are readable only by root and its group (C1.4.3). */
@@ -21,6 +21,10 @@ export function resetDaemonProcess(): void {
   // These settings suit the daemon, but would slow down a service with many threads.
   if (process.env['GLIBC_TUNABLES'] === DAEMON_MALLOC_TUNABLES)
     delete process.env['GLIBC_TUNABLES'];
+  // The first asynchronous call creates the pool, after which the variable is no longer needed.
+  access('/', () => undefined);
+  if (process.env['UV_THREADPOOL_SIZE'] === DAEMON_THREAD_POOL_SIZE)
+    delete process.env['UV_THREADPOOL_SIZE'];
   for (const fd of inheritedFiles()) closeQuietly(fd);
 }
 

@@ -18,7 +18,6 @@ export type DaemonLog = {
   readonly failovers: Pick<FailoverJournal, 'lines'>;
   /** Starts a new file after log rotation. */
   readonly reopen: () => void;
-  readonly close: () => void;
   /** An error message if the log file can never be created at its path. */
   readonly refusal: string | undefined;
   /** Returns a warning for the operator, or undefined if no lines are being lost. */
@@ -28,10 +27,18 @@ export type DaemonLog = {
 /** Opens `path` for appending. With `echo`, entries of severity `notice` and higher are also printed to stderr. */
 export function openLog(path: string, node: string, echo: boolean): DaemonLog {
   const file = new LogFile(path, (lost) => lostLine(node, lost));
+  const terminal = new LogFile(
+    process.stderr.fd,
+    (lost) => `${node}: warning: ${lostText(lost)}\n`,
+  );
   const logger: Logger = pino(
     { level: 'debug', base: { node }, timestamp: () => `,"time":${wallClockNow()}` },
     file,
   );
+  process.once('exit', () => {
+    file.close();
+    terminal.close();
+  });
   const failovers = new FailoverJournal();
   return {
     failovers,
@@ -40,7 +47,7 @@ export function openLog(path: string, node: string, echo: boolean): DaemonLog {
       const { severity, event, text, fields } = entry;
       logger[PINO_LEVEL[severity]]({ ...data, severity, event, fields }, text);
       if (echo && severity !== 'debug' && severity !== 'info') {
-        process.stderr.write(`${node}: ${severity}: ${text}\n`);
+        terminal.write(`${node}: ${severity}: ${text}\n`);
       }
     },
     refusal:
@@ -48,9 +55,6 @@ export function openLog(path: string, node: string, echo: boolean): DaemonLog {
       `${path}: cannot open the log file: ${file.misplaced}; remove whatever blocks this path.`,
     reopen: () => {
       file.reopen();
-    },
-    close: () => {
-      file.close();
     },
     warning: () => {
       const { lost } = file;
@@ -60,9 +64,13 @@ export function openLog(path: string, node: string, echo: boolean): DaemonLog {
 }
 
 function lostLine(node: string, lost: LostLogLines): string {
-  const msg = `${linesOf(lost)} lost here: ${lost.why}`;
+  const msg = lostText(lost);
   const severity: LogSeverity = 'warning';
   return `${JSON.stringify({ level: 40, node, time: wallClockNow(), severity, event: 'log-lost', msg })}\n`;
+}
+
+function lostText(lost: LostLogLines): string {
+  return `${linesOf(lost)} lost here: ${lost.why}`;
 }
 
 function linesOf({ count }: LostLogLines): string {

@@ -19,6 +19,7 @@ import { basename, join } from 'node:path';
 import { type CibFile, decodeCibFile, isNewerCibFile, PREPARED_CIB_FILES } from '@holdfast/cib';
 import { linkInPlace } from './cib-versions.ts';
 import {
+  fileExists,
   flushDirectory,
   overwriteFlushed,
   replaceFile,
@@ -62,8 +63,8 @@ export class CibFiles {
   }
 
   /** True if `cib.xml` was deleted externally. Without that file, a restarted daemon would not know the term. */
-  get isMissing(): boolean {
-    return this.#stored !== undefined && !existsSync(join(this.#folder, CIB_FILE));
+  async isMissing(): Promise<boolean> {
+    return this.#stored !== undefined && !(await fileExists(join(this.#folder, CIB_FILE)));
   }
 
   /**
@@ -77,11 +78,11 @@ export class CibFiles {
     const isReused = this.#superseded?.path === path;
     if (isReused) this.#superseded = undefined;
     try {
-      if (isReused && existsSync(path)) await overwriteFlushed(path, text);
+      if (isReused && (await fileExists(path))) await overwriteFlushed(path, text);
       else await writeNamedFlushed(this.#folder, name, text);
     } catch (cause) {
       // The file may exist even though the write failed. It is removed like any rejected change.
-      if (isReused || existsSync(path)) this.#prepared = { path, text };
+      if (isReused || (await fileExists(path))) this.#prepared = { path, text };
       throw cause;
     }
     this.#prepared = { path, text };
@@ -102,7 +103,7 @@ export class CibFiles {
     this.#isCheckpointDue = true;
     const { path, text } = this.#committed;
     // The file was deleted externally.
-    if (!existsSync(path)) await replaceFile(this.#folder, basename(path), text);
+    if (!(await fileExists(path))) await replaceFile(this.#folder, basename(path), text);
     if (this.#superseded !== undefined) await this.#remove(this.#superseded);
     this.#superseded = undefined;
     await this.#putInForce(path, text);
@@ -146,9 +147,9 @@ export class CibFiles {
   /** Keeps the current `cib.xml` as the last good CIB, and renames the new file to `cib.xml`. */
   async #putInForce(path: string, text: string): Promise<void> {
     const current = join(this.#folder, CIB_FILE);
-    if (existsSync(current)) {
+    if (await fileExists(current)) {
       const last = join(this.#folder, LAST_GOOD_CIB_FILE);
-      linkInPlace(current, `${last}.new`);
+      await linkInPlace(current, `${last}.new`);
       await rename(`${last}.new`, last);
     }
     await rename(path, current);

@@ -2,8 +2,7 @@
  * Stores earlier configurations on this node's disk, one complete file for each version committed here. A version is
  * a hard link to the CIB file that was just written, so keeping it needs no extra write.
  */
-import { existsSync, linkSync, mkdirSync, rmSync } from 'node:fs';
-import { open, readdir, readFile, rm, stat } from 'node:fs/promises';
+import { link, mkdir, open, readdir, readFile, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Note, note } from '@holdfast/base';
 import {
@@ -13,7 +12,7 @@ import {
   parseXml,
   type XmlElement,
 } from '@holdfast/cib';
-import { hasFileErrorCode } from './durable-files.ts';
+import { fileExists, hasFileErrorCode } from './durable-files.ts';
 
 const DIRECTORY = 'versions';
 
@@ -81,7 +80,7 @@ export class CibVersions {
 
   /** Adds the CIB left by the previous daemon, which may have kept no history or exited before adding this version. */
   async keepFirst(path: string): Promise<void> {
-    if (this.#isFirstKept || !existsSync(path)) return;
+    if (this.#isFirstKept || !(await fileExists(path))) return;
     this.#isFirstKept = true;
     await this.keep(path, await readFile(path, 'utf8'));
   }
@@ -94,11 +93,11 @@ export class CibVersions {
     const target = join(this.#folder, `${fileNameOf(root)}~${digest}.xml`);
     try {
       // The link may already exist because the same version is rewritten when a term begins.
-      linkInPlace(path, target);
+      await linkInPlace(path, target);
     } catch (cause) {
       if (!hasFileErrorCode(cause, 'ENOENT')) throw cause;
-      mkdirSync(this.#folder, { recursive: true, mode: 0o700 });
-      linkInPlace(path, target);
+      await mkdir(this.#folder, { recursive: true, mode: 0o700 });
+      await linkInPlace(path, target);
     }
     this.#count = this.#count === undefined ? Infinity : this.#count + 1;
     if (this.#count > NEWEST_KEPT + DAYS_KEPT + SURPLUS_MAX) await this.#dropSurplus();
@@ -132,7 +131,7 @@ export class CibVersions {
   /** Deletes all versions but the newest, to free space on a full disk. */
   async makeRoom(): Promise<void> {
     const [, ...older] = await this.#files();
-    for (const { file } of older) rmSync(join(this.#folder, file), { force: true });
+    for (const { file } of older) await rm(join(this.#folder, file), { force: true });
     this.#count = undefined;
   }
 
@@ -161,13 +160,13 @@ export class CibVersions {
  * Creates a hard link, replacing any existing `target`. The function does not check for the target first, because it
  * rarely exists and the check would slow down every change.
  */
-export function linkInPlace(path: string, target: string): void {
+export async function linkInPlace(path: string, target: string): Promise<void> {
   try {
-    linkSync(path, target);
+    await link(path, target);
   } catch (cause) {
     if (!hasFileErrorCode(cause, 'EEXIST')) throw cause;
-    rmSync(target, { force: true });
-    linkSync(path, target);
+    await rm(target, { force: true });
+    await link(path, target);
   }
 }
 

@@ -2,20 +2,21 @@
  * Stores scheduler decisions on this node's disk. Each decision has two files: the record and the compressed input
  * CIB. The files are used only for troubleshooting and are deleted if the space is needed.
  */
-import { existsSync, mkdirSync, rmSync } from 'node:fs';
-import { readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { gunzip, gzip } from 'node:zlib';
 import { type Note, note } from '@holdfast/base';
 import type { DecisionRecord } from '@holdfast/ipc';
+import { decisionTopic, type StoredDecision, surplusDecisions } from './decision-retention.ts';
+import { fileExists } from './durable-files.ts';
 
 const DIRECTORY = 'decisions';
 const RECORD = '.json';
 const INPUT = '.xml.gz';
 
-const COUNT_MAX = 500;
-const BYTES_MAX = 32 * 1024 * 1024;
+/** The total size of the inputs that may wait for a slow disk. Further decisions are dropped. */
+const PENDING_BYTES_MAX = 8 * 1024 * 1024;
 
 /** Readable only by root, because the input contains passwords. */
 const FILE_MODE = 0o600;
@@ -29,15 +30,14 @@ export type KeptDecision = {
   readonly actions: readonly string[];
 };
 
-type DecisionOnDisk = { readonly number: number; readonly bytes: number };
-
 /** The decision store. Writes are queued and run in the background. */
 export class DecisionFiles {
   readonly #folder: string;
   readonly #log: (told: Note) => void;
   /** The stored decisions, oldest first, or undefined until the directory has been read. */
-  #kept: DecisionOnDisk[] | undefined;
+  #kept: StoredDecision[] | undefined;
   #queue: Promise<void> = Promise.resolve();
+  #pendingBytes = 0;
   #isRefused = false;
 
   constructor(stateFolder: string, log: (told: Note) => void) {
@@ -54,8 +54,11 @@ export class DecisionFiles {
     actions: readonly string[],
     xml: string,
   ): Promise<void> {
+    if (this.#pendingBytes > PENDING_BYTES_MAX) return Promise.resolve();
+    this.#pendingBytes += xml.length;
     this.#queue = this.#queue.then(async () => {
       const fault = await this.#write(made, actions, xml).then(() => undefined, String);
+      this.#pendingBytes -= xml.length;
       if (fault !== undefined && !this.#isRefused) {
         const text = `could not store scheduler decisions: ${fault}`;
         this.#log(note('warning', 'decisions', text));
@@ -67,10 +70,12 @@ export class DecisionFiles {
 
   /** Returns the stored decisions, newest first. */
   async list(): Promise<readonly DecisionRecord[]> {
-    const kept = await Promise.all(
-      (await this.#files()).map(({ number }) => this.#read(number).catch(() => undefined)),
-    );
-    return kept.flatMap((each) => (each === undefined ? [] : [each.decision])).reverse();
+    const decisions: DecisionRecord[] = [];
+    for (const { number } of (await this.#files()).toReversed()) {
+      const kept = await this.#read(number).catch(() => undefined);
+      if (kept !== undefined) decisions.push(kept.decision);
+    }
+    return decisions;
   }
 
   /** Returns a decision with its input CIB as text, or undefined if it is not stored. */
@@ -85,14 +90,14 @@ export class DecisionFiles {
   }
 
   /** Deletes all decisions to free space for the configuration on a full disk. */
-  makeRoom(): void {
-    if (existsSync(this.#folder))
+  async makeRoom(): Promise<void> {
+    if (await fileExists(this.#folder))
       this.#log(
         note('warning', 'decisions', 'deleted the stored decisions because the disk is full'),
       );
-    rmSync(this.#folder, { recursive: true, force: true });
+    await rm(this.#folder, { recursive: true, force: true, maxRetries: 2 });
     // Continue the numbering, so that a number is never reused for a different decision.
-    this.#kept = this.#kept?.slice(-1).map(({ number }) => ({ number, bytes: 0 }));
+    this.#kept = this.#kept?.slice(-1).map(({ number }) => ({ number, bytes: 0, topic: '' }));
   }
 
   async #write(
@@ -104,7 +109,7 @@ export class DecisionFiles {
     const number = (kept.at(-1)?.number ?? 0) + 1;
     const record = `${JSON.stringify({ decision: { number, ...made }, actions })}\n`;
     const packed = await pack(xml);
-    mkdirSync(this.#folder, { recursive: true, mode: 0o700 });
+    await mkdir(this.#folder, { recursive: true, mode: 0o700 });
     try {
       await writeFile(this.#path(number, INPUT), packed, { mode: FILE_MODE });
       await writeFile(this.#path(number, RECORD), record, { mode: FILE_MODE });
@@ -112,19 +117,21 @@ export class DecisionFiles {
       await this.#remove(number);
       throw cause;
     }
-    kept.push({ number, bytes: packed.length + record.length });
-    const surplus = surplusDecisionCount(kept);
-    for (const old of kept.splice(0, surplus)) await this.#remove(old.number);
+    kept.push({ number, bytes: packed.length + record.length, topic: decisionTopic(made) });
+    for (const old of surplusDecisions(kept)) {
+      kept.splice(kept.indexOf(old), 1);
+      await this.#remove(old.number);
+    }
   }
 
-  async #files(): Promise<DecisionOnDisk[]> {
+  async #files(): Promise<StoredDecision[]> {
     const found = this.#kept ?? (await this.#look());
     // A concurrent call may have finished first, and a write may already have added to its list.
     this.#kept ??= found;
     return this.#kept;
   }
 
-  async #look(): Promise<DecisionOnDisk[]> {
+  async #look(): Promise<StoredDecision[]> {
     const names = await readdir(this.#folder).catch(() => []);
     const numbers = names.flatMap((name) => {
       const [, digits] = /^(\d+)\.json$/.exec(name) ?? [];
@@ -132,11 +139,17 @@ export class DecisionFiles {
     });
     const sizeOf = async (path: string): Promise<number> =>
       (await stat(path).catch(() => undefined))?.size ?? 0;
-    const found = numbers.map(async (number) => {
-      const sizes = [RECORD, INPUT].map((end) => sizeOf(this.#path(number, end)));
-      return { number, bytes: (await Promise.all(sizes)).reduce((sum, size) => sum + size, 0) };
-    });
-    return (await Promise.all(found)).sort((a, b) => a.number - b.number);
+    const found: StoredDecision[] = [];
+    // One file is read at a time, so that a hanging disk occupies only one thread of the pool.
+    for (const number of numbers.sort((a, b) => a - b)) {
+      const bytes =
+        (await sizeOf(this.#path(number, RECORD))) + (await sizeOf(this.#path(number, INPUT)));
+      const topic = await this.#read(number)
+        .then(({ decision }) => decisionTopic(decision))
+        .catch(() => '');
+      found.push({ number, bytes, topic });
+    }
+    return found;
   }
 
   async #read(number: number): Promise<KeptDecision> {
@@ -150,19 +163,4 @@ export class DecisionFiles {
   #path(number: number, end: string): string {
     return join(this.#folder, `${number}${end}`);
   }
-}
-
-/**
- * Returns how many of the oldest decisions exceed the count or total size limit. `kept` is sorted oldest first; the
- * newest is always kept.
- */
-export function surplusDecisionCount(kept: readonly DecisionOnDisk[]): number {
-  let bytes = 0;
-  const isKept = ({ bytes: size }: DecisionOnDisk, age: number): boolean => {
-    bytes += size;
-    return age === 0 || (age < COUNT_MAX && bytes <= BYTES_MAX);
-  };
-  const newestFirst = [...kept].reverse();
-  const surplus = newestFirst.findIndex((each, age) => !isKept(each, age));
-  return surplus < 0 ? 0 : kept.length - surplus;
 }

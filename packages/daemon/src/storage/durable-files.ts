@@ -2,11 +2,21 @@
  * Functions that write files durably before returning. Only `replaceFile` preserves the old content if the power fails
  * during the write.
  */
-import { closeSync, constants, fstatSync, fsync, ftruncate, openSync, write } from 'node:fs';
-import { open, rename, rm } from 'node:fs/promises';
+import {
+  close,
+  constants,
+  fstat,
+  fsync,
+  ftruncate,
+  open as openWithCallback,
+  write,
+} from 'node:fs';
+import { access, open, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 
+const openFile = promisify(openWithCallback);
+const statFile = promisify(fstat);
 const flush = promisify(fsync);
 const truncate = promisify(ftruncate);
 const writeBytes = promisify(write);
@@ -62,14 +72,14 @@ async function writeAndFlush(
  */
 export async function overwriteFlushed(path: string, text: string): Promise<void> {
   const bytes = Buffer.from(text);
-  const file = openSync(path, constants.O_WRONLY | constants.O_DSYNC);
+  const file = await openFile(path, constants.O_WRONLY | constants.O_DSYNC);
   try {
     await writeWhole(file, bytes);
-    if (fstatSync(file).size === bytes.length) return;
+    if ((await statFile(file)).size === bytes.length) return;
     await truncate(file, bytes.length);
     await flush(file);
   } finally {
-    closeSync(file);
+    close(file, () => undefined);
   }
 }
 
@@ -91,10 +101,17 @@ export function hasFileErrorCode(cause: unknown, code: string): boolean {
 }
 
 export async function flushDirectory(folder: string): Promise<void> {
-  const directory = openSync(folder, 'r');
+  const directory = await openFile(folder, 'r');
   try {
     await flush(directory);
   } finally {
-    closeSync(directory);
+    close(directory, () => undefined);
   }
+}
+
+export function fileExists(path: string): Promise<boolean> {
+  return access(path).then(
+    () => true,
+    () => false,
+  );
 }

@@ -5,17 +5,18 @@
  * A failing disk never terminates the daemon, which may be the last one running. Data that could not be written is
  * kept in memory, the failure is reported, and the write is retried as soon as the disk works again.
  */
-import { constants, existsSync, mkdirSync } from 'node:fs';
-import { access, copyFile, readdir, readFile, rm, statfs } from 'node:fs/promises';
+import { constants } from 'node:fs';
+import { access, copyFile, mkdir, readdir, readFile, rm, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
-import { errorMessage, type Note, note, sha256 } from '@holdfast/base';
+import { type Note, note, sha256 } from '@holdfast/base';
 import type { ReplicatedCibDiskEffect } from '@holdfast/controller';
 import { CheckpointThrottle } from './checkpoint-throttle.ts';
 import { CibFiles, CIB_FILE } from './cib-files.ts';
 import { CibVersions, cibVersionFileName } from './cib-versions.ts';
 import { DecisionFiles } from './decision-files.ts';
-import { hasFileErrorCode, replaceFile, writeFlushed } from './durable-files.ts';
+import { DISK_HANGS, type DiskOperation, DiskQueue } from './disk-queue.ts';
+import { fileExists, hasFileErrorCode, replaceFile, writeFlushed } from './durable-files.ts';
 import {
   type FENCE_HISTORY_FILE,
   type OVERRIDES_FILE,
@@ -28,8 +29,8 @@ import {
 } from './load-state.ts';
 
 const CHECK_EVERY_MS = 10_000;
-/** A write that takes longer than this is reported. */
-const SLOW_MS = 10_000;
+/** Only a flushed write shows that a disk hangs, but frequent ones would wear out flash storage. */
+const CHECKS_PER_WRITE = 6;
 const CLOSE_MS_MAX = 5000;
 /** Minimum free space for a node to start. */
 const ROOM_BYTES_MIN = 64 * 1024;
@@ -66,8 +67,10 @@ export class StateDisk {
   readonly #checkpoints = new CheckpointThrottle(() => {
     void this.#enqueue(() => this.#retryOnFullDisk(() => this.#cib.checkpoint()), false);
   });
-  #queue: Promise<void> = Promise.resolve();
-  #busySince: number | undefined;
+  readonly #queue = new DiskQueue(() => {
+    this.#judge(DISK_HANGS);
+  });
+  #checks = 0;
   #trouble: string | undefined;
   /** Set if `cib.xml` was missing and a change has recreated it. The other files may still be missing. */
   #isRepairDue = false;
@@ -118,9 +121,17 @@ export class StateDisk {
 
   /** Performs one CIB write. Resolves with the system's error message, or with undefined on success. */
   carryOut(effect: ReplicatedCibDiskEffect): Promise<string | undefined> {
-    if (effect.kind === 'disk-commit') return this.#enqueue(() => this.#commit(), false);
+    if (effect.kind === 'disk-commit') return this.#enqueue(() => this.#commit(), false, 'commit');
     const write = (): Promise<void> => this.#retryOnFullDisk(() => this.#writeCib(effect));
-    return this.#enqueue(write, effect.kind !== 'disk-discard');
+    return effect.kind === 'disk-discard'
+      ? this.#enqueue(write, false, 'discard')
+      : this.#enqueue(write);
+  }
+
+  /** Resolves with true if the disk has no known problem and has completed a flushed write. */
+  async probe(): Promise<boolean> {
+    if (this.#trouble !== undefined) return false;
+    return (await this.#enqueue(() => probeStateDisk(this.#folder, 1))) === undefined;
   }
 
   /** Stores a record in the background. */
@@ -143,7 +154,7 @@ export class StateDisk {
    * it is added to the history.
    */
   async currentVersions(): Promise<CibVersions> {
-    await this.#queue;
+    await this.#enqueue(() => Promise.resolve(), false);
     return this.versions;
   }
 
@@ -152,40 +163,35 @@ export class StateDisk {
     clearInterval(this.#timer);
     this.#checkpoints.cancel();
     // If the checkpoint fails, the next daemon will complete it.
-    this.#queue = this.#queue.then(() => this.#cib.checkpoint()).catch(() => undefined);
-    await Promise.race([this.#queue, sleep(CLOSE_MS_MAX)]);
+    const checkpoint = this.#queue.add({
+      run: () => this.#cib.checkpoint(),
+      onEnd: () => undefined,
+    });
+    await Promise.race([checkpoint, sleep(CLOSE_MS_MAX)]);
   }
 
   #look(): void {
-    if (this.#busySince === undefined) void this.#enqueue(() => this.#check());
-    else if (performance.now() - this.#busySince > SLOW_MS) this.#judge('a write is hanging');
+    if (this.#queue.isIdle) void this.#enqueue(() => this.#check());
   }
 
   /**
    * Queues a disk operation. `isProof` means that success shows the disk to be writable. This is not true of renames
    * and deletions, which succeed even on a full disk.
    */
-  #enqueue(act: () => Promise<void>, isProof = true): Promise<string | undefined> {
-    const done = this.#queue.then(async () => {
-      this.#busySince = performance.now();
-      const fault = await this.#attempt(act);
-      this.#busySince = undefined;
-      if (isProof || fault !== undefined) this.#judge(fault);
-      return fault;
-    });
-    this.#queue = done.then(() => undefined);
-    return done;
-  }
-
-  /** Returns the system's error message, or undefined on success. */
-  async #attempt(act: () => Promise<void>): Promise<string | undefined> {
-    try {
-      if (!existsSync(this.#folder)) mkdirSync(this.#folder, { recursive: true, mode: 0o700 });
+  #enqueue(
+    act: () => Promise<void>,
+    isProof = true,
+    deferredAs?: DiskOperation['deferredAs'],
+  ): Promise<string | undefined> {
+    const run = async (): Promise<void> => {
+      if (!(await fileExists(this.#folder)))
+        await mkdir(this.#folder, { recursive: true, mode: 0o700 });
       await act();
-      return undefined;
-    } catch (cause) {
-      return errorMessage(cause);
-    }
+    };
+    const onEnd = (fault: string | undefined): void => {
+      if (isProof || fault !== undefined) this.#judge(fault);
+    };
+    return this.#queue.add({ run, onEnd, deferredAs });
   }
 
   #judge(fault: string | undefined): void {
@@ -199,7 +205,7 @@ export class StateDisk {
 
   /** Deletes diagnostic data to make space for the configuration. */
   async #makeRoom(): Promise<void> {
-    this.decisions.makeRoom();
+    await this.decisions.makeRoom();
     await this.versions.makeRoom();
   }
 
@@ -213,7 +219,7 @@ export class StateDisk {
 
   async #commit(): Promise<void> {
     this.#cib.commit();
-    this.#isRepairDue ||= this.#cib.isMissing;
+    this.#isRepairDue ||= await this.#cib.isMissing();
     if (!this.#isRepairDue && this.#checkpoints.postpone()) return;
     // The checkpoint is not urgent; let the responses to the waiting clients go out first.
     await nextTurn();
@@ -274,14 +280,16 @@ export class StateDisk {
   /** Periodic check that detects a disk failure before the disk is needed, and detects when the disk has recovered. */
   async #check(): Promise<void> {
     const { stored } = this.#cib;
-    if (this.#isRepairDue || this.#cib.isMissing) await this.#repair();
+    if (this.#isRepairDue || (await this.#cib.isMissing())) await this.#repair();
     await this.versions.keepFirst(join(this.#folder, CIB_FILE));
     await this.#findReplaced();
     await access(this.#folder, constants.W_OK);
     const wanted = stateDirectoryBytesNeeded(stored?.length ?? 0);
     const hasRoom = (await roomIn(this.#folder)) >= wanted;
     if (!hasRoom) await this.#makeRoom();
+    this.#checks += 1;
     if (this.#trouble !== undefined || !hasRoom) await probeStateDisk(this.#folder, wanted);
+    else if (this.#checks % CHECKS_PER_WRITE === 0) await probeStateDisk(this.#folder, 1);
     await this.#cib.checkpoint();
     await this.#writeRecords();
   }

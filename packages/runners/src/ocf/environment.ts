@@ -1,7 +1,7 @@
 /** Builds the environment of agents (C1.3). */
 import { existsSync } from 'node:fs';
 import type { Operation } from '@holdfast/executor';
-import { resourceLogDirectory, resourceLogPath } from './state-directory.ts';
+import { resourceLogDirectory, agentSpoolPath } from './state-directory.ts';
 import type { AgentRunnerEnvironment, AgentRunnerTools } from '../types.ts';
 
 /** The properties of this node that go into the environment. */
@@ -106,7 +106,7 @@ export function ocfLogFileEnvironment(
 ): AgentRunnerEnvironment {
   const { HA_LOGFACILITY: facility = '', HA_LOGFILE: file } = ocfScriptBaseEnvironment(tools);
   if (facility === '' || file !== undefined) return {};
-  return { HA_LOGFILE: resourceLogPath(tools.root, resource, 'agent') };
+  return { HA_LOGFILE: agentSpoolPath(tools.root, resource) };
 }
 
 /**

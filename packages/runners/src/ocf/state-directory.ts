@@ -9,7 +9,7 @@ import {
   rmdirSync,
   symlinkSync,
 } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 
 /**
  * The directory that agents also use without a cluster, so that the state is the same when an agent is run manually
@@ -18,6 +18,7 @@ import { join } from 'node:path';
 const STATE_DIRECTORY = 'run/resource-agents';
 /** The state directory of version 0.1.0, whose resources may still be running. */
 const FORMER_DIRECTORY = 'run/holdfast/agents';
+const SPOOL_DIRECTORY = 'run/holdfast/agent-logs';
 /** The working directory of agents, which receives their core dumps (C1.4.3). */
 const CORES_DIRECTORY = 'var/lib/holdfast/cores';
 
@@ -33,8 +34,14 @@ export function resourceLogPath(root: string, resource: string, kind: 'agent' | 
   return join(resourceLogDirectory(root), `${resource.replaceAll('/', '_')}.${kind}.log`);
 }
 
+export function agentSpoolPath(root: string, resource: string): string {
+  return join(root, SPOOL_DIRECTORY, basename(resourceLogPath(root, resource, 'agent')));
+}
+
 export function createResourceLogDirectory(root: string): void {
   try {
+    mkdirSync(join(root, SPOOL_DIRECTORY), { recursive: true });
+    chmodSync(join(root, SPOOL_DIRECTORY), 0o700);
     mkdirSync(resourceLogDirectory(root), { recursive: true });
     // Agents and services write unmasked output here.
     chmodSync(resourceLogDirectory(root), 0o700);

@@ -2,7 +2,6 @@
  * Logs the output of operations. If an operation fails, adds the last lines of agent or service output to its result.
  */
 import {
-  formatAgentName,
   formatDuration,
   maskSecretsInText,
   OCF,
@@ -13,15 +12,9 @@ import {
 } from '@holdfast/base';
 import type { Operation, OperationResult } from '@holdfast/executor';
 import { cleanAgentWarnings } from './warnings.ts';
-import { ocfLogFileEnvironment } from '../ocf/environment.ts';
 import { outputExcerpt } from './excerpt.ts';
 import { printableLine, printableText } from './printable-text.ts';
-import {
-  OPERATION_LINE_PREFIX,
-  type ResourceLogPart,
-  type ResourceLogRequest,
-  ResourceLogs,
-} from './resource-logs.ts';
+import { type ResourceLogPart, type ResourceLogRequest, ResourceLogs } from './resource-logs.ts';
 import { REASON_MAX } from '../results.ts';
 import { resolveSecrets, secretFileLines, storedSecretLines } from '../ocf/secrets.ts';
 import { readUnitJournal } from '../systemd/unit-journal.ts';
@@ -37,7 +30,6 @@ const GOOD: ReadonlySet<number> = new Set([
 ]);
 /** The longest time for which recovery may be delayed while output is collected to explain a failure. */
 const COLLECT_MS_MAX = 600;
-const FLUSH_MS_MAX = 100;
 const OUTPUT_LOGGED_MAX = 64 * 1024;
 /** Number of leading characters to compare, because an agent may truncate the lines that it quotes from its service. */
 const QUOTE_LENGTH = 40;
@@ -98,7 +90,6 @@ export class OperationOutput {
     const output = mask.all(lastWholeLines(raw.output));
     const journal = mask.all(others.journal);
     this.#log(op, result, [output, journal], isKilled);
-    await this.#flushSharedLog(op);
     if (!hasFailed) return result;
     const own = outputExcerpt(output) || outputExcerpt(mask.all(others.agent));
     const service = outputExcerpt(journal || mask.all(others.service));
@@ -121,18 +112,6 @@ export class OperationOutput {
     this.#logs.close();
   }
 
-  /**
-   * If the agent appends to the log itself, the line for this operation must precede the output of the next operation.
-   */
-  async #flushSharedLog(op: Operation): Promise<void> {
-    if (op.agent.class !== 'ocf' || this.#tools.host.has(formatAgentName(op.agent))) return;
-    if (!('HA_LOGFILE' in ocfLogFileEnvironment(this.#tools, op))) return;
-    await inTime(
-      this.#logs.flush().then(() => ''),
-      FLUSH_MS_MAX,
-    );
-  }
-
   async #maskFor(op: Operation, mayWait: boolean): Promise<{ known: Mask; all: Mask }> {
     const names = await this.#privateNames(op, mayWait);
     const resolved = resolveSecrets(this.#tools.root, op.resource, op.parameters);
@@ -152,8 +131,8 @@ export class OperationOutput {
     op: Operation,
     result: OperationResult,
   ): Promise<Record<'agent' | 'service' | 'journal', string>> {
-    const [agent, service, journal] = await Promise.all([
-      inTime(this.#logs.agentOutput(op.resource)),
+    const agent = this.#logs.collectAgentOutput(op.resource);
+    const [service, journal] = await Promise.all([
       inTime(this.#logs.serviceOutput(op.resource)),
       inTime(readUnitJournal(this.#tools, op, result, COLLECT_MS_MAX)),
     ]);
@@ -173,7 +152,7 @@ export class OperationOutput {
         if (key.startsWith(`${op.resource} `)) this.#lastLogged.delete(key);
     const outcome = isKilled ? 'timed out' : describeOutcome(rc, reason);
     const time = new Date(wallClockNow()).toISOString();
-    const line = `${OPERATION_LINE_PREFIX}${time} ${op.task} (${formatDuration(execMs)}): ${outcome}`;
+    const line = `-- ${time} ${op.task} (${formatDuration(execMs)}): ${outcome}`;
     this.#logs.append(op.resource, `${[...output, line].join('\n')}\n`);
   }
 }
@@ -214,9 +193,9 @@ function lastWholeLines(output: string): string {
   return tail.slice(tail.trimEnd().indexOf('\n') + 1);
 }
 
-function inTime(reading: Promise<string>, limitMs = COLLECT_MS_MAX): Promise<string> {
+function inTime(reading: Promise<string>): Promise<string> {
   return new Promise((resolve) => {
-    const timer = setTimeout(resolve, limitMs, '');
+    const timer = setTimeout(resolve, COLLECT_MS_MAX, '');
     void reading
       .catch(() => '')
       .then((text) => {

@@ -4,6 +4,7 @@
  */
 import { readdir, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { wallClockNow } from '@holdfast/base';
 import {
   appendToLog,
@@ -14,7 +15,8 @@ import {
   rotateLargeLog,
 } from './log-files.ts';
 import { printableText } from './printable-text.ts';
-import { resourceLogDirectory, resourceLogPath } from '../ocf/state-directory.ts';
+import { takeAgentSpool } from './agent-spool.ts';
+import { agentSpoolPath, resourceLogDirectory, resourceLogPath } from '../ocf/state-directory.ts';
 
 export type ResourceLogRequest = {
   /** The ID of a primitive. The logs of its clone instances are included. */
@@ -30,13 +32,11 @@ export type ResourceLogPart = {
   readonly position: LogPosition;
 };
 
-/** The prefix of the line that the daemon writes after each operation. */
-export const OPERATION_LINE_PREFIX = '-- ';
-
 const LOG_NAME = /^(.+)\.(agent|service)\.log(\.1)?$/;
 const TAIL_BYTES = 16 * 1024;
 /** Maximum size of a result. Results are sent over the ring, which also carries fencing messages. */
 const RESULT_BYTES_MAX = 128 * 1024;
+const FLUSH_MS_MAX = 100;
 const FILES_MAX = 16;
 const PENDING_WRITES_MAX = 1000;
 const SWEEP_EVERY_MS = 5 * 60_000;
@@ -56,6 +56,7 @@ export class ResourceLogs {
   constructor(root: string) {
     this.#root = root;
     this.#sweeper = setInterval(() => {
+      for (const resource of this.#resources.keys()) this.collectAgentOutput(resource);
       this.#write(() => this.sweep(wallClockNow()));
     }, SWEEP_EVERY_MS).unref();
   }
@@ -67,6 +68,7 @@ export class ResourceLogs {
   }
 
   append(resource: string, text: string): void {
+    this.collectAgentOutput(resource);
     this.#write(() => appendToLog(this.#path(resource, 'agent'), text));
   }
 
@@ -81,21 +83,20 @@ export class ResourceLogs {
     return (await readLogTail(this.#path(resource, 'service'), TAIL_BYTES, since))?.text ?? '';
   }
 
-  /**
-   * Returns the output that the agent itself has written to its log (`HA_LOGFILE`) since the last operation. Secrets
-   * are not masked.
-   */
-  async agentOutput(resource: string): Promise<string> {
-    await this.#writing;
-    const lines = (await readLogTail(this.#path(resource, 'agent'), TAIL_BYTES))?.text.split('\n');
-    const last = lines?.findLastIndex((line) => line.startsWith(OPERATION_LINE_PREFIX)) ?? -1;
-    return lines?.slice(last + 1).join('\n') ?? '';
+  /** Moves the agent's own messages (`HA_LOGFILE`) to its log, and returns them. Secrets are not masked. */
+  collectAgentOutput(resource: string): string {
+    const text = takeAgentSpool(agentSpoolPath(this.#root, resource));
+    if (text !== '') this.#write(() => appendToLog(this.#path(resource, 'agent'), text));
+    return text;
   }
 
   async read(
     { resource, lines, positions }: ResourceLogRequest,
     mask: (text: string) => string,
   ): Promise<readonly ResourceLogPart[]> {
+    for (const each of this.#resources.keys())
+      if (each.startsWith(resource)) this.collectAgentOutput(each);
+    await Promise.race([this.flush(), sleep(FLUSH_MS_MAX)]);
     const files = await this.#filesOf(resource);
     const bytesMax = Math.floor(RESULT_BYTES_MAX / Math.max(2, files.length));
     const parts: ResourceLogPart[] = [];

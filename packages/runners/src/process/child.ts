@@ -12,6 +12,7 @@ import {
   killProcesses,
   resetProcessPriority,
 } from './process-tree.ts';
+import { withoutOomProtection } from './oom-protection.ts';
 
 /** Maximum output kept per stream (C1.5.1). The rest is read and discarded. */
 const OUTPUT_MAX = 10 * 1024 * 1024;
@@ -110,7 +111,7 @@ export function startChild(command: ChildCommand, onEnd: (ended: ChildEnd) => vo
   const startedAt = wallClockNow();
   const from = performance.now();
   const { mark, stdin } = command;
-  const { child, ...output } = spawnCommand(command);
+  const { child, ...output } = withoutOomProtection(() => spawnCommand(command));
   if (child.pid !== undefined) {
     resetProcessPriority(child.pid);
     command.options.onSpawned(mark, child.pid);

@@ -20,6 +20,7 @@ import {
   withoutNul,
 } from './launcher-protocol.ts';
 import { AGENT_RUN_MARK, killProcesses, resetProcessPriority } from './process-tree.ts';
+import { withoutOomProtection } from './oom-protection.ts';
 
 /** The launcher's interpreter. If it is missing or does not work, the daemon spawns agents itself. */
 const AGENT_LAUNCHER_PYTHON = '/usr/bin/python3';
@@ -138,7 +139,7 @@ export class AgentLauncher {
 
   #send(kind: 'S' | 'R', words: readonly (string | number)[], run: Run): number {
     this.#lastRun = (this.#lastRun % (2 ** 32 - 1)) + 1;
-    const process = (this.#process ??= this.#spawn());
+    const process = (this.#process ??= withoutOomProtection(() => this.#spawn()));
     if (this.#runs.size === 0) hold(process);
     this.#runs.set(this.#lastRun, run);
     process.stdin.write(launcherRequest(kind, this.#lastRun, words.join('\0')));

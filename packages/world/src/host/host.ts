@@ -19,6 +19,7 @@ import { Disk } from './disk.ts';
 import { type EffectTargets, performEffect } from './effects.ts';
 import { Machine } from './machine.ts';
 import { Watchdog } from './watchdog.ts';
+import { MAIN_THREAD_STALL_MS_MAX } from '@holdfast/totem';
 
 export type HostEnvironment = Pick<
   RunnerParts,
@@ -109,6 +110,16 @@ export class Host extends Machine {
     const { daemon } = this;
     if (this.suspend(lengthMs) && daemon !== undefined)
       daemon.isOutdated ||= lengthMs > OUTDATED_TOKENS * daemon.settings.ring.tokenMs;
+  }
+
+  /** Blocks the daemon's main thread. If that lasts too long, the ring's thread stops as well. */
+  stall(lengthMs: number): void {
+    const { daemon } = this;
+    daemon?.stall(lengthMs);
+    if (lengthMs <= MAIN_THREAD_STALL_MS_MAX) return;
+    this.later(MAIN_THREAD_STALL_MS_MAX, () => {
+      if (daemon?.isAlive === true) this.freeze(lengthMs - MAIN_THREAD_STALL_MS_MAX);
+    });
   }
 
   /** Starts the daemon, unless it is running or the host is not able to start it. */

@@ -127,7 +127,9 @@ export const HOST_FAULTS: StepKinds = {
   stall: {
     weight: 4,
     draw: drawDuration,
-    apply: ({ host, step }) => host.daemon?.stall(step.forMs ?? 0),
+    apply: ({ host, step }) => {
+      host.stall(step.forMs ?? 0);
+    },
   },
   'disk-full': {
     weight: 4,

@@ -37,12 +37,12 @@ export const agent = defineAgent({
           : withKnownResource(context, stopCopy),
     },
     promote: { timeout: '90s', run: (context) => withResource(context, promoteCopy) },
-    demote: { timeout: '90s', run: (context) => withKnownResource(context, demoteCopy) },
+    demote: { timeout: '90s', run: (context) => withCachedResource(context, demoteCopy) },
     notify: {
       timeout: '20s',
       // The other copies have changed, so this copy's promotion score may change too.
       run: (context) =>
-        context.notification?.type === 'post' ? withKnownResource(context, rateCopy) : success,
+        context.notification?.type === 'post' ? withCachedResource(context, rateCopy) : success,
     },
     monitor: {
       timeout: '20s',
@@ -103,6 +103,15 @@ async function withKnownResource(context: VolumeContext, act: Act): Promise<Outc
   if (known === undefined && outcome.code === OCF.notRunning) return configured;
   const message = `correct drbd.conf, or the next start or promotion will fail: ${configured.reason}`;
   return withWarnings(outcome, [{ code: 'configuration-unreadable', message }]);
+}
+
+/**
+ * Runs `act` with the configuration that the last start, promotion or monitor has read. Reading drbd.conf takes four
+ * commands, and the service is down while a move demotes and notifies.
+ */
+async function withCachedResource(context: VolumeContext, act: Act): Promise<Outcome> {
+  const known = await readKnownResource(context);
+  return known === undefined ? withKnownResource(context, act) : act(context, known);
 }
 
 function ifSafe(act: Act): Act {

@@ -168,7 +168,8 @@ function makeHoldfast(directory) {
     ['holdfastd', 'holdfastd'],
   ])
     symlinkSync(`../lib/holdfast/current/sbin/${program}`, join(directory, 'usr/sbin', command));
-  put(join(directory, 'usr/lib/systemd/system/holdfast.service'), template('holdfast.service'));
+  for (const unit of ['holdfast', 'holdfast-arbiter', 'holdfast-resources', 'holdfast-web'])
+    put(join(directory, `usr/lib/systemd/system/${unit}.service`), template(`${unit}.service`));
   for (const unit of ['corosync', 'corosync-qdevice', 'pacemaker', 'sbd'])
     put(
       join(directory, `usr/lib/systemd/system/${unit}.service.d/holdfast.conf`),
@@ -176,10 +177,7 @@ function makeHoldfast(directory) {
     );
   put(join(directory, 'etc/default/holdfast'), template('holdfast.default'));
   const arbiter = 'holdfast-arbiter';
-  put(join(directory, `usr/lib/systemd/system/${arbiter}.service`), template(`${arbiter}.service`));
   put(join(directory, 'etc/default', arbiter), template(`${arbiter}.default`));
-  const web = 'holdfast-web.service';
-  put(join(directory, 'usr/lib/systemd/system', web), template(web));
   put(join(directory, 'etc/logrotate.d/holdfast'), template('holdfast.logrotate'));
   put(join(directory, 'etc/needrestart/conf.d/holdfast.conf'), template('needrestart.conf'));
   putReference(directory);

@@ -134,7 +134,7 @@ async function launchDirectly(
 
 /**
  * Returns the service's cgroup directory. It is a child of the agent's own cgroup, so that the service stays in the
- * daemon's systemd unit.
+ * same systemd unit.
  */
 function cgroupDirectory(system: HostSystem, mark: string): string | undefined {
   const own = readProcessCgroup(system, system.pid);

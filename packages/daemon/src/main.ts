@@ -16,7 +16,7 @@ import { readConfiguration } from '@holdfast/cib';
 import type { SbdAnnouncement } from '@holdfast/fencing';
 import type { Server } from '@holdfast/ipc';
 import type { NodeDisk } from '@holdfast/node';
-import { createRunners, type Runners } from '@holdfast/runners';
+import { createRunners, protectFromOomKiller, type Runners } from '@holdfast/runners';
 import { type RingThread, startRingThread } from '@holdfast/ring-thread';
 import { describeUdpFault } from '@holdfast/transport-udp';
 import { AlertCaller } from './node/alert-caller.ts';
@@ -74,6 +74,7 @@ async function main(): Promise<void> {
       return;
     case 'run': {
       reduceMemoryUse();
+      protectFromOomKiller();
       const started = await start(invocation.value.options);
       if (!started.ok) refuseToStart(started.fault);
     }

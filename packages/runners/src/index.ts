@@ -10,3 +10,4 @@ export {
   type StandaloneRunEnd,
 } from './ocf/standalone.ts';
 export { isTypeScriptFile, whyNoTypeScript } from './plugins/typescript-hooks.ts';
+export { protectFromOomKiller } from './process/protection.ts';

@@ -6,13 +6,8 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, existsSync } from 'node:fs';
 import { decodeTextFile, wallClockNow } from '@holdfast/base';
 import type { OutputPipe, OutputPipes } from './output-pipes.ts';
-import {
-  AGENT_RUN_MARK,
-  isProcessGone,
-  killProcesses,
-  resetProcessPriority,
-} from './process-tree.ts';
-import { withoutOomProtection } from './oom-protection.ts';
+import { AGENT_RUN_MARK, isProcessGone, killProcesses } from './process-tree.ts';
+import { spawnUnprotected } from './protection.ts';
 
 /** Maximum output kept per stream (C1.5.1). The rest is read and discarded. */
 const OUTPUT_MAX = 10 * 1024 * 1024;
@@ -84,13 +79,19 @@ function spawnCommand(command: ChildCommand): Spawned {
   const { directory, pipes } = command.options;
   const [stdout, stderr] = [pipes.open(), pipes.open()];
   try {
-    const child = spawn(command.path, [...command.args], {
-      cwd: existsSync(directory) ? directory : '/',
-      env: { ...command.env, [AGENT_RUN_MARK]: command.mark },
-      stdio: [command.stdin === undefined ? 'ignore' : 'pipe', writeEnd(stdout), writeEnd(stderr)],
-      detached: command.leadsGroup === true,
-      ...command.user,
-    });
+    const child = spawnUnprotected(() =>
+      spawn(command.path, [...command.args], {
+        cwd: existsSync(directory) ? directory : '/',
+        env: { ...command.env, [AGENT_RUN_MARK]: command.mark },
+        stdio: [
+          command.stdin === undefined ? 'ignore' : 'pipe',
+          writeEnd(stdout),
+          writeEnd(stderr),
+        ],
+        detached: command.leadsGroup === true,
+        ...command.user,
+      }),
+    );
     const output = { stdout: stdout?.stream, stderr: stderr?.stream };
     return {
       child,
@@ -111,11 +112,8 @@ export function startChild(command: ChildCommand, onEnd: (ended: ChildEnd) => vo
   const startedAt = wallClockNow();
   const from = performance.now();
   const { mark, stdin } = command;
-  const { child, ...output } = withoutOomProtection(() => spawnCommand(command));
-  if (child.pid !== undefined) {
-    resetProcessPriority(child.pid);
-    command.options.onSpawned(mark, child.pid);
-  }
+  const { child, ...output } = spawnCommand(command);
+  if (child.pid !== undefined) command.options.onSpawned(mark, child.pid);
   const stdout = collect(output.stdout);
   const stderr = collect(output.stderr);
   let isKilled = false;

@@ -19,8 +19,8 @@ import {
   readLaunchedRepeatEnd,
   withoutNul,
 } from './launcher-protocol.ts';
-import { AGENT_RUN_MARK, killProcesses, resetProcessPriority } from './process-tree.ts';
-import { withoutOomProtection } from './oom-protection.ts';
+import { AGENT_RUN_MARK, killProcesses } from './process-tree.ts';
+import { spawnUnprotected } from './protection.ts';
 
 /** The launcher's interpreter. If it is missing or does not work, the daemon spawns agents itself. */
 const AGENT_LAUNCHER_PYTHON = '/usr/bin/python3';
@@ -139,7 +139,7 @@ export class AgentLauncher {
 
   #send(kind: 'S' | 'R', words: readonly (string | number)[], run: Run): number {
     this.#lastRun = (this.#lastRun % (2 ** 32 - 1)) + 1;
-    const process = (this.#process ??= withoutOomProtection(() => this.#spawn()));
+    const process = (this.#process ??= spawnUnprotected(() => this.#spawn()));
     if (this.#runs.size === 0) hold(process);
     this.#runs.set(this.#lastRun, run);
     process.stdin.write(launcherRequest(kind, this.#lastRun, words.join('\0')));
@@ -223,7 +223,6 @@ export class AgentLauncher {
       stdio: ['pipe', 'pipe', 'ignore'],
       detached: true,
     });
-    if (started.pid !== undefined) resetProcessPriority(started.pid);
     started.stdin.on('error', () => undefined);
     started.stdout.on('data', (bytes: Buffer) => {
       this.#frames.take(bytes);

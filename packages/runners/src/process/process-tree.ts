@@ -3,7 +3,6 @@
  * ancestry and by the mark in their environment.
  */
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
-import { getPriority, setPriority } from 'node:os';
 
 /** The environment variable that marks an operation's processes. */
 export const AGENT_RUN_MARK = 'HOLDFAST_OP';
@@ -46,18 +45,6 @@ export function isProcessGone({ pid, startTime }: ProcessId): boolean {
 export function identifyProcess(pid: number): ProcessId | undefined {
   const found = readProcess(pid);
   return found === undefined ? undefined : { pid, startTime: found.startTime };
-}
-
-/**
- * Resets a process to normal priority, so that agents and their services do not inherit the daemon's priority
- * (C1.4.3).
- */
-export function resetProcessPriority(pid: number): void {
-  try {
-    if (getPriority() !== 0) setPriority(pid, 0);
-  } catch {
-    // The process has already exited, or permission was denied.
-  }
 }
 
 export type OwnedProcess = ProcessId & { readonly parent: number };

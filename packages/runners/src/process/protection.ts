@@ -1,0 +1,73 @@
+/**
+ * Protects this process when the host is short of memory or CPU time, and keeps agents and their services from
+ * inheriting that protection (C1.4.3).
+ */
+import type { ChildProcess } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { getPriority, setPriority } from 'node:os';
+
+const ADJUSTMENT_FILE = '/proc/self/oom_score_adj';
+
+/** This is not the minimum, so that the kernel can still end a daemon that itself uses all of the memory. */
+const PROTECTED = -900;
+
+/** The OOM score adjustment of agents. */
+let unprotected = 0;
+
+/** Has no effect without CAP_SYS_RESOURCE. A stronger protection that was inherited is kept. */
+export function protectFromOomKiller(adjustment = PROTECTED): void {
+  const inherited = Number(readKernelFile(ADJUSTMENT_FILE));
+  unprotected = Math.max(0, inherited);
+  if (inherited > adjustment) writeKernelFile(ADJUSTMENT_FILE, adjustment);
+}
+
+/** Calls `spawn`, and gives the child the normal priority, OOM score and use of swap. */
+export function spawnUnprotected<Child extends ChildProcess>(spawn: () => Child): Child {
+  const child = withoutOomProtection(spawn);
+  if (child.pid === undefined) return child;
+  const cgroup = resourcesCgroup(readKernelFile('/proc/self/cgroup'));
+  if (cgroup !== undefined) writeKernelFile(`${cgroup}/cgroup.procs`, child.pid);
+  try {
+    if (getPriority() !== 0) setPriority(child.pid, 0);
+  } catch {
+    // The process has already exited, or permission was denied.
+  }
+  return child;
+}
+
+/**
+ * Returns the directory of the cgroup for agents, given the content of /proc/self/cgroup. holdfast.service may not
+ * use swap, so it has a sibling unit for them.
+ */
+export function resourcesCgroup(membership: string): string | undefined {
+  const slice = /^0::(.*)\/holdfast\.service$/m.exec(membership)?.[1];
+  return slice === undefined ? undefined : `/sys/fs/cgroup${slice}/holdfast-resources.service`;
+}
+
+/** Resetting the child afterward would miss the processes that it has already started. */
+function withoutOomProtection<Child>(spawn: () => Child): Child {
+  const own = Number(readKernelFile(ADJUSTMENT_FILE));
+  if (own >= unprotected) return spawn();
+  writeKernelFile(ADJUSTMENT_FILE, unprotected);
+  try {
+    return spawn();
+  } finally {
+    writeKernelFile(ADJUSTMENT_FILE, own);
+  }
+}
+
+function readKernelFile(path: string): string {
+  try {
+    return readFileSync(path, 'latin1');
+  } catch {
+    return '';
+  }
+}
+
+function writeKernelFile(path: string, value: number): void {
+  try {
+    writeFileSync(path, String(value), { flag: 'r+' });
+  } catch {
+    // The daemon and its agents must also run in a container, without root, and with cgroup v1.
+  }
+}

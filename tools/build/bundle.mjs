@@ -108,12 +108,15 @@ async function bundle(programs, splitting) {
 /** glibc and libuv read their settings only when a process starts. */
 const EXPORT_DAEMON_SETTINGS = `export GLIBC_TUNABLES="\${GLIBC_TUNABLES-${DAEMON_MALLOC_TUNABLES}}" UV_THREADPOOL_SIZE="\${UV_THREADPOOL_SIZE-${DAEMON_THREAD_POOL_SIZE}}"`;
 
+/** In a busy process, the young generation of Node.js 24 would otherwise grow to 128 MB. */
+const SERVER_OPTION = '--max-semi-space-size=4';
+
 /**
  * The first lines of the daemon's entry script, which npm installs as `holdfastd`. The shell runs the second line and
  * Node.js ignores it, so the file can be executed or passed to `node`.
  */
 const DAEMON_SCRIPT_HEADER = `#!/bin/sh
-':' //; ${EXPORT_DAEMON_SETTINGS}; exec node "$0" "$@"`;
+':' //; ${EXPORT_DAEMON_SETTINGS}; exec node ${SERVER_OPTION} "$0" "$@"`;
 
 /** Writes the entry script that users, systemd and other managers start. Node.js 22 caches compiled code in `cache`. */
 function writeStart(program) {
@@ -144,6 +147,8 @@ const ASK_DAEMON_FOR_STATUS = [
   'fi',
 ];
 
+const NODE_OPTIONS = { holdfastd: `${SERVER_OPTION} `, holdfast: '$option ' };
+
 /**
  * Writes a launcher at `place` for a program in `lib`. The launcher works in any installation directory and through
  * symbolic links.
@@ -160,7 +165,10 @@ function writeLauncher(place, program) {
     '[ -x "$node" ] || node=node',
     ...(program === 'crm' ? ASK_DAEMON_FOR_STATUS : []),
     ...(program === 'holdfastd' ? [EXPORT_DAEMON_SETTINGS] : []),
-    `exec "$node" "$root/lib/${program}.js" "$@"`,
+    ...(program === 'holdfast'
+      ? [`case "$1" in arbiter | web) option=${SERVER_OPTION} ;; *) option= ;; esac`]
+      : []),
+    `exec "$node" ${NODE_OPTIONS[program] ?? ''}"$root/lib/${program}.js" "$@"`,
   ];
   writeFileSync(path, `${lines.join('\n')}\n`);
   chmodSync(path, 0o755);

@@ -11,6 +11,7 @@ import {
   type Result,
   wallClockNow,
 } from '@holdfast/base';
+import { reduceMemoryUse } from '@holdfast/base/idle-collection';
 import { installedVersion } from '@holdfast/base/installation';
 import { readConfiguration } from '@holdfast/cib';
 import type { SbdAnnouncement } from '@holdfast/fencing';
@@ -46,7 +47,6 @@ import { takeSchedulerReply } from './scheduler/reply.ts';
 import { type SchedulerWorker, startSchedulerWorker } from './scheduler/worker.ts';
 import type { DaemonConfiguration } from './config/node-configuration.ts';
 import { nodeBootId } from './process/boot-id.ts';
-import { reduceMemoryUse } from './process/memory.ts';
 import { resetDaemonProcess } from './process/inherited-state.ts';
 import { StateDisk } from './storage/state-disk.ts';
 import { openSockets } from './api/sockets.ts';

@@ -1,6 +1,7 @@
 #!/usr/bin/env node
 /** Entry point of `holdfast web`. */
 import { errorMessage, formatProgramHelp } from '@holdfast/base';
+import { reduceMemoryUse } from '@holdfast/base/idle-collection';
 import { readWebSettings } from '@holdfast/web-settings';
 import { parseWebOptions, WEB_HELP } from './options.ts';
 import { startWebServer } from './server.ts';
@@ -17,6 +18,7 @@ async function serve(root: string): Promise<number> {
     log(settings.ok ? 'not enabled on this node; run crm web enable' : settings.fault);
     return EXIT.configuration;
   }
+  reduceMemoryUse();
   // The path of a socket is limited to about 100 characters, which an alternative root could exceed.
   process.chdir(root);
   const starting = startWebServer(root === '/' ? root : '.', settings.value, log);

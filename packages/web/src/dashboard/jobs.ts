@@ -22,7 +22,7 @@ export type JobRunner = { run(job: Job): Promise<JobResult>; close(): void };
 const QUEUED_MAX = 16;
 const JOB_MS_MAX = 120_000;
 const IDLE_MS = 60_000;
-const HEAP_MB_MAX = 512;
+const HEAP_LIMITS = { maxOldGenerationSizeMb: 512, maxYoungGenerationSizeMb: 12 };
 
 /**
  * Runs jobs one at a time in a thread, so that the scheduler never delays a health check. The thread starts on demand
@@ -70,10 +70,9 @@ export class JobThread implements JobRunner {
   }
 
   #start(): Worker {
-    const resourceLimits = { maxOldGenerationSizeMb: HEAP_MB_MAX };
     const worker = new Worker(installedProgram('web-thread'), {
       workerData: this.#root,
-      resourceLimits,
+      resourceLimits: HEAP_LIMITS,
     });
     worker.on('message', (result: JobResult) => {
       if (worker === this.#worker) this.#finish?.(result);

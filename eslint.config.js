@@ -116,6 +116,7 @@ export default defineConfig(
           patterns: [
             'node:*',
             '@holdfast/base/idle-collection',
+            '@holdfast/base/input-files',
             '@holdfast/base/installation',
             '@holdfast/base/options',
           ],
@@ -142,7 +143,7 @@ export default defineConfig(
   },
   {
     files: [
-      'packages/base/src/{digest,idle-collection,installation}.ts',
+      'packages/base/src/{digest,idle-collection,input-files,installation}.ts',
       'packages/ipmi/src/crypto.ts',
     ],
     rules: { 'no-restricted-imports': 'off', 'no-restricted-globals': 'off' },

@@ -62,19 +62,25 @@ function switchedOutlets(
 
 /** Returns true if the element has no power once the given outlets are off. */
 function isCutBy(design: Design, element: string, outlets: readonly string[]): boolean {
-  if (outlets.includes(element)) return true;
-  const sources = design.wiring.elements.find(({ name }) => name === element)?.poweredBy ?? [];
-  return sources.length > 0 && sources.every((source) => isCutBy(design, source, outlets));
+  const upstream = new Set([element]);
+  for (const each of upstream) {
+    if (outlets.includes(each)) continue;
+    const sources = design.wiring.elements.find(({ name }) => name === each)?.poweredBy ?? [];
+    if (sources.length === 0) return false;
+    for (const source of sources) upstream.add(source);
+  }
+  return true;
 }
 
 /** A UPS between a switched outlet and the node keeps the node running while the outlet is off. */
 function hasBattery(design: Design, supply: string): boolean {
-  const part = findPart(design.layout, supply);
-  return (
-    part !== undefined &&
-    (part.kind === 'ups' ||
-      (part.kind === 'feed' && part.power.some((each) => hasBattery(design, supplyName(each)))))
-  );
+  const upstream = new Set([supply]);
+  for (const name of upstream) {
+    const part = findPart(design.layout, name);
+    if (part?.kind === 'ups') return true;
+    if (part?.kind === 'feed') for (const each of part.power) upstream.add(supplyName(each));
+  }
+  return false;
 }
 
 /** Returns the nodes and other parts of which at least one supply depends on the outlet. */

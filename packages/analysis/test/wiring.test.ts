@@ -40,6 +40,7 @@ void t.test('a wiring file means the same however it is typed', (t) => {
       '\u00a0network',
     ),
     'spaces around signs': WIRING.replaceAll('=', ' = ').replaceAll(',', ', '),
+    semicolons: WIRING.replaceAll(',', '; '),
     'quotes and comments': WIRING.replace('pdu:2,grid', '“pdu:2,grid”').replace(
       'feed grid',
       '# rack 4\n\nfeed grid # utility',
@@ -97,6 +98,23 @@ void t.test('an error in the wiring names the line, the value and the fix', (t) 
   ];
   for (const [wiring, message] of cases)
     t.match(tryDesign({ crm: WEB + PDU, wiring }), { fault: [message] }, message);
+  t.end();
+});
+
+void t.test('layers of redundant supplies are limited, and each part is visited once', (t) => {
+  const layered = (layers: number, width: number): DesignTexts => {
+    const feeds = (layer: number): string[] =>
+      layer === 0 ? ['strip'] : Array.from({ length: width }, (_, index) => `f${layer}-${index}`);
+    const lines = ['pdu pdu', 'feed strip power=pdu:1', 'node hatwo power=pdu:2'];
+    for (let layer = 1; layer <= layers; layer += 1)
+      lines.push(...feeds(layer).map((name) => `feed ${name} power=${feeds(layer - 1).join()}`));
+    lines.push(`node haone power=${feeds(layers).join()}`);
+    return { crm: WEB + PDU, wiring: lines.join('\n') };
+  };
+  t.same(wiringFindings(designOf(layered(14, 6))), [], 'there are 6^14 paths');
+  t.match(tryDesign(layered(40, 2)), {
+    fault: ['line 34: the power of "f16-0" passes through too many parts (the limit is 16)'],
+  });
   t.end();
 });
 

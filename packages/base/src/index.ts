@@ -46,6 +46,7 @@ export {
 export { appendItem } from './short-list.ts';
 export { listOf } from './name-list.ts';
 export { nearestWord } from './nearest-word.ts';
+export { parseJsonText } from './json-text.ts';
 export { decodeTextFile } from './text-encoding.ts';
 export {
   instantAfter,

@@ -3,9 +3,9 @@
  * `holdfast lab FILE` runs a scenario and displays its state. With arguments after FILE, it sends a request to the
  * lab that is running that scenario.
  */
-import { readFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
-import { decodeTextFile, errorMessage, fail, ok, type Result } from '@holdfast/base';
+import { errorMessage, fail, ok, type Result } from '@holdfast/base';
+import { readLimitedText } from '@holdfast/base/input-files';
 import { parseProgramOptions } from '@holdfast/base/options';
 import { askLabControl } from './control.ts';
 import type { PduEvent } from './event-log.ts';
@@ -16,6 +16,7 @@ import { describePduEvent, drawLab } from './view.ts';
 const EXIT_USAGE = 64;
 const EXIT_UNAVAILABLE = 69;
 const EXIT_CONFIG = 78;
+const SCENARIO_BYTES_MAX = 8 * 1024 * 1024;
 const REDRAW_MS = 500;
 
 const USAGE = `usage: holdfast lab FILE                                   run and display the scenario until Ctrl-C
@@ -37,7 +38,7 @@ async function main(argv: readonly string[]): Promise<number> {
   const words = given[0] === 'lab' ? given.slice(1) : given;
   const [file, verb, ...rest] = words;
   if (file === undefined) return complain(USAGE, EXIT_USAGE);
-  const scenario = load(file);
+  const scenario = await load(file);
   if (!scenario.ok) return complain(`${file}: ${scenario.fault}`, EXIT_CONFIG);
   if (verb === undefined) return run(scenario.value, endsWithParent);
   const request = readRequest(verb, rest);
@@ -52,16 +53,14 @@ async function main(argv: readonly string[]): Promise<number> {
 }
 
 /** Loads a scenario. Paths in it are resolved relative to the scenario file. */
-function load(file: string): Result<LabScenario, string> {
-  let bytes;
+async function load(file: string): Promise<Result<LabScenario, string>> {
+  let json;
   try {
-    bytes = readFileSync(file);
+    json = await readLimitedText(file, SCENARIO_BYTES_MAX);
   } catch (cause) {
     return fail(errorMessage(cause));
   }
-  const json = decodeTextFile(bytes);
-  if (!json.ok) return fail(`${file}: ${json.fault}`);
-  const read = readLabScenario(json.value);
+  const read = readLabScenario(json);
   if (!read.ok) return read;
   const base = dirname(resolve(file));
   return ok({

@@ -2,7 +2,7 @@
  * Parses a scenario file, which defines machines, the devices that power or control them, and a script of timed
  * events.
  */
-import { fail, ok, parseDuration, type Result } from '@holdfast/base';
+import { fail, ok, parseDuration, parseJsonText, type Result } from '@holdfast/base';
 import { type DeviceKind, findDeviceKind } from './faces.ts';
 import { NO_DEVICE_FAULTS, readDeviceFaults } from './faults.ts';
 import * as field from './fields.ts';
@@ -58,13 +58,9 @@ const STEPS_MAX = 10_000;
 
 /** Parses and validates a scenario. An error is one sentence that names the location, the value and the fix. */
 export function readLabScenario(json: string): Result<LabScenario, string> {
-  let value: unknown;
-  try {
-    value = JSON.parse(json);
-  } catch (cause) {
-    return fail(`the scenario is not valid JSON: ${cause instanceof Error ? cause.message : ''}`);
-  }
-  const top = field.readFields(value, 'the scenario', {
+  const parsed = parseJsonText(json);
+  if (!parsed.ok) return fail(`the scenario ${parsed.fault}`);
+  const top = field.readFields(parsed.value, 'the scenario', {
     name: { check: field.nameField },
     folder: { check: field.textField, default: undefined },
     mark: { check: field.nameField, default: undefined },

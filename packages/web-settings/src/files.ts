@@ -2,6 +2,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { errorMessage, fail, isMissingFileError, ok, type Result } from '@holdfast/base';
+import { readLimitedText, SMALL_FILE_BYTES_MAX } from '@holdfast/base/input-files';
 import { DEFAULT_WEB_SETTINGS, parseWebSettings, type WebSettings } from './settings.ts';
 
 /** The user and group of the web process. */
@@ -32,7 +33,7 @@ export async function readWebSettings(root: string): Promise<Result<WebSettings,
   const { settings: path } = webPaths(root);
   let text: string;
   try {
-    text = await readFile(path, 'utf8');
+    text = await readLimitedText(path, SMALL_FILE_BYTES_MAX);
   } catch (cause) {
     if (isMissingFileError(cause)) return ok(DEFAULT_WEB_SETTINGS);
     return fail(`cannot read ${path}: ${errorMessage(cause)}`);

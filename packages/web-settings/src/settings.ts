@@ -1,7 +1,7 @@
 /** The settings of the web process: their defaults and their validation. */
 import { isIP, isIPv6 } from 'node:net';
 import { isAbsolute } from 'node:path';
-import { errorMessage, fail, ok, type Result } from '@holdfast/base';
+import { fail, ok, parseJsonText, type Result } from '@holdfast/base';
 
 export type ListenAddress = { readonly address: string; readonly port: number };
 
@@ -45,12 +45,9 @@ const CHECKS: Readonly<Record<keyof WebSettings, (value: unknown) => string | un
 
 /** Parses the settings file. Missing settings have their default values. */
 export function parseWebSettings(text: string): Result<WebSettings, string> {
-  let given: unknown;
-  try {
-    given = JSON.parse(text);
-  } catch (cause) {
-    return fail(`the file is not valid JSON: ${errorMessage(cause)}`);
-  }
+  const parsed = parseJsonText(text);
+  if (!parsed.ok) return fail(`the file ${parsed.fault}`);
+  const given = parsed.value;
   if (!isFields(given)) return fail('the file is not a JSON object');
   for (const [name, value] of Object.entries(given)) {
     if (!Object.hasOwn(CHECKS, name))

@@ -12,6 +12,8 @@ import {
 } from './model.ts';
 import { quote, suggest } from './parse.ts';
 
+const SUPPLY_LAYERS_MAX = 16;
+
 /** The objects of the cluster to which a wiring file may refer. */
 export type ClusterNames = {
   readonly nodes: readonly string[];
@@ -108,16 +110,24 @@ function powerError(layout: Layout, part: Part): string | undefined {
     if (user !== part)
       return `the outlet ${quote(supplyName(supply))} already supplies ${user?.name ?? ''}; use another outlet, or put a feed between the outlet and both parts`;
   }
-  return suppliersOf(layout, part).has(part.name)
-    ? `${quote(part.name)} supplies itself, directly or through other parts; correct power=`
-    : undefined;
+  return supplyChainError(layout, part);
 }
 
-function suppliersOf(layout: Layout, part: Part): ReadonlySet<string> {
-  const found = new Set(part.power.map(({ source }) => source));
-  for (const name of found)
-    for (const { source } of findPart(layout, name)?.power ?? []) found.add(source);
-  return found;
+/** Only the parts in a cycle and the first parts beyond the limit are reported, not all that they supply. */
+function supplyChainError(layout: Layout, part: Part): string | undefined {
+  const supplies = new Map(layout.parts.map(({ name, power }) => [name, power]));
+  const sourcesOf = (name: string): readonly string[] =>
+    supplies.get(name)?.map(({ source }) => source) ?? [];
+  const upstream = new Set(sourcesOf(part.name));
+  for (const name of upstream) for (const source of sourcesOf(name)) upstream.add(source);
+  if (upstream.has(part.name))
+    return `${quote(part.name)} supplies itself, directly or through other parts; correct power=`;
+  let layer = [part.name];
+  for (let depth = 0; depth <= SUPPLY_LAYERS_MAX; depth += 1)
+    layer = [...new Set(layer.flatMap(sourcesOf))];
+  return layer.length > 0 && layer.flatMap(sourcesOf).length === 0
+    ? `the power of ${quote(part.name)} passes through too many parts (the limit is ${SUPPLY_LAYERS_MAX}); describe parts in series as one feed`
+    : undefined;
 }
 
 function networkError(layout: Layout, { kind, name, node, network }: Part): string | undefined {

@@ -87,6 +87,7 @@ function logicalLines(text: string): readonly { line: number; words: readonly st
     const content = raw
       .replace(/#.*/s, '')
       .replace(/["'\u2018\u2019\u201c\u201d]/g, '')
+      .replace(/[;\uff0c]/g, ',')
       .trim();
     const last = isContinued ? found.at(-1) : undefined;
     isContinued = content.endsWith('\\');

@@ -1,9 +1,13 @@
 /** Connects the shell to the streams of its process, and to the host's files and network. */
 import { lookup } from 'node:dns/promises';
-import { readFile, stat, writeFile } from 'node:fs/promises';
+import { stat, writeFile } from 'node:fs/promises';
 import { hostname, networkInterfaces } from 'node:os';
-import { buffer as readAllBytes } from 'node:stream/consumers';
 import { type Result, wallClockNow } from '@holdfast/base';
+import {
+  LARGE_FILE_BYTES_MAX,
+  readLimitedFile,
+  readLimitedStream,
+} from '@holdfast/base/input-files';
 import type { CorosyncConfHostView } from '@holdfast/corosync-conf';
 import type { SshConnection, SshOptions, SshQuestions } from '@holdfast/remote';
 import { colorShellMessage, wantsShellColors } from './terminal/colors.ts';
@@ -38,8 +42,8 @@ export function openProcessIo(
 ): ShellIo {
   const isAttended = stdin.isTTY === true && stdout.isTTY === true;
   /** `-` is standard input. */
-  const readBytes = (path: string): Promise<Uint8Array> =>
-    path === '-' ? readAllBytes(stdin) : readFile(path);
+  const readBytes = (path: string, bytesMax = LARGE_FILE_BYTES_MAX): Promise<Uint8Array> =>
+    path === '-' ? readLimitedStream(stdin, bytesMax) : readLimitedFile(path, bytesMax);
   const isColored = wantsShellColors(display, stderr.isTTY === true, env);
   return {
     out: (text) => stdout.write(text),
@@ -48,9 +52,9 @@ export function openProcessIo(
     confirm: isAttended ? confirm : undefined,
     ...(isAttended ? { ask, openScreen } : {}),
     ...(stdout.isTTY === true ? { size: terminalSize } : {}),
-    readFile: async (path) => {
+    readFile: async (path, bytesMax) => {
       const { decompressText } = await import('./text-file.ts');
-      const text = decompressText(await readBytes(path));
+      const text = decompressText(await readBytes(path, bytesMax), bytesMax);
       if (text.ok) return text.value;
       throw new Error(text.fault);
     },

@@ -48,9 +48,9 @@ export type ShellIo = {
     prompt: string,
     how: { readonly isSecret: boolean; readonly signal?: AbortSignal | undefined },
   ) => Promise<string | undefined>;
-  readonly readFile: (path: string) => Promise<string>;
+  readonly readFile: (path: string, bytesMax?: number) => Promise<string>;
   /** `-` is standard input. */
-  readonly readBytes: (path: string) => Promise<Uint8Array>;
+  readonly readBytes: (path: string, bytesMax?: number) => Promise<Uint8Array>;
   /** Writes a file that only the owner can read, because it may contain secrets. */
   readonly writeFile: (path: string, text: string) => Promise<void>;
   /** Pipes text through a shell command. Absent if programs cannot be run. */

@@ -115,8 +115,11 @@ export class Hardware {
 
   /** Returns the nodes whose power depends on the element, at least in part. */
   nodesPoweredBy(name: string): readonly string[] {
-    const dependsOn = (each: string): boolean =>
-      each === name || this.suppliesOf(each).some(dependsOn);
+    const dependsOn = (node: string): boolean => {
+      const upstream = new Set([node]);
+      for (const each of upstream) for (const supply of this.suppliesOf(each)) upstream.add(supply);
+      return upstream.has(name);
+    };
     return this.wiring.elements
       .filter((element) => element.kind === 'node' && dependsOn(element.name))
       .map((element) => element.name);

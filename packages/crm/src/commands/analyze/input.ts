@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import type { DesignInput } from '@holdfast/analysis';
 import { errorMessage, fail, isMissingFileError, ok, type Result } from '@holdfast/base';
+import { SMALL_FILE_BYTES_MAX } from '@holdfast/base/input-files';
 import { WATCHDOG_CONF_PATH } from '@holdfast/bootstrap';
 import type { XmlElement } from '@holdfast/cib';
 import { type CorosyncConf, describeConfFault, parseCorosyncConf } from '@holdfast/corosync-conf';
@@ -40,7 +41,7 @@ export async function readAnalyzeInput(shell: CrmShell, files: AnalyzeFiles): Re
   if (!sbd.ok) return sbd;
   const input = { conf: conf.value, cib: cib.value, sbd: sbd.value };
   if (files.wiring === undefined) return ok(input);
-  const text = await readText(shell, files.wiring);
+  const text = await readText(shell, files.wiring, SMALL_FILE_BYTES_MAX);
   return text.ok ? ok({ ...input, wiring: { file: files.wiring, text: text.value } }) : text;
 }
 
@@ -54,9 +55,9 @@ function reportUnreadable(shell: CrmShell, path: string, cause: unknown): ShellE
   return reportShellError(shell, `cannot read ${path}: ${errorMessage(cause)}`, code);
 }
 
-async function readText(shell: CrmShell, path: string): Read<string> {
+async function readText(shell: CrmShell, path: string, bytesMax?: number): Read<string> {
   try {
-    return ok(await shell.io.readFile(path));
+    return ok(await shell.io.readFile(path, bytesMax));
   } catch (cause) {
     return fail(reportUnreadable(shell, path, cause));
   }
@@ -111,7 +112,7 @@ async function readSbd(shell: CrmShell, files: AnalyzeFiles): Read<DesignInput['
   if (files.sbd === undefined && files.corosyncConf !== undefined) return ok(undefined);
   let text: string;
   try {
-    text = await shell.io.readFile(file);
+    text = await shell.io.readFile(file, SMALL_FILE_BYTES_MAX);
   } catch (cause) {
     return files.sbd === undefined && isMissingFileError(cause)
       ? ok({ file, settings: undefined })

@@ -66,7 +66,7 @@ export async function copyToCluster(
     return reportShellError(shell, `${path} does not exist or is not a regular file`);
   const hosts = await findClusterHosts(shell, nodes);
   if (!hosts.ok) return reportShellError(shell, hosts.fault);
-  const content = await shell.io.readBytes(path);
+  const content = await shell.io.readBytes(path, 2 ** 31);
   const others = hosts.value.filter(({ isLocal }) => !isLocal);
   const answers = await onClusterHosts(shell, others, (access) =>
     access.writeFile(path, content, status.mode & 0o777),

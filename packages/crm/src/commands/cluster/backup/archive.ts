@@ -6,8 +6,10 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { fail, ok, type Result } from '@holdfast/base';
+import { decodeTextFile, fail, ok, parseJsonText, type Result } from '@holdfast/base';
+import { SMALL_FILE_BYTES_MAX } from '@holdfast/base/input-files';
 import { runHostProgramWithInput } from '../../../host/run-program.ts';
+import { BACKUP_BYTES_MAX, BACKUP_TOO_LARGE, listTarMembers, NOT_A_BACKUP } from './limits.ts';
 
 export type BackupManifest = {
   readonly format: number;
@@ -30,11 +32,9 @@ export type Backup = {
 };
 
 export const BACKUP_FORMAT = 1;
-/** The maximum size of an archive, both compressed and uncompressed. */
-export const BACKUP_BYTES_MAX = 250 * 1024 * 1024;
-export const BACKUP_TOO_LARGE = `the archive exceeds the limit of ${BACKUP_BYTES_MAX / 1024 / 1024} MiB`;
 
-const NOT_A_BACKUP = 'it was not created by crm cluster backup';
+/** The most nodes that corosync.conf can list. */
+const NODES_MAX = 384;
 
 function memberOfNode(name: string): string {
   return `nodes/${encodeURIComponent(name)}.tar`;
@@ -54,6 +54,10 @@ export async function packBackup({
   const size = [...members.values()].reduce((sum, { length }) => sum + length, 1024 * 1024);
   if (size > BACKUP_BYTES_MAX)
     return fail(`${BACKUP_TOO_LARGE}; remove large files from /etc/holdfast`);
+  for (const [name, files] of nodeFiles) {
+    const listed = await listTarMembers(files);
+    if (!listed.ok) return fail(`the files of ${name} could not be restored: ${listed.fault}`);
+  }
   const directory = await mkdtemp(join(tmpdir(), 'holdfast-backup-'));
   try {
     await mkdir(join(directory, 'nodes'));
@@ -71,21 +75,31 @@ export async function packBackup({
 export async function unpackBackup(compressed: Buffer): Promise<Result<Backup, string>> {
   const tar = decompress(compressed);
   if (!tar.ok) return tar;
+  const listed = await listTarMembers(tar.value);
+  if (!listed.ok) return listed;
+  // An archive that was edited and packed again may have "./" before each name.
+  const prefix = listed.value.includes('./manifest.json') ? './' : '';
   const read = async (name: string): Promise<Buffer | undefined> => {
-    const { code, stdout } = await runHostProgramWithInput('tar', ['-xOf', '-', name], tar.value);
+    const { code, stdout } = await runHostProgramWithInput(
+      'tar',
+      ['-xOf', '-', prefix + name],
+      tar.value,
+    );
     return code === 0 ? stdout : undefined;
   };
-  const manifest = parseManifest((await read('manifest.json'))?.toString() ?? '');
+  const manifest = parseManifest(await read('manifest.json'));
   if (!manifest.ok) return manifest;
-  const cib = await read('cib.xml');
-  if (cib === undefined) return fail('cib.xml is missing');
+  const cibBytes = await read('cib.xml');
+  if (cibBytes === undefined) return fail('cib.xml is missing');
+  const cib = decodeTextFile(cibBytes);
+  if (!cib.ok) return fail(`cib.xml: ${cib.fault}`);
   const nodeFiles = new Map<string, Buffer>();
   for (const { name } of manifest.value.nodes.filter(({ hasFiles }) => hasFiles)) {
     const files = await read(memberOfNode(name));
     if (files === undefined) return fail(`${memberOfNode(name)} is missing`);
     nodeFiles.set(name, files);
   }
-  return ok({ manifest: manifest.value, cib: cib.toString(), nodeFiles });
+  return ok({ manifest: manifest.value, cib: cib.value, nodeFiles });
 }
 
 function decompress(compressed: Buffer): Result<Buffer, string> {
@@ -97,18 +111,36 @@ function decompress(compressed: Buffer): Result<Buffer, string> {
   }
 }
 
-function parseManifest(text: string): Result<BackupManifest, string> {
-  try {
-    const manifest = JSON.parse(text) as BackupManifest;
-    if (manifest.format > BACKUP_FORMAT)
-      return fail(`it has format ${manifest.format}, which requires a newer version of Holdfast`);
-    const isValid =
-      manifest.format === BACKUP_FORMAT &&
-      manifest.nodes.every(
-        ({ name, addresses }) => typeof name === 'string' && Array.isArray(addresses),
-      );
-    return isValid ? ok(manifest) : fail(NOT_A_BACKUP);
-  } catch {
-    return fail(NOT_A_BACKUP);
-  }
+function parseManifest(bytes: Buffer | undefined): Result<BackupManifest, string> {
+  if (bytes === undefined) return fail(NOT_A_BACKUP);
+  if (bytes.length > SMALL_FILE_BYTES_MAX) return fail('manifest.json exceeds the limit of 1 MiB');
+  const text = decodeTextFile(bytes);
+  if (!text.ok) return fail(`manifest.json: ${text.fault}`);
+  const parsed = parseJsonText(text.value);
+  if (!parsed.ok) return fail(`manifest.json ${parsed.fault}`);
+  const { format, cluster, createdAt, nodes } = fieldsOf(parsed.value);
+  if (typeof format === 'number' && format > BACKUP_FORMAT)
+    return fail(`it has format ${format}, which requires a newer version of Holdfast`);
+  const isValid =
+    format === BACKUP_FORMAT && isStringList([cluster, createdAt]) && isNodeList(nodes);
+  return isValid ? ok(parsed.value as BackupManifest) : fail(NOT_A_BACKUP);
+}
+
+function isNodeList(value: unknown): boolean {
+  if (!Array.isArray(value) || value.length > NODES_MAX) return false;
+  const nodes = value.map(fieldsOf);
+  const names = nodes.map(({ name }) => name);
+  return (
+    isStringList(names) &&
+    new Set(names).size === names.length &&
+    nodes.every(({ addresses }) => isStringList(addresses))
+  );
+}
+
+function isStringList(value: unknown): boolean {
+  return Array.isArray(value) && value.every((each) => typeof each === 'string');
+}
+
+function fieldsOf(value: unknown): Readonly<Record<string, unknown>> {
+  return typeof value === 'object' ? { ...value } : {};
 }

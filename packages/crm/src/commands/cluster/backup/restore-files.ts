@@ -8,6 +8,7 @@ import type { CrmShell } from '../../../core/shell.ts';
 import { type HostFileRights, writeHostFile } from '../../../host/replace-file.ts';
 import { runHostProgramWithInput } from '../../../host/run-program.ts';
 import { setFileAside } from '../setup/rollback.ts';
+import { listTarMembers } from './limits.ts';
 
 export type SavedEntry = {
   /** The path relative to the root directory. */
@@ -21,6 +22,8 @@ export type SavedEntry = {
 export async function readSavedEntries(
   tar: Buffer,
 ): Promise<Result<readonly SavedEntry[], string>> {
+  const listed = await listTarMembers(tar);
+  if (!listed.ok) return fail(`could not unpack the node's files: ${listed.fault}`);
   const directory = await mkdtemp(join(tmpdir(), 'holdfast-restore-'));
   try {
     // Parent directories that the archive does not list get the usual mode, whatever the user's umask is.

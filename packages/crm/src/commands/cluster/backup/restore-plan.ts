@@ -8,14 +8,9 @@ import { encodeCibFile, everyElement, parseXml, setCibClusterProperty } from '@h
 import { COROSYNC_CONF_PLACES } from '@holdfast/corosync-conf';
 import type { CrmShell } from '../../../core/shell.ts';
 import { hostAddresses } from '../setup/host.ts';
-import {
-  type Backup,
-  BACKUP_BYTES_MAX,
-  BACKUP_TOO_LARGE,
-  type BackupManifest,
-  unpackBackup,
-} from './archive.ts';
+import { type Backup, type BackupManifest, unpackBackup } from './archive.ts';
 import { decryptBackup, isEncryptedBackup, obtainPassphrase } from './encryption.ts';
+import { BACKUP_BYTES_MAX, BACKUP_TOO_LARGE } from './limits.ts';
 import { compareWithHost, readSavedEntries, type SavedEntry } from './restore-files.ts';
 
 export type RestoreSource = {

@@ -2,7 +2,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { labNowMs } from '@holdfast/lab';
-import { DEVICE_LOGINS, deviceAddressOptions } from '../devices.ts';
+import { DEVICE_LOGINS, deviceAddressOptions, type PduName } from '../devices.ts';
 import { type DemoNodeName, NODE_NAMES, otherNode, outletOf } from '../paths.ts';
 import { formatSeconds } from '../report.ts';
 import {
@@ -13,19 +13,18 @@ import {
 } from '../demo-context.ts';
 import { staysTrue, waitForValue, waitForCondition } from '../until.ts';
 import type { DemoCluster } from '../demo-cluster.ts';
-import { FENCING_TOPOLOGY } from './second-device.ts';
+import { FENCING_TOPOLOGY, SUPPLIES } from './second-device.ts';
 
 const NAME = '10 one login';
 const LIMIT_MS = 45_000;
 const POWER_ON_LIMIT_MS = 120_000;
 const WATCH_MS = 2000;
-const NEWER_PDUS = ['rack-pdu', 'second-pdu'] as const;
 
 export async function singleLoginPduStep(stage: DemoContext): Promise<string> {
   const { timeline, pdu } = stage;
   await waitForPowerRestored(stage);
   await switchOutlets(stage, 'on', ['old-pdu']);
-  await switchOutlets(stage, 'off', NEWER_PDUS);
+  await switchOutlets(stage, 'off', SUPPLIES);
   timeline.say('PDU', 'both nodes are now powered by the old PDU');
   await configure(stage, configurationFor(stage.world));
   const cursor = await pdu.cursor();
@@ -66,7 +65,7 @@ export async function singleLoginPduStep(stage: DemoContext): Promise<string> {
   await stage.link('ring', 'heal');
   timeline.say('link', 'healed');
   await waitForBothNodes(stage, LIMIT_MS);
-  await switchOutlets(stage, 'on', NEWER_PDUS);
+  await switchOutlets(stage, 'on', SUPPLIES);
   // The loser's interrupted reboot would switch the old outlet back on for as long as its device is configured.
   await configure(stage, [FENCING_TOPOLOGY, `delete ${NODE_NAMES.map(consoleOf).join(' ')}`]);
   await waitForPowerRestored(stage);
@@ -95,7 +94,7 @@ function isServedOn(stage: DemoContext, name: DemoNodeName): boolean {
 async function switchOutlets(
   { pdu }: DemoContext,
   command: 'on' | 'off',
-  pdus: readonly ('old-pdu' | 'rack-pdu' | 'second-pdu')[],
+  pdus: readonly PduName[],
 ): Promise<void> {
   await Promise.all(
     pdus.flatMap((each) => NODE_NAMES.map((name) => pdu.switch(name, command, each))),

@@ -51,6 +51,9 @@ void t.test('queries are counted for each node and outlet', (t) => {
   t.equal(queriesPerTenSeconds([...gets('a', 1, steady), ...gets('b', 1, [5000, 15_000])]), 1);
   t.equal(queriesPerTenSeconds(gets('a', 1, [0, 5, 10_000, 10_005])), 1, 'two requests per query');
   t.equal(queriesPerTenSeconds([...gets('a', 1, steady), ...gets('a', 2, [0, 5000])]), 2);
+  const extra = gets('a', 1, [0, 10_000, 15_000, 25_000]);
+  t.equal(queriesPerTenSeconds(extra, [{ fromMs: 14_000, toMs: 16_000 }]), 1, 'during a boot');
+  t.equal(queriesPerTenSeconds(extra, [{ fromMs: 1000, toMs: 2000 }]), 1.2, 'at another time');
   t.end();
 });
 

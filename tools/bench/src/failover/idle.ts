@@ -28,10 +28,13 @@ export type IdleFigures = {
   readonly queries: number;
 };
 
+/** A period in which the benchmark booted its other clusters, on the lab's clock. */
+export type BootPeriod = { readonly fromMs: number; readonly toMs: number };
+
 /** Measures until `until` resolves, and for at least two minutes. */
 export async function measureIdle(
   pair: BenchmarkedPair,
-  until: Promise<unknown>,
+  until: Promise<readonly BootPeriod[]>,
 ): Promise<IdleFigures> {
   await sleep(WARM_UP_MS);
   const namespaces = await pair.processNamespaces();
@@ -49,12 +52,21 @@ export async function measureIdle(
   const cpu = percent(machineCpuSeconds(namespaces) - before.all);
   const daemonCpu = cpu - percent(endedProcessesCpuSeconds(namespaces) - before.agents);
   const { events } = (await pair.lab.request({ do: 'events' })) as { events: PduEvent[] };
-  const queries = queriesPerTenSeconds(events.filter(({ at }) => at >= fromMs));
+  const queries = queriesPerTenSeconds(
+    events.filter(({ at }) => at >= fromMs),
+    await until,
+  );
   return { cpu, daemonCpu, memory: median(memory), queries };
 }
 
-/** Returns the highest rate at which one node queried the state of one outlet. Each outlet is one fence device. */
-export function queriesPerTenSeconds(events: readonly PduEvent[]): number {
+/**
+ * Returns the highest rate at which one node queried the state of one outlet. Each outlet is one fence device. The boot
+ * periods are left out: they overload the host, and a node whose peer falls silent is meant to query its outlet.
+ */
+export function queriesPerTenSeconds(
+  events: readonly PduEvent[],
+  boots: readonly BootPeriod[] = [],
+): number {
   const queries = new Map<string, number[]>();
   for (const event of events) {
     if (event.kind !== 'get' || event.by.kind !== 'snmp') continue;
@@ -63,10 +75,14 @@ export function queriesPerTenSeconds(events: readonly PduEvent[]): number {
     if (event.at - (times.at(-1) ?? -Infinity) > QUERY_MS) times.push(event.at);
     queries.set(key, times);
   }
-  const rates = [...queries.values()].map((times) =>
-    times.length < 2
-      ? 0
-      : ((times.length - 1) * 10_000) / (Math.max(...times) - Math.min(...times)),
-  );
+  const rates = [...queries.values()].map((times) => {
+    const intervals = times.flatMap((at, index) => {
+      const previous = times[index - 1];
+      const isBooting = boots.some(({ fromMs, toMs }) => fromMs <= at && at <= toMs);
+      return previous === undefined || isBooting ? [] : [at - previous];
+    });
+    const totalMs = intervals.reduce((sum, ms) => sum + ms, 0);
+    return totalMs === 0 ? 0 : (intervals.length * 10_000) / totalMs;
+  });
   return Math.max(0, ...rates);
 }

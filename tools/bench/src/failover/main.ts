@@ -7,6 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { errorMessage } from '@holdfast/base';
 import type { ProgramOptions } from '@holdfast/base/options';
 import { runTool } from '@holdfast/harness/command.js';
+import { labNowMs } from '@holdfast/lab';
 import {
   figureText,
   FOR_EVERY_PAIR,
@@ -19,7 +20,7 @@ import {
 } from '../runtime/comparison.ts';
 import type { BenchmarkedPair, BenchmarkedProduct } from '../runtime/pair.ts';
 import { configureCluster, startCluster } from './cluster.ts';
-import { type IdleFigures, measureIdle } from './idle.ts';
+import { type BootPeriod, type IdleFigures, measureIdle } from './idle.ts';
 import { FAILOVER_ROWS, type FailoverRow } from './rows.ts';
 import { FailoverSeries } from './series.ts';
 import { type FailoverVerdict, idleVerdicts, outageVerdict, overlapVerdict } from './verdicts.ts';
@@ -69,32 +70,40 @@ async function staggered<Item>(
  * All clusters go through a round together. First they boot and recover, which takes CPU time. Then the short outages
  * are measured one at a time, and finally the long ones, which are mostly waiting, side by side.
  */
-async function runRound(all: readonly FailoverSeries[], phase: number): Promise<void> {
+async function runRound(all: readonly FailoverSeries[], phase: number): Promise<BootPeriod> {
   const short = all.filter(({ row, product }) => row.shortFor.includes(product));
   const long = all.filter((series) => !short.includes(series));
+  const fromMs = labNowMs();
   await staggered(all, (series) => series.prepare());
   await sleep(REST_MS);
+  const boot = { fromMs, toMs: labNowMs() };
   for (const series of short) await series.measure(phase);
   await staggered(long, (series) => series.measure(phase));
+  return boot;
 }
 
 /** A round in which Pacemaker failed is repeated once. A round in which Holdfast failed always misses the target. */
-async function runRounds(all: readonly FailoverSeries[], rounds: number): Promise<void> {
+async function runRounds(
+  all: readonly FailoverSeries[],
+  rounds: number,
+): Promise<readonly BootPeriod[]> {
+  const boots: BootPeriod[] = [];
   for (let round = 0; round < rounds && all.length > 0; round += 1) {
     const load = loadavg()[0]?.toFixed(1) ?? '?';
     tellProgress(
       `round ${round + 1} of ${rounds}, after ${Math.round(process.uptime())} s; host load ${load}`,
     );
     const phase = (round + 0.5) / rounds;
-    await runRound(all, phase);
+    boots.push(await runRound(all, phase));
     const failed = all.filter(
       ({ product, outages }) => product === 'pacemaker' && Number.isNaN(outages[round]),
     );
     if (failed.length === 0) continue;
     tellProgress(`repeating Pacemaker's round for: ${failed.map(({ name }) => name).join(', ')}`);
     for (const { outages } of failed) outages.pop();
-    await runRound(failed, phase);
+    boots.push(await runRound(failed, phase));
   }
+  return boots;
 }
 
 async function measure(

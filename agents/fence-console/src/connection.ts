@@ -1,6 +1,6 @@
 /** An SSH connection to a console. Sends and receives text, and classifies login failures. */
 import { createConnection, type Socket } from 'node:net';
-import { fail, ok, type Result } from '@holdfast/base';
+import { fail, ok, type Result, timerDelayMs } from '@holdfast/base';
 import { sshFingerprint } from '@holdfast/remote';
 import type { Channel, Client } from 'ssh2';
 
@@ -177,7 +177,7 @@ function talkOver(client: Client, channel: Channel, socket: Socket): ConsoleConn
       };
       const timer = setTimeout(() => {
         done(fail(`the console did not print ${pattern.source} within ${timeoutMs} ms`));
-      }, timeoutMs);
+      }, timerDelayMs(timeoutMs));
       look();
     });
   return {

@@ -1,6 +1,6 @@
 /** Sends SNMP requests to a device. Each request returns one value or an error message. */
 import type { DeviceAnswer } from '@holdfast/agent';
-import { fail, ok } from '@holdfast/base';
+import { fail, ok, timerDelayMs } from '@holdfast/base';
 import snmp, { type Options, type Session, type User, type Varbind } from 'net-snmp';
 import { protectedSnmpSocket, type SnmpSecurityLevel } from './protected-socket.ts';
 
@@ -169,7 +169,7 @@ function open({ ip, udpPort, credentials, timeoutMs, retries }: SnmpTarget): Ses
   const options: Options = {
     port: udpPort,
     version: VERSIONS[credentials.version],
-    timeout: timeoutMs,
+    timeout: timerDelayMs(timeoutMs),
     retries,
     transport: ip.includes(':') ? 'udp6' : 'udp4',
     dgramModule: { createSocket: (kind) => protectedSnmpSocket(kind, udpPort, level) },

@@ -6,7 +6,7 @@
 import type { IncomingMessage } from 'node:http';
 import type { TLSSocket } from 'node:tls';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { errorMessage, fail, monotonicNow, ok, type Result } from '@holdfast/base';
+import { errorMessage, fail, monotonicNow, ok, type Result, timerDelayMs } from '@holdfast/base';
 import {
   type BmcConnection,
   closeConnection,
@@ -266,7 +266,7 @@ function withTimeout<Value>(
   start: (finish: (result: Result<Value, TransportError>) => void) => void,
 ): Promise<Result<Value, TransportError>> {
   return new Promise((resolve) => {
-    const timer = setTimeout(resolve, timeoutMs, fail(timeout));
+    const timer = setTimeout(resolve, timerDelayMs(timeoutMs), fail(timeout));
     start((result) => {
       clearTimeout(timer);
       resolve(result);

@@ -16,7 +16,15 @@ import type {
   TestedResource,
 } from './conformance/protocol.ts';
 import { newTest, stepTest } from './conformance/machine.ts';
-import { fail, instantAfter, milliseconds, monotonicNow, ok, type Result } from '@holdfast/base';
+import {
+  fail,
+  instantAfter,
+  milliseconds,
+  monotonicNow,
+  ok,
+  type Result,
+  timerDelayMs,
+} from '@holdfast/base';
 import { installedFolder } from '@holdfast/base/installation';
 import { createStandaloneRunner, type StandaloneRunner } from '@holdfast/runners';
 import { type NumberedProcess, startProcessNumbered } from './pid-reuse.ts';
@@ -148,7 +156,7 @@ async function carryOut(world: TestWorld, effects: readonly TestEffect[]): Promi
         await cutPower(world);
         break;
       case 'wait':
-        await sleep(effect.forMs);
+        await sleep(timerDelayMs(effect.forMs));
         break;
       case 'trial':
         trial = await world.runTrial(effect);

@@ -2,7 +2,7 @@
  * Builds the agent context on Node.js. The Node.js APIs are passed in instead of imported, so that executables and
  * the runner's worker build the same context from the same code.
  */
-import { fail, ok, type Result, type LogSeverity } from '@holdfast/base';
+import { fail, ok, type Result, type LogSeverity, timerDelayMs } from '@holdfast/base';
 import type {
   HostSystem,
   LaunchOptions,
@@ -121,7 +121,7 @@ function run(
         : host.setTimeout(() => {
             failure = `${program} did not finish within ${timeoutMs} ms`;
             child.kill('SIGKILL');
-          }, timeoutMs);
+          }, timerDelayMs(timeoutMs));
     const end = (code: number | undefined): void => {
       if (timer !== undefined) host.clearTimeout(timer);
       signal?.removeEventListener('abort', cancel);
@@ -165,7 +165,7 @@ function sleep(host: Host, { signal }: AgentContextOptions, ms: number): Promise
       signal?.removeEventListener('abort', end);
       resolve();
     };
-    const timer = host.setTimeout(end, ms);
+    const timer = host.setTimeout(end, timerDelayMs(ms));
     signal?.addEventListener('abort', end);
   });
 }

@@ -9,7 +9,14 @@ import {
   type TLSSocket,
 } from 'node:tls';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { errorMessage, milliseconds, monotonicNow, type Note, note } from '@holdfast/base';
+import {
+  errorMessage,
+  milliseconds,
+  monotonicNow,
+  type Note,
+  note,
+  timerDelayMs,
+} from '@holdfast/base';
 import {
   checkArbitratorRuntimeInvariants,
   decodeQdeviceMessage,
@@ -211,7 +218,7 @@ export class ArbiterServer {
       () => {
         this.#step({ kind: 'tick' });
       },
-      Math.max(0, Math.ceil(deadline - monotonicNow())),
+      timerDelayMs(Math.max(0, Math.ceil(deadline - monotonicNow()))),
     );
   }
 

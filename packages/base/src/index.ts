@@ -57,6 +57,7 @@ export {
   type Instant,
   milliseconds,
   type Milliseconds,
+  timerDelayMs,
 } from './time.ts';
 export {
   formatHelpRows,

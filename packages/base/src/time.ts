@@ -38,3 +38,13 @@ export function earliestInstant(
   }
   return soonest;
 }
+
+const TIMER_MS_MAX = 2 ** 31 - 1;
+
+/**
+ * Limits a delay to 24.8 days, the longest that a timer supports. Node.js fires a timer with a longer delay at once, so
+ * every delay that comes from a setting or a request must pass through this function.
+ */
+export function timerDelayMs(delayMs: number): number {
+  return Math.min(delayMs, TIMER_MS_MAX);
+}

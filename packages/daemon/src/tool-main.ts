@@ -3,7 +3,7 @@
  * `libexec` starts it if no daemon responds, or if the daemon hands the call back.
  */
 import { hostname, userInfo } from 'node:os';
-import { wallClockNow } from '@holdfast/base';
+import { wallClockNow, timerDelayMs } from '@holdfast/base';
 import { installedVersion } from '@holdfast/base/installation';
 import {
   CRM_EXIT,
@@ -44,7 +44,7 @@ if (limitMs !== undefined)
   setTimeout(() => {
     print(toolTimeoutResult(call));
     process.exit();
-  }, limitMs).unref();
+  }, timerDelayMs(limitMs)).unref();
 
 const steps = runTool(call);
 let step = steps.next();

@@ -1,6 +1,6 @@
 /** The client side of the socket. Calls have a timeout, and responses are validated before they are returned. */
 import { createConnection, type Socket } from 'node:net';
-import { fail, ok, type Result } from '@holdfast/base';
+import { fail, ok, type Result, timerDelayMs } from '@holdfast/base';
 import { installedVersion } from '@holdfast/base/installation';
 import { readRpcResult } from './check.ts';
 import { IpcError, type RpcFault } from './faults.ts';
@@ -55,7 +55,7 @@ export async function connect(path: string, timeoutMs: number): Promise<Client> 
         resolve(outcome);
       };
       const message = `The daemon did not respond to ${method} within ${limitMs / 1000} s.`;
-      const timer = setTimeout(settle, limitMs, fail({ code: 'timeout', message }));
+      const timer = setTimeout(settle, timerDelayMs(limitMs), fail({ code: 'timeout', message }));
       waiting.set(id, settle);
       socket.write(writeRpcRequest({ id, method, params, clientVersion }));
     });
@@ -109,7 +109,7 @@ function open(path: string, timeoutMs: number): Promise<Socket> {
           message: `Timed out connecting to the daemon at ${path}.`,
         }),
       );
-    }, timeoutMs);
+    }, timerDelayMs(timeoutMs));
     socket.once('connect', () => {
       clearTimeout(timer);
       socket.removeAllListeners('error');

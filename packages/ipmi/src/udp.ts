@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { createSocket, type Socket } from 'node:dgram';
 import { lookup } from 'node:dns/promises';
-import { errorMessage, fail, monotonicNow, ok, type Result } from '@holdfast/base';
+import { errorMessage, fail, monotonicNow, ok, type Result, timerDelayMs } from '@holdfast/base';
 import type { IpmiFault } from './fault.ts';
 import type { IpmiLogin } from './login.ts';
 import type { IpmiCommand } from './message.ts';
@@ -114,7 +114,7 @@ export class IpmiSession {
     const waitMs = Math.max(0, Math.ceil(at - monotonicNow()));
     this.#timer = setTimeout(() => {
       this.#take({ kind: 'tick' });
-    }, waitMs);
+    }, timerDelayMs(waitMs));
   }
 
   #do(effect: SessionEffect): void {

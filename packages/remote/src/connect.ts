@@ -5,7 +5,7 @@
 import { existsSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
-import { fail, ok, type Result } from '@holdfast/base';
+import { fail, ok, type Result, timerDelayMs } from '@holdfast/base';
 import type { Client, ClientError } from 'ssh2';
 import { openSshConnection, type SshConnection } from './connection.ts';
 import { sshLogins, type SshCredentials } from './credentials.ts';
@@ -160,7 +160,7 @@ function logIn(client: Client, login: Login): Promise<Result<void, string>> {
     };
     const late = setTimeout(() => {
       giveUp(silence(login));
-    }, timeoutMs);
+    }, timerDelayMs(timeoutMs));
     client.on('ready', () => {
       resolve(ok(undefined));
     });

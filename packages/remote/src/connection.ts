@@ -1,5 +1,5 @@
 /** Runs commands and accesses files over an authenticated SSH connection. */
-import { fail, ok, type Result } from '@holdfast/base';
+import { fail, ok, type Result, timerDelayMs } from '@holdfast/base';
 import type { Client } from 'ssh2';
 import { quoteForShell } from './quote.ts';
 import { StartMarkerFilter, withStartMarker } from './start-marker.ts';
@@ -125,7 +125,7 @@ function runRemoteCommand(
     };
     const late = setTimeout(() => {
       done(fail(`a command on ${host} did not finish within ${timeoutMs / 1000} s`));
-    }, timeoutMs);
+    }, timerDelayMs(timeoutMs));
     client.on('close', lost);
     execOnHost(client, quoteForShell(marked.words), lost, (cause, channel) => {
       if (cause !== undefined) {

@@ -5,7 +5,7 @@
  * most wakeups would otherwise be timeouts for responses that have already arrived. Under load, the deadline moves
  * with every datagram, so the timer is rescheduled only a limited number of times.
  */
-import type { Instant } from '@holdfast/base';
+import { type Instant, timerDelayMs } from '@holdfast/base';
 
 /** Maximum number of times that the timer is postponed before it fires. */
 const PUT_OFF_MAX = 8;
@@ -33,7 +33,7 @@ export class RingThreadTimer {
       this.#at = Infinity;
       this.#timesPutOff = 0;
       this.#ring();
-    }, wait);
+    }, timerDelayMs(wait));
   }
 
   clear(): void {

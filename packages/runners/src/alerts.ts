@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { chownSync, mkdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import type { AlertCall, AlertCallEnd } from '@holdfast/alerts';
-import { redactSecrets } from '@holdfast/base';
+import { redactSecrets, timerDelayMs } from '@holdfast/base';
 import { type AgentChild, type ChildEnd, startChild } from './process/child.ts';
 import { clusterUser } from './process/cluster-user.ts';
 import { agentEnvironment } from './ocf/environment.ts';
@@ -49,7 +49,7 @@ export class AlertProgramRunner {
       onEnd(endOf(ended, call, path));
       if (this.#running.size === 0) this.#onIdle?.();
     });
-    const timer = setTimeout(child.kill, call.timeoutMs);
+    const timer = setTimeout(child.kill, timerDelayMs(call.timeoutMs));
     this.#running.set(mark, child);
   };
 

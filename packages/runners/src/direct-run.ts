@@ -1,5 +1,6 @@
 /** Runs an agent on behalf of a waiting client, independently of the cluster's own operations. */
 import type { OperationResult } from '@holdfast/executor';
+import { timerDelayMs } from '@holdfast/base';
 import type { AgentRun } from './types.ts';
 
 const LATE = {
@@ -19,7 +20,7 @@ export function runAgentDirectly(
       isLate = true;
       run.kill();
     };
-    const timer = timeoutMs === 0 ? undefined : setTimeout(kill, timeoutMs);
+    const timer = timeoutMs === 0 ? undefined : setTimeout(kill, timerDelayMs(timeoutMs));
     const run = begin((result) => {
       clearTimeout(timer);
       resolve(isLate ? { ...result, ...LATE } : result);

@@ -3,7 +3,7 @@
  * timeout (T7.27).
  */
 import { randomUUID } from 'node:crypto';
-import { formatDuration, type Milliseconds } from '@holdfast/base';
+import { formatDuration, type Milliseconds, timerDelayMs } from '@holdfast/base';
 import { type AgentChild, type ChildEnd, startChild } from './process/child.ts';
 import { agentEnvironment } from './ocf/environment.ts';
 import type { AgentRunJournal } from './journal/operation-journal.ts';
@@ -66,7 +66,7 @@ export class HeuristicsRunner {
     }
     this.#timer = setTimeout(() => {
       end(`${[...pending.keys()].join(', ')} did not finish within ${formatDuration(timeoutMs)}`);
-    }, timeoutMs);
+    }, timerDelayMs(timeoutMs));
   };
 
   /** Kills the running commands and all processes that they started, without reporting a result. */

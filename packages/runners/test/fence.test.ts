@@ -140,3 +140,12 @@ void t.test('exit code 2 means off unless the output shows another reason', asyn
   for (const [index, [text, code]] of rows.entries())
     t.match(await h.fence({ agent: `fence_${index}`, action: 'status' }), { code }, text);
 });
+
+void t.test('a timeout of more than 24.8 days does not expire at once', async (t) => {
+  const h = harness({ fence: { fence_test: 'sleep 0.1' } });
+  t.match(await h.fence({ timeoutMs: milliseconds(30 * 86_400_000) }), {
+    code: 0,
+    timedOut: false,
+  });
+  await h.close();
+});

@@ -1,7 +1,7 @@
 /** Creates, lists and writes the slots of an SBD disk. Errors are returned as messages. */
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { errorMessage, fail, ok, type Result, sameNodeName } from '@holdfast/base';
+import { errorMessage, fail, ok, type Result, sameNodeName, timerDelayMs } from '@holdfast/base';
 import {
   decodeHeader,
   decodeMail,
@@ -124,7 +124,7 @@ export class SbdDisk {
         return ok(undefined);
       });
       if (!written.ok) return written;
-      await sleep(this.header.allocateMs);
+      await sleep(timerDelayMs(this.header.allocateMs));
     }
   }
 

@@ -3,7 +3,7 @@
  * have it and msgwait has expired.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { fail, ok, type Result, sameNodeName } from '@holdfast/base';
+import { fail, ok, type Result, sameNodeName, timerDelayMs } from '@holdfast/base';
 import { openSbdDisk, type SbdDisk, type SbdSlot } from './disk.ts';
 import { isSbdFencingMessage, type SbdMail } from './format.ts';
 
@@ -44,10 +44,10 @@ export async function writeSlotMessage(
 async function staysForMsgwait(written: readonly NodeSbdSlot[]): Promise<boolean> {
   const msgwaitMs = Math.max(...written.map(({ disk }) => disk.header.msgwaitMs));
   const checkMs = Math.min(msgwaitMs, ...written.map(({ disk }) => disk.header.watchdogMs));
-  await sleep(checkMs);
+  await sleep(timerDelayMs(checkMs));
   const [kept] = await Promise.all([
     Promise.all(written.map(holdsFencingMessage)),
-    sleep(msgwaitMs - checkMs),
+    sleep(timerDelayMs(msgwaitMs - checkMs)),
   ]);
   return kept.every(Boolean);
 }

@@ -8,6 +8,7 @@ import {
   ok,
   type Result,
   sameNodeName,
+  timerDelayMs,
 } from '@holdfast/base';
 import {
   isSbdFencingMessage,
@@ -142,7 +143,7 @@ function startTrouble(
  */
 async function untilSeen({ disk, slot }: Place, msgwaitMs: Milliseconds): Promise<void> {
   for (let waitedMs = 0; waitedMs < msgwaitMs; waitedMs += disk.header.loopMs) {
-    await sleep(disk.header.loopMs);
+    await sleep(timerDelayMs(disk.header.loopMs));
     const mail = await disk.read(slot.index);
     if (mail.ok && mail.value?.word === 'clear') return;
   }
@@ -252,7 +253,7 @@ async function readSeat(
   });
   const late: WatchdogSlotState = { kind: 'failed', why: `${seat.path} is not responding` };
   const limit = new AbortController();
-  const timer = sleep(limitMs, late, { signal: limit.signal }).catch(() => late);
+  const timer = sleep(timerDelayMs(limitMs), late, { signal: limit.signal }).catch(() => late);
   const first = await Promise.race([work, timer]);
   limit.abort();
   return first;

@@ -2,7 +2,7 @@
  * The stand-in watchdog process. It is fed through standard input and kills a process group when it is no longer fed.
  */
 import { appendFileSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { wallClockNow } from '@holdfast/base';
+import { wallClockNow, timerDelayMs } from '@holdfast/base';
 import {
   readKeeperProcessGroup,
   STAND_IN_DISARM,
@@ -60,11 +60,11 @@ function readStatFields(pid: number): readonly string[] {
   }
 }
 
-let timer = setTimeout(fire, timeoutMs);
+let timer = setTimeout(fire, timerDelayMs(timeoutMs));
 process.stdin.on('data', (bytes: Buffer) => {
   const words = bytes.toString('latin1');
   if (words.includes(STAND_IN_FIRE)) fire();
   if (words.endsWith(STAND_IN_DISARM)) process.exit(0);
   clearTimeout(timer);
-  timer = setTimeout(fire, timeoutMs);
+  timer = setTimeout(fire, timerDelayMs(timeoutMs));
 });

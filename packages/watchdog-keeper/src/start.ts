@@ -1,7 +1,7 @@
 /** The daemon's interface to the watchdog keeper: starts it, sends it leases, and detects its exit. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import { fail, monotonicNow, note, type Note, ok, type Result } from '@holdfast/base';
+import { fail, monotonicNow, note, type Note, ok, type Result, timerDelayMs } from '@holdfast/base';
 import { installedProgram } from '@holdfast/base/installation';
 import type { Lease } from '@holdfast/watchdog';
 import {
@@ -114,14 +114,17 @@ function onLost({ name, isStandIn, timeoutMs }: ArmedWatchdog, { onNote }: Keepe
   const text = `the watchdog keeper has exited: ${name} will reset this machine within ${timeoutMs / 1000} s`;
   onNote(note('critical', 'keeper-lost', text));
   if (isStandIn) return;
-  setTimeout(() => {
-    onNote(
-      note(
-        'critical',
-        'watchdog-dead',
-        `${name} did not fire: the daemon is resetting the machine`,
-      ),
-    );
-    endMachineBySysrq('reset');
-  }, timeoutMs * OVERDUE);
+  setTimeout(
+    () => {
+      onNote(
+        note(
+          'critical',
+          'watchdog-dead',
+          `${name} did not fire: the daemon is resetting the machine`,
+        ),
+      );
+      endMachineBySysrq('reset');
+    },
+    timerDelayMs(timeoutMs * OVERDUE),
+  );
 }

@@ -1,6 +1,6 @@
 /** Runs the polling loops that the shell shares with the Pacemaker-compatible tools. */
 import { setTimeout } from 'node:timers/promises';
-import { ok } from '@holdfast/base';
+import { ok, timerDelayMs } from '@holdfast/base';
 import { firstChild, readCibElement } from '@holdfast/cib';
 import type { ToolRequest, ToolSteps } from '@holdfast/pacemaker-tools';
 import { fetchCib } from './cib/change.ts';
@@ -18,7 +18,7 @@ export async function runToolStepsFromShell<Value>(
 /** Serves one request. These loops only sleep and query the cluster status and the CIB. */
 async function answerRequest(shell: CrmShell, request: ToolRequest): Promise<unknown> {
   if (request.name === 'time.wait') {
-    await setTimeout(request.params.ms);
+    await setTimeout(timerDelayMs(request.params.ms));
     return { nowMs: shell.io.now() };
   }
   if (request.name === 'cluster.status')

@@ -1,6 +1,7 @@
 /** Runs local programs to completion and captures their output. */
 import { execFile } from 'node:child_process';
 import { CIB_FILE_VARIABLES } from '@holdfast/cib';
+import { timerDelayMs } from '@holdfast/base';
 
 export type HostProgramOutput = {
   /** The exit code, or undefined if the program does not exist or was killed by a signal. */
@@ -20,7 +21,7 @@ export function runHostProgramWithInput(
 ): Promise<HostProgramOutput> {
   const options = {
     encoding: 'buffer',
-    timeout: timeoutMs,
+    timeout: timerDelayMs(timeoutMs),
     maxBuffer: OUTPUT_BYTES_MAX,
     env: { ...hostEnvironment(), LC_ALL: 'C' },
   } as const;

@@ -3,7 +3,7 @@
  * request or response that is lost in a membership change is not sent again, and the caller gets a timeout.
  */
 import { randomUUID } from 'node:crypto';
-import { errorMessage, fail, type NodeName, type Result } from '@holdfast/base';
+import { errorMessage, fail, type NodeName, type Result, timerDelayMs } from '@holdfast/base';
 import { type ControllerState, memberMessageObstacle } from '@holdfast/controller';
 import type { RpcFault } from '@holdfast/ipc';
 
@@ -50,7 +50,7 @@ export class MemberCalls {
       const message = `${node} did not respond within ${Math.ceil(timeoutMs / 1000)} s; try again`;
       const timer = setTimeout(
         finish,
-        timeoutMs,
+        timerDelayMs(timeoutMs),
         fail<RpcFault>({ code: 'timeout', message }),
       ).unref();
       this.#pending.set(id, finish);

@@ -4,7 +4,15 @@
  */
 import { hostname } from 'node:os';
 import { setTimeout as wait } from 'node:timers/promises';
-import { errorStack, fail, note, ok, type Result, wallClockNow } from '@holdfast/base';
+import {
+  errorStack,
+  fail,
+  note,
+  ok,
+  type Result,
+  wallClockNow,
+  timerDelayMs,
+} from '@holdfast/base';
 import {
   type Handler,
   isMethodName,
@@ -218,7 +226,7 @@ function cibFor(
 }
 
 async function pause(ms: number, gone: AbortSignal): Promise<{ readonly nowMs: number }> {
-  await wait(ms, undefined, { signal: gone }).catch(() => undefined);
+  await wait(timerDelayMs(ms), undefined, { signal: gone }).catch(() => undefined);
   return { nowMs: wallClockNow() };
 }
 

@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { setTimeout as wait } from 'node:timers/promises';
-import { errorMessage, fail, ok, type Result, wallClockNow } from '@holdfast/base';
+import { errorMessage, fail, ok, type Result, wallClockNow, timerDelayMs } from '@holdfast/base';
 import type { ToolRequest, ToolRequests } from '@holdfast/pacemaker-tools';
 
 type LocalAnswers = {
@@ -29,7 +29,7 @@ const ANSWERS: LocalAnswers = {
     }),
   'input.read': () => buffer(process.stdin),
   'environment.read': ({ name }) => process.env[name],
-  'time.wait': ({ ms }) => wait(ms).then(() => ({ nowMs: wallClockNow() })),
+  'time.wait': ({ ms }) => wait(timerDelayMs(ms)).then(() => ({ nowMs: wallClockNow() })),
   'agent.list': async (params) => (await agents()).listHostAgents(params),
   'agent.metadata': async ({ agent }) => (await agents()).readHostAgentMetadata(agent),
   'agent.validate': async (params) => (await agents()).validateWithHostAgent(params),

@@ -1,7 +1,7 @@
 /** Runs fence agents, which are either plugins or executables that read all parameters from stdin. */
 import { privateAgentParameters } from '@holdfast/cib';
 import { join } from 'node:path';
-import { milliseconds, redactSecrets } from '@holdfast/base';
+import { milliseconds, redactSecrets, timerDelayMs } from '@holdfast/base';
 import type { Operation, OperationResult } from '@holdfast/executor';
 import { startFenceExecutable } from './executable.ts';
 import { whyAgentIsMissing } from '../ocf/missing-agent.ts';
@@ -96,7 +96,7 @@ export function runFenceAgent(
       }
       timedOut = true;
       running.kill();
-    }, ms);
+    }, timerDelayMs(ms));
   };
   if (timeoutMs > 0) endAfter(timeoutMs, WAITS_MAX);
   return running;

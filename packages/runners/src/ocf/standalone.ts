@@ -10,6 +10,7 @@ import {
   type Milliseconds,
   resourceId,
   wallClockNow,
+  timerDelayMs,
 } from '@holdfast/base';
 import { type ChildEnd, type ChildOptions, startChild } from '../process/child.ts';
 import { ocfOperationEnvironment, ocfScriptBaseEnvironment } from './environment.ts';
@@ -210,7 +211,7 @@ function runWithTimeout({ run, mark, env, options }: Started): Promise<Standalon
       const isLate = how.kind === 'killed';
       resolve({ stdout, stderr, execMs, how: isLate ? { kind: 'timed-out' } : how });
     });
-    const timer = setTimeout(child.kill, timeoutMs);
+    const timer = setTimeout(child.kill, timerDelayMs(timeoutMs));
   });
 }
 

@@ -1,6 +1,7 @@
 /** Reads the journal of a failed systemd unit, which contains the service's output and its exit code or signal. */
 import { randomUUID } from 'node:crypto';
 import type { Operation, OperationResult } from '@holdfast/executor';
+import { timerDelayMs } from '@holdfast/base';
 import { findInitScript } from './init-scripts.ts';
 import { systemdUnitName } from './runner.ts';
 import { findSystemdProgram, systemctlOf } from './unit-commands.ts';
@@ -31,6 +32,6 @@ export function readUnitJournal(
       clearTimeout(timer);
       resolve(stdout);
     });
-    const timer = setTimeout(child.kill, timeoutMs);
+    const timer = setTimeout(child.kill, timerDelayMs(timeoutMs));
   });
 }

@@ -10,6 +10,7 @@ import {
   type RuleContext,
   mergeNvSets,
 } from '@holdfast/cib';
+import { timerDelayMs } from '@holdfast/base';
 import type { Cluster } from '../model/cluster.ts';
 import type { ClusterNode } from '../model/node.ts';
 import type { ClusterResource } from '../model/resource.ts';
@@ -148,7 +149,7 @@ export function operationTimeoutMs(
   intervalMs: number,
 ): number {
   const ms = operationOption(operationOptionsOf(cluster, resource, task, intervalMs), 'timeout');
-  return ms <= 0 ? DEFAULT_TIMEOUT_MS : Math.min(ms, 2 ** 31 - 1);
+  return ms <= 0 ? DEFAULT_TIMEOUT_MS : timerDelayMs(ms);
 }
 
 /**

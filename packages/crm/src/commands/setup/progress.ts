@@ -1,6 +1,6 @@
 /** Waits for a long operation and prints its progress. */
 import { setTimeout } from 'node:timers/promises';
-import { fail, monotonicNow, ok, type Result } from '@holdfast/base';
+import { fail, monotonicNow, ok, type Result, timerDelayMs } from '@holdfast/base';
 import type { CrmShell } from '../../core/shell.ts';
 
 export type Progress<Value> =
@@ -36,7 +36,7 @@ export async function followProgress<Value>(
       if (monotonicNow() - last.atMs > stallMs)
         return fail(`there was no progress for ${stallMs / 1000} s: ${progress.text}`);
       display.show(progress.text);
-      await setTimeout(waitMs);
+      await setTimeout(timerDelayMs(waitMs));
     }
   } finally {
     display.close();

@@ -1,6 +1,12 @@
 /** `crm status live`: redraws the status periodically. As in `crm_mon`, keys toggle the sections. */
 import { setTimeout } from 'node:timers/promises';
-import { formatDuration, type Milliseconds, milliseconds, type Result } from '@holdfast/base';
+import {
+  formatDuration,
+  type Milliseconds,
+  milliseconds,
+  type Result,
+  timerDelayMs,
+} from '@holdfast/base';
 import type { CrmStatusView } from '@holdfast/crm-status';
 import type { RpcFault } from '@holdfast/ipc';
 import type { ShellScreen, ShellSize } from '../../core/terminal/screen.ts';
@@ -21,7 +27,7 @@ export async function watchCrmStatus(
   if (openScreen === undefined || size === undefined || view.format !== 'text') {
     for (;;) {
       shell.io.out(`${await readOrSay(shell, view, read)}\n`);
-      await setTimeout(everyMs);
+      await setTimeout(timerDelayMs(everyMs));
     }
   }
   const screen = openScreen();

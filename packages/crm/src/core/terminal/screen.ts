@@ -1,4 +1,5 @@
 /** Full-screen terminal mode for a command that draws the screen and reads single keys. */
+import { timerDelayMs } from '@holdfast/base';
 
 export type ShellSize = { readonly columns: number; readonly rows: number };
 
@@ -56,7 +57,7 @@ export function openTerminalScreen(): ShellScreen {
     key: async (timeoutMs) => {
       if (pressed.length === 0) {
         await new Promise<void>((resolve) => {
-          const timer = setTimeout(resolve, timeoutMs);
+          const timer = setTimeout(resolve, timerDelayMs(timeoutMs));
           wake = () => {
             clearTimeout(timer);
             resolve();

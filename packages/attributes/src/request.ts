@@ -12,6 +12,7 @@ import {
   type AttributeTable,
   changeAttributes,
   newestAttribute,
+  usedAttributeNames,
 } from './table.ts';
 
 export type AttributeRequest =
@@ -33,18 +34,13 @@ export type AttributeRequest =
   | { readonly kind: 'refresh' };
 
 /**
- * Maximum number of attribute names. Every member stores all of the names and carries them over to each new
+ * Maximum number of attributes that have a value. Every member stores them and carries them over to each new
  * membership.
  */
 const NAMES_MAX = 10_000;
 
-export function attributeNames({ nodes, attributes }: AttributeTable): readonly string[] {
-  const valued = [...nodes.values()].flatMap((node) => [
-    ...Object.keys(node.transientAttributes),
-    ...Object.keys(node.transientUtilization ?? {}),
-    ...Object.keys(node.unpublishedAttributes ?? {}),
-  ]);
-  return [...new Set([...attributes.keys(), ...valued])].sort();
+export function attributeNames(table: AttributeTable): readonly string[] {
+  return [...new Set([...table.attributes.keys(), ...usedAttributeNames(table)])].sort();
 }
 
 /** Returns the change for a request, or an error message if the request is invalid. */
@@ -84,12 +80,13 @@ function namesFor(
     if (matching !== undefined) return ok(matching);
     return fail(`the pattern is too expensive (limit: ${PATTERN_STEPS_MAX} steps); simplify it`);
   }
-  if (known.includes(name.exact)) return ok([name.exact]);
-  if (value === undefined)
+  if (value === undefined && !known.includes(name.exact))
     return fail(`attribute ${name.exact} does not exist; specify a value to create it`);
-  if (known.length < NAMES_MAX || value === null) return ok([name.exact]);
+  const used = usedAttributeNames(table);
+  if (used.size < NAMES_MAX || used.has(name.exact) || typeof value !== 'string')
+    return ok([name.exact]);
   return fail(
-    `cannot add an attribute: the limit of ${NAMES_MAX} attribute names has been reached`,
+    `cannot add an attribute: the limit of ${NAMES_MAX} attribute names has been reached; delete unused attributes with attrd_updater --delete`,
   );
 }
 
@@ -100,7 +97,7 @@ export function withAttributeChanges(
 ): AttributeTable {
   if (changes.length === 0) return table;
   const after = { nodes: new Map(table.nodes), attributes: new Map(table.attributes) };
-  for (const change of changes) changeAttributes(after, change);
+  for (const change of changes) changeAttributes(after, change, { keepsDeletedNames: true });
   return after;
 }
 

@@ -21,7 +21,7 @@ export type AttributeSettings = {
 
 export type AttributeTable = {
   readonly nodes: Map<NodeName, CibNodeState>;
-  /** The settings of every attribute that was ever set. An attribute that is not listed has no dampening delay. */
+  /** The settings of current and recently deleted attributes. An attribute that is not listed has no dampening delay. */
   readonly attributes: Map<string, AttributeSettings>;
 };
 
@@ -93,16 +93,61 @@ function isSame(one: string | null, other: string | null): boolean {
   return one === other || (one?.toLowerCase() === other?.toLowerCase() && one !== null);
 }
 
-/** Applies a change. Returns the attributes whose effective value changed, in the form `standby of haone`. */
+/** Returns the names that have a value on some node, or whose deletion has not taken effect yet. */
+export function usedAttributeNames({ nodes }: AttributeTable): ReadonlySet<string> {
+  return new Set(
+    [...nodes.values()].flatMap((node) => [
+      ...Object.keys(node.transientAttributes),
+      ...Object.keys(node.transientUtilization ?? {}),
+      ...Object.entries(node.unpublishedAttributes ?? {}).flatMap(([name, value]) =>
+        value === null ? [] : name,
+      ),
+    ]),
+  );
+}
+
+/** A deleted attribute can still be queried and keeps its dampening delay (C5.1.5), but only this many are kept. */
+const DELETED_NAMES_MAX = 1000;
+
+/** Keeps the settings in the order of their last change, and drops the oldest deleted names that exceed the limit. */
+function forgetDeletedNames(table: AttributeTable, changed: readonly string[]): void {
+  const { attributes, nodes } = table;
+  for (const name of changed) {
+    const settings = attributeSettings(table, name);
+    attributes.delete(name);
+    attributes.set(name, settings);
+  }
+  if (attributes.size <= DELETED_NAMES_MAX) return;
+  const used = usedAttributeNames(table);
+  const deleted = [...attributes.keys()].filter((name) => !used.has(name));
+  const forgotten = new Set(deleted.slice(0, -DELETED_NAMES_MAX));
+  for (const name of forgotten) attributes.delete(name);
+  // The deletion of a private attribute is never published, and leaves a null value behind.
+  for (const [node, state] of nodes) {
+    const waiting = Object.entries(state.unpublishedAttributes ?? {});
+    const kept = waiting.filter(([name]) => !forgotten.has(name));
+    if (kept.length < waiting.length)
+      nodes.set(node, { ...state, unpublishedAttributes: Object.fromEntries(kept) });
+  }
+}
+
+/**
+ * Applies a change. Returns the attributes whose effective value changed, in the form `standby of haone`.
+ * `keepsDeletedNames` gives the same result as on a member that runs 0.3.0 or earlier.
+ */
 export function changeAttributes(
   table: AttributeTable,
   change: AttributeChange,
+  { keepsDeletedNames = false } = {},
 ): readonly string[] {
   switch (change.kind) {
     case 'refresh':
       return [...table.attributes.keys()].flatMap((name) => publish(table, name));
-    case 'set':
-      return change.names.flatMap((name) => setOne(table, name, change));
+    case 'set': {
+      const published = change.names.flatMap((name) => setOne(table, name, change));
+      if (!keepsDeletedNames) forgetDeletedNames(table, change.names);
+      return published;
+    }
   }
 }
 

@@ -11,6 +11,7 @@ import {
   mergeAttributeSettings,
   newestAttribute,
   publishDampenedAttributes,
+  attributeChangeFor,
 } from '#src/index.js';
 
 const [ONE, TWO] = [nodeName('haone'), nodeName('hatwo')];
@@ -196,5 +197,37 @@ void t.test('attribute settings merge to the same result in any order', (t) => {
   const [one, two] = [{ a: settings }, { a: { ...settings, changes: 12 }, b: settings }];
   t.same(mergeAttributeSettings([one, two]), new Map(Object.entries(two)));
   t.same(mergeAttributeSettings([two, one]), new Map(Object.entries(two)));
+  t.end();
+});
+
+for (const isPrivate of [false, true])
+  void t.test(`only the latest deleted names are kept (private: ${String(isPrivate)})`, (t) => {
+    const known = table();
+    set(known, 'kept', '1', { isPrivate });
+    set(known, 'pingd', '1', { delay: { ms: 5000, isForNewNames: false } });
+    for (let job = 0; job < 1050; job += 1) {
+      for (const value of ['1', null]) set(known, `job-${job}`, value, { isPrivate });
+      if (job === 900) set(known, 'pingd', null);
+    }
+    t.equal(known.attributes.size, 1001);
+    t.equal(newest(known, 'kept'), '1');
+    t.equal(known.attributes.get('pingd')?.delayMs, 5000, 'a recent deletion keeps the delay');
+    t.notOk(JSON.stringify([...known.nodes, ...known.attributes]).includes('job-0'));
+    t.end();
+  });
+
+void t.test('deleted names do not count toward the limit, even if older members keep them', (t) => {
+  const names = Array.from({ length: 10_000 }, (_, job) => `job-${job}`);
+  const request = { kind: 'set', name: { exact: 'master-db' }, node: ONE, value: '10' } as const;
+  const known = table();
+  changeAttributes(
+    known,
+    { kind: 'set', names, nodes: [ONE], value: null },
+    { keepsDeletedNames: true },
+  );
+  t.equal(known.attributes.size, 10_000);
+  t.ok(attributeChangeFor(known, request).ok);
+  const full = table(Object.fromEntries(names.map((name) => [name, '1'])));
+  t.match(attributeChangeFor(full, request), { ok: false, fault: /limit of 10000/ });
   t.end();
 });

@@ -40,6 +40,9 @@ export const WITNESS_PROTOCOL = 9;
 /** From this version on, members hold tickets (`tickets/replicate-tickets.ts`). */
 export const TICKET_PROTOCOL = 9;
 
+/** From this version on, members forget the names of attributes that were deleted long ago. */
+export const FORGETTING_PROTOCOL = 10;
+
 /** From this version on, payloads that are too large for the ring are sent in parts (`payload-parts.ts`). */
 export const PARTS_PROTOCOL = 3;
 

@@ -18,7 +18,7 @@ export const FIRST_PROTOCOL_VERSION = 2;
  */
 export const RING_PROTOCOL_VERSIONS: RingProtocolRange = {
   oldest: FIRST_PROTOCOL_VERSION,
-  newest: 9,
+  newest: 10,
 };
 
 /** Each version occupies four bits in a join. */

@@ -9,6 +9,7 @@ import type { ClusterCommand } from '../commands.ts';
 import { confirmUnfencingRecord } from '../fencing/unfencing.ts';
 import { mirrorAttributes } from '../operations/local-operations.ts';
 import type { ControllerState } from '../state.ts';
+import { FORGETTING_PROTOCOL } from '../command-codec.ts';
 
 export function applyAttributeCommand(
   state: ControllerState,
@@ -40,14 +41,16 @@ function isReason(before: CibNodeState | undefined, node: CibNodeState): boolean
 }
 
 function countedAnew(
-  { replica }: ControllerState,
+  { replica, protocol }: ControllerState,
   command: Parameters<typeof applyAttributeCommand>[1],
 ): readonly string[] {
   switch (command.kind) {
     case 'attribute':
       return setAttributeAtOnce(replica, command.node, command.name, command.value);
     case 'attribute-change':
-      return changeAttributes(replica, command.change);
+      return changeAttributes(replica, command.change, {
+        keepsDeletedNames: protocol < FORGETTING_PROTOCOL,
+      });
     case 'attribute-publish':
       return publishDampenedAttributes(replica, command.due);
   }

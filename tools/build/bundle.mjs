@@ -185,7 +185,7 @@ const alertPrograms = {
   'alert-smtp': 'agents/alert-programs/dist/smtp-main.js',
   'alert-webhook': 'agents/alert-programs/dist/webhook-main.js',
 };
-const { 'plugin-thread': pluginThread, ...threads } = INSTALLED_PROGRAMS;
+const { 'plugin-process': pluginProcess, ...threads } = INSTALLED_PROGRAMS;
 
 rmSync(FRESH, { recursive: true, force: true });
 mkdirSync(join(FRESH, 'lib'), { recursive: true });
@@ -219,7 +219,7 @@ await Promise.all([
   bundle(
     {
       'lab-program': 'packages/lab/dist/lab-main.js',
-      'plugin-thread': pluginThread,
+      'plugin-process': pluginProcess,
       ...agentPrograms,
       ...agentModules,
       'agent-library-index': 'packages/agent/dist/index.js',

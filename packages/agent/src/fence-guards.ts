@@ -26,7 +26,7 @@ export function unlessAborted<Value>(
 
 /**
  * Calls an action unless the run was canceled, and waits for it even after a cancellation. A power command that
- * ignores the signal may still be retransmitted, and the daemon can stop it only by restarting the plugin thread,
+ * ignores the signal may still be retransmitted, and the daemon can stop it only by restarting the plugin process,
  * which it does if the run does not end.
  */
 export async function callDevice<Value>(
@@ -40,7 +40,7 @@ export async function callDevice<Value>(
   return result.ok ? result : fail(String(fieldOf(result, 'fault')));
 }
 
-/** Calls a read-only action. A canceled one is left to its own timeout, so that the plugin thread is not restarted. */
+/** Calls a read-only action. A canceled one is left to its own timeout, so that the plugin process is not restarted. */
 export function queryDevice<Value>(
   signal: AbortSignal,
   action: () => Promise<DeviceAnswer<Value>>,

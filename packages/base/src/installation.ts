@@ -18,7 +18,7 @@ export const INSTALLED_PROGRAMS = {
   'scheduler-thread': 'packages/daemon/dist/scheduler-thread.js',
   'tool-thread': 'packages/daemon/dist/tool-thread.js',
   'web-thread': 'packages/web/dist/dashboard/thread.js',
-  'plugin-thread': 'packages/runners/dist/plugins/thread.js',
+  'plugin-process': 'packages/runners/dist/plugins/process-main.js',
   'agent-module': 'packages/runners/dist/plugins/agent-module-main.js',
   'watchdog-keeper': 'packages/watchdog-keeper/dist/main.js',
   'watchdog-stand-in': 'packages/watchdog-keeper/dist/stand-in-main.js',

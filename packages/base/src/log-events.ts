@@ -117,7 +117,8 @@ export const LOG_EVENTS = {
     'process-watcher':
       'The process watcher is unavailable, so the daemon will poll the processes of resources.',
     'plugin-broken': 'An agent module cannot be loaded.',
-    'plugins-restarted': 'The thread that runs agent modules was restarted.',
+    'plugin-error': 'A plugin did not handle a rejected promise, or is blocked in the kernel.',
+    'plugins-restarted': 'The process of a plugin has failed or grown too large, and is replaced.',
     'alert-failed': 'An alert agent has failed.',
     'alert-dropped': 'Events were dropped because an alert agent is too slow.',
   },

@@ -1,3 +1,4 @@
+import { fail, ok } from '@holdfast/base';
 import { readCib } from '@holdfast/cib';
 import t from 'tap';
 import { apiSizeRefusal } from '#src/api/access.js';
@@ -18,10 +19,9 @@ void t.test(
     const xml =
       '<resource-agent><parameters><parameter name="pin" private="1"/></parameters></resource-agent>';
     const parameters = new PrivateParameters({
-      isLoading: () => !agents.isLoaded,
-      metadata: () => {
+      queryMetadata: () => {
         agents.calls += 1;
-        return Promise.resolve(agents.isLoaded ? xml : undefined);
+        return Promise.resolve(agents.isLoaded ? ok(xml) : fail('timed out'));
       },
     });
     await parameters.load(root);

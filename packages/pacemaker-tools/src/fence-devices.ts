@@ -96,6 +96,7 @@ export function* stonithAdminMetadata(
   const answer = yield* ask('agent.metadata', { agent: `stonith:${agent}` });
   if (answer.ok && isXml) return xmlResult(call, [xmlTextElement('metadata', answer.value.xml)]);
   if (answer.ok) return toolSuccess(`${answer.value.xml.trimEnd()}\n`);
-  const words = `Can't get fence agent meta-data: No such device (${answer.fault.message})`;
+  const cause = answer.fault.code === 'not-ready' ? 'Timer expired' : 'No such device';
+  const words = `Can't get fence agent meta-data: ${cause} (${answer.fault.message})`;
   return toolFailure(call, toolExitCodeOfFault(answer.fault), words);
 }

@@ -1,5 +1,4 @@
 import type { CallId } from '@holdfast/base';
-import type { PluginHost } from './plugins/host.ts';
 import { type AgentRun, ENDED_AGENT_RUN } from './types.ts';
 
 /**
@@ -7,25 +6,27 @@ import { type AgentRun, ENDED_AGENT_RUN } from './types.ts';
  * started it.
  */
 export class AgentCalls<End> {
-  readonly #host: PluginHost;
   readonly #tell: (call: CallId, end: End) => void;
   readonly #running = new Map<CallId, AgentRun | undefined>();
   #isClosed = false;
 
-  constructor(host: PluginHost, tell: (call: CallId, end: End) => void) {
-    this.#host = host;
+  constructor(tell: (call: CallId, end: End) => void) {
     this.#tell = tell;
   }
 
-  /** Starts a call. `mayBeNew` means that its agent may still be loading, which does not delay other calls. */
-  start(call: CallId, begin: (onEnd: (end: End) => void) => AgentRun, mayBeNew = false): void {
+  /** Starts a call. If its agent may still be loading, the call first waits for `located`. */
+  start(
+    call: CallId,
+    begin: (onEnd: (end: End) => void) => AgentRun,
+    located?: Promise<void>,
+  ): void {
     this.#running.set(call, undefined);
     const act = (): void => {
       const isKilled = !this.#running.has(call) || this.#running.get(call) !== undefined;
       if (!this.#isClosed && !isKilled) this.goOn(call, begin);
     };
-    if (mayBeNew) this.#host.whenKnown(act);
-    else this.#host.whenFirstKnown(act);
+    if (located === undefined) act();
+    else void located.then(act);
   }
 
   /** Continues a call that has already started. */

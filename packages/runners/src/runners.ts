@@ -15,10 +15,10 @@ import {
   type AgentQueries,
   agentQueries,
   type AskAgents,
-  waitForPlugins,
-  refreshAgentModules,
+  locateAgent,
   recordedAgentQueries,
 } from './metadata/queries.ts';
+import { ProgramLocations } from './metadata/program-locations.ts';
 import { AgentReloads } from './ocf/reloadable-parameters.ts';
 import { agentVersion, readAgentMetadata } from './metadata/installed-agents.ts';
 import { runAgentDirectly } from './direct-run.ts';
@@ -100,7 +100,7 @@ export type Runners = AgentQueries & {
   /** Resolves when the set of agents is known. */
   readonly loaded: () => Promise<void>;
   /**
-   * Kills all running agents except alert agents, without reporting their results, and terminates the plugin thread.
+   * Kills all running agents except alert agents, without reporting their results, and terminates the plugin processes.
    * Services keep running.
    */
   readonly close: () => Promise<void>;
@@ -128,7 +128,7 @@ export function createRunners(given: RunnersOptions): Runners {
   createResourceLogDirectory(root);
   const hostEnvironment = readHostEnvironment();
   const env = agentEnvironment({ ...options, stateFolder, hostEnvironment });
-  const find = (): FoundAgentModules => findAgentModules(options.moduleRoot ?? root);
+  const find = (): Promise<FoundAgentModules> => findAgentModules(options.moduleRoot ?? root);
   const host = new PluginHost({ modules: options.plugins, find, stateFolder, env }, log);
   const watches = openResourceWatches(options);
   const journal = new AgentRunJournal(root, log);
@@ -136,13 +136,21 @@ export function createRunners(given: RunnersOptions): Runners {
   const life = randomUUID();
   const launcher = new AgentLauncher(life, log);
   const started = new Set<string>();
-  const operations = new AgentCalls<OperationResult>(host, onExit);
-  const fences = new AgentCalls<FenceAgentRunnerExit>(host, onFenceExit);
-  const base = { ...options, host, hostEnvironment, stateFolder, childOptions, launcher, watches };
+  const operations = new AgentCalls<OperationResult>(onExit);
+  const fences = new AgentCalls<FenceAgentRunnerExit>(onFenceExit);
+  const programs = new ProgramLocations();
+  const base = {
+    ...options,
+    host,
+    programs,
+    hostEnvironment,
+    stateFolder,
+    childOptions,
+    launcher,
+    watches,
+  };
   const ask = recordedAgentQueries(journal, life);
-  const metadata = (agent: string): Promise<string | undefined> =>
-    ask(agent, 'meta-data', (mark) => readAgentMetadata(base, agent, mark));
-  const reloads = new AgentReloads(metadata, (agent) => agentVersion(base, agent));
+  const reloads = openAgentReloads(base, ask);
   const output = new OperationOutput(base, reloads.privateNames);
   const tools = { ...base, journal, reloads, output };
   const alerts = new AlertProgramRunner(tools);
@@ -154,23 +162,13 @@ export function createRunners(given: RunnersOptions): Runners {
   return {
     ...operationCalls(tools, operations, { launcher, life, started }),
     runDirectly: (op) => startDirectly(tools, op, ask, started),
-    runFence: (call, run) => {
-      const agent = { class: 'stonith', provider: '', type: run.agent };
-      // An agent that is already loaded does not wait for a rescan.
-      const mayBeNew = !host.has(formatAgentName(agent)) && refreshAgentModules(tools, agent);
-      const begin = (onEnd: (end: FenceAgentRunnerExit) => void): AgentRun =>
-        fenceRecorded(tools, run, `${life}-fence-${call}`, onEnd);
-      fences.start(call, begin, mayBeNew);
-    },
-    killFence: (call) => {
-      fences.kill(call, { code: 1, output: 'the fence agent was killed', timedOut: false });
-    },
+    ...fenceCalls(tools, fences, life),
     callAlert: alerts.call,
     readLog: output.read,
     heuristics,
-    ...agentQueries(tools, ask, metadata),
+    ...agentQueries(tools, ask),
     isLoading: () => host.isLoading,
-    loaded: () => new Promise(host.whenKnown.bind(host)),
+    loaded: () => host.loaded(),
     close: async () => {
       clearInterval(postponing);
       for (const calls of [operations, fences]) calls.close();
@@ -180,6 +178,28 @@ export function createRunners(given: RunnersOptions): Runners {
       output.close();
       await Promise.all([host.close(), alerts.close()]);
       journal.close();
+    },
+  };
+}
+
+function fenceCalls(
+  tools: Recording,
+  fences: AgentCalls<FenceAgentRunnerExit>,
+  life: string,
+): Pick<Runners, 'runFence' | 'killFence'> {
+  return {
+    runFence: (call, run) => {
+      const agent = { class: 'stonith', provider: '', type: run.agent };
+      // An agent that is already loaded does not wait for a rescan.
+      const located = tools.host.has(formatAgentName(agent))
+        ? undefined
+        : locateAgent(tools, agent);
+      const begin = (onEnd: (end: FenceAgentRunnerExit) => void): AgentRun =>
+        fenceRecorded(tools, run, `${life}-fence-${call}`, onEnd);
+      fences.start(call, begin, located);
+    },
+    killFence: (call) => {
+      fences.kill(call, { code: 1, output: 'the fence agent was killed', timedOut: false });
     },
   };
 }
@@ -205,13 +225,13 @@ function operationCalls(
   });
   return {
     run: (call, op) => {
-      const mayBeNew = refreshAgentModules(tools, op.agent);
+      const located = locateAgent(tools, op.agent);
       const begin = (onEnd: (result: OperationResult) => void): AgentRun =>
         startAttended(tools, op, contextOf(call), (result) => {
           const isRepeatable = onRepeatEnded !== undefined && monitors.isRepeatable(op, result);
           onEnd(isRepeatable ? { ...result, isRepeatable } : result);
         });
-      operations.start(call, begin, mayBeNew);
+      operations.start(call, begin, located);
     },
     kill: (call, isAlone) => {
       if (!monitors.kill(call, isAlone === true)) kill(call, isAlone);
@@ -223,6 +243,13 @@ function operationCalls(
       monitors.end(call);
     },
   };
+}
+
+function openAgentReloads(tools: AgentRunnerTools, ask: AskAgents): AgentReloads {
+  return new AgentReloads(
+    (agent) => ask(agent, 'meta-data', (mark) => readAgentMetadata(tools, agent, mark)),
+    (agent) => agentVersion(tools, agent),
+  );
 }
 
 function openResourceWatches({ root, log, onProcessExit }: RunnersOptions): ResourceWatches {
@@ -248,8 +275,7 @@ async function startDirectly(
   ask: AskAgents,
   started: Set<string>,
 ): Promise<OperationResult> {
-  refreshAgentModules(tools, op.agent);
-  await waitForPlugins(tools.host);
+  await locateAgent(tools, op.agent);
   return ask(formatAgentName(op.agent), op.task, (mark) =>
     runAgentDirectly(op.timeoutMs, (onEnd) => startAgent(tools, op, { mark, started }, onEnd)),
   );

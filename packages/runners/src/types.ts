@@ -2,6 +2,7 @@
 import type { Note } from '@holdfast/base';
 import type { SbdDiskId } from '@holdfast/fencing';
 import type { ResourceWatches } from './exits/resource-watches.ts';
+import type { ProgramLocations } from './metadata/program-locations.ts';
 import type { ChildOptions } from './process/child.ts';
 import type { AgentRunLauncher } from './process/launched-child.ts';
 import type { PluginHost } from './plugins/host.ts';
@@ -30,6 +31,8 @@ export type AgentRunnerEnvironment = Record<string, string | undefined>;
 
 export type AgentRunnerTools = AgentRunnerOptions & {
   readonly host: PluginHost;
+  /** `locateAgent` searches for the programs of an agent before each of its runs. */
+  readonly programs: ProgramLocations;
   /** The environment that the daemon was started with. */
   readonly hostEnvironment: AgentRunnerEnvironment;
   /** The directory for the run-time state of agents, passed to executables as HA_RSCTMP. */
@@ -46,7 +49,7 @@ export type AgentRun = {
    * one.
    */
   readonly kill: (isAlone?: boolean) => void;
-  /** Returns true if the agent has not started because the plugin thread is not ready. */
+  /** Returns true if the agent has not started because its plugin process is not ready. */
   readonly isWaiting?: () => boolean;
 };
 
@@ -59,3 +62,7 @@ export type FenceAgentRunnerExit = {
   readonly output: string;
   readonly timedOut: boolean;
 };
+
+/** The outcome of a metadata query that was killed at its timeout. It says nothing about whether the agent exists. */
+export const QUERY_TIMED_OUT = Symbol('timed out');
+export type AgentQueryOutput = string | undefined | typeof QUERY_TIMED_OUT;

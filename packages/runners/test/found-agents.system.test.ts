@@ -246,6 +246,9 @@ void t.test('invalid agents are listed with a reason and logged once', async (t)
     put(h, `${name}.js`, text.replace(from, to));
   }
   table.push(...MISTAKES.map(({ name, reason }) => ({ name: `${name}.js`, text: '', reason })));
+  // On a busy host, the imports take longer than a query waits.
+  await h.runners.brokenAgents();
+  await h.runners.loaded();
   const broken = await h.runners.brokenAgents();
   for (const { name, reason } of table) {
     const [place = ''] = name.split('/');

@@ -1,4 +1,4 @@
-/** A plugin that terminates its thread on load, as many times as the counter in its file specifies. */
+/** A plugin that terminates its process on load, as many times as the counter in its file specifies. */
 import { readFileSync, writeFileSync } from 'node:fs';
 
 export { agent } from './test-plugin.js';

@@ -1,4 +1,4 @@
-/** A plugin that starts a service and exits its thread before the service is reported. Tests load it by its path. */
+/** A plugin that starts a service and exits its process before the service is reported. Tests load it by its path. */
 import { defineAgent, success } from '@holdfast/agent';
 
 export const agent = defineAgent({
@@ -6,7 +6,7 @@ export const agent = defineAgent({
   provider: 'test',
   version: '1',
   shortdesc: 'Starts a service and is gone',
-  longdesc: 'Starts a service, and ends its thread in the same moment.',
+  longdesc: 'Starts a service, and ends its process in the same moment.',
   parameters: {
     file: { type: 'string', required: true, shortdesc: 'Where processes are written' },
   },

@@ -2,16 +2,16 @@ import t from 'tap';
 import {
   beginPluginHangCheck,
   continuePluginHangCheck,
-  isPluginThreadHung,
-  type PluginThreadUse,
+  isPluginProcessHung,
+  type PluginProcessUse,
 } from '#src/plugins/hang-check.js';
 
 const LOOK_MS = 500;
 const LIMIT_MS = 3000;
 
 /** Takes `count` samples of a thread whose usage grows by `each` per sample, and returns true if it counts as hung. */
-function looks(count: number, each: PluginThreadUse, everyMs = LOOK_MS): boolean {
-  let use: PluginThreadUse = { runMs: 0, waitMs: 0, isAsleep: false };
+function looks(count: number, each: PluginProcessUse, everyMs = LOOK_MS): boolean {
+  let use: PluginProcessUse = { runMs: 0, waitMs: 0, isAsleep: false };
   let silence = beginPluginHangCheck(use, 0);
   for (let look = 1; look <= count; look += 1) {
     use = {
@@ -21,10 +21,10 @@ function looks(count: number, each: PluginThreadUse, everyMs = LOOK_MS): boolean
     };
     silence = continuePluginHangCheck(silence, use, look * everyMs);
   }
-  return isPluginThreadHung(silence, LIMIT_MS);
+  return isPluginProcessHung(silence, LIMIT_MS);
 }
 
-const ROWS: readonly (readonly [string, boolean, number, PluginThreadUse, number?])[] = [
+const ROWS: readonly (readonly [string, boolean, number, PluginProcessUse, number?])[] = [
   ['it works without end', true, 6, { runMs: 500, waitMs: 0, isAsleep: false }],
   ['it has worked for less', false, 5, { runMs: 500, waitMs: 0, isAsleep: false }],
   ['it waits for a processor', false, 200, { runMs: 10, waitMs: 490, isAsleep: false }],

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
@@ -34,18 +34,21 @@ void t.test('an exception in a plugin fails its operation', async (t) => {
   await h.close();
 });
 
-void t.test('a plugin that terminates its thread fails, and other operations do not', async (t) => {
-  for (const how of ['exit', 'uncaught']) {
-    const h = harness({ plugins: [TEST_PLUGIN] });
-    const bystander = h.run(naughty(h, 'well', { forMs: 50, resource: resourceId('other') }));
-    const guilty = await h.run(naughty(h, how));
-    t.match(guilty, { rc: 1, status: 'error' }, how);
-    t.match(await bystander, { rc: 0, status: 'done' }, 'the concurrent operation is retried');
-    t.match(await h.run(naughty(h, 'well')), { rc: 0 }, 'the thread is restarted');
-    t.ok(h.notes.some(({ event }) => event === 'plugins-restarted'));
-    await h.close();
-  }
-});
+void t.test(
+  'a plugin that terminates its process fails, and other operations do not',
+  async (t) => {
+    for (const how of ['exit', 'uncaught']) {
+      const h = harness({ plugins: [TEST_PLUGIN] });
+      const bystander = h.run(naughty(h, 'well', { forMs: 50, resource: resourceId('other') }));
+      const guilty = await h.run(naughty(h, how));
+      t.match(guilty, { rc: 1, status: 'error' }, how);
+      t.match(await bystander, { rc: 0, status: 'done' }, 'the concurrent operation is retried');
+      t.match(await h.run(naughty(h, 'well')), { rc: 0 }, 'the process is restarted');
+      t.ok(h.notes.some(({ event }) => event === 'plugins-restarted'));
+      await h.close();
+    }
+  },
+);
 
 void t.test(
   'a plugin that blocks or hangs can be killed without affecting other operations',
@@ -70,13 +73,13 @@ void t.test('a blocking plugin is detected even if it is not killed', async (t) 
   await h.close();
 });
 
-void t.test('an aborted action ends immediately, without a thread restart', async (t) => {
+void t.test('an aborted action ends immediately, without a process restart', async (t) => {
   const h = harness({ plugins: [TEST_PLUGIN] });
   await h.run(naughty(h, 'well'));
   for (const how of ['well', 'command', 'wait']) {
     const killed = await h.runAndKill(naughty(h, how, { forMs: how === 'well' ? 60_000 : 0 }), 50);
     t.match(killed, { rc: 1, status: 'error', reason: /killed/ }, how);
-    t.same(h.notes, [], 'the thread keeps running');
+    t.same(h.notes, [], 'the process keeps running');
   }
   await h.close();
 });
@@ -124,7 +127,7 @@ void t.test('a module that is not a plugin is reported, and the other plugins wo
 const FRAGILE = fileURLToPath(new URL('./fragile-plugin.js', import.meta.url));
 
 void t.test(
-  'a thread that exits while loading plugins does not make an agent count as missing',
+  'a process that exits while loading plugins does not make an agent count as missing',
   async (t) => {
     const path = `/tmp/holdfast-falls-${process.pid}`;
     process.env['HOLDFAST_TEST_FALLS'] = path;
@@ -136,7 +139,7 @@ void t.test(
     t.match(
       await h.run(naughty(h, 'well')),
       { rc: 0, status: 'done' },
-      'the operation waits for the next thread',
+      'the operation waits for the next process',
     );
     await h.close();
 
@@ -152,12 +155,3 @@ void t.test(
     await broken.close();
   },
 );
-
-void t.test('no plugin thread is started if there are no plugins', async (t) => {
-  const threads = (): number => readdirSync('/proc/self/task').length;
-  const before = threads();
-  const h = harness({ ocf: { 'test/fine': 'exit 0' } });
-  t.match(await h.run(h.op('ocf:test:fine', 'start')), { rc: 0 });
-  t.equal(threads(), before);
-  await h.close();
-});

@@ -38,7 +38,9 @@ export type ShellAgentMetadata = {
   readonly actions: readonly Readonly<Record<string, string>>[];
 };
 
-type RememberedMetadata = { readonly metadata: ShellAgentMetadata; readonly until: Instant };
+type MetadataAnswer = Promise<Result<ShellAgentMetadata, RpcFault>>;
+/** `until` is absent while the query is in progress. */
+type RememberedMetadata = { readonly answer: MetadataAnswer; readonly until?: Instant };
 
 /**
  * Cache lifetime. It is long enough to cover loading a large file, but short enough that changes to an agent are
@@ -52,19 +54,16 @@ const rememberedByShell = new WeakMap<CrmShell, Map<string, RememberedMetadata>>
  * Returns the metadata of an agent such as `ocf:heartbeat:IPaddr2`. For an unknown agent, the error suggests a
  * similar one.
  */
-export async function fetchAgentMetadata(
-  shell: CrmShell,
-  agent: string,
-): Promise<Result<ShellAgentMetadata, RpcFault>> {
+export async function fetchAgentMetadata(shell: CrmShell, agent: string): MetadataAnswer {
   const remembered = rememberedByShell.get(shell) ?? new Map<string, RememberedMetadata>();
   rememberedByShell.set(shell, remembered);
   const known = remembered.get(agent);
-  if (known !== undefined && monotonicNow() < known.until) return ok(known.metadata);
-  const read = await askForMetadata(shell, agent);
-  if (read.ok) {
-    const until = instantAfter(monotonicNow(), REMEMBERED_FOR);
-    remembered.set(agent, { metadata: read.value, until });
-  }
+  if (known !== undefined && monotonicNow() < (known.until ?? Infinity)) return known.answer;
+  const answer = askForMetadata(shell, agent);
+  remembered.set(agent, { answer });
+  const read = await answer.finally(() => remembered.delete(agent));
+  if (read.ok)
+    remembered.set(agent, { answer, until: instantAfter(monotonicNow(), REMEMBERED_FOR) });
   return read;
 }
 
@@ -76,28 +75,36 @@ function isForThisHost(answer: Result<unknown, RpcFault>): boolean {
   return !answer.ok && answer.fault.code === 'unreachable' && process.geteuid?.() === 0;
 }
 
-async function askForMetadata(
-  shell: CrmShell,
-  agent: string,
-): Promise<Result<ShellAgentMetadata, RpcFault>> {
+/** Local queries run one at a time, because each of them starts processes. */
+let lastLocalQuery: Promise<unknown> = Promise.resolve();
+
+async function askForMetadata(shell: CrmShell, agent: string): MetadataAnswer {
   const answer = await callDaemonFromShell(shell, 'agent.metadata', { agent });
   if (answer.ok) {
     rememberPrivateNames(shell, agent, answer.value.xml);
     return readAgentMetadata(agent, answer.value.xml);
   }
-  if (isForThisHost(answer)) {
-    const { readLocalAgentMetadata } = await import('../host/local-agents.ts');
-    const xml = await readLocalAgentMetadata(shell.options.root, agent);
-    if (xml !== undefined) {
-      rememberPrivateNames(shell, agent, xml);
-      return readAgentMetadata(agent, xml);
-    }
-  } else if (answer.fault.code !== 'unknown-agent') return answer;
+  if (answer.fault.code === 'unknown-agent') return explainUnknown(shell, agent);
+  if (!isForThisHost(answer)) return answer;
+  const local = lastLocalQuery.then(() => askThisHost(shell, agent));
+  lastLocalQuery = Promise.allSettled([local]);
+  return local;
+}
+
+async function askThisHost(shell: CrmShell, agent: string): MetadataAnswer {
+  const { readLocalAgentMetadata } = await import('../host/local-agents.ts');
+  const xml = await readLocalAgentMetadata(shell.options.root, agent);
+  if (!xml.ok) return fail({ code: 'not-ready', message: xml.fault });
+  if (xml.value === undefined) return explainUnknown(shell, agent);
+  rememberPrivateNames(shell, agent, xml.value);
+  return readAgentMetadata(agent, xml.value);
+}
+
+async function explainUnknown(shell: CrmShell, agent: string): MetadataAnswer {
   const [standard = ''] = agent.split(':');
   const listed = await fetchAgentNames(shell, standard);
   const message =
-    (answer.fault.code === 'unknown-agent' ? await whyBroken(shell, agent) : undefined) ??
-    whyUnknown(agent, listed.ok ? listed.value : []);
+    (await whyBroken(shell, agent)) ?? whyUnknown(agent, listed.ok ? listed.value : []);
   return fail({ code: 'unknown-agent', message });
 }
 
@@ -166,7 +173,7 @@ export async function fetchBrokenAgents(shell: CrmShell): Promise<readonly Broke
   if (answer.ok) return answer.value.broken;
   if (!isForThisHost(answer)) return [];
   const { withLocalAgents } = await import('../host/local-agents.ts');
-  return withLocalAgents(shell.options.root, ({ brokenAgents }) => brokenAgents());
+  return withLocalAgents(shell.options.root, ({ brokenAgents }) => brokenAgents(), { plugins: [] });
 }
 
 /** Expands a bare type (`Dummy`) to a full OCF name, preferring the heartbeat provider. */

@@ -12,6 +12,8 @@ import {
   type RunnersOptions,
 } from '@holdfast/runners';
 
+const LOAD_MS_MAX = 60_000;
+
 /** Calls `use` with runners that can query and execute agents. */
 export async function withLocalAgents<Answer>(
   root: string,
@@ -41,15 +43,18 @@ export async function withLocalAgents<Answer>(
 }
 
 /** Returns an agent's metadata. A built-in fence agent is known by its documented name only if its module is loaded. */
-export function readLocalAgentMetadata(root: string, agent: string): Promise<string | undefined> {
+export function readLocalAgentMetadata(
+  root: string,
+  agent: string,
+): ReturnType<Runners['queryMetadata']> {
   const [, name] = /^stonith:(fence-[a-z-]+)$/.exec(agent) ?? [];
   const plugins = (name === undefined ? [] : [installedAgentModule(name)]).filter((path) =>
     existsSync(path),
   );
   return withLocalAgents(
     root,
-    ({ metadata }) => metadata(agent),
-    plugins.length > 0 ? { plugins } : {},
+    ({ queryMetadata }) => queryMetadata(agent, LOAD_MS_MAX),
+    plugins.length > 0 || !agent.startsWith('stonith:') ? { plugins } : {},
   );
 }
 

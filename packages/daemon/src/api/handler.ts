@@ -91,8 +91,6 @@ const OUTPUT_MAX = 65_536;
 const NOT_SEALED =
   'cluster traffic is not encrypted (secauth: off), so the secret would be readable on the network';
 
-const AGENTS_LOAD = "this node's agents are still being loaded; try again in a moment";
-
 type Outcome<Name extends MethodName> = Result<Methods[Name]['result'], RpcFault>;
 type Reply<Name extends MethodName> = Outcome<Name> | Promise<Outcome<Name>>;
 type Answers = {
@@ -210,10 +208,11 @@ const ANSWERS: Answers = {
     ok({ agents: await runners.listAgents(standard, provider) }),
   'agent.broken': async ({ runners }) => ok({ broken: await runners.brokenAgents() }),
   'agent.metadata': async ({ runners, access }, { agent }) => {
-    const xml = await runners.metadata(agent);
+    const answer = await runners.queryMetadata(agent);
+    if (!answer.ok) return fail({ code: 'not-ready', message: answer.fault });
+    const xml = answer.value;
     if (xml !== undefined)
       return ok({ xml: access.kind === 'full' ? xml : maskMetadataSecrets(xml) });
-    if (runners.isLoading()) return fail({ code: 'not-ready', message: AGENTS_LOAD });
     return fail({
       code: 'unknown-agent',
       message: `this node has no agent ${agent}; crm ra list shows the available agents`,

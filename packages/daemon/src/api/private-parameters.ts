@@ -7,7 +7,7 @@ import type { Runners } from '@holdfast/runners';
 const FRESH_FOR = milliseconds(60_000);
 const WAIT_MS_MAX = 5000;
 
-type Agents = Pick<Runners, 'metadata' | 'isLoading'>;
+type Agents = Pick<Runners, 'queryMetadata'>;
 
 export class PrivateParameters {
   readonly #agents: Agents;
@@ -17,6 +17,8 @@ export class PrivateParameters {
    */
   readonly #names = new Set<string>();
   readonly #freshUntil = new Map<string, Instant>();
+  /** Agents that have exceeded the wait. Later requests do not wait for them again. */
+  readonly #slow = new Set<string>();
   readonly #pending = new Map<string, Promise<void>>();
 
   constructor(agents: Agents) {
@@ -33,7 +35,7 @@ export class PrivateParameters {
       const until = this.#freshUntil.get(agent);
       if (until !== undefined && monotonicNow() < until) continue;
       const read = this.#pending.get(agent) ?? this.#startReading(agent);
-      if (until === undefined) unknown.push(read);
+      if (until === undefined && !this.#slow.has(agent)) unknown.push(read);
     }
     await Promise.all(unknown);
   }
@@ -46,7 +48,10 @@ export class PrivateParameters {
 
   #startReading(agent: string): Promise<void> {
     const limited = new Promise<void>((resolve) => {
-      const timer = setTimeout(resolve, WAIT_MS_MAX).unref();
+      const timer = setTimeout(() => {
+        this.#slow.add(agent);
+        resolve();
+      }, WAIT_MS_MAX).unref();
       const finish = (): void => {
         clearTimeout(timer);
         this.#pending.delete(agent);
@@ -59,9 +64,9 @@ export class PrivateParameters {
   }
 
   async #read(agent: string): Promise<void> {
-    const xml = await this.#agents.metadata(agent);
-    if (xml === undefined && this.#agents.isLoading()) return;
-    for (const name of privateAgentParameters(xml)) this.#names.add(name);
+    const xml = await this.#agents.queryMetadata(agent);
+    if (!xml.ok) return;
+    for (const name of privateAgentParameters(xml.value)) this.#names.add(name);
     this.#freshUntil.set(agent, instantAfter(monotonicNow(), FRESH_FOR));
   }
 }

@@ -27,21 +27,26 @@ const ENTRIES_MAX = 100;
 export function openMissingFilePublisher(driver: Driver): (now: Instant) => void {
   const { node, runners } = driver.parts;
   let checkAt: Instant | undefined;
-  return (now) => {
-    if (checkAt !== undefined && now < checkAt) return;
-    checkAt = instantAfter(now, CHECK_EVERY);
+  let isChecking = false;
+  const check = async (): Promise<void> => {
     const { config, store } = node.controller;
-    const entries = missingEntries(store.configuration, runners);
+    const entries = await missingEntries(store.configuration, runners);
     const published = readMemberReports(node, 'agents').get(config.names.get(config.self) ?? '');
     if (JSON.stringify(entries) !== JSON.stringify(reportEntries(published)))
       void publishMemberReport(driver, 'agents', entries.length === 0 ? null : { entries });
   };
+  return (now) => {
+    if (isChecking || (checkAt !== undefined && now < checkAt)) return;
+    checkAt = instantAfter(now, CHECK_EVERY);
+    isChecking = true;
+    void check().then(() => (isChecking = false));
+  };
 }
 
-function missingEntries(
+async function missingEntries(
   { resources }: Configuration,
   { isAgentMissing, isSecretMissing }: Driver['parts']['runners'],
-): readonly MemberReport[] {
+): Promise<readonly MemberReport[]> {
   const primitives = [...everyResource(resources)].filter((each) => each.kind === 'primitive');
   const agents = new Map(primitives.map(({ agent }) => [formatAgentName(agent), agent]));
   const secrets = primitives.flatMap((primitive) =>
@@ -49,10 +54,10 @@ function missingEntries(
       .filter(([name, value]) => value === SECRET_IN_FILE && isSecretMissing(primitive.id, name))
       .map(([parameter]) => ({ resource: primitive.id, parameter })),
   );
-  return [
-    ...[...agents].flatMap(([name, agent]) => (isAgentMissing(agent) ? [{ agent: name }] : [])),
-    ...secrets,
-  ].slice(0, ENTRIES_MAX);
+  const missing: MemberReport[] = [];
+  for (const [name, agent] of agents)
+    if (await isAgentMissing(agent)) missing.push({ agent: name });
+  return [...missing, ...secrets].slice(0, ENTRIES_MAX);
 }
 
 export function missingFileRecords(

@@ -17,6 +17,7 @@ import { createRunners, type Runners, type RunnersOptions } from '@holdfast/runn
 import { agentPaths } from '../config/agent-paths.ts';
 import { pathsUnder } from '../config/paths.ts';
 
+const LOAD_MS_MAX = 60_000;
 const VALIDATE_MS = milliseconds(120_000);
 
 /** Matches agents that are always executables. For these, the built-in plugins need not be loaded. */
@@ -64,7 +65,11 @@ export async function listHostAgents({
 export async function readHostAgentMetadata(
   agent: string,
 ): Promise<ToolRequests['agent.metadata']['result']> {
-  const xml = await withHostAgents(agent, ({ metadata }) => metadata(agent));
+  const answer = await withHostAgents(agent, ({ queryMetadata }) =>
+    queryMetadata(agent, LOAD_MS_MAX),
+  );
+  if (!answer.ok) return fail({ code: 'not-ready', message: answer.fault });
+  const xml = answer.value;
   return xml === undefined
     ? fail({ code: 'unknown-agent', message: `this host has no agent ${agent}` })
     : ok({ xml });

@@ -48,6 +48,7 @@ export async function serveNode(t: Test, node: DrivenNode): Promise<string> {
   const path = join(directory, 'a.sock');
   const runners: Partial<Runners> = {
     metadata: () => Promise.resolve(node.metadata),
+    queryMetadata: () => Promise.resolve({ ok: true, value: node.metadata }),
     isLoading: () => false,
   };
   const handler = apiHandler({

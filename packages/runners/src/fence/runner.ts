@@ -1,11 +1,10 @@
 /** Runs fence agents, which are either plugins or executables that read all parameters from stdin. */
 import { privateAgentParameters } from '@holdfast/cib';
-import { join } from 'node:path';
 import { milliseconds, redactSecrets, timerDelayMs } from '@holdfast/base';
 import type { Operation, OperationResult } from '@holdfast/executor';
 import { startFenceExecutable } from './executable.ts';
+import { agentFileCandidates } from '../metadata/files.ts';
 import { whyAgentIsMissing } from '../ocf/missing-agent.ts';
-import { isFile } from '../ocf/runner.ts';
 import type { PluginEnd } from '../plugins/pending-operations.ts';
 import {
   agentResultWithoutRun,
@@ -109,17 +108,11 @@ function start(
 ): AgentRun | undefined {
   const plugin = `stonith:${agent}`;
   if (tools.host.has(plugin)) {
-    const ticket = tools.host.perform({ kind: 'fence', plugin, given }, mark, (ended) => {
+    return tools.host.perform({ kind: 'fence', plugin, given }, mark, (ended) => {
       end(...pluginEnd(ended));
     });
-    return {
-      kill: () => {
-        tools.host.abort(ticket);
-      },
-      isWaiting: () => tools.host.isWaiting(ticket),
-    };
   }
-  const path = findFenceAgent(tools.fencePaths, agent);
+  const path = locatedFenceAgent(tools, agent);
   if (path === undefined) return undefined;
   return startFenceExecutable(tools, { path, given, mark }, end);
 }
@@ -129,9 +122,11 @@ function whyFenceAgentIsMissing(tools: AgentRunnerTools, agent: string): string 
   return whyAgentIsMissing(tools, { what, type: agent, folders: tools.fencePaths });
 }
 
-export function findFenceAgent(paths: readonly string[], agent: string): string | undefined {
-  if (/[/\0]/.test(agent)) return undefined;
-  return paths.map((path) => join(path, agent)).find(isFile);
+function locatedFenceAgent(
+  { programs, fencePaths }: AgentRunnerTools,
+  agent: string,
+): string | undefined {
+  return programs.lastPath(agentFileCandidates(fencePaths, agent));
 }
 
 function pluginEnd(ended: PluginEnd): [number, string] {
@@ -198,10 +193,7 @@ function monitorDevice(
   onEnd: (result: OperationResult) => void,
 ): AgentRun {
   const agent = op.agent.type;
-  if (
-    !tools.host.has(`stonith:${agent}`) &&
-    findFenceAgent(tools.fencePaths, agent) === undefined
-  ) {
+  if (!tools.host.has(`stonith:${agent}`) && locatedFenceAgent(tools, agent) === undefined) {
     onEnd(agentNotInstalledResult(whyFenceAgentIsMissing(tools, agent)));
     return ENDED_AGENT_RUN;
   }

@@ -1,15 +1,14 @@
 /** Lists the agents on this node and reads their metadata. */
-import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import type { AgentName } from '@holdfast/base';
-import { type ClusterUser, clusterUser } from '../process/cluster-user.ts';
+import { type AgentName, formatAgentName } from '@holdfast/base';
+import { type ClusterUser, readClusterUser } from '../process/cluster-user.ts';
 import { ocfScriptBaseEnvironment } from '../ocf/environment.ts';
-import { findFenceAgent, runFenceAgent } from '../fence/runner.ts';
+import { runFenceAgent } from '../fence/runner.ts';
 import { startLaunchedAgent } from '../process/launched-child.ts';
-import { findOcfAgent } from '../ocf/runner.ts';
+import { locatedOcfAgent } from '../ocf/runner.ts';
 import { isServiceClass, listServices, serviceMetadata } from '../systemd/metadata.ts';
-import { isExecutable } from '../systemd/init-scripts.ts';
-import type { AgentRunnerTools } from '../types.ts';
+import { agentFileCandidates, listExecutables, listVisibleNames } from './files.ts';
+import { type AgentQueryOutput, type AgentRunnerTools, QUERY_TIMED_OUT } from '../types.ts';
 
 /** Timeout for an agent's metadata action (C1.9.1). */
 const METADATA_MS = 20_000;
@@ -33,15 +32,13 @@ export async function listAgents(
     return provider === undefined ? listServices(tools, standard, mark) : [];
   const names = new Set(tools.host.keys());
   for (const directory of tools.ocfPaths) {
-    for (const each of entries(directory, isDirectory)) {
-      for (const type of entries(join(directory, each), isExecutable))
+    for (const each of await listVisibleNames(directory)) {
+      for (const type of await listExecutables(join(directory, each)))
         names.add(`ocf:${each}:${type}`);
     }
   }
   for (const directory of tools.fencePaths) {
-    for (const type of entries(directory, isExecutable)) {
-      if (type.startsWith('fence_')) names.add(`stonith:${type}`);
-    }
+    for (const type of await listExecutables(directory, 'fence_')) names.add(`stonith:${type}`);
   }
   const prefix = `${standard ?? ''}${standard === undefined ? '' : ':'}`;
   const wanted = [...names].filter((name) => name.startsWith(prefix));
@@ -56,15 +53,33 @@ export async function readAgentMetadata(
   tools: AgentRunnerTools,
   agent: string,
   mark: string,
-): Promise<string | undefined> {
+): Promise<AgentQueryOutput> {
   const own = tools.host.metadata(agent);
   if (own !== undefined) return own;
-  const [standard = '', second = '', third = ''] = agent.split(':');
-  if (standard === 'ocf') return ocfMetadata(tools, second, third, mark);
-  if (standard === 'stonith') return fenceMetadata(tools, second, mark);
+  const [standard = '', second = ''] = agent.split(':');
   if (isServiceClass(standard))
     return serviceMetadata(tools, standard, agent.slice(standard.length + 1), mark);
-  return undefined;
+  const path = await findAgentProgram(tools, agent);
+  if (path === undefined) return undefined;
+  return standard === 'ocf' ? ocfMetadata(tools, path, mark) : fenceMetadata(tools, second, mark);
+}
+
+/** Returns the path of an executable OCF or fence agent. */
+export function findAgentProgram(
+  {
+    programs,
+    ocfPaths,
+    fencePaths,
+  }: Pick<AgentRunnerTools, 'programs' | 'ocfPaths' | 'fencePaths'>,
+  agent: string,
+): Promise<string | undefined> {
+  const [standard, ...names] = agent.split(':');
+  const [provider = '', ...type] = names;
+  if (standard === 'ocf')
+    return programs.search(agentFileCandidates(ocfPaths, provider, type.join(':')));
+  return programs.search(
+    standard === 'stonith' ? agentFileCandidates(fencePaths, names.join(':')) : [],
+  );
 }
 
 /**
@@ -73,15 +88,12 @@ export async function readAgentMetadata(
  */
 async function ocfMetadata(
   tools: AgentRunnerTools,
-  provider: string,
-  type: string,
+  path: string,
   mark: string,
-): Promise<string | undefined> {
-  const found = findOcfAgent(tools.ocfPaths, provider, type);
-  if (found.kind !== 'found') return undefined;
-  const user = clusterUser();
-  const own = user === undefined ? undefined : await askOcfAgent(tools, found.path, mark, user);
-  return own ?? askOcfAgent(tools, found.path, mark, undefined);
+): Promise<AgentQueryOutput> {
+  const user = await readClusterUser();
+  const own = user === undefined ? undefined : await askOcfAgent(tools, path, mark, user);
+  return typeof own === 'string' ? own : askOcfAgent(tools, path, mark, undefined);
 }
 
 function askOcfAgent(
@@ -89,52 +101,42 @@ function askOcfAgent(
   path: string,
   mark: string,
   user: ClusterUser | undefined,
-): Promise<string | undefined> {
+): Promise<AgentQueryOutput> {
   const env = ocfScriptBaseEnvironment(tools);
   const options = tools.childOptions;
   return new Promise((resolve) => {
     const command = { path, args: ['meta-data'], env, options, mark, user };
     const child = startLaunchedAgent(tools.launcher, command, ({ how, stdout }) => {
       clearTimeout(timer);
-      resolve(how.kind === 'exited' && how.code === 0 && stdout !== '' ? stdout : undefined);
+      if (isLate) resolve(QUERY_TIMED_OUT);
+      else resolve(how.kind === 'exited' && how.code === 0 && stdout !== '' ? stdout : undefined);
     });
-    const timer = setTimeout(child.kill, METADATA_MS);
+    let isLate = false;
+    const timer = setTimeout(() => {
+      isLate = true;
+      child.kill();
+    }, METADATA_MS);
   });
 }
 
 /** Returns a string that changes whenever the agent changes, in which case its metadata may also have changed. */
-export function agentVersion(tools: AgentRunnerTools, { provider, type }: AgentName): string {
-  const plugin = tools.host.version(`ocf:${provider}:${type}`);
-  if (plugin !== undefined) return plugin;
-  const found = findOcfAgent(tools.ocfPaths, provider, type);
-  const stat = found.kind === 'found' ? statSync(found.path, { throwIfNoEntry: false }) : undefined;
-  return stat === undefined ? '' : `${stat.ino} ${stat.size} ${stat.mtimeMs}`;
+export function agentVersion(tools: AgentRunnerTools, agent: AgentName): string {
+  const found = locatedOcfAgent(tools, agent);
+  return (
+    tools.host.version(formatAgentName(agent)) ?? (found.kind === 'found' ? found.version : '')
+  );
 }
 
 function fenceMetadata(
   tools: AgentRunnerTools,
   agent: string,
   mark: string,
-): Promise<string | undefined> {
-  if (findFenceAgent(tools.fencePaths, agent) === undefined) return Promise.resolve(undefined);
+): Promise<AgentQueryOutput> {
   const request = { agent, given: { action: 'metadata' }, timeoutMs: METADATA_MS, mark };
   return new Promise((resolve) => {
-    runFenceAgent(tools, request, ({ code, output }) => {
-      resolve(code === 0 && output !== '' ? output : undefined);
+    runFenceAgent(tools, request, ({ code, output, timedOut }) => {
+      if (timedOut) resolve(QUERY_TIMED_OUT);
+      else resolve(code === 0 && output !== '' ? output : undefined);
     });
   });
-}
-
-function entries(directory: string, isWanted: (path: string) => boolean): readonly string[] {
-  let names: string[];
-  try {
-    names = readdirSync(directory);
-  } catch {
-    return [];
-  }
-  return names.filter((name) => !name.startsWith('.') && isWanted(join(directory, name)));
-}
-
-function isDirectory(path: string): boolean {
-  return statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
 }

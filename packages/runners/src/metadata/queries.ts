@@ -1,12 +1,15 @@
 /** Queries for the available agents and their metadata. */
-import { type AgentName, formatAgentName } from '@holdfast/base';
+import { type AgentName, fail, formatAgentName, ok, type Result } from '@holdfast/base';
 import type { BrokenAgentModule } from '../plugins/discovery.ts';
-import { listAgents } from './installed-agents.ts';
-import { isAgentProgram, missingAgentCheck } from './missing-agents.ts';
+import { findAgentProgram, listAgents, readAgentMetadata } from './installed-agents.ts';
+import { missingAgentCheck } from './missing-agents.ts';
 import type { AgentRunJournal } from '../journal/operation-journal.ts';
 import { readSecret } from '../ocf/secrets.ts';
-import type { PluginHost } from '../plugins/host.ts';
-import type { AgentRunnerTools } from '../types.ts';
+import { initScriptCandidates } from '../systemd/init-scripts.ts';
+import { isServiceClass } from '../systemd/metadata.ts';
+import { systemdProgramCandidates } from '../systemd/unit-commands.ts';
+import { isDoneWithin } from '../time-limit.ts';
+import { type AgentRunnerTools, QUERY_TIMED_OUT } from '../types.ts';
 
 /** How long a query waits for the plugins to load before it is answered without them. */
 const KNOWN_MS_MAX = 5000;
@@ -17,11 +20,19 @@ export type AgentQueries = {
    * there is none.
    */
   readonly metadata: (agent: string) => Promise<string | undefined>;
+  /**
+   * Like `metadata`, but fails with a message if the answer took too long, in which case the agent may well exist.
+   * `loadMs` limits the wait for plugins that are being loaded.
+   */
+  readonly queryMetadata: (
+    agent: string,
+    loadMs?: number,
+  ) => Promise<Result<string | undefined, string>>;
   /** Returns the agent files that cannot be used. */
   readonly brokenAgents: () => Promise<readonly BrokenAgentModule[]>;
   readonly listAgents: (standard?: string, provider?: string) => Promise<readonly string[]>;
   /** Returns true if the agent is known not to be installed. Starts no program. */
-  readonly isAgentMissing: (agent: AgentName) => boolean;
+  readonly isAgentMissing: (agent: AgentName) => Promise<boolean>;
   /** Returns true if the file of a secret parameter is absent, empty or damaged. */
   readonly isSecretMissing: (resource: string, parameter: string) => boolean;
 };
@@ -49,21 +60,29 @@ export function recordedAgentQueries(journal: AgentRunJournal, life: string): As
 }
 
 /** Returns the query functions. Each first checks whether an agent has been installed, changed or removed. */
-export function agentQueries(
-  tools: AgentRunnerTools,
-  ask: AskAgents,
-  metadata: AgentQueries['metadata'],
-): AgentQueries {
+export function agentQueries(tools: AgentRunnerTools, ask: AskAgents): AgentQueries {
   const { host } = tools;
-  const refresh = (): Promise<void> => {
-    host.refreshModules(true);
-    return waitForPlugins(host);
+  const refresh = (): Promise<boolean> =>
+    isDoneWithin(
+      host.refresh(true).then(() => host.loaded()),
+      KNOWN_MS_MAX,
+    );
+  const queryMetadata: AgentQueries['queryMetadata'] = async (agent, loadMs = KNOWN_MS_MAX) => {
+    if (!(await isDoneWithin(locatePluginOrProgram(tools, agent), loadMs)) && !host.has(agent))
+      return fail("this node's agents are still being loaded; try again in a moment");
+    const xml = await ask(agent, 'meta-data', (mark) => readAgentMetadata(tools, agent, mark));
+    return xml === QUERY_TIMED_OUT
+      ? fail(
+          `the query for the metadata of ${agent} timed out; check the agent and the load on this node, and try again`,
+        )
+      : ok(xml);
   };
   return {
     isAgentMissing: missingAgentCheck(tools),
     isSecretMissing: (resource, parameter) =>
       'fault' in readSecret(tools.root, resource, parameter),
-    metadata: (agent) => refresh().then(() => metadata(agent)),
+    queryMetadata,
+    metadata: (agent) => queryMetadata(agent).then((xml) => (xml.ok ? xml.value : undefined)),
     brokenAgents: () => refresh().then(() => host.broken),
     listAgents: async (standard, provider) => {
       await refresh();
@@ -72,24 +91,23 @@ export function agentQueries(
   };
 }
 
-/**
- * Rescans the agent modules if necessary, and returns true if this agent may be new or changed. Third-party modules
- * can appear or change while the daemon is running. Built-in agents and executables need no rescan.
- */
-export function refreshAgentModules(tools: AgentRunnerTools, agent: AgentName): boolean {
-  if (agent.class !== 'ocf' && agent.class !== 'stonith') return false;
-  const version = tools.host.version(formatAgentName(agent));
-  if (version === '' || (version === undefined && isAgentProgram(tools, agent))) return false;
-  tools.host.refreshModules(version === undefined);
-  return true;
+/** Finds the plugin or the programs that a run needs. Returns undefined for a built-in agent, which needs no search. */
+export function locateAgent(tools: AgentRunnerTools, agent: AgentName): Promise<void> | undefined {
+  if (isServiceClass(agent.class)) return locateService(tools, agent);
+  const name = formatAgentName(agent);
+  return tools.host.version(name) === '' ? undefined : locatePluginOrProgram(tools, name);
 }
 
-export function waitForPlugins(host: PluginHost): Promise<void> {
-  return new Promise((resolve) => {
-    const timer = setTimeout(resolve, KNOWN_MS_MAX);
-    host.whenKnown(() => {
-      clearTimeout(timer);
-      resolve();
-    });
-  });
+async function locateService(tools: AgentRunnerTools, agent: AgentName): Promise<void> {
+  const { programs, root } = tools;
+  if (agent.class !== 'systemd') await programs.search(initScriptCandidates(root, agent.type));
+  if (agent.class !== 'lsb') await programs.search(systemdProgramCandidates(tools, 'systemctl'));
+}
+
+async function locatePluginOrProgram(tools: AgentRunnerTools, name: string): Promise<void> {
+  const { host } = tools;
+  if (!/^(ocf|stonith):/.test(name)) return;
+  if (host.has(name)) await host.locate(name, false);
+  // If the plugin has just been removed, an executable may take its place.
+  if (!host.has(name)) await host.locate(name, (await findAgentProgram(tools, name)) !== undefined);
 }

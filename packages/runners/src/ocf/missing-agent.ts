@@ -1,5 +1,5 @@
 /** Explains why an agent is not available on this node. */
-import { agentModulesDirectory } from '../plugins/discovery.ts';
+import { agentModulesDirectory, isModuleNamed } from '../plugins/discovery.ts';
 import type { AgentRunnerTools } from '../types.ts';
 
 type Sought = {
@@ -15,7 +15,7 @@ export function whyAgentIsMissing(
   { host, root }: Pick<AgentRunnerTools, 'host' | 'root'>,
   { what, type, folders }: Sought,
 ): string {
-  const broken = host.broken.find(({ path }) => path.split(/[/.]/).includes(type));
+  const broken = host.broken.find(({ path }) => isModuleNamed(path, type));
   if (broken !== undefined) return `${what} cannot be used: ${broken.reason} (${broken.path})`;
   const where = [agentModulesDirectory(root), ...folders].join(', ');
   return `${what} is not installed: not found in ${where}`;

@@ -9,6 +9,7 @@ import {
   type XmlElement,
 } from '@holdfast/cib';
 import type { Operation, OperationResult } from '@holdfast/executor';
+import { type AgentQueryOutput, QUERY_TIMED_OUT } from '../types.ts';
 
 export type AgentReload = {
   /** The agent's reload action. Agents older than OCF 1.1 use `reload`. */
@@ -26,7 +27,7 @@ const LEAVES_RUNNING: ReadonlySet<string> = new Set([
   ...['start', 'promote', 'demote', 'migrate_from', ...RELOADS],
 ]);
 
-type Metadata = (agent: string) => Promise<string | undefined>;
+type Metadata = (agent: string) => Promise<AgentQueryOutput>;
 /** Returns a string that changes whenever the agent changes. */
 type Version = (agent: AgentName) => string;
 type Known = { readonly version: string; readonly reload: Promise<AgentReload | undefined> };
@@ -35,6 +36,8 @@ export class AgentReloads {
   readonly #metadata: Metadata;
   readonly #version: Version;
   readonly #asked = new Map<string, Known>();
+  /** Agents whose last query timed out. They are queried again, but no operation waits for that. */
+  readonly #slow = new Set<string>();
   readonly #privateNames = new Map<string, readonly string[]>();
   /** The reload action of each agent whose metadata has been read. */
   readonly #tasks = new Map<string, AgentReload['task']>();
@@ -93,8 +96,18 @@ export class AgentReloads {
     const name = formatAgentName(agent);
     const version = this.#version(agent);
     const known = this.#asked.get(name);
-    if (known?.version === version) return known.reload;
+    const reload = known?.version === version ? known.reload : this.#query(name, version);
+    return this.#slow.has(name) ? Promise.resolve(undefined) : reload;
+  }
+
+  #query(name: string, version: string): Promise<AgentReload | undefined> {
     const reload = this.#metadata(name).then((xml) => {
+      if (xml === QUERY_TIMED_OUT) {
+        this.#asked.delete(name);
+        this.#slow.add(name);
+        return undefined;
+      }
+      this.#slow.delete(name);
       this.#privateNames.set(name, privateAgentParameters(xml));
       const read = xml === undefined ? undefined : readReload(xml);
       if (read === undefined) this.#tasks.delete(name);

@@ -8,7 +8,7 @@ import { type AgentLauncher, agentLauncherMark } from '../process/launcher.ts';
 import { killAgentProcesses } from '../process/child.ts';
 import { type AgentRunLauncher, launchedAgent } from '../process/launched-child.ts';
 import type { LaunchedAgentEnd, LaunchedRepeatEnd } from '../process/launcher-protocol.ts';
-import { findOcfAgent, ocfScriptCommand } from './runner.ts';
+import { locatedOcfAgent, ocfScriptCommand } from './runner.ts';
 import type { AgentRunJournal } from '../journal/operation-journal.ts';
 import { AGENT_RUNNER_EXIT_CODES } from '../results.ts';
 import { hasSecretsInFiles } from './secrets.ts';
@@ -80,7 +80,7 @@ export class RepeatedMonitors {
 
   repeat(call: CallId, op: Operation, rc: number, mark: string): void {
     const { tools, launcher, onEnded } = this.#options;
-    const found = findOcfAgent(tools.ocfPaths, op.agent.provider, op.agent.type);
+    const found = locatedOcfAgent(tools, op.agent);
     if (found.kind !== 'found' || !launcher.canRepeat) {
       onEnded({ kind: 'repeat-ended', call, dueInMs: op.intervalMs });
       return;

@@ -1,9 +1,7 @@
 /**
  * Runs OCF resource agents, which are either plugins or executables that receive all parameters in their environment.
  */
-import { statSync } from 'node:fs';
-import { join } from 'node:path';
-import { errorMessage, milliseconds, note } from '@holdfast/base';
+import { type AgentName, milliseconds, note } from '@holdfast/base';
 import type { Operation, OperationResult } from '@holdfast/executor';
 import { cleanAgentWarnings, parseAgentWarnings } from '../output/warnings.ts';
 import {
@@ -13,6 +11,8 @@ import {
   ocfScriptBaseEnvironment,
 } from './environment.ts';
 import { type LaunchedAgentCommand, startLaunchedAgent } from '../process/launched-child.ts';
+import { agentFileCandidates } from '../metadata/files.ts';
+import type { ProgramLocation } from '../metadata/program-locations.ts';
 import { whyAgentIsMissing } from './missing-agent.ts';
 import {
   agentResultWithoutRun,
@@ -53,7 +53,7 @@ export function runOcfScript(
   const secretNames = Object.keys(resolved.secrets);
   if (tools.host.has(plugin))
     return runPlugin(tools, plugin, op, { mark, secretNames, onEnd: onDone });
-  const found = findOcfAgent(tools.ocfPaths, provider, type);
+  const found = locatedOcfAgent(tools, op.agent);
   if (found.kind !== 'found') {
     const why = { what: plugin, type, folders: tools.ocfPaths };
     onEnd(
@@ -97,7 +97,7 @@ export function ocfScriptCommand(
   };
 }
 
-type Unreachable = Extract<FoundAgent, { kind: 'unreachable' }>;
+type Unreachable = Extract<ProgramLocation, { kind: 'unreachable' }>;
 
 /**
  * Returns the result for an agent whose directory is inaccessible, in which case it is unknown whether the agent
@@ -109,36 +109,11 @@ function unreachable({ errno, reason }: Unreachable): OperationResult {
   return agentResultWithoutRun(rc, 'error', reason);
 }
 
-export type FoundAgent =
-  | { readonly kind: 'found'; readonly path: string }
-  | { readonly kind: 'missing' }
-  | { readonly kind: 'unreachable'; readonly errno: string; readonly reason: string };
-
-/**
- * Finds the first existing `<dir>/<provider>/<type>`. Execute permission is checked only when the agent is run
- * (C1.2.1).
- */
-export function findOcfAgent(paths: readonly string[], provider: string, type: string): FoundAgent {
-  if (/[/\0]/.test(provider) || /[/\0]/.test(type)) return { kind: 'missing' };
-  try {
-    const found = paths
-      .map((path) => join(path, provider, type))
-      .find((path) => statSync(path, { throwIfNoEntry: false })?.isFile() === true);
-    return found === undefined ? { kind: 'missing' } : { kind: 'found', path: found };
-  } catch (cause) {
-    const reason = errorMessage(cause);
-    const errno = cause instanceof Error && 'code' in cause ? String(cause.code) : '';
-    return { kind: 'unreachable', errno, reason };
-  }
-}
-
-/** Returns true if the path is a regular file, and false if it is not or cannot be accessed. */
-export function isFile(path: string): boolean {
-  try {
-    return statSync(path, { throwIfNoEntry: false })?.isFile() === true;
-  } catch {
-    return false;
-  }
+export function locatedOcfAgent(
+  { programs, ocfPaths }: AgentRunnerTools,
+  { provider, type }: AgentName,
+): ProgramLocation {
+  return programs.last(agentFileCandidates(ocfPaths, provider, type));
 }
 
 function runPlugin(
@@ -151,7 +126,7 @@ function runPlugin(
   const from = performance.now();
   const { task, resource } = op;
   const parameters = agentParameters(op);
-  const ticket = host.perform(
+  return host.perform(
     { kind: 'resource', plugin, task, resource, parameters, secretNames },
     mark,
     (end) => {
@@ -183,10 +158,4 @@ function runPlugin(
       }
     },
   );
-  return {
-    kill: () => {
-      host.abort(ticket);
-    },
-    isWaiting: () => host.isWaiting(ticket),
-  };
 }

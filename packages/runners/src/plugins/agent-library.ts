@@ -1,19 +1,15 @@
 /**
  * Module resolution for discovered agents. `@holdfast/agent` resolves to this installation's copy unless it is
- * installed next to the agent. When an agent changes, the files that it imports are reloaded with it.
+ * installed next to the agent.
  */
 import * as nodeModule from 'node:module';
 import { installedAgentLibrary } from '@holdfast/base/installation';
 
 type Resolved = { readonly url: string; readonly shortCircuit?: boolean };
-type ResolveContext = {
-  readonly parentURL?: string | undefined;
-  readonly conditions: readonly string[];
-};
 type Resolve = (
   specifier: string,
-  context: ResolveContext,
-  next: (specifier: string, context: ResolveContext) => Resolved,
+  context: object,
+  next: (specifier: string, context: object) => Resolved,
 ) => Resolved;
 
 /**
@@ -22,20 +18,11 @@ type Resolve = (
  */
 type WithHooks = { readonly registerHooks?: (hooks: { readonly resolve: Resolve }) => void };
 
-/** Copies the version query string from an agent's module URL to its relative imports. */
-function withVersion(found: Resolved, specifier: string, context: ResolveContext): Resolved {
-  const version = /\?.*$/.exec(context.parentURL ?? '')?.[0];
-  const isOwn = specifier.startsWith('.') && context.conditions.includes('import');
-  if (version === undefined || !isOwn || found.url.includes('?')) return found;
-  return { ...found, url: found.url + version };
-}
-
 const OLDER_HOOKS = `
 let library;
-const withVersion = ${withVersion.toString()};
 export function initialize(given) { library = given; }
 export async function resolve(specifier, context, next) {
-  try { return withVersion(await next(specifier, context), specifier, context); } catch (cause) {
+  try { return await next(specifier, context); } catch (cause) {
     if (library[specifier] === undefined) throw cause;
     return { url: library[specifier], shortCircuit: true };
   }
@@ -52,7 +39,7 @@ export function provideAgentLibrary(): void {
   registerHooks({
     resolve: (specifier, context, next) => {
       try {
-        return withVersion(next(specifier, context), specifier, context);
+        return next(specifier, context);
       } catch (cause) {
         const url = library[specifier];
         if (url === undefined) throw cause;

@@ -1,5 +1,5 @@
 /**
- * Cancels an operation in the plugin thread. The operation's context then aborts pending waits and rejects all further
+ * Cancels an operation in a plugin process. The operation's context then aborts pending waits and rejects all further
  * calls.
  */
 import { setMaxListeners } from 'node:events';

@@ -1,7 +1,7 @@
 /** Finds third-party agents in `/etc/holdfast/agents` and in installed npm packages. */
-import { readdirSync, readFileSync, type Stats, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { errorMessage } from '@holdfast/base';
+import { listVisibleNames, readTextIfPresent, statIfPresent } from '../metadata/files.ts';
 import { isTypeScriptFile, nodeRunsTypeScript } from './typescript-hooks.ts';
 
 /** A module that exports agents. */
@@ -42,34 +42,42 @@ export function agentModulesDirectory(root: string): string {
   return join(root, AGENTS_DIRECTORY);
 }
 
-export function findAgentModules(root: string): FoundAgentModules {
+export async function findAgentModules(root: string): Promise<FoundAgentModules> {
   const found: Finding = { modules: [], broken: [] };
   const directory = agentModulesDirectory(root);
-  for (const name of namesIn(directory)) {
+  for (const name of await listVisibleNames(directory)) {
     const path = join(directory, name);
     if (name === 'node_modules') continue;
-    if (MODULE.test(name) && !/\.d\.m?ts$/.test(name)) addModule(found, path);
-    else if (isDirectory(path)) addPackage(found, path, true);
+    if (MODULE.test(name) && !/\.d\.m?ts$/.test(name)) await addModule(found, path);
+    else if ((await statIfPresent(path))?.isDirectory() === true)
+      await addPackage(found, path, true);
   }
   for (const packages of [join(directory, 'node_modules'), ...GLOBAL_PACKAGES])
-    for (const path of packagesIn(packages)) addPackage(found, path, false);
+    for (const path of await packagesIn(packages)) await addPackage(found, path, false);
   return found;
 }
 
-function packagesIn(directory: string): readonly string[] {
-  return namesIn(directory).flatMap((name) => {
+async function packagesIn(directory: string): Promise<readonly string[]> {
+  const paths: string[] = [];
+  for (const name of await listVisibleNames(directory)) {
     const path = join(directory, name);
-    return name.startsWith('@') ? namesIn(path).map((each) => join(path, each)) : [path];
-  });
+    if (!name.startsWith('@')) paths.push(path);
+    else for (const each of await listVisibleNames(path)) paths.push(join(path, each));
+  }
+  return paths;
 }
 
 /**
  * Adds the agents of a package. Most npm packages have none, but a package that was placed in the agents directory
  * must declare some.
  */
-function addPackage(found: Finding, directory: string, mustHaveAgents: boolean): void {
+async function addPackage(
+  found: Finding,
+  directory: string,
+  mustHaveAgents: boolean,
+): Promise<void> {
   const path = join(directory, 'package.json');
-  const text = textOf(path);
+  const text = await readTextIfPresent(path);
   if (!mustHaveAgents && text?.includes('"holdfast"') !== true) return;
   if (text === undefined) {
     found.broken.push({
@@ -80,7 +88,8 @@ function addPackage(found: Finding, directory: string, mustHaveAgents: boolean):
   }
   const declared = declaredAgents(text);
   if (typeof declared !== 'string')
-    for (const each of declared) addModule(found, join(directory, each), /"build"\s*:/.test(text));
+    for (const each of declared)
+      await addModule(found, join(directory, each), /"build"\s*:/.test(text));
   else if (mustHaveAgents || declared !== NOT_DECLARED)
     found.broken.push({ path, reason: declared });
 }
@@ -109,8 +118,12 @@ function memberOf(value: unknown, name: string): unknown {
 }
 
 /** Adds one module. `isBuilt` means that its package has a build script that creates it. */
-function addModule({ modules, broken }: Finding, path: string, isBuilt = false): void {
-  const stat = statOf(path);
+async function addModule(
+  { modules, broken }: Finding,
+  path: string,
+  isBuilt = false,
+): Promise<void> {
+  const stat = await statIfPresent(path);
   const hint = isBuilt ? '; run "npm run build" in the package directory to create it' : '';
   if (stat?.isFile() !== true) broken.push({ path, reason: `the file does not exist${hint}` });
   else if (isTypeScriptFile(path) && !nodeRunsTypeScript())
@@ -121,33 +134,7 @@ function addModule({ modules, broken }: Finding, path: string, isBuilt = false):
   else modules.push({ path, version: `${stat.ino}-${stat.size}-${stat.mtimeMs}` });
 }
 
-function textOf(path: string): string | undefined {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch {
-    return undefined;
-  }
-}
-
-function namesIn(directory: string): readonly string[] {
-  try {
-    return readdirSync(directory)
-      .filter((name) => !name.startsWith('.'))
-      .sort();
-  } catch {
-    return [];
-  }
-}
-
-function isDirectory(path: string): boolean {
-  return statOf(path)?.isDirectory() === true;
-}
-
-/** Returns undefined on any error, such as a symlink loop or a failing file system. */
-function statOf(path: string): Stats | undefined {
-  try {
-    return statSync(path);
-  } catch {
-    return undefined;
-  }
+/** Returns true if a module's path suggests that it defines an agent of this type. */
+export function isModuleNamed(path: string, type: string): boolean {
+  return path.split(/[/.]/).includes(type);
 }

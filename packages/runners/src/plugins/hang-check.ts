@@ -5,22 +5,24 @@
 import { readFileSync } from 'node:fs';
 
 /** The kernel's scheduling statistics for a thread, in milliseconds since it started. */
-export type PluginThreadUse = {
+export type PluginProcessUse = {
   readonly runMs: number;
   /** Time spent waiting for a CPU by this thread and the thread that monitors it. */
   readonly waitMs: number;
   readonly isAsleep: boolean;
+  /** The thread is in uninterruptible sleep, for example because it is waiting for storage. */
+  readonly isInKernel?: boolean;
 };
 
 /** The time accumulated since a ping went unanswered. */
 export type PluginHangCheck = {
   readonly at: number;
-  readonly use: PluginThreadUse;
+  readonly use: PluginProcessUse;
   /** Time during which the thread was running, or was sleeping even though a CPU was available. */
   readonly ownMs: number;
   /**
    * Time during which the thread was sleeping while the host was busy. The thread may have been waiting for another
-   * thread that was not scheduled.
+   * thread that was not scheduled. Uninterruptible sleep also counts here, because the host may be swapping.
    */
   readonly doubtfulMs: number;
 };
@@ -32,13 +34,17 @@ const BUSY_SHARE = 0.1;
 /** Factor by which the limit is extended for the time that a thread spends sleeping on a busy host. */
 const DOUBT_FACTOR = 10;
 
-export function beginPluginHangCheck(use: PluginThreadUse, at: number): PluginHangCheck {
+export function isHostBusy(waitMs: number, elapsedMs: number): boolean {
+  return waitMs > BUSY_SHARE * elapsedMs;
+}
+
+export function beginPluginHangCheck(use: PluginProcessUse, at: number): PluginHangCheck {
   return { at, use, ownMs: 0, doubtfulMs: 0 };
 }
 
 export function continuePluginHangCheck(
   silence: PluginHangCheck,
-  use: PluginThreadUse,
+  use: PluginProcessUse,
   at: number,
 ): PluginHangCheck {
   const { ownMs, doubtfulMs } = silence;
@@ -46,7 +52,8 @@ export function continuePluginHangCheck(
   const runMs = use.runMs - silence.use.runMs;
   const waitMs = use.waitMs - silence.use.waitMs;
   const sleptMs = use.isAsleep ? Math.max(0, Math.min(elapsedMs, LOOK_MS_MAX) - runMs) : 0;
-  const isBusy = elapsedMs > LOOK_MS_MAX || waitMs > BUSY_SHARE * elapsedMs;
+  const isBusy =
+    use.isInKernel === true || elapsedMs > LOOK_MS_MAX || isHostBusy(waitMs, elapsedMs);
   return {
     at,
     use,
@@ -55,7 +62,7 @@ export function continuePluginHangCheck(
   };
 }
 
-export function isPluginThreadHung(
+export function isPluginProcessHung(
   { ownMs, doubtfulMs }: PluginHangCheck,
   limitMs: number,
 ): boolean {
@@ -63,24 +70,29 @@ export function isPluginThreadHung(
 }
 
 /**
- * Reads the statistics of a thread in this process. If the kernel provides none, all elapsed time counts against the
+ * Reads the statistics of a process's main thread. If the kernel provides none, all elapsed time counts against the
  * thread.
  */
-export function readPluginThreadUse(thread: number): PluginThreadUse {
+export function readPluginProcessUse(pid: number): PluginProcessUse {
   try {
-    const own = readTimes(thread);
+    const own = readTimes(pid);
     const watcher = readTimes(process.pid);
-    const stat = readFileSync(`/proc/self/task/${thread}/stat`, 'latin1');
+    const stat = readFileSync(`/proc/${pid}/task/${pid}/stat`, 'latin1');
     const state = stat.charAt(stat.lastIndexOf(')') + 2);
-    return { runMs: own.runMs, waitMs: own.waitMs + watcher.waitMs, isAsleep: state === 'S' };
+    return {
+      runMs: own.runMs,
+      waitMs: own.waitMs + watcher.waitMs,
+      isAsleep: state !== 'R',
+      isInKernel: state === 'D',
+    };
   } catch {
     return { runMs: 0, waitMs: 0, isAsleep: true };
   }
 }
 
 /** Reads `schedstat`, whose first two fields are the nanoseconds spent on a CPU and in the run queue. */
-function readTimes(thread: number): { readonly runMs: number; readonly waitMs: number } {
-  const text = readFileSync(`/proc/self/task/${thread}/schedstat`, 'latin1');
+function readTimes(pid: number): { readonly runMs: number; readonly waitMs: number } {
+  const text = readFileSync(`/proc/${pid}/task/${pid}/schedstat`, 'latin1');
   const [run = 0, wait = 0] = text.split(' ').map((each) => Number(each) / 1e6);
   return { runMs: run, waitMs: wait };
 }

@@ -1,9 +1,9 @@
-/** Pings the plugin thread and detects when it is blocked. */
+/** Pings a plugin process and detects when it is blocked. */
 import {
   beginPluginHangCheck,
   continuePluginHangCheck,
-  isPluginThreadHung,
-  readPluginThreadUse,
+  isPluginProcessHung,
+  readPluginProcessUse,
   type PluginHangCheck,
 } from './hang-check.ts';
 
@@ -13,7 +13,7 @@ const ASK_IDLE_MS = 5000;
 const ASK_HURRIED_MS = 50;
 
 /**
- * How long a thread may be unresponsive, counting only the time during which it could have run. Separate limits apply
+ * How long a process may be unresponsive, counting only the time during which it could have run. Separate limits apply
  * while it is loading plugins and while an aborted action is still running.
  */
 const SILENT_MS_MAX = 3000;
@@ -21,7 +21,7 @@ const SILENT_LOADING_MS_MAX = 30_000;
 const SILENT_HURRIED_MS_MAX = 250;
 
 /**
- * Maximum factor by which the limit is extended. After a thread is found to be blocked, the limit is temporarily
+ * Maximum factor by which the limit is extended. After a process is found to be blocked, the limit is temporarily
  * doubled for its successor, because the host may just be slow.
  */
 const PATIENCE_MAX = 16;
@@ -33,15 +33,14 @@ type HeartbeatEvents = {
   readonly isHurried: () => boolean;
   /** Returns true if no action is running or waiting. */
   readonly isIdle: () => boolean;
-  /** Called if the thread has not responded within its limit. */
+  /** Called if the process has not responded within its limit. */
   readonly onBlocked: () => void;
 };
 
-/** The heartbeat of the plugin thread. Holds a timer until `stop` is called. */
+/** The heartbeat of a plugin process. Holds a timer until `stop` is called. */
 export class PluginHeartbeat {
   readonly #events: HeartbeatEvents;
-  /** The kernel thread ID, or undefined until the thread has started. */
-  #thread: number | undefined;
+  #pid: number | undefined;
   #isLoaded = false;
   #silence: PluginHangCheck | undefined;
   #isOverdue = false;
@@ -64,8 +63,8 @@ export class PluginHeartbeat {
     return this.#isOverdue;
   }
 
-  begin(thread: number): void {
-    this.#thread = thread;
+  begin(pid: number): void {
+    this.#pid = pid;
     this.#isLoaded = false;
     this.answered();
     this.lookSoon();
@@ -87,7 +86,7 @@ export class PluginHeartbeat {
   }
 
   stop(): void {
-    this.#thread = undefined;
+    this.#pid = undefined;
     clearTimeout(this.#timer);
   }
 
@@ -105,9 +104,9 @@ export class PluginHeartbeat {
   }
 
   #look(): void {
-    if (this.#thread === undefined) return;
+    if (this.#pid === undefined) return;
     this.lookSoon();
-    const use = readPluginThreadUse(this.#thread);
+    const use = readPluginProcessUse(this.#pid);
     const now = performance.now();
     if (this.#silence === undefined) {
       this.#silence = beginPluginHangCheck(use, now);
@@ -118,7 +117,10 @@ export class PluginHeartbeat {
     this.#silence = continuePluginHangCheck(this.#silence, use, now);
     const isHurried = this.#events.isHurried();
     if (
-      !isPluginThreadHung(this.#silence, isHurried ? SILENT_HURRIED_MS_MAX : this.#silentMsMax(now))
+      !isPluginProcessHung(
+        this.#silence,
+        isHurried ? SILENT_HURRIED_MS_MAX : this.#silentMsMax(now),
+      )
     )
       return;
     if (!isHurried) this.#losePatience(now);

@@ -1,112 +1,75 @@
-/** Supervises the plugin thread: pings it, aborts its operations, and restarts it if it hangs or dies. */
-import { setTimeout as sleep } from 'node:timers/promises';
-import type { Worker } from 'node:worker_threads';
+/** Knows which plugins this node has, and passes each operation to the process of its plugin. */
 import { assert, note, type Note } from '@holdfast/base';
-import { killAgentProcesses } from '../process/child.ts';
-import type { BrokenAgentModule, FoundAgentModules } from './discovery.ts';
-import { PluginModules } from './loaded-modules.ts';
-import {
-  countPluginAnswer,
-  endPluginRun,
-  hasAbortedPluginRun,
-  type PendingPluginRun,
-  type PluginEnd,
-} from './pending-operations.ts';
-import type {
-  FromPluginThread,
-  LoadedPlugin,
-  PluginAnswer,
-  PluginJob,
-  PluginName,
-  PluginThreadData,
-  ToPluginThread,
-} from './protocol.ts';
-import { PluginHeartbeat } from './heartbeat.ts';
-import { startPluginThread } from './start-thread.ts';
+import { AGENT_SEARCH_MS_MAX } from '../metadata/program-locations.ts';
+import { isDoneWithin } from '../time-limit.ts';
+import { type BrokenAgentModule, type FoundAgentModules, isModuleNamed } from './discovery.ts';
+import type { PluginEnd } from './pending-operations.ts';
+import type { LoadedPlugin, PluginJob, PluginName, PluginSettings } from './protocol.ts';
+import { PluginSource } from './source.ts';
+import { BUILT_IN_FENCING } from './start-process.ts';
+import type { PluginSupervisor } from './supervisor.ts';
 
-/** Maximum wait for a thread to terminate. A thread in a system call cannot exit before the call returns. */
-const TERMINATE_MS_MAX = 5000;
+/** How long after startup executables wait for custom plugins, which take precedence if they have the same name. */
+const STARTUP_MS_MAX = 2000;
 
-/**
- * Operations interrupted by the thread's exit are retried once in the next thread, which is safe because agent actions
- * are idempotent.
- *
- * They are retried one at a time, so that an operation that crashes the thread does not interrupt the others again.
- * The next retry starts concurrently only if the current one takes longer than `SUSPECT_APART_MS`, which allows for a
- * busy host.
- */
-const ATTEMPTS_MAX = 2;
-const SUSPECT_APART_MS = 3000;
-
-/** Delay before a dead thread is restarted. It increases while the thread keeps dying at startup. */
-const RESTART_FIRST_MS = 100;
-const RESTART_MAX_MS = 10_000;
-/** After this many threads have failed to become ready, callers stop waiting for the plugins to load. */
-const FALLS_AT_START_MAX = 5;
-
-export type PluginHostOptions = Omit<PluginThreadData, 'modules'> & {
+export type PluginHostOptions = PluginSettings & {
   /** The built-in modules. */
   readonly modules: readonly string[];
-  readonly find: () => FoundAgentModules;
+  readonly find: () => Promise<FoundAgentModules>;
 };
 
-/** The plugin host. Holds a thread until `close` is called. */
-export class PluginHost {
-  readonly #data: Omit<PluginThreadData, 'modules'>;
-  readonly #modules: PluginModules;
-  readonly #log: (note: Note) => void;
-  readonly #pending = new Map<number, PendingPluginRun>();
-  #plugins: ReadonlyMap<PluginName, LoadedPlugin> = new Map();
-  readonly #onReady: (() => void)[] = [];
-  #worker: Worker | undefined;
-  #isReady = false;
-  #isKnown = false;
-  #wasKnown = false;
-  #isClosed = false;
-  #hasNothingToLoad = false;
-  /** Number of outstanding load requests, including the initial one. The thread responds to each. */
-  #loadsUnderWay = 0;
-  #lastTicket = 0;
-  #fallsAtStart = 0;
-  #restartMs = RESTART_FIRST_MS;
-  #suspectTimer: NodeJS.Timeout | undefined;
-  readonly #pulse = new PluginHeartbeat({
-    onAsk: () => {
-      this.#post({ kind: 'ping' });
-    },
-    isHurried: () => hasAbortedPluginRun(this.#pending),
-    isIdle: () => this.#pending.size === 0 && this.#loadsUnderWay === 0,
-    onBlocked: () => {
-      this.#restart('a plugin is blocking the plugin thread; restarting the thread');
-    },
-  });
+type Waiter = { readonly isDone: () => boolean; readonly resolve: () => void };
 
-  constructor({ modules, find, ...data }: PluginHostOptions, log: (note: Note) => void) {
-    this.#data = data;
-    this.#modules = new PluginModules({ installed: modules, find, log });
+/** The plugin host. Holds processes until `close` is called. */
+export class PluginHost {
+  readonly #settings: PluginSettings;
+  readonly #find: PluginHostOptions['find'];
+  readonly #log: (note: Note) => void;
+  readonly #builtIn: PluginSource;
+  readonly #custom = new Map<string, PluginSource>();
+  readonly #plugins = new Map<PluginName, LoadedPlugin & { readonly source: PluginSource }>();
+  readonly #waiters = new Set<Waiter>();
+  #found: FoundAgentModules | undefined;
+  #broken: readonly BrokenAgentModule[] = [];
+  #search: Promise<void> = Promise.resolve();
+  /** The search that starts when the current one has ended. */
+  #nextSearch: { triesAgain: boolean } | undefined;
+  #isStarting = true;
+  #isClosed = false;
+
+  constructor({ modules, find, ...settings }: PluginHostOptions, log: (note: Note) => void) {
+    this.#settings = settings;
+    this.#find = find;
     this.#log = log;
-    this.#start();
+    this.#builtIn = this.#newSource(BUILT_IN_FENCING);
+    if (modules.length > 0) this.#builtIn.load(modules.map((path) => ({ path, version: '' })));
+    void this.refresh(false);
+    void isDoneWithin(this.loaded(), STARTUP_MS_MAX).then(() => {
+      this.#isStarting = false;
+      this.#wake();
+    });
   }
 
   /** Whether the set of plugins is still unknown. */
   get isLoading(): boolean {
-    return !this.#isKnown;
+    return this.#found === undefined || this.#sources().some(({ isLoading }) => isLoading);
   }
 
-  /** Calls `act` once the set of plugins is known. The call is made immediately unless plugins are being loaded. */
-  whenKnown(act: () => void): void {
-    if (this.#isKnown) act();
-    else this.#onReady.push(act);
+  get broken(): readonly BrokenAgentModule[] {
+    return this.#broken;
   }
 
-  /** Like `whenKnown`, but does not wait for modules added or changed since startup, because one of them may hang. */
-  whenFirstKnown(act: () => void): void {
-    if (this.#wasKnown) act();
-    else this.whenKnown(act);
+  /** Resolves when the set of plugins is known. */
+  loaded(): Promise<void> {
+    return this.#until(() => !this.isLoading);
   }
 
   has(plugin: PluginName): boolean {
     return this.#plugins.has(plugin);
+  }
+
+  keys(): readonly PluginName[] {
+    return [...this.#plugins.keys()];
   }
 
   metadata(plugin: PluginName): string | undefined {
@@ -118,248 +81,131 @@ export class PluginHost {
     return this.#plugins.get(plugin)?.module.version;
   }
 
-  get broken(): readonly BrokenAgentModule[] {
-    return this.#modules.broken;
+  /**
+   * Searches for modules that were installed, changed or removed, and begins to load them. With `triesAgain`, this
+   * includes unusable modules. Only one search runs at a time, so a stalled disk occupies only one thread.
+   */
+  refresh(triesAgain: boolean): Promise<void> {
+    if (this.#nextSearch === undefined) {
+      const next = { triesAgain };
+      this.#nextSearch = next;
+      this.#search = this.#search.then(async () => {
+        this.#nextSearch = undefined;
+        this.#loadChanges(await this.#find(), next.triesAgain);
+      });
+    }
+    this.#nextSearch.triesAgain ||= triesAgain;
+    return this.#search;
   }
 
   /**
-   * Checks whether an agent was installed, changed or removed. If so, `whenKnown` waits until the modules are
-   * reloaded.
+   * Returns a promise that resolves when it is known which plugin, if any, implements an agent, or undefined if that
+   * is already known. `isProgram` means that the agent exists as an executable.
    */
-  refreshModules(triesAgain: boolean): void {
-    if (!this.#modules.refresh(triesAgain)) return;
-    this.#isKnown = false;
-    if (this.#hasNothingToLoad) {
-      this.#start();
-      return;
-    }
-    // If no thread is running, the next one loads the new modules at startup.
-    if (this.#worker === undefined) return;
-    this.#loadsUnderWay += 1;
-    this.#pulse.onAction();
-    this.#post({ kind: 'load', modules: this.#modules.usable });
+  locate(name: PluginName, isProgram: boolean): Promise<void> | undefined {
+    if (this.version(name) === '') return undefined;
+    if (this.has(name) || !isProgram) return this.#locateModule(name);
+    const type = name.split(':').at(-1) ?? '';
+    const mayAppear = (): boolean =>
+      this.#isStarting ||
+      this.#builtIn.isLoading ||
+      [...this.#custom].some(([path, { isLoading }]) => isLoading && isModuleNamed(path, type));
+    return mayAppear() ? this.#until(() => this.has(name) || !mayAppear()) : undefined;
   }
 
-  keys(): readonly PluginName[] {
-    return [...this.#plugins.keys()];
-  }
-
-  perform(job: PluginJob, mark: string, onEnd: (end: PluginEnd) => void): number {
-    this.#lastTicket += 1;
-    const ticket = this.#lastTicket;
-    const pending: PendingPluginRun = {
-      job,
-      mark,
-      onEnd,
-      attempts: 0,
-      isSent: false,
-      answersSinceAbort: undefined,
-    };
-    this.#pending.set(ticket, pending);
-    this.#pulse.onAction();
-    if (this.#isReady) this.#send(ticket, pending);
-    return ticket;
-  }
-
-  /** Aborts an operation and kills everything that it started. `onEnd` then reports `killed`. */
-  abort(ticket: number): void {
-    const pending = this.#pending.get(ticket);
-    if (pending === undefined || pending.answersSinceAbort !== undefined) return;
-    if (!pending.isSent) {
-      this.#pending.delete(ticket);
-      endPluginRun(pending, { kind: 'killed' });
-      return;
-    }
-    this.#post({ kind: 'abort', ticket });
-    // Do not count the response to an outstanding ping, because that ping was sent before the abort.
-    pending.answersSinceAbort = this.#pulse.isAsking ? -1 : 0;
-    this.#pulse.lookSoon();
-  }
-
-  /** Returns true if the job has not been sent yet because the thread is loading plugins or restarting. */
-  isWaiting(ticket: number): boolean {
-    return this.#pending.get(ticket)?.isSent === false;
+  /** Runs a job. Killing it also kills everything that it started, and `onEnd` then reports `killed`. */
+  perform(
+    job: PluginJob,
+    mark: string,
+    onEnd: (end: PluginEnd) => void,
+  ): ReturnType<PluginSupervisor['perform']> {
+    const plugin = this.#plugins.get(job.plugin);
+    assert(plugin !== undefined, 'the caller has checked that the plugin exists');
+    return plugin.source.supervisorOf(plugin).perform({ job, mark, onEnd });
   }
 
   async close(): Promise<void> {
     this.#isClosed = true;
-    this.#pulse.stop();
-    clearTimeout(this.#suspectTimer);
-    const ended = [...this.#pending.values()];
-    this.#pending.clear();
-    await this.#worker?.terminate();
-    for (const { mark } of ended) await killAgentProcesses(undefined, mark);
+    this.#plugins.clear();
+    this.#wake();
+    await Promise.all([this.#builtIn, ...this.#custom.values()].map((source) => source.close()));
   }
 
-  #start(): void {
+  async #locateModule(name: PluginName): Promise<void> {
+    await this.#until(() => !this.#builtIn.isLoading);
+    if (this.version(name) === '') return;
+    if (this.has(name)) await isDoneWithin(this.refresh(false), AGENT_SEARCH_MS_MAX);
+    else await this.refresh(true);
+    // Only an agent that no module has defined yet waits for unrelated modules.
+    await this.#until(() => !(this.#plugins.get(name)?.source ?? this).isLoading);
+  }
+
+  #newSource(name: string): PluginSource {
+    const onChange = (): void => {
+      this.#index();
+    };
+    return new PluginSource(name, { settings: this.#settings, log: this.#log, onChange });
+  }
+
+  /** Returns the sources in order of precedence. */
+  #sources(): readonly PluginSource[] {
+    const paths = new Set(this.#found?.modules.map(({ path }) => path));
+    return [this.#builtIn, ...[...paths].flatMap((path) => this.#custom.get(path) ?? [])];
+  }
+
+  #loadChanges(found: FoundAgentModules, triesAgain: boolean): void {
     if (this.#isClosed) return;
-    const modules = this.#modules.usable;
-    this.#loadsUnderWay = 1;
-    this.#hasNothingToLoad = modules.length === 0;
-    if (this.#hasNothingToLoad) {
-      this.#plugins = new Map();
-      this.#tellKnown();
-      return;
+    this.#found = found;
+    for (const [path, source] of this.#custom) {
+      if (found.modules.some((module) => module.path === path)) continue;
+      source.unload();
+      if (!source.hasProcesses) this.#custom.delete(path);
     }
-    const worker = startPluginThread({ ...this.#data, modules });
-    this.#worker = worker;
-    worker.on('message', (message: FromPluginThread) => {
-      if (worker === this.#worker) this.#take(message);
-    });
-    worker.on('error', (cause) => {
-      if (worker === this.#worker) this.#fell(`a plugin threw an exception: ${cause.message}`);
-    });
-    worker.on('exit', (code) => {
-      if (worker === this.#worker) this.#fell(`the plugin thread exited with code ${code}`);
-    });
-  }
-
-  #take(message: FromPluginThread): void {
-    switch (message.kind) {
-      case 'begun':
-        this.#pulse.begin(message.thread);
-        return;
-      case 'loading':
-        this.#modules.loading = message.module;
-        return;
-      case 'ready':
-        this.#ready(message);
-        return;
-      case 'done':
-        this.#done(message.ticket, message.answer);
-        return;
-      case 'log':
-        this.#log(note(message.severity, 'agent', message.text));
-        return;
-      case 'pong':
-        this.#pulse.answered();
-        this.#afterAnswer(message.finishing);
-        return;
+    for (const module of found.modules) {
+      const source = this.#custom.get(module.path) ?? this.#newSource(module.path);
+      this.#custom.set(module.path, source);
+      if (source.version !== module.version || (triesAgain && source.mayRetry))
+        source.load([module]);
     }
+    this.#index();
   }
 
-  #ready({ plugins, broken }: FromPluginThread & { kind: 'ready' }): void {
-    this.#plugins = new Map(plugins.map((plugin) => [plugin.key, plugin]));
-    this.#modules.loaded(broken);
-    this.#isReady = true;
-    this.#fallsAtStart = 0;
-    this.#pulse.loaded();
-    this.#restartMs = RESTART_FIRST_MS;
-    for (const [ticket, pending] of this.#pending) {
-      if (pending.attempts === 0) this.#send(ticket, pending);
-    }
-    this.#sendSuspect();
-    this.#loadsUnderWay -= 1;
-    if (this.#loadsUnderWay === 0) this.#tellKnown();
-  }
-
-  #tellKnown(): void {
-    this.#isKnown = true;
-    this.#wasKnown = true;
-    for (const act of this.#onReady.splice(0)) act();
-  }
-
-  #send(ticket: number, pending: PendingPluginRun): void {
-    pending.attempts += 1;
-    pending.isSent = true;
-    assert(pending.attempts <= ATTEMPTS_MAX, 'an operation is retried at most once');
-    this.#post({ kind: 'perform', ticket, job: pending.job, mark: pending.mark });
-  }
-
-  #sendSuspect(): void {
-    clearTimeout(this.#suspectTimer);
-    if (!this.#isReady) return;
-    for (const [ticket, pending] of this.#pending) {
-      if (pending.isSent || pending.answersSinceAbort !== undefined) continue;
-      this.#send(ticket, pending);
-      this.#sendSuspectLater();
-      return;
-    }
-  }
-
-  /**
-   * Schedules the next retry. A retry is never sent to an unresponsive thread, so that the blocking operation is the
-   * only one affected by the restart.
-   */
-  #sendSuspectLater(): void {
-    this.#suspectTimer = setTimeout(() => {
-      if (this.#pulse.isSilent) this.#sendSuspectLater();
-      else this.#sendSuspect();
-    }, SUSPECT_APART_MS);
-  }
-
-  #post(message: ToPluginThread): void {
-    this.#worker?.postMessage(message);
-  }
-
-  #done(ticket: number, answer: PluginAnswer): void {
-    const pending = this.#pending.get(ticket);
-    if (pending === undefined) return;
-    this.#pending.delete(ticket);
-    if (pending.answersSinceAbort === undefined) pending.onEnd({ kind: 'done', answer });
-    else endPluginRun(pending, { kind: 'killed', output: answer.output });
-    if (pending.attempts > 1) this.#sendSuspect();
-  }
-
-  /** Handles a pong. Restarts the thread if an aborted operation should have finished by now. */
-  #afterAnswer(finishing: readonly number[]): void {
-    const overdue = countPluginAnswer(this.#pending, finishing);
-    if (overdue === undefined) return;
-    const { plugin } = overdue.job;
-    this.#restart(`${plugin} did not stop when canceled; restarting the plugin thread`);
-  }
-
-  #restart(text: string): void {
-    const worker = this.#worker;
-    if (worker === undefined) {
-      this.#afterFall(text);
-      return;
-    }
-    this.#forgetThread();
-    this.#log(note('error', 'plugins-restarted', text));
-    void Promise.race([worker.terminate(), sleep(TERMINATE_MS_MAX)]).then(() => {
-      this.#afterFall(text);
-      this.#start();
-    });
-  }
-
-  #fell(text: string): void {
-    if (this.#isClosed) return;
-    this.#forgetThread();
-    this.#log(note('error', 'plugins-restarted', `${text}; restarting the thread`));
-    this.#afterFall(text);
-    setTimeout(() => {
-      this.#start();
-    }, this.#restartMs);
-    this.#restartMs = Math.min(RESTART_MAX_MS, this.#restartMs * 2);
-  }
-
-  #forgetThread(): void {
-    this.#worker = undefined;
-    this.#pulse.stop();
-    this.#modules.fell();
-    if (!this.#isReady) this.#fallsAtStart += 1;
-    this.#isReady = false;
-    if (this.#fallsAtStart >= FALLS_AT_START_MAX) this.#tellKnown();
-  }
-
-  /**
-   * Handles pending actions after the thread has exited. Aborted actions are reported as killed, actions already
-   * tried twice fail, and the others are retried.
-   */
-  #afterFall(reason: string): void {
-    for (const [ticket, pending] of [...this.#pending]) {
-      if (pending.answersSinceAbort !== undefined) {
-        this.#pending.delete(ticket);
-        endPluginRun(pending, { kind: 'killed' });
-      } else if (pending.isSent && pending.attempts >= ATTEMPTS_MAX) {
-        this.#pending.delete(ticket);
-        endPluginRun(pending, { kind: 'died', reason });
-      } else if (pending.isSent) {
-        // Kill the processes of the first attempt. Otherwise the retry would start duplicates of them.
-        void killAgentProcesses(undefined, pending.mark);
+  /** Rebuilds the table of plugins. It stays empty until the built-in ones, which take precedence, are known. */
+  #index(): void {
+    if (this.#builtIn.isLoading) return;
+    const broken = [...(this.#found?.broken ?? [])];
+    this.#plugins.clear();
+    for (const source of this.#sources()) {
+      broken.push(...source.broken);
+      for (const plugin of source.plugins) {
+        const { path } = plugin.module;
+        const other = this.#plugins.get(plugin.key)?.module.path;
+        if (other === undefined) this.#plugins.set(plugin.key, { ...plugin, source });
+        else if (other !== path)
+          broken.push({ path, reason: `agent ${plugin.key} is already defined in ${other}` });
       }
-      pending.isSent = false;
+    }
+    const logged = new Set(this.#broken.map(describe));
+    for (const text of broken.map(describe))
+      if (!logged.has(text)) this.#log(note('error', 'plugin-broken', text));
+    this.#broken = broken;
+    this.#wake();
+  }
+
+  #until(isDone: () => boolean): Promise<void> {
+    if (this.#isClosed || isDone()) return Promise.resolve();
+    return new Promise((resolve) => this.#waiters.add({ isDone, resolve }));
+  }
+
+  #wake(): void {
+    for (const waiter of this.#waiters) {
+      if (!this.#isClosed && !waiter.isDone()) continue;
+      this.#waiters.delete(waiter);
+      waiter.resolve();
     }
   }
+}
+
+function describe({ path, reason }: BrokenAgentModule): string {
+  return `${path} cannot be used as an agent: ${reason}`;
 }

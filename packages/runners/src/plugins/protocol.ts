@@ -1,4 +1,4 @@
-/** The messages between the daemon's main thread and the plugin thread. */
+/** The messages between the daemon and a plugin process. */
 import type { Warning } from '@holdfast/agent';
 import type { LogSeverity } from '@holdfast/base';
 import type { AgentModule, BrokenAgentModule } from './discovery.ts';
@@ -23,7 +23,7 @@ export type PluginJob =
       readonly given: Readonly<Record<string, string>>;
     };
 
-export type ToPluginThread =
+export type ToPluginProcess =
   | {
       readonly kind: 'perform';
       readonly ticket: number;
@@ -32,8 +32,12 @@ export type ToPluginThread =
     }
   /** Aborts an action. Its context rejects all further calls, so a well-behaved action exits on its own. */
   | { readonly kind: 'abort'; readonly ticket: number }
-  /** Replaces the set of modules. */
-  | { readonly kind: 'load'; readonly modules: readonly AgentModule[] }
+  /** The first message. It is sent only once. */
+  | {
+      readonly kind: 'load';
+      readonly modules: readonly AgentModule[];
+      readonly settings: PluginSettings;
+    }
   | { readonly kind: 'ping' };
 
 export type PluginAnswer = {
@@ -51,26 +55,35 @@ export type LoadedPlugin = {
   readonly module: AgentModule;
 };
 
-export type FromPluginThread =
-  /** The thread has started. `thread` is its kernel thread ID, or 0 if that is unavailable. */
-  | { readonly kind: 'begun'; readonly thread: number }
-  /** A module is being loaded. If the thread fails now, the failure is attributed to this module. */
+/** `hasImports` means that the cause may be in another file, which can be fixed without changing this one. */
+export type UnusableModule = BrokenAgentModule & { readonly hasImports?: boolean };
+
+export type PluginLoad = {
+  readonly plugins: readonly LoadedPlugin[];
+  readonly broken: readonly UnusableModule[];
+};
+
+export type FromPluginProcess =
+  /** A module is being loaded. If the process fails now, the failure is attributed to this module. */
   | { readonly kind: 'loading'; readonly module: AgentModule }
-  | {
-      readonly kind: 'ready';
-      readonly plugins: readonly LoadedPlugin[];
-      readonly broken: readonly BrokenAgentModule[];
-    }
+  | ({ readonly kind: 'ready'; readonly residentBytes: number } & PluginLoad)
+  /** A promise was rejected without a handler. The process continues. */
+  | { readonly kind: 'rejected'; readonly reason: string }
+  /** An exception was not caught. The process exits. */
+  | { readonly kind: 'crashed'; readonly reason: string }
   | { readonly kind: 'done'; readonly ticket: number; readonly answer: PluginAnswer }
   | { readonly kind: 'log'; readonly severity: LogSeverity; readonly text: string }
   /**
    * The response to a ping. `finishing` lists canceled operations that are waiting for file I/O or another short
    * context call.
    */
-  | { readonly kind: 'pong'; readonly finishing: readonly number[] };
+  | {
+      readonly kind: 'pong';
+      readonly finishing: readonly number[];
+      readonly residentBytes: number;
+    };
 
-export type PluginThreadData = {
-  readonly modules: readonly AgentModule[];
+export type PluginSettings = {
   readonly stateFolder: string;
   /** The environment for commands run by plugins, so that they find the same commands as executable agents do. */
   readonly env: Readonly<Record<string, string | undefined>>;

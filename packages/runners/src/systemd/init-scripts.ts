@@ -1,13 +1,12 @@
 /**
  * Runs resources of class `lsb` (init scripts) and class `service` (either an init script or a systemd unit) (C3.2).
  */
-import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Operation, OperationResult } from '@holdfast/executor';
 import type { ChildEnd } from '../process/child.ts';
 import { agentEnvironment } from '../ocf/environment.ts';
 import { startLaunchedAgent } from '../process/launched-child.ts';
-import { isFile } from '../ocf/runner.ts';
+import { agentFileCandidates } from '../metadata/files.ts';
 import { lsbCode, lsbStatusCode, agentNotInstalledResult, agentRunResult } from '../results.ts';
 import { runSystemd } from './runner.ts';
 import { ENDED_AGENT_RUN, type AgentRun, type AgentRunnerTools } from '../types.ts';
@@ -42,20 +41,16 @@ export function runLsb(asked: Asked): AgentRun {
 }
 
 function scriptOf({ tools, op }: Asked): string | undefined {
-  return findInitScript(tools.root, op.agent.type);
+  return tools.programs.lastPath(initScriptCandidates(tools.root, op.agent.type));
 }
 
 export function initScriptDirectories(root: string): readonly string[] {
   return [...new Set([join(root, 'etc/init.d'), '/etc/init.d'])];
 }
 
-/** Finds an init script by name or by absolute path. */
-export function findInitScript(root: string, type: string): string | undefined {
-  if (type.startsWith('/')) return isFile(type) ? type : undefined;
-  if (type.includes('/')) return undefined;
-  return initScriptDirectories(root)
-    .map((directory) => join(directory, type))
-    .find(isFile);
+/** An init script is given by name or by absolute path. */
+export function initScriptCandidates(root: string, type: string): readonly string[] {
+  return type.startsWith('/') ? [type] : agentFileCandidates(initScriptDirectories(root), type);
 }
 
 /** Runs an init script. Its environment has no parameters or OCF variables, only our mark (C1.3.5). */
@@ -67,9 +62,4 @@ function command(
   const env = agentEnvironment(tools);
   const options = tools.childOptions;
   return startLaunchedAgent(tools.launcher, { path, args, env, options, mark }, onEnd);
-}
-
-export function isExecutable(path: string): boolean {
-  const found = statSync(path, { throwIfNoEntry: false });
-  return found?.isFile() === true && (found.mode & 0o111) !== 0;
 }

@@ -1,9 +1,9 @@
 /** Presents system services as agents: lists them and generates their metadata (C1.9.5, C3). */
-import { readdirSync, readFileSync } from 'node:fs';
-import { findInitScript, initScriptDirectories, isExecutable } from './init-scripts.ts';
+import { initScriptCandidates, initScriptDirectories } from './init-scripts.ts';
 import { HAS_UNIT_FILE, systemdUnitName } from './runner.ts';
-import { findSystemctl, systemctlOf } from './unit-commands.ts';
-import type { AgentRunnerTools } from '../types.ts';
+import { systemdProgramCandidates, systemctlOf } from './unit-commands.ts';
+import { listExecutables, readTextIfPresent } from '../metadata/files.ts';
+import { type AgentQueryOutput, type AgentRunnerTools, QUERY_TIMED_OUT } from '../types.ts';
 
 /** Timeout for systemctl. */
 const ANSWER_MS = 10_000;
@@ -22,7 +22,7 @@ export async function listServices(
   standard: ServiceClass,
   mark: string,
 ): Promise<readonly string[]> {
-  const scripts = standard === 'systemd' ? [] : initScripts(tools.root);
+  const scripts = standard === 'systemd' ? [] : await initScripts(tools.root);
   const units = standard === 'lsb' ? [] : await unitNames(tools, mark);
   const names = [...new Set([...scripts, ...units])];
   names.sort((a, b) => a.localeCompare(b, 'en', { sensitivity: 'base' }));
@@ -35,8 +35,11 @@ export async function serviceMetadata(
   standard: ServiceClass,
   type: string,
   mark: string,
-): Promise<string | undefined> {
-  const script = standard === 'systemd' ? undefined : findInitScript(tools.root, type);
+): Promise<AgentQueryOutput> {
+  const script =
+    standard === 'systemd'
+      ? undefined
+      : await tools.programs.search(initScriptCandidates(tools.root, type));
   if (script !== undefined) return scriptMetadata(type, script);
   if (standard === 'lsb') return undefined;
   const unit = systemdUnitName(type);
@@ -48,6 +51,7 @@ export async function serviceMetadata(
     '--',
     unit,
   ]);
+  if (shown === QUERY_TIMED_OUT) return shown;
   const valueOf = (name: string): string =>
     new RegExp(`^${name}=(.*)$`, 'm').exec(shown ?? '')?.[1] ?? '';
   const isThere = HAS_UNIT_FILE.has(valueOf('LoadState')) || valueOf('ActiveState') === 'active';
@@ -56,21 +60,17 @@ export async function serviceMetadata(
     : undefined;
 }
 
-function initScripts(root: string): readonly string[] {
-  return initScriptDirectories(root).flatMap((directory) => {
-    try {
-      return readdirSync(directory).filter(
-        (name) => !name.startsWith('.') && isExecutable(`${directory}/${name}`),
-      );
-    } catch {
-      return [];
-    }
-  });
+async function initScripts(root: string): Promise<readonly string[]> {
+  const names: string[] = [];
+  for (const directory of initScriptDirectories(root))
+    names.push(...(await listExecutables(directory)));
+  return names;
 }
 
 async function unitNames(tools: AgentRunnerTools, mark: string): Promise<readonly string[]> {
   const words = ['list-unit-files', '--no-legend', '--no-pager', `--type=${UNIT_TYPES}`];
-  const listed = (await ask(tools, mark, words)) ?? '';
+  const listed = await ask(tools, mark, words);
+  if (typeof listed !== 'string') return [];
   return listed
     .split('\n')
     .map((line) => (line.trim().split(/\s+/)[0] ?? '').replace(/\.service$/, ''))
@@ -78,13 +78,13 @@ async function unitNames(tools: AgentRunnerTools, mark: string): Promise<readonl
 }
 
 /** Runs systemctl and returns its output, or undefined if it is not installed or fails. */
-function ask(
+async function ask(
   tools: AgentRunnerTools,
   mark: string,
   words: readonly string[],
-): Promise<string | undefined> {
-  const path = findSystemctl(tools);
-  if (path === undefined) return Promise.resolve(undefined);
+): Promise<AgentQueryOutput> {
+  const path = await tools.programs.search(systemdProgramCandidates(tools, 'systemctl'));
+  if (path === undefined) return undefined;
   return new Promise((resolve) => {
     const child = systemctlOf(
       tools,
@@ -92,20 +92,21 @@ function ask(
       mark,
     )(words, ({ how, stdout }) => {
       clearTimeout(timer);
-      resolve(how.kind === 'exited' && how.code === 0 ? stdout : undefined);
+      if (isLate) resolve(QUERY_TIMED_OUT);
+      else resolve(how.kind === 'exited' && how.code === 0 ? stdout : undefined);
     });
-    const timer = setTimeout(child.kill, ANSWER_MS);
+    let isLate = false;
+    const timer = setTimeout(() => {
+      isLate = true;
+      child.kill();
+    }, ANSWER_MS);
   });
 }
 
 /** Generates metadata from the LSB header block of an init script. */
-function scriptMetadata(name: string, path: string): string {
-  let text = '';
-  try {
-    text = readFileSync(path, 'utf8');
-  } catch {
-    // An unreadable script may still be executable.
-  }
+async function scriptMetadata(name: string, path: string): Promise<string> {
+  // An unreadable script may still be executable.
+  const text = (await readTextIfPresent(path)) ?? '';
   const block = /^### BEGIN INIT INFO$(.*?)^### END INIT INFO$/ms.exec(text)?.[1] ?? '';
   const lines = block.split('\n').map((line) => line.replace(/^#/, ''));
   const short = lines.find((line) => /^\s*Short-Description:/i.test(line)) ?? '';

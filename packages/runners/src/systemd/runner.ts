@@ -13,7 +13,7 @@ import {
 } from '../results.ts';
 import {
   type AskedOfUnit,
-  findSystemctl,
+  systemdProgramCandidates,
   killedResult,
   lastSystemctlLine,
   PENDING_UNIT_STATES,
@@ -32,7 +32,7 @@ export const HAS_UNIT_FILE: ReadonlySet<string> = new Set(['loaded', 'masked', '
 export function runSystemd(asked: AskedOfUnit): AgentRun {
   const { tools, op, mark, onEnd } = asked;
   const name = `${op.agent.class}:${op.agent.type}`;
-  const path = findSystemctl(tools);
+  const path = tools.programs.lastPath(systemdProgramCandidates(tools, 'systemctl'));
   if (path === undefined) {
     onEnd(agentNotInstalledResult(`${name} is not installed: there is no systemctl on this node`));
     return ENDED_AGENT_RUN;

@@ -9,7 +9,6 @@ import { errorMessage } from '@holdfast/base';
 import type { Operation, OperationResult } from '@holdfast/executor';
 import { type AgentChild, type ChildEnd, startChild } from '../process/child.ts';
 import { agentEnvironment } from '../ocf/environment.ts';
-import { isFile } from '../ocf/runner.ts';
 import { agentResultWithoutRun, AGENT_RUNNER_EXIT_CODES, agentRunResult } from '../results.ts';
 import { type Systemctl, SystemdUnitStates, type SystemdUnitState } from './unit-states.ts';
 import type { AgentRunnerTools } from '../types.ts';
@@ -45,15 +44,14 @@ export type LookedAtUnit =
   | { readonly kind: 'read'; readonly state: SystemdUnitState }
   | { readonly kind: 'failed'; readonly result: OperationResult };
 
-export function findSystemctl(tools: AgentRunnerTools): string | undefined {
-  return findSystemdProgram(tools, 'systemctl');
-}
-
-export function findSystemdProgram(tools: AgentRunnerTools, name: string): string | undefined {
+export function systemdProgramCandidates(
+  tools: AgentRunnerTools,
+  name: 'systemctl' | 'journalctl',
+): readonly string[] {
   const directories = (agentEnvironment(tools)['PATH'] ?? '')
     .split(':')
     .filter((each) => each !== '');
-  return directories.map((directory) => join(directory, name)).find(isFile);
+  return directories.map((directory) => join(directory, name));
 }
 
 export function killedResult(): OperationResult {

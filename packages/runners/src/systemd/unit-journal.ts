@@ -2,15 +2,15 @@
 import { randomUUID } from 'node:crypto';
 import type { Operation, OperationResult } from '@holdfast/executor';
 import { timerDelayMs } from '@holdfast/base';
-import { findInitScript } from './init-scripts.ts';
+import { initScriptCandidates } from './init-scripts.ts';
 import { systemdUnitName } from './runner.ts';
-import { findSystemdProgram, systemctlOf } from './unit-commands.ts';
+import { systemdProgramCandidates, systemctlOf } from './unit-commands.ts';
 import type { AgentRunnerTools } from '../types.ts';
 
 const LINES = 40;
 
 /** Returns an empty string if the resource is not a unit or the host has no journal. */
-export function readUnitJournal(
+export async function readUnitJournal(
   tools: AgentRunnerTools,
   { agent, task }: Operation,
   { status, startedAt }: OperationResult,
@@ -18,9 +18,13 @@ export function readUnitJournal(
 ): Promise<string> {
   const isUnit =
     agent.class === 'systemd' ||
-    (agent.class === 'service' && findInitScript(tools.root, agent.type) === undefined);
-  const path = isUnit && status !== 'not-installed' && findSystemdProgram(tools, 'journalctl');
-  if (typeof path !== 'string') return Promise.resolve('');
+    (agent.class === 'service' &&
+      tools.programs.lastPath(initScriptCandidates(tools.root, agent.type)) === undefined);
+  const path =
+    isUnit &&
+    status !== 'not-installed' &&
+    (await tools.programs.search(systemdProgramCandidates(tools, 'journalctl')));
+  if (typeof path !== 'string') return '';
   // A monitor detects a failure only some time after it occurred.
   const since = task === 'monitor' ? '--boot' : `--since=@${Math.floor(startedAt / 1000)}`;
   const unit = `--unit=${systemdUnitName(agent.type)}`;

@@ -36,7 +36,7 @@ export async function fetchPrivateNames(
     if (answer.ok) known.set(agent, privateAgentParameters(answer.value.xml));
     else if (answer.fault.code !== 'unknown-agent') unanswered.push(agent);
   }
-  if (mayRunLocally && unanswered.length > 0) await readLocally(shell, unanswered, known);
+  if (mayRunLocally && unanswered.length > 0) await readLocally(shell, unanswered, cibs);
   return knownPrivateNames(shell);
 }
 
@@ -53,11 +53,18 @@ export function rememberPrivateNames(shell: CrmShell, agent: string, metadata: s
 async function readLocally(
   shell: CrmShell,
   agents: readonly string[],
-  known: Map<string, readonly string[]>,
+  cibs: readonly XmlElement[],
 ): Promise<void> {
   if (process.geteuid?.() !== 0) return;
   const { withLocalAgents } = await import('../../host/local-agents.ts');
-  await withLocalAgents(shell.options.root, async ({ metadata }) => {
-    for (const agent of agents) known.set(agent, privateAgentParameters(await metadata(agent)));
+  await withLocalAgents(shell.options.root, async ({ queryMetadata }) => {
+    for (const agent of agents) {
+      const xml = await queryMetadata(agent);
+      // If the query timed out, any parameter may be private.
+      const names = xml.ok
+        ? privateAgentParameters(xml.value)
+        : cibs.flatMap((cib) => [...(cibAgentParameters(cib).get(agent) ?? [])]);
+      cacheOf(shell).set(agent, names);
+    }
   });
 }

@@ -62,8 +62,11 @@ async function probe(
   if (agent === undefined || usesRemoteAgent(part)) return {};
   const name = formatAgentName(agent);
   const missing = `${part.xmlId}: agent ${name} was not found on this host; install its package`;
-  if (agent.class === 'stonith')
-    return (await runners.metadata(name)) === undefined ? { missing } : {};
+  if (agent.class === 'stonith') {
+    const xml = await runners.queryMetadata(name, PROBE_MS_MAX);
+    if (!xml.ok) return { missing: `${part.xmlId}: ${xml.fault}` };
+    return xml.value === undefined ? { missing } : {};
+  }
   const { rc, status, reason } = await runners.runDirectly({
     resource: resourceId(part.isUnique ? part.id : part.xmlId),
     agent,

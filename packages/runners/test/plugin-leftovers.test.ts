@@ -5,7 +5,7 @@ import { groupOf, harness, pidsIn } from './support.ts';
 
 const PLUGIN = fileURLToPath(new URL('./launching-plugin.js', import.meta.url));
 
-void t.test('processes that a plugin started are killed when its thread exits', async (t) => {
+void t.test('processes that a plugin started are killed when its process exits', async (t) => {
   const h = harness({ plugins: [PLUGIN] });
   const file = join(h.root, 'pids');
   const result = await h.run(h.op('ocf:test:launching', 'start', { parameters: { file } }));

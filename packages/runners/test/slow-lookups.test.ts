@@ -1,0 +1,47 @@
+import files from 'node:fs/promises';
+import { syncBuiltinESMExports } from 'node:module';
+import t from 'tap';
+import { AgentReloads } from '#src/ocf/reloadable-parameters.js';
+import { type AgentQueryOutput, QUERY_TIMED_OUT } from '#src/types.js';
+import { harness, operation } from './support.ts';
+
+void t.test(
+  'parameters stay private after a metadata timeout, and the query is repeated',
+  async (t) => {
+    const answers: AgentQueryOutput[] = [
+      QUERY_TIMED_OUT,
+      '<resource-agent><parameters><parameter name="pin" private="1"/></parameters></resource-agent>',
+    ];
+    const reloads = new AgentReloads(
+      () => Promise.resolve(answers.shift()),
+      () => '1',
+    );
+    const op = operation('ocf:test:shop', 'start', { parameters: { pin: '4711', port: '80' } });
+    t.same(await reloads.privateNames(op, true), ['pin', 'port']);
+    await reloads.privateNames(op, true);
+    t.same(await reloads.privateNames(op, true), ['pin']);
+  },
+);
+
+void t.test('a stalled search occupies one thread, and the last location is used', async (t) => {
+  const h = harness({ init: { stalled: 'exit 0' }, fence: { fence_test: 'cat >/dev/null' } });
+  t.teardown(h.close);
+  const monitor = h.op('lsb:stalled', 'monitor');
+  await h.run(monitor);
+  const { stat } = files;
+  const replace = (replacement: unknown): void => {
+    Object.assign(files, { stat: replacement });
+    syncBuiltinESMExports();
+  };
+  let stalled = 0;
+  replace((path: string) =>
+    path.endsWith('/stalled') ? new Promise(() => (stalled += 1)) : stat(path),
+  );
+  t.teardown(() => {
+    replace(stat);
+  });
+  const first = h.run(monitor);
+  t.match(await h.fence({}), { code: 0 });
+  t.match(await Promise.all([first, h.run(monitor)]), [{ rc: 0 }, { rc: 0 }]);
+  t.equal(stalled, 1);
+});

@@ -1,6 +1,29 @@
 import type { CallId } from '@holdfast/base';
 import { type AgentRun, ENDED_AGENT_RUN } from './types.ts';
 
+/** Starts a run. If that throws, the run ends with the result that `failed` creates, and other runs are not affected. */
+export function beginOrFail<End>(
+  begin: (onEnd: (end: End) => void) => AgentRun,
+  failed: (reason: string) => End,
+  onEnd: (end: End) => void,
+): AgentRun {
+  try {
+    return begin(onEnd);
+  } catch (cause) {
+    onEnd(
+      failed(`the agent could not be started because of an internal error: ${errorPlace(cause)}`),
+    );
+    return ENDED_AGENT_RUN;
+  }
+}
+
+/** Describes an exception without its message, which may quote a secret parameter. */
+export function errorPlace(cause: unknown): string {
+  if (!(cause instanceof Error)) return 'unknown exception';
+  const [, place = 'an unknown place'] = /^ {4}at (.*)$/m.exec(cause.stack ?? '') ?? [];
+  return `${'code' in cause ? String(cause.code) : cause.name} at ${place}`;
+}
+
 /**
  * Tracks agent calls in progress. Each result is reported exactly once, and never synchronously from the call that
  * started it.
@@ -8,9 +31,11 @@ import { type AgentRun, ENDED_AGENT_RUN } from './types.ts';
 export class AgentCalls<End> {
   readonly #tell: (call: CallId, end: End) => void;
   readonly #running = new Map<CallId, AgentRun | undefined>();
+  readonly #failed: (reason: string) => End;
   #isClosed = false;
 
-  constructor(tell: (call: CallId, end: End) => void) {
+  constructor(tell: (call: CallId, end: End) => void, failed: (reason: string) => End) {
+    this.#failed = failed;
     this.#tell = tell;
   }
 
@@ -31,7 +56,7 @@ export class AgentCalls<End> {
 
   /** Continues a call that has already started. */
   goOn(call: CallId, begin: (onEnd: (end: End) => void) => AgentRun): void {
-    const running = begin((end) => {
+    const running = beginOrFail(begin, this.#failed, (end) => {
       setImmediate(() => {
         this.#end(call, end);
       });

@@ -22,6 +22,7 @@ import {
   type AgentRunnerTools,
   type FenceAgentRunnerExit,
 } from './types.ts';
+import { beginOrFail, errorPlace } from './agent-calls.ts';
 
 export type Recording = AgentRunnerTools & {
   readonly journal: AgentRunJournal;
@@ -30,6 +31,14 @@ export type Recording = AgentRunnerTools & {
 };
 
 export type Context = { readonly mark: string; readonly started: Set<string> };
+
+export function failedOperation(reason: string): OperationResult {
+  return agentResultWithoutRun(AGENT_RUNNER_EXIT_CODES.error, 'error', reason);
+}
+
+export function failedFenceRun(output: string): FenceAgentRunnerExit {
+  return { code: 1, output, timedOut: false };
+}
 
 /** Starts an operation. For an OCF agent, also determines which parameters can change while the resource is running. */
 export function startAttended(
@@ -59,6 +68,11 @@ function withCompletion(
     const wasKilled = isKilled;
     void Promise.resolve(attend?.(raw) ?? raw)
       .then((result) => output.complete(op, result, wasKilled))
+      .catch((cause: unknown) => {
+        // The exit code is still valid, but the texts have not been masked.
+        const reason = `the agent's output could not be processed: ${errorPlace(cause)}`;
+        return { ...raw, reason, output: '', lastOutput: undefined, warnings: [] };
+      })
       .then(onEnd);
   });
   return {
@@ -83,10 +97,10 @@ function startRecorded(
   const { journal } = tools;
   const fault = journal.begin(context.mark, op);
   if (fault !== undefined) {
-    onEnd(agentResultWithoutRun(AGENT_RUNNER_EXIT_CODES.error, 'error', fault));
+    onEnd(failedOperation(fault));
     return ENDED_AGENT_RUN;
   }
-  return startAgent(tools, op, context, (result) => {
+  return beginOrFail(startAgent.bind(undefined, tools, op, context), failedOperation, (result) => {
     journal.end(context.mark, op, result);
     onEnd(result);
   });
@@ -118,7 +132,9 @@ export function fenceRecorded(
 ): AgentRun {
   const begin = (onAgentEnd: typeof onEnd): AgentRun => {
     tools.journal.beginRun(mark, run.agent, run.action);
-    return runFenceAgent(tools, fenceAgentRequest(run, mark), (end) => {
+    const start = (onExit: typeof onEnd): AgentRun =>
+      runFenceAgent(tools, fenceAgentRequest(run, mark), onExit);
+    return beginOrFail(start, failedFenceRun, (end) => {
       tools.journal.endRun(mark);
       onAgentEnd(end);
     });
@@ -135,7 +151,8 @@ export function startAgent(
 ): AgentRun {
   if (op.agent.class === 'stonith') return runFenceAgentAsResource(tools, op, context, onEnd);
   tools.watches.begin(context.mark, op);
-  return startResourceAgent(tools, op, context, (result) => {
+  const begin = startResourceAgent.bind(undefined, tools, op, context);
+  return beginOrFail(begin, failedOperation, (result) => {
     tools.watches.end(context.mark, result);
     onEnd(result);
   });

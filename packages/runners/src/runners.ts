@@ -38,6 +38,8 @@ import {
   type Recording,
   startAgent,
   startAttended,
+  failedFenceRun,
+  failedOperation,
 } from './dispatch.ts';
 import { RepeatedMonitors } from './ocf/repeated-monitors.ts';
 import { PluginHost } from './plugins/host.ts';
@@ -136,8 +138,8 @@ export function createRunners(given: RunnersOptions): Runners {
   const life = randomUUID();
   const launcher = new AgentLauncher(life, log);
   const started = new Set<string>();
-  const operations = new AgentCalls<OperationResult>(onExit);
-  const fences = new AgentCalls<FenceAgentRunnerExit>(onFenceExit);
+  const operations = new AgentCalls(onExit, failedOperation);
+  const fences = new AgentCalls(onFenceExit, failedFenceRun);
   const programs = new ProgramLocations();
   const base = {
     ...options,

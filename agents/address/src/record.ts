@@ -1,5 +1,10 @@
 /** Stores the agent's state between actions. The address works without this record, so errors are only logged. */
-import { errorMessage, type TimedAgentContext, type Warning } from '@holdfast/agent';
+import {
+  errorMessage,
+  type TimedAgentContext,
+  type Warning,
+  resourceFileName,
+} from '@holdfast/agent';
 
 type Context = TimedAgentContext & { readonly resource: string };
 
@@ -17,7 +22,7 @@ export type AddressRecord = {
 };
 
 function recordPath({ stateFolder, resource }: Context): string {
-  return `${stateFolder}/address-${resource}.json`;
+  return `${stateFolder}/address-${resourceFileName(resource, 'address-.json.new')}.json`;
 }
 
 export async function readRecord(context: Context, ip: string): Promise<AddressRecord | undefined> {

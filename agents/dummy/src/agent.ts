@@ -7,6 +7,7 @@ import {
   OCF,
   type Outcome,
   success,
+  resourceFileName,
 } from '@holdfast/agent';
 import type { Milliseconds } from '@holdfast/base';
 
@@ -126,7 +127,10 @@ async function readState(context: Asked): Promise<'started' | 'stopped' | 'forei
 }
 
 function stateFile({ parameters, stateFolder, resource }: Asked): string {
-  return parameters.state ?? `${stateFolder}/dummy-${resource}.state`;
+  return (
+    parameters.state ??
+    `${stateFolder}/dummy-${resourceFileName(resource, 'dummy-.state.new')}.state`
+  );
 }
 
 function isNamed({ meta }: Asked, nodes: string | undefined): boolean {

@@ -12,6 +12,7 @@ import {
   success,
   type Warning,
   withWarnings,
+  resourceFileName,
 } from '@holdfast/agent';
 import { findBootMount, findBootMountConflict } from './boot-mounts.ts';
 import { describeHolders, findHolders } from './holders.ts';
@@ -108,7 +109,7 @@ function countErrors({ system }: FilesystemContext, { type, deviceNumber }: Moun
 }
 
 async function testWrite(context: FilesystemContext, directory: string): Promise<Outcome> {
-  const path = `${directory}/.holdfast-${context.resource.replaceAll(/[^\w-]/g, '-')}`;
+  const path = `${directory}/.holdfast-${resourceFileName(context.resource).replaceAll(/[^\w-]/g, '-')}`;
   const text = String(context.now());
   const result = await context.run(['sh', '-c', WRITE_SCRIPT, 'sh', path, text], {
     env: { LC_ALL: 'C' },

@@ -1,4 +1,5 @@
 /** Records the resource's mount, because its device can lose its name while it is mounted. */
+import { resourceFileName } from '@holdfast/agent';
 import { blockAttribute, loopBackingFile } from './devices.ts';
 import type { Mount } from './mounts.ts';
 import {
@@ -117,5 +118,5 @@ async function readRecordFile(
 }
 
 function stateFile({ stateFolder, resource }: FilesystemContext, kind: 'mount' | 'source'): string {
-  return `${stateFolder}/filesystem-${resource}.${kind}`;
+  return `${stateFolder}/filesystem-${resourceFileName(resource, 'filesystem-.source.new')}.${kind}`;
 }

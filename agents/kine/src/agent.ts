@@ -1,5 +1,13 @@
 /** Resource agent for Kine, which provides the etcd API for Kubernetes on top of a database. */
-import { type Context, defineAgent, failed, OCF, type Outcome, success } from '@holdfast/agent';
+import {
+  type Context,
+  defineAgent,
+  failed,
+  OCF,
+  type Outcome,
+  success,
+  resourceFileName,
+} from '@holdfast/agent';
 import { type KineSettings, monitorKine, startKine, stopKine } from './kine.ts';
 import { findKineOption, type TlsFiles } from './tls.ts';
 
@@ -135,7 +143,7 @@ function withKine(
     process: {
       command: withLogFile(command, logFile),
       env: passwordEnvironment(context.parameters),
-      pidFile: `${context.stateFolder}/kine-${context.resource}.pid`,
+      pidFile: `${context.stateFolder}/kine-${resourceFileName(context.resource, 'kine-.pid.new')}.pid`,
       user: context.parameters.user,
       isWholeResource: true,
       stopTimeoutMs: context.parameters.stop_timeout,

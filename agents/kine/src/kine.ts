@@ -11,6 +11,7 @@ import {
   success,
   type TimedAgentContext,
   withWarnings,
+  resourceFileName,
 } from '@holdfast/agent';
 import { callEtcd, type EtcdAnswer, type EtcdTls } from './etcd-call.ts';
 import { readMonitorTls } from './tls.ts';
@@ -181,7 +182,7 @@ function readHealthKey(
 
 /** Returns the path of the file that records when reads started to fail. */
 function failingSinceFile({ stateFolder, resource }: Asked): string {
-  return `${stateFolder}/kine-${resource}.failing`;
+  return `${stateFolder}/kine-${resourceFileName(resource)}.failing`;
 }
 
 function withLog(reason: string, { logFile }: KineSettings): string {

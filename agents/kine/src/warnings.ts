@@ -1,5 +1,10 @@
 /** Warns about settings that let Kine run, but that expose or can lose Kubernetes data. */
-import { errorMessage, type TimedAgentContext, type Warning } from '@holdfast/agent';
+import {
+  errorMessage,
+  type TimedAgentContext,
+  type Warning,
+  resourceFileName,
+} from '@holdfast/agent';
 import { certificateWarnings, type TlsFiles } from './tls.ts';
 
 export type KineExposure = {
@@ -38,7 +43,7 @@ export async function kineWarnings(
 }
 
 export function databaseCheckFile({ stateFolder, resource }: Context): string {
-  return `${stateFolder}/kine-${resource}.database`;
+  return `${stateFolder}/kine-${resourceFileName(resource)}.database`;
 }
 
 /**

@@ -2,6 +2,7 @@
  * Background jobs that may take hours, such as copying a database. A job runs detached so that the cluster can
  * continue to act. No transition waits for it, and monitor operations report its status.
  */
+import { resourceFileName } from '@holdfast/agent';
 import { postgresEnvironment, type PostgresWorld } from './world.ts';
 
 export type PostgresJob =
@@ -20,7 +21,7 @@ const RUN_JOB = 'runuser -u "$1" -- sh -e -c "$2" >"$3" 2>&1; echo $? >"$4"';
 type Files = { readonly state: string; readonly log: string; readonly end: string };
 
 function jobFiles({ stateFolder, resource }: PostgresWorld): Files {
-  const path = `${stateFolder}/postgres-${resource}`;
+  const path = `${stateFolder}/postgres-${resourceFileName(resource, 'postgres-.job.new')}`;
   return { state: `${path}.job`, log: `${path}.log`, end: `${path}.end` };
 }
 

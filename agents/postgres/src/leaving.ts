@@ -3,14 +3,14 @@
  * monitor operation must not make it synchronous again. Each of these changes is written to the cluster configuration
  * and would delay the stop.
  */
-import type { CloneInstance } from '@holdfast/agent';
+import { type CloneInstance, resourceFileName } from '@holdfast/agent';
 import type { PostgresWorld } from './world.ts';
 
 /** Time after which the mark expires, in case the stop never happens. */
 const LEAVING_MS = 60_000;
 
 function leavingFile({ stateFolder, resource }: PostgresWorld): string {
-  return `${stateFolder}/postgres-${resource}.leaving`;
+  return `${stateFolder}/postgres-${resourceFileName(resource, 'postgres-.leaving.new')}.leaving`;
 }
 
 export async function markLeavingPostgresNodes(

@@ -1,4 +1,5 @@
 /** State that one operation leaves for the next. It survives a restart of the daemon, but not a reboot. */
+import { resourceFileName } from '@holdfast/agent';
 import type { PostgresWorld } from './world.ts';
 
 /** Times are monotonic milliseconds, and WAL locations are decimal numbers. */
@@ -33,7 +34,7 @@ export type PostgresMemory = {
 };
 
 function memoryFile({ stateFolder, resource }: PostgresWorld): string {
-  return `${stateFolder}/postgres-${resource}.memory`;
+  return `${stateFolder}/postgres-${resourceFileName(resource, 'postgres-.memory.new')}.memory`;
 }
 
 export async function readPostgresMemory(world: PostgresWorld): Promise<PostgresMemory> {

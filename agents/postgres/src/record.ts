@@ -115,7 +115,7 @@ function patchNode({ id, sets, pairs }: CibNode, values: XmlAttributes): readonl
   const added: string[] = [];
   for (const [name, value] of Object.entries(values)) {
     const old = pairs.get(name);
-    const pairId = old?.id ?? `${ownSet}-${name.replaceAll(/[^\w.-]/g, '.')}`;
+    const pairId = old?.id ?? `${ownSet}-${name.replaceAll(/[^\p{L}\p{N}\p{M}_.-]/gu, '.')}`;
     const pair = `<nvpair id="${pairId}" name="${name}" value="${value}"/>`;
     if (old === undefined) added.push(pair);
     else if (old.value !== value)

@@ -10,6 +10,7 @@ import {
   type Result,
   stopServiceProcess,
   success,
+  resourceFileName,
 } from '@holdfast/agent';
 import { monitorService, startService, type WatchedService } from './monitor.ts';
 import { splitServiceWords } from './tokens.ts';
@@ -137,7 +138,9 @@ function readService({ parameters, stateFolder, resource }: ServiceAgentContext)
         return [entry.slice(0, at), entry.slice(at + 1)];
       }),
     ),
-    pidFile: parameters.pidfile ?? `${stateFolder}/service-${resource}.pid`,
+    pidFile:
+      parameters.pidfile ??
+      `${stateFolder}/service-${resourceFileName(resource, 'service-.pid.new')}.pid`,
     directory: parameters.directory,
     user: parameters.user,
     stopSignal: `SIG${parameters.stop_signal}`,

@@ -1,5 +1,5 @@
 /** Validates an agent's parameter values against their specifications and converts them. */
-import { fail, nearestWord, ok, parseDuration, type Result } from '@holdfast/base';
+import { fail, nearestWord, ok, parseDuration, type Result, ownValue } from '@holdfast/base';
 import type {
   ParameterFault,
   ParameterSpec,
@@ -103,7 +103,7 @@ function canonical(specs: ParameterSpecs, given: Given): ReadonlyMap<string, str
   const words = new Map<string, string>();
   for (const [name, spec] of Object.entries(specs)) {
     for (const spelt of [name, ...(spec.aliases ?? [])]) {
-      const word = given[spelt];
+      const word = ownValue(given, spelt);
       if (word === undefined || word === '' || words.has(name)) continue;
       words.set(name, word);
     }
@@ -120,7 +120,7 @@ function read(spec: ParameterSpec, word: string): ParameterValue {
     case 'integer':
       return /^[+-]?\d{1,15}$/.test(word.trim()) ? Number(word) : word;
     case 'boolean':
-      return BOOLEAN_WORDS[word.trim().toLowerCase()] ?? word;
+      return ownValue(BOOLEAN_WORDS, word.trim().toLowerCase()) ?? word;
     case 'string':
     case 'duration':
       return word;

@@ -32,6 +32,7 @@ export {
   milliseconds,
   OCF,
   ok,
+  resourceFileName,
   type Result,
 } from '@holdfast/base';
 export { hasNodeStartedAlone } from './node-attributes.ts';

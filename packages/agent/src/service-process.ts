@@ -1,4 +1,5 @@
 /** The description of a service, and the names under which its processes and files are tracked. */
+import { resourceFileName } from '@holdfast/base';
 import type { TimedAgentContext } from './agent-context.ts';
 
 export type ServiceProcess = {
@@ -76,7 +77,7 @@ export function serviceStateFile(
 
 export function serviceLogFile(context: ServiceLookupContext, { pidFile }: ServiceLookup): string {
   const directory = context.logDirectory ?? context.stateFolder ?? '';
-  return `${directory}/${context.resource ?? baseName(pidFile)}.service.log`;
+  return `${directory}/${resourceFileName(context.resource ?? baseName(pidFile))}.service.log`;
 }
 
 export function baseName(path: string): string {

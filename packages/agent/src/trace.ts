@@ -1,5 +1,5 @@
 /** `crm resource trace` for agents written with this library: one line for each call that an action makes. */
-import { errorMessage, maskSecretsInText, redactSecrets } from '@holdfast/base';
+import { errorMessage, maskSecretsInText, redactSecrets, resourceFileName } from '@holdfast/base';
 import type { AgentContext, Ran } from './agent-context.ts';
 import type { Asked } from './agent-request.ts';
 import type { Agent, Performed } from './agent.ts';
@@ -38,7 +38,7 @@ export async function performTraced(
   const { task, resource, parameters } = asked;
   if (!/^(1|true|yes|on)$/i.test(parameters['trace_ra'] ?? ''))
     return agent.perform(asked, context);
-  const path = `${parameters['trace_dir'] ?? DEFAULT_DIRECTORY}/${agent.name}/${resource}.${task}.log`;
+  const path = `${parameters['trace_dir'] ?? DEFAULT_DIRECTORY}/${agent.name}/${resourceFileName(resource)}.${task}.log`;
   const mask = agentSecretMask(agent, asked, secretNames);
   const names = privateNamesOf(agent, secretNames);
   const trace: Trace = (text) => {

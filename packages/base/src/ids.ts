@@ -1,6 +1,4 @@
-/**
- * Types for IDs and names. Each constructor validates the value once, and the type guarantees its validity afterward.
- */
+/** Branded types for IDs and names. */
 import { assert } from './assert.ts';
 import type { Brand } from './brand.ts';
 
@@ -33,8 +31,11 @@ export function sameNodeName(a: string, b: string): boolean {
   return a === b || (a.length === b.length && a.toLowerCase() === b.toLowerCase());
 }
 
+/**
+ * Accepts any text. New IDs are checked when the configuration is verified (`isConfigurationId`), but a stored
+ * configuration may contain others, and the connection to a guest node is named after the node, such as `10.0.0.5`.
+ */
 export function resourceId(value: string): ResourceId {
-  assert(/^[A-Za-z_][\w.-]*(:\d+)?$/.test(value), `a resource ID must be a valid XML ID: ${value}`);
   return value as ResourceId;
 }
 

@@ -15,6 +15,14 @@ export {
   resourceId,
   sameNodeName,
 } from './ids.ts';
+export {
+  CONFIGURATION_ID_RULE,
+  isConfigurationId,
+  isSecretFileName,
+  isXmlName,
+  resourceFileName,
+} from './names.ts';
+export { ownValue } from './own-value.ts';
 export { LOG_EVENTS, type LogEvent } from './log-events.ts';
 export type { LogFields } from './log-fields.ts';
 export { type Note, note, type LogSeverity } from './note.ts';

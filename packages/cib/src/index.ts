@@ -208,3 +208,4 @@ export type { XmlElement, XmlNode } from './xml.ts';
 export { selectXml, type XmlMatch, type XmlPlace, type XPathProblem } from './xpath/select.ts';
 export * from './released.ts';
 export { isCibNodeDaemonStopped, isCibNodeDown, mayResourceBeActive } from './node-presence.ts';
+export { impliedNodeNames } from './node-names.ts';

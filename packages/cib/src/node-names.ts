@@ -5,10 +5,14 @@ import type { Configuration, Resource } from './model.ts';
 
 /** Returns all node names, including remote nodes, guest nodes and bundle replicas (A1.9). */
 export function configuredNodeNames({ nodes, resources }: Configuration): readonly string[] {
-  return [...nodes.map(({ name }) => name), ...[...everyResource(resources)].flatMap(namesMadeBy)];
+  return [
+    ...nodes.map(({ name }) => name),
+    ...[...everyResource(resources)].flatMap(impliedNodeNames),
+  ];
 }
 
-function namesMadeBy(resource: Resource): readonly string[] {
+/** Returns the names of the nodes that the resource creates. */
+export function impliedNodeNames(resource: Resource): readonly string[] {
   if (resource.kind === 'bundle') {
     const { replicas } = cibBundleCounts(resource);
     return Array.from({ length: replicas }, (_, replica) => `${resource.id}-${replica}`);

@@ -1,4 +1,5 @@
 /** Reads alerts, the programs that are notified of cluster events. */
+import { ownValue } from '@holdfast/base';
 import type { CibAlert, AlertRecipient, AlertSelection } from './model.ts';
 import { attributeFault, type ReadContext } from './read-context.ts';
 import { readNvSets } from './read-nvsets.ts';
@@ -40,7 +41,7 @@ const USUAL: AlertSelection = { kinds: ['node', 'fencing', 'resource'], attribut
 function readSelection(select: XmlElement | undefined): AlertSelection {
   if (select === undefined || childElements(select).length === 0) return USUAL;
   const kinds = childElements(select).flatMap(({ name }) => {
-    const kind = KINDS[name];
+    const kind = ownValue(KINDS, name);
     return kind === undefined ? [] : [kind];
   });
   const names = childElements(select, 'select_attributes').flatMap((chosen) =>

@@ -2,12 +2,11 @@
  * Checks that a tree can be written as XML and read back. A tree that was received as data may contain text that XML
  * cannot represent.
  */
+import { isXmlName } from '@holdfast/base';
 import type { CibFault } from './fault.ts';
 import { verifyObjectsOnce } from './verify-once.ts';
 import { INVALID_XML_CHARACTERS } from './xml-format.ts';
 import type { XmlElement } from './xml.ts';
-
-const NAME = /^[\p{L}_:][\p{L}\p{N}_:.\-\u00b7]*$/u;
 
 export function verifyXmlText(root: XmlElement): readonly CibFault[] {
   return textFaultsIn(root, undefined);
@@ -20,9 +19,9 @@ const textFaultsIn = verifyObjectsOnce((element, around): readonly CibFault[] =>
     const place = id ?? element.name;
     faults.push({ severity: 'error', element: place, attribute, value, what });
   };
-  if (!NAME.test(element.name)) add('', '', `<${element.name}> is not a valid element name`);
+  if (!isXmlName(element.name)) add('', '', `<${element.name}> is not a valid element name`);
   for (const [name, value] of Object.entries(element.attributes)) {
-    if (!NAME.test(name)) add(name, value, `is not a valid attribute name in <${element.name}>`);
+    if (!isXmlName(name)) add(name, value, `is not a valid attribute name in <${element.name}>`);
     if (value.search(INVALID_XML_CHARACTERS) >= 0)
       add(name, value, 'contains characters that are not allowed in XML');
   }

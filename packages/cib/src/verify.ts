@@ -1,7 +1,8 @@
 /** Verifies a configuration and reports all of its problems, not just the first. */
+import { CONFIGURATION_ID_RULE, isConfigurationId } from '@holdfast/base';
 import { everyResource } from './every-resource.ts';
 import type { CibFault } from './fault.ts';
-import type { Configuration } from './model.ts';
+import type { Configuration, Resource } from './model.ts';
 import { readConfiguration } from './read.ts';
 import { verifyAccessRules } from './verify-access.ts';
 import { verifyInstanceCounts } from './verify-amounts.ts';
@@ -30,6 +31,7 @@ export function verifyConfiguration(cib: XmlElement): readonly CibFault[] {
   return [
     ...verifyXmlText(cib),
     ...faults,
+    ...resources.flatMap(checkResourceId),
     ...verifyElements(cib),
     ...verifyAccessRules(cib),
     ...verifyOptionValues(configuration),
@@ -67,6 +69,12 @@ export function unreadableOptionValues(cib: XmlElement): readonly CibFault[] {
     unreadable.set(section, found);
   }
   return found;
+}
+
+function checkResourceId({ id }: Resource): readonly CibFault[] {
+  if (isConfigurationId(id)) return [];
+  const what = `is not a valid resource ID; ${CONFIGURATION_ID_RULE}`;
+  return [{ severity: 'error', element: id, attribute: 'id', value: id, what }];
 }
 
 function checkNodes({ nodes }: Configuration): readonly CibFault[] {

@@ -1,5 +1,5 @@
 /** Validates a parsed file against the schema of known names, and converts each value to its type. */
-import { nearestWord } from '@holdfast/base';
+import { nearestWord, ownValue } from '@holdfast/base';
 import { addFault, addRefusal, addWarning, type ConfFindings } from './fault.ts';
 import {
   confKeyRule,
@@ -66,7 +66,7 @@ function checkSection(
   }
   const blocks: CheckedSection[] = [];
   for (const child of section.sections) {
-    const childRule = ownOf(rule.sections, child.name);
+    const childRule = ownValue(rule.sections, child.name);
     if (childRule === undefined) unknownSection(child, rule, path, found);
     else if (childRule.free) {
       const place = { line: child.line, key: path + child.name };
@@ -111,7 +111,7 @@ function readWord(
 ): void {
   const place = { line, key: path + key, value };
   const word = ignoresCase ? value.toLowerCase() : value;
-  const meant = ownOf(tolerated, word);
+  const meant = ownValue(tolerated, word);
   const read = words.includes(word) || meant !== undefined ? word : otherwise;
   if (read !== undefined) sink.texts.set(key, { value: read, line });
   if (words.includes(word)) return;
@@ -196,7 +196,8 @@ function unknownSection(
   const place = { line: child.line, key: path + child.name };
   const within =
     path === '' ? 'a known top-level section' : `a known subsection of ${path.slice(0, -1)}`;
-  const misplaced = path !== '' && ownOf(COROSYNC_CONF_SCHEMA.sections, child.name) !== undefined;
+  const misplaced =
+    path !== '' && ownValue(COROSYNC_CONF_SCHEMA.sections, child.name) !== undefined;
   const wayOut = misplaced
     ? 'close the preceding section first'
     : didYouMean(child.name, Object.keys(rule.sections));
@@ -208,7 +209,7 @@ function unknownSection(
 function homeOf(key: string): string | undefined {
   const homes: string[] = [];
   const search = (rule: CorosyncSectionRule, path: string): void => {
-    if (path !== '' && ownOf(rule.keys, key) !== undefined) homes.push(path);
+    if (path !== '' && ownValue(rule.keys, key) !== undefined) homes.push(path);
     for (const [name, child] of Object.entries(rule.sections)) {
       search(child, path === '' ? name : `${path}.${name}`);
     }
@@ -220,8 +221,4 @@ function homeOf(key: string): string | undefined {
 function didYouMean(word: string, known: Iterable<string>): string | undefined {
   const near = nearestWord(word, known);
   return near === undefined ? undefined : `did you mean "${near}"?`;
-}
-
-function ownOf<Value>(record: Readonly<Record<string, Value>>, key: string): Value | undefined {
-  return Object.hasOwn(record, key) ? record[key] : undefined;
 }

@@ -1,5 +1,5 @@
 /** Reads transient attributes from the status section and changes them through the daemon. */
-import { sameNodeName } from '@holdfast/base';
+import { sameNodeName, ownValue } from '@holdfast/base';
 import type { Cib } from '@holdfast/cib';
 import type { RpcAttributeUpdate } from '@holdfast/ipc';
 import { ask, type ToolCall, type ToolResult, type ToolSteps } from './call.ts';
@@ -20,7 +20,7 @@ export function* changeTransient(
 export function transientValue({ status }: Cib, node: string, name: string): string | undefined {
   const state = status.nodes.find((each) => sameNodeName(each.name, node));
   const { transientAttributes = {}, transientUtilization = {} } = state ?? {};
-  return transientAttributes[name] ?? transientUtilization[name];
+  return ownValue(transientAttributes, name) ?? ownValue(transientUtilization, name);
 }
 
 /** Returns the names of all transient attributes that are set on any node. */

@@ -39,7 +39,8 @@ void t.test('bad requests are refused, and a stopped daemon is reported', async 
   t.match(await send('/metrics', { headers: { 'content-length': '999999999' } }), /^413/);
   t.match(await send('/metrics', { headers: { host: 'other.example' } }), /^403/);
   t.match(await send('/metrics', { headers: { cookie: 'x'.repeat(20_000) } }), /^431/);
-  for (const path of ['', '%zz', 'db/primary', 'x'.repeat(600)])
+  t.match(await send(`/health/resource/${'x'.repeat(20_000)}`), /^431/);
+  for (const path of ['', '%zz', 'db/primary'])
     t.match(await send(`/health/resource/${path}`), /^404/);
 });
 

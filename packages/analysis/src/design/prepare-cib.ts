@@ -2,7 +2,7 @@
  * Turns an administrator's CIB into one with which a simulated cluster can start from nothing. Every change that can
  * affect the result is recorded as an assumption or a limitation.
  */
-import type { NodeName } from '@holdfast/base';
+import { type NodeName, ownValue } from '@holdfast/base';
 import {
   changeChild,
   type Cib,
@@ -156,7 +156,7 @@ const SUSPENSIONS: Readonly<Record<string, Readonly<Record<string, boolean>>>> =
 function withoutMaintenance(cib: XmlElement, { limitations }: Statements): XmlElement {
   const found = new Set<string>();
   const root = mapElements(cib, (owner) => {
-    const values = SUSPENSIONS[owner.name];
+    const values = ownValue(SUSPENSIONS, owner.name);
     if (values === undefined) return owner;
     const pairs = [...everyElement(owner)].filter(
       ({ name, attributes }) =>

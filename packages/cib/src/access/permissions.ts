@@ -1,4 +1,5 @@
 /** Determines which ACL rules of a CIB apply to a user and which elements they select. */
+import { ownValue } from '@holdfast/base';
 import { childElements, firstChild } from '../xml-walk.ts';
 import type { XmlElement } from '../xml.ts';
 import { newXmlSelector, selectXmlWith, type XmlPlace, type XmlSelector } from '../xpath/select.ts';
@@ -100,7 +101,7 @@ function selectedPlaces(
     root,
     (element) =>
       element.name === type &&
-      (attribute === undefined || element.attributes[attribute] !== undefined),
+      (attribute === undefined || ownValue(element.attributes, attribute) !== undefined),
   );
 }
 

@@ -1,4 +1,5 @@
 /** Computes the diff of two CIBs in format 2, which `crm_diff` writes and `cibadmin --patch` reads. */
+import { ownValue } from '@holdfast/base';
 import { newXmlElement } from '../xml-walk.ts';
 import { readCibVersion } from '../version.ts';
 import type { XmlElement, XmlNode } from '../xml.ts';
@@ -156,7 +157,7 @@ function compareAttributes(changes: XmlElement[], { path, before, after }: Pair)
     .filter(([name, value]) => before.attributes[name] !== value)
     .map(([name, value]) => newXmlElement('change-attr', { name, operation: 'set', value }));
   const unset = Object.keys(before.attributes)
-    .filter((name) => after.attributes[name] === undefined)
+    .filter((name) => ownValue(after.attributes, name) === undefined)
     .map((name) => newXmlElement('change-attr', { name, operation: 'unset' }));
   if (set.length + unset.length === 0) return;
   const result = newXmlElement('change-result', {}, [newXmlElement(after.name, after.attributes)]);

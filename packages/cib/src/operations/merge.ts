@@ -1,5 +1,5 @@
 /** Merges one element into another. Attributes are set and children are merged or added, but nothing is removed. */
-import { score } from '@holdfast/base';
+import { score, ownValue } from '@holdfast/base';
 import { parseCibScore } from '../literals.ts';
 import { withChildren } from '../xml-walk.ts';
 import type { XmlElement, XmlNode } from '../xml.ts';
@@ -10,7 +10,7 @@ export function mergeElement(target: XmlElement, data: XmlElement): XmlElement {
   for (const child of data.children) children = mergeChild(children, child);
   const attributes = { ...target.attributes };
   for (const [name, value] of Object.entries(data.attributes)) {
-    attributes[name] = expandedValue(name, value, target.attributes[name]);
+    attributes[name] = expandedValue(name, value, ownValue(target.attributes, name));
   }
   return { ...withChildren(target, children), attributes };
 }

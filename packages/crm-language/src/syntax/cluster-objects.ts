@@ -3,10 +3,10 @@
  * topology and raw XML.
  */
 import { childElements, newXmlElement, parseXml } from '@holdfast/cib';
+import { isConfigurationId } from '@holdfast/base';
 import {
   type WordCursor,
   isAtEnd,
-  isId,
   mustEnd,
   peekWord,
   CommandSyntaxError,
@@ -33,7 +33,7 @@ export function parseProperties(
   section: 'crm_config' | 'rsc_defaults' | 'op_defaults',
 ): ParsedCrmObject {
   const given = parseShellOption(place, '$id', 'id') ?? parseShellLabel(place);
-  if (given !== undefined && !isId(given))
+  if (given !== undefined && !isConfigurationId(given))
     throw new CommandSyntaxError(`expected an id, found "${given}"`);
   const tag = section === 'crm_config' ? 'cluster_property_set' : 'meta_attributes';
   const set = parseShellSet(place, tag, given ?? DEFAULT_PROPERTY_SET_IDS[section]);
@@ -75,7 +75,8 @@ export function parseNode(place: WordCursor): ParsedCrmObject {
 export function parseTag(place: WordCursor): ParsedCrmObject {
   const label = parseShellLabel(place);
   const id = label ?? parseObjectId(place, 'the id of the tag');
-  if (!isId(id)) throw new CommandSyntaxError(`expected the id of the tag, found "${id}"`);
+  if (!isConfigurationId(id))
+    throw new CommandSyntaxError(`expected the id of the tag, found "${id}"`);
   if (peekWord(place) === ':') place.at += 1;
   const objects = [];
   while (!isAtEnd(place))
@@ -101,7 +102,7 @@ export function parseTopology(place: WordCursor): ParsedCrmObject {
     }
     index += 1;
     const devices = nextWord(place, 'a fence device');
-    if (!devices.split(',').every(isId))
+    if (!devices.split(',').every(isConfigurationId))
       throw new CommandSyntaxError(`expected fence devices, found "${devices}"`);
     levels.push({ target, index, devices });
   }

@@ -1,10 +1,10 @@
 /** Parses the constraints `location`, `colocation`, `order` and `rsc_ticket`, and the resource sets that they share. */
 import { newXmlElement, parseBoolean, type XmlElement } from '@holdfast/cib';
+import { isConfigurationId } from '@holdfast/base';
 import {
   type WordCursor,
   suggestShellWord,
   isAtEnd,
-  isId,
   isKeywordNext,
   knownWord,
   mustEnd,
@@ -45,7 +45,7 @@ export function parseLocation(place: WordCursor): ParsedCrmObject {
   const what = nextWord(place, 'a resource, /pattern/ or { resources }');
   if (what === '{') sets = takeBracedSets(place);
   else if (/^\/.+\/$/.test(what)) attributes['rsc-pattern'] = what.slice(1, -1);
-  else if (isId(what)) attributes['rsc'] = what;
+  else if (isConfigurationId(what)) attributes['rsc'] = what;
   else
     throw new CommandSyntaxError(
       `expected a resource, /pattern/ or { resources }, found "${what}"`,
@@ -265,7 +265,7 @@ function takeSetOption(place: WordCursor, set: SetDraft | undefined): boolean {
 function takeReference(place: WordCursor, qualifier: Qualifier): Reference {
   const word = nextWord(place, 'a resource');
   const [id = '', behind, ...more] = word.split(':');
-  if (!isId(id) || more.length > 0)
+  if (!isConfigurationId(id) || more.length > 0)
     throw new CommandSyntaxError(`expected a resource, found "${word}"`);
   if (behind === undefined) return { id, qualifier: undefined };
   const [known, what] = qualifier === 'role' ? [ROLES, 'a role'] : [ACTIONS, 'an action'];

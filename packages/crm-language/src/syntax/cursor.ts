@@ -1,5 +1,5 @@
 /** A cursor over a list of words, with the helpers that all parsers of the language use. */
-import { nearestWord } from '@holdfast/base';
+import { nearestWord, isConfigurationId } from '@holdfast/base';
 
 /** Thrown by a parser on invalid syntax. `parseCrmObject` converts it into an error result. */
 export class CommandSyntaxError extends Error {}
@@ -64,7 +64,7 @@ export function parseShellLabel(place: WordCursor): string | undefined {
 /** Consumes an ID that is valid in XML and accepted by all tools. */
 export function parseShellId(place: WordCursor, what: string): string {
   const word = nextWord(place, what);
-  if (!isId(word)) throw new CommandSyntaxError(`expected ${what}, found "${word}"`);
+  if (!isConfigurationId(word)) throw new CommandSyntaxError(`expected ${what}, found "${word}"`);
   return word;
 }
 
@@ -72,7 +72,7 @@ export function parseShellId(place: WordCursor, what: string): string {
 export function parseObjectId(place: WordCursor, what: string): string {
   const id = parseShellOption(place, 'id', '$id');
   if (id === undefined) return parseShellId(place, what);
-  if (!isId(id)) throw new CommandSyntaxError(`expected ${what}, found "${id}"`);
+  if (!isConfigurationId(id)) throw new CommandSyntaxError(`expected ${what}, found "${id}"`);
   return id;
 }
 
@@ -83,10 +83,6 @@ export function knownWord(word: string, known: readonly string[], what: string):
   throw new CommandSyntaxError(
     `expected ${what} (${known.join(', ')}), found "${word}".${suggestShellWord(word, known)}`,
   );
-}
-
-export function isId(word: string): boolean {
-  return /^[\p{L}_][\p{L}\p{N}._-]*$/u.test(word);
 }
 
 export function mustEnd(place: WordCursor): void {

@@ -1,9 +1,9 @@
 /** Parses the operations of a primitive or template. */
 import { findOption, newXmlElement, OP_ATTRIBUTES, type XmlElement } from '@holdfast/cib';
+import { isConfigurationId } from '@holdfast/base';
 import {
   CommandSyntaxError,
   isAtEnd,
-  isId,
   knownWord,
   nextWord,
   parseShellOption,
@@ -23,7 +23,7 @@ const OP_NAMES = new Set<string>(
 /** Parses an operation after the keyword `op`: its name, its attributes, and agent parameters specific to it. */
 export function parseShellOperation(place: WordCursor): XmlElement {
   const name = nextWord(place, 'the name of the operation');
-  if (!isId(name))
+  if (!isConfigurationId(name))
     throw new CommandSyntaxError(`expected the name of an operation, found "${name}"`);
   const attributes: Record<string, string> = { name };
   const instance: XmlElement[] = [];

@@ -3,11 +3,11 @@
  * which adds an operation.
  */
 import { newXmlElement, type XmlElement } from '@holdfast/cib';
+import { isConfigurationId } from '@holdfast/base';
 import {
   type WordCursor,
   suggestShellWord,
   isAtEnd,
-  isId,
   isKeywordNext,
   knownWord,
   mustEnd,
@@ -217,7 +217,7 @@ export function parseMonitor(place: WordCursor): ParsedCrmObject {
   const [resource = '', role, ...more] = nextWord(place, 'a resource').split(':');
   const [interval = '', timeout] = nextWord(place, 'interval[:timeout]').split(':');
   mustEnd(place);
-  if (!isId(resource) || more.length > 0 || interval === '') {
+  if (!isConfigurationId(resource) || more.length > 0 || interval === '') {
     throw new CommandSyntaxError('expected monitor RESOURCE[:ROLE] INTERVAL[:TIMEOUT]');
   }
   const attributes: Record<string, string> = { name: 'monitor', interval };

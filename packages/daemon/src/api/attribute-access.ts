@@ -12,7 +12,7 @@ import {
   type AttributeTable,
   withAttributeChanges,
 } from '@holdfast/attributes';
-import { nodeName } from '@holdfast/base';
+import { nodeName, ownValue } from '@holdfast/base';
 import {
   type AclPermission,
   aclRefusalOf,
@@ -43,7 +43,7 @@ export function visibleAttributes(
     const values = visible.flatMap((state): readonly (readonly [string, string])[] => {
       const { transientAttributes, transientUtilization = {} } = state;
       const shown = record.isUtilization ? transientUtilization : transientAttributes;
-      const value = shown[record.name];
+      const value = ownValue(shown, record.name);
       return value === undefined ? [] : [[names.get(state.id) ?? state.name, value]];
     });
     return values.length === 0 ? [] : [{ ...record, values: Object.fromEntries(values) }];

@@ -37,7 +37,7 @@ export async function listOrphanProcesses(): Promise<readonly OrphanProcess[]> {
     if (found === undefined || !ancestors.has(found.parent) || sessions.has(found.session))
       continue;
     // This read must be asynchronous, because it can block for as long as the process is stuck on a hung mount.
-    const environment = await readFile(`/proc/${pid}/environ`, 'latin1').catch(() => '');
+    const environment = await readFile(`/proc/${pid}/environ`, 'utf8').catch(() => '');
     const mark = variableIn(environment, AGENT_RUN_MARK);
     const resource = variableIn(environment, 'OCF_RESOURCE_INSTANCE');
     const root = variableIn(environment, 'HOLDFAST_ROOT');

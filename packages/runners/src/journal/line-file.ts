@@ -1,6 +1,7 @@
 /**
  * A file of fixed-length lines that are overwritten in place. Updating a line creates and removes no files, and needs
- * no disk space beyond what was preallocated.
+ * no disk space beyond what was preallocated. The exception is a text that is too long for a line, such as a record with
+ * a very long resource name, which is stored in a file of its own.
  */
 import {
   closeSync,
@@ -9,6 +10,8 @@ import {
   mkdirSync,
   openSync,
   readFileSync,
+  renameSync,
+  writeFileSync,
   writeSync,
 } from 'node:fs';
 import { dirname } from 'node:path';
@@ -16,6 +19,8 @@ import { dirname } from 'node:path';
 const LINE_BYTES = 1024;
 /** Number of lines that are allocated initially and each time the file grows. */
 const LINES_MORE = 64;
+/** The line that stands for a text in the file `PATH.INDEX`. */
+const OVERFLOW = 'overflow';
 
 export class AgentRunRecordFile {
   readonly path: string;
@@ -37,6 +42,10 @@ export class AgentRunRecordFile {
   write(index: number, text: string): void {
     const file = this.#open();
     while (index >= this.#lines.length) this.#grow(file);
+    if (isTooLong(text)) {
+      writeFileSync(`${this.path}.new`, text, { mode: 0o600 });
+      renameSync(`${this.path}.new`, `${this.path}.${index}`);
+    }
     put(file, index, [text]);
     this.#lines[index] = text;
   }
@@ -70,22 +79,29 @@ function put(file: number, index: number, lines: readonly string[]): void {
     done += writeSync(file, bytes, done, bytes.length - done, index * LINE_BYTES + done);
 }
 
-function padded(line: string): string {
-  const room = LINE_BYTES - 1 - Buffer.byteLength(line);
-  if (room < 0) throw new Error(`${line.slice(0, 60)}… is longer than ${LINE_BYTES} bytes`);
-  return `${line}${' '.repeat(room)}\n`;
+function isTooLong(text: string): boolean {
+  return Buffer.byteLength(text) >= LINE_BYTES;
+}
+
+function padded(text: string): string {
+  const line = isTooLong(text) ? OVERFLOW : text;
+  return `${line}${' '.repeat(LINE_BYTES - 1 - Buffer.byteLength(line))}\n`;
+}
+
+function readText(path: string): string {
+  try {
+    return readFileSync(path, 'utf8');
+  } catch (cause) {
+    if (cause instanceof Error && 'code' in cause && cause.code === 'ENOENT') return '';
+    throw cause;
+  }
 }
 
 function readLines(path: string): string[] {
-  let text: string;
-  try {
-    text = readFileSync(path, 'utf8');
-  } catch (cause) {
-    if (cause instanceof Error && 'code' in cause && cause.code === 'ENOENT') return [];
-    throw cause;
-  }
-  return text
+  return readText(path)
     .split('\n')
     .slice(0, -1)
-    .map((line) => line.trimEnd());
+    .map((line, index) =>
+      line.startsWith(OVERFLOW) ? readText(`${path}.${index}`) : line.trimEnd(),
+    );
 }

@@ -116,8 +116,6 @@ export function ocfLogFileEnvironment(
 export function agentParameters(op: Operation): Record<string, string> {
   const parameters: Record<string, string> = { CRM_meta_timeout: String(op.timeoutMs) };
   if (op.intervalMs > 0) parameters['CRM_meta_interval'] = String(op.intervalMs);
-  for (const [name, value] of Object.entries(op.parameters)) {
-    if (!NOT_FOR_AGENTS.has(name)) parameters[name] = value;
-  }
-  return parameters;
+  const configured = Object.entries(op.parameters).filter(([name]) => !NOT_FOR_AGENTS.has(name));
+  return { ...parameters, ...Object.fromEntries(configured) };
 }

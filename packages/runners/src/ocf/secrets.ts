@@ -5,7 +5,15 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { chmod, mkdir, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { errorMessage, md5, redactSecrets, SECRET_IN_FILE, SECRET_MASK } from '@holdfast/base';
+import {
+  errorMessage,
+  md5,
+  redactSecrets,
+  SECRET_IN_FILE,
+  SECRET_MASK,
+  isSecretFileName,
+  resourceFileName,
+} from '@holdfast/base';
 
 const DIRECTORY = 'var/lib/pacemaker/lrm/secrets';
 
@@ -31,18 +39,15 @@ export function resolveSecrets(
 ): ResolvedSecrets {
   const names = Object.keys(parameters).filter((name) => parameters[name] === SECRET_IN_FILE);
   if (names.length === 0) return { parameters, secrets: {}, fault: undefined };
-  const secrets: Record<string, string> = {};
+  let secrets: Parameters = {};
   const faults: string[] = [];
   for (const name of names) {
     const read = readSecret(root, resource, name);
-    if ('value' in read) secrets[name] = read.value;
+    if ('value' in read) secrets = { ...secrets, [name]: read.value };
     else faults.push(`Unable to load CIB secrets: ${read.fault}`);
   }
   return { parameters: { ...parameters, ...secrets }, secrets, fault: faults[0] };
 }
-
-/** Matches safe file names, which cannot escape the secrets directory. */
-const FILE_NAME = /^\w[\w.-]*$/;
 
 /**
  * Writes a secret for `resolveSecrets`, or removes it if `value` is null. Returns undefined on success, otherwise an
@@ -53,7 +58,7 @@ export async function writeAgentSecret(
   { resource, parameter }: { readonly resource: string; readonly parameter: string },
   value: string | null,
 ): Promise<string | undefined> {
-  if (![resource, parameter].every((name) => FILE_NAME.test(name)))
+  if (![resource, parameter].every(isSecretFileName))
     return `"${resource}/${parameter}" is not a valid secret name`;
   const path = secretPath(root, resource, parameter);
   try {
@@ -80,7 +85,7 @@ async function replaceSecretFile(path: string, text: string): Promise<void> {
 
 /** Returns the path of a secret. All instances of a clone share the files of their resource. */
 function secretPath(root: string, resource: string, name: string): string {
-  return join(root, DIRECTORY, resource.replace(/:\d+$/, ''), name);
+  return join(root, DIRECTORY, resourceFileName(resource.replace(/:\d+$/, ''), ''), name);
 }
 
 /** Returns the lines of all secret files of a resource. */

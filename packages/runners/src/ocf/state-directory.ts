@@ -10,6 +10,7 @@ import {
   symlinkSync,
 } from 'node:fs';
 import { basename, join } from 'node:path';
+import { resourceFileName } from '@holdfast/base';
 
 /**
  * The directory that agents also use without a cluster, so that the state is the same when an agent is run manually
@@ -31,7 +32,7 @@ export function resourceLogDirectory(root: string): string {
 }
 
 export function resourceLogPath(root: string, resource: string, kind: 'agent' | 'service'): string {
-  return join(resourceLogDirectory(root), `${resource.replaceAll('/', '_')}.${kind}.log`);
+  return join(resourceLogDirectory(root), `${resourceFileName(resource)}.${kind}.log`);
 }
 
 export function agentSpoolPath(root: string, resource: string): string {

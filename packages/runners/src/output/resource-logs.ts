@@ -5,7 +5,7 @@
 import { readdir, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { wallClockNow } from '@holdfast/base';
+import { wallClockNow, resourceFileName } from '@holdfast/base';
 import {
   appendToLog,
   logEndPosition,
@@ -140,7 +140,9 @@ export class ResourceLogs {
 
   async #filesOf(resource: string): Promise<readonly string[]> {
     const names = await readdir(resourceLogDirectory(this.#root)).catch(() => []);
-    const own = names.filter((name) => LOG_NAME.exec(name)?.[1]?.replace(/:\d+$/, '') === resource);
+    const own = names.filter(
+      (name) => LOG_NAME.exec(name)?.[1]?.replace(/:\d+$/, '') === resourceFileName(resource),
+    );
     return [...new Set(own.map((name) => name.replace(/\.1$/, '')))].sort().slice(0, FILES_MAX);
   }
 

@@ -1,4 +1,5 @@
 /** Translates an order constraint into the ordering flags between two actions (B4.3.1 to B4.3.3). */
+import { ownValue } from '@holdfast/base';
 import type { OrderConstraint } from '@holdfast/cib';
 import type { ClusterResource } from '@holdfast/status';
 import type { ScheduledAction } from '../work/action.ts';
@@ -31,7 +32,7 @@ const INVERSE: Readonly<Record<string, string>> = {
 };
 
 export function inverseTaskOf(task: string): string | undefined {
-  return INVERSE[task];
+  return ownValue(INVERSE, task);
 }
 
 /** Returns the symmetry of an order constraint. `Serialize` is always asymmetric (B4.3.2). */

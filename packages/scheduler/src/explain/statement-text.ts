@@ -1,4 +1,5 @@
 /** Generates the text of a cause from its statement. */
+import { ownValue } from '@holdfast/base';
 import type {
   CauseStatement,
   ExplainedNodeState,
@@ -193,7 +194,7 @@ const ORDERED: Readonly<Record<string, string>> = {
 };
 
 function orderText({ id, resource = 'it', task, first = 'others' }: Statement<'order'>): string {
-  return `order ${id}: ${resource} ${ORDERED[task] ?? 'starts'} after ${first}`;
+  return `order ${id}: ${resource} ${ownValue(ORDERED, task) ?? 'starts'} after ${first}`;
 }
 
 function nodeLocalText(statement: NodeLocalStatement): string {

@@ -1,4 +1,5 @@
 /** Derives the effective flags of a collective resource's action from the actions of its children (B1.9.5, B4.7.4). */
+import { ownValue } from '@holdfast/base';
 import type { ClusterNode, ClusterResource } from '@holdfast/status';
 import { instancesOrContainers } from '../assign/matching.ts';
 import type { ScheduledAction } from '../work/action.ts';
@@ -23,12 +24,12 @@ const BASE: Readonly<Record<string, string>> = {
 };
 
 export function scheduledBaseTask(task: string): string {
-  return BASE[task] ?? task;
+  return ownValue(BASE, task) ?? task;
 }
 
 /** Returns true if the task marks a completion, such as `running` or `stopped`. */
 export function isDoneTask(task: string): boolean {
-  return BASE[task] !== undefined;
+  return ownValue(BASE, task) !== undefined;
 }
 
 export function scheduledActionFlagsOf(

@@ -1,4 +1,5 @@
 /** Formats the status line of a primitive (B8.4). */
+import { ownValue } from '@holdfast/base';
 import type { HistoryEntry } from '@holdfast/cib';
 import type { ClusterNode } from '../model/node.ts';
 import type { ClusterResource } from '../model/resource.ts';
@@ -75,7 +76,7 @@ function shownRole(resource: ClusterResource, { showsPending }: StatusDescriptio
 
 /** Describes a pending operation that will change the resource's role, or returns undefined if there is none. */
 export function pendingOperationStatusText({ pending }: ClusterResource): string | undefined {
-  return pending === undefined ? undefined : PENDING_WORDS[pending.task];
+  return pending === undefined ? undefined : ownValue(PENDING_WORDS, pending.task);
 }
 
 /** Returns the current role for display. */

@@ -28,7 +28,7 @@ type Reply = {
 };
 
 const METHODS = ['GET', 'HEAD', 'OPTIONS'];
-const RESOURCE_PATH = /^\/health\/resource\/([^/]{1,512})(?:\/(promoted|unpromoted))?$/;
+const RESOURCE_PATH = /^\/health\/resource\/([^/]+)(?:\/(promoted|unpromoted))?$/;
 const HEADERS = {
   'content-type': 'text/plain; charset=utf-8',
   'cache-control': 'no-store',

@@ -1,5 +1,5 @@
 /** The `node` level: standby, maintenance, attributes, fencing and node listings. */
-import { fail, ok } from '@holdfast/base';
+import { fail, ok, ownValue } from '@holdfast/base';
 import {
   cibConfigurationElement,
   firstChild,
@@ -202,9 +202,10 @@ async function showAttribute(
   if (!read.ok) return reportShellDaemonFault(shell, read.fault);
   const { cib } = read.value;
   const entry = findNodeElement(cib, name);
+  const state = readCibStatus(cib).nodes.find((each) => each.name === name);
   const value =
     lifetime === 'reboot'
-      ? readCibStatus(cib).nodes.find((each) => each.name === name)?.transientAttributes[wanted]
+      ? ownValue(state?.transientAttributes ?? {}, wanted)
       : entry && nvpairValue(entry, 'instance_attributes', wanted);
   const newer =
     lifetime === 'reboot' ? await newerAttributeValue(shell, name, wanted, value) : undefined;

@@ -1,5 +1,5 @@
 /** `crm resource secret`: stores a parameter value in files on the nodes instead of in the configuration. */
-import { SECRET_IN_FILE } from '@holdfast/base';
+import { SECRET_IN_FILE, isSecretFileName } from '@holdfast/base';
 import type { XmlElement } from '@holdfast/cib';
 import { nvpairValue } from '@holdfast/crm-language';
 import {
@@ -34,7 +34,7 @@ export async function runSecretCommand(
   input: SecretInput,
 ): Promise<ShellExitCode> {
   const { action, resource, parameter } = input;
-  if (!/^\w[\w.-]*$/.test(parameter))
+  if (!isSecretFileName(parameter))
     return reportShellError(shell, `"${parameter}" is not a valid parameter name`);
   if (shell.cibFile !== undefined && !/^(show|check)$/.test(action))
     return reportShellError(

@@ -23,7 +23,7 @@ export function invalid(message: string): Outcome<never> {
 /** Returns a parameter that names an object. The shell cannot mistake such a name for an option or for two words. */
 export function nameIn(parameters: Parameters, key: string): Outcome<string> {
   const value = parameters[key] ?? '';
-  return /^[^\s-]\S{0,255}$/.test(value) ? ok(value) : invalid(`${key}: expected a name`);
+  return /^[^\s-]\S*$/.test(value) ? ok(value) : invalid(`${key}: expected a name`);
 }
 
 /** Runs a `crm` command, and returns its output. `accepted` lists the exit codes other than 0 that are not errors. */

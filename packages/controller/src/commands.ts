@@ -57,6 +57,10 @@ export type ViewOffer = {
   readonly knownSbd?: Readonly<Record<string, ReplicatedSbdAnnouncement>>;
   /** The number of CPU cores available to the member. */
   readonly cores?: number;
+  /** Absent up to version 0.3.0, which supports neither non-ASCII resource IDs nor the resignation of a DC. */
+  readonly containsFaults?: boolean;
+  /** Present if the member is in safe mode. */
+  readonly safeModeReason?: string | undefined;
   /** Changes whenever the member's machine boots. */
   readonly bootId?: string;
   /** The ring in which the member's term began. Sent only in rings of protocol version 8. */

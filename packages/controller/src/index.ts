@@ -43,3 +43,5 @@ export {
   withWatchedSbdDisks,
 } from './fencing/sbd-announcements.ts';
 export { checkControllerInvariants, checkControllerRuntimeInvariants } from './invariants.ts';
+export { isSchedulingSuspended, SAFE_MODE_GRACE_MS } from './safe-mode.ts';
+export type { SafeModeStart } from './safe-mode-state.ts';

@@ -209,6 +209,8 @@ export type ControllerInput =
   | {
       readonly kind: 'scheduled';
       readonly seq: number;
+      /** Set if the graph is empty because the calculation has failed. */
+      readonly hasFailed?: boolean;
       readonly graph: TransitionGraph;
       readonly recheckInMs: Milliseconds | undefined;
       readonly notes: readonly Note[];

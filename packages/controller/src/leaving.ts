@@ -83,8 +83,11 @@ function activeHere(state: ControllerState, now: Instant): readonly ClusterResou
 export function shutdownEscalationAt({
   leavingSince,
   store,
+  safeMode,
 }: ControllerState): Instant | undefined {
   if (leavingSince === undefined) return undefined;
+  // A node in safe mode stops nothing, so it has nothing to wait for.
+  if (safeMode.own !== undefined) return leavingSince;
   const afterMs = clusterOption(store.configuration, 'shutdown-escalation');
   return instantAfter(leavingSince, milliseconds(afterMs));
 }
@@ -99,8 +102,15 @@ export function escalateShutdown(state: ControllerState, now: Instant): void {
   assert(state.leavingSince !== undefined, 'only a requested shutdown is escalated');
   const here = localNodeName(state);
   const waited = formatDuration(milliseconds(now - state.leavingSince));
-  const left = activeHere(state, now).map(({ id }) => id);
-  const text = `${here} is leaving without the cluster's approval after ${waited} (shutdown-escalation); resources still active here: ${left.join(', ') || 'none'}; the other nodes will fence ${here}`;
+  const left = (): string =>
+    activeHere(state, now)
+      .map(({ id }) => id)
+      .join(', ') || 'none';
+  const how =
+    state.safeMode.own === undefined
+      ? `after ${waited} (shutdown-escalation); resources still active here: ${left()}`
+      : 'because it is in safe mode; its resources may still be active';
+  const text = `${here} is leaving without the cluster's approval ${how}; the other nodes will fence ${here}`;
   logEvent(state, 'error', 'shutdown-escalated', text);
   for (const [id, waiting] of state.waiting)
     if (waiting.kind === 'stopping') answerOperatorRequest(state, id, { kind: 'outcome', text });

@@ -50,6 +50,7 @@ import { cibGatheringDeadline, endCibGatheringInTime } from './configuration/gat
 import { handleReplicatedCibEffects, retryCibStore } from './configuration/store-effects.ts';
 import { emitEffect, multicastClusterCommand, logEvent } from './emit-effects.ts';
 import { onUnfencingAgents } from './fencing/unfencing.ts';
+import { safeModeDeadline, trackSafeMode } from './safe-mode.ts';
 
 export function stepController(
   state: ControllerState,
@@ -77,6 +78,7 @@ export function stepController(
   publishAttributesAsDc(state, now);
   answerFences(state);
   persistFences(state);
+  trackSafeMode(state, now);
   escalateShutdown(state, now);
   trackTermStorage(state, now);
   scheduleTransitionIfNeeded(state, now);
@@ -99,6 +101,7 @@ export function controllerDeadline(state: ControllerState): Instant | undefined 
     acceptedChangesDeadline(state),
     dcDampeningDeadline(state),
     undoDeadline(state),
+    safeModeDeadline(state),
     awaitedResetDeadline(state),
     shutdownEscalationAt(state),
   );

@@ -28,6 +28,7 @@ import { newWitnessState, type StoppedNodes, type WitnessState } from './view/wi
 import { newTransitionRunner, type TransitionRunner } from './dc/runner-state.ts';
 import { usableStoppedNodes } from './view/kept-witness.ts';
 import type { WaitingRequest } from './waiting-request.ts';
+import { newSafeModeState, type SafeModeStart, type SafeModeState } from './safe-mode-state.ts';
 
 /** The current view and how far this member has progressed in agreeing on it. */
 type View =
@@ -196,6 +197,9 @@ export type ControllerState = {
   readonly parts: CollectedParts;
   /** The ring protocol version that all members of the view support. */
   protocol: number;
+  /** The members that run 0.3.0 or earlier (`view/older-names.ts`, `dc/resignation.ts`). */
+  legacyMembers: readonly NodeName[];
+  readonly safeMode: SafeModeState;
   previous: string;
   quorum: QuorumReading;
   readonly local: LocalState;
@@ -256,6 +260,7 @@ export type ControllerState = {
 
 /** The state left by this node's previous daemon. */
 type RestoredState = {
+  readonly safeMode?: SafeModeStart | undefined;
   readonly root: XmlElement;
   readonly term: number;
   readonly fences?: string | undefined;
@@ -305,6 +310,8 @@ export function controller(config: ControllerConfig, disk: RestoredState): Contr
     view: { kind: 'none' },
     parts: new Map(),
     protocol: FIRST_COMMAND_PROTOCOL,
+    legacyMembers: [],
+    safeMode: newSafeModeState(disk.safeMode, store.root),
     previous: '',
     quorum: { quorate: false, totalVotes: 0 },
     local: newLocalState(config, name, { ...disk, stopped }),

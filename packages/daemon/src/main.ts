@@ -229,7 +229,7 @@ function openDrivers(
   });
   const scheduler = startSchedulerWorker((reply) => {
     if (life.world !== undefined) takeSchedulerReply(life.world, reply);
-  }, life.onBroken);
+  });
   return { runners, scheduler };
 }
 

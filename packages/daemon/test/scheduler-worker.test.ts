@@ -1,6 +1,6 @@
 import { mock } from 'node:test';
 import { readCib } from '@holdfast/cib';
-import t, { type Test } from 'tap';
+import t from 'tap';
 import {
   SCHEDULER_MEMORY,
   type ScheduleReply,
@@ -30,13 +30,12 @@ type Asked = {
 };
 
 /** Starts a scheduler worker. `ask` schedules a cluster with `count` resources, one request at a time. */
-function scheduler(t: Test, memory = SCHEDULER_MEMORY, limitMs?: number): Asked {
+function scheduler(memory = SCHEDULER_MEMORY, limitMs?: number): Asked {
   let answer: (reply: ScheduleReply) => void = () => undefined;
   const worker = startSchedulerWorker(
     (reply) => {
       answer(reply);
     },
-    (cause) => t.fail(String(cause)),
     memory,
     limitMs,
   );
@@ -51,7 +50,7 @@ function scheduler(t: Test, memory = SCHEDULER_MEMORY, limitMs?: number): Asked 
 }
 
 void t.test('a calculation that exceeds the memory limit does not affect later ones', async (t) => {
-  const { ask, close } = scheduler(t, { maxOldGenerationSizeMb: 24, maxYoungGenerationSizeMb: 6 });
+  const { ask, close } = scheduler({ maxOldGenerationSizeMb: 24, maxYoungGenerationSizeMb: 6 });
   const small = await ask(1, 2);
   t.equal(small?.graph.actions.length, 6, 'each resource is probed on each node');
   const large = await ask(2, 20_000);
@@ -64,7 +63,7 @@ void t.test('a calculation that exceeds the memory limit does not affect later o
 });
 
 void t.test('a calculation that exceeds the time limit does not affect later ones', async (t) => {
-  const { ask, close } = scheduler(t, SCHEDULER_MEMORY, 500);
+  const { ask, close } = scheduler(SCHEDULER_MEMORY, 500);
   // The simulated clock passes the limit before the thread can reply, and then stops.
   mock.timers.enable({ apis: ['setTimeout'] });
   const late = ask(1, 2);
@@ -86,24 +85,40 @@ void t.test('a finished move is reported with the CIB version in which it was fo
   );
   if (!read.ok) throw new Error('no CIB');
   const { cib } = read.value;
-  const reply = await new Promise<ScheduleReply>((resolve, reject) => {
+  const reply = await new Promise<ScheduleReply>((resolve) => {
     const worker = startSchedulerWorker((found) => {
       void worker.close().then(() => {
         resolve(found);
       });
-    }, reject);
+    });
     worker.schedule(1, cib);
   });
   t.same(reply.finishedMoves, { ids: ['cli-prefer-web'], base: '0.7.3' });
 });
 
 void t.test('the thread serializes the status that it used as input', async (t) => {
-  const worker = startSchedulerWorker(
-    () => undefined,
-    (cause) => t.fail(String(cause)),
-  );
+  const worker = startSchedulerWorker(() => undefined);
   worker.schedule(1, cibOf(1));
   const text = await worker.statusText(1);
   t.match(text, /^ {2}<status>\n {4}<node_state id="1" uname="n1" [^]*\n {2}<\/status>\n$/);
   await worker.close();
+});
+
+void t.test('an exception fails one calculation, which is retried with a backoff', async (t) => {
+  let answer: (reply: ScheduleReply) => void = () => undefined;
+  const worker = startSchedulerWorker((reply) => {
+    answer(reply);
+  });
+  t.teardown(worker.close);
+  const good = cibOf(2);
+  const ask = (seq: number, damage: object): Promise<ScheduleReply> =>
+    new Promise((resolve) => {
+      answer = resolve;
+      worker.schedule(seq, { ...good, configuration: { ...good.configuration, ...damage } });
+    });
+  const failed = { failure: /internal error/, notes: [{ event: 'schedule-failed' }] };
+  t.match(await ask(1, { nodes: null }), { ...failed, seq: 1, recheckInMs: 1000 }, 'in the thread');
+  t.match(await ask(2, { nodes: Symbol() }), { ...failed, recheckInMs: 2000 }, 'in the transfer');
+  const again = await ask(3, {});
+  t.same([again.failure, again.graph.actions.length], [undefined, 6]);
 });

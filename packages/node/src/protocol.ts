@@ -11,6 +11,7 @@ import type {
   RejoinAttributes,
   OperatorAnswer,
   OperatorRequest,
+  SafeModeStart,
 } from '@holdfast/controller';
 import type {
   ExecutorEffect,
@@ -72,6 +73,8 @@ export type NodeDisk = {
   readonly root: XmlElement;
   readonly term: number;
   readonly quorum: QuorumRecord | undefined;
+  /** Set if the daemon has crashed repeatedly on this configuration. */
+  readonly safeMode?: SafeModeStart | undefined;
   /** The text written by the last `persist-fences` effect, or undefined if there was none. */
   readonly fences?: string | undefined;
   /** The text written by the last `persist-power-records` effect, or undefined if there was none. */
@@ -123,6 +126,8 @@ export type NodeInput =
   | {
       readonly kind: 'scheduled';
       readonly seq: number;
+      /** Set if the graph is empty because the calculation has failed. */
+      readonly hasFailed?: boolean;
       readonly graph: TransitionGraph;
       readonly recheckInMs: Milliseconds | undefined;
       readonly notes: readonly Note[];

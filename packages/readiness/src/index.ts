@@ -3,7 +3,9 @@ export {
   type ForecastCause,
   type FailingQuery,
   type MissingFile,
+  type Obstacle,
   type ReadinessInput,
   isSameForecastCause,
 } from './model.ts';
 export { forecastFailover } from './forecast.ts';
+export { suspendedForecast } from './suspended.ts';

@@ -31,6 +31,8 @@ export type ReadinessInput = {
   readonly disks: readonly DiskTroubleRecord[];
   readonly missingFiles: readonly MissingFile[];
   readonly failingQueries: readonly FailingQuery[];
+  /** The reasons why the cluster is not managing resources as usual. */
+  readonly suspensions?: readonly Obstacle[];
   /** The time from a node's failure to the new membership: the token and consensus timeouts. */
   readonly detectMs: number;
 };

@@ -10,6 +10,8 @@ import { confirmUnfencingRecord } from '../fencing/unfencing.ts';
 import { mirrorAttributes } from '../operations/local-operations.ts';
 import type { ControllerState } from '../state.ts';
 import { FORGETTING_PROTOCOL } from '../command-codec.ts';
+import { applySafeModeEnd } from '../safe-mode.ts';
+import { applyResignation } from '../dc/resignation.ts';
 
 export function applyAttributeCommand(
   state: ControllerState,
@@ -19,7 +21,11 @@ export function applyAttributeCommand(
   const before = new Map(nodes);
   const [first] = countedAnew(state, command);
   mirrorAttributes(state);
-  if (command.kind === 'attribute') confirmUnfencingRecord(state, command);
+  if (command.kind === 'attribute') {
+    confirmUnfencingRecord(state, command);
+    applySafeModeEnd(state, command);
+    applyResignation(state, command);
+  }
   // Rewriting an unchanged value does not trigger the scheduler.
   if (first === undefined) return;
   if ([...nodes].some(([name, node]) => isReason(before.get(name), node)))

@@ -19,6 +19,7 @@ import type { CibProposalOrigin, ProposedCibOperation } from '../store/store-inp
 import { multicastCibProposal, PROPOSALS_MAX } from './gathering.ts';
 import { forgottenNodeRefusal } from './known-nodes.ts';
 import { refuseOperatorRequest } from './proposals.ts';
+import { newerIdRefusal } from '../view/older-names.ts';
 
 /** Proposes a complete document. It is rejected unless it is based on the committed version. */
 export function proposeReplacement(
@@ -30,7 +31,7 @@ export function proposeReplacement(
   if (!isAgreed(state, id) || !mayPropose(state, id, request.note)) return;
   const stale = staleCibBase(replicatedCibVersion(state.store), request.base);
   if (stale !== undefined) refuseOperatorRequest(state, id, 'stale', stale);
-  else if (mayForgetNodes(state, id, request.root)) multicastPatch(state, id, request, now);
+  else if (isSafeForNodes(state, id, request.root)) multicastPatch(state, id, request, now);
 }
 
 /**
@@ -162,11 +163,11 @@ function mayPropose(
 }
 
 /**
- * Returns true unless `root` removes a node that may still be running resources, in which case the request is
- * rejected.
+ * Returns true unless `root` removes a node that may still be running resources or adds a name that a member cannot
+ * run, in which case the request is rejected.
  */
-function mayForgetNodes(state: ControllerState, id: string, root: XmlElement): boolean {
-  const refusal = forgottenNodeRefusal(state, root);
+function isSafeForNodes(state: ControllerState, id: string, root: XmlElement): boolean {
+  const refusal = forgottenNodeRefusal(state, root) ?? newerIdRefusal(state, root);
   if (refusal !== undefined) refuseOperatorRequest(state, id, 'unsafe', refusal);
   return refusal === undefined;
 }
@@ -190,7 +191,7 @@ function performHere(
     refuseOperatorRequest(state, id, 'stale', applied.fault.fault);
     return undefined;
   }
-  if (!mayForgetNodes(state, id, applied.value)) return undefined;
+  if (!isSafeForNodes(state, id, applied.value)) return undefined;
   const isAlone = [...state.waiting].every(([other, { kind }]) => other === id || kind !== 'sent');
   // Even a change with no effect must be proposed if this node has earlier proposals pending, because they may modify
   // the same settings first.

@@ -17,11 +17,12 @@ import { replicatedCibStatus } from '../view/replica.ts';
 import { type ControllerState, dcOf, nodeNameOf } from '../state.ts';
 import { withImpliedUnfencing } from '../fencing/unfencing.ts';
 import { withShutdownLocks } from '../operations/shutdown-locks.ts';
+import { withNewerIdsBanned } from '../view/older-names.ts';
 
 /** Returns the committed configuration and the current status. */
 export function cibSnapshot(state: ControllerState): Cib {
   const dc = dcOf(state);
-  return {
+  return withNewerIdsBanned(state, {
     attributes:
       dc === undefined
         ? state.store.root.attributes
@@ -40,7 +41,7 @@ export function cibSnapshot(state: ControllerState): Cib {
     ),
     quorate: state.quorum.quorate,
     dc: dc === undefined ? undefined : nodeNameOf(state, dc),
-  };
+  });
 }
 
 function withAbsent({ store }: ControllerState, status: CibStatus): CibStatus {

@@ -72,6 +72,9 @@ export type TransitionRunner = {
    * on release.
    */
   heldChanges: { readonly until: Instant; readonly words: ClusterCommand[] } | undefined;
+  /** The number of consecutive calculations that have failed (`resignation.ts`). */
+  failures: number;
+  isResigning: boolean;
   lastSeq: number;
   lastTransition: number;
   recheckAt: Instant | undefined;
@@ -149,6 +152,8 @@ export function newTransitionRunner(): TransitionRunner {
     isRestAwaited: false,
     overtakenSince: undefined,
     heldChanges: undefined,
+    failures: 0,
+    isResigning: false,
     lastSeq: 0,
     lastTransition: 0,
     recheckAt: undefined,

@@ -5,7 +5,14 @@
  * occupy a whole CPU, and every result would be stale. If the results are all stale anyway, the DC holds back the next
  * change until it has a current result. No decision is ever based on an outdated configuration.
  */
-import { type Instant, instantAfter, milliseconds } from '@holdfast/base';
+import {
+  type Instant,
+  instantAfter,
+  milliseconds,
+  earliestInstant,
+  type Milliseconds,
+} from '@holdfast/base';
+import { clusterOption } from '@holdfast/cib';
 import type { ClusterCommand } from '../commands.ts';
 import { emitEffect, logEvent, multicastClusterCommand } from '../emit-effects.ts';
 import { dcVisibleCib } from '../operations/operations-under-way.ts';
@@ -15,6 +22,8 @@ import type { ControllerState } from '../state.ts';
 export const CONFIGURATION_CHANGED = 'the configuration changed';
 import { cibSnapshot } from './cib-snapshot.ts';
 import type { TransitionRunner } from './runner-state.ts';
+import { withSafeMembers } from './safe-members.ts';
+import { isSchedulingSuspended } from '../safe-mode.ts';
 
 /**
  * After the scheduler returns a result, configuration changes do not trigger it again until this multiple of its run
@@ -49,6 +58,7 @@ export function lookAtChangedConfiguration(deciding: TransitionRunner, now: Inst
 
 export function askScheduler(state: ControllerState, now: Instant): void {
   const { transitionRunner: deciding } = state;
+  if (deciding.isResigning || isSchedulingSuspended(state)) return;
   deciding.lastSeq += 1;
   deciding.phase = { kind: 'scheduling', seq: deciding.lastSeq };
   const { dirty: why = '' } = deciding;
@@ -64,7 +74,7 @@ export function askScheduler(state: ControllerState, now: Instant): void {
     kind: 'schedule',
     seq: deciding.lastSeq,
     why,
-    cib: dcVisibleCib(state, cibSnapshot(state), now),
+    cib: withSafeMembers(state, dcVisibleCib(state, cibSnapshot(state), now), now),
   });
 }
 
@@ -101,4 +111,20 @@ export function releaseHeldChanges(state: ControllerState, now: Instant): void {
   }
   state.transitionRunner.heldChanges = undefined;
   for (const word of heldChanges.words) multicastClusterCommand(state, word);
+}
+
+/**
+ * Returns the time of the next recheck, which is when a time-based setting changes or `cluster-recheck-interval`
+ * expires, whichever is earlier.
+ */
+export function recheckTime(
+  { store }: ControllerState,
+  inMs: Milliseconds | undefined,
+  now: Instant,
+): Instant | undefined {
+  const intervalMs = clusterOption(store.configuration, 'cluster-recheck-interval');
+  return earliestInstant(
+    inMs === undefined ? undefined : instantAfter(now, inMs),
+    intervalMs > 0 ? instantAfter(now, milliseconds(intervalMs)) : undefined,
+  );
 }

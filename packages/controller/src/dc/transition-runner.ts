@@ -11,14 +11,7 @@
  * A failed action does not make the state dirty. The graph continues with its more important actions, and the
  * scheduler runs again when it has finished.
  */
-import {
-  instantAfter,
-  earliestInstant,
-  type Instant,
-  type Milliseconds,
-  milliseconds,
-} from '@holdfast/base';
-import { clusterOption } from '@holdfast/cib';
+import type { Instant } from '@holdfast/base';
 import {
   type GraphAction,
   advanceTransition as stepTransition,
@@ -35,6 +28,7 @@ import {
   endSchedulerCall,
   lookAtChangedConfiguration,
   releaseHeldChanges,
+  recheckTime,
 } from './scheduler-calls.ts';
 import { sendDcAction } from './send-action.ts';
 import { isTermAwaited } from './term-wait.ts';
@@ -56,6 +50,7 @@ import {
 import { emitEffect, logEvent } from '../emit-effects.ts';
 import { trackStartupWait } from './startup-wait.ts';
 import { recordUnfencing } from '../fencing/unfencing.ts';
+import { countSchedulerFailures } from './resignation.ts';
 
 /** Checks for pending work. Called at the end of every step. */
 export function scheduleTransitionIfNeeded(state: ControllerState, now: Instant): void {
@@ -141,6 +136,7 @@ export function onDcTransitionScheduled(
   if (deciding.phase.kind !== 'scheduling' || deciding.phase.seq !== input.seq) return;
   if (!endSchedulerCall(deciding, now)) return;
   for (const each of input.notes) emitEffect(state, each);
+  countSchedulerFailures(state, input.hasFailed === true);
   const { draining } = deciding;
   const { configuration } = state.store;
   // A draining transition needs no recheck, because each of its results runs the scheduler.
@@ -166,22 +162,6 @@ function fireWithinLimits(state: ControllerState, walk: DcWalk, now: Instant): v
   const { transitionRunner: deciding } = state;
   const event = { kind: 'reserved', actions: actionsInFlight(deciding.draining) } as const;
   advance(state, walk, stepDcWalk(deciding, walk.transition, event, now), now);
-}
-
-/**
- * Returns the time of the next recheck, which is when a time-based setting changes or `cluster-recheck-interval`
- * expires, whichever is earlier.
- */
-function recheckTime(
-  { store }: ControllerState,
-  inMs: Milliseconds | undefined,
-  now: Instant,
-): Instant | undefined {
-  const intervalMs = clusterOption(store.configuration, 'cluster-recheck-interval');
-  return earliestInstant(
-    inMs === undefined ? undefined : instantAfter(now, inMs),
-    intervalMs > 0 ? instantAfter(now, milliseconds(intervalMs)) : undefined,
-  );
 }
 
 function advance(
@@ -235,6 +215,15 @@ function hasFencedAbsentNode(state: ControllerState, { transition }: DcWalk): bo
 }
 
 function fire(state: ControllerState, phase: DcWalk, action: GraphAction, now: Instant): void {
+  if (
+    action.kind === 'resource' &&
+    action.task === 'notify' &&
+    state.safeMode.members.has(action.node)
+  ) {
+    const skipped = { kind: 'completed', id: action.id, ok: true } as const;
+    advance(state, phase, stepTransition(phase.transition, skipped), now);
+    return;
+  }
   const pausedUntil =
     formerDcOperationDeadline(state, action, now) ??
     retryPauseUntil(state, action, now) ??
@@ -349,6 +338,8 @@ export function abandonDcTransition(state: ControllerState): void {
   deciding.heldChanges = undefined;
   deciding.overtakenSince = undefined;
   deciding.draining = [];
+  deciding.failures = 0;
+  deciding.isResigning = false;
   deciding.rerunReason = undefined;
   deciding.completed = [];
   deciding.unrecordedUnfencings.clear();

@@ -31,6 +31,8 @@ export function startOperationForDc(
   key: string,
   action: ResourceGraphAction,
 ): void {
+  // Only an older DC orders operations in safe mode. It would repeat a refused one at once, so let it time out.
+  if (state.safeMode.own !== undefined) return;
   const { local } = state;
   const isLeaving = state.leavingSince !== undefined;
   // A node that is shutting down does not start any more resources (C2.4.1).

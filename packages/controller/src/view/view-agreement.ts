@@ -44,6 +44,7 @@ import { forgetRingMembers, judgeAbsentNodes, testimonyOf } from './witness.ts';
 import { eraseHistorySafely, markFencedNodeDown } from '../operations/unfinished-migrations.ts';
 import { withCurrentUnfencing } from '../fencing/unfencing.ts';
 import { mergeOfferedTickets, ticketOffer } from '../tickets/replicate-tickets.ts';
+import { recordSafeModeOffers } from '../safe-mode.ts';
 
 function viewId(ringId: ViewMembership['ringId']): ViewId {
   return `${ringId.representative}.${ringId.seq}`;
@@ -96,7 +97,7 @@ export function onViewMembership(
     },
     ...(state.local.restored === undefined ? {} : { restored: state.local.restored }),
     running: joinOfferOperations(state, now),
-    ...hostOffer(state.config),
+    ...hostOffer(state),
     knownSbd: Object.fromEntries(state.replica.sbd),
     ...termRingOffer(state),
     ...(hasOlderMembers(state)
@@ -112,11 +113,15 @@ export function onViewMembership(
 }
 
 function hostOffer({
-  sbd,
-  cores,
-  bootId,
-}: ControllerState['config']): Pick<ViewOffer, 'sbd' | 'cores' | 'bootId'> {
+  config: { sbd, cores, bootId },
+  safeMode,
+}: ControllerState): Pick<
+  ViewOffer,
+  'sbd' | 'cores' | 'bootId' | 'containsFaults' | 'safeModeReason'
+> {
   return {
+    containsFaults: true,
+    safeModeReason: safeMode.own?.reason,
     ...(sbd && { sbd }),
     ...(cores !== undefined && { cores }),
     ...(bootId !== undefined && { bootId }),
@@ -203,6 +208,10 @@ export function agreeOnView(
   if (view.kind !== 'joining') return [];
   const kept = replica.seniority.filter((id) => hasStayed(state, id, view.offers.get(id)));
   replica.seniority = [...kept, ...view.members.filter((id) => !kept.includes(id))];
+  recordSafeModeOffers(state, view.offers);
+  state.legacyMembers = view.members
+    .filter((id) => view.offers.get(id)?.containsFaults !== true)
+    .map((id) => nodeNameOf(state, id));
   eraseHistorySafely(state, () => {
     admitMembers(state, view.offers);
     judgeAbsentNodes(state, view.offers);

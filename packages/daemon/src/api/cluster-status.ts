@@ -37,6 +37,7 @@ import { powerMisreportWarnings } from '../members/power-reports.ts';
 import { resourceWarningRecords } from '../members/resource-warnings.ts';
 import { sbdWatchWarnings } from '../node/sbd-watch.ts';
 import { isPartialFencingLevel, watchdogFencingWarnings, verifyFencing } from '@holdfast/fencing';
+import { suspensionWarnings } from '../members/suspensions.ts';
 
 type StatusParts = {
   readonly world: NodeDriver;
@@ -76,6 +77,7 @@ export async function clusterStatus({ world, version }: StatusParts): Promise<Cl
     ...memberFindings(world, ring.members.map(nameOf)),
     controller: reading.activity,
     warnings: [
+      ...suspensionWarnings(world.parts.node, reading.cib.dc),
       ...unconfirmedCommitWarnings(reading.root),
       ...leftActiveWarnings(world.parts.node.controller),
       ...readNodePowerOnWarnings(world.parts.node),

@@ -88,7 +88,8 @@ export class NodeDiagnostics {
 
   /** Publishes any changes. Call this after each input to the node. */
   update(): void {
-    if (this.#driver.parts.node.controller.view.kind !== 'agreed') return;
+    const { view, safeMode } = this.#driver.parts.node.controller;
+    if (view.kind !== 'agreed' || safeMode.own !== undefined) return;
     const now = this.#driver.now();
     const { node, log } = this.#driver.parts;
     const { store, replica } = node.controller;

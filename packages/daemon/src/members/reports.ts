@@ -12,7 +12,15 @@ import type { MemberReport } from './report-values.ts';
 const PREFIX = 'holdfast-report-';
 
 type ReportName =
-  'disk' | 'refusal' | 'warnings' | 'alerts' | 'power' | 'agents' | 'standby' | 'maintenance';
+  | 'disk'
+  | 'scheduler'
+  | 'refusal'
+  | 'warnings'
+  | 'alerts'
+  | 'power'
+  | 'agents'
+  | 'standby'
+  | 'maintenance';
 
 export type MemberReportPublisher = {
   readonly parts: { readonly node: NodeMachine };

@@ -6,7 +6,7 @@
  * run would be a noticeable delay, so it uses a temporary thread, which also returns the memory afterward.
  */
 import { everyResource } from '@holdfast/cib';
-import type { FailoverForecast, ReadinessInput } from '@holdfast/readiness';
+import { type FailoverForecast, type ReadinessInput, suspendedForecast } from '@holdfast/readiness';
 import type { SchedulerWorker } from '../scheduler/worker.ts';
 import { ToolWorker } from '../tools/worker.ts';
 
@@ -20,6 +20,8 @@ const THREAD_IDLE_MS = 2000;
 export function forecastCalculator(scheduler: SchedulerWorker): ForecastCalculator {
   const temporary = new ToolWorker(THREAD_IDLE_MS);
   return (input) => {
+    const suspended = suspendedForecast(input);
+    if (suspended !== undefined) return Promise.resolve(suspended);
     const { resources, nodes } = input.cib.configuration;
     const size = [...everyResource(resources)].length * nodes.length;
     return size <= SMALL_CLUSTER_MAX

@@ -10,6 +10,7 @@ import { missingFileRecords } from '../members/missing-files.ts';
 import { failingQueryRecords } from '../members/power-reports.ts';
 import { readMemberReports } from '../members/reports.ts';
 import { resourceWarningRecords } from '../members/resource-warnings.ts';
+import { clusterSuspensions } from '../members/suspensions.ts';
 
 export type ReadinessReading = {
   readonly input: ReadinessInput;
@@ -33,6 +34,7 @@ export function readReadinessInput(
     disks: memberDiskTroubles(node, cib),
     missingFiles: missingFileRecords(node, members),
     failingQueries: failingQueryRecords(node, members),
+    suspensions: clusterSuspensions(node, cib.dc),
     detectMs: tokenMs + consensusMs,
   };
   const { nodes, tickets } = cib.status;

@@ -4,14 +4,21 @@ import { readNodeTransition } from '@holdfast/node';
 import { endFinishedMoves } from './finished-moves.ts';
 import type { NodeDriver } from '../node/driver.ts';
 import type { ScheduleReply } from './worker.ts';
+import { publishSchedulerFailure } from '../members/suspensions.ts';
 
 export function takeSchedulerReply(
   world: NodeDriver,
-  { recheckInMs, finishedMoves, decision, ...reply }: ScheduleReply,
+  { recheckInMs, finishedMoves, decision, failure, ...reply }: ScheduleReply,
 ): void {
   const { decisions, node, scheduler } = world.parts;
   const recheck = recheckInMs === undefined ? undefined : milliseconds(recheckInMs);
-  world.nodeInput({ kind: 'scheduled', ...reply, recheckInMs: recheck });
+  world.nodeInput({
+    kind: 'scheduled',
+    ...reply,
+    recheckInMs: recheck,
+    hasFailed: failure !== undefined,
+  });
+  publishSchedulerFailure(world, failure);
   const transition = readNodeTransition(node);
   if (transition !== undefined)
     void decisions.onAnswer({ seq: reply.seq, decision }, transition, scheduler);

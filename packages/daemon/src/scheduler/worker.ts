@@ -2,7 +2,14 @@
 import { totalmem } from 'node:os';
 import { setFlagsFromString } from 'node:v8';
 import { Worker } from 'node:worker_threads';
-import { formatDuration, milliseconds, note, type Note, wallClockNow } from '@holdfast/base';
+import {
+  formatDuration,
+  milliseconds,
+  note,
+  type Note,
+  wallClockNow,
+  errorStack,
+} from '@holdfast/base';
 import { installedProgram } from '@holdfast/base/installation';
 import type { Cib } from '@holdfast/cib';
 import type { FailoverForecast, ReadinessInput } from '@holdfast/readiness';
@@ -27,6 +34,8 @@ export type ScheduleReply = {
   readonly notes: readonly Note[];
   readonly finishedMoves: FinishedMoves;
   readonly decision: ScheduledDecision;
+  /** If no transition was calculated, the rest of a sentence that begins with "the scheduler". */
+  readonly failure?: string;
 };
 
 /** A decision in human-readable form. */
@@ -89,6 +98,8 @@ const OLD_MB_USUAL = '--initial-old-space-size=0';
 
 /** Delay before retrying a calculation that exceeded a limit. */
 const RETRY_MS = 60_000;
+/** The first delay after an error. It doubles with every further error, up to `RETRY_MS`. */
+const ERROR_RETRY_MS = 1000;
 
 /** A calculation that takes longer is aborted (C6.5.1). */
 const CALCULATION_MS_MAX = 120_000;
@@ -96,78 +107,121 @@ const CALCULATION_MS_MAX = 120_000;
 /** The timeout is counted in steps, so that a period in which the process was suspended counts as at most one step. */
 const WAIT_STEPS = 12;
 
+type Failure = { readonly summary: string; readonly entry: Note; readonly retryMs: number };
+
 /**
- * Starts the scheduler thread. `onReply` receives every result. If a calculation exceeds `memory` or `limitMs`, the
- * result is an empty transition with a log entry that explains why. `onBroken` receives any error that the scheduler
- * throws, which is a bug and terminates the daemon.
+ * Starts the scheduler thread. `onReply` receives every result. If a calculation throws, or exceeds `memory` or
+ * `limitMs`, the result is an empty transition that explains why and requests a retry.
  */
 export function startSchedulerWorker(
   onReply: (reply: ScheduleReply) => void,
-  onBroken: (cause: unknown) => void,
   memory = SCHEDULER_MEMORY,
   limitMs = CALCULATION_MS_MAX,
 ): SchedulerWorker {
-  let asked = 0;
-  const wait = new StepTimer(limitMs / WAIT_STEPS, WAIT_STEPS, () => {
-    worker.removeAllListeners();
-    void worker.terminate();
-    giveUp(tookTooLong(limitMs));
-  });
-  const giveUp = (why: Note): void => {
-    wait.stop();
-    worker = start();
-    onReply(undecided(asked, why));
-  };
-  let packer = new SchedulerCibPacker();
-  const texts = new Map<number, (text: string) => void>();
-  const forecasts = new SchedulerForecasts();
-  const start = (): Worker => {
-    packer = new SchedulerCibPacker();
-    texts.clear();
-    forecasts.onReply({ forecast: undefined });
-    const started = startSchedulerThread(memory);
-    started.on('message', (reply: ScheduleReply | StatusTextReply | ForecastReply) => {
-      if ('forecast' in reply) forecasts.onReply(reply);
-      else if ('statusOf' in reply) deliverStatusText(texts, reply);
-      else {
-        if (reply.seq === asked) wait.stop();
-        onReply(reply);
-      }
-    });
-    started.on('error', (cause: Error & { readonly code?: string }) => {
-      if (cause.code === 'ERR_WORKER_OUT_OF_MEMORY') giveUp(tookTooMuch(memory));
-      else onBroken(cause);
-    });
-    return started;
-  };
-  let worker = start();
-  return {
-    schedule: (seq, cib) => {
-      forecasts.interrupt();
-      const request: ScheduleRequest = { seq, cib: packer.pack(cib), wallMs: wallClockNow() };
-      asked = seq;
-      worker.postMessage(request);
-      wait.start();
-    },
-    statusText: (seq) =>
-      new Promise((resolve) => {
-        texts.set(seq, resolve);
-        worker.postMessage({ statusOf: seq } satisfies StatusTextRequest);
-      }),
-    forecast: (input) => forecasts.run(worker, input),
-    close: async () => {
-      wait.stop();
-      await worker.terminate();
-    },
-  };
+  return new SchedulerThread(onReply, memory, limitMs);
 }
 
-function deliverStatusText(
-  waiting: Map<number, (text: string) => void>,
-  { statusOf, text }: StatusTextReply,
-): void {
-  waiting.get(statusOf)?.(text);
-  waiting.delete(statusOf);
+/** A failed thread is replaced only by the next request, so a thread that cannot start does not cause a busy loop. */
+class SchedulerThread implements SchedulerWorker {
+  readonly #onReply: (reply: ScheduleReply) => void;
+  readonly #memory: Memory;
+  readonly #wait: StepTimer;
+  readonly #texts = new Map<number, (text: string) => void>();
+  readonly #forecasts = new SchedulerForecasts();
+  #packer = new SchedulerCibPacker();
+  #worker: Worker | undefined;
+  /** The latest request, until it has been answered. */
+  #awaited: number | undefined;
+  #errorRetryMs = ERROR_RETRY_MS;
+
+  constructor(onReply: (reply: ScheduleReply) => void, memory: Memory, limitMs: number) {
+    this.#onReply = onReply;
+    this.#memory = memory;
+    this.#wait = new StepTimer(limitMs / WAIT_STEPS, WAIT_STEPS, () => {
+      this.#giveUp(tookTooLong(limitMs));
+    });
+    this.#thread();
+  }
+
+  readonly schedule = (seq: number, cib: Cib): void => {
+    this.#forecasts.interrupt();
+    this.#awaited = seq;
+    this.#wait.start();
+    try {
+      const request: ScheduleRequest = { seq, cib: this.#packer.pack(cib), wallMs: wallClockNow() };
+      this.#thread().postMessage(request);
+    } catch (cause) {
+      queueMicrotask(() => {
+        this.#onError(cause);
+      });
+    }
+  };
+
+  readonly statusText = (seq: number): Promise<string> =>
+    new Promise((resolve) => {
+      this.#texts.set(seq, resolve);
+      this.#worker?.postMessage({ statusOf: seq } satisfies StatusTextRequest);
+    });
+
+  readonly forecast: SchedulerWorker['forecast'] = (input) =>
+    this.#forecasts.run(this.#thread(), input);
+
+  readonly close = async (): Promise<void> => {
+    const worker = this.#worker;
+    this.#worker = undefined;
+    this.#wait.stop();
+    await worker?.terminate();
+  };
+
+  #thread(): Worker {
+    if (this.#worker !== undefined) return this.#worker;
+    const worker = startSchedulerThread(this.#memory);
+    const onError = (cause: unknown): void => {
+      if (this.#worker === worker) this.#onError(cause);
+    };
+    worker.on('message', (reply: ScheduleReply | StatusTextReply | ForecastReply) => {
+      if (this.#worker === worker) this.#onMessage(reply);
+    });
+    worker.on('error', onError).on('messageerror', onError);
+    worker.on('exit', (code) => {
+      onError(`the scheduler thread exited with code ${code}`);
+    });
+    this.#worker = worker;
+    return worker;
+  }
+
+  #onMessage(reply: ScheduleReply | StatusTextReply | ForecastReply): void {
+    if ('forecast' in reply) this.#forecasts.onReply(reply);
+    else if ('statusOf' in reply) {
+      this.#texts.get(reply.statusOf)?.(reply.text);
+      this.#texts.delete(reply.statusOf);
+    } else {
+      if (reply.seq === this.#awaited) {
+        this.#wait.stop();
+        this.#awaited = undefined;
+      }
+      this.#errorRetryMs = ERROR_RETRY_MS;
+      this.#onReply(reply);
+    }
+  }
+
+  #onError(cause: unknown): void {
+    const retryMs = this.#errorRetryMs;
+    this.#errorRetryMs = Math.min(2 * retryMs, RETRY_MS);
+    const isOutOfMemory =
+      cause instanceof Error && 'code' in cause && cause.code === 'ERR_WORKER_OUT_OF_MEMORY';
+    this.#giveUp(isOutOfMemory ? tookTooMuch(this.#memory) : threw(cause, retryMs));
+  }
+
+  #giveUp(failure: Failure): void {
+    const seq = this.#awaited;
+    void this.close();
+    this.#awaited = undefined;
+    this.#packer = new SchedulerCibPacker();
+    this.#texts.clear();
+    this.#forecasts.onReply({ forecast: undefined, error: `the scheduler ${failure.summary}` });
+    if (seq !== undefined) this.#onReply(undecided(seq, failure));
+  }
 }
 
 function startSchedulerThread(memory: Memory): Worker {
@@ -210,23 +264,33 @@ class StepTimer {
   }
 }
 
-function undecided(seq: number, why: Note): ScheduleReply {
+function undecided(seq: number, { summary, entry, retryMs }: Failure): ScheduleReply {
   return {
     seq,
     graph: { actions: [], batchLimit: 0, migrationLimit: 0 },
-    recheckInMs: RETRY_MS,
-    notes: [why],
+    recheckInMs: retryMs,
+    notes: [entry],
+    failure: summary,
     finishedMoves: { ids: [], base: '' },
     decision: { atMs: 0, summary: [], subjects: [], actions: [] },
   };
 }
 
-function tookTooMuch({ maxOldGenerationSizeMb }: Memory): Note {
+function tookTooMuch({ maxOldGenerationSizeMb }: Memory): Failure {
   const text = `no transition was calculated: the scheduler needs more than ${maxOldGenerationSizeMb} MB; reduce the number of resources or instances`;
-  return note('critical', 'schedule-memory', text);
+  const entry = note('critical', 'schedule-memory', text);
+  return { summary: 'ran out of memory', entry, retryMs: RETRY_MS };
 }
 
-function tookTooLong(limitMs: number): Note {
+function tookTooLong(limitMs: number): Failure {
   const text = `no transition was calculated: the scheduler did not finish within ${formatDuration(milliseconds(limitMs))} and will be retried in ${formatDuration(milliseconds(RETRY_MS))}; until then, no resources will be started, moved or recovered; undo the last configuration change, or use fewer resources or instances`;
-  return note('critical', 'schedule-time', text);
+  const entry = note('critical', 'schedule-time', text);
+  return { summary: 'exceeded its time limit', entry, retryMs: RETRY_MS };
+}
+
+/** The error may quote any part of the configuration, so only the log contains it. */
+function threw(cause: unknown, retryMs: number): Failure {
+  const text = `no transition was calculated: the scheduler failed and will be retried in ${formatDuration(milliseconds(retryMs))}; this is a bug in Holdfast: ${errorStack(cause)}`;
+  const entry = note('critical', 'schedule-failed', text);
+  return { summary: 'failed with an internal error', entry, retryMs };
 }

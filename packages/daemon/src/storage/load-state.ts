@@ -6,6 +6,7 @@ import { existsSync, mkdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { decodeTextFile } from '@holdfast/base';
 import { decodeCibFile, describeCibFileFault, emptyCib, type XmlElement } from '@holdfast/cib';
+import type { SafeModeStart } from '@holdfast/controller';
 import type { QuorumRecord } from '@holdfast/quorum';
 import { CIB_FILE, LAST_GOOD_CIB_FILE, takePreparedCib } from './cib-files.ts';
 
@@ -20,6 +21,7 @@ export type LoadedState = {
   readonly powerRecords: string | undefined;
   /** The fenced nodes whose power has yet to be restored, in the form in which the node serialized them. */
   readonly powerOn: string | undefined;
+  readonly safeMode?: SafeModeStart | undefined;
   /** Messages about damaged files and the fallbacks that were used. */
   readonly trouble: readonly string[];
 };

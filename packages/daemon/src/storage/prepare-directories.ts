@@ -6,6 +6,7 @@ import { HOLDFASTD_EXIT, type StartFault } from '../cli/exit.ts';
 import { type LoadedState, loadStateDirectory } from './load-state.ts';
 import type { DaemonPaths } from '../config/paths.ts';
 import { probeStateDisk, stateDirectoryBytesNeeded } from './state-disk.ts';
+import { countCrashes } from './crash-record.ts';
 
 export async function prepareDirectories(
   paths: DaemonPaths,
@@ -16,7 +17,7 @@ export async function prepareDirectories(
     await freeSocketPath(paths.socket);
     const loaded = loadStateDirectory(paths.state, paths.run, String(wallClockNow()));
     await probeStateDisk(paths.state, stateDirectoryBytesNeeded(0));
-    return ok(loaded);
+    return ok({ ...loaded, safeMode: await countCrashes(paths.state, loaded.root) });
   } catch (cause) {
     if (cause instanceof IpcError) return taken(cause);
     const words = errorMessage(cause);

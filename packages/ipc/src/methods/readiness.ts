@@ -16,8 +16,8 @@ import {
 const readinessCause = record({
   /**
    * A stable identifier: `standby`, `maintenance`, `unmanaged`, `node-offline`, `node-unclean`, `constraint`,
-   * `fail-count`, `agent-missing`, `secret-missing`, `agent-warning`, `not-promotable`, `fencing`, `quorum`, `disk` or
-   * `placement`. Later versions may add more.
+   * `fail-count`, `agent-missing`, `secret-missing`, `agent-warning`, `not-promotable`, `fencing`, `quorum`, `disk`,
+   * `safe-mode`, `scheduler` or `placement`. Later versions may add more.
    */
   code: text,
   /** The ID of the node, resource, constraint, device or option that the cause is about. */

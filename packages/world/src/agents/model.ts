@@ -1,7 +1,11 @@
 /** The interface for a model of a resource agent. */
-import type { Operation } from '@holdfast/executor';
+import type { Operation, OperationResult } from '@holdfast/executor';
 import type { Machine } from '../host/machine.ts';
 import type { Services } from './services.ts';
+
+export type AgentPrinted = Partial<
+  Pick<OperationResult, 'reason' | 'output' | 'lastOutput' | 'warnings' | 'restartParameters'>
+>;
 
 /** One run of an agent. */
 export type AgentRun = {
@@ -14,7 +18,7 @@ export type AgentRun = {
   isAlive(): boolean;
   /** Calls `run` after `waitMs` if the agent is still alive then. */
   after(waitMs: number, run: () => void): void;
-  exit(rc: number): void;
+  exit(rc: number, printed?: AgentPrinted): void;
   /** Sets the promotion score of the resource on this node, or removes it. */
   setPromotionScore(score: number | undefined): void;
   /** Returns the services of another node, or undefined if that node does not respond. */

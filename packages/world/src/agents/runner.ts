@@ -7,7 +7,7 @@ import type { FenceDevices } from '../hardware/devices.ts';
 import type { Daemon } from '../host/daemon.ts';
 import type { SbdFenceAgent } from '../sbd/fence-agent.ts';
 import type { AgentFaults } from './faults.ts';
-import type { AgentModel, AgentRun } from './model.ts';
+import type { AgentModel, AgentPrinted, AgentRun } from './model.ts';
 import type { AgentProcess, AgentProcesses } from './processes.ts';
 import type { Services } from './services.ts';
 
@@ -58,9 +58,9 @@ export class AgentRunner {
           if (process.isAlive) run();
         });
       },
-      exit: (rc) => {
+      exit: (rc, printed) => {
         process.isAlive = false;
-        if (this.#daemon.isAlive) this.#end(call, process, rc);
+        if (this.#daemon.isAlive) this.#end(call, process, rc, printed);
       },
       setPromotionScore: (score) => {
         this.#setAttribute(`master-${op.resource}`, score?.toString());
@@ -107,7 +107,12 @@ export class AgentRunner {
   }
 
   /** Handles the end of a run. `code` is undefined if the agent was killed. */
-  #end(call: CallId, process: AgentProcess, code: number | undefined): void {
+  #end(
+    call: CallId,
+    process: AgentProcess,
+    code: number | undefined,
+    printed?: AgentPrinted,
+  ): void {
     const { machine } = this.#daemon;
     const { op, startedAt } = process;
     const rc = code ?? OCF.error;
@@ -127,6 +132,7 @@ export class AgentRunner {
       reason: rc === OCF.error ? 'the simulated agent failed' : '',
       execMs: milliseconds(machine.wallMs() - startedAt),
       isRepeatable: this.#parts.hasLauncher && op.intervalMs > 0 && op.agent.class === 'ocf',
+      ...printed,
     };
     this.#daemon.input({ kind: 'exited', call, result });
   }

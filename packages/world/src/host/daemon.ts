@@ -41,6 +41,8 @@ export class Daemon {
   /** Whether the daemon was frozen for so long that its peers have dropped it, and has not seen a new ring since. */
   isOutdated = false;
   isAlive = true;
+  /** Makes every calculation of the scheduler fail. */
+  isSchedulerBroken = false;
   readonly #perform: DaemonParts['perform'];
   readonly #jobs: (NodeInput | (() => void))[] = [];
   readonly #alarm: Alarm;

@@ -32,6 +32,8 @@ export class Disk {
   attributes: RejoinAttributes | undefined;
   /** State that a daemon passes to its successor after a clean shutdown. It is lost on a power failure. */
   stopped: StoppedNodes | undefined;
+  /** If set, the next daemon starts in safe mode. */
+  safeMode: NodeDisk['safeMode'];
   readonly #context: Context;
   readonly #random: Prng;
   #files: Files;
@@ -102,9 +104,9 @@ export class Disk {
 
   /** Like `read`, but also consumes the list of stopped nodes, which only one daemon may use. */
   readAtStart(): NodeDisk {
-    const { stopped } = this;
+    const { stopped, safeMode } = this;
     this.stopped = undefined;
-    return { ...this.read(), stopped };
+    return { ...this.read(), stopped, safeMode };
   }
 
   #complete({ work, failure }: Write): void {

@@ -152,6 +152,18 @@ function logNote(note: Note, { daemon: { machine } }: EffectTargets): void {
 
 function runScheduler({ seq, cib }: Effect<'schedule'>, { daemon, timing }: EffectTargets): void {
   const { machine } = daemon;
+  if (daemon.isSchedulerBroken) {
+    const graph = { actions: [], batchLimit: 0, migrationLimit: 0 };
+    daemon.input({
+      kind: 'scheduled',
+      seq,
+      graph,
+      notes: [],
+      recheckInMs: milliseconds(1000),
+      hasFailed: true,
+    });
+    return;
+  }
   const now = epochMs(machine.wallMs());
   const { graph, notes, recheckAt } = schedule({ cib, now });
   const recheckInMs =

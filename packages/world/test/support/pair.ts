@@ -22,6 +22,7 @@ export type PairOptions = {
   readonly web?: string;
   /** The agent and the parameters of the PDU, other than its host map. By default, a delay protects hatwo. */
   readonly pdu?: Readonly<Record<string, string>>;
+  readonly isOwnershipChecked?: boolean;
   readonly meterLagMs?: number;
   readonly properties?: Readonly<Record<string, string>>;
 };
@@ -146,7 +147,7 @@ export function simulatedPair(options: PairOptions = {}): Pair {
       })),
     },
   });
-  watchOwnership(world, new Map());
+  if (options.isOwnershipChecked !== false) watchOwnership(world, new Map());
   const runUntil = (what: string, isSo: () => boolean): void => {
     const until = world.now() + 60_000;
     while (!isSo()) assert(world.queue.next(until), `timed out waiting until ${what}`);

@@ -1,0 +1,44 @@
+/**
+ * A DC whose scheduler keeps failing passes its role to the next member, which may have more memory or an intact
+ * installation. No daemon exits, so a calculation that fails everywhere merely rotates the role.
+ *
+ * Every member changes the seniority at the same point in the message order. The DC resigns only if none of its actions
+ * is in flight, and decides nothing afterward, so two DCs never act at once. The message is the deletion of an attribute
+ * that was never set. Older members would ignore it, so the DC keeps its role in a ring with such a member.
+ */
+import type { ClusterCommand } from '../commands.ts';
+import { logEvent, multicastClusterCommand } from '../emit-effects.ts';
+import { pendingFences } from '../fencing/fence-history.ts';
+import { type ControllerState, hasOtherMembers, localNodeName, nodeNameOf } from '../state.ts';
+
+const ATTRIBUTE = 'holdfast-resignation';
+const FAILURES_MAX = 3;
+
+/** Call this for every current result of the scheduler. */
+export function countSchedulerFailures(state: ControllerState, hasFailed: boolean): void {
+  const { transitionRunner: runner } = state;
+  runner.failures = hasFailed ? runner.failures + 1 : 0;
+  if (runner.failures < FAILURES_MAX || !hasOtherMembers(state) || state.legacyMembers.length > 0)
+    return;
+  if (runner.draining.length > 0 || pendingFences(state.replica).length > 0) return;
+  runner.isResigning = true;
+  multicastClusterCommand(state, {
+    kind: 'attribute',
+    node: localNodeName(state),
+    name: ATTRIBUTE,
+    value: null,
+  });
+}
+
+export function applyResignation(
+  state: ControllerState,
+  { node, name }: ClusterCommand & { kind: 'attribute' },
+): void {
+  if (name !== ATTRIBUTE || state.legacyMembers.length > 0) return;
+  const [dc, next, ...others] = state.replica.seniority;
+  if (dc === undefined || next === undefined || nodeNameOf(state, dc) !== node) return;
+  state.replica.seniority = [next, ...others, dc];
+  state.transitionRunner.dirty = 'the DC changed';
+  const text = `${nodeNameOf(state, next)} is taking over as DC, because the scheduler on ${node} keeps failing`;
+  logEvent(state, 'warning', 'dc-resigned', text);
+}

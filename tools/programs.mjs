@@ -134,6 +134,10 @@ export const PROGRAM_GROUPS = {
   fuzz: {
     summary: 'Test a component with random input.',
     programs: {
+      accepted: [
+        'test/dist-test/fuzz/accepted-main.js',
+        'a simulated pair, with any input that it accepts',
+      ],
       explain: [
         'test/dist-test/scheduler/explain/main.js',
         'explanations for mutated CIBs, by changing each reported cause',

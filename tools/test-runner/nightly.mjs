@@ -39,6 +39,7 @@ const STEPS = [
   ['sim:mutants', nothing],
   ['sim:readiness -- --kills 10000', nothing],
   ['sim:ring -- --seeds 2000', nothing],
+  [`fuzz -- accepted --count 20000 --seed ${seed * 20_000}`, nothing],
   ['fuzz -- ring', nothing],
   [`fuzz -- shell --seed ${seed}`, nothing],
   ['fuzz -- scheduler --runs 10000', sharedCases],

@@ -43,7 +43,7 @@ export class AgentCalls<End> {
   start(
     call: CallId,
     begin: (onEnd: (end: End) => void) => AgentRun,
-    located?: Promise<void>,
+    located?: Promise<unknown>,
   ): void {
     this.#running.set(call, undefined);
     const act = (): void => {

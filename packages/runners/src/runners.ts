@@ -42,6 +42,7 @@ import {
   failedOperation,
 } from './dispatch.ts';
 import { RepeatedMonitors } from './ocf/repeated-monitors.ts';
+import { SecretFiles } from './ocf/secrets.ts';
 import { PluginHost } from './plugins/host.ts';
 import { agentResultWithoutRun, AGENT_RUNNER_EXIT_CODES } from './results.ts';
 import {
@@ -140,17 +141,8 @@ export function createRunners(given: RunnersOptions): Runners {
   const started = new Set<string>();
   const operations = new AgentCalls(onExit, failedOperation);
   const fences = new AgentCalls(onFenceExit, failedFenceRun);
-  const programs = new ProgramLocations();
-  const base = {
-    ...options,
-    host,
-    programs,
-    hostEnvironment,
-    stateFolder,
-    childOptions,
-    launcher,
-    watches,
-  };
+  const files = { programs: new ProgramLocations(), secrets: new SecretFiles(root), stateFolder };
+  const base = { ...options, ...files, host, hostEnvironment, childOptions, launcher, watches };
   const ask = recordedAgentQueries(journal, life);
   const reloads = openAgentReloads(base, ask);
   const output = new OperationOutput(base, reloads.privateNames);
@@ -198,7 +190,7 @@ function fenceCalls(
         : locateAgent(tools, agent);
       const begin = (onEnd: (end: FenceAgentRunnerExit) => void): AgentRun =>
         fenceRecorded(tools, run, `${life}-fence-${call}`, onEnd);
-      fences.start(call, begin, located);
+      fences.start(call, begin, tools.secrets.loadWith(located, run.device, run.parameters));
     },
     killFence: (call) => {
       fences.kill(call, { code: 1, output: 'the fence agent was killed', timedOut: false });
@@ -233,7 +225,7 @@ function operationCalls(
           const isRepeatable = onRepeatEnded !== undefined && monitors.isRepeatable(op, result);
           onEnd(isRepeatable ? { ...result, isRepeatable } : result);
         });
-      operations.start(call, begin, located);
+      operations.start(call, begin, tools.secrets.loadWith(located, op.resource, op.parameters));
     },
     kill: (call, isAlone) => {
       if (!monitors.kill(call, isAlone === true)) kill(call, isAlone);
@@ -277,7 +269,7 @@ async function startDirectly(
   ask: AskAgents,
   started: Set<string>,
 ): Promise<OperationResult> {
-  await locateAgent(tools, op.agent);
+  await tools.secrets.loadWith(locateAgent(tools, op.agent), op.resource, op.parameters);
   return ask(formatAgentName(op.agent), op.task, (mark) =>
     runAgentDirectly(op.timeoutMs, (onEnd) => startAgent(tools, op, { mark, started }, onEnd)),
   );

@@ -3,6 +3,7 @@ import type { Note } from '@holdfast/base';
 import type { SbdDiskId } from '@holdfast/fencing';
 import type { ResourceWatches } from './exits/resource-watches.ts';
 import type { ProgramLocations } from './metadata/program-locations.ts';
+import type { SecretFiles } from './ocf/secrets.ts';
 import type { ChildOptions } from './process/child.ts';
 import type { AgentRunLauncher } from './process/launched-child.ts';
 import type { PluginHost } from './plugins/host.ts';
@@ -33,6 +34,7 @@ export type AgentRunnerTools = AgentRunnerOptions & {
   readonly host: PluginHost;
   /** `locateAgent` searches for the programs of an agent before each of its runs. */
   readonly programs: ProgramLocations;
+  readonly secrets: SecretFiles;
   /** The environment that the daemon was started with. */
   readonly hostEnvironment: AgentRunnerEnvironment;
   /** The directory for the run-time state of agents, passed to executables as HA_RSCTMP. */

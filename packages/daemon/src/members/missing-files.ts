@@ -51,13 +51,15 @@ async function missingEntries(
   const agents = new Map(primitives.map(({ agent }) => [formatAgentName(agent), agent]));
   const secrets = primitives.flatMap((primitive) =>
     [...instanceAttributesOf(primitive, {}, [])]
-      .filter(([name, value]) => value === SECRET_IN_FILE && isSecretMissing(primitive.id, name))
+      .filter(([, value]) => value === SECRET_IN_FILE)
       .map(([parameter]) => ({ resource: primitive.id, parameter })),
   );
   const missing: MemberReport[] = [];
   for (const [name, agent] of agents)
     if (await isAgentMissing(agent)) missing.push({ agent: name });
-  return [...missing, ...secrets].slice(0, ENTRIES_MAX);
+  for (const secret of secrets)
+    if (await isSecretMissing(secret.resource, secret.parameter)) missing.push(secret);
+  return missing.slice(0, ENTRIES_MAX);
 }
 
 export function missingFileRecords(

@@ -1,8 +1,7 @@
 /** Loads the certificate with which this node proves to the arbitrator that it belongs to its cluster. */
 import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { existsSync, statSync } from 'node:fs';
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls';
@@ -63,7 +62,7 @@ async function exportFromDatabase(database: string): Promise<SecureContextOption
   const words = [
     ...['-o', file, '-d', `sql:${database}`, '-n', NICKNAME, '-W', passphrase],
     ...['-c', 'AES-256-CBC', '-C', 'AES-256-CBC'],
-    ...(existsSync(password) ? ['-k', password] : ['-K', '']),
+    ...((await versionOf(password)) !== undefined ? ['-k', password] : ['-K', '']),
   ];
   try {
     await promisify(execFile)('pk12util', words, { timeout: EXPORT_MS_MAX });
@@ -76,9 +75,10 @@ async function exportFromDatabase(database: string): Promise<SecureContextOption
   }
 }
 
-function versionOf(file: string): string {
-  const found = existsSync(file) ? statSync(file) : undefined;
-  return `${file} ${found?.ino} ${found?.ctimeMs}`;
+/** Returns undefined if the file does not exist. */
+async function versionOf(file: string): Promise<string | undefined> {
+  const found = await stat(file).catch(() => undefined);
+  return found && `${found.ino} ${found.ctimeMs}`;
 }
 
 type Loaded = Promise<Result<SecureContext, string>>;
@@ -97,8 +97,10 @@ export class QdeviceCertificates {
 
   /** Returns the TLS context, or an error message that completes the sentence "the arbitrator has no vote here: …". */
   async load(): Loaded {
-    const sources = sourcesBelow(this.#root).filter(({ files }) => existsSync(files[0] ?? ''));
-    const version = sources.flatMap(({ files }) => files.map(versionOf)).join();
+    const all = sourcesBelow(this.#root);
+    const versions = await Promise.all(all.map(({ files }) => Promise.all(files.map(versionOf))));
+    const sources = all.filter((_, index) => versions[index]?.[0] !== undefined);
+    const version = versions.join();
     if (this.#last?.version !== version) this.#last = { version, loaded: this.#read(sources) };
     const loaded = await this.#last.loaded;
     // Do not cache a failure: the next attempt may succeed once a missing tool is installed.

@@ -12,7 +12,7 @@ import {
   AGENT_RUNNER_EXIT_CODES,
 } from '../results.ts';
 import { withDefaultSbdDisks } from './sbd.ts';
-import { hideSecrets, resolveSecrets } from '../ocf/secrets.ts';
+import { hideSecrets } from '../ocf/secrets.ts';
 import {
   ENDED_AGENT_RUN,
   type AgentRun,
@@ -69,7 +69,7 @@ export function runFenceAgent(
   onEnd: (end: FenceAgentRunnerExit) => void,
 ): AgentRun {
   const { agent, timeoutMs, device = '' } = asked;
-  const resolved = resolveSecrets(tools.root, device, asked.given);
+  const resolved = tools.secrets.resolve(device, asked.given);
   const request = { ...asked, given: withDefaultSbdDisks(tools, agent, resolved.parameters) };
   let timedOut = false;
   let timer: NodeJS.Timeout | undefined;

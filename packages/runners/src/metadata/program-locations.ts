@@ -4,10 +4,7 @@
  */
 import { stat } from 'node:fs/promises';
 import { errorMessage } from '@holdfast/base';
-import { isDoneWithin } from '../time-limit.ts';
-
-/** How long an agent that was found earlier waits for the search that would find a newer version. */
-export const AGENT_SEARCH_MS_MAX = 1000;
+import { CachedReads } from '../cached-reads.ts';
 
 export type ProgramLocation =
   /** `version` changes whenever the file changes. */
@@ -15,17 +12,15 @@ export type ProgramLocation =
   | { readonly kind: 'missing' }
   | { readonly kind: 'unreachable'; readonly errno: string; readonly reason: string };
 
-type Search = { location: ProgramLocation; done: Promise<void>; isQueued: boolean };
-
 const MISSING: ProgramLocation = { kind: 'missing' };
 
 /** A program is identified by the paths at which it may be installed, in order of precedence. */
 export class ProgramLocations {
-  readonly #searches = new Map<string, Search>();
+  readonly #searches = new CachedReads<ProgramLocation>(({ kind }) => kind === 'found');
 
   /** Returns the result of the last `search`. */
   last(paths: readonly string[]): ProgramLocation {
-    return this.#searches.get(paths.join('\0'))?.location ?? MISSING;
+    return this.#searches.last(paths.join('\0')) ?? MISSING;
   }
 
   lastPath(paths: readonly string[]): string | undefined {
@@ -33,32 +28,15 @@ export class ProgramLocations {
     return location.kind === 'found' ? location.path : undefined;
   }
 
-  /** Returns the path of a program. Its searches run one at a time, so that a stall occupies only one thread. */
+  /** Returns the path of a program. */
   async search(paths: readonly string[]): Promise<string | undefined> {
-    const key = paths.join('\0');
-    const search = this.#searches.get(key) ?? {
-      location: MISSING,
-      done: Promise.resolve(),
-      isQueued: false,
-    };
-    this.#searches.set(key, search);
-    if (!search.isQueued) {
-      search.isQueued = true;
-      const done: Promise<void> = search.done.then(async () => {
-        search.isQueued = false;
-        search.location = await locate(paths);
-        if (search.location === MISSING && search.done === done) this.#searches.delete(key);
-      });
-      search.done = done;
-    }
-    if (search.location.kind === 'found') await isDoneWithin(search.done, AGENT_SEARCH_MS_MAX);
-    else await search.done;
+    await this.#searches.refresh(paths.join('\0'), () => locate(paths));
     return this.lastPath(paths);
   }
 }
 
 /** Finds the first regular file. Execute permission is checked only when the program is run (C1.2.1). */
-async function locate(paths: readonly string[]): Promise<ProgramLocation> {
+async function locate(paths: readonly string[]): Promise<ProgramLocation | undefined> {
   let failure: ProgramLocation | undefined;
   for (const path of paths) {
     try {
@@ -71,5 +49,5 @@ async function locate(paths: readonly string[]): Promise<ProgramLocation> {
         failure ??= { kind: 'unreachable', errno, reason: errorMessage(cause) };
     }
   }
-  return failure ?? MISSING;
+  return failure;
 }

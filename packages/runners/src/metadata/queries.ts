@@ -1,10 +1,16 @@
 /** Queries for the available agents and their metadata. */
-import { type AgentName, fail, formatAgentName, ok, type Result } from '@holdfast/base';
+import {
+  type AgentName,
+  fail,
+  formatAgentName,
+  ok,
+  type Result,
+  SECRET_IN_FILE,
+} from '@holdfast/base';
 import type { BrokenAgentModule } from '../plugins/discovery.ts';
 import { findAgentProgram, listAgents, readAgentMetadata } from './installed-agents.ts';
 import { missingAgentCheck } from './missing-agents.ts';
 import type { AgentRunJournal } from '../journal/operation-journal.ts';
-import { readSecret } from '../ocf/secrets.ts';
 import { initScriptCandidates } from '../systemd/init-scripts.ts';
 import { isServiceClass } from '../systemd/metadata.ts';
 import { systemdProgramCandidates } from '../systemd/unit-commands.ts';
@@ -34,7 +40,7 @@ export type AgentQueries = {
   /** Returns true if the agent is known not to be installed. Starts no program. */
   readonly isAgentMissing: (agent: AgentName) => Promise<boolean>;
   /** Returns true if the file of a secret parameter is absent, empty or damaged. */
-  readonly isSecretMissing: (resource: string, parameter: string) => boolean;
+  readonly isSecretMissing: (resource: string, parameter: string) => Promise<boolean>;
 };
 
 export type AskAgents = <Answer>(
@@ -79,8 +85,8 @@ export function agentQueries(tools: AgentRunnerTools, ask: AskAgents): AgentQuer
   };
   return {
     isAgentMissing: missingAgentCheck(tools),
-    isSecretMissing: (resource, parameter) =>
-      'fault' in readSecret(tools.root, resource, parameter),
+    isSecretMissing: async (resource, parameter) =>
+      (await tools.secrets.load(resource, { [parameter]: SECRET_IN_FILE })).fault !== undefined,
     queryMetadata,
     metadata: (agent) => queryMetadata(agent).then((xml) => (xml.ok ? xml.value : undefined)),
     brokenAgents: () => refresh().then(() => host.broken),

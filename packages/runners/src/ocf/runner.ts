@@ -21,7 +21,7 @@ import {
   AGENT_RUNNER_EXIT_CODES,
   agentRunResult,
 } from '../results.ts';
-import { hideSecrets, resolveSecrets } from './secrets.ts';
+import { hideSecrets } from './secrets.ts';
 import { ENDED_AGENT_RUN, type AgentRun, type AgentRunnerTools } from '../types.ts';
 
 export function runOcfScript(
@@ -30,7 +30,7 @@ export function runOcfScript(
   mark: string,
   onEnd: (result: OperationResult) => void,
 ): AgentRun {
-  const resolved = resolveSecrets(tools.root, asked.resource, asked.parameters);
+  const resolved = tools.secrets.resolve(asked.resource, asked.parameters);
   const { parameters, fault } = resolved;
   if (fault !== undefined && asked.task !== 'stop') {
     onEnd(agentResultWithoutRun(AGENT_RUNNER_EXIT_CODES.badArgument, 'no-secrets', fault));

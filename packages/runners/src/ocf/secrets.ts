@@ -2,8 +2,7 @@
  * Secrets that are stored in files instead of the configuration (C1.11). For a parameter whose value is `lrm://`, the
  * file's contents are passed to the agent and nowhere else.
  */
-import { readdirSync, readFileSync } from 'node:fs';
-import { chmod, mkdir, rename, rm, writeFile } from 'node:fs/promises';
+import { chmod, mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import {
   errorMessage,
@@ -14,6 +13,7 @@ import {
   isSecretFileName,
   resourceFileName,
 } from '@holdfast/base';
+import { CachedReads } from '../cached-reads.ts';
 
 const DIRECTORY = 'var/lib/pacemaker/lrm/secrets';
 
@@ -32,25 +32,64 @@ export function hasSecretsInFiles(parameters: Parameters): boolean {
   return Object.values(parameters).includes(SECRET_IN_FILE);
 }
 
-export function resolveSecrets(
-  root: string,
-  resource: string,
-  parameters: Parameters,
-): ResolvedSecrets {
-  const names = Object.keys(parameters).filter((name) => parameters[name] === SECRET_IN_FILE);
-  if (names.length === 0) return { parameters, secrets: {}, fault: undefined };
-  let secrets: Parameters = {};
-  const faults: string[] = [];
-  for (const name of names) {
-    const read = readSecret(root, resource, name);
-    if ('value' in read) secrets = { ...secrets, [name]: read.value };
-    else faults.push(`Unable to load CIB secrets: ${read.fault}`);
+type Secret = { readonly value: string } | { readonly fault: string };
+
+/** Reads the files before each run without blocking the daemon. If the disk stalls, the last values are used. */
+export class SecretFiles {
+  readonly #root: string;
+  readonly #reads = new CachedReads<Secret>((secret) => 'value' in secret);
+
+  constructor(root: string) {
+    this.#root = root;
   }
-  return { parameters: { ...parameters, ...secrets }, secrets, fault: faults[0] };
+
+  async load(resource: string, parameters: Parameters): Promise<ResolvedSecrets> {
+    const paths = secretNames(parameters).map((name) => secretPath(this.#root, resource, name));
+    await Promise.all(paths.map((path) => this.#reads.refresh(path, () => readSecret(path))));
+    return this.resolve(resource, parameters);
+  }
+
+  /** Adds `load` to the other preparation of a run. Returns undefined if the run can start at once. */
+  loadWith(
+    other: Promise<void> | undefined,
+    resource: string,
+    parameters: Parameters,
+  ): Promise<unknown> | undefined {
+    return hasSecretsInFiles(parameters)
+      ? Promise.all([other, this.load(resource, parameters)])
+      : other;
+  }
+
+  /** Returns the result of the last `load`. */
+  resolve(resource: string, parameters: Parameters): ResolvedSecrets {
+    const names = secretNames(parameters);
+    if (names.length === 0) return { parameters, secrets: {}, fault: undefined };
+    let secrets: Parameters = {};
+    const faults: string[] = [];
+    for (const name of names) {
+      const path = secretPath(this.#root, resource, name);
+      const read = this.#reads.last(path) ?? { fault: `${path} has not been read` };
+      if ('value' in read) secrets = { ...secrets, [name]: read.value };
+      else faults.push(`Unable to load CIB secrets: ${read.fault}`);
+    }
+    return { parameters: { ...parameters, ...secrets }, secrets, fault: faults[0] };
+  }
+
+  /** Returns the lines of all secret files of a resource. */
+  async storedLines(resource: string): Promise<readonly string[]> {
+    const files = await readdir(secretPath(this.#root, resource, '')).catch(() => []);
+    const names = files.filter((name) => !name.endsWith('.sign'));
+    const parameters = Object.fromEntries(names.map((name) => [name, SECRET_IN_FILE]));
+    return secretFileLines(await this.load(resource, parameters));
+  }
+}
+
+function secretNames(parameters: Parameters): readonly string[] {
+  return Object.keys(parameters).filter((name) => parameters[name] === SECRET_IN_FILE);
 }
 
 /**
- * Writes a secret for `resolveSecrets`, or removes it if `value` is null. Returns undefined on success, otherwise an
+ * Writes a secret for `SecretFiles`, or removes it if `value` is null. Returns undefined on success, otherwise an
  * error message.
  */
 export async function writeAgentSecret(
@@ -88,29 +127,11 @@ function secretPath(root: string, resource: string, name: string): string {
   return join(root, DIRECTORY, resourceFileName(resource.replace(/:\d+$/, ''), ''), name);
 }
 
-/** Returns the lines of all secret files of a resource. */
-export function storedSecretLines(root: string, resource: string): readonly string[] {
+async function readSecret(path: string): Promise<Secret> {
   try {
-    const names = readdirSync(secretPath(root, resource, '')).filter(
-      (name) => !name.endsWith('.sign'),
-    );
-    const parameters = Object.fromEntries(names.map((name) => [name, SECRET_IN_FILE]));
-    return secretFileLines(resolveSecrets(root, resource, parameters));
-  } catch {
-    return [];
-  }
-}
-
-export function readSecret(
-  root: string,
-  resource: string,
-  name: string,
-): { readonly value: string } | { readonly fault: string } {
-  const path = secretPath(root, resource, name);
-  try {
-    const value = readFileSync(path, 'utf8').trimEnd();
+    const value = (await readFile(path, 'utf8')).trimEnd();
     if (value === '') return { fault: `${path} is empty` };
-    const sum = readFileSync(`${path}.sign`, 'utf8').trim();
+    const sum = (await readFile(`${path}.sign`, 'utf8')).trim();
     return sum === md5(value) ? { value } : { fault: `${path}.sign is not the MD5 sum of ${path}` };
   } catch (cause) {
     return { fault: errorMessage(cause) };

@@ -16,7 +16,7 @@ import { outputExcerpt } from './excerpt.ts';
 import { printableLine, printableText } from './printable-text.ts';
 import { type ResourceLogPart, type ResourceLogRequest, ResourceLogs } from './resource-logs.ts';
 import { REASON_MAX } from '../results.ts';
-import { resolveSecrets, secretFileLines, storedSecretLines } from '../ocf/secrets.ts';
+import { secretFileLines } from '../ocf/secrets.ts';
 import { readUnitJournal } from '../systemd/unit-journal.ts';
 import type { AgentRunnerTools } from '../types.ts';
 
@@ -97,11 +97,11 @@ export class OperationOutput {
   }
 
   /** Reads a resource's logs and masks them. `secrets` lists the secrets in the current configuration. */
-  readonly read = (
+  readonly read = async (
     request: ResourceLogRequest,
     { secrets, privateNames }: { secrets: readonly string[]; privateNames: readonly string[] },
   ): Promise<readonly ResourceLogPart[]> => {
-    const stored = storedSecretLines(this.#tools.root, request.resource);
+    const stored = await this.#tools.secrets.storedLines(request.resource);
     const known = [...secrets, ...stored, ...(this.#secrets.get(request.resource) ?? [])];
     return this.#logs.read(request, (text) =>
       maskSecretsInText(redactSecretValues(text, known), privateNames),
@@ -114,7 +114,7 @@ export class OperationOutput {
 
   async #maskFor(op: Operation, mayWait: boolean): Promise<{ known: Mask; all: Mask }> {
     const names = await this.#privateNames(op, mayWait);
-    const resolved = resolveSecrets(this.#tools.root, op.resource, op.parameters);
+    const resolved = this.#tools.secrets.resolve(op.resource, op.parameters);
     const current = Object.entries(resolved.parameters).flatMap(([name, value]) =>
       secretsInValue(name, value, names),
     );

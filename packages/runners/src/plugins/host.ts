@@ -1,6 +1,6 @@
 /** Knows which plugins this node has, and passes each operation to the process of its plugin. */
 import { assert, note, type Note } from '@holdfast/base';
-import { AGENT_SEARCH_MS_MAX } from '../metadata/program-locations.ts';
+import { REFRESH_MS_MAX } from '../cached-reads.ts';
 import { isDoneWithin } from '../time-limit.ts';
 import { type BrokenAgentModule, type FoundAgentModules, isModuleNamed } from './discovery.ts';
 import type { PluginEnd } from './pending-operations.ts';
@@ -134,7 +134,7 @@ export class PluginHost {
   async #locateModule(name: PluginName): Promise<void> {
     await this.#until(() => !this.#builtIn.isLoading);
     if (this.version(name) === '') return;
-    if (this.has(name)) await isDoneWithin(this.refresh(false), AGENT_SEARCH_MS_MAX);
+    if (this.has(name)) await isDoneWithin(this.refresh(false), REFRESH_MS_MAX);
     else await this.refresh(true);
     // Only an agent that no module has defined yet waits for unrelated modules.
     await this.#until(() => !(this.#plugins.get(name)?.source ?? this).isLoading);

@@ -17,11 +17,11 @@ import { readConfiguration } from '@holdfast/cib';
 import type { SbdAnnouncement } from '@holdfast/fencing';
 import type { Server } from '@holdfast/ipc';
 import type { NodeDisk } from '@holdfast/node';
-import { createRunners, protectFromOomKiller, type Runners } from '@holdfast/runners';
+import { protectFromOomKiller, type Runners } from '@holdfast/runners';
 import { type RingThread, startRingThread } from '@holdfast/ring-thread';
 import { describeUdpFault } from '@holdfast/transport-udp';
 import { AlertCaller } from './node/alert-caller.ts';
-import { agentPaths } from './config/agent-paths.ts';
+import { openRunners } from './node/open-runners.ts';
 import { linkCorosyncConf } from './config/conf-link.ts';
 import { ConfFile } from './config/conf-file.ts';
 import { DecisionRecorder } from './storage/decision-recorder.ts';
@@ -211,22 +211,7 @@ function openDrivers(
   life: Life,
   sbd: SbdAnnouncement,
 ): Omit<Drivers, 'ring' | 'guard'> {
-  const places = agentPaths(paths);
-  const runners = createRunners({
-    root: paths.root,
-    ocfPaths: places.ocf,
-    fencePaths: places.fence,
-    plugins: places.plugins,
-    toolFolder: places.tools,
-    alertDirectory: places.alerts,
-    sbdDisks: sbd.watched,
-    log: life.log.write,
-    onExit: (call, result) => life.world?.nodeInput({ kind: 'exited', call, result }),
-    onPostponed: (call) => life.world?.nodeInput({ kind: 'postponed', call }),
-    onRepeatEnded: (ended) => life.world?.nodeInput(ended),
-    onProcessExit: (resource) => life.world?.nodeInput({ kind: 'process-exited', resource }),
-    onFenceExit: (call, end) => life.world?.nodeInput({ kind: 'device-result', call, ...end }),
-  });
+  const runners = openRunners(paths, life, sbd);
   const scheduler = startSchedulerWorker((reply) => {
     if (life.world !== undefined) takeSchedulerReply(life.world, reply);
   });

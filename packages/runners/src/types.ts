@@ -23,6 +23,8 @@ export type AgentRunnerOptions = {
   readonly alertDirectory?: string | undefined;
   /** The shared disks that this node monitors. */
   readonly sbdDisks?: readonly SbdDiskId[];
+  /** Returns the IDs of the configured resources. The logs of all others expire. */
+  readonly configuredResources?: () => ReadonlySet<string> | undefined;
   readonly log: (note: Note) => void;
   /** systemd's directory for runtime unit files, which last until the next boot. Defaults to /run/systemd/system. */
   readonly unitFolder?: string | undefined;

@@ -107,7 +107,10 @@ void t.test(
     writeFileSync(old, '');
     utimesSync(old, 0, 0);
     const logs = new ResourceLogs(h.root);
-    await logs.sweep(8 * 24 * 3_600_000);
+    logs.beginOperation('deleted', 'stop');
+    await logs.sweep(8 * 24 * 3_600_000, new Set(['deleted']));
+    t.ok(existsSync(old), 'an old log is kept while its resource is configured');
+    await logs.sweep(8 * 24 * 3_600_000, new Set());
     logs.close();
     t.same([existsSync(old), existsSync(serviceLog)], [false, true]);
   },

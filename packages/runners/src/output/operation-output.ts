@@ -47,7 +47,7 @@ export class OperationOutput {
   constructor(tools: AgentRunnerTools, privateNames: PrivateNames) {
     this.#tools = tools;
     this.#privateNames = privateNames;
-    this.#logs = new ResourceLogs(tools.root);
+    this.#logs = new ResourceLogs(tools.root, tools.configuredResources);
   }
 
   begin({ resource, task }: Operation): void {

@@ -53,11 +53,11 @@ export class ResourceLogs {
   #writing: Promise<unknown> = Promise.resolve();
   #pendingWrites = 0;
 
-  constructor(root: string) {
+  constructor(root: string, configured?: () => ReadonlySet<string> | undefined) {
     this.#root = root;
     this.#sweeper = setInterval(() => {
       for (const resource of this.#resources.keys()) this.collectAgentOutput(resource);
-      this.#write(() => this.sweep(wallClockNow()));
+      this.#write(() => this.sweep(wallClockNow(), configured?.()));
     }, SWEEP_EVERY_MS).unref();
   }
 
@@ -119,10 +119,15 @@ export class ResourceLogs {
   }
 
   /**
-   * Rotates the logs that agents append to, and removes the old logs of resources on which this daemon has never run
-   * an operation.
+   * Rotates the logs that agents append to, and removes the old logs of resources that are not `configured` or on
+   * which this daemon has never run an operation.
    */
-  async sweep(wallMs: number): Promise<void> {
+  async sweep(wallMs: number, configured?: ReadonlySet<string>): Promise<void> {
+    for (const resource of this.#resources.keys()) {
+      if (configured?.has(resource.replace(/:\d+$/, '')) !== false) continue;
+      this.#resources.delete(resource);
+      await rm(agentSpoolPath(this.#root, resource), { force: true });
+    }
     const directory = resourceLogDirectory(this.#root);
     for (const name of await readdir(directory)) {
       const [, resource, kind, rotated] = LOG_NAME.exec(name) ?? [];

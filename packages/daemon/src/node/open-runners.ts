@@ -1,0 +1,36 @@
+/** Connects the runners of agents to the node. */
+import { everyResource } from '@holdfast/cib';
+import type { SbdAnnouncement } from '@holdfast/fencing';
+import { createRunners, type Runners } from '@holdfast/runners';
+import { agentPaths } from '../config/agent-paths.ts';
+import type { DaemonPaths } from '../config/paths.ts';
+import type { DaemonLog } from '../process/log.ts';
+import type { NodeDriver } from './driver.ts';
+
+/** `life.world` is set later, because the driver needs the runners. */
+export function openRunners(
+  paths: DaemonPaths,
+  life: { readonly world: NodeDriver | undefined; readonly log: DaemonLog },
+  sbd: SbdAnnouncement,
+): Runners {
+  const places = agentPaths(paths);
+  return createRunners({
+    root: paths.root,
+    ocfPaths: places.ocf,
+    fencePaths: places.fence,
+    plugins: places.plugins,
+    toolFolder: places.tools,
+    alertDirectory: places.alerts,
+    sbdDisks: sbd.watched,
+    configuredResources: () => {
+      const resources = life.world?.parts.node.controller.store.configuration.resources;
+      return resources && new Set([...everyResource(resources)].map(({ id }) => id));
+    },
+    log: life.log.write,
+    onExit: (call, result) => life.world?.nodeInput({ kind: 'exited', call, result }),
+    onPostponed: (call) => life.world?.nodeInput({ kind: 'postponed', call }),
+    onRepeatEnded: (ended) => life.world?.nodeInput(ended),
+    onProcessExit: (resource) => life.world?.nodeInput({ kind: 'process-exited', resource }),
+    onFenceExit: (call, end) => life.world?.nodeInput({ kind: 'device-result', call, ...end }),
+  });
+}

@@ -2,6 +2,7 @@
  * Date arithmetic that does not depend on the machine's clock or time zone, because all members must evaluate a rule
  * identically. Days are counted from 1970-01-01 in the proleptic Gregorian calendar.
  */
+import { fromZoneTime, type TimeZone } from './time-zone.ts';
 
 const DAY_SECONDS = 86_400;
 
@@ -121,9 +122,9 @@ const DATES: readonly (readonly [RegExp, (parts: readonly number[]) => number | 
 
 /**
  * Parses a date in a rule (A1.11.3) and returns seconds since 1970, or undefined if it is invalid. A date without a
- * time zone is interpreted as local time, which is `offsetSeconds` ahead of UTC.
+ * time zone is interpreted as local time in `zone`.
  */
-export function parseRuleDate(text: string, offsetSeconds: number): number | undefined {
+export function parseRuleDate(text: string, zone: TimeZone = 0): number | undefined {
   for (const [pattern, dayFrom] of DATES) {
     const match = pattern.exec(text.trim());
     if (match === null) continue;
@@ -133,7 +134,7 @@ export function parseRuleDate(text: string, offsetSeconds: number): number | und
       .map((part) => Number(part || 0));
     if (day === undefined || hours > 24 || minutes > 59 || seconds > 60) return undefined;
     const local = day * DAY_SECONDS + hours * 3600 + minutes * 60 + seconds;
-    return local - (zoneSeconds(match[7]) ?? offsetSeconds);
+    return fromZoneTime(local, zoneSeconds(match[7]) ?? zone);
   }
   return undefined;
 }

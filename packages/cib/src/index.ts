@@ -22,7 +22,15 @@ export {
 export { aclVisibleCib } from './access/visible.ts';
 export { cibBundleCounts } from './bundle-counts.ts';
 export { addRuleDuration, dateSpecFieldsOf, parseRuleDate, type RuleDuration } from './calendar.ts';
-export { ruleDatePhase } from './rule-dates.ts';
+export { type RuleDateContext, ruleDatePhase } from './rule-dates.ts';
+export {
+  cibInHostTimeZone,
+  localDateExpression,
+  verifyRuleTimeZone,
+  withDefaultTimeZone,
+  withRuleTimeZone,
+} from './rule-time-zone.ts';
+export { hostTimeZone } from './time-zone.ts';
 export {
   applyCibChange,
   type CibChangeConflict,

@@ -53,7 +53,7 @@ export type RuleExpression =
       readonly type: string | undefined;
       readonly valueSource: string | undefined;
     }
-  | { readonly kind: 'date'; readonly element: XmlElement }
+  | { readonly kind: 'date'; readonly element: XmlElement; readonly timeZone?: string }
   | { readonly kind: 'op'; readonly name: string; readonly interval: string | undefined }
   | {
       readonly kind: 'resource';
@@ -245,6 +245,8 @@ export type CibAlert = AlertSettings & {
 export type Configuration = {
   /** Cluster properties, `cib-bootstrap-options` first. */
   readonly properties: readonly NvSet[];
+  /** The value of `cluster-time-zone`, if it is set. Every date expression has a copy. */
+  readonly timeZone?: string;
   readonly resourceDefaults: readonly NvSet[];
   readonly opDefaults: readonly NvSet[];
   readonly nodes: readonly NodeEntry[];

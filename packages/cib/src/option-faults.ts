@@ -41,6 +41,7 @@ function diagnoseValue(
     case 'boolean':
     case 'role':
     case 'text':
+    case 'time-zone':
     default:
       return parseOptionValue(option, value) === undefined ? expected(wordsOf(type)) : undefined;
   }
@@ -57,6 +58,8 @@ function expected(what: string): Diagnosis {
 
 function wordsOf(type: OptionType): string {
   if (type === 'boolean') return 'true or false';
+  if (type === 'time-zone')
+    return 'a time zone such as Europe/Berlin, UTC or +09:00; see timedatectl list-timezones';
   if (type === 'role') return 'one of Started, Stopped, Promoted, Unpromoted';
   return typeof type === 'string' ? type : `one of ${type.join(', ')}`;
 }

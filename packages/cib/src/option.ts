@@ -8,6 +8,7 @@ import {
   parseCibScore,
   type Role,
 } from './literals.ts';
+import { isTimeZone } from './time-zone.ts';
 
 /**
  * The type of an option. With `duration-or-auto`, a negative number lets the cluster choose. A list gives the allowed
@@ -21,6 +22,7 @@ export type OptionType =
   | 'role'
   | 'score'
   | 'text'
+  | 'time-zone'
   | readonly string[];
 
 export type CibOption<
@@ -115,6 +117,8 @@ function readAs(type: OptionType, text: string): OptionValue | undefined {
   switch (type) {
     case 'text':
       return text;
+    case 'time-zone':
+      return isTimeZone(text) ? text : undefined;
     case 'boolean':
       return parseBoolean(text);
     case 'duration':

@@ -14,6 +14,7 @@ export type ReadContext = {
   readonly faults: CibFault[];
   /** The number of references to other elements that have been followed so far. */
   references: number;
+  readonly timeZone?: string;
 };
 
 /** Maximum length of a chain of references. A longer chain is treated as a cycle. */

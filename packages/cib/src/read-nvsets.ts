@@ -124,7 +124,13 @@ function readExpression(context: ReadContext, element: XmlElement, budget: Budge
         valueSource: attributes['value-source'],
       };
     case 'date_expression':
-      return { kind: 'date', element };
+      // The time zone is defined elsewhere in the document, so the enclosing object must not be cached.
+      context.references += 1;
+      return {
+        kind: 'date',
+        element,
+        ...(context.timeZone !== undefined && { timeZone: context.timeZone }),
+      };
     case 'op_expression':
       return { kind: 'op', name: attributes['name'] ?? '', interval: attributes['interval'] };
     case 'rsc_expression':

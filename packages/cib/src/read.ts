@@ -20,6 +20,8 @@ import { readCibVersion } from './version.ts';
 import { parseXml, type XmlFault } from './xml-parse.ts';
 import { childElements, firstChild } from './xml-walk.ts';
 import type { XmlElement } from './xml.ts';
+import { mergeNvSets } from './merge-nvsets.ts';
+import { TIME_ZONE_PROPERTY } from './time-zone.ts';
 
 /** The complete input of a scheduler decision. */
 export type Cib = {
@@ -99,7 +101,23 @@ export function readConfiguration(cib: XmlElement): ReadConfiguration {
   return read;
 }
 
-function readSections(section: XmlElement | undefined, context: ReadContext): ReadConfiguration {
+/** Reads the time zone ahead of the rules that need it. A set that has a rule cannot define it. */
+function readTimeZone(
+  section: XmlElement | undefined,
+  context: ReadContext,
+): Pick<Configuration, 'timeZone'> {
+  const sets = readNvSets(
+    { ...context, faults: [] },
+    firstChild(section, 'crm_config'),
+    'cluster_property_set',
+  );
+  const timeZone = mergeNvSets(sets).get(TIME_ZONE_PROPERTY);
+  return timeZone === undefined ? {} : { timeZone };
+}
+
+function readSections(section: XmlElement | undefined, plain: ReadContext): ReadConfiguration {
+  const zone = readTimeZone(section, plain);
+  const context = { ...plain, ...zone };
   const below = (name: string): XmlElement | undefined => firstChild(section, name);
   const modern = upgradeProperties(
     readNvSets(context, below('crm_config'), 'cluster_property_set'),
@@ -107,6 +125,7 @@ function readSections(section: XmlElement | undefined, context: ReadContext): Re
   const nodes = readNodes(context, below('nodes'));
   const configuration: Configuration = {
     properties: bootstrapFirst(modern.properties),
+    ...zone,
     resourceDefaults: [
       ...modern.resourceDefaults,
       ...readNvSets(context, below('rsc_defaults'), 'meta_attributes'),

@@ -9,9 +9,10 @@ import {
 import { integerPrefix } from './literals.ts';
 import { firstChild } from './xml-walk.ts';
 import type { XmlElement } from './xml.ts';
+import { fromZoneTime, type TimeZone, toZoneTime } from './time-zone.ts';
 
-/** The current time, and the UTC offset for dates without a time zone. Both are in seconds. */
-export type RuleDateContext = { readonly nowSeconds: number; readonly offsetSeconds: number };
+/** The current time, and the time zone for `date_spec` and for dates without an offset. */
+export type RuleDateContext = { readonly nowSeconds: number; readonly zone: TimeZone };
 
 export function ruleDateHolds(expression: XmlElement, context: RuleDateContext): boolean {
   const now = Math.floor(context.nowSeconds);
@@ -30,7 +31,7 @@ export function ruleDateHolds(expression: XmlElement, context: RuleDateContext):
     case 'date_spec':
     case 'date-spec': {
       const spec = firstChild(expression, 'date_spec');
-      return spec !== undefined && specHolds(spec, dateSpecFieldsOf(now + context.offsetSeconds));
+      return spec !== undefined && specHolds(spec, dateSpecFieldsOf(toZoneTime(now, context.zone)));
     }
     default:
       return false;
@@ -46,7 +47,7 @@ export function nextRuleDateChange(
   context: RuleDateContext,
 ): number | undefined {
   const start = dateAt(expression, 'start', context);
-  const end = endOf(expression, start, context);
+  const end = ruleRangeEnd(expression, start, context);
   const ahead = edgesOf(expression.attributes['operation'] ?? 'in_range', start, end).filter(
     (edge) => edge > context.nowSeconds,
   );
@@ -65,8 +66,8 @@ export function ruleDatePhase(
   const years = firstChild(expression, 'date_spec')?.attributes['years']?.trim();
   if (years === undefined)
     return nextRuleDateChange(expression, context) === undefined ? 'past' : 'future';
-  const year = dateSpecFieldsOf(context.nowSeconds + context.offsetSeconds).years;
-  if (inRange(years, year)) return 'between';
+  const year = dateSpecFieldsOf(toZoneTime(context.nowSeconds, context.zone)).years;
+  if (isInDateSpecRange(years, year)) return 'between';
   return Number.parseInt(years, 10) > year ? 'future' : 'past';
 }
 
@@ -92,23 +93,23 @@ function edgesOf(
 function dateAt(
   element: XmlElement,
   attribute: string,
-  { offsetSeconds }: RuleDateContext,
+  { zone }: RuleDateContext,
 ): number | undefined {
   const text = element.attributes[attribute];
-  return text === undefined ? undefined : parseRuleDate(text, offsetSeconds);
+  return text === undefined ? undefined : parseRuleDate(text, zone);
 }
 
 /** Evaluates a range. A range with an invalid bound never matches, which is safer than matching forever. */
 function rangeHolds(expression: XmlElement, context: RuleDateContext, now: number): boolean {
   const start = dateAt(expression, 'start', context);
-  const end = endOf(expression, start, context);
+  const end = ruleRangeEnd(expression, start, context);
   if (start === undefined && expression.attributes['start'] !== undefined) return false;
   if (end === undefined && expression.attributes['end'] !== undefined) return false;
   if (start === undefined && end === undefined) return false;
   return (start === undefined || now >= start) && (end === undefined || now <= end);
 }
 
-function endOf(
+export function ruleRangeEnd(
   expression: XmlElement,
   start: number | undefined,
   context: RuleDateContext,
@@ -116,8 +117,16 @@ function endOf(
   if (expression.attributes['end'] !== undefined) return dateAt(expression, 'end', context);
   const duration = firstChild(expression, 'duration');
   if (duration === undefined || start === undefined) return undefined;
-  const local = start + context.offsetSeconds;
-  return addRuleDuration(local, partsOf(duration)) - context.offsetSeconds;
+  // Days follow the calendar, whereas hours are elapsed time, even if daylight saving time begins or ends.
+  const { hours = 0, minutes = 0, seconds = 0, ...days } = partsOf(duration);
+  const local = toZoneTime(start, context.zone);
+  const later = addRuleDuration(local, days);
+  return (
+    (later === local ? start : fromZoneTime(later, context.zone)) +
+    hours * 3600 +
+    minutes * 60 +
+    seconds
+  );
 }
 
 const PARTS = ['years', 'months', 'weeks', 'days', 'hours', 'minutes', 'seconds'] as const;
@@ -145,12 +154,12 @@ const FIELDS = [
 function specHolds(spec: XmlElement, now: DateSpecFields): boolean {
   return FIELDS.every((field) => {
     const range = spec.attributes[field];
-    return range === undefined || inRange(range.trim(), now[field]);
+    return range === undefined || isInDateSpecRange(range.trim(), now[field]);
   });
 }
 
 /** Tests a range of the form `N`, `N-M`, `N-` or `-M`. Any other form matches nothing. */
-function inRange(range: string, value: number): boolean {
+export function isInDateSpecRange(range: string, value: number): boolean {
   const match = /^(\d{1,9})?(-)?(\d{1,9})?$/.exec(range);
   if (match === null) return false;
   const [, low, dash, high] = match;

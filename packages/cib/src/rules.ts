@@ -19,7 +19,7 @@ export type RuleContext = {
   readonly now?: EpochMs;
   /**
    * The UTC offset in seconds (positive east of Greenwich), used for dates without a time zone and for `date_spec`.
-   * Defaults to UTC.
+   * It applies only if the configuration sets no time zone, and defaults to UTC.
    */
   readonly utcOffsetSeconds?: number;
 };
@@ -32,18 +32,21 @@ export function ruleMatches(rule: Rule, context: RuleContext): boolean {
 
 /** Returns the next time at which a date expression in the rule changes its result, or undefined if there is none. */
 export function nextRuleChange(rule: Rule, context: RuleContext): EpochMs | undefined {
-  const dates = dateContext(context);
-  if (dates === undefined) return undefined;
-  const moments = dateElements(rule)
-    .map((element) => nextRuleDateChange(element, dates))
+  const moments = dateExpressions(rule)
+    .map((expression) => {
+      const dates = dateContext(expression, context);
+      return dates && nextRuleDateChange(expression.element, dates);
+    })
     .filter((moment) => moment !== undefined);
   return moments.length === 0 ? undefined : epochMs(Math.min(...moments) * 1000);
 }
 
-function dateElements(rule: Rule): readonly (RuleExpression & { kind: 'date' })['element'][] {
+type DateExpression = RuleExpression & { kind: 'date' };
+
+function dateExpressions(rule: Rule): readonly DateExpression[] {
   return rule.expressions.flatMap((each) => {
-    if (each.kind === 'rule') return dateElements(each.rule);
-    return each.kind === 'date' ? [each.element] : [];
+    if (each.kind === 'rule') return dateExpressions(each.rule);
+    return each.kind === 'date' ? [each] : [];
   });
 }
 
@@ -54,7 +57,7 @@ function holds(expression: RuleExpression, context: RuleContext): boolean {
     case 'attribute':
       return attributeHolds(expression, context);
     case 'date': {
-      const dates = dateContext(context);
+      const dates = dateContext(expression, context);
       return dates !== undefined && ruleDateHolds(expression.element, dates);
     }
     case 'op':
@@ -66,9 +69,12 @@ function holds(expression: RuleExpression, context: RuleContext): boolean {
   }
 }
 
-function dateContext({ now, utcOffsetSeconds = 0 }: RuleContext): RuleDateContext | undefined {
+function dateContext(
+  { timeZone }: DateExpression,
+  { now, utcOffsetSeconds = 0 }: RuleContext,
+): RuleDateContext | undefined {
   if (now === undefined) return undefined;
-  return { nowSeconds: now / 1000, offsetSeconds: utcOffsetSeconds };
+  return { nowSeconds: now / 1000, zone: timeZone ?? utcOffsetSeconds };
 }
 
 function opHolds(expression: RuleExpression & { kind: 'op' }, { op }: RuleContext): boolean {

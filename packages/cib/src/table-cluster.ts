@@ -141,6 +141,12 @@ export const CLUSTER_PROPERTIES = [
     'whether failover skips timeouts and fencing delays if a power device reports that the node has no power',
   ),
   defineOption(
+    'cluster-time-zone',
+    'time-zone',
+    'UTC',
+    'time zone of date rules, such as Europe/Berlin or +09:00',
+  ),
+  defineOption(
     'cluster-delay',
     'duration',
     '60s',

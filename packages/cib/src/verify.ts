@@ -23,6 +23,8 @@ import { verifyOptionNames } from './verify-option-names.ts';
 import { verifyOptionValues } from './verify-option-values.ts';
 import { firstChild } from './xml-walk.ts';
 import type { XmlElement } from './xml.ts';
+import { verifyRules } from './verify-rules.ts';
+import { verifyRuleTimeZone } from './rule-time-zone.ts';
 
 /** Reads the configuration of a `<cib>` and returns all errors and warnings. */
 export function verifyConfiguration(cib: XmlElement): readonly CibFault[] {
@@ -42,6 +44,8 @@ export function verifyConfiguration(cib: XmlElement): readonly CibFault[] {
     ...checkNodes(configuration),
     ...verifyReferences(configuration),
     ...verifyConstraints(configuration),
+    ...verifyRules(cib, configuration.timeZone),
+    ...verifyRuleTimeZone(cib),
     ...verifyDangerousSettings(configuration),
     ...verifyStopTimeouts(configuration),
     ...verifyOptionEffects(configuration),

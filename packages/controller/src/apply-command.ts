@@ -31,6 +31,7 @@ import { applyLeaveCommand } from './goodbye.ts';
 import { type ControllerState, nodeNameOf } from './state.ts';
 import { emitEffect } from './emit-effects.ts';
 import { applyTicketCommand } from './tickets/replicate-tickets.ts';
+import { noteCommandTime } from './clocks/event-times.ts';
 
 type Envelope = ClusterCommandEnvelope;
 
@@ -80,6 +81,7 @@ function voided(state: ControllerState, from: NodeId, envelope: ClusterCommandEn
 
 function apply(state: ControllerState, from: NodeId, sent: Envelope, now: Instant): void {
   const { tag, command } = sent;
+  noteCommandTime(state, command, now);
   if (isCibCommand(command)) {
     applyCibCommand(state, from, command, now);
     return;

@@ -43,6 +43,9 @@ export const TICKET_PROTOCOL = 9;
 /** From this version on, members forget the names of attributes that were deleted long ago. */
 export const FORGETTING_PROTOCOL = 10;
 
+/** From this version on, the checks of a fencing path are ordered by delivery, and `cluster-time-zone` is known. */
+export const CLOCKS_PROTOCOL = 10;
+
 /** From this version on, payloads that are too large for the ring are sent in parts (`payload-parts.ts`). */
 export const PARTS_PROTOCOL = 3;
 

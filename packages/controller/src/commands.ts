@@ -42,6 +42,10 @@ export type ViewOffer = {
   readonly watchdogMs: number | null;
   /** The member's wall clock time, sent so that all members give the view the same timestamp. */
   readonly atMs: number;
+  /** How long ago the recorded events happened. Members that run 0.3.0 or earlier omit this field and the next. */
+  readonly ages?: readonly (readonly [node: NodeName, stampMs: number, ageMs: number])[];
+  /** The time that remains to confirm the change whose recorded deadline is `untilMs`. */
+  readonly confirmation?: { readonly untilMs: number; readonly inMs: number };
   /** The history of this member's own resources, for which it is the authoritative source. */
   readonly history: readonly ResourceHistory[];
   readonly transientAttributes: Readonly<Record<string, string>>;
@@ -188,6 +192,9 @@ export type ReplicatedFenceProof = {
   readonly goodAtMs: number | null;
   /** The time at which the path last took the target down. */
   readonly cycledAtMs?: number | undefined;
+  /** Replace `atMs` and `cycledAtMs` in comparisons, if a clock put this result before an earlier one. */
+  readonly order?: number | undefined;
+  readonly cycledOrder?: number | undefined;
   /** Set if the path was found not to control the target. It identifies the settings to which that applies. */
   readonly wrongPath?: string | undefined;
   /** Whether that finding lapses if the device reports power again, because the device may just have started. */

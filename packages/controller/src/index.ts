@@ -1,3 +1,7 @@
+export { CLOCK_TOLERANCE_MS, localEventTimeMs } from './clocks/event-times.ts';
+export { CLOCKS_PROTOCOL } from './command-codec.ts';
+export { confirmationDueAt } from './configuration/confirmation-time.ts';
+export { hasFencePathCycledSince } from './fencing/fence-history.ts';
 export type { RejoinAttributes } from './attributes/attribute-state.ts';
 export { attributesHere } from './attributes/accepted-changes.ts';
 export { cibSnapshot } from './dc/cib-snapshot.ts';

@@ -51,6 +51,7 @@ import { handleReplicatedCibEffects, retryCibStore } from './configuration/store
 import { emitEffect, multicastClusterCommand, logEvent } from './emit-effects.ts';
 import { onUnfencingAgents } from './fencing/unfencing.ts';
 import { safeModeDeadline, trackSafeMode } from './safe-mode.ts';
+import { onWallClock } from './clocks/local-times.ts';
 
 export function stepController(
   state: ControllerState,
@@ -126,7 +127,7 @@ function dispatch(state: ControllerState, input: ControllerInput, now: Instant):
       onDcTransitionScheduled(state, input, now);
       return;
     case 'report':
-      onExecutorReport(state, input);
+      onExecutorReport(state, input, now);
       return;
     case 'refused':
       onExecutorRefusal(state, input.op);
@@ -149,7 +150,7 @@ function dispatch(state: ControllerState, input: ControllerInput, now: Instant):
       onOperatorRequest(state, input.id, input.request, now);
       return;
     case 'clock':
-      state.wallOffsetMs = input.wall - now;
+      onWallClock(state, input.wall, now);
       return;
     case 'nodes':
       onNodelist(state, input);

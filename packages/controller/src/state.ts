@@ -239,6 +239,8 @@ export type ControllerState = {
   readonly initialNodes: ReadonlySet<NodeId>;
   /** Wall clock minus monotonic clock, in ms. */
   wallOffsetMs: number;
+  /** The local time of each event, by node and timestamp (`clocks/event-times.ts`). */
+  readonly eventTimes: { readonly byNode: Map<NodeName, Map<number, Instant>>; added: number };
   /** Deadline of a committed change that is awaiting confirmation (`confirmation-time.ts`). */
   unconfirmed: { readonly untilMs: number; readonly dueAt: Instant } | undefined;
   /** When this node was asked to shut down, or undefined if no shutdown has been requested. */
@@ -331,6 +333,7 @@ export function controller(config: ControllerConfig, disk: RestoredState): Contr
     waiting: new Map(),
     transitionRunner: newTransitionRunner(),
     wallOffsetMs: 0,
+    eventTimes: { byNode: new Map(), added: 0 },
     unconfirmed: undefined,
     leavingSince: undefined,
     underWay: new Map(),

@@ -11,6 +11,7 @@ import {
   fenceRetryDelay,
   parseFenceHistory,
   recordFenceProof,
+  hasFencePathCycledSince,
 } from '#src/fencing/fence-history.js';
 import { newReplicatedState, type ReplicatedState } from '#src/view/replica.js';
 
@@ -147,3 +148,28 @@ void t.test('retry delays grow to ten seconds, and the number of attempts is lim
   t.match(countFailedFence(state, b, { ...failed, isHopeless: true }, 10), { nextAtMs: null });
   t.end();
 });
+
+void t.test(
+  'the checks of a path are ordered by delivery, not by the clocks of their nodes',
+  (t) => {
+    const state = newReplicatedState();
+    const cycle = (atMs: number): ReplicatedFenceProof => ({
+      ...proof(atMs, true),
+      kind: 'cycled',
+      executor: nodeName('c'),
+    });
+    const isDisproved = (): boolean =>
+      state.proofs.some((each) => !each.isGood && hasFencePathCycledSince(state.proofs, each));
+    recordFenceProof(state, cycle(9000));
+    recordFenceProof(state, proof(5000, false));
+    t.notOk(isDisproved(), 'an earlier success on a fast clock');
+    const absent = { ...state };
+    recordFenceProof(state, cycle(1000));
+    t.ok(isDisproved(), 'a later success on a slow clock');
+    mergeFenceRecords(state, absent, b);
+    t.ok(isDisproved(), 'a returning member does not bring the earlier result back');
+    recordFenceProof(state, proof(5, true), 9);
+    t.equal(state.proofs[0]?.order, undefined, 'older members compute the same record');
+    t.end();
+  },
+);

@@ -16,7 +16,7 @@ function moveLine(constraint: LocationConstraint, now: Date): readonly string[] 
   const { id, what, manual } = constraint;
   const kind = what.kind === 'resource' ? manualMoveKind(id, what.id) : undefined;
   if (what.kind !== 'resource' || kind === undefined) return [];
-  const { node, end } = placeAndEnd(constraint, now);
+  const { node, end } = placeAndEnd(constraint);
   if (end !== undefined && end <= now.getTime()) return [];
   const verb = kind === 'move' ? 'moved to' : 'banned from';
   const age = manual === undefined ? '' : ` by ${manual.by} ${formatAge(manual.at, now.getTime())}`;
@@ -31,17 +31,17 @@ function doneText({ manual }: LocationConstraint, now: Date): string {
 }
 
 /** Returns the node and the expiry time. If the constraint has a lifetime, both are in its rule. */
-function placeAndEnd(
-  { node, rules }: LocationConstraint,
-  now: Date,
-): { readonly node: string; readonly end: number | undefined } {
+function placeAndEnd({ node, rules }: LocationConstraint): {
+  readonly node: string;
+  readonly end: number | undefined;
+} {
   const expressions = rules.flatMap((rule) => rule.expressions);
   const named = expressions.find(
     (each) => each.kind === 'attribute' && each.attribute === '#uname',
   );
   const date = expressions.find((each) => each.kind === 'date');
   const end = date?.kind === 'date' ? date.element.attributes['end'] : undefined;
-  const seconds = parseRuleDate(end ?? '', -now.getTimezoneOffset() * 60);
+  const seconds = parseRuleDate(end ?? '', date?.timeZone);
   return {
     node: node ?? (named?.kind === 'attribute' ? (named.value ?? '') : ''),
     end: seconds === undefined ? undefined : seconds * 1000,

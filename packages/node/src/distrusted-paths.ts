@@ -5,7 +5,7 @@
  * that do not query the device. It lapses if the path is reconfigured, or if a drill really takes the node down.
  */
 import { milliseconds, type NodeName } from '@holdfast/base';
-import type { ReplicatedFenceProof } from '@holdfast/controller';
+import { type ReplicatedFenceProof, hasFencePathCycledSince } from '@holdfast/controller';
 import {
   type FenceOrder,
   fencePlanFor,
@@ -36,13 +36,7 @@ export function distrustedPaths(state: NodeMachine): readonly ReplicatedFencePro
     .filter(({ wrongPath, device, target }) => {
       return wrongPath !== undefined && wrongPath === keyOf(state, device, target);
     })
-    .filter(
-      ({ device, target, atMs }) =>
-        !proofs.some(
-          (later) =>
-            later.target === target && later.device === device && (later.cycledAtMs ?? 0) > atMs,
-        ),
-    );
+    .filter((check) => !hasFencePathCycledSince(proofs, check));
 }
 
 function distrustedDevicesOf(state: NodeMachine, target: NodeName): readonly string[] {

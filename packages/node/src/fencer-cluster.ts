@@ -4,6 +4,7 @@ import {
   type FenceHistoryEntry,
   pendingFences,
   resourcesWithFailCount,
+  localEventTimeMs,
 } from '@holdfast/controller';
 import type { FencerCluster } from '@holdfast/fencer';
 import type { NodeMachine } from './state.ts';
@@ -66,15 +67,18 @@ function fencerCluster({ controller, config, fencer, trust }: NodeMachine): Fenc
 /** The time within which the loss of a node is attributed to a manual "off" that could not be confirmed. */
 const LOST_WITHIN_MS = 30_000;
 
-function isInEffect({ replica }: ControllerState, off: FenceHistoryEntry): boolean {
+function isInEffect(controller: ControllerState, off: FenceHistoryEntry): boolean {
+  const { replica } = controller;
   const { target, life, state, startedAtMs, endedAtMs } = off;
   if (state === 'pending') return true;
   if (off.isConfirmedByHand === true || life !== replica.incarnations.get(target)) return false;
+  const local = (stampMs: number): number => localEventTimeMs(controller, target, stampMs);
   const later = replica.fences.filter(
-    (each) => each.target === target && each.startedAtMs > startedAtMs,
+    (each) => each.target === target && local(each.startedAtMs) > local(startedAtMs),
   );
   if (later.some(({ byHand }) => byHand)) return false;
   return (
-    state === 'done' || later.some((each) => each.startedAtMs < (endedAtMs ?? 0) + LOST_WITHIN_MS)
+    state === 'done' ||
+    later.some((each) => local(each.startedAtMs) < local(endedAtMs ?? 0) + LOST_WITHIN_MS)
   );
 }

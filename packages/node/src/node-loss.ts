@@ -1,6 +1,10 @@
 /** Reads the facts outside the CIB that determine whether the cluster would recover from the loss of a member. */
 import { type Milliseconds, milliseconds, type NodeName } from '@holdfast/base';
-import { type ReplicatedFenceProof, sbdWatchFindings } from '@holdfast/controller';
+import {
+  type ReplicatedFenceProof,
+  sbdWatchFindings,
+  localEventTimeMs,
+} from '@holdfast/controller';
 import { watchdogFencingWaitMs } from '@holdfast/fencing';
 import { currentPartitionRules, wouldKeepQuorum } from '@holdfast/quorum';
 import { distrustedPaths } from './distrusted-paths.ts';
@@ -51,7 +55,10 @@ export function readNodeLossFacts(state: NodeMachine): NodeLossFacts | undefined
   return {
     configuredNodes: controller.config.names.size,
     members,
-    proofs: replica.proofs,
+    proofs: replica.proofs.map((proof) => ({
+      ...proof,
+      atMs: localEventTimeMs(controller, proof.target, proof.atMs),
+    })),
     distrusted: distrustedPaths(state),
     arbitrator: config.qdevice && {
       isCounted: view.members.every((id) => quorum.casts.get(id) === 'yes'),

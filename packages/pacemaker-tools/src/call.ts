@@ -20,6 +20,8 @@ export type ToolCall = {
   readonly host: string;
   /** Wall clock time at the start of the call. */
   readonly nowMs: number;
+  /** How far the clock of the DC, which decides when a rule expires, is ahead of `nowMs`. */
+  readonly dcAheadMs?: number;
   /** The Holdfast version. */
   readonly version: string;
   /** If the call runs in the caller's process, the reason why no daemon serves it. `node` is then only a guess. */

@@ -5,7 +5,7 @@ import { crmMonPlural } from './monitor/text.ts';
 /** A time in seconds since 1970, and the UTC offset with which it was written. */
 export type IsoTime = { readonly seconds: number; readonly offsetSeconds: number };
 
-/** Parses a date. A date without a time zone is in UTC, as it is in a rule. */
+/** Parses a date. A date without a time zone is in UTC. */
 export function parseIsoTime(text: string): IsoTime | undefined {
   const seconds = text === 'epoch' ? 0 : parseRuleDate(text, 0);
   if (seconds === undefined) return undefined;

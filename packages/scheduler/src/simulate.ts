@@ -44,7 +44,7 @@ export function scheduleTimeOf(
   otherwise = epochMs(NO_DATE_MS),
 ): ScheduleTime | undefined {
   if (date !== undefined) {
-    const seconds = parseRuleDate(date, 0);
+    const seconds = parseRuleDate(date, cib.configuration.timeZone);
     if (seconds === undefined) return undefined;
     const now = epochMs(seconds * 1000);
     return { now, timeLine: `Setting effective cluster time: ${date}` };

@@ -83,6 +83,8 @@ function spellingsOf(type: OptionType): readonly Spelling[] {
         ['-INFINITY', -1_000_000],
         ['-5', -5],
       ];
+    case 'time-zone':
+      return ['Europe/Berlin', '+09:00'].map((text): Spelling => [text, text]);
     case 'text':
       return [['word', 'word']];
     default:

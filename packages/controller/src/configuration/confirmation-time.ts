@@ -1,6 +1,7 @@
 /**
  * Computes when an unconfirmed change is rolled back. Because clocks may differ, each member measures the time from
- * when the change was committed. Only a member that started or joined later must rely on the wall clock.
+ * when the change was committed. A member that joins later is told the remaining time. The wall clock counts only if
+ * every member has restarted since.
  */
 import { instant, type Instant, instantAfter, milliseconds } from '@holdfast/base';
 import type { ControllerState, PendingProposal } from '../state.ts';

@@ -18,6 +18,7 @@ import { type ControllerState, dcOf, nodeNameOf } from '../state.ts';
 import { withImpliedUnfencing } from '../fencing/unfencing.ts';
 import { withShutdownLocks } from '../operations/shutdown-locks.ts';
 import { withNewerIdsBanned } from '../view/older-names.ts';
+import { withLocalEventTimes } from '../clocks/local-times.ts';
 
 /** Returns the committed configuration and the current status. */
 export function cibSnapshot(state: ControllerState): Cib {
@@ -35,7 +36,10 @@ export function cibSnapshot(state: ControllerState): Cib {
         state,
         withHeld(
           state,
-          withShutdownLocks(state, withAbsent(state, replicatedCibStatus(state.replica))),
+          withLocalEventTimes(
+            state,
+            withShutdownLocks(state, withAbsent(state, replicatedCibStatus(state.replica))),
+          ),
         ),
       ),
     ),

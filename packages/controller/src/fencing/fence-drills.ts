@@ -101,7 +101,7 @@ export function onFenceDrillEnd(
   state: ControllerState,
   { id, proof }: ClusterCommand & { kind: 'drill-end' },
 ): void {
-  recordFenceProof(state.replica, proof);
+  recordFenceProof(state.replica, proof, state.protocol);
   const waiting = state.waiting.get(id);
   if (waiting?.kind !== 'drilling') return;
   if (!waiting.open.delete(`${proof.device} ${proof.executor}`)) return;

@@ -10,6 +10,7 @@ import type {
   ReplicatedFenceProof,
 } from '../commands.ts';
 import type { ReplicatedState } from '../view/replica.ts';
+import { CLOCKS_PROTOCOL } from '../command-codec.ts';
 
 /** Maximum number of completed fencing operations to keep. When it is exceeded, the older half is discarded. */
 const FENCES_MAX = 500;
@@ -86,15 +87,58 @@ export function countFailedFence(
   return attempts;
 }
 
-export function recordFenceProof(state: ReplicatedState, proof: ReplicatedFenceProof): void {
+export function recordFenceProof(
+  state: ReplicatedState,
+  proof: ReplicatedFenceProof,
+  protocol = CLOCKS_PROTOCOL,
+): void {
   const before = state.proofs.find((each) => keyOf(each) === keyOf(proof));
   const goodAtMs = proof.isGood ? proof.atMs : (before?.goodAtMs ?? null);
   const cycledAtMs = proof.isGood && proof.kind === 'cycled' ? proof.atMs : before?.cycledAtMs;
   const others = state.proofs.filter((each) => each !== before);
   state.proofs = inOrder([
     ...others,
-    { ...proof, goodAtMs, ...(cycledAtMs !== undefined && { cycledAtMs }) },
+    {
+      ...proof,
+      goodAtMs,
+      ...(cycledAtMs !== undefined && { cycledAtMs }),
+      ...(protocol >= CLOCKS_PROTOCOL && orderAfter(state.proofs, proof, before)),
+    },
   ]);
+}
+
+function orderOf({ order, atMs }: ReplicatedFenceProof): number {
+  return order ?? atMs;
+}
+
+/** Places a new result after all earlier ones for its device and target, whatever the clocks of their nodes showed. */
+function orderAfter(
+  known: readonly ReplicatedFenceProof[],
+  { target, device, atMs, isGood, kind }: ReplicatedFenceProof,
+  before: ReplicatedFenceProof | undefined,
+): Pick<ReplicatedFenceProof, 'order' | 'cycledOrder'> {
+  const latest = Math.max(
+    ...known.filter((each) => each.target === target && each.device === device).map(orderOf),
+  );
+  const order = atMs > latest ? undefined : latest + 1;
+  const cycledOrder = isGood && kind === 'cycled' ? order : before?.cycledOrder;
+  return {
+    ...(order !== undefined && { order }),
+    ...(cycledOrder !== undefined && { cycledOrder }),
+  };
+}
+
+/** Returns true if the device of a check has taken its target down since that check. */
+export function hasFencePathCycledSince(
+  proofs: readonly ReplicatedFenceProof[],
+  check: ReplicatedFenceProof,
+): boolean {
+  return proofs.some(
+    ({ target, device, cycledOrder, cycledAtMs = 0 }) =>
+      target === check.target &&
+      device === check.device &&
+      (cycledOrder ?? cycledAtMs) > orderOf(check),
+  );
 }
 
 function keyOf({ target, device, executor }: ReplicatedFenceProof): string {
@@ -115,6 +159,7 @@ export function missingFenceRecords(
   theirs: FenceRecords,
   mine: FenceRecords,
   own: NodeName | undefined,
+  protocol: number,
 ): FenceRecords {
   const known = new Set(theirs.fences.map(({ id }) => id));
   const isTold = ({ state, origin }: FenceHistoryEntry): boolean =>
@@ -123,7 +168,8 @@ export function missingFenceRecords(
     fences: mine.fences.filter((each) => isTold(each) && !known.has(each.id)),
     proofs: mine.proofs.filter((proof) => {
       const other = theirs.proofs.find((each) => keyOf(each) === keyOf(proof));
-      return other === undefined || other.atMs < proof.atMs;
+      if (other === undefined) return true;
+      return protocol < CLOCKS_PROTOCOL ? other.atMs < proof.atMs : orderOf(other) < orderOf(proof);
     }),
   };
 }
@@ -136,8 +182,9 @@ export function mergeFenceRecords(
   state: ReplicatedState,
   news: FenceRecords,
   from: NodeName,
+  protocol = CLOCKS_PROTOCOL,
 ): void {
-  const { fences, proofs } = missingFenceRecords(state, news, from);
+  const { fences, proofs } = missingFenceRecords(state, news, from, protocol);
   const all = [...state.fences, ...fences];
   const pending = all.filter((each) => each.state === 'pending');
   const ended = all.filter((each) => each.state !== 'pending');
@@ -200,7 +247,7 @@ function parse(text: string): unknown {
 
 /** Records the fencing paths used by a real fencing operation as verified, just as a drill does. */
 export function recordFenceCycle(
-  replica: ReplicatedState,
+  { replica, protocol }: { readonly replica: ReplicatedState; readonly protocol: number },
   { devices, detail, tookMs, atMs, by }: ClusterCommand & { kind: 'fence-end' },
   [entry]: readonly FenceHistoryEntry[],
 ): void {
@@ -208,6 +255,6 @@ export function recordFenceCycle(
   const { target, origin: executor } = entry;
   for (const device of devices) {
     const made = { target, device, executor, tookMs, atMs, goodAtMs: atMs } as const;
-    recordFenceProof(replica, { ...made, kind: 'cycled', isGood: true, words: detail });
+    recordFenceProof(replica, { ...made, kind: 'cycled', isGood: true, words: detail }, protocol);
   }
 }

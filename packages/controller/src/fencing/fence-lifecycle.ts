@@ -30,6 +30,7 @@ import { findFencedFailure } from './fence-failure.ts';
 import { requestLocalFencing } from './fence-request.ts';
 import { fenceLocalNode } from './self-reset.ts';
 import { markFencedNodeDown } from '../operations/unfinished-migrations.ts';
+import { localEventTimeMs } from '../clocks/event-times.ts';
 
 export function onFenceBegin(
   state: ControllerState,
@@ -149,7 +150,9 @@ export function reassignFence(
   requestHere(
     state,
     id,
-    entry.byHand ? 0 : priorityFencingDelayMs(state, target, entry.startedAtMs),
+    entry.byHand
+      ? 0
+      : priorityFencingDelayMs(state, target, localEventTimeMs(state, target, entry.startedAtMs)),
   );
   return true;
 }
@@ -203,7 +206,7 @@ function endFences(
   });
   emitFenceAlert(state, over[0], outcome, detail);
   if (outcome === 'fenced') {
-    recordFenceCycle(state.replica, command, over);
+    recordFenceCycle(state, command, over);
     proven(state, command, over);
   } else if (outcome === 'failed') failed(state, command, over);
   else

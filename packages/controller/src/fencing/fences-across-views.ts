@@ -99,7 +99,7 @@ export function onFenceRecords(
   news: ClusterCommand & { kind: 'fence-news' },
 ): void {
   const known = new Set(state.replica.fences.map(({ id }) => id));
-  mergeFenceRecords(state.replica, news, from);
+  mergeFenceRecords(state.replica, news, from, state.protocol);
   const merged = pendingFences(state.replica).filter(({ id }) => !known.has(id));
   endPointless(state, merged);
 }

@@ -3,7 +3,7 @@
  * multicast.
  */
 import { transientNodeAttributesOf } from '@holdfast/attributes';
-import { type NodeName, resourceId } from '@holdfast/base';
+import { type NodeName, resourceId, type Instant } from '@holdfast/base';
 import { mayResourceBeActive } from '@holdfast/cib';
 import type { Operation } from '@holdfast/executor';
 import type { ResourceGraphAction } from '@holdfast/transition';
@@ -24,6 +24,7 @@ import type { ControllerInput } from '../inputs-and-effects.ts';
 import { type ControllerState, localNodeName } from '../state.ts';
 import { isFromEarlierView } from './operations-under-way.ts';
 import { emitEffect, multicastClusterCommand, logEvent } from '../emit-effects.ts';
+import { noteOperationTime } from '../clocks/event-times.ts';
 
 /** Starts an operation that the DC ordered on this node. The operation is recorded as pending before it starts. */
 export function startOperationForDc(
@@ -126,6 +127,7 @@ export function cancelOperationForDc(
 export function onExecutorReport(
   state: ControllerState,
   report: ControllerInput & { kind: 'report' },
+  now: Instant,
 ): void {
   const { op, result } = report;
   if (result.status === 'cancelled') {
@@ -156,6 +158,7 @@ export function onExecutorReport(
   });
   const entry = excuseDemoteAsDc(finished, before, state.config.incarnation);
   fileOwnEntry(state, action, entry);
+  noteOperationTime(state, action.node, entry, now);
   emitOperationAlert(state, action, entry);
   multicastClusterCommand(state, { kind: 'result', action, entry, status: result.status });
 }

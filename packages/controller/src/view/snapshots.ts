@@ -51,7 +51,12 @@ export function installSnapshot(
   replica.seniority = snapshot.seniority;
   replica.incarnations = namedMap(snapshot.incarnations);
   replica.fenced = namedMap(snapshot.shot);
-  state.local.unsharedFenceRecords = missingFenceRecords(snapshot, replica, localNodeName(state));
+  state.local.unsharedFenceRecords = missingFenceRecords(
+    snapshot,
+    replica,
+    localNodeName(state),
+    state.protocol,
+  );
   replica.fences = snapshot.fences;
   replica.proofs = snapshot.proofs;
   replica.watchdogs = namedMap(snapshot.watchdogs);

@@ -28,7 +28,7 @@ import { markMember, markNodeDown, wasFenced } from './replica.ts';
 import { discardProposals } from '../configuration/proposal-batches.ts';
 import { answerLostRequests } from '../configuration/proposals.ts';
 import type { ViewMembership, JoinOfferQuorum } from '../inputs-and-effects.ts';
-import { type ControllerState, nodeNameOf, wallClockMs } from '../state.ts';
+import { type ControllerState, nodeNameOf } from '../state.ts';
 import { emitEffect, multicastClusterCommand, logEvent } from '../emit-effects.ts';
 import {
   judgeAbsentPromises,
@@ -45,6 +45,7 @@ import { eraseHistorySafely, markFencedNodeDown } from '../operations/unfinished
 import { withCurrentUnfencing } from '../fencing/unfencing.ts';
 import { mergeOfferedTickets, ticketOffer } from '../tickets/replicate-tickets.ts';
 import { recordSafeModeOffers } from '../safe-mode.ts';
+import { adoptEventAges, eventAgesOffer } from '../clocks/event-times.ts';
 
 function viewId(ringId: ViewMembership['ringId']): ViewId {
   return `${ringId.representative}.${ringId.seq}`;
@@ -88,7 +89,7 @@ export function onViewMembership(
     shooting: targetsBeingFenced(state),
     ended: state.local.fenceEnds.flatMap(({ ids }) => ids),
     watchdogMs: state.config.watchdogMs ?? null,
-    atMs: wallClockMs(state, now),
+    ...eventAgesOffer(state, now),
     history: state.local.own.history,
     transientAttributes: state.local.own.transientAttributes,
     attributes: {
@@ -219,6 +220,7 @@ export function agreeOnView(
   judgeAbsentPromises(state, view.offers);
   takeOverOperations(state, view.offers, now);
   mergeOfferedTickets(state, view.offers);
+  adoptEventAges(state, view.offers, now);
   if (hasOlderMembers(state)) replica.shutdownLocks = [];
   state.view = {
     kind: 'agreed',

@@ -15,6 +15,7 @@ import {
   withAttributes,
   withChildren,
   type XmlElement,
+  withRuleTimeZone,
 } from '@holdfast/cib';
 import { withoutMemberMarks } from '@holdfast/controller';
 import type { ToolCib } from '@holdfast/pacemaker-tools';
@@ -52,6 +53,7 @@ export function decisionInputText(reading: CibReading, status: string, atMs: num
         withChildren(section, [...section.children, ...added]),
       ),
     );
+  whole = withRuleTimeZone(whole, () => 'UTC');
   whole = withUnfencingOf(whole, written, reading.cib.configuration);
   const text = formatCib(changeChild(whole, 'status', () => newXmlElement('status')));
   return `${text.slice(0, text.lastIndexOf('  <status/>'))}${status}</cib>\n`;

@@ -18,7 +18,7 @@ import {
 } from '@holdfast/node';
 import type { RingCryptoStatus, RingThreadStatus } from '@holdfast/ring-thread';
 import type { RingProtocolStatus } from '@holdfast/totem';
-import { unconfirmedCommitWarnings } from './versions.ts';
+import { timeWarnings } from './time-warnings.ts';
 import { memberDiskTroubles, peersDiskWarnings } from '../members/disk-reports.ts';
 import { timeConflicts } from '../config/timeout-conflicts.ts';
 import {
@@ -78,7 +78,7 @@ export async function clusterStatus({ world, version }: StatusParts): Promise<Cl
     controller: reading.activity,
     warnings: [
       ...suspensionWarnings(world.parts.node, reading.cib.dc),
-      ...unconfirmedCommitWarnings(reading.root),
+      ...timeWarnings(world, ring.members.map(nameOf)),
       ...leftActiveWarnings(world.parts.node.controller),
       ...readNodePowerOnWarnings(world.parts.node),
       ...startedAloneWarnings(world.parts.node.controller),
@@ -105,12 +105,14 @@ export async function clusterStatus({ world, version }: StatusParts): Promise<Cl
 function memberFindings(
   world: NodeDriver,
   members: readonly string[],
-): Pick<ClusterStatus, 'resourceWarnings' | 'failingResources' | 'alertFailures'> {
+): Pick<ClusterStatus, 'resourceWarnings' | 'failingResources' | 'alertFailures' | 'clockSkews'> {
   const machine = world.parts.node;
+  const clockSkews = world.diagnostics.clocks.records(members);
   const failing = failingResources(machine.controller, world.now());
   return {
     resourceWarnings: resourceWarningRecords(readMemberReports(machine, 'warnings'), members),
     failingResources: failing.filter(({ node }) => members.includes(node)),
+    ...(clockSkews.length > 0 && { clockSkews }),
     alertFailures: alertFailureRecords(readMemberReports(machine, 'alerts'), members),
   };
 }

@@ -38,11 +38,14 @@ export function apiChangeNote({
 }
 
 /** Returns a status warning while a change is awaiting confirmation. */
-export function unconfirmedCommitWarnings(root: XmlElement): readonly string[] {
+export function unconfirmedCommitWarnings(
+  root: XmlElement,
+  toLocalMs = (untilMs: number): number => untilMs,
+): readonly string[] {
   const untilMs = unconfirmedUntilMs(root);
   if (untilMs === undefined) return [];
   const who = unconfirmedCommitters(root).join(' and ');
-  const until = statusTimeText(new Date(untilMs));
+  const until = statusTimeText(new Date(toLocalMs(untilMs)));
   return [
     `the changes by ${who} will be rolled back at ${until} unless they are confirmed: crm configure confirm`,
   ];

@@ -10,6 +10,8 @@ import {
   type NodeName,
   ok,
   type Result,
+  monotonicNow,
+  wallClockNow,
 } from '@holdfast/base';
 import { cibSecretValues } from '@holdfast/cib';
 import type { DrbdGenerationsByResource } from '@holdfast/drbd';
@@ -29,6 +31,7 @@ import {
   openResourceWarningPublisher,
   type ResourceWarningPublisher,
 } from './resource-warnings.ts';
+import { ClockSkew } from './clock-skew.ts';
 
 type Driver = MemberReportPublisher & {
   readonly parts: {
@@ -42,6 +45,7 @@ type Driver = MemberReportPublisher & {
 };
 
 type Request =
+  | { readonly method: 'clock.read'; readonly params: object }
   | {
       readonly method: 'resource.log';
       readonly params: Methods['resource.log']['params'];
@@ -54,6 +58,7 @@ type Request =
     };
 
 type Responses = {
+  readonly 'clock.read': number;
   readonly 'resource.log': Methods['resource.log']['result'];
   readonly 'alert.test': Methods['alert.test']['result'];
   readonly 'drbd.generations': DrbdGenerationsByResource;
@@ -62,7 +67,21 @@ type Responses = {
 /** A broken alert fails on every event, so its failure count is sent at most once per interval. */
 const ALERT_REFRESH_EVERY = milliseconds(10_000);
 
+const CLOCK_RESPONSE_MS_MAX = 5000;
+
 export class NodeDiagnostics {
+  readonly clocks = new ClockSkew({
+    monotonicNow,
+    wallClockNow,
+    readClock: async (node) => {
+      const read = await this.call(
+        { method: 'clock.read', params: {} },
+        node,
+        CLOCK_RESPONSE_MS_MAX,
+      );
+      return read.ok ? read.value : undefined;
+    },
+  });
   readonly #driver: Driver;
   readonly #warnings: ResourceWarningPublisher;
   readonly #publishPowerFindings: () => void;
@@ -88,8 +107,11 @@ export class NodeDiagnostics {
 
   /** Publishes any changes. Call this after each input to the node. */
   update(): void {
-    const { view, safeMode } = this.#driver.parts.node.controller;
+    const { view, config, safeMode } = this.#driver.parts.node.controller;
     if (view.kind !== 'agreed' || safeMode.own !== undefined) return;
+    void this.clocks.update(view.id, () =>
+      view.members.filter((id) => id !== config.self).flatMap((id) => config.names.get(id) ?? []),
+    );
     const now = this.#driver.now();
     const { node, log } = this.#driver.parts;
     const { store, replica } = node.controller;
@@ -117,6 +139,7 @@ export class NodeDiagnostics {
   async #serve(request: Request): Promise<Result<unknown, RpcFault>> {
     const { node, runners, alerts } = this.#driver.parts;
     const { config, store } = node.controller;
+    if (request.method === 'clock.read') return ok(wallClockNow());
     if (request.method === 'drbd.generations')
       return ok(await readLocalDrbdGenerations(request.params.resources));
     if (request.method === 'resource.log') {

@@ -45,6 +45,8 @@ type RunnerEffect = Extract<NodeEffect, { kind: RunnerKind | 'alert' | 'engage-w
 
 /** Interval at which the node is given the wall-clock time. */
 const CLOCK_EVERY_MS = 30_000;
+/** If the wall clock has been set by more than this, the node is told before its next input. */
+const CLOCK_STEP_MS = 500;
 
 /** Grace period for pending responses to be sent before the process exits. */
 const LAST_ANSWERS_MS = 100;
@@ -157,6 +159,8 @@ export class NodeDriver {
   #work(): void {
     if (this.#isWorking || this.#isClosed) return;
     this.#isWorking = true;
+    const stepMs = wallClockNow() - this.now() - this.parts.node.controller.wallOffsetMs;
+    if (Math.abs(stepMs) > CLOCK_STEP_MS) this.#tellClock();
     try {
       for (let job = this.#jobs.shift(); job !== undefined; job = this.#jobs.shift()) {
         this.#take(job);
@@ -320,9 +324,8 @@ export class NodeDriver {
   }
 
   #tellClock(): void {
-    const now = this.now();
-    this.#clockDue = now + CLOCK_EVERY_MS;
-    this.#jobs.push({ kind: 'clock', wall: wallClockNow() });
+    this.#clockDue = this.now() + CLOCK_EVERY_MS;
+    this.#jobs.unshift({ kind: 'clock', wall: wallClockNow() });
   }
 
   #setTimer(): void {

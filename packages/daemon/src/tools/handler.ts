@@ -171,6 +171,8 @@ function callOf(
   { user }: Caller,
 ): ToolCall {
   const { id, name } = world.parts.confFile.configured.self;
+  const { config, replica } = world.parts.node.controller;
+  const [dc] = replica.seniority;
   return {
     program: call.program,
     words: call.words,
@@ -179,6 +181,7 @@ function callOf(
     node: { name, id },
     host: hostname(),
     nowMs: wallClockNow(),
+    dcAheadMs: dc === undefined ? 0 : world.diagnostics.clocks.aheadMs(config.names.get(dc)),
     version,
   };
 }

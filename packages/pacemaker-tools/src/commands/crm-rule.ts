@@ -7,6 +7,9 @@ import {
   parseRuleDate,
   ruleDatePhase,
   type XmlElement,
+  hostTimeZone,
+  readConfiguration,
+  type RuleDateContext,
 } from '@holdfast/cib';
 import type { ToolCall, ToolResult } from '../call.ts';
 import { readToolCib } from '../cib-source.ts';
@@ -30,17 +33,21 @@ export const crmRule = defineTool({
     const ids = options.given.flatMap(({ name, value }) => (name === 'rule' ? (value ?? []) : []));
     if (!options.has('check') || ids.length === 0)
       return toolFailure(call, CRM_EXIT.usage, 'specify --check and at least one --rule');
-    const date = options.text('date');
-    const nowSeconds = date === undefined ? call.nowMs / 1000 : parseRuleDate(date, 0);
-    if (nowSeconds === undefined)
-      return toolFailure(call, CRM_EXIT.dataError, `${date ?? ''} is not a valid date`);
-    const read = (yield* readXmlInput(options)) ?? (yield* readToolCib(call));
+    const given = yield* readXmlInput(options);
+    const read = given ?? (yield* readToolCib(call));
     if (!read.ok) return read.fault;
     const root = 'root' in read.value ? read.value.root : read.value;
+    const zone =
+      readConfiguration(root).configuration.timeZone ??
+      (given === undefined ? 'UTC' : hostTimeZone(call.nowMs, call.environment['TZ']));
+    const date = options.text('date');
+    const nowSeconds = date === undefined ? call.nowMs / 1000 : parseRuleDate(date, zone);
+    if (nowSeconds === undefined)
+      return toolFailure(call, CRM_EXIT.dataError, `${date ?? ''} is not a valid date`);
     const rules = [...everyElement(root)].filter(({ name }) => name === 'rule');
     const checks = ids.map((id) => {
       const rule = rules.find(({ attributes }) => attributes['id'] === id);
-      return checkRule(id, rule, nowSeconds);
+      return checkRule(id, rule, { nowSeconds, zone });
     });
     return report(call, checks, options.text('output') === 'xml');
   },
@@ -60,7 +67,7 @@ const PHASES = {
   between: [CRM_EXIT.unsatisfied, 'does not satisfy conditions'],
 } as const;
 
-function checkRule(id: string, rule: XmlElement | undefined, nowSeconds: number): RuleCheck {
+function checkRule(id: string, rule: XmlElement | undefined, context: RuleDateContext): RuleCheck {
   const undecided = (code: number, why: string): RuleCheck => {
     const line = `Could not determine whether rule ${id} is in effect: ${why}`;
     return { id, code, line, isError: true };
@@ -73,7 +80,7 @@ function checkRule(id: string, rule: XmlElement | undefined, nowSeconds: number)
   const spec = firstChild(expression, 'date_spec');
   if (spec !== undefined && spec.attributes['years'] === undefined)
     return undecided(CRM_EXIT.unsupported, 'its date_spec has no years, so it recurs forever');
-  const [code, text] = PHASES[ruleDatePhase(expression, { nowSeconds, offsetSeconds: 0 })];
+  const [code, text] = PHASES[ruleDatePhase(expression, context)];
   return { id, code, line: `Rule ${id} ${text}`, isError: false };
 }
 

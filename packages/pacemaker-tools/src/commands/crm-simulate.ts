@@ -1,6 +1,12 @@
 /** `crm_simulate`: prints the actions that the cluster would take, now or after hypothetical events (B8). */
 import { epochMs, fail, type Result } from '@holdfast/base';
-import { formatXml, readCibElement, setCibClusterProperty } from '@holdfast/cib';
+import {
+  formatXml,
+  readCibElement,
+  setCibClusterProperty,
+  cibInHostTimeZone,
+  hostTimeZone,
+} from '@holdfast/cib';
 import {
   describeWhatIfSimulationFault,
   scheduleTimeOf,
@@ -78,7 +84,10 @@ export const crmSimulate = defineTool({
     const read = yield* readInput(call, options);
     if (!read.ok) return read.fault;
     const input = withWatchdog(read.value, options.text('watchdog'));
-    const { cib } = input;
+    const isFile = (options.last('live', 'file', 'pipe') ?? 'live') !== 'live';
+    const cib = isFile
+      ? cibInHostTimeZone(input, () => hostTimeZone(call.nowMs, call.environment['TZ']))
+      : input.cib;
     const date = options.text('date');
     const moment = scheduleTimeOf(cib, date, epochMs(call.nowMs));
     if (moment === undefined)

@@ -6,6 +6,7 @@ import {
   newXmlElement,
   withChildren,
   type XmlElement,
+  parseRuleDate,
 } from '@holdfast/cib';
 import { primitivesOf } from '@holdfast/status';
 import type { ToolCall, ToolResult, ToolSteps } from '../call.ts';
@@ -101,9 +102,11 @@ export const crmResourceClear: CrmResourceVerb = function* (resourceCall) {
   const { name } = found.value;
   const node = options.has('node') ? namedNode(call, options, found.value) : ok(undefined);
   if (!node.ok) return node.fault;
+  const { timeZone } = found.value.cluster.cib.configuration;
   const isMeant = (constraint: XmlElement): boolean =>
     isWish(constraint, name ?? constraint.attributes['rsc'] ?? '', node.value, options) &&
-    (!options.has('expired') || isExpired(constraint, call.nowMs));
+    (!options.has('expired') ||
+      isExpired(constraint, call.nowMs + (call.dcAheadMs ?? 0), timeZone));
   let removed: readonly string[] = [];
   const changed = yield* changeConstraints(call, (constraints) => {
     removed = constraints.filter(isMeant).map(({ attributes }) => attributes['id'] ?? '');
@@ -143,11 +146,13 @@ function wishedNode(constraint: XmlElement): string | undefined {
   return constraint.attributes['node'] ?? named?.attributes['value'];
 }
 
-function isExpired(constraint: XmlElement, nowMs: number): boolean {
+function isExpired(constraint: XmlElement, nowMs: number, timeZone?: string): boolean {
   const dates = childElements(constraint, 'rule').flatMap((rule) =>
     childElements(rule, 'date_expression'),
   );
-  return dates.some(({ attributes: { end = '' } }) => Date.parse(end) < nowMs);
+  return dates.some(
+    ({ attributes: { end = '' } }) => (parseRuleDate(end, timeZone) ?? Infinity) * 1000 < nowMs,
+  );
 }
 
 /**
@@ -238,7 +243,7 @@ function expiry(
   const text = options.text('lifetime');
   if (text === undefined) return ok(undefined);
   const length = parseDuration(text);
-  if (length.ok) return ok(isoTime(new Date(nowMs + length.value)));
+  if (length.ok) return ok(isoTime(new Date(nowMs + (call.dcAheadMs ?? 0) + length.value)));
   const words = `--lifetime must be a duration such as PT1H, not ${text}`;
   return fail(toolFailure({ nowMs, ...call }, CRM_EXIT.usage, words));
 }

@@ -9,6 +9,7 @@ import {
   operationOptionsOf,
   parseIntervalMs,
   operationTimeoutMs,
+  type Cluster,
 } from '@holdfast/status';
 import type { ScheduledAction } from '../work/action.ts';
 import type { SchedulerWork } from '../work/work.ts';
@@ -35,7 +36,7 @@ export function operationMetaAttributes(
   meta.delete('interval');
   if (intervalMs > 0) meta.set('interval', String(intervalMs));
   meta.set('timeout', String(timeoutMs));
-  const delay = startDelayMs(meta, intervalMs, cluster.now);
+  const delay = startDelayMs(meta, intervalMs, cluster);
   if (delay !== undefined) meta.set('start-delay', String(delay));
   for (const [name, value] of action.meta) meta.set(name, value);
   return meta;
@@ -85,13 +86,13 @@ function monitorTimeout({ primitive }: ClusterResource): string | undefined {
 function startDelayMs(
   meta: ReadonlyMap<string, string>,
   intervalMs: number,
-  nowSeconds: number,
+  { now, cib }: Cluster,
 ): number | undefined {
   const said = meta.get('start-delay');
   if (said !== undefined) return Math.min(Math.max(parseDurationLeniently(said) ?? 0, 0), INT_MAX);
-  const origin = parseRuleDate(meta.get('interval-origin') ?? '', 0);
+  const origin = parseRuleDate(meta.get('interval-origin') ?? '', cib.configuration.timeZone);
   const interval = Math.floor(intervalMs / 1000);
   if (origin === undefined || interval <= 0) return undefined;
-  const rest = Math.floor(nowSeconds - origin) % interval;
+  const rest = Math.floor(now - origin) % interval;
   return (rest <= 0 ? -rest : interval - rest) * 1000;
 }

@@ -12,6 +12,8 @@ import {
 export type AgentProcess = {
   readonly op: Operation;
   readonly startedAt: number;
+  /** The start on the monotonic clock. */
+  readonly since: number;
   isAlive: boolean;
 };
 
@@ -22,8 +24,8 @@ export class AgentProcesses {
   readonly #open = new Set<AgentProcess>();
   readonly #interrupted = new Map<string, InterruptedOperation>();
 
-  begin(op: Operation, wallMs: number): AgentProcess {
-    const process = { op, startedAt: wallMs, isAlive: true };
+  begin(op: Operation, wallMs: number, since: number): AgentProcess {
+    const process = { op, startedAt: wallMs, since, isAlive: true };
     this.#open.add(process);
     return process;
   }

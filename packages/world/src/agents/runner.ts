@@ -43,7 +43,7 @@ export class AgentRunner {
   run(call: CallId, op: Operation): void {
     const { machine } = this.#daemon;
     const { processes, services, faults, modelOf, servicesOf } = this.#parts;
-    const process = processes.begin(op, machine.wallMs());
+    const process = processes.begin(op, machine.wallMs(), machine.now());
     const isDevice = op.agent.class === 'stonith';
     const fault = isDevice ? undefined : faults.take(machine.name, op);
     this.#running.set(call, process);
@@ -102,7 +102,7 @@ export class AgentRunner {
     const state =
       process === undefined
         ? { dueInMs: milliseconds(Math.max(0, repetition.dueAt - machine.now())) }
-        : { runningForMs: milliseconds(machine.wallMs() - process.startedAt) };
+        : { runningForMs: milliseconds(machine.now() - process.since) };
     this.#daemon.input({ kind: 'repeat-ended', call, ...state });
   }
 
@@ -130,7 +130,7 @@ export class AgentRunner {
     const result = {
       ...({ rc, status: 'done', output: '', startedAt: epochMs(startedAt) } as const),
       reason: rc === OCF.error ? 'the simulated agent failed' : '',
-      execMs: milliseconds(machine.wallMs() - startedAt),
+      execMs: milliseconds(machine.now() - process.since),
       isRepeatable: this.#parts.hasLauncher && op.intervalMs > 0 && op.agent.class === 'ocf',
       ...printed,
     };

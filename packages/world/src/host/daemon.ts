@@ -47,6 +47,7 @@ export class Daemon {
   readonly #jobs: (NodeInput | (() => void))[] = [];
   readonly #alarm: Alarm;
   #isWorking = false;
+  #wallOffsetMs: number | undefined;
   #isStalled = false;
   #agentRequests = 0;
 
@@ -151,6 +152,11 @@ export class Daemon {
   #work(): void {
     if (this.#isWorking || this.#isStalled) return;
     this.#isWorking = true;
+    const wall = epochMs(this.machine.wallMs());
+    const offsetMs = wall - this.machine.now();
+    if (Math.abs(offsetMs - (this.#wallOffsetMs ?? offsetMs)) > 1)
+      this.#step({ kind: 'clock', wall });
+    this.#wallOffsetMs = offsetMs;
     for (
       let job = this.#jobs.shift();
       job !== undefined && this.isAlive;
@@ -176,7 +182,9 @@ export class Daemon {
   }
 
   readonly #sendClock = (): void => {
-    this.input({ kind: 'clock', wall: epochMs(this.machine.wallMs()) });
+    this.#enqueue(() => {
+      this.#step({ kind: 'clock', wall: epochMs(this.machine.wallMs()) });
+    });
     this.later(CLOCK_EVERY_MS, this.#sendClock);
   };
 }

@@ -18,7 +18,7 @@ export class Machine {
   readonly id: NodeId;
   readonly name: NodeName;
   readonly random: Prng;
-  readonly #wallOffsetMs: number;
+  #wallOffsetMs: number;
   #isPowered = true;
   #boots = 0;
   #bootedAt = 0;
@@ -39,6 +39,12 @@ export class Machine {
 
   wallMs(): number {
     return WALL_START_MS + this.context.now() + this.#wallOffsetMs;
+  }
+
+  /** Sets the wall clock forward or back. The error survives a reboot. */
+  stepClock(byMs: number): void {
+    this.log(`the wall clock is set by ${byMs} ms`);
+    this.#wallOffsetMs += byMs;
   }
 
   bootId(): string {

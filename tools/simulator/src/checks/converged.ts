@@ -100,7 +100,9 @@ function sharedState(machine: NodeMachine): {
   root: ReturnType<typeof readNodeMachine>['root'];
   parts: Record<string, string>;
 } {
-  const { cib, root } = readNodeMachine(machine);
+  // Each member converts timestamps to its own clock, so the comparison uses the replicated ones.
+  const controller = { ...machine.controller, eventTimes: { byNode: new Map(), added: 0 } };
+  const { cib, root } = readNodeMachine({ ...machine, controller });
   const { store, replica } = machine.controller;
   const attempts = [...replica.attempts].sort(([a], [b]) => (a < b ? -1 : 1));
   const parts = {

@@ -34,8 +34,8 @@ type Voting = Pick<
 /** The worst-case times of a PDU, a BMC, a console and a busy console. */
 const SLOWEST_DEVICES_MS = [600, 4500, 8000, 12_000];
 const RESOURCE_IDS = ['db', 'fs', 'web'];
-/** The newest ring protocols of releases 0.1.0 and 0.2.0. */
-const RELEASED_PROTOCOLS = [2, 8];
+/** The newest ring protocols of releases 0.1.0, 0.2.0 and 0.3.0. */
+const RELEASED_PROTOCOLS = [2, 8, 9];
 
 export function drawCluster(random: Prng, choice: ClusterChoice): ClusterDesign {
   const voting = drawVoting(random, choice);

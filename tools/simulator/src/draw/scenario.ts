@@ -90,8 +90,15 @@ function drawSpecific(
   return drawing && { cluster: drawing.cluster, ...drawEpisodes(drawing, topic) };
 }
 
-/** Half of the clusters have been drilled, and half have metered outlets. */
+/** A third of the clusters have wrong clocks. */
 export function drawScenario(choice: ScenarioChoice): Scenario {
+  const scenario = drawSite(choice);
+  if (!randomStream(choice.seed, 'has-clock-faults').chance(1, 3)) return scenario;
+  return { ...scenario, cluster: { ...scenario.cluster, hasClockFaults: true } };
+}
+
+/** Half of the clusters have been drilled, and half have metered outlets. */
+function drawSite(choice: ScenarioChoice): Scenario {
   const { seed, level = 'packets', nodeCount: nodes, outages, isUnattended } = choice;
   const site = randomStream(seed, 'unattended');
   const isDrawn = site.chance(1, 8) && (choice.cuts ?? choice.ticks) === undefined;

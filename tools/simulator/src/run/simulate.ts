@@ -30,6 +30,8 @@ import { Operator } from './operator.ts';
 import { Player } from './player.ts';
 import { Repairs } from './repairs.ts';
 import { Waivers } from './waivers.ts';
+import { watchFailureAges } from '../checks/failure-ages.ts';
+import { disturbClocks } from './clock-faults.ts';
 
 /** Time limit for the cluster to settle, after its first start and after the repair. */
 const SETTLE_MS_MAX = 300_000;
@@ -107,6 +109,7 @@ class Run {
     };
     if (cluster.properties['no-quorum-policy'] === 'ignore')
       waivers.waive('no-lone-fencing', 'quorum is ignored');
+    if (cluster.hasClockFaults === true) disturbClocks(world, scenario.seed);
     watchSafety(this.stage);
     watchTickets(this.stage);
     this.#volume = attachVolume(this.stage);
@@ -233,6 +236,7 @@ function watchSafety({ world, cluster, waivers }: Stage): void {
   watchConfirmations(world, cluster, isOwnershipWaived);
   watchOrder(world, cluster, () => waivers.has('stop-order'));
   watchOperations(world);
+  watchFailureAges(world);
   watchAbsentNodes(world, cluster, waivers);
   watchWitnesses(world, cluster);
   watchRiskReports(world);

@@ -83,6 +83,7 @@ const CLUSTER = object(
       fenceAgents: { enum: FENCE_AGENT_KINDS },
       isDrilled: FLAG,
       meterLagMs: TIME,
+      hasClockFaults: FLAG,
       hasAttributeAgents: FLAG,
       isExplained: FLAG,
       ticketLossPolicy: { enum: TICKET_LOSS_POLICIES },

@@ -96,6 +96,8 @@ export type ClusterDesign = {
   readonly isDrilled?: boolean;
   /** If set, the outlets are metered, and a meter needs this long to show that the load is gone. */
   readonly meterLagMs?: number;
+  /** Whether the wall clocks of the nodes differ widely, and are set during the run. */
+  readonly hasClockFaults?: boolean;
   /** Whether agents keep setting transient node attributes. */
   readonly hasAttributeAgents?: boolean;
   /** Whether the output of `crm explain` is checked. That is slow, and possible only with basic resources and steps. */

@@ -66,6 +66,7 @@ function without<Value extends object>(value: Value, key: string): Value {
 function* simplerClusters(cluster: ClusterDesign, steps: readonly Step[]): Iterable<ClusterDesign> {
   for (const key of [
     'isExplained',
+    'hasClockFaults',
     'hasAttributeAgents',
     'hasLauncher',
     'isDrilled',

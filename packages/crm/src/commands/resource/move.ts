@@ -23,6 +23,7 @@ import {
   requireResource,
   type ShellCibEdit,
 } from './edits.ts';
+import { dcWallClockMs } from './dc-time.ts';
 
 const RESOURCE = { name: 'RESOURCE', kind: 'resource' } as const;
 const NODE = { name: 'NODE', kind: 'node', isOptional: true } as const;
@@ -93,7 +94,7 @@ async function readMoveRequest(
   const node = typed === undefined ? undefined : findCibNodeName(cib, typed);
   if (typed !== undefined && node === undefined)
     return reportShellError(shell, unknownNodeText(cib, typed), 105);
-  const until = isNode ? undefined : endOfLifetime(shell, input.lifetime);
+  const until = isNode ? undefined : await endOfLifetime(shell, input.lifetime);
   if (until !== undefined && input.untilDone) return refuseBothEnds(shell, input.lifetime);
   const manual = {
     by: shell.options.user,
@@ -103,10 +104,15 @@ async function readMoveRequest(
   return { id: movableResourceId(cib, input.resource), node, until, manual };
 }
 
-function endOfLifetime(shell: CrmShell, lifetime: string | undefined): string | undefined {
+async function endOfLifetime(
+  shell: CrmShell,
+  lifetime: string | undefined,
+): Promise<string | undefined> {
   const length = parseDuration(lifetime ?? '');
   if (!length.ok) return undefined;
-  return new Date(shell.io.now() + length.value).toISOString().replace(/\.\d+Z$/, 'Z');
+  return new Date((await dcWallClockMs(shell)) + length.value)
+    .toISOString()
+    .replace(/\.\d+Z$/, 'Z');
 }
 
 function refuseBothEnds(shell: CrmShell, lifetime = ''): ShellExitCode {

@@ -21,6 +21,7 @@ import {
 } from '../../core/shell.ts';
 import { runToolStepsFromShell } from '../../core/tool-steps.ts';
 import { dropRestart, movableResourceId, requireResource, restartSetId } from './edits.ts';
+import { dcWallClockMs } from './dc-time.ts';
 
 /** Timeout for each of the stop and start phases, and the polling interval, in milliseconds. */
 const RESTART_MS_MAX = 180_000;
@@ -89,7 +90,7 @@ async function restartOne(
   };
   listen();
   try {
-    const until = new Date(shell.io.now() + RESTART_MS_MAX);
+    const until = new Date((await dcWallClockMs(shell)) + RESTART_MS_MAX);
     const stopping = await changeCib(shell, (cib) => stopUntil(cib, id, until));
     if (stopping !== SHELL_EXIT_OK) return stopping;
     let missing: readonly string[] = [];

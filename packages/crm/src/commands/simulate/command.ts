@@ -6,6 +6,7 @@ import {
   formatXml,
   readCib,
   type CibDocument,
+  cibInHostTimeZone,
 } from '@holdfast/cib';
 import {
   describeWhatIfSimulationFault,
@@ -30,6 +31,7 @@ import {
 } from '../../core/shell.ts';
 import { parseShellSimulateOptions, type ShellSimulateOptions } from './options.ts';
 import { verifyCibWithFencing } from '@holdfast/fencing';
+import { localTimeZone } from '../../host/time-zone.ts';
 
 /** Runs the simulation. `liveFields` holds the fields of `crm explain --json` that do not come from the CIB. */
 export async function runSimulateCommand(
@@ -44,7 +46,7 @@ export async function runSimulateCommand(
   if (typeof text !== 'string') return text.code;
   const read = readWithFaults(shell, text, options.file ?? 'the live CIB');
   if (read === undefined) return SHELL_EXIT_FAILED;
-  const { cib } = read;
+  const cib = options.file === undefined ? read.cib : cibInHostTimeZone(read, localTimeZone);
   const moment = scheduleTimeOf(cib, options.date, epochMs(shell.io.now()));
   if (moment === undefined)
     return reportShellError(shell, `"${options.date ?? ''}" is not a valid date`, SHELL_EXIT_USAGE);

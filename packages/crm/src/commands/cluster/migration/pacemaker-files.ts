@@ -10,6 +10,7 @@ import {
   readConfiguration,
   verifyCibCorosyncClients,
   type XmlElement,
+  withDefaultTimeZone,
 } from '@holdfast/cib';
 import {
   COROSYNC_CONF_PATH,
@@ -19,6 +20,7 @@ import {
   setConfValue,
 } from '@holdfast/corosync-conf';
 import { type PacemakerSbdFile, readPacemakerSbdFile } from './sbd-file.ts';
+import { localTimeZone } from '../../../host/time-zone.ts';
 
 export const PACEMAKER_KEY = 'etc/corosync/authkey';
 export const PACEMAKER_CIB = 'var/lib/pacemaker/cib/cib.xml';
@@ -57,7 +59,9 @@ export async function readPacemakerCluster(
     ...(sbd.ok ? [] : [sbd.fault]),
   ];
   if (!conf.ok) return fail(obstacles);
-  return ok({ ...conf.value, cib: cib.value, key, sbd: sbd.ok ? sbd.value : undefined, obstacles });
+  // Pacemaker evaluates date rules in the host's time zone.
+  const zoned = withDefaultTimeZone(cib.value, localTimeZone());
+  return ok({ ...conf.value, cib: zoned, key, sbd: sbd.ok ? sbd.value : undefined, obstacles });
 }
 
 /** Reads the CIB from disk and verifies its signature, as Pacemaker does at startup. */

@@ -6,9 +6,16 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { epochMs, wallClockNow } from '@holdfast/base';
-import { describeCibReadFault, formatXml, readCib, type XmlElement } from '@holdfast/cib';
+import {
+  describeCibReadFault,
+  formatXml,
+  readCib,
+  type XmlElement,
+  withDefaultTimeZone,
+} from '@holdfast/cib';
 import { describeWhatIfSimulationFault, simulateWhatIf } from '@holdfast/scheduler';
 import { runHostProgram } from '../../../host/run-program.ts';
+import { localTimeZone } from '../../../host/time-zone.ts';
 
 export type PlacementComparison = {
   /** Holdfast's planned actions, one per line: `Start web ( haone )`. */
@@ -24,7 +31,7 @@ export async function comparePlacement(
   up: readonly string[],
 ): Promise<PlacementComparison> {
   const text = formatXml(cib);
-  const byHoldfast = planOfHoldfast(text, up);
+  const byHoldfast = planOfHoldfast(formatXml(withDefaultTimeZone(cib, localTimeZone())), up);
   const directory = await mkdtemp(join(tmpdir(), 'holdfast-'));
   try {
     const file = join(directory, 'cib.xml');

@@ -17,6 +17,8 @@ import {
   readCibVersion,
   withAttributes,
   type XmlElement,
+  withDefaultTimeZone,
+  readConfiguration,
 } from '@holdfast/cib';
 import { restoreCorosyncConf } from '../../../host/corosync-link.ts';
 import { switchPacemakerCommands } from '../../../host/packaged-commands.ts';
@@ -42,8 +44,10 @@ export async function compareCibsOfMove(root: string): Promise<Result<CibsOfMove
   ]);
   if (!pacemaker.ok) return pacemaker;
   if (!holdfast.ok) return holdfast;
+  // The time zone that the migration added is not a change.
+  const zone = readConfiguration(holdfast.value.root).configuration.timeZone ?? 'UTC';
   const [before, after] = [pacemaker.value, holdfast.value].map((file) =>
-    firstChild(file.root, 'configuration'),
+    firstChild(withDefaultTimeZone(file.root, zone), 'configuration'),
   );
   const changed =
     before === undefined || after === undefined ? [] : changedCibObjects(before, after);

@@ -8,6 +8,7 @@ import {
   readConfiguration,
   withChildren,
   type XmlElement,
+  withDefaultTimeZone,
 } from '@holdfast/cib';
 import { changeCibSection } from '@holdfast/crm-language';
 import { type FenceLevel, fenceLevelsFor, readFencingConfig } from '@holdfast/fencing';
@@ -25,6 +26,7 @@ import {
 } from '../../../core/shell.ts';
 import { configuredFenceDeviceId } from './configured-fencing.ts';
 import { withFenceDelay } from './fence-delay.ts';
+import { localTimeZone } from '../../../host/time-zone.ts';
 
 export type FenceSetup = {
   readonly kind: FenceKind;
@@ -36,7 +38,7 @@ export type FenceSetup = {
 
 /**
  * Creates the fence device, or updates it if it exists, because a setup may be repeated. A device shared by all nodes
- * is left as the first node configured it.
+ * is left as the first node configured it. The first node sets the cluster's defaults in the same commit.
  */
 export function configureFencing(shell: CrmShell, setup: FenceSetup): Promise<ShellExitCode> {
   const { kind, node, answers, others } = setup;
@@ -48,6 +50,7 @@ export function configureFencing(shell: CrmShell, setup: FenceSetup): Promise<Sh
       const put = await putObjectInDraft(shell, draft, words, true);
       if (put !== SHELL_EXIT_OK) return put;
     }
+    if (others.length === 0) draft.cib = withDefaultTimeZone(draft.cib, localTimeZone());
     if (devices.length > 1) draft.cib = withCommonLevel(draft.cib, node, devices);
     const id = shared ?? devices[0]?.id;
     if (id !== undefined) {

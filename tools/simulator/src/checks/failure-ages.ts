@@ -1,0 +1,28 @@
+/** Checks that the scheduler sees no failure as older than it is, or as lying in the future. */
+import type { World } from '@holdfast/world';
+
+/** The controller's tolerance, plus the rounding to whole seconds. */
+const MARGIN_MS = 5000;
+
+export function watchFailureAges(world: World): void {
+  const firstEnds = new Map<string, number>();
+  world.on('operation-ended', ({ node, op, rc }) => {
+    const key = `${node} ${op.userData} ${rc}`;
+    if (!firstEnds.has(key)) firstEnds.set(key, world.now());
+  });
+  world.on('decided', ({ node: dc, cib, wallMs }) => {
+    for (const { name, history } of cib.status.nodes)
+      for (const entry of history.flatMap(({ ops }) => ops)) {
+        const { id, transitionKey, rc, lastRcChange, execMs } = entry;
+        if (!id.endsWith('_last_failure_0') || lastRcChange === 0) continue;
+        const endedAt = firstEnds.get(`${name} ${transitionKey} ${rc}`);
+        if (endedAt === undefined) continue;
+        const [seenMs, realMs] = [wallMs - 1000 * lastRcChange, world.now() - endedAt + execMs];
+        if (seenMs < -MARGIN_MS || seenMs > realMs + MARGIN_MS)
+          world.report(
+            'failure-age',
+            `${id} on ${name} is ${realMs} ms old, but DC ${dc} sees an age of ${seenMs} ms`,
+          );
+      }
+  });
+}

@@ -5,8 +5,10 @@ import {
   type FenceAgent,
   type PlugMeasurement,
   type PowerState,
+  type Warning,
 } from '@holdfast/agent';
 import { fail, ok } from '@holdfast/base';
+import { certificateExpiryWarning } from '@holdfast/certificates';
 import { RedfishClient } from './client.ts';
 import { type BmcMemory, recallBmc } from './memory.ts';
 import { REDFISH_PARAMETERS, type RedfishContext } from './parameters.ts';
@@ -19,6 +21,7 @@ export const agent = defineRedfishAgent(httpsTransport);
 
 export function defineRedfishAgent(makeTransport: typeof httpsTransport): FenceAgent {
   const memories = new Map<string, BmcMemory>();
+  const expiries = new WeakMap<RedfishContext, number>();
   const connect = async (
     context: RedfishContext,
     isPeriodic: boolean,
@@ -26,7 +29,9 @@ export function defineRedfishAgent(makeTransport: typeof httpsTransport): FenceA
     const settings = await readSettings(context);
     if (!settings.ok) return settings;
     const memory = recallBmc(memories, context, settings.value);
-    const transport = makeTransport(settings.value, context.signal);
+    const transport = makeTransport(settings.value, context.signal, (validUntilMs) =>
+      expiries.set(context, validUntilMs),
+    );
     const client = new RedfishClient(context, settings.value, transport, { memory, isPeriodic });
     if (isPeriodic && memory.link !== undefined) return ok({ client, link: memory.link });
     return withAddress(context, await findSystem(client));
@@ -56,8 +61,18 @@ export function defineRedfishAgent(makeTransport: typeof httpsTransport): FenceA
       status: (context) => withSystem(context, status),
       measure: (context) => withSystem(context, measure, true),
       monitor: (context) => withSystem(context, monitor),
+      warnings: (context) => expiryWarnings(context, expiries.get(context)),
     },
   });
+}
+
+function expiryWarnings(context: RedfishContext, validUntilMs = Infinity): readonly Warning[] {
+  const fix = 'fencing fails from then on; renew it, or use ssl_fingerprint';
+  const message = certificateExpiryWarning(
+    { name: "the BMC's certificate or its issuer", validUntilMs, fix },
+    context.now(),
+  );
+  return message === undefined ? [] : [{ code: 'certificate', message }];
 }
 
 async function measure(handle: SystemHandle): Promise<DeviceAnswer<PlugMeasurement>> {

@@ -7,6 +7,7 @@ import type { IncomingMessage } from 'node:http';
 import type { TLSSocket } from 'node:tls';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { errorMessage, fail, monotonicNow, ok, type Result, timerDelayMs } from '@holdfast/base';
+import { peerChainValidUntilMs } from '@holdfast/certificates';
 import {
   type BmcConnection,
   closeConnection,
@@ -68,13 +69,24 @@ const CANCELED: Exchange = fail({ kind: 'permanent', text: 'the operation was ca
 /** A kept connection is given up if a response takes this much longer than twice its slowest one. */
 const STALE_MARGIN_MS = 1000;
 
-export function httpsTransport(settings: RedfishSettings, signal: AbortSignal): Transport {
+/** `onVerified` receives the expiry of the BMC's certificate chain, unless the trust setting ignores it. */
+export function httpsTransport(
+  settings: RedfishSettings,
+  signal: AbortSignal,
+  onVerified?: (validUntilMs: number) => void,
+): Transport {
   const sendOnNewConnection: Transport = async (request) => {
     if (signal.aborted) return CANCELED;
     const { connection, connected } = await openConnection(settings, request.connectMs);
     return useConnection(connection, signal, async () => {
       const secured = await connected;
       if (!secured.ok) return secured;
+      if (
+        settings.trust.kind !== 'pinned' &&
+        settings.trust.kind !== 'insecure' &&
+        connection.socket.authorized
+      )
+        onVerified?.(peerChainValidUntilMs(connection.socket));
       const problem = certificateProblem(connection.socket, settings.trust);
       if (problem !== undefined) return fail({ kind: 'permanent', text: problem });
       return exchange(connection, request);

@@ -217,3 +217,32 @@ void t.test('periodic queries keep their connection and the path of the system',
   await query();
   t.match(await query({ ssl_insecure: '0' }), /exit 1.*requests 0/, 'new certificate settings');
 });
+
+void t.test('the monitor warns before the certificate or its issuer expires', async (t) => {
+  const issuer = { commonName: 'CA', key: authority.key };
+  const lasting = makeCertificate(
+    { commonName: 'bmc', days: 900, issuer, ipv4Address: ADDRESS },
+    wallClockNow(),
+  );
+  const system = JSON.stringify({
+    ...(JSON.parse(SYSTEM) as object),
+    Actions: { '#ComputerSystem.Reset': { target: '/r' } },
+  });
+  const path = join(t.testdir({ 'ca.pem': authority.cert }), 'ca.pem');
+  for (const certificate of [signedCertificate(), lasting]) {
+    const { given } = await listen(
+      t,
+      createServer(certificate, (_request, response) => response.end(system)),
+    );
+    const monitor = { ...given, action: 'monitor' };
+    t.match(await runRedfishAgent({ ...monitor, ssl_ca_file: path }), {
+      code: 0,
+      output: /^holdfast-warning:certificate:.* expires on /m,
+    });
+    const pinned = await runRedfishAgent({
+      ...monitor,
+      ssl_fingerprint: fingerprintOf(certificate),
+    });
+    t.same(pinned, { code: 0, output: 'the device is reachable' }, 'a pin does not expire');
+  }
+});

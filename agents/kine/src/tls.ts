@@ -20,7 +20,7 @@ export type TlsFiles = {
 };
 
 const DAY_MS = 86_400_000;
-const EXPIRY_WARNING_DAYS = 14;
+const EXPIRY_WARNING_DAYS = 30;
 
 /** Returns the last value of an option in Kine's command line, written with one or two dashes, with or without `=`. */
 export function findKineOption(command: readonly string[], name: string): string | undefined {

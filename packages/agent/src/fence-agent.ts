@@ -20,6 +20,7 @@ import { callDevice, checkedMeasurement, checkedPowerState, queryDevice } from '
 import { STANDARD_FENCE_PARAMETERS } from './fence-parameters.ts';
 import { readPowerStatus } from './power-status.ts';
 import { type TimedAgentContext, withMonotonicClock, type AgentContext } from './agent-context.ts';
+import { type Warning, warningLine } from './outcome.ts';
 
 export type FenceContext<Specs> = TimedAgentContext & { readonly parameters: ParametersOf<Specs> };
 
@@ -52,6 +53,8 @@ export type FenceActions<Specs> = {
   readonly list?: (context: FenceContext<Specs>) => Promise<DeviceAnswer<readonly Outlet[]>>;
   /** Checks that the device is reachable and would accept commands. */
   readonly monitor: (context: FenceContext<Specs>) => Promise<DeviceAnswer<void>>;
+  /** Returns the warnings to show for the device. Called after a successful `monitor`, with the same context. */
+  readonly warnings?: (context: FenceContext<Specs>) => readonly Warning[];
 };
 
 export type FenceAgentDefinition<Specs extends ParameterSpecs> = {
@@ -190,7 +193,9 @@ async function act<Specs>(
       return done('the parameters are valid');
     case 'monitor': {
       const reached = await queryDevice(context.signal, () => actions.monitor(context));
-      return reached.ok ? done('the device is reachable') : error(reached.fault);
+      if (!reached.ok) return error(reached.fault);
+      const warnings = actions.warnings?.(context) ?? [];
+      return done(['the device is reachable', ...warnings.map(warningLine)].join('\n'));
     }
     case 'list':
     case 'list-status':

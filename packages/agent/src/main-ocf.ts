@@ -7,6 +7,7 @@ import { type Host, hostAgentContext } from './host.ts';
 import { OCF } from '@holdfast/base';
 import { agentDocumentation } from './documentation.ts';
 import { performTraced, type TraceWriter } from './trace.ts';
+import { warningLine } from './outcome.ts';
 
 export type Shell = {
   readonly argv: readonly string[];
@@ -55,10 +56,7 @@ export async function ocfMain(agent: Agent, host: Host, shell: Shell): Promise<n
 
 function printResult(shell: Shell, { reason, output, warnings = [] }: Performed): void {
   if (output !== '') shell.out(output);
-  for (const warning of warnings) {
-    const line = `${warning.code.replaceAll(':', '-')}:${warning.message}`;
-    shell.err(`holdfast-warning:${line.replaceAll('\n', ' ')}\n`);
-  }
+  for (const warning of warnings) shell.err(`${warningLine(warning)}\n`);
   if (reason !== '') {
     const prefix = shell.env['OCF_EXIT_REASON_PREFIX'] ?? 'ocf-exit-reason:';
     shell.err(`${prefix}${reason.replaceAll('\n', ' ')}\n`);

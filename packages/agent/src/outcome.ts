@@ -42,3 +42,8 @@ export function withWarnings(outcome: Outcome, warnings: readonly Warning[]): Ou
   if (warnings.length === 0) return outcome;
   return { ...outcome, warnings: [...(outcome.warnings ?? []), ...warnings] };
 }
+
+/** Formats a warning as the line of output that the daemon recognizes. */
+export function warningLine({ code, message }: Warning): string {
+  return `holdfast-warning:${code.replaceAll(':', '-')}:${message}`.replaceAll('\n', ' ');
+}

@@ -122,7 +122,7 @@ function makeAuthority(place: string): void {
   const now = wallClockNow();
   const authority = makeCertificate({ commonName: AUTHORITY, days: DAYS, isAuthority: true }, now);
   const issuer = { commonName: AUTHORITY, key: authority.key };
-  const server = makeCertificate({ commonName: SERVER, days: DAYS, issuer }, now);
+  const server = makeCertificate({ commonName: SERVER, days: DAYS, issuer, isServer: true }, now);
   const files = {
     'ca.pem': authority.cert,
     'ca-key.pem': authority.key,

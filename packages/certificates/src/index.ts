@@ -15,3 +15,10 @@ export {
   makeCertificate,
   makeCertificateRequest,
 } from './make-certificate.ts';
+export {
+  type CertificateExpiry,
+  certificateExpiryWarning,
+  peerChainValidUntilMs,
+  pemChainValidUntilMs,
+} from './expiry.ts';
+export { makeHostCertificate, renewHostCertificate } from './self-signed.ts';

@@ -6,6 +6,7 @@ import {
   type KeyPairKeyObjectResult,
   randomBytes,
   sign,
+  createPublicKey,
 } from 'node:crypto';
 import { derBytes, derElement, DER_INTEGER, DER_OBJECT_ID, DER_SEQUENCE, DER_SET } from './der.ts';
 
@@ -16,6 +17,8 @@ const OID = {
   basicConstraints: [0x55, 0x1d, 0x13],
   subjectAltName: [0x55, 0x1d, 0x11],
   keyUsage: [0x55, 0x1d, 0x0f],
+  extendedKeyUsage: [0x55, 0x1d, 0x25],
+  serverAuth: [0x2b, 0x06, 0x01, 0x05, 0x05, 0x07, 0x03, 0x01],
   /** ecdsa-with-SHA256 */
   signature: [0x2a, 0x86, 0x48, 0xce, 0x3d, 0x04, 0x03, 0x02],
 } as const;
@@ -40,6 +43,10 @@ export type CertificateSubject = {
   readonly issuer?: { readonly commonName: string; readonly key: string };
   /** Whether the certificate may sign other certificates. */
   readonly isAuthority?: boolean;
+  /** Whether the certificate has the `serverAuth` usage. Defaults to true if it has an address or a host name. */
+  readonly isServer?: boolean;
+  /** The key to certify, in PEM format. If absent, a new one is generated. */
+  readonly key?: string;
   /** The address for which a server's certificate is valid, in dotted notation. Ignored for an authority. */
   readonly ipv4Address?: string;
   /** The host names for which a server's certificate is valid. */
@@ -49,7 +56,9 @@ export type CertificateSubject = {
 /** Creates a key and certificate. Validity starts one day in the past, to allow for clock differences between hosts. */
 export function makeCertificate(subject: CertificateSubject, nowMs: number): CertificateWithKey {
   const { commonName, days, issuer, isAuthority = false } = subject;
-  const { publicKey, privateKey } = newKeyPair();
+  const privateKey =
+    subject.key === undefined ? newKeyPair().privateKey : createPrivateKey(subject.key);
+  const publicKey = createPublicKey(privateKey);
   const serial = randomBytes(8);
   serial[0] = ((serial[0] ?? 0) & 0x7f) | 0x40;
   const body = derElement(
@@ -123,14 +132,20 @@ function authorityExtensions(): Buffer {
   return derElement(0xa3, derElement(DER_SEQUENCE, ...all));
 }
 
-function serverExtensions({ ipv4Address, dnsNames = [] }: CertificateSubject): Buffer[] {
+function serverExtensions({ ipv4Address, dnsNames = [], isServer }: CertificateSubject): Buffer[] {
   const subjects = dnsNames.map((name) => derElement(DER_DNS_NAME, Buffer.from(name)));
   if (ipv4Address !== undefined)
     subjects.push(derElement(DER_IP_ADDRESS, derBytes(...ipv4Address.split('.').map(Number))));
-  if (subjects.length === 0) return [];
-  const names = derElement(DER_OCTET_STRING, derElement(DER_SEQUENCE, ...subjects));
-  const extension = derElement(DER_SEQUENCE, oid(OID.subjectAltName), names);
-  return [derElement(0xa3, derElement(DER_SEQUENCE, extension))];
+  const extension = (id: readonly number[], ...values: readonly Buffer[]): Buffer =>
+    derElement(
+      DER_SEQUENCE,
+      oid(id),
+      derElement(DER_OCTET_STRING, derElement(DER_SEQUENCE, ...values)),
+    );
+  const all = subjects.length === 0 ? [] : [extension(OID.subjectAltName, ...subjects)];
+  if (isServer ?? subjects.length > 0)
+    all.push(extension(OID.extendedKeyUsage, oid(OID.serverAuth)));
+  return all.length === 0 ? [] : [derElement(0xa3, derElement(DER_SEQUENCE, ...all))];
 }
 
 function oid(bytes: readonly number[]): Buffer {

@@ -8,3 +8,4 @@ export {
   webOrigin,
   type WebSettings,
 } from './settings.ts';
+export { maintainWebCertificate, WEB_CERTIFICATE_RENEWED } from './renewal.ts';

@@ -3,6 +3,7 @@ import { describeCibFault, localDateExpression, verifyRuleTimeZone } from '@hold
 import { CLOCKS_PROTOCOL, confirmationDueAt, type ControllerState } from '@holdfast/controller';
 import type { NodeDriver } from '../node/driver.ts';
 import { unconfirmedCommitWarnings } from './versions.ts';
+import { memberCertificateWarnings } from '../members/certificate-reports.ts';
 
 export function timeWarnings(
   { parts, diagnostics }: NodeDriver,
@@ -15,6 +16,7 @@ export function timeWarnings(
       (untilMs) => confirmationDueAt(controller, untilMs) + controller.wallOffsetMs,
     ),
     ...diagnostics.clocks.warnings(parts.confFile.configured.self.name, members),
+    ...memberCertificateWarnings(parts.node, members),
     ...timeZoneWarnings(controller),
   ];
 }

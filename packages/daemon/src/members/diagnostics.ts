@@ -32,6 +32,7 @@ import {
   type ResourceWarningPublisher,
 } from './resource-warnings.ts';
 import { ClockSkew } from './clock-skew.ts';
+import { CertificateReports } from './certificate-reports.ts';
 
 type Driver = MemberReportPublisher & {
   readonly parts: {
@@ -82,6 +83,7 @@ export class NodeDiagnostics {
       return read.ok ? read.value : undefined;
     },
   });
+  readonly certificates: CertificateReports;
   readonly #driver: Driver;
   readonly #warnings: ResourceWarningPublisher;
   readonly #publishPowerFindings: () => void;
@@ -93,6 +95,7 @@ export class NodeDiagnostics {
 
   constructor(driver: Driver) {
     this.#driver = driver;
+    this.certificates = new CertificateReports(driver);
     this.#warnings = openResourceWarningPublisher(driver);
     this.#publishPowerFindings = openPowerReportPublisher(driver);
     this.#publishMissingAgents = openMissingFilePublisher(driver);
@@ -116,6 +119,7 @@ export class NodeDiagnostics {
     const { node, log } = this.#driver.parts;
     const { store, replica } = node.controller;
     this.#standby.update(store.configuration, replica.nodes, log.write);
+    this.certificates.update(now);
     this.#warnings.update(now);
     this.#publishAlertFailures(now);
     this.#publishPowerFindings();

@@ -14,6 +14,7 @@ const PREFIX = 'holdfast-report-';
 type ReportName =
   | 'disk'
   | 'scheduler'
+  | 'certificates'
   | 'refusal'
   | 'warnings'
   | 'alerts'

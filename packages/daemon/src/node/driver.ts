@@ -100,6 +100,8 @@ export class NodeDriver {
   constructor(parts: NodeDriverParts) {
     this.parts = parts;
     this.qdevice = new QdeviceConnection(parts, (input) => {
+      if (input.kind === 'secured')
+        this.diagnostics.certificates.set('arbitrator', this.qdevice.expiries);
       this.nodeInput({ kind: 'qdevice', input });
     });
     this.diagnostics = new NodeDiagnostics(this);

@@ -1,10 +1,11 @@
 /** The connection to the arbitrator. Performs the effects of the quorum device client and feeds it socket events. */
 import { connect as connectTcp, type Socket } from 'node:net';
-import { connect as connectTls } from 'node:tls';
+import { connect as connectTls, type TLSSocket } from 'node:tls';
 import { errorMessage } from '@holdfast/base';
 import type { CorosyncConf } from '@holdfast/corosync-conf';
 import type { NodeEffect, NodeInput } from '@holdfast/node';
 import type { Runners } from '@holdfast/runners';
+import { type CertificateExpiry, peerChainValidUntilMs } from '@holdfast/certificates';
 import { QdeviceCertificates } from './certificates.ts';
 
 /** The only name in the certificate of every qnetd server (T7.12). */
@@ -26,6 +27,8 @@ export class QdeviceConnection {
   #socket: Socket | undefined;
   /** The local and remote addresses of the most recent connection. */
   ends: { readonly local?: string | undefined; readonly remote?: string | undefined } = {};
+  /** The certificates of the most recent TLS connection. */
+  expiries: readonly CertificateExpiry[] = [];
 
   constructor(parts: Parts, onInput: (input: QdeviceInput) => void) {
     this.#onInput = onInput;
@@ -113,6 +116,7 @@ export class QdeviceConnection {
           : new Error(`its certificate is for "${String(subject.CN)}", not for "${SERVER_NAME}"`),
     });
     socket.once('secureConnect', () => {
+      this.expiries = expiriesOf(socket);
       this.#tell(socket, { kind: 'secured', connection });
     });
     this.#attend(socket, connection);
@@ -121,4 +125,19 @@ export class QdeviceConnection {
   #tell(socket: Socket, input: QdeviceInput): void {
     if (socket === this.#socket) this.#onInput(input);
   }
+}
+
+function expiriesOf(socket: TLSSocket): readonly CertificateExpiry[] {
+  return [
+    {
+      name: "the arbitrator's certificate or its issuer",
+      validUntilMs: peerChainValidUntilMs(socket),
+      fix: "replace it on the arbitrator's host, and restart the arbitrator",
+    },
+    {
+      name: 'the client certificate for the arbitrator',
+      validUntilMs: Date.parse(socket.getX509Certificate()?.validTo ?? ''),
+      fix: 'save a new one as /etc/holdfast/qdevice/cluster.pem, which the next connection uses',
+    },
+  ];
 }

@@ -1,5 +1,5 @@
 /** The daemon's side of the web process: its socket, which exists only while the process is enabled, and its logins. */
-import { errorMessage, fail, note, ok, type Result } from '@holdfast/base';
+import { errorMessage, fail, note, ok, type Result, wallClockNow } from '@holdfast/base';
 import { readCibVersion, staleCibBase } from '@holdfast/cib';
 import {
   type Caller,
@@ -9,7 +9,13 @@ import {
   type Server,
   socketPathFor,
 } from '@holdfast/ipc';
-import { readWebSettings, WEB_USER } from '@holdfast/web-settings';
+import {
+  readWebSettings,
+  WEB_USER,
+  maintainWebCertificate,
+  WEB_CERTIFICATE_RENEWED,
+  type WebSettings,
+} from '@holdfast/web-settings';
 import { hostUserId } from '../api/host-accounts.ts';
 import type { DaemonPaths } from '../config/paths.ts';
 import type { NodeDriver } from '../node/driver.ts';
@@ -23,6 +29,7 @@ type WebServiceParts = {
   readonly callerOf: (user: string) => Caller | undefined;
 };
 
+const CERTIFICATE_CHECK_MS = 3_600_000;
 const MEBIBYTE = 1024 * 1024;
 /** The web process needs one connection for each of its threads. */
 const LIMITS = { clientsMax: 16, heldBytesMax: 8 * MEBIBYTE, unreadBytesMax: 64 * MEBIBYTE };
@@ -31,6 +38,7 @@ export class WebService {
   readonly logins: WebLogins;
   readonly #parts: WebServiceParts;
   #server: Server | undefined;
+  #certificateTimer: NodeJS.Timeout | undefined;
   #hasMetrics = false;
   #isClosed = false;
   /** Serializes reloads, and lets `close` wait for a socket that is being opened. */
@@ -66,6 +74,7 @@ export class WebService {
   async close(): Promise<void> {
     this.#isClosed = true;
     await this.#reloading;
+    clearInterval(this.#certificateTimer);
     await this.#server?.close();
   }
 
@@ -74,14 +83,33 @@ export class WebService {
     const settings = await readWebSettings(this.#parts.paths.root);
     if (!settings.ok) return settings.fault;
     this.#hasMetrics = settings.value.metrics !== null;
+    clearInterval(this.#certificateTimer);
     if (settings.value.enabled && !this.#isClosed) {
       this.#server ??= await this.#serve();
+      this.#certificateTimer = setInterval(
+        () => void this.#checkCertificate(settings.value),
+        CERTIFICATE_CHECK_MS,
+      ).unref();
+      await this.#checkCertificate(settings.value);
       return this.logins.screens.load();
     }
+    this.#parts.world.diagnostics.certificates.set('web', []);
     this.logins.endAllSessions();
     await this.#server?.close();
     this.#server = undefined;
     return undefined;
+  }
+
+  /** The web process reports a certificate that cannot be read, and keeps serving the previous one. */
+  async #checkCertificate(settings: WebSettings): Promise<void> {
+    const { paths, world } = this.#parts;
+    const state = await maintainWebCertificate(paths.root, settings, wallClockNow()).catch(
+      () => undefined,
+    );
+    if (state?.ok !== true) return;
+    if (state.value.isRenewed)
+      world.parts.log.write(note('warning', 'certificate', WEB_CERTIFICATE_RENEWED));
+    world.diagnostics.certificates.set('web', [state.value]);
   }
 
   async #serve(): Promise<Server> {

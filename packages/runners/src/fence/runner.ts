@@ -25,6 +25,7 @@ import {
   isRetryableFencingFailure,
   fenceDeviceTries,
 } from '@holdfast/fencing';
+import { parseAgentWarnings } from '../output/warnings.ts';
 
 const DONE = 0;
 const FAILED = 1;
@@ -209,6 +210,7 @@ function monitorDevice(
   return tryAgent(tools, request, tries, ({ code, output: said }) => {
     const output = redactSecrets(said, op.parameters);
     const execMs = milliseconds(Math.round(performance.now() - from));
+    const warnings = parseAgentWarnings(output);
     const isWell = code === 0;
     const reason = isWell ? '' : (output.trim().split('\n').at(-1) ?? '');
     onEnd({
@@ -217,6 +219,7 @@ function monitorDevice(
       rc: isWell ? AGENT_RUNNER_EXIT_CODES.ok : AGENT_RUNNER_EXIT_CODES.error,
       reason,
       output,
+      ...(warnings.length > 0 && { warnings }),
     });
   });
 }

@@ -6,13 +6,14 @@ import { isIP, isIPv4 } from 'node:net';
 import { hostname } from 'node:os';
 import { resolve } from 'node:path';
 import { fail, ok, type Result } from '@holdfast/base';
-import { makeCertificate } from '@holdfast/certificates';
+import { certificateExpiryWarning, makeHostCertificate } from '@holdfast/certificates';
 import {
   DEFAULT_WEB_SETTINGS,
   isLoopbackAddress,
   METRICS_PORT,
   parseWebSettings,
-  readWebCertificate,
+  maintainWebCertificate,
+  WEB_CERTIFICATE_RENEWED,
   readWebSettings,
   webPaths,
   type WebSettings,
@@ -43,9 +44,6 @@ type EnableInput = {
   readonly withoutMetrics: boolean;
 };
 
-/** Safari rejects certificates that are valid for longer. */
-const CERTIFICATE_DAYS = 820;
-
 export async function enableWeb(shell: CrmShell, input: EnableInput): Promise<ShellExitCode> {
   const { root } = shell.options;
   const previous = await readWebSettings(root);
@@ -57,8 +55,11 @@ export async function enableWeb(shell: CrmShell, input: EnableInput): Promise<Sh
   if (!account.ok) return reportShellError(shell, account.fault);
   if (settings.tls === null && (input.selfSigned || !existsSync(webPaths(root).certificate)))
     await generateCertificate(shell, settings, account.value);
-  const tls = await readWebCertificate(root, settings);
+  const tls = await maintainWebCertificate(root, settings, shell.io.now());
   if (!tls.ok) return reportShellError(shell, tls.fault);
+  if (tls.value.isRenewed) printShellInfo(shell, WEB_CERTIFICATE_RENEWED);
+  const warning = certificateExpiryWarning(tls.value, shell.io.now());
+  if (warning !== undefined) printShellWarning(shell, warning);
   await ensureMetricsToken(shell, settings, account.value);
   await applySettings(shell, settings);
   const started = await startWebProcess(root, settings, account.value);
@@ -129,12 +130,10 @@ async function generateCertificate(
   const names = [...hosts, hostname(), 'localhost'];
   const addresses = [...hosts, dashboard.address].filter((each) => each !== '0.0.0.0');
   const subject = {
-    commonName: `Holdfast on ${hostname()}`.slice(0, 64),
-    days: CERTIFICATE_DAYS,
     dnsNames: [...new Set(names.filter((name) => isIP(name) === 0))],
     ipv4Address: addresses.find((each) => isIPv4(each)) ?? '127.0.0.1',
   };
-  const { cert, key } = makeCertificate(subject, shell.io.now());
+  const { cert, key } = makeHostCertificate(hostname(), subject, shell.io.now());
   await createDirectory(root);
   await writeHostFile(webPaths(root).key, key, secretRights(account));
   await writeHostFile(webPaths(root).certificate, cert, { mode: 0o644 });

@@ -2,6 +2,7 @@
 import { hostname } from 'node:os';
 import type { WebSessionRecord } from '@holdfast/ipc';
 import { readWebSettings, webOrigin, type WebSettings } from '@holdfast/web-settings';
+import { certificateExpiryWarning } from '@holdfast/certificates';
 import {
   callDaemonFromShell,
   type CrmShell,
@@ -25,6 +26,7 @@ export async function showWebStatus(shell: CrmShell, isJson: boolean): Promise<S
   const listed = enabled ? await callDaemonFromShell(shell, 'web.sessions', { user }) : undefined;
   if (listed?.ok === false) printShellWarning(shell, listed.fault.message);
   const sessions = listed?.ok === true ? listed.value.sessions : [];
+  warnAboutExpiry(shell, certificate);
   const running = certificate !== undefined;
   const url = webOrigin(settings, hostname());
   const status = { enabled, running, url, dashboard, metrics, certificate, sessions };
@@ -33,6 +35,16 @@ export async function showWebStatus(shell: CrmShell, isJson: boolean): Promise<S
     : [...webStatusLines(settings, certificate), ...sessions.map(sessionLine)];
   shell.io.out(`${lines.join('\n')}\n`);
   return enabled && !running ? SHELL_EXIT_FAILED : SHELL_EXIT_OK;
+}
+
+function warnAboutExpiry(shell: CrmShell, certificate: PresentedCertificate | undefined): void {
+  const about = {
+    name: 'the certificate',
+    fix: 'replace it if it is your own, then run crm web enable',
+  };
+  const warning =
+    certificate && certificateExpiryWarning({ ...certificate, ...about }, shell.io.now());
+  if (warning !== undefined) printShellWarning(shell, warning);
 }
 
 export function webStatusLines(

@@ -1,0 +1,60 @@
+/** Reports the certificates of this node that expire soon, so that the status of every member shows them. */
+import { note, wallClockNow } from '@holdfast/base';
+import { type CertificateExpiry, certificateExpiryWarning } from '@holdfast/certificates';
+import type { NodeMachine } from '@holdfast/node';
+import type { DaemonLog } from '../process/log.ts';
+import { reportEntries, reportText } from './report-values.ts';
+import { type MemberReportPublisher, publishMemberReport, readMemberReports } from './reports.ts';
+
+type Driver = MemberReportPublisher & { readonly parts: { readonly log: DaemonLog } };
+
+const CHECK_EVERY_MS = 10_000;
+
+export class CertificateReports {
+  readonly #driver: Driver;
+  readonly #byUse = new Map<string, readonly CertificateExpiry[]>();
+  #checkAt = 0;
+
+  constructor(driver: Driver) {
+    this.#driver = driver;
+  }
+
+  set(use: 'web' | 'arbitrator', certificates: readonly CertificateExpiry[]): void {
+    this.#byUse.set(use, certificates);
+    this.#checkAt = 0;
+    this.update(0);
+  }
+
+  /** Call this after each input to the node. */
+  update(now: number): void {
+    const { node, log } = this.#driver.parts;
+    const { config, view } = node.controller;
+    if (now < this.#checkAt || view.kind !== 'agreed') return;
+    this.#checkAt = now + CHECK_EVERY_MS;
+    if (node.config.qdevice === undefined) this.#byUse.delete('arbitrator');
+    const entries = [...this.#byUse.values()]
+      .flat()
+      .flatMap((each) => certificateExpiryWarning(each, wallClockNow()) ?? [])
+      .map((text) => ({ text }));
+    const published = readMemberReports(node, 'certificates').get(
+      config.names.get(config.self) ?? '',
+    );
+    if (JSON.stringify(entries) === JSON.stringify(reportEntries(published))) return;
+    for (const { text } of entries) log.write(note('warning', 'certificate', text));
+    void publishMemberReport(
+      this.#driver,
+      'certificates',
+      entries.length === 0 ? null : { entries },
+    );
+  }
+}
+
+export function memberCertificateWarnings(
+  node: NodeMachine,
+  members: readonly string[],
+): readonly string[] {
+  const reports = readMemberReports(node, 'certificates');
+  return members.flatMap((name) =>
+    reportEntries(reports.get(name)).map(({ text }) => `${name}: ${reportText(text)}`),
+  );
+}

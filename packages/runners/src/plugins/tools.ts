@@ -4,6 +4,7 @@
  */
 import { createConnection } from 'node:net';
 import type { AgentContext, Ran, RunOptions } from '@holdfast/agent';
+import { timerDelayMs } from '@holdfast/base';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -79,7 +80,7 @@ function callTool(
     };
     const cancel = fail('was canceled along with its operation');
     const onTimeout = fail(`did not finish within ${timeoutMs ?? 0} ms`);
-    const timer = timeoutMs === undefined ? undefined : setTimeout(onTimeout, timeoutMs);
+    const timer = timeoutMs === undefined ? undefined : setTimeout(onTimeout, timerDelayMs(timeoutMs));
     signal?.addEventListener('abort', cancel);
     socket.on('connect', () => {
       isConnected = true;

@@ -27,6 +27,7 @@ void t.test(
     const { folder, crm, serveSsh, identity } = freshHosts(t);
     const init = 'cluster init --node haone --address 127.81.1.1 --fence manual';
     t.match(await crm('one', init), { code: 0, out: /crm cluster join 127\.81\.1\.1/ });
+    t.match((await crm('one', 'configure show')).out, /cluster-time-zone=/);
     const key = join(folder, 'one/etc/holdfast/authkey');
     t.equal(statSync(key).mode & 0o777, 0o400);
     const secret = readFileSync(key);

@@ -167,3 +167,15 @@ void t.test('a cleanup applies to the whole group, unless it is forced', (t) => 
   t.same(cleaned('crm_resource -C -r second --force'), ['second']);
   t.end();
 });
+
+void t.test("only the rules of a file are evaluated in the caller's time zone", (t) => {
+  const { answers } = busyCluster();
+  const check = 'crm_rule -c -r until-2020 -d 2019-12-31T20:00Z';
+  t.equal(callTool(`${check} -X -`, answers, { TZ: 'JST-9' }).code, 110);
+  t.equal(callTool(check, answers, { TZ: 'JST-9' }).code, 0);
+  const scores = (source: string, TZ: string): string =>
+    callTool(`crm_simulate ${source} -s -Q -t 2019-12-31T20:00Z`, answers, { TZ }).stdout;
+  t.not(scores('-p', 'JST-9'), scores('-p', 'UTC'));
+  t.equal(scores('-L', 'JST-9'), scores('-L', 'UTC'));
+  t.end();
+});

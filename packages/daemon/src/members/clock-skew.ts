@@ -46,10 +46,11 @@ export class ClockSkew {
     return Math.abs(aheadMs) - sample.errorMs > CLOCK_TOLERANCE_MS ? Math.round(aheadMs) : 0;
   }
 
-  records(members: readonly string[]): readonly { node: string; aheadMs: number }[] {
+  records(members: readonly string[]): readonly { node: string; aheadMs: number; nowMs: number }[] {
     return members
       .map((node) => ({ node, aheadMs: this.aheadMs(node) }))
-      .filter(({ aheadMs }) => aheadMs !== 0);
+      .filter(({ aheadMs }) => aheadMs !== 0)
+      .map((each) => ({ ...each, nowMs: this.#drivers.wallClockNow() + each.aheadMs }));
   }
 
   warnings(self: string, members: readonly string[]): readonly string[] {

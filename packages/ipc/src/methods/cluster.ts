@@ -86,7 +86,7 @@ const clusterStatus = record({
   failingResources: optional(list(failingResourceRecord)),
   alertFailures: optional(list(alertFailureRecord)),
   /** The members whose wall clock differs from this node's. Absent if there are none. */
-  clockSkews: optional(list(record({ node: text, aheadMs: number }))),
+  clockSkews: optional(list(record({ node: text, aheadMs: number, nowMs: number }))),
   /** The controller's state: `idle`, `scheduling`, `transition`, `joining` or `waiting`. */
   controller: text,
   /** Warnings that an operator must see, such as unencrypted traffic, disabled fencing or repeated fencing failures. */

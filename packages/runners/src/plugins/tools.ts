@@ -80,7 +80,8 @@ function callTool(
     };
     const cancel = fail('was canceled along with its operation');
     const onTimeout = fail(`did not finish within ${timeoutMs ?? 0} ms`);
-    const timer = timeoutMs === undefined ? undefined : setTimeout(onTimeout, timerDelayMs(timeoutMs));
+    const timer =
+      timeoutMs === undefined ? undefined : setTimeout(onTimeout, timerDelayMs(timeoutMs));
     signal?.addEventListener('abort', cancel);
     socket.on('connect', () => {
       isConnected = true;

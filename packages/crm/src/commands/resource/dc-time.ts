@@ -7,5 +7,5 @@ export async function dcWallClockMs(shell: CrmShell): Promise<number> {
   const skew = status.ok
     ? status.value.clockSkews?.find(({ node }) => node === status.value.dc)
     : undefined;
-  return shell.io.now() + (skew?.aheadMs ?? 0);
+  return skew?.nowMs ?? shell.io.now();
 }

@@ -24,6 +24,7 @@ import {
   type XmlElement,
 } from '@holdfast/cib';
 import t from 'tap';
+import { localTimeZone } from '#src/host/time-zone.js';
 import {
   PACEMAKER_CIB,
   pacemakerHost,
@@ -133,7 +134,12 @@ void t.test(
     t.match(conf, 'name: node2', 'the node name is taken from the CIB');
     const wanted = readdirSync(join(root, WANTS));
     t.strictSame(wanted, ['holdfast.service']);
-    t.ok(sameXml(cibAt(root, 'var/lib/holdfast/cib.xml'), cibAt(root, PACEMAKER_CIB)));
+    const zoned = setCibClusterProperty(
+      cibAt(root, PACEMAKER_CIB),
+      'cluster-time-zone',
+      localTimeZone(),
+    );
+    t.ok(sameXml(cibAt(root, 'var/lib/holdfast/cib.xml'), zoned));
 
     const again = await crm('--force', 'cluster', 'init', '--from-pacemaker');
     t.match(again.err, 'already switched over');
@@ -175,6 +181,7 @@ void t.test(
   async (t) => {
     for (const changes of ['keep', 'drop']) {
       const { root, crm } = await pacemakerHost(t);
+      const original = cibAt(root, PACEMAKER_CIB);
       const own = 'var/lib/holdfast/cib.xml';
       await crm('--force', 'cluster', 'init', '--from-pacemaker');
       const old = cibAt(root, own);
@@ -187,7 +194,7 @@ void t.test(
       t.equal(said.code, 0, said.err);
       const now = cibAt(root, PACEMAKER_CIB);
       t.equal(readFileSync(join(root, `${PACEMAKER_CIB}.sig`), 'utf8'), cibFileDigest(now));
-      if (changes === 'drop') t.ok(sameXml(now, old));
+      if (changes === 'drop') t.ok(sameXml(now, original));
       else {
         t.strictSame(firstChild(now, 'configuration'), firstChild(changed, 'configuration'));
         t.ok(readCibVersion(now).epoch > readCibVersion(old).epoch, 'the epoch is increased');

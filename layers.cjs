@@ -97,7 +97,7 @@ module.exports = {
       from: { path: '^agents/([^/]+)/src/' },
       to: {
         path: '^(packages|agents)/',
-        pathNot: ['^packages/(agent|drbd|ipmi|sbd|remote|base)/', '^agents/$1/'],
+        pathNot: ['^packages/(agent|certificates|drbd|ipmi|sbd|remote|base)/', '^agents/$1/'],
       },
     },
   ],

@@ -183,3 +183,23 @@ void t.test('a slow metadata query is not mistaken for a missing agent', async (
   for (const agent of ['ocf:test:slow', 'stonith:fence_slow'])
     t.match(await h.runners.queryMetadata(agent), { fault: `${agent} timed out` });
 });
+
+void t.test('the repeated import of a failed module does not delay other agents', async (t) => {
+  const h = open(t);
+  const hangs = join(h.root, 'hangs');
+  writeFileSync(
+    install(h, 'bad', ''),
+    `import fs from 'node:fs';
+if (!fs.existsSync('${hangs}')) process.kill(process.pid, 'SIGKILL');
+await new Promise(() => setInterval(() => {}, 1000));`,
+  );
+  const probe = h.op('ocf:test:absent', 'monitor');
+  await h.run(probe);
+  writeFileSync(hangs, '');
+  const { hrtime } = process;
+  const bigint = hrtime.bigint.bind(hrtime);
+  hrtime.bigint = () => bigint() + 61_000_000_000n;
+  t.teardown(() => void (hrtime.bigint = bigint));
+  t.match(await h.run(probe), { status: 'not-installed' });
+  t.match(await h.runners.brokenAgents(), [{ reason: /SIGKILL/ }], 'the retry has not ended yet');
+});

@@ -52,7 +52,7 @@ export class PluginHost {
 
   /** Whether the set of plugins is still unknown. */
   get isLoading(): boolean {
-    return this.#found === undefined || this.#sources().some(({ isLoading }) => isLoading);
+    return this.#found === undefined || this.#sources().some(({ mayAddPlugins }) => mayAddPlugins);
   }
 
   get broken(): readonly BrokenAgentModule[] {
@@ -105,11 +105,8 @@ export class PluginHost {
   locate(name: PluginName, isProgram: boolean): Promise<void> | undefined {
     if (this.version(name) === '') return undefined;
     if (this.has(name) || !isProgram) return this.#locateModule(name);
-    const type = name.split(':').at(-1) ?? '';
     const mayAppear = (): boolean =>
-      this.#isStarting ||
-      this.#builtIn.isLoading ||
-      [...this.#custom].some(([path, { isLoading }]) => isLoading && isModuleNamed(path, type));
+      this.#isStarting || this.#builtIn.isLoading || this.#isLoadingModuleNamed(name);
     return mayAppear() ? this.#until(() => this.has(name) || !mayAppear()) : undefined;
   }
 
@@ -137,7 +134,17 @@ export class PluginHost {
     if (this.has(name)) await isDoneWithin(this.refresh(false), REFRESH_MS_MAX);
     else await this.refresh(true);
     // Only an agent that no module has defined yet waits for unrelated modules.
-    await this.#until(() => !(this.#plugins.get(name)?.source ?? this).isLoading);
+    await this.#until(() => {
+      const source = this.#plugins.get(name)?.source;
+      return !(source?.mayAddPlugins ?? (this.isLoading || this.#isLoadingModuleNamed(name)));
+    });
+  }
+
+  #isLoadingModuleNamed(name: PluginName): boolean {
+    const type = name.split(':').at(-1) ?? '';
+    return [...this.#custom].some(
+      ([path, { isLoading }]) => isLoading && isModuleNamed(path, type),
+    );
   }
 
   #newSource(name: string): PluginSource {

@@ -28,6 +28,7 @@ export class PluginSource {
   #unusable: readonly UnusableModule[] = [];
   #loadedAt = monotonicNow();
   #renewedAt = -Infinity;
+  #isLikelyToFail = false;
 
   /** `name` is the path of a custom module, or `BUILT_IN_FENCING`. */
   constructor(name: string, options: Options) {
@@ -37,6 +38,11 @@ export class PluginSource {
 
   get isLoading(): boolean {
     return this.#loader !== undefined;
+  }
+
+  /** Whether it is worth waiting for the import in progress. An unchanged module that has hung is likely to hang again. */
+  get mayAddPlugins(): boolean {
+    return this.isLoading && !this.#isLikelyToFail;
   }
 
   get hasProcesses(): boolean {
@@ -61,6 +67,9 @@ export class PluginSource {
   /** Imports the modules in a new process. The current processes are replaced only if that succeeds. */
   load(modules: readonly AgentModule[]): void {
     if (this.#loader !== undefined) this.#retire(this.#loader);
+    this.#isLikelyToFail =
+      this.version === modules[0]?.version &&
+      !this.#unusable.some(({ hasImports }) => hasImports === true);
     this.version = modules[0]?.version;
     const loader = this.#supervise({
       name: this.#name,

@@ -1,5 +1,5 @@
 /** Converts the timestamps in the status to this member's wall clock, with which its readers compare them. */
-import type { EpochMs, Instant } from '@holdfast/base';
+import type { EpochMs, Instant, NodeName } from '@holdfast/base';
 import type { CibNodeState, CibStatus, ResourceHistory } from '@holdfast/cib';
 import type { ControllerState } from '../state.ts';
 import { CLOCK_TOLERANCE_MS, isFailureTimeAttribute, localEventTimeMs } from './event-times.ts';
@@ -24,14 +24,28 @@ export function withLocalEventTimes(state: ControllerState, status: CibStatus): 
   return { ...status, nodes: status.nodes.map((node) => correctedNode(state, node)) };
 }
 
-/** The `shutdown` attribute is left alone, because the scheduler only copies it into shutdown locks. */
-function correctedNode(state: ControllerState, node: CibNodeState): CibNodeState {
+/** Converts a record that is kept outside the status. */
+export function withLocalRecordTimes(
+  state: ControllerState,
+  node: NodeName,
+  record: ResourceHistory,
+): ResourceHistory {
+  return correctedRecord(record, correctionsFor(state, node));
+}
+
+function correctionsFor(state: ControllerState, node: NodeName): Corrections {
   const corrections = new Map<number, number>();
-  for (const stampMs of state.eventTimes.byNode.get(node.name)?.keys() ?? []) {
-    const localMs = localEventTimeMs(state, node.name, stampMs);
+  for (const stampMs of state.eventTimes.byNode.get(node)?.keys() ?? []) {
+    const localMs = localEventTimeMs(state, node, stampMs);
     if (localMs !== stampMs)
       corrections.set(stampMs / 1000, Math.max(1, Math.floor(localMs / 1000)));
   }
+  return corrections;
+}
+
+/** The `shutdown` attribute is left alone, because the scheduler only copies it into shutdown locks. */
+function correctedNode(state: ControllerState, node: CibNodeState): CibNodeState {
+  const corrections = correctionsFor(state, node.name);
   if (corrections.size === 0) return node;
   const transientAttributes = { ...node.transientAttributes };
   for (const [name, value] of Object.entries(transientAttributes))

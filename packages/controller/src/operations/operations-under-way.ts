@@ -14,6 +14,7 @@ import {
 } from '@holdfast/cib';
 import { isStateChangingOperation } from '@holdfast/executor';
 import type { GraphAction, ResourceGraphAction } from '@holdfast/transition';
+import { withLocalRecordTimes } from '../clocks/local-times.ts';
 import type { JoinOfferOperation, ViewOffer } from '../commands.ts';
 import {
   type ControllerState,
@@ -171,30 +172,43 @@ export function dcVisibleCib(state: ControllerState, cib: Cib, now: Instant): Ci
     .flatMap((key) => state.underWay.get(key) ?? [])
     .filter(({ task }) => task !== 'notify');
   return withRecordsBefore(
+    state,
     cib,
     [...carriedOperations(state, now), ...draining].filter(({ task }) => !TELLING.has(task)),
   );
 }
 
 /** Returns the CIB as shown to clients, without the pending operations that have `record-pending=false`. */
-export function clientVisibleCib({ underWay }: ControllerState, cib: Cib): Cib {
+export function clientVisibleCib(state: ControllerState, cib: Cib): Cib {
   return withRecordsBefore(
+    state,
     cib,
-    [...underWay.values()].filter(({ isHidden }) => isHidden),
+    [...state.underWay.values()].filter(({ isHidden }) => isHidden),
   );
 }
 
-function withRecordsBefore(cib: Cib, hidden: readonly OperationUnderWay[]): Cib {
+function withRecordsBefore(
+  state: ControllerState,
+  cib: Cib,
+  hidden: readonly OperationUnderWay[],
+): Cib {
   if (hidden.length === 0) return cib;
   const nodes = cib.status.nodes.map((node) =>
-    hidden.filter((each) => each.node === node.name).reduce(withRecordBefore, node),
+    hidden
+      .filter((each) => each.node === node.name)
+      .reduce((shown, each) => withRecordBefore(state, shown, each), node),
   );
   return { ...cib, status: { ...cib.status, nodes } };
 }
 
-function withRecordBefore(node: CibNodeState, operation: OperationUnderWay): CibNodeState {
+function withRecordBefore(
+  state: ControllerState,
+  node: CibNodeState,
+  operation: OperationUnderWay,
+): CibNodeState {
   const { resource, before } = operation;
-  const record: readonly ResourceHistory[] = before === null ? [] : [before];
+  const record: readonly ResourceHistory[] =
+    before === null ? [] : [withLocalRecordTimes(state, node.name, before)];
   const history = node.history.flatMap((each) => (each.resource === resource ? record : [each]));
   return { ...node, history };
 }

@@ -150,7 +150,7 @@ export class Daemon {
   }
 
   #work(): void {
-    if (this.#isWorking || this.#isStalled) return;
+    if (this.#isWorking || this.#isStalled || !this.isAlive) return;
     this.#isWorking = true;
     const wall = epochMs(this.machine.wallMs());
     const offsetMs = wall - this.machine.now();

@@ -3,7 +3,7 @@
  * over the IPC channel.
  */
 import type { NodeId } from '@holdfast/base';
-import { reduceMemoryUse } from '@holdfast/daemon/memory.js';
+import { reduceMemoryUse } from '@holdfast/base/idle-collection';
 import {
   defaultRingThreadOptions,
   type RingThreadOptions,

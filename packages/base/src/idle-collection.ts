@@ -31,13 +31,13 @@ export function isCollectionDue({ bytes, lowestBytes, utilization }: HeapSample)
 }
 
 /** Configures V8 for a process that runs for years. Must be called before any thread is started. */
-export function reduceMemoryUse(): void {
+export function reduceMemoryUse(intervalMs = CHECK_INTERVAL_MS): void {
   // The launcher's limit is meant for the main thread, but would override the limits of the other threads.
   setFlagsFromString('--max-semi-space-size=0');
   // On a host with much memory, V8 would let a busy heap grow to four times its live size.
   setFlagsFromString('--heap-growing-percent=50');
   exposeGarbageCollector();
-  collectGarbageWhenIdle();
+  collectGarbageWhenIdle(intervalMs);
 }
 
 /** Makes V8's collector available to `collectGarbageWhenIdle`. Must be called before any thread is started. */

@@ -6,7 +6,7 @@ import { formatDuration, milliseconds, note, type Note } from '@holdfast/base';
 import { MAIN_THREAD_STALL_MS_MAX } from '@holdfast/totem';
 
 /** Unanswered checks are counted instead of time, because a pause of the whole machine is not a stall. */
-const CHECKS = 30;
+const CHECKS = 6;
 
 /** The number of checks since the main thread last responded. Both threads share it. */
 export type MissedChecks = Int32Array;

@@ -11,6 +11,8 @@ import {
 const ASK_EVERY_MS = 500;
 const ASK_IDLE_MS = 5000;
 const ASK_HURRIED_MS = 50;
+/** Built-in agents run no code between actions, and pings are a noticeable part of an idle node's CPU use. */
+const ASK_IDLE_BUILT_IN_MS = 60_000;
 
 /**
  * How long a process may be unresponsive, counting only the time during which it could have run. Separate limits apply
@@ -40,6 +42,8 @@ type HeartbeatEvents = {
 /** The heartbeat of a plugin process. Holds a timer until `stop` is called. */
 export class PluginHeartbeat {
   readonly #events: HeartbeatEvents;
+  readonly #idleMs: number;
+  #askedAt = -Infinity;
   #pid: number | undefined;
   #isLoaded = false;
   #silence: PluginHangCheck | undefined;
@@ -49,7 +53,8 @@ export class PluginHeartbeat {
   #blockedAt = 0;
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(events: HeartbeatEvents) {
+  constructor(events: HeartbeatEvents, isBuiltIn: boolean) {
+    this.#idleMs = isBuiltIn ? ASK_IDLE_BUILT_IN_MS : ASK_IDLE_MS;
     this.#events = events;
   }
 
@@ -77,7 +82,14 @@ export class PluginHeartbeat {
   answered(): void {
     this.#silence = undefined;
     this.#isOverdue = false;
-    if (this.#isLoaded && this.#events.isIdle()) this.#lookAfter(ASK_IDLE_MS);
+    this.restIfIdle();
+  }
+
+  /** Returns to the idle ping interval. Call this when an action has ended. */
+  restIfIdle(): void {
+    if (!this.#isLoaded || this.isAsking || !this.#events.isIdle()) return;
+    this.#lookAfter(Math.max(0, this.#askedAt + this.#idleMs - performance.now()));
+    this.#isIdle = true;
   }
 
   /** Returns to the usual ping interval. Call this when an action begins. */
@@ -97,7 +109,7 @@ export class PluginHeartbeat {
 
   #lookAfter(pauseMs: number): void {
     clearTimeout(this.#timer);
-    this.#isIdle = pauseMs === ASK_IDLE_MS;
+    this.#isIdle = false;
     this.#timer = setTimeout(() => {
       this.#look();
     }, pauseMs).unref();
@@ -110,6 +122,7 @@ export class PluginHeartbeat {
     const now = performance.now();
     if (this.#silence === undefined) {
       this.#silence = beginPluginHangCheck(use, now);
+      this.#askedAt = now;
       this.#events.onAsk();
       return;
     }

@@ -41,6 +41,7 @@ const LOG_LINES_PER_SECOND_MAX = 500;
 const TEXT_LENGTH_MAX = 16_384;
 const REJECTION_EVERY_MS = 60_000;
 const RECENT_JOBS_MAX = 100;
+const HEAP_CHECK_EVERY_MS = 60_000;
 /** Matches an import of anything but Node's modules and the agent library. */
 const OTHER_IMPORT = /\b(?:from|import|require)[\s(]*['"`](?!node:|@holdfast\/)/;
 
@@ -177,7 +178,7 @@ async function loadAll(modules: readonly AgentModule[]): Promise<void> {
   say({ kind: 'ready', plugins: loaded, broken, residentBytes: process.memoryUsage.rss() });
   // V8 would let the young generation grow to 128 MB. Flags are set last because they invalidate Node's code cache.
   setFlagsFromString('--semi-space-growth-factor=1');
-  reduceMemoryUse();
+  reduceMemoryUse(HEAP_CHECK_EVERY_MS);
 }
 
 async function importPlugins(module: AgentModule): Promise<readonly LoadedPlugin[]> {

@@ -55,19 +55,23 @@ export class PluginSupervisor {
     send: (message) => this.#process?.send(message),
     isSilent: () => this.#heartbeat.isSilent,
   });
-  readonly #heartbeat: PluginHeartbeat = new PluginHeartbeat({
-    onAsk: () => this.#process?.send({ kind: 'ping' }),
-    isHurried: () => this.#operations.hasAborted,
-    isIdle: () => this.#operations.isEmpty,
-    onBlocked: () => {
-      this.#fail('is blocking its process');
-    },
-  });
+  readonly #heartbeat: PluginHeartbeat;
 
   constructor(options: PluginSupervisorOptions) {
     this.name = options.name;
     this.#options = options;
     this.#onLoad = options.onLoad;
+    this.#heartbeat = new PluginHeartbeat(
+      {
+        onAsk: () => this.#process?.send({ kind: 'ping' }),
+        isHurried: () => this.#operations.hasAborted,
+        isIdle: () => this.#operations.isEmpty,
+        onBlocked: () => {
+          this.#fail('is blocking its process');
+        },
+      },
+      options.modules.every(({ version }) => version === ''),
+    );
     this.#start();
   }
 
@@ -138,6 +142,7 @@ export class PluginSupervisor {
         return;
       case 'done':
         this.#operations.finish(message.ticket, message.answer);
+        this.#heartbeat.restIfIdle();
         return;
       case 'log':
         log(note(message.severity, 'agent', message.text));

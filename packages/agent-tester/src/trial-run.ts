@@ -100,10 +100,14 @@ export class TrialRun {
     return { stop, left };
   }
 
-  /** Returns the service's processes, excluding the unrelated ones that the trial started. */
+  /** Returns the service's processes, excluding its log writer and the unrelated ones that the trial started. */
   processes(): readonly SandboxProcess[] {
     if (this.sandbox.isIsolated)
-      return this.sandbox.processes().filter(({ argv }) => !argv.includes(WAITING_SCRIPT));
+      return this.sandbox
+        .processes()
+        .filter(
+          ({ argv }) => !argv.includes(WAITING_SCRIPT) && argv.at(-1) !== 'holdfast-service-log',
+        );
     const pids = this.options.runner.processesOf(this.resource).map(({ pid }) => pid);
     return [...pids, this.adopted ?? 0].flatMap((pid) => readSandboxProcess(pid) ?? []);
   }

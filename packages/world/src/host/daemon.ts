@@ -150,11 +150,11 @@ export class Daemon {
   }
 
   #work(): void {
-    if (this.#isWorking || this.#isStalled || !this.isAlive) return;
+    if (this.#isWorking || this.#isStalled) return;
     this.#isWorking = true;
     const wall = epochMs(this.machine.wallMs());
     const offsetMs = wall - this.machine.now();
-    if (Math.abs(offsetMs - (this.#wallOffsetMs ?? offsetMs)) > 1)
+    if (this.isAlive && Math.abs(offsetMs - (this.#wallOffsetMs ?? offsetMs)) > 1)
       this.#step({ kind: 'clock', wall });
     this.#wallOffsetMs = offsetMs;
     for (

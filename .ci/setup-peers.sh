@@ -4,6 +4,7 @@
 #   simulators and SBD;
 # - for benchmark comparisons: Corosync with its library, a C compiler and Pacemaker's simulator;
 # - for `npm run accept -- agents`: Debian's resource agents and the services that they manage;
+# - for the hosts with real systemd: systemd-nspawn, and a Debian 12 image (with --nightly, also Debian 13);
 # - for the gate: the Python linters;
 # - with --nightly, for `npm run test:nightly`: Chromium, crmsh, pcs, Ansible, PAF, redfishtool, debootstrap and QEMU.
 # Requires root. Called by `npm run setup:peers`, and by .ci/run on a new machine.
@@ -42,6 +43,24 @@ unpack_clients() {
   [ -e "$peers/ansible" ] || ! command -v micromamba >/dev/null 2>&1 ||
     micromamba create -q -y -p "$(realpath "$peers")/ansible" -c conda-forge ansible
 }
+# The listed packages are those that tests can install on the hosts.
+build_host_images() {
+  image="$(dirname "$0")/../test/harness/scripts/systemd/image.sh"
+  offered="nginx postgresql pacemaker-resource-agents"
+  # shellcheck disable=SC2086
+  if [ "$mode" = --nightly ]; then
+    bash "$image" trixie $offered
+    bash "$image" bookworm $offered mariadb-server redis-server samba smbclient mosquitto mosquitto-clients \
+      python3-apt crmsh pacemaker-cli-utils pcs booth resource-agents-paf lintian man-db bash-completion zsh
+  else
+    bash "$image" bookworm $offered
+  fi
+}
+add_unpackaged() {
+  unpack_peers
+  [ "$mode" != --nightly ] || unpack_clients
+  [ "$(id -u)" != 0 ] || build_host_images
+}
 missing=""
 command -v snmpset >/dev/null 2>&1 || missing="$missing snmp"
 [ -x /usr/sbin/snmpd ] || missing="$missing snmpd"
@@ -73,6 +92,9 @@ command -v openssl >/dev/null 2>&1 || missing="$missing openssl"
 command -v ping >/dev/null 2>&1 || missing="$missing iputils-ping"
 command -v modprobe >/dev/null 2>&1 || missing="$missing kmod"
 command -v systemctl >/dev/null 2>&1 || missing="$missing systemd"
+command -v systemd-nspawn >/dev/null 2>&1 || missing="$missing systemd-container"
+command -v mmdebstrap >/dev/null 2>&1 || missing="$missing mmdebstrap"
+command -v apt-ftparchive >/dev/null 2>&1 || missing="$missing apt-utils"
 command -v fuser >/dev/null 2>&1 || missing="$missing psmisc"
 command -v man >/dev/null 2>&1 || missing="$missing man-db"
 command -v tmux >/dev/null 2>&1 || missing="$missing tmux"
@@ -102,8 +124,7 @@ if [ "${1:-}" = --nightly ]; then
   command -v qemu-img >/dev/null 2>&1 || missing="$missing qemu-utils"
 fi
 if [ -z "$missing" ]; then
-  unpack_peers
-  [ "${1:-}" != --nightly ] || unpack_clients
+  add_unpackaged
   echo "peers are installed"
   exit 0
 fi
@@ -122,5 +143,4 @@ fi
 apt-get update -q
 # shellcheck disable=SC2086
 apt-get install -q -y --no-install-recommends $missing
-unpack_peers
-[ "${1:-}" != --nightly ] || unpack_clients
+add_unpackaged

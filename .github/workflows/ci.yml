@@ -13,6 +13,7 @@ permissions:
 
 # The tests use Debian 12 packages as peers, and create namespaces, mounts and loop devices. The jobs
 # therefore run as root in a privileged Debian container. --init reaps the orphans of killed daemons.
+# The cache of the test hosts is a volume, because its overlay layers cannot be created on another overlay.
 jobs:
   gate:
     if: github.event_name != 'schedule'
@@ -23,6 +24,7 @@ jobs:
       options: --privileged --init
       volumes:
         - /dev:/dev
+        - /var/cache/holdfast-test-hosts
     steps:
       - uses: actions/checkout@v4
         with:
@@ -40,6 +42,7 @@ jobs:
       options: --privileged --init
       volumes:
         - /dev:/dev
+        - /var/cache/holdfast-test-hosts
     steps:
       - uses: actions/checkout@v4
         with:

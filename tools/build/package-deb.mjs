@@ -31,6 +31,7 @@ const USAGE = `npm run package:deb [-- OPTIONS]
   --version VERSION  the version (default: that of packages/base/package.json)
   --arch ARCH        the architecture of holdfast-runtime: amd64 or arm64 (default: this machine's)
   --only NAME        build only holdfast or holdfast-runtime
+  --uncompressed     do not compress the packages, which is faster
 
 DEBFULLNAME and DEBEMAIL name the maintainer.
 `;
@@ -44,6 +45,7 @@ const { values: options } = parseArgs({
     version: { type: 'string' },
     arch: { type: 'string' },
     only: { type: 'string' },
+    uncompressed: { type: 'boolean' },
     help: { type: 'boolean', short: 'h' },
   },
 });
@@ -114,7 +116,8 @@ function makePackage(directory, name, words) {
   const env = { ...process.env, SOURCE_DATE_EPOCH: epoch };
   // Normalize the file modes, so that the package does not depend on the current umask.
   run('chmod', ['-R', 'u+rwX,go+rX,go-w', directory]);
-  run('dpkg-deb', ['--root-owner-group', '-Zgzip', '--build', directory, made], { env });
+  const compression = options.uncompressed ? '-Znone' : '-Zgzip';
+  run('dpkg-deb', ['--root-owner-group', compression, '--build', directory, made], { env });
   process.stdout.write(`${made}\n`);
 }
 

@@ -5,7 +5,8 @@ import { existsSync, mkdirSync, readFileSync, renameSync, rmSync } from 'node:fs
 import { join } from 'node:path';
 import { ROOT } from './workspaces.mjs';
 
-const CACHE = join(ROOT, 'node_modules/.cache/holdfast-runtime');
+const CACHE =
+  process.env.HOLDFAST_RUNTIME_CACHE ?? join(ROOT, 'node_modules/.cache/holdfast-runtime');
 
 /**
  * Returns the version and a directory that contains `bin/node` and `LICENSE`. `architecture` is a Debian architecture

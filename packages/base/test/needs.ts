@@ -64,6 +64,7 @@ const PACKAGES = {
   snmp: '/usr/bin/snmpset',
   snmpd: '/usr/sbin/snmpd',
   systemd: '/usr/bin/systemctl',
+  'systemd-container': '/usr/bin/systemd-nspawn',
   tmux: '/usr/bin/tmux',
   zsh: '/usr/bin/zsh',
 } as const;

@@ -1,0 +1,52 @@
+#!/bin/bash
+# Usage: boot.sh NAME ADDRESS
+#
+# Boots a host once. Runs in the site, in a mount namespace of its own, with these variables:
+#   LAYERS      the read-only layers below the host's disk
+#   SNAPSHOT    a directory with the initial disk of each host, or empty
+#   ETC_HOSTS   the lines of /etc/hosts for all hosts
+#   REPOSITORY  the directory to mount at /srv/debian
+#   PACKAGES    the directory to mount at /srv/holdfast
+set -euo pipefail
+. "$(dirname "$0")/cgroup.sh"
+name=$1 address=$2
+disk=/run/site/disks/$name work=/run/site/$name.work root=/run/site/root
+
+remove_cgroup "/sys/fs/cgroup/$name"
+mkdir "/sys/fs/cgroup/$name"
+echo 0 >"/sys/fs/cgroup/$name/cgroup.procs"
+for path in /run/netns /run/systemd; do mount -t tmpfs tmpfs $path; done
+
+if [ -e "/run/site/$name.wipe" ]; then
+  rm -rf "$disk" "/run/site/$name.wipe"
+elif [ -n "$SNAPSHOT" ] && [ ! -d "$disk" ]; then
+  cp -a "$SNAPSHOT/$name" "$disk"
+fi
+mkdir -p "$disk" "$work"
+mount -t overlay -o "lowerdir=$LAYERS,upperdir=$disk,workdir=$work,index=off,redirect_dir=on" overlay $root
+
+if [ ! -e $root/etc/hostname ]; then
+  tr -d - </proc/sys/kernel/random/uuid >$root/etc/machine-id
+  # Debian's installer maps the host's own name to 127.0.1.1.
+  printf '127.0.0.1 localhost\n%s\n' "${ETC_HOSTS/$address /127.0.1.1 }" >$root/etc/hosts
+  printf 'auto eth0\niface eth0 inet static\n  address %s/24\n' "$address" >$root/etc/network/interfaces
+  rm -f $root/etc/ssh/ssh_host_*
+  for type in ed25519 ecdsa; do
+    chroot $root ssh-keygen -q -N '' -C "root@$name" -t $type -f /etc/ssh/ssh_host_${type}_key
+  done
+  echo "$name" >$root/etc/hostname
+fi
+
+# The kernel removes the link of the previous boot asynchronously.
+ip link delete "$name" 2>/dev/null || true
+ip netns add host
+ip link add "$name" up type veth peer name eth0 address "02:78:00:00:00:0${address##*.}" netns host
+[ -e "/run/site/$name.cut" ] || ip link set "$name" master br0
+
+# systemd-nspawn keeps /sys, /proc/sys and the SysRq trigger read-only, and exposes none of this machine's devices.
+SYSTEMD_NSPAWN_UNIFIED_HIERARCHY=1 SYSTEMD_NSPAWN_LOCK=0 exec systemd-nspawn --boot --quiet --register=no --keep-unit \
+  --directory=$root --machine="$name" --network-namespace-path=/run/netns/host \
+  --capability=CAP_NET_ADMIN,CAP_IPC_LOCK --rlimit="RLIMIT_NOFILE=1024:$(ulimit -Hn)" \
+  --console=read-only --link-journal=no --resolv-conf=off --timezone=off \
+  --setenv="HOLDFAST_LAB_OUTLET=$HOLDFAST_LAB_OUTLET" \
+  --bind-ro="$REPOSITORY:/srv/debian" --bind-ro="$PACKAGES:/srv/holdfast" --bind=/run/site/share:/srv/share

@@ -1,0 +1,25 @@
+/** Debian hosts with real systemd and Holdfast's packages, in containers. See docs/internals/testing.md. */
+import type { Test } from 'tap';
+import { bootHosts, type HostsOptions, type SystemdHosts } from './systemd-hosts/hosts.ts';
+import { bootPair } from './systemd-hosts/pair.ts';
+
+export type { SystemdHost } from './systemd-hosts/host.ts';
+export { type SystemdHosts, withHosts } from './systemd-hosts/hosts.ts';
+export { builtPackages, missingSystemdHosts } from './systemd-hosts/layers.ts';
+export { bootPair, formPair, untilPairOnline } from './systemd-hosts/pair.ts';
+export { HOST_WAIT, shellQuote } from './systemd-hosts/shell.ts';
+export { PDU_ADDRESS } from './systemd-hosts/site.ts';
+
+/** Boots hosts that are not in a cluster. They are closed when the test ends. */
+export async function hostsFor(t: Test, options: HostsOptions = {}): Promise<SystemdHosts> {
+  const hosts = await bootHosts(options);
+  t.teardown(() => hosts.close());
+  return hosts;
+}
+
+/** Boots a two-node cluster with PDU fencing. It is closed when the test ends. */
+export async function pairFor(t: Test): Promise<SystemdHosts> {
+  const hosts = await bootPair();
+  t.teardown(() => hosts.close());
+  return hosts;
+}

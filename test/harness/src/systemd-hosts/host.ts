@@ -1,0 +1,127 @@
+/** One Debian host with its own systemd, journal, SSH server, network and disk. */
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { eventually } from '@holdfast/base/test/eventually.js';
+import { type EndedProgram, runProgram } from '@holdfast/base/test/run-program.js';
+import type { LabStatus } from '@holdfast/lab';
+import { HOST_WAIT, Shell } from './shell.ts';
+import { bmcAddress, hostAddress, PDU_ADDRESS, type Site } from './site.ts';
+
+const BOOT_ID = '/proc/sys/kernel/random/boot_id';
+
+export class SystemdHost extends Shell {
+  readonly address: string;
+  /** The address of the host's IPMI BMC, with the user `admin` and the password `secret`. */
+  readonly bmcAddress: string;
+  readonly outlet: number;
+  readonly #site: Site;
+
+  constructor(site: Site, name: string, number: number) {
+    super(name, site.enter(name));
+    this.address = hostAddress(number);
+    this.bmcAddress = bmcAddress(number);
+    this.outlet = number;
+    this.#site = site;
+  }
+
+  /** The options with which `crm cluster init` and `join` configure the PDU for this host. */
+  get pduOptions(): string {
+    return `--fence pdu --fence-address ${PDU_ADDRESS} --fence-plug ${this.outlet}`;
+  }
+
+  crm(words: string, input = ''): Promise<EndedProgram> {
+    return this.run(`crm ${words}`, input);
+  }
+
+  /** Installs Debian packages that .ci/setup-peers.sh offers, or files such as `/srv/holdfast/*.deb`. */
+  async install(...packages: readonly string[]): Promise<void> {
+    const install = `apt-get install -qy --no-install-recommends ${packages.join(' ')}`;
+    await this.must(`apt-get update -qq; ${install}`);
+  }
+
+  /** Lets root log in to the other hosts without a prompt. */
+  async authorizeOn(...others: readonly SystemdHost[]): Promise<void> {
+    const key = await this.must(`mkdir -p -m 700 .ssh
+      [ -e .ssh/id_ed25519 ] || ssh-keygen -q -N '' -t ed25519 -f .ssh/id_ed25519
+      cat .ssh/id_ed25519.pub`);
+    for (const other of others) {
+      await other.must('mkdir -p -m 700 .ssh; cat >>.ssh/authorized_keys', key);
+      const hostKey = await other.read('/etc/ssh/ssh_host_ed25519_key.pub');
+      await this.must('cat >>.ssh/known_hosts', `${other.name},${other.address} ${hostKey}`);
+    }
+  }
+
+  async untilBooted(): Promise<void> {
+    await this.until('systemctl is-system-running', /^(running|degraded)$/m);
+  }
+
+  /** Calls `cause`, which defaults to `systemctl reboot`, and waits until the host has booted again. */
+  async reboot(cause: () => Promise<unknown> = () => this.run('systemctl reboot')): Promise<void> {
+    const before = (await this.read(BOOT_ID)).trim();
+    await cause();
+    await this.until(`grep -v ${before} ${BOOT_ID}`);
+    await this.untilBooted();
+  }
+
+  /** Runs `systemctl poweroff`, and waits until the host is off. */
+  async shutDown(): Promise<void> {
+    await this.run('systemctl poweroff');
+    const options = { ...HOST_WAIT, describe: () => this.diagnose() };
+    await eventually(`${this.name} is off`, async () => !(await this.isOn()), options);
+  }
+
+  async isOn(): Promise<boolean> {
+    const { machines } = (await this.#site.request({ do: 'status' })) as LabStatus;
+    return machines.some(({ name, power }) => name === this.name && power === 'on');
+  }
+
+  /** Switches the outlet off. A cluster that then fences the host switches it on again. */
+  async powerOff(): Promise<void> {
+    await this.#site.request({ do: 'switch', device: 'pdu', outlet: this.outlet, command: 'off' });
+  }
+
+  /** Switches the host on, and waits until it has booted. */
+  async powerOn(): Promise<void> {
+    await this.#site.request({ do: 'switch', device: 'pdu', outlet: this.outlet, command: 'on' });
+    await this.#site.request({ do: 'press', machine: this.name, button: 'on' });
+    await this.untilBooted();
+  }
+
+  /** Cuts the power and boots the host with a new disk, which has new SSH host keys. */
+  async wipe(): Promise<void> {
+    writeFileSync(this.#marker('wipe'), '');
+    await this.powerOff();
+    await this.powerOn();
+  }
+
+  /** Disconnects the host from the network, also across reboots. Its link stays up. */
+  async cut(): Promise<void> {
+    writeFileSync(this.#marker('cut'), '');
+    await this.#setLink('nomaster');
+  }
+
+  async mend(): Promise<void> {
+    rmSync(this.#marker('cut'), { force: true });
+    await this.#setLink('master', 'br0');
+  }
+
+  /** Returns the output on the console, from all boots. */
+  consoleLog(): string {
+    return readFileSync(join(this.#site.directory, `lab/${this.name}.out`), 'utf8');
+  }
+
+  protected override async diagnose(): Promise<string> {
+    const { code, out } = await this.run('journalctl --lines 40');
+    return code === 0 ? out : this.consoleLog();
+  }
+
+  /** Returns the path of a file that boot.sh looks for. */
+  #marker(kind: 'cut' | 'wipe'): string {
+    return join(this.#site.directory, `${this.name}.${kind}`);
+  }
+
+  /** A host that is off has no link. The marker then takes effect at its next boot. */
+  async #setLink(...words: readonly string[]): Promise<void> {
+    await runProgram([...this.#site.enter('lab'), 'ip', 'link', 'set', this.name, ...words]);
+  }
+}

@@ -1,0 +1,116 @@
+/** Boots the hosts of a site. */
+import { join } from 'node:path';
+import { type PduEvent, pduPowerCutOrders } from '@holdfast/lab';
+import { SystemdHost } from './host.ts';
+import { builtPackages, imageDirectory, installedLayer, missingSystemdHosts } from './layers.ts';
+import { Shell } from './shell.ts';
+import { openSite, type Site, type SiteDevice } from './site.ts';
+
+const NAMES = ['haone', 'hatwo', 'hathree'] as const;
+
+export type HostsOptions = {
+  /** Defaults to 2. */
+  readonly count?: 1 | 2 | 3;
+  /** If false, Holdfast is not installed. Its packages are always in /srv/holdfast. */
+  readonly isInstalled?: boolean;
+  /** A directory to mount at /srv/holdfast instead of the built packages. */
+  readonly packages?: string | undefined;
+  /** Devices in addition to the PDU and the BMCs. */
+  readonly devices?: readonly SiteDevice[];
+  /** The initial disks, from `saveDisks`. */
+  readonly snapshot?: string;
+};
+
+export class SystemdHosts {
+  readonly all: readonly SystemdHost[];
+  /** Runs this machine's programs, with its files, on the hosts' network. */
+  readonly client: Shell;
+  /** The directory that every host sees as /srv/share. */
+  readonly share: string;
+  readonly site: Site;
+
+  constructor(site: Site, names: readonly string[]) {
+    this.all = names.map((name, index) => new SystemdHost(site, name, index + 1));
+    this.client = new Shell('the client', site.enter('lab'));
+    this.share = join(site.directory, 'share');
+    this.site = site;
+  }
+
+  get one(): SystemdHost {
+    return this.host('haone');
+  }
+
+  get two(): SystemdHost {
+    return this.host('hatwo');
+  }
+
+  get three(): SystemdHost {
+    return this.host('hathree');
+  }
+
+  host(name: string): SystemdHost {
+    const host = this.all.find((each) => each.name === name);
+    if (host === undefined) throw new Error(`there is no host ${name}`);
+    return host;
+  }
+
+  /** Calls `act` for all hosts in parallel. */
+  each<Value>(act: (host: SystemdHost) => Promise<Value>): Promise<Value[]> {
+    return Promise.all(this.all.map(act));
+  }
+
+  /** Returns the events of all power devices. */
+  async events(): Promise<readonly PduEvent[]> {
+    return ((await this.site.request({ do: 'events' })) as { events: PduEvent[] }).events;
+  }
+
+  /** Returns the off and reboot commands that fence agents have sent. */
+  async fencings(): Promise<readonly PduEvent[]> {
+    return pduPowerCutOrders(await this.events());
+  }
+
+  /** Cuts the power of all hosts, and copies their disks into a directory. */
+  async saveDisks(directory: string): Promise<void> {
+    await this.each((host) => host.powerOff());
+    await this.client.must('cp -a /run/site/disks/. "$(cat)"', directory);
+  }
+
+  /** Ends the hosts and discards their disks. This also happens if the process is killed. */
+  close(): Promise<void> {
+    return this.site.close();
+  }
+}
+
+/** Boots the hosts and calls `prepare`. If either fails, the hosts are closed; otherwise the caller closes them. */
+export async function bootHosts(
+  { count = 2, isInstalled = true, packages, devices = [], snapshot = '' }: HostsOptions = {},
+  prepare?: (hosts: SystemdHosts) => Promise<unknown>,
+): Promise<SystemdHosts> {
+  const reason = missingSystemdHosts();
+  if (reason !== false) throw new Error(`booting the hosts ${reason}`);
+  const names = NAMES.slice(0, count);
+  const image = imageDirectory();
+  const site = await openSite(names, devices, {
+    LAYERS: [...(isInstalled ? [await installedLayer()] : []), join(image, 'root')].join(':'),
+    SNAPSHOT: snapshot,
+    REPOSITORY: join(image, 'repository'),
+    PACKAGES: packages ?? (await builtPackages()),
+  });
+  const hosts = new SystemdHosts(site, names);
+  try {
+    await hosts.each((host) => host.untilBooted());
+    await prepare?.(hosts);
+  } catch (cause) {
+    await hosts.close();
+    throw cause;
+  }
+  return hosts;
+}
+
+/** Boots the hosts, calls `act`, and closes them. */
+export async function withHosts(
+  options: HostsOptions,
+  act: (hosts: SystemdHosts) => Promise<unknown>,
+): Promise<void> {
+  await (await bootHosts(options, act)).close();
+}

@@ -1,0 +1,71 @@
+/** The read-only layers below the disks of the hosts: a Debian image, and Holdfast's installed packages. */
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { missing } from '@holdfast/base/test/needs.js';
+import { runProgram } from '@holdfast/base/test/run-program.js';
+import { CHECKOUT } from '../paths.ts';
+import { CACHE, cached, hashOfFiles, shortHash } from './cache.ts';
+import { outputOf } from './shell.ts';
+
+export const SCRIPTS = join(CHECKOUT, 'test/harness/scripts/systemd');
+
+/** The Debian release of the hosts. The nightly suite repeats tests with `trixie`. */
+const SUITE = process.env['HOLDFAST_TEST_DEBIAN'] ?? 'bookworm';
+
+/** Returns the directory in which image.sh has created `root` and `repository`. */
+export function imageDirectory(suite = SUITE): string {
+  const hash = shortHash(readFileSync(join(SCRIPTS, 'image-packages')));
+  return join(CACHE, 'images', `${suite}-${hash}`);
+}
+
+/** Returns the reason to skip a test whose hosts install these Debian packages, or false. */
+export function missingSystemdHosts(
+  packages: readonly string[] = [],
+  suite = SUITE,
+): string | false {
+  const reason = missing({ root: true, packages: ['iproute2', 'systemd-container'] });
+  if (reason !== false) return reason;
+  if (!readFileSync('/proc/mounts', 'utf8').includes(' cgroup2 ')) return 'needs a cgroup2 mount';
+  const index = join(imageDirectory(suite), 'repository/Packages');
+  if (!existsSync(index)) return `needs the ${suite} image (npm run setup:peers [-- --nightly])`;
+  const offered = readFileSync(index, 'utf8').split('\n');
+  const absent = packages.filter((name) => !offered.includes(`Package: ${name}`)).join(', ');
+  return absent !== '' && `needs ${absent} for the hosts (npm run setup:peers -- --nightly)`;
+}
+
+async function runBuildScript(name: string, ...args: readonly string[]): Promise<void> {
+  const env = { ...process.env, HOLDFAST_RUNTIME_CACHE: join(CACHE, 'runtime') };
+  const command = [process.execPath, join(CHECKOUT, 'tools/build', name), ...args];
+  outputOf(name, await runProgram(command, { env }));
+}
+
+async function buildPackages(): Promise<string> {
+  // The test runner has already built the bundle.
+  if (process.env['HOLDFAST_TEST_BUNDLE'] === undefined) await runBuildScript('prepare.mjs');
+  const hash = shortHash(
+    hashOfFiles(join(CHECKOUT, 'build'), /^cache\/|\.map$/),
+    ...['packaging', 'tools/build'].map((path) => hashOfFiles(join(CHECKOUT, path))),
+  );
+  return cached(`packages-${hash}`, (directory) =>
+    runBuildScript('package-deb.mjs', '--uncompressed', '--to', directory),
+  );
+}
+
+let checkoutPackages: Promise<string> | undefined;
+
+/** Returns a directory with the Debian packages of this checkout. A change to the manual does not rebuild them. */
+export function builtPackages(): Promise<string> {
+  checkoutPackages ??= buildPackages();
+  return checkoutPackages;
+}
+
+/** Returns the layer in which the built packages are installed. */
+export async function installedLayer(): Promise<string> {
+  const [image, packages] = [imageDirectory(), await builtPackages()];
+  const script = join(SCRIPTS, 'install.sh');
+  const name = `installed-${shortHash(image, packages, readFileSync(script))}`;
+  const entry = await cached(name, async (directory) =>
+    outputOf('dpkg', await runProgram(['bash', script, join(image, 'root'), packages, directory])),
+  );
+  return join(entry, 'layer');
+}

@@ -69,11 +69,13 @@ void t.test(
       () => warningsOf(client),
       (seen) => !/cannot write/.test(seen),
     );
-    t.match(
-      cluster.node('hatwo').storedCib(),
-      /late/,
-      'the recreated directory contains the current CIB',
+    // The change is acknowledged before its file is renamed to cib.xml.
+    const recreated = await eventuallyValue(
+      'cib.xml is recreated',
+      () => cluster.node('hatwo').storedCib(),
+      (seen) => seen !== '',
     );
+    t.match(recreated, /late/, 'the recreated directory contains the current CIB');
   },
 );
 

@@ -103,12 +103,13 @@ void t.test(
       'an earlier password is also masked',
     );
 
-    const old = resourceLogPath(h.root, 'deleted', 'agent');
+    const longId = 'x'.repeat(300);
+    const old = resourceLogPath(h.root, longId, 'agent');
     writeFileSync(old, '');
     utimesSync(old, 0, 0);
     const logs = new ResourceLogs(h.root);
-    logs.beginOperation('deleted', 'stop');
-    await logs.sweep(8 * 24 * 3_600_000, new Set(['deleted']));
+    logs.beginOperation(longId, 'stop');
+    await logs.sweep(8 * 24 * 3_600_000, new Set([longId]));
     t.ok(existsSync(old), 'an old log is kept while its resource is configured');
     await logs.sweep(8 * 24 * 3_600_000, new Set());
     logs.close();

@@ -4,7 +4,6 @@
  */
 import { readdir, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { wallClockNow, resourceFileName } from '@holdfast/base';
 import {
   appendToLog,
@@ -17,6 +16,7 @@ import {
 import { printableText } from './printable-text.ts';
 import { takeAgentSpool } from './agent-spool.ts';
 import { agentSpoolPath, resourceLogDirectory, resourceLogPath } from '../ocf/state-directory.ts';
+import { isDoneWithin } from '../time-limit.ts';
 
 export type ResourceLogRequest = {
   /** The ID of a primitive. The logs of its clone instances are included. */
@@ -96,7 +96,7 @@ export class ResourceLogs {
   ): Promise<readonly ResourceLogPart[]> {
     for (const each of this.#resources.keys())
       if (each.startsWith(resource)) this.collectAgentOutput(each);
-    await Promise.race([this.flush(), sleep(FLUSH_MS_MAX)]);
+    await isDoneWithin(this.flush(), FLUSH_MS_MAX);
     const files = await this.#filesOf(resource);
     const bytesMax = Math.floor(RESULT_BYTES_MAX / Math.max(2, files.length));
     const parts: ResourceLogPart[] = [];
@@ -129,11 +129,12 @@ export class ResourceLogs {
       await rm(agentSpoolPath(this.#root, resource), { force: true });
     }
     const directory = resourceLogDirectory(this.#root);
+    const inUse = new Set([...this.#resources.keys()].map((each) => resourceFileName(each)));
     for (const name of await readdir(directory)) {
       const [, resource, kind, rotated] = LOG_NAME.exec(name) ?? [];
       if (resource === undefined) continue;
       const path = join(directory, name);
-      const found = this.#resources.has(resource) ? undefined : await stat(path);
+      const found = inUse.has(resource) ? undefined : await stat(path);
       if (found !== undefined && wallMs - found.mtimeMs > ORPHAN_KEPT_MS) await rm(path);
       else if (kind === 'agent' && rotated === undefined) await rotateLargeLog(path);
     }

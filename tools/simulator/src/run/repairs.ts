@@ -4,8 +4,10 @@
  */
 import { cibConfigurationElement, sameXml } from '@holdfast/cib';
 import type { Host } from '@holdfast/world';
+import { TICKET } from '../scenario/scenario.ts';
 import { restoreDesign } from '../steps/cib-edits.ts';
 import type { Stage } from '../steps/step-kind.ts';
+import { ticketRequest } from '../steps/ticket-actions.ts';
 
 const ROUND_MS = 2000;
 /** An outlet that has been off for this long is assumed to have been left off by mistake. */
@@ -51,9 +53,17 @@ export class Repairs {
     }
     if (this.#phase !== 'faults') for (const host of world.hosts) host.startDaemon();
     if (this.#phase === 'restoring') this.#restore();
+    if (this.#phase !== 'faults') this.#thawTicketService();
     world.queue.after(ROUND_MS, () => {
       this.#round();
     });
+  }
+
+  /** A resource that is frozen by the loss of its ticket blocks the shutdown of its node (B4.11). */
+  #thawTicketService(): void {
+    const { world, cluster, operator } = this.#stage;
+    const host = cluster.ticketLossPolicy === 'freeze' && world.hosts.find(isLeavingWithoutTicket);
+    if (host) operator.send(host, 'grant the ticket', ticketRequest({ granted: 'true' }));
   }
 
   #restore(): void {
@@ -88,4 +98,13 @@ function isReady({ daemon }: Host): boolean {
   if (daemon?.isCurrent() !== true) return false;
   const { view, quorum } = daemon.node.controller;
   return view.kind === 'agreed' && quorum.quorate;
+}
+
+function isLeavingWithoutTicket({ daemon, services }: Host): boolean {
+  const controller = daemon?.node.controller;
+  return (
+    controller?.leavingSince !== undefined &&
+    services.get(TICKET.service) !== undefined &&
+    !controller.replica.tickets.some(({ granted }) => granted)
+  );
 }

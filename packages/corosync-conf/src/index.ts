@@ -32,3 +32,4 @@ export { isConfOfOtherCluster, REPLACED_CONF_SUFFIX } from './ownership.ts';
 export { parseCorosyncConf } from './parse.ts';
 export { describeCorosyncQuorumRules } from './rules.ts';
 export { COROSYNC_CONF_PATH, COROSYNC_CONF_PLACES, HOLDFAST_CONF_PATH } from './paths.ts';
+export { CONF_NODES_MAX } from './nodelist.ts';

@@ -8,7 +8,7 @@ import type { ConfNode } from './model.ts';
 /** Maximum number of links per node (ring0_addr to ring7_addr). */
 const LINKS_MAX = 8;
 /** Maximum number of members in a ring, which is Corosync's limit for membership lists. */
-const NODES_MAX = 384;
+export const CONF_NODES_MAX = 384;
 
 type NodeRules = {
   /** Whether Corosync would use knet, which requires node IDs, and names if there are several links. */
@@ -33,12 +33,12 @@ export function readNodelist(
     addFault(found, place, what, 'list every member as node { ring0_addr: … name: … nodeid: … }');
     return [];
   }
-  if (blocks.length > NODES_MAX) {
+  if (blocks.length > CONF_NODES_MAX) {
     const place = { line: list.line, key: 'nodelist' };
     addFault(
       found,
       place,
-      `lists more than ${NODES_MAX} nodes`,
+      `lists more than ${CONF_NODES_MAX} nodes`,
       'split them into separate clusters',
     );
     return [];

@@ -3,8 +3,9 @@
  * inheriting that protection (C1.4.3).
  */
 import type { ChildProcess } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { getPriority, setPriority } from 'node:os';
+import { readQuietly } from './process-tree.ts';
 
 const ADJUSTMENT_FILE = '/proc/self/oom_score_adj';
 
@@ -16,7 +17,7 @@ let unprotected = 0;
 
 /** Has no effect without CAP_SYS_RESOURCE. A stronger protection that was inherited is kept. */
 export function protectFromOomKiller(adjustment = PROTECTED): void {
-  const inherited = Number(readKernelFile(ADJUSTMENT_FILE));
+  const inherited = Number(readQuietly(ADJUSTMENT_FILE) ?? 0);
   unprotected = Math.max(0, inherited);
   if (inherited > adjustment) writeKernelFile(ADJUSTMENT_FILE, adjustment);
 }
@@ -25,7 +26,7 @@ export function protectFromOomKiller(adjustment = PROTECTED): void {
 export function spawnUnprotected<Child extends ChildProcess>(spawn: () => Child): Child {
   const child = withoutOomProtection(spawn);
   if (child.pid === undefined) return child;
-  const cgroup = resourcesCgroup(readKernelFile('/proc/self/cgroup'));
+  const cgroup = resourcesCgroup(readQuietly('/proc/self/cgroup') ?? '');
   if (cgroup !== undefined) writeKernelFile(`${cgroup}/cgroup.procs`, child.pid);
   try {
     if (getPriority() !== 0) setPriority(child.pid, 0);
@@ -46,21 +47,13 @@ export function resourcesCgroup(membership: string): string | undefined {
 
 /** Resetting the child afterward would miss the processes that it has already started. */
 function withoutOomProtection<Child>(spawn: () => Child): Child {
-  const own = Number(readKernelFile(ADJUSTMENT_FILE));
+  const own = Number(readQuietly(ADJUSTMENT_FILE) ?? 0);
   if (own >= unprotected) return spawn();
   writeKernelFile(ADJUSTMENT_FILE, unprotected);
   try {
     return spawn();
   } finally {
     writeKernelFile(ADJUSTMENT_FILE, own);
-  }
-}
-
-function readKernelFile(path: string): string {
-  try {
-    return readFileSync(path, 'latin1');
-  } catch {
-    return '';
   }
 }
 

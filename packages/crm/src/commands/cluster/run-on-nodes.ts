@@ -19,6 +19,9 @@ import {
   type ShellExitCode,
 } from '../../core/shell.ts';
 
+/** A copied file is held in memory. */
+const COPY_BYTES_MAX = 2 * 1024 ** 3;
+
 const COMMAND_MS_MAX = 10 * 60_000;
 
 /**
@@ -66,7 +69,7 @@ export async function copyToCluster(
     return reportShellError(shell, `${path} does not exist or is not a regular file`);
   const hosts = await findClusterHosts(shell, nodes);
   if (!hosts.ok) return reportShellError(shell, hosts.fault);
-  const content = await shell.io.readBytes(path, 2 ** 31);
+  const content = await shell.io.readBytes(path, COPY_BYTES_MAX);
   const others = hosts.value.filter(({ isLocal }) => !isLocal);
   const answers = await onClusterHosts(shell, others, (access) =>
     access.writeFile(path, content, status.mode & 0o777),

@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { decodeTextFile, fail, ok, parseJsonText, type Result } from '@holdfast/base';
 import { SMALL_FILE_BYTES_MAX } from '@holdfast/base/input-files';
+import { CONF_NODES_MAX } from '@holdfast/corosync-conf';
 import { runHostProgramWithInput } from '../../../host/run-program.ts';
 import { BACKUP_BYTES_MAX, BACKUP_TOO_LARGE, listTarMembers, NOT_A_BACKUP } from './limits.ts';
 
@@ -32,9 +33,6 @@ export type Backup = {
 };
 
 export const BACKUP_FORMAT = 1;
-
-/** The most nodes that corosync.conf can list. */
-const NODES_MAX = 384;
 
 function memberOfNode(name: string): string {
   return `nodes/${encodeURIComponent(name)}.tar`;
@@ -127,7 +125,7 @@ function parseManifest(bytes: Buffer | undefined): Result<BackupManifest, string
 }
 
 function isNodeList(value: unknown): boolean {
-  if (!Array.isArray(value) || value.length > NODES_MAX) return false;
+  if (!Array.isArray(value) || value.length > CONF_NODES_MAX) return false;
   const nodes = value.map(fieldsOf);
   const names = nodes.map(({ name }) => name);
   return (

@@ -13,6 +13,7 @@ const GROWTH_BYTES_MIN = MB;
 const HEAP_BYTES_MAX = 24 * MB;
 /** A thread is idle if it was busy for at most this share of the last interval. */
 const UTILIZATION_MAX = 0.05;
+const GROWTH_FACTOR_MAX = 1.25;
 
 export type HeapSample = {
   /** The size of the old generation. */
@@ -28,6 +29,11 @@ export function isCollectionDue({ bytes, lowestBytes, utilization }: HeapSample)
     bytes <= HEAP_BYTES_MAX &&
     utilization <= UTILIZATION_MAX
   );
+}
+
+/** The rule for a thread whose pauses are short compared with its work, and which V8 itself collects only rarely. */
+export function hasHeapGrown({ bytes, lowestBytes }: HeapSample): boolean {
+  return bytes >= GROWTH_FACTOR_MAX * lowestBytes;
 }
 
 /** Configures V8 for a process that runs for years. Must be called before any thread is started. */
@@ -46,7 +52,10 @@ export function exposeGarbageCollector(): void {
 }
 
 /** Starts the checks for the calling thread. Nothing is collected unless the process has exposed the collector. */
-export function collectGarbageWhenIdle(intervalMs = CHECK_INTERVAL_MS): void {
+export function collectGarbageWhenIdle(
+  intervalMs = CHECK_INTERVAL_MS,
+  isDue = isCollectionDue,
+): void {
   // V8 defines `gc` only in contexts that are created after the flag was set, which excludes the main thread's.
   const collect = globalThis.gc ?? (runInNewContext('globalThis.gc') as typeof globalThis.gc);
   if (collect === undefined) return;
@@ -56,7 +65,7 @@ export function collectGarbageWhenIdle(intervalMs = CHECK_INTERVAL_MS): void {
     const bytes = oldGenerationBytes();
     const { utilization } = performance.eventLoopUtilization(previous);
     lowestBytes = Math.min(lowestBytes, bytes);
-    if (isCollectionDue({ bytes, lowestBytes, utilization })) {
+    if (isDue({ bytes, lowestBytes, utilization })) {
       collect();
       lowestBytes = oldGenerationBytes();
     }

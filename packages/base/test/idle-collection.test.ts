@@ -1,6 +1,6 @@
 /** Tests when an idle thread collects its garbage. */
 import { spawnSync } from 'node:child_process';
-import { isCollectionDue } from '@holdfast/base/idle-collection';
+import { hasHeapGrown, isCollectionDue } from '@holdfast/base/idle-collection';
 import t from 'tap';
 
 const MB = 2 ** 20;
@@ -13,6 +13,15 @@ void t.test('only a small heap that has grown is collected, and only in an idle 
   t.notOk(isCollectionDue({ ...due, utilization: 0.5 }), 'the thread is busy');
   t.end();
 });
+
+void t.test(
+  "the scheduler's heap is collected when it has grown, even if the thread is busy",
+  (t) => {
+    t.ok(hasHeapGrown({ bytes: 100 * MB, lowestBytes: 8 * MB, utilization: 0.9 }));
+    t.notOk(hasHeapGrown({ bytes: 9 * MB, lowestBytes: 8 * MB, utilization: 0 }));
+    t.end();
+  },
+);
 
 /** Runs `program` in a new process, so that V8's flags do not affect the tests. */
 function runProgram(program: string): { status: number | null; stdout: string } {

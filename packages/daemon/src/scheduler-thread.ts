@@ -12,6 +12,7 @@ import type {
   StatusTextReply,
   StatusTextRequest,
 } from './scheduler/worker.ts';
+import { collectGarbageWhenIdle, hasHeapGrown } from '@holdfast/base/idle-collection';
 
 /** An `--until-done` move is rechecked shortly after the transition has completed. */
 const LOOK_AGAIN_MS = 500;
@@ -58,3 +59,6 @@ function actionText(action: GraphAction): readonly string[] {
   if (action.kind === 'resource') return [describeOperation(action, action.node)];
   return action.kind === 'fence' ? [`fence ${action.target}`] : [];
 }
+
+// With `DAEMON_THREAD_HEAP_FLAG`, V8 would keep the garbage of a small cluster until it reaches up to 144 MB.
+collectGarbageWhenIdle(undefined, hasHeapGrown);

@@ -29,7 +29,7 @@ Runs a pair with moves, attribute updates, a crash loop, new resource names and 
   --minutes N  the duration (default: ${MINUTES_DEFAULT}); in a short run, the histories are still filling up
   --json       print a JSON object as the last line
 
-The exit code is 1 if a process reaches 200 MB, or if a heap, a descriptor count or a state directory keeps growing.
+The exit code is 1 if a process reaches 200 MB, or if its memory, its descriptor count or a state directory keeps growing.
 `;
 
 function print(line: string): void {

@@ -27,3 +27,7 @@ t.equal(
   isMet('peak resident, MB', (minute) => (minute === 7 ? 201 : 100)),
   false,
 );
+t.equal(
+  isMet('anonymous, MB', (minute) => 80 + minute * 0.6),
+  false,
+);

@@ -8,7 +8,7 @@ const RESIDENT_MB_MAX = 200;
 
 /** A measure has leveled off if it grows by no more than this share plus its slack. */
 const GROWTH_MAX = 0.05;
-const SLACK = { 'live heap, MB': 2, descriptors: 4, 'size, MB': 0.5 };
+const SLACK = { 'anonymous, MB': 2, 'live heap, MB': 2, descriptors: 4, 'size, MB': 0.5 };
 
 export type Sample = {
   readonly subject: string;
@@ -55,10 +55,13 @@ function sampleProcess(node: TestNode, pid: string, heapBytes: number): readonly
     );
     const names = [program, argument].filter((word) => /^[^-]/.test(word));
     const subject = [node.name, ...names.map((name) => basename(name, '.js'))].join(' ');
-    const peakKb = /^VmHWM:\s*(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1];
+    const status = readFileSync(`/proc/${pid}/status`, 'utf8');
+    const [, peakKb, anonymousKb] = /^VmHWM:\s*(\d+).*^RssAnon:\s*(\d+)/ms.exec(status) ?? [];
     if (peakKb === undefined) return [];
     return [
       { subject, measure: 'peak resident, MB', value: Number(peakKb) / 1024 },
+      // This includes native memory and heaps that are never collected, but no code that the kernel may page out.
+      { subject, measure: 'anonymous, MB', value: Number(anonymousKb) / 1024 },
       { subject, measure: 'live heap, MB', value: heapBytes / MB },
       { subject, measure: 'descriptors', value: readdirSync(`/proc/${pid}/fd`).length },
     ];

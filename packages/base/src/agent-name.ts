@@ -10,3 +10,29 @@ export type AgentName = {
 export function formatAgentName({ class: standard, provider, type }: AgentName): string {
   return provider === '' ? `${standard}:${type}` : `${standard}:${provider}:${type}`;
 }
+
+/** The classes whose agents are services of the host: init scripts or systemd units. */
+export type ServiceClass = 'lsb' | 'service' | 'systemd';
+
+export function isServiceClass(name: string | undefined): name is ServiceClass {
+  return name === 'lsb' || name === 'service' || name === 'systemd';
+}
+
+/** The types of systemd unit that can be resources. */
+export const SYSTEMD_UNIT_TYPES: readonly string[] = [
+  'service',
+  'socket',
+  'mount',
+  'automount',
+  'swap',
+  'timer',
+  'path',
+  'target',
+];
+
+/** Returns the unit that an agent type names. A name without a suffix is a service (C3.1.1). */
+export function systemdUnitName(type: string): string {
+  return SYSTEMD_UNIT_TYPES.some((suffix) => type.endsWith(`.${suffix}`))
+    ? type
+    : `${type}.service`;
+}

@@ -1,4 +1,11 @@
-export { type AgentName, formatAgentName } from './agent-name.ts';
+export {
+  type AgentName,
+  formatAgentName,
+  isServiceClass,
+  type ServiceClass,
+  SYSTEMD_UNIT_TYPES,
+  systemdUnitName,
+} from './agent-name.ts';
 export { assert, InvariantError, assertNever } from './assert.ts';
 export { concatBytes } from './bytes.ts';
 export { type ClockSources, monotonicClock, monotonicNow, wallClockNow } from './clock.ts';

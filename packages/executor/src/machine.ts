@@ -97,6 +97,8 @@ function take(state: ExecutorState, input: ExecutorInput, now: Instant): Executo
       return exited(state, input, now);
     case 'postponed':
       return postpone(state, input.call, now);
+    case 'own-timeout':
+      return applyOwnTimeout(state, input);
     case 'repeat-ended':
       onRepeatEnded(state, input, now);
       return [];
@@ -188,6 +190,25 @@ function onKilledExit(
   if (repeats !== undefined)
     lane.queue.unshift({ op: repeats.op, notBefore: now, isRepeated: true });
   return unreported === undefined ? [] : reportDeferredTimeout(lane, unreported, result);
+}
+
+function applyOwnTimeout(
+  state: ExecutorState,
+  input: ExecutorInput & { kind: 'own-timeout' },
+): ExecutorEffect[] {
+  for (const lane of state.lanes.values()) {
+    const { running } = lane;
+    if (running?.kind !== 'alive' || running.call !== input.call) continue;
+    const { op, startedAt } = running;
+    if (op.timeoutLimitMs === undefined) continue;
+    const timeoutMs = milliseconds(Math.min(input.timeoutMs, op.timeoutLimitMs));
+    lane.running = {
+      ...running,
+      op: { ...op, timeoutMs },
+      killAt: instantAfter(startedAt, timeoutMs),
+    };
+  }
+  return [];
 }
 
 function postpone(state: ExecutorState, call: CallId, now: Instant): ExecutorEffect[] {

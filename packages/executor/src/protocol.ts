@@ -9,6 +9,8 @@ export type Operation = {
   readonly intervalMs: Milliseconds;
   /** The timeout, or 0 for no limit. */
   readonly timeoutMs: Milliseconds;
+  /** If set, a systemd unit's own timeout replaces `timeoutMs`, up to this limit. */
+  readonly timeoutLimitMs?: Milliseconds;
   readonly startDelayMs: Milliseconds;
   /** Instance attributes and `CRM_meta_*` values, exactly as they are passed to the agent's environment. */
   readonly parameters: Readonly<Record<string, string>>;
@@ -82,6 +84,8 @@ export type ExecutorInput =
    * The agent has not started yet because this node is not ready to run it, so the operation's timeout is restarted.
    */
   | { readonly kind: 'postponed'; readonly call: CallId }
+  /** The service has a timeout of its own for this call. It applies only if the operation has a `timeoutLimitMs`. */
+  | { readonly kind: 'own-timeout'; readonly call: CallId; readonly timeoutMs: Milliseconds }
   | RepeatEnded
   /** A process of the resource has exited, so its most frequent monitor is due now. The driver limits the rate. */
   | { readonly kind: 'process-exited'; readonly resource: string }

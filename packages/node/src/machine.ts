@@ -47,6 +47,7 @@ function take(state: NodeMachine, input: NodeInput, now: Instant, effects: NodeE
     }
     case 'exited':
     case 'postponed':
+    case 'own-timeout':
     case 'repeat-ended':
     case 'process-exited':
       toExecutor(state, input, now, effects);

@@ -106,6 +106,7 @@ export type NodeInput =
   | { readonly kind: 'exited'; readonly call: CallId; readonly result: OperationResult }
   /** This node is not ready to run the call's agent yet. */
   | { readonly kind: 'postponed'; readonly call: CallId }
+  | { readonly kind: 'own-timeout'; readonly call: CallId; readonly timeoutMs: Milliseconds }
   | Extract<ExecutorInput, { kind: 'repeat-ended' | 'process-exited' }>
   | {
       readonly kind: 'device-result';

@@ -21,6 +21,8 @@ export type ResourceGraphAction = ActionBase & {
   readonly task: string;
   readonly intervalMs: Milliseconds;
   readonly timeoutMs: Milliseconds;
+  /** If set, a systemd unit's own timeout replaces `timeoutMs`, up to this limit. */
+  readonly timeoutLimitMs?: Milliseconds;
   readonly startDelayMs: Milliseconds;
   /** Parameters for the agent. A cluster member adds its own node name. */
   readonly parameters: Readonly<Record<string, string>>;

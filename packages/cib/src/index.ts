@@ -195,7 +195,7 @@ export {
 } from './version.ts';
 export { uniqueCibId } from './read-context.ts';
 export { unreadableOptionValues, verifyConfiguration } from './verify.ts';
-export { verifyCibBootUnits } from './verify-boot.ts';
+export { configuredTimeoutMs, DEFAULT_OPERATION_TIMEOUT_MS } from './configured-timeout.ts';
 export { verifyCibCorosyncClients } from './verify-corosync-clients.ts';
 export { cibNodeAttributeFault } from './verify-option-values.ts';
 export { verifyXmlText } from './verify-text.ts';

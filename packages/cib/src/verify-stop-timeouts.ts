@@ -3,17 +3,15 @@ import { formatDuration, milliseconds } from '@holdfast/base';
 import { everyResource } from './every-resource.ts';
 import type { CibFault } from './fault.ts';
 import { parseDurationLeniently } from './literals.ts';
-import { mergeNvSets } from './merge-nvsets.ts';
+import { configuredTimeoutMs, DEFAULT_OPERATION_TIMEOUT_MS } from './configured-timeout.ts';
 import { instanceAttributesOf } from './merged-attributes.ts';
-import type { Configuration, Primitive } from './model.ts';
+import type { Configuration } from './model.ts';
 
 const GRACE_PARAMETERS: ReadonlyMap<string, string> = new Map([
   ['service', 'stop_timeout'],
   ['kine', 'stop_timeout'],
   ['filesystem', 'users_timeout'],
 ]);
-
-const DEFAULT_TIMEOUT_MS = 20_000;
 
 export function verifyStopTimeouts(configuration: Configuration): readonly CibFault[] {
   return [...everyResource(configuration.resources)].flatMap((resource): readonly CibFault[] => {
@@ -23,21 +21,11 @@ export function verifyStopTimeouts(configuration: Configuration): readonly CibFa
     const value = instanceAttributesOf(resource).get(attribute);
     const graceMs = parseDurationLeniently(value);
     if (value === undefined || graceMs === undefined) return [];
-    const timeoutMs = stopTimeoutMs(configuration, resource);
+    const timeoutMs =
+      configuredTimeoutMs(configuration, resource, 'stop') ?? DEFAULT_OPERATION_TIMEOUT_MS;
     if (graceMs < timeoutMs) return [];
     const advised = `${Math.ceil(graceMs / 1000) * 2}s`;
     const what = `the stop operation times out after ${formatDuration(milliseconds(timeoutMs))}, so processes will be killed before this grace period ends; set op stop timeout=${advised}`;
     return [{ severity: 'warning', element: resource.id, attribute, value, what }];
   });
-}
-
-function stopTimeoutMs({ opDefaults }: Configuration, { agent, operations }: Primitive): number {
-  const stop = operations.find(({ name }) => name === 'stop');
-  const timeout =
-    stop?.options['timeout'] ??
-    mergeNvSets(stop?.meta ?? []).get('timeout') ??
-    mergeNvSets(opDefaults, { resource: agent, op: { name: 'stop', intervalMs: 0 } }).get(
-      'timeout',
-    );
-  return parseDurationLeniently(timeout) || DEFAULT_TIMEOUT_MS;
 }

@@ -293,6 +293,7 @@ async function endPolitely({ world, server, log }: Running, drivers: Drivers): P
   world.close();
   await world.parts.disk.close();
   await closeDrivers(drivers);
+  await drivers.runners.releaseUnits();
   await server.close();
   log.write(note('notice', 'end', 'this node has left the cluster'));
   process.exit(HOLDFASTD_EXIT.ok);

@@ -17,6 +17,7 @@ export const READING_METHODS: ReadonlySet<MethodName> = new Set<MethodName>([
   'agent.broken',
   'agent.metadata',
   'agent.boot',
+  'agent.units',
   'decision.list',
   'decision.query',
   'explain',

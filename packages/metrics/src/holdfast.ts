@@ -1,9 +1,12 @@
 /** Holdfast's own series. */
+import { isServiceClass } from '@holdfast/base';
 import { manualMoveKind } from '@holdfast/cib';
 import type { CrmStatus } from '@holdfast/crm-status';
 import type { ClusterStatus, FailoverReadiness } from '@holdfast/ipc';
 import {
   type Cluster,
+  type ClusterResource,
+  operationOptionsOf,
   operationTimeoutMs,
   primitivesOf,
   shownStatusHistories,
@@ -191,9 +194,17 @@ function timeoutRatios(found: Cluster): readonly Sample[] {
     .flatMap(({ resource, operations }) =>
       resource === undefined
         ? []
-        : operations.map(({ task: action, intervalMs, execMs }): Sample => [
-            { resource: resource.xmlId, action },
-            execMs / operationTimeoutMs(found, resource, action, intervalMs),
-          ]),
+        : operations
+            .filter(({ task }) => !mayUseUnitTimeout(found, resource, task))
+            .map(({ task: action, intervalMs, execMs }): Sample => [
+              { resource: resource.xmlId, action },
+              execMs / operationTimeoutMs(found, resource, action, intervalMs),
+            ]),
     );
+}
+
+/** The timeout of a systemd unit is known only on the node that ran the operation. */
+function mayUseUnitTimeout(found: Cluster, resource: ClusterResource, task: string): boolean {
+  if (!isServiceClass(resource.agent?.class) || !/^(start|stop)$/.test(task)) return false;
+  return !operationOptionsOf(found, resource, task, 0).has('timeout');
 }

@@ -14,8 +14,8 @@ import {
   AGENT_RUNNER_EXIT_CODES,
 } from './results.ts';
 import { runSbdFenceAgent } from './fence/sbd.ts';
-import { runLsb, runService } from './systemd/init-scripts.ts';
-import { runSystemd } from './systemd/runner.ts';
+import { runService } from './systemd/init-scripts.ts';
+import type { ServiceRequest } from './systemd/runner.ts';
 import {
   ENDED_AGENT_RUN,
   type AgentRun,
@@ -30,7 +30,10 @@ export type Recording = AgentRunnerTools & {
   readonly output: OperationOutput;
 };
 
-export type Context = { readonly mark: string; readonly started: Set<string> };
+export type Context = Pick<ServiceRequest, 'onOwnTimeout'> & {
+  readonly mark: string;
+  readonly started: Set<string>;
+};
 
 export function failedOperation(reason: string): OperationResult {
   return agentResultWithoutRun(AGENT_RUNNER_EXIT_CODES.error, 'error', reason);
@@ -164,16 +167,14 @@ function startResourceAgent(
   context: Context,
   onEnd: (result: OperationResult) => void,
 ): AgentRun {
-  const { mark } = context;
+  const { mark, onOwnTimeout } = context;
   switch (op.agent.class) {
     case 'ocf':
       return runOcfScript(tools, op, mark, onEnd);
     case 'systemd':
-      return runSystemd({ tools, op, mark, onEnd });
     case 'lsb':
-      return runLsb({ tools, op, mark, onEnd });
     case 'service':
-      return runService({ tools, op, mark, onEnd });
+      return runService({ tools, op, mark, onOwnTimeout, onEnd });
     default:
       onEnd(agentNotInstalledResult(`agents of class ${op.agent.class} are not supported`));
       return ENDED_AGENT_RUN;

@@ -1,4 +1,6 @@
 export { unitsAtBoot } from './systemd/boot-units.ts';
+export type { ConfiguredService } from './systemd/node-units.ts';
+export type { UnitWarning } from './systemd/unit-warnings.ts';
 export type { FenceAgentRunnerExit } from './types.ts';
 export { endLeftoverProcesses } from './journal/leftovers.ts';
 export { createRunners, type Runners, type RunnersOptions } from './runners.ts';

@@ -5,7 +5,7 @@
 import { randomUUID } from 'node:crypto';
 import { join, resolve } from 'node:path';
 import type { AlertCall, AlertCallEnd } from '@holdfast/alerts';
-import { type CallId, formatAgentName } from '@holdfast/base';
+import { type CallId, formatAgentName, type Milliseconds } from '@holdfast/base';
 import type { Operation, OperationResult, RepeatEnded } from '@holdfast/executor';
 import { AgentCalls } from './agent-calls.ts';
 import { AgentLauncher } from './process/launcher.ts';
@@ -43,6 +43,8 @@ import {
 } from './dispatch.ts';
 import { RepeatedMonitors } from './ocf/repeated-monitors.ts';
 import { SecretFiles } from './ocf/secrets.ts';
+import { NodeUnits } from './systemd/node-units.ts';
+import { releaseUnits, surveyUnits } from './systemd/survey.ts';
 import { PluginHost } from './plugins/host.ts';
 import { agentResultWithoutRun, AGENT_RUNNER_EXIT_CODES } from './results.ts';
 import {
@@ -68,6 +70,8 @@ export type RunnersOptions = AgentRunnerOptions & {
   readonly onExit: (call: CallId, result: OperationResult) => void;
   /** Called every second while an operation has not started because it is waiting for this node's plugins. */
   readonly onPostponed?: (call: CallId) => void;
+  /** Called with the time that a systemd unit's own settings allow for its start or stop. */
+  readonly onOwnTimeout?: (call: CallId, timeoutMs: Milliseconds) => void;
   /** Called when a `repeat` ends. If undefined, no operation is repeatable. */
   readonly onRepeatEnded?: (ended: RepeatEnded) => void;
   /** Called when a process of a running resource has exited, at most once a second for each resource. */
@@ -98,6 +102,8 @@ export type Runners = AgentQueries & {
   readonly readLog: OperationOutput['read'];
   /** Runs the heuristics of a quorum device, one run at a time. */
   readonly heuristics: Pick<HeuristicsRunner, 'run' | 'cancel'>;
+  readonly surveyUnits: () => ReturnType<typeof surveyUnits>;
+  readonly releaseUnits: () => Promise<void>;
   /** Returns true while the set of agents is still unknown. */
   readonly isLoading: () => boolean;
   /** Resolves when the set of agents is known. */
@@ -142,7 +148,8 @@ export function createRunners(given: RunnersOptions): Runners {
   const operations = new AgentCalls(onExit, failedOperation);
   const fences = new AgentCalls(onFenceExit, failedFenceRun);
   const files = { programs: new ProgramLocations(), secrets: new SecretFiles(root), stateFolder };
-  const base = { ...options, ...files, host, hostEnvironment, childOptions, launcher, watches };
+  const shared = { host, launcher, watches, units: new NodeUnits(options.unitFolder) };
+  const base = { ...options, ...files, ...shared, hostEnvironment, childOptions };
   const ask = recordedAgentQueries(journal, life);
   const reloads = openAgentReloads(base, ask);
   const output = new OperationOutput(base, reloads.privateNames);
@@ -161,6 +168,8 @@ export function createRunners(given: RunnersOptions): Runners {
     readLog: output.read,
     heuristics,
     ...agentQueries(tools, ask),
+    surveyUnits: () => surveyUnits(tools),
+    releaseUnits: () => releaseUnits(tools),
     isLoading: () => host.isLoading,
     loaded: () => host.loaded(),
     close: async () => {
@@ -201,11 +210,15 @@ function fenceCalls(
 type OperationCalls = Pick<Runners, 'run' | 'kill' | 'repeat' | 'endRepeat'>;
 
 function operationCalls(
-  tools: Recording & Pick<RunnersOptions, 'onRepeatEnded'>,
+  tools: Recording & Pick<RunnersOptions, 'onRepeatEnded' | 'onOwnTimeout'>,
   operations: AgentCalls<OperationResult>,
   { launcher, life, started }: Pick<Context, 'started'> & { launcher: AgentLauncher; life: string },
 ): OperationCalls {
-  const contextOf = (call: CallId): Context => ({ mark: `${life}-op-${call}`, started });
+  const contextOf = (call: CallId): Context => ({
+    mark: `${life}-op-${call}`,
+    started,
+    onOwnTimeout: (timeoutMs) => tools.onOwnTimeout?.(call, timeoutMs),
+  });
   const { onRepeatEnded } = tools;
   const kill = (call: CallId, isAlone?: boolean): void => {
     operations.kill(call, killedBeforeItBegan(), isAlone);

@@ -7,6 +7,7 @@ import type { SecretFiles } from './ocf/secrets.ts';
 import type { ChildOptions } from './process/child.ts';
 import type { AgentRunLauncher } from './process/launched-child.ts';
 import type { PluginHost } from './plugins/host.ts';
+import type { ConfiguredService, NodeUnits } from './systemd/node-units.ts';
 
 export type AgentRunnerOptions = {
   /** The root of this node's files: `/`, or a directory if several nodes share a machine. */
@@ -25,6 +26,8 @@ export type AgentRunnerOptions = {
   readonly sbdDisks?: readonly SbdDiskId[];
   /** Returns the IDs of the configured resources. The logs of all others expire. */
   readonly configuredResources?: () => ReadonlySet<string> | undefined;
+  /** Returns the configured resources that may be systemd units. */
+  readonly configuredServices?: () => readonly ConfiguredService[];
   readonly log: (note: Note) => void;
   /** systemd's directory for runtime unit files, which last until the next boot. Defaults to /run/systemd/system. */
   readonly unitFolder?: string | undefined;
@@ -44,6 +47,7 @@ export type AgentRunnerTools = AgentRunnerOptions & {
   readonly childOptions: ChildOptions;
   readonly launcher: AgentRunLauncher;
   readonly watches: ResourceWatches;
+  readonly units: NodeUnits;
 };
 
 /** An agent run in progress. Its result is reported exactly once, even after a kill. */

@@ -19,7 +19,7 @@ export const ROWS: readonly Row[] = [
   {
     number: 18,
     name: 'a running unit is marked as managed by the cluster',
-    carriedBy: [[SYSTEMD, 'a unit under the cluster ends after the daemon, and stops at its word']],
+    carriedBy: [[SYSTEMD, 'a unit has a world-readable drop-in from its start until its stop']],
   },
   {
     number: 19,

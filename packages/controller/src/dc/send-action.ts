@@ -6,6 +6,7 @@ import { multicastClusterCommand } from '../emit-effects.ts';
 import { multicastFenceOrder } from '../fencing/fence-executor.ts';
 import type { ControllerState } from '../state.ts';
 import type { DcActionInFlight, DcWalk } from './runner-state.ts';
+import { withUnitTimeoutLimit } from './unit-timeouts.ts';
 
 /** Sends the request, and records the action as in flight. */
 export function sendDcAction(
@@ -29,10 +30,12 @@ export function sendDcAction(
     walk.inFlight.set(key, flight);
   };
   switch (action.kind) {
-    case 'resource':
-      track(action.timeoutMs + action.startDelayMs);
-      multicastClusterCommand(state, { kind: 'execute', transitionKey: key, action });
+    case 'resource': {
+      const sent = withUnitTimeoutLimit(state.store.configuration, action);
+      track((sent.timeoutLimitMs ?? sent.timeoutMs) + sent.startDelayMs);
+      multicastClusterCommand(state, { kind: 'execute', transitionKey: key, action: sent });
       break;
+    }
     case 'cancel':
       track(0);
       multicastClusterCommand(state, {

@@ -68,6 +68,7 @@ function operationOf(state: ControllerState, action: ResourceGraphAction, key: s
     task: action.task,
     intervalMs: action.intervalMs,
     timeoutMs: action.timeoutMs,
+    ...(action.timeoutLimitMs !== undefined && { timeoutLimitMs: action.timeoutLimitMs }),
     startDelayMs: action.startDelayMs,
     parameters: { ...action.parameters, ...node },
     userData: key,

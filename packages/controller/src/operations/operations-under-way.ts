@@ -39,7 +39,7 @@ export function beginOperation(
   if (action.intervalMs > 0) return;
   const history = state.replica.nodes.get(node)?.history ?? [];
   const before = history.find((each) => each.resource === resource) ?? null;
-  const limitMs = timeoutMs + startDelayMs;
+  const limitMs = (action.timeoutLimitMs ?? timeoutMs) + startDelayMs;
   state.underWay.set(transitionKey, {
     node,
     resource,

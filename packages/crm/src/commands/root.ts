@@ -1,12 +1,6 @@
 /** The top level of the shell: status, verify, explain and options. All other commands are in sublevels. */
 import { ok, type Result } from '@holdfast/base';
-import {
-  type CibFault,
-  verifyCibBootUnits,
-  describeCibFault,
-  readConfiguration,
-  type XmlElement,
-} from '@holdfast/cib';
+import { type CibFault, describeCibFault, readConfiguration, type XmlElement } from '@holdfast/cib';
 import type { RpcFault } from '@holdfast/ipc';
 import { type CrmStatusInput, STATUS_ARGUMENTS, STATUS_OPTIONS } from '@holdfast/crm-status';
 import { EXPLAIN_TOPIC_HELP, type ExplainInput } from '../core/explain-topics.ts';
@@ -30,6 +24,7 @@ import { analyzeCommand } from './analyze/definition.ts';
 import { optionsCommand } from './options.ts';
 import { reportCommand } from './report/command.ts';
 import { SIMULATE_OPTIONS } from './simulate/table.ts';
+import { printResourceWarnings } from './configure/resource-warnings.ts';
 import { verifyAgentSetup } from './configure/verify-agents.ts';
 import { cibFaultsWithArbitrator, verifyCibWithFencing } from '@holdfast/fencing';
 
@@ -122,6 +117,7 @@ async function verifyLive(shell: CrmShell): Promise<ShellExitCode> {
     if (fault.severity === 'error') reportShellError(shell, describeCibFault(fault));
     else printShellWarning(shell, describeCibFault(fault));
   }
+  if (shell.cibFile === undefined) await printResourceWarnings(shell, read.value.cib);
   return faults.value.some(({ severity }) => severity === 'error') ? 78 : SHELL_EXIT_OK;
 }
 
@@ -136,8 +132,6 @@ async function fileFaults(shell: CrmShell, cib: XmlElement): Faults {
 async function liveFaults(shell: CrmShell, cib: XmlElement): Faults {
   const status = await callDaemonFromShell(shell, 'cluster.status', {});
   if (!status.ok) return shell.cibFile === undefined ? status : fileFaults(shell, cib);
-  // An older daemon does not support this request.
-  const boot = await callDaemonFromShell(shell, 'agent.boot', {});
   const { configuration } = readConfiguration(cib);
   const ringAddresses = status.value.ring.addresses;
   return ok([
@@ -145,7 +139,6 @@ async function liveFaults(shell: CrmShell, cib: XmlElement): Faults {
       verifyCibWithFencing(cib, { ringAddresses }),
       status.value.quorum.device !== null,
     ),
-    ...verifyCibBootUnits(configuration, status.value.node, boot.ok ? boot.value.units : []),
     ...(await verifyAgentSetup(shell, configuration, status.value)),
   ]);
 }

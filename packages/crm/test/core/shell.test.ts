@@ -224,12 +224,12 @@ void t.test('verify reports a service that systemd also starts at boot', async (
   const shell = await shellFor(daemon, true);
   t.teardown(() => shell.place.shell.client?.close());
   await shell.run('configure primitive k systemd:two-node-ha-k8s-failover');
-  await shell.run('verify');
-  t.match(shell.said.err, /k: .*systemctl disable two-node-ha-k8s-failover\.service/);
+  t.match(shell.said.err, 'k on hatwo: it starts at boot', 'the commit warns');
   shell.said.err = '';
-  await shell.run('resource unmanage k');
+  await shell.run('configure primitive other systemd:two-node-ha-k8s-failover');
+  t.notMatch(shell.said.err, 'k on hatwo', 'a later commit does not repeat the warning');
   await shell.run('verify');
-  t.notMatch(shell.said.err, /systemctl disable/, 'an unmanaged service is not reported');
+  t.match(shell.said.err, 'k on hatwo: it starts at boot');
 });
 
 void t.test('crm -w does not wait for absent nodes', async (t) => {

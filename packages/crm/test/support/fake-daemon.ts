@@ -93,6 +93,8 @@ export type FakeDaemon = {
 const SHOP_METADATA = `<resource-agent name="shop"><parameters><parameter name="pin" private="1"/>
 <parameter name="dsn"/></parameters><actions/></resource-agent>`;
 
+const SLOW_METADATA = `<resource-agent name="slow"><actions><action name="stop" timeout="60"/></actions></resource-agent>`;
+
 function metadata(agent: string, parameters: readonly string[]): string {
   const list = parameters.map((name) => {
     const required = name.endsWith('*') ? '1' : '0';
@@ -293,6 +295,12 @@ function answersOf(daemon: FakeDaemon): Answers {
       return ok({ outcome: 'left the cluster' });
     },
     'cluster.stopping': () => ok(daemon.stopping.shift() ?? { waitsFor: [], escalatesInMs: null }),
+    'agent.units': () =>
+      ok({
+        warnings: [
+          { node: 'hatwo', resource: 'k', code: 'unit-enabled', message: 'it starts at boot' },
+        ],
+      }),
     'agent.boot': () => ok({ units: ['cron.service', 'two-node-ha-k8s-failover.service'] }),
     'agent.list': ({ class: standard = '' }) =>
       ok({
@@ -303,6 +311,7 @@ function answersOf(daemon: FakeDaemon): Answers {
     'agent.broken': () => ok({ broken: daemon.brokenAgents }),
     'agent.metadata': ({ agent }) => {
       if (agent === 'ocf:test:shop') return ok({ xml: SHOP_METADATA });
+      if (agent === 'ocf:test:slow') return ok({ xml: SLOW_METADATA });
       const parameters = PARAMETERS[agent];
       if (parameters !== undefined) return ok({ xml: metadata(agent, parameters) });
       return fail({ code: 'unknown-agent', message: `there is no agent ${agent}` });

@@ -151,6 +151,7 @@ const FOR_ALL: ReadonlySet<MethodName> = new Set<MethodName>([
   'agent.broken',
   'agent.metadata',
   'agent.boot',
+  'agent.units',
   'cluster.watch',
   'web.login',
   'web.logout',

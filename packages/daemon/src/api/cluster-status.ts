@@ -110,7 +110,9 @@ function memberFindings(
   const clockSkews = world.diagnostics.clocks.records(members);
   const failing = failingResources(machine.controller, world.now());
   return {
-    resourceWarnings: resourceWarningRecords(readMemberReports(machine, 'warnings'), members),
+    resourceWarnings: (['warnings', 'units'] as const).flatMap((name) =>
+      resourceWarningRecords(readMemberReports(machine, name), members),
+    ),
     failingResources: failing.filter(({ node }) => members.includes(node)),
     ...(clockSkews.length > 0 && { clockSkews }),
     alertFailures: alertFailureRecords(readMemberReports(machine, 'alerts'), members),

@@ -1,4 +1,4 @@
-/** The socket methods for resource logs and alert tests, and the access rules for resource output. */
+/** The socket methods for resource logs, units and alert tests, and the access rules for resource output. */
 import { alertTimeoutMsMax } from '@holdfast/alerts';
 import { fail, type NodeName, ok, type Result, sameNodeName, wallClockNow } from '@holdfast/base';
 import { everyElement, type XmlElement } from '@holdfast/cib';
@@ -55,6 +55,23 @@ export async function apiAlertTest(
   const timeoutMs = alertTimeoutMsMax(alert, wallClockNow()) + RESPONSE_MS_MAX;
   const request = { method: 'alert.test', params: { ...params, node: node.value } } as const;
   return world.diagnostics.call(request, node.value, Math.min(timeoutMs, ALERT_TEST_MS_MAX));
+}
+
+/** Leaves out the nodes that do not respond or run an older release. */
+export async function apiUnitWarnings(
+  parts: DiagnosticsParts,
+): Promise<Result<Methods['agent.units']['result'], RpcFault>> {
+  const { world } = parts;
+  const request = { method: 'agent.units', params: {} } as const;
+  const isReadable = await readableObjects(parts, ['primitive']);
+  const byNode = await Promise.all(
+    [...world.parts.node.controller.config.names.values()].map(async (node) => {
+      const answer = await world.diagnostics.call(request, node, RESPONSE_MS_MAX);
+      const warnings = answer.ok ? answer.value : [];
+      return warnings.map(({ resource, code, message }) => ({ node, resource, code, message }));
+    }),
+  );
+  return ok({ warnings: byNode.flat().filter(({ resource }) => isReadable(resource)) });
 }
 
 /** Removes the reports on resources and alerts that the caller may not read: their text may quote any parameter. */

@@ -39,7 +39,12 @@ import {
 } from './commits.ts';
 import { apiAttributes, attributeRequestOf } from './attributes.ts';
 import { apiCibHistory, apiCibVersion, seeLostConfigurations } from './versions.ts';
-import { apiAlertTest, apiResourceLog, visibleClusterStatus } from './diagnostics.ts';
+import {
+  apiAlertTest,
+  apiResourceLog,
+  apiUnitWarnings,
+  visibleClusterStatus,
+} from './diagnostics.ts';
 import { apiNodeDevices, apiNodeServing } from './node-facts.ts';
 import { apiNodeStatistics } from './node-statistics.ts';
 import { recordTransientOverride } from '../readiness/transient-overrides.ts';
@@ -171,6 +176,7 @@ const ANSWERS: Answers = {
   },
   'ticket.change': changeApiTicket,
   'resource.log': apiResourceLog,
+  'agent.units': apiUnitWarnings,
   'alert.test': apiAlertTest,
   'fence.request': async (parts, { node, action }) =>
     outcome(await parts.world.request({ kind: 'fence', node: nodeName(node), action })),

@@ -17,7 +17,7 @@ import { cibSecretValues } from '@holdfast/cib';
 import type { DrbdGenerationsByResource } from '@holdfast/drbd';
 import type { AlertFailureRecord, Methods, RpcFault } from '@holdfast/ipc';
 import type { NodeInput, NodeMachine } from '@holdfast/node';
-import type { Runners } from '@holdfast/runners';
+import type { Runners, UnitWarning } from '@holdfast/runners';
 import { readLocalDrbdGenerations } from '../api/drbd-facts.ts';
 import type { AlertCaller } from '../node/alert-caller.ts';
 import type { DaemonLog } from '../process/log.ts';
@@ -31,6 +31,7 @@ import {
   openResourceWarningPublisher,
   type ResourceWarningPublisher,
 } from './resource-warnings.ts';
+import { UnitReports } from './unit-reports.ts';
 import { ClockSkew } from './clock-skew.ts';
 import { CertificateReports } from './certificate-reports.ts';
 
@@ -38,7 +39,10 @@ type Driver = MemberReportPublisher & {
   readonly parts: {
     readonly node: NodeMachine;
     readonly log: DaemonLog;
-    readonly runners: Pick<Runners, 'readLog' | 'isAgentMissing' | 'isSecretMissing'>;
+    readonly runners: Pick<
+      Runners,
+      'readLog' | 'isAgentMissing' | 'isSecretMissing' | 'surveyUnits'
+    >;
     readonly alerts: AlertCaller;
   };
   readonly nodeInput: (input: NodeInput) => void;
@@ -46,6 +50,7 @@ type Driver = MemberReportPublisher & {
 };
 
 type Request =
+  | { readonly method: 'agent.units'; readonly params: object }
   | { readonly method: 'clock.read'; readonly params: object }
   | {
       readonly method: 'resource.log';
@@ -59,6 +64,7 @@ type Request =
     };
 
 type Responses = {
+  readonly 'agent.units': readonly UnitWarning[];
   readonly 'clock.read': number;
   readonly 'resource.log': Methods['resource.log']['result'];
   readonly 'alert.test': Methods['alert.test']['result'];
@@ -88,6 +94,7 @@ export class NodeDiagnostics {
   readonly #warnings: ResourceWarningPublisher;
   readonly #publishPowerFindings: () => void;
   readonly #publishMissingAgents: (now: Instant) => void;
+  readonly #units: UnitReports;
   readonly #calls: MemberCalls;
   readonly #standby = new StandbyLog();
   #alertRevision = 0;
@@ -99,6 +106,7 @@ export class NodeDiagnostics {
     this.#warnings = openResourceWarningPublisher(driver);
     this.#publishPowerFindings = openPowerReportPublisher(driver);
     this.#publishMissingAgents = openMissingFilePublisher(driver);
+    this.#units = new UnitReports(driver);
     this.#calls = new MemberCalls({
       controller: driver.parts.node.controller,
       send: (to, body) => {
@@ -124,6 +132,7 @@ export class NodeDiagnostics {
     this.#publishAlertFailures(now);
     this.#publishPowerFindings();
     this.#publishMissingAgents(now);
+    this.#units.update(now);
   }
 
   call<Asked extends Request>(
@@ -144,6 +153,7 @@ export class NodeDiagnostics {
     const { node, runners, alerts } = this.#driver.parts;
     const { config, store } = node.controller;
     if (request.method === 'clock.read') return ok(wallClockNow());
+    if (request.method === 'agent.units') return ok(await this.#units.survey());
     if (request.method === 'drbd.generations')
       return ok(await readLocalDrbdGenerations(request.params.resources));
     if (request.method === 'resource.log') {

@@ -20,6 +20,7 @@ type ReportName =
   | 'alerts'
   | 'power'
   | 'agents'
+  | 'units'
   | 'standby'
   | 'maintenance';
 

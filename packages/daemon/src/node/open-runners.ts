@@ -4,6 +4,7 @@ import type { SbdAnnouncement } from '@holdfast/fencing';
 import { createRunners, type Runners } from '@holdfast/runners';
 import { agentPaths } from '../config/agent-paths.ts';
 import type { DaemonPaths } from '../config/paths.ts';
+import { configuredServices } from '../members/unit-reports.ts';
 import type { DaemonLog } from '../process/log.ts';
 import type { NodeDriver } from './driver.ts';
 
@@ -26,9 +27,13 @@ export function openRunners(
       const resources = life.world?.parts.node.controller.store.configuration.resources;
       return resources && new Set([...everyResource(resources)].map(({ id }) => id));
     },
+    configuredServices: () =>
+      life.world === undefined ? [] : configuredServices(life.world.parts.node.controller),
     log: life.log.write,
     onExit: (call, result) => life.world?.nodeInput({ kind: 'exited', call, result }),
     onPostponed: (call) => life.world?.nodeInput({ kind: 'postponed', call }),
+    onOwnTimeout: (call, timeoutMs) =>
+      life.world?.nodeInput({ kind: 'own-timeout', call, timeoutMs }),
     onRepeatEnded: (ended) => life.world?.nodeInput(ended),
     onProcessExit: (resource) => life.world?.nodeInput({ kind: 'process-exited', resource }),
     onFenceExit: (call, end) => life.world?.nodeInput({ kind: 'device-result', call, ...end }),

@@ -107,6 +107,13 @@ export const RESOURCE_METHODS = {
   'agent.metadata': { params: record({ agent: word }), result: record({ xml: text }) },
   /** Lists the units that systemd starts at boot on this node, independently of the cluster. */
   'agent.boot': { params: nothing, result: record({ units: texts }) },
+  /** Examines the systemd units of the configured resources on every member. */
+  'agent.units': {
+    params: nothing,
+    result: record({
+      warnings: list(record({ node: text, resource: text, code: text, message: text })),
+    }),
+  },
   /**
    * Returns the last lines of a primitive's logs on a member. If `positions` gives a position for each file, returns
    * the lines after those positions instead.

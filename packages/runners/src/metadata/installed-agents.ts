@@ -1,12 +1,12 @@
 /** Lists the agents on this node and reads their metadata. */
 import { join } from 'node:path';
-import { type AgentName, formatAgentName } from '@holdfast/base';
+import { type AgentName, formatAgentName, isServiceClass } from '@holdfast/base';
 import { type ClusterUser, readClusterUser } from '../process/cluster-user.ts';
 import { ocfScriptBaseEnvironment } from '../ocf/environment.ts';
 import { runFenceAgent } from '../fence/runner.ts';
 import { startLaunchedAgent } from '../process/launched-child.ts';
 import { locatedOcfAgent } from '../ocf/runner.ts';
-import { isServiceClass, listServices, serviceMetadata } from '../systemd/metadata.ts';
+import { listServices, serviceMetadata } from '../systemd/metadata.ts';
 import { agentFileCandidates, listExecutables, listVisibleNames } from './files.ts';
 import { type AgentQueryOutput, type AgentRunnerTools, QUERY_TIMED_OUT } from '../types.ts';
 

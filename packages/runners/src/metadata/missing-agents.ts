@@ -1,10 +1,9 @@
 /** Checks whether agents are still installed, without running them or any other program. */
 import { join } from 'node:path';
-import { type AgentName, formatAgentName } from '@holdfast/base';
+import { type AgentName, formatAgentName, systemdUnitName } from '@holdfast/base';
 import { statIfPresent } from './files.ts';
 import { findAgentProgram } from './installed-agents.ts';
 import { initScriptCandidates } from '../systemd/init-scripts.ts';
-import { systemdUnitName } from '../systemd/runner.ts';
 import type { AgentRunnerTools } from '../types.ts';
 
 export type AgentPresenceTools = Pick<

@@ -3,6 +3,7 @@ import {
   type AgentName,
   fail,
   formatAgentName,
+  isServiceClass,
   ok,
   type Result,
   SECRET_IN_FILE,
@@ -11,9 +12,7 @@ import type { BrokenAgentModule } from '../plugins/discovery.ts';
 import { findAgentProgram, listAgents, readAgentMetadata } from './installed-agents.ts';
 import { missingAgentCheck } from './missing-agents.ts';
 import type { AgentRunJournal } from '../journal/operation-journal.ts';
-import { initScriptCandidates } from '../systemd/init-scripts.ts';
-import { isServiceClass } from '../systemd/metadata.ts';
-import { systemdProgramCandidates } from '../systemd/unit-commands.ts';
+import { locateService } from '../systemd/init-scripts.ts';
 import { isDoneWithin } from '../time-limit.ts';
 import { type AgentRunnerTools, QUERY_TIMED_OUT } from '../types.ts';
 
@@ -102,12 +101,6 @@ export function locateAgent(tools: AgentRunnerTools, agent: AgentName): Promise<
   if (isServiceClass(agent.class)) return locateService(tools, agent);
   const name = formatAgentName(agent);
   return tools.host.version(name) === '' ? undefined : locatePluginOrProgram(tools, name);
-}
-
-async function locateService(tools: AgentRunnerTools, agent: AgentName): Promise<void> {
-  const { programs, root } = tools;
-  if (agent.class !== 'systemd') await programs.search(initScriptCandidates(root, agent.type));
-  if (agent.class !== 'lsb') await programs.search(systemdProgramCandidates(tools, 'systemctl'));
 }
 
 async function locatePluginOrProgram(tools: AgentRunnerTools, name: string): Promise<void> {

@@ -2,28 +2,35 @@
  * Runs resources of class `lsb` (init scripts) and class `service` (either an init script or a systemd unit) (C3.2).
  */
 import { join } from 'node:path';
-import type { Operation, OperationResult } from '@holdfast/executor';
+import type { AgentName } from '@holdfast/base';
 import type { ChildEnd } from '../process/child.ts';
 import { agentEnvironment } from '../ocf/environment.ts';
 import { startLaunchedAgent } from '../process/launched-child.ts';
 import { agentFileCandidates } from '../metadata/files.ts';
 import { lsbCode, lsbStatusCode, agentNotInstalledResult, agentRunResult } from '../results.ts';
-import { runSystemd } from './runner.ts';
+import { runSystemd, type ServiceRequest } from './runner.ts';
+import { systemdProgramCandidates } from './unit-commands.ts';
 import { ENDED_AGENT_RUN, type AgentRun, type AgentRunnerTools } from '../types.ts';
 
-type Asked = {
-  readonly tools: AgentRunnerTools;
-  readonly op: Operation;
-  readonly mark: string;
-  readonly onEnd: (result: OperationResult) => void;
-};
-
-/** Runs a `service` resource with its init script if one exists, otherwise as a systemd unit (C3.2.2). */
-export function runService(asked: Asked): AgentRun {
-  return scriptOf(asked) === undefined ? runSystemd(asked) : runLsb(asked);
+/** Finds the programs that a service needs, and determines whether it is a systemd unit. */
+export async function locateService(tools: AgentRunnerTools, agent: AgentName): Promise<void> {
+  const { programs, root, units } = tools;
+  if (agent.class !== 'systemd')
+    await units.noteScript(
+      agent.type,
+      await programs.search(initScriptCandidates(root, agent.type)),
+    );
+  if (units.unitOf(agent) !== undefined)
+    await programs.search(systemdProgramCandidates(tools, 'systemctl'));
 }
 
-export function runLsb(asked: Asked): AgentRun {
+/** Runs a service that has been located, either as a systemd unit or with its init script. */
+export function runService(asked: ServiceRequest): AgentRun {
+  const unit = asked.tools.units.unitOf(asked.op.agent);
+  return unit === undefined ? runLsb(asked) : runSystemd(asked, unit);
+}
+
+function runLsb(asked: ServiceRequest): AgentRun {
   const { op, onEnd } = asked;
   const path = scriptOf(asked);
   if (path === undefined) {
@@ -40,7 +47,7 @@ export function runLsb(asked: Asked): AgentRun {
   });
 }
 
-function scriptOf({ tools, op }: Asked): string | undefined {
+function scriptOf({ tools, op }: ServiceRequest): string | undefined {
   return tools.programs.lastPath(initScriptCandidates(tools.root, op.agent.type));
 }
 
@@ -55,7 +62,7 @@ export function initScriptCandidates(root: string, type: string): readonly strin
 
 /** Runs an init script. Its environment has no parameters or OCF variables, only our mark (C1.3.5). */
 function command(
-  { tools, mark }: Asked,
+  { tools, mark }: ServiceRequest,
   [path = '', ...args]: readonly string[],
   onEnd: (ended: ChildEnd) => void,
 ): AgentRun {

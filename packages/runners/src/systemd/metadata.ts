@@ -1,20 +1,13 @@
 /** Presents system services as agents: lists them and generates their metadata (C1.9.5, C3). */
-import { initScriptCandidates, initScriptDirectories } from './init-scripts.ts';
-import { HAS_UNIT_FILE, systemdUnitName } from './runner.ts';
+import { type ServiceClass, SYSTEMD_UNIT_TYPES } from '@holdfast/base';
+import { initScriptCandidates, initScriptDirectories, locateService } from './init-scripts.ts';
+import { HAS_UNIT_FILE } from './unit-properties.ts';
 import { systemdProgramCandidates, systemctlOf } from './unit-commands.ts';
 import { listExecutables, readTextIfPresent } from '../metadata/files.ts';
 import { type AgentQueryOutput, type AgentRunnerTools, QUERY_TIMED_OUT } from '../types.ts';
 
 /** Timeout for systemctl. */
 const ANSWER_MS = 10_000;
-
-const UNIT_TYPES = 'service,socket,mount,timer,path';
-
-export type ServiceClass = 'lsb' | 'service' | 'systemd';
-
-export function isServiceClass(name: string | undefined): name is ServiceClass {
-  return name === 'lsb' || name === 'service' || name === 'systemd';
-}
 
 /** Returns names such as `systemd:nginx` and `lsb:postgresql`, sorted case-insensitively. */
 export async function listServices(
@@ -36,13 +29,15 @@ export async function serviceMetadata(
   type: string,
   mark: string,
 ): Promise<AgentQueryOutput> {
+  const agent = { class: standard, provider: '', type };
+  await locateService(tools, agent);
+  const unit = tools.units.unitOf(agent);
   const script =
     standard === 'systemd'
       ? undefined
-      : await tools.programs.search(initScriptCandidates(tools.root, type));
-  if (script !== undefined) return scriptMetadata(type, script);
-  if (standard === 'lsb') return undefined;
-  const unit = systemdUnitName(type);
+      : tools.programs.lastPath(initScriptCandidates(tools.root, type));
+  if (script !== undefined) return scriptMetadata(type, script, unit !== undefined);
+  if (unit === undefined) return undefined;
   const shown = await ask(tools, mark, [
     'show',
     '--property=LoadState',
@@ -56,7 +51,10 @@ export async function serviceMetadata(
     new RegExp(`^${name}=(.*)$`, 'm').exec(shown ?? '')?.[1] ?? '';
   const isThere = HAS_UNIT_FILE.has(valueOf('LoadState')) || valueOf('ActiveState') === 'active';
   return isThere
-    ? metadataOf(type, `systemd unit ${unit}`, valueOf('Description'), { monitor: '60s' })
+    ? metadataOf(type, `systemd unit ${unit}`, valueOf('Description'), {
+        monitor: '60s',
+        isUnit: true,
+      })
     : undefined;
 }
 
@@ -68,7 +66,12 @@ async function initScripts(root: string): Promise<readonly string[]> {
 }
 
 async function unitNames(tools: AgentRunnerTools, mark: string): Promise<readonly string[]> {
-  const words = ['list-unit-files', '--no-legend', '--no-pager', `--type=${UNIT_TYPES}`];
+  const words = [
+    'list-unit-files',
+    '--no-legend',
+    '--no-pager',
+    `--type=${SYSTEMD_UNIT_TYPES.join()}`,
+  ];
   const listed = await ask(tools, mark, words);
   if (typeof listed !== 'string') return [];
   return listed
@@ -104,7 +107,7 @@ async function ask(
 }
 
 /** Generates metadata from the LSB header block of an init script. */
-async function scriptMetadata(name: string, path: string): Promise<string> {
+async function scriptMetadata(name: string, path: string, isUnit: boolean): Promise<string> {
   // An unreadable script may still be executable.
   const text = (await readTextIfPresent(path)) ?? '';
   const block = /^### BEGIN INIT INFO$(.*?)^### END INIT INFO$/ms.exec(text)?.[1] ?? '';
@@ -118,14 +121,14 @@ async function scriptMetadata(name: string, path: string): Promise<string> {
   const valueOf = (line: string): string => line.replace(/^\s*[\w-]+:/, '').trim();
   const description = long.map((line, index) => (index === 0 ? valueOf(line) : line.trim()));
   const title = valueOf(short) === '' ? `init script ${path}` : valueOf(short);
-  return metadataOf(name, title, description.join('\n'), { monitor: '15s' });
+  return metadataOf(name, title, description.join('\n'), { monitor: '15s', isUnit });
 }
 
 function metadataOf(
   name: string,
   short: string,
   long: string,
-  { monitor }: { readonly monitor: string },
+  { monitor, isUnit }: { readonly monitor: string; readonly isUnit: boolean },
 ): string {
   const action = (task: string, more = ''): string => `    <action name="${task}"${more}/>`;
   const time = ' timeout="100s"';
@@ -137,8 +140,9 @@ function metadataOf(
     `  <shortdesc lang="en">${escapeXml(short)}</shortdesc>`,
     '  <parameters/>',
     '  <actions>',
-    action('start', time),
-    action('stop', time),
+    // A tool that copied an advised timeout into the configuration would override the unit's own.
+    action('start', isUnit ? '' : time),
+    action('stop', isUnit ? '' : time),
     action('status', time),
     action('monitor', `${time} interval="${monitor}"`),
     action('meta-data', ' timeout="5s"'),

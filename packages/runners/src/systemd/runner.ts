@@ -2,153 +2,188 @@
  * Runs resources that are systemd units (C3.1). ActiveState determines whether a unit is running, regardless of the
  * state of its unit file.
  */
-import { milliseconds, wallClockNow } from '@holdfast/base';
+import { type Milliseconds, milliseconds, wallClockNow } from '@holdfast/base';
 import type { Operation, OperationResult } from '@holdfast/executor';
 import { DeclaredProcesses } from '../exits/declared-processes.ts';
 import {
   agentResultWithoutRun,
   agentNotInstalledResult,
   AGENT_RUNNER_EXIT_CODES,
-  agentRunResult,
 } from '../results.ts';
+import { stopUnitFamily } from './stop-unit.ts';
 import {
-  type AskedOfUnit,
+  failedCommand,
   systemdProgramCandidates,
-  killedResult,
-  lastSystemctlLine,
-  PENDING_UNIT_STATES,
   SystemdUnitCommands,
+  unitFailure,
 } from './unit-commands.ts';
-import { ENDED_AGENT_RUN, type AgentRun } from '../types.ts';
+import { neededUnitNames, unitsTimeoutMs } from './unit-family.ts';
+import { HAS_UNIT_FILE, isUnitActive, UNIT_NAME, type UnitProperties } from './unit-properties.ts';
+import { ENDED_AGENT_RUN, type AgentRun, type AgentRunnerTools } from '../types.ts';
 
-const SUFFIX = /\.(service|socket|mount|timer|path)$/;
-/** Matches valid systemd unit names. A template without an instance is not a unit. */
-const NAME = /^[\w:.\\-]+(@[\w:.\\@-]+)?\.[a-z]+$/;
+export type ServiceRequest = {
+  readonly tools: AgentRunnerTools;
+  readonly op: Operation;
+  readonly mark: string;
+  /** Reports how long the unit's own settings allow the operation to take. */
+  readonly onOwnTimeout?: ((timeoutMs: Milliseconds) => void) | undefined;
+  readonly onEnd: (result: OperationResult) => void;
+};
 
-const ACTIVE: ReadonlySet<string> = new Set(['active', 'reloading', 'refreshing']);
-/** Load states that mean that the unit has a file or was deliberately masked (C3.1.7). */
-export const HAS_UNIT_FILE: ReadonlySet<string> = new Set(['loaded', 'masked', 'merged']);
+type UnitRun = ServiceRequest & { readonly work: SystemdUnitCommands; readonly name: string };
 
-export function runSystemd(asked: AskedOfUnit): AgentRun {
-  const { tools, op, mark, onEnd } = asked;
-  const name = `${op.agent.class}:${op.agent.type}`;
+/** systemd considers these types of service started as soon as their process exists. */
+const WITHOUT_READINESS = /^(simple|exec|idle)$/;
+/** How long such a service must keep running before its start succeeds. */
+const SURVIVAL_MS = 500;
+
+export function runSystemd(request: ServiceRequest, name: string): AgentRun {
+  const { tools, op, mark, onEnd } = request;
   const path = tools.programs.lastPath(systemdProgramCandidates(tools, 'systemctl'));
   if (path === undefined) {
-    onEnd(agentNotInstalledResult(`${name} is not installed: there is no systemctl on this node`));
+    const agent = `${op.agent.class}:${op.agent.type}`;
+    onEnd(agentNotInstalledResult(`${agent} is not installed: there is no systemctl on this node`));
     return ENDED_AGENT_RUN;
   }
-  const unit = systemdUnitName(op.agent.type);
-  if (!NAME.test(unit)) {
-    const isTemplate = unit.includes('@.');
-    const why = isTemplate
-      ? `${unit} is a template: specify an instance, such as ${unit.replace('@.', '@1.')}`
-      : `${unit} is not a valid systemd unit name (use systemd-escape to create one)`;
-    onEnd(
-      op.task === 'stop'
-        ? agentResultWithoutRun(AGENT_RUNNER_EXIT_CODES.ok, 'done', why)
-        : agentNotInstalledResult(why),
-    );
+  if (!UNIT_NAME.test(name)) {
+    const why = name.includes('@.')
+      ? `${name} is a template: specify an instance, such as ${name.replace('@.', '@1.')}`
+      : `${name} is not a valid systemd unit name (use systemd-escape to create one)`;
+    onEnd(op.task === 'stop' ? success(why) : agentNotInstalledResult(why));
     return ENDED_AGENT_RUN;
   }
-  const work = new SystemdUnitCommands(asked, path, unit);
+  const work = new SystemdUnitCommands(tools, path, mark);
   const startedAt = wallClockNow();
   const from = performance.now();
-  void perform(work, op).then((result) => {
-    const watched = new DeclaredProcesses();
-    watched.add(work.mainPid);
-    tools.watches.declare(mark, watched.all, 'systemd');
+  void perform({ ...request, work, name }).then((result) => {
     // An operation consists of several commands, so report their total time.
     onEnd({ ...result, startedAt, execMs: milliseconds(Math.round(performance.now() - from)) });
   });
   return work;
 }
 
-export function systemdUnitName(type: string): string {
-  return SUFFIX.test(type) ? type : `${type}.service`;
-}
-
-async function perform(work: SystemdUnitCommands, { task }: Operation): Promise<OperationResult> {
-  switch (task) {
-    case 'monitor':
-    case 'status':
-      return monitor(work);
-    case 'start':
-      return start(work);
-    case 'stop':
-      return stop(work);
-    default:
-      return agentResultWithoutRun(
-        AGENT_RUNNER_EXIT_CODES.unimplemented,
-        'error',
-        `a systemd unit does not support the ${task} action`,
-      );
+async function perform(run: UnitRun): Promise<OperationResult> {
+  const { task } = run.op;
+  if (!['monitor', 'status', 'start', 'stop'].includes(task)) {
+    const why = `a systemd unit does not support the ${task} action`;
+    return agentResultWithoutRun(AGENT_RUNNER_EXIT_CODES.unimplemented, 'error', why);
   }
+  const unit = await load(run);
+  if (unit === undefined) return run.work.failure;
+  if (task !== 'start' && task !== 'stop') return monitor(run, unit);
+  return run.tools.units.change(unit.Id, () => (task === 'start' ? start : stop)(run, unit));
 }
 
-async function monitor(work: SystemdUnitCommands): Promise<OperationResult> {
-  const looked = await work.settled();
-  if (looked.kind === 'failed') return looked.result;
-  const { load, active } = looked.state;
-  if (ACTIVE.has(active)) return agentResultWithoutRun(AGENT_RUNNER_EXIT_CODES.ok, 'done', '');
-  return HAS_UNIT_FILE.has(load)
-    ? agentResultWithoutRun(AGENT_RUNNER_EXIT_CODES.notRunning, 'done', active)
-    : missing(work.unit, load);
+/** A start uses the current unit file. The unit of a new init script is generated only by a reload. */
+async function load({ work, op, name }: UnitRun): Promise<UnitProperties | undefined> {
+  const unit = await work.look(name);
+  const isMissing = unit?.LoadState === 'not-found';
+  const isOutdated =
+    op.task === 'start'
+      ? isMissing || unit?.NeedDaemonReload === 'yes'
+      : isMissing && op.agent.class !== 'systemd' && op.intervalMs === 0;
+  if (!isOutdated) return unit;
+  await work.reloadUnlessStopping();
+  return work.look(name);
 }
 
-function missing(unit: string, load: string): OperationResult {
+async function monitor(run: UnitRun, first: UnitProperties): Promise<OperationResult> {
+  const { work, op, tools } = run;
+  const unit = await work.settled(first);
+  if (unit === undefined) return work.failure;
+  if (!isUnitActive(unit))
+    return HAS_UNIT_FILE.has(unit.LoadState)
+      ? agentResultWithoutRun(AGENT_RUNNER_EXIT_CODES.notRunning, 'done', unit.ActiveState)
+      : missing(unit);
+  const id = op.resource.replace(/:\d+$/, '');
+  const probed = op.intervalMs === 0 ? tools.configuredServices?.() : undefined;
+  // The unit is healthy even if this fails, and the next survey tries again.
+  if (probed?.some(({ resource, isManaged }) => resource === id && isManaged) === true)
+    await tools.units.change(unit.Id, () => takeControl(run, unit));
+  return running(run, unit);
+}
+
+async function start(run: UnitRun, before: UnitProperties): Promise<OperationResult> {
+  const { work } = run;
+  const { Id, LoadState } = before;
+  if (LoadState !== 'loaded' && isUnitActive(before)) return running(run, before);
+  if (!HAS_UNIT_FILE.has(LoadState)) return missing(before);
+  const needed = (await work.read(neededUnitNames(before))) ?? [];
+  const loaded = needed.filter((each) => each.LoadState === 'loaded');
+  run.onOwnTimeout?.(unitsTimeoutMs([before, ...loaded], 'start'));
+  const failure = await takeControl(run, before);
+  if (failure !== undefined) return failure;
+  // The cluster decides how often to try, so systemd's start limit must not refuse an attempt.
+  await work.run('reset-failed', '--', Id);
+  return startAndCheck(run, before);
+}
+
+/** The state decides, because systemctl also succeeds for a unit that it skips, and fails if systemd re-executes. */
+async function startAndCheck(run: UnitRun, { Id, Type }: UnitProperties): Promise<OperationResult> {
+  const { work } = run;
+  const failure = failedCommand(await work.run('start', '--', Id));
+  if (failure === undefined && WITHOUT_READINESS.test(Type)) await work.pause(SURVIVAL_MS);
+  const unit = await work.settled(await work.look(Id));
+  if (unit === undefined) return work.failure;
+  if (isUnitActive(unit)) return running(run, unit);
+  return failure ?? unitFailure(whyNotStarted(unit));
+}
+
+function whyNotStarted({
+  Id,
+  ConditionResult,
+  Result,
+  Type,
+  RemainAfterExit,
+}: UnitProperties): string {
+  if (ConditionResult === 'no' || Result === 'exec-condition')
+    return `systemd skipped ${Id} because a condition is not met; see systemctl status ${Id}`;
+  if (Type === 'oneshot' && RemainAfterExit === 'no')
+    return `${Id} ran and is inactive again; set RemainAfterExit=yes in the unit`;
+  return `${Id} exited immediately after its start (result: ${Result || 'unknown'})`;
+}
+
+async function stop(run: UnitRun, unit: UnitProperties): Promise<OperationResult> {
+  const { work, tools, name } = run;
+  const family = await work.family(unit);
+  if (family === undefined) return work.failure;
+  run.onOwnTimeout?.(unitsTimeoutMs([unit, ...family.parts], 'stop'));
+  if (unit.RefuseManualStop === 'yes') await takeControl(run, unit);
+  const failure = await stopUnitFamily(work, family);
+  if (failure !== undefined) return failure;
+  if (tools.units.dropIns.remove([unit.Id, name])) await work.reloadUnlessStopping();
+  return success();
+}
+
+/** Installs the drop-in (C3.1.3). Returns undefined on success. */
+async function takeControl(
+  { work, tools }: UnitRun,
+  unit: UnitProperties,
+): Promise<OperationResult | undefined> {
+  const family = await work.family(unit);
+  if (family === undefined) return work.failure;
+  const written = tools.units.dropIns.write(family);
+  if (!written.ok) return unitFailure(written.fault);
+  if (written.value) await work.reloadUnlessStopping();
+  await work.startHandover();
+  return undefined;
+}
+
+function running({ tools, mark }: UnitRun, { MainPID }: UnitProperties): OperationResult {
+  const watched = new DeclaredProcesses();
+  watched.add(Number(MainPID));
+  tools.watches.declare(mark, watched.all, 'systemd');
+  return success();
+}
+
+function success(reason = ''): OperationResult {
+  return agentResultWithoutRun(AGENT_RUNNER_EXIT_CODES.ok, 'done', reason);
+}
+
+function missing({ Id, LoadState }: UnitProperties): OperationResult {
   return agentNotInstalledResult(
-    load === 'not-found'
-      ? `systemd unit ${unit} does not exist on this node`
-      : `systemd cannot load the unit file of ${unit} (${load}); see systemctl status ${unit}`,
+    LoadState === 'not-found'
+      ? `systemd unit ${Id} does not exist on this node`
+      : `systemd cannot load the unit file of ${Id} (${LoadState}); see systemctl status ${Id}`,
   );
-}
-
-async function start(work: SystemdUnitCommands): Promise<OperationResult> {
-  const looked = await work.look();
-  if (looked.kind === 'failed') return looked.result;
-  const { load, active } = looked.state;
-  if (load !== 'loaded' && ACTIVE.has(active))
-    return agentResultWithoutRun(AGENT_RUNNER_EXIT_CODES.ok, 'done', '');
-  if (!HAS_UNIT_FILE.has(load)) return missing(work.unit, load);
-  const trouble = work.takeRestarts();
-  if (trouble !== undefined)
-    return agentResultWithoutRun(AGENT_RUNNER_EXIT_CODES.error, 'error', trouble);
-  await work.run('daemon-reload');
-  return change(work, 'start', (state) => ACTIVE.has(state));
-}
-
-async function stop(work: SystemdUnitCommands): Promise<OperationResult> {
-  const looked = await work.look();
-  if (looked.kind === 'failed') return looked.result;
-  const { load, active } = looked.state;
-  const hadDropIn = work.returnRestarts();
-  const isRunning = ACTIVE.has(active) || PENDING_UNIT_STATES.has(active);
-  if (!HAS_UNIT_FILE.has(load) && !isRunning)
-    return agentResultWithoutRun(AGENT_RUNNER_EXIT_CODES.ok, 'done', '');
-  if (hadDropIn) await work.run('daemon-reload');
-  return change(work, 'stop', (state) => !ACTIVE.has(state));
-}
-
-/**
- * Starts or stops the unit. If systemctl fails, the state is checked anyway, because the command may have taken
- * effect, for example while systemd was re-executing itself.
- */
-async function change(
-  work: SystemdUnitCommands,
-  task: 'start' | 'stop',
-  isReached: (active: string) => boolean,
-): Promise<OperationResult> {
-  const ended = await work.run(task);
-  const result = agentRunResult(ended, (code) =>
-    code === 0 ? AGENT_RUNNER_EXIT_CODES.ok : AGENT_RUNNER_EXIT_CODES.error,
-  );
-  if (result.rc === AGENT_RUNNER_EXIT_CODES.ok || ended.how.kind !== 'exited') return result;
-  const looked = await work.settled();
-  if (looked.kind === 'read' && isReached(looked.state.active))
-    return agentResultWithoutRun(AGENT_RUNNER_EXIT_CODES.ok, 'done', '');
-  if (work.isKilled) return killedResult();
-  return {
-    ...result,
-    reason: result.reason === '' ? lastSystemctlLine(ended.stderr) : result.reason,
-  };
 }

@@ -1,22 +1,15 @@
-/**
- * The commands and state queries of one operation on a systemd unit, and the drop-in that puts the unit under cluster
- * control.
- */
+/** Runs systemctl for one operation or survey. */
 import { randomUUID } from 'node:crypto';
-import { chmodSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { errorMessage } from '@holdfast/base';
-import type { Operation, OperationResult } from '@holdfast/executor';
+import type { OperationResult } from '@holdfast/executor';
 import { type AgentChild, type ChildEnd, startChild } from '../process/child.ts';
 import { agentEnvironment } from '../ocf/environment.ts';
 import { agentResultWithoutRun, AGENT_RUNNER_EXIT_CODES, agentRunResult } from '../results.ts';
-import { type Systemctl, SystemdUnitStates, type SystemdUnitState } from './unit-states.ts';
+import { HANDOVER_UNIT } from './drop-ins.ts';
+import { readUnitFamily, type ReadUnits, type UnitFamily } from './unit-family.ts';
+import { isUnitActive, isUnitChanging, type UnitProperties } from './unit-properties.ts';
+import { type Systemctl, SystemdUnitStates } from './unit-states.ts';
 import type { AgentRunnerTools } from '../types.ts';
-
-const RUNTIME_DIRECTORY = '/run/systemd/system';
-const DROP_IN = '50-holdfast.conf';
-/** The unit that starts this daemon. */
-const OWN_UNIT = 'holdfast.service';
 
 /**
  * Initial and maximum polling interval while a unit is activating or deactivating (C3.1.5). A unit is briefly
@@ -31,19 +24,6 @@ const PENDING_MS = 500;
  */
 const SILENT_LOOKS_MAX = 6;
 
-export const PENDING_UNIT_STATES: ReadonlySet<string> = new Set(['activating', 'deactivating']);
-
-export type AskedOfUnit = {
-  readonly tools: AgentRunnerTools;
-  readonly op: Operation;
-  readonly mark: string;
-  readonly onEnd: (result: OperationResult) => void;
-};
-
-export type LookedAtUnit =
-  | { readonly kind: 'read'; readonly state: SystemdUnitState }
-  | { readonly kind: 'failed'; readonly result: OperationResult };
-
 export function systemdProgramCandidates(
   tools: AgentRunnerTools,
   name: 'systemctl' | 'journalctl',
@@ -54,133 +34,141 @@ export function systemdProgramCandidates(
   return directories.map((directory) => join(directory, name));
 }
 
-export function killedResult(): OperationResult {
-  return agentResultWithoutRun(AGENT_RUNNER_EXIT_CODES.error, 'error', 'the agent was killed');
+export function unitFailure(reason: string): OperationResult {
+  return agentResultWithoutRun(AGENT_RUNNER_EXIT_CODES.error, 'done', reason);
 }
 
-/** Runs the commands and state queries of one operation on one unit until the operation is killed. */
+/** Returns the result for a systemctl command that failed, or undefined if it succeeded. */
+export function failedCommand(ended: ChildEnd | undefined): OperationResult | undefined {
+  if (ended === undefined) return unitFailure('the agent was killed');
+  return ended.how.kind === 'exited' && ended.how.code === 0 ? undefined : commandError(ended);
+}
+
+/** Runs commands and queries until it is killed. If a query returns undefined, `failure` has the reason. */
 export class SystemdUnitCommands {
-  readonly unit: string;
-  readonly #asked: AskedOfUnit;
-  readonly #systemctl: string;
+  readonly #tools: AgentRunnerTools;
+  readonly #systemctl: Systemctl;
+  readonly #states: SystemdUnitStates;
+  readonly #cancellations = new Set<() => void>();
   #isKilled = false;
-  #mainPid = 0;
-  #end: () => void = () => undefined;
+  #failedQuery: ChildEnd | undefined;
 
-  constructor(asked: AskedOfUnit, systemctl: string, unit: string) {
-    this.#asked = asked;
-    this.#systemctl = systemctl;
-    this.unit = unit;
+  constructor(tools: AgentRunnerTools, path: string, mark: string) {
+    this.#tools = tools;
+    this.#systemctl = systemctlOf(tools, path, mark);
+    this.#states = systemdUnitStatesOf(tools, path);
   }
 
-  get isKilled(): boolean {
-    return this.#isKilled;
-  }
-
-  /** The PID of the unit's main process at the last state query, or 0. */
-  get mainPid(): number {
-    return this.#mainPid;
+  get failure(): OperationResult {
+    const query = this.#isKilled ? undefined : this.#failedQuery;
+    const result = query === undefined ? unitFailure('the agent was killed') : commandError(query);
+    return { ...result, rc: AGENT_RUNNER_EXIT_CODES.error, status: 'error' };
   }
 
   readonly kill = (): void => {
     this.#isKilled = true;
-    this.#end();
+    for (const cancel of this.#cancellations) cancel();
   };
 
-  /** Runs systemctl. `start` and `stop` get the unit name as an argument, without going through a shell. */
-  run(task: 'start' | 'stop' | 'daemon-reload'): Promise<ChildEnd> {
-    const { tools, mark } = this.#asked;
-    const args = task === 'daemon-reload' ? [task] : [task, '--', this.unit];
-    return new Promise((resolve) => {
-      const child = systemctlOf(tools, this.#systemctl, mark)(args, resolve);
-      this.#end = child.kill;
-      if (this.#isKilled) child.kill();
-    });
+  /** Runs systemctl. After a kill, it runs nothing and returns undefined. */
+  run(...args: readonly string[]): Promise<ChildEnd | undefined> {
+    return this.#untilKilled<ChildEnd>((resolve) => this.#systemctl(args, resolve).kill);
   }
 
-  /** Reads the unit's state, retrying if systemd does not respond. */
-  async look(): Promise<LookedAtUnit> {
+  /** Reads a unit's properties, retrying if systemd does not respond. */
+  async look(name: string): Promise<UnitProperties | undefined> {
     for (let silent = 1; ; silent += 1) {
-      const looked = await this.#lookOnce();
-      if (looked.kind === 'read') this.#mainPid = looked.state.mainPid;
-      if (looked.kind === 'read' || this.#isKilled || silent >= SILENT_LOOKS_MAX) return looked;
-      await this.#pause(PENDING_MS);
+      const unit = await this.#lookOnce(name);
+      if (unit !== undefined || this.#isKilled || silent >= SILENT_LOOKS_MAX) return unit;
+      await this.pause(PENDING_MS);
     }
   }
 
-  /** Polls until the unit is neither activating nor deactivating. */
-  async settled(): Promise<LookedAtUnit> {
-    for (let pauseMs = PENDING_FIRST_MS; ; pauseMs = Math.min(PENDING_MS, pauseMs * 2)) {
-      const looked = await this.look();
-      if (looked.kind === 'failed' || !PENDING_UNIT_STATES.has(looked.state.active)) return looked;
-      await this.#pause(pauseMs);
+  readonly read: ReadUnits = async (names) => {
+    const units = await Promise.all(names.map((name) => this.look(name)));
+    return units.every((unit) => unit !== undefined) ? units : undefined;
+  };
+
+  family(unit: UnitProperties): Promise<UnitFamily | undefined> {
+    return readUnitFamily(unit, this.read, this.#tools.units.dropIns.has);
+  }
+
+  /** Polls until the unit is neither starting nor stopping. */
+  async settled(first: UnitProperties | undefined): Promise<UnitProperties | undefined> {
+    let unit = first;
+    for (
+      let ms = PENDING_FIRST_MS;
+      unit && isUnitChanging(unit);
+      ms = Math.min(PENDING_MS, ms * 2)
+    ) {
+      await this.pause(ms);
+      unit = await this.look(unit.Id);
     }
+    return unit;
   }
 
-  /** Installs the drop-in, so that only the cluster restarts the unit (C3.1.3). Returns an error message on failure. */
-  takeRestarts(): string | undefined {
-    const directory = this.#dropInDirectory();
-    const restart = this.unit.endsWith('.service') ? '\n[Service]\nRestart=no\n' : '';
-    const file = join(directory, DROP_IN);
-    try {
-      mkdirSync(directory, { recursive: true });
-      writeFileSync(file, `${unitSection(this.unit)}${restart}`);
-      chmodSync(file, 0o644);
-      return undefined;
-    } catch (cause) {
-      return `could not write ${file}: ${errorMessage(cause)}`;
-    }
+  async isHostStopping(): Promise<boolean> {
+    return ((await this.look('shutdown.target'))?.Job ?? '') !== '';
   }
 
-  /** Removes the drop-in and returns true if one was removed. A failure to remove it must not prevent the stop. */
-  returnRestarts(): boolean {
-    const file = join(this.#dropInDirectory(), DROP_IN);
-    if (!existsSync(file)) return false;
-    try {
-      rmSync(file);
-    } catch {
-      return false;
-    }
-    return true;
+  /** A reload during a shutdown would change the order of the jobs that are already queued. */
+  async reloadUnlessStopping(): Promise<void> {
+    if (!(await this.isHostStopping())) await this.run('daemon-reload');
   }
 
-  #dropInDirectory(): string {
-    return join(this.#asked.tools.unitFolder ?? RUNTIME_DIRECTORY, `${this.unit}.d`);
+  /** Starts the handover unit without waiting for the units that it follows. */
+  async startHandover(): Promise<void> {
+    const unit = await this.look(HANDOVER_UNIT);
+    if (unit === undefined || isUnitActive(unit) || (await this.isHostStopping())) return;
+    await this.run('start', '--job-mode=ignore-dependencies', '--', HANDOVER_UNIT);
   }
 
-  #lookOnce(): Promise<LookedAtUnit> {
-    if (this.#isKilled) return Promise.resolve({ kind: 'failed', result: killedResult() });
-    return new Promise((resolve) => {
-      const states = systemdUnitStatesOf(this.#asked.tools, this.#systemctl);
-      const reading = states.read(this.unit, (read) => {
-        resolve(read.kind === 'read' ? read : { kind: 'failed', result: silence(read.ended) });
-      });
-      this.#end = () => {
-        reading.cancel();
-        resolve({ kind: 'failed', result: killedResult() });
-      };
-    });
-  }
-
-  #pause(pauseMs: number): Promise<void> {
-    return new Promise((resolve) => {
-      const timer = setTimeout(resolve, pauseMs);
-      this.#end = () => {
+  pause(pauseMs: number): Promise<undefined> {
+    return this.#untilKilled<undefined>((resolve) => {
+      const timer = setTimeout(resolve, pauseMs, undefined);
+      return () => {
         clearTimeout(timer);
-        resolve();
+        resolve(undefined);
       };
     });
+  }
+
+  #lookOnce(name: string): Promise<UnitProperties | undefined> {
+    return this.#untilKilled<UnitProperties>((resolve) => {
+      const reading = this.#states.read(name, (read) => {
+        if (read.kind === 'failed') this.#failedQuery = read.ended;
+        resolve(read.kind === 'read' ? read.state : undefined);
+      });
+      return () => {
+        reading.cancel();
+        resolve(undefined);
+      };
+    });
+  }
+
+  /** `begin` starts the work, and returns a function that makes it finish early. */
+  async #untilKilled<Value>(
+    begin: (resolve: (value: Value | undefined) => void) => () => void,
+  ): Promise<Value | undefined> {
+    if (this.#isKilled) return undefined;
+    let cancel = (): void => undefined;
+    const value = await new Promise<Value | undefined>((resolve) => {
+      cancel = begin(resolve);
+      this.#cancellations.add(cancel);
+    });
+    this.#cancellations.delete(cancel);
+    return value;
   }
 }
 
-function silence(ended: ChildEnd): OperationResult {
+function commandError(ended: ChildEnd): OperationResult {
   const result = agentRunResult(ended, () => AGENT_RUNNER_EXIT_CODES.error);
   const reason = result.reason === '' ? lastSystemctlLine(ended.stderr) : result.reason;
-  return { ...result, rc: AGENT_RUNNER_EXIT_CODES.error, status: 'error', reason };
+  return { ...result, reason };
 }
 
 /** Returns the last line of systemctl's output, ignoring the final hint to check the journal. */
-export function lastSystemctlLine(text: string): string {
+function lastSystemctlLine(text: string): string {
   return (
     text
       .trim()
@@ -189,24 +177,18 @@ export function lastSystemctlLine(text: string): string {
   );
 }
 
-/**
- * Orders the unit before the daemon's own unit (C3.1.3). At shutdown, systemd therefore stops the daemon first, and
- * the daemon stops the unit. With the opposite order, the unit's stop would have to wait for the daemon's own stop to
- * finish.
- */
-function unitSection(unit: string): string {
-  return `[Unit]\nDescription=Cluster Controlled ${unit}\nBefore=${OWN_UNIT}\n`;
+/** Returns the tools for commands that belong to no operation, and are harmless if they outlive the daemon. */
+export function unrecorded(tools: AgentRunnerTools): AgentRunnerTools {
+  return { ...tools, childOptions: { ...tools.childOptions, onSpawned: () => undefined } };
 }
 
 /** One instance is shared by all operations of a node's runners. */
 const known = new WeakMap<AgentRunnerTools['host'], SystemdUnitStates>();
 
-export function systemdUnitStatesOf(tools: AgentRunnerTools, systemctl: string): SystemdUnitStates {
+function systemdUnitStatesOf(tools: AgentRunnerTools, systemctl: string): SystemdUnitStates {
   const before = known.get(tools.host);
   if (before !== undefined) return before;
-  // A state query belongs to no operation and is harmless if it outlives the daemon.
-  const childOptions = { ...tools.childOptions, onSpawned: () => undefined };
-  const ask = systemctlOf({ ...tools, childOptions }, systemctl, `units-${randomUUID()}`);
+  const ask = systemctlOf(unrecorded(tools), systemctl, `units-${randomUUID()}`);
   const made = new SystemdUnitStates(ask);
   known.set(tools.host, made);
   return made;

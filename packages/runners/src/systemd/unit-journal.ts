@@ -2,9 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import type { Operation, OperationResult } from '@holdfast/executor';
 import { timerDelayMs } from '@holdfast/base';
-import { initScriptCandidates } from './init-scripts.ts';
-import { systemdUnitName } from './runner.ts';
-import { systemdProgramCandidates, systemctlOf } from './unit-commands.ts';
+import { systemdProgramCandidates, systemctlOf, unrecorded } from './unit-commands.ts';
 import type { AgentRunnerTools } from '../types.ts';
 
 const LINES = 40;
@@ -16,21 +14,17 @@ export async function readUnitJournal(
   { status, startedAt }: OperationResult,
   timeoutMs: number,
 ): Promise<string> {
-  const isUnit =
-    agent.class === 'systemd' ||
-    (agent.class === 'service' &&
-      tools.programs.lastPath(initScriptCandidates(tools.root, agent.type)) === undefined);
+  const name = tools.units.unitOf(agent);
+  if (name === undefined) return '';
   const path =
-    isUnit &&
     status !== 'not-installed' &&
     (await tools.programs.search(systemdProgramCandidates(tools, 'journalctl')));
   if (typeof path !== 'string') return '';
   // A monitor detects a failure only some time after it occurred.
   const since = task === 'monitor' ? '--boot' : `--since=@${Math.floor(startedAt / 1000)}`;
-  const unit = `--unit=${systemdUnitName(agent.type)}`;
+  const unit = `--unit=${name}`;
   const args = ['--no-pager', '--quiet', '--output=cat', `--lines=${LINES}`, since, unit];
-  const childOptions = { ...tools.childOptions, onSpawned: () => undefined };
-  const run = systemctlOf({ ...tools, childOptions }, path, `journal-${randomUUID()}`);
+  const run = systemctlOf(unrecorded(tools), path, `journal-${randomUUID()}`);
   return new Promise((resolve) => {
     const child = run(args, ({ stdout }) => {
       clearTimeout(timer);

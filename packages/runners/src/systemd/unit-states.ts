@@ -1,25 +1,15 @@
 /** Queries the state of systemd units. Concurrent requests are batched into one systemctl call. */
 import type { AgentChild, ChildEnd } from '../process/child.ts';
-
-export type SystemdUnitState = {
-  /** The LoadState of the unit file: `loaded`, `masked`, `not-found`, `bad-setting` or `error`. */
-  readonly load: string;
-  /** The ActiveState of the unit, which is independent of its LoadState. */
-  readonly active: string;
-  /** The PID of the unit's main process, or 0 if the unit has none or systemd could not determine it. */
-  readonly mainPid: number;
-};
+import { parseUnitProperties, UNIT_PROPERTIES, type UnitProperties } from './unit-properties.ts';
 
 type UnitReading =
-  | { readonly kind: 'read'; readonly state: SystemdUnitState }
+  | { readonly kind: 'read'; readonly state: UnitProperties }
   | { readonly kind: 'failed'; readonly ended: ChildEnd };
 
 type Caller = { readonly unit: string; readonly onRead: (reading: UnitReading) => void };
 
 /** Runs `systemctl` with these arguments. */
 export type Systemctl = (args: readonly string[], onEnd: (ended: ChildEnd) => void) => AgentChild;
-
-const PROPERTIES = ['LoadState', 'ActiveState', 'MainPID'];
 
 export class SystemdUnitStates {
   readonly #systemctl: Systemctl;
@@ -64,7 +54,7 @@ export class SystemdUnitStates {
   #show(callers: readonly Caller[]): void {
     this.#asking = new Set(callers);
     const units = [...new Set(callers.map(({ unit }) => unit))];
-    const args = ['show', ...PROPERTIES.map((name) => `--property=${name}`), '--', ...units];
+    const args = ['show', `--property=${UNIT_PROPERTIES.join()}`, '--', ...units];
     this.#child = this.#systemctl(args, (ended) => {
       this.#child = undefined;
       const left = this.#asking;
@@ -83,17 +73,16 @@ export class SystemdUnitStates {
 function readStates(
   { how, stdout }: ChildEnd,
   units: readonly string[],
-): ReadonlyMap<string, SystemdUnitState> | undefined {
+): ReadonlyMap<string, UnitProperties> | undefined {
   if (how.kind !== 'exited' || how.code !== 0) return undefined;
-  const blocks = stdout.trim().split(/\n\s*\n/);
+  // The arguments of a command are printed verbatim, and may contain blank lines.
+  const text = stdout.replace(/^(Exec\w+=\{) path=.*? ; status=\S+ \}$/gms, '$1}');
+  const blocks = text.trim().split(/\n\s*\n/);
   if (blocks.length !== units.length) return undefined;
-  const states = new Map<string, SystemdUnitState>();
+  const states = new Map<string, UnitProperties>();
   for (const [index, unit] of units.entries()) {
-    const block = blocks[index] ?? '';
-    const load = /^LoadState=(.*)$/m.exec(block)?.[1];
-    const active = /^ActiveState=(.*)$/m.exec(block)?.[1];
-    const mainPid = Number(/^MainPID=(\d+)$/m.exec(block)?.[1] ?? 0);
-    if (load !== undefined && active !== undefined) states.set(unit, { load, active, mainPid });
+    const state = parseUnitProperties(unit, blocks[index] ?? '');
+    if (state !== undefined) states.set(unit, state);
   }
   return states;
 }

@@ -13,7 +13,7 @@ import {
   describeCibFault,
   type XmlElement,
 } from '@holdfast/cib';
-import type { RpcFault } from '@holdfast/ipc';
+import type { Receipt, RpcFault } from '@holdfast/ipc';
 import {
   reportShellReceipt,
   CIB_CHANGE_ATTEMPTS_MAX,
@@ -35,6 +35,7 @@ import {
   printShellWarning,
 } from '../../core/shell.ts';
 import { cibFaultsWithArbitrator, newCibFaults } from '@holdfast/fencing';
+import { printResourceWarnings } from './resource-warnings.ts';
 import { checkPostponedAgents, type ObjectFault, describeObjectFault } from './checks.ts';
 import { objectPlaceFinder } from './object-locations.ts';
 import { confirmDraftEffects } from './simulate.ts';
@@ -125,12 +126,19 @@ export async function commitDraft(
     return reportShellError(shell, 'nothing was committed', SHELL_EXIT_UNSAFE);
   const read = { cib: draft.before, version: draft.base };
   const answer = await sendCibChange(shell, read, draft.cib, confirmWithinMs);
-  if (answer.ok) {
-    discardDraft(shell);
-    return reportShellReceipt(shell, answer.value);
-  }
+  if (answer.ok) return finishCommit(shell, draft, answer.value);
   if (answer.fault.code !== 'stale') return reportShellDaemonFault(shell, answer.fault);
   return commitAfterOthers(shell, draft, confirmWithinMs);
+}
+
+async function finishCommit(
+  shell: CrmShell,
+  { before, cib }: ConfigureDraft,
+  receipt: Receipt,
+): Promise<ShellExitCode> {
+  discardDraft(shell);
+  await printResourceWarnings(shell, cib, before);
+  return reportShellReceipt(shell, receipt);
 }
 
 /** Commits a different draft, and preserves the pending draft and its associated state. */
@@ -275,10 +283,7 @@ async function commitAfterOthers(
       return reportShellError(shell, merged.fault, SHELL_EXIT_CONFLICT);
     }
     const answer = await sendCibChange(shell, read.value, merged.value, confirmWithinMs);
-    if (answer.ok) {
-      discardDraft(shell);
-      return reportShellReceipt(shell, answer.value);
-    }
+    if (answer.ok) return finishCommit(shell, draft, answer.value);
     if (answer.fault.code !== 'stale' || attempt >= CIB_CHANGE_ATTEMPTS_MAX)
       return reportShellDaemonFault(shell, answer.fault);
   }

@@ -70,7 +70,9 @@ export function resourceProgress(status: CrmStatus, goal: RecipeGoal): Progress<
     nodeWithRole(found, goal.replicated, 'Started');
   const warning = status.cluster.resourceWarnings?.find(
     ({ resource, code }) =>
-      ids.includes(resource.replace(/:\d+$/, '')) && !HARMLESS_WARNINGS.has(code),
+      ids.includes(resource.replace(/:\d+$/, '')) &&
+      !HARMLESS_WARNINGS.has(code) &&
+      !code.startsWith('unit-'),
   );
   if (warning !== undefined) return waiting(`${warning.node}: ${warning.message}`);
   if (primary === undefined) return waiting(`waiting for ${goal.replicated} to be promoted`);

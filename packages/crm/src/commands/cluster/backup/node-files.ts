@@ -1,6 +1,6 @@
 /** Selects and collects the files of one node for a backup. */
 import { dirname, isAbsolute, normalize, relative } from 'node:path';
-import { fail, ok, type Result } from '@holdfast/base';
+import { fail, ok, type Result, systemdUnitName } from '@holdfast/base';
 import { everyElement, type XmlElement } from '@holdfast/cib';
 import type { CorosyncConf } from '@holdfast/corosync-conf';
 import type { ClusterHostAccess } from '../../../host/cluster-hosts.ts';
@@ -51,7 +51,7 @@ export function selectBackupPaths(root: string, conf: CorosyncConf, cib: XmlElem
 
 function agentPaths({ attributes }: XmlElement): readonly string[] {
   const { class: standard, provider = '', type = '' } = attributes;
-  const unit = /[.](service|socket|mount|timer|path)$/.test(type) ? type : `${type}.service`;
+  const unit = systemdUnitName(type);
   const ocf = `usr/lib/ocf/resource.d/${provider}/${type}`;
   const template = unit.replace(/@.*[.]/, '@.');
   const units = [unit, template].flatMap((name) => [

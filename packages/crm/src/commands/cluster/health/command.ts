@@ -37,6 +37,8 @@ export async function checkClusterHealth(
   );
   const asked = answers.flatMap(({ answer }) => (answer.ok ? [answer.value] : []));
   const nodes = [own, ...asked.map(({ facts }) => facts)];
+  // This request brings the warnings about systemd units in the status up to date.
+  await callDaemonFromShell(shell, 'agent.units', {});
   const fencing = await callDaemonFromShell(shell, 'fence.status', {});
   const cib = await fetchCib(shell);
   const status = await callDaemonFromShell(shell, 'cluster.status', {});

@@ -1,11 +1,6 @@
 /** Finds problems in an apparently healthy cluster, and suggests a fix for each. */
 import { fenceKindOfAgent } from '@holdfast/bootstrap';
-import {
-  clusterOption,
-  type Configuration,
-  describeCibFault,
-  verifyCibBootUnits,
-} from '@holdfast/cib';
+import { clusterOption, type Configuration } from '@holdfast/cib';
 import {
   alertFailureText,
   failingResourceText,
@@ -57,7 +52,7 @@ export function findHealthProblems(input: ClusterHealthInput): readonly HealthFi
     ...nodes.flatMap(daemonProblems),
     ...reportedProblems(input),
     ...nodes.flatMap(diskProblems),
-    ...nodes.flatMap((facts) => bootProblems(facts, configuration)),
+    ...nodes.flatMap((facts) => bootProblems(facts)),
     ...(fencing === undefined ? [] : fencingProblems(fencing, configuration, input.nowMs)),
     ...nodes.filter(({ hasWatchdog }) => !hasWatchdog).map(withoutWatchdog),
   ];
@@ -153,25 +148,13 @@ function diskProblems({ node, disks }: NodeHealthFacts): readonly HealthFinding[
     });
 }
 
-function bootProblems(
-  { node, bootUnits }: NodeHealthFacts,
-  configuration: Configuration | undefined,
-): readonly HealthFinding[] {
-  if (bootUnits === null) return [];
-  const rivals = RIVALS.filter((unit) => bootUnits.includes(unit));
-  return [
-    ...rivals.map((unit) =>
-      error(
-        `${unit} starts at boot and conflicts with Holdfast: run systemctl disable ${unit}`,
-        node,
-      ),
+function bootProblems({ node, bootUnits }: NodeHealthFacts): readonly HealthFinding[] {
+  return RIVALS.filter((unit) => bootUnits?.includes(unit)).map((unit) =>
+    error(
+      `${unit} starts at boot and conflicts with Holdfast: run systemctl disable ${unit}`,
+      node,
     ),
-    ...(configuration === undefined
-      ? []
-      : verifyCibBootUnits(configuration, node, bootUnits).map((fault) =>
-          warning(describeCibFault(fault), node),
-        )),
-  ];
+  );
 }
 
 /** Checks that every node has a fencing path that was recently verified. */

@@ -1,0 +1,119 @@
+/** Examines the systemd units of the configured resources on this node, and publishes the warnings about them. */
+import {
+  type Instant,
+  instantAfter,
+  isServiceClass,
+  milliseconds,
+  wallClockNow,
+} from '@holdfast/base';
+import {
+  clusterOption,
+  type Configuration,
+  configuredTimeoutMs,
+  everyResource,
+  mayResourceBeActive,
+  metaAttributesOf,
+  metaOption,
+  type ResourceHistory,
+} from '@holdfast/cib';
+import type { ControllerState } from '@holdfast/controller';
+import type { ConfiguredService, Runners, UnitWarning } from '@holdfast/runners';
+import { reportEntries, reportTime } from './report-values.ts';
+import { type MemberReportPublisher, publishMemberReport, readMemberReports } from './reports.ts';
+
+type Driver = MemberReportPublisher & {
+  readonly parts: { readonly runners: Pick<Runners, 'surveyUnits'> };
+};
+
+const SURVEY_EVERY = milliseconds(15_000);
+/** The shortest interval between surveys while the configuration keeps changing. */
+const PAUSE_MIN = milliseconds(1000);
+const ENTRIES_MAX = 100;
+
+export class UnitReports {
+  readonly #driver: Driver;
+  #last: { readonly at: Instant; readonly configuration: Configuration } | undefined;
+  #running: Promise<readonly UnitWarning[]> = Promise.resolve([]);
+  #next: Promise<readonly UnitWarning[]> | undefined;
+
+  constructor(driver: Driver) {
+    this.#driver = driver;
+  }
+
+  /** Starts a survey if one is due. Call this after each input to the node. */
+  update(now: Instant): void {
+    const { configuration } = this.#driver.parts.node.controller.store;
+    const pause = this.#last?.configuration === configuration ? SURVEY_EVERY : PAUSE_MIN;
+    if (this.#last !== undefined && now < instantAfter(this.#last.at, pause)) return;
+    this.#last = { at: now, configuration };
+    void this.survey();
+  }
+
+  /** Returns the result of a survey that begins after this call. Concurrent callers share one. */
+  survey(): Promise<readonly UnitWarning[]> {
+    this.#next ??= this.#running.then((earlier) => {
+      this.#next = undefined;
+      this.#running = this.#surveyAndPublish(earlier);
+      return this.#running;
+    });
+    return this.#next;
+  }
+
+  async #surveyAndPublish(earlier: readonly UnitWarning[]): Promise<readonly UnitWarning[]> {
+    const { node, runners } = this.#driver.parts;
+    const { config, safeMode } = node.controller;
+    const warnings = safeMode.own === undefined ? await runners.surveyUnits() : undefined;
+    if (warnings === undefined) return earlier;
+    const published = reportEntries(
+      readMemberReports(node, 'units').get(config.names.get(config.self) ?? ''),
+    );
+    const entries = warnings
+      .filter(({ isAdvice }) => !isAdvice)
+      .slice(0, ENTRIES_MAX)
+      .map(({ resource, code, message }) => {
+        const known = published.find((old) => old['resource'] === resource && old['code'] === code);
+        return {
+          resource,
+          code,
+          message,
+          sinceMs: reportTime(known?.['sinceMs']) ?? wallClockNow(),
+        };
+      });
+    if (JSON.stringify(entries) !== JSON.stringify(published))
+      await publishMemberReport(this.#driver, 'units', entries.length === 0 ? null : { entries });
+    return warnings.slice(0, ENTRIES_MAX);
+  }
+}
+
+/** Returns the configured resources that may be systemd units. */
+export function configuredServices({
+  store,
+  local,
+}: ControllerState): readonly ConfiguredService[] {
+  const { configuration } = store;
+  const isPaused = clusterOption(configuration, 'maintenance-mode');
+  return configuration.resources.flatMap((top) => {
+    const tree = [...everyResource([top])];
+    const parents = tree.filter(({ kind }) => kind !== 'primitive').reverse();
+    return tree.flatMap((each) => {
+      if (each.kind !== 'primitive' || !isServiceClass(each.agent.class)) return [];
+      const meta = metaAttributesOf(configuration, each, {}, parents);
+      return {
+        resource: each.id,
+        agent: each.agent,
+        isManaged: !isPaused && metaOption(meta, 'is-managed') && !metaOption(meta, 'maintenance'),
+        recorded: recordedState(local.own.history, each.id),
+        stopTimeoutMs: configuredTimeoutMs(configuration, each, 'stop'),
+      };
+    });
+  });
+}
+
+function recordedState(
+  history: readonly ResourceHistory[],
+  id: string,
+): ConfiguredService['recorded'] {
+  const own = history.filter(({ resource }) => resource === id || resource.startsWith(`${id}:`));
+  if (own.length === 0) return 'unknown';
+  return own.some(mayResourceBeActive) ? 'active' : 'stopped';
+}

@@ -1,0 +1,152 @@
+/**
+ * The runtime files that put units under the cluster's control (C3.1.3).
+ *
+ * At shutdown, systemd must not stop a unit before the cluster does. Ordering the unit before holdfast.service would
+ * close a cycle if the unit is ordered after multi-user.target. The units are therefore ordered before a separate
+ * handover unit, which no other unit follows, and whose stop lasts until the daemon has exited.
+ */
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
+import { dirname, join } from 'node:path';
+import { errorMessage, fail, ok, type Result } from '@holdfast/base';
+import type { UnitFamily } from './unit-family.ts';
+import { relatedUnitNames } from './unit-properties.ts';
+
+export const HANDOVER_UNIT = 'holdfast-handover.service';
+
+/** Drop-ins are applied in the order of their names, and this one must follow `override.conf`. */
+export const DROP_IN = 'zzz-holdfast.conf';
+/** The drop-in of releases up to 0.3.0. */
+const OLD_DROP_IN = '50-holdfast.conf';
+
+const HANDOVER_TEXT = `[Unit]
+Description=Handover of the Holdfast cluster's units at shutdown
+Documentation=man:holdfastd(8)
+IgnoreOnIsolate=yes
+
+[Service]
+Type=oneshot
+RemainAfterExit=yes
+# The stop job of holdfast.service may be waiting for a unit that waits for this one. Run it out of order once no
+# other job is making progress, or after 90 seconds.
+ExecStop=/bin/sh -c '\\
+  [ "$$(systemctl is-system-running)" = stopping ] || exit 0; \\
+  for try in $$(seq 180); do \\
+    systemctl --quiet is-active holdfast.service || break; \\
+    [ "$$(systemctl --no-legend list-jobs | grep -c " running *$$")" -gt 1 ] || break; \\
+    sleep 0.5; \\
+  done; \\
+  exec systemctl --job-mode=ignore-dependencies stop holdfast.service'
+# The stop timeout of holdfast.service applies.
+TimeoutStopSec=infinity
+`;
+
+/** The files are the only record of which units are controlled, so a restarted daemon needs no other state. */
+export class UnitDropIns {
+  readonly #directory: string;
+
+  constructor(directory = '/run/systemd/system') {
+    this.#directory = directory;
+  }
+
+  readonly has = (unit: string): boolean => Object.values(this.#paths(unit)).some(existsSync);
+
+  /** Returns false if the host was not booted with systemd. */
+  hasDirectory(): boolean {
+    return existsSync(this.#directory);
+  }
+
+  /** Returns the units that have a drop-in from this or an earlier daemon. */
+  list(): readonly string[] {
+    try {
+      const directories = readdirSync(this.#directory).filter((name) => name.endsWith('.d'));
+      return directories.map((name) => name.slice(0, -2)).filter(this.has);
+    } catch {
+      return [];
+    }
+  }
+
+  /** Writes the files for a unit, and returns whether systemd has to reload them. */
+  write(family: UnitFamily): Result<boolean, string> {
+    const { unit } = family;
+    const paths = this.#paths(unit.Id);
+    try {
+      const changes = [
+        writeIfChanged(join(this.#directory, HANDOVER_UNIT), HANDOVER_TEXT),
+        writeIfChanged(paths.own, dropInText(unit.Id)),
+        writeIfChanged(paths.order, orderText(family)),
+        removeFile(paths.old),
+      ];
+      const isLoaded = relatedUnitNames(unit, 'Before').includes(HANDOVER_UNIT);
+      return ok(changes.includes(true) || !isLoaded);
+    } catch (cause) {
+      return fail(`could not write the drop-in for ${unit.Id}: ${errorMessage(cause)}`);
+    }
+  }
+
+  /** Removes the files of these units, and returns whether there were any. */
+  remove(units: readonly string[]): boolean {
+    const paths = units.flatMap((unit) => Object.values(this.#paths(unit)));
+    return paths.map(removeFile).includes(true);
+  }
+
+  #paths(unit: string): Readonly<Record<'own' | 'old' | 'order', string>> {
+    return {
+      own: join(this.#directory, `${unit}.d`, DROP_IN),
+      old: join(this.#directory, `${unit}.d`, OLD_DROP_IN),
+      order: join(this.#directory, `${HANDOVER_UNIT}.d`, `${unit}.conf`),
+    };
+  }
+}
+
+function dropInText(unit: string): string {
+  return [
+    '[Unit]',
+    `Description=Cluster Controlled ${unit}`,
+    ...['IgnoreOnIsolate=yes', 'StopWhenUnneeded=no', 'RefuseManualStop=no'],
+    ...(unit.endsWith('.service')
+      ? ['', '[Service]', 'Restart=no', 'RestartForceExitStatus=']
+      : []),
+    '',
+  ].join('\n');
+}
+
+/** Leaves out the units of single connections and sessions, because each of them would cause a reload. */
+function orderText({ unit, parts }: UnitFamily): string {
+  const connections = [unit, ...parts]
+    .filter(({ Accept }) => Accept === 'yes')
+    .flatMap((socket) => relatedUnitNames(socket, 'Triggers'));
+  const lasting = parts.filter(
+    ({ Id, Transient }) => Transient !== 'yes' && !connections.includes(Id),
+  );
+  return `[Unit]\n${[unit, ...lasting].map(({ Id }) => `After=${Id}\n`).join('')}`;
+}
+
+function writeIfChanged(path: string, text: string): boolean {
+  if (existsSync(path) && readFileSync(path, 'utf8') === text) return false;
+  mkdirSync(dirname(path), { recursive: true });
+  // systemd may be reloading for another unit, and must not see a partial file.
+  const temporary = join(dirname(path), '.holdfast-new');
+  writeFileSync(temporary, text);
+  chmodSync(temporary, 0o644);
+  renameSync(temporary, path);
+  return true;
+}
+
+/** Returns true if the file was removed. A failure must not prevent a stop. */
+function removeFile(path: string): boolean {
+  try {
+    rmSync(path);
+    return true;
+  } catch {
+    return false;
+  }
+}

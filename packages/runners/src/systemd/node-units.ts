@@ -1,0 +1,76 @@
+/** The state that all operations on a node's units share. */
+import { realpath } from 'node:fs/promises';
+import { basename } from 'node:path';
+import { type AgentName, systemdUnitName } from '@holdfast/base';
+import { readTextIfPresent, statIfPresent } from '../metadata/files.ts';
+import { UnitDropIns } from './drop-ins.ts';
+
+/** A configured resource of the class `systemd`, `service` or `lsb`. */
+export type ConfiguredService = {
+  readonly resource: string;
+  readonly agent: AgentName;
+  readonly isManaged: boolean;
+  /** The resource's state on this node according to the operation history. */
+  readonly recorded: 'active' | 'stopped' | 'unknown';
+  /** The stop timeout, if the configuration sets one. */
+  readonly stopTimeoutMs: number | undefined;
+};
+
+/** On a host that has both, Debian's function library for init scripts passes every action on to systemctl. */
+const REDIRECTION = ['/run/systemd/system', '/lib/lsb/init-functions.d/40-systemd'];
+
+export class NodeUnits {
+  readonly dropIns: UnitDropIns;
+  /** Whether the daemon is exiting, and has returned its units to systemd. */
+  isReleased = false;
+  /** The unit to which each known init script redirects, or undefined if the script does the work itself. */
+  readonly #scripts = new Map<string, string | undefined>();
+  /** The units with a start or stop in progress, once for each operation. */
+  readonly #changing: string[] = [];
+  readonly #observers = new Set<Set<string>>();
+
+  constructor(directory: string | undefined) {
+    this.dropIns = new UnitDropIns(directory);
+  }
+
+  /** Records the init script that was found for an agent type, or that there is none. */
+  async noteScript(type: string, path: string | undefined): Promise<void> {
+    if (path === undefined) this.#scripts.delete(type);
+    else this.#scripts.set(type, await redirectedUnit(path));
+  }
+
+  /** Returns the unit behind an agent that has been located, or undefined if there is none (C3.2.2). */
+  unitOf({ class: standard, type }: AgentName): string | undefined {
+    if (standard === 'systemd' || (standard === 'service' && !this.#scripts.has(type)))
+      return systemdUnitName(type);
+    return standard === 'service' || standard === 'lsb' ? this.#scripts.get(type) : undefined;
+  }
+
+  /** Runs a start or stop of the unit with this name. */
+  async change<Value>(unit: string, work: () => Promise<Value>): Promise<Value> {
+    this.#changing.push(unit);
+    for (const changed of this.#observers) changed.add(unit);
+    return work().finally(() => this.#changing.splice(this.#changing.indexOf(unit), 1));
+  }
+
+  /** Gives `work` a live set of the units whose start or stop overlaps with it, and whose state it cannot rely on. */
+  async observe<Value>(work: (changed: ReadonlySet<string>) => Promise<Value>): Promise<Value> {
+    const changed = new Set(this.#changing);
+    this.#observers.add(changed);
+    return work(changed).finally(() => this.#observers.delete(changed));
+  }
+}
+
+async function redirectedUnit(script: string): Promise<string | undefined> {
+  if (!(await realpath(script).catch(() => '')).startsWith('/etc/init.d/')) return undefined;
+  for (const path of REDIRECTION) if ((await statIfPresent(path)) === undefined) return undefined;
+  const text = (await readTextIfPresent(script)) ?? '';
+  return isRedirectingScript(text) ? `${basename(script, '.sh')}.service` : undefined;
+}
+
+/** Returns true if the script loads Debian's function library before it looks at its argument. */
+export function isRedirectingScript(text: string): boolean {
+  const [head = ''] = text.replace(/^[ \t]*#(?!!).*$/gm, '').split(/\bcase\s+"?\$\{?1/);
+  const loadsLibrary = /\/lib\/(lsb\/init-functions|init\/init-d-script)\b/.test(head);
+  return loadsLibrary && !head.includes('SYSTEMCTL_SKIP_REDIRECT');
+}

@@ -1,0 +1,122 @@
+/**
+ * Examines the units of all configured resources, whether or not they run on this node. Operations alone would miss a
+ * unit that changes on a passive node, and a resource that is deleted or becomes managed while it runs.
+ */
+import { randomUUID } from 'node:crypto';
+import { locateService } from './init-scripts.ts';
+import type { ConfiguredService } from './node-units.ts';
+import { systemdProgramCandidates, SystemdUnitCommands, unrecorded } from './unit-commands.ts';
+import type { UnitFamily } from './unit-family.ts';
+import { isUnitActive, UNIT_NAME, type UnitProperties } from './unit-properties.ts';
+import { neighborNames, type UnitWarning, unitWarnings } from './unit-warnings.ts';
+import type { AgentRunnerTools } from '../types.ts';
+
+type Named = { readonly service: ConfiguredService; readonly name: string };
+type Examined = Named & UnitFamily & { readonly neighbors: readonly UnitProperties[] };
+
+const SURVEY_MS_MAX = 20_000;
+
+/** Updates the drop-ins and returns the warnings, or undefined if systemd does not respond or is shutting down. */
+export function surveyUnits(tools: AgentRunnerTools): Promise<readonly UnitWarning[] | undefined> {
+  return tools.units.observe(async (changed) => {
+    const named = await namedUnits(tools);
+    if (named.length === 0 && ownDropIns(tools).length === 0) return [];
+    return withSystemd(tools, async (work) => {
+      const [isStopping, ...read] = await Promise.all([
+        work.isHostStopping(),
+        ...named.map((each) => examine(work, each)),
+      ]);
+      const all = read.filter((each) => each !== undefined);
+      if (isStopping || all.length < named.length || tools.units.isReleased) return undefined;
+      const steady = all.filter(({ unit }) => !changed.has(unit.Id));
+      const { controlled, needsReload } = updateDropIns(tools, steady, changed);
+      if (needsReload) await work.run('daemon-reload');
+      if (ownDropIns(tools).length > 0) await work.startHandover();
+      const resources = new Set(all.map(({ unit }) => unit.Id));
+      return all.flatMap((each) =>
+        unitWarnings({
+          ...{ ...each, resources },
+          isControlled: controlled.has(each.unit.Id),
+          isStray: steady.includes(each) && isStray(each, all),
+        }),
+      );
+    });
+  });
+}
+
+/** Returns the units that are still running to systemd, because the daemon is about to exit. */
+export async function releaseUnits(tools: AgentRunnerTools): Promise<void> {
+  tools.units.isReleased = true;
+  if (!tools.units.dropIns.remove(ownDropIns(tools))) return;
+  await withSystemd(tools, (work) => work.reloadUnlessStopping());
+}
+
+/** A node with its own root directory shares systemd with the host, so the drop-ins may be another daemon's. */
+function ownDropIns({ root, units }: AgentRunnerTools): readonly string[] {
+  return root === '/' ? units.dropIns.list() : [];
+}
+
+async function namedUnits(tools: AgentRunnerTools): Promise<readonly Named[]> {
+  const named: Named[] = [];
+  for (const service of tools.configuredServices?.() ?? []) {
+    await locateService(tools, service.agent);
+    const name = tools.units.unitOf(service.agent);
+    if (name !== undefined && UNIT_NAME.test(name)) named.push({ service, name });
+  }
+  return named;
+}
+
+async function withSystemd<Value>(
+  tools: AgentRunnerTools,
+  use: (work: SystemdUnitCommands) => Promise<Value>,
+): Promise<Value | undefined> {
+  const path = await tools.programs.search(systemdProgramCandidates(tools, 'systemctl'));
+  if (path === undefined || !tools.units.dropIns.hasDirectory()) return undefined;
+  const work = new SystemdUnitCommands(unrecorded(tools), path, `survey-${randomUUID()}`);
+  const timer = setTimeout(work.kill, SURVEY_MS_MAX);
+  return use(work).finally(() => {
+    clearTimeout(timer);
+  });
+}
+
+async function examine(work: SystemdUnitCommands, named: Named): Promise<Examined | undefined> {
+  const unit = await work.look(named.name);
+  if (unit === undefined) return undefined;
+  const [family, neighbors] = await Promise.all([
+    work.family(unit),
+    work.read(neighborNames(unit)),
+  ]);
+  return family && neighbors && { ...named, ...family, neighbors };
+}
+
+/** An unmanaged resource keeps a drop-in that it has, but gets no new one: nothing else would restart its unit. */
+function updateDropIns(
+  tools: AgentRunnerTools,
+  steady: readonly Examined[],
+  changed: ReadonlySet<string>,
+): { readonly controlled: ReadonlySet<string>; readonly needsReload: boolean } {
+  const { dropIns } = tools.units;
+  const kept = steady.filter(({ service, unit, name }) =>
+    dropIns.has(unit.Id) || dropIns.has(name)
+      ? service.recorded !== 'stopped'
+      : service.recorded === 'active' && service.isManaged && isUnitActive(unit),
+  );
+  const controlled = new Set<string>();
+  let needsReload = dropIns.remove(
+    ownDropIns(tools).filter(
+      (name) => !changed.has(name) && kept.every(({ unit }) => unit.Id !== name),
+    ),
+  );
+  for (const family of kept) {
+    const written = dropIns.write(family);
+    if (written.ok && written.value) needsReload = true;
+    else if (written.ok) controlled.add(family.unit.Id);
+  }
+  return { controlled, needsReload };
+}
+
+/** Several resources may use the same unit on different nodes. */
+function isStray({ unit }: Examined, all: readonly Examined[]): boolean {
+  const users = all.filter((each) => each.unit.Id === unit.Id);
+  return isUnitActive(unit) && users.every(({ service }) => service.recorded === 'stopped');
+}

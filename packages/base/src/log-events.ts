@@ -95,6 +95,8 @@ export const LOG_EVENTS = {
     'schedule-failed': 'The scheduler encountered an internal error.',
     'dc-resigned': 'Another member has become the DC, because the scheduler kept failing.',
     'action-lost': 'A node did not report the result of an action in time.',
+    'failure-retry':
+      'The failures of a resource that has no node left were cleared for another attempt.',
     'start-postponed': 'A resource that keeps failing will be restarted after a delay.',
   },
   resources: {

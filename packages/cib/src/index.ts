@@ -163,6 +163,7 @@ export {
   META_ATTRIBUTES,
   NODE_ATTRIBUTES,
   OP_ATTRIBUTES,
+  RECOMMENDED_FAILURE_POLICY,
   CLUSTER_PROPERTIES,
 } from './option-table.ts';
 export {

@@ -72,6 +72,12 @@ export const META_ATTRIBUTES = [
   ),
   defineOption('failure-timeout', 'duration', '0', 'time after which failures expire; 0: never'),
   defineOption(
+    'failure-retry',
+    'duration',
+    '0',
+    'longest delay between attempts if failures have left the resource without a node; 0: wait for a cleanup',
+  ),
+  defineOption(
     'multiple-active',
     ['block', 'stop_only', 'stop_start', 'stop_unexpected'],
     'stop_start',
@@ -157,6 +163,12 @@ export const META_ATTRIBUTES = [
     'for fence devices: the node must be unfenced before resources start',
   ),
 ] as const satisfies readonly CibOption[];
+
+/** The meta-attributes with which new clusters and recipes move and retry a failing resource. */
+export const RECOMMENDED_FAILURE_POLICY = {
+  'migration-threshold': '3',
+  'failure-retry': '5m',
+} as const;
 
 /** The node attributes that the cluster itself interprets (A1.4). */
 export const NODE_ATTRIBUTES = [

@@ -118,7 +118,7 @@ function apply(state: ControllerState, from: NodeId, sent: Envelope, now: Instan
     case 'attribute-publish':
     case 'cleanup':
     case 'simulated-failure':
-      applyStatusChange(state, from, command, tag);
+      applyStatusChange(state, { from, tag }, command, now);
       return;
     case 'order':
     case 'member-message':
@@ -191,11 +191,11 @@ function applyCibCommand(
 
 function applyStatusChange(
   state: ControllerState,
-  from: NodeId,
+  { from, tag }: { readonly from: NodeId; readonly tag: string | undefined },
   command: ClusterCommand & { kind: 'cleanup' | 'simulated-failure' | `attribute${string}` },
-  tag: string | undefined,
+  now: Instant,
 ): void {
-  if (command.kind === 'cleanup') applyCleanup(state, command, tag);
+  if (command.kind === 'cleanup') applyCleanup(state, command, tag, now);
   else if (command.kind === 'simulated-failure') applySimulatedFailure(state, command);
   else applyAttributeCommand(state, command);
   if (from === state.config.self && tag !== undefined) settleAcceptedChange(state, tag);

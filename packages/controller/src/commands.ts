@@ -389,6 +389,8 @@ export type ClusterCommand =
       readonly what?: 'failures' | 'history';
       /** Clears only the failures of this operation. Sent since `ATTRIBUTES_PROTOCOL`. */
       readonly operation?: FailedOperationKey;
+      /** Set if the DC lifts a ban because of `failure-retry`. This affects only the delay of the next attempt. */
+      readonly isRetry?: true;
     }
   /** A failure injected with `crm_resource --fail`. */
   | {

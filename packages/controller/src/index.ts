@@ -27,6 +27,7 @@ export { withoutMemberMarks } from './store/member-marks.ts';
 export { unconfirmedCommitters, unconfirmedUntilMs } from './store/unconfirmed-commits.ts';
 export { controller, type ControllerState } from './state.ts';
 export { shutdownEscalationAt, type ShutdownWait, shutdownWaits } from './leaving.ts';
+export { upcomingBanRetries } from './failure-bans.ts';
 export { pausedRetries } from './retries.ts';
 export { memberMessageObstacle } from './member-messages.ts';
 export { failingResources } from './short-runs.ts';

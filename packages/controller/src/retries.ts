@@ -3,8 +3,8 @@
  *
  * The scheduler alone decides what is started and where. If failures never move a resource away (`migration-threshold`
  * is 0 or INFINITY), the resource would otherwise be retried several times a second indefinitely. A resource with a
- * threshold is not delayed, because it must move promptly when the threshold is reached. Every member keeps its own
- * counts for status output and resets them in each new view.
+ * threshold is not delayed, because it must move promptly when the threshold is reached; `failure-bans.ts` takes over
+ * if no node is left. Every member keeps its own counts for status output and resets them in each new view.
  */
 import {
   instantAfter,
@@ -13,6 +13,7 @@ import {
   INFINITY,
   type Instant,
   milliseconds,
+  type Milliseconds,
   type NodeName,
 } from '@holdfast/base';
 import type { HistoryEntry } from '@holdfast/cib';
@@ -30,7 +31,7 @@ const LONGEST_PAUSE_MS = 60_000;
 
 const BEGINNINGS: ReadonlySet<string> = new Set(['start', 'promote']);
 
-function keyOf(node: NodeName, resource: string): string {
+export function retryKey(node: NodeName, resource: string): string {
   return `${node} ${resource}`;
 }
 
@@ -41,7 +42,7 @@ export function countOperationResult(
   entry: HistoryEntry,
   now: Instant,
 ): void {
-  const key = keyOf(where.node, where.resource);
+  const key = retryKey(where.node, where.resource);
   const before = failing.get(key);
   const isBeginning = BEGINNINGS.has(entry.task);
   if (!isFailedOperation(entry)) {
@@ -69,14 +70,16 @@ function isDown(known: ResourceFailures | undefined): boolean {
  * Resets the backoff after a cleanup, so that the next attempt is immediate. A null `resource` or `node` matches all.
  */
 export function resetRetryPauses(
-  { failing }: ControllerState,
+  { failing, banRetries }: ControllerState,
   resource: string | null,
   node: NodeName | null,
 ): void {
-  for (const [key, each] of failing) {
+  for (const [key, each] of [...failing, ...banRetries]) {
     const isMeant =
       resource === null || resourceBaseName(each.resource) === resourceBaseName(resource);
-    if (isMeant && (node === null || each.node === node)) failing.delete(key);
+    if (!isMeant || (node !== null && each.node !== node)) continue;
+    failing.delete(key);
+    banRetries.delete(key);
   }
 }
 
@@ -86,10 +89,11 @@ export function resetRetryPauses(
  */
 function nextTryAt({ count, lastAt }: ResourceFailures): Instant {
   if (count < 2) return lastAt;
-  return instantAfter(
-    lastAt,
-    milliseconds(Math.min(LONGEST_PAUSE_MS, FIRST_PAUSE_MS * 2 ** Math.min(count - 2, 10))),
-  );
+  return instantAfter(lastAt, backoffMs(FIRST_PAUSE_MS, count - 2, LONGEST_PAUSE_MS));
+}
+
+export function backoffMs(firstMs: number, doublings: number, longestMs: number): Milliseconds {
+  return milliseconds(Math.min(longestMs, firstMs * 2 ** doublings));
 }
 
 /** Returns a predicate that tests whether a resource is retried on the same node regardless of how often it fails. */
@@ -111,7 +115,7 @@ export function retryPauseUntil(
   now: Instant,
 ): Instant | undefined {
   if (action.kind !== 'resource' || !BEGINNINGS.has(action.task)) return undefined;
-  const key = keyOf(action.node, action.resource);
+  const key = retryKey(action.node, action.resource);
   const known = state.failing.get(key);
   if (known === undefined) return undefined;
   const at = nextTryAt(known);

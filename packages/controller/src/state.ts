@@ -159,6 +159,14 @@ export type ResourceFailures = {
   readonly isTold: boolean;
 };
 
+/** The attempts to run a resource on a node from which its failures had banned it (`failure-bans.ts`). */
+export type BanRetries = Pick<ResourceFailures, 'resource' | 'node'> & {
+  /** The number of times in a row that the ban was lifted. */
+  readonly count: number;
+  /** The time of the latest failure or attempt. */
+  readonly lastAt: Instant;
+};
+
 /** The recent runs of a resource on a node (`short-runs.ts`). */
 export type ResourceRuns = Pick<ResourceFailures, 'resource' | 'node'> &
   Readonly<Record<'failures' | 'withinMs' | 'intervalMs', number>> & {
@@ -251,6 +259,8 @@ export type ControllerState = {
   readonly cores: Map<NodeName, number>;
   /** Resources that failed in this view, by node and name. */
   readonly failing: Map<string, ResourceFailures>;
+  /** Unlike `failing`, this survives a configuration change, which an agent may make in every attempt. */
+  readonly banRetries: Map<string, BanRetries>;
   readonly runs: Map<string, ResourceRuns>;
   /** When to retry a failed write of the committed configuration. */
   storeAgainAt: Instant | undefined;
@@ -339,6 +349,7 @@ export function controller(config: ControllerConfig, disk: RestoredState): Contr
     underWay: new Map(),
     cores: new Map(),
     failing: new Map(),
+    banRetries: new Map(),
     runs: new Map(),
     storeAgainAt: undefined,
     alerted: { view: '', members: new Map(), attributes: new Map() },

@@ -49,3 +49,4 @@ export {
   crmStatusView,
   parseSimpleStatusArguments,
 } from './status-view.ts';
+export { failurePolicyNotes } from './failure-policy.ts';

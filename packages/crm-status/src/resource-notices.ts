@@ -14,6 +14,7 @@ import {
   resourceStatusAgent,
   statusTimeText,
 } from '@holdfast/status';
+import { failurePolicyNotes } from './failure-policy.ts';
 import { resourceWarningText } from './resource-warnings.ts';
 
 type Status = {
@@ -120,6 +121,7 @@ export function subjectNotices(
   );
   const notices = [
     ...failingResources.map(failingResourceText),
+    ...failurePolicyNotes(status, parts),
     ...resourceWarnings.map((warning) => resourceWarningText(warning, now.getTime())),
     ...fences.slice(-1).map(fenceText),
     ...unmonitoredServiceLines(parts),

@@ -122,3 +122,5 @@ export {
 export { statusWithAssumedDigests } from './assumed-digests.ts';
 export { findScheduledResource, resolveResourceReference, resourcesOfSet } from './references.ts';
 export { withFrozenResources } from './frozen-resources.ts';
+export { type FailureBan, retriableFailureBans } from './failure-bans.ts';
+export { hasRecoverableFailure } from './read/recoverable-failures.ts';

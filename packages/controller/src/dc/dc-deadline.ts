@@ -11,6 +11,7 @@ export function dcDeadline(state: ControllerState): Instant | undefined {
     deciding.heldChanges?.until,
     deciding.startupWait === 'over' ? undefined : deciding.startupWait,
     phaseDeadline(deciding),
+    deciding.banCheckAt,
     lostActionDeadline(deciding),
     drainStartTime(state),
   );

@@ -79,6 +79,8 @@ export type TransitionRunner = {
   lastTransition: number;
   recheckAt: Instant | undefined;
   retryAt: Instant | undefined;
+  /** When to check whether `failure-retry` lifts a ban. */
+  banCheckAt: Instant | undefined;
   /** The node whose fencing failed in this step. */
   retryPlanned: NodeName | undefined;
   /** The earliest time for the next attempt to fence each node. */
@@ -158,6 +160,7 @@ export function newTransitionRunner(): TransitionRunner {
     lastTransition: 0,
     recheckAt: undefined,
     retryAt: undefined,
+    banCheckAt: undefined,
     retryPlanned: undefined,
     fencePauses: new Map(),
     rerunReason: undefined,

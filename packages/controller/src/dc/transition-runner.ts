@@ -38,6 +38,7 @@ import { fencePauseUntil, noteFenceFailure, planFenceRetry } from '../fencing/fe
 import type { ControllerInput } from '../inputs-and-effects.ts';
 import { formerDcOperationDeadline } from '../operations/operations-under-way.ts';
 import { tellLostOperation } from '../operations/lost-operations.ts';
+import { liftDueBans } from '../failure-bans.ts';
 import { retryPauseUntil } from '../retries.ts';
 import { type ControllerState, isDc, isViewMember } from '../state.ts';
 import {
@@ -67,6 +68,7 @@ export function scheduleTransitionIfNeeded(state: ControllerState, now: Instant)
   lookAtChangedConfiguration(deciding, now);
   const isDelayOver = endTransitionDelay(state, now);
   drainWhenDue(state, now);
+  liftDueBans(state, now);
   if (deciding.dirty === undefined || isFenceOpen(state)) return;
   abortTransition(state, deciding.dirty, now);
   if (!isAtRest(state) || isTermAwaited(state) || deciding.startupWait !== 'over') return;
@@ -137,6 +139,7 @@ export function onDcTransitionScheduled(
   if (!endSchedulerCall(deciding, now)) return;
   for (const each of input.notes) emitEffect(state, each);
   countSchedulerFailures(state, input.hasFailed === true);
+  deciding.banCheckAt = now;
   const { draining } = deciding;
   const { configuration } = state.store;
   // A draining transition needs no recheck, because each of its results runs the scheduler.
@@ -186,6 +189,7 @@ function advance(
         if (effect.outcome === 'complete' && hasFencedAbsentNode(state, walk))
           deciding.rerunReason ??= 'a node was fenced';
         endWalk(deciding, walk, effect.outcome);
+        deciding.banCheckAt = now;
         break;
     }
   }
@@ -347,5 +351,6 @@ export function abandonDcTransition(state: ControllerState): void {
   deciding.recheckAt = undefined;
   deciding.retryAt = undefined;
   deciding.retryPlanned = undefined;
+  deciding.banCheckAt = undefined;
   deciding.fencePauses.clear();
 }

@@ -5,6 +5,7 @@ import { describeOperation, type ResourceGraphAction } from '@holdfast/transitio
 import type { ClusterCommand } from '../commands.ts';
 import { completeDcTransitionAction, noteDcActionFailure } from '../dc/transition-runner.ts';
 import { logEvent } from '../emit-effects.ts';
+import { noteResultForBans } from '../failure-bans.ts';
 import { countOperationResult } from '../retries.ts';
 import { countShortRun } from '../short-runs.ts';
 import { type ControllerState, localNodeName, nodeNameOf } from '../state.ts';
@@ -93,8 +94,10 @@ function applyResult(
   const isFatal = clusterOption(state.store.configuration, 'start-failure-is-fatal');
   recordReplicatedResult(state.replica, sender, { ...action, entry }, isFatal);
   trackShutdownLock(state, sender, { action, entry });
-  countOperationResult(state, { node: sender, resource: action.resource }, entry, now);
-  countShortRun(state, { node: sender, resource: action.resource }, entry, now);
+  const where = { node: sender, resource: action.resource };
+  countOperationResult(state, where, entry, now);
+  countShortRun(state, where, entry, now);
+  noteResultForBans(state, where, entry, now);
   if (sender === localNodeName(state)) onOwnResultDelivered(state, action, entry);
   const hasFailed = isFailedOperation(entry);
   const what = describeOperation(action, sender);

@@ -1,12 +1,13 @@
 /**
  * Resource cleanup: clears failures, history, or the failures of a single operation at an operator's request (C4.7).
  */
-import type { NodeName } from '@holdfast/base';
+import type { Instant, NodeName } from '@holdfast/base';
 import type { ResourceHistory } from '@holdfast/cib';
 import type { ClusterCommand } from '../commands.ts';
 import { ATTRIBUTES_PROTOCOL } from '../command-codec.ts';
 import { completeDcTransitionAction } from '../dc/transition-runner.ts';
 import { emitEffect, multicastClusterCommand } from '../emit-effects.ts';
+import { countLiftedBan } from '../failure-bans.ts';
 import type { OperatorRequest } from '../inputs-and-effects.ts';
 import { resetRetryPauses } from '../retries.ts';
 import { resetShortRuns } from '../short-runs.ts';
@@ -62,12 +63,10 @@ export function applyCleanup(
   state: ControllerState,
   command: CleanupCommand,
   tag: string | undefined,
+  now: Instant,
 ): void {
   const { resource, node, what } = command;
-  if (what !== 'history') {
-    resetRetryPauses(state, resource, node);
-    resetShortRuns(state, resource, node);
-  }
+  updateBackoff(state, command, now);
   if (what !== 'failures') releaseRefreshedLocks(state, command);
   const isMeant = (name: NodeName): boolean => node === null || node === name;
   eraseHistorySafely(state, () => {
@@ -83,6 +82,18 @@ export function applyCleanup(
   state.replica.attempts.clear();
   if (tag !== undefined) emitEffect(state, { kind: 'fence-cleanup' });
   state.transitionRunner.dirty ??= 'failures were cleared';
+}
+
+function updateBackoff(
+  state: ControllerState,
+  { resource, node, what, isRetry }: CleanupCommand,
+  now: Instant,
+): void {
+  if (what === 'history') return;
+  resetShortRuns(state, resource, node);
+  if (isRetry === true && resource !== null && node !== null)
+    countLiftedBan(state, { resource, node }, now);
+  else resetRetryPauses(state, resource, node);
 }
 
 /**

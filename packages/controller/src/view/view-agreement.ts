@@ -243,6 +243,7 @@ export function agreeOnView(
   });
   updateFencingState(state, view.offers);
   state.failing.clear();
+  state.banRetries.clear();
   state.transitionRunner.dirty = 'the membership changed';
   if (isCibStored(state.store)) announceStored(state);
   return view.backlog;

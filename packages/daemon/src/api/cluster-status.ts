@@ -6,7 +6,13 @@ import {
   unreadableOptionValues,
   type XmlElement,
 } from '@holdfast/cib';
-import { failingResources, leftActiveWarnings, startedAloneWarnings } from '@holdfast/controller';
+import {
+  failingResources,
+  leftActiveWarnings,
+  pausedRetries,
+  startedAloneWarnings,
+  upcomingBanRetries,
+} from '@holdfast/controller';
 import type { CorosyncConf } from '@holdfast/corosync-conf';
 import type { ClusterStatus } from '@holdfast/ipc';
 import type { LinksStatus } from '@holdfast/links';
@@ -105,15 +111,23 @@ export async function clusterStatus({ world, version }: StatusParts): Promise<Cl
 function memberFindings(
   world: NodeDriver,
   members: readonly string[],
-): Pick<ClusterStatus, 'resourceWarnings' | 'failingResources' | 'alertFailures' | 'clockSkews'> {
+): Pick<
+  ClusterStatus,
+  'resourceWarnings' | 'failingResources' | 'resourceRetries' | 'alertFailures' | 'clockSkews'
+> {
   const machine = world.parts.node;
   const clockSkews = world.diagnostics.clocks.records(members);
   const failing = failingResources(machine.controller, world.now());
+  const resourceRetries = [
+    ...pausedRetries(machine.controller, world.now()),
+    ...upcomingBanRetries(machine.controller, world.now()),
+  ].map(({ resource, node, inMs }) => ({ resource, node, inMs: Math.ceil(inMs) }));
   return {
     resourceWarnings: (['warnings', 'units'] as const).flatMap((name) =>
       resourceWarningRecords(readMemberReports(machine, name), members),
     ),
     failingResources: failing.filter(({ node }) => members.includes(node)),
+    ...(resourceRetries.length > 0 && { resourceRetries }),
     ...(clockSkews.length > 0 && { clockSkews }),
     alertFailures: alertFailureRecords(readMemberReports(machine, 'alerts'), members),
   };

@@ -80,7 +80,12 @@ export async function visibleClusterStatus(
   status: ClusterStatus,
 ): Promise<ClusterStatus> {
   const { resourceWarnings = [], failingResources = [], alertFailures = [] } = status;
-  const count = resourceWarnings.length + failingResources.length + alertFailures.length;
+  const { resourceRetries = [] } = status;
+  const count =
+    resourceWarnings.length +
+    resourceRetries.length +
+    failingResources.length +
+    alertFailures.length;
   if (parts.access.kind !== 'rules' || count === 0) return status;
   const isReadable = await readableObjects(parts, ['primitive', 'alert']);
   const isShown = ({ resource }: { readonly resource: string }): boolean =>
@@ -89,6 +94,7 @@ export async function visibleClusterStatus(
     ...status,
     resourceWarnings: resourceWarnings.filter(isShown),
     failingResources: failingResources.filter(isShown),
+    resourceRetries: resourceRetries.filter(isShown),
     alertFailures: alertFailures.filter(({ alert }) => isReadable(alert)),
   };
 }

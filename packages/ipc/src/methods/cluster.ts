@@ -20,6 +20,7 @@ import {
   alertFailureRecord,
   diskTroubleRecord,
   failingResourceRecord,
+  resourceRetryRecord,
   resourceWarningRecord,
 } from './member-reports.ts';
 
@@ -84,6 +85,7 @@ const clusterStatus = record({
   disks: optional(list(diskTroubleRecord)),
   resourceWarnings: optional(list(resourceWarningRecord)),
   failingResources: optional(list(failingResourceRecord)),
+  resourceRetries: optional(list(resourceRetryRecord)),
   alertFailures: optional(list(alertFailureRecord)),
   /** The members whose wall clock differs from this node's. Absent if there are none. */
   clockSkews: optional(list(record({ node: text, aheadMs: number, nowMs: number }))),

@@ -58,6 +58,9 @@ export const resourceWarningRecord = record({
 /** A problem that an agent reports for a resource that is still running. */
 export type ResourceWarningRecord = ValueOf<typeof resourceWarningRecord>;
 
+/** The next attempt to start a resource on a node on which it has failed. */
+export const resourceRetryRecord = record({ node: text, resource: text, inMs: count });
+
 export const failingResourceRecord = record({
   node: text,
   resource: text,

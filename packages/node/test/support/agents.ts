@@ -45,7 +45,11 @@ export function endRun(
 ): NodeInput {
   const { resource, task } = op;
   host.told.set(`${resource} ${task}`, op.parameters);
-  const isBroken = c.broken.has(`${resource} ${task}`);
+  // A fault on one host, such as `web monitor on a`, does not affect probes.
+  const isProbe = task === 'monitor' && op.intervalMs === 0;
+  const isBroken =
+    c.broken.has(`${resource} ${task}`) ||
+    (!isProbe && c.broken.has(`${resource} ${task} on ${host.name}`));
   if (task === 'start') host.runs.add(resource);
   if (task === 'stop' && !isBroken) host.runs.delete(resource);
   if (task === 'promote' && !isBroken) host.promoted.add(resource);

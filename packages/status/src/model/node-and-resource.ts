@@ -281,6 +281,8 @@ export type ClusterResource = {
   readonly stickiness: number;
   readonly threshold: number;
   failureTimeoutMs: number;
+  /** The value of `failure-retry`, or 0 for a fence device, whose failures the fencer clears. */
+  failureRetryMs: number;
   reconnectMs: number;
 
   allowed: AllowedNodes;

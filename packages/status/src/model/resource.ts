@@ -142,6 +142,7 @@ export function newClusterResource(traits: ResourceTraits): ClusterResource {
     stopsUnexpected: false,
     priority: 0,
     failureTimeoutMs: 0,
+    failureRetryMs: 0,
     reconnectMs: 0,
     dangling: NOBODY,
     unresolvedFailures: NOBODY,

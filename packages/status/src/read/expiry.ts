@@ -9,6 +9,9 @@ import { effectiveFailCount, rawFailCount } from './fail-counts.ts';
 import { hasUnreachableNodeStatus } from './fencing.ts';
 import { isReachedByHost } from './parameters.ts';
 import { isProbeEntry, type HistoryReading } from './history-reading.ts';
+import { hasRecoverableFailure, isLastFailure } from './recoverable-failures.ts';
+
+const ISOLATED_FAILURE_SECONDS = 3600;
 
 /** Returns true if the failure has expired. Also requests that the fail count be cleared if necessary. */
 export function hasFailureExpired(reading: HistoryReading, entry: HistoryEntry): boolean {
@@ -38,8 +41,24 @@ export function hasFailureExpired(reading: HistoryReading, entry: HistoryEntry):
   return isExpired && !isDefinite;
 }
 
-function isLastFailure({ id }: HistoryEntry): boolean {
-  return id.endsWith('_last_failure_0');
+/**
+ * With `failure-retry` and no `failure-timeout`, resets an old fail count that is below the threshold, so that rare
+ * failures do not add up to a ban. The failure itself stays in the history. A ban does not expire, because a healthy
+ * service could then move back to a node that is still broken.
+ */
+export function expireIsolatedFailures(reading: HistoryReading, entry: HistoryEntry): void {
+  const { cluster, resource, node } = reading;
+  if (
+    resource.failureRetryMs === 0 ||
+    !isLastFailure(entry) ||
+    resource.meta.has('failure-timeout')
+  )
+    return;
+  const { count, last } = rawFailCount(resource, node);
+  if (count <= 0 || count >= resource.threshold || last <= 0) return;
+  if (!hasRecoverableFailure(cluster, resource, node)) return;
+  if (cluster.now > last + ISOLATED_FAILURE_SECONDS) clear(reading, 'it expired');
+  else noteStatusRecheck(cluster, last + ISOLATED_FAILURE_SECONDS + 1);
 }
 
 function clear({ cluster, resource, node }: HistoryReading, reason: string): void {

@@ -5,7 +5,7 @@ import { isHarderOnFail } from '../model/on-fail.ts';
 import { resourceStatusRoleRank } from '../model/resource.ts';
 import { addNodeScore } from './allowed-nodes.ts';
 import { applyFailedHistoryEntry, applySuccessfulHistoryEntry } from './outcomes.ts';
-import { hasFailureExpired } from './expiry.ts';
+import { expireIsolatedFailures, hasFailureExpired } from './expiry.ts';
 import { addStopFinding } from './fencing.ts';
 import { onFailOf } from './on-fail.ts';
 import {
@@ -46,6 +46,7 @@ function isMasked(entry: HistoryEntry): boolean {
 export function applyHistoryEntry(reading: HistoryReading, entry: HistoryEntry): void {
   if (!isReadable(entry)) return;
   const { resource, node, cluster } = reading;
+  expireIsolatedFailures(reading, entry);
   const isExpired = hasFailureExpired(reading, entry);
   const masks = isMasked(entry) && bundleOf(resource) === undefined;
   const { status, rc, isHard } = remapResult(reading, entry, { isExpired, masks });

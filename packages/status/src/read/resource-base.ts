@@ -59,6 +59,8 @@ export function registerResource(cluster: Cluster, resource: ClusterResource): C
   setManaged(cluster, resource);
   resource.priority = metaOption(meta, 'priority');
   resource.failureTimeoutMs = metaOption(meta, 'failure-timeout');
+  if (resource.agent?.class !== 'stonith')
+    resource.failureRetryMs = metaOption(meta, 'failure-retry');
   resource.isNotified = metaOption(meta, 'notify');
   const top = topAncestorOf(resource);
   const isCloneUnique = top === resource || top.isUnique;

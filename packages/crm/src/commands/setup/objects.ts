@@ -1,7 +1,7 @@
 /** Builds the configuration objects of a recipe, and finds conflicts with the existing configuration. */
 import { parseDurationLeniently } from '@holdfast/base';
 import type { SetupQuestion } from '@holdfast/bootstrap';
-import type { XmlElement } from '@holdfast/cib';
+import { RECOMMENDED_FAILURE_POLICY, type XmlElement } from '@holdfast/cib';
 import {
   cibSectionElements,
   everyResourceElement,
@@ -37,6 +37,7 @@ export function primitiveObject(cib: XmlElement, definition: PrimitiveDefinition
   return [
     ...['primitive', id, agent],
     ...(assignments.length === 0 ? [] : ['params', ...assignments]),
+    ...failurePolicyArguments(cib),
     ...operations.flatMap(([action, seconds, ...settings]) => [
       ...['op', action, ...settings],
       `timeout=${Math.max(seconds, minimum)}s`,
@@ -44,9 +45,24 @@ export function primitiveObject(cib: XmlElement, definition: PrimitiveDefinition
   ];
 }
 
+/** Returns the settings that move and retry a failing resource, except for those that the cluster's defaults contain. */
+function failurePolicyArguments(cib: XmlElement): readonly string[] {
+  const defaults = defaultsOf(cib, 'rsc_defaults');
+  const missing = Object.entries(RECOMMENDED_FAILURE_POLICY).filter(
+    ([name]) => defaults[name] === undefined,
+  );
+  return missing.length === 0 ? [] : ['meta', ...missing.map((pair) => pair.join('='))];
+}
+
+function defaultsOf(
+  cib: XmlElement,
+  section: 'rsc_defaults' | 'op_defaults',
+): Readonly<Record<string, string>> {
+  return nvpairValues({ ...cib, children: cibSectionElements(cib, section) }, 'meta_attributes');
+}
+
 function defaultTimeoutSeconds(cib: XmlElement): number {
-  const defaults = { ...cib, children: cibSectionElements(cib, 'op_defaults') };
-  const { timeout } = nvpairValues(defaults, 'meta_attributes');
+  const { timeout } = defaultsOf(cib, 'op_defaults');
   return Math.ceil((parseDurationLeniently(timeout) ?? 0) / 1000);
 }
 

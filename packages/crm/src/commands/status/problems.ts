@@ -3,6 +3,7 @@ import {
   alertFailureText,
   type CrmStatus,
   failingResourceText,
+  failurePolicyNotes,
   isStatusNodeWrong,
   missingStatusResources,
   resourceWarningText,
@@ -50,7 +51,7 @@ export async function findStatusProblems(
       problemOf(explainDownLink(facts, link)),
     ),
     ...stops.map(problemOf),
-    ...joinFailures(missing, failureProblems(failures)),
+    ...withPolicyNotes(facts, joinFailures(missing, failureProblems(failures))),
     ...reportedProblems(facts),
   ];
 }
@@ -175,7 +176,22 @@ function failureProblems(failures: Cluster['failures']): readonly ResourceProble
 function joinFailures(
   missing: readonly ResourceProblem[],
   failures: readonly ResourceProblem[],
-): readonly StatusProblem[] {
+): readonly ResourceProblem[] {
   const explained = missing.filter((each) => each.clearsFailures).map(({ resource }) => resource);
   return [...missing, ...failures.filter(({ resource }) => !explained.includes(resource))];
+}
+
+/** Adds the next attempts and the suggested settings to the first problem of each resource. */
+function withPolicyNotes(
+  facts: ClusterFacts,
+  problems: readonly ResourceProblem[],
+): readonly StatusProblem[] {
+  return problems.map((problem) => {
+    if (problems.find(({ resource }) => resource === problem.resource) !== problem) return problem;
+    const resources = facts.found.resources.filter(({ id }) => id === problem.resource);
+    const notes = failurePolicyNotes(facts, resources);
+    return notes.length === 0
+      ? problem
+      : { ...problem, notes: [...(problem.notes ?? []), ...notes] };
+  });
 }

@@ -6,6 +6,7 @@ import {
   clusterOption,
   newXmlElement,
   readConfiguration,
+  RECOMMENDED_FAILURE_POLICY,
   withChildren,
   type XmlElement,
   withDefaultTimeZone,
@@ -104,7 +105,9 @@ function fencingCommands(
     ]),
     Object.keys(properties).length === 0 ? [] : ['property', ...assignments(properties)],
     // Stickiness keeps running resources in place when another node joins.
-    isFirst ? ['rsc_defaults', 'resource-stickiness=100'] : [],
+    isFirst
+      ? ['rsc_defaults', 'resource-stickiness=100', ...assignments(RECOMMENDED_FAILURE_POLICY)]
+      : [],
   ].filter((words) => words.length > 0);
 }
 

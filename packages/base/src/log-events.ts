@@ -103,6 +103,7 @@ export const LOG_EVENTS = {
     'op-done': 'An operation has returned the expected result.',
     'op-failed': 'An operation has failed.',
     'op-refused': 'An operation was not started because the membership had changed.',
+    'failure-tolerated': 'A monitor has failed, but has not reached its failure-threshold.',
     'operation-timed-out': 'An operation has exceeded its timeout.',
     'will-not-die': 'The process of an operation was killed but has not exited.',
     'process-exited': 'A process of a resource has exited, so its monitor is run early.',

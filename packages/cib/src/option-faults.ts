@@ -39,6 +39,7 @@ function diagnoseValue(
     case 'score':
       return parseScore(value).ok ? undefined : expected('a number, INFINITY or -INFINITY');
     case 'boolean':
+    case 'positive-integer':
     case 'role':
     case 'text':
     case 'time-zone':
@@ -58,6 +59,7 @@ function expected(what: string): Diagnosis {
 
 function wordsOf(type: OptionType): string {
   if (type === 'boolean') return 'true or false';
+  if (type === 'positive-integer') return 'an integer from 1 to 999999999';
   if (type === 'time-zone')
     return 'a time zone such as Europe/Berlin, UTC or +09:00; see timedatectl list-timezones';
   if (type === 'role') return 'one of Started, Stopped, Promoted, Unpromoted';

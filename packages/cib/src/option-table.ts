@@ -211,6 +211,12 @@ export const OP_ATTRIBUTES = [
     { nothing: 'ignore' },
     defineOption('on-fail', ON_FAIL, '', 'what to do if the operation fails'),
   ),
+  defineOption(
+    'failure-threshold',
+    'positive-integer',
+    '1',
+    'consecutive errors or timeouts of a recurring monitor that count as a failure',
+  ),
   defineOption('role', 'role', '', 'run the operation only in this role'),
   defineOption('enabled', 'boolean', 'true', 'whether the operation is enabled'),
   defineOption('start-delay', 'duration', '0', 'delay before the first run'),

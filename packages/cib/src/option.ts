@@ -19,6 +19,7 @@ export type OptionType =
   | 'duration'
   | 'duration-or-auto'
   | 'integer'
+  | 'positive-integer'
   | 'role'
   | 'score'
   | 'text'
@@ -83,7 +84,7 @@ export type CibOptionValueOf<Type extends OptionType> = Type extends 'boolean'
     ? Milliseconds
     : Type extends 'duration-or-auto'
       ? Milliseconds | 'auto'
-      : Type extends 'integer'
+      : Type extends 'integer' | 'positive-integer'
         ? number
         : Type extends 'role'
           ? Role
@@ -127,6 +128,8 @@ function readAs(type: OptionType, text: string): OptionValue | undefined {
       return /^\s*-\d/.test(text) ? 'auto' : parseDurationLeniently(text);
     case 'integer':
       return integerPrefix(text);
+    case 'positive-integer':
+      return positiveInteger(text);
     case 'role':
       return parseRole(text);
     case 'score':
@@ -134,6 +137,10 @@ function readAs(type: OptionType, text: string): OptionValue | undefined {
     default:
       return wordOf(type, text);
   }
+}
+
+function positiveInteger(text: string): number | undefined {
+  return /^\+?0*[1-9]\d{0,8}$/.test(text) ? Number(text) : undefined;
 }
 
 function wordOf(words: readonly string[], text: string): string | undefined {

@@ -21,6 +21,7 @@ export function verifyOperations(
   return [
     ...checkTwins(operations),
     ...operations.flatMap(checkTimes),
+    ...operations.flatMap(checkFailureThreshold),
     ...operations.flatMap((op) => checkOnFail(surroundings, op)),
     ...checkWatching(primitive, isPromotable),
     ...checkForgetting(surroundings, primitive),
@@ -94,6 +95,21 @@ function checkTimes(op: OpEntry): readonly CibFault[] {
       ? '0 does not mean unlimited, so the default of 20s applies; set an explicit timeout'
       : 'few agents finish in less than a second, and a timeout counts as a failure';
   return [...faults, at(op, 'timeout', timeout, what)];
+}
+
+function checkFailureThreshold(op: OpEntry): readonly CibFault[] {
+  const name = 'failure-threshold';
+  const value =
+    op.options[name] ??
+    op.meta.flatMap(({ pairs }) => pairs).find((pair) => pair.name === name)?.value;
+  const applies =
+    op.name === 'monitor' &&
+    intervalOf(op) > 0 &&
+    operationOptionValue('role', op.role) !== 'Stopped';
+  if (value === undefined || applies) return [];
+  return [
+    at(op, name, value, 'is ignored here; set it on a recurring monitor of the running resource'),
+  ];
 }
 
 /** Finds `on-fail` values that are invalid for the operation. The cluster uses the default instead (B1.6.1). */

@@ -137,7 +137,10 @@ function checkOperations({ operations }: Primitive): readonly CibFault[] {
   return operations.flatMap((op) => {
     const role = op.role === undefined ? {} : { role: op.role };
     const given = Object.entries({ ...op.options, interval: op.interval, ...role });
-    return given
+    const thresholds = op.meta
+      .flatMap(({ pairs }) => pairs)
+      .filter(({ name }) => name === 'failure-threshold');
+    return [...given, ...thresholds.map(({ name, value }) => [name, value] as const)]
       .filter(([name]) => !FOREIGN_OPTIONS.has(name))
       .flatMap(([name, value]) => checkValue(OPERATION, { element: op.id, name, value }));
   });

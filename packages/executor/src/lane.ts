@@ -73,11 +73,13 @@ type Phase =
   /** `isDueAgain` is set if a process of the resource has exited, which the run in progress may not have seen. */
   | { readonly kind: 'running'; readonly isDueAgain?: true };
 
-type Recurring = {
+export type Recurring = {
   op: Operation;
   phase: Phase;
   /** The rc and status last reported, or undefined if nothing has been reported yet. */
   lastReport: string | undefined;
+  /** How many failures in a row were tolerated, or `ended` if none is tolerated until the next success. */
+  tolerated?: number | 'ended';
 };
 
 export type ResourceQueue = {

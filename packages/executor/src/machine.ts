@@ -19,6 +19,7 @@ import {
   isSameOperationAgent,
   isSameOperationKey,
   type ResourceQueue,
+  resourceQueueOf,
 } from './lane.ts';
 import { advanceMonitor } from './process-exit.ts';
 import type { ExecutorEffect, ExecutorInput, Operation, OperationResult } from './protocol.ts';
@@ -168,13 +169,13 @@ function exited(
     if (running?.call !== call) continue;
     lane.running = undefined;
     const isDueAgain = rearm(lane, running.op, result, now);
-    if (running.kind === 'dying') return onKilledExit(lane, running, result, now);
+    if (running.kind === 'dying') return onKilledExit(state, running, result, now);
     // The exit arrived without a preceding `repeat-ended`. The next run will determine the result.
     if (running.kind === 'repeated') return [];
     if (result.startedAt > 0) state.wallOffsetMs = result.startedAt - running.startedAt;
     remember(lane, running.op, result);
     recordOperationWarnings(state, running.op, result, now);
-    const effects = reportOperation(lane, running, result);
+    const effects = reportOperation(state, running, result, now);
     const isOver = effects.length > 0 || isDueAgain || result.isRepeatable !== true;
     return isOver ? effects : repeatOperation(lane, running, result.rc);
   }
@@ -182,14 +183,15 @@ function exited(
 }
 
 function onKilledExit(
-  lane: ResourceQueue,
-  { repeats, unreported }: DyingOperation,
+  state: ExecutorState,
+  { op, repeats, unreported }: DyingOperation,
   result: OperationResult,
   now: Instant,
 ): ExecutorEffect[] {
+  const lane = resourceQueueOf(state, op.resource);
   if (repeats !== undefined)
     lane.queue.unshift({ op: repeats.op, notBefore: now, isRepeated: true });
-  return unreported === undefined ? [] : reportDeferredTimeout(lane, unreported, result);
+  return unreported === undefined ? [] : reportDeferredTimeout(state, unreported, result, now);
 }
 
 function applyOwnTimeout(
@@ -256,5 +258,5 @@ function expire(state: ExecutorState, lane: ResourceQueue, now: Instant): Execut
   if (unreported === undefined || unreported.until > now)
     return tellOverdue(state, lane, running, now);
   lane.running = { ...running, unreported: undefined };
-  return reportDeferredTimeout(lane, unreported, undefined);
+  return reportDeferredTimeout(state, unreported, undefined, now);
 }

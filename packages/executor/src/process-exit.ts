@@ -20,6 +20,8 @@ export function advanceMonitor(
     .filter(({ op }) => op.task === 'monitor')
     .sort((a, b) => a.op.intervalMs - b.op.intervalMs);
   if (lane === undefined || monitor === undefined) return [];
+  // An agent may report a dead service as an error, for example if worker processes remain.
+  monitor.tolerated = 'ended';
   const text = `a process of ${resource} has exited; running the monitor now`;
   const logged = note('info', 'process-exited', text, { resource });
   switch (monitor.phase.kind) {

@@ -7,29 +7,40 @@ import {
   type ExecutorState,
   isSameOperationKey,
   type ResourceQueue,
+  resourceQueueOf,
   type UnreportedTimeout,
 } from './lane.ts';
 import type { ExecutorEffect, OperationResult } from './protocol.ts';
 import { describeAgentOutput, timedOutOperation, withLastOutput } from './results.ts';
+import { tolerateFailure } from './tolerance.ts';
 
 /**
  * Reports a result (C2.2.1). A one-time operation is always reported. A recurring operation is reported after its
  * first run, and then only when its rc or status changes.
  */
 export function reportOperation(
-  lane: ResourceQueue,
+  state: ExecutorState,
   { call, op, queueMs }: UnreportedTimeout['running'],
-  result: OperationResult,
+  actual: OperationResult,
+  now: Instant,
 ): ExecutorEffect[] {
-  const recurring =
-    op.intervalMs > 0 ? lane.recurring.find((each) => isSameOperationKey(each.op, op)) : undefined;
+  const recurring = resourceQueueOf(state, op.resource).recurring.find((each) =>
+    isSameOperationKey(each.op, op),
+  );
+  const tolerated = recurring && tolerateFailure(state, recurring, actual, now);
+  const result = tolerated?.substitute ?? actual;
+  const notes =
+    tolerated === undefined
+      ? []
+      : [note('warning', 'failure-tolerated', tolerated.text, { resource: op.resource })];
   if (recurring !== undefined) {
+    if (tolerated !== undefined && recurring.lastReport !== undefined) return notes;
     const said = `${result.rc} ${result.status}`;
     if (recurring.lastReport === said) return [];
     recurring.lastReport = said;
   }
   const said = describeAgentOutput(op, result);
-  const notes = said === undefined ? [] : [note('notice', 'agent-output', said)];
+  if (said !== undefined) notes.push(note('notice', 'agent-output', said));
   return [...notes, { kind: 'report', call, op, result: withLastOutput(result), queueMs }];
 }
 
@@ -45,7 +56,7 @@ export function tellOverdue(
   lane.running = { ...dying, overdueAt: undefined, repeats: undefined };
   const text = `${op.task} of ${op.resource} was killed but has not exited; no other operation will run on ${op.resource} until it exits`;
   const effects: ExecutorEffect[] = [note('error', 'will-not-die', text)];
-  if (repeats !== undefined) effects.push(...reportTimeout(state, lane, repeats, now));
+  if (repeats !== undefined) effects.push(...reportTimeout(state, repeats, now));
   return effects;
 }
 
@@ -69,7 +80,7 @@ export function endLate(
   }
   const effects = [kill, note('warning', 'operation-timed-out', text)];
   if (state.outputWaitMs === 0 || lane.running?.kind !== 'dying')
-    return [...effects, ...reportTimeout(state, lane, running, now)];
+    return [...effects, ...reportTimeout(state, running, now)];
   const result = timedOutOperation(state, op, running.startedAt, now);
   const until = instantAfter(now, state.outputWaitMs);
   lane.running = { ...lane.running, unreported: { running, result, until } };
@@ -81,23 +92,24 @@ export function endLate(
  * undefined if the agent did not exit in time.
  */
 export function reportDeferredTimeout(
-  lane: ResourceQueue,
+  state: ExecutorState,
   { running, result }: UnreportedTimeout,
   killed: OperationResult | undefined,
+  now: Instant,
 ): ExecutorEffect[] {
   const { intervalMs, userData } = running.op;
+  const lane = resourceQueueOf(state, running.op.resource);
   // The monitor has been canceled or requested again in the meantime.
   if (intervalMs > 0 && !lane.recurring.some(({ op }) => op.userData === userData)) return [];
   const { output = '', lastOutput } = killed ?? {};
-  return reportOperation(lane, running, { ...result, output, lastOutput });
+  return reportOperation(state, running, { ...result, output, lastOutput }, now);
 }
 
 function reportTimeout(
   state: ExecutorState,
-  lane: ResourceQueue,
   running: AliveOperation,
   now: Instant,
 ): ExecutorEffect[] {
   const result = timedOutOperation(state, running.op, running.startedAt, now);
-  return reportOperation(lane, running, result);
+  return reportOperation(state, running, result, now);
 }

@@ -55,6 +55,20 @@ export function dropMonitorWarnings(
   if (sets.delete(intervalMs)) replaceSets(state, resource, sets, now);
 }
 
+/** Shows a tolerated failure among the monitor's warnings, or withdraws it if `message` is undefined. */
+export function setToleratedWarning(
+  state: ExecutorState,
+  { resource, intervalMs }: Operation,
+  message: string | undefined,
+  now: Instant,
+): void {
+  const code = 'monitor-failed';
+  const sets = new Map(state.warnings.get(resource)?.sets);
+  const others = (sets.get(intervalMs) ?? []).filter((each) => each.code !== code);
+  sets.set(intervalMs, message === undefined ? others : [{ code, message }, ...others]);
+  replaceSets(state, resource, sets, now);
+}
+
 /** The OCF "degraded" exit codes also count as warnings. */
 function warningsOf({ rc, reason, warnings = [] }: OperationResult): readonly OperationWarning[] {
   if (!DEGRADED.has(rc) || warnings.length > 0) return warnings;

@@ -34,6 +34,7 @@ export const RESOURCE: Readonly<Partial<Record<CibMetaOptionName, ResourceReader
     expected: (score) => (Number(score) < 0 ? 1_000_000 : score),
   },
   'failure-timeout': { of: 'web', read: ({ failureTimeoutMs }) => failureTimeoutMs },
+  'failure-retry': { of: 'web', read: ({ failureRetryMs }) => failureRetryMs },
   'multiple-active': { of: 'web', read: ({ multipleActive }) => multipleActive },
   'allow-migrate': { of: 'web', read: ({ isMigratable }) => isMigratable },
   notify: { of: 'c', read: ({ isNotified }) => isNotified },

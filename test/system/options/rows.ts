@@ -70,6 +70,8 @@ function spellingsOf(type: OptionType): readonly Spelling[] {
         ['0', 0],
         ['7', 7],
       ];
+    case 'positive-integer':
+      return [['7', 7]];
     case 'role':
       return [
         ...inEveryCase('stopped').map((text): Spelling => [text, 'Stopped']),

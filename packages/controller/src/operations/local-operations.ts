@@ -4,6 +4,7 @@
  */
 import { transientNodeAttributesOf } from '@holdfast/attributes';
 import { type NodeName, resourceId, type Instant } from '@holdfast/base';
+import { operationOptionValue } from '@holdfast/cib';
 import { mayResourceBeActive } from '@holdfast/cib';
 import type { Operation } from '@holdfast/executor';
 import type { ResourceGraphAction } from '@holdfast/transition';
@@ -62,6 +63,10 @@ function operationOf(state: ControllerState, action: ResourceGraphAction, key: s
     CRM_meta_on_node: localNodeName(state),
     CRM_meta_on_node_uuid: `${state.config.self}`,
   };
+  const threshold = operationOptionValue(
+    'failure-threshold',
+    action.parameters['CRM_meta_failure_threshold'],
+  );
   return {
     resource: resourceId(action.resource),
     agent: action.agent,
@@ -72,6 +77,7 @@ function operationOf(state: ControllerState, action: ResourceGraphAction, key: s
     startDelayMs: action.startDelayMs,
     parameters: { ...action.parameters, ...node },
     userData: key,
+    ...(threshold > 1 && { tolerance: { threshold, expectedRc: action.targetRc } }),
   };
 }
 

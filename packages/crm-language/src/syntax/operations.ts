@@ -16,6 +16,8 @@ import { parseShellBlock, parseShellPair } from './sets.ts';
 
 /** Names that agents expect among an operation's parameters rather than its attributes. */
 const OF_AGENTS: ReadonlySet<string> = new Set(['depth', 'trace_ra']);
+/** Pacemaker's schema does not allow this attribute on an `<op>`, so it is stored as a meta-attribute. */
+const STORED_AS_META = 'failure-threshold';
 const OP_NAMES = new Set<string>(
   OP_ATTRIBUTES.map(({ name }) => name).filter((name) => !OF_AGENTS.has(name)),
 );
@@ -49,7 +51,16 @@ export function parseShellOperation(place: WordCursor): XmlElement {
   if (attributes['interval'] === undefined && !name.startsWith('monitor'))
     attributes['interval'] = '0s';
   const implied = instance.length === 0 ? [] : [newXmlElement('instance_attributes', {}, instance)];
-  return newXmlElement('op', attributes, [...implied, ...blocks]);
+  return operationElement(attributes, [...implied, ...blocks]);
+}
+
+function operationElement(
+  { [STORED_AS_META]: value, ...attributes }: Readonly<Record<string, string>>,
+  blocks: readonly XmlElement[],
+): XmlElement {
+  if (value === undefined) return newXmlElement('op', attributes, blocks);
+  const pair = newXmlElement('nvpair', { name: STORED_AS_META, value });
+  return newXmlElement('op', attributes, [...blocks, newXmlElement('meta_attributes', {}, [pair])]);
 }
 
 /** Adds an attribute. A name that is neither an attribute nor a misspelled one is a parameter for the agent. */

@@ -93,6 +93,12 @@ export function operationParameters(
     if (isHidden(name) || isOnlyWish(name)) values.delete(name);
   if (intervalMs > 0) {
     values.set('CRM_meta_timeout', String(operationTimeoutMs(cluster, resource, task, intervalMs)));
+    // A changed digest makes the scheduler send the monitor again.
+    const threshold = operationOption(
+      operationOptionsOf(cluster, resource, task, intervalMs),
+      'failure-threshold',
+    );
+    if (threshold > 1) values.set('CRM_meta_failure_threshold', String(threshold));
   }
   return { values, hasOwn: [...own.keys()].some((name) => !isOnlyWish(name)) };
 }

@@ -90,16 +90,24 @@ function isDecisionCurrent({ transitionRunner }: ControllerState): boolean {
   return !isOutdated && failures === 0 && (phase.kind === 'idle' || phase.kind === 'walking');
 }
 
+/**
+ * A ban that is at least half over is lifted together with an earlier one of the same resource. Otherwise, the healthy
+ * members of a group would move away and back in every round.
+ */
 function plannedRetries(state: ControllerState, now: Instant): readonly PlannedRetry[] {
-  return obstructingBans(state, now).map(({ resource, node, longestDelayMs }) => {
+  const bans = obstructingBans(state, now).map(({ resource, node, longestDelayMs }) => {
     const known = state.banRetries.get(retryKey(node, resource));
-    if (known === undefined) return { resource, node, at: now };
+    if (known === undefined) return { resource, node, at: now, delayMs: 0 };
     const delayMs = backoffMs(
       FIRST_DELAY_MS,
       known.count,
       Math.max(SHORTEST_DELAY_MS, longestDelayMs),
     );
-    return { resource, node, at: instantAfter(known.lastAt, delayMs) };
+    return { resource, node, at: instantAfter(known.lastAt, delayMs), delayMs };
+  });
+  return bans.map(({ resource, node, at, delayMs }) => {
+    const near = bans.filter((each) => each.resource === resource && each.at >= at - delayMs / 2);
+    return { resource, node, at: earliestInstant(...near.map((each) => each.at)) ?? at };
   });
 }
 

@@ -32,7 +32,7 @@ const SET = {
 void t.test('a service leaves a broken node, and returns only when it has to', (t) => {
   const { c, a, b } = startDesign(PREFERS_A, 'web monitor on a');
   t.equal(startsOf(c), 'aaab');
-  pass(c, OVER_AN_HOUR_MS);
+  pass(c, OVER_AN_HOUR_MS, 60_000);
   t.equal(startsOf(c), 'aaab', 'the preference does not bring it back');
   c.broken.clear();
   ask(c, b, { kind: 'stop' });
@@ -46,7 +46,7 @@ void t.test('the delay doubles up to the limit, and every member knows it', (t) 
     const inMs = seconds * 1000;
     for (const { machine } of [a, b])
       t.match(upcomingBanRetries(machine.controller, instant(c.time)), [{ inMs }, { inMs }]);
-    pass(c, inMs - 500);
+    pass(c, inMs - 500, 5000);
     t.equal(startsOf(c), 'ab'.repeat(round + 1));
     pass(c, 500);
   }
@@ -134,7 +134,7 @@ void t.test('rare failures do not add up to a ban', (t) => {
   const { c, a } = startDesign(PREFERS_A);
   for (const waitMs of [10_000, OVER_AN_HOUR_MS, 10_000, 10_000]) {
     a.runs.delete('web');
-    pass(c, waitMs);
+    pass(c, waitMs, waitMs / 50);
   }
   t.equal(startsOf(c), 'aaaaa');
   t.end();
@@ -151,7 +151,7 @@ void t.test('failures that need an operator are never cleared', (t) => {
     const resources = primitiveXml('web', `on-fail="${onFail}"`);
     const { c, a } = startDesign({ resources }, 'web monitor on a', 'web monitor on b', broken);
     c.broken.clear();
-    pass(c, OVER_AN_HOUR_MS);
+    pass(c, OVER_AN_HOUR_MS, 60_000);
     t.equal(startsOf(c), starts, `on-fail=${onFail} ${broken}`);
     t.match(a.machine.controller.replica.nodes.get(a.name)?.transientAttributes, {
       'fail-count-web#monitor_10000': '1',
@@ -172,6 +172,30 @@ void t.test(
       configure(c, a, designXml({ defaults }));
       pass(c, 60_000);
       t.notOk(a.said.some((line) => line.startsWith('failure-retry')));
+    }
+    t.end();
+  },
+);
+
+void t.test(
+  'the healthy members of a group move once per round, or never if the failing one is not critical',
+  (t) => {
+    for (const [critical, moves] of [
+      ['true', 1],
+      ['false', 0],
+    ] as const) {
+      const { c } = startDesign({
+        ...GROUP,
+        defaults: { ...RECOMMENDED_FAILURE_POLICY, critical },
+      });
+      c.slow.add('ip start');
+      c.broken.add('web monitor on a').add('web start');
+      pass(c, 12_000);
+      endSlow(c, 'ip start');
+      c.log.length = 0;
+      pass(c, 15_000);
+      t.equal(c.log.filter((line) => line.startsWith('ip stop')).length, moves);
+      t.not(startsOf(c), '');
     }
     t.end();
   },

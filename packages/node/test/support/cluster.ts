@@ -163,10 +163,10 @@ function endGathering(c: Cluster): boolean {
 const TICK_MS = 500;
 
 /** Advances the time and runs everything that becomes due. */
-export function pass(c: Cluster, ms: number): void {
+export function pass(c: Cluster, ms: number, tickMs = TICK_MS): void {
   const until = c.time + ms;
   while (c.time < until) {
-    c.time = Math.min(until, c.time + TICK_MS);
+    c.time = Math.min(until, c.time + tickMs);
     for (const host of c.hosts) if (host.isUp) feed(c, host, { kind: 'tick' });
     settle(c);
   }

@@ -10,6 +10,7 @@ export type AgentFault = {
   readonly resource?: string | undefined;
   /** The number of runs that are affected. The default is 1. */
   readonly times?: number | undefined;
+  readonly sparesProbes?: boolean;
 };
 
 export class AgentFaults {
@@ -19,15 +20,32 @@ export class AgentFaults {
     this.#waiting.push({ fault, left: fault.times ?? 1 });
   }
 
+  remove(fault: AgentFault): void {
+    this.#waiting = this.#waiting.filter((each) => each.fault !== fault);
+  }
+
+  /** Returns true if the resource's monitor on the node fails every time. */
+  isUnusable(node: string, resource: string): boolean {
+    return this.#waiting.some(
+      ({ fault, left }) =>
+        left === Infinity &&
+        fault.task === 'monitor' &&
+        fault.node === node &&
+        fault.resource === resource,
+    );
+  }
+
   clear(): void {
     this.#waiting = [];
   }
 
   /** Returns the fault that this run must show, if any. */
   take(node: string, op: Operation): AgentRun['fault'] {
+    const isProbe = op.task === 'monitor' && op.intervalMs === 0;
     const found = this.#waiting.find(
       ({ fault, left }) =>
         left > 0 &&
+        !(isProbe && fault.sparesProbes === true) &&
         fault.task === op.task &&
         (fault.node ?? node) === node &&
         (fault.resource ?? op.resource) === op.resource,

@@ -1,7 +1,7 @@
 /** Checks that a cluster recovers by itself once its faults have ended. */
 import type { World } from '@holdfast/world';
 import { deviceParameters } from '../cluster/fencing.ts';
-import { type ClusterDesign, primitivesOf } from '../scenario/scenario.ts';
+import { type ClusterDesign, isPromotable, primitivesOf } from '../scenario/scenario.ts';
 
 /** Reports at once if fencing has switched off every node, even if a command in flight restores one later. */
 export function watchDualFencing(world: World): void {
@@ -31,8 +31,22 @@ export function whyOperatorIsNeeded(world: World, cluster: ClusterDesign): strin
     );
     if (failed !== undefined) return `${failed} still has a fail count on ${name}`;
   }
-  const down = cluster.resources
-    .flatMap(primitivesOf)
-    .find((id) => !hosts.some(({ services }) => services.get(id)?.isHealthy === true));
-  return down && `${down} is not running`;
+  return findMissingService(world, cluster);
+}
+
+function findMissingService(
+  { hosts, agentFaults }: World,
+  cluster: ClusterDesign,
+): string | undefined {
+  for (const resource of cluster.resources)
+    for (const id of primitivesOf(resource)) {
+      const instances = hosts
+        .filter((host) => host.isPowered() && !agentFaults.isUnusable(host.name, id))
+        .flatMap(({ services }) => services.get(id) ?? [])
+        .filter(({ isHealthy }) => isHealthy);
+      if (instances.length === 0) return `${id} is not running`;
+      if (isPromotable(resource) && !instances.some(({ isPromoted }) => isPromoted))
+        return `${id} is not promoted`;
+    }
+  return undefined;
 }

@@ -3,11 +3,13 @@
  * person, so the cluster must recover from every one of them.
  */
 import type { Prng } from '@holdfast/base';
+import { RECOMMENDED_FAILURE_POLICY } from '@holdfast/cib';
 import { between, drawFrom, pick } from '@holdfast/world';
 import {
   type ClusterDesign,
   FENCE_AGENT_KINDS,
   isPlainPair,
+  isPromotable,
   nodeNames,
   primitivesOf,
   type Scenario,
@@ -16,6 +18,7 @@ import {
 import { type ClusterChoice, drawCluster } from './cluster.ts';
 import { longestFailoverMs } from './single-failures.ts';
 
+type Run = Pick<Scenario, 'cluster' | 'steps' | 'lengthMs'>;
 type Site = { readonly random: Prng; readonly cluster: ClusterDesign; readonly node: string };
 
 /** Returns steps whose times count from the start of the episode. */
@@ -91,6 +94,29 @@ const deadNode: Episode = (site) => [
   { atMs: 1, kind: 'destroy', node: site.node },
 ];
 
+/** A service fails on every node for a while, and often stays broken on one of them. */
+function brokenService({ random, cluster, node }: Site, mayLast: boolean): readonly Step[] {
+  const resource = pick(random, cluster.resources);
+  const target = pick(random, primitivesOf(resource));
+  const value = pick(random, ['start', 'monitor', ...(isPromotable(resource) ? ['promote'] : [])]);
+  const isLasting = mayLast && random.chance(2, 3);
+  const faults = nodeNames(cluster).map((name) => ({
+    ...{ atMs: 0, kind: 'break-service', node: name, target, value },
+    ...(!(isLasting && name === node) && { forMs: between(random, 15_000, 60_000) }),
+  }));
+  return [...faults, { atMs: 1, kind: 'crash-service', target }];
+}
+
+/** Adds a failing service to a run, whose cluster gets the defaults of `crm cluster init`. */
+function withBrokenService(random: Prng, run: Run, mayLast: boolean): Run {
+  const resourceDefaults = { 'resource-stickiness': '100', ...RECOMMENDED_FAILURE_POLICY };
+  const cluster = { ...run.cluster, resourceDefaults };
+  const fromMs = run.lengthMs + between(random, 0, 2 * RECOVERY_MS);
+  const added = brokenService({ random, cluster, node: pick(random, nodeNames(cluster)) }, mayLast);
+  const steps = [...run.steps, ...added.map((step) => ({ ...step, atMs: fromMs + step.atMs }))];
+  return { cluster, steps, lengthMs: fromMs + 62_000 };
+}
+
 const EPISODES = [switchReboot, powerLoss, powerLoss, interruptedReboot, failedStops];
 
 /** These leave the cluster without redundancy, so no other episode follows. */
@@ -122,7 +148,7 @@ export function drawUnattended(
   random: Prng,
   choice: ClusterChoice,
   outages: number | undefined,
-): Pick<Scenario, 'cluster' | 'steps' | 'lengthMs'> {
+): Run {
   const cluster = drawSite(random, choice, outages !== undefined);
   const episodes =
     outages === undefined
@@ -139,5 +165,7 @@ export function drawUnattended(
       lengthMs = Math.max(lengthMs, fromMs + step.atMs + (step.forMs ?? 0) + 2000);
     }
   }
-  return { cluster, steps, lengthMs };
+  const run = { cluster, steps, lengthMs };
+  if (outages !== undefined || random.chance(1, 2)) return run;
+  return withBrokenService(random, run, !episodes.some((each) => LAST_EPISODES.includes(each)));
 }

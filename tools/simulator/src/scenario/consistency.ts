@@ -83,6 +83,7 @@ function fieldRules(cluster: ClusterDesign): Readonly<Record<string, FieldRules>
     'crash-service': { target: primitive },
     'agent-fails': agentFault,
     'agent-hangs': agentFault,
+    'break-service': agentFault,
     cleanup,
     refresh: cleanup,
     'fail-resource': { target: primitive },

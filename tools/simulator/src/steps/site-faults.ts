@@ -61,6 +61,25 @@ export const SITE_FAULTS: StepKinds = {
     hardware.rewire(outlets, 'feed-0');
     for (const name of step.value === 'off' ? outlets : []) hardware.switch(name, false);
   }),
+  /** The operation `value` of the resource fails on the step's node until the step ends, or forever. */
+  'break-service': siteFault(
+    ({ world, host, step: { target, value = 'start', forMs }, afterward }) => {
+      world.log('world', `every ${value} of ${target ?? 'any resource'} fails on ${host.name}`);
+      const fault = {
+        task: value,
+        effect: 'fails',
+        node: host.name,
+        resource: target,
+        times: Infinity,
+        sparesProbes: true,
+      } as const;
+      world.agentFaults.add(fault);
+      if (forMs === undefined) return;
+      afterward(() => {
+        world.agentFaults.remove(fault);
+      });
+    },
+  ),
   /** The node's hardware fails, and is not repaired. */
   destroy: siteFault(({ world, host }) => {
     world.hardware.destroy(host.name);

@@ -19,6 +19,7 @@ import {
   hostPrefix,
   readHostNetwork,
 } from './host-addresses.ts';
+import { hasLink, readLinkFile, waitForLink } from './link.ts';
 import {
   announceAddress,
   checkForConflict,
@@ -51,8 +52,6 @@ const TENTATIVE_MS_MAX = 4000;
 const TENTATIVE_POLL_MS = 100;
 /** How long the result of a check for a duplicate is trusted: twice the default `announce_interval`. */
 const CHECK_AGE_MS_MAX = 120_000;
-
-const DOWN: readonly (string | undefined)[] = ['down', 'lowerlayerdown', 'notpresent'];
 
 /**
  * Finds the resource's address on this node. If a record exists, the address is known not to be a node's own address,
@@ -122,6 +121,8 @@ export async function startAddress(context: Context, settings: AddressSettings):
     );
   if (findInterface(network, nic) === undefined)
     return failed(`interface ${nic} does not exist on this node`, OCF.notInstalled);
+  if (settings.watchesLink && !(await waitForLink(context, nic)))
+    return failed(`${nic} has no link`);
 
   return addAddress(context, { ...settings, nic, isTakeover }, network, present);
 }
@@ -218,7 +219,7 @@ async function maintainAddress(
 ): Promise<Outcome> {
   const { ip, watchesLink, isSource, conflictMs } = settings;
   const { nic } = present;
-  if (DOWN.includes(await readLinkFile(context, nic, 'operstate'))) {
+  if (!(await hasLink(context, nic))) {
     const message = `${nic} has no link`;
     return watchesLink ? failed(message) : withWarnings(success, [{ code: 'link-down', message }]);
   }
@@ -327,12 +328,4 @@ async function announce(
     isCheckDeferred: check.kind === 'deferred',
   });
   return warnings;
-}
-
-async function readLinkFile(
-  { files }: Context,
-  nic: string,
-  name: string,
-): Promise<string | undefined> {
-  return (await files.read(`/sys/class/net/${nic}/${name}`))?.trim();
 }

@@ -64,7 +64,8 @@ const PARAMETERS = {
     default: false,
     reloadable: true,
     shortdesc: 'Fail when the interface has no link',
-    longdesc: 'On such a failure, the address moves to another node.',
+    longdesc:
+      'The monitor fails, and so does a start after waiting 5 s for the link, which moves the address to another node.',
   },
   use_as_source: {
     type: 'boolean',

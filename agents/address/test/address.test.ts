@@ -52,6 +52,16 @@ void t.test('the address is announced again after a link failure, and periodical
   t.equal(net.announced(), 3);
 });
 
+void t.test('with watch_link, a start fails on a dead link', async (t) => {
+  const net = network();
+  net.setLink('lowerlayerdown', 2);
+  t.match(await ask(net, 'start', { watch_link: 'true' }), { code: 1, reason: 'eth0 has no link' });
+  t.equal(net.addresses.size, 0);
+  t.match(await ask(net, 'start'), { code: 0 }, 'the link is not required by default');
+  net.setLink('up', 3);
+  t.match(await ask(net, 'start', { watch_link: 'true' }), { code: 0 });
+});
+
 void t.test('an invalid address or interface is reported', async (t) => {
   const table = [
     { given: { ip: '10.0.0.900' }, outcome: { code: 6, reason: /not an IPv4 or IPv6 address/ } },

@@ -27,7 +27,7 @@ const FAILURE_OPTIONS = ['emergency_ro', 'shutdown'];
 const WRITE_SCRIPT = 'rm -f "$1" && echo "$2" | dd of="$1" conv=excl,fsync status=none && cat "$1"';
 
 /** Check level 10 also reads the directory, and 20 also writes a file. */
-export async function monitorFilesystem(
+async function inspectFilesystem(
   context: FilesystemContext & { readonly checkLevel: number },
   settings: FilesystemSettings,
 ): Promise<Outcome> {
@@ -45,6 +45,33 @@ export async function monitorFilesystem(
   return outcome.code === OCF.ok
     ? withWarnings(outcome, await findBootWarnings(context, settings))
     : outcome;
+}
+
+/** Runs a recurring monitor or a probe, and records the level of a failed deep check for the next start. */
+export async function monitorFilesystem(
+  context: FilesystemContext & { readonly checkLevel: number },
+  settings: FilesystemSettings,
+): Promise<Outcome> {
+  const outcome = await inspectFilesystem(context, settings);
+  if (outcome.code === OCF.error && context.checkLevel >= 10)
+    await context.files
+      .write(failedLevelFile(context), `${context.checkLevel}\n`)
+      .catch(() => undefined);
+  return outcome;
+}
+
+/** Repeats a deep check that has failed. Only one start does so, because that monitor may have been removed since. */
+export async function checkStartedFilesystem(
+  context: FilesystemContext,
+  settings: FilesystemSettings,
+): Promise<Outcome> {
+  const level = await context.files.read(failedLevelFile(context));
+  if (level !== undefined) await context.files.remove(failedLevelFile(context));
+  return inspectFilesystem({ ...context, checkLevel: Number(level ?? 0) }, settings);
+}
+
+function failedLevelFile({ stateFolder, resource }: FilesystemContext): string {
+  return `${stateFolder}/filesystem-${resourceFileName(resource, 'filesystem-.failed.new')}.failed`;
 }
 
 async function monitorUnmounted(

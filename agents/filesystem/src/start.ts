@@ -2,7 +2,7 @@
 import { describeFailedCommand, failed, OCF, type Outcome, success } from '@holdfast/agent';
 import { type Disk, findDisk, isMountOf, NO_DISK, probeDevice } from './devices.ts';
 import { findBootMountConflict } from './boot-mounts.ts';
-import { monitorFilesystem } from './monitor.ts';
+import { checkStartedFilesystem } from './monitor.ts';
 import { describeMount, writeMountRecord } from './mount-record.ts';
 import { readHostMounts, visibleMount } from './mounts.ts';
 import { findOwnMounts } from './own-mount.ts';
@@ -42,9 +42,7 @@ export async function startFilesystem(
   const mounts = await readHostMounts(context);
   const [own] = await findOwnMounts(context, settings, mounts);
   if (own !== undefined)
-    return (
-      refuseClone(settings, own.type) ?? monitorFilesystem({ ...context, checkLevel: 0 }, settings)
-    );
+    return refuseClone(settings, own.type) ?? checkStartedFilesystem(context, settings);
   const other = visibleMount(mounts, directory);
   if (other?.directory === directory)
     return failed(`${other.source} is already mounted on ${directory}`);
@@ -163,7 +161,7 @@ async function mountFilesystem(
   // mount(8) falls back to read-only if the device is write-protected.
   if (mount.options.includes('ro') && !isMeantReadOnly(settings, type))
     return failed(`${device} could only be mounted read-only; make it writable, or set options=ro`);
-  return monitorFilesystem({ ...context, checkLevel: 0 }, settings);
+  return checkStartedFilesystem(context, settings);
 }
 
 /**

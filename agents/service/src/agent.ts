@@ -12,6 +12,7 @@ import {
   success,
   resourceFileName,
 } from '@holdfast/agent';
+import { CHECK_KINDS, parseCheck, type ServiceCheck } from './checks.ts';
 import { monitorService, startService, type WatchedService } from './monitor.ts';
 import { splitServiceWords } from './tokens.ts';
 
@@ -59,7 +60,33 @@ const PARAMETERS = {
     type: 'string',
     shortdesc: 'Health check',
     longdesc:
-      'Each monitor runs this command in the working directory, as the user that runs the cluster. Any nonzero exit code is a failure. A start waits up to 40% of its timeout for the command to succeed.',
+      'Each monitor runs this command in the working directory, as the user that runs the cluster. Any nonzero exit code is a failure. A start waits until all checks pass, and fails if they do not pass within its timeout.',
+  },
+  monitor_tcp: {
+    type: 'string',
+    shortdesc: 'Health check by TCP port',
+    longdesc: 'PORT or HOST:PORT, which must accept a connection. The default host is localhost.',
+  },
+  monitor_url: {
+    type: 'string',
+    shortdesc: 'Health check by HTTP or HTTPS URL',
+    longdesc:
+      'A GET request must return a status from 200 to 399. Redirects are not followed, and the certificate is not verified.',
+  },
+  ready_command: {
+    type: 'string',
+    shortdesc: 'Readiness check',
+    longdesc: 'Like monitor_command, but only a start runs it.',
+  },
+  ready_tcp: {
+    type: 'string',
+    shortdesc: 'Readiness check by TCP port',
+    longdesc: 'Like monitor_tcp, but only a start runs it.',
+  },
+  ready_url: {
+    type: 'string',
+    shortdesc: 'Readiness check by HTTP or HTTPS URL',
+    longdesc: 'Like monitor_url, but only a start runs it.',
   },
   match_command: {
     type: 'boolean',
@@ -124,14 +151,20 @@ function readService({ parameters, stateFolder, resource }: ServiceAgentContext)
   const [, variable] = /^([A-Za-z_]\w*)=/.exec(command[0] ?? '') ?? [];
   if (variable !== undefined)
     errors.push(`command: no shell is run, so move ${variable} to the env parameter`);
-  const monitorCommand = valid(
-    'monitor_command',
-    splitServiceWords(parameters.monitor_command ?? ''),
-  );
+  const checks = (purpose: 'monitor' | 'ready'): readonly ServiceCheck[] =>
+    CHECK_KINDS.flatMap((kind) => {
+      const parameter = `${purpose}_${kind}` as const;
+      const text = parameters[parameter] ?? '';
+      if (text.trim() === '') return [];
+      const parsed = parseCheck(kind, text);
+      if (!parsed.ok) errors.push(`${parameter}: ${parsed.fault}`);
+      return parsed.ok ? [{ ...parsed.value, parameter }] : [];
+    });
   const variables = valid('env', splitVariables(parameters.env ?? ''));
   const service = {
     command,
-    monitorCommand,
+    healthChecks: checks('monitor'),
+    readinessChecks: checks('ready'),
     env: Object.fromEntries(
       variables.map((entry) => {
         const at = entry.indexOf('=');

@@ -1,4 +1,4 @@
-/** Checks the processes of the service, and runs its `monitor_command`. */
+/** Checks the processes of the service, and runs its health and readiness checks. */
 import {
   failed,
   monitorServiceProcess,
@@ -9,19 +9,24 @@ import {
   startServiceProcess,
   success,
   type TimedAgentContext,
-  withWarnings,
 } from '@holdfast/agent';
+import { runCheck, type ServiceCheck } from './checks.ts';
 
 export type WatchedService = ServiceProcess & {
-  /** Empty if no monitor command is configured. */
-  readonly monitorCommand: readonly string[];
+  readonly healthChecks: readonly ServiceCheck[];
+  readonly readinessChecks: readonly ServiceCheck[];
 };
 
 type OperationContext = TimedAgentContext & { readonly meta: Readonly<Record<string, string>> };
 
 /** Used if the caller gives no timeout. */
-const DEFAULT_BUDGET_MS = 16_000;
+const DEFAULT_TIMEOUT_MS = 20_000;
+/** The time that a start keeps in reserve to report why the service is not ready. */
+const START_MARGIN_MS_MAX = 2000;
 const READY_POLL_MS = 200;
+/** A check that began too early may hang, so it is repeated. The limit grows, because the check may just be slow. */
+const FIRST_ATTEMPT_MS = 4000;
+const ATTEMPT_GROWTH = 4;
 
 export async function monitorService(
   context: OperationContext,
@@ -29,50 +34,58 @@ export async function monitorService(
 ): Promise<Outcome> {
   const processes = await monitorServiceProcess(context, service);
   if (processes.code !== OCF.ok) return processes;
-  return runMonitorCommand(context, service, operationBudgetMs(context));
+  const limitMs = Math.min(operationBudgetMs(context), timeoutMsOf(context));
+  const error = await findCheckError(context, service, service.healthChecks, limitMs);
+  return error === undefined ? success : failed(`the process runs, but ${error}`);
 }
 
-/** Waits for `monitor_command` to succeed, so that the first monitor does not fail a service that starts slowly. */
+/** Succeeds once all checks pass, so that neither the first monitor nor a dependent resource comes too early. */
 export async function startService(
   context: OperationContext,
   service: WatchedService,
 ): Promise<Outcome> {
-  const budgetMs = operationBudgetMs(context);
-  const until =
-    context.monotonicNow() + (Number.isFinite(budgetMs) ? budgetMs : DEFAULT_BUDGET_MS) / 2;
+  const timeoutMs = timeoutMsOf(context);
+  const waitMs = timeoutMs - Math.min(START_MARGIN_MS_MAX, timeoutMs / 10);
+  const until = context.monotonicNow() + waitMs;
+  const checks = [...service.readinessChecks, ...service.healthChecks];
   const started = await startServiceProcess(context, service);
-  if (started.code !== OCF.ok || service.monitorCommand.length === 0) return started;
-  for (;;) {
-    const ready = await runMonitorCommand(
-      context,
-      service,
-      Math.max(READY_POLL_MS, until - context.monotonicNow()),
-    );
-    if (ready.code === OCF.ok) return ready;
+  if (started.code !== OCF.ok || checks.length === 0) return started;
+  for (let attemptMs = FIRST_ATTEMPT_MS; ;) {
+    const from = context.monotonicNow();
+    const limitMs = Math.min(attemptMs, Math.max(READY_POLL_MS, until - from));
+    const error = await findCheckError(context, service, checks, limitMs);
+    // Another server may have answered on the same port.
     const processes = await monitorServiceProcess(context, service);
     if (processes.code !== OCF.ok) return failed(processes.reason || 'the service has exited');
-    if (context.monotonicNow() >= until)
-      return withWarnings(success, [{ code: 'not-ready', message: ready.reason }]);
+    if (error === undefined) return success;
+    const now = context.monotonicNow();
+    if (now >= until || context.signal.aborted)
+      return failed(
+        `not ready after ${Math.round(waitMs / 1000)} s: ${error}; increase the start timeout if the service needs longer`,
+      );
+    if (now - from > attemptMs / 2) attemptMs *= ATTEMPT_GROWTH;
     await context.sleep(READY_POLL_MS);
   }
 }
 
-async function runMonitorCommand(
+function timeoutMsOf({ meta }: OperationContext): number {
+  const timeoutMs = Number(meta['timeout']);
+  return timeoutMs > 0 ? timeoutMs : DEFAULT_TIMEOUT_MS;
+}
+
+/** Runs the checks in order, and describes the first one that fails. They share the time limit. */
+async function findCheckError(
   context: OperationContext,
-  { monitorCommand, env, directory }: WatchedService,
+  service: ServiceProcess,
+  checks: readonly ServiceCheck[],
   limitMs: number,
-): Promise<Outcome> {
-  if (monitorCommand.length === 0) return success;
-  const result = await context.run(monitorCommand, {
-    // Give the command its own tag so that it is never mistaken for one of the service's processes.
-    env: { ...env, HOLDFAST_SERVICE: 'monitor_command' },
-    ...(directory === undefined ? {} : { directory }),
-    ...(Number.isFinite(limitMs) ? { timeoutMs: Math.round(limitMs) } : {}),
-  });
-  if (result.code === 0) return success;
-  const how = result.failure ?? `exit code ${result.code ?? '?'}`;
-  const line = (result.stderr.trim() || result.stdout.trim()).split('\n').at(-1) ?? '';
-  return failed(
-    `the process runs, but monitor_command failed: ${how}${line === '' ? '' : `: ${line}`}`,
-  );
+): Promise<string | undefined> {
+  const until = context.monotonicNow() + limitMs;
+  let leftMs = limitMs;
+  for (const check of checks) {
+    const error = await runCheck(context, service, check, Math.max(1, Math.round(leftMs)));
+    if (error !== undefined) return `${check.parameter} failed: ${error}`;
+    leftMs = until - context.monotonicNow();
+  }
+  return undefined;
 }

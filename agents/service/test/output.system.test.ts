@@ -141,7 +141,7 @@ void t.test('a service survives the death of its keeper, and logging resumes', a
   t.same(host.sleepers(), []);
 });
 
-void t.test('a start waits for monitor_command, and warns if it keeps failing', async (t) => {
+void t.test('a start waits for monitor_command, and fails if it keeps failing', async (t) => {
   const host = realHost(t);
   const parameters = {
     command: host.script(`sleep 0.4; touch ready; ${host.sleep}`),
@@ -152,7 +152,7 @@ void t.test('a start waits for monitor_command, and warns if it keeps failing', 
   });
   t.ok(existsSync(`${host.directory}/ready`));
   const hanging = { ...parameters, monitor_command: 'sleep 60', CRM_meta_timeout: '400' };
-  t.match(await host.perform('start', hanging), { code: 0, warnings: [{ code: 'not-ready' }] });
+  t.match(await host.perform('start', hanging), { code: 1, reason: /^not ready after/ });
   t.match(await host.perform('monitor', hanging), {
     code: 1,
     reason: /did not finish within 320 ms/,

@@ -52,6 +52,16 @@ const serviceCommand = defineShellCommand({
       help: 'user who runs the command and owns a new filesystem (default: root)',
     },
     {
+      name: '--check',
+      value: { name: 'PORT|URL|COMMAND', kind: 'text' },
+      help: 'health check of a command, which the start and every monitor must pass',
+    },
+    {
+      name: '--ready',
+      value: { name: 'PORT|URL|COMMAND', kind: 'text' },
+      help: 'readiness check of a command, which only the start must pass',
+    },
+    {
       name: '--name',
       value: { name: 'NAME', kind: 'text' },
       help: "name of the resource group and the DRBD resource (default: the mount point's last component)",
@@ -61,9 +71,9 @@ const serviceCommand = defineShellCommand({
   run: async (shell, input) => {
     const { runRecipe } = await import('./run-recipe.ts');
     const { SERVICE_RECIPE } = await import('./service/recipe.ts');
-    const { data, mount, address, service, user, name } = input;
+    const { data, mount, address, service, user, check, ready, name } = input;
     const disk = input.disk.length === 0 ? undefined : input.disk.join(',');
-    const options = { disk, data, mount, address, service, user, name };
+    const options = { disk, data, mount, address, service, user, check, ready, name };
     return runRecipe(shell, SERVICE_RECIPE, { ...input, options });
   },
 });

@@ -13,6 +13,7 @@ import {
 } from '../objects.ts';
 import type { RecipePlan, RecipeStep, SynchronizeStep } from '../plan.ts';
 import { releaseUnitSteps } from '../units.ts';
+import { serviceCheckParameters } from './checks.ts';
 import {
   type DiskPair,
   diskSteps,
@@ -204,14 +205,19 @@ function serviceObjects(facts: ServiceFacts, device: string): readonly CrmObject
   ];
 }
 
-function programObject({ cib, settings, nodes }: ServiceFacts, id: string): CrmObject {
+function programObject({ cib, answers, settings, nodes }: ServiceFacts, id: string): CrmObject {
   const { program, directory } = settings;
   if (program.kind === 'command') {
     const { command, user } = program;
     return primitiveObject(cib, {
       id,
       agent: 'ocf:holdfast:service',
-      parameters: { command, directory, user: user === 'root' ? undefined : user },
+      parameters: {
+        command,
+        directory,
+        user: user === 'root' ? undefined : user,
+        ...serviceCheckParameters(answers),
+      },
       operations: [
         ['start', 60],
         ['stop', 60],

@@ -4,6 +4,7 @@ import { fail, ok, type Result } from '@holdfast/base';
 import type { SetupAnswers, SetupQuestion } from '@holdfast/bootstrap';
 import { ADDRESS_QUESTION } from '../address.ts';
 import { nameQuestion } from '../objects.ts';
+import { serviceCheckQuestions } from './checks.ts';
 import { checkServiceAnswer, parseServiceProgram } from './program.ts';
 
 const SYSTEM_DIRECTORY =
@@ -49,6 +50,7 @@ export function serviceQuestions(
         return /^\w[\w.@-]*$/.test(user) ? undefined : 'this is not a valid user name';
       },
     },
+    ...serviceCheckQuestions(answers, isUnit),
     ...(mount === undefined && answers['name'] === undefined
       ? []
       : [nameQuestion(posix.basename(mount ?? '').replace(/[^\w-]+/g, '-'))]),

@@ -11,6 +11,8 @@ export type AgentFault = {
   /** The number of runs that are affected. The default is 1. */
   readonly times?: number | undefined;
   readonly sparesProbes?: boolean;
+  /** Whether the fault remains when all others are repaired. */
+  readonly isPermanent?: boolean;
 };
 
 export class AgentFaults {
@@ -36,7 +38,7 @@ export class AgentFaults {
   }
 
   clear(): void {
-    this.#waiting = [];
+    this.#waiting = this.#waiting.filter(({ fault }) => fault.isPermanent === true);
   }
 
   /** Returns the fault that this run must show, if any. */

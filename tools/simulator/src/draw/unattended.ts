@@ -110,7 +110,15 @@ function brokenService({ random, cluster, node }: Site, mayLast: boolean): reado
 /** Adds a failing service to a run, whose cluster gets the defaults of `crm cluster init`. */
 function withBrokenService(random: Prng, run: Run, mayLast: boolean): Run {
   const resourceDefaults = { 'resource-stickiness': '100', ...RECOMMENDED_FAILURE_POLICY };
-  const cluster = { ...run.cluster, resourceDefaults };
+  const kind = pick(random, ['clone', 'promotable'] as const);
+  // A clone would change which node a priority delay protects.
+  const clones =
+    run.cluster.delay?.style === 'priority' ? [] : [{ id: 'store', kind, monitorS: 10 }];
+  const cluster = {
+    ...run.cluster,
+    resourceDefaults,
+    resources: [...run.cluster.resources, ...clones],
+  };
   const fromMs = run.lengthMs + between(random, 0, 2 * RECOVERY_MS);
   const added = brokenService({ random, cluster, node: pick(random, nodeNames(cluster)) }, mayLast);
   const steps = [...run.steps, ...added.map((step) => ({ ...step, atMs: fromMs + step.atMs }))];

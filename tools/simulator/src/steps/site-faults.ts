@@ -72,6 +72,7 @@ export const SITE_FAULTS: StepKinds = {
         resource: target,
         times: Infinity,
         sparesProbes: true,
+        isPermanent: forMs === undefined,
       } as const;
       world.agentFaults.add(fault);
       if (forMs === undefined) return;

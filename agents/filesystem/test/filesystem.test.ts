@@ -178,6 +178,8 @@ void t.test('a deep monitor writes to the device and detects write failures', as
   fake.answers.set('sh', { code: 1, stderr: 'dd: Input/output error\n' });
   t.match(await ask(fake, 'monitor', deep), { code: 1, reason: /cannot be written: dd: Input/ });
   t.match(await ask(fake, 'monitor'), { code: 0 }, 'a shallow monitor does not write');
+  await ask(fake, 'stop');
+  t.match(await ask(fake, 'start'), { code: 1, reason: /cannot be written/ }, 'a start repeats it');
 
   const readOnly = fakeMounts();
   readOnly.mount('/dev/drbd0', '/srv/data', 'ro');

@@ -75,6 +75,6 @@ function formatObject(args: readonly string[]): string {
     return `${name}="${value.replace(/[\\"]/g, '\\$&')}"`;
   });
   const startsLine = (arg: string): boolean =>
-    args[0] === 'primitive' && (arg === 'params' || arg === 'op');
+    args[0] === 'primitive' && ['params', 'meta', 'op'].includes(arg);
   return quoted.map((arg) => (startsLine(arg) ? `\\\n    ${arg}` : arg)).join(' ');
 }

@@ -216,3 +216,28 @@ void t.test('the manual shows the file and the configuration that the recipe cre
     );
   t.end();
 });
+
+void t.test('the checks of a command are validated and become parameters', (t) => {
+  const errorOf = (service: string, check: string): string | undefined =>
+    serviceQuestions([], { service, check })
+      .find(({ option }) => option === 'check')
+      ?.check?.(check);
+  const facts = serviceFacts(
+    {},
+    {},
+    { program: { kind: 'command', command: 'shop', user: 'root' } },
+  );
+  for (const [kind, check] of Object.entries({
+    tcp: '[::1]:80',
+    url: 'http://localhost:80',
+    command: '/bin/ok',
+  })) {
+    t.equal(errorOf('shop', check), undefined);
+    const { steps } = valueOf(planService({ ...facts, answers: { check, ready: '81' } }));
+    t.match(JSON.stringify(steps), `"monitor_${kind}=${check}","ready_tcp=81"`);
+  }
+  for (const check of ['70000', 'localhost:80/health', 'http://a:b@localhost/', 'a | b'])
+    t.ok(errorOf('shop', check), check);
+  t.match(errorOf('shop.service', '80'), 'Type=notify');
+  t.end();
+});

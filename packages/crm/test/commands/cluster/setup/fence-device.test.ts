@@ -12,6 +12,7 @@ import { fakeDaemon, withNodes } from '../../../support/fake-daemon.js';
 void t.test('a node that joins without a device leaves fencing enabled', async (t) => {
   const rows = [
     ['none', true, /name="stonith-enabled" value="false"/],
+    ['none', true, /"migration-threshold" value="3".*"failure-retry" value="5m"/s],
     ['none', false, undefined],
   ] as const;
   for (const [word, isFirst, wanted] of rows) {

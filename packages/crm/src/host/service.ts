@@ -107,10 +107,16 @@ export async function awaitDaemonEnd(shell: CrmShell): Promise<Result<void, stri
   while (monotonicNow() < end) {
     closeShell(shell);
     const status = await callDaemonFromShell(shell, 'cluster.status', {});
-    if (!status.ok && status.fault.code === 'unreachable') return ok(undefined);
+    const isGone = !status.ok && status.fault.code === 'unreachable';
+    if (isGone && !(await isUnitActive(shell.options.root))) return ok(undefined);
     await sleep(LOOK_EVERY_MS);
   }
   return fail(
     `holdfastd has left the cluster but has not exited after ${END_MS_MAX / 1000} s: retry the command`,
   );
+}
+
+/** The socket closes before the process exits. Until systemd has seen the exit, `systemctl start` does nothing. */
+async function isUnitActive(root: string): Promise<boolean> {
+  return isSystemdNode(root) && (await runHostProgram('systemctl', ['is-active', UNIT])).code === 0;
 }

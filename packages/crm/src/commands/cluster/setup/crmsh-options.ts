@@ -78,7 +78,7 @@ export function translateCrmshOptions(
   const { fence = implied, watchdog } = input;
   if (implied !== undefined && fence !== implied)
     return fail(`-s and -S select --fence ${implied}, which contradicts --fence ${fence ?? ''}`);
-  if (watchdog?.startsWith('/') === false)
+  if (watchdog?.startsWith('/') === false && watchdog !== 'stand-in')
     return fail(
       `--watchdog ${watchdog} is not the path of a device; load the driver (modprobe ${watchdog}), and specify its device, such as /dev/watchdog0`,
     );

@@ -80,7 +80,7 @@ function noWatchdogText(given: string | undefined, isNeededByCluster: boolean): 
  * it.
  */
 function watchdogDevice(root: string, given: string | undefined): string | undefined {
-  if (root !== '/') return 'stand-in';
+  if (root !== '/' || given === 'stand-in') return 'stand-in';
   return (given === undefined ? ['/dev/watchdog0', '/dev/watchdog'] : [given]).find((path) =>
     existsSync(path),
   );

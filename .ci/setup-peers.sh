@@ -51,7 +51,8 @@ build_host_images() {
   if [ "$mode" = --nightly ]; then
     bash "$image" trixie $offered
     bash "$image" bookworm $offered mariadb-server redis-server samba smbclient mosquitto mosquitto-clients \
-      python3-apt crmsh pacemaker-cli-utils pcs booth resource-agents-paf lintian man-db bash-completion zsh
+      python3-apt crmsh pacemaker-cli-utils pcs booth resource-agents-paf lintian man-db bash-completion zsh \
+      corosync-qnetd corosync-qdevice
   else
     bash "$image" bookworm $offered
   fi

@@ -1,10 +1,9 @@
-/** Tests cluster setup and the manual's examples with real daemons against simulated PDUs and a simulated switch. */
+/** Tests the manual's examples with real daemons against simulated PDUs and a simulated switch. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { eventually } from '@holdfast/base/test/eventually.js';
 import { missing } from '@holdfast/base/test/needs.js';
 import { clusterFor } from '@holdfast/harness/cluster.js';
-import { freshHosts, succeeds } from '@holdfast/harness/fresh-hosts.js';
 import { CHECKOUT } from '@holdfast/harness/paths.js';
 import { bench } from '@holdfast/lab/test/bench.js';
 import { runPeer } from '@holdfast/lab/test/peers.js';
@@ -41,27 +40,6 @@ function example(page: string, id: string, { address }: Device): string {
   if (input === undefined) throw new Error(`${page} has no example for ${id}`);
   return input.replace(/\bip=\S+/, `ip=${address}`);
 }
-
-void t.test('init and join configure and test two PDUs', OPTIONS, async (t) => {
-  const left = await startDevice(t);
-  const right = await startDevice(t, { writeCommunity: 'other' });
-  const { crm, invite } = freshHosts(t);
-  const init = `cluster init --node haone --address 127.90.0.1 --fence pdu --fence-plug 1 --fence-second-plug 2 --fence-address ${left.address}`;
-  t.match(await crm('one', init), { code: 64, err: /needs the addresses of both PDUs/ });
-  const first = await crm('one', `${init},${right.address} --second-password-file -`, 'other\n');
-  t.match(first, { code: 0, out: /The login works[^]*The login works/ });
-  t.notMatch(first.err, /does not work/);
-  const join2 =
-    'cluster join --code - --node hatwo --address 127.90.0.2 --fence-plug 2 --fence-second-plug 9';
-  const joined = await crm('two', join2, `${await invite('one')}\n`);
-  t.match(joined.out, /with fence-haone-supply2 +proven/, joined.err);
-  t.match(joined, { code: 1, out: /hatwo: CANNOT be fenced/ }, 'one working PDU is not enough');
-  t.notMatch(joined.out, /haone: CANNOT/);
-  succeeds(t, await crm('one', 'resource param fence-hatwo-supply2 set pcmk_host_map hatwo:1'));
-  t.notMatch((await crm('one', 'verify')).err, 'fencing_topology');
-  succeeds(t, await crm('one', '--force fence off hatwo'));
-  t.same([left.states(), right.states()], ['on off', 'off on']);
-});
 
 void t.test('the PDU examples work, and a missing level is reported', OPTIONS, async (t) => {
   const cluster = clusterFor(t);

@@ -1,9 +1,6 @@
 /** Entry point of `npm run accept -- install`. Follows the tutorial and the README, each on two fresh hosts. */
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
 import { runTool } from '@holdfast/harness/command.js';
-import { runBuildProgram } from '../packages/npm-project.ts';
-import { DEBIAN_CACHE, print, withFreshHosts } from './hosts.ts';
+import { type SystemdHosts, withHosts } from '@holdfast/harness/systemd-hosts.js';
 import { followReadme } from './readme.ts';
 import { followTutorial } from './tutorial.ts';
 
@@ -11,26 +8,20 @@ const USAGE = `npm run accept -- install [--packages DIR]
 
   --packages DIR  install the .deb files in DIR instead of building them
 
-Needs root and the Debian packages debootstrap, util-linux and iproute2. The first run also needs a Debian mirror.
+Needs root and npm run setup:peers.
 `;
 
-async function acceptInstallation(given: string | undefined): Promise<boolean> {
-  mkdirSync(DEBIAN_CACHE, { recursive: true });
-  const built = mkdtempSync(join(DEBIAN_CACHE, 'packages.'));
-  const packages = given ?? built;
-  let isInTime = false;
-  try {
-    if (given === undefined) {
-      print('building the packages …');
-      runBuildProgram('package-deb.mjs', ['--to', built]);
-    }
-    await withFreshHosts(packages, followTutorial);
-    await withFreshHosts(packages, async (hosts) => {
-      isInTime = await followReadme(hosts);
+async function acceptInstallation(packages: string | undefined): Promise<boolean> {
+  const onFreshHosts = (act: (hosts: SystemdHosts) => Promise<void>): Promise<void> =>
+    withHosts({ isInstalled: false, packages }, async (hosts) => {
+      await hosts.each((host) => host.install('/srv/holdfast/*.deb'));
+      await act(hosts);
     });
-  } finally {
-    rmSync(built, { recursive: true, force: true });
-  }
+  let isInTime = false;
+  await onFreshHosts(followTutorial);
+  await onFreshHosts(async (hosts) => {
+    isInTime = await followReadme(hosts);
+  });
   return isInTime;
 }
 

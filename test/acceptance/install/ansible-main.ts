@@ -1,20 +1,26 @@
 /** Entry point of `npm run accept -- ansible`. Runs the playbook of examples/ansible against two fresh hosts. */
 import { strict as assert } from 'node:assert';
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
 import { runProgram } from '@holdfast/base/test/run-program.js';
 import { runTool } from '@holdfast/harness/command.js';
-import { networkAddress } from '@holdfast/harness/switch-network.js';
-import { CHECKOUT, runBuildProgram } from '../packages/npm-project.ts';
-import { DEBIAN_CACHE, HOSTS, type Hosts, print, withFreshHosts } from './hosts.ts';
+import {
+  builtPackages,
+  PDU_ADDRESS,
+  type SystemdHosts,
+  withHosts,
+} from '@holdfast/harness/systemd-hosts.js';
+import { CHECKOUT } from '../packages/npm-project.ts';
+import { print, typeOn } from './hosts.ts';
 import { untilStatus } from './pages.ts';
 
 const USAGE = `npm run accept -- ansible [--packages DIR]
 
   --packages DIR  install the .deb files in DIR instead of building them
 
-Needs what npm run accept -- install needs, and ansible-playbook in PATH.
+Needs root, npm run setup:peers -- --nightly, and ansible-playbook in PATH.
 `;
 
 const ONLINE = '* Online: [ haone hatwo ]';
@@ -25,15 +31,19 @@ type Play = (
 ) => Promise<{ isOk: boolean; changed: number; text: string }>;
 
 /** Lets Ansible log in as the user anna, and returns a function that runs the playbook. */
-async function preparePlay(hosts: Hosts, directory: string, packages: string): Promise<Play> {
+async function preparePlay(
+  hosts: SystemdHosts,
+  directory: string,
+  packages: string,
+): Promise<Play> {
   const key = join(directory, 'key');
   execFileSync('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-f', key]);
   const authorized = readFileSync(`${key}.pub`, 'utf8').trim();
-  for (const host of HOSTS)
-    await hosts.run(host, `mkdir ~anna/.ssh; echo '${authorized}' >~anna/.ssh/authorized_keys`);
-  const variables = HOSTS.map((host, index) => {
-    const options = { fence: 'pdu', 'fence-address': hosts.pduAddress, 'fence-plug': index + 1 };
-    return [host, { ansible_host: networkAddress(index + 1), holdfast_options: options }] as const;
+  for (const host of hosts.all)
+    await host.run(`mkdir ~anna/.ssh; echo '${authorized}' >~anna/.ssh/authorized_keys`);
+  const variables = hosts.all.map(({ name, address, outlet }) => {
+    const options = { fence: 'pdu', 'fence-address': PDU_ADDRESS, 'fence-plug': outlet };
+    return [name, { ansible_host: address, holdfast_options: options }] as const;
   });
   const vars = {
     ansible_user: 'anna',
@@ -62,7 +72,7 @@ async function preparePlay(hosts: Hosts, directory: string, packages: string): P
   return async (...words) => {
     print(`ansible-playbook ${words.join(' ')}`);
     const command = [
-      ...hosts.enterOutside,
+      ...hosts.client.enter,
       'ansible-playbook',
       '-i',
       inventory,
@@ -80,17 +90,17 @@ async function preparePlay(hosts: Hosts, directory: string, packages: string): P
   };
 }
 
-async function checkRole(hosts: Hosts, play: Play): Promise<void> {
+async function checkRole(hosts: SystemdHosts, play: Play): Promise<void> {
   const limited = await play('--limit=hatwo');
   assert.match(limited.text, /needs exactly the two hosts/);
-  assert.ok(!(await hosts.run('hatwo', 'test -e /etc/holdfast/corosync.conf')).isOk);
+  assert.ok(!(await hosts.two.exists('/etc/holdfast/corosync.conf')));
 
   const first = await play();
   assert.ok(first.isOk && first.changed > 0, first.text);
-  await untilStatus(hosts, 'hatwo', ONLINE);
-  assert.match((await hosts.run('haone', 'crm configure show')).text, /fence-haone[^]*fence-hatwo/);
-  for (const host of HOSTS)
-    assert.equal((await hosts.run(host, 'find /run -name "holdfast-ansible*"')).text, '');
+  await untilStatus(hosts.two, ONLINE);
+  assert.match((await hosts.one.run('crm configure show')).out, /fence-haone[^]*fence-hatwo/);
+  for (const host of hosts.all)
+    assert.equal((await host.run('find /run -name "holdfast-ansible*"')).out, '');
 
   for (const words of [[], ['--check']]) {
     const again = await play(...words);
@@ -98,29 +108,28 @@ async function checkRole(hosts: Hosts, play: Play): Promise<void> {
   }
 
   print('replacing the first host');
-  await hosts.type('hatwo', 'crm configure primitive kept ocf:holdfast:dummy');
-  await hosts.type('haone', WIPE);
+  await typeOn(hosts.two, 'crm configure primitive kept ocf:holdfast:dummy');
+  await typeOn(hosts.one, WIPE);
   const options = {
     replace: 'haone',
     fence: 'pdu',
-    'fence-address': hosts.pduAddress,
+    'fence-address': PDU_ADDRESS,
     'fence-plug': 1,
   };
   const replaced = await play('--extra-vars', JSON.stringify({ holdfast_options: options }));
   assert.ok(replaced.isOk, replaced.text);
-  await untilStatus(hosts, 'haone', ONLINE);
-  assert.match((await hosts.run('haone', 'crm configure show')).text, /primitive kept/);
+  await untilStatus(hosts.one, ONLINE);
+  assert.match((await hosts.one.run('crm configure show')).out, /primitive kept/);
 }
 
 await runTool(USAGE, { '--packages': 'text' }, async (options) => {
   if (spawnSync('ansible-playbook', ['--version']).error !== undefined)
     throw new Error('ansible-playbook is not in PATH; install the Debian package ansible-core');
-  mkdirSync(DEBIAN_CACHE, { recursive: true });
-  const directory = mkdtempSync(join(DEBIAN_CACHE, 'ansible.'));
+  const packages = resolve(options.text('--packages') ?? (await builtPackages()));
+  const directory = mkdtempSync(join(tmpdir(), 'holdfast-ansible-'));
   try {
-    const packages = options.text('--packages') ?? directory;
-    if (packages === directory) runBuildProgram('package-deb.mjs', ['--to', directory]);
-    await withFreshHosts(undefined, async (hosts) => {
+    await withHosts({ isInstalled: false, packages }, async (hosts) => {
+      await hosts.each((host) => host.install('python3-apt'));
       await checkRole(hosts, await preparePlay(hosts, directory, packages));
     });
   } finally {

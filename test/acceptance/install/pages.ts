@@ -2,12 +2,12 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { eventuallyValue } from '@holdfast/base/test/eventually.js';
-import { MACHINE_WAIT } from '@holdfast/harness/machines.js';
+import { HOST_WAIT, type SystemdHost, type SystemdHosts } from '@holdfast/harness/systemd-hosts.js';
 import { CHECKOUT } from '../packages/npm-project.ts';
-import { type Host, type Hosts, print } from './hosts.ts';
+import { print, typeOn } from './hosts.ts';
 import type { TypedAnswer } from './terminal.ts';
 
-/** Answers to the prompts with which `crm cluster join` logs in as the user that debian.sh creates. */
+/** Answers to the prompts with which `crm cluster join` logs in as the user anna. */
 export const SSH_ANSWERS: readonly TypedAnswer[] = [
   [/Do the fingerprints match\? \(y\/n\) $/, 'y'],
   [/[Pp]assword .*: $/, 'tea'],
@@ -51,19 +51,19 @@ export function missingLines(expected: string, actual: string): readonly string[
 }
 
 /** Waits until `crm status` prints the expected lines. */
-export async function untilStatus(hosts: Hosts, host: Host, expected: string): Promise<void> {
-  const { text } = await eventuallyValue(
-    `crm status on ${host} prints:\n${expected}`,
-    () => hosts.run(host, 'crm status'),
-    (seen) => missingLines(expected, seen.text).length === 0,
-    MACHINE_WAIT,
+export async function untilStatus(host: SystemdHost, expected: string): Promise<void> {
+  const { out } = await eventuallyValue(
+    `crm status on ${host.name} prints:\n${expected}`,
+    () => host.run('crm status'),
+    (seen) => missingLines(expected, seen.out).length === 0,
+    HOST_WAIT,
   );
-  print(`\nroot@${host}:~# crm status\n${text.trimEnd()}`);
+  print(`\nroot@${host.name}:~# crm status\n${out.trimEnd()}`);
 }
 
 /** Runs each command of the `console` blocks on the host that its prompt names, and checks the output. */
 export async function runTranscripts(
-  hosts: Hosts,
+  hosts: SystemdHosts,
   text: string,
   answers: readonly TypedAnswer[],
 ): Promise<void> {
@@ -71,9 +71,12 @@ export async function runTranscripts(
   for (const step of steps) {
     const [, name, command = '', expected = ''] = /^root@(\w+):~# (.*)\n([^]*)/.exec(step) ?? [];
     if (name !== 'haone' && name !== 'hatwo') throw new Error(`no prompt in: ${step}`);
-    if (command === 'crm status') await untilStatus(hosts, name, expected);
+    if (command === 'crm status') await untilStatus(hosts.host(name), expected);
     else {
-      const missing = missingLines(expected, (await hosts.type(name, command, answers)).screen);
+      const missing = missingLines(
+        expected,
+        (await typeOn(hosts.host(name), command, answers)).screen,
+      );
       if (missing.length > 0) throw new Error(`${command} did not print:\n${missing.join('\n')}`);
     }
   }

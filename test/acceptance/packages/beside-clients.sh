@@ -5,36 +5,30 @@ is_installed() { [ "$(dpkg-query -W -f '${db:Status-Status}' "$1" 2>/dev/null)" 
 until_status() { for _ in {1..240}; do crm_mon -1 2>&1 | grep -q "$1" && return; sleep 0.25; done; fail "crm_mon never showed: $1"; }
 clients='resource-agents-paf pcs booth'
 
-if [ "${1-}" != offline ]; then
-  apt-get update -q
-  apt-get install -q -y holdfast
-  is_installed pacemaker-resource-agents || fail "Pacemaker's agents were not installed"
-  for name in pacemaker corosync; do ! is_installed $name || fail "the package installed $name"; done
-  apt-get install -q -y --download-only --no-install-recommends $clients pacemaker-cli-utils systemd
-  # The cluster uses a private loopback interface.
-  exec unshare --net bash -euo pipefail "$0" offline
-fi
+apt-get update -q
+apt-get install -q -y holdfast
+is_installed pacemaker-resource-agents || fail "Pacemaker's agents were not installed"
+for name in pacemaker corosync; do ! is_installed $name || fail "the package installed $name"; done
 
 /usr/lib/holdfast/may-start corosync.service || fail 'Corosync is blocked on a host that Holdfast does not manage'
-ip link set lo up
 crm cluster init --node one --address 127.0.0.1 --fence none
 crm configure primitive d ocf:pacemaker:Dummy op monitor interval=1s
 until_status 'd\s.*Started one'
 before="$(cat /etc/holdfast/corosync.conf)"
 
-apt-get install -q -y --no-install-recommends $clients pacemaker-cli-utils systemd
+apt-get install -q -y --no-install-recommends $clients pacemaker-cli-utils
 for name in pacemaker corosync; do is_installed $name || fail "$name is not installed, so this test proves nothing"; done
 [ "$(cat /etc/holdfast/corosync.conf)" = "$before" ] || fail 'corosync.conf was changed'
 for name in crm crm_mon crm_attribute cibadmin corosync-cmapctl; do is_ours $name || fail "$name was taken"; done
 until_status 'd\s.*Started one'
 for unit in corosync.service pacemaker.service; do
-  SYSTEMD_LOG_LEVEL=debug systemd-analyze verify $unit >/tmp/unit 2>&1 || true
-  grep -q 'Command Line: /usr/lib/holdfast/may-start' /tmp/unit || fail "$unit has no start condition"
+  systemctl show -P ExecCondition $unit | grep /usr/lib/holdfast/may-start || fail "$unit has no start condition"
+  systemctl start $unit || true
+  ! systemctl is-active $unit || fail "$unit has started"
   ! /usr/lib/holdfast/may-start $unit || fail "$unit may start"
 done
 /usr/lib/holdfast/may-start holdfast.service || fail 'Holdfast blocks itself'
 crm --force cluster stop
-systemctl --root=/ enable holdfast.service
 ! /usr/lib/holdfast/may-start corosync.service || fail 'Corosync may start at the next boot'
 
 mv /etc/corosync/corosync.conf /tmp/link

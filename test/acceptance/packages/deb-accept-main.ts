@@ -1,8 +1,9 @@
-/** Entry point of `npm run accept -- deb`. Tests the Debian packages on a fresh Debian 12 in a separate root directory. */
-import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+/** Entry point of `npm run accept -- deb`. Tests the Debian packages on fresh hosts with systemd. */
+import { execFileSync } from 'node:child_process';
+import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { withHosts } from '@holdfast/harness/systemd-hosts.js';
 import { runAcceptanceList } from '../program.ts';
 import type { Row } from '../row.ts';
 import { CHECKOUT, runBuildProgram } from './npm-project.ts';
@@ -10,6 +11,7 @@ import { CHECKOUT, runBuildProgram } from './npm-project.ts';
 const SCRIPTS = join(CHECKOUT, 'test/acceptance/packages');
 /** Number of lines of script output to show after a failure. */
 const LINES_SHOWN = 15;
+const APT_SOURCE = 'deb [trusted=yes] file:/srv/holdfast ./\n';
 
 const packages = mkdtempSync(join(tmpdir(), 'holdfast-accept-deb-'));
 process.once('exit', () => {
@@ -17,13 +19,13 @@ process.once('exit', () => {
 });
 
 function row(number: number, name: string, script: string): Row {
-  const run = (): Promise<void> => {
-    const args = [packages, join(SCRIPTS, script)];
-    const done = spawnSync(join(SCRIPTS, 'fresh-debian.sh'), args, { encoding: 'utf8' });
-    if (done.status === 0) return Promise.resolve();
-    const lines = `${done.stdout}\n${done.stderr}`.trim().split('\n');
-    return Promise.reject(new Error(lines.slice(-LINES_SHOWN).join('\n')));
-  };
+  const run = (): Promise<void> =>
+    withHosts({ count: 1, isInstalled: false, packages }, async ({ one }) => {
+      await one.write('/etc/apt/sources.list.d/holdfast.list', APT_SOURCE);
+      await one.write('script', readFileSync(join(SCRIPTS, script), 'utf8'));
+      const { code, out } = await one.run('bash -euo pipefail script 2>&1');
+      if (code !== 0) throw new Error(out.trim().split('\n').slice(-LINES_SHOWN).join('\n'));
+    });
   return { number, name, run };
 }
 
@@ -43,5 +45,8 @@ if (!process.argv.includes('--help')) {
       ...['--only', 'holdfast', '--version', version],
       ...['--to', packages],
     ]);
+  const index = execFileSync('apt-ftparchive', ['packages', '.'], { cwd: packages });
+  writeFileSync(join(packages, 'Packages'), index);
+  chmodSync(packages, 0o755);
 }
-await runAcceptanceList({ name: 'deb', rows: ROWS, count: ROWS.length, needsMax: 0 });
+await runAcceptanceList({ name: 'deb', rows: ROWS, count: ROWS.length, needsMax: 0, atOnce: 1 });

@@ -3,18 +3,11 @@ fail() { echo "$*" >&2; exit 1; }
 until_status() { for _ in {1..80}; do crm status 2>&1 | grep -q "$1" && return; sleep 0.25; done; fail "crm status never showed: $1"; }
 lib=/usr/lib/holdfast
 
-if [ "${1-}" != offline ]; then
-  truncate -s 400M /small
-  mkfs.ext4 -q -m 0 /small
-  mkdir -p "$lib"
-  mount -o loop /small "$lib"
-  apt-get update -q
-  apt-get install -q -y holdfast=0.1.1-1
-  # The cluster uses a private loopback interface.
-  exec unshare --net bash -euo pipefail "$0" offline
-fi
+mkdir -p "$lib"
+mount -t tmpfs -o size=400M,mode=755 tmpfs "$lib"
+apt-get update -q
+apt-get install -q -y holdfast=0.1.1-1
 
-ip link set lo up 2>/dev/null || true
 crm cluster init --node one --address 127.0.0.1 --fence manual || true
 until_status 'one'
 daemon="$($lib/folders daemons)"
@@ -24,9 +17,8 @@ package="$(du -sk "$lib/package" | cut -f 1)"
 for left in 0 64 $((package / 2)) $((package - 256)) $((package + 256)); do
   rm -f "$lib/fill"
   free="$(df -k --output=avail "$lib" | tail -1)"
-  # Write the data instead of preallocating it, because the filesystem needs some space for metadata.
   head -c "$((free - left))K" /dev/zero >"$lib/fill" || true
-  if dpkg --install /packages/holdfast_0.1.2-1_all.deb >/said 2>&1; then
+  if dpkg --install /srv/holdfast/holdfast_0.1.2-1_all.deb >/said 2>&1; then
     echo "with $left KiB left it was installed"
     [ "$(crm --version)" = 0.1.2 ] || fail "installed, and crm is $(crm --version)"
     break
@@ -39,7 +31,7 @@ for left in 0 64 $((package / 2)) $((package - 256)) $((package + 256)); do
 done
 rm -f "$lib/fill"
 dpkg --configure -a
-dpkg --install /packages/holdfast_0.1.2-1_all.deb
+dpkg --install /srv/holdfast/holdfast_0.1.2-1_all.deb
 [ "$(crm --version)" = 0.1.2 ] || fail 'the upgrade cannot be made up for'
 [ "$($lib/folders daemons)" = "$daemon" ] || fail 'the daemon has ended'
 crm --force cluster stop

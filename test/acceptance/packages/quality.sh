@@ -4,7 +4,7 @@ fail() { echo "$*" >&2; exit 1; }
 rm -f /etc/dpkg/dpkg.cfg.d/docker /etc/dpkg/dpkg.cfg.d/excludes
 apt-get update -q
 apt-get install -q -y --no-install-recommends holdfast lintian man-db bash-completion zsh
-lintian --fail-on error /packages/holdfast_0.1.2-*.deb /packages/holdfast-runtime_*.deb
+lintian --fail-on error /srv/holdfast/holdfast_0.1.2-*.deb /srv/holdfast/holdfast-runtime_*.deb
 for page in holdfastd holdfast holdfast-crm crm; do
   said="$(man --warnings --encoding=UTF-8 $page 2>&1 >/dev/null)"
   [ -z "$said" ] || fail "man $page: $said"

@@ -1,11 +1,8 @@
 # Runs the packaged web process as its own user, and checks the files that the package installs for it.
 fail() { echo "$*" >&2; exit 1; }
 
-if [ "${1-}" != offline ]; then
-  apt-get update -q
-  apt-get install -q -y --no-install-recommends holdfast curl iproute2 systemd
-  exec unshare --net bash -euo pipefail "$0" offline
-fi
+apt-get update -q
+apt-get install -q -y --no-install-recommends holdfast
 
 systemd-analyze verify --man=no holdfast-web.service || fail 'systemd rejects the unit'
 [ "$(systemctl is-enabled holdfast-web.service)" = disabled ] || fail 'the unit is enabled by default'
@@ -15,7 +12,6 @@ done
 setpriv --reuid holdfast-web --regid holdfast-web --clear-groups holdfast web && code=0 || code=$?
 [ "$code" = 78 ] || fail "before crm web enable, the process exited with $code"
 
-ip link set lo up
 install -d /etc/holdfast
 cat >/etc/holdfast/corosync.conf <<END
 totem {
@@ -34,10 +30,10 @@ quorum {
   provider: corosync_votequorum
 }
 END
-holdfastd --quiet &
+systemctl start holdfast
 for _ in {1..80}; do crm status 2>&1 | grep -q 'Online: \[ one \]' && break; sleep 0.25; done
 crm web enable
-[ "$(stat -c %U "/proc/$(cat /run/holdfast/web.pid)")" = holdfast-web ] || fail 'the process has another user'
+[ "$(stat -c %U "/proc/$(systemctl show -P MainPID holdfast-web)")" = holdfast-web ] || fail 'the process has another user'
 ! setpriv --reuid holdfast-web --regid holdfast-web --clear-groups crm status || fail 'its user can use the shell'
 curl -fsS http://127.0.0.1:9664/health/node
 curl -fsS http://127.0.0.1:9664/metrics | grep -x 'holdfast_up 1'

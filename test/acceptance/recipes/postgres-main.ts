@@ -1,4 +1,4 @@
-/** Entry point of `npm run accept -- setup-postgres`, which runs the PostgreSQL recipe on two simulated hosts. */
+/** Entry point of `npm run accept -- setup-postgres`, which runs the PostgreSQL recipe on two hosts with systemd. */
 import { runAcceptanceList } from '../program.ts';
 import { POSTGRES_ROWS } from './postgres-rows.ts';
 

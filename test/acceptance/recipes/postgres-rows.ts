@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { missing } from '@holdfast/base/test/needs.js';
 import { MACHINE_NAMES, MACHINE_WAIT, type MachineName } from '@holdfast/harness/machines.js';
+import { missingSystemdHosts } from '@holdfast/harness/systemd-hosts.js';
 import type { Row } from '../row.ts';
 import { type RecipeHosts, withJoinedHosts } from './hosts.ts';
 
@@ -24,7 +25,7 @@ const SCENARIOS = [
 ] as const;
 
 export const POSTGRES_ROWS: readonly Row[] = SCENARIOS.map(([name, scenario], index) => {
-  const needs = missing({ root: true, packages: ['iproute2', 'postgresql'] });
+  const needs = missingSystemdHosts(['postgresql']) || missing({ packages: ['postgresql'] });
   const row = { number: index + 1, name };
   return needs === false ? { ...row, run: () => withJoinedHosts(scenario) } : { ...row, needs };
 });

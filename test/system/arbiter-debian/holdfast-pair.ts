@@ -1,10 +1,9 @@
 /** Two real daemons that use Debian's corosync-qnetd, with three methods of establishing trust in it. */
-import { mkdirSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { eventuallyValue } from '@holdfast/base/test/eventually.js';
-import type { Client } from '@holdfast/ipc';
-import type { ThreeHosts } from '@holdfast/harness/three-hosts.js';
+import { corosyncConf } from '@holdfast/harness/corosync-conf.js';
+import { HOST_WAIT, type SystemdHost, type SystemdHosts } from '@holdfast/harness/systemd-hosts.js';
+import type { ClusterStatus } from '@holdfast/ipc';
 
 export type NodeName = 'haone' | 'hatwo';
 
@@ -17,13 +16,19 @@ export type Count = {
 };
 
 const QNETD_DATABASE = '/etc/corosync/qnetd/nssdb';
-const NODE_FOLDER = 'etc/corosync/qdevice/net';
+const NODE_DATABASE = '/etc/corosync/qdevice/net/nssdb';
+
+/** Installs corosync-qnetd. With `req`, it accepts only clients that have a certificate for their cluster name. */
+export async function startQnetd(host: SystemdHost, tls: 'off' | 'req'): Promise<void> {
+  await host.install('corosync-qnetd');
+  await host.write('/etc/default/corosync-qnetd', `COROSYNC_QNETD_OPTIONS="-s ${tls}"\n`);
+  await host.must('systemctl restart corosync-qnetd');
+}
 
 export class HoldfastPair {
-  readonly hosts: ThreeHosts;
-  readonly #clients = new Map<NodeName, Client>();
+  readonly hosts: SystemdHosts;
 
-  constructor(hosts: ThreeHosts) {
+  constructor(hosts: SystemdHosts) {
     this.hosts = hosts;
   }
 
@@ -31,11 +36,16 @@ export class HoldfastPair {
    * Writes corosync.conf with short timeouts. `net` is appended to the `net` section. If it is undefined, the quorum
    * device has no arbitrator configured yet.
    */
-  writeConf(net: string | undefined): void {
-    const { cluster, addressOf } = this.hosts;
-    const named = net === undefined ? '' : `net {\nhost: ${addressOf('third')}\n${net}\n}\n`;
+  async writeConf(net: string | undefined): Promise<void> {
+    const { one, two, three } = this.hosts;
+    const named = net === undefined ? '' : `net {\nhost: ${three.address}\n${net}\n}\n`;
     const device = `device {\nmodel: net\nvotes: 1\ntimeout: 2500\nsync_timeout: 20000\n${named}}\n`;
-    cluster.writeConf(cluster.conf({ clusterName: 'spec', quorum: device }));
+    const addressOf = (nodeId: number): string => (nodeId === 1 ? one : two).address;
+    const conf = corosyncConf([one.name, two.name], addressOf, {
+      clusterName: 'spec',
+      quorum: device,
+    });
+    for (const host of [one, two]) await host.write('/etc/holdfast/corosync.conf', conf);
   }
 
   /**
@@ -43,36 +53,39 @@ export class HoldfastPair {
    * haone exports.
    */
   async makeNssSet(): Promise<void> {
-    const { must, cluster } = this.hosts;
-    const there = `${cluster.node('third').root}${QNETD_DATABASE}`;
-    const [first, second] = [cluster.node('haone').root, cluster.node('hatwo').root];
-    const tool = 'corosync-qdevice-net-certutil';
-    for (const root of [first, second]) mkdirSync(join(root, NODE_FOLDER), { recursive: true });
-    await must('haone', `${tool} -i -c ${there}/qnetd-cacert.crt && ${tool} -r -n spec`);
-    const request = join(first, NODE_FOLDER, 'nssdb/qdevice-net-node.crq');
-    await must('third', `corosync-qnetd-certutil -s -c ${request} -n spec`);
-    await must('haone', `${tool} -M -c ${there}/cluster-spec.crt`);
-    const exported = join(first, NODE_FOLDER, 'nssdb/qdevice-net-node.p12');
-    await must('hatwo', `${tool} -i -c ${there}/qnetd-cacert.crt && ${tool} -m -c ${exported}`);
+    const { one, two, three } = this.hosts;
+    const tool = 'qdevice/usr/sbin/corosync-qdevice-net-certutil';
+    await three.must(`cp ${QNETD_DATABASE}/qnetd-cacert.crt /srv/share`);
+    for (const host of [one, two]) {
+      await host.install('libnss3-tools');
+      // Installing the package would also start Corosync.
+      await host.must(`dpkg -x /srv/debian/corosync-qdevice_*.deb qdevice
+        mkdir -p /etc/corosync/qdevice/net; ${tool} -i -c /srv/share/qnetd-cacert.crt`);
+    }
+    await one.must(`${tool} -r -n spec; cp ${NODE_DATABASE}/*.crq /srv/share`);
+    await three.must(`corosync-qnetd-certutil -s -c /srv/share/*.crq -n spec
+      cp ${QNETD_DATABASE}/cluster-spec.crt /srv/share`);
+    await one.must(
+      `${tool} -M -c /srv/share/cluster-spec.crt; cp ${NODE_DATABASE}/*.p12 /srv/share`,
+    );
+    await two.must(`${tool} -m -c /srv/share/*.p12`);
     // Remove this file on one node so that both methods of reading the certificates are tested.
-    rmSync(join(first, NODE_FOLDER, 'nssdb/cert9.db'));
+    await one.must(`rm ${NODE_DATABASE}/cert9.db`);
   }
 
   async start(node: NodeName): Promise<void> {
-    const daemon = `holdfastd --root "$HOLDFAST_ROOT" --node ${node} --quiet`;
-    this.hosts.start(node, `echo $$ >"$HOLDFAST_ROOT/pid"; exec ${daemon}`);
-    this.#clients.set(node, await this.hosts.cluster.node(node).connect());
+    await this.hosts.host(node).must('systemctl start holdfast');
   }
 
   /**
-   * Kills the daemon and deletes its state, including the stored expected votes, so that the next start is like a
+   * Resets the host and deletes the daemon's state, including the stored expected votes, so that the next start is like a
    * first start.
    */
   async killAndForget(node: NodeName): Promise<void> {
-    this.#clients.get(node)?.close();
-    const pid = '"$(cat "$HOLDFAST_ROOT/pid")"';
-    await this.hosts.must(node, `kill -KILL ${pid}; while [ -d /proc/${pid} ]; do sleep 0.1; done`);
-    rmSync(join(this.hosts.cluster.node(node).root, 'var/lib/holdfast'), { recursive: true });
+    const host = this.hosts.host(node);
+    await host.powerOff();
+    await host.powerOn();
+    await host.must('rm -r /var/lib/holdfast/*');
   }
 
   /** Waits until the node reports this vote count, and returns it. */
@@ -81,20 +94,17 @@ export class HoldfastPair {
       `${node} counts ${JSON.stringify(wanted)}`,
       () => this.#countOf(node),
       (count) => isDeepStrictEqual(count, wanted),
+      HOST_WAIT,
     );
   }
 
-  close(): void {
-    for (const client of this.#clients.values()) client.close();
-    this.hosts.close();
-  }
-
   async #countOf(node: NodeName): Promise<Count | undefined> {
-    const client = this.#clients.get(node);
-    const status = await client?.call('cluster.status', {});
-    const device = await client?.call('quorum.device', {});
-    if (status?.ok !== true || device?.ok !== true) return undefined;
-    const { quorate: isQuorate, totalVotes: total, expectedVotes: expected } = status.value.quorum;
-    return { isQuorate, total, expected, word: device.value.device?.word ?? 'none' };
+    const host = this.hosts.host(node);
+    const status = await host.crm('cluster status --json');
+    const { quorum } = JSON.parse(status.out || '{}') as Partial<ClusterStatus>;
+    if (quorum === undefined) return undefined;
+    const { out } = await host.crm('corosync status qdevice');
+    const { quorate: isQuorate, totalVotes: total, expectedVotes: expected } = quorum;
+    return { isQuorate, total, expected, word: /Response: +(\w+)/.exec(out)?.[1] ?? 'none' };
   }
 }

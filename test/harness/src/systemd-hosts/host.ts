@@ -105,6 +105,11 @@ export class SystemdHost extends Shell {
     await this.#setLink('master', 'br0');
   }
 
+  /** Returns true if the simulated watchdog, which `--watchdog stand-in` selects, has ever expired. */
+  async hasWatchdogFired(): Promise<boolean> {
+    return (await this.read('/var/log/holdfast/watchdog.log')).includes('stand-in-fired');
+  }
+
   /** Returns the output on the console, from all boots. */
   consoleLog(): string {
     return readFileSync(join(this.#site.directory, `lab/${this.name}.out`), 'utf8');

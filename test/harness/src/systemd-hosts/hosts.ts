@@ -1,5 +1,5 @@
 /** Boots the hosts of a site. */
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { type PduEvent, pduPowerCutOrders } from '@holdfast/lab';
 import { SystemdHost } from './host.ts';
 import { builtPackages, imageDirectory, installedLayer, missingSystemdHosts } from './layers.ts';
@@ -7,6 +7,8 @@ import { Shell } from './shell.ts';
 import { openSite, type Site, type SiteDevice } from './site.ts';
 
 const NAMES = ['haone', 'hatwo', 'hathree'] as const;
+
+export type HostLink = readonly [string, string];
 
 export type HostsOptions = {
   /** Defaults to 2. */
@@ -59,6 +61,20 @@ export class SystemdHosts {
     return Promise.all(this.all.map(act));
   }
 
+  /** Drops all traffic between each of these pairs of hosts until they reboot, and restores all other links. */
+  async partition(...links: readonly HostLink[]): Promise<void> {
+    await this.each((host) => {
+      const rules = links
+        .flatMap((link) => (link.includes(host.name) ? link : []))
+        .map((name) => `ip saddr ${this.host(name).address} iif eth0 drop;`);
+      const chain = `chain input { type filter hook input priority 0; ${rules.join(' ')} }`;
+      return host.must(
+        'nft -f -',
+        `table ip cut\ndelete table ip cut\ntable ip cut {\n${chain}\n}\n`,
+      );
+    });
+  }
+
   /** Returns the events of all power devices. */
   async events(): Promise<readonly PduEvent[]> {
     return ((await this.site.request({ do: 'events' })) as { events: PduEvent[] }).events;
@@ -94,7 +110,7 @@ export async function bootHosts(
     LAYERS: [...(isInstalled ? [await installedLayer()] : []), join(image, 'root')].join(':'),
     SNAPSHOT: snapshot,
     REPOSITORY: join(image, 'repository'),
-    PACKAGES: packages ?? (await builtPackages()),
+    PACKAGES: resolve(packages ?? (await builtPackages())),
   });
   const hosts = new SystemdHosts(site, names);
   try {

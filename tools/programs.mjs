@@ -67,9 +67,13 @@ export const PROGRAM_GROUPS = {
         'test/dist-test/acceptance/runtime/accept-main.js',
         'the scenarios of the runtime specification',
       ],
+      services: [
+        'test/dist-test/acceptance/services/accept-main.js',
+        "Debian's units of five services through a reboot, a power cut and a reinstallation",
+      ],
       'setup-postgres': [
         'test/dist-test/acceptance/recipes/postgres-main.js',
-        '`crm setup postgres` for a new and an existing database, on two simulated hosts',
+        '`crm setup postgres` for a new and an existing database, on two hosts with systemd',
       ],
       'setup-service': [
         'test/dist-test/acceptance/vm/recipe-main.js',
@@ -82,6 +86,10 @@ export const PROGRAM_GROUPS = {
       'switch-reboots': [
         'test/dist-test/acceptance/switch-reboots/accept-main.js',
         '30 outages of a switch that carries both the ring and the PDU',
+      ],
+      upgrade: [
+        'test/dist-test/acceptance/packages/upgrade-main.js',
+        'an upgrade from the package of the previous release, with services running',
       ],
       vm: [
         'test/dist-test/acceptance/vm/accept-main.js',

@@ -1,9 +1,11 @@
 /** Builds a released version from the git history of this clone. */
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFile, execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { promisify } from 'node:util';
+import { cached } from '@holdfast/harness/systemd-hosts.js';
 import { build } from 'esbuild';
 
 export type Release = { readonly version: string; readonly commit: string };
@@ -35,10 +37,7 @@ export async function builtRelease({ commit }: Release): Promise<string> {
   // Build in a temporary directory and rename it at the end, so that an interrupted build is never cached.
   const draft = mkdtempSync(`${target}-`);
   try {
-    const archive = join(draft, 'source.tar');
-    execFileSync('git', ['-C', CLONE, 'archive', '--output', archive, commit]);
-    execFileSync('tar', ['-xf', archive, '-C', draft]);
-    rmSync(archive);
+    exportCommit(commit, draft);
     const options = ['--omit=dev', '--ignore-scripts', '--no-audit', '--no-fund'];
     execFileSync('npm', ['ci', ...options], { cwd: draft, timeout: INSTALL_TIMEOUT_MS });
     await compileRelease(draft);
@@ -47,6 +46,28 @@ export async function builtRelease({ commit }: Release): Promise<string> {
     rmSync(draft, { recursive: true, force: true });
   }
   return target;
+}
+
+/** Returns the path of the release's Debian package `holdfast`, which the release's own scripts build. */
+export async function releasedPackage({ version, commit }: Release): Promise<string> {
+  const directory = await cached(`release-${commit}`, async (draft) => {
+    const cwd = join(draft, 'source');
+    mkdirSync(cwd);
+    exportCommit(commit, cwd);
+    const time = execFileSync('git', ['-C', CLONE, 'log', '-1', '--format=%ct', commit]);
+    const env = { ...process.env, SOURCE_DATE_EPOCH: String(time).trim() };
+    const args = ['run', 'package:deb', '--', '--only', 'holdfast', '--to', draft];
+    await promisify(execFile)('npm', args, { cwd, env });
+    rmSync(cwd, { recursive: true });
+  });
+  return join(directory, `holdfast_${version}-1_all.deb`);
+}
+
+function exportCommit(commit: string, directory: string): void {
+  const archive = join(directory, 'source.tar');
+  execFileSync('git', ['-C', CLONE, 'archive', '--output', archive, commit]);
+  execFileSync('tar', ['-xf', archive, '-C', directory]);
+  rmSync(archive);
 }
 
 /** Compiles the product without type checking, which would take minutes for each release. */

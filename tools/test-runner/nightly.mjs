@@ -3,6 +3,7 @@
 import { existsSync, mkdirSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { missingPacketFilter } from '../../test/harness/dist/namespaces.js';
+import { missingSystemdHosts } from '../../test/harness/dist/systemd-hosts.js';
 import { missing } from '../../packages/base/dist-test/needs.js';
 import { missingForMachines } from '../../test/dist-test/acceptance/vm/missing.js';
 import { ROOT } from '../build/workspaces.mjs';
@@ -21,10 +22,12 @@ const sharedCases = () => missing({ shared: ['cases'] });
 const peersAndCases = () => peers() || sharedCases();
 const pacemaker = () => peers() || missing({ packages: ['pacemaker', 'crmsh'] });
 const paf = () => pacemaker() || missing({ packages: ['resource-agents-paf'] });
-const debootstrap = () =>
-  peers() || (!existsSync('/usr/sbin/debootstrap') && 'needs Debian packages: debootstrap');
+const hosts =
+  (...packages) =>
+  () =>
+    missingSystemdHosts(packages);
 const ansible = () =>
-  debootstrap() ||
+  missingSystemdHosts(['python3-apt']) ||
   (!existsSync('/usr/bin/ansible-playbook') && 'needs Debian packages: ansible-core');
 
 /**
@@ -55,12 +58,14 @@ const STEPS = [
   ['accept -- ra-test', peers],
   ['accept -- explain', peers],
   ['accept -- npm', peers],
-  ['accept -- deb', debootstrap],
-  ['accept -- install', debootstrap],
+  ['accept -- deb', hosts('lintian')],
+  ['accept -- install', hosts()],
+  ['accept -- upgrade', hosts('nginx')],
+  ['accept -- services', hosts('samba')],
   ['accept -- ansible', ansible],
   ['example:postgres', peers],
   [`accept -- postgres --seed ${seed}`, peers],
-  ['accept -- setup-postgres', peers],
+  ['accept -- setup-postgres', hosts('postgresql')],
   ['example:nfs', missingForMachines],
   ['accept -- vm', missingForMachines],
   ['accept -- volume', missingForMachines],
@@ -80,11 +85,21 @@ const STEPS = [
   needs,
   command: ['npm', 'run', '--silent', ...name.split(' ')],
 }));
-STEPS.unshift({
-  name: 'tests (*.nightly.test.ts)',
-  needs: nothing,
-  command: [process.execPath, 'tools/test-runner/main.mjs', '--suite', 'nightly'],
-});
+STEPS.unshift(
+  {
+    name: 'tests (*.nightly.test.ts)',
+    needs: nothing,
+    command: [process.execPath, 'tools/test-runner/main.mjs', '--suite', 'nightly'],
+  },
+  {
+    name: 'Debian 13 (test/system/hosts)',
+    needs: () => missingSystemdHosts([], 'trixie'),
+    command: [
+      ...['env', 'HOLDFAST_TEST_DEBIAN=trixie', process.execPath, 'tools/test-runner/main.mjs'],
+      ...['--suite', 'system', '--suite', 'nightly', 'test/system/hosts/'],
+    ],
+  },
+);
 
 /** Returns a file name such as `accept-ring.log` for the step `accept -- ring --short`. */
 function logName(step) {

@@ -1,0 +1,113 @@
+/**
+ * Entry point of `npm run accept -- upgrade`. Creates a cluster with the package of the previous release, and follows
+ * both procedures of the manual's page on upgrades.
+ */
+import assert from 'node:assert/strict';
+import { copyFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { installedVersion } from '@holdfast/base/installation';
+import {
+  formPair,
+  missingSystemdHosts,
+  type SystemdHost,
+  type SystemdHosts,
+  untilPairOnline,
+  withHosts,
+} from '@holdfast/harness/systemd-hosts.js';
+import {
+  missingRelease,
+  type Release,
+  releasedPackage,
+  RELEASES,
+} from '../../compatibility/build-release.ts';
+import { runAcceptanceList } from '../program.ts';
+import type { Row } from '../row.ts';
+
+const ADDRESS = '10.78.0.100';
+const CONFIGURATION = `primitive address ocf:holdfast:address params ip=${ADDRESS} op monitor interval=5s
+primitive web systemd:nginx op monitor interval=5s
+primitive late systemd:late op monitor interval=5s
+primitive shop ocf:holdfast:service params command="/usr/bin/sleep 99999" op monitor interval=5s
+group site address web late shop
+commit
+`;
+/** With the drop-in of 0.3.0, this order is a cycle at shutdown. */
+const LATE_UNIT = '[Unit]\nAfter=multi-user.target\n[Service]\nExecStart=/usr/bin/sleep infinity\n';
+const SHOW_PIDS = "systemctl show -P MainPID nginx late; pgrep -xf '/usr/bin/sleep 99999'";
+
+type Procedure = (hosts: SystemdHosts, active: SystemdHost) => Promise<void>;
+
+/** Waits until the services have started and a client reaches them. Returns their host. */
+async function untilServing(hosts: SystemdHosts): Promise<SystemdHost> {
+  await untilPairOnline(hosts);
+  await hosts.one.must('crm_resource --wait');
+  const started = /shop\s.*Started (\w+)/;
+  const [, name = ''] = started.exec(await hosts.one.until('crm_mon -1', started)) ?? [];
+  await hosts.client.until(`curl -s --noproxy '*' -m 2 http://${ADDRESS}/`, new RegExp(name));
+  assert.doesNotMatch(await hosts.one.must('crm_mon -1f'), /fail/i);
+  return hosts.host(name);
+}
+
+const restartInTurn: Procedure = async (hosts, active) => {
+  // The services move to the old daemon first, and then back to the new one.
+  for (const host of [active, ...hosts.all.filter((each) => each !== active)]) {
+    await host.must('systemctl restart holdfast');
+    assert.notEqual((await untilServing(hosts)).name, host.name, 'the services have not moved');
+  }
+};
+
+const restartInMaintenance: Procedure = async (hosts, active) => {
+  const pids = await active.must(SHOW_PIDS);
+  for (const host of hosts.all) {
+    await host.must('crm configure property maintenance-mode=true; systemctl restart holdfast');
+    await untilPairOnline(hosts);
+    await host.must('crm --wait configure property maintenance-mode=false');
+    await untilServing(hosts);
+    assert.equal(await active.must(SHOW_PIDS), pids, 'a service was restarted');
+  }
+};
+
+async function upgrade(release: Release, procedure: Procedure): Promise<void> {
+  const released = await releasedPackage(release);
+  await withHosts({ isInstalled: false }, async (hosts) => {
+    copyFileSync(released, join(hosts.share, 'released.deb'));
+    await hosts.each(async (host) => {
+      await host.install('/srv/share/released.deb', '/srv/holdfast/holdfast-runtime_*', 'nginx');
+      await host.write('/etc/systemd/system/late.service', LATE_UNIT);
+      await host.must('systemctl disable --now nginx; hostname >/var/www/html/index.html');
+    });
+    await formPair(hosts);
+    await hosts.one.must('crm --wait configure', CONFIGURATION);
+    const active = await untilServing(hosts);
+
+    const pids = await active.must(SHOW_PIDS);
+    await hosts.each((host) => host.install('/srv/holdfast/holdfast_*'));
+    assert.equal(await active.must(SHOW_PIDS), pids, 'the installation restarted a service');
+    assert.match(await active.must('crm status'), new RegExp(`version ${release.version}`));
+
+    await procedure(hosts, active);
+    for (const host of hosts.all) {
+      const daemon = await host.must('ps -o args= "$(systemctl show -P MainPID holdfast)"');
+      assert.match(daemon, new RegExp(`/holdfast/${installedVersion()}-`));
+    }
+    await active.reboot();
+    assert.notEqual((await untilServing(hosts)).name, active.name, 'the services have not moved');
+    assert.deepEqual(await hosts.fencings(), [], 'a node was fenced');
+  });
+}
+
+function row(number: number, how: string, procedure: Procedure): Row {
+  const release = RELEASES.findLast(({ version }) => version !== installedVersion());
+  assert.ok(release !== undefined);
+  const name = `from ${release.version}, ${how}, followed by a reboot`;
+  const needs = missingSystemdHosts(['nginx']) || missingRelease(release);
+  return needs === false
+    ? { number, name, run: () => upgrade(release, procedure) }
+    : { number, name, needs };
+}
+
+const rows = [
+  row(1, 'one node at a time', restartInTurn),
+  row(2, 'in maintenance mode', restartInMaintenance),
+];
+await runAcceptanceList({ name: 'upgrade', rows, count: rows.length, needsMax: 0, atOnce: 1 });

@@ -54,7 +54,7 @@ void t.test('the address is announced again after a link failure, and periodical
 
 void t.test('with watch_link, a start fails on a dead link', async (t) => {
   const net = network();
-  net.setLink('lowerlayerdown', 2);
+  net.setLink('down', 2);
   t.match(await ask(net, 'start', { watch_link: 'true' }), { code: 1, reason: 'eth0 has no link' });
   t.equal(net.addresses.size, 0);
   t.match(await ask(net, 'start'), { code: 0 }, 'the link is not required by default');

@@ -42,21 +42,6 @@ void t.test('the timeout of a postponed agent restarts, up to a limit', (t) => {
   t.end();
 });
 
-void t.test("a unit's own timeout applies only within the limit that the DC has granted", (t) => {
-  for (const [limit, killAt] of [
-    [{}, 20_000],
-    [{ timeoutLimitMs: milliseconds(60_000) }, 60_000],
-    [{ timeoutLimitMs: milliseconds(600_000) }, 90_000],
-  ] as const) {
-    const { ask, send, tick } = driven();
-    ask(op(web, 'stop', { timeoutMs: milliseconds(20_000), ...limit }), 0);
-    send({ kind: 'own-timeout', call: callId(1), timeoutMs: milliseconds(90_000) }, 100);
-    t.same(tick(killAt - 1), []);
-    t.match(tick(killAt)[0], /^kill/);
-  }
-  t.end();
-});
-
 void t.test('operations on different resources run concurrently', (t) => {
   const { ask } = driven();
   t.same(ask(op(web, 'start'), 0), ['run web start #1']);

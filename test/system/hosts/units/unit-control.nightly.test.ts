@@ -119,9 +119,11 @@ for (const pause of ['configure property maintenance-mode=true', 'resource unman
 
 test(
   'a daemon that dies during the handover does not block the shutdown',
-  async (_, { one, two }) => {
-    await one.reboot();
+  async (t, { one, two }) => {
+    // After a reboot, the node could be back before its peer has missed it.
+    await one.run('systemctl poweroff');
     await untilActive(two, 'app');
+    t.match(one.consoleLog(), /Stopped.*holdfast-hand/);
   },
   { settings: 'ExecStop=/bin/systemctl kill --signal=KILL holdfast', isFenced: true },
 );

@@ -4,6 +4,9 @@
  * At shutdown, systemd must not stop a unit before the cluster does. Ordering the unit before holdfast.service would
  * close a cycle if the unit is ordered after multi-user.target. The units are therefore ordered before a separate
  * handover unit, which no other unit follows, and whose stop lasts until the daemon has exited.
+ *
+ * A job that is run out of order no longer delays any other job. The handover unit therefore also follows everything
+ * that the daemon and the units follow. Otherwise, systemd would take the network down during the handover.
  */
 import {
   chmodSync,
@@ -18,8 +21,9 @@ import {
 import { dirname, join } from 'node:path';
 import { errorMessage, fail, ok, type Result } from '@holdfast/base';
 import type { UnitFamily } from './unit-family.ts';
-import { relatedUnitNames } from './unit-properties.ts';
+import { relatedUnitNames, type UnitProperties } from './unit-properties.ts';
 
+export const DAEMON_UNIT = 'holdfast.service';
 export const HANDOVER_UNIT = 'holdfast-handover.service';
 
 /** Drop-ins are applied in the order of their names, and this one must follow `override.conf`. */
@@ -75,12 +79,15 @@ export class UnitDropIns {
   }
 
   /** Writes the files for a unit, and returns whether systemd has to reload them. */
-  write(family: UnitFamily): Result<boolean, string> {
+  write(family: UnitFamily, daemon: UnitProperties): Result<boolean, string> {
     const { unit } = family;
     const paths = this.#paths(unit.Id);
     try {
       const changes = [
-        writeIfChanged(join(this.#directory, HANDOVER_UNIT), HANDOVER_TEXT),
+        writeIfChanged(
+          join(this.#directory, HANDOVER_UNIT),
+          `${HANDOVER_TEXT}\n${afterText([daemon])}`,
+        ),
         writeIfChanged(paths.own, dropInText(unit.Id)),
         writeIfChanged(paths.order, orderText(family)),
         removeFile(paths.old),
@@ -127,7 +134,14 @@ function orderText({ unit, parts }: UnitFamily): string {
   const lasting = parts.filter(
     ({ Id, Transient }) => Transient !== 'yes' && !connections.includes(Id),
   );
-  return `[Unit]\n${[unit, ...lasting].map(({ Id }) => `After=${Id}\n`).join('')}`;
+  return afterText([unit, ...lasting]);
+}
+
+/** Orders the handover unit after these units and those that they follow, but never after the daemon. */
+function afterText(units: readonly UnitProperties[]): string {
+  const names = new Set(units.flatMap((unit) => [unit.Id, ...relatedUnitNames(unit, 'After')]));
+  for (const own of [DAEMON_UNIT, HANDOVER_UNIT]) names.delete(own);
+  return `[Unit]\n${[...names].map((name) => `After=${name}\n`).join('')}`;
 }
 
 function writeIfChanged(path: string, text: string): boolean {

@@ -10,6 +10,7 @@ import {
   agentNotInstalledResult,
   AGENT_RUNNER_EXIT_CODES,
 } from '../results.ts';
+import { DAEMON_UNIT } from './drop-ins.ts';
 import { stopUnitFamily } from './stop-unit.ts';
 import {
   failedCommand,
@@ -83,7 +84,7 @@ async function load({ work, op, name }: UnitRun): Promise<UnitProperties | undef
       ? isMissing || unit?.NeedDaemonReload === 'yes'
       : isMissing && op.agent.class !== 'systemd' && op.intervalMs === 0;
   if (!isOutdated) return unit;
-  await work.reloadUnlessStopping();
+  await work.run('daemon-reload');
   return work.look(name);
 }
 
@@ -151,7 +152,8 @@ async function stop(run: UnitRun, unit: UnitProperties): Promise<OperationResult
   if (unit.RefuseManualStop === 'yes') await takeControl(run, unit);
   const failure = await stopUnitFamily(work, family);
   if (failure !== undefined) return failure;
-  if (tools.units.dropIns.remove([unit.Id, name])) await work.reloadUnlessStopping();
+  // During a shutdown, this also releases the units that this one follows, which another agent may have to stop.
+  if (tools.units.dropIns.remove([unit.Id, name])) await work.run('daemon-reload');
   return success();
 }
 
@@ -160,11 +162,11 @@ async function takeControl(
   { work, tools }: UnitRun,
   unit: UnitProperties,
 ): Promise<OperationResult | undefined> {
-  const family = await work.family(unit);
-  if (family === undefined) return work.failure;
-  const written = tools.units.dropIns.write(family);
+  const [family, daemon] = await Promise.all([work.family(unit), work.look(DAEMON_UNIT)]);
+  if (family === undefined || daemon === undefined) return work.failure;
+  const written = tools.units.dropIns.write(family, daemon);
   if (!written.ok) return unitFailure(written.fault);
-  if (written.value) await work.reloadUnlessStopping();
+  if (written.value) await work.run('daemon-reload');
   await work.startHandover();
   return undefined;
 }

@@ -3,6 +3,7 @@
  * unit that changes on a passive node, and a resource that is deleted or becomes managed while it runs.
  */
 import { randomUUID } from 'node:crypto';
+import { DAEMON_UNIT } from './drop-ins.ts';
 import { locateService } from './init-scripts.ts';
 import type { ConfiguredService } from './node-units.ts';
 import { systemdProgramCandidates, SystemdUnitCommands, unrecorded } from './unit-commands.ts';
@@ -22,14 +23,16 @@ export function surveyUnits(tools: AgentRunnerTools): Promise<readonly UnitWarni
     const named = await namedUnits(tools);
     if (named.length === 0 && ownDropIns(tools).length === 0) return [];
     return withSystemd(tools, async (work) => {
-      const [isStopping, ...read] = await Promise.all([
+      const [isStopping, daemon, ...read] = await Promise.all([
         work.isHostStopping(),
+        work.look(DAEMON_UNIT),
         ...named.map((each) => examine(work, each)),
       ]);
       const all = read.filter((each) => each !== undefined);
-      if (isStopping || all.length < named.length || tools.units.isReleased) return undefined;
+      if (daemon === undefined || all.length < named.length) return undefined;
+      if (isStopping || tools.units.isReleased) return undefined;
       const steady = all.filter(({ unit }) => !changed.has(unit.Id));
-      const { controlled, needsReload } = updateDropIns(tools, steady, changed);
+      const { controlled, needsReload } = updateDropIns(tools, steady, changed, daemon);
       if (needsReload) await work.run('daemon-reload');
       if (ownDropIns(tools).length > 0) await work.startHandover();
       const resources = new Set(all.map(({ unit }) => unit.Id));
@@ -48,7 +51,7 @@ export function surveyUnits(tools: AgentRunnerTools): Promise<readonly UnitWarni
 export async function releaseUnits(tools: AgentRunnerTools): Promise<void> {
   tools.units.isReleased = true;
   if (!tools.units.dropIns.remove(ownDropIns(tools))) return;
-  await withSystemd(tools, (work) => work.reloadUnlessStopping());
+  await withSystemd(tools, (work) => work.run('daemon-reload'));
 }
 
 /** A node with its own root directory shares systemd with the host, so the drop-ins may be another daemon's. */
@@ -94,6 +97,7 @@ function updateDropIns(
   tools: AgentRunnerTools,
   steady: readonly Examined[],
   changed: ReadonlySet<string>,
+  daemon: UnitProperties,
 ): { readonly controlled: ReadonlySet<string>; readonly needsReload: boolean } {
   const { dropIns } = tools.units;
   const kept = steady.filter(({ service, unit, name }) =>
@@ -108,7 +112,7 @@ function updateDropIns(
     ),
   );
   for (const family of kept) {
-    const written = dropIns.write(family);
+    const written = dropIns.write(family, daemon);
     if (written.ok && written.value) needsReload = true;
     else if (written.ok) controlled.add(family.unit.Id);
   }

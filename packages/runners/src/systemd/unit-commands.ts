@@ -111,11 +111,6 @@ export class SystemdUnitCommands {
     return ((await this.look('shutdown.target'))?.Job ?? '') !== '';
   }
 
-  /** A reload during a shutdown would change the order of the jobs that are already queued. */
-  async reloadUnlessStopping(): Promise<void> {
-    if (!(await this.isHostStopping())) await this.run('daemon-reload');
-  }
-
   /** Starts the handover unit without waiting for the units that it follows. */
   async startHandover(): Promise<void> {
     const unit = await this.look(HANDOVER_UNIT);

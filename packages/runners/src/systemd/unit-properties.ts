@@ -2,7 +2,7 @@
 
 /** Properties that list other units. */
 const RELATIONS = [
-  ...['Wants', 'Requires', 'BindsTo', 'PartOf', 'Triggers', 'Conflicts', 'Before'],
+  ...['Wants', 'Requires', 'BindsTo', 'PartOf', 'Triggers', 'Conflicts', 'Before', 'After'],
   ...['WantedBy', 'RequiredBy', 'BoundBy', 'ConsistsOf', 'TriggeredBy', 'ConflictedBy'],
   ...['PropagatesStopTo', 'StopPropagatedFrom', 'UpheldBy', 'OnFailureOf', 'OnSuccessOf'],
 ] as const;

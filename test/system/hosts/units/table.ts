@@ -50,7 +50,10 @@ const ROWS = {
   simple: {
     unit: 'simple.service',
     files: {
-      'simple.service': service(SLEEP, 'After=multi-user.target holdfast.service notify.service'),
+      'simple.service': service(
+        SLEEP,
+        'After=multi-user.target holdfast.service network.target notify.service',
+      ),
       'simple.service.d/override.conf': '[Service]\nRestart=always',
     },
   },
@@ -135,7 +138,9 @@ const ACTIONS = {
       ...rows.map(
         ({ id, unit, type = unit }) => `primitive ${id} 'systemd:${type}' op monitor interval=3s`,
       ),
-      `group all ${rows.map(({ id }) => id).join(' ')} meta resource-stickiness=100 migration-threshold=100`,
+      // The daemon still needs the network for this resource after the last unit has stopped.
+      'primitive slow ocf:holdfast:dummy params delay=2',
+      `group all slow ${rows.map(({ id }) => id).join(' ')} meta resource-stickiness=100 migration-threshold=100`,
     );
     t.notMatch(messages, /WARNING/);
     t.same(await property(active, 'InvocationID', ...units), before, 'no unit is restarted');

@@ -103,6 +103,31 @@ test('a reboot may begin during a stop', async (_, hosts) => {
   await untilActive(two, 'app');
 });
 
+test('a unit of the host outlasts the resource that follows it, but no longer', async (t, hosts) => {
+  const { one, two } = hosts;
+  await installUnits(hosts, {
+    'base.service': service(),
+    // The end of this unit's job makes systemd reconsider that of base.service while app is stopping.
+    'other.service': service(
+      `${SLEEP}\nExecStop=/bin/sh -c 'until [ -e /run/stopping ]; do sleep 0.1; done'`,
+      'After=base.service',
+    ),
+    'app.service': service(
+      `${SLEEP}\nExecStop=/bin/sh -c 'touch /run/stopping; sleep 3'`,
+      'After=base.service',
+    ),
+    'wrapper.service': service(
+      `${SLEEP}\nExecStop=/bin/systemctl stop base\nTimeoutStopSec=infinity`,
+    ),
+  });
+  await configure(one, 'primitive wrapper systemd:wrapper', 'group both wrapper app');
+  await one.must(`rm -f /run/stopping; systemctl start base other; crm verify; : >${EVENTS}`);
+  await one.reboot();
+  await untilActive(two, 'app');
+  const stops = (await two.read(EVENTS)).match(/^(app|base|wrapper)(?=.service stop haone)/gm);
+  t.same(stops, ['app', 'base', 'wrapper']);
+});
+
 test('both nodes may reboot at once', async (_, hosts) => {
   await hosts.each((host) => host.reboot());
   await untilPairOnline(hosts);

@@ -132,14 +132,18 @@ const ACTIONS = {
   async adoption(t: Test, table: Table): Promise<void> {
     const { active, rows, units } = table;
     await active.must(`systemctl start '${units.join("' '")}'`);
+    // The daemon still needs the network for this resource after the last unit has stopped.
+    await configure(
+      active,
+      'primitive slow ocf:holdfast:dummy params delay=2',
+      `location first slow 1: ${active.name}`,
+    );
     const before = await property(active, 'InvocationID', ...units);
     const messages = await configure(
       active,
       ...rows.map(
         ({ id, unit, type = unit }) => `primitive ${id} 'systemd:${type}' op monitor interval=3s`,
       ),
-      // The daemon still needs the network for this resource after the last unit has stopped.
-      'primitive slow ocf:holdfast:dummy params delay=2',
       `group all slow ${rows.map(({ id }) => id).join(' ')} meta resource-stickiness=100 migration-threshold=100`,
     );
     t.notMatch(messages, /WARNING/);
@@ -165,7 +169,7 @@ const ACTIONS = {
   async start(t: Test, table: Table): Promise<void> {
     const { active } = table;
     await active.must(
-      `crm configure location home all 1: ${active.name}; crm --wait resource start all`,
+      `crm configure location home all 10: ${active.name}; crm --wait resource start all`,
     );
     await checkRunning(t, table);
   },

@@ -39,6 +39,15 @@ const EVENTS: readonly Event[] = [
   { name: 'reinstallation on the passive node', cause: ({ two }) => reinstall(two), node: 'haone' },
   { name: 'reinstallation on the active node', cause: ({ one }) => reinstall(one) },
   {
+    name: 'reinstallation on the active node, in maintenance',
+    cause: async ({ one }) => {
+      await one.must('crm --wait maintenance on');
+      await reinstall(one);
+      await one.must('crm --wait resource refresh; crm --wait maintenance off');
+    },
+    node: 'haone',
+  },
+  {
     name: "reinstallation of Holdfast's packages",
     cause: ({ one }) => one.install('--reinstall', '/srv/holdfast/*.deb'),
     node: 'haone',
@@ -117,7 +126,7 @@ async function judgeEvent(hosts: SystemdHosts, event: Event): Promise<boolean> {
   for (const service of SERVICES)
     isPassed = (await judgeService(hosts, service, event)) && isPassed;
   const status = await one.must('crm status');
-  if (!isPassed || status.includes('Failed')) print(status);
+  if (!isPassed || status.includes('What Is Wrong')) print(status);
   return isPassed;
 }
 

@@ -27,7 +27,8 @@ export const SERVICES: readonly Service[] = [
     address: '10.78.0.102',
     setup: `printf '[mysqld]\\nbind-address = 0.0.0.0\\n' >/etc/mysql/mariadb.conf.d/90-listen.cnf
       mariadb -e "create database shop; create table shop.node select @@hostname name, 0 visits;
-        grant all on shop.* to shop identified by 'secret'"`,
+        grant all on shop.* to shop identified by 'secret'"
+      systemctl disable --now mariadb.socket`,
     query: `mariadb -h $address -u shop -psecret -Ne 'update node set visits = visits + 1; select name from node' shop`,
   },
   {

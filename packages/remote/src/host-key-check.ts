@@ -2,7 +2,7 @@
  * Verifies a host key against the fingerprints from the caller and the known hosts files, and otherwise by prompting
  * the user.
  */
-import { appendFileSync, mkdirSync, readFileSync } from 'node:fs';
+import { appendFileSync, existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { fail, ok, type Result } from '@holdfast/base';
 import { hostKeyKind, preferredSignatures, sshFingerprint } from './host-key.ts';
@@ -107,7 +107,9 @@ function remember({ settings }: HostKeyCheck, key: Buffer, hosts: readonly Known
   const [file = '/dev/null'] = settings.knownHostsFiles;
   try {
     mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
-    appendFileSync(file, knownHostLine(settings.hostKeyName, key, hosts), { mode: 0o600 });
+    const isUnterminated = existsSync(file) && /[^\n]$/.test(readFileSync(file, 'utf8'));
+    const line = knownHostLine(settings.hostKeyName, key, hosts);
+    appendFileSync(file, isUnterminated ? `\n${line}` : line, { mode: 0o600 });
   } catch {
     return;
   }

@@ -92,6 +92,7 @@ void t.test('an unknown host key is shown, confirmed once, and then remembered',
   t.equal(await refusal(place, { questions: doubtful }), 'nothing was done');
   t.match(doubtful.asked, [shown]);
 
+  writeFileSync(join(place.folder, 'known_hosts'), '#no-final-newline');
   await connect(t, place, { questions: person([true]) });
   const nobody = person([]);
   await connect(t, place, { questions: nobody });

@@ -2,7 +2,8 @@
 import { isAbsolute, join } from 'node:path';
 import { fail, ok, type Result } from '@holdfast/base';
 import { runHostProgram, runHostProgramWithInput } from '../run-program.ts';
-import type { SshPeer } from './peers.ts';
+import { writeHostFile } from '../replace-file.ts';
+import { SSH_TRUST_DIRECTORY, type SshPeer } from './peers.ts';
 import { readSshServerSettings } from './server-settings.ts';
 
 const COMMENT_PREFIX = 'holdfast-node:';
@@ -29,6 +30,10 @@ export async function writeAuthorizedNodes(
     return fail('the SSH server does not read authorized_keys files (AuthorizedKeysFile none)');
   const named = authorizedKeysFile.replaceAll('%h', home).replaceAll('%u', user);
   const path = isAbsolute(named) ? named : join(home, named);
+  // Purging the package removes the keys from this file.
+  await writeHostFile(join(root, SSH_TRUST_DIRECTORY, 'authorized-keys-path'), `${path}\n`, {
+    mode: 0o644,
+  });
   const lines = peers.map(
     ({ node, publicKey }) => `restrict ${publicKey} ${COMMENT_PREFIX}${node}\n`,
   );

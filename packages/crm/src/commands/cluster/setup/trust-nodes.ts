@@ -106,11 +106,16 @@ async function verifyLogins(
   shell: CrmShell,
   others: readonly ClusterHost[],
 ): Promise<ShellExitCode> {
-  const answers = await onClusterHosts(shell, others, (access) => access.run(['true']), {
+  const mayBecomeRoot = ['sh', '-c', '[ "$(id -u)" = 0 ] || sudo -n true'];
+  const answers = await onClusterHosts(shell, others, (access) => access.run(mayBecomeRoot), {
     questions: undefined,
+    asRoot: false,
   });
   for (const { host, answer } of answers) {
-    if (answer.ok) shell.io.out(`${host.name}: login without a prompt works\n`);
+    if (answer.ok)
+      shell.io.out(
+        `${host.name}: ${answer.value.code === 0 ? 'login without a prompt works' : 'login works, and sudo prompts for a password'}\n`,
+      );
     else
       reportShellError(
         shell,

@@ -15,7 +15,7 @@ import { reduceMemoryUse } from '@holdfast/base/idle-collection';
 import { installedVersion } from '@holdfast/base/installation';
 import { readConfiguration } from '@holdfast/cib';
 import type { SbdAnnouncement } from '@holdfast/fencing';
-import type { Server } from '@holdfast/ipc';
+import { type Server, socketPath } from '@holdfast/ipc';
 import type { NodeDisk } from '@holdfast/node';
 import { protectFromOomKiller, type Runners } from '@holdfast/runners';
 import { type RingThread, startRingThread } from '@holdfast/ring-thread';
@@ -51,6 +51,8 @@ import { resetDaemonProcess } from './process/inherited-state.ts';
 import { StateDisk } from './storage/state-disk.ts';
 import { openSockets } from './api/sockets.ts';
 import { NodeDriver } from './node/driver.ts';
+import { StartReport } from './process/start-report.ts';
+import { isStderrJournal } from './process/journal.ts';
 
 type Running = { readonly world: NodeDriver; readonly server: Server; readonly log: DaemonLog };
 
@@ -58,7 +60,9 @@ async function main(): Promise<void> {
   resetDaemonProcess();
   const invocation = parseHoldfastdOptions(process.argv.slice(2));
   if (!invocation.ok) {
-    refuseToStart({ code: HOLDFASTD_EXIT.usage, sentences: [invocation.fault] });
+    const fault = { code: HOLDFASTD_EXIT.usage, sentences: [invocation.fault] };
+    if (isStderrJournal()) new StartReport(socketPath(process.env)).failed(fault);
+    refuseToStart(fault);
     return;
   }
   switch (invocation.value.kind) {
@@ -83,11 +87,12 @@ async function main(): Promise<void> {
 
 async function start(options: HoldfastdOptions): Promise<Result<undefined, StartFault>> {
   const paths = pathsUnder(options.root, options.configuration);
-  const configured = await configureDaemonInTime(paths, options);
-  if (!configured.ok) return configured;
-  const prepared = await prepareDirectories(paths);
-  if (!prepared.ok) return prepared;
-  return run(options, paths, configured.value, prepared.value);
+  const report = new StartReport(paths.socket);
+  const configured = await configureDaemonInTime(paths, options, report);
+  const started = configured.ok ? await run(options, paths, configured.value, report) : configured;
+  if (started.ok) report.started();
+  else report.failed(started.fault);
+  return started;
 }
 
 /** The daemon's run-time state, as used by driver callbacks, and its fatal error handler. */
@@ -114,15 +119,18 @@ async function run(
   options: HoldfastdOptions,
   paths: DaemonPaths,
   configured: DaemonConfiguration,
-  disk: LoadedState,
+  report: StartReport,
 ): Promise<Result<undefined, StartFault>> {
+  const prepared = await prepareDirectories(paths);
+  if (!prepared.ok) return prepared;
+  const disk = prepared.value;
   const { conf, self, addresses } = configured;
   const log = openLog(paths.log, self.name, !options.isQuiet);
   if (log.refusal !== undefined) return fail({ code: HOLDFASTD_EXIT.io, sentences: [log.refusal] });
   const warnings = configured.warnings.map((text) => note('warning', 'configuration', text));
   for (const each of [...warnings, ...linkCorosyncConf(paths.root, conf)]) log.write(each);
   for (const sentence of disk.trouble) log.write(note('error', 'disk', sentence));
-  await waitForDaemonAddress(addresses, log);
+  await waitForDaemonAddress(addresses, log, report);
   const life: Life = {
     world: undefined,
     log,
@@ -161,14 +169,17 @@ async function run(
     () => endPolitely({ world, server: server.value, log }, drivers),
     life.onBroken,
   );
-  const where = addresses.map(({ bind }) => `${bind.address}:${bind.port}`).join(', ');
-  const cluster = conf.totem.clusterName ?? '(nameless)';
-  const text = `holdfastd ${parts.version}: node ${self.name} (${self.id}) of cluster ${cluster} at ${where}`;
-  log.write(note('notice', 'start', text));
+  log.write(note('notice', 'start', describeStart(configured)));
   world.start();
   watchHungDisks(world);
   drivers.guard?.begin(world.parts);
   return ok(undefined);
+}
+
+function describeStart({ conf, self, addresses }: DaemonConfiguration): string {
+  const where = addresses.map(({ bind }) => `${bind.address}:${bind.port}`).join(', ');
+  const cluster = conf.totem.clusterName ?? '(nameless)';
+  return `holdfastd ${installedVersion()}: node ${self.name} (${self.id}) of cluster ${cluster} at ${where}`;
 }
 
 /**

@@ -2,6 +2,7 @@
 import { createConnection, type Socket } from 'node:net';
 import { fail, ok, type Result, timerDelayMs } from '@holdfast/base';
 import { installedVersion } from '@holdfast/base/installation';
+import { readDaemonAbsence } from './absence.ts';
 import { readRpcResult } from './check.ts';
 import { IpcError, type RpcFault } from './faults.ts';
 import { newRpcLineFraming, splitRpcLines } from './framing.ts';
@@ -120,7 +121,7 @@ function open(path: string, timeoutMs: number): Promise<Socket> {
       const why =
         cause.code === 'EACCES'
           ? 'permission denied'
-          : 'is holdfastd running? Start it with crm cluster start';
+          : (readDaemonAbsence(path) ?? 'is holdfastd running? Start it with crm cluster start');
       const message = `Cannot connect to the daemon at ${path}: ${why} (${cause.code ?? cause.message})`;
       reject(new IpcError({ code: 'unreachable', message }, { cause }));
     });

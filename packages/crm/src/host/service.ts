@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fail, monotonicNow, ok, type Result } from '@holdfast/base';
 import { installedCommand } from '@holdfast/base/installation';
-import type { ClusterStatus } from '@holdfast/ipc';
+import { type ClusterStatus, readDaemonAbsence, socketPath } from '@holdfast/ipc';
 import { callDaemonFromShell, closeShell, type CrmShell } from '../core/shell.ts';
 import { changeBootUnit } from './boot-units.ts';
 import { runHostProgram } from './run-program.ts';
@@ -46,8 +46,11 @@ export async function startDaemonOfHost(
   if (running.ok) return running;
   let whyEnded: () => string | undefined = () => undefined;
   if (isSystemdNode(root)) {
+    // After repeated failures, systemd refuses further starts for several minutes.
+    await runHostProgram('systemctl', ['reset-failed', UNIT]);
     const started = await runHostProgram('systemctl', ['start', UNIT]);
-    if (started.code !== 0) return fail(await lastWordsOfUnit(started.stderr));
+    if (started.code !== 0)
+      return fail(readDaemonAbsence(socketPath({})) ?? (await lastWordsOfUnit(started.stderr)));
   } else whyEnded = launch(root, node);
   const end = monotonicNow() + START_MS_MAX;
   for (;;) {
@@ -65,7 +68,7 @@ export async function startDaemonOfHost(
 }
 
 async function lastWordsOfUnit(stderr: string): Promise<string> {
-  const { stdout } = await runHostProgram('journalctl', ['-u', UNIT, '-n', '3', '-o', 'cat']);
+  const { stdout } = await runHostProgram('journalctl', ['-u', UNIT, '-n', '8', '-o', 'cat']);
   return `${UNIT} did not start: ${stdout.trim() || stderr.trim()}`;
 }
 

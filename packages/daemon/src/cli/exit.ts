@@ -1,4 +1,5 @@
 /** The daemon's exit codes (docs/internals/spec/interfaces.md, 4a) and startup error reporting. */
+import { isStderrJournal, journalLines } from '../process/journal.ts';
 
 export const HOLDFASTD_EXIT = {
   ok: 0,
@@ -27,6 +28,9 @@ export type StartFault = {
 };
 
 export function refuseToStart({ code, sentences }: StartFault): void {
-  for (const sentence of sentences) process.stderr.write(`holdfastd: ${sentence}\n`);
+  for (const sentence of sentences)
+    process.stderr.write(
+      isStderrJournal() ? journalLines('error', sentence) : `holdfastd: ${sentence}\n`,
+    );
   process.exitCode = code;
 }

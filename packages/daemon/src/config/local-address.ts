@@ -8,6 +8,7 @@ import { type DaemonLog, openLog } from '../process/log.ts';
 import type { HoldfastdOptions } from '../cli/options.ts';
 import type { DaemonPaths } from './paths.ts';
 import { type DaemonConfiguration, loadConfiguration } from './node-configuration.ts';
+import type { StartReport } from '../process/start-report.ts';
 
 const LOOK_EVERY_MS = 500;
 
@@ -15,6 +16,7 @@ const LOOK_EVERY_MS = 500;
 export async function waitForDaemonAddress(
   links: readonly UdpLinkAddresses[],
   log: DaemonLog,
+  report: StartReport,
 ): Promise<void> {
   const addresses = links.map(({ bind }) => bind.address);
   const isHere = (): boolean => addresses.some((address) => maxUdpPayload(address) !== undefined);
@@ -22,6 +24,7 @@ export async function waitForDaemonAddress(
   const wanted = addresses.join(' or ');
   const text = `no interface on this host has the address ${wanted}; holdfastd is waiting for it before joining the cluster`;
   log.write(note('warning', 'address-awaited', text, { addresses }));
+  report.waiting(text);
   while (!isHere()) await sleep(LOOK_EVERY_MS);
   log.write(note('notice', 'address-awaited', `the address ${wanted} is now available`));
 }
@@ -30,6 +33,7 @@ export async function waitForDaemonAddress(
 export async function configureDaemonInTime(
   paths: DaemonPaths,
   options: HoldfastdOptions,
+  report: StartReport,
 ): Promise<Result<DaemonConfiguration, StartFault>> {
   let log: DaemonLog | undefined;
   for (;;) {
@@ -43,6 +47,7 @@ export async function configureDaemonInTime(
       const why = configured.fault.sentences.join(' ');
       const text = `${why} holdfastd is waiting for name resolution before joining the cluster`;
       log.write(note('warning', 'name-awaited', text));
+      report.waiting(text);
     }
     await sleep(LOOK_EVERY_MS);
   }

@@ -1,8 +1,9 @@
-/** The daemon's log: one JSON object per line in the log file, and plain lines on a terminal. */
+/** The daemon's log: one JSON object per line in the log file, and plain lines on a terminal or in the journal. */
 import { type Note, type LogSeverity, wallClockNow } from '@holdfast/base';
 import { type Logger, pino } from 'pino';
 import { FailoverJournal } from '../members/failover-journal.ts';
 import { LogFile, type LostLogLines } from './log-file.ts';
+import { isStderrJournal, journalLines } from './journal.ts';
 
 const PINO_LEVEL: Readonly<Record<LogSeverity, 'debug' | 'info' | 'warn' | 'error' | 'fatal'>> = {
   debug: 'debug',
@@ -39,6 +40,7 @@ export function openLog(path: string, node: string, echo: boolean): DaemonLog {
     file.close();
     terminal.close();
   });
+  const isJournal = isStderrJournal();
   const failovers = new FailoverJournal();
   return {
     failovers,
@@ -47,7 +49,9 @@ export function openLog(path: string, node: string, echo: boolean): DaemonLog {
       const { severity, event, text, fields } = entry;
       logger[PINO_LEVEL[severity]]({ ...data, severity, event, fields }, text);
       if (echo && severity !== 'debug' && severity !== 'info') {
-        terminal.write(`${node}: ${severity}: ${text}\n`);
+        terminal.write(
+          isJournal ? journalLines(severity, text) : `${node}: ${severity}: ${text}\n`,
+        );
       }
     },
     refusal:

@@ -58,14 +58,19 @@ function fenceAgentsOf({ resources }: Configuration): readonly string[] {
   );
 }
 
-/** Returns one message per difference, covering corosync.conf, the CIB and behavior. */
-export function pacemakerDifferences({ conf, cib }: PacemakerCluster): readonly string[] {
+/** Returns one message per difference, covering corosync.conf, the CIB, the units and behavior. */
+export function pacemakerDifferences({
+  conf,
+  cib,
+  unitSettings,
+}: PacemakerCluster): readonly string[] {
   const { configuration } = readConfiguration(cib);
   return [
     ...conf.warnings.map(describeConfFault),
     ...cibFaultsWithArbitrator(verifyCibWithFencing(cib), conf.quorum.device !== undefined).map(
       describeCibFault,
     ),
+    ...unitSettings.notes,
     ...mismatchedNodes(configuration, conf),
     ...DIFFERENCES.filter(({ concerns }) => concerns(configuration, conf)).map(({ what }) => what),
   ];

@@ -21,6 +21,7 @@ import {
 } from '@holdfast/corosync-conf';
 import { type PacemakerSbdFile, readPacemakerSbdFile } from './sbd-file.ts';
 import { localTimeZone } from '../../../host/time-zone.ts';
+import { readUnitSettings, type UnitSettings } from './unit-settings.ts';
 
 export const PACEMAKER_KEY = 'etc/corosync/authkey';
 export const PACEMAKER_CIB = 'var/lib/pacemaker/cib/cib.xml';
@@ -34,6 +35,7 @@ export type PacemakerCluster = {
   readonly key: Uint8Array | undefined;
   /** Undefined if the cluster does not use SBD. */
   readonly sbd: PacemakerSbdFile | undefined;
+  readonly unitSettings: UnitSettings;
   /** The reasons why this host cannot be switched over as it is. */
   readonly obstacles: readonly string[];
 };
@@ -61,7 +63,14 @@ export async function readPacemakerCluster(
   if (!conf.ok) return fail(obstacles);
   // Pacemaker evaluates date rules in the host's time zone.
   const zoned = withDefaultTimeZone(cib.value, localTimeZone());
-  return ok({ ...conf.value, cib: zoned, key, sbd: sbd.ok ? sbd.value : undefined, obstacles });
+  return ok({
+    ...conf.value,
+    cib: zoned,
+    key,
+    sbd: sbd.ok ? sbd.value : undefined,
+    unitSettings: readUnitSettings(root),
+    obstacles,
+  });
 }
 
 /** Reads the CIB from disk and verifies its signature, as Pacemaker does at startup. */

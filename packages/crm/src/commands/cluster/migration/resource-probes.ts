@@ -30,17 +30,20 @@ const RUNNING: ReadonlySet<number> = new Set([
   OCF.promotedDegraded,
 ]);
 
-/** Probes each resource once, as the cluster does when a node joins. Fence agents are only checked for presence. */
+/** Probes each resource, or each of `ids`, as the cluster does when a node joins. Fence agents are only checked for presence. */
 export function probeConfiguredResources(
   root: string,
   cib: XmlElement,
   node: string,
+  ids?: readonly string[],
 ): Promise<ResourceProbes> {
   return withLocalAgents(root, async (runners) => {
     const cluster = readClusterStatus(readCibElement(cib).cib, wallClockNow());
     const parts = new Map(everyResourcePart(cluster.resources).map((part) => [part.xmlId, part]));
     const answers = await Promise.all(
-      [...parts.values()].map((part) => probe(runners, cluster, part, node)),
+      [...parts.values()]
+        .filter(({ xmlId }) => ids?.includes(xmlId) ?? true)
+        .map((part) => probe(runners, cluster, part, node)),
     );
     return {
       running: answers.flatMap(({ running }) => running ?? []),

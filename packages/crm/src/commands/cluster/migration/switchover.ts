@@ -18,6 +18,8 @@ import {
   readPacemakerMoveRecord,
   writePacemakerMoveRecord,
 } from './record.ts';
+import { runHostProgram } from '../../../host/run-program.ts';
+import { isSystemdNode } from '../../../host/service.ts';
 
 export const HOLDFAST_UNIT = 'holdfast.service';
 /** Listed in the order in which they are disabled. */
@@ -42,6 +44,7 @@ export function holdfastFilesFor(cluster: PacemakerCluster): readonly NewFile[] 
     { path: HOLDFAST_CONF_PATH, content: confText, mode: corosyncConfMode(conf) },
     ...(key === undefined ? [] : [{ path: 'etc/holdfast/authkey', content: key, mode: 0o400 }]),
     ...(sbd === undefined ? [] : [{ path: 'etc/holdfast/sbd', content: sbd, mode: 0o644 }]),
+    ...cluster.unitSettings.files,
     {
       path: 'var/lib/holdfast/cib.xml',
       content: encodeCibFile({ root: cib, term: 0 }),
@@ -106,5 +109,6 @@ export async function switchBootUnits(
     const how = to === 'enable' ? 'starts at boot' : 'no longer starts at boot';
     said.push(fault === undefined ? `${unit} ${how}` : `${unit} could not be ${to}d: ${fault}`);
   }
+  if (isSystemdNode(root)) await runHostProgram('systemctl', ['daemon-reload']);
   return said;
 }

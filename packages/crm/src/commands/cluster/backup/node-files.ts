@@ -15,7 +15,22 @@ export type BackupPaths = {
   readonly unlessPackaged: readonly string[];
 };
 
-const STANDARD_PATHS = ['etc/holdfast', 'etc/corosync', 'etc/default/holdfast', PACEMAKER_SECRETS];
+const STANDARD_PATHS = [
+  'etc/holdfast',
+  'etc/corosync',
+  'etc/default/holdfast',
+  'etc/systemd/system/holdfast.service.d',
+  'etc/systemd/system/holdfast-resources.service.d',
+  PACEMAKER_SECRETS,
+];
+
+const DRBD_PATHS = ['etc/drbd.conf', 'etc/drbd.d'];
+/** The configuration that the recipes write, by agent. */
+const AGENT_CONFIGURATION: ReadonlyMap<string | undefined, readonly string[]> = new Map([
+  ['volume', DRBD_PATHS],
+  ['drbd', DRBD_PATHS],
+  ['postgres', ['etc/postgresql', 'etc/systemd/system/postgresql.service.d']],
+]);
 
 /** Parameters of fence agents whose value is a file that the agent needs. */
 const FILE_PARAMETERS = /^(passw(or)?d_script|snmp_priv_passwd_script|identity_file)$/;
@@ -24,9 +39,6 @@ export function selectBackupPaths(root: string, conf: CorosyncConf, cib: XmlElem
   const key = clusterKeyPath(conf);
   const elements = [...everyElement(cib)];
   const primitives = elements.filter(({ name }) => name === 'primitive' || name === 'template');
-  const usesDrbd = primitives.some(({ attributes }) =>
-    /^(volume|drbd)$/.test(attributes['type'] ?? ''),
-  );
   const referenced = elements.flatMap(({ name, attributes }) => {
     if (name === 'alert') return attributes['path'] ?? [];
     return name === 'nvpair' && FILE_PARAMETERS.test(attributes['name'] ?? '')
@@ -40,7 +52,7 @@ export function selectBackupPaths(root: string, conf: CorosyncConf, cib: XmlElem
     always: inRoot([
       ...STANDARD_PATHS,
       ...(key === undefined ? [] : [relative(root, key)]),
-      ...(usesDrbd ? ['etc/drbd.conf', 'etc/drbd.d'] : []),
+      ...primitives.flatMap(({ attributes }) => AGENT_CONFIGURATION.get(attributes['type']) ?? []),
     ]),
     unlessPackaged: inRoot([
       ...primitives.flatMap(agentPaths),

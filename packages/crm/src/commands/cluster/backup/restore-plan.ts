@@ -4,7 +4,7 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { errorMessage, fail, ok, type Result, sameNodeName } from '@holdfast/base';
 import { CLUSTER_STATE_PATH, WATCHDOG_CONF_PATH } from '@holdfast/bootstrap';
-import { encodeCibFile, everyElement, parseXml, setCibClusterProperty } from '@holdfast/cib';
+import { encodeCibFile, parseXml, setCibClusterProperty, type XmlElement } from '@holdfast/cib';
 import { COROSYNC_CONF_PLACES } from '@holdfast/corosync-conf';
 import type { CrmShell } from '../../../core/shell.ts';
 import { hostAddresses } from '../setup/host.ts';
@@ -29,8 +29,7 @@ export type RestorePlan = {
   readonly entries: readonly SavedEntry[];
   /** The content of the node's `cib.xml`. */
   readonly cibFile: string;
-  /** The systemd units that the configuration manages. */
-  readonly units: readonly string[];
+  readonly cib: XmlElement;
   /** Existing files that are replaced only with `--force`. */
   readonly conflicts: readonly string[];
   /** Files that are not in the backup but would take precedence over it. */
@@ -111,16 +110,11 @@ function selectNode(
  * Returns the configuration in maintenance mode, with term 0. A node that has had quorum is in a later term, so a
  * restored node adopts the configuration of a survivor. All nodes that are restored from one archive get the same file.
  */
-function restoredCibFile(xml: string): Result<Pick<RestorePlan, 'cibFile' | 'units'>, string> {
+function restoredCibFile(xml: string): Result<Pick<RestorePlan, 'cibFile' | 'cib'>, string> {
   const cib = parseXml(xml);
   if (!cib.ok) return fail(`cib.xml is not valid XML: ${cib.fault.what}`);
   const root = setCibClusterProperty(cib.value, 'maintenance-mode', 'true');
-  const units = [...everyElement(root)].flatMap(({ name, attributes }) =>
-    name === 'primitive' && /^(systemd|service)$/.test(attributes['class'] ?? '')
-      ? (attributes['type'] ?? [])
-      : [],
-  );
-  return ok({ cibFile: encodeCibFile({ root, term: 0 }), units });
+  return ok({ cibFile: encodeCibFile({ root, term: 0 }), cib: root });
 }
 
 /** Files that already have the restored content are not conflicts, so an interrupted restore can be repeated. */

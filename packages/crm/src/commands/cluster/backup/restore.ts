@@ -1,7 +1,7 @@
 /** Implements `crm cluster restore`. */
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { ok, type Result } from '@holdfast/base';
+import { fail, ok, type Result } from '@holdfast/base';
 import { CLUSTER_STATE_PATH } from '@holdfast/bootstrap';
 import {
   callDaemonFromShell,
@@ -16,7 +16,7 @@ import {
 import { enabledBootUnits } from '../../../host/boot-units.ts';
 import { writeHostFile } from '../../../host/replace-file.ts';
 import { runHostProgram } from '../../../host/run-program.ts';
-import { setDaemonAtBoot, startDaemonOfHost } from '../../../host/service.ts';
+import { isSystemdNode, setDaemonAtBoot, startDaemonOfHost } from '../../../host/service.ts';
 import { catchHostFault } from '../../../host/system-errors.ts';
 import { checkSetupPreconditions } from '../setup/host.ts';
 import { setFileAside, SETUP_STATE_MODE } from '../setup/rollback.ts';
@@ -27,6 +27,8 @@ import {
   type RestorePlan,
   type RestoreSource,
 } from './restore-plan.ts';
+import { findSingleResources, releaseUnits } from '../../../host/cluster-units.ts';
+import { probeConfiguredResources } from '../migration/resource-probes.ts';
 
 type RestoreInput = RestoreSource & {
   readonly dryRun: boolean;
@@ -40,23 +42,33 @@ export async function restoreNode(shell: CrmShell, input: RestoreInput): Promise
   const plan = await catchHostFault(() => planRestore(shell, input));
   if (!plan.ok) return reportShellError(shell, plan.fault);
   describePlan(shell, plan.value, input.dryRun);
-  if (input.dryRun) return SHELL_EXIT_OK;
-  const conflicts = plan.value.conflicts.map((path) => join(shell.options.root, path));
+  if (!input.dryRun) return applyPlan(shell, plan.value, input);
+  if (isNewHost(plan.value))
+    await releaseUnits(shell, findSingleResources(plan.value.cib).units, true);
+  return SHELL_EXIT_OK;
+}
+
+async function applyPlan(
+  shell: CrmShell,
+  plan: RestorePlan,
+  input: RestoreInput,
+): Promise<ShellExitCode> {
+  const conflicts = plan.conflicts.map((path) => join(shell.options.root, path));
   if (conflicts.length > 0 && !input.force && !shell.options.isForced) {
     const text = `this host already has different files: ${conflicts.join(', ')}; use --force to move them aside and restore the backup`;
     return reportShellError(shell, text, SHELL_EXIT_UNSAFE);
   }
-  const restored = await catchHostFault(() => installFiles(shell, plan.value));
+  const restored = await catchHostFault(() => installFiles(shell, plan));
   if (!restored.ok)
     return reportShellError(shell, `${restored.fault}; repeat the command to continue`);
-  await checkUnits(shell, plan.value);
-  const started = input.noStart ? ok(undefined) : await startNode(shell, plan.value.node.name);
+  const released = await releaseServices(shell, plan);
+  const started = input.noStart || !released.ok ? released : await startNode(shell, plan.node.name);
   if (!started.ok)
     return reportShellError(
       shell,
       `the files were restored, but holdfastd could not be started: ${started.fault}\nAfter fixing this, run crm cluster enable and crm cluster start`,
     );
-  printNextSteps(shell, plan.value, input.noStart);
+  printNextSteps(shell, plan, input.noStart);
   return SHELL_EXIT_OK;
 }
 
@@ -114,10 +126,32 @@ async function installFiles(
   return ok(undefined);
 }
 
-/** Reloads restored units, and warns about those that the installation of their package has enabled. */
-async function checkUnits(shell: CrmShell, { units }: RestorePlan): Promise<void> {
+/** On a host that has been a node before, a running service may be the one that is in use. */
+function isNewHost({ obsolete }: RestorePlan): boolean {
+  return !obsolete.includes(CLUSTER_STATE_PATH);
+}
+
+/** Stops the services that the installation of their packages has started. */
+async function releaseServices(shell: CrmShell, plan: RestorePlan): Promise<Result<void, string>> {
   const { root } = shell.options;
-  if (root === '/' && units.length > 0) await runHostProgram('systemctl', ['daemon-reload']);
+  const { ids, units } = findSingleResources(plan.cib);
+  if (isSystemdNode(root)) await runHostProgram('systemctl', ['daemon-reload']);
+  if (!isNewHost(plan) || !isSystemdNode(root)) {
+    await warnOfEnabledUnits(shell, units);
+    return ok(undefined);
+  }
+  const released = await releaseUnits(shell, units);
+  if (!released.ok) return released;
+  const { running } = await probeConfiguredResources(root, plan.cib, plan.node.name, ids);
+  return running.length === 0
+    ? ok(undefined)
+    : fail(
+        `these resources already run on this host, and the cluster would restart them on the other nodes: ${running.join(', ')}; stop and disable their services here`,
+      );
+}
+
+async function warnOfEnabledUnits(shell: CrmShell, units: readonly string[]): Promise<void> {
+  const { root } = shell.options;
   for (const unit of await enabledBootUnits(root, units))
     printShellWarning(
       shell,
@@ -160,5 +194,6 @@ If no node has survived, the cluster starts in maintenance mode. Next steps:
 ${list}
 If another node is still running, ${node.name} adopts its configuration and may start resources at once.
 Keep ${node.name} in standby until its data is ready (crm node standby ${node.name}), and run crm cluster trust.
+If the cluster uses recipes, then run crm setup node ${node.name}.
 `);
 }

@@ -34,6 +34,7 @@ import {
   type SshAnswers,
   type SshRequest,
 } from './ssh-requests.ts';
+import { findSingleResources } from '../../../host/cluster-units.ts';
 
 export type NewMember = {
   readonly node: string;
@@ -78,6 +79,8 @@ export type AdmissionAnswers = SshAnswers & {
     /** Whether every node needs a watchdog. Older members omit this field. */
     readonly needsWatchdog?: boolean;
     readonly hasArbitrator?: boolean;
+    /** The systemd units that only the cluster may start. Older members omit this field. */
+    readonly units?: readonly string[];
     /** Wall-clock time in milliseconds since the epoch. */
     readonly now: number;
   };
@@ -143,6 +146,7 @@ async function look(shell: CrmShell): Promise<Result<AdmissionAnswers['look'], s
     known: configuredFencingAnswers(read.value.cib),
     needsWatchdog: isWatchdogNeeded(read.value.cib),
     hasArbitrator: status.value.quorum.device !== null,
+    units: findSingleResources(read.value.cib).units,
     now: shell.io.now(),
   });
 }

@@ -8,6 +8,7 @@ import {
   type SetupAnswers,
   type SetupQuestion,
   type SetupRecord,
+  type SetupStep,
 } from '@holdfast/bootstrap';
 import type { ClusterStatus } from '@holdfast/ipc';
 import { catchHostFault } from '../../../host/system-errors.ts';
@@ -43,6 +44,7 @@ import {
   reportSetupFaults,
   setupNodeName,
 } from './options.ts';
+import { releaseUnits } from '../../../host/cluster-units.ts';
 
 /** A larger clock difference makes log timestamps and failure times useless. */
 const CLOCKS_MS_MAX = 5000;
@@ -227,12 +229,23 @@ async function carryOutJoin(
       `this host has files from another cluster: ${foreign.join(', ')}; use --force to move them aside and join anyway`,
     );
   shell.io.out(`Setting up ${newcomer.node} …\n`);
-  const done = await carryOutSetup(shell, steps.value, resumed.value);
+  const done = await setUpHost(shell, cluster, steps.value, resumed.value);
   if (!done.ok) return done;
   // This node now has the agreed files and is waiting for the others, with no resources started. The existing cluster
   // is not modified until this point.
   const admitted = await admitAndTrust(shell, { host, others }, { newcomer, conf, noTrust });
   return admitted.ok ? ok({ ...admitted.value, record: done.value }) : admitted;
+}
+
+async function setUpHost(
+  shell: CrmShell,
+  { units = [], members }: Cluster,
+  steps: readonly SetupStep[],
+  record: SetupRecord,
+): Promise<Result<SetupRecord, string>> {
+  // After an interrupted join, the cluster itself may have started services here.
+  const released = await releaseUnits(shell, members.includes(record.node) ? [] : units);
+  return released.ok ? carryOutSetup(shell, steps, record) : released;
 }
 
 async function admitAndTrust(

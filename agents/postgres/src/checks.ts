@@ -1,6 +1,6 @@
 /** Checks that a database is set up for replication. Each finding is a warning that names the line to add. */
 import { lookup } from 'node:dns/promises';
-import { realpath } from 'node:fs/promises';
+import { realpath, stat } from 'node:fs/promises';
 import { isIP } from 'node:net';
 import { failed, OCF, type Outcome, success } from '@holdfast/agent';
 import { readPostgresView } from './cluster.ts';
@@ -12,10 +12,11 @@ import { describePsqlError } from './session.ts';
 import { postgresPeers } from './standing.ts';
 import { postgresCommand } from './start-script.ts';
 import { findEnabledPostgresUnit } from './units.ts';
-import { type PostgresWorld, runAsPostgres } from './world.ts';
+import { MEGABYTE, type PostgresWorld, runAsPostgres } from './world.ts';
 
 type Settings = Readonly<Record<string, string>>;
 
+const LOG_MEGABYTES_MAX = 1024;
 const LOOKUP_MS = 1000;
 /** PostgreSQL truncates a longer application_name. */
 const NODE_NAME_MAX = 63;
@@ -98,6 +99,7 @@ export async function checkPostgresSetup(
   const { config_file: file = '', data_directory: directory = own.data } = settings;
   const unit = await findEnabledPostgresUnit(world, file);
   if (unit !== undefined) world.warn('setup-unit', unit);
+  await checkLogSize(world);
   const resolve = (path: string): Promise<string> => realpath(path).catch(() => path);
   if ((await resolve(directory)) !== (await resolve(own.data)))
     world.warn(
@@ -118,6 +120,15 @@ export async function checkPostgresSetup(
       `add the following to ${file} and restart the server: ${lines.join('; ')}`,
     );
   await checkLogins(world, peers, settings['hba_file'] ?? '');
+}
+
+async function checkLogSize({ settings: { logFile }, warn }: PostgresWorld): Promise<void> {
+  const { size } = await stat(logFile).catch(() => ({ size: 0 }));
+  if (size > LOG_MEGABYTES_MAX * MEGABYTE)
+    warn(
+      'log-size',
+      `${logFile} is larger than ${LOG_MEGABYTES_MAX} MB; rotate it with logrotate and its option copytruncate`,
+    );
 }
 
 function missingSettings(settings: Settings, address: string | undefined): readonly string[] {

@@ -10,6 +10,7 @@ const NOT_PROMOTABLE: ReadonlySet<string> = new Set([
   'not-ready',
   'not-replicating',
   'not-up-to-date',
+  'setup-settings',
   'suspended',
   'unsafe-configuration',
 ]);

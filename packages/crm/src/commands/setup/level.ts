@@ -8,7 +8,7 @@ const ADDRESS_OPTION = {
   help: 'unused IP address that clients will connect to',
 } as const;
 
-const COMMON_OPTIONS = [
+const PLAN_OPTIONS = [
   {
     name: '--overwrite',
     value: { name: 'CONTENT', kind: 'text' },
@@ -17,6 +17,10 @@ const COMMON_OPTIONS = [
   },
   { name: '--yes', help: 'apply the plan without a prompt; does not replace --overwrite' },
   { name: '--dry-run', help: 'check the nodes and print the plan, but change nothing' },
+] as const;
+
+const COMMON_OPTIONS = [
+  ...PLAN_OPTIONS,
   { name: '--undo', help: 'roll back an interrupted or failed setup' },
 ] as const;
 
@@ -120,9 +124,32 @@ const postgresCommand = defineShellCommand({
   },
 });
 
+const nodeCommand = defineShellCommand({
+  names: 'node',
+  help: 'Prepare a replacement node for the recipes in use.',
+  details:
+    'The node must have joined the cluster and be in standby. The command compares it with the other node over SSH, and prints its plan before it changes anything. It can be repeated.',
+  args: [{ name: 'NODE', kind: 'node' }],
+  options: [
+    {
+      name: '--disk',
+      value: { name: '[VOLUME=]DISK', kind: 'text' },
+      isRepeated: true,
+      help: "the node's block device for a volume (default: the path of the old node's disk)",
+    },
+    ...PLAN_OPTIONS,
+  ],
+  run: async (shell, input) => {
+    const { prepareNode } = await import('./replacement/command.ts');
+    return prepareNode(shell, input);
+  },
+});
+
+const RECIPE_COMMANDS = [serviceCommand, postgresCommand];
+
 export const setupShellLevel: ShellLevel = {
   name: 'setup',
-  commands: [serviceCommand, postgresCommand],
+  commands: [...RECIPE_COMMANDS, nodeCommand],
 };
 
 export const scriptShellLevel: ShellLevel = {
@@ -132,7 +159,7 @@ export const scriptShellLevel: ShellLevel = {
       names: 'list',
       help: 'List the recipes of "crm setup".',
       run: (shell) => {
-        for (const { names, help } of setupShellLevel.commands)
+        for (const { names, help } of RECIPE_COMMANDS)
           shell.io.out(`crm setup ${names.join('').padEnd(10)}${help}\n`);
         return SHELL_EXIT_OK;
       },

@@ -33,6 +33,7 @@ const PRELUDE = 'export PATH="$PATH:/usr/sbin:/sbin" LC_ALL=C; cd /; umask 022';
 const PROBE_PRELUDE = `emit() { sed "s/^/$1=/"; }
 has() { command -v -- "$1" >/dev/null 2>&1; }
 require() { for program; do has "$program" || echo "missing=$program"; done; }`;
+export const LIST_ADDRESSES = String.raw`ip -o address | sed -n 's/.* inet6\{0,1\} \([^ /]*\).*/address=\1/p'`;
 const SCRIPT_TIMEOUT_MS = 5 * 60_000;
 const ERROR_LINES_MAX = 6;
 

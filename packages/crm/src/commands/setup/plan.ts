@@ -1,5 +1,5 @@
 /** The plan of a recipe. A plan is plain data without secrets, so that it can be printed, stored and resumed. */
-import type { Result } from '@holdfast/base';
+import { type Result, wallClockNow } from '@holdfast/base';
 import type { SetupAnswers, SetupQuestion } from '@holdfast/bootstrap';
 import type { XmlElement } from '@holdfast/cib';
 import type { NodePair } from './nodes.ts';
@@ -29,7 +29,7 @@ export type SynchronizeStep = {
 export type RecipeStep =
   | CommandsStep
   | SynchronizeStep
-  /** Creates a file that does not exist yet. */
+  /** Writes a file. A rollback deletes it. */
   | {
       readonly kind: 'file';
       readonly node: string;
@@ -120,4 +120,9 @@ export const RECIPE_DIRECTORY = '/var/lib/holdfast-setup';
  */
 export function isResumable({ kind }: RecipeStep): boolean {
   return kind === 'synchronize' || kind === 'configure';
+}
+
+/** Returns a time stamp that makes the names of backups unique. */
+export function backupStamp(): string {
+  return new Date(wallClockNow()).toISOString().replace(/[-:]|\.\d+/g, '');
 }

@@ -23,6 +23,7 @@ const STALL_MS = 6 * 60_000;
 /** Agent warnings that do not prevent a failover. */
 const HARMLESS_WARNINGS: ReadonlySet<string> = new Set([
   'disk-space',
+  'log-size',
   'logical-slots',
   'settings-raised',
   'synchronous-commit-override',

@@ -126,7 +126,7 @@ function existingIds(cib: XmlElement, objects: readonly CrmObject[]): readonly s
   return objects.map(objectId).filter((id) => findCrmObject(cib, id) !== undefined);
 }
 
-async function runCrmCommands(
+export async function runCrmCommands(
   shell: CrmShell,
   commands: readonly (readonly string[])[],
 ): Promise<Result<unknown, string>> {

@@ -20,7 +20,7 @@ import { askSetupQuestions } from '../cluster/setup/questions.ts';
 import { applyPlan, type RecipeRun, rollBack } from './apply.ts';
 import { checkCluster } from './cluster-checks.ts';
 import { type Consent, confirmPlan } from './confirm.ts';
-import { withNodePair } from './nodes.ts';
+import { type NodePair, withNodePair } from './nodes.ts';
 import { findValueConflicts } from './objects.ts';
 import { formatSteps } from './plan-text.ts';
 import {
@@ -42,10 +42,19 @@ export type RecipeInput = Consent & {
 
 type Session = RecipeRun & { readonly definition: Recipe; readonly input: RecipeInput };
 
-export async function runRecipe(
+export function runRecipe(
   shell: CrmShell,
   definition: Recipe,
   input: RecipeInput,
+): Promise<ShellExitCode> {
+  return withRecipeNodes(shell, (nodes) =>
+    dispatch({ shell, nodes, recipe: definition.name, definition, input }),
+  );
+}
+
+export async function withRecipeNodes(
+  shell: CrmShell,
+  act: (nodes: NodePair) => Promise<ShellExitCode>,
 ): Promise<ShellExitCode> {
   if (shell.cibFile !== undefined || shell.options.root !== '/')
     return reportShellError(
@@ -55,9 +64,7 @@ export async function runRecipe(
     );
   const reachable = await fetchCib(shell);
   if (!reachable.ok) return reportShellDaemonFault(shell, reachable.fault);
-  const result = await withNodePair(shell, (nodes) =>
-    dispatch({ shell, nodes, recipe: definition.name, definition, input }),
-  );
+  const result = await withNodePair(shell, act);
   return result.ok ? result.value : reportShellError(shell, result.fault);
 }
 
@@ -215,14 +222,22 @@ async function readPasswordFile(
   }
 }
 
-function printPlan(shell: CrmShell, plan: RecipePlan, clusterWarnings: readonly string[]): void {
-  shell.io.out(`\nPlan:\n${formatSteps(plan.steps)}\n`);
+export function printPlan(
+  shell: CrmShell,
+  plan: Pick<RecipePlan, 'steps' | 'losses' | 'warnings'>,
+  clusterWarnings: readonly string[],
+): void {
+  shell.io.out(
+    plan.steps.length === 0
+      ? 'Nothing needs to be changed.\n'
+      : `\nPlan:\n${formatSteps(plan.steps)}\n`,
+  );
   for (const warning of [...clusterWarnings, ...plan.warnings]) printShellWarning(shell, warning);
   for (const { description, token } of plan.losses)
     printShellWarning(shell, `${description} (confirm with --overwrite ${token})`);
 }
 
-function reportObstacles(
+export function reportObstacles(
   shell: CrmShell,
   errors: readonly string[],
   code = SHELL_EXIT_FAILED,
@@ -231,7 +246,7 @@ function reportObstacles(
   return code;
 }
 
-function reportDryRun(shell: CrmShell): ShellExitCode {
+export function reportDryRun(shell: CrmShell): ShellExitCode {
   shell.io.out('This was a dry run; nothing was changed.\n');
   return SHELL_EXIT_OK;
 }

@@ -23,7 +23,10 @@ const COMMANDS_TIMEOUT_MS = 24 * 60 * 60_000;
 /** A command that has started must finish even if the user interrupts crm, because resize2fs would leave damage. */
 const UNINTERRUPTIBLE = "trap '' INT HUP PIPE; set -e";
 
-export async function runStep(context: StepContext, step: RecipeStep): Promise<StepResult> {
+export async function runStep(
+  context: Omit<StepContext, 'plan'>,
+  step: RecipeStep,
+): Promise<StepResult> {
   const { shell, password = '' } = context;
   const [node, peer] = nodesOfStep(context, step);
   switch (step.kind) {
@@ -79,7 +82,7 @@ export async function undoStep(context: StepContext, step: RecipeStep): Promise<
   }
 }
 
-function nodesOfStep({ nodes }: StepContext, step: RecipeStep): NodePair {
+function nodesOfStep({ nodes }: Pick<StepContext, 'nodes'>, step: RecipeStep): NodePair {
   return 'node' in step ? startingWith(nodes, step.node) : nodes;
 }
 

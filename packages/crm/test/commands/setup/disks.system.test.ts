@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { ok } from '@holdfast/base';
 import { missing } from '@holdfast/base/test/needs.js';
 import { type RecipeNode, runScript } from '#src/commands/setup/nodes.js';
 import type { RecipeStep } from '#src/commands/setup/plan.js';
@@ -18,6 +19,7 @@ import { inspectProgram } from '#src/commands/setup/service/program.js';
 import { THIS_HOST } from '#src/host/cluster-hosts.js';
 import t, { type Test } from 'tap';
 import { serviceNode, valueOf } from '../../support/recipe-facts.js';
+import { prepareVolume } from '#src/commands/setup/replacement/volume.js';
 
 const skip = missing({ root: true, loopDevices: true, packages: ['drbd-utils'] });
 
@@ -43,7 +45,8 @@ function createHost(t: Test): Host {
     execFileSync('losetup', ['--detach', device]);
     rmSync(directory, { recursive: true, force: true });
   });
-  const enter = 'hostname haone && mount --bind "$0/drbd.d" /etc/drbd.d && exec "$@"';
+  const enter =
+    'hostname haone && ip address add 192.0.2.1 dev lo && mount --bind "$0/drbd.d" /etc/drbd.d && exec "$@"';
   const prefix = ['unshare', '--uts', '--mount', '--net', 'sh', '-c', enter, directory];
   const run: RecipeNode['access']['run'] = (command, options) =>
     THIS_HOST.run([...prefix, ...command], options);
@@ -173,4 +176,40 @@ void t.test('existing DRBD resources, files and programs are found', { skip }, a
   t.ok(await isPresent(`'${directory}/till' -v`, 'root'));
   t.notOk(await isPresent(`'${directory}/till' -v`, 'nobody'), 'the directory is private');
   t.notOk(await isPresent('no-such-program', 'root'));
+});
+
+void t.test("a replacement node's disk gets metadata once", { skip }, async (t) => {
+  const [fresh, survivor] = [createHost(t), createHost(t)];
+  const file = resourceText(survivor.device, 9).replace(survivor.device, fresh.device);
+  writeFileSync(join(fresh.directory, 'drbd.d/shop.res'), file);
+  // The machine has no DRBD module.
+  writeFileSync(join(fresh.directory, 'modinfo'), '#!/bin/sh\necho 9.2.0\n', { mode: 0o755 });
+  const as = (name: string, { node, directory }: Host): RecipeNode => ({
+    ...node,
+    name,
+    access: {
+      ...node.access,
+      readFile: () => Promise.resolve(ok(Buffer.from(file))),
+      run: (command, options) =>
+        node.access.run(['env', `PATH=${directory}:/usr/sbin:/usr/bin`, ...command], options),
+    },
+  });
+  const agent = { class: 'ocf', provider: 'holdfast', type: 'volume' };
+  const prepare = async () =>
+    valueOf(
+      await prepareVolume(
+        {
+          nodes: [as('hatwo', survivor), as('haone', fresh)],
+          addresses: ['', ''],
+          primitives: [],
+          disks: new Map(),
+          stamp: 'T',
+        },
+        { id: 'shop-volume', agent, parameters: { drbd_resource: 'shop' } },
+      ),
+    );
+  await fresh.sh(commandsOf((await prepare()).steps, 'commands'));
+  t.match((await fresh.inspect()).signatures, [{ type: 'drbd' }]);
+  t.same((await survivor.inspect()).signatures, []);
+  t.same((await prepare()).steps, []);
 });

@@ -40,7 +40,15 @@ function instance(node: string, changes: Partial<PostgresInstance> = {}): Postgr
 
 function nodeFacts(data: PostgresInstance, instances = [data]): PostgresNodeFacts {
   const { node } = data;
-  const host = { node, home: '/pg', binaries: new Map(), listeningPorts: [5432], instances };
+  const host = {
+    node,
+    home: '/pg',
+    binaries: new Map(),
+    listeningPorts: [5432],
+    instances,
+    addresses: [],
+    hasDebianTools: false,
+  };
   return { host, data, address: node === 'haone' ? '192.0.2.1' : '2001:db8::2' };
 }
 

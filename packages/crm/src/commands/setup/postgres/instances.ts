@@ -1,6 +1,6 @@
 /** Finds the PostgreSQL installations and data directories of a node, without changing them. */
 import { fail, ok, type Result } from '@holdfast/base';
-import { probeNode, type ProbeOutput, type RecipeNode } from '../nodes.ts';
+import { LIST_ADDRESSES, probeNode, type ProbeOutput, type RecipeNode } from '../nodes.ts';
 
 /** A data directory, which may also be empty or contain other files. */
 export type PostgresInstance = {
@@ -36,12 +36,17 @@ export type PostgresHost = {
   /** The program directory of each installed major version. */
   readonly binaries: ReadonlyMap<string, string>;
   readonly listeningPorts: readonly number[];
+  readonly addresses: readonly string[];
+  /** Whether the host has Debian's postgresql.service and log directory. */
+  readonly hasDebianTools: boolean;
   readonly instances: readonly PostgresInstance[];
 };
 
 /** A server in a container is skipped, because its data directory is not visible under the same path. */
 const LIST = `require runuser
 getent passwd postgres | cut -d : -f 6 | emit home
+${LIST_ADDRESSES}
+if has pg_lsclusters && runuser -u postgres -- test -w /var/log/postgresql; then echo tools=debian; fi
 for bin in /usr/lib/postgresql/*/bin /usr/pgsql-*/bin; do [ ! -x "$bin/postgres" ] || echo "bin=$bin"; done
 cat /proc/net/tcp /proc/net/tcp6 2>/dev/null | sed -n 's/^ *[0-9]*: [0-9A-F]*:\\([0-9A-F]*\\) [^ ]* 0A .*/listening=\\1/p'
 for file in /etc/postgresql/*/*/postgresql.conf; do
@@ -120,6 +125,8 @@ export async function inspectPostgresHost(node: RecipeNode): Promise<Result<Post
     home: first('home'),
     binaries: new Map(all('bin').map((path) => [/(\d+)\/bin$/.exec(path)?.[1] ?? '', path])),
     listeningPorts: all('listening').map((hex) => Number.parseInt(hex, 16)),
+    addresses: all('address'),
+    hasDebianTools: first('tools') !== '',
     instances: [...byRealPath.values()],
   });
 }

@@ -25,6 +25,7 @@ import {
 import type { PostgresHost, PostgresInstance } from './instances.ts';
 import { isStoredPassword } from './password.ts';
 import { psqlCommand, type SourceServer } from './source.ts';
+import { reloadSteps, rotatedLogFile } from './host-tools.ts';
 
 export type PostgresNodeFacts = {
   readonly host: PostgresHost;
@@ -34,9 +35,12 @@ export type PostgresNodeFacts = {
   readonly data: PostgresInstance;
 };
 
-export type PostgresFacts = {
+export type PostgresFacts = PostgresSite & {
   readonly cib: XmlElement;
   readonly answers: SetupAnswers;
+};
+
+export type PostgresSite = {
   /** The node that has or creates the database comes first. */
   readonly nodes: readonly [PostgresNodeFacts, PostgresNodeFacts];
   readonly binaries: string;
@@ -107,7 +111,7 @@ export function separateConfiguration(
 }
 
 /** Returns the other servers of a node that have the port or the configuration directory that the cluster needs. */
-function competitors(facts: PostgresFacts, node: PostgresNodeFacts): readonly PostgresInstance[] {
+function competitors(facts: PostgresSite, node: PostgresNodeFacts): readonly PostgresInstance[] {
   const { debianCluster } = facts.nodes[0].data;
   return node.host.instances.filter(
     (each) =>
@@ -117,7 +121,7 @@ function competitors(facts: PostgresFacts, node: PostgresNodeFacts): readonly Po
   );
 }
 
-function findNodeErrors(facts: PostgresFacts, node: PostgresNodeFacts): readonly string[] {
+export function findNodeErrors(facts: PostgresSite, node: PostgresNodeFacts): readonly string[] {
   const { port, server } = facts;
   const { host, data } = node;
   const { directory } = data;
@@ -171,13 +175,22 @@ function findPasswordErrors({ server, nodes }: PostgresFacts, password: string):
       ];
 }
 
+export function stopServersSteps(
+  facts: PostgresSite,
+  node: PostgresNodeFacts,
+): readonly RecipeStep[] {
+  return [...competitors(facts, node), node.data].flatMap((each) =>
+    stopServerSteps(each, node.host.binaries.get(each.version) ?? facts.binaries),
+  );
+}
+
 function nodeSteps(facts: PostgresFacts, node: PostgresNodeFacts): readonly RecipeStep[] {
   const { data, host } = node;
+  const { answers, binaries, stamp } = facts;
   return [
-    ...[...competitors(facts, node), data].flatMap((each) =>
-      stopServerSteps(each, host.binaries.get(each.version) ?? facts.binaries),
-    ),
-    (isKept(facts, data) ? keepDirectoryStep : freeDirectoryStep)(data, facts.stamp),
+    ...reloadSteps(host, { name: answers['name'] ?? '', binaries, directory: data.directory }),
+    ...stopServersSteps(facts, node),
+    (isKept(facts, data) ? keepDirectoryStep : freeDirectoryStep)(data, stamp),
   ];
 }
 
@@ -203,7 +216,7 @@ function configurationSteps(facts: PostgresFacts, server: SourceServer): readonl
     : [allow];
 }
 
-function directoryLoss(data: PostgresInstance, stamp: string): readonly DataLoss[] {
+export function directoryLoss(data: PostgresInstance, stamp: string): readonly DataLoss[] {
   const { node, directory, content, version, system, sizeBytes } = data;
   if (content === 'none' || content === 'pristine-database') return [];
   const [what, token] =
@@ -227,7 +240,17 @@ function restartWarnings(source: PostgresInstance, server: SourceServer): readon
   ];
 }
 
-function summaryLines({ answers, port, server }: PostgresFacts): readonly string[] {
+function summaryLines({
+  answers,
+  port,
+  server,
+  nodes,
+  binaries,
+}: PostgresFacts): readonly string[] {
+  const [{ host, data }] = nodes;
+  const reload = host.hasDebianTools
+    ? 'systemctl reload postgresql'
+    : `sudo -u postgres ${binaries}/pg_ctl reload -D ${data.directory}`;
   const { address = '', name = '' } = answers;
   return [
     `The standby streams ${answers['synchronous'] === 'yes' ? 'synchronously' : 'asynchronously'}. Clients connect with:`,
@@ -235,6 +258,10 @@ function summaryLines({ answers, port, server }: PostgresFacts): readonly string
     server === undefined
       ? "Password logins are accepted from the nodes' subnets."
       : `Each client needs an entry in ${server.settings['hba_file'] ?? ''} on both nodes.`,
+    `To reload the configuration, run ${reload} on both nodes. To restart, run crm resource restart ${name}-clone.`,
+    ...(data.debianCluster === ''
+      ? []
+      : ['pg_lsclusters shows "recovery" for the primary too; crm status shows the roles.']),
     `To test a switchover, run crm --wait resource move ${name}-clone NODE, and then crm resource clear ${name}-clone.`,
   ];
 }
@@ -252,6 +279,9 @@ function postgresObjects(facts: PostgresFacts): readonly CrmObject[] {
         pgdata: data.directory,
         config_file: configFile === `${data.directory}/postgresql.conf` ? undefined : configFile,
         bindir: binaries,
+        log_file: nodes.every(({ host }) => host.hasDebianTools)
+          ? rotatedLogFile(name, data)
+          : undefined,
         port: String(port),
         synchronous: String(answers['synchronous'] === 'yes'),
         create_on: server === undefined ? data.node : undefined,

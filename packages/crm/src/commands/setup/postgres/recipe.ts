@@ -1,11 +1,17 @@
 /** The recipe `crm setup postgres`: asks its questions, inspects both nodes and passes the findings to the planner. */
-import { fail, ok, type Result, wallClockNow } from '@holdfast/base';
+import { fail, ok, type Result } from '@holdfast/base';
 import type { SetupAnswers, SetupQuestion } from '@holdfast/bootstrap';
 import { formatVolumeBytes } from '../../volume/text.ts';
 import { ADDRESS_QUESTION, checkFloatingAddress, findReplicationAddresses } from '../address.ts';
 import { type NodePair, onBothNodes, type RecipeNode, startingWith } from '../nodes.ts';
 import { nameQuestion } from '../objects.ts';
-import { PASSWORD_OPTION, type PlanningContext, type Recipe, type RecipePlan } from '../plan.ts';
+import {
+  backupStamp,
+  PASSWORD_OPTION,
+  type PlanningContext,
+  type Recipe,
+  type RecipePlan,
+} from '../plan.ts';
 import {
   inspectDirectory,
   inspectPostgresHost,
@@ -13,7 +19,13 @@ import {
   type PostgresInstance,
 } from './instances.ts';
 import { checkPassword } from './password.ts';
-import { isKept, planPostgres, type PostgresFacts, separateConfiguration } from './plan.ts';
+import {
+  isKept,
+  planPostgres,
+  type PostgresFacts,
+  type PostgresSite,
+  separateConfiguration,
+} from './plan.ts';
 import { checkCopyRequirements, psqlCommand, querySource, type SourceServer } from './source.ts';
 
 type HostPair = readonly [PostgresHost, PostgresHost];
@@ -117,8 +129,7 @@ async function inspectNodes(context: PlanningContext): Promise<Result<PostgresFa
     return data.ok ? ok({ host, address: addresses.value[index], data: data.value }) : data;
   });
   if (!facts.ok) return facts;
-  const stamp = new Date(wallClockNow()).toISOString().replace(/[-:]|\.\d+/g, '');
-  return ok({ ...database.value, cib, answers, nodes: facts.value, stamp });
+  return ok({ ...database.value, cib, answers, nodes: facts.value, stamp: backupStamp() });
 }
 
 function chooseNewDatabase(
@@ -184,7 +195,7 @@ function checkFileLocations(source: PostgresInstance, server: SourceServer): str
     : `${source.node}: ${outside} is not in ${copied}; move it there, or follow docs/operate/postgres.md`;
 }
 
-async function checkPeer(peer: RecipeNode, facts: PostgresFacts): Promise<readonly string[]> {
+export async function checkPeer(peer: RecipeNode, facts: PostgresSite): Promise<readonly string[]> {
   const { server, binaries, nodes } = facts;
   if (server === undefined) return [];
   const [{ data: source }, { data }] = nodes;

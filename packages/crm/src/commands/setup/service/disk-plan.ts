@@ -141,9 +141,13 @@ function contentToken({ signatures, checksum }: DiskFacts): string {
 }
 
 /** Returns the steps that create DRBD's metadata. The source comes first, so that a failed shrink destroys nothing. */
-export function diskSteps(pair: DiskPair, resource: string): readonly RecipeStep[] {
-  const { source, target, keepsData } = pair;
-  return [source, target].flatMap((disk): readonly RecipeStep[] => {
+export function diskSteps(
+  pair: DiskPair,
+  resource: string,
+  disks = [pair.source, pair.target],
+): readonly RecipeStep[] {
+  const { source, keepsData } = pair;
+  return disks.flatMap((disk): readonly RecipeStep[] => {
     const { node, stablePath: path, checksum } = disk;
     const removeMetadata = shellLine('wipefs', '--quiet', '--all', '--types', 'drbd', path);
     const isKept = keepsData && disk === source;

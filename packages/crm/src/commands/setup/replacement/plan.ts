@@ -1,0 +1,42 @@
+/** The types and steps that the preparations of a replacement node share. */
+import { type AgentName, ok, type Result } from '@holdfast/base';
+import { type NodePair, onBothNodes, runScript } from '../nodes.ts';
+import type { RecipePlan } from '../plan.ts';
+
+export type ConfiguredPrimitive = {
+  readonly id: string;
+  readonly agent: AgentName;
+  readonly parameters: Readonly<Record<string, string>>;
+};
+
+export type Replacement = {
+  /** The surviving node, and the new one. */
+  readonly nodes: NodePair;
+  readonly addresses: readonly [string, string];
+  readonly primitives: readonly ConfiguredPrimitive[];
+  /** The values of `--disk`, by DRBD resource. */
+  readonly disks: ReadonlyMap<string, string>;
+  readonly stamp: string;
+};
+
+export type Preparation = Result<
+  Pick<RecipePlan, 'steps' | 'losses' | 'warnings'>,
+  readonly string[]
+>;
+
+/** Returns the files in a directory of the surviving node that are missing or different on the new one. */
+export async function findDifferingFiles(
+  nodes: NodePair,
+  directory: string,
+): Promise<Result<readonly string[], string>> {
+  const script = '[ ! -d "$1" ] || find "$1/" -type f -exec sha256sum {} +';
+  const sums = await onBothNodes(nodes, (node) => runScript(node, script, { args: [directory] }));
+  if (!sums.ok) return sums;
+  const [wanted = [], present = []] = sums.value.map((text) => text.split('\n'));
+  return ok(
+    wanted
+      .filter((line) => !present.includes(line))
+      .map((line) => line.replace(/^\S+ +/, ''))
+      .sort(),
+  );
+}

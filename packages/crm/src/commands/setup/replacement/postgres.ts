@@ -1,0 +1,116 @@
+/** Plans the preparation of a replacement node for a PostgreSQL standby. The agent copies the data itself. */
+import { isIP } from 'node:net';
+import { fail, ok, type Result } from '@holdfast/base';
+import { onBothNodes } from '../nodes.ts';
+import type { RecipeStep } from '../plan.ts';
+import { freeDirectoryStep, saveConfigurationStep } from '../postgres/handover.ts';
+import { reloadDropIn, reloadSteps } from '../postgres/host-tools.ts';
+import { inspectDirectory, inspectPostgresHost } from '../postgres/instances.ts';
+import {
+  directoryLoss,
+  findNodeErrors,
+  isKept,
+  type PostgresSite,
+  separateConfiguration,
+  stopServersSteps,
+} from '../postgres/plan.ts';
+import { checkPeer } from '../postgres/recipe.ts';
+import { psqlCommand, querySource } from '../postgres/source.ts';
+import {
+  type ConfiguredPrimitive,
+  findDifferingFiles,
+  type Preparation,
+  type Replacement,
+} from './plan.ts';
+
+export async function preparePostgres(
+  replacement: Replacement,
+  primitive: ConfiguredPrimitive,
+): Promise<Preparation> {
+  const inspected = await inspectSite(replacement, primitive);
+  if (!inspected.ok) return fail([inspected.fault]);
+  const site = inspected.value;
+  const [, target] = site.nodes;
+  const errors = [
+    ...findNodeErrors(site, target),
+    ...(await checkPeer(replacement.nodes[1], site)),
+    ...findAddressErrors(site, primitive),
+  ];
+  if (errors.length > 0) return fail(errors);
+  const files = await fileSteps(replacement, site, primitive.id);
+  if (!files.ok) return fail([files.fault]);
+  const { data } = target;
+  const isReady = isKept(site, data) || (data.content === 'none' && data.parent !== 'missing');
+  return ok({
+    steps: [
+      ...stopServersSteps(site, target),
+      ...(isReady ? [] : [freeDirectoryStep(data, site.stamp)]),
+      ...files.value,
+    ],
+    losses: isReady ? [] : directoryLoss(data, site.stamp),
+    warnings: [],
+  });
+}
+
+async function inspectSite(
+  { nodes, addresses, stamp }: Replacement,
+  { id, parameters }: ConfiguredPrimitive,
+): Promise<Result<PostgresSite, string>> {
+  const directory = (parameters['pgdata'] ?? '').replace(/\/+$/, '');
+  const facts = await onBothNodes(nodes, async (node) => {
+    const host = await inspectPostgresHost(node);
+    if (!host.ok) return host;
+    const data = await inspectDirectory(node, host.value, directory);
+    const address = addresses[node === nodes[0] ? 0 : 1];
+    return data.ok ? ok({ host: host.value, data: data.value, address }) : data;
+  });
+  if (!facts.ok) return facts;
+  const [{ data: source }, { host }] = facts.value;
+  const { version, port, socketDirectory } = source;
+  if (port === undefined || !source.isRunning)
+    return fail(`${source.node}: the server of ${id} is not running`);
+  const binaries = host.binaries.get(version);
+  if (binaries === undefined)
+    return fail(
+      `${host.node}: ${id} needs PostgreSQL ${version}; run apt install postgresql-${version}`,
+    );
+  const server = await querySource(nodes[0], psqlCommand(binaries, port, socketDirectory));
+  return server.ok
+    ? ok({ nodes: facts.value, binaries, port, server: server.value, stamp })
+    : server;
+}
+
+function findAddressErrors(
+  { nodes, server }: PostgresSite,
+  { id, parameters }: ConfiguredPrimitive,
+): readonly string[] {
+  const [source, { host }] = nodes;
+  const entry = parameters['addresses']
+    ?.split(/\s+/)
+    .find((each) => each.startsWith(`${host.node}:`));
+  const address = entry?.slice(host.node.length + 1) ?? '';
+  if (isIP(address) === 0 || host.addresses.includes(address)) return [];
+  return [
+    `${host.node} does not have the address ${address}; replace it in the parameter addresses of ${id}, and in ${server?.settings['hba_file'] ?? ''} on ${source.host.node}`,
+  ];
+}
+
+async function fileSteps(
+  { nodes }: Replacement,
+  { nodes: [{ data: source }, { host }], server, binaries, stamp }: PostgresSite,
+  name: string,
+): Promise<Result<readonly RecipeStep[], string>> {
+  const dropIn = await nodes[1].access.readFile(reloadDropIn(name));
+  if (!dropIn.ok) return dropIn;
+  const reload =
+    dropIn.value === undefined
+      ? reloadSteps(host, { name, binaries, directory: source.directory })
+      : [];
+  const path = server && separateConfiguration(source, server);
+  if (path === undefined) return ok(reload);
+  const files = await findDifferingFiles(nodes, path);
+  if (!files.ok) return files;
+  const copy = { kind: 'copy', node: source.node, path, files: files.value } as const;
+  const save = saveConfigurationStep(host.node, path, `${stamp}-${name}`);
+  return ok(files.value.length === 0 ? reload : [save, copy, ...reload]);
+}

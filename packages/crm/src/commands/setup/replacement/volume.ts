@@ -1,0 +1,186 @@
+/** Plans the preparation of a replacement node for a volume of `crm setup service`. DRBD copies the data itself. */
+import { fail, ok, type Result } from '@holdfast/base';
+import { formatVolumeBytes } from '../../volume/text.ts';
+import { LIST_ADDRESSES, onBothNodes, probeNode } from '../nodes.ts';
+import type { RecipeStep } from '../plan.ts';
+import { diskSteps, findDiskErrors, findDiskLosses, usableBytes } from '../service/disk-plan.ts';
+import { type DiskFacts, inspectDisk } from '../service/disk.ts';
+import { type DrbdFacts, findDrbdErrors, inspectDrbd, resourceFile } from '../service/drbd.ts';
+import { checkMountPoint } from '../service/mount-point.ts';
+import {
+  findProgramErrors,
+  findUnitErrors,
+  inspectProgram,
+  parseServiceProgram,
+  programName,
+} from '../service/program.ts';
+import { releaseUnitSteps } from '../units.ts';
+import type { ConfiguredPrimitive, Preparation, Replacement } from './plan.ts';
+
+export type VolumeFacts = {
+  readonly name: string;
+  /** The resource file of the surviving node, and that of the new one. A missing file is empty. */
+  readonly files: readonly [string, string];
+  readonly source: DiskFacts;
+  readonly target: DiskFacts;
+  readonly drbd: DrbdFacts;
+  /** The size of the DRBD device, or 0 if it is unknown. */
+  readonly volumeBytes: number;
+  /** The addresses of the new node. */
+  readonly addresses: readonly string[];
+};
+
+/** A section of the file that `formatDrbdResource` writes. */
+const HOST_SECTION =
+  /^\s*on (\S+) \{[^{}]*?\bdisk "([^"]+)";\s*address (?:ipv6 \[)?([^\s\]]+)\]?:\d+;/gm;
+
+export async function prepareVolume(
+  replacement: Replacement,
+  { id, parameters }: ConfiguredPrimitive,
+): Promise<Preparation> {
+  const { nodes } = replacement;
+  const name = parameters['drbd_resource'] ?? '';
+  const files = await onBothNodes(nodes, async ({ access }) => {
+    const file = await access.readFile(resourceFile(name));
+    return file.ok ? ok(file.value?.toString('utf8') ?? '') : file;
+  });
+  if (!files.ok) return fail([files.fault]);
+  if (nodes.some((node) => hostSection(files.value[0], node.name).disk === '')) {
+    const warning = `${id} was not created by crm setup service; prepare its disk as described in docs/operate/volumes.md`;
+    return ok({ steps: [], losses: [], warnings: [warning] });
+  }
+  const facts = await inspectVolume(replacement, name, files.value);
+  if (!facts.ok) return fail([facts.fault]);
+  const plan = planVolume(facts.value);
+  const errors = await checkGroup(replacement, facts.value);
+  return errors.length === 0 ? plan : fail([...(plan.ok ? [] : plan.fault), ...errors]);
+}
+
+function hostSection(file: string, node: string): { text: string; disk: string; address: string } {
+  const [text = '', , disk = '', address = ''] =
+    [...file.matchAll(HOST_SECTION)].find(
+      ([, host]) => host?.toLowerCase() === node.toLowerCase(),
+    ) ?? [];
+  return { text, disk, address };
+}
+
+async function inspectVolume(
+  { nodes: [survivor, node], disks }: Replacement,
+  name: string,
+  files: VolumeFacts['files'],
+): Promise<Result<VolumeFacts, string>> {
+  const source = await inspectDisk(survivor, hostSection(files[0], survivor.name).disk);
+  if (!source.ok) return source;
+  const target = await inspectDisk(node, disks.get(name) ?? hostSection(files[0], node.name).disk);
+  if (!target.ok) return fail(`${target.fault}, and name the new one with --disk ${name}=DISK`);
+  const drbd = await inspectDrbd(node, name);
+  if (!drbd.ok) return drbd;
+  const size = await probeNode(
+    survivor,
+    'blockdev --getsize64 "$(drbdadm sh-dev "$1")" | emit size',
+    [name],
+  );
+  if (!size.ok) return size;
+  const host = await probeNode(node, LIST_ADDRESSES);
+  if (!host.ok) return host;
+  return ok({
+    ...{ name, files, source: source.value, target: target.value, drbd: drbd.value },
+    volumeBytes: Number(size.value.first('size')),
+    addresses: host.value.all('address'),
+  });
+}
+
+/** The surviving node's disk is never written. */
+export function planVolume(facts: VolumeFacts): Preparation {
+  const { name, files, source, target, drbd } = facts;
+  const errors = findVolumeErrors(facts);
+  if (errors.length > 0) return fail(errors);
+  const { node } = target;
+  const { text, disk } = hostSection(files[0], node);
+  const content = files[0].replace(text, () =>
+    text.replace(`"${disk}"`, () => `"${target.stablePath}"`),
+  );
+  const writes = [source, target].flatMap((each, index): readonly RecipeStep[] =>
+    files[index] === content
+      ? []
+      : [{ kind: 'file', node: each.node, path: resourceFile(name), content }],
+  );
+  const steps = [
+    ...releaseUnitSteps('drbd.service', { node, isEnabled: drbd.startsAtBoot, isActive: false }),
+    ...writes,
+  ];
+  // Existing metadata may record newer data than the survivor has, which only DRBD can tell.
+  if (target.signatures.some(({ type }) => type === 'drbd')) {
+    const warning = `${node}: ${target.path} already has DRBD metadata and is kept; if it belongs to another volume, erase it with wipefs --all and run this command again`;
+    return ok({ steps, losses: [], warnings: [warning] });
+  }
+  const pair = { source, target, keepsData: true };
+  return ok({
+    steps: [...steps, ...diskSteps(pair, name, [target])],
+    losses: findDiskLosses(pair),
+    warnings: [],
+  });
+}
+
+function findVolumeErrors({
+  name,
+  files,
+  source,
+  target,
+  drbd,
+  volumeBytes,
+  addresses,
+}: VolumeFacts): readonly string[] {
+  const { node, path, sizeBytes, aliases } = target;
+  const { address } = hostSection(files[0], node);
+  // A restored backup already defines this resource, with its disk.
+  const own = aliases.includes(hostSection(files[1], node).disk)
+    ? drbd.disks.findIndex((each) => aliases.includes(each))
+    : -1;
+  const others = {
+    ...drbd,
+    hasResourceFile: false,
+    resources: drbd.resources.filter((each) => each !== name),
+    disks: drbd.disks.filter((_, index) => index !== own),
+  };
+  const fits =
+    sizeBytes >= source.sizeBytes || (volumeBytes > 0 && usableBytes(sizeBytes) >= volumeBytes);
+  return [
+    ...findDrbdErrors(others, target, name),
+    ...findDiskErrors({ source: { ...source, uses: [] }, target, keepsData: false }),
+    ...(fits
+      ? []
+      : [
+          `${node}: ${path} has only ${formatVolumeBytes(sizeBytes)}; use a disk of at least ${formatVolumeBytes(source.sizeBytes)}`,
+        ]),
+    ...(addresses.includes(address)
+      ? []
+      : [
+          `${node} does not have the address ${address}; on ${source.node}, replace it in ${resourceFile(name)} and run drbdadm adjust ${name}`,
+        ]),
+  ];
+}
+
+/** Repeats the recipe's checks of the mount point, the program and its user. */
+async function checkGroup(
+  { nodes, primitives }: Replacement,
+  { name, target }: VolumeFacts,
+): Promise<readonly string[]> {
+  const directory = primitives.find(({ id }) => id === `${name}-filesystem`)?.parameters[
+    'directory'
+  ];
+  const service = primitives.find(({ id }) => id === `${name}-service`);
+  if (directory === undefined || service === undefined) return [];
+  const mount = await checkMountPoint(nodes[1], directory, target);
+  if (!mount.ok) return [mount.fault];
+  const { command = service.agent.type.replace(/(\.service)?$/, '.service'), user = 'root' } =
+    service.parameters;
+  const program = parseServiceProgram(command, user);
+  const facts = await onBothNodes(nodes, (node) => inspectProgram(node, program));
+  if (!facts.ok) return [facts.fault];
+  return [
+    ...mount.value,
+    ...findProgramErrors(program, facts.value, programName(program).startsWith(`${directory}/`)),
+    ...findUnitErrors(facts.value[1], directory),
+  ];
+}

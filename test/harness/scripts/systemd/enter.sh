@@ -20,8 +20,9 @@ pid=$(init_of "$group/payload/init.scope") || off
 [ -d "$group/payload/console" ] || mkdir -p "$group/payload/console"
 echo 0 >"$group/payload/console/cgroup.procs"
 umask 022
-# The hosts share this machine's kernel and clock.
-exec nsenter --target "$pid" --mount --uts --ipc --net --pid --cgroup \
+# The hosts share this machine's kernel and clock. A shutdown stops all processes; nsenter would then stop itself and
+# never reap the command, so timeout is the parent instead.
+exec nsenter --no-fork --target "$pid" --mount --uts --ipc --net --pid --cgroup /usr/bin/timeout --foreground 0 \
   /usr/bin/setpriv --bounding-set=-sys_time,-sys_module,-sys_rawio \
   /usr/bin/env -i -C /root HOME=/root USER=root LOGNAME=root LANG=C.UTF-8 TERM=xterm DEBIAN_FRONTEND=noninteractive \
   PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin "$@"

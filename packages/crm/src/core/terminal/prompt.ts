@@ -14,7 +14,6 @@ export async function askOnTerminal(
   { isSecret, signal }: TerminalQuestion,
 ): Promise<string | undefined> {
   if (signal?.aborted === true) return undefined;
-  process.stderr.write(prompt);
   // readline echoes input to its output stream, so that output is discarded when a secret is being read.
   const nowhere = new Writable({
     write: (_chunk, _encoding, done) => {
@@ -27,6 +26,8 @@ export async function askOnTerminal(
     terminal: isSecret,
     signal,
   });
+  // The terminal's own echo is off by now, so an immediate answer is not shown either.
+  process.stderr.write(prompt);
   try {
     return await new Promise<string | undefined>((resolve) => {
       dialogue.once('line', resolve);

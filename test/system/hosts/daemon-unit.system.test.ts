@@ -43,7 +43,7 @@ END`);
   await t.test('a daemon that waits for its address does not hold up the boot', async (t) => {
     await two.write('/etc/default/holdfast', 'HOLDFASTD_OPTIONS="--node hatwo --bind 192.0.2.7"\n');
     await two.must('systemctl start holdfast');
-    t.match((await two.crm('status')).err, /192\.0\.2\.7; holdfastd is waiting/);
+    t.match((await two.crm('status')).err, /waiting for its network.*192\.0\.2\.7/s);
     await two.must('systemctl stop holdfast');
     t.match((await two.crm('status')).err, 'Start it with crm cluster start');
   });

@@ -16,6 +16,7 @@ void t.test('a pair with nginx and PostgreSQL', { skip: missingSystemdHosts() },
     await host.install('nginx', 'postgresql');
     await host.must('systemctl disable --now nginx');
   });
+  await one.must('echo host all all samenet scram-sha-256 >>/etc/postgresql/*/main/pg_hba.conf');
   const setup = `crm setup postgres --address ${ADDRESS} --data haone --password-file - --yes`;
   t.match(await one.must(setup, 'tiger\n'), 'pg_lsclusters shows "recovery"');
   await one.must(`crm --wait node standby hatwo
@@ -82,7 +83,7 @@ void t.test(
     let output = '';
     for await (const chunk of terminal.stdout) {
       output += String(chunk);
-      if (/password[^\n]*: *\S*$/i.test(String(chunk))) terminal.stdin.write('anna\r');
+      if (/password[^\n]*: *\S*$/i.test(String(chunk))) terminal.stdin.write('tea\r');
     }
     t.match(output, 'hatwo: login works, and sudo prompts for a password');
     t.notMatch(output, 'ERROR');

@@ -25,7 +25,14 @@ export async function waitForDaemonAddress(
   const text = `no interface on this host has the address ${wanted}; holdfastd is waiting for it before joining the cluster`;
   log.write(note('warning', 'address-awaited', text, { addresses }));
   report.waiting(text);
+  // crm takes the last entry of the log for the daemon's current state.
+  const stop = (): void => {
+    log.write(note('notice', 'address-awaited', 'holdfastd was stopped while it was waiting'));
+    process.exit(0);
+  };
+  process.once('SIGTERM', stop);
   while (!isHere()) await sleep(LOOK_EVERY_MS);
+  process.off('SIGTERM', stop);
   log.write(note('notice', 'address-awaited', `the address ${wanted} is now available`));
 }
 

@@ -9,6 +9,8 @@ import type { Daemon, Host, World } from '@holdfast/world';
 import type { Waivers } from '../run/waivers.ts';
 import { type ClusterDesign, lowersExpectedVotes } from '../scenario/scenario.ts';
 import { quorateMembers } from './quorum.ts';
+import { usesSbd } from '../cluster/sbd.ts';
+import { watchesAllDisks } from './sbd.ts';
 
 const STARTED_ALONE = 'holdfast-started-alone';
 
@@ -38,6 +40,10 @@ export function watchAbsentNodes(world: World, cluster: ClusterDesign, waivers: 
         `${node} relies on the watchdog of ${host.name}, which is disarmed while services are active there`,
       );
     if (!isCibNodeDown(replica.nodes.get(host.name))) return;
+    // The SBD guarantee assumes that an unseen node watches the disks. One that does not must still run no service.
+    const isAssumed =
+      usesSbd(cluster) && !replica.sbd.has(host.name) && !watchesAllDisks(host, cluster);
+    if (isAssumed && host.services.active().length === 0) return;
     const evidence = evidenceOfLife(host, machine.ringSeq);
     if (evidence !== undefined)
       world.report('false-down', `${node} considers ${host.name} down, but ${evidence}`);

@@ -3,7 +3,7 @@ import type { Daemon, Host, World } from '@holdfast/world';
 import { sbdPaths } from '../cluster/sbd.ts';
 import type { ClusterDesign } from '../scenario/scenario.ts';
 
-function watchesAllDisks({ loadedWatchdogFile }: Host, cluster: ClusterDesign): boolean {
+export function watchesAllDisks({ loadedWatchdogFile }: Host, cluster: ClusterDesign): boolean {
   const watched = loadedWatchdogFile?.sbd?.disks.map(({ path }) => path) ?? [];
   return sbdPaths(cluster).every((path) => watched.includes(path));
 }

@@ -7,8 +7,8 @@ import { describeStep, readTestResults, runStep } from './steps.mjs';
 
 /** The lists run in parallel, and take about the same time. */
 const STATIC_CHECKS = [
-  ['npm run lint'],
-  ['npm run types:all', 'npm run layers', 'npx prettier --check .'],
+  ['npm run lint:gate'],
+  ['npm run types:source', 'npm run layers', 'npx prettier --check .'],
 ];
 
 const directory = mkdtempSync(join(tmpdir(), 'holdfast-gate-'));

@@ -36,6 +36,8 @@ const ansible = () =>
 const seed = Math.floor(Date.now() / 86_400_000);
 const STEPS = [
   ['types', nothing],
+  ['types:all', nothing],
+  ['lint', nothing],
   ['sim -- --seeds 5000', nothing],
   ['sim -- --fast --from 5001 --seeds 10000', nothing],
   ['sim -- --fast --seeds 2000 --outages 5', nothing],

@@ -38,7 +38,7 @@ export async function applyPlan(
       shell.io.out(`[${index + 1}/${plan.steps.length}] ${stepTitle(step)}\n`);
       const wasManaged = record.wasManaged || step.kind === 'configure';
       const saved = await save({ started: index + 1, wasManaged });
-      const done = saved.ok ? await runStep({ shell, nodes, plan, password }, step) : saved;
+      const done = saved.ok ? await runStep({ shell, nodes, password }, step) : saved;
       if (!done.ok) return done;
     }
     return waitUntilRedundant(shell, nodes, plan.goal);

@@ -129,7 +129,7 @@ const nodeCommand = defineShellCommand({
   help: 'Prepare a replacement node for the recipes in use.',
   details:
     'The node must have joined the cluster and be in standby. The command compares it with the other node over SSH, and prints its plan before it changes anything. It can be repeated.',
-  args: [{ name: 'NODE', kind: 'node' }],
+  arguments: [{ name: 'NODE', kind: 'node' }],
   options: [
     {
       name: '--disk',

@@ -14,6 +14,7 @@ location here app inf: haone
 commit
 END`);
     await one.until('crm_mon -1', /app.*Started haone/);
+    await two.until('journalctl -u holdfast', /app start on haone/);
     const pid = (await one.until('pgrep -xf "/bin/sleep 9871"')).trim();
     t.notMatch(await one.read(`/proc/${pid}/environ`), 'NOTIFY_SOCKET');
     await one.must(`kill -KILL ${pid}`);

@@ -1,6 +1,6 @@
 /** Formats the messages on standard error, which is either a terminal or systemd's journal. */
 import { fstatSync } from 'node:fs';
-import type { LogSeverity } from '@holdfast/base';
+import type { LogSeverity, Note } from '@holdfast/base';
 
 const SYSLOG_PRIORITY: Readonly<Record<LogSeverity, number>> = {
   debug: 7,
@@ -10,6 +10,14 @@ const SYSLOG_PRIORITY: Readonly<Record<LogSeverity, number>> = {
   error: 3,
   critical: 2,
 };
+
+const ROLE_CHANGES: readonly string[] = ['start', 'stop', 'promote', 'demote', 'migrate_from'];
+
+/** Completed role changes are included, because a service would otherwise seem to stay down after a failure. */
+export function isNotable({ severity, event, fields }: Note): boolean {
+  if (event === 'op-done') return ROLE_CHANGES.includes(fields?.operation?.task ?? '');
+  return SYSLOG_PRIORITY[severity] <= SYSLOG_PRIORITY.notice;
+}
 
 /** The variable is inherited, so it counts only if it identifies this process's stream; see systemd.exec(5). */
 export function isStderrJournal(): boolean {

@@ -3,7 +3,7 @@ import { type Note, type LogSeverity, wallClockNow } from '@holdfast/base';
 import { type Logger, pino } from 'pino';
 import { FailoverJournal } from '../members/failover-journal.ts';
 import { LogFile, type LostLogLines } from './log-file.ts';
-import { isStderrJournal, journalLines } from './journal.ts';
+import { isNotable, isStderrJournal, journalLines } from './journal.ts';
 
 const PINO_LEVEL: Readonly<Record<LogSeverity, 'debug' | 'info' | 'warn' | 'error' | 'fatal'>> = {
   debug: 'debug',
@@ -25,7 +25,7 @@ export type DaemonLog = {
   readonly warning: () => string | undefined;
 };
 
-/** Opens `path` for appending. With `echo`, entries of severity `notice` and higher are also printed to stderr. */
+/** Opens `path` for appending. With `echo`, notable entries are also printed to stderr. */
 export function openLog(path: string, node: string, echo: boolean): DaemonLog {
   const file = new LogFile(path, (lost) => lostLine(node, lost));
   const terminal = new LogFile(
@@ -48,7 +48,7 @@ export function openLog(path: string, node: string, echo: boolean): DaemonLog {
       failovers.add(entry, wallClockNow());
       const { severity, event, text, fields } = entry;
       logger[PINO_LEVEL[severity]]({ ...data, severity, event, fields }, text);
-      if (echo && severity !== 'debug' && severity !== 'info') {
+      if (echo && isNotable(entry)) {
         terminal.write(
           isJournal ? journalLines(severity, text) : `${node}: ${severity}: ${text}\n`,
         );

@@ -1,5 +1,5 @@
 /** Replaces a node of a pair that runs Debian's nginx and the PostgreSQL recipe. */
-import { missingSystemdHosts, pairFor, untilPairOnline } from '@holdfast/harness/systemd-hosts.js';
+import { missingSystemdHosts, pairFor } from '@holdfast/harness/systemd-hosts.js';
 import t from 'tap';
 
 const ADDRESS = '10.78.0.110';
@@ -47,7 +47,7 @@ void t.test('a pair with nginx and PostgreSQL', { skip: missingSystemdHosts() },
       await two.install('nginx', 'postgresql');
       await two.authorizeOn(one);
       await two.must(`systemctl is-active nginx; ${command}`);
-      await untilPairOnline(hosts);
+      await two.until('crm_mon -1', /Node hatwo: standby.*Promoted: \[ haone/s);
       t.equal((await two.run('systemctl is-enabled nginx')).out, 'disabled\n');
       t.match((await two.crm('setup node haone --yes')).err, 'db is not promoted on hatwo');
       await two.until('crm setup node hatwo --dry-run', /move the empty database/);

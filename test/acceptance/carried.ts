@@ -14,7 +14,8 @@ const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
 export function fileOf(name: string): string {
   const [parent = '', workspace = '', ...rest] = name.split('/');
   const path = `${ROOT}${parent}/${workspace}/dist-test/${rest.join('/')}`;
-  return existsSync(`${path}.system.test.js`) ? `${path}.system.test.js` : `${path}.test.js`;
+  const candidates = ['.system', '', '.nightly'].map((suite) => `${path}${suite}.test.js`);
+  return candidates.find((each) => existsSync(each)) ?? `${path}.test.js`;
 }
 
 const outputs = new Map<string, Promise<string>>();

@@ -5,11 +5,8 @@ import { join } from 'node:path';
 import { formatSeconds, printProblems, printSlowest, printTotals } from './report.mjs';
 import { describeStep, readTestResults, runStep } from './steps.mjs';
 
-/** The lists run in parallel, and take about the same time. */
-const STATIC_CHECKS = [
-  ['npm run lint:gate'],
-  ['npm run types:source', 'npm run layers', 'npx prettier --check .'],
-];
+/** The lists run in parallel. */
+const STATIC_CHECKS = [['npm run lint:gate'], ['npm run types:source', 'npm run layers']];
 
 const directory = mkdtempSync(join(tmpdir(), 'holdfast-gate-'));
 const print = (text) => process.stdout.write(`${text}\n`);

@@ -38,6 +38,7 @@ const STEPS = [
   ['types', nothing],
   ['types:all', nothing],
   ['lint', nothing],
+  ['format:check', nothing],
   ['sim -- --seeds 5000', nothing],
   ['sim -- --fast --from 5001 --seeds 10000', nothing],
   ['sim -- --fast --seeds 2000 --outages 5', nothing],

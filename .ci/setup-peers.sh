@@ -43,6 +43,13 @@ unpack_clients() {
   [ -e "$peers/ansible" ] || ! command -v micromamba >/dev/null 2>&1 ||
     micromamba create -q -y -p "$(realpath "$peers")/ansible" -c conda-forge ansible
 }
+# Debian 12 has only PostgreSQL 15. The newest version comes from conda-forge; without micromamba, its tests are skipped.
+# It is installed in /opt, where the user postgres and the simulated machines can read it.
+install_newest_postgres() {
+  prefix=/opt/holdfast-test-postgresql
+  [ -x "$prefix/bin/postgres" ] || [ "$(id -u)" != 0 ] || ! command -v micromamba >/dev/null 2>&1 ||
+    micromamba create -q -y -p "$prefix" -c conda-forge 'postgresql>=18'
+}
 # The listed packages are those that tests can install on the hosts.
 build_host_images() {
   image="$(dirname "$0")/../test/harness/scripts/systemd/image.sh"
@@ -60,6 +67,7 @@ build_host_images() {
 add_unpackaged() {
   unpack_peers
   [ "$mode" != --nightly ] || unpack_clients
+  [ "$mode" != --nightly ] || install_newest_postgres
   [ "$(id -u)" != 0 ] || build_host_images
 }
 missing=""

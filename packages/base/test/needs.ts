@@ -17,6 +17,9 @@ export const GOLDEN = join(ROOT, 'test/golden');
 /** The directory in which `npm run setup:peers` unpacks packages that must not be installed. */
 export const PEERS = join(ROOT, '.peers');
 
+/** The newest PostgreSQL is outside the checkout, which the user postgres may be unable to read. */
+export const NEWEST_POSTGRES = '/opt/holdfast-test-postgresql/bin';
+
 /** Maps each Debian package to a file that exists if the package is installed. */
 const PACKAGES = {
   ansible: join(PEERS, 'ansible/bin/ansible-playbook'),
@@ -51,6 +54,7 @@ const PACKAGES = {
   'pacemaker-resource-agents': '/usr/lib/ocf/resource.d/pacemaker/Stateful',
   pcs: join(PEERS, 'pcs/usr/sbin/pcs'),
   postgresql: '/usr/lib/postgresql',
+  'postgresql-newest': join(NEWEST_POSTGRES, 'postgres'),
   prometheus: '/usr/bin/promtool',
   'prometheus-hacluster-exporter': '/usr/bin/ha_cluster_exporter',
   pycodestyle: '/usr/bin/pycodestyle',

@@ -25,6 +25,14 @@ const PARAMETERS = {
     longdesc:
       'Commits wait until the standbys have stored them, so a failover does not lose acknowledged commits. If a standby is lost, the cluster records it as outdated and the primary continues without it. An outdated standby is not promoted.',
   },
+  synchronous_strict: {
+    type: 'boolean',
+    default: false,
+    reloadable: true,
+    shortdesc: 'Block commits while no standby is available',
+    longdesc:
+      'A commit is acknowledged only when at least two servers have stored it. In a two-node cluster, commits therefore wait while either server is down. Implies synchronous=true.',
+  },
   max_lag: {
     type: 'integer',
     default: 16,

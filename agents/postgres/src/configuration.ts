@@ -2,6 +2,7 @@
 import { POSTGRES_RECOVERY_SETTINGS } from './control.ts';
 import { WEAK_COMMIT_OVERRIDES } from './facts.ts';
 import { executePostgres, type PostgresProcess, selectJsonObject } from './query.ts';
+import { POSTGRES_SLOT_SETTINGS, POSTGRES_SLOTS, type PostgresSlot } from './slot-facts.ts';
 import type { PostgresWorld } from './world.ts';
 
 /** The settings that `checkPostgresSetup` reads. */
@@ -9,17 +10,6 @@ export const POSTGRES_SETUP_SETTINGS = [
   ...['listen_addresses', 'hba_file', 'data_directory', 'config_file'],
   ...['wal_level', 'max_wal_senders', 'fsync', 'full_page_writes'],
 ] as const;
-
-export type PostgresSlot = {
-  readonly name: string;
-  readonly isLogical: boolean;
-  readonly isTemporary: boolean;
-  /** The PID of the WAL sender that is using the slot. */
-  readonly pid: number | null;
-  readonly isLost: boolean | null;
-  /** Set only on a primary. */
-  readonly retainedBytes: number | null;
-};
 
 export type PostgresConfiguration = {
   readonly settings: Readonly<Record<string, string>>;
@@ -36,7 +26,7 @@ const names = (list: readonly string[]): string => `('${list.join("', '")}')`;
 const RECOVERY_SETTINGS = Object.keys(POSTGRES_RECOVERY_SETTINGS);
 const READ_SETTINGS = [
   ...[...POSTGRES_SETUP_SETTINGS, ...RECOVERY_SETTINGS],
-  ...['max_slot_wal_keep_size', 'wal_receiver_status_interval'],
+  ...[...POSTGRES_SLOT_SETTINGS, 'wal_receiver_status_interval'],
 ];
 /** The configured value of the row `s` of pg_settings. */
 const FILE_VALUE = `coalesce((select f.setting from pg_file_settings f where lower(f.name) = s.name
@@ -53,9 +43,7 @@ const CONFIGURATION = selectJsonObject({
     'database ' || (select datname from pg_database where oid = setdatabase))) ${WEAK_COMMIT_OVERRIDES})`,
   raised: `(select json_agg(name || ' = ' || setting) from pg_settings s
     where name in ${names(RECOVERY_SETTINGS)} and source = 'command line' and setting <> ${FILE_VALUE})`,
-  slots: `(select json_agg(json_build_object('name', slot_name, 'isLogical', slot_type = 'logical',
-    'isTemporary', temporary, 'pid', active_pid, 'isLost', wal_status = 'lost', 'retainedBytes',
-    case when not pg_is_in_recovery() then pg_current_wal_lsn() - restart_lsn end)) from pg_replication_slots)`,
+  slots: POSTGRES_SLOTS,
 });
 
 export async function readPostgresConfiguration(

@@ -22,10 +22,11 @@ import {
 } from './obstacles.ts';
 import { changePostgresSettings, type PostgresProcess } from './query.ts';
 import { pollPostgres } from './server.ts';
-import { dropPostgresSlots } from './slots.ts';
+import { tendStandbySlots } from './standby-slots.ts';
 import { launchPostgresStandby } from './standby.ts';
 import { describePostgresObstacle, notePostgresPrimary, readPostgresStanding } from './standing.ts';
 import { postgresUpstreamConnection } from './start-script.ts';
+import { applyInitialStandbyNames } from './strict.ts';
 import { followPostgresPrimary } from './upstream.ts';
 import { type PostgresWorld, warnOnError } from './world.ts';
 
@@ -90,13 +91,15 @@ async function standBy(
     await keepPostgresPasswordFile(world);
     if (configuration.settings['wal_receiver_status_interval'] !== '1')
       await changePostgresSettings(world, server, { wal_receiver_status_interval: '1s' });
-    // The slots of a former primary would retain WAL forever.
-    await dropPostgresSlots(world, server, configuration.slots ?? []);
+    await applyInitialStandbyNames(world, server, facts);
     // A promotion must not wait for an attempt to connect to a lost node.
     if (view.nodes.get(standby.primary) === 'member')
       restart = await followPostgresPrimary(world, standby);
   });
   if (restart !== undefined) return restart;
+  await warnOnError(world, ['slots', 'cannot maintain the replication slots'], () =>
+    tendStandbySlots(world, standby),
+  );
   await publishRunningPostgres(world, view, facts);
   // Connecting may have taken several seconds, during which the record may have changed.
   const now = await readPostgresView(world);

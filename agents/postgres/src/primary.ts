@@ -118,7 +118,7 @@ function warnOfStandbys(world: PostgresWorld, view: PostgresView, facts: Postgre
 }
 
 function warnOfConfiguration(world: PostgresWorld, configuration: PostgresConfiguration): void {
-  const { weakCommits, raised, slots } = configuration;
+  const { weakCommits, raised } = configuration;
   if (weakCommits !== null && world.settings.isSynchronous)
     world.warn(
       'synchronous-commit-override',
@@ -128,11 +128,5 @@ function warnOfConfiguration(world: PostgresWorld, configuration: PostgresConfig
     world.warn(
       'settings-raised',
       `the server runs with ${raised.join(', ')} from the previous primary instead of its configured value; configure that value on this node, or lower it by restarting the primary in maintenance mode`,
-    );
-  const logical = (slots ?? []).filter(({ isLogical, isTemporary }) => isLogical && !isTemporary);
-  if (logical.length > 0)
-    world.warn(
-      'logical-slots',
-      `logical replication slots do not survive a failover: ${logical.map(({ name }) => name).join(', ')}`,
     );
 }

@@ -22,8 +22,10 @@ import { changePostgresRecord } from './record.ts';
 import { outdatePostgresNodes } from './replication.ts';
 import { findPostgresServer, pollPostgres, readPostgresEnd } from './server.ts';
 import { createPostgresSlots } from './slots.ts';
+import { stopSlotSynchronization } from './standby-slots.ts';
 import { launchPostgresStandby } from './standby.ts';
 import { describePostgresObstacle, notePostgresPrimary, readPostgresStanding } from './standing.ts';
+import { applyInitialStandbyNames } from './strict.ts';
 import { isNewerWalPosition } from './wal.ts';
 import { type PostgresWorld, warnOnError } from './world.ts';
 
@@ -47,6 +49,7 @@ export async function promotePostgres(world: PostgresWorld): Promise<Outcome> {
     return failed(checked.fault);
   }
   const { server, facts, view } = checked.value;
+  await applyInitialStandbyNames(world, server, facts);
   const others = [...view.states.keys()].filter((node) => node !== world.node);
   const [unclean] = await Promise.all([
     recordPromotion(world, facts, others),
@@ -60,6 +63,7 @@ export async function promotePostgres(world: PostgresWorld): Promise<Outcome> {
   let after = facts;
   if (facts.isStandby) {
     await executePostgres(world, server, 'select pg_promote(false)');
+    await stopSlotSynchronization(world, server);
     await pollPostgres(world, PROMOTION_MS, async () => {
       after = await requirePostgresFacts(world, server);
       return !after.isStandby;

@@ -19,8 +19,10 @@ import {
   psqlCommand,
 } from './query.ts';
 import { changePostgresRecord } from './record.ts';
-import { readPresentPostgresStandbys } from './senders.ts';
+import { type PresentStandbys, readPresentPostgresStandbys } from './senders.ts';
 import { pollPostgres } from './server.ts';
+import { warnOfStrictMode } from './strict.ts';
+import { findStandbysBehindSubscribers, holdSubscribersBehind } from './subscribers.ts';
 import {
   nextSynchronousStep,
   readSynchronousStandbyNames,
@@ -31,7 +33,8 @@ import { postgresEnvironment, type PostgresWorld } from './world.ts';
 type Primary = {
   readonly server: PostgresProcess;
   readonly view: PostgresView;
-  readonly facts: PostgresFacts;
+  readonly facts: PresentStandbys;
+  readonly configuration: PostgresConfiguration;
 };
 
 /** If a step takes longer than this, the next monitor continues it. */
@@ -47,7 +50,7 @@ export async function tendPostgresReplication(
   const until = world.monotonicNow() + TENDING_MS;
   for (let step = 0; step < STEPS_MAX && world.monotonicNow() < until; step += 1) {
     const facts = await readPresentPostgresStandbys(world, server, await readPostgresView(world));
-    const primary = { server, facts, view: await readPostgresView(world) };
+    const primary = { server, facts, configuration, view: await readPostgresView(world) };
     // After a split brain, the cluster uses the record from one partition, and this primary may have been in the
     // other.
     if (primary.view.states.get(world.node) !== 'complete') return;
@@ -61,11 +64,14 @@ export async function tendPostgresReplication(
 /** Returns true if another step may follow. */
 async function takeSynchronousStep(world: PostgresWorld, primary: Primary): Promise<boolean> {
   const { view, facts } = primary;
-  const required = readSynchronousStandbyNames(facts.standbyNames);
+  const required = readSynchronousStandbyNames(facts.standbyNames, world.settings.isStrict);
   if (required === undefined) return continueWithout(world, primary, otherNodes(view), []);
-  const step = nextSynchronousStep({ ...view, standbys: facts.standbys, required });
+  await holdSubscribersBehind(world, primary, required);
+  const intact = world.settings.isStrict ? required.filter((node) => isIntact(primary, node)) : [];
+  const step = nextSynchronousStep({ ...view, standbys: facts.standbys, required, intact });
   switch (step?.kind) {
     case undefined:
+      warnOfStrictMode(world, facts);
       await markCoveredNodes(world, view, facts);
       return false;
     case 'blocked':
@@ -79,6 +85,11 @@ async function takeSynchronousStep(world: PostgresWorld, primary: Primary): Prom
     case 'complete':
       return completeStandby(world, primary, step.node);
   }
+}
+
+function isIntact({ view, facts }: Primary, node: string): boolean {
+  const isRunning = view.nodes.get(node) === 'member' && view.roles.get(node)?.kind === 'standby';
+  return isRunning && !facts.duplicates.includes(node);
 }
 
 function otherNodes({ self, states }: PostgresView): readonly string[] {
@@ -125,7 +136,7 @@ async function waitFor(
   server: PostgresProcess,
   required: readonly string[],
 ): Promise<void> {
-  const names = synchronousStandbyNames(required);
+  const names = synchronousStandbyNames(required, world.settings.isStrict);
   await rememberPostgres(world, { barrier: undefined });
   await changePostgresSettings(world, server, { synchronous_standby_names: names });
   await pollPostgres(world, WAIT_MS, async () => {
@@ -151,13 +162,12 @@ async function continueWithout(
     warnOfBlockedCommits(world, unclean);
     return false;
   }
-  if (facts.standbyNames === synchronousStandbyNames(required)) return true;
+  const { isStrict } = world.settings;
+  if (facts.standbyNames === synchronousStandbyNames(required, isStrict)) return true;
   await waitFor(world, server, required);
+  const state = isStrict && required.length === 0 ? 'blocked' : 'continuing';
   if (nodes.length > 0)
-    world.log(
-      'warning',
-      `commits are continuing without ${nodes.join(', ')}, which is now outdated`,
-    );
+    world.log('warning', `commits are ${state} without ${nodes.join(', ')}, which is now outdated`);
   return true;
 }
 
@@ -219,7 +229,8 @@ async function passBarrier(world: PostgresWorld, server: PostgresProcess): Promi
   return pollPostgres(world, WAIT_MS, isPassed);
 }
 
-async function recordLags(world: PostgresWorld, { server, view, facts }: Primary): Promise<void> {
+async function recordLags(world: PostgresWorld, primary: Primary): Promise<void> {
+  const { server, view, facts } = primary;
   const { maxLagBytes, maxLagMs } = world.settings;
   const now = world.monotonicNow();
   const before = (await readPostgresMemory(world)).unconfirmed ?? {};
@@ -228,14 +239,23 @@ async function recordLags(world: PostgresWorld, { server, view, facts }: Primary
   const overdue = Object.entries(unconfirmed).flatMap(([node, [, since]]) =>
     now - since > maxLagMs ? [node] : [],
   );
-  const changes = changedPostgresLagStates({
+  const proposed = changedPostgresLagStates({
     ...view,
     standbys: facts.standbys,
     maxLagBytes,
     overdue,
   });
-  const after = new Map([...view.states, ...changes]);
-  const covered = [...after.keys()].filter((n) => n !== view.self && after.get(n) === 'complete');
+  const complete = (states: PostgresDataStates): readonly string[] =>
+    [...states.keys()].filter((node) => node !== view.self && states.get(node) === 'complete');
+  // An unclean node may not know that it is outdated. The next monitor releases a standby that this one outdates.
+  const unclean = otherNodes(view).filter((node) => view.nodes.get(node) === 'unclean');
+  const joining = complete(proposed);
+  await holdSubscribersBehind(world, primary, [...complete(view.states), ...joining, ...unclean]);
+  const behind = joining.length > 0 ? await findStandbysBehindSubscribers(world, primary) : [];
+  const changes = new Map(
+    [...proposed].filter(([node, state]) => state === 'outdated' || !behind.includes(node)),
+  );
+  const covered = complete(new Map([...view.states, ...changes]));
   // Commits do not wait for any standby in this case, so the record is changed even if the mark cannot be written.
   if (changes.size > 0) await changePostgresRecord(world, facts.system, () => changes);
   await markAlone(world, { timeline: facts.position.timeline, covered });

@@ -14,6 +14,8 @@ export type PostgresReport = {
   readonly alone?: PostgresAlone | undefined;
   /** The nodes that have a replication slot on this server. Set only for a primary. */
   readonly slots?: readonly string[] | undefined;
+  /** The logical slots with the option `failover` that are usable on this server. */
+  readonly failoverSlots?: readonly string[] | undefined;
   /** The database's size and time of last write, for an operator who must choose between two databases. */
   readonly description?: string | undefined;
 };
@@ -27,6 +29,7 @@ export function formatPostgresReport(report: PostgresReport): string {
     shutdown: isShutDown === true ? 'true' : undefined,
     alone: alone && [alone.timeline, ...alone.covered].join(' '),
     slots: slots?.join(' '),
+    failover: report.failoverSlots?.join(' '),
   }).filter((field): field is [string, string] => field[1] !== undefined);
   return new URLSearchParams(fields).toString().replaceAll('&', ' ');
 }
@@ -45,6 +48,7 @@ export function parsePostgresReport(text: string): PostgresReport {
     isShutDown: fields.has('shutdown'),
     alone: led === undefined ? undefined : { timeline: Number(led), covered },
     slots: fields.has('slots') ? words('slots').filter((name) => name !== '') : undefined,
+    ...(fields.has('failover') ? { failoverSlots: words('failover').filter(Boolean) } : {}),
     description: field('description'),
   };
 }

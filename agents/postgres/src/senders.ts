@@ -9,6 +9,11 @@ import type { PostgresWorld } from './world.ts';
 /** A standby reconnects when its connection settings change. This grace period keeps it from becoming outdated. */
 const RECONNECT_MS = 1500;
 
+export type PresentStandbys = PostgresFacts & {
+  /** The names under which several servers replicate. */
+  readonly duplicates: readonly string[];
+};
+
 /**
  * Returns the facts with only the standbys that can be relied on. If a standby that is recorded as complete is
  * missing, it is given a short time to reconnect. With synchronous replication, a lagging standby must make progress
@@ -18,10 +23,10 @@ export async function readPresentPostgresStandbys(
   world: PostgresWorld,
   server: PostgresProcess,
   view: PostgresView,
-): Promise<PostgresFacts> {
+): Promise<PresentStandbys> {
   const { isSynchronous, replicationTimeoutMs } = world.settings;
   const leaving = await readLeavingPostgresNodes(world);
-  const read = async (): Promise<PostgresFacts> =>
+  const read = async (): Promise<PresentStandbys> =>
     withKnownSenders(world, await requirePostgresFacts(world, server), view, leaving);
   const first = await read();
   const isAwaited = (node: string): boolean =>
@@ -64,9 +69,11 @@ function withKnownSenders(
   facts: PostgresFacts,
   { nodes }: PostgresView,
   leaving: readonly string[],
-): PostgresFacts {
+): PresentStandbys {
+  const duplicates: string[] = [];
   const standbys = facts.standbys.filter(({ node, address }) => {
     const twin = facts.standbys.find((each) => each.node === node && each.address !== address);
+    if (twin !== undefined) duplicates.push(node);
     if (twin !== undefined && nodes.has(node))
       world.warn(
         'duplicate-standby',
@@ -74,5 +81,5 @@ function withKnownSenders(
       );
     return twin === undefined && !leaving.includes(node);
   });
-  return { ...facts, standbys };
+  return { ...facts, standbys, duplicates };
 }

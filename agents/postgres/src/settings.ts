@@ -7,6 +7,7 @@ type Given = Pick<TimedAgentContext, 'files'> & {
   readonly parameters: {
     readonly pgdata: string;
     readonly synchronous: boolean;
+    readonly synchronous_strict: boolean;
     readonly max_lag: number;
     readonly max_lag_time: number;
     readonly replication_timeout: number;
@@ -35,7 +36,8 @@ export async function readPostgresSettings(given: Given): Promise<PostgresSettin
     configFile: rest.config_file,
     logFile: rest.log_file ?? `${data}.log`,
     addresses: readPostgresAddresses(rest.addresses),
-    isSynchronous: rest.synchronous,
+    isSynchronous: rest.synchronous || rest.synchronous_strict,
+    isStrict: rest.synchronous_strict,
     maxLagBytes: rest.max_lag * MEGABYTE,
     maxLagMs: rest.max_lag_time,
     replicationTimeoutMs: rest.replication_timeout,

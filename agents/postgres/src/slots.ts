@@ -1,28 +1,36 @@
 /** Replication slots, with which the primary retains a bounded amount of WAL for each other node. */
 import { createHash } from 'node:crypto';
 import { publishPostgresReport } from './cluster.ts';
-import type { PostgresConfiguration, PostgresSlot } from './configuration.ts';
+import type { PostgresConfiguration } from './configuration.ts';
 import { readDiskSpace } from './disk.ts';
 import type { PostgresView } from './election.ts';
 import type { PostgresFacts } from './facts.ts';
 import { changePostgresSettings, executePostgres, type PostgresProcess } from './query.ts';
+import {
+  isManagedPostgresSlot,
+  isOperatorSlot,
+  isUsableFailoverSlot,
+  MANAGED_SLOT_PREFIX,
+  type PostgresSlot,
+  supportsFailoverSlots,
+} from './slot-facts.ts';
+import {
+  findUnsynchronizedSlots,
+  warnOfRetainedWal,
+  warnOfSlotsLostInFailover,
+} from './slot-warnings.ts';
 import { MEGABYTE, type PostgresWorld } from './world.ts';
 
-const PREFIX = 'holdfast_';
 const NAME_MAX = 63;
 const HASH_LENGTH = 8;
 const DISK_SHARE = 0.25;
 
 /** Slot names allow only lower-case letters, digits and underscores, so a hash keeps other names distinct. */
 export function postgresSlotName(node: string): string {
-  const plain = `${PREFIX}${node.toLowerCase().replaceAll(/[^a-z0-9_]/g, '_')}`;
-  if (plain === `${PREFIX}${node}` && plain.length <= NAME_MAX) return plain;
+  const plain = `${MANAGED_SLOT_PREFIX}${node.toLowerCase().replaceAll(/[^a-z0-9_]/g, '_')}`;
+  if (plain === `${MANAGED_SLOT_PREFIX}${node}` && plain.length <= NAME_MAX) return plain;
   const hash = createHash('sha256').update(node).digest('hex').slice(0, HASH_LENGTH);
   return `${plain.slice(0, NAME_MAX - HASH_LENGTH - 1)}_${hash}`;
-}
-
-export function isManagedPostgresSlot(name: string): boolean {
-  return name.startsWith(PREFIX);
 }
 
 /** Returns this node's slot on the primary, or an empty string if it has none there. */
@@ -52,7 +60,7 @@ export async function dropPostgresSlots(
   slots: readonly PostgresSlot[],
 ): Promise<void> {
   for (const { name, pid } of slots)
-    if (isManagedPostgresSlot(name) && pid === null)
+    if (pid === null)
       await executePostgres(world, server, `select pg_drop_replication_slot('${name}')`);
 }
 
@@ -105,8 +113,8 @@ type Primary = {
 export async function tendPostgresSlots(world: PostgresWorld, primary: Primary): Promise<void> {
   const { server, view, facts, configuration } = primary;
   const slots = configuration.slots ?? [];
-  const space = await readDiskSpace(`${world.settings.data}/pg_wal`);
-  const limitBytes = world.settings.maxSlotBytes ?? (space?.totalBytes ?? Infinity) * DISK_SHARE;
+  const limitBytes = await readSlotLimit(world);
+  await reportOperatorSlots(world, primary, limitBytes);
   const active = [...view.roles.keys()].filter((node) => node !== view.self);
   const nodes = [...new Set([...view.states.keys(), ...active])].filter((n) => n !== view.self);
   const plan = planPostgresSlots({ slots, senders: facts.standbys, nodes, active, limitBytes });
@@ -119,9 +127,42 @@ export async function tendPostgresSlots(world: PostgresWorld, primary: Primary):
     await publishPostgresReport(world, { slots: [...existing].sort() });
   }
   // This limit applies even when no monitor is running, but it would also invalidate the operator's slots.
-  const hasOtherSlots = slots.some((s) => !isManagedPostgresSlot(s.name) && !s.isTemporary);
-  const isUnlimited = configuration.settings['max_slot_wal_keep_size'] === '-1';
-  if (!isUnlimited || hasOtherSlots || !Number.isFinite(limitBytes)) return;
+  if (!slots.some(isOperatorSlot))
+    await limitPostgresSlots(world, server, configuration.settings, limitBytes);
+}
+
+async function reportOperatorSlots(
+  world: PostgresWorld,
+  { server, view, configuration }: Primary,
+  limitBytes: number,
+): Promise<void> {
+  const { settings } = configuration;
+  const slots = configuration.slots ?? [];
+  const pending = findUnsynchronizedSlots(slots, view);
+  warnOfRetainedWal(world, { slots, settings }, { limitBytes, isStandby: false });
+  warnOfSlotsLostInFailover(world, { slots, settings }, pending);
+  if (!supportsFailoverSlots(settings)) return;
+  const failoverSlots = slots.filter(isUsableFailoverSlot).map(({ name }) => name);
+  await publishPostgresReport(world, { failoverSlots });
+  // A new copy becomes usable when the client has read past such a record, and an idle server writes none.
+  if (pending.some(({ pid }) => pid !== null))
+    await executePostgres(world, server, 'select pg_log_standby_snapshot()');
+}
+
+/** Returns how many bytes of WAL a slot may retain. */
+export async function readSlotLimit({ settings }: PostgresWorld): Promise<number> {
+  const space = await readDiskSpace(`${settings.data}/pg_wal`);
+  return settings.maxSlotBytes ?? (space?.totalBytes ?? Infinity) * DISK_SHARE;
+}
+
+/** Sets max_slot_wal_keep_size, unless it already has a value. */
+export async function limitPostgresSlots(
+  world: PostgresWorld,
+  server: PostgresProcess,
+  settings: PostgresConfiguration['settings'],
+  limitBytes: number,
+): Promise<void> {
+  if (settings['max_slot_wal_keep_size'] !== '-1' || !Number.isFinite(limitBytes)) return;
   const limit = `${Math.ceil(limitBytes / MEGABYTE)}MB`;
   await changePostgresSettings(world, server, { max_slot_wal_keep_size: limit });
   world.log('notice', `max_slot_wal_keep_size was unlimited and is now ${limit}`);

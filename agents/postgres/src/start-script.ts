@@ -6,6 +6,7 @@ import { POSTGRES_RECOVERY_SETTINGS } from './control.ts';
 import { postgresServerAt } from './facts.ts';
 import { postgresMarks } from './marks.ts';
 import { postgresConnection, quotePostgresText } from './query.ts';
+import { initialStandbyNames } from './strict.ts';
 import { type PostgresWorld, quoteShellWord, shellLine } from './world.ts';
 
 export type PostgresFollowing = {
@@ -28,6 +29,8 @@ export function postgresUpstreamConnection(world: PostgresWorld, node: string): 
     ...{ ...postgresServerAt(world, node), user },
     ...(password === undefined ? {} : { passfile: postgresMarks(world).passwords }),
     application_name: world.node,
+    // Slot synchronization logs in to this database.
+    dbname: 'postgres',
     options: `-c wal_sender_timeout=${timeoutMs}`,
     tcp_user_timeout: timeoutMs,
   });
@@ -56,7 +59,7 @@ export function preparePostgresLines(
   const { passwords, walDirectory } = postgresMarks(world);
   const own = [
     `primary_conninfo = ${quotePostgresText(connection).replaceAll('\\', '\\\\')}`,
-    "synchronous_standby_names = ''",
+    `synchronous_standby_names = '${initialStandbyNames(world)}'`,
     "wal_receiver_status_interval = '1s'",
   ];
   const replaced = `^ *((primary_conninfo|synchronous_standby_names|wal_receiver_status_interval) *=|primary_slot_name *= *'(holdfast_|'))`;

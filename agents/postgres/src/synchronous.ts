@@ -23,6 +23,8 @@ export type SynchronousFacts = {
   readonly standbys: readonly PostgresStandby[];
   readonly states: PostgresDataStates;
   readonly nodes: ReadonlyMap<string, PostgresNodeState>;
+  /** In strict mode: the standbys whose server is still running, so that their data cannot have been replaced. */
+  readonly intact?: readonly string[];
 };
 
 export type SynchronousStep =
@@ -61,6 +63,10 @@ export function nextSynchronousStep(facts: SynchronousFacts): SynchronousStep | 
   const lost = [...new Set([...required.filter((node) => !isPresent(node)), ...counted])].filter(
     (node) => node !== self && !(required.includes(node) && isPresent(node)),
   );
+  // In strict mode nothing is acknowledged without the last standbys, so they remain complete.
+  const isKept = (node: string): boolean =>
+    facts.intact?.includes(node) === true && required.includes(node) && counted.includes(node);
+  if (present.length === 0 && lost.every(isKept)) return undefined;
   const unclean = lost.filter((node) => nodes.get(node) === 'unclean');
   const nowLost = lost.filter((node) => !unclean.includes(node));
   if (nowLost.length > 0) {
@@ -79,12 +85,15 @@ export function nextSynchronousStep(facts: SynchronousFacts): SynchronousStep | 
   return fresh && { kind: 'complete', node: fresh.node };
 }
 
+/** A name that no node can have, so that commits wait indefinitely. */
+const NO_STANDBY = '"holdfast: no standby"';
+
 /**
  * Returns the value for `synchronous_standby_names`. Commits wait for all listed standbys, not just the first to
  * respond, because any of them may be promoted.
  */
-export function synchronousStandbyNames(required: readonly string[]): string {
-  if (required.length === 0) return '';
+export function synchronousStandbyNames(required: readonly string[], isStrict = false): string {
+  if (required.length === 0) return isStrict ? NO_STANDBY : '';
   const names = required.map((node) => `"${node.replaceAll('"', '""')}"`);
   return `FIRST ${required.length} (${names.join(', ')})`;
 }
@@ -93,8 +102,12 @@ export function synchronousStandbyNames(required: readonly string[]): string {
  * Returns undefined if the agent did not write this value. In that case, commits may be waiting for different servers
  * or for fewer of them.
  */
-export function readSynchronousStandbyNames(text: string): readonly string[] | undefined {
+export function readSynchronousStandbyNames(
+  text: string,
+  isStrict = false,
+): readonly string[] | undefined {
+  if (text === synchronousStandbyNames([], isStrict)) return [];
   const quoted = [...text.matchAll(/"((?:[^"]|"")*)"/g)];
   const names = quoted.map(([, name = '']) => name.replaceAll('""', '"'));
-  return synchronousStandbyNames(names) === text ? names : undefined;
+  return synchronousStandbyNames(names, isStrict) === text ? names : undefined;
 }

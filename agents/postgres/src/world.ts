@@ -24,6 +24,8 @@ export type PostgresSettings = {
   /** Server addresses by node name. A node without an entry is reached by its name. */
   readonly addresses: ReadonlyMap<string, string>;
   readonly isSynchronous: boolean;
+  /** Commits wait even if no standby is available. */
+  readonly isStrict: boolean;
   /** With asynchronous replication, a standby that lags by more than this is not promoted. */
   readonly maxLagBytes: number;
   readonly maxLagMs: number;

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { createAgentTestHost } from '@holdfast/agent/test-host';
 import { agent } from '@holdfast/postgres';
 import t from 'tap';
-import type { PostgresSlot } from '#src/configuration.js';
+import type { PostgresSlot } from '#src/slot-facts.js';
 import { findHbaMethod } from '#src/hba.js';
 import { planPostgresSlots, postgresSlotName, type SlotFacts } from '#src/slots.js';
 import { findEnabledPostgresUnit } from '#src/units.js';

@@ -26,6 +26,9 @@ const HARMLESS_WARNINGS: ReadonlySet<string> = new Set([
   'log-size',
   'logical-slots',
   'settings-raised',
+  'slot-invalid',
+  'slot-retention',
+  'slot-sync',
   'synchronous-commit-override',
   'replication-lag',
 ]);

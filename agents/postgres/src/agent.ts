@@ -1,5 +1,12 @@
 /** Resource agent for PostgreSQL with streaming replication: one primary, and standbys that can take over from it. */
-import { type Context, defineAgent, type Outcome, success, withWarnings } from '@holdfast/agent';
+import {
+  type Context,
+  defineAgent,
+  operationBudgetMs,
+  type Outcome,
+  success,
+  withWarnings,
+} from '@holdfast/agent';
 import { validatePostgres } from './checks.ts';
 import { demotePostgres, notifyPostgres, startPostgres, stopPostgres } from './instance.ts';
 import { monitorPostgres } from './monitor.ts';
@@ -170,12 +177,14 @@ async function withWorld(
   act: (world: PostgresWorld) => Promise<Outcome>,
 ): Promise<Outcome> {
   const { resource, node = resource } = context;
+  const deadline = context.monotonicNow() + operationBudgetMs(context);
+  const remainingMs = (): number => deadline - context.monotonicNow();
   const settings = await readPostgresSettings(context);
   const warnings = new Map<string, string>();
   const warn = (code: string, message: string): void => {
     warnings.set(code, message);
   };
-  const outcome = await act({ ...context, node, settings, warn });
+  const outcome = await act({ ...context, node, settings, warn, remainingMs });
   return withWarnings(
     outcome,
     [...warnings].map(([code, message]) => ({ code, message })),

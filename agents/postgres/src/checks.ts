@@ -12,7 +12,7 @@ import { describePsqlError } from './session.ts';
 import { postgresPeers } from './standing.ts';
 import { postgresCommand } from './start-script.ts';
 import { findEnabledPostgresUnit } from './units.ts';
-import { MEGABYTE, type PostgresWorld, runAsPostgres } from './world.ts';
+import { MEGABYTE, postgresConfigFile, type PostgresWorld, runAsPostgres } from './world.ts';
 
 type Settings = Readonly<Record<string, string>>;
 
@@ -96,7 +96,8 @@ export async function checkPostgresSetup(
   settings: Settings,
 ): Promise<void> {
   const { node, settings: own } = world;
-  const { config_file: file = '', data_directory: directory = own.data } = settings;
+  const file = postgresConfigFile(own);
+  const { data_directory: directory = own.data } = settings;
   const unit = await findEnabledPostgresUnit(world, file);
   if (unit !== undefined) world.warn('setup-unit', unit);
   await checkLogSize(world);

@@ -24,8 +24,13 @@ export async function readPostgresView(world: PostgresWorld): Promise<PostgresVi
   ]);
   // A configured node that has never joined has no status.
   const unseen = record.nodes.map(({ name }) => [name, 'down'] as const);
+  const { states, system, adopted, replacement } = record;
+  // The cluster is about to demote such a primary, so nobody may follow it.
+  const isSuperseded = ([node, { kind }]: readonly [string, PostgresRole]): boolean =>
+    kind === 'primary' && adopted !== undefined && node !== adopted;
   return {
-    ...{ self: world.node, states: record.states, system: record.system, roles },
+    ...{ self: world.node, states, system, adopted, replacement },
+    roles: new Map([...roles].filter((entry) => !isSuperseded(entry))),
     nodes: new Map([...unseen, ...status]),
     reports: new Map([...reports].map(([node, text]) => [node, parsePostgresReport(text)])),
   };

@@ -7,7 +7,7 @@ import type { PostgresWorld } from './world.ts';
 
 /** The settings that `checkPostgresSetup` reads. */
 export const POSTGRES_SETUP_SETTINGS = [
-  ...['listen_addresses', 'hba_file', 'data_directory', 'config_file'],
+  ...['listen_addresses', 'hba_file', 'data_directory'],
   ...['wal_level', 'max_wal_senders', 'fsync', 'full_page_writes'],
 ] as const;
 

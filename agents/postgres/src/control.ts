@@ -11,6 +11,8 @@ export const POSTGRES_RECOVERY_SETTINGS = {
   max_locks_per_transaction: 'max_locks_per_xact',
 } as const;
 
+const FIRST_USER_OID = 16_384;
+
 export type PostgresControl = {
   /** Assigned by initdb, and the same in all copies of a database. */
   readonly system: string;
@@ -19,6 +21,11 @@ export type PostgresControl = {
   readonly checkpoint: WalPosition;
   readonly checkpointTime: string;
   readonly segmentBytes: number;
+  readonly pageBytes: number;
+  /** No table, role or other object has been created since initdb. */
+  readonly isBlank: boolean;
+  /** This is a base backup whose recovery has begun, but has not reached a consistent state. */
+  readonly isInBackup: boolean;
   /** The primary's values of `POSTGRES_RECOVERY_SETTINGS`. */
   readonly settings: ReadonlyMap<string, number>;
 };
@@ -38,6 +45,11 @@ export async function readPostgresControl(world: PostgresWorld): Promise<Postgre
     },
     checkpointTime: `${field('Time of latest checkpoint').replaceAll(/ +/g, ' ')} UTC`,
     segmentBytes: Number(field('Bytes per WAL segment')),
+    pageBytes: Number(field('WAL block size')),
+    isBlank:
+      field('Database cluster state') === 'shut down' &&
+      Number.parseInt(field("Latest checkpoint's NextOID"), 10) < FIRST_USER_OID,
+    isInBackup: (parseWalLocation(field('Backup start location')) ?? 0n) > 0n,
     settings: new Map(
       Object.entries(POSTGRES_RECOVERY_SETTINGS).map(([name, label]) => [
         name,

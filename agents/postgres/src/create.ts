@@ -1,6 +1,8 @@
 /** Creates the initial database. This happens only once in the lifetime of a cluster. */
 import { fail, ok, type Result } from '@holdfast/agent';
-import { type PostgresSettings, quoteShellWord, shellLine } from './world.ts';
+import type { PostgresView } from './election.ts';
+import { acceptPostgresLossCommand, isPostgresLossAccepted, postgresPeers } from './standing.ts';
+import { type PostgresSettings, type PostgresWorld, quoteShellWord, shellLine } from './world.ts';
 
 /** Initial server settings. `wal_keep_size` retains WAL so that a standby can catch up after an outage. */
 const SETTINGS = ["listen_addresses = '*'", 'wal_keep_size = 512MB'];
@@ -34,4 +36,23 @@ export function createPostgresLines(settings: PostgresSettings): Result<readonly
     `if [ -e ${quoteShellWord(data)} ]; then ${shellLine(['rmdir', data])}; fi`,
     shellLine(['mv', fresh, data]),
   ]);
+}
+
+/** A new database must never replace one that exists on another node or that previously existed in the cluster. */
+export async function mayCreatePostgres(
+  world: PostgresWorld,
+  view: PostgresView,
+): Promise<boolean> {
+  if (world.settings.createOn !== view.self || view.states.size > 0) return false;
+  const peers = postgresPeers(world, view);
+  if (peers.some((node) => view.reports.get(node)?.system !== undefined)) return false;
+  const silent = peers.filter(
+    (node) => !view.reports.has(node) && view.roles.get(node)?.kind !== 'empty',
+  );
+  if (silent.length === 0 || (await isPostgresLossAccepted(world))) return true;
+  world.warn(
+    'no-primary',
+    `the database has not been created yet: waiting for ${silent.join(', ')}, which may have one. To create it now: ${acceptPostgresLossCommand(world)}`,
+  );
+  return false;
 }

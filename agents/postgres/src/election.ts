@@ -37,6 +37,10 @@ export type PostgresView = {
   readonly states: PostgresDataStates;
   /** The recorded system identifier. */
   readonly system: string | undefined;
+  /** The node whose database an administrator has chosen, until that node is promoted. */
+  readonly adopted?: string | undefined;
+  /** The ID of an adoption on another node, until this node has a complete copy of that database. */
+  readonly replacement?: string | undefined;
   readonly roles: ReadonlyMap<string, PostgresRole>;
   readonly reports: ReadonlyMap<string, PostgresReport>;
 };

@@ -41,6 +41,7 @@ const OWN_FACTS = selectJsonObject({
   isPaused: onStandby('pg_is_wal_replay_paused()'),
   waitEvent: "(select wait_event from pg_stat_activity where backend_type = 'startup')",
   isStreaming: "exists(select from pg_stat_wal_receiver where status = 'streaming')",
+  readsArchive: "current_setting('restore_command') <> ''",
   upstream: "current_setting('primary_conninfo')",
   slot: "current_setting('primary_slot_name')",
   standbyNames: "current_setting('synchronous_standby_names')",
@@ -56,7 +57,7 @@ type Sender = Omit<PostgresStandby, 'lagBytes'> & {
 
 type OwnAnswer = Pick<
   PostgresFacts,
-  'isStandby' | 'system' | 'isStreaming' | 'upstream' | 'slot' | 'standbyNames'
+  'isStandby' | 'system' | 'readsArchive' | 'isStreaming' | 'upstream' | 'slot' | 'standbyNames'
 > &
   Readonly<Record<'segment' | 'written' | 'received' | 'replayed' | 'waitEvent', string | null>> & {
     readonly isPaused: boolean | null;
@@ -80,6 +81,7 @@ export type PostgresFacts = {
   /** True if a query is blocking WAL replay on the standby. */
   readonly hasConflict: boolean;
   readonly isStreaming: boolean;
+  readonly readsArchive: boolean;
   /** The values of primary_conninfo, primary_slot_name and synchronous_standby_names. */
   readonly upstream: string;
   readonly slot: string;
@@ -157,6 +159,7 @@ export type PostgresUpstream = {
   readonly node: string;
   readonly system: string;
   readonly history: WalHistory;
+  readonly historyText: string | undefined;
   /** The name of the primary's oldest WAL segment, without the timeline. */
   readonly oldestPart: string;
   readonly slots: readonly string[];
@@ -176,6 +179,7 @@ export async function readPostgresUpstream(
   return ok({
     ...{ node, system: upstream.system, hasWeakCommits: upstream.hasWeakCommits },
     history: readWalHistory(timeline, upstream.history ?? undefined),
+    historyText: upstream.history ?? undefined,
     oldestPart: segments.map((name) => name.slice(TIMELINE_DIGITS)).sort()[0] ?? '',
     slots: upstream.slots ?? [],
   });

@@ -1,5 +1,6 @@
 /** The standby's monitor: keeps it following the primary, and gives it a promotion score if it may take over. */
-import { OCF, type Outcome, success } from '@holdfast/agent';
+import { type Outcome, success } from '@holdfast/agent';
+import { isPostgresSuperseded } from './adoption.ts';
 import { checkPostgresSetup } from './checks.ts';
 import { publishPostgresRole, readPostgresView, setPromotionScore } from './cluster.ts';
 import { type PostgresConfiguration, readPostgresConfiguration } from './configuration.ts';
@@ -7,24 +8,25 @@ import { readPostgresControl } from './control.ts';
 import { checkPostgresDisks } from './disk.ts';
 import {
   findPostgresPrimary,
-  hasPromotablePostgresServer,
   newerPostgresStandbys,
   postgresPromotionScore,
   type PostgresView,
 } from './election.ts';
 import { type PostgresFacts, requirePostgresFacts } from './facts.ts';
+import { awaitsHeldPostgres } from './hold.ts';
 import { publishRunningPostgres } from './inventory.ts';
 import { keepPostgresPasswordFile, readPostgresAlone } from './marks.ts';
-import {
-  findOwnPostgresObstacle,
-  findPostgresObstacle,
-  type PostgresObstacle,
-} from './obstacles.ts';
+import { findOwnPostgresObstacle, findPostgresObstacle } from './obstacles.ts';
 import { changePostgresSettings, type PostgresProcess } from './query.ts';
 import { pollPostgres } from './server.ts';
 import { tendStandbySlots } from './standby-slots.ts';
 import { launchPostgresStandby } from './standby.ts';
-import { describePostgresObstacle, notePostgresPrimary, readPostgresStanding } from './standing.ts';
+import {
+  describePostgresObstacle,
+  notePostgresPrimary,
+  readPostgresStanding,
+  reportPostgresObstacle,
+} from './standing.ts';
 import { postgresUpstreamConnection } from './start-script.ts';
 import { applyInitialStandbyNames } from './strict.ts';
 import { followPostgresPrimary } from './upstream.ts';
@@ -51,6 +53,7 @@ export async function tendPostgresStandby(
     world.warn('replay-paused', 'WAL replay is paused; to resume: SELECT pg_wal_replay_resume()');
   }
   const view = await readPostgresView(world);
+  if (await isPostgresSuperseded(world, view)) return launchPostgresStandby(world);
   const primary = findPostgresPrimary(view.roles, view.self)?.node;
   const isFull = await checkPostgresDisks(world);
   const standby = { server, view, facts };
@@ -129,23 +132,20 @@ async function standForElection(
   const role = { kind: 'standby', position: facts.position } as const;
   const candidate = { ...view, role, others: view.roles };
   const score = obstacle === undefined && !isFull ? postgresPromotionScore(candidate) : undefined;
-  await setPromotionScore(world, score);
+  await enterElection(world, view, score);
   const [newer] = obstacle?.kind === 'behind' ? [obstacle.node] : newerPostgresStandbys(candidate);
   if (newer !== undefined && obstacle?.kind !== 'conflict')
     await fetchFromPostgresStandby(world, { ...standby, facts }, newer);
-  return obstacle === undefined ? success : reportObstacle(world, view, obstacle);
+  return obstacle === undefined ? success : reportPostgresObstacle(world, view, obstacle);
 }
 
-function reportObstacle(
+async function enterElection(
   world: PostgresWorld,
   view: PostgresView,
-  obstacle: PostgresObstacle,
-): Outcome {
-  const reason = describePostgresObstacle(world, view, obstacle);
-  if (obstacle.kind !== 'outdated') world.warn('no-primary', reason);
-  else if (!hasPromotablePostgresServer(view.roles, view.states))
-    return { code: OCF.degraded, reason };
-  return success;
+  score: number | undefined,
+): Promise<void> {
+  if (score === undefined || !(await awaitsHeldPostgres(world, view)))
+    await setPromotionScore(world, score);
 }
 
 /** Publishes the end of this standby's WAL if it has replayed all of it, and returns the latest facts. */

@@ -1,5 +1,6 @@
 /** Start, stop, demote and notify. A promotion waits for all of them, so they do as little as possible. */
 import { errorMessage, failed, OCF, type Outcome, success } from '@holdfast/agent';
+import { isPostgresSuperseded } from './adoption.ts';
 import { checkStoppedPostgres } from './checks.ts';
 import {
   forgetPostgresRole,
@@ -7,22 +8,25 @@ import {
   readPostgresRoles,
   readPostgresView,
 } from './cluster.ts';
+import { readPostgresControl } from './control.ts';
 import { checkPostgresDisks } from './disk.ts';
-import { findPostgresPrimary } from './election.ts';
+import { findPostgresPrimary, isPromotablePostgresNode } from './election.ts';
 import { type PostgresFacts, readPostgresFacts } from './facts.ts';
 import { publishPostgresPosition } from './follow.ts';
+import { hasPostgresStandbyBehind } from './hold.ts';
 import { publishStoppedPostgres, readPostgresDataVersion } from './inventory.ts';
 import { endPostgresJob, postponePostgresJob, readPostgresJob } from './job.ts';
 import { forgetLeavingPostgresNodes, markLeavingPostgresNodes } from './leaving.ts';
-import { readPostgresAlone } from './marks.ts';
+import { hasPostgresFile, readPostgresAlone } from './marks.ts';
 import { readPostgresMemory, rememberPostgres } from './memory.ts';
 import { describeFailedPostgresJob, tendPostgres } from './monitor.ts';
 import type { PostgresProcess } from './query.ts';
 import { findPostgresServer, pollPostgres, stopPostgresServer } from './server.ts';
+import { isOwnPostgresShutdown } from './shutdown.ts';
 import { launchPostgresStandby } from './standby.ts';
 import { notePostgresPrimary } from './standing.ts';
 import { connectPostgresStandby } from './upstream.ts';
-import { type PostgresWorld, warnOnError } from './world.ts';
+import { isOtherNodePromoted, type PostgresWorld, warnOnError } from './world.ts';
 
 type Running = { readonly server: PostgresProcess; readonly facts: PostgresFacts };
 
@@ -33,7 +37,7 @@ export async function startPostgres(world: PostgresWorld): Promise<Outcome> {
   const job = await readPostgresJob(world);
   if (job?.kind === 'running' || job?.kind === 'waiting') return success;
   const server = await findPostgresServer(world);
-  // A primary that was started outside the cluster is restarted as a standby.
+  // A primary that was started outside the cluster is stopped until it is promoted.
   if (await isStandby(world, server)) return success;
   if (server === undefined && isOtherNodePromoted(world)) return startDuringPromotion(world);
   const launched = await launchPostgresStandby(world);
@@ -48,10 +52,6 @@ async function awaitStart(world: PostgresWorld): Promise<Outcome> {
   if (ended?.kind !== 'failed' || (await checkPostgresDisks(world))) return success;
   const problems = await checkStoppedPostgres(world);
   return failed([await describeFailedPostgresJob(world, ended.reason), ...problems].join('; '));
-}
-
-function isOtherNodePromoted({ instances, node }: PostgresWorld): boolean {
-  return instances?.promote.some((each) => each.node !== node) === true;
 }
 
 /** With asynchronous replication the start is not deferred: the node being promoted needs this server's WAL. */
@@ -75,6 +75,7 @@ export async function stopPostgres(world: PostgresWorld): Promise<Outcome> {
   try {
     await forgetPostgresRole(world);
     if (wasRunning) await publishStoppedPostgres(world);
+    await releaseLastPrimary(world);
   } catch (cause) {
     // The server is gone, and a failed stop would get the node fenced.
     world.log('warning', `cannot report that the server has stopped: ${errorMessage(cause)}`);
@@ -82,13 +83,34 @@ export async function stopPostgres(world: PostgresWorld): Promise<Outcome> {
   return success;
 }
 
-/** Stops the primary and waits for it to exit. The server is then restarted as a standby. */
+/** When the whole resource stops, the primary is left as an ordinary database, which pg_upgrade requires. */
+async function releaseLastPrimary(world: PostgresWorld): Promise<void> {
+  const { active = [], promoted = [], unpromoted = [], stop = [] } = world.instances ?? {};
+  const isStopping = [...active, ...promoted, ...unpromoted].every(({ node }) =>
+    stop.some((each) => each.node === node),
+  );
+  if (!isStopping || isOtherNodePromoted(world) || !(await isOwnPostgresShutdown(world))) return;
+  const { self, states } = await readPostgresView(world);
+  if (!isPromotablePostgresNode(self, states)) return;
+  if ((await readPostgresControl(world)).state === 'shut down')
+    await world.files.remove(`${world.settings.data}/standby.signal`);
+}
+
+/** Stops the primary and waits for it to exit. It becomes a standby when another node is promoted. */
 export async function demotePostgres(world: PostgresWorld): Promise<Outcome> {
   const server = await findPostgresServer(world);
-  if (server === undefined && (await readPostgresJob(world)) !== undefined) return success;
+  const job = await readPostgresJob(world);
+  // The job of a promotion that has timed out may still be starting a primary.
+  if (job !== undefined && (await readPostgresMemory(world)).hasResumeFailed === true)
+    await endPostgresJob(world);
+  else if (server === undefined && job !== undefined) return success;
   if (await isStandby(world, server)) return success;
   const stopped = await stopPostgresServer(world);
   if (stopped.code !== OCF.ok || server === undefined) return stopped;
+  return continueUnpromoted(world);
+}
+
+async function continueUnpromoted(world: PostgresWorld): Promise<Outcome> {
   // A synchronous standby already has every acknowledged commit and needs nothing more from this server.
   if (!world.settings.isSynchronous || !isOtherNodePromoted(world)) {
     const isStopping = world.instances?.stop.some(({ node }) => node === world.node) === true;
@@ -107,9 +129,11 @@ async function restartAsStandby(world: PostgresWorld): Promise<Outcome> {
 }
 
 async function waitForJob(world: PostgresWorld): Promise<void> {
-  await pollPostgres(world, START_WAIT_MS, async () => {
+  await pollPostgres(world, Math.min(START_WAIT_MS, world.remainingMs()), async () => {
     return (await readPostgresJob(world))?.kind !== 'running';
   });
+  // This remembers the new postmaster.
+  await findPostgresServer(world);
 }
 
 export async function notifyPostgres(world: PostgresWorld): Promise<Outcome> {
@@ -128,15 +152,17 @@ async function isStandby(
   world: PostgresWorld,
   server: PostgresProcess | undefined,
 ): Promise<boolean> {
-  if (server?.status === 'starting')
-    return (await world.files.read(`${world.settings.data}/standby.signal`)) !== undefined;
+  if (server === undefined) return false;
+  if (await hasPostgresFile(world, 'recovery.signal')) return true;
+  if (server.status === 'starting') return hasPostgresFile(world, 'standby.signal');
   if ((await readPostgresMemory(world)).isHung === true) return false;
   return (await queryRunning(world))?.facts.isStandby === true;
 }
 
 async function queryRunning(world: PostgresWorld): Promise<Running | undefined> {
   const server = await findPostgresServer(world);
-  if (server?.status !== 'ready') return undefined;
+  if (server?.status !== 'ready' || (await hasPostgresFile(world, 'recovery.signal')))
+    return undefined;
   const facts = await readPostgresFacts(world, server);
   return facts.ok ? { server, facts: facts.value } : undefined;
 }
@@ -144,6 +170,7 @@ async function queryRunning(world: PostgresWorld): Promise<Running | undefined> 
 /** Publishes the WAL position so that the new primary can catch up. Changing the score would abort the transition. */
 async function beforePromotion(world: PostgresWorld): Promise<void> {
   if (world.instances?.promote.some(({ node }) => node === world.node) === true) return;
+  if ((await readPostgresJob(world))?.kind === 'held') await serveMissingWal(world);
   // With asynchronous replication, the promotion waits for this node's WAL position, and no monitor runs on this node
   // until the promotion has finished.
   if (!world.settings.isSynchronous)
@@ -157,6 +184,13 @@ async function beforePromotion(world: PostgresWorld): Promise<void> {
   await publishPostgresPosition(world, { ...running, view: await readPostgresView(world) });
 }
 
+async function serveMissingWal(world: PostgresWorld): Promise<void> {
+  const view = await readPostgresView(world);
+  const role = view.roles.get(view.self);
+  if (role?.kind === 'standby' && role.position && hasPostgresStandbyBehind(view, role.position))
+    await launchPostgresStandby(world);
+}
+
 async function afterPromotion(world: PostgresWorld): Promise<void> {
   if (!isOtherNodePromoted(world)) return;
   const view = await readPostgresView(world);
@@ -167,6 +201,7 @@ async function afterPromotion(world: PostgresWorld): Promise<void> {
   await Promise.all([world.promotionScore.remove(), notePostgresPrimary(world, false)]);
   await rememberPostgres(world, { disconnected: undefined });
   const running = await queryRunning(world);
+  if (await isPostgresSuperseded(world, view)) return;
   if (running?.facts.isStandby === true && (await readPostgresAlone(world)) === undefined)
     await connectPostgresStandby(world, { ...running, view, primary });
 }

@@ -1,35 +1,116 @@
 /** Looks at this node's data directory, and publishes the result for the other nodes. */
-import { publishPostgresReport } from './cluster.ts';
+import { readlink } from 'node:fs/promises';
+import { publishPostgresReport, readPostgresView } from './cluster.ts';
 import { type PostgresControl, readPostgresControl } from './control.ts';
+import { listDirectory } from './disk.ts';
 import type { PostgresView } from './election.ts';
 import type { PostgresFacts } from './facts.ts';
-import { markPostgresAlone, postgresMarks, readPostgresAlone } from './marks.ts';
+import { hasPostgresFile, markPostgresAlone, postgresMarks, readPostgresAlone } from './marks.ts';
 import type { PostgresReport } from './report.ts';
-import { formatMegabytes, type PostgresWorld, runAsPostgres } from './world.ts';
+import { isOwnPostgresShutdown } from './shutdown.ts';
+import { formatMegabytes, postgresConfigFile, type PostgresWorld, runAsPostgres } from './world.ts';
 
 const SIZE_TIMEOUT_MS = 5000;
-const STOPPED_FIELDS = { checkpoint: undefined, isShutDown: undefined } as const;
+const STOPPED_FIELDS = {
+  checkpoint: undefined,
+  isShutDown: undefined,
+  origin: undefined,
+  isScored: undefined,
+} as const;
+const NO_DATA = {
+  ...STOPPED_FIELDS,
+  ...{ system: undefined, alone: undefined, description: undefined, slots: undefined },
+} as const;
 
 /** Returns the major version of the data, or undefined if the data is missing or incomplete. */
 export async function readPostgresDataVersion(world: PostgresWorld): Promise<string | undefined> {
-  if ((await world.files.read(postgresMarks(world).incomplete)) !== undefined) return undefined;
+  const isIncomplete = (await world.files.read(postgresMarks(world).incomplete)) !== undefined;
+  // A backup may have been restored over an interrupted copy.
+  if (isIncomplete && !(await hasPostgresFile(world, 'recovery.signal'))) return undefined;
   return (await world.files.read(`${world.settings.data}/PG_VERSION`))?.trim();
 }
 
+/** Returns a file that a new copy would destroy in a data directory that has no database. */
+export async function findStrayPostgresFile(world: PostgresWorld): Promise<string | undefined> {
+  const { data } = world.settings;
+  if ((await world.files.read(postgresMarks(world).incomplete)) !== undefined) return undefined;
+  const isLinked = (await readlink(`${data}/pg_wal`).catch(() => undefined)) !== undefined;
+  const wal = isLinked ? [] : await listDirectory(`${data}/pg_wal`);
+  return [...(await listDirectory(data)), ...wal.map((name) => `pg_wal/${name}`)].find(
+    (name) => !/(^|\/)(lost\+found|pg_wal|holdfast-copy)$/.test(name),
+  );
+}
+
 export async function publishNoPostgresData(world: PostgresWorld): Promise<void> {
-  const fields = { system: undefined, alone: undefined, description: undefined };
-  await publishPostgresReport(world, { ...STOPPED_FIELDS, ...fields, slots: undefined });
+  await publishPostgresReport(world, NO_DATA);
 }
 
 export async function publishStoppedPostgres(world: PostgresWorld): Promise<void> {
+  await publishPostgresReport(world, { ...NO_DATA, ...(await inspectStoppedData(world)) });
+}
+
+/** Publishes the report of a stopped server, and returns a view with it. `isNew` clears the other fields. */
+export async function readStoppedPostgresView(
+  world: PostgresWorld,
+  isNew = false,
+): Promise<PostgresView> {
+  const [view, report] = await Promise.all([readPostgresView(world), inspectStoppedData(world)]);
+  return publishInView(world, view, isNew ? { ...NO_DATA, ...report } : report);
+}
+
+async function inspectStoppedData(world: PostgresWorld): Promise<PostgresReport> {
   const version = await readPostgresDataVersion(world);
-  if (version === undefined) return publishNoPostgresData(world);
-  const { system, checkpoint, state } = await readPostgresControl(world);
-  await publishPostgresReport(world, {
-    ...{ system, version, checkpoint, isShutDown: state === 'shut down' },
-    ...{ slots: undefined, description: undefined },
-    alone: await readPostgresAlone(world),
-  });
+  if (version === undefined) return NO_DATA;
+  const control = await readPostgresControl(world);
+  const { system, checkpoint, state } = control;
+  const origin = await findOrigin(world, control);
+  const isShutDown = state === 'shut down' && origin !== 'restore';
+  return { system, version, checkpoint, isShutDown, origin, alone: await readPostgresAlone(world) };
+}
+
+async function findOrigin(
+  world: PostgresWorld,
+  { state, isBlank }: PostgresControl,
+): Promise<PostgresReport['origin']> {
+  if (await isRestore(world)) return 'restore';
+  if (isBlank) return 'blank';
+  if (state !== 'shut down' || (await isOwnPostgresShutdown(world))) return undefined;
+  return (await wasStartedOutside(world)) ? 'outside' : undefined;
+}
+
+/** The agent's own copies can inherit a target from an earlier restore, which means nothing. */
+async function isRestore(world: PostgresWorld): Promise<boolean> {
+  if (await hasPostgresFile(world, 'recovery.signal')) return true;
+  const { files, settings } = world;
+  const label = await files.read(`${settings.data}/backup_label`);
+  if (label === undefined || /^(LABEL: holdfast|BACKUP METHOD: pg_rewind)$/m.test(label))
+    return false;
+  const paths = [postgresConfigFile(settings), `${settings.data}/postgresql.auto.conf`];
+  const texts = await Promise.all(paths.map((path) => files.read(path)));
+  return /^\s*recovery_target(_lsn|_name|_time|_xid)?[ \t=]+'?[^'\s=]/im.test(texts.join('\n'));
+}
+
+async function wasStartedOutside({ files, settings, node }: PostgresWorld): Promise<boolean> {
+  const options = await files.read(`${settings.data}/postmaster.opts`);
+  return options?.includes(`"cluster_name=${node}"`) === false;
+}
+
+async function publishInView(
+  world: PostgresWorld,
+  view: PostgresView,
+  changes: PostgresReport,
+): Promise<PostgresView> {
+  const report = await publishPostgresReport(world, changes);
+  return { ...view, reports: new Map([...view.reports, [view.self, report]]) };
+}
+
+/** Adds what an operator needs to choose a database. */
+export async function publishPostgresDescription(
+  world: PostgresWorld,
+  view: PostgresView,
+): Promise<PostgresView> {
+  const description = view.reports.get(view.self)?.description ?? (await describeDatabase(world));
+  return publishInView(world, view, { description });
 }
 
 /** Returns the view with this node's new report. `isDescribed` adds what an operator needs to choose a database. */
@@ -40,13 +121,12 @@ export async function publishRunningPostgres(
   isDescribed = false,
 ): Promise<PostgresView> {
   const known = view.reports.get(view.self)?.description;
-  const report: PostgresReport = await publishPostgresReport(world, {
+  return publishInView(world, view, {
     ...{ ...STOPPED_FIELDS, system },
     version: await readPostgresDataVersion(world),
     alone: await readPostgresAlone(world),
     description: isDescribed ? (known ?? (await describeDatabase(world))) : undefined,
   });
-  return { ...view, reports: new Map([...view.reports, [view.self, report]]) };
 }
 
 async function describeDatabase(world: PostgresWorld): Promise<string> {
@@ -67,16 +147,25 @@ async function measureSize(world: PostgresWorld): Promise<number | undefined> {
 }
 
 /**
- * A database that was a primary before the cluster began managing it has acknowledged commits without waiting for any
- * other node. The control file shows this only until the server is started as a standby.
+ * A database that was a primary outside the cluster has acknowledged commits without waiting for any other node. The
+ * control file shows this only until the server is started as a standby.
  */
-export async function markAdoptedPostgres(
+export async function markUnmanagedPostgres(
   world: PostgresWorld,
-  { state, checkpoint }: PostgresControl,
+  isRecorded: boolean,
 ): Promise<void> {
-  if (/archive recovery|in recovery/.test(state)) return;
-  const { data } = world.settings;
-  for (const path of [`${data}/standby.signal`, `${data}/backup_label`, postgresMarks(world).alone])
-    if ((await world.files.read(path)) !== undefined) return;
-  await markPostgresAlone(world, { timeline: checkpoint.timeline, covered: [] });
+  if ((await readPostgresAlone(world)) !== undefined) return;
+  if ((await hasPostgresFile(world, 'backup_label')) || !(await wasUnmanaged(world, isRecorded)))
+    return;
+  const { state, checkpoint } = await readPostgresControl(world);
+  if (!/archive recovery|in recovery/.test(state))
+    await markPostgresAlone(world, { timeline: checkpoint.timeline, covered: [] });
+}
+
+async function wasUnmanaged(world: PostgresWorld, isRecorded: boolean): Promise<boolean> {
+  if (!isRecorded)
+    return !(await hasPostgresFile(world, 'standby.signal')) || isOwnPostgresShutdown(world);
+  // The agent manages a server that was started by hand through this file.
+  const altered = await world.files.read(`${world.settings.data}/postgresql.auto.conf`);
+  return !/^synchronous_standby_names = 'FIRST/m.test(altered ?? '') && wasStartedOutside(world);
 }

@@ -10,6 +10,8 @@ export type PostgresJob =
   | { readonly kind: 'waiting' }
   /** The server is started by the next monitor, so that another node's promotion does not wait for it. */
   | { readonly kind: 'deferred' }
+  /** The instance runs without a server; see hold.ts. */
+  | { readonly kind: 'held' }
   | { readonly kind: 'running'; readonly pid: number }
   | { readonly kind: 'failed'; readonly reason: string };
 
@@ -30,7 +32,7 @@ export async function readPostgresJob(world: PostgresWorld): Promise<PostgresJob
   const { state, log, end } = jobFiles(world);
   const text = (await world.files.read(state))?.trim();
   if (text === undefined) return undefined;
-  if (text === 'waiting' || text === 'deferred') return { kind: text };
+  if (text === 'waiting' || text === 'deferred' || text === 'held') return { kind: text };
   const isAlive = await isJobAlive(world, text);
   // The file may be empty, because the shell creates it before writing the exit code.
   const code = (await world.files.read(end))?.trim() ?? '';
@@ -70,7 +72,7 @@ export async function startPostgresJob(
 
 export async function postponePostgresJob(
   world: PostgresWorld,
-  kind: 'waiting' | 'deferred',
+  kind: 'waiting' | 'deferred' | 'held',
 ): Promise<void> {
   await world.files.write(jobFiles(world).state, `${kind}\n`);
 }

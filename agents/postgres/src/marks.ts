@@ -15,8 +15,14 @@ export type PostgresMarks = {
   readonly passwords: string;
   /** The target of the link `pg_wal`, so that a new copy uses the same disk. */
   readonly walDirectory: string;
-  /** Holds this node's configuration files while the data is being replaced. */
-  readonly configuration: string;
+  /** Holds this node's configuration and other files while the data is being replaced. */
+  readonly kept: string;
+  /** Includes postgresql.conf and adds the agent's settings, which must not get into a base backup. */
+  readonly settings: string;
+  /** A hash of the control file at the time when the agent stopped the server. */
+  readonly shutdown: string;
+  /** The ID of the last adoption for which this node's data was replaced. */
+  readonly replaced: string;
 };
 
 /** This server has acknowledged commits that some node may lack. */
@@ -36,7 +42,10 @@ export function postgresMarks({
     saved: `${data}.saved`,
     passwords: `${data}.pgpass`,
     walDirectory: `${data}.waldir`,
-    configuration: `${data}.config`,
+    kept: `${data}.holdfast-kept`,
+    settings: `${data}.holdfast.conf`,
+    shutdown: `${data}.holdfast-shutdown`,
+    replaced: `${data}.holdfast-replaced`,
   };
 }
 
@@ -63,7 +72,11 @@ export async function markPostgresAlone(
   await (text === undefined ? removePostgresFile(path) : writePostgresFile(world, path, text));
 }
 
-/** Keeps standby.signal in place, so that a server started outside the cluster after a crash is a standby. */
+export async function hasPostgresFile(world: PostgresWorld, name: string): Promise<boolean> {
+  return (await world.files.read(`${world.settings.data}/${name}`)) !== undefined;
+}
+
+/** Ensures that a server that is started outside the cluster is a standby. */
 export async function keepPostgresStandbySignal(world: PostgresWorld): Promise<void> {
   const signal = `${world.settings.data}/standby.signal`;
   if ((await world.files.read(signal)) === undefined) await createEmptyPostgresFile(world, signal);

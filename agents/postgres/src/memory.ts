@@ -2,6 +2,15 @@
 import { resourceFileName } from '@holdfast/agent';
 import type { PostgresWorld } from './world.ts';
 
+export type PostmasterIdentity = {
+  /** The node's name and boot ID. */
+  readonly boot: string;
+  readonly pid: number;
+  readonly startTime: string;
+  /** The device and inode of its working directory. */
+  readonly directory: string | undefined;
+};
+
 /** Times are monotonic milliseconds, and WAL locations are decimal numbers. */
 export type PostgresMemory = {
   /** This node has seen a primary or been one since it booted, so its copy of the replication record is up to date. */
@@ -29,6 +38,15 @@ export type PostgresMemory = {
   readonly unconfirmed?: Readonly<Record<string, readonly [string, number]>> | undefined;
   /** Commits are known to wait for the standbys once a checkpoint has started at or after this location. */
   readonly barrier?: string | undefined;
+  readonly postmaster?: PostmasterIdentity | undefined;
+  /** The current job is the recovery of a restored backup. */
+  readonly isRestoring?: boolean | undefined;
+  /** The last attempt to start the cleanly stopped primary failed, and there has been no primary since. */
+  readonly hasResumeFailed?: boolean | undefined;
+  /** When this node began to wait for the promotion of a cleanly stopped primary. */
+  readonly waitingSince?: number | undefined;
+  /** This standby has tried to catch up from the archive since it last streamed. */
+  readonly hasTriedArchive?: boolean | undefined;
   /** When the login to the primary last succeeded. */
   readonly loginCheckedAt?: number | undefined;
 };

@@ -1,8 +1,11 @@
 /** The monitor. A probe only reads and reports; a recurring monitor also keeps the servers replicating. */
+import { realpath } from 'node:fs/promises';
 import { failed, notRunning, OCF, type Outcome, promoted, success } from '@holdfast/agent';
 import { checkPostgresCreateOn } from './checks.ts';
 import { publishPostgresRole, readPostgresView } from './cluster.ts';
 import { readPostgresControl } from './control.ts';
+import { MOVED_SUFFIX } from './copy-script.ts';
+import { mayCreatePostgres } from './create.ts';
 import { checkPostgresDisks, listDirectory } from './disk.ts';
 import {
   findPostgresPrimary,
@@ -11,15 +14,18 @@ import {
 } from './election.ts';
 import { type PostgresFacts, readPostgresFacts } from './facts.ts';
 import { tendPostgresStandby } from './follow.ts';
+import { tendHeldPostgres, tendPostgresRestore } from './idle.ts';
 import { publishRunningPostgres, publishStoppedPostgres } from './inventory.ts';
 import { type PostgresJob, readPostgresJob } from './job.ts';
-import { postgresMarks } from './marks.ts';
-import { rememberPostgres } from './memory.ts';
+import { hasPostgresFile, postgresMarks } from './marks.ts';
+import { readPostgresMemory, rememberPostgres } from './memory.ts';
 import { tendPostgresPrimary } from './primary.ts';
+import { findPostgresProcesses } from './processes.ts';
 import { closePostgresSession, isPostmasterResponsive, type PostgresProcess } from './query.ts';
-import { UNCONFIRMED_SUFFIX } from './rejoin-script.ts';
-import { findPostgresProcesses, findPostgresServer, readPostgresEnd } from './server.ts';
-import { launchPostgresStandby, mayCreatePostgres } from './standby.ts';
+import { postgresAdoptAttribute } from './record.ts';
+import { BLANK_SUFFIX, UNCONFIRMED_SUFFIX } from './rejoin-script.ts';
+import { findPostgresServer, readPostgresEnd } from './server.ts';
+import { launchPostgresStandby } from './standby.ts';
 import { POSTGRES_START_FAILED } from './start-script.ts';
 import { type PostgresWorld, warnOnError } from './world.ts';
 
@@ -30,6 +36,7 @@ export async function monitorPostgres(world: PostgresWorld, isProbe: boolean): P
   const job = await readPostgresJob(world);
   const server = await findPostgresServer(world);
   if (job?.kind === 'running') world.watchProcess?.(job.pid);
+  if (await isRestoring(world, server)) return isProbe ? success : tendPostgresRestore(world, job);
   const outcome =
     server === undefined
       ? await monitorWithoutServer(world, job, isProbe)
@@ -38,6 +45,23 @@ export async function monitorPostgres(world: PostgresWorld, isProbe: boolean): P
   if (outcome.code !== OCF.promoted)
     await warnOnError(world, UNREPORTED, () => yieldToStandby(world));
   return outcome.reason === '' ? withSavedData(world, outcome) : outcome;
+}
+
+/** This includes a recovery that an administrator has started by hand. */
+async function isRestoring(
+  world: PostgresWorld,
+  server: PostgresProcess | undefined,
+): Promise<boolean> {
+  if ((await readPostgresMemory(world)).isRestoring === true) return true;
+  return server !== undefined && hasPostgresFile(world, 'recovery.signal');
+}
+
+/** The server keeps running if its package is removed, but pg_controldata is then missing. */
+async function isInProduction(world: PostgresWorld): Promise<boolean> {
+  return readPostgresControl(world).then(
+    ({ state }) => state === 'in production',
+    async () => !(await hasPostgresFile(world, 'standby.signal')),
+  );
 }
 
 async function monitorServer(
@@ -63,7 +87,7 @@ async function monitorServer(
       `the server is running, but the agent cannot query it and therefore cannot manage replication: ${facts.fault.message}`,
     );
     await checkPostgresDisks(world);
-    return (await readPostgresControl(world)).state === 'in production' ? promoted : success;
+    return (await isInProduction(world)) ? promoted : success;
   }
   if (!isProbe) return tendPostgres(world, server, facts.value);
   await warnOnError(world, UNREPORTED, () => reportProbedServer(world, facts.value));
@@ -117,8 +141,18 @@ export async function tendPostgres(
 async function withSavedData(world: PostgresWorld, outcome: Outcome): Promise<Outcome> {
   if (outcome.code !== OCF.ok && outcome.code !== OCF.promoted) return outcome;
   const { saved } = postgresMarks(world);
-  if ((await listDirectory(saved)).every((name) => name.endsWith(UNCONFIRMED_SUFFIX)))
-    return outcome;
+  const names = await listDirectory(saved);
+  const moved = names.filter((name) => name.endsWith(MOVED_SUFFIX));
+  const targets = await Promise.all(
+    moved.map((name) => realpath(`${saved}/${name}`).catch(() => [])),
+  );
+  if (targets.flat().length > 0)
+    world.warn(
+      'moved-aside',
+      `files that were in the way of a new copy are now in ${targets.flat().join(', ')}: recover what you need, then remove them`,
+    );
+  const minor = [UNCONFIRMED_SUFFIX, BLANK_SUFFIX, MOVED_SUFFIX];
+  if (names.every((name) => minor.some((suffix) => name.endsWith(suffix)))) return outcome;
   return {
     code: outcome.code === OCF.promoted ? OCF.promotedDegraded : OCF.degraded,
     reason: `${saved} contains commits that existed only on this node: recover what you need, then remove the directory`,
@@ -131,7 +165,17 @@ async function monitorWithoutServer(
   isProbe: boolean,
 ): Promise<Outcome> {
   if (isProbe) await warnOnError(world, UNREPORTED, () => publishStoppedPostgres(world));
-  switch (job?.kind) {
+  if (job === undefined) return reportMissingServer(world, isProbe);
+  if (isProbe && job.kind !== 'running' && job.kind !== 'failed') return success;
+  return monitorJob(world, job, isProbe);
+}
+
+async function monitorJob(
+  world: PostgresWorld,
+  job: PostgresJob,
+  isProbe: boolean,
+): Promise<Outcome> {
+  switch (job.kind) {
     case 'running':
       world.warn('not-replicating', 'the server is being started, rewound or copied');
       return success;
@@ -140,15 +184,25 @@ async function monitorWithoutServer(
       if (await checkPostgresDisks(world)) return isProbe ? success : launchPostgresStandby(world);
       return failed(await describeFailedPostgresJob(world, job.reason));
     case 'deferred':
-      return isProbe ? success : launchPostgresStandby(world);
+      return launchPostgresStandby(world);
     case 'waiting':
-      return isProbe ? success : waitForDatabase(world);
-    case undefined: {
-      const left = isProbe ? await findPostgresProcesses(world) : [];
-      if (left.length === 0) return notRunning();
-      return failed(`server processes are running without a postmaster.pid: ${left.join(', ')}`);
-    }
+      return waitForDatabase(world);
+    case 'held':
+      return tendHeldPostgres(world);
   }
+}
+
+/** After a recurring monitor, the cluster runs a stop in any case, which ends the backends of a crashed server. */
+async function reportMissingServer(world: PostgresWorld, isProbe: boolean): Promise<Outcome> {
+  const left = await findPostgresProcesses(world);
+  const postmaster = left.find(({ isPostmaster }) => isPostmaster);
+  if (postmaster !== undefined)
+    return failed(
+      `the server (PID ${postmaster.pid}) is running, but ${world.settings.data} or its postmaster.pid has been moved, removed or replaced`,
+    );
+  if (left.length === 0 || !isProbe) return notRunning();
+  const pids = left.map(({ pid }) => pid).join(', ');
+  return failed(`server processes are running without a postmaster: ${pids}`);
 }
 
 export async function describeFailedPostgresJob(
@@ -164,6 +218,11 @@ async function waitForDatabase(world: PostgresWorld): Promise<Outcome> {
   const { data, createOn } = world.settings;
   const hasPrimary = findPostgresPrimary(view.roles, view.self) !== undefined;
   if (hasPrimary) return launchPostgresStandby(world);
+  if (view.adopted === view.self)
+    world.warn(
+      'adoption',
+      `${view.self} has no database to adopt; delete its attribute ${postgresAdoptAttribute(world)}`,
+    );
   world.warn(
     'no-primary',
     `there is no database in ${data}; waiting for a primary to copy it from`,
@@ -171,7 +230,10 @@ async function waitForDatabase(world: PostgresWorld): Promise<Outcome> {
   if (await mayCreatePostgres(world, view)) return launchPostgresStandby(world);
   const misnamed = checkPostgresCreateOn(world, view);
   const willCreate = createOn !== undefined && misnamed === undefined && view.states.size === 0;
-  const mayHaveData = [...view.nodes.keys()].some((n) => view.roles.get(n)?.kind !== 'empty');
+  const mayHaveData = [...view.nodes.keys()].some(
+    (node) =>
+      view.roles.get(node)?.kind !== 'empty' || view.reports.get(node)?.system !== undefined,
+  );
   if (willCreate || mayHaveData) return success;
   return failed(misnamed ?? `no node has a database in ${data}: create one, or set create_on`);
 }

@@ -6,6 +6,7 @@
  * since boot therefore waits for a report from every node that may have continued without it, and a node's own mark
  * (`PostgresAlone`) overrides the record.
  */
+import { describeUnadoptedPostgres } from './adoption.ts';
 import { isPromotablePostgresNode, type PostgresView } from './election.ts';
 import { isNewerWalPosition, type WalPosition } from './wal.ts';
 
@@ -30,6 +31,10 @@ export type PostgresObstacle =
   | { readonly kind: 'outdated' }
   /** This node's database differs from the recorded one. */
   | { readonly kind: 'other-database' }
+  /** This node's database is freshly initialized, and the cluster has or had another one. */
+  | { readonly kind: 'blank' }
+  /** That node has a restored or upgraded copy, which an administrator must adopt or discard. */
+  | { readonly kind: 'unadopted'; readonly node: string }
   | { readonly kind: 'lagging' }
   | { readonly kind: 'started-alone' }
   /** These nodes may have newer data, and are absent or have not published their position. */
@@ -44,6 +49,16 @@ type Comparison = 'unheard' | 'behind' | 'conflict' | undefined;
 export function findPostgresObstacle(standing: PostgresStanding): PostgresObstacle | undefined {
   const own = findOwnPostgresObstacle(standing);
   if (own !== undefined || standing.isLossAccepted) return own;
+  const { view, peers } = standing;
+  const node = peers.find(
+    (each) =>
+      isPromotablePostgresNode(each, view.states) &&
+      describeUnadoptedPostgres(view, each) !== undefined,
+  );
+  return node === undefined ? compareWithOthers(standing) : { kind: 'unadopted', node };
+}
+
+function compareWithOthers(standing: PostgresStanding): PostgresObstacle | undefined {
   const { view, peers } = standing;
   const isFirst = view.states.size === 0;
   const others = isFirst ? peers : [...view.states.keys()].filter((node) => node !== view.self);
@@ -62,10 +77,25 @@ export function findPostgresObstacle(standing: PostgresStanding): PostgresObstac
 /** The obstacles that apply even while a primary is running. */
 export function findOwnPostgresObstacle(standing: PostgresStanding): PostgresObstacle | undefined {
   const { view, system, isLagging, isLossAccepted } = standing;
+  if (!isLossAccepted && isBlankBesideDatabase(standing)) return { kind: 'blank' };
   if (!isPromotablePostgresNode(view.self, view.states)) return { kind: 'outdated' };
   if (isLossAccepted) return undefined;
   if (view.system !== undefined && view.system !== system) return { kind: 'other-database' };
   return isLagging ? { kind: 'lagging' } : undefined;
+}
+
+function isBlankBesideDatabase({ view, system }: PostgresStanding): boolean {
+  if (view.reports.get(view.self)?.origin !== 'blank') return false;
+  if (view.system !== undefined) return view.system !== system;
+  return [...view.reports.values()].some(
+    (other) => (other.system ?? system) !== system && other.origin !== 'blank',
+  );
+}
+
+/** An operator must choose between two databases, unless only the other one is freshly initialized. */
+function compareDatabases({ self, reports }: PostgresView, node: string): Comparison {
+  const isBlank = (each: string): boolean => reports.get(each)?.origin === 'blank';
+  return isBlank(node) && !isBlank(self) ? undefined : 'conflict';
 }
 
 /** Before the first promotion, every node must report. Otherwise a small database could win by starting faster. */
@@ -76,7 +106,7 @@ function compareAtFirstStart(
   const report = view.reports.get(node);
   if (report === undefined) return view.roles.get(node)?.kind === 'empty' ? undefined : 'unheard';
   if (report.system === undefined) return undefined;
-  if (report.system !== system) return 'conflict';
+  if (report.system !== system) return compareDatabases(view, node);
   const other = publishedPosition(view, node);
   if (other === undefined) return 'unheard';
   const isNewer = isNewerWalPosition(other, position);

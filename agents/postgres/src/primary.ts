@@ -1,5 +1,6 @@
 /** The primary's monitor: replication, slots, the promotion score, and warnings about lost redundancy. */
 import { type Outcome, promoted } from '@holdfast/agent';
+import { warnOfPostgresArchiver } from './archive.ts';
 import { checkPostgresSetup } from './checks.ts';
 import {
   publishPostgresRole,
@@ -12,13 +13,14 @@ import { checkPostgresDisks } from './disk.ts';
 import { findPostgresPrimary, postgresPromotionScore, type PostgresView } from './election.ts';
 import { type PostgresFacts, requirePostgresFacts } from './facts.ts';
 import { publishRunningPostgres } from './inventory.ts';
-import { keepPostgresStandbySignal, markPostgresAlone, readPostgresAlone } from './marks.ts';
+import { markPostgresAlone, readPostgresAlone } from './marks.ts';
 import { readPostgresMemory } from './memory.ts';
 import type { PostgresProcess } from './query.ts';
 import { changePostgresRecord } from './record.ts';
 import { tendPostgresReplication } from './replication.ts';
 import { tendPostgresSlots } from './slots.ts';
 import { notePostgresPrimary, postgresPeers } from './standing.ts';
+import { guardPostgresAgainstUnit } from './units.ts';
 import { formatMegabytes, type PostgresWorld, warnOnError } from './world.ts';
 
 export async function tendPostgresPrimary(
@@ -48,15 +50,14 @@ export async function tendPostgresPrimary(
     ? 'cannot update the list of synchronous standbys, so commits may be blocked'
     : 'cannot record which standbys may take over';
   await warnOnError(world, ['commits-blocked', problem], async () => {
-    // An operator has removed the record, or it was written by an older version of the agent.
-    if (before.states.size === 0 || (before.system === undefined && isComplete(before)))
+    if (needsRecording(before))
       await changePostgresRecord(world, facts.system, () => new Map([[world.node, 'complete']]));
     await tendPostgresReplication(world, server, configuration);
   });
   const view = await readPostgresView(world);
   await setPromotionScore(world, postgresPromotionScore({ ...view, role, others: view.roles }));
   await warnOnError(world, ['slots', 'cannot maintain the replication slots'], async () => {
-    await keepPostgresStandbySignal(world);
+    await guardPostgresAgainstUnit(world);
     await tendPostgresSlots(world, { server, view, facts, configuration });
   });
   const after = await requirePostgresFacts(world, server);
@@ -68,12 +69,18 @@ export async function tendPostgresPrimary(
     after.standbys.filter(({ node }) => view.nodes.has(node)),
   );
   warnOfConfiguration(world, configuration);
+  await warnOfPostgresArchiver(world, server);
   await checkPostgresSetup(world, view, configuration.settings);
   return promoted;
 }
 
-function isComplete({ self, states }: PostgresView): boolean {
-  return states.get(self) === 'complete';
+/** An operator has removed the record or adopted this primary, or an older version of the agent wrote the record. */
+function needsRecording({ self, states, system, adopted }: PostgresView): boolean {
+  return (
+    states.size === 0 ||
+    adopted === self ||
+    (system === undefined && states.get(self) === 'complete')
+  );
 }
 
 /** Returns true for a standby that was promoted by hand, and for one of several servers found running at the start. */

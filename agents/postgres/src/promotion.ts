@@ -1,5 +1,6 @@
-/** Promotes a standby. All preconditions are checked before the other nodes are marked as outdated. */
+/** Promotes an instance. All preconditions are checked before the other nodes are marked as outdated. */
 import { fail, failed, OCF, ok, type Outcome, type Result, success } from '@holdfast/agent';
+import { reserveArchivedPostgresTimelines } from './archive.ts';
 import {
   publishPostgresReport,
   publishPostgresRole,
@@ -14,25 +15,25 @@ import { type PostgresFacts, readPostgresFacts, requirePostgresFacts } from './f
 import { fetchFromPostgresStandby, needsHigherPostgresSettings } from './follow.ts';
 import { publishRunningPostgres } from './inventory.ts';
 import { readPostgresJob } from './job.ts';
-import { keepPostgresStandbySignal, markPostgresAlone } from './marks.ts';
+import { hasPostgresFile, markPostgresAlone } from './marks.ts';
 import { rememberPostgres } from './memory.ts';
 import { findPostgresObstacle, type PostgresObstacle } from './obstacles.ts';
-import { executePostgres, type PostgresProcess } from './query.ts';
+import { changePostgresSettings, executePostgres, type PostgresProcess } from './query.ts';
 import { changePostgresRecord } from './record.ts';
 import { outdatePostgresNodes } from './replication.ts';
+import { resumePostgres } from './resume.ts';
 import { findPostgresServer, pollPostgres, readPostgresEnd } from './server.ts';
 import { createPostgresSlots } from './slots.ts';
 import { stopSlotSynchronization } from './standby-slots.ts';
 import { launchPostgresStandby } from './standby.ts';
 import { describePostgresObstacle, notePostgresPrimary, readPostgresStanding } from './standing.ts';
-import { applyInitialStandbyNames } from './strict.ts';
+import { applyInitialStandbyNames, initialStandbyNames } from './strict.ts';
 import { isNewerWalPosition } from './wal.ts';
 import { type PostgresWorld, warnOnError } from './world.ts';
 
 type Ready = { readonly server: PostgresProcess; readonly facts: PostgresFacts };
+type Candidate = Ready & { readonly view: PostgresView };
 
-const RECOVERY_MS = 50_000;
-const PROMOTION_MS = 60_000;
 /**
  * Maximum time that the standby spends fetching missing WAL from another node. With synchronous replication, none of
  * that WAL was acknowledged to clients.
@@ -42,8 +43,7 @@ const CATCH_UP_POLL_MS = 20;
 const UNKNOWN_TIMELINE = 0;
 
 export async function promotePostgres(world: PostgresWorld): Promise<Outcome> {
-  const recovered = await replayAllWal(world);
-  const checked = recovered.ok ? await checkCandidate(world, recovered.value) : recovered;
+  const checked = await prepareCandidate(world);
   if (!checked.ok) {
     await setPromotionScore(world, undefined);
     return failed(checked.fault);
@@ -64,21 +64,51 @@ export async function promotePostgres(world: PostgresWorld): Promise<Outcome> {
   if (facts.isStandby) {
     await executePostgres(world, server, 'select pg_promote(false)');
     await stopSlotSynchronization(world, server);
-    await pollPostgres(world, PROMOTION_MS, async () => {
+    await pollPostgres(world, world.remainingMs(), async () => {
       after = await requirePostgresFacts(world, server);
       return !after.isStandby;
     });
-  }
-  if (after.isStandby) return failed(`the promotion took more than ${PROMOTION_MS / 1000} s`);
+  } else await changePostgresSettings(world, server, { synchronous_standby_names: initialStandbyNames(world) });
+  if (after.isStandby)
+    return failed('the promotion did not finish in time; raise the promote timeout');
   await publishPromotion(world, view, after);
   world.watchProcess?.(server.pid);
   return success;
 }
 
-/** Starts or restarts the server if necessary, and waits until it has replayed all its WAL. */
+async function prepareCandidate(world: PostgresWorld): Promise<Result<Candidate, string>> {
+  const resumed = await startIdleServer(world);
+  if (!resumed.ok) return resumed;
+  const recovered = await replayAllWal(world);
+  if (!recovered.ok) return recovered;
+  if (resumed.value) return ok({ ...recovered.value, view: await readPostgresView(world) });
+  const checked = await checkCandidate(world, recovered.value);
+  if (!checked.ok || !checked.value.facts.isStandby) return checked;
+  const { server, facts } = checked.value;
+  await warnOnError(world, ['archive', 'cannot look for other timelines in the archive'], () =>
+    reserveArchivedPostgresTimelines(world, server, facts.position.timeline),
+  );
+  return checked;
+}
+
+/** Returns true if the server is being started as a primary, in which case the preconditions have been checked. */
+async function startIdleServer(world: PostgresWorld): Promise<Result<boolean, string>> {
+  const server = await findPostgresServer(world);
+  if (server !== undefined)
+    return (await hasPostgresFile(world, 'recovery.signal'))
+      ? fail('the server is recovering a restored backup, as recovery.signal requests')
+      : ok(false);
+  const { kind } = (await readPostgresJob(world)) ?? {};
+  if (kind !== 'held' && kind !== 'deferred') return ok(false);
+  const resumed = await resumePostgres(world);
+  if (!resumed.ok || resumed.value) return resumed;
+  return (await relaunch(world)) ?? resumed;
+}
+
+/** Restarts the server if necessary, and waits until it has replayed all its WAL. */
 async function replayAllWal(world: PostgresWorld): Promise<Result<Ready, string>> {
   let result: Result<Ready, string> = fail('the server has not finished its recovery');
-  await pollPostgres(world, RECOVERY_MS, async () => {
+  await pollPostgres(world, world.remainingMs(), async () => {
     const state = await advanceRecovery(world);
     if (state !== undefined) result = state;
     return state !== undefined;
@@ -92,7 +122,6 @@ async function advanceRecovery(world: PostgresWorld): Promise<Result<Ready, stri
   const job = await readPostgresJob(world);
   const server = await findPostgresServer(world);
   if (server === undefined) {
-    if (job?.kind === 'deferred') return relaunch(world);
     if (job?.kind === 'running') return undefined;
     return fail(`the server is not running: ${await readPostgresEnd(world)}`);
   }
@@ -100,13 +129,11 @@ async function advanceRecovery(world: PostgresWorld): Promise<Result<Ready, stri
   const read = await readPostgresFacts(world, server);
   if (!read.ok) return fail(`cannot query the server: ${read.fault.message}`);
   const facts = read.value;
-  return !facts.isStandby || facts.isAtEnd
-    ? ok({ server, facts })
-    : unblockReplay(world, { server, facts });
+  return facts.isStandby ? unblockReplay(world, { server, facts }) : ok({ server, facts });
 }
 
-async function relaunch(world: PostgresWorld): Promise<Result<Ready, string> | undefined> {
-  const { code, reason } = await launchPostgresStandby(world);
+async function relaunch(world: PostgresWorld): Promise<Result<never, string> | undefined> {
+  const { code, reason } = await launchPostgresStandby(world, { needsServer: true });
   return code === OCF.ok ? undefined : fail(reason);
 }
 
@@ -114,6 +141,9 @@ async function unblockReplay(
   world: PostgresWorld,
   { server, facts }: Ready,
 ): Promise<Result<Ready, string> | undefined> {
+  // PostgreSQL would wait for the archive before the promotion, however long that takes.
+  if (facts.readsArchive) return relaunch(world);
+  if (facts.isAtEnd) return ok({ server, facts });
   if (facts.isPaused) {
     const configuration = await readPostgresConfiguration(world, server);
     if (await needsHigherPostgresSettings(world, configuration)) return relaunch(world);
@@ -129,7 +159,7 @@ const END_BLOCKING_QUERIES = `select pg_terminate_backend(pid) from pg_stat_acti
 async function checkCandidate(
   world: PostgresWorld,
   ready: Ready,
-): Promise<Result<Ready & { readonly view: PostgresView }, string>> {
+): Promise<Result<Candidate, string>> {
   if (await checkPostgresDisks(world)) return fail('the disk is full; free some space');
   const limitMs = CATCH_UP_MS[world.settings.isSynchronous ? 'synchronous' : 'asynchronous'];
   const until = world.monotonicNow() + limitMs;
@@ -207,7 +237,6 @@ async function publishPromotion(
 ): Promise<void> {
   const { timeline } = facts.position;
   await Promise.all([
-    keepPostgresStandbySignal(world),
     publishRunningPostgres(world, view, facts),
     publishPostgresRole(world, { kind: 'primary', timeline }),
     setPromotionScore(world, POSTGRES_PRIMARY_SCORE),

@@ -1,9 +1,17 @@
 /** SQL for the local server and for the servers of other nodes. */
-import { stat } from 'node:fs/promises';
+import { constants, readFile, stat } from 'node:fs/promises';
 import { createConnection } from 'node:net';
+import { normalize } from 'node:path';
 import { fail, ok, type Result } from '@holdfast/agent';
+import { writePostgresFile } from './disk.ts';
+import { postgresMarks } from './marks.ts';
 import { describePsqlError, PsqlSession, type SessionError } from './session.ts';
-import { postgresEnvironment, type PostgresWorld, runAsPostgres } from './world.ts';
+import {
+  postgresConfigFile,
+  postgresEnvironment,
+  type PostgresWorld,
+  runAsPostgres,
+} from './world.ts';
 
 export type PostgresProcess = {
   readonly pid: number;
@@ -149,10 +157,14 @@ export async function changePostgresSettings(
   server: PostgresProcess,
   settings: Readonly<Record<string, string>>,
 ): Promise<void> {
-  const statements = Object.entries(settings).map(
-    ([name, value]) => `alter system set ${name} = ${quotePostgresText(value)};`,
-  );
-  if (statements.length === 0) return;
+  const entries = Object.entries(settings);
+  if (entries.length === 0) return;
+  const file = postgresMarks(world).settings;
+  // A server that was started by hand, or by version 0.3.0, does not read the agent's file.
+  const statements =
+    (await executePostgres(world, server, 'show config_file')) === normalize(file)
+      ? await writeSettingsFile(world, entries)
+      : entries.map(([name, value]) => `alter system set ${name} = ${quotePostgresText(value)};`);
   const done = await queryOwnPostgres(
     world,
     server,
@@ -160,6 +172,35 @@ export async function changePostgresSettings(
   );
   if (!done.ok)
     throw new Error(`cannot change ${Object.keys(settings).join(', ')}: ${done.fault.message}`);
+}
+
+/** Returns the statements that remove these settings from postgresql.auto.conf, which takes precedence. */
+async function writeSettingsFile(
+  world: PostgresWorld,
+  entries: readonly (readonly [string, string])[],
+): Promise<readonly string[]> {
+  const file = postgresMarks(world).settings;
+  // The database user could link this file to one that only root may read.
+  const flag = constants.O_RDONLY | constants.O_NOFOLLOW;
+  const before = await readFile(file, { encoding: 'utf8', flag }).catch(() =>
+    formatPostgresSetting('include', postgresConfigFile(world.settings)),
+  );
+  const names = entries.map(([name]) => name);
+  const lines = [
+    ...before
+      .split('\n')
+      .filter((line) => line !== '' && !names.includes(line.split(' ')[0] ?? '')),
+    ...entries.map(([name, value]) => formatPostgresSetting(name, value)),
+  ];
+  await writePostgresFile(world, file, `${lines.join('\n')}\n`);
+  const altered = (await world.files.read(`${world.settings.data}/postgresql.auto.conf`)) ?? '';
+  return names
+    .filter((name) => new RegExp(`^\\s*${name}\\b`, 'im').test(altered))
+    .map((name) => `alter system reset ${name};`);
+}
+
+export function formatPostgresSetting(name: string, value: string): string {
+  return `${name} = ${quotePostgresText(value).replaceAll('\\', '\\\\')}`;
 }
 
 export function postgresConnection(words: ConnectionWords): string {

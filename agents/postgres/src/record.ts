@@ -11,10 +11,11 @@ import {
   isPromotablePostgresNode,
   type PostgresDataState,
   type PostgresDataStates,
+  type PostgresView,
 } from './election.ts';
 import type { PostgresWorld } from './world.ts';
 
-export type PostgresRecord = {
+export type PostgresRecord = Pick<PostgresView, 'adopted' | 'replacement'> & {
   readonly states: PostgresDataStates;
   /** The system identifier of the database; undefined before the first promotion. */
   readonly system: string | undefined;
@@ -44,6 +45,11 @@ export function postgresDataAttribute({ resource }: { readonly resource: string 
   return `postgres-${resource}-data`;
 }
 
+/** An administrator sets this to `true`. The promotion changes it to `false`, and to `replace-ID` on other nodes. */
+export function postgresAdoptAttribute({ resource }: { readonly resource: string }): string {
+  return `postgres-${resource}-adopt`;
+}
+
 function systemAttribute({ resource }: PostgresWorld): string {
   return `postgres-${resource}-system`;
 }
@@ -58,7 +64,39 @@ export async function readPostgresRecord(world: PostgresWorld): Promise<Postgres
     states.set(name, value);
     system ??= pairs.get(systemAttribute(world))?.value;
   }
-  return { states, system, nodes };
+  const adopted = findAdoptedNode(world, nodes);
+  if (adopted !== undefined) {
+    for (const name of states.keys()) states.set(name, 'outdated');
+    states.set(adopted, 'complete');
+  }
+  const own = nodes.find(({ name }) => name === world.node && states.get(name) !== 'complete');
+  const replacement = own && /^replace-(\w+)$/.exec(adoptValueOf(world, own))?.[1];
+  return { states, system, nodes, adopted, replacement };
+}
+
+function adoptValueOf(world: PostgresWorld, { pairs }: CibNode): string {
+  return pairs.get(postgresAdoptAttribute(world))?.value ?? 'false';
+}
+
+function findAdoptedNode(world: PostgresWorld, nodes: readonly CibNode[]): string | undefined {
+  const names = nodes.filter((n) => adoptValueOf(world, n) === 'true').map(({ name }) => name);
+  if (names.length <= 1) return names[0];
+  world.warn(
+    'adoption',
+    `${postgresAdoptAttribute(world)} is ignored, because it is true on ${names.join(' and ')}; delete it on all but one node`,
+  );
+  return undefined;
+}
+
+/** Returns the change to a node's adoption attribute that goes with its new state. */
+function advanceAdoption(
+  world: PostgresWorld,
+  node: CibNode,
+  { isComplete, id }: { readonly isComplete: boolean; readonly id: string | undefined },
+): XmlAttributes {
+  const name = postgresAdoptAttribute(world);
+  if (id !== undefined) return { [name]: isComplete ? 'false' : `replace-${id}` };
+  return isComplete && adoptValueOf(world, node) !== 'false' ? { [name]: 'false' } : {};
 }
 
 /**
@@ -72,15 +110,17 @@ export async function changePostgresRecord(
 ): Promise<void> {
   for (let attempt = 1; ; attempt += 1) {
     const version = await readVersion(world);
-    const { states, nodes } = await readPostgresRecord(world);
+    const { states, nodes, adopted } = await readPostgresRecord(world);
     if (!isPromotablePostgresNode(world.node, states))
       throw new Error(`${world.node} is no longer recorded as having complete data`);
     const after = new Map([...states, ...change(states)]);
+    const id = adopted && new Date(world.now()).toISOString().replaceAll(/[-:]|\.\d+/g, '');
     const changes = nodes.flatMap((node) => {
       const state = after.get(node.name);
-      if (state === undefined) return [];
-      const values = { [postgresDataAttribute(world)]: state, [systemAttribute(world)]: system };
-      return patchNode(node, values);
+      return patchNode(node, {
+        ...(state && { [postgresDataAttribute(world)]: state, [systemAttribute(world)]: system }),
+        ...advanceAdoption(world, node, { isComplete: state === 'complete', id }),
+      });
     });
     if (changes.length === 0) return;
     const patch = `<diff format="2">${formatVersions(version)}${changes.join('')}</diff>`;

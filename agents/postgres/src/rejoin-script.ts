@@ -3,6 +3,7 @@
  * old data is saved before the mark `incomplete` is on disk, and that mark is on disk before the data changes.
  */
 import { dirname } from 'node:path';
+import { COPY_FUNCTIONS, OWNERSHIP_FUNCTIONS } from './copy-script.ts';
 import { postgresMarks } from './marks.ts';
 import { postgresCommand, postgresSettingFunction } from './start-script.ts';
 import { type PostgresWorld, quoteShellWord, shellLine } from './world.ts';
@@ -23,37 +24,45 @@ export type PostgresRejoin = {
   readonly save: PostgresSave | undefined;
   /** False if the old data belongs to a different database, whose configuration would not suit the new copy. */
   readonly keepsConfiguration: boolean;
+  /** The ID of the adoption that requires this copy. */
+  readonly replacement?: string | undefined;
 };
 
 export const UNCONFIRMED_SUFFIX = '-unconfirmed';
+export const BLANK_SUFFIX = '-blank';
 const UNCONFIRMED_COPY_KB_MAX = 4 * 1024 * 1024;
 
 type Settings = Pick<PostgresWorld, 'settings'>;
 
 export function rejoinPostgresLines(
   world: Settings,
-  { source, method, save, keepsConfiguration }: PostgresRejoin,
+  { source, method, save, keepsConfiguration, replacement }: PostgresRejoin,
 ): readonly string[] {
   const { data, binaries } = world.settings;
-  const { incomplete, alone, walDirectory, configuration } = postgresMarks(world);
-  const variables = { data, binaries, source, incomplete, walfile: walDirectory, configuration };
+  const { incomplete, alone, walDirectory, kept, saved, replaced } = postgresMarks(world);
+  const variables = { data, binaries, source, incomplete, walfile: walDirectory, kept, saved };
   return [
     ...Object.entries(variables).map(([name, value]) => `${name}=${quoteShellWord(value)}`),
     `parent=${quoteShellWord(dirname(data))}`,
     postgresSettingFunction(world),
-    'mark_incomplete() { touch "$incomplete"; sync "$incomplete" "$parent"; }',
-    COPY_FUNCTION,
+    'mark_incomplete() { touch "$incomplete"; sync "$incomplete" "$parent"; rm -f "$data/recovery.signal"; }',
+    OWNERSHIP_FUNCTIONS,
+    COPY_FUNCTIONS,
+    REFUSE_MOUNTS,
     FIND_WAL_DIRECTORY,
     ...(save === undefined ? [] : saveLines(world, save)),
-    ...(keepsConfiguration ? [KEEP_CONFIGURATION] : []),
+    keepFilesLines(keepsConfiguration),
     ...(method === 'copy' ? ['copy'] : rewindLines(world)),
-    RESTORE_CONFIGURATION,
+    RESTORE_FILES,
     'touch "$data/standby.signal"',
     'sync "$data"',
     shellLine(['rm', '-f', alone]),
+    ...(replacement === undefined
+      ? []
+      : [`echo ${replacement} >${quoteShellWord(replaced)}`, shellLine(['sync', replaced])]),
     'rm -f "$incomplete"',
     'sync "$parent"',
-    'rm -rf "$configuration"',
+    'rm -rf "$kept"',
   ];
 }
 
@@ -68,11 +77,15 @@ function rewindLines(world: Settings): readonly string[] {
     // If the primary is unreachable, the job exits here and this node's data remains usable.
     '"$binaries/psql" --no-psqlrc --quiet --no-password --dbname="$source" --command=checkpoint',
     ARCHIVE_PENDING_WAL,
+    // pg_rewind deletes every file that the primary lacks, even on a WAL disk or beside a tablespace.
+    'rewound=',
+    'if ! shares_directories; then',
     'mark_incomplete',
-    'rm -f "$data/standby.signal" "$data/recovery.signal"',
+    'rm -f "$data/standby.signal"',
     `LC_ALL=C "$binaries/pg_controldata" "$data" | grep -q 'state: *shut down' || ${shellLine([...recover, 'template1'])} </dev/null || :`,
     'rewound=yes',
     '"$binaries/pg_rewind" --no-ensure-shutdown --target-pgdata="$data" --source-server="$source" || rewound=',
+    'fi',
     'if [ -z "$rewound" ]; then copy; fi',
   ];
 }
@@ -94,24 +107,51 @@ if [ -n "$wal" ] && [ ! -d "$wal" ]; then
   echo "the WAL directory $wal does not exist: mount its disk, or create it"; exit 1
 fi`;
 
-/**
- * Addresses, certificates and memory settings are specific to each node, but a new copy would overwrite them with the
- * primary's.
- */
-const KEEP_CONFIGURATION = `if [ ! -e "$incomplete" ] && [ -e "$data/PG_VERSION" ]; then
-  rm -rf "$configuration"
-  mkdir -m 700 "$configuration"
-  for file in "$data"/*.conf "$data"/conf.d "$data"/*.crt "$data"/*.key "$data"/*.pem "$data"/*.crl; do
-    if [ -e "$file" ]; then cp -a "$file" "$configuration"; fi
-  done
-  find "$configuration" ! -type l -exec sync {} +
+/** Replacing the data would empty a filesystem that is mounted inside it. */
+const REFUSE_MOUNTS = `if [ -d "$data" ]; then
+  mounted=$(find "$data/" -xdev -type d ! -name pg_wal -printf '%D %p\\n' 2>/dev/null | sed "/^$(stat -Lc %d "$data") /d; q")
+  if [ -n "$mounted" ]; then
+    echo "\${mounted#* } is a separate filesystem: mount it outside the data directory, and use a symbolic link"; exit 1
+  fi
 fi`;
 
-const RESTORE_CONFIGURATION = `for file in "$configuration"/*; do
-  if [ -e "$file" ]; then
+const DATABASE_FILES = [
+  'PG_VERSION|base|global|pg_commit_ts|pg_dynshmem|pg_logical|pg_multixact|pg_notify|pg_replslot|pg_serial',
+  'pg_snapshots|pg_stat|pg_stat_tmp|pg_subtrans|pg_tblspc|pg_twophase|pg_wal|pg_xact|postmaster.pid|postmaster.opts',
+  'standby.signal|recovery.signal|promote|backup_label|backup_label.old|backup_manifest|tablespace_map',
+  'tablespace_map.old|current_logfiles|lost+found|holdfast-copy',
+].join('|');
+const CONFIGURATION_FILES = '*.conf|conf.d|*.crt|*.key|*.pem|*.crl';
+
+/**
+ * Keeps everything in the data directory that is not part of the database, such as this node's configuration,
+ * certificates, logs and dumps. A rewind or a new copy would delete these files, or overwrite them with the primary's.
+ */
+function keepFilesLines(keepsConfiguration: boolean): string {
+  const skipped = keepsConfiguration ? DATABASE_FILES : `${DATABASE_FILES}|${CONFIGURATION_FILES}`;
+  return `if [ ! -e "$incomplete" ]; then
+  rm -rf "$kept"
+  mkdir -m 700 "$kept"
+  if [ -z "$wal" ] && [ -d "$data/pg_wal" ] && [ -n "$(find_wal "$data/pg_wal" !)" ]; then
+    make_aside "$data"
+    find_wal "$data/pg_wal" ! -exec mv -t "$aside" {} +
+  fi
+  for file in "$data"/* "$data"/.[!.]*; do
+    case \${file##*/} in ${skipped}) continue ;; esac
+    if [ -e "$file" ] || [ -L "$file" ]; then cp -a --reflink=auto "$file" "$kept"; fi
+  done
+  find "$kept" -type f,d -exec sync {} +
+elif [ ! -e "$kept" ] && [ -e "$data.config/postgresql.auto.conf" ]; then
+  # Version 0.3.0 was interrupted.
+  cp -a "$data.config" "$kept"
+fi`;
+}
+
+const RESTORE_FILES = `for file in "$kept"/* "$kept"/.[!.]*; do
+  if [ -e "$file" ] || [ -L "$file" ]; then
     rm -rf "$data/\${file##*/}"
-    cp -a "$file" "$data"
-    find "$data/\${file##*/}" ! -type l -exec sync {} +
+    cp -a --reflink=auto "$file" "$data"
+    find "$data/\${file##*/}" -type f,d -exec sync {} +
   fi
 done`;
 
@@ -125,7 +165,8 @@ for link in pg_wal pg_tblspc/*; do
   if [ -L "$link" ]; then
     mkdir -p "$3/\${link%/*}"
     cp -a -T --reflink=auto "$(readlink -f "$link")" "$3/$link"
-    ln -sfn "$3/$link" "$2/$link"
+    rm "$2/$link"
+    ln -sr "$3/$link" "$2/$link"
   fi
 done`;
 
@@ -142,14 +183,21 @@ function saveLines(world: Settings, { directory, unconfirmedFrom }: PostgresSave
   if (unconfirmedFrom === undefined) {
     const noSpace = `there is no space to save the data that exists only on this node: free space in ${directory}, or set keep_diverged=false to discard it`;
     return [
-      `${discard} ${quoteShellWord(`${directory}/data`)}`,
+      // The name is taken either by an earlier attempt to save the same data, or by a save that must be kept.
+      `earlier=${quoteShellWord(directory)}`,
+      'if [ -e "$earlier/data" ] && ! cmp -s "$earlier/data/global/pg_control" "$data/global/pg_control"; then',
+      'mv -T "$earlier" "$(mktemp -d "$earlier-XXXXXX")"',
+      'fi',
+      'if [ ! -e "$earlier/data" ]; then',
+      discard,
       create,
       `${copy} || { ${discard}; ${shellLine(['echo', noSpace])}; exit 1; }`,
+      'fi',
     ];
   }
   const wal = quoteShellWord(`${directory}/pg_wal`);
   return [
-    `rm -rf ${quoteShellWord(postgresMarks(world).saved)}/*${UNCONFIRMED_SUFFIX}`,
+    `[ ! -d "$saved" ] || find "$saved/" -maxdepth 1 -regex '.*/[0-9]+-[0-9A-F]+-[0-9A-F]+${UNCONFIRMED_SUFFIX}' -exec rm -rf {} +`,
     create,
     'size=$(du -skL "$data" | cut -f 1)',
     `free=$(df -Pk "$parent" | { read -r _; read -r _ _ _ available _; echo "$available"; })`,
@@ -161,65 +209,3 @@ function saveLines(world: Settings, { directory, unconfirmedFrom }: PostgresSave
     '}',
   ];
 }
-
-/**
- * Tablespaces use the same paths as on the primary, and pg_wal keeps its path on this node. Each is copied into a
- * subdirectory of the directory that it replaces, on the same disk. The data directory is handled in the same way if
- * it is a link or a mount point. The old data is kept until the copy is complete. The temporary names next to the
- * data directory contain `holdfast`, because administrators use names such as `main.old` for their own backups.
- */
-const COPY_FUNCTION = `replace_content() {
-  find "$1/" -mindepth 1 -maxdepth 1 ! -name holdfast-copy ! -name lost+found -exec rm -rf {} +
-  find "$1/holdfast-copy" -mindepth 1 -maxdepth 1 -exec mv -t "$1" {} +
-  rmdir "$1/holdfast-copy"
-  sync "$1/"
-}
-copy() {
-  fresh=$data.holdfast-copy
-  if [ -L "$data" ] || mountpoint -q "$data"; then fresh=$data/holdfast-copy; fi
-  rm -rf "$fresh" "$data.holdfast-old"
-  places=$("$binaries/psql" --no-psqlrc --tuples-only --no-align --no-password --dbname="$source" --command="
-    select place from pg_tablespace, pg_tablespace_location(oid) place where place like '/%'")
-  set -- --dbname="$source" --pgdata="$fresh" --wal-method=stream --checkpoint=fast --no-password
-  if [ -n "$wal" ]; then
-    rm -rf "$wal/holdfast-copy"
-    set -- "$@" --waldir="$wal/holdfast-copy"
-  fi
-  while IFS= read -r place; do
-    if [ -n "$place" ]; then
-      mkdir -p "$place"
-      rm -rf "$place/holdfast-copy"
-      escaped=$(printf %s "$place" | sed 's/=/\\\\=/g')
-      set -- "$@" --tablespace-mapping="$escaped=$escaped/holdfast-copy"
-    fi
-  done <<END
-$places
-END
-  "$binaries/pg_basebackup" "$@"
-  mark_incomplete
-  for link in "$fresh"/pg_tblspc/*; do
-    if [ -L "$link" ]; then
-      copied=$(readlink "$link")
-      place=\${copied%/holdfast-copy}
-      for part in "$copied"/*; do
-        rm -rf "$place/\${part##*/}"
-        mv "$part" "$place"
-      done
-      rmdir "$copied"
-      ln -sfn "$place" "$link"
-      sync "$place" "$fresh/pg_tblspc"
-    fi
-  done
-  if [ -n "$wal" ]; then
-    replace_content "$wal"
-    ln -sfn "$wal" "$fresh/pg_wal"
-  fi
-  if [ "$fresh" = "$data/holdfast-copy" ]; then
-    replace_content "$data"
-    chmod 700 "$data"
-  else
-    if [ -e "$data" ]; then mv "$data" "$data.holdfast-old"; fi
-    mv "$fresh" "$data"
-    rm -rf "$data.holdfast-old"
-  fi
-}`;

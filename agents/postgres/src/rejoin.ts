@@ -1,14 +1,22 @@
 /** Decides how a stopped server rejoins the primary: as it is, with pg_rewind, or with a new copy. */
 import { type PostgresControl, readPostgresControl } from './control.ts';
-import type { PostgresUpstream } from './facts.ts';
+import type { PostgresView } from './election.ts';
+import { postgresServerAt, type PostgresUpstream } from './facts.ts';
 import { postgresMarks, readPostgresAlone } from './marks.ts';
-import { type PostgresRejoin, type PostgresSave, UNCONFIRMED_SUFFIX } from './rejoin-script.ts';
+import { queryPostgres } from './query.ts';
+import {
+  BLANK_SUFFIX,
+  type PostgresRejoin,
+  type PostgresSave,
+  UNCONFIRMED_SUFFIX,
+} from './rejoin-script.ts';
 import {
   findWalFork,
   formatWalLocation,
   newestWalTimeline,
   readWalHistory,
   type WalHistory,
+  walHistoryName,
   type WalPosition,
   type WalRange,
   walRangesSince,
@@ -28,6 +36,8 @@ type Fork = { readonly fork: WalPosition; readonly method: PostgresRejoin['metho
 
 /** An upper bound for the length of a checkpoint record, with a page header inside it. */
 const CHECKPOINT_RECORD_BYTES = 256n;
+/** The header includes the checksum of the whole record. */
+const RECORD_HEADER_BYTES = 24;
 const WALDUMP_TIMEOUT_MS = 5000;
 /** How pg_waldump reports that there is no further record. */
 const END_OF_WAL =
@@ -39,8 +49,7 @@ export async function readPostgresRemains(world: PostgresWorld): Promise<Postgre
   const listed = await askAsPostgres(world, ['ls', `${data}/pg_wal`]);
   const segments = walSegmentsIn(listed.split('\n'));
   const timeline = newestWalTimeline(segments) ?? control.checkpoint.timeline;
-  const name = timeline.toString(16).toUpperCase().padStart(8, '0');
-  const history = await world.files.read(`${data}/pg_wal/${name}.history`);
+  const history = await world.files.read(`${data}/pg_wal/${walHistoryName(timeline)}`);
   return { ...control, segments, history: readWalHistory(timeline, history) };
 }
 
@@ -52,7 +61,7 @@ export async function planPostgresReturn(
 ): Promise<PostgresReturn | undefined> {
   const remains = await readPostgresRemains(world);
   if (await isUnrelatedPostgresData(world, { remains, upstream, isRecorded })) {
-    const directory = `${postgresMarks(world).saved}/database-${remains.system}-${formatName(remains.checkpoint)}`;
+    const directory = `${postgresMarks(world).saved}/database-${remains.system}-${formatName(remains.checkpoint)}${remains.isBlank ? BLANK_SUFFIX : ''}`;
     world.log(
       'warning',
       `the data on this node differs from that on ${upstream.node}; it will be saved in ${directory} and replaced`,
@@ -71,6 +80,43 @@ export async function planPostgresReturn(
   const commits = counts.reduce((sum, count) => sum + count);
   const save = await planSave(world, upstream, { ...found, commits, remains });
   return { method: found.method, save, keepsConfiguration: true };
+}
+
+/** The old data may belong to another major version, so this plan does not depend on reading it. */
+export function planPostgresReplacement(
+  world: PostgresWorld,
+  { self, system, reports }: PostgresView,
+  replacement: string,
+): PostgresReturn {
+  const own = reports.get(self);
+  const suffix = own?.origin === 'blank' ? BLANK_SUFFIX : '';
+  const directory = `${postgresMarks(world).saved}/replaced-${replacement}${suffix}`;
+  const isSame = own?.system === system;
+  const save = world.settings.keepsDiverged || !isSame ? { directory } : undefined;
+  const fate = save ? `saved in ${directory}` : 'discarded, because keep_diverged is false';
+  world.log('warning', `another node's database was adopted; the data on this node is ${fate}`);
+  return { method: 'copy', save, keepsConfiguration: isSame || suffix !== '' };
+}
+
+/** A copy of the stopped primary has not diverged if the primary's WAL contains the copy's last record. */
+export async function isColdPostgresCopy(
+  world: PostgresWorld,
+  { self, reports }: PostgresView,
+  upstream: PostgresUpstream,
+): Promise<boolean> {
+  const { isShutDown, system } = reports.get(self) ?? {};
+  if (isShutDown !== true || system !== upstream.system) return false;
+  const { checkpoint, segmentBytes, pageBytes } = await readPostgresControl(world);
+  if (checkpoint.timeline !== upstream.history.at(-1)?.timeline) return false;
+  const path = `pg_wal/${walSegmentName(checkpoint, segmentBytes)}`;
+  const offset = Number(checkpoint.location % BigInt(segmentBytes));
+  const length = RECORD_HEADER_BYTES;
+  if ((offset % pageBytes) + length > pageBytes) return false;
+  const sql = `select encode(pg_read_binary_file('${path}', ${offset}, ${length}, true), 'hex')`;
+  const theirs = await queryPostgres(world, postgresServerAt(world, upstream.node), sql);
+  const dump = ['od', '-An', '-v', '-tx1', `-j${offset}`, `-N${length}`];
+  const own = await runAsPostgres(world, [...dump, `${world.settings.data}/${path}`]);
+  return theirs.ok && theirs.value !== '' && theirs.value === own.stdout.replaceAll(/\s/g, '');
 }
 
 type Comparison = {

@@ -2,6 +2,13 @@
 import type { PostgresAlone } from './marks.ts';
 import { formatWalLocation, parseWalLocation, type WalPosition } from './wal.ts';
 
+/**
+ * - `restore`: the data has recovery.signal, or is a base backup with a recovery target.
+ * - `blank`: nothing has been created since initdb.
+ * - `outside`: the server last ran as a primary outside the cluster, and shut down cleanly.
+ */
+const ORIGINS = ['restore', 'blank', 'outside'] as const;
+
 export type PostgresReport = {
   /** The system identifier; undefined if the node has no usable data. */
   readonly system?: string | undefined;
@@ -11,6 +18,9 @@ export type PostgresReport = {
   readonly checkpoint?: WalPosition | undefined;
   /** The server was a primary and shut down cleanly, so that checkpoint is the end of its WAL. */
   readonly isShutDown?: boolean | undefined;
+  readonly origin?: (typeof ORIGINS)[number] | undefined;
+  /** The cleanly stopped primary has set its promotion score. */
+  readonly isScored?: boolean | undefined;
   readonly alone?: PostgresAlone | undefined;
   /** The nodes that have a replication slot on this server. Set only for a primary. */
   readonly slots?: readonly string[] | undefined;
@@ -24,7 +34,8 @@ export type PostgresReport = {
 export function formatPostgresReport(report: PostgresReport): string {
   const { system = 'none', version, checkpoint, isShutDown, alone, slots, description } = report;
   const fields = Object.entries({
-    ...{ system, version, description },
+    ...{ system, version, description, origin: report.origin },
+    scored: report.isScored === true ? 'true' : undefined,
     checkpoint: checkpoint && `${checkpoint.timeline} ${formatWalLocation(checkpoint.location)}`,
     shutdown: isShutDown === true ? 'true' : undefined,
     alone: alone && [alone.timeline, ...alone.covered].join(' '),
@@ -45,6 +56,8 @@ export function parsePostgresReport(text: string): PostgresReport {
     system: field('system') === 'none' ? undefined : field('system'),
     version: field('version'),
     checkpoint: location === undefined ? undefined : { timeline: Number(timeline), location },
+    origin: ORIGINS.find((each) => each === field('origin')),
+    isScored: fields.has('scored'),
     isShutDown: fields.has('shutdown'),
     alone: led === undefined ? undefined : { timeline: Number(led), covered },
     slots: fields.has('slots') ? words('slots').filter((name) => name !== '') : undefined,

@@ -1,14 +1,17 @@
-/**
- * The processes of this node's server. Every one of them has the data directory as its working directory, whatever
- * its command line is, so they are identified by that directory's device and inode.
- */
-import { readFileSync } from 'node:fs';
-import { stat } from 'node:fs/promises';
+/** Finds and stops this node's server. */
 import { resolve } from 'node:path';
-import { failed, type Outcome, success } from '@holdfast/agent';
-import { listDirectory } from './disk.ts';
-import { readPostgresMemory } from './memory.ts';
+import { errorMessage, failed, type Outcome, success } from '@holdfast/agent';
+import { readPostgresMemory, rememberPostgres } from './memory.ts';
+import {
+  findPostgresProcesses,
+  isOwnPostmaster,
+  isProcessAlive,
+  type PostgresServerProcess,
+  recallPostmaster,
+  rememberPostmaster,
+} from './processes.ts';
 import { closePostgresSession, type PostgresProcess } from './query.ts';
+import { markPostgresShutdown } from './shutdown.ts';
 import type { PostgresWorld } from './world.ts';
 
 const POLL_MS = 10;
@@ -18,14 +21,14 @@ const SLOW_POLL_MS = 100;
 const IMMEDIATE_MS = 1000;
 const KILL_WAIT_MS = 5000;
 
-/** Returns the postmaster that postmaster.pid names, unless another process has taken its PID. */
+/** Returns the postmaster that postmaster.pid names, unless it is not the one that this instance is running. */
 export async function findPostgresServer(
   world: PostgresWorld,
 ): Promise<PostgresProcess | undefined> {
-  const lines = (await world.files.read(`${world.settings.data}/postmaster.pid`))?.split('\n');
-  const pid = Number(lines?.[0]);
-  if (lines === undefined || !(pid > 0)) return undefined;
-  if ((await isServerProcess(world, pid)) === false) return undefined;
+  const lines = await readPidFile(world);
+  const pid = Number(lines[0]);
+  if (!(await isOwnPostmaster(world, pid)) || !(await rememberPostmaster(world, pid)))
+    return undefined;
   const [, , , port = '', socket = '', address = '', , status = ''] = lines;
   const host = hostOf(world.settings.data, socket, address);
   return { pid, port, host, status: status.trim() || 'starting' };
@@ -37,60 +40,58 @@ function hostOf(data: string, socket: string, address: string): string {
   return resolve(data, socket);
 }
 
-/** Also finds backends that have outlived their postmaster, and a server in single-user mode. */
-export async function findPostgresProcesses(world: PostgresWorld): Promise<readonly number[]> {
-  const pids = (await listDirectory('/proc')).map(Number).filter(hasPostgresName);
-  const matches = await Promise.all(pids.map((pid) => isServerProcess(world, pid)));
-  const found = pids.filter((_, index) => matches[index] === true);
-  const server = await findPostgresServer(world);
-  return server === undefined ? found : [...new Set([server.pid, ...found])];
+async function readPidFile({ files, settings }: PostgresWorld): Promise<readonly string[]> {
+  const text = await files.read(`${settings.data}/postmaster.pid`).catch(() => undefined);
+  return text?.split('\n') ?? [];
 }
 
-function hasPostgresName(pid: number): boolean {
-  try {
-    return pid > 0 && /^post(gres|master)/.test(readFileSync(`/proc/${pid}/comm`, 'utf8'));
-  } catch {
-    return false;
-  }
-}
-
-/** Returns undefined for a PostgreSQL process whose working directory is unreadable, as happens in some containers. */
-async function isServerProcess(world: PostgresWorld, pid: number): Promise<boolean | undefined> {
-  if (!hasPostgresName(pid)) return false;
-  try {
-    const [own, data] = await Promise.all([
-      stat(`/proc/${pid}/cwd`, { bigint: true }),
-      stat(world.settings.data, { bigint: true }),
-    ]);
-    return own.dev === data.dev && own.ino === data.ino;
-  } catch (cause) {
-    const code = cause instanceof Error && 'code' in cause ? cause.code : undefined;
-    if (code === 'ENOENT' || code === 'ESRCH') return false;
-    return (await world.processes.info(pid))?.isZombie === false ? undefined : false;
-  }
+/**
+ * PostgreSQL does not start if a power cut has left postmaster.pid empty, or if the PID now belongs to another process
+ * of the same user. The server must be stopped.
+ */
+export async function removeStalePostgresPidFile(world: PostgresWorld): Promise<void> {
+  const [line] = await readPidFile(world);
+  if (line === undefined) return;
+  const pid = Math.abs(Number(line));
+  if (!(pid > 0) || (await world.processes.info(pid))?.isZombie === false)
+    await world.files.remove(`${world.settings.data}/postmaster.pid`);
 }
 
 /** Tries a fast shutdown, then an immediate one, and then kills every remaining process. */
 export async function stopPostgresServer(world: PostgresWorld): Promise<Outcome> {
   closePostgresSession(world);
   const server = await findPostgresServer(world);
-  if (server !== undefined) await shutDown(world, server.pid);
+  const wasKnown = (await recallPostmaster(world)) !== undefined;
+  const found = await findPostgresProcesses(world);
+  for (const process of found) if (process.isPostmaster) await shutDown(world, process);
   // A busy backend outlives its postmaster and can still commit.
   let left: readonly number[] = [];
   const isGone = await pollPostgres(world, KILL_WAIT_MS, async () => {
-    left = await findPostgresProcesses(world);
+    const survivors = found.filter((process) => isProcessAlive(world, process));
+    const all = [...survivors, ...(await findPostgresProcesses(world))];
+    left = [...new Set(all.map(({ pid }) => pid))];
     for (const pid of left) await world.processes.signal(pid, 'SIGKILL');
     return left.length === 0;
   });
-  return isGone ? success : failed(`server processes did not exit when killed: ${left.join(', ')}`);
+  if (!isGone) return failed(`server processes did not exit when killed: ${left.join(', ')}`);
+  try {
+    await rememberPostgres(world, { postmaster: undefined, isRestoring: undefined });
+    if (wasKnown) await markPostgresShutdown(world, server !== undefined);
+  } catch (cause) {
+    world.log('warning', `cannot record that the server has stopped: ${errorMessage(cause)}`);
+  }
+  return success;
 }
 
-async function shutDown(world: PostgresWorld, pid: number): Promise<void> {
-  const hasExited = async (): Promise<boolean> => (await isServerProcess(world, pid)) === false;
+async function shutDown(world: PostgresWorld, postmaster: PostgresServerProcess): Promise<void> {
+  const { pid } = postmaster;
+  const hasExited = (): Promise<boolean> => Promise.resolve(!isProcessAlive(world, postmaster));
+  if (await hasExited()) return;
+  const fastMs = Math.min(world.settings.stopMs, world.remainingMs() - IMMEDIATE_MS);
   // In a fast shutdown the primary first sends all its WAL to the standbys.
   if ((await readPostgresMemory(world)).isHung !== true) {
     await world.processes.signal(pid, 'SIGINT');
-    if (await pollPostgres(world, world.settings.stopMs, hasExited)) return;
+    if (await pollPostgres(world, fastMs, hasExited)) return;
     world.log('warning', `the server (PID ${pid}) did not stop in time; shutting down immediately`);
   }
   await world.processes.signal(pid, 'SIGQUIT');

@@ -50,7 +50,8 @@ export async function readPostgresSettings(given: Given): Promise<PostgresSettin
 
 /** Returns the bin directory for the data's major version, or for the newest installed one if there is no data. */
 async function findBinaries({ files }: Given, data: string): Promise<string> {
-  const version = (await files.read(`${data}/PG_VERSION`))?.trim();
+  // A stop must work even if the disk has failed.
+  const version = (await files.read(`${data}/PG_VERSION`).catch(() => undefined))?.trim();
   if (version !== undefined) return postgresBinariesOf(version);
   const names = [DEBIAN, '/usr'].flatMap((path) => (existsSync(path) ? readdirSync(path) : []));
   const [newest] = names

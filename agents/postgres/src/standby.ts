@@ -1,38 +1,43 @@
-/** Starts the server as a standby, with its own data or with a copy of the primary's. */
+/** Starts the unpromoted instance: held without a server, or as a standby with its own data or a copy. */
 import { describeFailedCommand, failed, OCF, type Outcome, success } from '@holdfast/agent';
+import { isPostgresSuperseded } from './adoption.ts';
+import { withArchiveLines } from './archive.ts';
 import { publishPostgresRole, readPostgresView, setPromotionScore } from './cluster.ts';
 import { readPostgresControl } from './control.ts';
-import { createPostgresLines } from './create.ts';
-import { listDirectory } from './disk.ts';
+import { createPostgresLines, mayCreatePostgres } from './create.ts';
 import { findPostgresPrimary, type PostgresView } from './election.ts';
 import { postgresServerAt, type PostgresUpstream, readPostgresUpstream } from './facts.ts';
+import { findPostgresHold, holdPostgres, publishPostgresHold } from './hold.ts';
 import {
-  markAdoptedPostgres,
+  findStrayPostgresFile,
+  markUnmanagedPostgres,
   publishNoPostgresData,
   publishStoppedPostgres,
   readPostgresDataVersion,
+  readStoppedPostgresView,
 } from './inventory.ts';
 import { endPostgresJob, postponePostgresJob, startPostgresJob } from './job.ts';
-import { postgresMarks, readPostgresAlone } from './marks.ts';
+import { hasPostgresFile, markPostgresAlone, readPostgresAlone } from './marks.ts';
 import { rememberPostgres } from './memory.ts';
 import { postgresConnection } from './query.ts';
 import { rejoinPostgresLines } from './rejoin-script.ts';
-import { planPostgresReturn, type PostgresReturn } from './rejoin.ts';
-import { stopPostgresServer } from './server.ts';
+import {
+  isColdPostgresCopy,
+  planPostgresReplacement,
+  planPostgresReturn,
+  type PostgresReturn,
+} from './rejoin.ts';
+import { removeStalePostgresPidFile, stopPostgresServer } from './server.ts';
 import { postgresBinariesOf } from './settings.ts';
 import { ownPostgresSlot } from './slots.ts';
+import { notePostgresPrimary } from './standing.ts';
 import {
-  acceptPostgresLossCommand,
-  isPostgresLossAccepted,
-  notePostgresPrimary,
-  postgresPeers,
-} from './standing.ts';
-import {
+  type PostgresFollowing,
   postgresUpstreamConnection,
-  preparePostgresLines,
-  startPostgresLines,
+  restorePostgresLines,
+  standbyPostgresLines,
 } from './start-script.ts';
-import { type PostgresWorld, runAsPostgres } from './world.ts';
+import { isOtherNodePromoted, type PostgresWorld, runAsPostgres } from './world.ts';
 
 export const NEW_POSTGRES_COPY: PostgresReturn = {
   method: 'copy',
@@ -40,53 +45,103 @@ export const NEW_POSTGRES_COPY: PostgresReturn = {
   keepsConfiguration: true,
 };
 
+type Launch = {
+  readonly plan?: PostgresReturn;
+  /** Starts even a cleanly stopped primary as a standby. */
+  readonly needsServer?: boolean;
+  readonly needsArchive?: boolean;
+};
+
 /** Stops any running job or server, and launches the job that starts the standby. Does not wait for that job. */
 export async function launchPostgresStandby(
   given: PostgresWorld,
-  plan?: PostgresReturn,
+  launch: Launch = {},
 ): Promise<Outcome> {
   await endPostgresJob(given);
   const stopped = await stopPostgresServer(given);
   if (stopped.code !== OCF.ok) return stopped;
-  await rememberPostgres(given, { isHung: false });
+  await rememberPostgres(given, { isHung: false, waitingSince: undefined });
+  await removeStalePostgresPidFile(given);
   const view = await readPostgresView(given);
   const primary = findPostgresPrimary(view.roles, view.self)?.node;
   const hasData = (await readPostgresDataVersion(given)) !== undefined;
+  if (hasData && (await isPostgresSuperseded(given, view))) return replaceData(given, primary);
   const world = hasData ? given : withVersionOf(given, view, primary);
-  const { binaries } = world.settings;
-  if ((await runAsPostgres(world, [`${binaries}/postgres`, '--version'])).code !== 0) {
-    const reason = `the user ${world.settings.user} cannot run PostgreSQL in ${binaries}: install it, or set bindir`;
-    return failed(reason, OCF.notInstalled);
-  }
-  if (primary !== undefined) await notePostgresPrimary(world, false);
-  const source = primary === undefined ? undefined : await readSource(world, primary);
-  return hasData ? startWithData(world, view, source, plan) : startWithoutData(world, view, source);
+  const missing = await checkBinaries(world);
+  if (missing !== undefined) return missing;
+  if (hasData) return startWithData(world, view.states.has(view.self), launch);
+  return startWithoutData(world, view, await readSource(world, primary));
+}
+
+async function checkBinaries(world: PostgresWorld): Promise<Outcome | undefined> {
+  const { binaries, user } = world.settings;
+  if ((await runAsPostgres(world, [`${binaries}/postgres`, '--version'])).code === 0)
+    return undefined;
+  const reason = `the user ${user} cannot run PostgreSQL in ${binaries}: install it, or set bindir`;
+  return failed(reason, OCF.notInstalled);
+}
+
+/** Waits for the adopted database, and then copies it. The programs for the old data may have been removed. */
+async function replaceData(world: PostgresWorld, primary: string | undefined): Promise<Outcome> {
+  await publishStoppedPostgres(world).catch(() => publishNoPostgresData(world));
+  const view = await readPostgresView(world);
+  const source = await readSource(world, primary);
+  if (source !== undefined && view.replacement !== undefined)
+    return rejoin(world, view, source.node, planPostgresReplacement(world, view, view.replacement));
+  const reason = `waiting to copy the adopted database from ${view.adopted ?? 'the primary'}`;
+  await publishPostgresHold(world, view, { kind: 'untouched', reason });
+  await postponePostgresJob(world, 'deferred');
+  return success;
 }
 
 async function startWithData(
   world: PostgresWorld,
-  view: PostgresView,
-  source: PostgresUpstream | undefined,
-  plan: PostgresReturn | undefined,
+  isRecorded: boolean,
+  launch: Launch,
 ): Promise<Outcome> {
-  const isRecorded = view.states.has(view.self);
-  if (!isRecorded) await markAdoptedPostgres(world, await readPostgresControl(world));
-  if (source === undefined) {
-    // A former primary may have diverged from the current one, and must not follow it until that has been checked.
-    const mayFollow = (await readPostgresAlone(world)) === undefined;
-    return startServer(
-      world,
-      view,
-      mayFollow ? findPostgresPrimary(view.roles, view.self)?.node : undefined,
-    );
-  }
-  const needed = plan ?? (await planPostgresReturn(world, source, isRecorded));
-  return needed === undefined
-    ? startServer(world, view, source.node)
-    : rejoin(world, view, source.node, needed);
+  await markUnmanagedPostgres(world, isRecorded);
+  const view = await readStoppedPostgresView(world, true);
+  const hold = await findPostgresHold(world, view);
+  // A node that is being promoted may need this server's WAL.
+  const needsServer = launch.needsServer === true || isOtherNodePromoted(world);
+  if (hold !== undefined && (hold.kind !== 'clean' || !needsServer))
+    return holdPostgres(world, view, hold);
+  if (view.reports.get(view.self)?.origin !== 'restore') return startStandby(world, view, launch);
+  await publishPostgresRole(world, { kind: 'empty' }, view);
+  await rememberPostgres(world, { isRestoring: true });
+  return startJob(world, restorePostgresLines(world));
 }
 
-/** A node without data must use the primary's major version, even if it has a newer one installed too. */
+async function startStandby(
+  world: PostgresWorld,
+  view: PostgresView,
+  { plan, needsArchive }: Launch,
+): Promise<Outcome> {
+  const primary = findPostgresPrimary(view.roles, view.self)?.node;
+  const source = await readSource(world, primary);
+  if (source !== undefined) {
+    if (await isColdPostgresCopy(world, view, source)) await markPostgresAlone(world, undefined);
+    const needed = plan ?? (await planPostgresReturn(world, source, view.states.has(view.self)));
+    if (needed !== undefined) return rejoin(world, view, source.node, needed);
+  }
+  // A former primary may have diverged from the current one, and must not follow it until that has been checked.
+  const mayFollow = source !== undefined || (await readPostgresAlone(world)) === undefined;
+  const following = followingOf(world, view, mayFollow ? primary : undefined);
+  const usesArchive = needsArchive === true || (await noteBaseBackup(world));
+  await publishPostgresRole(world, { kind: 'standby', position: undefined }, view);
+  const archiveLines = usesArchive ? withArchiveLines(source) : undefined;
+  return startJob(world, standbyPostgresLines(world, following, archiveLines));
+}
+
+/** Returns true for a base backup. Whatever the record says, it must be compared with the data of the other nodes. */
+async function noteBaseBackup(world: PostgresWorld): Promise<boolean> {
+  const isBackup =
+    (await hasPostgresFile(world, 'backup_label')) || (await readPostgresControl(world)).isInBackup;
+  if (isBackup) await rememberPostgres(world, { isCurrent: false });
+  return isBackup;
+}
+
+/** A new copy must use the primary's major version, whichever other versions are installed. */
 function withVersionOf(
   world: PostgresWorld,
   { reports }: PostgresView,
@@ -99,8 +154,10 @@ function withVersionOf(
 
 async function readSource(
   world: PostgresWorld,
-  node: string,
+  node: string | undefined,
 ): Promise<PostgresUpstream | undefined> {
+  if (node === undefined) return undefined;
+  await notePostgresPrimary(world, false);
   const upstream = await readPostgresUpstream(world, node);
   if (upstream.ok) return upstream.value;
   world.warn('not-replicating', `cannot connect to the primary on ${node}: ${upstream.fault}`);
@@ -113,11 +170,8 @@ async function startWithoutData(
   source: PostgresUpstream | undefined,
 ): Promise<Outcome> {
   const { data } = world.settings;
-  const isOurs = (await world.files.read(postgresMarks(world).incomplete)) !== undefined;
-  const [stray] = (await listDirectory(data)).filter(
-    (name) => !['lost+found', 'pg_wal', 'holdfast-copy'].includes(name),
-  );
-  if (stray !== undefined && !isOurs)
+  const stray = await findStrayPostgresFile(world);
+  if (stray !== undefined)
     return failed(
       `${data} contains ${stray} but no PG_VERSION: correct pgdata, or empty the directory`,
       OCF.notInstalled,
@@ -134,55 +188,31 @@ async function startWithoutData(
   const ran = await runAsPostgres(world, ['sh', '-e', '-c', lines.value.join('\n')]);
   if (ran.code !== 0)
     return failed(`cannot create a database in ${data}: ${describeFailedCommand(ran)}`);
-  return startServer(world, view, undefined);
+  return startWithData(world, false, {});
 }
 
-/** A new database must never replace one that exists on another node or that previously existed in the cluster. */
-export async function mayCreatePostgres(
-  world: PostgresWorld,
-  view: PostgresView,
-): Promise<boolean> {
-  if (world.settings.createOn !== view.self || view.states.size > 0) return false;
-  const peers = postgresPeers(world, view);
-  if (peers.some((node) => view.reports.get(node)?.system !== undefined)) return false;
-  const silent = peers.filter(
-    (node) => !view.reports.has(node) && view.roles.get(node)?.kind !== 'empty',
-  );
-  if (silent.length === 0 || (await isPostgresLossAccepted(world))) return true;
-  world.warn(
-    'no-primary',
-    `the database has not been created yet: waiting for ${silent.join(', ')}, which may have one. To create it now: ${acceptPostgresLossCommand(world)}`,
-  );
-  return false;
-}
-
-function startLines(
+function followingOf(
   world: PostgresWorld,
   view: PostgresView,
   primary: string | undefined,
-): readonly string[] {
+): PostgresFollowing {
   const connection = primary === undefined ? '' : postgresUpstreamConnection(world, primary);
   const slot = primary === undefined ? '' : ownPostgresSlot(view, primary);
-  return [...preparePostgresLines(world, { connection, slot }), ...startPostgresLines(world)];
+  return { connection, slot };
 }
 
-async function startServer(
-  world: PostgresWorld,
-  view: PostgresView,
-  primary: string | undefined,
-): Promise<Outcome> {
-  await publishStoppedPostgres(world);
-  await publishPostgresRole(world, { kind: 'standby', position: undefined }, view);
-  const error = await startPostgresJob(world, startLines(world, view, primary));
+async function startJob(world: PostgresWorld, lines: readonly string[]): Promise<Outcome> {
+  const error = await startPostgresJob(world, lines);
   return error === undefined ? success : failed(`cannot start the server: ${error}`);
 }
 
 async function rejoin(
-  world: PostgresWorld,
+  given: PostgresWorld,
   view: PostgresView,
   node: string,
   plan: PostgresReturn,
 ): Promise<Outcome> {
+  const world = withVersionOf(given, view, node);
   const source = postgresConnection({
     ...{ ...postgresServerAt(world, node), user: world.settings.user, dbname: 'postgres' },
     // Without these, a copy from a primary that has lost power would hang for hours.
@@ -192,8 +222,8 @@ async function rejoin(
   await setPromotionScore(world, undefined);
   await publishPostgresRole(world, { kind: 'empty' }, view);
   const error = await startPostgresJob(world, [
-    ...rejoinPostgresLines(world, { ...plan, source }),
-    ...startLines(world, view, node),
+    ...rejoinPostgresLines(world, { ...plan, source, replacement: view.replacement }),
+    ...standbyPostgresLines(world, followingOf(world, view, node)),
   ]);
   if (error !== undefined) return failed(`cannot copy the database from ${node}: ${error}`);
   const how = plan.method === 'copy' ? 'copying the database from' : 'rewinding the data to follow';

@@ -1,6 +1,7 @@
 /** Collects the facts that determine whether this node may be promoted, and explains a refusal to the operator. */
-import { hasNodeStartedAlone } from '@holdfast/agent';
-import { findPostgresPrimary, type PostgresView } from './election.ts';
+import { hasNodeStartedAlone, OCF, type Outcome, success } from '@holdfast/agent';
+import { adoptPostgresCommand, offerPostgresAdoption } from './adoption.ts';
+import { findPostgresPrimary, hasPromotablePostgresServer, type PostgresView } from './election.ts';
 import type { PostgresFacts } from './facts.ts';
 import { rememberPostgres, readPostgresMemory } from './memory.ts';
 import type { PostgresObstacle, PostgresStanding } from './obstacles.ts';
@@ -36,30 +37,38 @@ export async function notePostgresPrimary(world: PostgresWorld, isSelf: boolean)
   const hasLedAlone = isSelf && (await hasNodeStartedAlone(world.attributes));
   await rememberPostgres(world, {
     ...{ isCurrent: true, hasLedAlone, wasRefused: false },
+    ...{ hasResumeFailed: undefined, waitingSince: undefined },
     ...(isSelf ? { disconnected: undefined } : {}),
   });
   if (await isPostgresLossAccepted(world))
     await world.attributes.remove(acceptLossAttribute(world));
 }
 
+async function isLossAcceptedIn(world: PostgresWorld, view: PostgresView): Promise<boolean> {
+  return view.adopted === view.self || isPostgresLossAccepted(world);
+}
+
+function isElectionOpen({ roles, self, adopted }: PostgresView): boolean {
+  return adopted === undefined && findPostgresPrimary(roles, self) === undefined;
+}
+
 export async function readPostgresStanding(
   world: PostgresWorld,
   view: PostgresView,
-  { system, position }: PostgresFacts,
+  { system, position }: Pick<PostgresFacts, 'system' | 'position'>,
 ): Promise<PostgresStanding> {
   const { isSynchronous, maxLagMs } = world.settings;
   const [isAlone, isAccepted, before] = await Promise.all([
     hasNodeStartedAlone(world.attributes),
-    isPostgresLossAccepted(world),
+    isLossAcceptedIn(world, view),
     readPostgresMemory(world),
   ]);
   const isComplete = view.states.get(view.self) === 'complete';
-  const hasPrimary = findPostgresPrimary(view.roles, view.self) !== undefined;
   const hasStartedAlone = isAlone && before.hasLedAlone !== true;
   const memory = await rememberPostgres(world, {
     isCurrent: before.isCurrent === true && !hasStartedAlone,
     hasLedAlone: before.hasLedAlone === true && isAlone,
-    wasRefused: !hasPrimary && (before.wasRefused === true || !isComplete),
+    wasRefused: isElectionOpen(view) && (before.wasRefused === true || !isComplete),
   });
   const [from, to] = memory.disconnected ?? [0, 0];
   return {
@@ -93,7 +102,11 @@ export function describePostgresObstacle(
     case 'outdated':
       return `${self} lacks commits and is waiting for a node that has them; if no such node can be recovered, accept the loss with: ${command}`;
     case 'other-database':
-      return refusal('its database differs from the one that the cluster has been running');
+      return `${self} is not promoted: its database differs from the one that the cluster has been running. To adopt it, and have the data of the other nodes saved and replaced: ${adoptPostgresCommand(world, self)}`;
+    case 'blank':
+      return `${self} has only a freshly initialized database, and is waiting for a primary to copy`;
+    case 'unadopted':
+      return `no node is promoted, because ${offerPostgresAdoption(world, view, obstacle.node)}`;
     case 'lagging':
       return refusal('it was disconnected from the primary for longer than max_lag_time');
     case 'started-alone': {
@@ -115,4 +128,16 @@ export function describePostgresObstacle(
       return `no node is promoted, because these nodes have different data: ${databases.join(', ')}. To keep the database of ${self}, and have the others saved and replaced: ${command}`;
     }
   }
+}
+
+export function reportPostgresObstacle(
+  world: PostgresWorld,
+  view: PostgresView,
+  obstacle: PostgresObstacle,
+): Outcome {
+  const reason = describePostgresObstacle(world, view, obstacle);
+  if (obstacle.kind !== 'outdated') world.warn('no-primary', reason);
+  else if (!hasPromotablePostgresServer(view.roles, view.states))
+    return { code: OCF.degraded, reason };
+  return success;
 }

@@ -1,7 +1,8 @@
 /** Finds a systemd unit that would start this server at boot, outside the cluster's control. */
 import { basename, dirname } from 'node:path';
 import { listDirectory } from './disk.ts';
-import type { PostgresWorld } from './world.ts';
+import { keepPostgresStandbySignal } from './marks.ts';
+import { postgresConfigFile, type PostgresWorld } from './world.ts';
 
 const WANTS = '/etc/systemd/system/multi-user.target.wants';
 
@@ -27,4 +28,14 @@ export async function findEnabledPostgresUnit(
       return `${problem(unit)}; run: systemctl disable ${unit}`;
   }
   return undefined;
+}
+
+/**
+ * After a power cut, an enabled unit would start a second primary, which standby.signal prevents. Without such a unit,
+ * the primary has no standby.signal, because pg_basebackup would copy it and the restored server would be read-only.
+ */
+export async function guardPostgresAgainstUnit(world: PostgresWorld): Promise<void> {
+  const unit = await findEnabledPostgresUnit(world, postgresConfigFile(world.settings));
+  if (unit === undefined) await world.files.remove(`${world.settings.data}/standby.signal`);
+  else await keepPostgresStandbySignal(world);
 }

@@ -1,5 +1,6 @@
 /** Sets up a standby's connection to the primary, and finds the cause if the standby is not streaming. */
 import type { Outcome } from '@holdfast/agent';
+import { readPostgresRestoreCommand } from './archive.ts';
 import type { PostgresView } from './election.ts';
 import {
   findReplicationLoginError,
@@ -32,14 +33,25 @@ type Following = {
  */
 const LOGIN_CHECK_MS = 60_000;
 const STALL_MS = 30_000;
+const CANNOT_FOLLOW = 'this standby cannot follow the primary';
 
 /** Returns an outcome if the server had to be stopped for a rewind or a new base backup. */
 export async function followPostgresPrimary(
   world: PostgresWorld,
   following: Following,
 ): Promise<Outcome | undefined> {
-  const { facts, primary } = following;
+  const { facts } = following;
   await trackDisconnection(world, facts.isStreaming);
+  if (!facts.isStreaming || !facts.readsArchive) return keepFollowing(world, following);
+  world.log('notice', 'restarting the standby without restore_command, now that it is streaming');
+  return launchPostgresStandby(world);
+}
+
+async function keepFollowing(
+  world: PostgresWorld,
+  following: Following,
+): Promise<Outcome | undefined> {
+  const { facts, primary } = following;
   const alone = await readPostgresAlone(world);
   const isConnected = facts.upstream === postgresUpstreamConnection(world, primary);
   if (facts.isStreaming && (isConnected || alone === undefined)) {
@@ -124,9 +136,11 @@ export async function connectPostgresStandby(
 
 async function restartIfUnableToFollow(
   world: PostgresWorld,
-  { view, facts: { position } }: Following,
+  following: Following,
   upstream: PostgresUpstream,
 ): Promise<Outcome | undefined> {
+  const { view, facts } = following;
+  const { position } = facts;
   const remains = await readPostgresRemains(world);
   const isRecorded = view.states.has(view.self);
   const found = await findPostgresFork(world, remains, upstream);
@@ -134,12 +148,23 @@ async function restartIfUnableToFollow(
     (await isUnrelatedPostgresData(world, { remains, upstream, isRecorded })) ||
     (found !== undefined && isNewerWalPosition(position, found.fork));
   const isTooOld = walSegmentName(position, remains.segmentBytes).slice(8) < upstream.oldestPart;
-  if (!hasDiverged && !isTooOld) return undefined;
-  const reason = hasDiverged
-    ? `its data has diverged from that of ${upstream.node}`
-    : `${upstream.node} no longer has the WAL that it needs`;
-  world.log('warning', `this standby cannot follow the primary: ${reason}`);
-  return launchPostgresStandby(world, hasDiverged ? undefined : NEW_POSTGRES_COPY);
+  if (!hasDiverged) return isTooOld ? catchUp(world, following) : undefined;
+  world.log('warning', `${CANNOT_FOLLOW}: its data has diverged from that of ${upstream.node}`);
+  return launchPostgresStandby(world);
+}
+
+/** Gets WAL that the primary no longer has from the archive, and takes a new copy if that fails. */
+async function catchUp(
+  world: PostgresWorld,
+  { server, facts, primary }: Following,
+): Promise<Outcome | undefined> {
+  const { hasTriedArchive } = await readPostgresMemory(world);
+  if (facts.readsArchive && !facts.isAtEnd) return undefined;
+  world.log('warning', `${CANNOT_FOLLOW}: ${primary} no longer has the WAL that it needs`);
+  if (hasTriedArchive === true || (await readPostgresRestoreCommand(world, server)) === '')
+    return launchPostgresStandby(world, { plan: NEW_POSTGRES_COPY });
+  await rememberPostgres(world, { hasTriedArchive: true, stalled: undefined });
+  return launchPostgresStandby(world, { needsArchive: true });
 }
 
 /** The primary may be unable to record that this standby is lagging, for example in maintenance mode. */
@@ -148,7 +173,9 @@ async function trackDisconnection(world: PostgresWorld, isStreaming: boolean): P
   const [since = now] = (await readPostgresMemory(world)).disconnected ?? [];
   await rememberPostgres(
     world,
-    isStreaming ? { disconnected: undefined, stalled: undefined } : { disconnected: [since, now] },
+    isStreaming
+      ? { disconnected: undefined, stalled: undefined, hasTriedArchive: undefined }
+      : { disconnected: [since, now] },
   );
 }
 

@@ -91,6 +91,26 @@ export function walSegmentName({ timeline, location }: WalPosition, segmentBytes
   return `${hex(BigInt(timeline))}${hex(number / perFile)}${hex(number % perFile)}`;
 }
 
+export function walHistoryName(timeline: number): string {
+  return `${timeline.toString(16).toUpperCase().padStart(8, '0')}.history`;
+}
+
+const PAGE_HEADER_BYTES = 24n;
+const SEGMENT_HEADER_BYTES = 40n;
+
+/** Returns the location after a record that is shorter than a page. */
+export function walRecordEnd(
+  start: bigint,
+  lengthBytes: number,
+  sizes: { readonly pageBytes: number; readonly segmentBytes: number },
+): bigint {
+  const end = start + BigInt(Math.ceil(lengthBytes / 8) * 8);
+  const nextPage = (start / BigInt(sizes.pageBytes) + 1n) * BigInt(sizes.pageBytes);
+  if (end <= nextPage) return end;
+  const isNewSegment = nextPage % BigInt(sizes.segmentBytes) === 0n;
+  return end + (isNewSegment ? SEGMENT_HEADER_BYTES : PAGE_HEADER_BYTES);
+}
+
 const SEGMENT = /^[0-9A-F]{24}$/;
 
 /** Returns the WAL segment names in a directory listing, oldest first. */

@@ -49,9 +49,20 @@ export type PostgresWorld = TimedAgentContext & {
   readonly promotionScore: PromotionScore;
   readonly settings: PostgresSettings;
   readonly isMonitor?: boolean;
+  /** Returns how long the operation may still wait without exceeding its timeout. */
+  readonly remainingMs: () => number;
   /** Adds a warning to the result of the operation. A later warning with the same code replaces the earlier one. */
   readonly warn: (code: string, message: string) => void;
 };
+
+export function isOtherNodePromoted({ instances, node }: PostgresWorld): boolean {
+  return instances?.promote.some((each) => each.node !== node) === true;
+}
+
+/** Returns the path of the administrator's postgresql.conf. */
+export function postgresConfigFile({ data, configFile }: PostgresSettings): string {
+  return configFile ?? `${data}/postgresql.conf`;
+}
 
 /** Returns the environment for commands that may need to log in to another node's server. */
 export function postgresEnvironment({

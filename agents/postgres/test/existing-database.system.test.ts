@@ -63,7 +63,7 @@ void t.test('an existing database', { skip }, async (t) => {
     });
 
   await t.test('of two different databases, the operator chooses one', async (t) => {
-    await initialize(pair, 'haone', '');
+    await initialize(pair, 'haone', 'create table other ()\n');
     await initialize(pair, 'hatwo', 'create table n as select 1 n\n');
     await pair.startBoth(cluster);
     const both = /hatwo \(\d+ MB, last write .+\), haone \(\d+ MB, .*: (crm_attribute .*)/;
@@ -109,7 +109,6 @@ void t.test('an existing database', { skip }, async (t) => {
     const data = pair.data('hatwo');
     await pair.sql('hatwo', 'alter system set max_connections = 130');
     await pair.runProgram('pg_ctl', ['stop', '-D', data]);
-    rmSync(join(data, 'standby.signal'));
     const options = `-p 5561 -h 127.0.0.3 -k ${join(pair.folder, 'hatwo')} -c wal_log_hints=on`;
     await pair.runProgram('pg_ctl', [
       'start',

@@ -75,7 +75,7 @@ void t.test(
       await ask('hatwo', 'start', 0);
       await ask('haone', 'start', 0);
       await pair.monitorUntil(cluster, 'a score', () => scoreOf(cluster, 'haone') !== undefined);
-      t.equal(cluster.host.nodeAttributes.get('master-db')?.get('haone'), '100');
+      t.equal(cluster.host.nodeAttributes.get('master-db')?.get('haone'), '105');
       t.equal(cluster.host.nodeAttributes.get('master-db')?.get('hatwo'), undefined);
       await ask('haone', 'promote', 0);
       await ask('haone', 'monitor', 8);

@@ -212,7 +212,7 @@ function formatCib({ host, members, nodes }: FakeCluster, isConfiguration: boole
   const lines = [...nodes].map((uname) => {
     const isMember = members.has(uname);
     const state = `in_ccm="${isMember}" crmd="${isMember ? 'online' : 'offline'}" expected="${isMember ? 'member' : 'down'}"`;
-    const pairs = ['data', 'system'].map((kind) => {
+    const pairs = ['data', 'system', 'adopt'].map((kind) => {
       const name = `postgres-${RESOURCE}-${kind}`;
       const value = host.nodeAttributes.get(name)?.get(uname);
       return value === undefined

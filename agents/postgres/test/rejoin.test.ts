@@ -53,11 +53,12 @@ class Bench {
 }
 
 void t.test('saved data has its own copy of the WAL and tablespaces', async (t) => {
-  const rewind = 'echo new >"$DATA/pg_wal/1"; echo new >"$DATA/pg_tblspc/16385/table"';
+  const rewind =
+    'echo new >"$DATA/pg_wal/00000002.history"; echo new >"$DATA/pg_tblspc/16385/PG_15_1"';
   const bench = new Bench(t, { pg_rewind: rewind });
   for (const [place, link, file] of [
-    ['wal disk', 'pg_wal', '1'],
-    ['space', 'pg_tblspc/16385', 'table'],
+    ['wal disk', 'pg_wal', '00000002.history'],
+    ['space', 'pg_tblspc/16385', 'PG_15_1'],
   ] as const) {
     mkdirSync(join(bench.folder, place));
     writeFileSync(join(bench.folder, place, file), 'committed alone');
@@ -65,8 +66,8 @@ void t.test('saved data has its own copy of the WAL and tablespaces', async (t) 
   }
   const saveTo = `${bench.data}.saved/1-0-3000148`;
   t.equal(await bench.rejoin({ save: { directory: saveTo } }), 0);
-  t.equal(readFileSync(join(bench.data, 'pg_wal/1'), 'utf8'), 'new\n');
-  for (const path of ['base', 'pg_wal/1', 'pg_tblspc/16385/table'])
+  t.equal(readFileSync(join(bench.data, 'pg_wal/00000002.history'), 'utf8'), 'new\n');
+  for (const path of ['base', 'pg_wal/00000002.history', 'pg_tblspc/16385/PG_15_1'])
     t.equal(
       readFileSync(join(saveTo, 'data', path), 'utf8'),
       path === 'base' ? 'own' : 'committed alone',
@@ -81,21 +82,22 @@ void t.test(
     // The real pg_basebackup also requires an empty directory.
     const copy = `for word; do case $word in --tablespace-mapping=*) to="\${word##*=}" ;; esac; done
 test ! -e "$to"
-mkdir -p "$to/PG_15" "$DATA.holdfast-copy/pg_tblspc"
-echo new >"$to/PG_15/table"
+mkdir -p "$to/PG_15_1" "$DATA.holdfast-copy/pg_tblspc"
+echo new >"$to/PG_15_1/table"
 ln -s "$to" "$DATA.holdfast-copy/pg_tblspc/16385"`;
     const bench = new Bench(t, { psql: 'echo "$DATA space"', pg_basebackup: `set -e\n${copy}` });
     const place = `${bench.data} space`;
-    for (const directory of ['PG_15', 'copy', 'holdfast-copy'])
+    for (const directory of ['PG_15_1', 'copy', 'holdfast-copy'])
       mkdirSync(join(place, directory), { recursive: true });
-    writeFileSync(join(place, 'PG_15', 'old table'), 'old');
+    writeFileSync(join(place, 'PG_15_1', 'old table'), 'old');
+    symlinkSync(place, join(bench.data, 'pg_tblspc/16385'));
     const backups = [`${bench.data}.old`, `${bench.data}.copy`];
     for (const backup of backups) mkdirSync(backup);
     t.equal(await bench.rejoin({ method: 'copy' }), 0);
     t.same(backups.filter(existsSync), backups);
-    t.same(readdirSync(place).sort(), ['PG_15', 'copy']);
-    t.same(readdirSync(join(place, 'PG_15')), ['table']);
-    t.equal(readFileSync(join(bench.data, 'pg_tblspc/16385/PG_15/table'), 'utf8'), 'new\n');
+    t.same(readdirSync(place).sort(), ['PG_15_1', 'copy']);
+    t.same(readdirSync(join(place, 'PG_15_1')), ['table']);
+    t.equal(readFileSync(join(bench.data, 'pg_tblspc/16385/PG_15_1/table'), 'utf8'), 'new\n');
     t.notOk(existsSync(join(bench.data, 'base')), 'the old data is gone');
     t.notOk(existsSync(`${bench.data}.incomplete`));
   },
@@ -147,7 +149,7 @@ void t.test(
     renameSync(bench.data, real);
     symlinkSync(real, bench.data);
     mkdirSync(join(wal, 'lost+found'), { recursive: true });
-    writeFileSync(join(wal, '1'), 'old');
+    writeFileSync(join(wal, '000000010000000000000001'), 'old');
     symlinkSync(wal, join(real, 'pg_wal'));
     writeFileSync(join(real, 'postgresql.conf'), 'own');
     t.equal(await bench.rejoin({ method: 'copy' }), 0);
@@ -171,10 +173,10 @@ void t.test('WAL that was not archived yet is archived before the rewind', async
   const postgres = `case "$*" in *archive_mode) echo on ;; *) echo 'cp %p ../%f.100%%' ;; esac`;
   const bench = new Bench(t, { postgres, pg_rewind: 'rm -r "$DATA/pg_wal"' });
   mkdirSync(join(bench.data, 'pg_wal/archive_status'), { recursive: true });
-  for (const name of ['A1', 'archive_status/A1.ready'])
+  for (const name of ['0000000100000000000000A1', 'archive_status/0000000100000000000000A1.ready'])
     writeFileSync(join(bench.data, 'pg_wal', name), 'segment');
   t.equal(await bench.rejoin(), 0);
-  t.equal(readFileSync(join(bench.folder, 'A1.100%'), 'utf8'), 'segment');
+  t.equal(readFileSync(join(bench.folder, '0000000100000000000000A1.100%'), 'utf8'), 'segment');
 });
 
 void t.test('only the newest save of unconfirmed commits is kept', async (t) => {

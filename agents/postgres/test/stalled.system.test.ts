@@ -1,5 +1,4 @@
 /** Tests a real standby whose cluster or whose WAL replay does not make progress. */
-import { dirname, join } from 'node:path';
 import { missing } from '@holdfast/base/test/needs.js';
 import t from 'tap';
 import { fakeCluster, PROBE, RealPair } from './real-pair.js';
@@ -7,7 +6,7 @@ import { fakeCluster, PROBE, RealPair } from './real-pair.js';
 const skip = missing({ root: true, packages: ['postgresql'] });
 
 void t.test('a standby survives a slow cluster and a stalled replay', { skip }, async (t) => {
-  const pair = new RealPair({ port: '5563' });
+  const pair = new RealPair({ port: '5563', stop_timeout: '1s' });
   const cluster = fakeCluster();
   await pair.open();
   t.teardown(() => pair.close([cluster]));
@@ -21,11 +20,12 @@ void t.test('a standby survives a slow cluster and a stalled replay', { skip }, 
   cluster.isSlow = false;
   await pair.untilRecorded(cluster, 'hatwo', 'complete');
 
-  // The first call blocks the startup process without any error in the log.
-  const marker = join(dirname(pair.data('hatwo')), 'blocked');
-  await onStandby(`alter system set restore_command = 'mkdir ${marker} && sleep 600; exit 1'`);
-  await onStandby('select pg_reload_conf()');
+  // Only the startup process can request a new WAL receiver.
+  const startup = Number(
+    await onStandby("select pid from pg_stat_activity where backend_type = 'startup'"),
+  );
   const stalledPid = pair.serverPid('hatwo');
+  process.kill(startup, 'SIGSTOP');
   process.kill(Number(await onStandby('select pid from pg_stat_wal_receiver')));
   await pair.monitorUntil(cluster, 'the stall is reported', (text) =>
     text.includes('hatwo does not replicate'),

@@ -62,6 +62,12 @@ export {
 } from './parameters.ts';
 export type { DeviceAnswer, PlugMeasurement, PowerState } from './power.ts';
 export { operationBudgetMs } from './operation-budget.ts';
+export {
+  type ProcessEntry,
+  readProcessArguments,
+  readProcessEntry,
+  readProcessTable,
+} from './process-table.ts';
 export type { ServiceProcess } from './service-process.ts';
 export { startServiceProcess } from './service-start.ts';
 export { findServiceProcess, monitorServiceProcess } from './service-state.ts';

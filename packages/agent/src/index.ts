@@ -21,6 +21,13 @@ export {
 } from './fence-agent.ts';
 export { agentDocumentation } from './documentation.ts';
 export { type Host, hostAgentContext, type AgentContextOptions } from './host.ts';
+export {
+  type Identity,
+  identityFile,
+  type ProcessIdentity,
+  processIdentity,
+  resourceIdentity,
+} from './identity.ts';
 export { fenceMain, readFenceInput } from './main-fence.ts';
 export { ocfMain, type Shell } from './main-ocf.ts';
 export type { ActionFacts, Facts } from './metadata.ts';

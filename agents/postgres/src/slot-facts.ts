@@ -34,8 +34,13 @@ export function isManagedPostgresSlot(name: string): boolean {
   return name.startsWith(MANAGED_SLOT_PREFIX);
 }
 
-export function isOperatorSlot({ name, isTemporary }: PostgresSlot): boolean {
-  return !isManagedPostgresSlot(name) && !isTemporary;
+/** The agent's only logical slots are the bridges in standby-slots.ts. */
+export function isAgentSlot({ name, isLogical }: PostgresSlot): boolean {
+  return isLogical ? /^holdfast_bridge_\w+_[\da-f]{8}$/.test(name) : isManagedPostgresSlot(name);
+}
+
+export function isOperatorSlot(slot: PostgresSlot): boolean {
+  return !isAgentSlot(slot) && !slot.isTemporary;
 }
 
 /** A synchronized slot is temporary until it is consistent, and a promotion discards it in that state. */

@@ -1,7 +1,7 @@
 /** Warnings about the operator's replication slots. */
 import type { PostgresView } from './election.ts';
 import {
-  isManagedPostgresSlot,
+  isAgentSlot,
   isOperatorSlot,
   isUsableFailoverSlot,
   type PostgresSlot,
@@ -28,7 +28,7 @@ export function warnOfRetainedWal(
   // The client of an unused slot on a standby has probably followed the primary to the other node.
   const idleBytes = isStandby ? -1 : Number(settings['max_wal_size']) * MEGABYTE;
   const isCopy = ({ isSynced }: PostgresSlot): boolean => isStandby && isSynced === true;
-  const own = slots.filter(({ name }) => !isManagedPostgresSlot(name));
+  const own = slots.filter((slot) => !isAgentSlot(slot));
   const retaining = own.flatMap((slot) => {
     const { name, pid, retainedBytes, isLost } = slot;
     if (retainedBytes === null || isLost === true) return [];

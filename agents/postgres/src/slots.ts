@@ -7,6 +7,7 @@ import type { PostgresView } from './election.ts';
 import type { PostgresFacts } from './facts.ts';
 import { changePostgresSettings, executePostgres, type PostgresProcess } from './query.ts';
 import {
+  isAgentSlot,
   isManagedPostgresSlot,
   isOperatorSlot,
   isUsableFailoverSlot,
@@ -98,7 +99,7 @@ export function planPostgresSlots(facts: SlotFacts): SlotPlan {
   const kept = keep.map(postgresSlotName);
   return {
     keep,
-    drop: slots.filter(({ name }) => isManagedPostgresSlot(name) && !kept.includes(name)),
+    drop: slots.filter((slot) => isAgentSlot(slot) && !kept.includes(slot.name)),
     create: wanted.filter((node) => active.includes(node) && !keep.includes(node)),
   };
 }

@@ -10,7 +10,7 @@ import {
   queryOwnPostgres,
 } from './query.ts';
 import {
-  isManagedPostgresSlot,
+  isAgentSlot,
   isOperatorSlot,
   isUsableFailoverSlot,
   type PostgresSlot,
@@ -63,9 +63,7 @@ export function planStandbySlots(facts: StandbySlotFacts): StandbySlotPlan {
   const replace = unused.filter(({ name, isFailover }) => isFailover && wanted.includes(name));
   const canDecode = Number(settings['server_version_num']) >= STANDBY_DECODING_VERSION;
   const drop = [
-    ...slots.filter(
-      (s) => isManagedPostgresSlot(s.name) && (!bridges.includes(s.name) || isTooLarge(s)),
-    ),
+    ...slots.filter((s) => isAgentSlot(s) && (!bridges.includes(s.name) || isTooLarge(s))),
     ...unused.filter(({ name }) => !canDecode || wanted.includes(name)),
   ];
   const mayBeReplaced = (slot: PostgresSlot): boolean =>

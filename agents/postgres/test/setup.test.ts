@@ -109,6 +109,7 @@ void t.test("slots are bounded, and the operator's are left alone", (t) => {
   };
   t.equal(plan([]), 'create b');
   t.equal(plan([slot('holdfast_b'), slot('theirs', { isLost: true })]), '');
+  t.equal(plan([slot('holdfast_b'), slot('holdfast_orders', { isLogical: true })]), '');
   t.equal(plan([slot('holdfast_b', { isLost: true })]), 'drop holdfast_b,create b');
   t.equal(plan([slot('holdfast_b', { retainedBytes: 101 })], { active: [] }), 'drop holdfast_b');
   t.equal(plan([slot('holdfast_b'), slot('holdfast_removed')]), 'drop holdfast_removed');

@@ -9,6 +9,7 @@ import {
 } from '#src/synchronous.js';
 
 type Given = {
+  readonly intact?: readonly string[];
   readonly required?: readonly string[];
   readonly standbys?: readonly PostgresStandby[];
   readonly states?: Record<string, PostgresDataState>;
@@ -18,6 +19,7 @@ type Given = {
 function next(given: Given): SynchronousStep | undefined {
   return nextSynchronousStep({
     self: 'haone',
+    intact: given.intact ?? [],
     required: given.required ?? [],
     standbys: given.standbys ?? [],
     states: new Map(Object.entries({ haone: 'complete', ...given.states })),
@@ -73,6 +75,23 @@ void t.test('a lost standby is marked outdated before commits continue without i
     'the node is down, although its connection appears alive for a minute',
   );
   t.same(next({ states }), WITHOUT_TWO, 'recorded as complete, but commits do not wait for it');
+  t.end();
+});
+
+void t.test('strict mode keeps its last standby, and never has an empty list', (t) => {
+  const cut = { required: ['hatwo'], intact: ['hatwo'], states: { hatwo: 'complete' } } as const;
+  t.equal(next(cut), undefined, 'the disconnected standby has every acknowledged commit');
+  t.same(next({ ...cut, intact: [] }), WITHOUT_TWO, 'the data of a stopped server may be replaced');
+  t.same(next({ ...cut, required: [] }), WITHOUT_TWO, 'commits have not been waiting');
+  t.same(
+    next({ ...cut, standbys: [streaming('hathree')], nodes: { hathree: 'member' } }),
+    WITHOUT_TWO,
+    'another standby can take its place',
+  );
+  const none = synchronousStandbyNames([], true);
+  t.same(readSynchronousStandbyNames(none, true), []);
+  t.equal(readSynchronousStandbyNames('', true), undefined, 'the mode has been switched on');
+  t.equal(readSynchronousStandbyNames(none, false), undefined, 'the mode has been switched off');
   t.end();
 });
 

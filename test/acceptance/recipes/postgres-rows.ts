@@ -22,6 +22,10 @@ const SCENARIOS = [
   ['an existing database on the other node is replicated and survives a power cut', keepsDatabase],
   ['data on the other node is replaced only after a confirmation that names it', protectsData],
   ['an interrupted setup is rolled back, repeated and resumed from the other node', recovers],
+  [
+    'missing extensions are refused, unlogged tables are listed, and strict mode blocks commits',
+    checksContents,
+  ],
 ] as const;
 
 export const POSTGRES_ROWS: readonly Row[] = SCENARIOS.map(([name, scenario], index) => {
@@ -135,9 +139,59 @@ async function protectsData(hosts: RecipeHosts): Promise<void> {
   await must('hatwo', 'test -e /var/lib/postgresql/*/main.before-*/PG_VERSION');
 }
 
+async function checksContents(hosts: RecipeHosts): Promise<void> {
+  const { run, must } = hosts;
+  await localSql(hosts, 'haone', "alter system set wal_level = 'logical'");
+  await must(
+    'haone',
+    `systemctl restart 'postgresql@*'; runuser -u postgres -- psql -v ON_ERROR_STOP=1 <<'END'
+create database "port=1 'shop'";
+create role clerk; alter role clerk set session_preload_libraries = auto_explain;
+select pg_create_logical_replication_slot('holdfast_orders', 'test_decoding');
+\\connect postgresql:///port%3D1%20%27shop%27
+create extension hstore; create extension citext version '1.6'; create unlogged table carts (n int);
+END`,
+  );
+  const files =
+    '/usr/lib/postgresql/*/lib/{test_decoding,auto_explain}.so* /usr/share/postgresql/*/extension/{hstore.control,citext--*1.6}*';
+  await must('hatwo', `bash -c 'tar -cPf /root/removed.tar --remove-files ${files}'`);
+  const { code, output } = await run('haone', setup('--data haone --yes'));
+  assert.equal(code, 1, output);
+  for (const name of [
+    'extension hstore',
+    '1.6 of the extension citext',
+    'test_decoding.so',
+    'auto_explain.so',
+  ])
+    assert.match(output, new RegExp(`hatwo: the database needs .*${name}`));
+  await must('hatwo', 'tar -xPf /root/removed.tar');
+  assert.match(
+    await must('haone', setup('--data haone --yes --synchronous strict')),
+    /not replicated.*"port=1 'shop'"\.public\.carts/,
+  );
+  await must('haone', 'crm --wait node standby hatwo');
+  await must('haone', 'crm setup node hatwo --yes');
+  const commit = localSql(hosts, 'haone', ORDERS);
+  const offer = /commits are blocked.*: (crm resource param .* false)/;
+  const status = await eventuallyValue(
+    'the status reports blocked commits',
+    () => must('haone', 'crm status'),
+    (text) => offer.test(text),
+    MACHINE_WAIT,
+  );
+  assert.match(status, /do not survive a failover: holdfast_orders/);
+  assert.equal(await localSql(hosts, 'haone', "select to_regclass('orders') is null"), 't');
+  await must('haone', offer.exec(status)?.[1] ?? 'false');
+  await commit;
+}
+
 async function recovers(hosts: RecipeHosts): Promise<void> {
   const { run, must } = hosts;
   await localSql(hosts, 'haone', ORDERS);
+  await must(
+    'haone',
+    'cd /var/lib/postgresql/*/ && runuser -u postgres -- sh -c "umask 077; echo mine >main.pgpass"',
+  );
   const before = await hostStates(hosts);
   const killAt = (pattern: string): Promise<unknown> =>
     must(
@@ -163,7 +217,12 @@ async function recovers(hosts: RecipeHosts): Promise<void> {
     { ...MACHINE_WAIT, intervalMs: 1000 },
   );
   await kill();
+  for (const name of MACHINE_NAMES)
+    await must(name, "sed -i '1i # a later edit' /etc/postgresql/*/main/pg_hba.conf");
   await must('hatwo', 'crm setup postgres --undo --yes');
+  for (const name of MACHINE_NAMES)
+    await must(name, "grep -r 'a later edit' /var/lib/holdfast-setup");
+  assert.equal(await must('haone', 'cat /var/lib/postgresql/*/main.pgpass'), 'mine');
   assert.deepEqual(await hostStates(hosts), before, 'the rollback left a change');
   await localSql(hosts, 'haone', 'insert into orders values (1)');
   assert.equal(await localSql(hosts, 'haone', 'select count(*) from pg_replication_slots'), '0');

@@ -100,8 +100,8 @@ const postgresCommand = defineShellCommand({
     },
     {
       name: '--synchronous',
-      value: { name: 'ANSWER', kind: ['yes', 'no'] },
-      help: 'whether commits wait for the standby (default: yes)',
+      value: { name: 'ANSWER', kind: ['yes', 'no', 'strict'] },
+      help: 'whether commits wait for the standby; strict: even while it is down (default: yes)',
     },
     {
       name: '--port',

@@ -24,6 +24,7 @@ const SERVER: SourceServer = {
   },
   ...{ alteredSettings: ['wal_level'], storedPassword: '', sizeBytes: 50 * MIB },
   ...{ files: [], locales: [], tablespaces: [] },
+  contents: { modules: [], unloggedTables: [], unreadable: [] },
 };
 
 /** Returns the running, empty cluster that Debian's package creates. */
@@ -89,6 +90,20 @@ void t.test('an existing database gets the settings and entries that replication
   t.match(text, `copy ${CONFIGURATION} from haone`);
   t.same(plan.losses, [], "Debian's empty database needs no confirmation");
   t.notMatch(JSON.stringify(plan), 'tiger', 'the plan does not contain the password');
+  t.end();
+});
+
+void t.test('the plan lists unlogged tables, and can select strict mode', (t) => {
+  const facts = existing(
+    {},
+    { contents: { ...SERVER.contents, unloggedTables: ['shop.public.carts'] } },
+  );
+  t.notMatch(formatSteps(valueOf(planPostgres(facts)).steps), 'synchronous_strict');
+  const plan = valueOf(
+    planPostgres({ ...facts, answers: { ...facts.answers, synchronous: 'strict' } }),
+  );
+  t.match(plan.warnings.join(), /not replicated.*shop\.public\.carts/);
+  t.match(formatSteps(plan.steps), /synchronous=true[^]*synchronous_strict=true/);
   t.end();
 });
 

@@ -8,7 +8,7 @@ import type { PostgresInstance } from './instances.ts';
 import type { SourceServer } from './source.ts';
 
 /** The suffixes of the files that the agent keeps next to the data directory. */
-const AGENT_FILES = ['alone', 'incomplete', 'pgpass'];
+const AGENT_FILES = ['alone', 'incomplete', 'pgpass', 'waldir', 'holdfast.conf'];
 /** A base backup uses two WAL senders, and a standby uses one. */
 const WAL_SENDERS_MIN = 3;
 
@@ -53,7 +53,7 @@ export function stopServerSteps(
 export function freeDirectoryStep(instance: PostgresInstance, stamp: string): RecipeStep {
   const { node, directory, content, parent } = instance;
   const [data, saved] = [shellLine(directory), shellLine(savedDirectory(directory, stamp))];
-  const setAside = `[ ! -e ${data}/PG_VERSION ] || mv -T ${data} ${shellLine(`${directory}.undone-${stamp}`)}`;
+  const setAside = `[ -z "$(ls -A ${data} 2>/dev/null)" ] || mv -T ${data} ${shellLine(`${directory}.undone-${stamp}`)}`;
   const createParent = shellLine(
     'install',
     '-d',
@@ -63,21 +63,19 @@ export function freeDirectoryStep(instance: PostgresInstance, stamp: string): Re
     'postgres',
     posix.dirname(directory),
   );
+  const files = saveAgentFiles(directory, stamp);
   const step = { kind: 'commands', node, title: `prepare ${directory}` } as const;
   if (content === 'none')
     return {
       ...step,
-      commands: parent === 'missing' ? [createParent] : [],
-      undo: [setAside, removeAgentFiles(directory)],
+      commands: [...(parent === 'missing' ? [createParent] : []), ...files.commands],
+      undo: [setAside, ...files.undo],
     };
   return {
     ...step,
     title: `move ${content === 'pristine-database' ? 'the empty database in ' : ''}${directory} aside`,
-    commands: [`mv -T ${data} ${saved}`],
-    undo: [
-      `if [ -e ${saved} ]; then ${setAside}; mv -T ${saved} ${data}; fi`,
-      removeAgentFiles(directory),
-    ],
+    commands: [...files.commands, `mv -T ${data} ${saved}`],
+    undo: [`if [ -e ${saved} ]; then ${setAside}; mv -T ${saved} ${data}; fi`, ...files.undo],
   };
 }
 
@@ -89,17 +87,18 @@ export function savedDirectory(directory: string, stamp: string): string {
 export function keepDirectoryStep(instance: PostgresInstance, stamp: string): RecipeStep {
   const { node, directory, isStandby } = instance;
   const backup = backUp(`${directory}/postgresql.auto.conf`, stamp);
+  const files = saveAgentFiles(directory, stamp);
+  const slots = noteSlots(directory, stamp);
   return {
     kind: 'commands',
     node,
     title: `keep the ${isStandby ? 'standby' : 'database'} in ${directory}`,
-    commands: backup.commands,
+    commands: [...new Set([...backup.commands, ...files.commands, ...slots.commands])],
     undo: [
       ...backup.undo,
       ...(isStandby ? [] : [shellLine('rm', '-f', `${directory}/standby.signal`)]),
-      // An unused replication slot would retain WAL until the disk is full.
-      `rm -rf ${shellLine(`${directory}/pg_replslot`)}/holdfast_*`,
-      removeAgentFiles(directory),
+      ...slots.undo,
+      ...files.undo,
     ],
   };
 }
@@ -172,17 +171,26 @@ export function saveConfigurationStep(node: string, path: string, stamp: string)
       `mkdir -p ${directory}`,
       `cp -aT ${directory} ${saved}.new`,
       `mv -T ${saved}.new ${saved}`,
-      `rm -r ${directory}`,
+      `sync --file-system ${saved}`,
+      `rm -r --one-file-system ${directory}`,
     ],
-    undo: [`if [ -e ${saved} ]; then rm -rf ${directory}; cp -aT ${saved} ${directory}; fi`],
+    undo: [
+      `if [ -e ${saved} ]; then [ ! -e ${directory} ] || mv -T --backup=numbered ${directory} ${saved}.undone; cp -aT ${saved} ${directory}; fi`,
+    ],
   };
 }
 
-function backUp(file: string, stamp: string): Pick<CommandsStep, 'commands' | 'undo'> {
+type Reversible = Pick<CommandsStep, 'commands' | 'undo'>;
+
+/** The rollback keeps the version that it replaces, which the operator may have edited in the meantime. */
+function backUp(file: string, stamp: string): Reversible {
   const saved = shellLine(`${backupDirectory(stamp)}/${posix.basename(file)}`);
   return {
     commands: [createBackupDirectory(stamp), `cp -p ${shellLine(file)} ${saved}`],
-    undo: [`[ ! -s ${saved} ] || cp -p ${saved} ${shellLine(file)}`],
+    undo: [
+      `[ ! -s ${saved} ] || [ ! -e ${shellLine(file)} ] || cp -p --backup=numbered ${shellLine(file)} ${saved}.undone`,
+      `[ ! -s ${saved} ] || cp -p ${saved} ${shellLine(file)}`,
+    ],
   };
 }
 
@@ -194,6 +202,31 @@ function backupDirectory(stamp: string): string {
   return `${RECIPE_DIRECTORY}/${stamp}`;
 }
 
-function removeAgentFiles(directory: string): string {
-  return shellLine('rm', '-f', ...AGENT_FILES.map((suffix) => `${directory}.${suffix}`));
+/** Files that already have the names of the agent's files are saved, and the rollback puts them back. */
+function saveAgentFiles(directory: string, stamp: string): Reversible {
+  const saved = shellLine(`${backupDirectory(stamp)}/beside${directory}`);
+  const each = `for suffix in ${AGENT_FILES.join(' ')}; do file=${shellLine(directory)}.$suffix`;
+  return {
+    commands: [
+      createBackupDirectory(stamp),
+      `mkdir -p ${saved}`,
+      `${each}; [ ! -f "$file" ] || cp -a "$file" ${saved}/$suffix; done`,
+      `touch ${saved}/complete`,
+    ],
+    undo: [
+      `[ ! -e ${saved}/complete ] || ${each}; [ ! -f "$file" ] || rm "$file"; find ${saved} -mindepth 1 -name $suffix -exec cp -aT {} "$file" ';'; done`,
+    ],
+  };
+}
+
+/** The rollback moves the slots that the agent has added aside, because they would retain WAL until the disk is full. */
+function noteSlots(directory: string, stamp: string): Reversible {
+  const slots = shellLine(`${directory}/pg_replslot`);
+  const list = shellLine(`${backupDirectory(stamp)}/slots`);
+  return {
+    commands: [`ls ${slots} >${list}.new`, `mv ${list}.new ${list}`],
+    undo: [
+      `[ ! -e ${list} ] || for slot in $(ls ${slots} | grep ^holdfast_ | grep -vxFf ${list}); do mv -T --backup=numbered ${slots}/"$slot" ${list}."$slot"; done`,
+    ],
+  };
 }

@@ -13,6 +13,7 @@ import {
   promotionObjects,
 } from '../objects.ts';
 import { type DataLoss, PASSWORD_OPTION, type RecipePlan, type RecipeStep } from '../plan.ts';
+import { contentWarnings } from './contents.ts';
 import {
   allowReplicationStep,
   freeDirectoryStep,
@@ -80,7 +81,10 @@ export function planPostgres(facts: PostgresFacts): Result<RecipePlan, readonly 
       { kind: 'configure', objects },
     ],
     losses: nodes.flatMap(({ data }) => (isKept(facts, data) ? [] : directoryLoss(data, stamp))),
-    warnings: server === undefined ? [] : restartWarnings(first, server),
+    warnings:
+      server === undefined
+        ? []
+        : [...restartWarnings(first, server), ...contentWarnings(server.contents)],
     goal: {
       replicated: name,
       clone: `${name}-clone`,
@@ -253,15 +257,12 @@ function summaryLines({
     : `sudo -u postgres ${binaries}/pg_ctl reload -D ${data.directory}`;
   const { address = '', name = '' } = answers;
   return [
-    `The standby streams ${answers['synchronous'] === 'yes' ? 'synchronously' : 'asynchronously'}. Clients connect with:`,
+    `The standby streams ${answers['synchronous'] === 'no' ? 'asynchronously' : 'synchronously'}. Clients connect with:`,
     `  psql "host=${address} port=${port} user=postgres dbname=postgres"`,
     server === undefined
       ? "Password logins are accepted from the nodes' subnets."
       : `Each client needs an entry in ${server.settings['hba_file'] ?? ''} on both nodes.`,
     `To reload the configuration, run ${reload} on both nodes. To restart, run crm resource restart ${name}-clone.`,
-    ...(data.debianCluster === ''
-      ? []
-      : ['pg_lsclusters shows "recovery" for the primary too; crm status shows the roles.']),
     `To test a switchover, run crm --wait resource move ${name}-clone NODE, and then crm resource clear ${name}-clone.`,
   ];
 }
@@ -283,7 +284,8 @@ function postgresObjects(facts: PostgresFacts): readonly CrmObject[] {
           ? rotatedLogFile(name, data)
           : undefined,
         port: String(port),
-        synchronous: String(answers['synchronous'] === 'yes'),
+        synchronous: String(answers['synchronous'] !== 'no'),
+        synchronous_strict: answers['synchronous'] === 'strict' ? 'true' : undefined,
         create_on: server === undefined ? data.node : undefined,
         password: SECRET_IN_FILE,
         addresses: nodes.map((node) => `${node.host.node}:${node.address}`).join(' '),

@@ -69,6 +69,7 @@ function postgresQuestions(nodes: readonly string[]): readonly SetupQuestion[] {
       choices: [
         { word: 'yes', help: 'a failover loses no commit' },
         { word: 'no', help: 'commits are faster, but a failover can lose the latest ones' },
+        { word: 'strict', help: 'like yes, but commits are blocked while either node is down' },
       ],
     },
     {
@@ -196,9 +197,9 @@ function checkFileLocations(source: PostgresInstance, server: SourceServer): str
 }
 
 export async function checkPeer(peer: RecipeNode, facts: PostgresSite): Promise<readonly string[]> {
-  const { server, binaries, nodes } = facts;
+  const { server, nodes } = facts;
   if (server === undefined) return [];
   const [{ data: source }, { data }] = nodes;
   const copied = [source.directory, separateConfiguration(source, server) ?? source.directory];
-  return checkCopyRequirements(peer, { server, binaries, copied, hasStandby: isKept(facts, data) });
+  return checkCopyRequirements(peer, { server, copied, hasStandby: isKept(facts, data) });
 }

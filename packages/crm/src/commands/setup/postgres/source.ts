@@ -1,7 +1,7 @@
 /** Queries the server whose data is kept, and checks that the other node has what a copy of it needs. */
-import { posix } from 'node:path';
 import { fail, ok, type Result } from '@holdfast/base';
 import { parseProbeOutput, probeNode, type RecipeNode, runScript, shellLine } from '../nodes.ts';
+import { checkModules, type DatabaseContents, queryDatabaseContents } from './contents.ts';
 
 export type SourceServer = {
   readonly settings: Readonly<Record<string, string>>;
@@ -14,11 +14,12 @@ export type SourceServer = {
   readonly files: readonly string[];
   readonly locales: readonly string[];
   readonly tablespaces: readonly string[];
+  readonly contents: DatabaseContents;
 };
 
 const QUERY = `SELECT 'setting=' || name || ' ' || setting FROM pg_settings WHERE name IN (
   'config_file', 'hba_file', 'listen_addresses', 'wal_level', 'max_wal_senders', 'max_replication_slots', 'fsync',
-  'full_page_writes', 'shared_preload_libraries');
+  'full_page_writes');
 SELECT 'altered=' || name FROM pg_file_settings WHERE sourcefile LIKE '%/postgresql.auto.conf';
 SELECT 'password=' || rolpassword FROM pg_authid WHERE rolname = 'postgres';
 SELECT 'size=' || sum(pg_database_size(oid)) FROM pg_database;
@@ -35,7 +36,6 @@ const FIND_MISSING = `for item; do
   value=\${item#*:}
   case $item in
     file:*) runuser -u postgres -- test -r "$value" ;;
-    library:*) [ -e "$value" ] ;;
     locale:*) [ -z "$(LC_ALL=$value locale 2>&1 >/dev/null)" ] ;;
     tablespace:*) runuser -u postgres -- test -w "$value" && [ -z "$(ls -A -- "$value" | grep -vx lost+found)" ] ;;
   esac || echo "lacks=$item"
@@ -59,6 +59,8 @@ export async function querySource(
     return fail(
       `${output.fault}\n  The user postgres must be able to log in locally; add "local all postgres peer" to the top of pg_hba.conf and reload the server`,
     );
+  const contents = await queryDatabaseContents(node, psql);
+  if (!contents.ok) return contents;
   const { first, all } = parseProbeOutput(output.value);
   const settings = all('setting').map((line) => {
     const [name = '', ...value] = line.split(' ');
@@ -72,12 +74,12 @@ export async function querySource(
     files: all('file'),
     locales: all('locale'),
     tablespaces: all('tablespace'),
+    contents: contents.value,
   });
 }
 
 type CopyRequirements = {
   readonly server: SourceServer;
-  readonly binaries: string;
   /** The directories that will be copied, whose files the other node does not need to have. */
   readonly copied: readonly string[];
   /** Whether the other node already has a standby of this database, and therefore its tablespaces. */
@@ -87,30 +89,25 @@ type CopyRequirements = {
 /** Returns an error for everything that would prevent a copy of the database from starting on `node`. */
 export async function checkCopyRequirements(
   node: RecipeNode,
-  { server, binaries, copied, hasStandby }: CopyRequirements,
+  { server, copied, hasStandby }: CopyRequirements,
 ): Promise<readonly string[]> {
-  const libraries = (server.settings['shared_preload_libraries'] ?? '')
-    .split(',')
-    .map((name) => name.replace(/^[\s"]*(\$libdir\/)?|(\.so)?[\s"]*$/g, ''))
-    .filter((name) => name !== '')
-    .map((name) => `${posix.resolve(binaries, '../lib', name)}.so`);
   const files = server.files.filter((file) => !copied.some((path) => file.startsWith(`${path}/`)));
   const output = await probeNode(node, FIND_MISSING, [
     ...files.map((file) => `file:${file}`),
-    ...libraries.map((library) => `library:${library}`),
     ...server.locales.map((locale) => `locale:${locale}`),
     ...(hasStandby ? [] : server.tablespaces.map((path) => `tablespace:${path}`)),
   ]);
   if (!output.ok) return [output.fault];
-  return output.value.all('lacks').map((item) => `${node.name}: ${describeMissing(item)}`);
+  return [
+    ...output.value.all('lacks').map((item) => `${node.name}: ${describeMissing(item)}`),
+    ...(await checkModules(node, server.contents)),
+  ];
 }
 
 function describeMissing(item: string): string {
   const value = item.slice(item.indexOf(':') + 1);
   if (item.startsWith('file:'))
     return `the configuration needs ${value}; create the file and make it readable for postgres`;
-  if (item.startsWith('library:'))
-    return `shared_preload_libraries needs ${value}; install the extension`;
   if (item.startsWith('locale:'))
     return `the database needs the locale ${value}; generate it with dpkg-reconfigure locales`;
   return `the tablespace ${value} must be an empty directory that belongs to postgres`;

@@ -15,7 +15,7 @@ import {
   stopServersSteps,
 } from '../postgres/plan.ts';
 import { checkPeer } from '../postgres/recipe.ts';
-import { psqlCommand, querySource } from '../postgres/source.ts';
+import { psqlCommand, querySource, type SourceServer } from '../postgres/source.ts';
 import {
   type ConfiguredPrimitive,
   findDifferingFiles,
@@ -75,9 +75,26 @@ async function inspectSite(
       `${host.node}: ${id} needs PostgreSQL ${version}; run apt install postgresql-${version}`,
     );
   const server = await querySource(nodes[0], psqlCommand(binaries, port, socketDirectory));
+  const configFile = parameters['config_file'] ?? `${directory}/postgresql.conf`;
   return server.ok
-    ? ok({ nodes: facts.value, binaries, port, server: server.value, stamp })
+    ? ok({
+        nodes: facts.value,
+        binaries,
+        port,
+        server: withConfigFile(server.value, configFile),
+        stamp,
+      })
     : server;
+}
+
+/** The server reports the agent's own configuration file, which includes the operator's and is not copied. */
+function withConfigFile(server: SourceServer, path: string): SourceServer {
+  const { settings, files } = server;
+  return {
+    ...server,
+    settings: { ...settings, config_file: path },
+    files: [...new Set([path, ...files.filter((file) => file !== settings['config_file'])])],
+  };
 }
 
 function findAddressErrors(

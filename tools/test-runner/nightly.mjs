@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { missingPacketFilter } from '../../test/harness/dist/namespaces.js';
 import { missingSystemdHosts } from '../../test/harness/dist/systemd-hosts.js';
-import { missing } from '../../packages/base/dist-test/needs.js';
+import { missing, NEWEST_POSTGRES } from '../../packages/base/dist-test/needs.js';
 import { missingForMachines } from '../../test/dist-test/acceptance/vm/missing.js';
 import { ROOT } from '../build/workspaces.mjs';
 import { printTotals } from './report.mjs';
@@ -22,6 +22,7 @@ const sharedCases = () => missing({ shared: ['cases'] });
 const peersAndCases = () => peers() || sharedCases();
 const pacemaker = () => peers() || missing({ packages: ['pacemaker', 'crmsh'] });
 const paf = () => pacemaker() || missing({ packages: ['resource-agents-paf'] });
+const newestPostgres = () => peers() || missing({ packages: ['postgresql-newest'] });
 const hosts =
   (...packages) =>
   () =>
@@ -67,7 +68,8 @@ const STEPS = [
   ['accept -- services', hosts('samba')],
   ['accept -- ansible', ansible],
   ['example:postgres', peers],
-  [`accept -- postgres --seed ${seed}`, peers],
+  [`accept -- postgres --pairs 2 --seed ${seed}`, peers],
+  [`accept -- postgres --pairs 2 --seed ${seed} --bindir ${NEWEST_POSTGRES}`, newestPostgres],
   ['accept -- setup-postgres', hosts('postgresql')],
   ['example:nfs', missingForMachines],
   ['accept -- vm', missingForMachines],
@@ -107,7 +109,8 @@ STEPS.unshift(
 /** Returns a file name such as `accept-ring.log` for the step `accept -- ring --short`. */
 function logName(step) {
   const [command] = step.split(/ --\w| \(/);
-  return `${command.match(/\w+/g).join('-')}.log`;
+  const variant = step.includes(NEWEST_POSTGRES) ? '-newest' : '';
+  return `${command.match(/\w+/g).join('-')}${variant}.log`;
 }
 
 const print = (text) => process.stdout.write(`${text}\n`);

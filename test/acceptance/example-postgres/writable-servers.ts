@@ -12,32 +12,44 @@ export type WritableServers = {
   readonly stop: () => void;
 };
 
+/** All watches share one scan of the processes. */
+const watches = new Set<(mounts: readonly string[]) => void>();
+let timer: NodeJS.Timeout | undefined;
+
 export function watchWritableServers(machines: Machines): WritableServers {
   let most = 0;
-  const timer = setInterval(() => {
-    most = Math.max(most, writableServers(machines).length);
-  }, EVERY_MS);
+  const watch = (mounts: readonly string[]): void => {
+    most = Math.max(most, writableServers(machines, mounts).length);
+  };
+  if (watches.size === 0)
+    timer = setInterval(() => {
+      const mounts = readMountsOfPrimaries();
+      for (const each of watches) each(mounts);
+    }, EVERY_MS);
+  watches.add(watch);
   return {
     most: () => most,
     stop: () => {
-      clearInterval(timer);
+      watches.delete(watch);
+      if (watches.size === 0) clearInterval(timer);
     },
   };
 }
 
-export function writableServers({ disk }: Machines): readonly MachineName[] {
-  const found = new Set<MachineName>();
-  for (const pid of readdirSync('/proc')) {
-    if (!/^\d+$/.test(pid) || !PROCESS.test(readProcess(pid, 'cmdline'))) continue;
-    // Identify the machine by the process's mounts, because other test runs may simulate machines with the same
-    // names.
-    const mounts = readProcess(pid, 'mountinfo');
-    const name = MACHINE_NAMES.find((each) =>
-      mounts.includes(disk(each).split('/').slice(-2).join('/')),
-    );
-    if (name !== undefined) found.add(name);
-  }
-  return [...found];
+/** A machine is identified by its mounts, because other test runs may simulate machines with the same names. */
+export function writableServers(
+  { disk }: Machines,
+  mounts = readMountsOfPrimaries(),
+): readonly MachineName[] {
+  return MACHINE_NAMES.filter((name) =>
+    mounts.some((text) => text.includes(disk(name).split('/').slice(-2).join('/'))),
+  );
+}
+
+function readMountsOfPrimaries(): readonly string[] {
+  return readdirSync('/proc')
+    .filter((pid) => /^\d+$/.test(pid) && PROCESS.test(readProcess(pid, 'cmdline')))
+    .map((pid) => readProcess(pid, 'mountinfo'));
 }
 
 function readProcess(pid: string, file: string): string {

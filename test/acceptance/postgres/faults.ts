@@ -18,9 +18,13 @@ export type FaultContext = {
   readonly primary: MachineName;
   readonly standby: MachineName;
   readonly random: Prng;
+  /** Adds a random choice to the fault's line in the output. */
+  readonly note: (choice: string) => void;
 };
 
-const NO_FAILOVER = /no failover is possible/;
+export type Fault = (context: FaultContext) => Promise<unknown>;
+
+export const NO_FAILOVER = /no failover is possible/;
 const POSTMASTER = `$(head -1 ${DATA}/postmaster.pid)`;
 
 const anyNode = ({ primary, standby, random }: FaultContext): MachineName =>
@@ -69,13 +73,13 @@ function untilOneIsFenced({ pair: { machines } }: FaultContext): Promise<void> {
 async function restartInMaintenance({ pair, primary }: FaultContext): Promise<void> {
   await pair.machines.must(
     primary,
-    `crm --wait node maintenance ${primary} && rm ${DATA}/standby.signal`,
+    `crm --wait node maintenance ${primary} && rm -f ${DATA}/standby.signal`,
   );
   await pair.runAsPostgres(primary, `pg_ctl -D ${DATA} -l ${DATA}.log restart`);
   await pair.machines.must(primary, `crm --wait node ready ${primary}`);
 }
 
-export const FAULTS: Readonly<Record<string, (context: FaultContext) => Promise<unknown>>> = {
+export const FAULTS: Readonly<Record<string, Fault>> = {
   'power-primary': (context) => losePower(context, context.primary),
   'power-standby': (context) => losePower(context, context.standby),
   'power-both': async (context) => {

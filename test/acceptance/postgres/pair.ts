@@ -9,6 +9,8 @@ import {
   type Machines,
   otherMachine,
 } from '@holdfast/harness/machines.js';
+import { createArchive } from './archive.ts';
+import { Subscriber } from './subscriber.ts';
 import { PSQL_OPTIONS, startWriter, type Writer } from './writer.ts';
 
 export const DATA = '/srv/postgres/main';
@@ -25,36 +27,49 @@ export const WAIT = { timeoutMs: 120_000, intervalMs: 300 } as const;
 /** For checks that start the shell. */
 const SLOW_WAIT = { ...WAIT, intervalMs: 1000 } as const;
 const NUMBERS_PER_WRITER = 1_000_000_000;
+/** Small buffers make starts cheap. */
+const SETTINGS = ["listen_addresses = '*'", 'wal_level = logical', 'shared_buffers = 16MB'];
+
+export function connectionTo(...names: readonly MachineName[]): string {
+  return `host=${names.map(machineAddress).join(',')} user=postgres password=${PASSWORD} dbname=postgres connect_timeout=2`;
+}
 
 export class FaultedPair {
   readonly machines: Machines;
   readonly bindir: string;
+  readonly subscriber: Subscriber;
   readonly #writers = new Map<MachineName, Writer>();
 
   constructor(machines: Machines, bindir: string) {
     this.machines = machines;
     this.bindir = bindir;
+    this.subscriber = new Subscriber(this);
   }
 
   /** Both machines have a database with initdb's defaults. That on hatwo has the table, and the operator chooses it. */
   async setUp(): Promise<void> {
     const { machines, bindir } = this;
+    const settings = [...SETTINGS, ...(await createArchive(machines))];
+    await this.subscriber.setUp();
     for (const name of MACHINE_NAMES) {
       await machines.must(name, 'install -d -o postgres -g postgres /srv/postgres');
       await this.runAsPostgres(
         name,
-        `initdb --no-sync --no-locale --auth-local=peer --auth-host=scram-sha-256 -D ${DATA}`,
+        `initdb --no-sync --no-locale --wal-segsize=1 --auth-local=peer --auth-host=scram-sha-256 -D ${DATA}`,
       );
     }
     await machines.must(
       'hatwo',
-      `echo "listen_addresses = '*'" >>${DATA}/postgresql.conf
+      `echo "${settings.join('\n')}" >>${DATA}/postgresql.conf
       printf 'host %s postgres 10.78.0.0/24 scram-sha-256\\n' all replication >>${DATA}/pg_hba.conf`,
     );
+    // A table that is created in single-user mode is never published.
+    await this.runAsPostgres('hatwo', `pg_ctl -D ${DATA} -l ${DATA}.log start`);
     await this.runAsPostgres(
       'hatwo',
-      `postgres --single -D ${DATA} postgres <<END\nalter role postgres password '${PASSWORD}'\ncreate table numbers (n bigint)\nEND`,
+      `psql -c "alter role postgres password '${PASSWORD}'; create table numbers (n bigint); create publication numbers for table numbers"`,
     );
+    await this.runAsPostgres('hatwo', `pg_ctl -D ${DATA} stop`);
     const addresses = MACHINE_NAMES.map((name) => `${name}:${machineAddress(name)}`).join(' ');
     await machines.configure(`property stonith-action=off
 primitive db ocf:holdfast:postgres params pgdata=${DATA} bindir=${bindir} synchronous=true password=${PASSWORD} addresses="${addresses}" \\
@@ -66,7 +81,7 @@ clone databases db meta promotable=true notify=true`);
       /keep the database of hatwo.*: (crm_attribute .* complete)/,
     );
     for (const [index, name] of MACHINE_NAMES.entries()) {
-      const timing = { pauseMs: 40, timeoutMs: 3000, reconnectMs: 500 };
+      const timing = { pauseMs: 40, timeoutMs: 3000, reconnectMs: 1000 };
       const firstNumber = index * NUMBERS_PER_WRITER;
       this.#writers.set(name, startWriter({ psql: this.#psql(name), firstNumber, ...timing }));
     }
@@ -74,6 +89,7 @@ clone databases db meta promotable=true notify=true`);
 
   async close(): Promise<void> {
     await Promise.all([...this.#writers.values()].map((writer) => writer.stop()));
+    await this.subscriber.stop();
   }
 
   get acknowledged(): readonly number[] {
@@ -118,6 +134,16 @@ clone databases db meta promotable=true notify=true`);
     });
   }
 
+  /** Waits until the other machine has left the cluster and has been fenced. */
+  async untilAlone(name: MachineName): Promise<void> {
+    const command = `[ $(crm_node -p) = ${name} ] && timeout 20 crm_resource --wait`;
+    await eventually(
+      `${name} is alone`,
+      async () => (await this.machines.run(name, command)).code === 0,
+      SLOW_WAIT,
+    );
+  }
+
   async switchOn(name: MachineName): Promise<void> {
     if (await this.machines.hasPower(name)) {
       if (await this.machines.isRunning(name)) return;
@@ -137,22 +163,24 @@ clone databases db meta promotable=true notify=true`);
       const found = await this.#findReplicatingPrimary();
       if (found === undefined) return 'no primary has a synchronous standby';
       primary = found;
+      if (!(await this.#isSettled(primary))) return 'the standby cannot be promoted yet';
+      const slot = "select count(*) from pg_replication_slots where slot_name = 'numbers'";
+      if ((await this.sql(primary, slot)) === '0')
+        await this.subscriber.subscribe(connectionTo(...MACHINE_NAMES));
+      const copies = this.subscriber.hasFailoverSlot
+        ? `${slot} and synced and not temporary`
+        : undefined;
+      if (copies !== undefined && (await this.sql(otherMachine(primary), copies)) !== '1')
+        return 'the slot is not synchronized';
       if (await this.#hasLowerLimits(otherMachine(primary), primary))
         return 'the standby has not yet restarted with the limits of the primary';
-      const status = await this.status(primary);
-      if (/\.saved contains commits/.test(status))
-        for (const name of MACHINE_NAMES) await this.machines.run(name, `rm -rf ${DATA}.saved`);
-      else if (/^Failed Resource Actions/m.test(status))
-        await this.machines.run(primary, 'crm resource cleanup');
-      else if (!/is reporting a warning \((?!settings-raised)/.test(status))
-        return (await this.#isSettled(primary)) || status;
-      return status;
+      return this.#clearStatus(primary);
     };
-    const wait = { ...WAIT, intervalMs: 500 };
-    await eventually('the pair replicates again', check, wait);
+    await eventually('the pair replicates again', check, SLOW_WAIT);
     await this.untilCommit(primary);
     // The commit may have succeeded only because the primary has just stopped waiting for its standby.
-    await eventually('the pair still replicates', check, wait);
+    if (!(await this.#isSettled(primary)))
+      await eventually('the pair still replicates', check, SLOW_WAIT);
     return primary;
   }
 
@@ -163,6 +191,34 @@ clone databases db meta promotable=true notify=true`);
     const rows = await eventuallyValue('the table', read, (text) => text !== undefined, WAIT);
     const present = new Set(rows?.split('\n').map(Number));
     return acknowledged.filter((number) => !present.has(number));
+  }
+
+  /** Waits until the subscriber has exactly the primary's rows, apart from those that are written in the meantime. */
+  async checkSubscriber(primary: MachineName): Promise<void> {
+    const last = this.#writers.get(primary)?.commits.at(-1)?.number ?? 0;
+    const end = (MACHINE_NAMES.indexOf(primary) + 1) * NUMBERS_PER_WRITER;
+    const sql = `select count(*), sum(hashint8(n)) from numbers where n <= ${last} or n > ${end}`;
+    const compare = async (): Promise<unknown> => {
+      const [own, copy] = await Promise.all([this.sql(primary, sql), this.subscriber.sql(sql)]);
+      return own === copy || `count and checksum are ${copy} instead of ${own ?? 'unknown'}`;
+    };
+    await eventually('the subscriber has the rows of the primary', compare, SLOW_WAIT);
+  }
+
+  /** Returns true if the status has only expected warnings. Otherwise, removes saved data or failures. */
+  async #clearStatus(primary: MachineName): Promise<true | string> {
+    const status = await this.status(primary);
+    const expected = `settings-raised${this.subscriber.hasFailoverSlot ? '' : '|logical-slots'}`;
+    if (/\.saved contains/.test(status))
+      for (const name of MACHINE_NAMES) await this.machines.run(name, `rm -rf ${DATA}.saved`);
+    else if (/^Failed Resource Actions/m.test(status))
+      await this.machines.run(primary, 'crm_resource --cleanup');
+    else if (
+      /Promoted/.test(status) &&
+      !new RegExp(`is reporting a warning \\((?!${expected})`).test(status)
+    )
+      return true;
+    return status;
   }
 
   async #findReplicatingPrimary(): Promise<MachineName | undefined> {
@@ -188,7 +244,6 @@ clone databases db meta promotable=true notify=true`);
   }
 
   #psql(name: MachineName): readonly string[] {
-    const connection = `host=${machineAddress(name)} user=postgres password=${PASSWORD} dbname=postgres connect_timeout=2`;
-    return [...this.machines.enterOutside, `${this.bindir}/psql`, `--dbname=${connection}`];
+    return [...this.machines.enterOutside, `${this.bindir}/psql`, `--dbname=${connectionTo(name)}`];
   }
 }

@@ -15,7 +15,7 @@ void t.test(
   (t) => {
     const done = spawnSync('unshare', ['-rn', process.execPath, SCRIPT], {
       encoding: 'utf8',
-      timeout: 30_000,
+      timeout: 90_000,
     });
     t.equal(done.status, 0, done.stderr);
     const told = ['0: 1472', '1: 65507', '0: gone', '0: 1472', '0: 1372', '0: gone'];

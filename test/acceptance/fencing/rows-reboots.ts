@@ -15,7 +15,7 @@ function reboot(setup: FencingConfig, must: readonly string[], by: string): () =
       assert.equal(await fence('n3', 'reboot'), `fenced n3 by ${by}`);
       await rest();
       // The devices are switched on concurrently.
-      const offs = must.filter((line) => !line.startsWith('on ')).length;
+      const offs = must.filter((line) => line.startsWith('off ')).length;
       assert.deepEqual([...ran().slice(0, offs), ...ran().slice(offs).sort()], must);
     });
 }

@@ -3,8 +3,9 @@
  * deletes it.
  */
 import { spawnSync } from 'node:child_process';
+import { networkInterfaces } from 'node:os';
 import { nodeId } from '@holdfast/base';
-import { eventuallyValue } from '@holdfast/base/test/eventually.js';
+import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { openUdp } from '@holdfast/transport-udp';
 
 const told: string[] = [];
@@ -27,6 +28,8 @@ ip('link add v0 type veth peer name v1');
 ip('addr add 10.9.9.1/24 dev v0');
 ip('link set v0 up');
 ip('link set v1 up');
+// The kernel marks the interface as running asynchronously, and Node.js does not list it until then.
+await eventually('v0 is running', () => 'v0' in networkInterfaces());
 const peers = new Map([[nodeId(2), { address: '10.9.9.2', port: 5405 }]]);
 const spare = new Map([[nodeId(2), { address: '127.0.0.2', port: 5406 }]]);
 const opened = await openUdp({

@@ -14,6 +14,7 @@ import { type OperationFacts, readOperationFacts } from './operation-facts.ts';
 import { failed, type Outcome, success } from './outcome.ts';
 import type { ParameterSpecs, ParametersOf } from './parameters.ts';
 import { type TimedAgentContext, withMonotonicClock, type AgentContext } from './agent-context.ts';
+import { dataRecords, type DataRecords } from './data-records.ts';
 
 /** The argument of an action: validated and typed parameters, information from the cluster, and access to the host. */
 export type Context<Specs> = TimedAgentContext &
@@ -24,6 +25,7 @@ export type Context<Specs> = TimedAgentContext &
     /** The operation's meta-attributes without the `CRM_meta_` prefix, such as `timeout`, `interval` and `on_node`. */
     readonly meta: Readonly<Record<string, string>>;
     readonly attributes: NodeAttributes;
+    readonly records: DataRecords;
     readonly promotionScore: PromotionScore;
   };
 
@@ -161,11 +163,13 @@ async function perform<Specs extends ParameterSpecs>(
     const { resource } = asked;
     const facts = readOperationFacts(task, meta, asked.parameters['OCF_CHECK_LEVEL']);
     const caller = { run: world.run, resource };
+    const attributes = nodeAttributes(caller);
     return await action.run({
       ...withMonotonicClock(world),
       ...facts,
       ...{ resource, task, parameters, meta },
-      attributes: nodeAttributes(caller),
+      attributes,
+      records: dataRecords(attributes, resource),
       promotionScore: promotionScore(caller),
     });
   } catch (cause) {

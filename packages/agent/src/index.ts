@@ -43,6 +43,7 @@ export {
   type Result,
 } from '@holdfast/base';
 export { hasNodeStartedAlone } from './node-attributes.ts';
+export type { DataRecords } from './data-records.ts';
 export type { NodeAttributeOptions, NodeAttributes, PromotionScore } from './node-attributes.ts';
 export type {
   AgentMigration,

@@ -110,6 +110,14 @@ void t.test('attributes and promotion scores are stored per node in the cluster'
     await attributes.remove('role', { isPrivate });
     t.same([...(await attributes.getAll('role'))], [['hatwo', 'follows']]);
 
+    await context.records.set('copy', 'outdated', 'hatwo');
+    t.equal(await context.records.get('copy'), undefined);
+    t.equal(await context.records.get('copy', 'hatwo'), 'outdated');
+    const stored = `holdfast-record-${context.resource}-copy`;
+    t.equal(await attributes.get(stored, { node: 'hatwo', lifetime: 'forever' }), 'outdated');
+    await context.records.remove('copy', 'hatwo');
+    t.equal(await context.records.get('copy', 'hatwo'), undefined);
+
     t.equal(await promotionScore.get(), undefined);
     await promotionScore.set(100);
     t.equal(await promotionScore.get(), 100);

@@ -36,7 +36,7 @@ export function emptyCib(): XmlElement {
   );
 }
 
-function changeSection(
+export function changeSection(
   cib: XmlElement,
   section: string,
   change: (section: XmlElement) => XmlElement,

@@ -218,3 +218,11 @@ export { selectXml, type XmlMatch, type XmlPlace, type XPathProblem } from './xp
 export * from './released.ts';
 export { isCibNodeDaemonStopped, isCibNodeDown, mayResourceBeActive } from './node-presence.ts';
 export { impliedNodeNames } from './node-names.ts';
+export { DRBD_FENCE_PREFIX, findCibDataRecords } from './records/find-records.ts';
+export {
+  type CibWithRecords,
+  DATA_RECORD_WARNING,
+  guardCibDataRecords,
+  keepCibDataRecords,
+  withoutCibDataRecords,
+} from './records/keep-records.ts';

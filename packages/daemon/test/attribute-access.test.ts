@@ -218,10 +218,10 @@ void t.test('a user who cannot see the configuration cannot change it', (t) => {
     t.match(change({ before: empty, after }), refused);
     t.match(replace(after), refused);
   }
-  const nothing = { ok: true, value: { change: {}, root } };
+  const nothing = { ok: true, value: { change: {}, cib: root, warnings: [] } };
   t.strictSame(change({ before: empty, after: empty }), nothing);
   const same = replace(empty);
-  t.same(same.ok && same.value, root, 'hidden elements are kept');
+  t.same(same.ok && same.value.cib, root, 'hidden elements are kept');
   const guessed = { before: formatXml(root), after: empty };
   t.strictSame(change(guessed), nothing, 'correctly guessed hidden elements are not deleted');
   t.end();

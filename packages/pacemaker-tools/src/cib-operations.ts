@@ -20,6 +20,7 @@ import { replaceCib, storeCib } from './change-cib.ts';
 import { cibFileOf, readToolCib } from './cib-source.ts';
 import { CRM_EXIT } from './exit-codes.ts';
 import { toolFailure, toolSuccess } from './tool.ts';
+import { withCurrentRecords, withRecordWarnings } from './data-records.ts';
 
 /** Maximum number of attempts if an operation conflicts with a concurrent configuration change. */
 const ATTEMPTS = 10;
@@ -39,10 +40,11 @@ export function* runCibadminOperation(
     const change = { before: root, after: changed.value };
     const refusal = refusalOf(call, operation, change);
     if (refusal !== undefined) return refusal;
+    const { cib: after, warnings } = withCurrentRecords(call, operation, change);
     const fault = isForOneVersion(operation)
-      ? yield* replaceCib(call, read.value, changed.value)
-      : yield* storeCib(call, change);
-    if (fault === undefined) return toolSuccess('');
+      ? yield* replaceCib(call, read.value, after)
+      : yield* storeCib(call, { before: root, after });
+    if (fault === undefined) return withRecordWarnings(call, toolSuccess(''), warnings);
     // A patch made against another version is not retried. The caller must regenerate it.
     const isRepeated = operation.kind !== 'patch' && attempt < ATTEMPTS;
     if (fault.code !== CRM_EXIT.old || !isRepeated) return withCall(operation, fault);

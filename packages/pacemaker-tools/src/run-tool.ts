@@ -15,6 +15,7 @@ import {
   TOOL_WAIT_MS_MAX,
   versionText,
 } from './tool.ts';
+import { reportRecordChanges } from './data-records.ts';
 
 export function* runTool(call: ToolCall): ToolSteps<ToolResult> {
   const tool = findTool(call.program);
@@ -27,7 +28,8 @@ export function* runTool(call: ToolCall): ToolSteps<ToolResult> {
   if (options.has('version')) return toolSuccess(versionText(call));
   const fault = outputFormatFault(tool, options);
   if (fault !== undefined) return toolFailure(call, CRM_EXIT.usage, fault);
-  const result = refusalOf(call, tool, options) ?? (yield* tool.run(call, options));
+  const result =
+    refusalOf(call, tool, options) ?? (yield* reportRecordChanges(call, tool.run(call, options)));
   const delivered = yield* deliverToolOutput(call, options, result);
   return { ...delivered, stderr: qualifierWarnings(call, tool, options) + delivered.stderr };
 }

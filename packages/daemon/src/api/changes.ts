@@ -11,6 +11,9 @@ import {
   describeCibReadFault,
   firstChild,
   formatCibVersion,
+  type CibWithRecords,
+  guardCibDataRecords,
+  keepCibDataRecords,
   parseXml,
   readCibVersion,
   type XmlElement,
@@ -27,14 +30,16 @@ export type ChangeParts = {
   readonly access: ApiAccess;
   readonly root: XmlElement;
   readonly conf: Pick<CorosyncConf, 'quorum' | 'nodes'>;
+  /** Whether the change is rolled back unless it is confirmed. */
+  readonly isUnconfirmed?: boolean;
 };
 
 /** Returns the whole document with the client's replacement configuration applied. */
 export function readApiReplacement(
   parts: ChangeParts,
   replacement: { readonly base: string; readonly sent: XmlElement },
-): Result<XmlElement, RpcFault> {
-  const replaced = replacedByCaller(parts.access, parts.root, replacement);
+): Result<CibWithRecords, RpcFault> {
+  const replaced = replacedByCaller(parts, replacement);
   return replaced.ok ? verified(parts, replaced.value) : replaced;
 }
 
@@ -58,13 +63,13 @@ export function parseApiChange({
 export function readApiChange(
   parts: ChangeParts,
   edited: EditedConfiguration,
-): Result<{ readonly change: CibChange; readonly root: XmlElement }, RpcFault> {
+): Result<CibWithRecords & { readonly change: CibChange }, RpcFault> {
   const changed = changedByCaller(parts, edited);
   const next = changed.ok ? verified(parts, changed.value) : changed;
   if (!next.ok) return next;
   const before = cibConfigurationElement(parts.root);
-  const change = cibChangeBetween(before, cibConfigurationElement(next.value));
-  return ok({ change, root: next.value });
+  const change = cibChangeBetween(before, cibConfigurationElement(next.value.cib));
+  return ok({ ...next.value, change });
 }
 
 /** Returns the problems that the change would introduce. */
@@ -74,13 +79,14 @@ export function verifyApiChange(
 ): Result<readonly CibFault[], RpcFault> {
   const changed = changedByCaller(parts, edited);
   if (!changed.ok) return changed;
-  return ok(newCibFaults(parts.root, changed.value, (cib) => cibFaults(cib, parts.conf)));
+  return ok(newCibFaults(parts.root, changed.value.cib, (cib) => cibFaults(cib, parts.conf)));
 }
 
 function changedByCaller(
-  { access, root }: ChangeParts,
+  parts: ChangeParts,
   { before, after }: EditedConfiguration,
-): Result<XmlElement, RpcFault> {
+): Result<CibWithRecords, RpcFault> {
+  const { access, root } = parts;
   const seen = cibConfigurationElement(visibleApiCib(access, root));
   const changed = applyCibChange(seen, cibChangeBetween(before, after));
   if (!changed.ok) {
@@ -88,19 +94,20 @@ function changedByCaller(
     return fail({ code: 'stale', message });
   }
   const base = formatCibVersion(readCibVersion(root));
-  return replacedByCaller(access, root, { base, sent: changed.value });
+  return replacedByCaller(parts, { base, sent: changed.value });
 }
 
 /** Returns the whole document with the replacement applied, if the caller is allowed to make this change. */
 function replacedByCaller(
-  access: ApiAccess,
-  root: XmlElement,
+  { access, root, isUnconfirmed = false }: ChangeParts,
   by: { readonly base: string; readonly sent: XmlElement },
-): Result<XmlElement, RpcFault> {
+): Result<CibWithRecords, RpcFault> {
   const replaced = applyCallerReplacement(access, root, by);
   if (!replaced.ok) return replaced;
   const refusal = nodePowerChangeRefusal(access, root, replaced.value);
-  return refusal === undefined ? replaced : fail(refusal);
+  if (refusal !== undefined) return fail(refusal);
+  // A rollback would restore the earlier value of a record.
+  return ok((isUnconfirmed ? keepCibDataRecords : guardCibDataRecords)(root, replaced.value));
 }
 
 export function parseConfiguration(xml: string): Result<XmlElement, RpcFault> {
@@ -120,13 +127,13 @@ export function parseConfiguration(xml: string): Result<XmlElement, RpcFault> {
 /** Rejects the document if it has new errors. Existing errors do not block an unrelated change. */
 function verified(
   { root: current, conf }: ChangeParts,
-  root: XmlElement,
-): Result<XmlElement, RpcFault> {
+  changed: CibWithRecords,
+): Result<CibWithRecords, RpcFault> {
   const errorsIn = (cib: XmlElement): readonly CibFault[] =>
     cibFaults(cib, conf).filter(
       (fault) => fault.severity === 'error' && !isMissingFenceMeans(fault),
     );
-  const details = newCibFaults(current, root, errorsIn).map(describeCibFault);
+  const details = newCibFaults(current, changed.cib, errorsIn).map(describeCibFault);
   const [message] = details;
-  return message === undefined ? ok(root) : fail({ code: 'invalid', message, details });
+  return message === undefined ? ok(changed) : fail({ code: 'invalid', message, details });
 }

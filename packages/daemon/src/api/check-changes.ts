@@ -1,6 +1,12 @@
 /** Checks a client's change against the current configuration. Potentially slow checks run in a worker thread. */
-import { fail, ok, type Result } from '@holdfast/base';
-import { type CibChange, type CibFault, readConfiguration, type XmlElement } from '@holdfast/cib';
+import { fail, type Result } from '@holdfast/base';
+import {
+  type CibChange,
+  type CibFault,
+  type CibWithRecords,
+  readConfiguration,
+  type XmlElement,
+} from '@holdfast/cib';
 import type { RpcFault } from '@holdfast/ipc';
 import type { ApiAccess } from './access.ts';
 import type { ChangeParts, EditedConfiguration } from './changes.ts';
@@ -8,7 +14,7 @@ import type { NodeDriver } from '../node/driver.ts';
 import { checkInline, isCostlyToVerify, type RequestChecker } from './request-checks.ts';
 import { timeConflicts } from '../config/timeout-conflicts.ts';
 
-export type CheckParts = {
+export type CheckParts = Pick<ChangeParts, 'isUnconfirmed'> & {
   readonly world: NodeDriver;
   readonly access: ApiAccess;
   /** The document from which `access` was derived. */
@@ -21,23 +27,23 @@ const ATTEMPTS_MAX = 3;
 export async function checkChange(
   parts: CheckParts,
   edited: EditedConfiguration,
-): Promise<Result<CibChange, RpcFault>> {
+): Promise<Result<CibWithRecords & { readonly change: CibChange }, RpcFault>> {
   const read = await checkAgainstCurrent(parts, edited.after, (check, current) =>
     check('readChange', current, edited),
   );
   if (!read.ok) return read;
-  const conflict = newTimeConflict(parts.world, read.value.root);
-  return conflict === undefined ? ok(read.value.change) : fail(conflict);
+  const conflict = newTimeConflict(parts.world, read.value.cib);
+  return conflict === undefined ? read : fail(conflict);
 }
 
 export async function checkReplacement(
   parts: CheckParts,
   replacement: { readonly base: string; readonly sent: XmlElement },
-): Promise<Result<XmlElement, RpcFault>> {
+): Promise<Result<CibWithRecords, RpcFault>> {
   const read = await checkAgainstCurrent(parts, replacement.sent, (check, current) =>
     check('readReplacement', current, replacement),
   );
-  const conflict = read.ok ? newTimeConflict(parts.world, read.value) : undefined;
+  const conflict = read.ok ? newTimeConflict(parts.world, read.value.cib) : undefined;
   return conflict === undefined ? read : fail(conflict);
 }
 
@@ -57,7 +63,7 @@ export function verifyChange(
  * the user's permissions. Clients retry a request that fails as `stale`.
  */
 async function checkAgainstCurrent<Value>(
-  { world, access, reading, checkInThread }: CheckParts,
+  { world, access, reading, checkInThread, isUnconfirmed = false }: CheckParts,
   sent: XmlElement,
   run: (check: RequestChecker, current: ChangeParts) => Promise<Result<Value, RpcFault>>,
 ): Promise<Result<Value, RpcFault>> {
@@ -66,7 +72,12 @@ async function checkAgainstCurrent<Value>(
   let { root } = reading;
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt += 1) {
     const isCostly = access.kind === 'rules' || isCostlyToVerify(root, sent);
-    const result = await run(isCostly ? checkInThread : checkInline, { access, root, conf });
+    const result = await run(isCostly ? checkInThread : checkInline, {
+      access,
+      root,
+      conf,
+      isUnconfirmed,
+    });
     const current = world.parts.node.controller.store.root;
     if (current === root) return result;
     if (access.kind === 'rules') break;

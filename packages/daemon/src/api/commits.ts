@@ -1,6 +1,12 @@
 /** Handles change requests from clients: checks them, passes them to the node, and records those that are rejected. */
 import { fail, maskSecretValue, nodeName, ok, type Result } from '@holdfast/base';
-import { cibNodeAttributeFault, formatCibVersion, withAttributes } from '@holdfast/cib';
+import {
+  cibNodeAttributeFault,
+  formatCibVersion,
+  guardCibDataRecords,
+  setNodeAttribute,
+  withAttributes,
+} from '@holdfast/cib';
 import { attributesHere, type OperatorRequest } from '@holdfast/controller';
 import type { Methods, Receipt, RpcFault } from '@holdfast/ipc';
 import { readNodeMachine } from '@holdfast/node';
@@ -25,11 +31,18 @@ export async function replaceApiConfiguration(
   const declared = schema === undefined ? {} : { 'validate-with': schema };
   const configuration = parseConfiguration(xml);
   const read = configuration.ok
-    ? await checkReplacement(parts, { base, sent: configuration.value })
+    ? await checkReplacement(
+        { ...parts, isUnconfirmed: note.confirmWithinMs !== undefined },
+        { base, sent: configuration.value },
+      )
     : configuration;
   const about = { kind: 'replace-configuration', base, user, note: apiChangeNote(note) } as const;
   const result = read.ok
-    ? await requestApiChange(parts, { ...about, root: withAttributes(read.value, declared) })
+    ? await requestApiChange(
+        parts,
+        { ...about, root: withAttributes(read.value.cib, declared) },
+        read.value.warnings,
+      )
     : read;
   if (result.ok || result.fault.code === 'stale') return result;
   const sent = configuration.ok ? configuration.value : undefined;
@@ -42,9 +55,14 @@ export async function changeApiConfiguration(
   edited: EditedConfiguration,
   { user, ...note }: Omit<Methods['cib.change']['params'], 'before' | 'after'>,
 ): Promise<CommitResult> {
-  const read = await checkChange(parts, edited);
+  const read = await checkChange(
+    { ...parts, isUnconfirmed: note.confirmWithinMs !== undefined },
+    edited,
+  );
   const about = { kind: 'change-configuration', user, note: apiChangeNote(note) } as const;
-  const result = read.ok ? await requestApiChange(parts, { ...about, change: read.value }) : read;
+  const result = read.ok
+    ? await requestApiChange(parts, { ...about, change: read.value.change }, read.value.warnings)
+    : read;
   if (!result.ok)
     recordRefusedRequest(
       parts.world,
@@ -64,12 +82,26 @@ export async function setApiNodeAttribute(
     await recordTransientOverride(parts.world, params);
   const result =
     refusal === undefined
-      ? await requestApiChange(parts, { kind: 'set-attribute', ...params, node: nodeName(node) })
+      ? await requestApiChange(
+          parts,
+          { kind: 'set-attribute', ...params, node: nodeName(node) },
+          recordWarnings(parts, params),
+        )
       : fail(refusal);
   // A transient attribute is not part of the configuration.
   if (!result.ok && lifetime === 'forever')
     recordRefusedRequest(parts.world, { user, words: attributeCommand(params) }, result.fault);
   return result;
+}
+
+function recordWarnings(
+  { reading: { cib, root } }: CommitParts,
+  { node, name, value, lifetime }: Methods['node.attribute']['params'],
+): readonly string[] {
+  const entry = cib.configuration.nodes.find((each) => each.name === node);
+  if (lifetime === 'reboot' || entry === undefined) return [];
+  const changed = setNodeAttribute(root, { node: entry.name, id: entry.id, name, value });
+  return guardCibDataRecords(root, changed).warnings;
 }
 
 /** Returns the equivalent shell command, because the request does not include what the user typed. */
@@ -96,11 +128,12 @@ async function nodeAttributeFault(
 export async function requestApiChange(
   { world }: Pick<CommitParts, 'world'>,
   request: OperatorRequest,
+  warnings: readonly string[] = [],
 ): Promise<CommitResult> {
   const answer = await world.request(request);
   switch (answer.kind) {
     case 'receipt':
-      return ok(answer.receipt);
+      return ok({ ...answer.receipt, warnings: [...warnings, ...answer.receipt.warnings] });
     case 'outcome': {
       const { cib, isDurable } = readNodeMachine(world.parts.node);
       return ok({

@@ -10,6 +10,7 @@ import {
   shadowCibOriginPath,
   withAttributes,
   writeCibDiff,
+  keepCibDataRecords,
   type XmlElement,
 } from '@holdfast/cib';
 import { ask, type ToolCall, type ToolResult, type ToolSteps } from '../call.ts';
@@ -229,11 +230,12 @@ function* commitCopy(call: ToolCall, shadow: Shadow, copy: XmlElement): ToolStep
   const { live, path } = shadow;
   const origin = yield* readCopy(call, shadowCibOriginPath(path));
   if (origin.ok) {
-    const fault = yield* storeCib(live, { before: origin.value, after: copy });
+    const { cib: after } = keepCibDataRecords(origin.value, copy);
+    const fault = yield* storeCib(live, { before: origin.value, after });
     if (fault !== undefined) return fault;
   } else {
     const changed = yield* changeToolCib(live, (root) =>
-      ok([withConfigurationOf(root, copy), undefined]),
+      ok([keepCibDataRecords(root, withConfigurationOf(root, copy)).cib, undefined]),
     );
     if (!changed.ok) return changed.fault;
   }

@@ -1,5 +1,5 @@
 /** Describes the causes of a score and identifies the scheduler input that each cause refers to. */
-import { manualMoveKind } from '@holdfast/cib';
+import { DRBD_FENCE_PREFIX, manualMoveKind } from '@holdfast/cib';
 import {
   type Cluster,
   type ClusterNode,
@@ -212,14 +212,9 @@ function unpromotedCause({ cluster, resource }: PlacementQuestion): DecisionCaus
   return cluster.options.isQuorate ? ruleCause('not-promotable') : noQuorumCause(cluster);
 }
 
-/**
- * DRBD's fence-peer handler adds a constraint with this prefix while only one copy receives the writes, and removes it
- * after the resynchronization. Deleting it earlier promotes an outdated copy, so no command is suggested for it.
- */
-const DRBD_FENCE_PREFIX = 'drbd-fence-by-handler-';
-
 function constraintCause({ cluster }: PlacementQuestion, id: string): DecisionCause {
   const removals = [{ kind: 'constraint', id }] as const;
+  // Deleting the handler's constraint promotes an outdated copy, so no command is suggested for it.
   if (id.startsWith(DRBD_FENCE_PREFIX)) {
     const stated = stating({ kind: 'constraint', id, effect: 'outdated-copy' });
     return { kind: 'constraint', id, ...stated, remedy: undefined, removals };

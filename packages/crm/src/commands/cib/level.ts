@@ -32,6 +32,7 @@ import { findCibToImport } from './import.ts';
 import { commitBesideDraft } from '../configure/draft.ts';
 import { defineShellCommand, type ShellLevel } from '../../core/level.ts';
 import { fetchPrivateNames } from '../../core/cib/private-parameters.ts';
+import { withCurrentRecords } from '../../core/cib/data-records.ts';
 
 const COPY = { name: 'NAME', kind: 'copy' } as const;
 const CHOSEN = { ...COPY, isOptional: true, help: 'default: the copy in use' } as const;
@@ -260,7 +261,7 @@ async function commitCopy(
       // the concurrent changes.
       base: sameConfiguration(before, cib) ? version : NO_CIB_VERSION,
       before,
-      cib: withConfigurationOf(cib, copy.value),
+      cib: withCurrentRecords(shell, before, withConfigurationOf(cib, copy.value)),
     };
     return commitBesideDraft(shell, draft, isForced);
   });

@@ -44,6 +44,7 @@ import { checkObject, describeObjectFault } from './checks.ts';
 import { withDraft } from './draft.ts';
 import { rememberObjectPlace } from './object-locations.ts';
 import { fetchPrivateNames } from '../../core/cib/private-parameters.ts';
+import { withCurrentRecords } from '../../core/cib/data-records.ts';
 
 /** Adds one object to the draft. On any error, the draft is left unchanged. */
 export async function putObjectInDraft(
@@ -202,7 +203,10 @@ export async function eraseConfiguration(
       SHELL_EXIT_UNSAFE,
     );
   }
-  return changeDraft(shell, (cib) => ({ ok: true, value: eraseDraft(cib, withNodes) }));
+  return changeDraft(shell, (cib) => ({
+    ok: true,
+    value: withCurrentRecords(shell, cib, eraseDraft(cib, withNodes)),
+  }));
 }
 
 /** Shows the schema. The schema never needs to be changed, because Holdfast can read all Pacemaker schema versions. */

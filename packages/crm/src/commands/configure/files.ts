@@ -26,6 +26,7 @@ import {
 import { type TextFault, takeText } from './text.ts';
 import { linesOfXmlElements, rememberObjectPlace } from './object-locations.ts';
 import { fetchPrivateNames } from '../../core/cib/private-parameters.ts';
+import { withCurrentRecords } from '../../core/cib/data-records.ts';
 
 /** Implements `load [xml] update|replace|push FILE`. The file is loaded completely or not at all. */
 export async function loadDraft(
@@ -46,7 +47,7 @@ export async function loadDraft(
   const start = method === 'update' ? draft.cib : eraseDraft(draft.cib, false);
   const taken = await takeText(shell, start, { text, file: path, shownFrom: draft.cib });
   if (!taken.ok) return reportTextFaults(shell, path, taken.fault, 'nothing was loaded');
-  draft.cib = taken.value;
+  draft.cib = withCurrentRecords(shell, draft.cib, taken.value);
   return SHELL_EXIT_OK;
 }
 
@@ -85,9 +86,10 @@ function replaceByXml(
       shell,
       `${path}: secrets in this file are masked, as in the output of "show"; use "save xml FILE" to write the real values`,
     );
-  draft.cib = replaceChild(draft.cib, old, configuration);
+  const loaded = replaceChild(draft.cib, old, configuration);
+  draft.cib = withCurrentRecords(shell, draft.cib, loaded);
   const lines = linesOfXmlElements(text, parsed.value);
-  for (const element of everyCrmObject(draft.cib))
+  for (const element of everyCrmObject(loaded))
     rememberObjectPlace(
       shell,
       { kind: 'xml', element },

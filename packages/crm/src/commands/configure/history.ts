@@ -19,6 +19,7 @@ import { discardDraft, withDraft } from './draft.ts';
 import { confirmVersionEffects } from './simulate.ts';
 import { defineShellCommand, JSON_OPTION, type ShellCommand } from '../../core/level.ts';
 import { fetchPrivateNames } from '../../core/cib/private-parameters.ts';
+import { withCurrentRecords } from '../../core/cib/data-records.ts';
 
 /** Number of versions to list by default. */
 const VERSIONS_SHOWN = 20;
@@ -146,7 +147,7 @@ async function revertDraft(
       shell,
       `you do not have permission to read the configuration of version ${name}`,
     );
-  const reverted = replaceChild(draft.cib, current, earlier);
+  const reverted = withCurrentRecords(shell, draft.cib, replaceChild(draft.cib, current, earlier));
   if (sameConfiguration(draft.cib, reverted)) {
     printShellInfo(shell, `version ${name} is identical to the current configuration`);
     return SHELL_EXIT_OK;

@@ -1,6 +1,11 @@
 /** Adds the resources of a recipe to the cluster configuration, and removes them in a rollback. */
 import { fail, ok, type Result } from '@holdfast/base';
-import type { XmlElement } from '@holdfast/cib';
+import {
+  DATA_RECORD_WARNING,
+  DRBD_FENCE_PREFIX,
+  findCibDataRecords,
+  type XmlElement,
+} from '@holdfast/cib';
 import { findCrmObject } from '@holdfast/crm-language';
 import { readClusterFromXml } from '@holdfast/crm-status';
 import type { Cluster } from '@holdfast/status';
@@ -58,7 +63,7 @@ export async function removeResources(
     ['configure', 'delete', ...ids.toReversed()],
   ];
   const removed = await runCrmCommands(shell, commands);
-  return removed.ok ? removeAttributes(shell, plan) : removed;
+  return removed.ok ? removeRecords(shell, plan) : removed;
 }
 
 async function stopResources(shell: CrmShell, plan: RecipePlan): Promise<Result<unknown, string>> {
@@ -96,19 +101,21 @@ export function findStaleOriginal(cluster: Cluster, plan: RecipePlan): string | 
     : `the database has failed over, so ${original.name} may lack commits; when both nodes run it, move it back with crm resource move ${goal.clone} ${original.name}`;
 }
 
-/** Deletes the permanent node attributes of the PostgreSQL agent, which would mislead a later setup. */
-async function removeAttributes(
+/** Deletes the data records of the resources, which would mislead a later setup. */
+async function removeRecords(
   shell: CrmShell,
-  { goal }: RecipePlan,
+  { goal: { replica, replicated, clone } }: RecipePlan,
 ): Promise<Result<unknown, string>> {
-  const status = await readCrmStatus(shell);
-  if (!status.ok) return fail(status.fault.message);
-  const names = ['data', 'system'].map((suffix) => `postgres-${goal.replicated}-${suffix}`);
-  const commands = status.value.found.nodes.flatMap(({ name: node, attributes }) =>
-    names
-      .filter((name) => attributes.has(name))
-      .map((name) => ['node', 'attribute', node, 'delete', name]),
-  );
+  const current = await fetchCib(shell);
+  if (!current.ok) return fail(current.fault.message);
+  const constraint = replica.kind === 'drbd' && `${DRBD_FENCE_PREFIX}${replica.resource}-${clone}`;
+  const commands = findCibDataRecords(current.value.cib).flatMap((record) => {
+    if (record.kind === 'constraint')
+      return record.label === constraint ? [['configure', 'delete', constraint]] : [];
+    const node = record.node?.attributes['uname'] ?? '';
+    const isOwn = record.name.replace(/-\w+$/, '') === `postgres-${replicated}`;
+    return isOwn ? [['node', 'attribute', node, 'delete', record.name]] : [];
+  });
   return runCrmCommands(shell, commands);
 }
 
@@ -142,7 +149,11 @@ async function withInnerShell<Value>(
   shell: CrmShell,
   act: (inner: CrmShell) => Promise<Value>,
 ): Promise<Value> {
-  const io = { ...shell.io, out: () => undefined, confirm: undefined };
+  // The user has confirmed a plan, which describes what happens to the data.
+  const err = (text: string): void => {
+    if (!text.includes(DATA_RECORD_WARNING)) shell.io.err(text);
+  };
+  const io = { ...shell.io, out: () => undefined, err, confirm: undefined };
   const inner = openShell(io, { ...shell.options, isForced: false, isJson: false });
   inner.typed = shell.typed;
   try {

@@ -4,7 +4,13 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { errorMessage, fail, ok, type Result, sameNodeName } from '@holdfast/base';
 import { CLUSTER_STATE_PATH, WATCHDOG_CONF_PATH } from '@holdfast/bootstrap';
-import { encodeCibFile, parseXml, setCibClusterProperty, type XmlElement } from '@holdfast/cib';
+import {
+  encodeCibFile,
+  parseXml,
+  setCibClusterProperty,
+  withoutCibDataRecords,
+  type XmlElement,
+} from '@holdfast/cib';
 import { COROSYNC_CONF_PLACES } from '@holdfast/corosync-conf';
 import type { CrmShell } from '../../../core/shell.ts';
 import { hostAddresses } from '../setup/host.ts';
@@ -113,7 +119,8 @@ function selectNode(
 function restoredCibFile(xml: string): Result<Pick<RestorePlan, 'cibFile' | 'cib'>, string> {
   const cib = parseXml(xml);
   if (!cib.ok) return fail(`cib.xml is not valid XML: ${cib.fault.what}`);
-  const root = setCibClusterProperty(cib.value, 'maintenance-mode', 'true');
+  // The archive's records describe the data at the time of the backup.
+  const root = setCibClusterProperty(withoutCibDataRecords(cib.value), 'maintenance-mode', 'true');
   return ok({ cibFile: encodeCibFile({ root, term: 0 }), cib: root });
 }
 

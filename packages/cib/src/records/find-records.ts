@@ -1,0 +1,87 @@
+/**
+ * Finds the data records in a configuration. A data record is a fact that an agent or a DRBD handler has stored about
+ * replicated data, such as which copy is outdated. It is stored like configuration, but an earlier value is never valid
+ * again.
+ */
+import { cibConfigurationElement } from '../change/cib-change.ts';
+import { childElements, everyElement, firstChild } from '../xml-walk.ts';
+import type { XmlElement } from '../xml.ts';
+
+/** DRBD's fence-peer handler adds a constraint with this prefix while only one copy receives the writes. */
+export const DRBD_FENCE_PREFIX = 'drbd-fence-by-handler-';
+
+/** The node attributes of the SDK, of `ocf:holdfast:postgres` and of `ocf:heartbeat:pgsql`. */
+const NODE_RECORD = /^holdfast-record-|^postgres-.+-(data|system|adopt)$|-data-status$/;
+/** The cluster property in which the MySQL, MariaDB and Redis agents name the primary. */
+const CLUSTER_RECORD = /_REPL_INFO$/;
+
+export type AttributeRecord = {
+  readonly kind: 'attribute';
+  /** Identifies the record, in a form that messages can show. */
+  readonly label: string;
+  readonly name: string;
+  readonly value: string;
+  /** The node entry, or undefined for a cluster property. */
+  readonly node: XmlElement | undefined;
+  readonly setId: string;
+  readonly element: XmlElement;
+};
+
+export type ConstraintRecord = {
+  readonly kind: 'constraint';
+  readonly label: string;
+  readonly element: XmlElement;
+};
+
+export type CibDataRecord = AttributeRecord | ConstraintRecord;
+
+/** Returns the records of `cib`. A resource in `other` also identifies records, because it may be about to return. */
+export function findCibDataRecords(cib: XmlElement, other = cib): readonly CibDataRecord[] {
+  const isNodeRecord = (name: string): boolean =>
+    NODE_RECORD.test(name) || isPafScore(name, cib) || isPafScore(name, other);
+  return [
+    ...sectionElements(cib, 'nodes').flatMap((node) =>
+      attributeRecords(childElements(node, 'instance_attributes'), node, isNodeRecord),
+    ),
+    ...attributeRecords(sectionElements(cib, 'crm_config'), undefined, (name) =>
+      CLUSTER_RECORD.test(name),
+    ),
+    ...sectionElements(cib, 'constraints').flatMap((element) => {
+      const { id = '' } = element.attributes;
+      return id.startsWith(DRBD_FENCE_PREFIX)
+        ? [{ kind: 'constraint', label: id, element } as const]
+        : [];
+    }),
+  ];
+}
+
+export function sectionElements(cib: XmlElement, name: string): readonly XmlElement[] {
+  const section = firstChild(cibConfigurationElement(cib), name);
+  return section === undefined ? [] : childElements(section);
+}
+
+function attributeRecords(
+  sets: readonly XmlElement[],
+  node: XmlElement | undefined,
+  isRecord: (name: string) => boolean,
+): readonly AttributeRecord[] {
+  return sets.flatMap((set) =>
+    childElements(set, 'nvpair').flatMap((element) => {
+      const { name = '', value = '' } = element.attributes;
+      if (!isRecord(name)) return [];
+      const label = node === undefined ? name : `${name} of ${node.attributes['uname'] ?? ''}`;
+      const setId = set.attributes['id'] ?? '';
+      return [{ kind: 'attribute', label, name, value, node, setId, element } as const];
+    }),
+  );
+}
+
+/** PostgreSQL Automatic Failover remembers the last primary in permanent promotion scores. */
+function isPafScore(name: string, cib: XmlElement): boolean {
+  return (
+    name.startsWith('master-') &&
+    sectionElements(cib, 'resources')
+      .flatMap((resource) => [...everyElement(resource)])
+      .some(({ attributes: { id = '', type } }) => type === 'pgsqlms' && name === `master-${id}`)
+  );
+}

@@ -39,6 +39,7 @@ export async function startPostgres(world: PostgresWorld): Promise<Outcome> {
   const server = await findPostgresServer(world);
   // A primary that was started outside the cluster is stopped until it is promoted.
   if (await isStandby(world, server)) return success;
+  await rememberPostgres(world, { hasRestarted: true });
   if (server === undefined && isOtherNodePromoted(world)) return startDuringPromotion(world);
   const launched = await launchPostgresStandby(world);
   return launched.code === OCF.ok ? awaitStart(world) : launched;

@@ -38,6 +38,8 @@ export type PostgresMemory = {
   readonly unconfirmed?: Readonly<Record<string, readonly [string, number]>> | undefined;
   /** Commits are known to wait for the standbys once a checkpoint has started at or after this location. */
   readonly barrier?: string | undefined;
+  /** The instance has been started since this node last saw a primary or was one. */
+  readonly hasRestarted?: boolean | undefined;
   readonly postmaster?: PostmasterIdentity | undefined;
   /** The current job is the recovery of a restored backup. */
   readonly isRestoring?: boolean | undefined;

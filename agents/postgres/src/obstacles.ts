@@ -20,6 +20,8 @@ export type PostgresStanding = {
   readonly isSynchronous: boolean;
   /** Since it booted, this node has seen a primary or been one. */
   readonly isCurrent: boolean;
+  /** The instance has been stopped since then, so its data may have been replaced with an older copy. */
+  readonly hasRestarted?: boolean;
   /** This node gained quorum without seeing a peer, and has not been the primary since. */
   readonly hasStartedAlone: boolean;
   /** This asynchronous standby was disconnected from a running primary for longer than `max_lag_time`. */
@@ -124,7 +126,8 @@ function compareWithRecordedNode(standing: PostgresStanding, node: string): Comp
     return isComplete && !isCurrent && !hasMajority(view) ? 'unheard' : undefined;
   // An older agent publishes only its role.
   if (!view.reports.has(node) && !view.roles.has(node)) return isCurrent ? undefined : 'unheard';
-  return compareWithMember(standing, node, isComplete);
+  const isUnchanged = isCurrent && standing.hasRestarted !== true;
+  return compareWithMember({ ...standing, isCurrent: isUnchanged }, node, isComplete);
 }
 
 function compareWithMember(

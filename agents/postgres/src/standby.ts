@@ -127,18 +127,15 @@ async function startStandby(
   // A former primary may have diverged from the current one, and must not follow it until that has been checked.
   const mayFollow = source !== undefined || (await readPostgresAlone(world)) === undefined;
   const following = followingOf(world, view, mayFollow ? primary : undefined);
-  const usesArchive = needsArchive === true || (await noteBaseBackup(world));
+  const usesArchive = needsArchive === true || (await isBaseBackup(world));
   await publishPostgresRole(world, { kind: 'standby', position: undefined }, view);
   const archiveLines = usesArchive ? withArchiveLines(source) : undefined;
   return startJob(world, standbyPostgresLines(world, following, archiveLines));
 }
 
-/** Returns true for a base backup. Whatever the record says, it must be compared with the data of the other nodes. */
-async function noteBaseBackup(world: PostgresWorld): Promise<boolean> {
-  const isBackup =
-    (await hasPostgresFile(world, 'backup_label')) || (await readPostgresControl(world)).isInBackup;
-  if (isBackup) await rememberPostgres(world, { isCurrent: false });
-  return isBackup;
+async function isBaseBackup(world: PostgresWorld): Promise<boolean> {
+  if (await hasPostgresFile(world, 'backup_label')) return true;
+  return (await readPostgresControl(world)).isInBackup;
 }
 
 /** A new copy must use the primary's major version, whichever other versions are installed. */

@@ -37,7 +37,7 @@ export async function notePostgresPrimary(world: PostgresWorld, isSelf: boolean)
   const hasLedAlone = isSelf && (await hasNodeStartedAlone(world.attributes));
   await rememberPostgres(world, {
     ...{ isCurrent: true, hasLedAlone, wasRefused: false },
-    ...{ hasResumeFailed: undefined, waitingSince: undefined },
+    ...{ hasRestarted: undefined, hasResumeFailed: undefined, waitingSince: undefined },
     ...(isSelf ? { disconnected: undefined } : {}),
   });
   if (await isPostgresLossAccepted(world))
@@ -75,6 +75,7 @@ export async function readPostgresStanding(
     ...{ view, system, position, isSynchronous, hasStartedAlone },
     peers: postgresPeers(world, view),
     isCurrent: memory.isCurrent === true,
+    hasRestarted: memory.hasRestarted === true,
     isLagging: !isSynchronous && to - from > maxLagMs,
     isLossAccepted: isAccepted || (memory.wasRefused === true && isComplete),
   };

@@ -124,3 +124,22 @@ check('a standby that has seen the primary takes over', { isCurrent: true }, [
     'outdated',
   ],
 ]);
+
+check('restored and freshly initialized databases', { isCurrent: true }, [
+  [
+    'this node may have been rolled back',
+    { hasRestarted: true, report: SAME, role: at(200n) },
+    'behind',
+  ],
+  ['a complete node was restored', { report: { ...SAME, origin: 'restore' } }, 'unadopted'],
+  [
+    'an outdated node was restored',
+    { report: { ...SAME, origin: 'restore' }, states: { haone: 'outdated', hatwo: 'complete' } },
+    undefined,
+  ],
+  [
+    'the other database is empty',
+    { report: { system: '8', origin: 'blank' }, states: {} },
+    undefined,
+  ],
+]);

@@ -143,7 +143,7 @@ export class RealPair {
   }
 
   /** Runs SQL through the server's own address, as a client would. */
-  async sql(node: NodeName, sql: string, port = PORT): Promise<string> {
+  async sql(node: NodeName, sql: string, port = Number(this.parameters['port'])): Promise<string> {
     const connection = `host=${ADDRESSES[node]} port=${port} user=postgres dbname=postgres`;
     const words = ['--no-psqlrc', '--tuples-only', '--no-align', '--quiet'];
     const command = [join(BINDIR, 'psql'), ...words, `--dbname=${connection}`, `--command=${sql}`];

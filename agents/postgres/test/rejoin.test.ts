@@ -99,6 +99,11 @@ ln -s "$to" "$DATA.holdfast-copy/pg_tblspc/16385"`;
     t.same(readdirSync(join(place, 'PG_15_1')), ['table']);
     t.equal(readFileSync(join(bench.data, 'pg_tblspc/16385/PG_15_1/table'), 'utf8'), 'new\n');
     t.notOk(existsSync(join(bench.data, 'base')), 'the old data is gone');
+    renameSync(bench.data, `${bench.data}.moved`);
+    writeFileSync(join(place, 'PG_15_1/table'), 'moved');
+    t.equal(await bench.rejoin({ method: 'copy' }), 0);
+    const aside = readdirSync(place).find((name) => name.startsWith('holdfast-saved')) ?? '';
+    t.equal(readFileSync(join(place, aside, 'PG_15_1/table'), 'utf8'), 'moved');
     t.notOk(existsSync(`${bench.data}.incomplete`));
   },
 );
@@ -188,4 +193,28 @@ void t.test('only the newest save of unconfirmed commits is kept', async (t) => 
   t.equal(await bench.rejoin({ save }), 0);
   t.same(readdirSync(saved), ['1-0-1', '3-0-1-unconfirmed']);
   t.ok(existsSync(join(save.directory, 'data/base')));
+});
+
+void t.test('foreign files and earlier saves survive', async (t) => {
+  const bench = new Bench(t, { pg_basebackup: BASEBACKUP, pg_rewind: 'rm -r "$DATA"/pg_wal/*' });
+  const foreign = [
+    'wal/dumps',
+    'main/my dumps',
+    'main/.ssh',
+    'main.config',
+    'main.saved/my-unconfirmed',
+  ].map((path) => join(bench.folder, path));
+  const saved = `${bench.data}.saved`;
+  for (const path of [...foreign, `${saved}/1-0-1/data/first`])
+    mkdirSync(path, { recursive: true });
+  symlinkSync(join(bench.folder, 'wal'), join(bench.data, 'pg_wal'));
+  t.equal(await bench.rejoin({ save: { directory: `${saved}/1-0-1` } }), 0);
+  t.equal(
+    await bench.rejoin({
+      save: { directory: `${saved}/2-0-1-unconfirmed`, unconfirmedFrom: '02' },
+    }),
+    0,
+  );
+  t.same(foreign.filter(existsSync), foreign);
+  t.ok(readdirSync(saved).some((name) => existsSync(join(saved, name, 'data/first'))));
 });

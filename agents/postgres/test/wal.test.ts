@@ -7,6 +7,7 @@ import {
   parseWalLocation,
   readWalHistory,
   walRangesSince,
+  walRecordEnd,
   walSegmentName,
 } from '#src/wal.js';
 
@@ -86,5 +87,15 @@ void t.test('segment names are derived from the timeline and location', (t) => {
     'a history file may have come from the primary without any segments',
   );
   t.equal(newestWalTimeline([]), undefined);
+  t.end();
+});
+
+void t.test('the end of a record includes the header of a page that it crosses', (t) => {
+  const end = (start: bigint): bigint =>
+    walRecordEnd(start, 114, { pageBytes: 0x2000, segmentBytes: 0x1000000 });
+  t.equal(end(0x3000028n), 0x30000a0n);
+  t.equal(end(0x3001f88n), 0x3002000n);
+  t.equal(end(0x3001f90n), 0x3002020n);
+  t.equal(end(0x3ffff90n), 0x4000030n);
   t.end();
 });

@@ -53,6 +53,7 @@ const PACKAGES = {
   'pacemaker-common': '/usr/share/pacemaker/pacemaker-3.9.rng',
   'pacemaker-resource-agents': '/usr/lib/ocf/resource.d/pacemaker/Stateful',
   pcs: join(PEERS, 'pcs/usr/sbin/pcs'),
+  pgbackrest: '/usr/bin/pgbackrest',
   postgresql: '/usr/lib/postgresql',
   'postgresql-newest': join(NEWEST_POSTGRES, 'postgres'),
   prometheus: '/usr/bin/promtool',

@@ -1,4 +1,4 @@
-/** Runs the commands of docs/operate/postgres.md on two fresh machines, and takes over a pair from release 0.2.0. */
+/** Runs the commands of docs/operate/postgres.md on two fresh machines, and takes over a pair from old releases. */
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -114,7 +114,24 @@ async function replaceDaemon(machines: Machines, name: MachineName, root: string
   await machines.settled();
 }
 
-for (const release of RELEASES.filter(({ version }) => version === '0.2.0')) {
+/** haone returns to the old release. Each node is then the primary during a restart of the resource. */
+async function checkMixedPair(t: Test, machines: Machines): Promise<void> {
+  const crm = (words: string): Promise<string> => machines.must('hatwo', `crm --wait ${words}`);
+  await crm('configure property maintenance-mode=true');
+  await replaceDaemon(machines, 'haone', '/media/release');
+  await crm('configure property maintenance-mode=false');
+  for (const name of ['hatwo', 'haone', 'hatwo'] as const) {
+    await crm(`resource move databases ${name}`);
+    await untilHealthy(machines);
+    t.equal(await findPrimary(machines), name);
+    await crm('resource stop databases');
+    await crm('resource start databases');
+    await untilHealthy(machines);
+    t.same(await askPostgresPair(machines, 'select n from orders'), { code: 0, said: '42' });
+  }
+}
+
+for (const release of RELEASES.filter(({ version }) => version !== '0.1.0')) {
   const options = { skip: skip || missingRelease(release) };
   void t.test(`a pair that runs under ${release.version} is taken over`, options, async (t) => {
     const built = await builtRelease(release);
@@ -151,6 +168,7 @@ for (const release of RELEASES.filter(({ version }) => version === '0.2.0')) {
       t.same(await pids(), before.pids, 'no server was restarted');
       await untilHealthy(machines);
       await checkSwitchover(t, machines);
+      if (release.version !== '0.2.0') await checkMixedPair(t, machines);
       t.same(await inodes(), before.inodes, 'no copy was made');
     }, OPTIONS);
   });

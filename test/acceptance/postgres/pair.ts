@@ -46,7 +46,7 @@ export class FaultedPair {
     this.subscriber = new Subscriber(this);
   }
 
-  /** Both machines have a database with initdb's defaults. That on hatwo has the table, and the operator chooses it. */
+  /** Both machines have a database with initdb's defaults. That on hatwo has the table, so it is kept. */
   async setUp(): Promise<void> {
     const { machines, bindir } = this;
     const settings = [...SETTINGS, ...(await createArchive(machines))];
@@ -76,10 +76,6 @@ primitive db ocf:holdfast:postgres params pgdata=${DATA} bindir=${bindir} synchr
   op start timeout=120s op stop timeout=60s op promote timeout=120s op demote timeout=120s op notify timeout=60s \\
   op monitor interval=2s timeout=30s role=Promoted op monitor interval=3s timeout=30s role=Unpromoted
 clone databases db meta promotable=true notify=true`);
-    await this.runOfferedCommand(
-      'hatwo',
-      /keep the database of hatwo.*: (crm_attribute .* complete)/,
-    );
     for (const [index, name] of MACHINE_NAMES.entries()) {
       const timing = { pauseMs: 40, timeoutMs: 3000, reconnectMs: 1000 };
       const firstNumber = index * NUMBERS_PER_WRITER;

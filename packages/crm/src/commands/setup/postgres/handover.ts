@@ -8,7 +8,15 @@ import type { PostgresInstance } from './instances.ts';
 import type { SourceServer } from './source.ts';
 
 /** The suffixes of the files that the agent keeps next to the data directory. */
-const AGENT_FILES = ['alone', 'incomplete', 'pgpass', 'waldir', 'holdfast.conf'];
+const AGENT_FILES = [
+  'alone',
+  'incomplete',
+  'pgpass',
+  'waldir',
+  'holdfast.conf',
+  'holdfast-shutdown',
+  'holdfast-replaced',
+];
 /** A base backup uses two WAL senders, and a standby uses one. */
 const WAL_SENDERS_MIN = 3;
 

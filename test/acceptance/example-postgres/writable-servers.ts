@@ -36,13 +36,18 @@ export function watchWritableServers(machines: Machines): WritableServers {
   };
 }
 
-/** A machine is identified by its mounts, because other test runs may simulate machines with the same names. */
+/**
+ * A machine is identified by the disk that it has mounted on /var/lib. Other pairs use the same host names, and every
+ * machine inherits the mounts that this host has below the other disks.
+ */
 export function writableServers(
   { disk }: Machines,
   mounts = readMountsOfPrimaries(),
 ): readonly MachineName[] {
   return MACHINE_NAMES.filter((name) =>
-    mounts.some((text) => text.includes(disk(name).split('/').slice(-2).join('/'))),
+    mounts.some((text) =>
+      text.includes(`${disk(name).split('/').slice(-2).join('/')}/var/lib /var/lib `),
+    ),
   );
 }
 

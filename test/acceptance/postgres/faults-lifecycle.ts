@@ -31,7 +31,7 @@ async function restoreAfter(
   act: () => Promise<unknown>,
 ): Promise<void> {
   const [method, save, restore] = choose(random, RESTORE_METHODS);
-  const attribute = `crm_attribute --node ${standby} --name unwanted`;
+  const attribute = 'crm_attribute --type rsc_defaults --name priority';
   note(method);
   await pair.machines.must(standby, `${save} && ${attribute} --update 1`);
   await act();
@@ -86,6 +86,8 @@ export const ALL_FAULTS: Readonly<Record<string, Fault>> = {
       await pair.machines.cutPower(primary);
       await pair.untilAlone(standby);
     });
+    // Loading crmsh syntax keeps the node attributes that the file does not have.
+    await pair.machines.must(standby, `crm node online ${standby}`);
     await pair.untilStatusReports(standby, /lacks commits/);
   },
 };

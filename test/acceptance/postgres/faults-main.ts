@@ -10,7 +10,7 @@ import {
   withMachines,
 } from '@holdfast/harness/machines.js';
 import { COUNT, runTool, SEED } from '@holdfast/harness/command.js';
-import { watchWritableServers } from '../example-postgres/writable-servers.ts';
+import { watchWritableServers, writableServers } from '../example-postgres/writable-servers.ts';
 import { ALL_FAULTS } from './faults-lifecycle.ts';
 import { FaultedPair } from './pair.ts';
 
@@ -153,6 +153,9 @@ async function recoverAndCheck(
 ): Promise<MachineName> {
   const { subscriptions, hasFailoverSlot } = pair.subscriber;
   const primary = await pair.recover();
+  const writable = writableServers(pair.machines).join();
+  if (writable !== primary)
+    throw new Error(`the writable servers are [${writable}], but the primary is ${primary}`);
   const lost = await pair.findLostCommits(primary);
   if (lost.length > 0) throw new Error(`${lost.length} acknowledged commits are lost`);
   if (pair.subscriber.subscriptions > subscriptions) {

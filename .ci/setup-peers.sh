@@ -50,13 +50,20 @@ install_newest_postgres() {
   [ -x "$prefix/bin/postgres" ] || [ "$(id -u)" != 0 ] || ! command -v micromamba >/dev/null 2>&1 ||
     micromamba create -q -y -p "$prefix" -c conda-forge 'postgresql>=18'
 }
+# The hosts' images have no security updates, so these packages are usually a later minor version.
+download_postgres_update() (
+  update="$(dirname "$0")/../.peers/postgresql-update"
+  mkdir -p "$update"
+  cd "$update"
+  [ -n "$(ls)" ] || apt-get download -q postgresql-15 postgresql-client-15
+)
 # The listed packages are those that tests can install on the hosts.
 build_host_images() {
   image="$(dirname "$0")/../test/harness/scripts/systemd/image.sh"
   offered="nginx postgresql pacemaker-resource-agents"
   # shellcheck disable=SC2086
   if [ "$mode" = --nightly ]; then
-    bash "$image" trixie $offered
+    bash "$image" trixie $offered pgbackrest
     bash "$image" bookworm $offered mariadb-server redis-server samba smbclient mosquitto mosquitto-clients \
       python3-apt crmsh pacemaker-cli-utils pcs booth resource-agents-paf lintian man-db bash-completion zsh \
       corosync-qnetd corosync-qdevice
@@ -68,6 +75,7 @@ add_unpackaged() {
   unpack_peers
   [ "$mode" != --nightly ] || unpack_clients
   [ "$mode" != --nightly ] || install_newest_postgres
+  [ "$mode" != --nightly ] || download_postgres_update
   [ "$(id -u)" != 0 ] || build_host_images
 }
 missing=""

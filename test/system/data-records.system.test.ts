@@ -17,9 +17,10 @@ commit force
 `;
 
 const cluster = clusterFor(t);
-await cluster.start();
 const node = cluster.node('haone');
-const client = await node.client();
+let client: Awaited<ReturnType<typeof node.client>>;
+let old = { xml: '', version: '' };
+const [xml, text] = [`${node.root}/old.xml`, `${node.root}/old.crm`];
 
 function tool(name: string, ...args: string[]) {
   const program = fileURLToPath(new URL(`../../../libexec/${name}`, import.meta.url));
@@ -45,17 +46,21 @@ async function records() {
   );
 }
 
-await eventually('both nodes are configured', async () => (await query()).xml.includes('hatwo'));
-await crm('configure', CONFIGURATION);
-record('complete');
-const old = await query();
-const xml = node.write('old.xml', old.xml);
-const oldConfiguration = /<configuration>.*<\/configuration>/s.exec(old.xml)?.[0] ?? '';
-const text = `${node.root}/old.crm`;
-await crm(`configure save ${text}`);
-node.write('shadow.old', old.xml);
-record('outdated');
-tool('cibadmin', '--create', '--scope', 'constraints', '--xml-text', CONSTRAINT);
+async function setUp() {
+  await cluster.start();
+  client = await node.client();
+  await eventually('both nodes are configured', async () => (await query()).xml.includes('hatwo'));
+  await crm('configure', CONFIGURATION);
+  record('complete');
+  old = await query();
+  node.write('old.xml', old.xml);
+  await crm(`configure save ${text}`);
+  node.write('shadow.old', old.xml);
+  record('outdated');
+  tool('cibadmin', '--create', '--scope', 'constraints', '--xml-text', CONSTRAINT);
+}
+
+const oldConfiguration = () => /<configuration>.*<\/configuration>/s.exec(old.xml)?.[0] ?? '';
 const CURRENT = ['postgres-db-data of hatwo=outdated', FENCE];
 
 const REPLACEMENTS = {
@@ -64,7 +69,8 @@ const REPLACEMENTS = {
   'load xml replace': () => crm(`--force configure load xml replace ${xml}`),
   'cib commit': () => crm('-f -', `cib import ${xml} copy\ncib commit copy force\n`),
   'crm_shadow --commit': () => tool('crm_shadow', '--commit', 'old', '--force'),
-  'cibadmin --replace': () => tool('cibadmin', '-R', '-o', 'configuration', '-X', oldConfiguration),
+  'cibadmin --replace': () =>
+    tool('cibadmin', '-R', '-o', 'configuration', '-X', oldConfiguration()),
   'cibadmin --replace of a section': () =>
     tool('cibadmin', '-R', '-o', 'constraints', '-X', '<constraints/>'),
   'a client that sends a whole document': async () => {
@@ -77,7 +83,8 @@ const REPLACEMENTS = {
   'load replace': () => crm(`--force configure load replace ${text}`),
 };
 
-await t.test('replacements keep the records', async (t) => {
+void t.test('replacements keep the records', async (t) => {
+  await setUp();
   for (const [name, replace] of Object.entries(REPLACEMENTS)) {
     await replace();
     t.same(await records(), CURRENT, name);
@@ -85,7 +92,7 @@ await t.test('replacements keep the records', async (t) => {
   t.match((await query()).xml, /<rsc_location [^>]*rsc="disks"/, 'the constraint applies again');
 });
 
-await t.test('an expired commit restores no record', async (t) => {
+void t.test('an expired commit restores no record', async (t) => {
   record('complete');
   const { version: base, xml: current } = await query();
   const changed = current
@@ -98,7 +105,7 @@ await t.test('an expired commit restores no record', async (t) => {
   t.same(await records(), CURRENT);
 });
 
-await t.test('a command that names a record changes it, and names the loss', async (t) => {
+void t.test('a command that names a record changes it, and names the loss', async (t) => {
   const loss = /the writes that it lacks are lost/;
   t.match(record('complete'), loss);
   t.match(await crm('node attribute hatwo delete postgres-db-data'), loss);
@@ -107,4 +114,3 @@ await t.test('a command that names a record changes it, and names the loss', asy
   await crm(`--force configure load xml replace ${xml}`);
   t.same(await records(), [], 'a deleted record does not return');
 });
-t.end();

@@ -6,7 +6,7 @@ import { bootPair } from './systemd-hosts/pair.ts';
 export { cached } from './systemd-hosts/cache.ts';
 export type { SystemdHost } from './systemd-hosts/host.ts';
 export { type HostLink, type SystemdHosts, withHosts } from './systemd-hosts/hosts.ts';
-export { builtPackages, missingSystemdHosts } from './systemd-hosts/layers.ts';
+export { builtPackages, imageDirectory, missingSystemdHosts } from './systemd-hosts/layers.ts';
 export { bootPair, formPair, untilPairOnline } from './systemd-hosts/pair.ts';
 export { HOST_WAIT, shellQuote } from './systemd-hosts/shell.ts';
 export { PDU_ADDRESS } from './systemd-hosts/site.ts';

@@ -24,6 +24,10 @@ export const SHELL_LEVELS: Readonly<Record<string, ShellLevelEntry>> = {
     help: 'Sets up a replicated service or a PostgreSQL pair with one command.',
     load: async () => (await import('./setup/level.ts')).setupShellLevel,
   },
+  postgres: {
+    help: 'Restores or upgrades the database of a PostgreSQL pair.',
+    load: async () => (await import('./postgres/level.ts')).postgresShellLevel,
+  },
   script: {
     help: 'Lists the recipes of "setup".',
     load: async () => (await import('./setup/level.ts')).scriptShellLevel,

@@ -8,7 +8,7 @@ const ADDRESS_OPTION = {
   help: 'unused IP address that clients will connect to',
 } as const;
 
-const PLAN_OPTIONS = [
+export const PLAN_OPTIONS = [
   {
     name: '--overwrite',
     value: { name: 'CONTENT', kind: 'text' },

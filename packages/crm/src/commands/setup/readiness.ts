@@ -61,12 +61,8 @@ export function waitUntilRedundant(
 export function resourceProgress(status: CrmStatus, goal: RecipeGoal): Progress<string> {
   const { found } = status;
   const ids = [goal.replicated, ...goal.dependents];
-  const failure = found.failures.find(({ resource }) => ids.includes(resource.xmlId));
-  if (failure !== undefined) {
-    const { resource, node, entry } = failure;
-    const error = `${entry.operationKey} failed on ${node.name}: ${failedOperationText(entry)}; see crm resource log ${resource.xmlId}`;
-    return { kind: 'failed', error };
-  }
+  const error = findFailure(found, ids);
+  if (error !== undefined) return { kind: 'failed', error };
   const primary = nodeWithRole(found, goal.replicated, 'Promoted');
   // An instance that has never been demoted has the role Started.
   const peer =
@@ -87,6 +83,13 @@ export function resourceProgress(status: CrmStatus, goal: RecipeGoal): Progress<
     kind: 'done',
     value: `The resources run on ${primary.name} and can fail over to ${peer.name}.`,
   };
+}
+
+export function findFailure({ failures }: Cluster, ids: readonly string[]): string | undefined {
+  const failure = failures.find(({ resource }) => ids.includes(resource.xmlId));
+  if (failure === undefined) return undefined;
+  const { resource, node, entry } = failure;
+  return `${entry.operationKey} failed on ${node.name}: ${failedOperationText(entry)}; see crm resource log ${resource.xmlId}`;
 }
 
 function remainingObstacle(

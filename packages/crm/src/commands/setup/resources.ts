@@ -73,19 +73,30 @@ async function stopResources(shell: CrmShell, plan: RecipePlan): Promise<Result<
   const stale = findStaleOriginal(before.value.found, plan);
   if (stale !== undefined) return fail(stale);
   // The colocation constraint stops the dependent resources too.
+  const stopped = await stopClone(shell, clone, [replicated, ...dependents]);
+  if (!stopped.ok) return stopped;
+  const error = findStaleOriginal(stopped.value, plan);
+  return error === undefined ? ok(undefined) : fail(error);
+}
+
+/** Stops the clone, and returns the status when none of the primitives `ids` is active. */
+export async function stopClone(
+  shell: CrmShell,
+  clone: string,
+  ids: readonly string[],
+): Promise<Result<Cluster, string>> {
   const requested = await runCrmCommands(shell, [['resource', 'stop', clone]]);
   if (!requested.ok) return requested;
-  return followProgress(shell, STOP_STALL_MS, async (): Promise<Progress<undefined>> => {
+  return followProgress(shell, STOP_STALL_MS, async (): Promise<Progress<Cluster>> => {
     const status = await readCrmStatus(shell);
     if (!status.ok) return { kind: 'failed', error: status.fault.message };
     const { found, cluster } = status.value;
     const active = found.nodes
       .flatMap(({ running }) => running.map(({ xmlId }) => xmlId))
-      .find((id) => id === replicated || dependents.includes(id));
+      .find((id) => ids.includes(id));
     if (active !== undefined || cluster.controller !== 'idle')
       return { kind: 'pending', text: `waiting for ${active ?? clone} to stop` };
-    const error = findStaleOriginal(found, plan);
-    return error === undefined ? { kind: 'done', value: undefined } : { kind: 'failed', error };
+    return { kind: 'done', value: found };
   });
 }
 

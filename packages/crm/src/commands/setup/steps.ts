@@ -8,6 +8,7 @@ import { scramVerifier } from './postgres/password.ts';
 import { addResources, removeResources } from './resources.ts';
 import { verifyDiskUnchanged } from './service/disk.ts';
 import { synchronizeDisks } from './service/synchronize.ts';
+import { stepTitle } from './plan-text.ts';
 
 export type StepContext = {
   readonly shell: CrmShell;
@@ -51,6 +52,20 @@ export async function runStep(
     default:
       return assertNever(step);
   }
+}
+
+/** Runs steps that need neither a password nor a record of their progress. */
+export async function runSteps(
+  shell: CrmShell,
+  nodes: NodePair,
+  steps: readonly RecipeStep[],
+): Promise<StepResult> {
+  for (const [index, step] of steps.entries()) {
+    shell.io.out(`[${index + 1}/${steps.length}] ${stepTitle(step)}\n`);
+    const done = await runStep({ shell, nodes, password: undefined }, step);
+    if (!done.ok) return done;
+  }
+  return ok(undefined);
 }
 
 export async function undoStep(context: StepContext, step: RecipeStep): Promise<StepResult> {

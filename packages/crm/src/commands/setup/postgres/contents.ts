@@ -49,9 +49,11 @@ for item; do
   esac || printf 'lacks=%s\\n' "$item"
 done`;
 
+/** `relocate` gives the place of a module in another installation. */
 export async function queryDatabaseContents(
   node: RecipeNode,
   psql: string,
+  relocate = (module: string): string => module,
 ): Promise<Result<DatabaseContents, string>> {
   const script = `databases=$(${psql} --command="$1") || exit
 printf '%s\\n' "$databases" | while read -r encoded name; do
@@ -60,7 +62,7 @@ done`;
   const output = await probeNode(node, script, [DATABASES, CONTENTS]);
   if (!output.ok) return output;
   const { all } = output.value;
-  const used = [...new Set(all('module'))];
+  const used = [...new Set(all('module').map(relocate))];
   // If the server itself works without a module in the standard directories, so does a copy of it.
   const absent = await probeNode(node, FIND_MISSING, used);
   if (!absent.ok) return absent;

@@ -18,13 +18,12 @@ import { readCrmStatus } from '../../status/command.ts';
 import { findReplicationAddresses } from '../address.ts';
 import { confirmPlan, type Consent } from '../confirm.ts';
 import { type NodePair, startingWith } from '../nodes.ts';
-import { stepTitle } from '../plan-text.ts';
 import { backupStamp, type RecipeStep } from '../plan.ts';
 import { nodeWithRole } from '../readiness.ts';
 import { runCrmCommands } from '../resources.ts';
 import { printPlan, reportDryRun, reportObstacles, withRecipeNodes } from '../run-recipe.ts';
 import { inspectProgram } from '../service/program.ts';
-import { runStep } from '../steps.ts';
+import { runSteps } from '../steps.ts';
 import { releaseUnitSteps } from '../units.ts';
 import {
   type ConfiguredPrimitive,
@@ -210,11 +209,8 @@ async function applySteps(
   { nodes, primitives }: Replacement,
   steps: readonly RecipeStep[],
 ): Promise<Result<unknown, string>> {
-  for (const [index, step] of steps.entries()) {
-    shell.io.out(`[${index + 1}/${steps.length}] ${stepTitle(step)}\n`);
-    const done = await runStep({ shell, nodes, password: undefined }, step);
-    if (!done.ok) return done;
-  }
+  const done = await runSteps(shell, nodes, steps);
+  if (!done.ok) return done;
   // A probe that found something missing keeps the resource off the node.
   return runCrmCommands(
     shell,

@@ -1,0 +1,115 @@
+/**
+ * Implements `crm postgres restore`. The backup overwrites the standby's copy, so the newest data is untouched until
+ * the restored server has been promoted, and a failed or interrupted restore can be repeated or abandoned.
+ */
+import { fail } from '@holdfast/base';
+import {
+  type CrmShell,
+  printShellWarning,
+  reportShellError,
+  SHELL_EXIT_OK,
+  type ShellExitCode,
+} from '../../core/shell.ts';
+import { type NodePair, runScript, shellLine } from '../setup/nodes.ts';
+import type { RecipeStep } from '../setup/plan.ts';
+import { runCrmCommands } from '../setup/resources.ts';
+import { printPlan, reportDryRun, withRecipeNodes } from '../setup/run-recipe.ts';
+import { runStep, type StepResult } from '../setup/steps.ts';
+import { type LossConsent, refuseUnacceptedLoss } from './adopt.ts';
+import {
+  type Database,
+  type DatabaseChoice,
+  findUnavailable,
+  readDatabase,
+  recordCommand,
+  recordOf,
+  startDatabase,
+  stopDatabase,
+  waitForStandby,
+  withdrawalCommands,
+} from './database.ts';
+
+type RestoreInput = DatabaseChoice &
+  LossConsent & { readonly command: string; readonly dryRun: boolean };
+
+export function restorePostgres(shell: CrmShell, input: RestoreInput): Promise<ShellExitCode> {
+  return withRecipeNodes(shell, async (pair) => {
+    const read = await readDatabase(shell, input.resource);
+    if (!read.ok) return reportShellError(shell, read.fault);
+    const database = read.value;
+    const nodes = newestFirst(database, pair);
+    const [kept, target] = nodes;
+    const unavailable = findUnavailable(database, target.name);
+    if (unavailable !== undefined) return reportShellError(shell, unavailable);
+    const step = restoreStep(database, target.name, input.command);
+    const fate = /^(false|no|off|n|0)$/i.test(database.parameters['keep_diverged'] ?? '')
+      ? 'will be deleted, because keep_diverged is false'
+      : `will be saved in ${database.pgdata}.saved`;
+    const warnings = [`${database.clone} will be stopped; the data on ${kept.name} ${fate}`];
+    printPlan(shell, { steps: [step], losses: [], warnings }, []);
+    if (input.dryRun) return reportDryRun(shell);
+    const refusal = await refuseUnacceptedLoss(shell, input, 'the restored backup');
+    if (refusal !== undefined) return refusal;
+    const restored = await restore(shell, database, nodes, step);
+    if (!restored.ok) {
+      reportShellError(shell, restored.fault);
+      return reportShellError(
+        shell,
+        `the database is not running, and the data on ${kept.name} is unchanged. Repeat the restore, or abandon it with crm postgres adopt ${kept.name}`,
+      );
+    }
+    const ready = await waitForStandby(shell, database);
+    return ready.ok ? SHELL_EXIT_OK : reportShellError(shell, ready.fault);
+  });
+}
+
+function newestFirst(database: Database, [one, other]: NodePair): NodePair {
+  const rank = (node: string): number =>
+    Number(node === database.primary) + Number(recordOf(database, node, 'data') === 'complete');
+  return rank(other.name) > rank(one.name) ? [other, one] : [one, other];
+}
+
+/** A command that succeeds without restoring anything must not get the standby's own copy adopted. */
+function restoreStep({ pgdata, user }: Database, node: string, command: string): RecipeStep {
+  const identity = `$(stat -c '%i %z' ${shellLine(`${pgdata}/global/pg_control`)} 2>/dev/null || true)`;
+  const error = shellLine(`the command did not restore a database in ${pgdata}`);
+  return {
+    kind: 'commands',
+    node,
+    title: `restore the backup into ${pgdata}`,
+    commands: [
+      `before=${identity}`,
+      `${shellLine('runuser', '-u', user, '--', 'env', `PGDATA=${pgdata}`, 'sh', '-ec', command)} >&2`,
+      `case ${identity} in '' | "$before") echo ${error} >&2; exit 1; esac`,
+    ],
+    undo: [],
+  };
+}
+
+async function restore(
+  shell: CrmShell,
+  running: Database,
+  nodes: NodePair,
+  step: RecipeStep,
+): Promise<StepResult> {
+  const [kept, target] = nodes;
+  const stopped = await stopDatabase(shell, running);
+  if (!stopped.ok) return stopped;
+  const database = stopped.value;
+  if (newestFirst(database, nodes)[0] !== kept)
+    return fail(`the database has failed over to ${target.name}, which now has the newest data`);
+  const pending = await runScript(kept, 'ls "$1"/pg_wal/archive_status/*.ready', {
+    args: [database.pgdata],
+  });
+  if (pending.ok)
+    printShellWarning(shell, `${kept.name} has WAL that is not archived and cannot be replayed`);
+  // If the restore is interrupted and someone starts the resource, the incomplete copy must not be promoted.
+  const marked = await runCrmCommands(shell, [
+    ...withdrawalCommands(database),
+    recordCommand(database, target.name, 'data', 'outdated'),
+  ]);
+  if (!marked.ok) return marked;
+  shell.io.out(`Restoring the backup on ${target.name} …\n`);
+  const done = await runStep({ shell, nodes, password: undefined }, step);
+  return done.ok ? startDatabase(shell, database, target.name) : done;
+}

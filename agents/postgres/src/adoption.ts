@@ -32,10 +32,15 @@ export async function isPostgresSuperseded(
 
 /** Describes a node's data if it needs to be adopted, and returns undefined otherwise. */
 export function describeUnadoptedPostgres(view: PostgresView, node: string): string | undefined {
-  const { origin, system, version, checkpoint } = view.reports.get(node) ?? {};
+  const { origin } = view.reports.get(node) ?? {};
   if (view.adopted === node) return undefined;
   if (origin === 'restore') return 'a restored backup with recovery.signal or a recovery target';
   if (origin !== 'outside' || view.system === undefined) return undefined;
+  return describeNewerData(view, node);
+}
+
+function describeNewerData(view: PostgresView, node: string): string | undefined {
+  const { system, version, checkpoint } = view.reports.get(node) ?? {};
   const others = [...view.reports].filter(([name, r]) => name !== node && r.system === view.system);
   if (system !== view.system)
     return others.some(([, other]) => Number(other.version) < Number(version))

@@ -17,7 +17,7 @@ import { hasPostgresStandbyBehind } from './hold.ts';
 import { publishStoppedPostgres, readPostgresDataVersion } from './inventory.ts';
 import { endPostgresJob, postponePostgresJob, readPostgresJob } from './job.ts';
 import { forgetLeavingPostgresNodes, markLeavingPostgresNodes } from './leaving.ts';
-import { hasPostgresFile, readPostgresAlone } from './marks.ts';
+import { hasPostgresFile, postgresMarks, readPostgresAlone } from './marks.ts';
 import { readPostgresMemory, rememberPostgres } from './memory.ts';
 import { describeFailedPostgresJob, tendPostgres } from './monitor.ts';
 import type { PostgresProcess } from './query.ts';
@@ -40,6 +40,11 @@ export async function startPostgres(world: PostgresWorld): Promise<Outcome> {
   // A primary that was started outside the cluster is stopped until it is promoted.
   if (await isStandby(world, server)) return success;
   await rememberPostgres(world, { hasRestarted: true });
+  if (server !== undefined) {
+    await stopPostgresServer(world);
+    // The cluster has not supervised what this server did.
+    await world.files.remove(postgresMarks(world).shutdown);
+  }
   if (server === undefined && isOtherNodePromoted(world)) return startDuringPromotion(world);
   const launched = await launchPostgresStandby(world);
   return launched.code === OCF.ok ? awaitStart(world) : launched;

@@ -15,6 +15,7 @@ export type PostgresJob =
   | { readonly kind: 'running'; readonly pid: number }
   | { readonly kind: 'failed'; readonly reason: string };
 
+const POSTPONED = ['waiting', 'deferred', 'held'] as const;
 const SERVER_FILE_MS = 300;
 
 /** Arguments: $1 is the user, $2 the script, $3 the output file, and $4 the exit code file. */
@@ -32,7 +33,8 @@ export async function readPostgresJob(world: PostgresWorld): Promise<PostgresJob
   const { state, log, end } = jobFiles(world);
   const text = (await world.files.read(state))?.trim();
   if (text === undefined) return undefined;
-  if (text === 'waiting' || text === 'deferred' || text === 'held') return { kind: text };
+  const kind = POSTPONED.find((each) => each === text);
+  if (kind !== undefined) return { kind };
   const isAlive = await isJobAlive(world, text);
   // The file may be empty, because the shell creates it before writing the exit code.
   const code = (await world.files.read(end))?.trim() ?? '';
@@ -72,7 +74,7 @@ export async function startPostgresJob(
 
 export async function postponePostgresJob(
   world: PostgresWorld,
-  kind: 'waiting' | 'deferred' | 'held',
+  kind: (typeof POSTPONED)[number],
 ): Promise<void> {
   await world.files.write(jobFiles(world).state, `${kind}\n`);
 }

@@ -45,12 +45,12 @@ export function rejoinPostgresLines(
     ...Object.entries(variables).map(([name, value]) => `${name}=${quoteShellWord(value)}`),
     `parent=${quoteShellWord(dirname(data))}`,
     postgresSettingFunction(world),
-    'mark_incomplete() { touch "$incomplete"; sync "$incomplete" "$parent"; rm -f "$data/recovery.signal"; }',
+    MARK_FUNCTIONS,
     OWNERSHIP_FUNCTIONS,
     COPY_FUNCTIONS,
     REFUSE_MOUNTS,
     FIND_WAL_DIRECTORY,
-    ...(save === undefined ? [] : saveLines(world, save)),
+    ...(save === undefined ? saveUnmarkedLines(world) : saveLines(world, save)),
     keepFilesLines(keepsConfiguration),
     ...(method === 'copy' ? ['copy'] : rewindLines(world)),
     RESTORE_FILES,
@@ -63,6 +63,23 @@ export function rejoinPostgresLines(
     'rm -f "$incomplete"',
     'sync "$parent"',
     'rm -rf "$kept"',
+  ];
+}
+
+/** The mark lists the directories that it applies to, by the inode and birth time of their PG_VERSION. */
+const MARK_FUNCTIONS = `identify() { stat -c '%i %W' "$1/PG_VERSION" 2>/dev/null || :; }
+mark_incomplete() {
+  { identify "$data"; identify "\${fresh:-$data}"; } >>"$incomplete"
+  sync "$incomplete" "$parent"
+  rm -f "$data/recovery.signal"
+}`;
+
+/** An administrator may have put another database in place after a copy was interrupted. */
+function saveUnmarkedLines(world: Settings): readonly string[] {
+  return [
+    'if [ -s "$incomplete" ] && [ -e "$data/PG_VERSION" ] && ! grep -qxF "$(identify "$data")" "$incomplete"; then',
+    ...saveLines(world, { directory: `${postgresMarks(world).saved}/database-unknown` }),
+    'fi',
   ];
 }
 
@@ -109,7 +126,7 @@ fi`;
 
 /** Replacing the data would empty a filesystem that is mounted inside it. */
 const REFUSE_MOUNTS = `if [ -d "$data" ]; then
-  mounted=$(find "$data/" -xdev -type d ! -name pg_wal -printf '%D %p\\n' 2>/dev/null | sed "/^$(stat -Lc %d "$data") /d; q")
+  mounted=$(find "$data/" -xdev -type d ! -name pg_wal ! -name pg_stat_tmp -printf '%D %p\\n' 2>/dev/null | sed "/^$(stat -Lc %d "$data") /d; q")
   if [ -n "$mounted" ]; then
     echo "\${mounted#* } is a separate filesystem: mount it outside the data directory, and use a symbolic link"; exit 1
   fi

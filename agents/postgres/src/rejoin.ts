@@ -184,7 +184,7 @@ async function countCommits(
 
 async function planSave(
   world: PostgresWorld,
-  { node, hasWeakCommits }: PostgresUpstream,
+  { node, hasWeakCommits, historyText }: PostgresUpstream,
   diverged: Fork & { readonly commits: number; readonly remains: PostgresRemains },
 ): Promise<PostgresSave | undefined> {
   const { fork, commits, remains } = diverged;
@@ -200,7 +200,7 @@ async function planSave(
   // Without synchronous replication, a standby may be the only node with commits that the lost primary acknowledged.
   const haveWaited =
     world.settings.isSynchronous && !hasWeakCommits && (alone?.covered.includes(node) ?? true);
-  if (!haveWaited) {
+  if (!haveWaited || endsAtRecoveryTarget(historyText, fork.timeline)) {
     world.log('warning', `${what}; the old data is saved in ${directory}`);
     return { directory };
   }
@@ -208,6 +208,11 @@ async function planSave(
   const unconfirmed = `${directory}${UNCONFIRMED_SUFFIX}`;
   world.log('notice', `${what}; they were waiting for a standby, and are saved in ${unconfirmed}`);
   return { directory: unconfirmed, unconfirmedFrom: walSegmentName(fork, remains.segmentBytes) };
+}
+
+/** Returns true if a point-in-time restore, rather than a failover, left the timeline. */
+function endsAtRecoveryTarget(history: string | undefined, timeline: number): boolean {
+  return new RegExp(`^${timeline}\\t\\S+\\t(?!no recovery target)`, 'm').test(history ?? '');
 }
 
 function formatName({ timeline, location }: WalPosition): string {

@@ -130,7 +130,8 @@ export function restorePostgresLines(world: PostgresWorld): readonly string[] {
       [
         'touch "$data/recovery.signal"',
         'rm -f "$data/standby.signal"',
-        'options="$options -c listen_addresses="',
+        // With this name, the result counts as recovered outside the cluster if the adoption is withdrawn.
+        'options="$options -c listen_addresses= -c cluster_name=holdfast-restore"',
       ],
       1,
     ),

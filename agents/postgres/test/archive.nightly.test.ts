@@ -88,6 +88,16 @@ void t.test('a pair with a WAL archive', { skip }, async (t) => {
     t.equal(await inodes(), before, 'no copy has been made');
   });
 
+  await t.test('a copy of the stopped primary becomes a standby as it is', async (t) => {
+    await pair.stopBoth();
+    await pair.shell('rm -r hatwo/main*; cp -a haone/main hatwo/main');
+    cluster.host.nodeAttributes.get('postgres-db-data')?.delete('hatwo');
+    const seeded = await inodes();
+    await pair.startBoth(cluster);
+    t.equal(await pair.elect(), 'haone');
+    t.equal(await inodes(), seeded);
+  });
+
   await t.test('a snapshot that is rolled back does not continue its timeline', async (t) => {
     await pair.stopBoth();
     await pair.shell('cp -a haone/main snapshot');

@@ -25,6 +25,7 @@ type Left = {
   readonly hasLedAlone: boolean;
   readonly isSynchronous: boolean;
   readonly hasWeakCommits?: boolean;
+  readonly history?: string;
   readonly waldumpError?: string;
 };
 
@@ -35,7 +36,11 @@ async function savedAs(left: Left): Promise<string | undefined> {
     run: (command) => {
       const text = command.join(' ');
       if (text.includes('select json_build_object'))
-        return JSON.stringify({ ...PRIMARY, hasWeakCommits });
+        return JSON.stringify({
+          ...PRIMARY,
+          hasWeakCommits,
+          history: left.history ?? PRIMARY.history,
+        });
       if (command[0] === 'cibadmin') return RECORD;
       if (text.includes('pg_controldata')) return CONTROL;
       if (text.endsWith(`ls ${DATA}/pg_wal`)) return `${segment}\n`;
@@ -70,6 +75,7 @@ void t.test('diverged commits are always saved', async (t) => {
     ['they were waiting for the standby', waited, `${KEPT}-unconfirmed`],
     ['a role overrides synchronous_commit', { ...waited, hasWeakCommits: true }, KEPT],
     ['replication is asynchronous', { ...waited, isSynchronous: false }, KEPT],
+    ['the primary was restored', { ...waited, history: '1\t0/3000148\tbefore LSN\n' }, KEPT],
     ['there are none', { ...LEFT, commits: 0 }, undefined],
     ['their WAL is recycled', { ...LEFT, segment: '0000000100000000000000FF', commits: 0 }, KEPT],
     ['pg_waldump fails', { ...LEFT, commits: 0, waldumpError: 'Input/output error' }, KEPT],

@@ -218,3 +218,14 @@ void t.test('foreign files and earlier saves survive', async (t) => {
   t.same(foreign.filter(existsSync), foreign);
   t.ok(readdirSync(saved).some((name) => existsSync(join(saved, name, 'data/first'))));
 });
+
+void t.test('the mark of an interrupted rewind does not apply to another database', async (t) => {
+  const bench = new Bench(t, { pg_rewind: 'exit 1' });
+  for (const method of ['rewind', 'copy'] as const) await bench.rejoin({ method });
+  t.notOk(existsSync(`${bench.data}.saved`));
+  renameSync(bench.data, `${bench.data}.broken`);
+  mkdirSync(bench.data);
+  writeFileSync(join(bench.data, 'PG_VERSION'), '15');
+  await bench.rejoin({ method: 'copy' });
+  t.ok(existsSync(`${bench.data}.saved/database-unknown/data/PG_VERSION`));
+});

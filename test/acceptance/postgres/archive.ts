@@ -55,7 +55,8 @@ export async function addForeignTimeline(site: PostgresSite, connection: string)
   try {
     await copy.start([
       ...['hot_standby=off', 'recovery_target_timeline=current'],
-      `archive_command=sh ${archive}.sh put %f %p`,
+      // A failover within the same segment would find the name of its partial segment taken, and archiving would stop.
+      `archive_command=case %f in *.partial) ;; *) sh ${archive}.sh put %f %p; esac`,
       `restore_command=sh ${archive}.sh get %f %p`,
     ]);
     const segment = await copy.sql('truncate numbers', 'select pg_walfile_name(pg_switch_wal())');

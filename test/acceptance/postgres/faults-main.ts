@@ -1,8 +1,9 @@
 /** `npm run accept -- postgres`: random faults on a PostgreSQL pair, under a client that records every commit. */
+import { execFileSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { errorMessage, monotonicNow, prng } from '@holdfast/base';
 import type { ProgramOptions } from '@holdfast/base/options';
-import { missing } from '@holdfast/base/test/needs.js';
+import { missing, ROOT } from '@holdfast/base/test/needs.js';
 import {
   MACHINE_NAMES,
   type MachineName,
@@ -72,6 +73,8 @@ async function run(words: ProgramOptions<Option>): Promise<boolean> {
     process.stderr.write(`The PostgreSQL acceptance test ${problem}\n`);
     return false;
   }
+  // The machines use the bundle if it is up to date, and it starts much faster than the separate modules.
+  execFileSync(process.execPath, ['tools/build/prepare.mjs'], { cwd: ROOT });
   const newest = Math.max(...readdirSync('/usr/lib/postgresql').map(Number));
   const bindir = words.text('--bindir') ?? `/usr/lib/postgresql/${newest}/bin`;
   const count = words.number('--faults') ?? DEFAULT_FAULTS;

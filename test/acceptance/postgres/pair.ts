@@ -24,7 +24,8 @@ export const LIMITS = [
   ['max_locks_per_transaction', 32],
 ] as const;
 export const WAIT = { timeoutMs: 120_000, intervalMs: 300 } as const;
-/** For checks that start the shell. */
+/** For checks that start programs; the shell is the most expensive one. */
+const STATUS_WAIT = { ...WAIT, intervalMs: 2500 } as const;
 const SLOW_WAIT = { ...WAIT, intervalMs: 1000 } as const;
 const NUMBERS_PER_WRITER = 1_000_000_000;
 /** Small buffers make starts cheap. */
@@ -104,7 +105,7 @@ clone databases db meta promotable=true notify=true`);
   }
 
   async status(name: MachineName): Promise<string> {
-    return (await this.machines.run(name, 'timeout 20 crm status')).said;
+    return (await this.machines.run(name, 'timeout 20 /mnt/build/sbin/crm status')).said;
   }
 
   /** Waits until the section "What Is Wrong" of the status matches. */
@@ -113,7 +114,7 @@ clone databases db meta promotable=true notify=true`);
       pattern.exec(status.split('What Is Wrong')[1] ?? '');
     const what = `the status on ${name} reports ${pattern.source}`;
     const read = (): Promise<string> => this.status(name);
-    return match(await eventuallyValue(what, read, (text) => match(text) !== null, SLOW_WAIT));
+    return match(await eventuallyValue(what, read, (text) => match(text) !== null, STATUS_WAIT));
   }
 
   async runOfferedCommand(name: MachineName, pattern: RegExp): Promise<void> {

@@ -1,4 +1,5 @@
 /** Simulated machines on a network switch, run by `holdfast lab`. Machine N is powered by outlet N of a PDU. */
+import { readFileSync } from 'node:fs';
 import type { LabStatus } from '@holdfast/lab';
 import { type PowerLab, startPowerLab } from './power-lab.ts';
 import { networkAddress, type SwitchNetwork } from './switch-network.ts';
@@ -57,6 +58,35 @@ export function startMachineLab(scenario: MachineLabScenario): MachineLab {
     request: lab.request,
     end: lab.stop,
   };
+}
+
+/** The lab scans all processes of the host for each status request, so a PID is reused while its process is alive. */
+export function withCachedPids(lab: MachineLab): MachineLab {
+  const known = new Map<string, { readonly pid: number; readonly started: string }>();
+  return {
+    ...lab,
+    pidOf: async (machine) => {
+      const last = known.get(machine);
+      if (last !== undefined && readStartTime(last.pid) === last.started) return last.pid;
+      const pid = await lab.pidOf(machine);
+      const started = pid === undefined ? undefined : readStartTime(pid);
+      if (pid !== undefined && started !== undefined) known.set(machine, { pid, started });
+      return pid;
+    },
+    cutPower: async (machine) => {
+      await lab.cutPower(machine);
+      known.delete(machine);
+    },
+  };
+}
+
+/** Returns undefined if the process has exited. */
+function readStartTime(pid: number): string | undefined {
+  try {
+    return /\) [^ZX](?: \S+){18} (\d+)/.exec(readFileSync(`/proc/${pid}/stat`, 'latin1'))?.[1];
+  } catch {
+    return undefined;
+  }
 }
 
 function labConfiguration(scenario: MachineLabScenario): object {

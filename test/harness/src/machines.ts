@@ -18,7 +18,7 @@ import { basename, dirname, join } from 'node:path';
 import { eventually } from '@holdfast/base/test/eventually.js';
 import { runProgram } from '@holdfast/base/test/run-program.js';
 import { corosyncConf } from './corosync-conf.ts';
-import { enterMachine, type MachineLab, startMachineLab } from './machine-lab.ts';
+import { enterMachine, type MachineLab, startMachineLab, withCachedPids } from './machine-lab.ts';
 import { makeSwitchNetwork, networkAddress, type SwitchNetwork } from './switch-network.ts';
 import { CHECKOUT } from './paths.ts';
 
@@ -102,7 +102,7 @@ export async function withMachines(
       words: (name) => [join(folder, name), CHECKOUT],
       environment: { PATH: path },
     });
-    const machines = machinesOf(folder, network, lab, path);
+    const machines = machinesOf(folder, network, withCachedPids(lab), path);
     await machines.settled();
     await machines.configure(fencing(network));
     await act(machines).catch((cause: unknown) => {

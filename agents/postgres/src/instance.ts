@@ -80,6 +80,8 @@ export async function stopPostgres(world: PostgresWorld): Promise<Outcome> {
   if (stopped.code !== OCF.ok) return stopped;
   try {
     await forgetPostgresRole(world);
+    // A stopped instance does not get the notification that would remove this mark.
+    await forgetLeavingPostgresNodes(world);
     if (wasRunning) await publishStoppedPostgres(world);
     await releaseLastPrimary(world);
   } catch (cause) {

@@ -165,6 +165,34 @@ for (const synchronous of ['true', 'false'])
     },
   );
 
+void t.test(
+  'after a restart of both servers, the standby is synchronous without a delay',
+  { skip },
+  async (t) => {
+    const { pair, cluster } = await startPair(t, {});
+    await pair.must(cluster, 'haone', 'demote');
+    await pair.ask(cluster, 'haone', 'notify', {
+      ...{
+        CRM_meta_notify_type: 'pre',
+        CRM_meta_notify_operation: 'stop',
+        CRM_meta_notify_active_uname: 'haone hatwo',
+      },
+      ...{ CRM_meta_notify_stop_resource: 'db:0 db:1', CRM_meta_notify_stop_uname: 'haone hatwo' },
+    });
+    for (const node of ['haone', 'hatwo'] as const) await pair.must(cluster, node, 'stop');
+    await pair.startBoth(cluster);
+    await pair.must(cluster, 'haone', 'promote');
+    await untilResult(
+      { pair, cluster },
+      'haone',
+      'select state from pg_stat_replication',
+      'streaming',
+    );
+    await pair.ask(cluster, 'haone', 'monitor');
+    t.match(await pair.sql('haone', 'show synchronous_standby_names'), 'hatwo');
+  },
+);
+
 void t.test('strict mode acknowledges no commit on one copy', { skip }, async (t) => {
   const running = await startPair(t, { synchronous_strict: 'true' });
   const { pair, cluster } = running;

@@ -36,6 +36,8 @@ const PACKAGES = {
   curl: '/usr/bin/curl',
   dpkg: '/usr/bin/dpkg-deb',
   'drbd-utils': '/usr/sbin/drbdadm',
+  'btrfs-progs': '/usr/sbin/mkfs.btrfs',
+  xfsprogs: '/usr/sbin/mkfs.xfs',
   gcc: '/usr/bin/cc',
   haproxy: '/usr/sbin/haproxy',
   iproute2: '/usr/bin/ip',

@@ -14,7 +14,7 @@ import type { Row } from '../row.ts';
 import { untilClusterRests, untilMachinesMeet } from './cluster.ts';
 import { IN_LAB_NETWORK, type Tell, untilSeen, type VirtualLab } from './lab.ts';
 
-export const RECIPE_ROWS_COUNT = 3;
+export const RECIPE_ROWS_COUNT = 4;
 
 const ADDRESS = '10.77.0.100';
 const MOUNT_POINT = '/srv/shop';
@@ -38,6 +38,11 @@ export function recipeRows(lab: VirtualLab, log: Tell): readonly Row[] {
       number: 3,
       name: 'a setup that keeps a full-size filesystem fails at the service, and is rolled back',
       run: () => keepsFilesystem(lab, log),
+    },
+    {
+      number: 4,
+      name: 'two blank disks are not copied, and the filesystem works on both nodes',
+      run: () => skipsFirstCopy(lab, log),
     },
   ];
 }
@@ -109,6 +114,28 @@ async function keepsFilesystem(lab: VirtualLab, log: Tell): Promise<void> {
     await lab.must(name, 'wipefs --quiet --all --types drbd /dev/vdb');
     assert.equal(await lab.must(name, onDisk('cksum </mnt/old/last')), checksum);
   }
+}
+
+async function skipsFirstCopy(lab: VirtualLab, log: Tell): Promise<void> {
+  for (const name of MACHINE_NAMES)
+    await lab.must(name, 'head -c 64M /dev/zero >/dev/vdb && dmesg --clear');
+  log(
+    await lab.must(
+      'haone',
+      `crm setup service ${OPTIONS} --data new --service till.service`,
+      SETUP_MS,
+    ),
+  );
+  const kernelLog = await lab.must('haone', 'dmesg');
+  assert.match(kernelLog, /skip initial sync/);
+  assert.doesNotMatch(kernelLog, /will sync [1-9]/);
+  const active = await findPrimary(lab);
+  await lab.must(
+    active,
+    `echo kept >${MOUNT_POINT}/note && crm --wait resource move shop ${otherMachine(active)}`,
+    SETUP_MS,
+  );
+  assert.equal(await lab.must(otherMachine(active), `cat ${MOUNT_POINT}/note`), 'kept');
 }
 
 /** Deletes the resources of the earlier rows, and their data. */

@@ -1,6 +1,7 @@
 /** Formats the steps of a plan for the user to review. */
 import { assertNever } from '@holdfast/base';
-import type { RecipeStep } from './plan.ts';
+import type { RecipeStep, SynchronizeStep } from './plan.ts';
+import { copiesInBackground } from './service/synchronize.ts';
 
 const INDENT = '     ';
 
@@ -26,7 +27,9 @@ export function stepTitle(step: RecipeStep): string {
     case 'verify-disk':
       return `${step.node}: verify that ${step.path} has not changed since it was inspected`;
     case 'synchronize':
-      return `copy the disk of ${step.node} to the other node`;
+      return step.isBlank === true
+        ? 'connect the blank disks and create the filesystem'
+        : `copy the disk of ${step.node} to the other node`;
     case 'copy':
       return `copy ${step.path} from ${step.node} to the other node`;
     case 'password':
@@ -47,13 +50,7 @@ function stepDetails(step: RecipeStep): readonly string[] {
     case 'file':
       return step.content.trimEnd().split('\n');
     case 'synchronize':
-      return [
-        `drbdadm adjust ${step.resource}  # on both nodes`,
-        `drbdadm primary --force ${step.resource}`,
-        ...(step.mkfs === undefined ? [] : [step.mkfs]),
-        `drbdadm secondary ${step.resource}  # when both copies are up to date`,
-        `drbdadm down ${step.resource}  # on both nodes`,
-      ];
+      return synchronizeDetails(step);
     case 'copy':
       return step.files;
     case 'configure':
@@ -65,6 +62,21 @@ function stepDetails(step: RecipeStep): readonly string[] {
     default:
       return assertNever(step);
   }
+}
+
+function synchronizeDetails(step: SynchronizeStep): readonly string[] {
+  const { resource, isBlank, mkfs } = step;
+  const when = copiesInBackground(step)
+    ? 'the copy continues while the service runs'
+    : 'when both copies are up to date';
+  return [
+    `drbdadm adjust ${resource}  # on both nodes`,
+    ...(isBlank === true ? [`drbdadm new-current-uuid --clear-bitmap ${resource}/0`] : []),
+    `drbdadm primary --force ${resource}`,
+    ...(mkfs === undefined ? [] : [mkfs]),
+    `drbdadm secondary ${resource}  # ${when}`,
+    `drbdadm down ${resource}  # on both nodes`,
+  ];
 }
 
 /** Formats an object in the syntax of `crm configure`, with one line for each operation. */

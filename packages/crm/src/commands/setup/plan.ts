@@ -9,10 +9,21 @@ export type CommandsStep = {
   readonly node: string;
   readonly title: string;
   readonly commands: readonly string[];
-  /** Commands that roll the step back. They must also succeed if the step was interrupted, or is already undone. */
+  /**
+   * Commands that roll the step back. They must also succeed if the step was interrupted, or is already undone. Output
+   * of the form `warning=TEXT` is shown to the user.
+   */
   readonly undo: readonly string[];
   /** If set, the step cannot be rolled back once the cluster has managed the data, and this note is printed instead. */
   readonly keptNote?: string;
+};
+
+export type MarkedDisk = {
+  readonly node: string;
+  readonly path: string;
+  readonly sizeBytes: number;
+  /** Identifies the DRBD metadata that this setup creates. */
+  readonly mark: string;
 };
 
 export type SynchronizeStep = {
@@ -24,12 +35,16 @@ export type SynchronizeStep = {
   readonly port: number;
   /** The command that creates the filesystem. Absent if an existing filesystem is kept. */
   readonly mkfs?: string;
+  /** Whether both disks were read completely and contain only zeros, so that nothing has to be copied. */
+  readonly isBlank?: boolean;
+  /** Absent in a plan of release 0.3.0. */
+  readonly disks?: readonly MarkedDisk[];
 };
 
 export type RecipeStep =
   | CommandsStep
   | SynchronizeStep
-  /** Writes a file. A rollback deletes it. */
+  /** Writes a file. A rollback deletes it. In both cases, a file with other content is kept under another name. */
   | {
       readonly kind: 'file';
       readonly node: string;
@@ -42,6 +57,7 @@ export type RecipeStep =
       readonly node: string;
       readonly path: string;
       readonly checksum: string;
+      readonly isBlank?: boolean;
     }
   /** Copies a directory from `node` to the other node. */
   | {

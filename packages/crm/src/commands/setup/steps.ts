@@ -1,11 +1,19 @@
 /** Runs and rolls back the individual steps of a plan. */
 import { assertNever, fail, ok, type Result } from '@holdfast/base';
-import type { CrmShell } from '../../core/shell.ts';
+import { type CrmShell, printShellWarning } from '../../core/shell.ts';
 import { deleteSecretFiles, writeSecretFiles } from '../../host/secret-files.ts';
-import { type NodePair, onBothNodes, type RecipeNode, runScript, startingWith } from './nodes.ts';
-import type { RecipePlan, RecipeStep } from './plan.ts';
+import {
+  type NodePair,
+  onBothNodes,
+  parseProbeOutput,
+  type RecipeNode,
+  runScript,
+  startingWith,
+} from './nodes.ts';
+import { backupStamp, type CommandsStep, type RecipePlan, type RecipeStep } from './plan.ts';
 import { scramVerifier } from './postgres/password.ts';
 import { addResources, removeResources } from './resources.ts';
+import { isUnverifiedWipe } from './service/disk-metadata.ts';
 import { verifyDiskUnchanged } from './service/disk.ts';
 import { synchronizeDisks } from './service/synchronize.ts';
 import { stepTitle } from './plan-text.ts';
@@ -24,6 +32,14 @@ const COMMANDS_TIMEOUT_MS = 24 * 60 * 60_000;
 /** A command that has started must finish even if the user interrupts crm, because resize2fs would leave damage. */
 const UNINTERRUPTIBLE = "trap '' INT HUP PIPE; set -e";
 
+/** Copies the file `$1` to `$2`, unless its content equals the input. */
+const SAVE_OTHER_CONTENT = `if [ -e "$1" ] && ! cmp -s - "$1"; then
+  cp -p --backup=numbered -- "$1" "$2" || exit
+  echo "warning=the previous content of $1 was saved as $2"
+fi`;
+
+type FileStep = Extract<RecipeStep, { kind: 'file' }>;
+
 export async function runStep(
   context: Omit<StepContext, 'plan'>,
   step: RecipeStep,
@@ -33,10 +49,8 @@ export async function runStep(
   switch (step.kind) {
     case 'commands':
       return runCommands(node, step.commands);
-    case 'file': {
-      const written = await node.access.writeFile(step.path, step.content, 0o644);
-      return written.ok ? written : fail(`${node.name}: ${written.fault}`);
-    }
+    case 'file':
+      return writeFile(shell, node, step);
     case 'verify-disk':
       return verifyDiskUnchanged(node, step);
     case 'synchronize':
@@ -73,9 +87,9 @@ export async function undoStep(context: StepContext, step: RecipeStep): Promise<
   const [node] = nodesOfStep(context, step);
   switch (step.kind) {
     case 'commands':
-      return runCommands(node, step.undo);
+      return undoCommands(shell, node, step);
     case 'file':
-      return runScript(node, 'rm -f -- "$1"', { args: [step.path] });
+      return removeFile(shell, node, step);
     case 'synchronize':
       return onBothNodes(nodes, (each) =>
         runScript(each, '[ ! -e /proc/drbd ] || drbdadm down "$1"', { args: [step.resource] }),
@@ -101,8 +115,58 @@ function nodesOfStep({ nodes }: Pick<StepContext, 'nodes'>, step: RecipeStep): N
   return 'node' in step ? startingWith(nodes, step.node) : nodes;
 }
 
-async function runCommands(node: RecipeNode, commands: readonly string[]): Promise<StepResult> {
-  if (commands.length === 0) return ok(undefined);
+async function writeFile(
+  shell: CrmShell,
+  node: RecipeNode,
+  { path, content }: FileStep,
+): Promise<StepResult> {
+  const args = [path, `${path}.before-${backupStamp()}`];
+  const saved = printWarnings(
+    shell,
+    node,
+    await runScript(node, SAVE_OTHER_CONTENT, { args, input: content }),
+  );
+  if (!saved.ok) return saved;
+  const written = await node.access.writeFile(path, content, 0o644);
+  return written.ok ? written : fail(`${node.name}: ${written.fault}`);
+}
+
+async function removeFile(
+  shell: CrmShell,
+  node: RecipeNode,
+  { path, content }: FileStep,
+): Promise<StepResult> {
+  const args = [path, `${path}.undone-${backupStamp()}`];
+  const script = `${SAVE_OTHER_CONTENT}\nrm -f -- "$1"`;
+  return printWarnings(shell, node, await runScript(node, script, { args, input: content }));
+}
+
+async function undoCommands(
+  shell: CrmShell,
+  node: RecipeNode,
+  { undo, keptNote = '' }: CommandsStep,
+): Promise<StepResult> {
+  if (!isUnverifiedWipe(undo)) return printWarnings(shell, node, await runCommands(node, undo));
+  printShellWarning(shell, keptNote);
+  return ok(undefined);
+}
+
+function printWarnings(
+  shell: CrmShell,
+  { name }: RecipeNode,
+  output: Result<string, string>,
+): StepResult {
+  if (output.ok)
+    for (const text of parseProbeOutput(output.value).all('warning'))
+      printShellWarning(shell, `${name}: ${text}`);
+  return output;
+}
+
+async function runCommands(
+  node: RecipeNode,
+  commands: readonly string[],
+): Promise<Result<string, string>> {
+  if (commands.length === 0) return ok('');
   const script = [UNINTERRUPTIBLE, ...commands].join('\n');
   return runScript(node, script, { timeoutMs: COMMANDS_TIMEOUT_MS });
 }

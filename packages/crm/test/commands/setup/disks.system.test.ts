@@ -1,82 +1,20 @@
 /** Inspects and prepares loop devices with the real tools. DRBD's kernel module is not needed. */
-import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ok } from '@holdfast/base';
 import { missing } from '@holdfast/base/test/needs.js';
-import { type RecipeNode, runScript } from '#src/commands/setup/nodes.js';
-import type { RecipeStep } from '#src/commands/setup/plan.js';
+import type { RecipeNode } from '#src/commands/setup/nodes.js';
 import { diskSteps, findDiskLosses } from '#src/commands/setup/service/disk-plan.js';
-import {
-  type DiskFacts,
-  inspectDisk,
-  verifyDiskUnchanged,
-} from '#src/commands/setup/service/disk.js';
-import { formatDrbdResource, inspectDrbd } from '#src/commands/setup/service/drbd.js';
+import { inspectDisk, verifyDiskUnchanged } from '#src/commands/setup/service/disk.js';
+import { inspectDrbd } from '#src/commands/setup/service/drbd.js';
 import { checkMountPoint } from '#src/commands/setup/service/mount-point.js';
 import { inspectProgram } from '#src/commands/setup/service/program.js';
-import { THIS_HOST } from '#src/host/cluster-hosts.js';
-import t, { type Test } from 'tap';
-import { serviceNode, valueOf } from '../../support/recipe-facts.js';
+import t from 'tap';
+import { commandsOf, createHost, type Host, resourceText } from '../../support/disk-host.js';
+import { valueOf } from '../../support/recipe-facts.js';
 import { prepareVolume } from '#src/commands/setup/replacement/volume.js';
 
 const skip = missing({ root: true, loopDevices: true, packages: ['drbd-utils'] });
-
-type Host = {
-  readonly node: RecipeNode;
-  readonly directory: string;
-  readonly device: string;
-  /** Runs a script in which `$1` is the device and `$2` the directory. */
-  readonly sh: (script: string) => Promise<string>;
-  readonly inspect: () => Promise<DiskFacts>;
-};
-
-/** Creates a host named haone with a blank disk and its own /etc/drbd.d. */
-function createHost(t: Test): Host {
-  const directory = mkdtempSync(join(tmpdir(), 'hf-recipe '));
-  const image = join(directory, 'disk');
-  mkdirSync(join(directory, 'drbd.d'));
-  const global = 'global { usage-count no; disable-ip-verification; }\n';
-  writeFileSync(join(directory, 'drbd.d/global_common.conf'), global);
-  execFileSync('truncate', ['--size=64M', image]);
-  const device = execFileSync('losetup', ['--find', '--show', image], { encoding: 'utf8' }).trim();
-  t.teardown(() => {
-    execFileSync('losetup', ['--detach', device]);
-    rmSync(directory, { recursive: true, force: true });
-  });
-  const enter =
-    'hostname haone && ip address add 192.0.2.1 dev lo && mount --bind "$0/drbd.d" /etc/drbd.d && exec "$@"';
-  const prefix = ['unshare', '--uts', '--mount', '--net', 'sh', '-c', enter, directory];
-  const run: RecipeNode['access']['run'] = (command, options) =>
-    THIS_HOST.run([...prefix, ...command], options);
-  const node = {
-    name: 'haone',
-    address: '192.0.2.1',
-    isLocal: true,
-    access: { ...THIS_HOST, run },
-  };
-  return {
-    ...{ node, directory, device },
-    sh: async (script) =>
-      valueOf(await runScript(node, `set -e\n${script}`, { args: [device, directory] })),
-    inspect: async () => valueOf(await inspectDisk(node, device)),
-  };
-}
-
-function resourceText(device: string, version: number): string {
-  const hosts = ['haone', 'hatwo'].map((name) => ({
-    ...serviceNode(name, { drbd: { version } }),
-    disk: device,
-  }));
-  const local = serviceNode('haone', { drbd: { version } }).drbd;
-  return formatDrbdResource({ name: 'shop', minor: 93, port: 7790, hosts }, local);
-}
-
-function commandsOf(steps: readonly RecipeStep[], list: 'commands' | 'undo'): string {
-  const step = steps.find((each) => each.kind === 'commands');
-  return step?.[list].join('\n') ?? 'false';
-}
 
 void t.test('the content of a disk is named, and erased by the plan', { skip }, async (t) => {
   const { node, directory, device, sh, inspect } = createHost(t);

@@ -6,6 +6,7 @@ import { splitCommandLine } from '@holdfast/crm-language';
 import { findSubnetErrors } from '#src/commands/setup/address.js';
 import { parseProbeOutput } from '#src/commands/setup/nodes.js';
 import { formatSteps } from '#src/commands/setup/plan-text.js';
+import { readDiskFacts } from '#src/commands/setup/service/disk.js';
 import { readDrbdFacts } from '#src/commands/setup/service/drbd.js';
 import { findMountErrors } from '#src/commands/setup/service/mount-point.js';
 import { planService, type ServiceFacts } from '#src/commands/setup/service/plan.js';
@@ -239,5 +240,26 @@ void t.test('the checks of a command are validated and become parameters', (t) =
   for (const check of ['70000', 'localhost:80/health', 'http://a:b@localhost/', 'a | b'])
     t.ok(errorOf('shop', check), check);
   t.match(errorOf('shop.service', '80'), 'Type=notify');
+  t.end();
+});
+
+void t.test('the first synchronization is skipped only if both disks are blank', (t) => {
+  t.match(planText(serviceFacts()), /--clear-bitmap[^]*mkfs/);
+  for (const scan of ['sampled', 'data'] as const) {
+    t.notMatch(planText(serviceFacts({ disk: { scan } })), '--clear-bitmap');
+    t.match(planText(serviceFacts({}, { disk: { scan } })), 'continues while the service runs');
+  }
+  t.notMatch(
+    planText(serviceFacts(filesystem('ext4'), {}, KEEP)),
+    /--clear-bitmap|continues while/,
+  );
+  t.end();
+});
+
+void t.test('a kernel name is replaced by a by-path link, or causes a warning', (t) => {
+  const link = '/dev/disk/by-path/pci-0000:03:00.0';
+  const output = parseProbeOutput(`device=/dev/sdb\nlink=${link}`);
+  t.equal(readDiskFacts('haone', '/dev/sdb', output).stablePath, link);
+  t.match(valueOf(planService(serviceFacts())).warnings, [/no persistent name/]);
   t.end();
 });

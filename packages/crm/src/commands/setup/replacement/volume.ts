@@ -3,7 +3,15 @@ import { fail, ok, type Result } from '@holdfast/base';
 import { formatVolumeBytes } from '../../volume/text.ts';
 import { LIST_ADDRESSES, onBothNodes, probeNode } from '../nodes.ts';
 import type { RecipeStep } from '../plan.ts';
-import { diskSteps, findDiskErrors, findDiskLosses, usableBytes } from '../service/disk-plan.ts';
+import { removeMetadataCommands } from '../service/disk-metadata.ts';
+import {
+  diskSteps,
+  findDiskErrors,
+  findDiskLosses,
+  findWarningsOfDisk,
+  markedDisk,
+  usableBytes,
+} from '../service/disk-plan.ts';
 import { type DiskFacts, inspectDisk } from '../service/disk.ts';
 import { type DrbdFacts, findDrbdErrors, inspectDrbd, resourceFile } from '../service/drbd.ts';
 import { checkMountPoint } from '../service/mount-point.ts';
@@ -111,14 +119,14 @@ export function planVolume(facts: VolumeFacts): Preparation {
   ];
   // Existing metadata may record newer data than the survivor has, which only DRBD can tell.
   if (target.signatures.some(({ type }) => type === 'drbd')) {
-    const warning = `${node}: ${target.path} already has DRBD metadata and is kept; if it belongs to another volume, erase it with wipefs --all and run this command again`;
+    const warning = `${node}: ${target.path} already has DRBD metadata and is kept; if it belongs to another volume, erase it with ${removeMetadataCommands(markedDisk(target)).join(' && ')} and run this command again`;
     return ok({ steps, losses: [], warnings: [warning] });
   }
   const pair = { source, target, keepsData: true };
   return ok({
     steps: [...steps, ...diskSteps(pair, name, [target])],
     losses: findDiskLosses(pair),
-    warnings: [],
+    warnings: findWarningsOfDisk(target),
   });
 }
 

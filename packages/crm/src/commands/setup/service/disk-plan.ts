@@ -1,7 +1,8 @@
 /** Decides whether two disks can form a replicated volume, what they would lose, and how they are prepared. */
 import { formatVolumeBytes } from '../../volume/text.ts';
 import { shellLine } from '../nodes.ts';
-import type { DataLoss, RecipeStep } from '../plan.ts';
+import type { DataLoss, MarkedDisk, RecipeStep } from '../plan.ts';
+import { markCommand, removeMetadataCommands, undoMetadataCommands } from './disk-metadata.ts';
 import type { DiskFacts, DiskSignature } from './disk.ts';
 
 export type DiskPair = {
@@ -23,6 +24,8 @@ const SIGNATURE_NAMES: Readonly<Record<string, string>> = {
   linux_raid_member: 'a member of a RAID array',
   crypto_LUKS: 'a LUKS-encrypted volume',
   zfs_member: 'a member of a ZFS pool',
+  jbd: 'the external journal of a filesystem on another disk',
+  xfs_external_log: 'the external log of a filesystem on another disk',
   swap: 'swap space',
   drbd: 'DRBD metadata (this disk may have newer data than the other one)',
   gpt: 'a GPT partition table',
@@ -72,6 +75,15 @@ function findKeepErrors(pair: DiskPair): readonly string[] {
     return [
       `${disk} contains ${describeContent(source) ?? 'no data'}, but only an ext2, ext3, ext4 or XFS filesystem can be kept; choose another disk, or use --data new`,
     ];
+  if (source.externalParts.length > 0) {
+    const fix =
+      filesystem.type === 'xfs'
+        ? 'copy the files to a new volume instead'
+        : 'make the journal internal with tune2fs -O ^has_journal and tune2fs -j';
+    return [
+      `${disk} has a filesystem with ${source.externalParts.join(' and ')}, which would not be replicated; ${fix}`,
+    ];
+  }
   if (target.sizeBytes < source.filesystemBytes * (1 - SHRINK_SHARE_MAX))
     return [
       `${target.node}: ${target.path} has ${formatVolumeBytes(target.sizeBytes)}, but the filesystem on ${source.node} has ${formatVolumeBytes(source.filesystemBytes)}; use a larger disk, or shrink the filesystem first`,
@@ -86,14 +98,28 @@ function findKeepErrors(pair: DiskPair): readonly string[] {
     : [];
 }
 
+export function findWarningsOfDisk(disk: DiskFacts): readonly string[] {
+  const { node, path, stablePath, scan } = disk;
+  const checks = [
+    [
+      scan === 'sampled',
+      `${path} is too large to be read completely; it has no signature, and all samples contain only zeros`,
+    ],
+    [
+      /^\/dev\/[^/]+$/.test(stablePath),
+      `${path} has no persistent name in /dev/disk, so ${stablePath} may be another disk after a reboot; use a GPT partition or a logical volume`,
+    ],
+    [
+      disk.isDrbdOpenToMultipath,
+      'multipath may claim the DRBD device and prevent a failover; add devnode "^drbd" to the blacklist in /etc/multipath.conf',
+    ],
+  ] as const;
+  return checks.filter(([applies]) => applies).map(([, warning]) => `${node}: ${warning}`);
+}
+
 export function findDiskWarnings(pair: DiskPair): readonly string[] {
   const { source, target } = pair;
-  const warnings = [source, target]
-    .filter(({ scan }) => scan === 'sampled')
-    .map(
-      ({ node, path }) =>
-        `${node}: ${path} is too large to be read completely; it has no signature, and all samples contain only zeros`,
-    );
+  const warnings = [source, target].flatMap(findWarningsOfDisk);
   if (Math.abs(source.sizeBytes - target.sizeBytes) >= MIB)
     warnings.push(
       `the disks differ in size (${formatVolumeBytes(source.sizeBytes)} on ${source.node}, ${formatVolumeBytes(target.sizeBytes)} on ${target.node}); the volume gets the smaller size`,
@@ -115,7 +141,12 @@ export function findDiskLosses({ source, target, keepsData }: DiskPair): readonl
 }
 
 /** Returns undefined if the disk is blank. */
-function describeContent({ signatures, partitions, scan }: DiskFacts): string | undefined {
+function describeContent({
+  signatures,
+  partitions,
+  scan,
+  externalParts,
+}: DiskFacts): string | undefined {
   const known = signatures
     .filter(({ type }) => type !== 'PMBR')
     .map(({ type, label }) => {
@@ -125,7 +156,8 @@ function describeContent({ signatures, partitions, scan }: DiskFacts): string | 
   if (known.length === 0)
     return scan === 'data' || signatures.length > 0 ? 'data without a known signature' : undefined;
   const list = partitions.length === 0 ? '' : ` (partition ${partitions.join('; partition ')})`;
-  return `${known.join(' and ')}${list}`;
+  const parts = externalParts.length === 0 ? '' : ` (with ${externalParts.join(' and ')})`;
+  return `${known.join(' and ')}${parts}${list}`;
 }
 
 /** Names the content by its type and its label or UUID, so that the token does not match another disk. */
@@ -140,6 +172,10 @@ function contentToken({ signatures, checksum }: DiskFacts): string {
   return `${type}:${identity}${state}`.replace(/[^\w:.-]/g, '_');
 }
 
+export function markedDisk({ node, stablePath, sizeBytes, mark }: DiskFacts): MarkedDisk {
+  return { node, path: stablePath, sizeBytes, mark };
+}
+
 /** Returns the steps that create DRBD's metadata. The source comes first, so that a failed shrink destroys nothing. */
 export function diskSteps(
   pair: DiskPair,
@@ -149,19 +185,25 @@ export function diskSteps(
   const { source, keepsData } = pair;
   return disks.flatMap((disk): readonly RecipeStep[] => {
     const { node, stablePath: path, checksum } = disk;
-    const removeMetadata = shellLine('wipefs', '--quiet', '--all', '--types', 'drbd', path);
+    const marked = markedDisk(disk);
+    const removeMetadata = removeMetadataCommands(marked);
     const isKept = keepsData && disk === source;
-    const oldMetadata = disk.signatures.some(({ type }) => type === 'drbd') ? [removeMetadata] : [];
-    const preparation = isKept ? [...shrinkCommands(pair), ...oldMetadata] : eraseCommands(disk);
+    const oldMetadata = disk.signatures.some(({ type }) => type === 'drbd') ? removeMetadata : [];
+    const preparation = isKept ? shrinkCommands(pair) : eraseCommands(disk);
     return [
-      { kind: 'verify-disk', node, path, checksum },
+      { kind: 'verify-disk', node, path, checksum, isBlank: disk.scan !== 'data' },
       {
         kind: 'commands',
         node,
         title: `${isKept ? 'keep the filesystem on' : 'erase'} ${disk.path} and create DRBD's metadata`,
-        commands: [...preparation, `drbdadm create-md --force ${resource}`],
-        undo: [removeMetadata],
-        keptNote: `${node}: ${path} keeps its data and DRBD's metadata, which records the newer copy; to remove the metadata, run ${removeMetadata}`,
+        commands: [
+          ...preparation,
+          ...oldMetadata,
+          `drbdadm create-md --force ${resource}`,
+          markCommand(marked),
+        ],
+        undo: undoMetadataCommands(marked),
+        keptNote: `${node}: ${path} keeps its data and DRBD's metadata, which records the newer copy; to remove the metadata, run ${removeMetadata.join(' && ')}`,
       },
     ];
   });

@@ -1,6 +1,8 @@
 /** Inspects a block device without changing it: its size, its users and its content. */
 import { fail, ok, type Result } from '@holdfast/base';
 import { probeNode, type ProbeOutput, type RecipeNode } from '../nodes.ts';
+import { HAS_METADATA } from './disk-metadata.ts';
+import { decodeEscapes, FIND_USERS, readUses } from './disk-users.ts';
 
 export type DiskSignature = {
   readonly type: string;
@@ -32,24 +34,19 @@ export type DiskFacts = {
   readonly filesystemBytes: number;
   /** The smallest size that resize2fs accepts for the filesystem, or 0 if it is unknown. */
   readonly minimumBytes: number;
+  /** The parts of the filesystem that are on other devices, such as `an external journal`. */
+  readonly externalParts: readonly string[];
+  /** Whether multipath is installed with a blacklist that does not cover DRBD's devices. */
+  readonly isDrbdOpenToMultipath: boolean;
   readonly checksum: string;
+  /** A random number for marking new metadata on this disk, as 16 hexadecimal digits. */
+  readonly mark: string;
 };
 
-/** Covers the size and both ends of the disk, where all signatures are stored. */
+/** Covers the size, the identity of the device, and both ends of the disk, where all signatures are stored. */
 const CHECKSUM = `size=$(blockdev --getsize64 "$1")
-echo "checksum=$size-$({ head -c 1048576 "$1"; dd if="$1" bs=1M iflag=skip_bytes skip=$((size > 1048576 ? size - 1048576 : 0)) status=none; } | cksum | cut -d ' ' -f 1)"`;
-
-/** An exclusive open also detects users that are invisible here, such as a mount in another namespace. */
-const FIND_USERS = `device=$(readlink -f -- "$1")
-echo "device=$device"
-for link in /dev/disk/*/* /dev/mapper/*; do [ ! "$link" -ef "$device" ] || echo "link=$link"; done
-lsblk --noheadings --raw --paths --output NAME,TYPE,MOUNTPOINT "$device" | emit block
-ls "/sys/class/block/\${device##*/}/holders" 2>/dev/null | emit holder
-[ "$(blockdev --getro "$device")" = 0 ] || echo readonly=yes
-for part in "$device" $(lsblk --noheadings --raw --paths --output NAME "$device"); do
-  [ "$(head -c 8 "$part" 2>/dev/null | tr -d '\\0')" != SBD_SBD_ ] || echo sbd=yes
-done
-if has perl; then perl -MFcntl -e 'sysopen(DISK, $ARGV[0], O_RDONLY | O_EXCL) or print "busy=yes\\n"' "$device"; fi`;
+identity=$({ lsblk --noheadings --nodeps --output MAJ:MIN,WWN,SERIAL "$1"; cat "$whole/diskseq"; } 2>/dev/null | cksum | cut -d ' ' -f 1)
+echo "checksum=$size-$identity-$({ head -c 1048576 "$1"; dd if="$1" bs=1M iflag=skip_bytes skip=$((size > 1048576 ? size - 1048576 : 0)) status=none; } | cksum | cut -d ' ' -f 1)"`;
 
 /** Reads the whole disk if that takes less than 10 s, and otherwise 64 evenly spaced samples and the last MiB. */
 const SCAN = `timeout 10 cmp -s -n "$size" "$device" /dev/zero
@@ -63,7 +60,13 @@ case $? in
     [ "$nonzero" != 0 ] || echo scan=sampled ;;
 esac`;
 
-const INSPECT = `require blockdev lsblk wipefs blkid cmp timeout
+/** A pattern that starts with `!` excludes the devices that it does not match. */
+const MULTIPATH_BLACKLIST = String.raw`if settings=$(timeout 30 multipath -t 2>/dev/null); then
+  printf '%s\n' "$settings" | sed -n '/^blacklist {/,/^}/s/^[[:space:]]*devnode "\(.*\)"/\1/p' | sed 's/^!/-ve /; t; s/^/-e /' |
+    while read -r option pattern; do echo drbd0 | grep -E "$option" "$pattern"; done | grep -q . || echo unlisted=yes
+fi`;
+
+const INSPECT = `require find blockdev lsblk wipefs blkid cmp timeout
 [ -b "$1" ] || exit 0
 ${FIND_USERS}
 ${CHECKSUM}
@@ -71,16 +74,21 @@ echo "size=$size"
 blockdev --getss "$device" | emit sector
 lsblk --noheadings --nodeps --output WWN "$device" | emit wwn
 signatures=$(wipefs --no-act --parsable --noheadings --output TYPE,UUID,LABEL "$device") || exit 1
+echo "$signatures" | grep -q ^drbd, || ! ${HAS_METADATA} || signatures="$signatures
+drbd,,"
 echo "$signatures" | emit signature
+od -An -tx1 -N8 /dev/urandom | tr -d ' ' | emit mark
+${MULTIPATH_BLACKLIST}
+case $signatures in *btrfs,*) od -An -tu8 --endian=little -j65672 -N8 "$device" | emit btrfsdevices ;; esac
 case $signatures in *dos,* | *gpt,*) partx --noheadings --raw --output NR,START,SIZE "$device" ;; esac |
 while read -r number start length; do
   blkid -p -O $((start * 512)) -o export -s UUID -s LABEL "$device" | grep -v ^DEVNAME | emit member
   echo "partition=$number: $length $(blkid -p -O $((start * 512)) -o value -s TYPE -s LABEL "$device" | tr '\\n' ' ')"
 done
 lsblk --noheadings --raw --paths --output NAME,PARTUUID "$device" | sed '1d; s/ / PARTUUID=/' | tr ' ' '\\n' | emit member
-dumpe2fs -h "$device" 2>/dev/null | sed -n 's/^Block count: */blocks=/p; s/^Block size: */blocksize=/p'
+dumpe2fs -h "$device" 2>/dev/null | sed -n 's/^Block count: */blocks=/p; s/^Block size: */blocksize=/p; s/^Journal UUID: */journal=/p'
 case $signatures in *ext[234]*) resize2fs -P "$device" 2>/dev/null | sed -n 's/^Estimated minimum.*: */minimum=/p' ;; esac
-[ "$(head -c 4 "$device" | tr -d '\\0')" != XFSB ] || od -An -v -tx1 -j4 -N12 "$device" | tr -d ' ' | emit xfs
+[ "$(head -c 4 "$device" | tr -d '\\0')" != XFSB ] || od -An -v -tx1 -w52 -j4 -N52 "$device" | tr -d ' ' | emit xfs
 [ -z "$signatures" ] || exit 0
 ${SCAN}`;
 
@@ -97,13 +105,20 @@ export async function inspectDisk(
 
 export async function verifyDiskUnchanged(
   node: RecipeNode,
-  { path, checksum }: { readonly path: string; readonly checksum: string },
+  {
+    path,
+    checksum,
+    isBlank = false,
+  }: Pick<DiskFacts, 'path' | 'checksum'> & { readonly isBlank?: boolean },
 ): Promise<Result<undefined, string>> {
-  const output = await probeNode(node, `${FIND_USERS}\n${CHECKSUM}`, [path]);
+  const output = await probeNode(node, `${FIND_USERS}\n${CHECKSUM}\n${isBlank ? SCAN : ''}`, [
+    path,
+  ]);
   if (!output.ok) return output;
   const [use] = readUses(output.value);
   if (use !== undefined) return fail(`${node.name}: ${path} ${use}, so it was not written to`);
-  return output.value.first('checksum') === checksum
+  const hasNewData = isBlank && output.value.first('scan') === '';
+  return output.value.first('checksum') === checksum && !hasNewData
     ? ok(undefined)
     : fail(`${node.name}: ${path} has changed since it was inspected, so it was not written to`);
 }
@@ -130,7 +145,10 @@ export function readDiskFacts(node: string, path: string, output: ProbeOutput): 
     scan: scan === 'blank' || scan === 'sampled' ? scan : 'data',
     filesystemBytes: readFilesystemBytes(output),
     minimumBytes: Number(first('minimum')) * Number(first('blocksize')),
+    externalParts: readExternalParts(output),
+    isDrbdOpenToMultipath: first('unlisted') !== '',
     checksum: first('checksum'),
+    mark: first('mark'),
   };
 }
 
@@ -139,15 +157,20 @@ export function readDiskFacts(node: string, path: string, output: ProbeOutput): 
  * disappears when the disk is formatted, or moves to the DRBD device.
  */
 function chooseStablePath(path: string, device: string, links: readonly string[]): string {
-  if (path !== device && !/^\/dev\/disk\/by-(uuid|label|diskseq)\//.test(path)) return path;
+  if (
+    path !== device &&
+    !/^\/dev\/(block\/|disk\/by-((uuid|label|diskseq)\/|id\/lvm-pv-))/.test(path)
+  )
+    return path;
   const preferred = [
     '/dev/mapper/',
     '/dev/disk/by-id/wwn-',
     '/dev/disk/by-id/',
     '/dev/disk/by-partuuid/',
+    '/dev/disk/by-path/',
   ];
   const usable = links.filter(
-    (link) => /^[\w/.:@+-]+$/.test(link) && !link.includes('lvm-pv-uuid'),
+    (link) => /^[\w/.:@+-]+$/.test(link) && !/lvm-pv-uuid|\/by-(uuid|label)\//.test(link),
   );
   const candidates = preferred.flatMap((prefix) =>
     usable.filter((link) => link.startsWith(prefix)),
@@ -155,37 +178,22 @@ function chooseStablePath(path: string, device: string, links: readonly string[]
   return candidates[0] ?? device;
 }
 
-function readUses({ first, all }: ProbeOutput): readonly string[] {
-  const device = first('device');
-  const blocks = all('block').flatMap((line) => {
-    const [name = '', type = '', target = ''] = line.split(' ').map(decodeEscapes);
-    const subject = name === device ? '' : `contains ${name}, which `;
-    if (target === '[SWAP]') return [`${subject}is active swap space`];
-    if (target !== '') return [`${subject}is mounted on ${target}`];
-    // lsblk lists a logical volume under its name in /dev/mapper.
-    const isSelf = name === device || all('link').includes(name);
-    return isSelf || type === 'part' ? [] : [`is held by ${name} (${type})`];
-  });
-  const known = blocks.length > 0 ? blocks : all('holder').map((name) => `is held by ${name}`);
-  const isBusy = first('busy') !== '' && known.length === 0;
-  return [
-    ...known,
-    ...(isBusy ? ['is in use by the kernel or by another program'] : []),
-    ...(first('readonly') === '' ? [] : ['is read-only']),
-    ...(first('sbd') === '' ? [] : ['is an SBD fencing disk']),
-  ];
-}
-
 function readFilesystemBytes({ first }: ProbeOutput): number {
   const xfs = first('xfs');
   // An XFS superblock has a 32-bit block size followed by a 64-bit block count, both big-endian.
-  if (xfs !== '') return Number.parseInt(xfs.slice(0, 8), 16) * Number.parseInt(xfs.slice(8), 16);
+  if (xfs !== '')
+    return Number.parseInt(xfs.slice(0, 8), 16) * Number.parseInt(xfs.slice(8, 24), 16);
   return Number(first('blocks')) * Number(first('blocksize'));
 }
 
-/** Decodes the `\x20` escapes of util-linux, except for control characters. */
-function decodeEscapes(text: string): string {
-  return text.replace(/\\x([2-7][\da-f])/g, (_, hex: string) =>
-    String.fromCharCode(Number.parseInt(hex, 16)),
-  );
+function readExternalParts({ first }: ProbeOutput): readonly string[] {
+  // The dump of the XFS superblock starts at byte 4. Byte 16 has the realtime size, and byte 48 the start of the log.
+  const xfsField = (offset: number): number =>
+    Number.parseInt(first('xfs').slice(2 * (offset - 4), 2 * (offset + 4)), 16);
+  return [
+    ...(first('journal') === '' ? [] : ['an external journal']),
+    ...(xfsField(48) === 0 ? ['an external log'] : []),
+    ...(xfsField(16) > 0 ? ['a realtime device'] : []),
+    ...(Number(first('btrfsdevices')) > 1 ? ['other member disks'] : []),
+  ];
 }

@@ -20,6 +20,7 @@ import {
   findDiskErrors,
   findDiskLosses,
   findDiskWarnings,
+  markedDisk,
   soleFilesystem,
 } from './disk-plan.ts';
 import type { DiskFacts } from './disk.ts';
@@ -149,9 +150,10 @@ function drbdSteps(definition: DrbdDefinition, drbd: DrbdFacts): readonly Recipe
 }
 
 function synchronizeStep(
-  { settings, nodes: [source] }: ServiceFacts,
+  { settings, nodes }: ServiceFacts,
   { name, minor, port }: DrbdDefinition,
 ): SynchronizeStep {
+  const [source] = nodes;
   const device = `/dev/drbd${minor}`;
   const step = {
     kind: 'synchronize',
@@ -159,10 +161,15 @@ function synchronizeStep(
     resource: name,
     device,
     port,
+    disks: nodes.map(({ disk }) => markedDisk(disk)),
   } as const;
   if (settings.keepsData) return step;
   const extended = `nodiscard,root_owner=${source.program.owner}`;
-  return { ...step, mkfs: shellLine('mkfs.ext4', '-q', '-E', extended, device) };
+  return {
+    ...step,
+    isBlank: nodes.every(({ disk }) => disk.scan === 'blank'),
+    mkfs: shellLine('mkfs.ext4', '-q', '-E', extended, device),
+  };
 }
 
 function groupMembers(name: string): readonly [string, string, string] {

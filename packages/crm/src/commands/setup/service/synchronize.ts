@@ -4,6 +4,9 @@
  * Every part of the procedure first looks at the current state, so it can be repeated after an interruption or a
  * reboot. Promotion is forced only while neither disk has valid data, and a filesystem is created only on a device
  * that has none.
+ *
+ * Two blank disks are already identical, so nothing is copied. Otherwise, a new filesystem is handed to the cluster
+ * while the copy continues, because DRBD resumes it and the agent never promotes an incomplete copy.
  */
 import { fail, ok, type Result } from '@holdfast/base';
 import {
@@ -18,6 +21,7 @@ import { formatVolumeBytes } from '../../volume/text.ts';
 import { type NodePair, onBothNodes, type RecipeNode, runScript } from '../nodes.ts';
 import type { SynchronizeStep } from '../plan.ts';
 import { followProgress, type Progress } from '../progress.ts';
+import { hasMarkCommand } from './disk-metadata.ts';
 
 type ReadStatus = () => Promise<Result<DrbdStatus, string>>;
 
@@ -34,6 +38,8 @@ export async function synchronizeDisks(
 ): Promise<Result<unknown, string>> {
   const [source] = nodes;
   const args = [step.resource];
+  const verified = await onBothNodes(nodes, (node) => verifyMark(node, step));
+  if (!verified.ok) return verified;
   const up = await onBothNodes(nodes, (node) =>
     runScript(node, 'modprobe drbd; drbdadm adjust "$1"', { args }),
   );
@@ -48,6 +54,7 @@ export async function synchronizeDisks(
     timeoutMs: MKFS_TIMEOUT_MS,
   });
   if (!promoted.ok) return promoted;
+  if (copiesInBackground(step)) return releaseDisks(nodes, step.resource);
   const total = await runScript(source, 'blockdev --getsize64 "$1"', { args: [step.device] });
   const synchronized = await followProgress(shell, SYNC_STALL_MS, async () =>
     syncProgress(await readStatus(), total.ok ? Number(total.value) : 0),
@@ -55,6 +62,21 @@ export async function synchronizeDisks(
   if (!synchronized.ok) return synchronized;
   shell.io.out('  both copies are up to date\n');
   return releaseDisks(nodes, step.resource);
+}
+
+export function copiesInBackground({ mkfs, isBlank }: SynchronizeStep): boolean {
+  return mkfs !== undefined && isBlank !== true;
+}
+
+/** The step may be resumed after a reboot, when the path can lead to the disk of another volume. */
+async function verifyMark(
+  node: RecipeNode,
+  { disks }: SynchronizeStep,
+): Promise<Result<unknown, string>> {
+  const disk = disks?.find((each) => each.node === node.name);
+  if (disk === undefined) return ok(undefined);
+  const args = [`${disk.path} is not the disk that this setup has prepared; reconnect that disk`];
+  return runScript(node, `${hasMarkCommand(disk)} || { echo "$1" >&2; exit 1; }`, { args });
 }
 
 /** Returns `done` if the primary's copy and its peer's copy are both up to date. */
@@ -95,11 +117,14 @@ function connectionProgress(
       };
 }
 
-function promotionScript(status: DrbdStatus, { mkfs }: SynchronizeStep): string {
+function promotionScript(status: DrbdStatus, { mkfs, isBlank }: SynchronizeStep): string {
   const isNew = diskStates(status).every((state) => state === 'Inconsistent');
   const promote = `drbdadm primary ${isNew ? '--force ' : ''}"$1" || exit`;
   if (mkfs === undefined) return promote;
-  return `${promote}
+  const skipCopy =
+    isNew && isBlank === true ? 'drbdadm new-current-uuid --clear-bitmap "$1/0" || exit' : '';
+  return `${skipCopy}
+${promote}
 blkid -p "$2" >/dev/null
 [ $? != ${BLKID_NOT_FOUND} ] || ${mkfs}`;
 }

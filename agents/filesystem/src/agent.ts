@@ -113,11 +113,13 @@ async function withFilesystem(
  */
 async function stop(context: FilesystemAgentContext): Promise<Outcome> {
   const { directory, end_users: endsUsers, users_timeout: usersMs } = context.parameters;
-  const given = directory || (await readMountRecord(context))?.directory;
-  if (given === undefined) return success;
-  const settings = await readSettings(context, given);
-  if (SYSTEM_DIRECTORIES.includes(settings.directory)) return success;
-  return stopFilesystem(context, { ...settings, endsUsers, usersMs });
+  for (const given of [directory, (await readMountRecord(context))?.directory]) {
+    if (given === undefined || given === '') continue;
+    const settings = await readSettings(context, given);
+    if (!SYSTEM_DIRECTORIES.includes(settings.directory))
+      return stopFilesystem(context, { ...settings, endsUsers, usersMs });
+  }
+  return success;
 }
 
 async function readSettings(

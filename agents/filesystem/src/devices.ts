@@ -3,6 +3,7 @@ import { constants } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { describeFailedCommand, type HostSystem } from '@holdfast/agent';
+import { findBtrfsUuid, listBtrfsDevices } from './btrfs.ts';
 import type { Mount } from './mounts.ts';
 import type { FilesystemContext, FilesystemSettings } from './settings.ts';
 
@@ -39,6 +40,7 @@ export async function findDisk(
     const mapperName = blockAttribute(system, each, 'dm/name');
     return [
       blockAttribute(system, each, 'dev') ?? [],
+      listBtrfsDevices(system, findBtrfsUuid(system, each)),
       mapperName === undefined ? [] : `/dev/mapper/${mapperName}`,
     ].flat();
   });

@@ -3,10 +3,11 @@ import type { HostSystem } from '@holdfast/agent';
 import { type Disk, findDisk, isDeviceClaimed, isMountOf, NO_DISK } from './devices.ts';
 import { findBootMount } from './boot-mounts.ts';
 import {
-  isSourceCurrent,
   type MountRecord,
   readMountRecord,
   readOtherMountRecords,
+  recordedDevices,
+  showsRecordedTree,
 } from './mount-record.ts';
 import { isBelow, type Mount, readHostMounts, readMounts } from './mounts.ts';
 import { findOwnMounts, isConfiguredSubvolume } from './own-mount.ts';
@@ -43,20 +44,17 @@ export async function findHolders(
   const table = await readHostMounts(context);
   const own = await findOwnMounts(context, settings, table);
   const stored = await readMountRecord(context);
-  const record = stored?.hasDisk === true && isSourceCurrent(context, stored) ? stored : undefined;
+  const devices = recordedDevices(context, stored);
+  const [device = ''] = devices;
+  const record = devices.length > 0 ? stored : undefined;
   const found = hasDisk(settings) ? await findDisk(context, settings) : NO_DISK;
-  const disk: Disk = {
-    ...found,
-    names: [...found.names, ...(record === undefined ? [] : [record.source])],
-  };
+  const disk: Disk = { ...found, names: [...found.names, ...devices] };
   const ofDisk = table.filter((mount) => isMountOf(disk, mount));
   const wasMounted = [...own, record].some((each) => each !== undefined);
   if (disk.names.length === 0 || (await hasOtherOwner(context, settings, ofDisk, wasMounted)))
     return { namespaces: [{ pid: undefined, table, held: own }], claimed: undefined };
   const isHeld = (mount: Mount): boolean =>
-    isMountOf(disk, mount) &&
-    isConfiguredSubvolume(settings, mount) &&
-    (mount.type !== 'btrfs' || isBelow(record?.root ?? '/', mount.root));
+    isMountOf(disk, mount) && isOwnSubvolume(context, settings, record, mount);
   const wasExclusive = record !== undefined && !settings.isShared;
   const namespaces = [
     { pid: undefined, table, held: table.filter((mount) => own.includes(mount) || isHeld(mount)) },
@@ -66,9 +64,19 @@ export async function findHolders(
     })),
   ];
   const isListed = namespaces.some((each) => each.table.some((mount) => isMountOf(disk, mount)));
-  const isClaimed =
-    wasExclusive && !isListed && (await isDeviceClaimed(context.system, record.source));
+  const isClaimed = wasExclusive && !isListed && (await isDeviceClaimed(context.system, device));
   return { namespaces, claimed: isClaimed ? record : undefined };
+}
+
+function isOwnSubvolume(
+  context: FilesystemContext,
+  settings: FilesystemSettings,
+  record: MountRecord | undefined,
+  mount: Mount,
+): boolean {
+  if (mount.type !== 'btrfs') return true;
+  if (record !== undefined && showsRecordedTree(context, record, mount)) return true;
+  return isConfiguredSubvolume(settings, mount) && isBelow(record?.root ?? '/', mount.root);
 }
 
 /** Returns undefined if nothing holds the filesystem. */

@@ -15,6 +15,7 @@ import {
   resourceFileName,
 } from '@holdfast/agent';
 import { findBootMount, findBootMountConflict } from './boot-mounts.ts';
+import { describeSurvivor } from './detach.ts';
 import { describeHolders, findHolders } from './holders.ts';
 import { describeMount, removeMountRecord, writeMountRecord } from './mount-record.ts';
 import { type Mount, readHostMounts, visibleMount } from './mounts.ts';
@@ -36,6 +37,9 @@ async function inspectFilesystem(
   const own = await findOwnMounts(context, settings, mounts);
   const mount = visibleMount(mounts, directory);
   if (own.length === 0) return monitorUnmounted(context, settings, mounts);
+  const moved = own.find((each) => each.directory !== directory);
+  if (moved !== undefined)
+    return failed(`${moved.source} is mounted on ${moved.directory} instead of ${directory}`);
   if (mount === undefined || !own.includes(mount))
     return failed(
       `${directory} is hidden by a mount of ${mount?.source ?? 'another filesystem'} on ${mount?.directory ?? directory}`,
@@ -81,7 +85,8 @@ async function monitorUnmounted(
 ): Promise<Outcome> {
   const conflict = await findBootMountConflict(context, settings, mounts);
   if (conflict !== undefined) return failed(conflict, OCF.notConfigured);
-  const holder = describeHolders(await findHolders(context, settings));
+  const holder =
+    describeHolders(await findHolders(context, settings)) ?? (await describeSurvivor(context));
   if (holder !== undefined) return failed(`${settings.directory} is not mounted, but ${holder}`);
   await removeMountRecord(context);
   return notRunning();

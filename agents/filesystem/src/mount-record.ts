@@ -1,5 +1,6 @@
-/** Records the resource's mount, because its device can lose its name while it is mounted. */
-import { resourceFileName } from '@holdfast/agent';
+/** Records the resource's mount, because its device, subvolume and mount point can lose their names while it is mounted. */
+import { identityFile, resourceFileName } from '@holdfast/agent';
+import { findBtrfsUuid, listBtrfsDevices, subvolumeOf } from './btrfs.ts';
 import { blockAttribute, loopBackingFile } from './devices.ts';
 import type { Mount } from './mounts.ts';
 import {
@@ -20,6 +21,12 @@ export type MountRecord = Pick<Mount, 'directory' | 'source' | 'deviceNumber' | 
   readonly diskSequence: string | undefined;
   /** Identifies the source of a bind mount that was renamed. */
   readonly rootInode: string | undefined;
+  /** The following fields are absent in a record of release 0.3.0. */
+  readonly id: number | undefined;
+  /** Distinguishes filesystems such as tmpfs, whose device numbers are reused. */
+  readonly rootBirth: string | undefined;
+  readonly btrfsUuid: string | undefined;
+  readonly subvolume: string | undefined;
 };
 
 export async function describeMount(
@@ -27,7 +34,7 @@ export async function describeMount(
   settings: FilesystemSettings,
   mount: Mount,
 ): Promise<MountRecord> {
-  const { directory, source, deviceNumber, root } = mount;
+  const { id, directory, source, deviceNumber, root } = mount;
   const backingFile = loopBackingFile(context.system, source);
   return {
     directory,
@@ -38,17 +45,25 @@ export async function describeMount(
     backingFile,
     diskSequence:
       backingFile === undefined ? undefined : blockAttribute(context.system, source, 'diskseq'),
-    rootInode: isBindMount(settings) ? await readRootInode(context, mount) : undefined,
+    rootInode: isBindMount(settings) ? await statRoot(context, mount, '%i') : undefined,
+    id,
+    rootBirth:
+      hasDisk(settings) || isBindMount(settings)
+        ? undefined
+        : await statRoot(context, mount, '%.9W'),
+    btrfsUuid: mount.type === 'btrfs' ? findBtrfsUuid(context.system, source) : undefined,
+    subvolume: subvolumeOf(mount),
   };
 }
 
 /** `mount` must be visible. A network filesystem is not accessed, because its server may be down. */
-export async function readRootInode(
+export async function statRoot(
   { run }: FilesystemContext,
   { directory, type }: Mount,
+  format: string,
 ): Promise<string | undefined> {
   if (isRemoteType(type) || type.startsWith('fuse')) return undefined;
-  return (await run(['stat', '-c', '%i', directory])).stdout.trim() || undefined;
+  return (await run(['stat', '-c', format, directory])).stdout.trim() || undefined;
 }
 
 /** The mount can be found without the record, so a full state directory does not fail the operation. */
@@ -56,13 +71,12 @@ export async function writeMountRecord(
   context: FilesystemContext,
   record: MountRecord,
 ): Promise<void> {
-  const text = `${JSON.stringify(record)}\n`;
+  await identityFile(context, stateFile(context, 'mount')).remember(record);
   try {
-    if ((await context.files.read(stateFile(context, 'mount'))) === text) return;
-    await context.files.write(stateFile(context, 'mount'), text);
-    await context.files.write(stateFile(context, 'source'), `${record.source}\n`);
+    if ((await readRecordedSource(context)) !== record.source)
+      await context.files.write(stateFile(context, 'source'), `${record.source}\n`);
   } catch {
-    context.log('warning', `cannot write ${stateFile(context, 'mount')}`);
+    context.log('warning', `cannot write ${stateFile(context, 'source')}`);
   }
 }
 
@@ -71,8 +85,14 @@ export function readMountRecord(context: FilesystemContext): Promise<MountRecord
 }
 
 /** Release 0.2.0 reads and writes only this file. */
-export async function readRecordedSource(context: FilesystemContext): Promise<string | undefined> {
+async function readRecordedSource(context: FilesystemContext): Promise<string | undefined> {
   return (await context.files.read(stateFile(context, 'source')))?.trim();
+}
+
+/** Returns the source that release 0.2.0 has recorded. A later record, even one from another boot, overrides it. */
+export async function readOldSource(context: FilesystemContext): Promise<string | undefined> {
+  const later = await context.files.read(stateFile(context, 'mount')).catch(() => undefined);
+  return later === undefined ? readRecordedSource(context) : undefined;
 }
 
 export async function readOtherMountRecords(
@@ -91,6 +111,37 @@ export async function removeMountRecord(context: FilesystemContext): Promise<voi
   await context.files.remove(stateFile(context, 'source'));
 }
 
+/** Returns the devices on which the recorded filesystem is now. */
+export function recordedDevices(
+  context: FilesystemContext,
+  record: MountRecord | undefined,
+): readonly string[] {
+  if (record?.hasDisk !== true) return [];
+  if (record.btrfsUuid !== undefined) return listBtrfsDevices(context.system, record.btrfsUuid);
+  return isSourceCurrent(context, record) ? [record.source] : [];
+}
+
+/** Whether the mount, wherever it is, shows the recorded part of the recorded filesystem. */
+export function showsRecordedTree(
+  context: FilesystemContext,
+  record: MountRecord,
+  mount: Mount,
+): boolean {
+  if (mount.deviceNumber !== record.deviceNumber) return false;
+  const { btrfsUuid, subvolume } = record;
+  if (subvolume === undefined)
+    return (
+      mount.source === record.source &&
+      mount.root === record.root &&
+      isSourceCurrent(context, record)
+    );
+  return (
+    (findBtrfsUuid(context.system, mount.source) ?? btrfsUuid) === btrfsUuid &&
+    subvolumeOf(mount) === subvolume &&
+    (record.hasDisk || mount.root === record.root)
+  );
+}
+
 /** Whether the recorded source still refers to the same device or image. */
 export function isSourceCurrent({ system }: FilesystemContext, record: MountRecord): boolean {
   const { source, backingFile, diskSequence } = record;
@@ -104,17 +155,13 @@ export function isSourceCurrent({ system }: FilesystemContext, record: MountReco
 }
 
 async function readRecordFile(
-  { files }: FilesystemContext,
+  context: FilesystemContext,
   path: string,
 ): Promise<MountRecord | undefined> {
-  try {
-    const record = JSON.parse((await files.read(path)) ?? '') as MountRecord;
-    return typeof record.source === 'string' && typeof record.root === 'string'
-      ? record
-      : undefined;
-  } catch {
-    return undefined;
-  }
+  const record = await identityFile<MountRecord>(context, path).recall();
+  return typeof record?.source === 'string' && typeof record.root === 'string'
+    ? (record as MountRecord)
+    : undefined;
 }
 
 function stateFile({ stateFolder, resource }: FilesystemContext, kind: 'mount' | 'source'): string {

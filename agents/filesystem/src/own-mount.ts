@@ -1,15 +1,14 @@
-/**
- * Finds the resource's mount at its mount point, even if it was mounted outside the cluster or is hidden by another
- * mount.
- */
+/** Finds the resource's mount, even if it was mounted outside the cluster, has moved or is hidden by another mount. */
 import { posix } from 'node:path';
+import { findBootMount } from './boot-mounts.ts';
 import { findDisk, isMountOf } from './devices.ts';
 import {
-  isSourceCurrent,
   type MountRecord,
   readMountRecord,
-  readRecordedSource,
-  readRootInode,
+  readOldSource,
+  readOtherMountRecords,
+  showsRecordedTree,
+  statRoot,
 } from './mount-record.ts';
 import { isBelow, type Mount, visibleMount } from './mounts.ts';
 import {
@@ -26,17 +25,58 @@ export async function findOwnMounts(
   settings: FilesystemSettings,
   mounts: readonly Mount[],
 ): Promise<readonly Mount[]> {
+  const record = await readMountRecord(context);
+  const moved = await findMovedMount(context, settings, record, mounts);
+  return [...(await findAtMountPoint(context, settings, record, mounts)), ...moved];
+}
+
+/**
+ * Finds the recorded mount after `mount --move`, the renaming of a parent directory, or a change to a symbolic link.
+ * The kernel reuses a mount ID at once, so the content must match too, and the mount must have no other owner.
+ */
+async function findMovedMount(
+  context: FilesystemContext,
+  settings: FilesystemSettings,
+  record: MountRecord | undefined,
+  mounts: readonly Mount[],
+): Promise<readonly Mount[]> {
+  if (record === undefined) return [];
+  const mount = mounts.find(({ id }) => id === record.id);
+  if (mount === undefined || mount.directory === settings.directory) return [];
+  if (!(await hasRecordedContent(context, record, mount))) return [];
+  const { directory } = mount;
+  const others = await readOtherMountRecords(context);
+  if (others.some((other) => other.directory === directory)) return [];
+  const isHosts =
+    directory !== record.directory && (await findBootMount(context, [directory])) !== undefined;
+  return isHosts ? [] : [mount];
+}
+
+async function hasRecordedContent(
+  context: FilesystemContext,
+  record: MountRecord,
+  mount: Mount,
+): Promise<boolean> {
+  if (!showsRecordedTree(context, record, mount))
+    return (await findRenamedBindMount(context, record, mount)) !== undefined;
+  if (record.rootBirth === undefined || mount.directory === record.directory) return true;
+  // Before Linux 5.18, tmpfs has no birth time.
+  return Number.parseInt(record.rootBirth, 10) > 0
+    ? (await statRoot(context, mount, '%.9W')) === record.rootBirth
+    : posix.basename(mount.directory) === posix.basename(record.directory);
+}
+
+async function findAtMountPoint(
+  context: FilesystemContext,
+  settings: FilesystemSettings,
+  record: MountRecord | undefined,
+  mounts: readonly Mount[],
+): Promise<readonly Mount[]> {
   const there = mounts.filter(({ directory }) => directory === settings.directory);
   if (there.length === 0) return [];
-  const record = await readMountRecord(context);
-  const oldSource = record === undefined ? await readRecordedSource(context) : undefined;
-  const isRecorded = ({ source, deviceNumber, root }: Mount): boolean =>
-    record === undefined
-      ? source === oldSource
-      : source === record.source &&
-        deviceNumber === record.deviceNumber &&
-        root === record.root &&
-        isSourceCurrent(context, record);
+  const oldSource = record === undefined ? await readOldSource(context) : undefined;
+  const isRecorded = (mount: Mount): boolean =>
+    record === undefined ? mount.source === oldSource : showsRecordedTree(context, record, mount);
   if (there.every(isRecorded)) return there;
   const matches = await sourceMatcher(context, settings, mounts);
   const renamed = await findRenamedBindMount(
@@ -55,7 +95,7 @@ async function findRenamedBindMount(
 ): Promise<Mount | undefined> {
   if (record?.rootInode === undefined || visible?.deviceNumber !== record.deviceNumber)
     return undefined;
-  return (await readRootInode(context, visible)) === record.rootInode ? visible : undefined;
+  return (await statRoot(context, visible, '%i')) === record.rootInode ? visible : undefined;
 }
 
 async function sourceMatcher(

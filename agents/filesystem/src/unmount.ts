@@ -1,13 +1,8 @@
 /**
  * Stops the resource: unmounts the filesystem everywhere on this host and terminates any processes that keep it busy.
  */
-import {
-  describeFailedCommand,
-  failed,
-  operationBudgetMs,
-  type Outcome,
-  success,
-} from '@holdfast/agent';
+import { failed, operationBudgetMs, type Outcome, success } from '@holdfast/agent';
+import { describeSurvivor, detachMounts } from './detach.ts';
 import { blockAttribute } from './devices.ts';
 import { describeHolders, findHolders, type Holders, type NamespaceMounts } from './holders.ts';
 import {
@@ -17,13 +12,9 @@ import {
   removeMountRecord,
   writeMountRecord,
 } from './mount-record.ts';
-import { type Mount, readHostMounts, readMounts, visibleMount, withSubmounts } from './mounts.ts';
-import {
-  type FilesystemContext,
-  type FilesystemSettings,
-  isBindMount,
-  isRemoteType,
-} from './settings.ts';
+import { type Mount, visibleMount, withSubmounts } from './mounts.ts';
+import { unmountInNamespace } from './namespace-unmount.ts';
+import type { FilesystemContext, FilesystemSettings } from './settings.ts';
 import {
   describeUsers,
   type FilesystemUser,
@@ -44,6 +35,7 @@ type Obstacle = {
   readonly holders: Holders;
   readonly message: string;
   readonly isCovered: boolean;
+  readonly hasNewUsers?: boolean;
 };
 
 /** A process that survives SIGKILL this long is blocked in the kernel. */
@@ -53,7 +45,9 @@ const KILL_WAIT_MS = 5000;
  * unmount.
  */
 const USERS_SHARE = 0.7;
-const REMOTE_UNMOUNT_LIMIT_MS = 10_000;
+/** If this many rounds of SIGKILL have each found new users, the mount is detached to keep them out. */
+const KILL_ROUNDS_MAX = 2;
+const DETACH_WAIT_MS = 60_000;
 const LOOP_DETACH_WAIT_MS = 2000;
 const POLL_FIRST_MS = 20;
 const POLL_MAX_MS = 500;
@@ -80,10 +74,37 @@ export async function stopFilesystem(
         : from + Math.min(settings.usersMs, budgetMs * USERS_SHARE);
     obstacle = await retryUnmount(context, settings, obstacle, { signal, until });
   }
-  if (obstacle !== undefined) return failed(await describeFailure(context, settings, obstacle));
+  obstacle = await shutOutUsers(context, settings, obstacle, from + budgetMs);
+  const failure =
+    obstacle === undefined
+      ? await describeSurvivor(context)
+      : await describeFailure(context, settings, obstacle);
+  if (failure !== undefined) return failed(failure);
   await waitForLoopDetach(context);
   await removeMountRecord(context);
   return success;
+}
+
+/** A mount that something unkillable uses is not detached, because that would only hide it. */
+async function shutOutUsers(
+  context: FilesystemContext,
+  settings: StopSettings,
+  first: Obstacle | undefined,
+  deadline: number,
+): Promise<Obstacle | undefined> {
+  const { system } = context;
+  const until = Math.min(deadline, context.monotonicNow() + DETACH_WAIT_MS);
+  let obstacle = first;
+  while (obstacle?.hasNewUsers === true && system !== undefined) {
+    const { holders } = obstacle;
+    if (findKernelUsers(system, mountsToRemove(holders.namespaces)).length > 0) break;
+    if ((await findUsers(context, holders)).some(({ isProtected }) => isProtected)) break;
+    await detachMounts(context, settings, holders, until);
+    const left = { ...obstacle, holders: await findHolders(context, settings) };
+    obstacle = await retryUnmount(context, settings, left, { signal: 'SIGKILL', until });
+    if (context.monotonicNow() >= until || obstacle?.isCovered === true) break;
+  }
+  return obstacle;
 }
 
 async function retryUnmount(
@@ -93,10 +114,12 @@ async function retryUnmount(
   { signal, until }: { readonly signal: Signal | undefined; readonly until: number },
 ): Promise<Obstacle | undefined> {
   const signalled = new Set<number>();
-  let obstacle: Obstacle | undefined = first;
+  const isForced = signal === 'SIGKILL';
+  let obstacle = first;
+  let killRounds = 0;
   for (
     let pauseMs = POLL_FIRST_MS;
-    obstacle?.isCovered === false;
+    !obstacle.isCovered;
     pauseMs = Math.min(POLL_MAX_MS, pauseMs * 1.5)
   ) {
     const users = signal === undefined ? [] : await findUsers(context, obstacle.holders);
@@ -105,12 +128,16 @@ async function retryUnmount(
     if (signal !== undefined) await signalUsers(context, settings, fresh, signal);
     // Pause only briefly after sending a signal, so that new processes have little time to start using the filesystem.
     await context.sleep(fresh.length > 0 ? POLL_FIRST_MS : pauseMs);
-    obstacle = await attemptUnmount(
+    const next = await attemptUnmount(
       context,
       settings,
       await findHolders(context, settings),
-      signal === 'SIGKILL',
+      isForced,
     );
+    if (next === undefined) return undefined;
+    obstacle = next;
+    if (isForced && fresh.length > 0) killRounds += 1;
+    if (killRounds === KILL_ROUNDS_MAX) return { ...obstacle, hasNewUsers: true };
     if (context.monotonicNow() >= until) break;
   }
   return obstacle;
@@ -162,7 +189,7 @@ async function attemptUnmount(
   if (describeHolders(before) === undefined) return undefined;
   const errors: string[] = [];
   for (const namespace of before.namespaces)
-    errors.push(...(await unmountInNamespace(context, settings, namespace, isForced)));
+    errors.push(...(await unmountInNamespace(context, settings, namespace, { isForced })));
   const holders = await findHolders(context, settings);
   const left = describeHolders(holders);
   if (left === undefined) return undefined;
@@ -182,62 +209,6 @@ function findCover({ namespaces: [own] }: Holders): Mount | undefined {
   return own.held
     .map(({ directory }) => visibleMount(own.table, directory))
     .find((visible) => visible !== undefined && !ours.includes(visible));
-}
-
-/** Unmounts children before their parents, and returns the error messages. */
-async function unmountInNamespace(
-  context: FilesystemContext,
-  settings: StopSettings,
-  namespace: NamespaceMounts,
-  isForced: boolean,
-): Promise<readonly string[]> {
-  const { pid, table, held } = namespace;
-  const enter = pid === undefined ? [] : ['--namespace', String(pid)];
-  const mounts = withSubmounts(table, held);
-  const errors: string[] = [];
-  for (const mount of [...mounts].reverse()) {
-    const { id, directory, type } = mount;
-    const current = await readTable(context, pid);
-    // umount takes a path, which may resolve to a different mount. Given a root directory, umount would remount it
-    // instead of unmounting it.
-    if (directory === '/' || visibleMount(current, directory)?.id !== id) continue;
-    const parent = mounts.find((each) => each.id === mount.parent && each.directory !== directory);
-    // Otherwise the unmount would propagate to the same submount below the source of a bind mount.
-    if (parent !== undefined && (isBindMount(settings) || pid !== undefined))
-      await context.run([
-        'mount',
-        ...enter,
-        '--no-canonicalize',
-        '--make-rslave',
-        parent.directory,
-      ]);
-    const error = await runUnmount(context, [...enter, directory], isRemoteType(type), isForced);
-    if (error !== undefined) errors.push(error);
-  }
-  return errors;
-}
-
-async function readTable(
-  context: FilesystemContext,
-  pid: number | undefined,
-): Promise<readonly Mount[]> {
-  return pid === undefined
-    ? readHostMounts(context)
-    : readMounts(context.system?.read(`/proc/${pid}/mountinfo`) ?? '');
-}
-
-async function runUnmount(
-  { run }: FilesystemContext,
-  target: readonly string[],
-  isRemote: boolean,
-  isForced: boolean,
-): Promise<string | undefined> {
-  const force = isRemote && isForced ? ['--force'] : [];
-  const result = await run(
-    ['umount', '--no-canonicalize', ...force, ...target],
-    isRemote ? { timeoutMs: REMOTE_UNMOUNT_LIMIT_MS } : {},
-  );
-  return result.code === 0 ? undefined : describeFailedCommand(result).replace(/\.$/, '');
 }
 
 async function describeFailure(

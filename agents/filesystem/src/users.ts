@@ -26,7 +26,7 @@ type Reference = { readonly link: string; readonly path: string; readonly info?:
 type FileIdentity = { readonly mountId: number; readonly deviceNumber?: string };
 type Scan = UserSearch & { readonly system: HostSystem; isHanging: boolean };
 
-const O_PATH = 0o10000000;
+export const O_PATH = 0o10000000;
 /** Only an unreachable file server makes a lookup take this long. */
 const LOOKUP_LIMIT_MS = 3000;
 const NAMED_MAX = 10;
@@ -96,7 +96,8 @@ async function isOnMounts(scan: Scan, { link, info }: Reference): Promise<boolea
   const isSought = (mountId: number): boolean => mounts.some(({ id }) => id === mountId);
   if (info !== undefined) {
     const mountId = mountIdIn(system.read(info));
-    if (detached === undefined || detached.listed.has(mountId)) return isSought(mountId);
+    if (isSought(mountId)) return true;
+    if (detached === undefined || detached.listed.has(mountId)) return false;
   }
   const file = scan.isHanging ? 'hanging' : await identifyInTime(scan, link);
   scan.isHanging = file === 'hanging';

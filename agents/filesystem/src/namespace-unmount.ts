@@ -1,0 +1,103 @@
+/** Removes the resource's mounts from one mount namespace. */
+import { describeFailedCommand } from '@holdfast/agent';
+import type { NamespaceMounts } from './holders.ts';
+import { type Mount, readHostMounts, readMounts, visibleMount, withSubmounts } from './mounts.ts';
+import {
+  type FilesystemContext,
+  type FilesystemSettings,
+  hasDisk,
+  isBindMount,
+  isRemoteType,
+} from './settings.ts';
+
+type UnmountMode = {
+  readonly isForced: boolean;
+  /** If set, it is called with a path to each mount, which is then detached even if it is busy. */
+  readonly beforeDetach?: (mount: Mount, path: string) => Promise<void>;
+};
+
+const REMOTE_UNMOUNT_LIMIT_MS = 10_000;
+
+/** Unmounts children before their parents, and returns the error messages. */
+export async function unmountInNamespace(
+  context: FilesystemContext,
+  settings: FilesystemSettings,
+  namespace: NamespaceMounts,
+  { isForced, beforeDetach }: UnmountMode,
+): Promise<readonly string[]> {
+  const { pid, table, held } = namespace;
+  const enter = pid === undefined ? [] : ['--namespace', String(pid)];
+  const root = pid === undefined ? '' : `/proc/${pid}/root`;
+  const lazy = beforeDetach === undefined ? [] : ['--lazy'];
+  const mounts = withSubmounts(table, held);
+  const errors: string[] = [];
+  for (const mount of [...mounts].reverse()) {
+    const { directory, type } = mount;
+    if (!isReachable(await readTable(context, pid), mount)) continue;
+    const parent = mounts.find((each) => each.id === mount.parent && each.directory !== directory);
+    // Otherwise the unmount would propagate to the same submount below the source of a bind mount.
+    if (parent !== undefined && (isBindMount(settings) || pid !== undefined))
+      await context.run([
+        'mount',
+        ...enter,
+        '--no-canonicalize',
+        '--make-rslave',
+        parent.directory,
+      ]);
+    if (needsThaw(settings, mount, isForced))
+      await context.run(['fsfreeze', '--unfreeze', root + directory]);
+    await beforeDetach?.(mount, root + directory);
+    const error = await runUnmount(
+      context,
+      [...lazy, ...enter, directory],
+      isRemoteType(type),
+      isForced,
+    );
+    if (error !== undefined) errors.push(error);
+  }
+  return errors;
+}
+
+/**
+ * umount takes a path, which may resolve to a different mount. Given a root directory, umount would remount it instead
+ * of unmounting it.
+ */
+function isReachable(table: readonly Mount[], { id, directory }: Mount): boolean {
+  return directory !== '/' && visibleMount(table, directory)?.id === id;
+}
+
+/**
+ * A frozen filesystem keeps its device after an unmount, and its writers cannot be killed. The kernel does not report
+ * that state, so the thaw is always attempted. The source of a bind mount is not the resource's, and is thawed only if
+ * its users have not exited in time.
+ */
+function needsThaw(
+  settings: FilesystemSettings,
+  { source, type }: Mount,
+  isForced: boolean,
+): boolean {
+  return source.startsWith('/dev/') && !type.startsWith('fuse') && (hasDisk(settings) || isForced);
+}
+
+async function readTable(
+  context: FilesystemContext,
+  pid: number | undefined,
+): Promise<readonly Mount[]> {
+  return pid === undefined
+    ? readHostMounts(context)
+    : readMounts(context.system?.read(`/proc/${pid}/mountinfo`) ?? '');
+}
+
+async function runUnmount(
+  { run }: FilesystemContext,
+  target: readonly string[],
+  isRemote: boolean,
+  isForced: boolean,
+): Promise<string | undefined> {
+  const force = isRemote && isForced ? ['--force'] : [];
+  const result = await run(
+    ['umount', '--no-canonicalize', ...force, ...target],
+    isRemote ? { timeoutMs: REMOTE_UNMOUNT_LIMIT_MS } : {},
+  );
+  return result.code === 0 ? undefined : describeFailedCommand(result).replace(/\.$/, '');
+}

@@ -27,7 +27,13 @@ import {
   needsConflictCheck,
 } from './neighbours.ts';
 import { type AddressPlace, copiesOfResource, findNodeClaim } from './ownership.ts';
-import { type AddressRecord, readRecord, storeRecord } from './record.ts';
+import {
+  type AddressRecord,
+  adoptAddress,
+  currentInterfaceName,
+  readRecord,
+  storeRecord,
+} from './record.ts';
 import { findSubnetError } from './subnet.ts';
 
 export type AddressSettings = AddressPlace & {
@@ -67,14 +73,6 @@ async function findResource(context: Context, settings: AddressSettings): Promis
     record === undefined &&
     (await findNodeClaim(context, network, settings)) !== undefined;
   return { network, record, copies: isClaimed ? [] : copies };
-}
-
-/** The interface may have been renamed since the record was written. */
-function currentInterfaceName(
-  { interfaces }: HostNetwork,
-  { nic, nicIndex }: AddressRecord,
-): string {
-  return interfaces.find(({ index }) => index !== undefined && index === nicIndex)?.name ?? nic;
 }
 
 export async function validateAddress(
@@ -203,6 +201,7 @@ export async function monitorAddress(
   if (present === undefined)
     return notRunning(context.isProbe ? '' : `${ip} is no longer on its interface`);
   const { nic } = present;
+  if (record === undefined) await adoptAddress(context, network, present);
   if (wanted !== undefined && nic !== wanted)
     return failed(`${ip} is on ${nic} instead of ${wanted}`);
   if (present.hasConflict) return failed(inUse(ip, 'another host'));

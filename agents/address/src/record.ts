@@ -1,10 +1,6 @@
 /** Stores the agent's state between actions. The address works without this record, so errors are only logged. */
-import {
-  errorMessage,
-  type TimedAgentContext,
-  type Warning,
-  resourceFileName,
-} from '@holdfast/agent';
+import { resourceIdentity, type TimedAgentContext, type Warning } from '@holdfast/agent';
+import { findInterface, type HostAddress, type HostNetwork } from './host-addresses.ts';
 
 type Context = TimedAgentContext & { readonly resource: string };
 
@@ -21,33 +17,48 @@ export type AddressRecord = {
   readonly isCheckDeferred?: boolean;
 };
 
-function recordPath({ stateFolder, resource }: Context): string {
-  return `${stateFolder}/address-${resourceFileName(resource, 'address-.json.new')}.json`;
-}
-
 export async function readRecord(context: Context, ip: string): Promise<AddressRecord | undefined> {
-  try {
-    const record = JSON.parse(
-      (await context.files.read(recordPath(context))) ?? '',
-    ) as Partial<AddressRecord>;
-    return record.ip === ip && Array.isArray(record.warnings)
-      ? (record as AddressRecord)
-      : undefined;
-  } catch {
-    return undefined;
-  }
+  const record = await resourceIdentity<AddressRecord>(context, 'address').recall();
+  return record?.ip === ip && Array.isArray(record.warnings)
+    ? (record as AddressRecord)
+    : undefined;
 }
 
 /** Writes the record, or removes it if `record` is undefined. */
-export async function storeRecord(
+export function storeRecord(context: Context, record: AddressRecord | undefined): Promise<void> {
+  const identity = resourceIdentity<AddressRecord>(context, 'address');
+  return record === undefined ? identity.forget() : identity.remember(record);
+}
+
+/** Records an address that the agent has not added. The next recurring monitor checks and announces it. */
+export function adoptAddress(
   context: Context,
-  record: AddressRecord | undefined,
+  network: HostNetwork,
+  { ip, nic }: HostAddress,
 ): Promise<void> {
-  const path = recordPath(context);
-  try {
-    if (record === undefined) await context.files.remove(path);
-    else await context.files.write(path, `${JSON.stringify(record)}\n`);
-  } catch (cause) {
-    context.log('warning', `could not update ${path}: ${errorMessage(cause)}`);
-  }
+  const nicIndex = findInterface(network, nic)?.index;
+  return storeRecord(context, {
+    ip,
+    nic,
+    nicIndex,
+    announcedAtMs: 0,
+    linkChanges: '',
+    warnings: [],
+    isCheckDeferred: true,
+  });
+}
+
+/** The interface may have been renamed, or its addresses moved to a bridge or bond, since the record was written. */
+export function currentInterfaceName(
+  { interfaces, addresses }: HostNetwork,
+  { ip, nic, nicIndex }: AddressRecord,
+): string {
+  const name =
+    interfaces.find(({ index }) => index !== undefined && index === nicIndex)?.name ?? nic;
+  const holders = addresses
+    .filter((each) => each.ip === ip && !each.isDynamic)
+    .map((each) => each.nic);
+  if (holders.includes(name)) return name;
+  // A copy on an interface without neighbors, such as lo, usually belongs to a load balancer.
+  return interfaces.find((each) => each.hasNeighbours && holders.includes(each.name))?.name ?? name;
 }

@@ -130,6 +130,19 @@ export const SCENARIOS: readonly Scenario[] = [
     debian: [0, 0, true],
   },
   {
+    name: 'an adopted address that has moved to another interface is removed',
+    run: ({ ask, ip, has }: Host): readonly unknown[] => {
+      const parameters = { ip: '10.77.0.9', nic: 'eth0' };
+      ip('address add 10.77.0.9/24 dev eth0');
+      const probed = ask('monitor', { ...parameters, CRM_meta_interval: '0' });
+      ip('address delete 10.77.0.9/24 dev eth0');
+      ip('address add 10.77.0.9/24 dev eth1');
+      return [probed, ask('stop', parameters), has('10.77.0.9', 'eth1')];
+    },
+    expected: [0, 0, false],
+    debian: [0, 0, true],
+  },
+  {
     name: "the node's end of a point-to-point link is left alone",
     run: (host: Host): readonly unknown[] => {
       host.ip('address add 10.99.0.1 peer 10.99.0.2 dev eth1');

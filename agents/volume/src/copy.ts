@@ -9,6 +9,7 @@ import {
   withWarnings,
 } from '@holdfast/agent';
 import { type DrbdResource, type DrbdStatus, scoreDrbdPromotion } from '@holdfast/drbd';
+import { findRenamedResource, rememberDevice } from './device-identity.ts';
 import { noteAloneTime, readCopyStatus, runDrbdadm, runDrbdsetup } from './drbdadm.ts';
 import type { VolumeContext } from './parameters.ts';
 import { releaseCopy } from './role.ts';
@@ -31,6 +32,7 @@ export async function startCopy(context: VolumeContext, resource: DrbdResource):
   }
   const status = await readStatusAfter(context, resource, isComingUp, pacer(context, CONNECT_MS));
   if (status === undefined) return failed(`${resource.name} did not stay up`);
+  await rememberDevice(context, resource);
   const lost = describeLostDisk(status);
   if (lost !== undefined) return failed(lost);
   await rate(context, resource, status);
@@ -62,7 +64,15 @@ export async function monitorCopy(
   resource: DrbdResource,
 ): Promise<Outcome> {
   const status = await readSettledStatus(context, resource);
-  if (status === undefined) return notRunning();
+  if (status === undefined) {
+    const renamed = await findRenamedResource(context, resource);
+    return renamed === undefined
+      ? notRunning()
+      : failed(
+          `${resource.name} was renamed to ${renamed.name}; set drbd_resource=${renamed.name}`,
+        );
+  }
+  await rememberDevice(context, resource);
   await noteAloneTime(context, resource, status);
   await rate(context, resource, status);
   const warnings = volumeWarnings(context, resource, status);
@@ -90,6 +100,8 @@ export async function stopCopy(context: VolumeContext, resource: DrbdResource): 
       return failed(`${resource.name} is still up even though drbdsetup down succeeded`);
     await noteAloneTime(context, resource, undefined);
   } else {
+    const renamed = await findRenamedResource(context, resource);
+    if (renamed !== undefined) return stopCopy(context, renamed);
     // DRBD 8.4 does not list a resource that has no device yet, for example after a partially failed start.
     await context.run(['drbdsetup', 'down', resource.name]);
   }

@@ -1,6 +1,7 @@
 /** Promotes and demotes the local copy. The copy is promoted only if no data would be lost. */
 import { failed, notRunning, type Outcome, success } from '@holdfast/agent';
 import { type DrbdResource, type DrbdStatus, scoreDrbdPromotion } from '@holdfast/drbd';
+import { findRenamedResource } from './device-identity.ts';
 import { noteAloneTime, readCopyStatus, runDrbdadm, runDrbdsetup } from './drbdadm.ts';
 import type { VolumeContext } from './parameters.ts';
 import { isConsistentOnly, pacer, readStatusAfter } from './wait.ts';
@@ -40,6 +41,8 @@ export async function promoteCopy(
 
 export async function demoteCopy(context: VolumeContext, resource: DrbdResource): Promise<Outcome> {
   const status = await readCopyStatus(context, resource);
+  const renamed = status === undefined ? await findRenamedResource(context, resource) : undefined;
+  if (renamed !== undefined) return demoteCopy(context, renamed);
   // A resource that is down does not need to be demoted, but the cluster still requests a demotion after a failed
   // start.
   const failure =

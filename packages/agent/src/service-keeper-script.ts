@@ -192,6 +192,7 @@ sub on_main_exit {
 
 sub start_service {
   $state{keeper} = process_id($$);
+  $state{origin} = $setting{origin} if $setting{origin};
   save_state() or return;
   start_log_writer();
   syscall($PRCTL, $PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0) if $PRCTL;

@@ -1,6 +1,7 @@
 /** Launches a service under a keeper process, or directly if the host does not have Perl. */
 import { fail, ok, type Result } from '@holdfast/base';
 import type { HostSystem } from './agent-context.ts';
+import { currentOrigin } from './identity.ts';
 import { type ProcessId, readProcessCgroup } from './process-table.ts';
 import { SERVICE_KEEPER_SCRIPT } from './service-keeper-script.ts';
 import {
@@ -56,6 +57,7 @@ async function launchKept(
   const launched = await launchKeeper(context, service, [
     ...settingsOf({
       state,
+      origin: currentOrigin(context),
       cgroup,
       directory,
       uid: user?.uid,

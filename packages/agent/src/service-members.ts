@@ -124,7 +124,10 @@ function ownerOf(scan: Scan, entry: ProcessEntry): Owner {
   const isEntry = (id: ProcessId | undefined): boolean =>
     id?.pid === entry.pid && id.startTime === entry.startTime;
   if (isEntry(record.keeper)) return 'keeper';
-  if ([record.main, record.written, ...record.known].some(isEntry)) return 'service';
+  if (
+    [record.main, record.isWrittenHere ? record.written : undefined, ...record.known].some(isEntry)
+  )
+    return 'service';
   const cgroups = (readProcessCgroup(system, entry.pid) ?? '').split('/');
   if (cgroups.includes(`${SERVICE_CGROUP_PREFIX}${mark}`)) return 'service';
   const environment = readProcessEnvironment(system, entry.pid);
@@ -166,7 +169,7 @@ function isFromStartOperation(
   if (service.isWholeResource === true && operation !== undefined) return true;
   if (written === undefined || keeper !== undefined) return false;
   if (Number(entry.startTime) < Number(written.startTime)) return false;
-  if (service.isWholeResource === true) return true;
+  if (service.isWholeResource === true || entry.pid === written.pid) return true;
   if (operation === undefined || table.get(written.pid)?.startTime !== written.startTime)
     return false;
   return readProcessEnvironment(system, written.pid).get(OPERATION_MARK) === operation;
@@ -181,6 +184,15 @@ function isUnclaimed(
   return !processLineage(table, pid).some((each) => owners.get(each) === 'other');
 }
 
+/** A process that an agent has started is recognized by its environment, unless it has overwritten that. */
+function isNamedByPidFile(
+  { system, record: { barePid, written } }: Scan,
+  { pid, startTime }: ProcessEntry,
+): boolean {
+  if (pid !== written?.pid) return pid === barePid;
+  return startTime === written.startTime && !readProcessEnvironment(system, pid).has('PATH');
+}
+
 async function findMatches(
   scan: Scan,
   candidates: readonly ProcessEntry[],
@@ -188,7 +200,7 @@ async function findMatches(
   const matches: ProcessEntry[] = [];
   for (const entry of candidates) {
     const isMatch =
-      (entry.pid === scan.record.barePid && (await ownsServicePidFile(scan, entry))) ||
+      (isNamedByPidFile(scan, entry) && (await ownsServicePidFile(scan, entry))) ||
       (scan.service.matchesCommand !== false && (await runsServiceCommand(scan, entry)));
     if (isMatch) matches.push(entry);
   }

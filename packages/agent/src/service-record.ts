@@ -1,5 +1,6 @@
 /** Reads the recorded state of a service: its PID file, its keeper's state file, and its known processes. */
-import { parseProcessId, type ProcessId } from './process-table.ts';
+import { currentOrigin, isFromElsewhere } from './identity.ts';
+import { formatProcessId, parseProcessId, type ProcessId } from './process-table.ts';
 import {
   type ServiceLookup,
   type ServiceLookupContext,
@@ -24,6 +25,8 @@ export type KeeperRecord = {
 export type ServiceRecord = KeeperRecord & {
   /** The process in the PID file, if an agent wrote the file. Release 0.2.0 recorded nothing else. */
   readonly written: ProcessId | undefined;
+  /** False if the PID file may have been written before a boot, or by another node on a shared disk. */
+  readonly isWrittenHere: boolean;
   /** The PID in the PID file, if the program wrote the file. */
   readonly barePid: number | undefined;
   /** Whether the file contains something other than a PID, which suggests that the configured path is wrong. */
@@ -53,7 +56,50 @@ export async function readServiceRecord(
     read(serviceStateFile(context, service, 'keeper')),
     read(serviceStateFile(context, service, 'members')),
   ]);
-  return parseRecord(pidText, keeperText, membersText);
+  const isCurrent = (text: string): boolean =>
+    !isFromElsewhere(context, /^origin (.*)$/m.exec(text)?.[1]);
+  const current = (text: string): string => (isCurrent(text) ? text : '');
+  const record = parseRecord(pidText, current(keeperText), current(membersText));
+  return {
+    ...record,
+    isPidFileForeign: record.isPidFileForeign || isOtherNumber(service, record, pidText),
+    isWrittenHere:
+      hasPrivatePidFile(context, service) && [keeperText, membersText].every(isCurrent),
+  };
+}
+
+/**
+ * Many files begin with a number, such as PG_VERSION. The number is taken for a PID only if it belongs to a recorded
+ * process, or is the whole content of a file that has "pid" in its name.
+ */
+function isOtherNumber(
+  { pidFile }: ServiceLookup,
+  { barePid, main, known }: ServiceRecord,
+  text: string,
+): boolean {
+  if (barePid === undefined || [main, ...known].some((each) => each?.pid === barePid)) return false;
+  return !/pid[^/]*$/i.test(pidFile) || !/^\s*\d+\s*$/.test(text);
+}
+
+export function hasPrivatePidFile(
+  { stateFolder = '' }: ServiceLookupContext,
+  { pidFile }: ServiceLookup,
+): boolean {
+  return pidFile.startsWith(`${stateFolder}/`);
+}
+
+/** Records the processes of a service that has no keeper. The main process must come first. */
+export async function writeKnownProcesses(
+  context: ServiceLookupContext,
+  service: ServiceLookup,
+  known: readonly ProcessId[],
+): Promise<void> {
+  const origin = currentOrigin(context);
+  const text =
+    known.map(formatProcessId).join('') + (origin === undefined ? '' : `origin ${origin}\n`);
+  await context.files
+    .write(serviceStateFile(context, service, 'members'), text)
+    .catch(() => undefined);
 }
 
 /** Describes how the main process ended, with its last output. Returns undefined if that is not recorded. */
@@ -102,6 +148,7 @@ function parseRecord(
   const barePid = optionalNumber(/^\s*(\d{1,10})[ \t\r]*(\n|$)/.exec(pidText ?? '')?.[1]);
   return {
     written,
+    isWrittenHere: true,
     barePid,
     isPidFileForeign:
       written === undefined && barePid === undefined && /[^\s\0]/.test(pidText ?? ''),

@@ -12,7 +12,7 @@ import {
 import { launchService } from './service-launch.ts';
 import { isProcessAlive, namesLivingProcess } from './service-members.ts';
 import type { ServiceContext, ServiceProcess } from './service-process.ts';
-import { describeServiceEnd, readServiceRecord } from './service-record.ts';
+import { describeServiceEnd, readServiceRecord, writeKnownProcesses } from './service-record.ts';
 import { readServiceState } from './service-state.ts';
 import { stopServiceProcess } from './service-stop.ts';
 
@@ -83,6 +83,7 @@ async function watchProcess(
   service: ServiceProcess,
   main: ProcessId,
 ): Promise<Outcome> {
+  if (context.system !== undefined) await writeKnownProcesses(context, service, [main]);
   const written = await writePidFile(context, service, main);
   if (written.code !== OCF.ok) return written;
   await waitUntilIdle(context, main);
@@ -101,8 +102,8 @@ async function writePidFile(
 ): Promise<Outcome> {
   const record = await readServiceRecord(context, service);
   if (record.main !== undefined && (await namesLivingProcess(context, record))) return success;
-  // The keeper's record is enough to find the service.
-  if (record.main !== undefined && record.isPidFileForeign) {
+  // The state files are enough to find the service.
+  if (context.system !== undefined && record.isPidFileForeign) {
     context.log('warning', `${service.pidFile} is not a PID file and will not be overwritten`);
     return success;
   }

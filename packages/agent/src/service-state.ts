@@ -9,12 +9,13 @@ import {
   isProcessAlive,
   type ServiceMembers,
 } from './service-members.ts';
+import type { ServiceLookup, ServiceLookupContext } from './service-process.ts';
 import {
-  type ServiceLookup,
-  type ServiceLookupContext,
-  serviceStateFile,
-} from './service-process.ts';
-import { describeServiceEnd, readServiceRecord, type ServiceRecord } from './service-record.ts';
+  describeServiceEnd,
+  readServiceRecord,
+  type ServiceRecord,
+  writeKnownProcesses,
+} from './service-record.ts';
 
 export type ServiceState =
   | { readonly kind: 'running'; readonly main: ProcessId }
@@ -152,11 +153,7 @@ async function compensateForKeeper(
   // The first entry is the main process, even after that process has exited.
   const first = mainProcess(record, found) ?? record.known[0] ?? record.main ?? record.written;
   if (first === undefined) return;
-  const text = [first, ...members.filter(({ pid }) => pid !== first.pid)]
-    .map(formatProcessId)
-    .join('');
-  if (text === record.known.map(formatProcessId).join('')) return;
-  await context.files
-    .write(serviceStateFile(context, service, 'members'), text)
-    .catch(() => undefined);
+  const known = [first, ...members.filter(({ pid }) => pid !== first.pid)];
+  if (known.map(formatProcessId).join('') !== record.known.map(formatProcessId).join(''))
+    await writeKnownProcesses(context, service, known);
 }

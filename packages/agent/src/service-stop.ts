@@ -16,7 +16,7 @@ import {
   type ServiceProcess,
   serviceStateFile,
 } from './service-process.ts';
-import { readServiceRecord, type ServiceRecord } from './service-record.ts';
+import { hasPrivatePidFile, readServiceRecord, type ServiceRecord } from './service-record.ts';
 
 type Find = () => Promise<ServiceMembers>;
 
@@ -168,8 +168,11 @@ async function removeRecords(
       context.log('warning', `cannot remove ${path}`);
     });
   // A mistyped path may name an unrelated file, or the PID file of another program.
-  const isStale = record.barePid !== undefined && !(await namesLivingProcess(context, record));
-  const isPrivate = service.pidFile.startsWith(`${context.stateFolder}/`);
+  const isStale =
+    record.barePid !== undefined &&
+    !record.isPidFileForeign &&
+    !(await namesLivingProcess(context, record));
+  const isPrivate = hasPrivatePidFile(context, service);
   if (record.written !== undefined || isStale || isPrivate) await remove(service.pidFile);
   if (system === undefined) return;
   await remove(serviceStateFile(context, service, 'keeper'));

@@ -30,7 +30,7 @@ const PROGRAM_PARAMETERS = [
   'daemon',
   'executable',
 ];
-const FIRST_ARGUMENT = /^\s*([^\s'"\\]+)(?=\s|$)/;
+export const FIRST_ARGUMENT = /^\s*([^\s'"\\]+)(?=\s|$)/;
 const PLACEHOLDER_COMMAND = /^(?:\S*\/)?(?:sleep inf(?:inity)?|tail -f \/dev\/null)$/;
 const CLUSTER_VARIABLE = /^(?:OCF_|HA_|HOLDFAST_|PCMK_)/;
 

@@ -62,9 +62,14 @@ export class TrialRun {
     this.resource = `${options.resource}-${this.directory.slice(-6)}`;
     this.#mountsBefore = new Set(sandbox.mounts().map(({ id }) => id));
     this.#agentPath = join(this.directory, 'agent');
+    this.wrapAgent([]);
+  }
+
+  /** Makes later calls run the agent through this command prefix. */
+  wrapAgent(prefix: readonly string[]): void {
     // nsenter changes to the root directory.
-    const enter = sandbox.enter.map(quoteShellArgument).join(' ');
-    const agent = quoteShellArgument(options.tested.path);
+    const enter = [...this.sandbox.enter, ...prefix].map(quoteShellArgument).join(' ');
+    const agent = quoteShellArgument(this.options.tested.path);
     const script = `#!/bin/sh\nexec ${enter} sh -c 'cd "$0" && exec "$@"' "$PWD" ${agent} "$@"\n`;
     writeFileSync(this.#agentPath, script, { mode: 0o755 });
   }

@@ -14,12 +14,18 @@ import {
   tryProcessBystander,
   tryStartScript,
 } from './process-trials.ts';
+import {
+  findDataDirectories,
+  tryHiddenDirectories,
+  tryRenamedMountPoint,
+  tryRenamedProgram,
+} from './rename-trials.ts';
 import { openSandbox } from './sandbox.ts';
 import { type TrialOptions, TrialRun } from './trial-run.ts';
 
 export type TrialRunner = (request: TrialRequest) => Promise<TrialResult>;
 
-type Observed = { service: ObservedService | undefined };
+type Observed = { service: ObservedService | undefined; mountParameter?: string | undefined };
 
 export function createTrialRunner(options: TrialOptions): TrialRunner {
   const observed: Observed = { service: undefined };
@@ -34,7 +40,7 @@ export function createTrialRunner(options: TrialOptions): TrialRunner {
     const abort = (): void => void close();
     options.signal?.addEventListener('abort', abort);
     try {
-      if (request.trial.startsWith('mount-') && !sandbox.isIsolated)
+      if (/^(mount|directory)-/.test(request.trial) && !sandbox.isIsolated)
         return { untried: 'root privileges are required to create PID and mount namespaces' };
       return await runTrial(run, observed);
     } finally {
@@ -52,26 +58,21 @@ async function runTrial(run: TrialRun, observed: Observed): Promise<TrialResult>
     service === undefined
       ? Promise.resolve({ untried: 'no service process was found' })
       : act(service);
-  switch (run.request.trial) {
-    case 'leftovers':
-      return tryLeftovers(run, observed);
-    case 'wrapper':
-      return withService((found) => tryStartScript(run, found, false));
-    case 'daemonizing':
-      return withService((found) => tryStartScript(run, found, true));
-    case 'process-by-hand':
-      return withService((found) => tryProcessByHand(run, found));
-    case 'process-bystander':
-      return withService((found) => tryProcessBystander(run, found));
-    case 'mount-by-hand':
-      return tryMountByHand(run);
-    case 'mount-covered':
-      return tryCoveredMount(run);
-    case 'mount-elsewhere':
-      return tryMountElsewhere(run);
-    case 'mount-bystander':
-      return tryMountBystander(run);
-  }
+  const trials: Record<AgentTrial, () => Promise<TrialResult>> = {
+    leftovers: () => tryLeftovers(run, observed),
+    wrapper: () => withService((found) => tryStartScript(run, found, false)),
+    daemonizing: () => withService((found) => tryStartScript(run, found, true)),
+    'process-by-hand': () => withService((found) => tryProcessByHand(run, found)),
+    'process-bystander': () => withService((found) => tryProcessBystander(run, found)),
+    'program-renamed': () => withService((found) => tryRenamedProgram(run, found)),
+    'directory-renamed': () => tryHiddenDirectories(run),
+    'mount-renamed': () => tryRenamedMountPoint(run, observed.mountParameter ?? ''),
+    'mount-by-hand': () => tryMountByHand(run),
+    'mount-covered': () => tryCoveredMount(run),
+    'mount-elsewhere': () => tryMountElsewhere(run),
+    'mount-bystander': () => tryMountBystander(run),
+  };
+  return trials[run.request.trial]();
 }
 
 async function tryLeftovers(run: TrialRun, observed: Observed): Promise<TrialResult> {
@@ -79,25 +80,33 @@ async function tryLeftovers(run: TrialRun, observed: Observed): Promise<TrialRes
   if (failure !== undefined) return failure;
   const service = await observeService(run);
   observed.service = service;
+  observed.mountParameter = findMountParameter(run);
   const applicable: AgentTrial[] = [...findMountTrials(run)];
+  // An agent could not remove its mounts from the namespace in which the directories are hidden.
+  if (service !== undefined && applicable.length === 0 && findDataDirectories(run).length > 0)
+    applicable.push('directory-renamed');
+  if (observed.mountParameter !== undefined) applicable.push('mount-by-hand', 'mount-renamed');
   if (service !== undefined) applicable.push('process-by-hand', 'process-bystander');
-  if (service?.programParameter !== undefined) applicable.push('wrapper', 'daemonizing');
+  if (service?.programParameter !== undefined)
+    applicable.push('wrapper', 'daemonizing', 'program-renamed');
   return { ...(await run.stop()), applicable };
+}
+
+/** Returns the name of the parameter that holds the mount point. */
+function findMountParameter(run: TrialRun): string | undefined {
+  const [mount] = run.mounts();
+  if (mount === undefined) return undefined;
+  return Object.entries(run.options.parameters).find(
+    ([, value]) =>
+      value === mount.directory ||
+      (value.startsWith('/') && existsSync(value) && realpathSync(value) === mount.directory),
+  )?.[0];
 }
 
 function findMountTrials(run: TrialRun): readonly AgentTrial[] {
   const [mount] = run.mounts();
   if (mount === undefined) return [];
   const trials: AgentTrial[] = ['mount-covered', 'mount-bystander'];
-  const values = Object.values(run.options.parameters);
-  if (
-    values.some(
-      (value) =>
-        value === mount.directory ||
-        (value.startsWith('/') && existsSync(value) && realpathSync(value) === mount.directory),
-    )
-  )
-    trials.push('mount-by-hand');
   // A bind mount does not own its device.
   const isOnlyMount =
     run.sandbox.mounts().filter(({ deviceNumber }) => deviceNumber === mount.deviceNumber)

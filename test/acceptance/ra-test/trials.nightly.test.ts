@@ -1,7 +1,8 @@
 /** `crm ra test` finds agents that leave something behind, miss an instance, or harm a bystander. */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { missing } from '@holdfast/base/test/needs.js';
 import t from 'tap';
 import { builtRelease, missingRelease, RELEASES } from '../../compatibility/build-release.ts';
@@ -62,6 +63,40 @@ for (const { why, action, check, command } of INJECTED) {
     writeFileSync(file, text, { mode: 0o755 });
     t.ok((await failedChecks(file)).includes(check));
   });
+}
+
+/** Each wraps a correct agent, and takes the resource for stopped unless the condition holds. */
+const BY_NAME_ONLY = [
+  { check: 'program-renamed', agent: 'service', condition: 'test -x "${OCF_RESKEY_command%% *}"' },
+  {
+    check: 'directory-renamed',
+    agent: 'service',
+    condition: 'test -e "$OCF_RESKEY_directory/orders"',
+  },
+  { check: 'mount-renamed', agent: 'filesystem', condition: 'test -d "$OCF_RESKEY_directory"' },
+];
+
+for (const { check, agent, condition } of BY_NAME_ONLY) {
+  void t.test(
+    `an agent that relies on a name fails ${check}`,
+    { skip, timeout: 600_000 },
+    async (t) => {
+      const data = mkdtempSync(join(folder, 'data-'));
+      writeFileSync(join(data, 'orders'), 'kept');
+      const file = join(mkdtempSync(join(folder, 'agent-')), agent);
+      const correct = fileURLToPath(
+        new URL(`../../../../agents/ocf/holdfast/${agent}`, import.meta.url),
+      );
+      const script = `#!/bin/sh\n${condition} || case $1 in monitor) exit 7 ;; stop) exit 0 ;; esac\nPATH='${dirname(process.execPath)}':$PATH exec '${correct}' "$@"\n`;
+      writeFileSync(file, script, { mode: 0o755 });
+      const parameters =
+        agent === 'service'
+          ? { command: '/bin/sleep 600', directory: data }
+          : { device: data, directory: `${data}-mounted`, fstype: 'none', options: 'bind' };
+      t.same(await failedChecks(file, parameters), [check]);
+      t.equal(readFileSync(join(data, 'orders'), 'utf8'), 'kept');
+    },
+  );
 }
 
 for (const release of RELEASES.filter(({ version }) => version === '0.2.0')) {

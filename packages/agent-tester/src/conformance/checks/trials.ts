@@ -12,6 +12,8 @@ import type { TestCallEnd, AgentTrial, TrialResult } from '../protocol.ts';
 type Judge = (result: TrialResult) => CheckFindings;
 
 const TRACK_ALL = 'track every process that the service starts, as stopServiceProcess does';
+const REMEMBER =
+  'remember what was started, as processIdentity and resourceIdentity do, and look for that as well as for the configured name';
 const RELEASE_ALL = 'remove every mount that keeps the filesystem in use, or report a failure';
 
 export const CHECKS_OF_TRIALS = defineChecks([
@@ -47,6 +49,21 @@ export const CHECKS_OF_TRIALS = defineChecks([
     'process-bystander',
     'an unrelated process with the same name',
     sparesBystanders('identify the service by more than the name of its program'),
+  ),
+  trial(
+    'program-renamed',
+    'a service whose program was renamed',
+    findsInstance('a service whose program was renamed', REMEMBER),
+  ),
+  trial(
+    'directory-renamed',
+    'a service whose directory has disappeared',
+    findsInstance('a service whose directory has disappeared', REMEMBER),
+  ),
+  trial(
+    'mount-renamed',
+    'a filesystem whose mount point was renamed',
+    findsInstance('a filesystem whose mount point was renamed', REMEMBER),
   ),
   trial(
     'mount-by-hand',

@@ -32,11 +32,13 @@ if [ "$task" = list-unit-files ]; then
 fi
 isFirst=1
 for unit in "$@"; do
+  unit=$(state "$unit" alias "$unit")
   load=$(state "$unit" load not-found)
   case $task in
     show)
       [ $isFirst = 1 ] || echo
       isFirst=0
+      echo "Id=$unit"
       printf 'LoadState=%s\\nActiveState=%s\\n' "$load" "$(state "$unit" active inactive)"
       case $properties in *MainPID*) printf 'MainPID=%s\\n' "$(state "$unit" pid 0)";; esac
       case $properties in *Description*) printf 'Description=The unit %s\\n' "$unit";; esac
@@ -56,6 +58,8 @@ export type FakeSystemd = {
   readonly unitFolder: string;
   /** Sets the state of a unit. If `next` is given, the unit changes to that state after the next query. */
   readonly set: (unit: string, load: string, active: string, next?: string) => void;
+  /** An alias that points to itself counts as removed. */
+  readonly setAlias: (alias: string, unit: string) => void;
   readonly setMainPid: (unit: string, pid: number) => void;
   readonly active: (unit: string) => string;
   /** Makes the next `commands` calls of this kind fail without a response, although they take effect. */
@@ -79,6 +83,10 @@ export function fakeSystemd(): FakeSystemd {
       writeFileSync(join(directory, unit, 'load'), load);
       writeFileSync(join(directory, unit, 'active'), active);
       if (next !== undefined) writeFileSync(join(directory, unit, 'next'), next);
+    },
+    setAlias: (alias, unit) => {
+      mkdirSync(join(directory, alias), { recursive: true });
+      writeFileSync(join(directory, alias, 'alias'), unit);
     },
     setMainPid: (unit, pid) => {
       writeFileSync(join(directory, unit, 'pid'), String(pid));

@@ -169,3 +169,13 @@ test('units and init scripts say who they are, so that they can be configured', 
   t.equal(await runners.metadata('lsb:../passwd'), undefined);
   await scripted.close();
 });
+
+test('a unit is still stopped after its alias was removed', async (t, { systemd, run }) => {
+  systemd.set('redis-server.service', 'loaded', 'active');
+  systemd.setAlias('redis.service', 'redis-server.service');
+  t.match(await run('redis', 'monitor'), { rc: 0 });
+  systemd.setAlias('redis.service', 'redis.service');
+  t.match(await run('redis', 'monitor'), { rc: 0 });
+  t.match(await run('redis', 'stop'), { rc: 0 });
+  t.equal(systemd.active('redis-server.service'), 'inactive');
+});

@@ -12,6 +12,7 @@ import {
 } from '../results.ts';
 import { DAEMON_UNIT } from './drop-ins.ts';
 import { stopUnitFamily } from './stop-unit.ts';
+import { recallAliasTarget, storeAliasTarget } from './unit-aliases.ts';
 import {
   failedCommand,
   systemdProgramCandidates,
@@ -19,7 +20,13 @@ import {
   unitFailure,
 } from './unit-commands.ts';
 import { neededUnitNames, unitsTimeoutMs } from './unit-family.ts';
-import { HAS_UNIT_FILE, isUnitActive, UNIT_NAME, type UnitProperties } from './unit-properties.ts';
+import {
+  HAS_UNIT_FILE,
+  isUnitActive,
+  isUnitDown,
+  UNIT_NAME,
+  type UnitProperties,
+} from './unit-properties.ts';
 import { ENDED_AGENT_RUN, type AgentRun, type AgentRunnerTools } from '../types.ts';
 
 export type ServiceRequest = {
@@ -69,10 +76,18 @@ async function perform(run: UnitRun): Promise<OperationResult> {
     const why = `a systemd unit does not support the ${task} action`;
     return agentResultWithoutRun(AGENT_RUNNER_EXIT_CODES.unimplemented, 'error', why);
   }
-  const unit = await load(run);
+  const unit = await findUnit(run);
   if (unit === undefined) return run.work.failure;
   if (task !== 'start' && task !== 'stop') return monitor(run, unit);
   return run.tools.units.change(unit.Id, () => (task === 'start' ? start : stop)(run, unit));
+}
+
+/** The unit that was started under an alias remains the resource until it is down. */
+async function findUnit(run: UnitRun): Promise<UnitProperties | undefined> {
+  const target = recallAliasTarget(run.tools.stateFolder, run.name);
+  if (target === undefined) return load(run);
+  const unit = await run.work.look(target);
+  return unit === undefined || !isUnitDown(unit) ? unit : load(run);
 }
 
 /** A start uses the current unit file. The unit of a new init script is generated only by a reload. */
@@ -152,6 +167,7 @@ async function stop(run: UnitRun, unit: UnitProperties): Promise<OperationResult
   if (unit.RefuseManualStop === 'yes') await takeControl(run, unit);
   const failure = await stopUnitFamily(work, family);
   if (failure !== undefined) return failure;
+  storeAliasTarget(tools.stateFolder, name, undefined);
   // During a shutdown, this also releases the units that this one follows, which another agent may have to stop.
   if (tools.units.dropIns.remove([unit.Id, name])) await work.run('daemon-reload');
   return success();
@@ -171,7 +187,8 @@ async function takeControl(
   return undefined;
 }
 
-function running({ tools, mark }: UnitRun, { MainPID }: UnitProperties): OperationResult {
+function running({ tools, mark, name }: UnitRun, { Id, MainPID }: UnitProperties): OperationResult {
+  if (Id !== name) storeAliasTarget(tools.stateFolder, name, Id);
   const watched = new DeclaredProcesses();
   watched.add(Number(MainPID));
   tools.watches.declare(mark, watched.all, 'systemd');

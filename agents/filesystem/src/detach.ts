@@ -7,11 +7,13 @@
  */
 import { type FileHandle, open } from 'node:fs/promises';
 import { type HostSystem, processIdentity } from '@holdfast/agent';
-import type { Holders } from './holders.ts';
+import { listBtrfsDevices } from './btrfs.ts';
+import { type Holders, readOtherNamespaces } from './holders.ts';
+import { readMountRecord } from './mount-record.ts';
 import { type Mount, readHostMounts } from './mounts.ts';
 import { unmountInNamespace } from './namespace-unmount.ts';
 import type { FilesystemContext, FilesystemSettings } from './settings.ts';
-import { describeUsers, findFilesystemUsers, O_PATH } from './users.ts';
+import { describeUsers, type FilesystemUser, findFilesystemUsers, O_PATH } from './users.ts';
 
 const SURVIVOR = 'filesystem.user';
 const POLL_MS = 20;
@@ -49,6 +51,31 @@ export async function describeSurvivor(context: FilesystemContext): Promise<stri
   return survivor && `process ${survivor.pid} still uses the detached filesystem`;
 }
 
+/** Finds the processes that still use the recorded mount after another program has unmounted it lazily. */
+export async function findLazyUsers(
+  context: FilesystemContext,
+): Promise<readonly FilesystemUser[]> {
+  const { system } = context;
+  const record = await readMountRecord(context);
+  if (system === undefined || record?.id === undefined) return [];
+  const tables = [
+    await readHostMounts(context),
+    ...readOtherNamespaces(system, true).map(({ table }) => table),
+  ];
+  const listed = new Set(tables.flat().map(({ id }) => id));
+  if (listed.has(record.id)) return [];
+  // The files of a Btrfs subvolume have a device number that differs from the one in the mount table.
+  const isBtrfs = listBtrfsDevices(system, record.btrfsUuid).length > 0;
+  return findFilesystemUsers(system, {
+    mounts: [],
+    detached: {
+      listed,
+      matches: ({ mountId, deviceNumber }) =>
+        mountId === record.id && (isBtrfs || deviceNumber === record.deviceNumber),
+    },
+  });
+}
+
 async function killUsers(
   context: FilesystemContext,
   system: HostSystem,
@@ -61,7 +88,7 @@ async function killUsers(
     const isLate = context.monotonicNow() >= until;
     const found = await findFilesystemUsers(system, {
       mounts,
-      detached: { deviceNumber: '', listed },
+      detached: { listed, matches: () => false },
     });
     const users = found.filter(({ pid }) => pid !== system.pid);
     const [first] = users;

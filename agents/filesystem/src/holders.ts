@@ -119,7 +119,7 @@ async function hasOtherOwner(
  * A namespace that was created while the filesystem was mounted has a copy of the mount. Containers are included only
  * if this node had the filesystem mounted; otherwise, a container might be another cluster node.
  */
-function readOtherNamespaces(
+export function readOtherNamespaces(
   system: HostSystem | undefined,
   includesContainers: boolean,
 ): readonly Omit<NamespaceMounts, 'held'>[] {

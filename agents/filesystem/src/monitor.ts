@@ -15,12 +15,13 @@ import {
   resourceFileName,
 } from '@holdfast/agent';
 import { findBootMount, findBootMountConflict } from './boot-mounts.ts';
-import { describeSurvivor } from './detach.ts';
+import { describeSurvivor, findLazyUsers } from './detach.ts';
 import { describeHolders, findHolders } from './holders.ts';
 import { describeMount, removeMountRecord, writeMountRecord } from './mount-record.ts';
 import { type Mount, readHostMounts, visibleMount } from './mounts.ts';
 import { findOwnMounts } from './own-mount.ts';
 import { type FilesystemContext, type FilesystemSettings, isMeantReadOnly } from './settings.ts';
+import { describeUsers } from './users.ts';
 
 /** Since Linux 6.15, ext4 reports these mount options after an error but still reports `rw`. */
 const FAILURE_OPTIONS = ['emergency_ro', 'shutdown'];
@@ -88,6 +89,11 @@ async function monitorUnmounted(
   const holder =
     describeHolders(await findHolders(context, settings)) ?? (await describeSurvivor(context));
   if (holder !== undefined) return failed(`${settings.directory} is not mounted, but ${holder}`);
+  const users = await findLazyUsers(context);
+  if (users.length > 0)
+    return failed(
+      `${settings.directory} was unmounted lazily, and is still used by ${describeUsers(users)}`,
+    );
   await removeMountRecord(context);
   return notRunning();
 }

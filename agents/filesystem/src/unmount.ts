@@ -2,7 +2,7 @@
  * Stops the resource: unmounts the filesystem everywhere on this host and terminates any processes that keep it busy.
  */
 import { failed, operationBudgetMs, type Outcome, success } from '@holdfast/agent';
-import { describeSurvivor, detachMounts } from './detach.ts';
+import { describeSurvivor, detachMounts, findLazyUsers } from './detach.ts';
 import { blockAttribute } from './devices.ts';
 import { describeHolders, findHolders, type Holders, type NamespaceMounts } from './holders.ts';
 import {
@@ -58,9 +58,11 @@ export async function stopFilesystem(
 ): Promise<Outcome> {
   const from = context.monotonicNow();
   const budgetMs = operationBudgetMs(context);
+  const graceUntil = from + Math.min(settings.usersMs, budgetMs * USERS_SHARE);
   let holders = await findHolders(context, settings);
   const [mount] = holders.namespaces.flatMap(({ held }) => held);
-  if (mount !== undefined && (await readMountRecord(context)) === undefined) {
+  if (mount === undefined) await endLazyUsers(context, settings, graceUntil);
+  else if ((await readMountRecord(context)) === undefined) {
     // The record stays until the device is free, so that a second stop cannot succeed by mistake.
     await writeMountRecord(context, await describeMount(context, settings, mount));
     holders = await findHolders(context, settings);
@@ -71,7 +73,7 @@ export async function stopFilesystem(
     const until =
       signal === 'SIGKILL'
         ? Math.min(context.monotonicNow() + KILL_WAIT_MS, from + budgetMs)
-        : from + Math.min(settings.usersMs, budgetMs * USERS_SHARE);
+        : graceUntil;
     obstacle = await retryUnmount(context, settings, obstacle, { signal, until });
   }
   obstacle = await shutOutUsers(context, settings, obstacle, from + budgetMs);
@@ -83,6 +85,27 @@ export async function stopFilesystem(
   await waitForLoopDetach(context);
   await removeMountRecord(context);
   return success;
+}
+
+/** Rejects if a process remains. */
+async function endLazyUsers(
+  context: FilesystemContext,
+  settings: StopSettings,
+  graceUntil: number,
+): Promise<void> {
+  for (let isFirst = true; ; isFirst = false) {
+    const lateMs = context.monotonicNow() - graceUntil;
+    const users = await findLazyUsers(context);
+    if (users.length === 0) return;
+    if (lateMs >= KILL_WAIT_MS)
+      throw new Error(
+        `${settings.directory} was unmounted lazily, and is still used by ${describeUsers(users)}`,
+      );
+    const targets = users.filter(({ isProtected }) => settings.endsUsers && !isProtected);
+    if (isFirst || lateMs >= 0)
+      await signalUsers(context, settings, targets, isFirst ? 'SIGTERM' : 'SIGKILL');
+    await context.sleep(POLL_MAX_MS);
+  }
 }
 
 /** A mount that something unkillable uses is not detached, because that would only hide it. */
@@ -171,7 +194,7 @@ async function findUsers(
   const listed = new Set(namespaces.flatMap(({ table }) => table.map(({ id }) => id)));
   return findFilesystemUsers(system, {
     mounts: [],
-    detached: { deviceNumber: claimed.deviceNumber, listed },
+    detached: { listed, matches: ({ deviceNumber }) => deviceNumber === claimed.deviceNumber },
   });
 }
 

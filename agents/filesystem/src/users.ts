@@ -15,10 +15,16 @@ export type FilesystemUser = {
   readonly isProtected: boolean;
 };
 
+/** Finds files on mounts that are no longer listed, as after a lazy unmount. */
+type DetachedSearch = {
+  /** The IDs of all mounts that are still listed. */
+  readonly listed: ReadonlySet<number>;
+  readonly matches: (file: FileIdentity) => boolean;
+};
+
 export type UserSearch = {
   readonly mounts: readonly Mount[];
-  /** After a lazy unmount: the filesystem's device number, and the IDs of all mounts that are still listed. */
-  readonly detached?: { readonly deviceNumber: string; readonly listed: ReadonlySet<number> };
+  readonly detached?: DetachedSearch;
 };
 
 /** A link in /proc to a file that a process uses. */
@@ -104,10 +110,7 @@ async function isOnMounts(scan: Scan, { link, info }: Reference): Promise<boolea
   // The lookup hung, so all that is known about this file is that its path is inside the mount.
   if (file === 'hanging') return detached === undefined;
   if (file === undefined) return false;
-  return (
-    isSought(file.mountId) ||
-    (detached !== undefined && file.deviceNumber === detached.deviceNumber)
-  );
+  return isSought(file.mountId) || detached?.matches(file) === true;
 }
 
 /** Open files, the directories of each thread, and mapped files, which include the executable. */

@@ -26,6 +26,13 @@ function scenario(name: string, script: string, expected: string): void {
 
 for (const [kind, prepare] of Object.entries(KINDS)) {
   scenario(
+    `${kind} is unmounted lazily under a user`,
+    `${prepare}; agent start; mkdir data/jobs; cd top; sleep 600 & bystander=$!
+    cd ../data/jobs; sleep 600 & cd ../..; umount --lazy data
+    agent monitor; agent stop; kill $bystander && echo users=$(readlink /proc/[0-9]*/cwd | grep -c jobs)`,
+    'start=0 monitor=1 stop=0 users=0',
+  );
+  scenario(
     `${kind} is frozen under a writer`,
     `${prepare}; agent start; fsfreeze -f data; touch data/file &
     until grep -q '(touch) D' /proc/$!/stat; do sleep 0.1; done

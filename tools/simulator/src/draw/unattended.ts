@@ -163,9 +163,11 @@ export function drawUnattended(
       ? [pick(random, EPISODES), pick(random, [...EPISODES, ...LAST_EPISODES])]
       : Array.from({ length: outages }, () => switchReboot);
   const steps: Step[] = [];
+  // If the first level fails, the second one has its own delay.
+  const failoverMs = longestFailoverMs(cluster) * (cluster.fencing.includes('then') ? 2 : 1);
   let lengthMs = 0;
   for (const episode of episodes) {
-    const fromMs = lengthMs === 0 ? 100 : lengthMs + longestFailoverMs(cluster) + RECOVERY_MS;
+    const fromMs = lengthMs === 0 ? 100 : lengthMs + failoverMs + RECOVERY_MS;
     const value = String(between(random, 0, cluster.slowestDeviceMs - 100));
     steps.push({ atMs: fromMs - 1, kind: 'slow-relays', value });
     for (const step of episode({ random, cluster, node: pick(random, nodeNames(cluster)) })) {

@@ -51,11 +51,12 @@ install_newest_postgres() {
     micromamba create -q -y -p "$prefix" -c conda-forge 'postgresql>=18'
 }
 # The hosts' images have no security updates, so these packages are usually a later minor version.
+# Debian 13 hosts need the library to run PostgreSQL 15.
 download_postgres_update() (
   update="$(dirname "$0")/../.peers/postgresql-update"
   mkdir -p "$update"
   cd "$update"
-  [ -n "$(ls)" ] || apt-get download -q postgresql-15 postgresql-client-15
+  [ -n "$(ls)" ] || apt-get download -q postgresql-15 postgresql-client-15 libldap-2.5-0
 )
 # The listed packages are those that tests can install on the hosts.
 build_host_images() {

@@ -109,7 +109,8 @@ void t.test('the procedures for a PostgreSQL pair', { skip }, async (t) => {
   const hosts = await pairFor(t);
   const { one } = hosts;
   await offer(hosts, join(imageDirectory('bookworm'), 'repository'), 'bookworm');
-  await hosts.each((host) => host.install('postgresql-15'));
+  execSync(`cp libldap* ${hosts.share}`, { cwd: UPDATE });
+  await hosts.each((host) => host.install('postgresql-15', '/srv/share/libldap*'));
   await one.must('echo host all all samenet scram-sha-256 >>/etc/postgresql/15/main/pg_hba.conf');
   await one.must(
     `crm setup postgres --address ${ADDRESS} --data haone --password-file - --yes`,

@@ -23,7 +23,7 @@ export type DatabaseChoice = { readonly resource?: string | undefined };
 
 const STALL_MS = 6 * 60_000;
 /** The agent's warnings about a job in progress, and about an adoption that cannot succeed. */
-const WORKING = /is being (started|recovered)|is recovering/;
+const WORKING = /is being (started|recovered)|is recovering|has paused/;
 const FAILED = /the recovery failed|no database to adopt/;
 
 /** Fails if the cluster would not act on a request to stop or start the resource. */

@@ -8,11 +8,12 @@ import {
   newXmlElement,
   type XmlElement,
 } from '@holdfast/cib';
-import type { RpcFault } from '@holdfast/ipc';
+import type { Receipt, RpcFault } from '@holdfast/ipc';
 import { ask, type ToolCall, type ToolCib, type ToolResult, type ToolSteps } from './call.ts';
 import { cibFileOf, readToolCib } from './cib-source.ts';
 import { CRM_EXIT, toolExitCodeOfFault } from './exit-codes.ts';
 import { toolFailure } from './tool.ts';
+import { warnAboutRecords } from './data-records.ts';
 
 /** Maximum number of attempts if a change conflicts with a concurrent update. */
 const ATTEMPTS = 10;
@@ -64,7 +65,7 @@ export function* storeCib(
     after: formatXml(parts.after),
     ...changeNote(call),
   });
-  return answer.ok ? undefined : refused(call, answer.fault);
+  return failureOf(call, answer);
 }
 
 /**
@@ -86,7 +87,7 @@ export function* replaceCib(
     ...(schema === undefined ? {} : { schema }),
     ...changeNote(call),
   });
-  return answer.ok ? undefined : refused(call, answer.fault);
+  return failureOf(call, answer);
 }
 
 /** Returns the note for the configuration history. The arguments are omitted because they may contain secrets. */
@@ -97,8 +98,10 @@ function changeNote({ user, program }: ToolCall): {
   return { user, words: program };
 }
 
-function refused(call: ToolCall, fault: RpcFault): ToolResult {
-  return toolFailure(call, toolExitCodeOfFault(fault), fault.message);
+function failureOf(call: ToolCall, answer: Result<Receipt, RpcFault>): ToolResult | undefined {
+  if (!answer.ok) return toolFailure(call, toolExitCodeOfFault(answer.fault), answer.fault.message);
+  warnAboutRecords(call, answer.value.warnings);
+  return undefined;
 }
 
 function* save(call: ToolCall, path: string, root: XmlElement): ToolSteps<ToolResult | undefined> {

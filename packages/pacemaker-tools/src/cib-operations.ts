@@ -20,7 +20,7 @@ import { replaceCib, storeCib } from './change-cib.ts';
 import { cibFileOf, readToolCib } from './cib-source.ts';
 import { CRM_EXIT } from './exit-codes.ts';
 import { toolFailure, toolSuccess } from './tool.ts';
-import { withCurrentRecords, withRecordWarnings } from './data-records.ts';
+import { warnAboutRecords, withCurrentRecords } from './data-records.ts';
 
 /** Maximum number of attempts if an operation conflicts with a concurrent configuration change. */
 const ATTEMPTS = 10;
@@ -44,7 +44,10 @@ export function* runCibadminOperation(
     const fault = isForOneVersion(operation)
       ? yield* replaceCib(call, read.value, after)
       : yield* storeCib(call, { before: root, after });
-    if (fault === undefined) return withRecordWarnings(call, toolSuccess(''), warnings);
+    if (fault === undefined) {
+      warnAboutRecords(call, warnings);
+      return toolSuccess('');
+    }
     // A patch made against another version is not retried. The caller must regenerate it.
     const isRepeated = operation.kind !== 'patch' && attempt < ATTEMPTS;
     if (fault.code !== CRM_EXIT.old || !isRepeated) return withCall(operation, fault);

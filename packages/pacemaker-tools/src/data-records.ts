@@ -6,9 +6,7 @@ import {
   keepCibDataRecords,
   type XmlElement,
 } from '@holdfast/cib';
-import type { Result } from '@holdfast/base';
-import type { Receipt } from '@holdfast/ipc';
-import type { ToolCall, ToolResult, ToolSteps } from './call.ts';
+import type { ToolCall } from './call.ts';
 import { cibFileOf } from './cib-source.ts';
 
 const SECTIONS = ['cib', 'configuration', 'nodes', 'constraints', 'crm_config'];
@@ -30,31 +28,8 @@ function isReplacement(operation: CibOperation): boolean {
   return operation.kind === 'erase';
 }
 
-export function withRecordWarnings(
-  { program }: ToolCall,
-  result: ToolResult,
-  warnings: readonly string[],
-): ToolResult {
-  const lines = warnings.map((warning) => `${program}: warning: ${warning}\n`);
-  return { ...result, stderr: lines.join('') + result.stderr };
-}
-
-/** Runs a tool and adds the daemon's warnings about records to its result, unless the caller is a resource agent. */
-export function* reportRecordChanges(
-  call: ToolCall,
-  steps: ToolSteps<ToolResult>,
-): ToolSteps<ToolResult> {
-  if (call.environment['OCF_RESOURCE_INSTANCE'] !== undefined) return yield* steps;
-  const warnings: string[] = [];
-  let step = steps.next();
-  while (step.done !== true) {
-    const response = yield step.value;
-    if (step.value.name === 'cib.change' || step.value.name === 'cib.replace') {
-      const receipt = response as Result<Receipt, unknown>;
-      if (receipt.ok) warnings.push(...receipt.value.warnings);
-    }
-    step = steps.next(response);
-  }
-  const relevant = warnings.filter((warning) => warning.startsWith(DATA_RECORD_WARNING));
-  return withRecordWarnings(call, step.value, relevant);
+/** Passes on the warnings about records, unless the caller is a resource agent, whose job it is to change them. */
+export function warnAboutRecords(call: ToolCall, warnings: readonly string[]): void {
+  if (call.environment['OCF_RESOURCE_INSTANCE'] !== undefined) return;
+  for (const warning of warnings) if (warning.startsWith(DATA_RECORD_WARNING)) call.warn?.(warning);
 }

@@ -15,7 +15,6 @@ import {
   TOOL_WAIT_MS_MAX,
   versionText,
 } from './tool.ts';
-import { reportRecordChanges } from './data-records.ts';
 
 export function* runTool(call: ToolCall): ToolSteps<ToolResult> {
   const tool = findTool(call.program);
@@ -28,10 +27,13 @@ export function* runTool(call: ToolCall): ToolSteps<ToolResult> {
   if (options.has('version')) return toolSuccess(versionText(call));
   const fault = outputFormatFault(tool, options);
   if (fault !== undefined) return toolFailure(call, CRM_EXIT.usage, fault);
-  const result =
-    refusalOf(call, tool, options) ?? (yield* reportRecordChanges(call, tool.run(call, options)));
+  let warnings = qualifierWarnings(call, tool, options);
+  const warn = (text: string): void => {
+    warnings += `${call.program}: warning: ${text}\n`;
+  };
+  const result = refusalOf(call, tool, options) ?? (yield* tool.run({ ...call, warn }, options));
   const delivered = yield* deliverToolOutput(call, options, result);
-  return { ...delivered, stderr: qualifierWarnings(call, tool, options) + delivered.stderr };
+  return { ...delivered, stderr: warnings + delivered.stderr };
 }
 
 function longSpelling(spelled: string): string {

@@ -58,6 +58,9 @@ async function restores(t: Test, hosts: SystemdHosts) {
   const target = (await primary.must(sql('select now()'))).trim();
   await primary.must(sql('delete from sales'));
   t.match((await primary.crm('--force postgres restore true')).err, 'add --accept-data-loss');
+  await primary.must('crm --wait resource stop db-clone');
+  const plan = await primary.crm('postgres restore --dry-run true');
+  t.match(plan.err, `the data on ${primary.name} will be saved`, 'the last primary is recognized');
   const restore = (command: string) =>
     primary.run(`crm postgres restore --accept-data-loss "${command}"`);
   t.match((await restore('true')).err, 'did not restore a database');

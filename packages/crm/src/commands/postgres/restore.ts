@@ -10,7 +10,7 @@ import {
   SHELL_EXIT_OK,
   type ShellExitCode,
 } from '../../core/shell.ts';
-import { type NodePair, runScript, shellLine } from '../setup/nodes.ts';
+import { type NodePair, type RecipeNode, runScript, shellLine } from '../setup/nodes.ts';
 import type { RecipeStep } from '../setup/plan.ts';
 import { runCrmCommands } from '../setup/resources.ts';
 import { printPlan, reportDryRun, withRecipeNodes } from '../setup/run-recipe.ts';
@@ -37,7 +37,7 @@ export function restorePostgres(shell: CrmShell, input: RestoreInput): Promise<S
     const read = await readDatabase(shell, input.resource);
     if (!read.ok) return reportShellError(shell, read.fault);
     const database = read.value;
-    const nodes = newestFirst(database, pair);
+    const nodes = await newestFirst(database, pair);
     const [kept, target] = nodes;
     const unavailable = findUnavailable(database, target.name);
     if (unavailable !== undefined) return reportShellError(shell, unavailable);
@@ -63,10 +63,15 @@ export function restorePostgres(shell: CrmShell, input: RestoreInput): Promise<S
   });
 }
 
-function newestFirst(database: Database, [one, other]: NodePair): NodePair {
-  const rank = (node: string): number =>
-    Number(node === database.primary) + Number(recordOf(database, node, 'data') === 'complete');
-  return rank(other.name) > rank(one.name) ? [other, one] : [one, other];
+/** Succeeds if the state in pg_control is "shut down" or "in production", which a standby never has. */
+const WAS_PRIMARY = `od -An -j16 -N4 -tu4 -- "$1/global/pg_control" | grep -qw '[16]'`;
+
+async function newestFirst(database: Database, [one, other]: NodePair): Promise<NodePair> {
+  const rank = async (node: RecipeNode): Promise<number> => {
+    const wasPrimary = await runScript(node, WAS_PRIMARY, { args: [database.pgdata] });
+    return 2 * Number(recordOf(database, node.name, 'data') === 'complete') + Number(wasPrimary.ok);
+  };
+  return (await rank(other)) > (await rank(one)) ? [other, one] : [one, other];
 }
 
 /** A command that succeeds without restoring anything must not get the standby's own copy adopted. */
@@ -96,7 +101,7 @@ async function restore(
   const stopped = await stopDatabase(shell, running);
   if (!stopped.ok) return stopped;
   const database = stopped.value;
-  if (newestFirst(database, nodes)[0] !== kept)
+  if ((await newestFirst(database, nodes))[0] !== kept)
     return fail(`the database has failed over to ${target.name}, which now has the newest data`);
   const pending = await runScript(kept, 'ls "$1"/pg_wal/archive_status/*.ready', {
     args: [database.pgdata],

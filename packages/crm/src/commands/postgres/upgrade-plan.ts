@@ -65,7 +65,11 @@ export function planUpgrade(
         ...pgUpgrade(upgrade, ['--check', `--old-port=${old.port ?? ''}`]),
       ]),
     ],
-    conversion: commandsStep(old.node, 'upgrade the stopped database', pgUpgrade(upgrade, [])),
+    conversion: commandsStep(old.node, 'upgrade the stopped database', [
+      // The agent leaves this file if a unit would start the server at boot.
+      shellLine('rm', '-f', `${old.directory}/standby.signal`),
+      ...pgUpgrade(upgrade, []),
+    ]),
     completion: [
       ...nodes.flatMap(({ host }) =>
         reloadSteps(host, { name: database.id, binaries: bindir, directory: pgdata }),

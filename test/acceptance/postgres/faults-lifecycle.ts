@@ -21,7 +21,10 @@ const RESTORE_METHODS = [
   ],
 ] as const;
 
-function choose<Item>(random: Prng, items: readonly [Item, ...Item[]]): Item {
+function choose<Items extends readonly [unknown, ...unknown[]]>(
+  random: Prng,
+  items: Items,
+): Items[number] {
   return items[random.below(items.length)] ?? items[0];
 }
 

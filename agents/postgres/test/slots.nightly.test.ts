@@ -9,6 +9,7 @@ import {
   RealPair,
   recordOf,
   removeMember,
+  scoreOf,
 } from './real-pair.js';
 
 const skip = missing({ root: true, packages: ['postgresql'] });
@@ -181,6 +182,7 @@ void t.test(
     });
     for (const node of ['haone', 'hatwo'] as const) await pair.must(cluster, node, 'stop');
     await pair.startBoth(cluster);
+    await pair.monitorUntil(cluster, 'a score', () => scoreOf(cluster, 'haone') !== undefined);
     await pair.must(cluster, 'haone', 'promote');
     await untilResult(
       { pair, cluster },

@@ -5,6 +5,7 @@ import { isIP } from 'node:net';
 import { failed, OCF, type Outcome, success } from '@holdfast/agent';
 import { readPostgresView } from './cluster.ts';
 import { POSTGRES_SETUP_SETTINGS } from './configuration.ts';
+import { listDirectory } from './disk.ts';
 import type { PostgresView } from './election.ts';
 import { findHbaMethod } from './hba.ts';
 import { readPostgresDataVersion } from './inventory.ts';
@@ -101,6 +102,7 @@ export async function checkPostgresSetup(
   const unit = await findEnabledPostgresUnit(world, file);
   if (unit !== undefined) world.warn('setup-unit', unit);
   await checkLogSize(world);
+  await checkInnerLinks(world);
   const resolve = (path: string): Promise<string> => realpath(path).catch(() => path);
   if ((await resolve(directory)) !== (await resolve(own.data)))
     world.warn(
@@ -211,4 +213,19 @@ async function findAddress(world: PostgresWorld, node: string): Promise<string |
     setTimeout(resolve, LOOKUP_MS, undefined).unref();
   });
   return Promise.race([known, timeout]);
+}
+
+/** The rejoin script refuses these links, and the administrator should know that before a failover. */
+async function checkInnerLinks(world: PostgresWorld): Promise<void> {
+  const data = await realpath(world.settings.data).catch(() => world.settings.data);
+  const tablespaces = await listDirectory(`${data}/pg_tblspc`);
+  for (const name of ['pg_wal', ...tablespaces.map((oid) => `pg_tblspc/${oid}`)]) {
+    const link = `${data}/${name}`;
+    const target = await realpath(link).catch(() => link);
+    if (target !== link && `${target}/`.startsWith(`${data}/`))
+      world.warn(
+        'setup-link',
+        `${target} is inside the data directory, so this node cannot be rewound or copied; stop the server, move it outside, and update the link ${link}`,
+      );
+  }
 }

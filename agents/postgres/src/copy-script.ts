@@ -30,6 +30,12 @@ refuse_if_used() {
     fi
   done
 }
+refuse_if_inside() {
+  resolved=$(readlink -m "$1")
+  case $resolved/ in "$(readlink -m "$data")"/*)
+    echo "the tablespace or WAL directory $resolved is inside the data directory: move it outside on every node, and update its symbolic link"; exit 1
+  esac
+}
 make_aside() {
   aside=$(mktemp -d "$1/holdfast-saved-XXXXXX")
   mkdir -p "$saved"
@@ -85,6 +91,7 @@ copy() {
   fi
   while IFS= read -r place; do
     if [ -n "$place" ]; then
+      refuse_if_inside "$place"
       mkdir -p "$place"
       refuse_if_used "$place" "$("$binaries/postgres" --version | sed -E 's/[^0-9]*([0-9]+).*/\\1/')"
       rm -rf "$place/holdfast-copy"

@@ -50,8 +50,9 @@ export function rejoinPostgresLines(
     COPY_FUNCTIONS,
     REFUSE_MOUNTS,
     FIND_WAL_DIRECTORY,
+    REFUSE_INNER_LINKS,
     ...(save === undefined ? saveUnmarkedLines(world) : saveLines(world, save)),
-    keepFilesLines(keepsConfiguration),
+    `keep_files() {\n${keepFilesLines(keepsConfiguration)}\n}`,
     ...(method === 'copy' ? ['copy'] : rewindLines(world)),
     RESTORE_FILES,
     'touch "$data/standby.signal"',
@@ -69,6 +70,7 @@ export function rejoinPostgresLines(
 /** The mark lists the directories that it applies to, by the inode and birth time of their PG_VERSION. */
 const MARK_FUNCTIONS = `identify() { stat -c '%i %W' "$1/PG_VERSION" 2>/dev/null || :; }
 mark_incomplete() {
+  keep_files
   { identify "$data"; identify "\${fresh:-$data}"; } >>"$incomplete"
   sync "$incomplete" "$parent"
   rm -f "$data/recovery.signal"
@@ -132,6 +134,12 @@ const REFUSE_MOUNTS = `if [ -d "$data" ]; then
   fi
 fi`;
 
+/** The target of such a link would be put back with the kept files, which would mix old data with new. */
+const REFUSE_INNER_LINKS = `if [ -n "$wal" ]; then refuse_if_inside "$wal"; fi
+for link in "$data"/pg_tblspc/*; do
+  if [ -L "$link" ]; then refuse_if_inside "$link"; fi
+done`;
+
 const DATABASE_FILES = [
   'PG_VERSION|base|global|pg_commit_ts|pg_dynshmem|pg_logical|pg_multixact|pg_notify|pg_replslot|pg_serial',
   'pg_snapshots|pg_stat|pg_stat_tmp|pg_subtrans|pg_tblspc|pg_twophase|pg_wal|pg_xact|postmaster.pid|postmaster.opts',
@@ -143,6 +151,7 @@ const CONFIGURATION_FILES = '*.conf|conf.d|*.crt|*.key|*.pem|*.crl';
 /**
  * Keeps everything in the data directory that is not part of the database, such as this node's configuration,
  * certificates, logs and dumps. A rewind or a new copy would delete these files, or overwrite them with the primary's.
+ * This runs just before the data changes, because the files may be edited during a long base backup.
  */
 function keepFilesLines(keepsConfiguration: boolean): string {
   const skipped = keepsConfiguration ? DATABASE_FILES : `${DATABASE_FILES}|${CONFIGURATION_FILES}`;

@@ -41,6 +41,7 @@ const OWN_FACTS = selectJsonObject({
   isPaused: onStandby('pg_is_wal_replay_paused()'),
   waitEvent: "(select wait_event from pg_stat_activity where backend_type = 'startup')",
   isStreaming: "exists(select from pg_stat_wal_receiver where status = 'streaming')",
+  clusterName: "current_setting('cluster_name')",
   readsArchive: "current_setting('restore_command') <> ''",
   upstream: "current_setting('primary_conninfo')",
   slot: "current_setting('primary_slot_name')",
@@ -60,6 +61,7 @@ type OwnAnswer = Pick<
   'isStandby' | 'system' | 'readsArchive' | 'isStreaming' | 'upstream' | 'slot' | 'standbyNames'
 > &
   Readonly<Record<'segment' | 'written' | 'received' | 'replayed' | 'waitEvent', string | null>> & {
+    readonly clusterName: string;
     readonly isPaused: boolean | null;
     readonly standbys:
       readonly (Sender & Readonly<Record<'flushed' | 'replayed', string | null>>)[] | null;
@@ -81,6 +83,8 @@ export type PostgresFacts = {
   /** True if a query is blocking WAL replay on the standby. */
   readonly hasConflict: boolean;
   readonly isStreaming: boolean;
+  /** True for a standby that was started by hand and has not asked for a stream since. */
+  readonly isDetached?: boolean;
   readonly readsArchive: boolean;
   /** The values of primary_conninfo, primary_slot_name and synchronous_standby_names. */
   readonly upstream: string;
@@ -96,10 +100,10 @@ export async function readPostgresFacts(
 ): Promise<Result<PostgresFacts, SessionError>> {
   const answer = await queryOwnPostgres(world, server, OWN_FACTS);
   // The cast is safe because the query above defines the object's fields.
-  return answer.ok ? ok(factsOf(JSON.parse(answer.value) as OwnAnswer)) : answer;
+  return answer.ok ? ok(factsOf(JSON.parse(answer.value) as OwnAnswer, world.node)) : answer;
 }
 
-function factsOf(own: OwnAnswer): PostgresFacts {
+function factsOf(own: OwnAnswer, node: string): PostgresFacts {
   const lsn = (text: string | null): bigint => parseWalLocation(text ?? '') ?? 0n;
   const [received, replayed] = [lsn(own.received), lsn(own.replayed)];
   const location = own.isStandby ? (received > replayed ? received : replayed) : lsn(own.written);
@@ -113,6 +117,7 @@ function factsOf(own: OwnAnswer): PostgresFacts {
     ...own,
     position: { timeline: newestWalTimeline([own.segment ?? '']) ?? 1, location },
     isAtEnd: isAtEnd && own.isPaused !== true,
+    isDetached: own.isStandby && own.received === null && own.clusterName !== node,
     isPaused: own.isPaused === true,
     hasConflict: /^(RecoveryConflict|BufferPin|relation)/.test(waitEvent),
     standbys: (own.standbys ?? []).map((standby) => ({

@@ -25,6 +25,7 @@ import { findPostgresServer, pollPostgres, stopPostgresServer } from './server.t
 import { isOwnPostgresShutdown } from './shutdown.ts';
 import { launchPostgresStandby } from './standby.ts';
 import { notePostgresPrimary } from './standing.ts';
+import { guardPostgresAgainstUnit } from './units.ts';
 import { connectPostgresStandby } from './upstream.ts';
 import { isOtherNodePromoted, type PostgresWorld, warnOnError } from './world.ts';
 
@@ -91,7 +92,7 @@ export async function stopPostgres(world: PostgresWorld): Promise<Outcome> {
   return success;
 }
 
-/** When the whole resource stops, the primary is left as an ordinary database, which pg_upgrade requires. */
+/** When the whole resource stops, the primary is left as pg_upgrade requires, unless a unit would start it. */
 async function releaseLastPrimary(world: PostgresWorld): Promise<void> {
   const { active = [], promoted = [], unpromoted = [], stop = [] } = world.instances ?? {};
   const isStopping = [...active, ...promoted, ...unpromoted].every(({ node }) =>
@@ -101,7 +102,7 @@ async function releaseLastPrimary(world: PostgresWorld): Promise<void> {
   const { self, states } = await readPostgresView(world);
   if (!isPromotablePostgresNode(self, states)) return;
   if ((await readPostgresControl(world)).state === 'shut down')
-    await world.files.remove(`${world.settings.data}/standby.signal`);
+    await guardPostgresAgainstUnit(world);
 }
 
 /** Stops the primary and waits for it to exit. It becomes a standby when another node is promoted. */

@@ -6,11 +6,13 @@ import { listDirectory } from './disk.ts';
 import type { PostgresView } from './election.ts';
 import type { PostgresFacts } from './facts.ts';
 import { hasPostgresFile, markPostgresAlone, postgresMarks, readPostgresAlone } from './marks.ts';
+import { rememberPostgres } from './memory.ts';
 import type { PostgresReport } from './report.ts';
 import { isOwnPostgresShutdown } from './shutdown.ts';
 import { formatMegabytes, postgresConfigFile, type PostgresWorld, runAsPostgres } from './world.ts';
 
 const SIZE_TIMEOUT_MS = 5000;
+const STANDBY_STATE = /archive recovery|in recovery/;
 const STOPPED_FIELDS = {
   checkpoint: undefined,
   isShutDown: undefined,
@@ -158,8 +160,17 @@ export async function markUnmanagedPostgres(
   if ((await hasPostgresFile(world, 'backup_label')) || !(await wasUnmanaged(world, isRecorded)))
     return;
   const { state, checkpoint } = await readPostgresControl(world);
-  if (!/archive recovery|in recovery/.test(state))
+  if (!STANDBY_STATE.test(state))
     await markPostgresAlone(world, { timeline: checkpoint.timeline, covered: [] });
+}
+
+/** The agent's next start would hide that this standby last ran without a connection to the primary. */
+export async function noteDetachedPostgres(world: PostgresWorld): Promise<void> {
+  if (!(await wasStartedOutside(world))) return;
+  const altered = await world.files.read(`${world.settings.data}/postgresql.auto.conf`);
+  if (/^primary_conninfo = '[^']/m.test(altered ?? '')) return;
+  if (STANDBY_STATE.test((await readPostgresControl(world)).state))
+    await rememberPostgres(world, { isDetached: true });
 }
 
 async function wasUnmanaged(world: PostgresWorld, isRecorded: boolean): Promise<boolean> {

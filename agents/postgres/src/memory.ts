@@ -40,6 +40,8 @@ export type PostgresMemory = {
   readonly barrier?: string | undefined;
   /** The instance has been started since this node last saw a primary or was one. */
   readonly hasRestarted?: boolean | undefined;
+  /** This standby was started by hand, and has not been seen streaming since. */
+  readonly isDetached?: boolean | undefined;
   readonly postmaster?: PostmasterIdentity | undefined;
   /** The current job is the recovery of a restored backup. */
   readonly isRestoring?: boolean | undefined;

@@ -22,6 +22,8 @@ export type PostgresStanding = {
   readonly isCurrent: boolean;
   /** The instance has been stopped since then, so its data may have been replaced with an older copy. */
   readonly hasRestarted?: boolean;
+  /** This standby was started by hand, and has not streamed since. */
+  readonly isDetached?: boolean;
   /** This node gained quorum without seeing a peer, and has not been the primary since. */
   readonly hasStartedAlone: boolean;
   /** This asynchronous standby was disconnected from a running primary for longer than `max_lag_time`. */
@@ -67,13 +69,24 @@ function compareWithOthers(standing: PostgresStanding): PostgresObstacle | undef
   if (standing.hasStartedAlone && others.length > 0 && !isFirst) return { kind: 'started-alone' };
   const compare = isFirst ? compareAtFirstStart : compareWithRecordedNode;
   const having = (result: Comparison): readonly string[] =>
-    others.filter((node) => compare(standing, node) === result);
+    others.filter(
+      (node) => (compare(standing, node) ?? compareDetached(standing, node)) === result,
+    );
   for (const kind of ['conflict', 'unheard'] as const) {
     const nodes = having(kind);
     if (nodes.length > 0) return { kind, nodes };
   }
   const [node] = having('behind');
   return node === undefined ? undefined : { kind: 'behind', node };
+}
+
+/** A primary that was also started by hand has committed alone without changing the record, so only its WAL counts. */
+function compareDetached(standing: PostgresStanding, node: string): Comparison {
+  const { view, isDetached } = standing;
+  if (isDetached !== true || view.states.get(node) !== 'complete') return undefined;
+  return publishedPosition(view, node) === undefined
+    ? 'unheard'
+    : compareWithComplete(standing, node);
 }
 
 /** The obstacles that apply even while a primary is running. */

@@ -28,6 +28,7 @@ import { stopSlotSynchronization } from './standby-slots.ts';
 import { launchPostgresStandby } from './standby.ts';
 import { describePostgresObstacle, notePostgresPrimary, readPostgresStanding } from './standing.ts';
 import { applyInitialStandbyNames, initialStandbyNames } from './strict.ts';
+import { guardPostgresAgainstUnit } from './units.ts';
 import { isNewerWalPosition } from './wal.ts';
 import { type PostgresWorld, warnOnError } from './world.ts';
 
@@ -68,7 +69,10 @@ export async function promotePostgres(world: PostgresWorld): Promise<Outcome> {
       after = await requirePostgresFacts(world, server);
       return !after.isStandby;
     });
-  } else await changePostgresSettings(world, server, { synchronous_standby_names: initialStandbyNames(world) });
+  } else
+    await changePostgresSettings(world, server, {
+      synchronous_standby_names: initialStandbyNames(world),
+    });
   if (after.isStandby)
     return failed('the promotion did not finish in time; raise the promote timeout');
   await publishPromotion(world, view, after);
@@ -237,6 +241,9 @@ async function publishPromotion(
 ): Promise<void> {
   const { timeline } = facts.position;
   await Promise.all([
+    warnOnError(world, ['setup-unit', 'cannot update standby.signal'], () =>
+      guardPostgresAgainstUnit(world),
+    ),
     publishRunningPostgres(world, view, facts),
     publishPostgresRole(world, { kind: 'primary', timeline }),
     setPromotionScore(world, POSTGRES_PRIMARY_SCORE),

@@ -11,6 +11,7 @@ import { findPostgresHold, holdPostgres, publishPostgresHold } from './hold.ts';
 import {
   findStrayPostgresFile,
   markUnmanagedPostgres,
+  noteDetachedPostgres,
   publishNoPostgresData,
   publishStoppedPostgres,
   readPostgresDataVersion,
@@ -100,6 +101,7 @@ async function startWithData(
   launch: Launch,
 ): Promise<Outcome> {
   await markUnmanagedPostgres(world, isRecorded);
+  await noteDetachedPostgres(world);
   const view = await readStoppedPostgresView(world, true);
   const hold = await findPostgresHold(world, view);
   // A node that is being promoted may need this server's WAL.

@@ -3,7 +3,7 @@ import { hasNodeStartedAlone, OCF, type Outcome, success } from '@holdfast/agent
 import { adoptPostgresCommand, offerPostgresAdoption } from './adoption.ts';
 import { findPostgresPrimary, hasPromotablePostgresServer, type PostgresView } from './election.ts';
 import type { PostgresFacts } from './facts.ts';
-import { rememberPostgres, readPostgresMemory } from './memory.ts';
+import { type PostgresMemory, rememberPostgres, readPostgresMemory } from './memory.ts';
 import type { PostgresObstacle, PostgresStanding } from './obstacles.ts';
 import { postgresDataAttribute } from './record.ts';
 import type { PostgresWorld } from './world.ts';
@@ -38,7 +38,7 @@ export async function notePostgresPrimary(world: PostgresWorld, isSelf: boolean)
   await rememberPostgres(world, {
     ...{ isCurrent: true, hasLedAlone, wasRefused: false },
     ...{ hasRestarted: undefined, hasResumeFailed: undefined, waitingSince: undefined },
-    ...(isSelf ? { disconnected: undefined } : {}),
+    ...(isSelf ? { disconnected: undefined, isDetached: undefined } : {}),
   });
   if (await isPostgresLossAccepted(world))
     await world.attributes.remove(acceptLossAttribute(world));
@@ -52,11 +52,19 @@ function isElectionOpen({ roles, self, adopted }: PostgresView): boolean {
   return adopted === undefined && findPostgresPrimary(roles, self) === undefined;
 }
 
+type StandingFacts = Pick<PostgresFacts, 'system' | 'position'> &
+  Partial<Pick<PostgresFacts, 'isStreaming' | 'isDetached'>>;
+
+function isStillDetached(facts: StandingFacts, before: PostgresMemory): boolean {
+  return facts.isStreaming !== true && (facts.isDetached === true || before.isDetached === true);
+}
+
 export async function readPostgresStanding(
   world: PostgresWorld,
   view: PostgresView,
-  { system, position }: Pick<PostgresFacts, 'system' | 'position'>,
+  facts: StandingFacts,
 ): Promise<PostgresStanding> {
+  const { system, position } = facts;
   const { isSynchronous, maxLagMs } = world.settings;
   const [isAlone, isAccepted, before] = await Promise.all([
     hasNodeStartedAlone(world.attributes),
@@ -68,6 +76,7 @@ export async function readPostgresStanding(
   const memory = await rememberPostgres(world, {
     isCurrent: before.isCurrent === true && !hasStartedAlone,
     hasLedAlone: before.hasLedAlone === true && isAlone,
+    isDetached: isStillDetached(facts, before),
     wasRefused: isElectionOpen(view) && (before.wasRefused === true || !isComplete),
   });
   const [from, to] = memory.disconnected ?? [0, 0];
@@ -76,6 +85,7 @@ export async function readPostgresStanding(
     peers: postgresPeers(world, view),
     isCurrent: memory.isCurrent === true,
     hasRestarted: memory.hasRestarted === true,
+    isDetached: memory.isDetached === true,
     isLagging: !isSynchronous && to - from > maxLagMs,
     isLossAccepted: isAccepted || (memory.wasRefused === true && isComplete),
   };

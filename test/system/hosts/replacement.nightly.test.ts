@@ -18,7 +18,7 @@ void t.test('a pair with nginx and PostgreSQL', { skip: missingSystemdHosts() },
   });
   await one.must('echo host all all samenet scram-sha-256 >>/etc/postgresql/*/main/pg_hba.conf');
   const setup = `crm setup postgres --address ${ADDRESS} --data haone --password-file - --yes`;
-  t.match(await one.must(setup, 'tiger\n'), 'pg_lsclusters shows "recovery"');
+  await one.must(setup, 'tiger\n');
   await one.must(`crm --wait node standby hatwo
     crm --wait configure primitive web systemd:nginx op monitor interval=10s
     ${sql('create table sales as select 42')}

@@ -2,13 +2,16 @@
  * The WAL archive is shared with every server that was ever restored from it, and its host may be unreachable.
  * Standbys therefore run without restore_command, and get their timelines only from other nodes.
  */
+import { errorMessage } from '@holdfast/agent';
 import { writePostgresFile } from './disk.ts';
-import type { PostgresUpstream } from './facts.ts';
+import type { PostgresFacts, PostgresUpstream } from './facts.ts';
 import { executePostgres, type PostgresProcess } from './query.ts';
 import { walHistoryName } from './wal.ts';
 import { type PostgresWorld, runAsPostgres, shellLine } from './world.ts';
+import { readPostgresMemory, rememberPostgres } from './memory.ts';
 
 const LOOKUP_MS = 5000;
+const SURVEY_INTERVAL_MS = 300_000;
 /** The exit codes with which `timeout` reports that it has ended its command. */
 const TIMED_OUT = [124, 137, undefined];
 /** The history names no parent timeline, so no standby switches to it. */
@@ -31,24 +34,51 @@ export function readPostgresRestoreCommand(
 export async function reserveArchivedPostgresTimelines(
   world: PostgresWorld,
   server: PostgresProcess,
-  current: number,
+  { system, position }: PostgresFacts,
 ): Promise<void> {
   const template = await readPostgresRestoreCommand(world, server);
   if (template === '') return;
   const { data } = world.settings;
-  for (let timeline = current + 1; ; timeline += 1) {
+  const { archive } = await readPostgresMemory(world);
+  const known = archive?.system === system ? archive.timeline : 0;
+  for (let timeline = position.timeline + 1; ; timeline += 1) {
     const name = walHistoryName(timeline);
     const path = `${data}/pg_wal/${name}`;
     if ((await world.files.read(path)) !== undefined) continue;
-    if (!(await isArchived(world, template, name))) return;
+    if (timeline > known && !(await isArchived(world, template, name))) return;
     await writePostgresFile(world, path, RESERVED_HISTORY);
     world.log('notice', `skipping timeline ${timeline}, which is already in the WAL archive`);
   }
 }
 
+/**
+ * Remembers the archive's newest timeline, because the archive may be unreachable at the next promotion. Skipping
+ * numbers on suspicion would leave a gap, at which a restore stops looking for the latest timeline.
+ */
+export async function surveyPostgresArchive(
+  world: PostgresWorld,
+  server: PostgresProcess,
+  { system, position }: PostgresFacts,
+  hasPrimary: boolean,
+): Promise<void> {
+  const { archive: last } = await readPostgresMemory(world);
+  const at = world.monotonicNow();
+  // A periodic lookup must not delay a failover.
+  if (last?.pid === server.pid && (!hasPrimary || at - last.at < SURVEY_INTERVAL_MS)) return;
+  let timeline = Math.max(position.timeline, last?.system === system ? last.timeline : 0);
+  try {
+    const template = await readPostgresRestoreCommand(world, server);
+    while (template !== '' && (await isArchived(world, template, walHistoryName(timeline + 1))))
+      timeline += 1;
+  } catch (cause) {
+    world.log('notice', `cannot look for other timelines in the archive: ${errorMessage(cause)}`);
+  }
+  await rememberPostgres(world, { archive: { system, timeline, pid: server.pid, at } });
+}
+
 async function isArchived(world: PostgresWorld, template: string, name: string): Promise<boolean> {
   const { data } = world.settings;
-  const target = 'pg_wal/RECOVERYHISTORY';
+  const target = 'pg_wal/holdfast-lookup';
   const values = new Map(Object.entries({ f: name, p: target, r: '0'.repeat(24), '%': '%' }));
   const command = template.replaceAll(/%(.)/g, (all, key: string) => values.get(key) ?? all);
   const seconds = Math.max(0.1, Math.min(LOOKUP_MS, world.remainingMs() / 4) / 1000).toFixed(1);

@@ -31,6 +31,7 @@ import { postgresUpstreamConnection } from './start-script.ts';
 import { applyInitialStandbyNames } from './strict.ts';
 import { followPostgresPrimary } from './upstream.ts';
 import { type PostgresWorld, warnOnError } from './world.ts';
+import { surveyPostgresArchive } from './archive.ts';
 
 type Standby = {
   readonly server: PostgresProcess;
@@ -62,6 +63,8 @@ export async function tendPostgresStandby(
       ? await standForElection(world, standby, isFull)
       : await standBy(world, { ...standby, primary, configuration }, isFull);
   await checkPostgresSetup(world, view, configuration.settings);
+  if (world.isMonitor === true)
+    await surveyPostgresArchive(world, server, facts, primary !== undefined);
   return outcome;
 }
 

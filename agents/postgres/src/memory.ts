@@ -51,6 +51,15 @@ export type PostgresMemory = {
   readonly waitingSince?: number | undefined;
   /** This standby has tried to catch up from the archive since it last streamed. */
   readonly hasTriedArchive?: boolean | undefined;
+  /** The newest timeline in this database's archive, and the server and time of the last lookup. */
+  readonly archive?:
+    | {
+        readonly system: string;
+        readonly timeline: number;
+        readonly pid: number;
+        readonly at: number;
+      }
+    | undefined;
   /** When the login to the primary last succeeded. */
   readonly loginCheckedAt?: number | undefined;
 };

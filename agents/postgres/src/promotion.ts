@@ -90,7 +90,7 @@ async function prepareCandidate(world: PostgresWorld): Promise<Result<Candidate,
   if (!checked.ok || !checked.value.facts.isStandby) return checked;
   const { server, facts } = checked.value;
   await warnOnError(world, ['archive', 'cannot look for other timelines in the archive'], () =>
-    reserveArchivedPostgresTimelines(world, server, facts.position.timeline),
+    reserveArchivedPostgresTimelines(world, server, facts),
   );
   return checked;
 }

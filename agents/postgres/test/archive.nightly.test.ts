@@ -63,6 +63,9 @@ void t.test('a pair with a WAL archive', { skip }, async (t) => {
   });
 
   await t.test('a silent archive does not prevent a failover', async (t) => {
+    await pair.shell('cp archive/00000003.history archive/00000004.history');
+    for (const task of ['stop', 'start']) await pair.must(cluster, 'hatwo', task);
+    await pair.untilComplete();
     await pair.shell('touch down');
     process.kill(pair.serverPid('haone'), 'SIGKILL');
     await pair.must(cluster, 'haone', 'stop');
@@ -71,6 +74,7 @@ void t.test('a pair with a WAL archive', { skip }, async (t) => {
     await pair.must(cluster, 'haone', 'start');
     await pair.untilComplete();
     await pair.shell('rm down');
+    t.equal(await pair.sql('hatwo', timeline), '00000005', 'a foreign timeline is remembered');
     t.same(await pair.rows(), ['6', '6']);
   });
 

@@ -124,3 +124,4 @@ export { findScheduledResource, resolveResourceReference, resourcesOfSet } from 
 export { withFrozenResources } from './frozen-resources.ts';
 export { type FailureBan, retriableFailureBans } from './failure-bans.ts';
 export { hasRecoverableFailure } from './read/recoverable-failures.ts';
+export { isDegraded } from './read/remap.ts';

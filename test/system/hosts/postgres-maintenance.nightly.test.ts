@@ -53,7 +53,7 @@ async function offer(hosts: SystemdHosts, source: string, name: string) {
 }
 
 async function restores(t: Test, hosts: SystemdHosts) {
-  const [primary] = await roles(hosts);
+  const [primary, standby] = await roles(hosts);
   await primary.must(`${sql('insert into sales select generate_series(1, 50)')}; sleep 1`);
   const target = (await primary.must(sql('select now()'))).trim();
   await primary.must(sql('delete from sales'));
@@ -64,6 +64,14 @@ async function restores(t: Test, hosts: SystemdHosts) {
   const restore = (command: string) =>
     primary.run(`crm postgres restore --accept-data-loss "${command}"`);
   t.match((await restore('true')).err, 'did not restore a database');
+  const interrupted = restore('sleep 1234');
+  await standby.until('pgrep -xf "sleep 1234"');
+  await primary.must('pkill -f "crm[.]js postgres restore"');
+  await interrupted;
+  await standby.until('! pgrep -xf "sleep 1234"');
+  const older = String.raw`cd \$PGDATA; touch global/pg_control; echo 14 >PG_VERSION`;
+  t.match((await restore(older)).err, 'not of the major version');
+  await standby.must('echo 15 >/var/lib/postgresql/15/main/PG_VERSION');
   const unreachable = 'pgbackrest --stanza=main --delta --type=name --target=absent restore';
   t.match((await restore(unreachable)).err, /the recovery failed.*crm postgres adopt/s);
   await primary.must(`crm postgres adopt ${primary.name} --accept-data-loss; crm postgres wait`);
@@ -74,11 +82,13 @@ async function restores(t: Test, hosts: SystemdHosts) {
     'runuser -u postgres -- psql -XAtc "select count(*), pg_is_in_recovery() from sales"';
   t.equal(await primary.must(local), '150|t\n', 'the former primary follows the restored one');
   await primary.must('ls /var/lib/postgresql/15/main.saved/replaced-*');
+  await primary.must('crm --wait resource restart db-clone; crm postgres wait');
 }
 
 async function upgrades(t: Test, hosts: SystemdHosts) {
   const [primary, standby] = await roles(hosts);
-  const refusal = async () => (await primary.crm('postgres upgrade 17 --yes')).err;
+  const refusal = async (options = '') =>
+    (await primary.crm(`postgres upgrade 17 --yes ${options}`)).err;
   t.match(await refusal(), 'PostgreSQL 17 is not installed');
   await follow(hosts, 'Major', { end: 1 });
   await primary.must(sql('create extension hstore; create unlogged table cache as select 7'));
@@ -90,11 +100,17 @@ async function upgrades(t: Test, hosts: SystemdHosts) {
   );
   t.match(await refusal(), /old_snapshot_threshold.*still running/s);
   await standby.must('pg_conftool 15 main remove old_snapshot_threshold');
-  const dump = '/usr/lib/postgresql/17/bin/pg_dump';
-  await primary.must(`mv ${dump} ${dump}.real`);
-  await primary.write(dump, `#!/bin/sh\n[ $# = 1 ] && exec ${dump}.real "$1"\n`, 0o755);
-  t.match(await refusal(), 'the old version is running again');
-  await primary.must(`mv ${dump}.real ${dump}; crm postgres wait`);
+  await hosts.each((host) => host.must('install -d -o postgres /srv/space'));
+  await primary.must(sql("create tablespace space location '/srv/space'"));
+  await primary.must(sql('alter table sales set tablespace space'));
+  for (const name of ['pg_restore', 'pg_dump']) {
+    const program = `/usr/lib/postgresql/17/bin/${name}`;
+    await primary.must(`mv ${program} ${program}.real`);
+    await primary.write(program, `#!/bin/sh\n[ $# = 1 ] && exec ${program}.real "$1"\n`, 0o755);
+    const overwrite = /--overwrite [^)]*/.exec(await refusal('--dry-run'))?.[0];
+    t.match(await refusal(overwrite), 'the old version is running again', `${name} fails`);
+    await primary.must(`mv ${program}.real ${program}; crm postgres wait`);
+  }
   await follow(hosts, 'Major', { start: 1 });
   t.match(await primary.must(sql('show server_version')), /^17\./);
   t.equal(await primary.must(sql('table cache')), '7\n');

@@ -2,6 +2,7 @@
 import { sameNodeName } from '@holdfast/base';
 import {
   type CrmShell,
+  printShellWarning,
   reportShellError,
   SHELL_EXIT_OK,
   SHELL_EXIT_UNSAFE,
@@ -10,6 +11,7 @@ import {
 import {
   type DatabaseChoice,
   findUnavailable,
+  isStopped,
   readDatabase,
   startDatabase,
   stopDatabase,
@@ -23,6 +25,8 @@ export async function waitForPostgres(
   { resource }: DatabaseChoice,
 ): Promise<ShellExitCode> {
   const database = await readDatabase(shell, resource);
+  if (database.ok && isStopped(database.value))
+    printShellWarning(shell, `the database is not running; see crm explain ${database.value.id}`);
   const ready = database.ok ? await waitForStandby(shell, database.value) : database;
   return ready.ok ? SHELL_EXIT_OK : reportShellError(shell, ready.fault);
 }

@@ -24,7 +24,8 @@ export type DatabaseChoice = { readonly resource?: string | undefined };
 const STALL_MS = 6 * 60_000;
 /** The agent's warnings about a job in progress, and about an adoption that cannot succeed. */
 const WORKING = /is being (started|recovered)|is recovering|has paused/;
-const FAILED = /the recovery failed|no database to adopt/;
+const NO_DATABASE = 'no database to adopt';
+const FAILED = new RegExp(`the recovery failed|${NO_DATABASE}`);
 
 /** Fails if the cluster would not act on a request to stop or start the resource. */
 export async function readDatabase(
@@ -110,9 +111,18 @@ export async function startDatabase(
     ['resource', 'start', clone],
   ]);
   if (!started.ok) return started;
-  return waitUntil(shell, database, 'a promotion', ({ primary }) =>
+  const promoted = await waitUntil(shell, database, 'a promotion', ({ primary }) =>
     primary === undefined ? undefined : `The primary runs on ${primary}.`,
   );
+  if (promoted.ok || adopted === undefined || !promoted.fault.includes(NO_DATABASE))
+    return promoted;
+  // The adoption would keep the other nodes from being promoted.
+  const withdrawn = await runCrmCommands(shell, [
+    recordCommand(database, adopted, 'adopt', 'false'),
+  ]);
+  return withdrawn.ok
+    ? fail(`${adopted} has ${NO_DATABASE}; the other copies remain valid`)
+    : promoted;
 }
 
 export function waitForStandby(shell: CrmShell, database: Database): Promise<StepResult> {
@@ -126,6 +136,13 @@ export function waitForStandby(shell: CrmShell, database: Database): Promise<Ste
     const standby = primary === undefined ? undefined : status.found.nodes.find(isReady);
     return standby && `The standby on ${standby.name} can take over.`;
   });
+}
+
+export function isStopped({ id, status: { found, cluster } }: Database): boolean {
+  return (
+    cluster.controller === 'idle' &&
+    !found.nodes.some(({ running }) => running.some(({ xmlId }) => xmlId === id))
+  );
 }
 
 /** Waits until `check` returns a sentence, and prints it. A recovery or a copy may take any time. */

@@ -2,12 +2,14 @@
  * Implements `crm postgres restore`. The backup overwrites the standby's copy, so the newest data is untouched until
  * the restored server has been promoted, and a failed or interrupted restore can be repeated or abandoned.
  */
+import { posix } from 'node:path';
 import { fail } from '@holdfast/base';
 import {
   type CrmShell,
   printShellWarning,
   reportShellError,
   SHELL_EXIT_OK,
+  SHELL_EXIT_USAGE,
   type ShellExitCode,
 } from '../../core/shell.ts';
 import { type NodePair, type RecipeNode, runScript, shellLine } from '../setup/nodes.ts';
@@ -32,7 +34,12 @@ import {
 type RestoreInput = DatabaseChoice &
   LossConsent & { readonly command: string; readonly dryRun: boolean };
 
-export function restorePostgres(shell: CrmShell, input: RestoreInput): Promise<ShellExitCode> {
+export async function restorePostgres(
+  shell: CrmShell,
+  input: RestoreInput,
+): Promise<ShellExitCode> {
+  if (input.command.trim() === '')
+    return reportShellError(shell, 'expected a command that restores PGDATA', SHELL_EXIT_USAGE);
   return withRecipeNodes(shell, async (pair) => {
     const read = await readDatabase(shell, input.resource);
     if (!read.ok) return reportShellError(shell, read.fault);
@@ -74,18 +81,36 @@ async function newestFirst(database: Database, [one, other]: NodePair): Promise<
   return (await rank(other)) > (await rank(one)) ? [other, one] : [one, other];
 }
 
-/** A command that succeeds without restoring anything must not get the standby's own copy adopted. */
-function restoreStep({ pgdata, user }: Database, node: string, command: string): RecipeStep {
+/** Ends the background job when crm has gone, because it could otherwise overwrite a database that is in use again. */
+const SUPERVISE =
+  'while kill -0 $! 2>/dev/null; do echo 2>/dev/null || kill -KILL -$!; sleep 0.2; done; wait $!';
+
+/** A command that succeeds without restoring a usable database must not get the directory adopted. */
+function restoreStep(
+  { pgdata, user, parameters }: Database,
+  node: string,
+  command: string,
+): RecipeStep {
   const identity = `$(stat -c '%i %z' ${shellLine(`${pgdata}/global/pg_control`)} 2>/dev/null || true)`;
-  const error = shellLine(`the command did not restore a database in ${pgdata}`);
+  const refuse = (text: string): string => `{ ${shellLine('echo', text)} >&2; exit 1; }`;
+  const asUser = (...words: readonly string[]): string =>
+    shellLine('runuser', '-u', user, '--', ...words);
+  const { bindir } = parameters;
   return {
     kind: 'commands',
     node,
     title: `restore the backup into ${pgdata}`,
     commands: [
+      `exec 9<${shellLine(posix.dirname(pgdata))}; flock -w 5 9 || ${refuse('another restore is still running')}`,
       `before=${identity}`,
-      `${shellLine('runuser', '-u', user, '--', 'env', `PGDATA=${pgdata}`, 'sh', '-ec', command)} >&2`,
-      `case ${identity} in '' | "$before") echo ${error} >&2; exit 1; esac`,
+      `setsid ${asUser('env', `PGDATA=${pgdata}`, 'sh', '-ec', command)} >&2 9<&- &`,
+      SUPERVISE,
+      `case ${identity} in '' | "$before") ${refuse(`the command did not restore a database in ${pgdata}`)}; esac`,
+      ...(bindir === undefined
+        ? []
+        : [
+            `${asUser(`${bindir}/postgres`, '--version')} | grep -qF ") $(cat ${shellLine(`${pgdata}/PG_VERSION`)})" || ${refuse(`the backup is not of the major version in ${bindir}`)}`,
+          ]),
     ],
     undo: [],
   };

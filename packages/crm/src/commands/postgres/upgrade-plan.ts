@@ -71,8 +71,13 @@ export function planUpgrade(
       ...pgUpgrade(upgrade, []),
     ]),
     completion: [
+      // The old version keeps its own drop-in, in case it returns.
       ...nodes.flatMap(({ host }) =>
-        reloadSteps(host, { name: database.id, binaries: bindir, directory: pgdata }),
+        reloadSteps(host, {
+          name: `${database.id}-${version}`,
+          binaries: bindir,
+          directory: pgdata,
+        }),
       ),
       commandsStep(old.node, "collect the planner's statistics", [
         asPostgres(
@@ -110,10 +115,20 @@ function asPostgres(...command: readonly string[]): string {
 }
 
 function directorySteps(
-  { bindir, stamp, waldir, pgdata }: Upgrade,
+  { bindir, stamp, waldir, pgdata, version }: Upgrade,
   { next }: UpgradeNode,
 ): readonly RecipeStep[] {
-  const steps = [...stopServerSteps(next, bindir), freeDirectoryStep(next, stamp)];
+  // The database of an earlier attempt takes its tablespaces along, because the new one needs the same paths.
+  const tablespaces = commandsStep(next.node, `move the tablespaces of ${pgdata} aside`, [
+    `for path in ${shellLine(pgdata)}/pg_tblspc/*/PG_${version}_*; do link=\${path%/*}; [ -L "$link" ] || continue`,
+    `  aside=$(readlink -f "$link")/before-${stamp}; ${asPostgres('mkdir')} "$aside"; mv "$path" "$aside"; ln -sfn "$aside" "$link"`,
+    'done',
+  ]);
+  const steps = [
+    ...stopServerSteps(next, bindir),
+    ...(next.content === 'database' ? [tablespaces] : []),
+    freeDirectoryStep(next, stamp),
+  ];
   if (waldir === undefined) return steps;
   const commands = [
     shellLine('install', '-d', '-m', '700', '-o', 'postgres', '-g', 'postgres', waldir),

@@ -7,6 +7,7 @@ import {
   type ClusterNode,
   everyResourcePart,
   failedOperationText,
+  isDegraded,
   type ResourceStatusRole,
 } from '@holdfast/status';
 import type { CrmShell } from '../../core/shell.ts';
@@ -86,7 +87,9 @@ export function resourceProgress(status: CrmStatus, goal: RecipeGoal): Progress<
 }
 
 export function findFailure({ failures }: Cluster, ids: readonly string[]): string | undefined {
-  const failure = failures.find(({ resource }) => ids.includes(resource.xmlId));
+  const failure = failures.find(
+    ({ resource, entry }) => ids.includes(resource.xmlId) && !isDegraded(entry),
+  );
   if (failure === undefined) return undefined;
   const { resource, node, entry } = failure;
   return `${entry.operationKey} failed on ${node.name}: ${failedOperationText(entry)}; see crm resource log ${resource.xmlId}`;

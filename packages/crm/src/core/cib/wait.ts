@@ -1,7 +1,7 @@
 /** `crm -w`: waits until the cluster has applied a command's changes, and reports any failures. */
 import { readClusterFromXml } from '@holdfast/crm-status';
 import { awaitIdleCluster } from '@holdfast/pacemaker-tools';
-import { describeFailedOperationStatus } from '@holdfast/status';
+import { describeFailedOperationStatus, isDegraded } from '@holdfast/status';
 import { fetchCib } from './change.ts';
 import {
   type CrmShell,
@@ -27,9 +27,11 @@ export async function waitForIdleCluster(
   return failures.length === 0 ? SHELL_EXIT_OK : SHELL_EXIT_FAILED;
 }
 
-/** Returns one message for each recorded failure, including its time. */
+/** Returns one message for each recorded failure, including its time. A degraded resource is running, and does not count. */
 export async function failuresOnRecord(shell: CrmShell): Promise<ReadonlySet<string>> {
   const read = await fetchCib(shell);
   if (!read.ok) return new Set();
-  return new Set(describeFailedOperationStatus(readClusterFromXml(read.value.cib, shell.io.now())));
+  const cluster = readClusterFromXml(read.value.cib, shell.io.now());
+  const failures = cluster.failures.filter(({ entry }) => !isDegraded(entry));
+  return new Set(describeFailedOperationStatus({ ...cluster, failures }));
 }

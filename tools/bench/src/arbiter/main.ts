@@ -7,15 +7,12 @@ import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { missing, PEERS } from '@holdfast/base/test/needs.js';
 import { findFreePort, startQnetd } from '@holdfast/qdevice/test/support/qnetd-peer.js';
 import { COUNT, runTool } from '@holdfast/harness/command.js';
+import { bundledHoldfastCommand } from '../runtime/installation.ts';
 import { BenchmarkedPairs } from './clusters.ts';
 
-const ARBITER = fileURLToPath(
-  new URL('../../../../packages/arbiter/dist/main.js', import.meta.url),
-);
 const MEMORY_MB_MAX = 150;
 const ROUNDS = 7;
 
@@ -57,12 +54,16 @@ type Contestant = {
   readonly all: number[];
 };
 
-async function startOurs(count: number, tls: 'off' | 'required'): Promise<Contestant> {
+async function startOurs(
+  command: string,
+  count: number,
+  tls: 'off' | 'required',
+): Promise<Contestant> {
   const directory = mkdtempSync(join(tmpdir(), 'hf-bench-arbiter-'));
   const port = await findFreePort();
   const places = ['--folder', directory, '--socket', join(directory, 'status.sock')];
-  const words = [ARBITER, 'arbiter', '--port', String(port), '--listen', '127.0.0.1', ...places];
-  const server = spawn(process.execPath, [...words, '--tls', tls], {
+  const words = ['arbiter', '--port', String(port), '--listen', '127.0.0.1', ...places];
+  const server = spawn(command, [...words, '--tls', tls], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   await once(server.stdout, 'data');
@@ -138,9 +139,10 @@ await runTool(USAGE, { '--check': 'flag', '--clusters': COUNT }, async (words) =
     return false;
   }
   const count = words.number('--clusters') ?? 200;
+  const command = bundledHoldfastCommand();
   const theirs = await startTheirs(count);
-  const plain = await startOurs(count, 'off');
-  const secured = await startOurs(count, 'required');
+  const plain = await startOurs(command, count, 'off');
+  const secured = await startOurs(command, count, 'required');
   const all = [theirs, plain, secured];
   await runRounds(all);
   process.stdout.write(`${`${count} pairs`.padEnd(28)}      memory   one splits   all split\n`);

@@ -50,6 +50,12 @@ export function installHoldfast(folder: string): void {
   execFileSync('cp', ['-al', join(built, 'holdfast'), join(built, 'runtime'), folder]);
 }
 
+/** Returns the launcher of `holdfast` in the bundle, for a benchmark without simulated machines. */
+export function bundledHoldfastCommand(): string {
+  built ??= buildHoldfast();
+  return join(built, 'holdfast/sbin/holdfast');
+}
+
 function buildHoldfast(): string {
   const directory = mkdtempSync(join(tmpdir(), 'hf-bundle-'));
   process.on('exit', () => {

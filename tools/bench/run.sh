@@ -1,0 +1,13 @@
+#!/bin/sh
+# Implements `npm run bench`. Runs a benchmark on the Node.js of holdfast-runtime, which its child processes inherit.
+set -eu
+directory=$(dirname "$0")
+case " $* " in
+  '  ' | *' --help '* | *' -h '*) ;;
+  *)
+    runtime=$(node "$directory/runtime-path.mjs")
+    PATH=$runtime:$PATH
+    echo "Node.js $(node --version) (holdfast-runtime); $(nproc) cores; load average $(cut -d ' ' -f 1-3 /proc/loadavg)" >&2
+    ;;
+esac
+exec node "$directory/../run.mjs" bench "$@"

@@ -2,7 +2,7 @@
 // library has no dependencies.
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readdirSync, readFileSync, statSync, utimesSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { ROOT } from './workspaces.mjs';
 
 /** Writes the declaration files of `@holdfast/agent`, unless they are newer than its sources. */
@@ -22,17 +22,26 @@ export function writeAgentTypes(report = () => {}) {
 
 /** Copies the library to `to`. `files` matches the names of the compiled files and type declarations to copy. */
 export function copyAgentLibrary(to, files = /\.(js|d\.ts)$/) {
-  copyPackage('agent', to, './base/index.js', files);
-  copyPackage('base', join(to, 'base'), './index.js', files);
+  const base = join(to, 'base');
+  copyPackage('agent', to, base, files);
+  copyPackage('base', base, base, files);
 }
 
 function copyPackage(packageName, to, base, files) {
-  mkdirSync(to, { recursive: true });
-  const from = join(ROOT, 'packages', packageName, 'dist');
-  for (const name of readdirSync(from).filter((each) => files.test(each))) {
-    const text = readFileSync(join(from, name), 'utf8')
-      .replace(/(['"])@holdfast\/base\1/g, `'${base}'`)
+  const from = join(ROOT, 'packages', packageName);
+  // `dist` can still contain the declarations of a source file that was moved or deleted.
+  const names = readdirSync(join(from, 'src'), { recursive: true })
+    .filter((name) => name.endsWith('.ts'))
+    .flatMap((name) => ['.js', '.d.ts'].map((extension) => name.replace(/\.ts$/, extension)));
+  for (const name of names.filter((each) => files.test(each))) {
+    const directory = dirname(join(to, name));
+    const text = readFileSync(join(from, 'dist', name), 'utf8')
+      .replace(
+        /(['"])@holdfast\/base(?:\/([\w-]+))?\1/g,
+        (_all, _quote, entry = 'index') => `'./${relative(directory, join(base, entry))}.js'`,
+      )
       .replace(/^\/\/# sourceMappingURL=.*\n?/m, '');
+    mkdirSync(directory, { recursive: true });
     writeFileSync(join(to, name), text);
   }
 }

@@ -7,10 +7,10 @@ import {
   success,
   withWarnings,
 } from '@holdfast/agent';
-import { validatePostgres } from './checks.ts';
+import { validatePostgres } from './server/checks.ts';
 import { demotePostgres, notifyPostgres, startPostgres, stopPostgres } from './instance.ts';
 import { monitorPostgres } from './monitor.ts';
-import { promotePostgres } from './promotion.ts';
+import { promotePostgres } from './election/promotion.ts';
 import { readPostgresSettings } from './settings.ts';
 import type { PostgresWorld } from './world.ts';
 

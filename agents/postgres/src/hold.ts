@@ -3,27 +3,31 @@
  * empties the unlogged tables of a cleanly stopped primary, and would take a restored backup past its target.
  */
 import { failed, type Outcome, success } from '@holdfast/agent';
-import { describeUnadoptedPostgres, offerPostgresAdoption } from './adoption.ts';
-import { checkStoppedPostgres } from './checks.ts';
-import { publishPostgresReport, publishPostgresRole, setPromotionScore } from './cluster.ts';
-import { readPostgresControl } from './control.ts';
-import { checkPostgresDisks } from './disk.ts';
+import { describeUnadoptedPostgres, offerPostgresAdoption } from './data/adoption.ts';
+import { checkStoppedPostgres } from './server/checks.ts';
+import {
+  publishPostgresReport,
+  publishPostgresRole,
+  setPromotionScore,
+} from './election/cluster.ts';
+import { readPostgresControl } from './server/control.ts';
+import { checkPostgresDisks } from './data/disk.ts';
 import {
   findPostgresPrimary,
   isPromotablePostgresNode,
   newerPostgresStandbys,
   postgresPromotionScore,
   type PostgresView,
-} from './election.ts';
-import { publishPostgresDescription } from './inventory.ts';
-import { postponePostgresJob } from './job.ts';
+} from './election/election.ts';
+import { publishPostgresDescription } from './data/inventory.ts';
+import { postponePostgresJob } from './data/job.ts';
 import { readPostgresMemory, rememberPostgres } from './memory.ts';
-import { findPostgresObstacle } from './obstacles.ts';
-import { describePsqlError } from './session.ts';
+import { findPostgresObstacle } from './election/obstacles.ts';
+import { describePsqlError } from './server/session.ts';
 import { readPostgresCleanEnd } from './shutdown.ts';
-import { readPostgresStanding, reportPostgresObstacle } from './standing.ts';
-import { postgresCommand } from './start-script.ts';
-import { isNewerWalPosition, type WalPosition } from './wal.ts';
+import { readPostgresStanding, reportPostgresObstacle } from './election/standing.ts';
+import { postgresCommand } from './server/start-script.ts';
+import { isNewerWalPosition, type WalPosition } from './replication/wal.ts';
 import { type PostgresWorld, runAsPostgres } from './world.ts';
 
 export type CleanPostgresHold = {

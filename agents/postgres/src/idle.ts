@@ -1,12 +1,12 @@
 /** The monitor of an instance that is held, or that is recovering a restored backup. */
 import { type Outcome, success } from '@holdfast/agent';
-import { isPostgresSuperseded } from './adoption.ts';
-import { publishPostgresReport, readPostgresView } from './cluster.ts';
+import { isPostgresSuperseded } from './data/adoption.ts';
+import { publishPostgresReport, readPostgresView } from './election/cluster.ts';
 import { findPostgresHold, publishPostgresHold, standHeldPostgres } from './hold.ts';
-import { readStoppedPostgresView } from './inventory.ts';
-import type { PostgresJob } from './job.ts';
-import { queryOwnPostgres } from './query.ts';
-import { findPostgresServer, readPostgresEnd } from './server.ts';
+import { readStoppedPostgresView } from './data/inventory.ts';
+import type { PostgresJob } from './data/job.ts';
+import { queryOwnPostgres } from './server/query.ts';
+import { findPostgresServer, readPostgresEnd } from './server/server.ts';
 import { launchPostgresStandby } from './standby.ts';
 import type { PostgresWorld } from './world.ts';
 

@@ -1,32 +1,32 @@
 /** Start, stop, demote and notify. A promotion waits for all of them, so they do as little as possible. */
 import { errorMessage, failed, OCF, type Outcome, success } from '@holdfast/agent';
-import { isPostgresSuperseded } from './adoption.ts';
-import { checkStoppedPostgres } from './checks.ts';
+import { isPostgresSuperseded } from './data/adoption.ts';
+import { checkStoppedPostgres } from './server/checks.ts';
 import {
   forgetPostgresRole,
   publishPostgresRole,
   readPostgresRoles,
   readPostgresView,
-} from './cluster.ts';
-import { readPostgresControl } from './control.ts';
-import { checkPostgresDisks } from './disk.ts';
-import { findPostgresPrimary, isPromotablePostgresNode } from './election.ts';
-import { type PostgresFacts, readPostgresFacts } from './facts.ts';
-import { publishPostgresPosition } from './follow.ts';
+} from './election/cluster.ts';
+import { readPostgresControl } from './server/control.ts';
+import { checkPostgresDisks } from './data/disk.ts';
+import { findPostgresPrimary, isPromotablePostgresNode } from './election/election.ts';
+import { type PostgresFacts, readPostgresFacts } from './server/facts.ts';
+import { publishPostgresPosition } from './replication/follow.ts';
 import { hasPostgresStandbyBehind } from './hold.ts';
-import { publishStoppedPostgres, readPostgresDataVersion } from './inventory.ts';
-import { endPostgresJob, postponePostgresJob, readPostgresJob } from './job.ts';
-import { forgetLeavingPostgresNodes, markLeavingPostgresNodes } from './leaving.ts';
-import { hasPostgresFile, postgresMarks, readPostgresAlone } from './marks.ts';
+import { publishStoppedPostgres, readPostgresDataVersion } from './data/inventory.ts';
+import { endPostgresJob, postponePostgresJob, readPostgresJob } from './data/job.ts';
+import { forgetLeavingPostgresNodes, markLeavingPostgresNodes } from './replication/leaving.ts';
+import { hasPostgresFile, postgresMarks, readPostgresAlone } from './data/marks.ts';
 import { readPostgresMemory, rememberPostgres } from './memory.ts';
 import { describeFailedPostgresJob, tendPostgres } from './monitor.ts';
-import type { PostgresProcess } from './query.ts';
-import { findPostgresServer, pollPostgres, stopPostgresServer } from './server.ts';
+import type { PostgresProcess } from './server/query.ts';
+import { findPostgresServer, pollPostgres, stopPostgresServer } from './server/server.ts';
 import { isOwnPostgresShutdown } from './shutdown.ts';
 import { launchPostgresStandby } from './standby.ts';
-import { notePostgresPrimary } from './standing.ts';
-import { guardPostgresAgainstUnit } from './units.ts';
-import { connectPostgresStandby } from './upstream.ts';
+import { notePostgresPrimary } from './election/standing.ts';
+import { guardPostgresAgainstUnit } from './server/units.ts';
+import { connectPostgresStandby } from './replication/upstream.ts';
 import { isOtherNodePromoted, type PostgresWorld, warnOnError } from './world.ts';
 
 type Running = { readonly server: PostgresProcess; readonly facts: PostgresFacts };

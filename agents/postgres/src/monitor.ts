@@ -1,32 +1,36 @@
 /** The monitor. A probe only reads and reports; a recurring monitor also keeps the servers replicating. */
 import { realpath } from 'node:fs/promises';
 import { failed, notRunning, OCF, type Outcome, promoted, success } from '@holdfast/agent';
-import { checkPostgresCreateOn } from './checks.ts';
-import { publishPostgresRole, readPostgresView } from './cluster.ts';
-import { readPostgresControl } from './control.ts';
-import { MOVED_SUFFIX } from './copy-script.ts';
-import { mayCreatePostgres } from './create.ts';
-import { checkPostgresDisks, listDirectory } from './disk.ts';
+import { checkPostgresCreateOn } from './server/checks.ts';
+import { publishPostgresRole, readPostgresView } from './election/cluster.ts';
+import { readPostgresControl } from './server/control.ts';
+import { MOVED_SUFFIX } from './data/copy-script.ts';
+import { mayCreatePostgres } from './data/create.ts';
+import { checkPostgresDisks, listDirectory } from './data/disk.ts';
 import {
   findPostgresPrimary,
   hasPromotablePostgresServer,
   POSTGRES_PRIMARY_SCORE,
-} from './election.ts';
-import { type PostgresFacts, readPostgresFacts } from './facts.ts';
-import { tendPostgresStandby } from './follow.ts';
+} from './election/election.ts';
+import { type PostgresFacts, readPostgresFacts } from './server/facts.ts';
+import { tendPostgresStandby } from './replication/follow.ts';
 import { tendHeldPostgres, tendPostgresRestore } from './idle.ts';
-import { publishRunningPostgres, publishStoppedPostgres } from './inventory.ts';
-import { type PostgresJob, readPostgresJob } from './job.ts';
-import { hasPostgresFile, postgresMarks } from './marks.ts';
+import { publishRunningPostgres, publishStoppedPostgres } from './data/inventory.ts';
+import { type PostgresJob, readPostgresJob } from './data/job.ts';
+import { hasPostgresFile, postgresMarks } from './data/marks.ts';
 import { readPostgresMemory, rememberPostgres } from './memory.ts';
 import { tendPostgresPrimary } from './primary.ts';
-import { findPostgresProcesses } from './processes.ts';
-import { closePostgresSession, isPostmasterResponsive, type PostgresProcess } from './query.ts';
-import { postgresAdoptAttribute } from './record.ts';
-import { BLANK_SUFFIX, UNCONFIRMED_SUFFIX } from './rejoin-script.ts';
-import { findPostgresServer, readPostgresEnd } from './server.ts';
+import { findPostgresProcesses } from './server/processes.ts';
+import {
+  closePostgresSession,
+  isPostmasterResponsive,
+  type PostgresProcess,
+} from './server/query.ts';
+import { postgresAdoptAttribute } from './election/record.ts';
+import { BLANK_SUFFIX, UNCONFIRMED_SUFFIX } from './data/rejoin-script.ts';
+import { findPostgresServer, readPostgresEnd } from './server/server.ts';
 import { launchPostgresStandby } from './standby.ts';
-import { POSTGRES_START_FAILED } from './start-script.ts';
+import { POSTGRES_START_FAILED } from './server/start-script.ts';
 import { type PostgresWorld, warnOnError } from './world.ts';
 
 const UNREPORTED = ['cluster', 'cannot report to the cluster'] as const;

@@ -1,26 +1,30 @@
 /** The primary's monitor: replication, slots, the promotion score, and warnings about lost redundancy. */
 import { type Outcome, promoted } from '@holdfast/agent';
-import { warnOfPostgresArchiver } from './archive.ts';
-import { checkPostgresSetup } from './checks.ts';
+import { warnOfPostgresArchiver } from './replication/archive.ts';
+import { checkPostgresSetup } from './server/checks.ts';
 import {
   publishPostgresRole,
   readPostgresView,
   setPromotionScore,
   publishPostgresLags,
-} from './cluster.ts';
-import { type PostgresConfiguration, readPostgresConfiguration } from './configuration.ts';
-import { checkPostgresDisks } from './disk.ts';
-import { findPostgresPrimary, postgresPromotionScore, type PostgresView } from './election.ts';
-import { type PostgresFacts, requirePostgresFacts } from './facts.ts';
-import { publishRunningPostgres } from './inventory.ts';
-import { markPostgresAlone, readPostgresAlone } from './marks.ts';
+} from './election/cluster.ts';
+import { type PostgresConfiguration, readPostgresConfiguration } from './server/configuration.ts';
+import { checkPostgresDisks } from './data/disk.ts';
+import {
+  findPostgresPrimary,
+  postgresPromotionScore,
+  type PostgresView,
+} from './election/election.ts';
+import { type PostgresFacts, requirePostgresFacts } from './server/facts.ts';
+import { publishRunningPostgres } from './data/inventory.ts';
+import { markPostgresAlone, readPostgresAlone } from './data/marks.ts';
 import { readPostgresMemory } from './memory.ts';
-import type { PostgresProcess } from './query.ts';
-import { changePostgresRecord } from './record.ts';
-import { tendPostgresReplication } from './replication.ts';
-import { tendPostgresSlots } from './slots.ts';
-import { notePostgresPrimary, postgresPeers } from './standing.ts';
-import { guardPostgresAgainstUnit } from './units.ts';
+import type { PostgresProcess } from './server/query.ts';
+import { changePostgresRecord } from './election/record.ts';
+import { tendPostgresReplication } from './replication/replication.ts';
+import { tendPostgresSlots } from './slots/slots.ts';
+import { notePostgresPrimary, postgresPeers } from './election/standing.ts';
+import { guardPostgresAgainstUnit } from './server/units.ts';
 import { formatMegabytes, type PostgresWorld, warnOnError } from './world.ts';
 
 export async function tendPostgresPrimary(

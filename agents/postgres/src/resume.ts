@@ -1,19 +1,19 @@
 /** Starts a cleanly stopped primary without recovery, so that it keeps its timeline and its unlogged tables. */
 import { fail, ok, type Result } from '@holdfast/agent';
-import { postgresTimelineOf } from './adoption.ts';
-import { readPostgresView } from './cluster.ts';
-import { checkPostgresDisks } from './disk.ts';
-import type { PostgresView } from './election.ts';
+import { postgresTimelineOf } from './data/adoption.ts';
+import { readPostgresView } from './election/cluster.ts';
+import { checkPostgresDisks } from './data/disk.ts';
+import type { PostgresView } from './election/election.ts';
 import { findPostgresHold } from './hold.ts';
-import { readStoppedPostgresView } from './inventory.ts';
-import { startPostgresJob } from './job.ts';
+import { readStoppedPostgresView } from './data/inventory.ts';
+import { startPostgresJob } from './data/job.ts';
 import { rememberPostgres } from './memory.ts';
-import { findPostgresObstacle, type PostgresStanding } from './obstacles.ts';
-import { pollPostgres } from './server.ts';
+import { findPostgresObstacle, type PostgresStanding } from './election/obstacles.ts';
+import { pollPostgres } from './server/server.ts';
 import { isOwnPostgresShutdown } from './shutdown.ts';
-import { describePostgresObstacle, readPostgresStanding } from './standing.ts';
-import { resumePostgresLines } from './start-script.ts';
-import { isNewerWalPosition } from './wal.ts';
+import { describePostgresObstacle, readPostgresStanding } from './election/standing.ts';
+import { resumePostgresLines } from './server/start-script.ts';
+import { isNewerWalPosition } from './replication/wal.ts';
 import type { PostgresWorld } from './world.ts';
 
 const POSITION_WAIT_MS = 2000;

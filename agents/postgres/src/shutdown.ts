@@ -1,10 +1,10 @@
 /** What a stopped primary leaves behind: who stopped it, where its WAL ends, and whether it may be started by hand. */
 import { createHash } from 'node:crypto';
 import { open, readFile } from 'node:fs/promises';
-import type { PostgresControl } from './control.ts';
-import { writePostgresFile } from './disk.ts';
-import { hasPostgresFile, keepPostgresStandbySignal, postgresMarks } from './marks.ts';
-import { walRecordEnd, type WalPosition, walSegmentName } from './wal.ts';
+import type { PostgresControl } from './server/control.ts';
+import { writePostgresFile } from './data/disk.ts';
+import { hasPostgresFile, keepPostgresStandbySignal, postgresMarks } from './data/marks.ts';
+import { walRecordEnd, type WalPosition, walSegmentName } from './replication/wal.ts';
 import type { PostgresWorld } from './world.ts';
 
 async function hashControlFile({ settings }: PostgresWorld): Promise<string> {

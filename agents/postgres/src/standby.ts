@@ -1,12 +1,12 @@
 /** Starts the unpromoted instance: held without a server, or as a standby with its own data or a copy. */
 import { describeFailedCommand, failed, OCF, type Outcome, success } from '@holdfast/agent';
-import { isPostgresSuperseded } from './adoption.ts';
-import { withArchiveLines } from './archive.ts';
-import { publishPostgresRole, readPostgresView, setPromotionScore } from './cluster.ts';
-import { readPostgresControl } from './control.ts';
-import { createPostgresLines, mayCreatePostgres } from './create.ts';
-import { findPostgresPrimary, type PostgresView } from './election.ts';
-import { postgresServerAt, type PostgresUpstream, readPostgresUpstream } from './facts.ts';
+import { isPostgresSuperseded } from './data/adoption.ts';
+import { withArchiveLines } from './replication/archive.ts';
+import { publishPostgresRole, readPostgresView, setPromotionScore } from './election/cluster.ts';
+import { readPostgresControl } from './server/control.ts';
+import { createPostgresLines, mayCreatePostgres } from './data/create.ts';
+import { findPostgresPrimary, type PostgresView } from './election/election.ts';
+import { postgresServerAt, type PostgresUpstream, readPostgresUpstream } from './server/facts.ts';
 import { findPostgresHold, holdPostgres, publishPostgresHold } from './hold.ts';
 import {
   findStrayPostgresFile,
@@ -16,28 +16,28 @@ import {
   publishStoppedPostgres,
   readPostgresDataVersion,
   readStoppedPostgresView,
-} from './inventory.ts';
-import { endPostgresJob, postponePostgresJob, startPostgresJob } from './job.ts';
-import { hasPostgresFile, markPostgresAlone, readPostgresAlone } from './marks.ts';
+} from './data/inventory.ts';
+import { endPostgresJob, postponePostgresJob, startPostgresJob } from './data/job.ts';
+import { hasPostgresFile, markPostgresAlone, readPostgresAlone } from './data/marks.ts';
 import { rememberPostgres } from './memory.ts';
-import { postgresConnection } from './query.ts';
-import { rejoinPostgresLines } from './rejoin-script.ts';
+import { postgresConnection } from './server/query.ts';
+import { rejoinPostgresLines } from './data/rejoin-script.ts';
 import {
   isColdPostgresCopy,
   planPostgresReplacement,
   planPostgresReturn,
   type PostgresReturn,
-} from './rejoin.ts';
-import { removeStalePostgresPidFile, stopPostgresServer } from './server.ts';
+} from './data/rejoin.ts';
+import { removeStalePostgresPidFile, stopPostgresServer } from './server/server.ts';
 import { postgresBinariesOf } from './settings.ts';
-import { ownPostgresSlot } from './slots.ts';
-import { notePostgresPrimary } from './standing.ts';
+import { ownPostgresSlot } from './slots/slots.ts';
+import { notePostgresPrimary } from './election/standing.ts';
 import {
   type PostgresFollowing,
   postgresUpstreamConnection,
   restorePostgresLines,
   standbyPostgresLines,
-} from './start-script.ts';
+} from './server/start-script.ts';
 import { isOtherNodePromoted, type PostgresWorld, runAsPostgres } from './world.ts';
 
 export const NEW_POSTGRES_COPY: PostgresReturn = {

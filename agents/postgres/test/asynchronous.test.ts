@@ -1,6 +1,6 @@
 import t from 'tap';
-import { changedPostgresLagStates, trackUnconfirmedWal } from '#src/asynchronous.js';
-import type { PostgresDataState } from '#src/election.js';
+import { changedPostgresLagStates, trackUnconfirmedWal } from '#src/replication/asynchronous.js';
+import type { PostgresDataState } from '#src/election/election.js';
 
 type Given = {
   /** The lag of hatwo, or undefined if it is not streaming. */

@@ -4,8 +4,8 @@ import {
   nodeStateOf,
   parsePostgresRole,
   publishPostgresLags,
-} from '#src/cluster.js';
-import type { PostgresRole } from '#src/election.js';
+} from '#src/election/cluster.js';
+import type { PostgresRole } from '#src/election/election.js';
 import { readPostgresAddresses } from '#src/settings.js';
 
 void t.test('a published role survives a round trip through format and parse', (t) => {

@@ -6,7 +6,7 @@ import {
   type PostgresDataState,
   postgresPromotionScore,
   type PostgresRole,
-} from '#src/election.js';
+} from '#src/election/election.js';
 
 const standby = (timeline?: number, location = 0n): PostgresRole => ({
   kind: 'standby',

@@ -1,7 +1,11 @@
 import t from 'tap';
-import type { PostgresDataState, PostgresNodeState, PostgresRole } from '#src/election.js';
-import { findPostgresObstacle, type PostgresStanding } from '#src/obstacles.js';
-import { formatPostgresReport, parsePostgresReport, type PostgresReport } from '#src/report.js';
+import type { PostgresDataState, PostgresNodeState, PostgresRole } from '#src/election/election.js';
+import { findPostgresObstacle, type PostgresStanding } from '#src/election/obstacles.js';
+import {
+  formatPostgresReport,
+  parsePostgresReport,
+  type PostgresReport,
+} from '#src/election/report.js';
 
 /** The standby hatwo is at location 100 on timeline 1; the other fields describe haone. */
 type Given = Partial<Omit<PostgresStanding, 'view'>> & {

@@ -12,8 +12,8 @@ import {
 import { join } from 'node:path';
 import { runProgram } from '@holdfast/base/test/run-program.js';
 import t, { type Test } from 'tap';
-import { type PostgresRejoin, rejoinPostgresLines } from '#src/rejoin-script.js';
-import { startPostgresLines } from '#src/start-script.js';
+import { type PostgresRejoin, rejoinPostgresLines } from '#src/data/rejoin-script.js';
+import { startPostgresLines } from '#src/server/start-script.js';
 import type { PostgresSettings, PostgresWorld } from '#src/world.js';
 
 type Programs = Readonly<

@@ -3,10 +3,10 @@ import { join } from 'node:path';
 import { createAgentTestHost } from '@holdfast/agent/test-host';
 import { agent } from '@holdfast/postgres';
 import t from 'tap';
-import type { PostgresSlot } from '#src/slot-facts.js';
-import { findHbaMethod } from '#src/hba.js';
-import { planPostgresSlots, postgresSlotName, type SlotFacts } from '#src/slots.js';
-import { findEnabledPostgresUnit } from '#src/units.js';
+import type { PostgresSlot } from '#src/slots/facts.js';
+import { findHbaMethod } from '#src/server/hba.js';
+import { planPostgresSlots, postgresSlotName, type SlotFacts } from '#src/slots/slots.js';
+import { findEnabledPostgresUnit } from '#src/server/units.js';
 import type { PostgresSettings } from '#src/world.js';
 
 const DATA = '/srv/db/main';

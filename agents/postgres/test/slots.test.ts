@@ -1,13 +1,13 @@
 /** The decisions about the operator's replication slots. */
 import t from 'tap';
-import type { PostgresSlot } from '#src/slot-facts.js';
-import { warnOfRetainedWal } from '#src/slot-warnings.js';
+import type { PostgresSlot } from '#src/slots/facts.js';
+import { warnOfRetainedWal } from '#src/slots/warnings.js';
 import {
   changedSlotSyncSettings,
   planStandbySlots,
   type StandbySlotFacts,
-} from '#src/standby-slots.js';
-import { awaitedSlotNames } from '#src/subscribers.js';
+} from '#src/slots/standby-slots.js';
+import { awaitedSlotNames } from '#src/slots/subscribers.js';
 
 const MB = 1024 * 1024;
 const OLD = { server_version_num: '150010', wal_level: 'logical', max_wal_size: '10' };

@@ -1,12 +1,12 @@
 import t from 'tap';
-import type { PostgresDataState, PostgresNodeState } from '#src/election.js';
+import type { PostgresDataState, PostgresNodeState } from '#src/election/election.js';
 import {
   nextSynchronousStep,
   type PostgresStandby,
   readSynchronousStandbyNames,
   synchronousStandbyNames,
   type SynchronousStep,
-} from '#src/synchronous.js';
+} from '#src/replication/synchronous.js';
 
 type Given = {
   readonly intact?: readonly string[];

@@ -9,7 +9,7 @@ import {
   walRangesSince,
   walRecordEnd,
   walSegmentName,
-} from '#src/wal.js';
+} from '#src/replication/wal.js';
 
 const at = (timeline: number, text: string) => ({
   timeline,

@@ -18,7 +18,7 @@ export {
   type FenceContext,
   type FenceOutcome,
   type Outlet,
-} from './fence-agent.ts';
+} from './fence/agent.ts';
 export { agentDocumentation } from './documentation.ts';
 export { type Host, hostAgentContext, type AgentContextOptions } from './host.ts';
 export {
@@ -68,7 +68,7 @@ export {
   type ParameterSpecs,
   type ParametersOf,
 } from './parameters.ts';
-export type { DeviceAnswer, PlugMeasurement, PowerState } from './power.ts';
+export type { DeviceAnswer, PlugMeasurement, PowerState } from './fence/power.ts';
 export { operationBudgetMs } from './operation-budget.ts';
 export {
   type ProcessEntry,
@@ -76,10 +76,10 @@ export {
   readProcessEntry,
   readProcessTable,
 } from './process-table.ts';
-export type { ServiceProcess } from './service-process.ts';
-export { startServiceProcess } from './service-start.ts';
-export { findServiceProcess, monitorServiceProcess } from './service-state.ts';
-export { stopServiceProcess } from './service-stop.ts';
+export type { ServiceProcess } from './service/process.ts';
+export { startServiceProcess } from './service/start.ts';
+export { findServiceProcess, monitorServiceProcess } from './service/state.ts';
+export { stopServiceProcess } from './service/stop.ts';
 export { agentSecretMask, performTraced } from './trace.ts';
 export { describeFailedCommand } from './agent-context.ts';
 export type {
@@ -94,4 +94,4 @@ export type {
 // Names from version 0.1.0, kept for agents that use them.
 export { type AgentContextOptions as WorldOptions, hostAgentContext as hostWorld } from './host.ts';
 export type { AgentContext as World } from './agent-context.ts';
-export { unlessAborted } from './fence-guards.ts';
+export { unlessAborted } from './fence/guards.ts';

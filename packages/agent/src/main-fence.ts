@@ -1,6 +1,6 @@
 /** Runs a fence agent as an executable, which takes `name=value` lines on stdin or long options. */
 import type { Given } from './check.ts';
-import type { FenceAgent } from './fence-agent.ts';
+import type { FenceAgent } from './fence/agent.ts';
 import { type Host, hostAgentContext } from './host.ts';
 import type { Shell } from './main-ocf.ts';
 

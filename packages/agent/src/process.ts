@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { isMainThread } from 'node:worker_threads';
 import { monotonicNow, wallClockNow } from '@holdfast/base';
 import type { Agent } from './agent.ts';
-import type { FenceAgent } from './fence-agent.ts';
+import type { FenceAgent } from './fence/agent.ts';
 import type { Host } from './host.ts';
 import { fenceMain } from './main-fence.ts';
 import { ocfMain, type Shell } from './main-ocf.ts';

@@ -3,10 +3,10 @@
  * checksum of the rest of the file.
  */
 import { fail, ok, type Result, sha256 } from '@holdfast/base';
-import { compareCibVersions, readCibVersion } from './version.ts';
-import { formatCib } from './xml-format.ts';
-import { parseXml } from './xml-parse.ts';
-import type { XmlElement } from './xml.ts';
+import { compareCibVersions, readCibVersion } from './model/version.ts';
+import { formatCib } from './xml/format.ts';
+import { parseXml } from './xml/parse.ts';
+import type { XmlElement } from './xml/xml.ts';
 
 export type CibFileFault =
   | { readonly kind: 'checksum'; readonly expected: string; readonly found: string }

@@ -20,17 +20,22 @@ export {
   maskCibSecrets,
 } from './access/secrets.ts';
 export { aclVisibleCib } from './access/visible.ts';
-export { cibBundleCounts } from './bundle-counts.ts';
-export { addRuleDuration, dateSpecFieldsOf, parseRuleDate, type RuleDuration } from './calendar.ts';
-export { type RuleDateContext, ruleDatePhase } from './rule-dates.ts';
+export { cibBundleCounts } from './model/bundle-counts.ts';
+export {
+  addRuleDuration,
+  dateSpecFieldsOf,
+  parseRuleDate,
+  type RuleDuration,
+} from './rules/calendar.ts';
+export { type RuleDateContext, ruleDatePhase } from './rules/dates.ts';
 export {
   cibInHostTimeZone,
   localDateExpression,
   verifyRuleTimeZone,
   withDefaultTimeZone,
   withRuleTimeZone,
-} from './rule-time-zone.ts';
-export { hostTimeZone } from './time-zone.ts';
+} from './rules/zone-dependent-dates.ts';
+export { hostTimeZone } from './rules/time-zone.ts';
 export {
   applyCibChange,
   type CibChangeConflict,
@@ -44,7 +49,7 @@ export {
   cibConfigurationElement,
   isEmptyCibChange,
 } from './change/cib-change.ts';
-export { changedCibObjects } from './changed-objects.ts';
+export { changedCibObjects } from './change/changed-objects.ts';
 export {
   cibFileChecksum,
   decodeCibFile,
@@ -61,16 +66,16 @@ export {
   setNodeAttribute,
   setNvPair,
   setCibClusterProperty,
-} from './edits.ts';
-export { cibElementId } from './element-id.ts';
-export { everyResource } from './every-resource.ts';
+} from './change/edits.ts';
+export { cibElementId } from './change/element-id.ts';
+export { everyResource } from './model/every-resource.ts';
 export {
   type ManualMove,
   manualMoveComment,
   manualMoveKind,
   readManualMove,
   removeCibConstraints,
-} from './manual-move.ts';
+} from './change/manual-move.ts';
 export { type CibFault, describeCibFault } from './fault.ts';
 export type {
   CibAlert,
@@ -96,9 +101,14 @@ export type {
   RuleExpression,
   TicketConstraint,
   CibVersion,
-} from './model.ts';
-export { findOption, type CibOption, type OptionType, type CibOptionValueOf } from './option.ts';
-export { effectiveOptionItems, optionNames, unifyOptionName } from './option-names.ts';
+} from './model/model.ts';
+export {
+  findOption,
+  type CibOption,
+  type OptionType,
+  type CibOptionValueOf,
+} from './options/option.ts';
+export { effectiveOptionItems, optionNames, unifyOptionName } from './options/names.ts';
 export { changeCib } from './operations/change.ts';
 export { cibDigest, cibFileDigest } from './operations/digest.ts';
 export { writeCibDiff } from './operations/diff.ts';
@@ -111,9 +121,13 @@ export {
 } from './operations/operation.ts';
 export { queryCib, queryCibPaths } from './operations/query.ts';
 export { SECTION_NAMES } from './operations/sections.ts';
-export { expectedOptionValue, type OptionValueFault, optionValueFault } from './option-faults.ts';
-export { compilePosixRegex, POSIX_REGEX_LIMITS } from './posix-regex.ts';
-export { namesMatchingPattern, PATTERN_STEPS_MAX, searchPattern } from './posix-regex-search.ts';
+export { expectedOptionValue, type OptionValueFault, optionValueFault } from './options/faults.ts';
+export { compilePosixRegex, POSIX_REGEX_LIMITS } from './rules/posix-regex.ts';
+export {
+  namesMatchingPattern,
+  PATTERN_STEPS_MAX,
+  searchPattern,
+} from './rules/posix-regex-search.ts';
 export {
   applyPatch,
   type ChildPatch,
@@ -123,7 +137,7 @@ export {
   type ElementPatch,
   isEmptyPatch,
   type PatchFault,
-} from './patch.ts';
+} from './change/patch.ts';
 export {
   type Cib,
   describeCibReadFault,
@@ -132,8 +146,8 @@ export {
   readCibElement,
   type CibDocument,
   type CibReadFault,
-} from './read.ts';
-export { lastCibChange } from './last-change.ts';
+} from './read/read.ts';
+export { lastCibChange } from './model/last-change.ts';
 export {
   integerPrefix,
   parseBoolean,
@@ -141,8 +155,8 @@ export {
   parseDurationLeniently,
   parseCibScore,
   type Role,
-} from './literals.ts';
-export { readCibStatus, statusToXml } from './read-status.ts';
+} from './model/literals.ts';
+export { readCibStatus, statusToXml } from './read/status.ts';
 export {
   CIB_FILE_VARIABLES,
   cibFileOfEnvironment,
@@ -150,7 +164,7 @@ export {
   shadowCibOriginPath,
   shadowCibPath,
 } from './shadow-cib.ts';
-export { expandSubmatches, ruleMatches, nextRuleChange, type RuleContext } from './rules.ts';
+export { expandSubmatches, ruleMatches, nextRuleChange, type RuleContext } from './rules/rules.ts';
 export {
   type HistoryEntry,
   type CibNodeState,
@@ -158,14 +172,14 @@ export {
   type ResourceHistory,
   type CibStatus,
   type TicketState,
-} from './status-model.ts';
+} from './model/status-model.ts';
 export {
   META_ATTRIBUTES,
   NODE_ATTRIBUTES,
   OP_ATTRIBUTES,
   RECOMMENDED_FAILURE_POLICY,
   CLUSTER_PROPERTIES,
-} from './option-table.ts';
+} from './options/table.ts';
 export {
   alertOption,
   type CibClusterOption,
@@ -182,10 +196,10 @@ export {
   type CibOperationOptionName,
   operationOptionValue,
   writtenMetaOption,
-} from './typed-options.ts';
-export { addMissingValues, hasRule, mergeNvSets } from './merge-nvsets.ts';
-export { CLONE_INSTANCES_MAX } from './verify-amounts.ts';
-export { instanceAttributesOf, metaAttributesOf } from './merged-attributes.ts';
+} from './options/typed-options.ts';
+export { addMissingValues, hasRule, mergeNvSets } from './options/merge-nvsets.ts';
+export { CLONE_INSTANCES_MAX } from './verify/amounts.ts';
+export { instanceAttributesOf, metaAttributesOf } from './options/merged-attributes.ts';
 export {
   compareCibVersions,
   formatCibVersion,
@@ -193,15 +207,15 @@ export {
   readCibVersion,
   type CibVersionFault,
   staleCibBase,
-} from './version.ts';
-export { uniqueCibId } from './read-context.ts';
-export { unreadableOptionValues, verifyConfiguration } from './verify.ts';
-export { configuredTimeoutMs, DEFAULT_OPERATION_TIMEOUT_MS } from './configured-timeout.ts';
-export { verifyCibCorosyncClients } from './verify-corosync-clients.ts';
-export { cibNodeAttributeFault } from './verify-option-values.ts';
-export { verifyXmlText } from './verify-text.ts';
-export { findNonXmlCharacter, formatCib, formatXml, xmlTextOf } from './xml-format.ts';
-export { parseXml, type XmlFault, type XmlLimits } from './xml-parse.ts';
+} from './model/version.ts';
+export { uniqueCibId } from './read/context.ts';
+export { unreadableOptionValues, verifyConfiguration } from './verify/verify.ts';
+export { configuredTimeoutMs, DEFAULT_OPERATION_TIMEOUT_MS } from './options/configured-timeout.ts';
+export { verifyCibCorosyncClients } from './verify/corosync-clients.ts';
+export { cibNodeAttributeFault } from './verify/option-values.ts';
+export { verifyXmlText } from './verify/text.ts';
+export { findNonXmlCharacter, formatCib, formatXml, xmlTextOf } from './xml/format.ts';
+export { parseXml, type XmlFault, type XmlLimits } from './xml/parse.ts';
 export {
   changeChild,
   childElements,
@@ -212,12 +226,16 @@ export {
   sameXml,
   withAttributes,
   withChildren,
-} from './xml-walk.ts';
-export type { XmlElement, XmlNode } from './xml.ts';
+} from './xml/walk.ts';
+export type { XmlElement, XmlNode } from './xml/xml.ts';
 export { selectXml, type XmlMatch, type XmlPlace, type XPathProblem } from './xpath/select.ts';
 export * from './released.ts';
-export { isCibNodeDaemonStopped, isCibNodeDown, mayResourceBeActive } from './node-presence.ts';
-export { impliedNodeNames } from './node-names.ts';
+export {
+  isCibNodeDaemonStopped,
+  isCibNodeDown,
+  mayResourceBeActive,
+} from './model/node-presence.ts';
+export { impliedNodeNames } from './model/node-names.ts';
 export { DRBD_FENCE_PREFIX, findCibDataRecords } from './records/find-records.ts';
 export {
   type CibWithRecords,

@@ -1,7 +1,7 @@
 /** Tests that every setting that the cluster accepts but does not implement is reported. */
 import { readFileSync } from 'node:fs';
 import { describeCibFault, verifyConfiguration } from '@holdfast/cib';
-import { NOT_CARRIED_OUT } from '#src/verify-not-carried-out.js';
+import { NOT_CARRIED_OUT } from '#src/verify/not-carried-out.js';
 import t from 'tap';
 import { cibWith, COLLECTIONS, parsed, primitive } from './support/cases.js';
 

@@ -1,8 +1,8 @@
 /** Tests that the fast parser agrees with the strict parser on every document that it accepts. */
 import fc from 'fast-check';
 import t from 'tap';
-import { parseXmlStrictly } from '#src/xml-parse.js';
-import { parsePlainXml } from '#src/xml-plain.js';
+import { parseXmlStrictly } from '#src/xml/parse.js';
+import { parsePlainXml } from '#src/xml/plain.js';
 import { COLLECTIONS } from './support/cases.js';
 
 const LIMITS = { lengthMax: 1_000_000, depthMax: 4 };

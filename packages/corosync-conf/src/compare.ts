@@ -1,5 +1,5 @@
 /** Compares two configurations to find what changed, and which changes a running daemon can apply. */
-import { HEURISTICS_PATH } from './heuristics-section.ts';
+import { HEURISTICS_PATH } from './sections/heuristics.ts';
 import type { ConfNode, CorosyncConf, LinkConf, QuorumConf, TotemConf } from './model.ts';
 
 /**

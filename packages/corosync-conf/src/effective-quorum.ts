@@ -4,7 +4,7 @@
  * rejected at startup.
  */
 import { fail, type Milliseconds, type NodeId, ok, type Result } from '@holdfast/base';
-import { checkDevice } from './device-checks.ts';
+import { checkDevice } from './check/device-checks.ts';
 import {
   addFault,
   addWarning,

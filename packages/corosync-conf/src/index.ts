@@ -1,4 +1,4 @@
-export { isLoopback } from './address-advice.ts';
+export { isLoopback } from './check/address-advice.ts';
 export { differingConfSections, confSectionDigests } from './conf-digests.ts';
 export {
   compareConf,
@@ -11,25 +11,25 @@ export {
   confArbitratorDevice,
   confDeviceHeartbeatMs,
   confArbitratorTimes,
-} from './device-checks.ts';
-export { getConfValues, setConfValue } from './edit.ts';
-export { type ConfArbitrator, setConfArbitrator } from './edit-device.ts';
+} from './check/device-checks.ts';
+export { getConfValues, setConfValue } from './edit/edit.ts';
+export { type ConfArbitrator, setConfArbitrator } from './edit/device.ts';
 export {
   addConfLink,
   CONF_LINK_OPTIONS,
   type ConfLinkOption,
   removeConfLink,
   updateConfLink,
-} from './edit-links.ts';
-export { addConfNode, removeConfNode } from './edit-nodes.ts';
+} from './edit/links.ts';
+export { addConfNode, removeConfNode } from './edit/nodes.ts';
 export { type EffectiveQuorumConf, effectiveQuorumConf } from './effective-quorum.ts';
 export { describeConfFault } from './fault.ts';
 export { findLocalConfNode } from './local-node.ts';
 export type { ConfNode, CorosyncConf, QuorumDeviceNetConf } from './model.ts';
-export { corosyncConfFaultsOnHost, type CorosyncConfHostView } from './on-host.ts';
-export { type ConfExternalNeeds, confExternalNeeds } from './external-needs.ts';
+export { corosyncConfFaultsOnHost, type CorosyncConfHostView } from './check/on-host.ts';
+export { type ConfExternalNeeds, confExternalNeeds } from './check/external-needs.ts';
 export { isConfOfOtherCluster, REPLACED_CONF_SUFFIX } from './ownership.ts';
 export { parseCorosyncConf } from './parse.ts';
 export { describeCorosyncQuorumRules } from './rules.ts';
 export { COROSYNC_CONF_PATH, COROSYNC_CONF_PLACES, HOLDFAST_CONF_PATH } from './paths.ts';
-export { CONF_NODES_MAX } from './nodelist.ts';
+export { CONF_NODES_MAX } from './sections/nodelist.ts';

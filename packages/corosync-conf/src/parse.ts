@@ -1,16 +1,16 @@
 /** Strict parser for corosync.conf. It reports all errors and warnings at once, each with its line number. */
 import { fail, ok, type Result } from '@holdfast/base';
-import { adviseAddresses } from './address-advice.ts';
-import { findConfMistakes } from './advice.ts';
-import { type CheckedSection, checkCorosyncConfFile, mergedSections } from './check.ts';
-import { checkDeviceTimes } from './device-checks.ts';
+import { adviseAddresses } from './check/address-advice.ts';
+import { findConfMistakes } from './check/advice.ts';
+import { type CheckedSection, checkCorosyncConfFile, mergedSections } from './check/check.ts';
+import { checkDeviceTimes } from './check/device-checks.ts';
 import { deriveQuorumConf } from './effective-quorum.ts';
 import { asWarning, type ConfFault, newConfFindings } from './fault.ts';
 import type { CorosyncConf } from './model.ts';
-import { readNodelist } from './nodelist.ts';
-import { readDefaultVotes, readQuorumSection } from './quorum-section.ts';
+import { readNodelist } from './sections/nodelist.ts';
+import { readDefaultVotes, readQuorumSection } from './sections/quorum.ts';
 import { parseSyntax } from './syntax.ts';
-import { isWithoutKnet, readTotemSection } from './totem.ts';
+import { isWithoutKnet, readTotemSection } from './sections/totem.ts';
 
 /**
  * Returns the configuration, or all errors in file order. `file` is used only in messages.

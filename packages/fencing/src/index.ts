@@ -44,7 +44,7 @@ export {
   completedFenceLevels,
   fencingTopologyCommand,
   isPartialFencingLevel,
-} from './verify-supplies.ts';
+} from './verify/supplies.ts';
 export { fenceHeadStartMs, waitOfFenceLevel } from './level-wait.ts';
 export { deniedLoginRetryMs } from './login-retry.ts';
 export { type PowerQueryKind, powerQueryKindOf, withAgentKinds } from './power-queries.ts';
@@ -80,9 +80,9 @@ export {
   cibFaultsWithArbitrator,
   verifyCibWithFencing,
   verifyFencing,
-} from './verify.ts';
+} from './verify/verify.ts';
 export type { FencingRingTimes } from './watchdog.ts';
-export type { FencingSurroundings } from './verify-live-cluster.ts';
+export type { FencingSurroundings } from './verify/live-cluster.ts';
 export {
   checkSbdWatch,
   type SbdAnnouncement,

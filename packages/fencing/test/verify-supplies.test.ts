@@ -1,7 +1,7 @@
 /** Tests the warning about levels that leave one of a node's power supplies or storage paths connected. */
 import { nodeName } from '@holdfast/base';
 import type { FenceDevice, FenceLevel } from '@holdfast/fencing';
-import { checkSupplies } from '#src/verify-supplies.js';
+import { checkSupplies } from '#src/verify/supplies.js';
 import t from 'tap';
 import { config, device, level } from './support/device.js';
 

@@ -1,14 +1,14 @@
 /** The device kinds available in a scenario, with their options and the functions that start them. */
 import { fail, ok, type Result } from '@holdfast/base';
 import type { OutletBank } from './bank.ts';
-import { SIMULATED_BMC_FIELDS, simulatedBmcConfig } from './bmc-config.ts';
-import { startSimulatedBmc } from './bmc-server.ts';
-import { type ConsoleConfig, ConsoleServer } from './console-server.ts';
-import { findSimulatedPduFamily, SIMULATED_SNMP_FAMILIES } from './families.ts';
+import { SIMULATED_BMC_FIELDS, simulatedBmcConfig } from './bmc/config.ts';
+import { startSimulatedBmc } from './bmc/server.ts';
+import { type ConsoleConfig, ConsoleServer } from './console/server.ts';
+import { findSimulatedPduFamily, SIMULATED_SNMP_FAMILIES } from './snmp/families.ts';
 import * as field from './fields.ts';
-import { REDFISH_FIELDS, type RedfishConfig } from './redfish-config.ts';
-import { startRedfish } from './redfish-server.ts';
-import { AUTH_PROTOCOLS, PRIV_PROTOCOLS, type SnmpUser, startSnmpAgent } from './snmp-agent.ts';
+import { REDFISH_FIELDS, type RedfishConfig } from './redfish/config.ts';
+import { startRedfish } from './redfish/server.ts';
+import { AUTH_PROTOCOLS, PRIV_PROTOCOLS, type SnmpUser, startSnmpAgent } from './snmp/agent.ts';
 
 export type DeviceServer = {
   close(): Promise<void>;

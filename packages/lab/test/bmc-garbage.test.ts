@@ -9,9 +9,9 @@ import {
 } from '@holdfast/ipmi';
 import fc from 'fast-check';
 import t from 'tap';
-import { simulateBmcAnswer, makeSimulatedBmc } from '#src/bmc.js';
-import { simulatedBmcConfig } from '#src/bmc-config.js';
-import type { SimulatedBmcWorld } from '#src/bmc-state.js';
+import { simulateBmcAnswer, makeSimulatedBmc } from '#src/bmc/bmc.js';
+import { simulatedBmcConfig } from '#src/bmc/config.js';
+import type { SimulatedBmcWorld } from '#src/bmc/state.js';
 
 const USERS = [{ name: 'admin', password: 'secret', privilege: 'administrator' }];
 const NOW = instant(0);

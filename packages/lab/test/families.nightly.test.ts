@@ -1,6 +1,6 @@
 /** Tests every simulated PDU family against Holdfast's agent, which has its own table of families. */
 import t from 'tap';
-import { SIMULATED_PDU_FAMILIES } from '#src/families.js';
+import { SIMULATED_PDU_FAMILIES } from '#src/snmp/families.js';
 import { bench, runAgent } from './bench.ts';
 
 const MACHINES = [{ name: 'haone' }, { name: 'hatwo' }];

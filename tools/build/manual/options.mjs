@@ -1,5 +1,5 @@
 // Generates the reference of configuration options from the tables that validate them.
-import * as cib from '../../../packages/cib/dist/option-table.js';
+import * as cib from '../../../packages/cib/dist/options/table.js';
 import { COROSYNC_CONF_SCHEMA } from '../../../packages/corosync-conf/dist/schema.js';
 import { FENCING_PARAMETERS } from '../../../packages/fencing/dist/parameters.js';
 import { code, escape, page, table } from './markdown.mjs';

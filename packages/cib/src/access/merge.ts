@@ -1,6 +1,6 @@
 /** Merges an edit made by a user who could see only part of the CIB, leaving the hidden parts unchanged. */
-import { withAttributes, withChildren } from '../xml-walk.ts';
-import type { XmlElement, XmlNode } from '../xml.ts';
+import { withAttributes, withChildren } from '../xml/walk.ts';
+import type { XmlElement, XmlNode } from '../xml/xml.ts';
 import { type AclMarks, type AclPermission, type AclRight, markAclRights } from './permissions.ts';
 import { isMaskedValueOf } from './secrets.ts';
 import { aclVisibleElement } from './visible.ts';

@@ -1,7 +1,7 @@
 /** Determines which ACL rules of a CIB apply to a user and which elements they select. */
 import { ownValue } from '@holdfast/base';
-import { childElements, firstChild } from '../xml-walk.ts';
-import type { XmlElement } from '../xml.ts';
+import { childElements, firstChild } from '../xml/walk.ts';
+import type { XmlElement } from '../xml/xml.ts';
 import { newXmlSelector, selectXmlWith, type XmlPlace, type XmlSelector } from '../xpath/select.ts';
 
 /** A host user account and the names of its groups. */

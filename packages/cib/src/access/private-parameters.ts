@@ -2,10 +2,10 @@
  * Finds the parameters that an agent's metadata declares as private, and determines which agents' metadata must be
  * read.
  */
-import { parseBoolean } from '../literals.ts';
-import { parseXml } from '../xml-parse.ts';
-import { childElements, everyElement, firstChild } from '../xml-walk.ts';
-import type { XmlElement } from '../xml.ts';
+import { parseBoolean } from '../model/literals.ts';
+import { parseXml } from '../xml/parse.ts';
+import { childElements, everyElement, firstChild } from '../xml/walk.ts';
+import type { XmlElement } from '../xml/xml.ts';
 
 /** Returns the names of the parameters with `private="1"`, including their old names. */
 export function privateAgentParameters(metadata: string | undefined): readonly string[] {

@@ -1,7 +1,7 @@
 /** Checks whether ACLs allow a CIB change. */
 import { fail, ok, type Result } from '@holdfast/base';
-import { childElements } from '../xml-walk.ts';
-import type { XmlElement } from '../xml.ts';
+import { childElements } from '../xml/walk.ts';
+import type { XmlElement } from '../xml/xml.ts';
 import { aclIdentityOf, appendTo, mergeAclEdit } from './merge.ts';
 import { type AclMarks, type AclPermission, type AclRight, markAclRights } from './permissions.ts';
 

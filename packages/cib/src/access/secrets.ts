@@ -6,8 +6,8 @@ import {
   SECRET_MASK,
   secretsInValue,
 } from '@holdfast/base';
-import { everyElement, withAttributes, withChildren } from '../xml-walk.ts';
-import type { XmlElement } from '../xml.ts';
+import { everyElement, withAttributes, withChildren } from '../xml/walk.ts';
+import type { XmlElement } from '../xml/xml.ts';
 
 /** These digests are computed from all parameters, so they could be used to guess passwords offline. */
 const DIGESTS: readonly string[] = ['op-digest', 'op-restart-digest'];

@@ -1,6 +1,6 @@
 /** Filters a CIB for a user who is subject to ACLs. */
-import { withChildren } from '../xml-walk.ts';
-import type { XmlElement, XmlNode } from '../xml.ts';
+import { withChildren } from '../xml/walk.ts';
+import type { XmlElement, XmlNode } from '../xml/xml.ts';
 import { type AclMarks, type AclPermission, type AclRight, markAclRights } from './permissions.ts';
 import { elementMasker, type ElementMasker, maskXmlTree } from './secrets.ts';
 

@@ -5,8 +5,8 @@
  * behavior of this file may therefore change only together with that version.
  */
 import { fail, ok, type Result } from '@holdfast/base';
-import { sameXml, withChildren } from '../xml-walk.ts';
-import type { XmlElement, XmlNode } from '../xml.ts';
+import { sameXml, withChildren } from '../xml/walk.ts';
+import type { XmlElement, XmlNode } from '../xml/xml.ts';
 import {
   type CibChange,
   cibChangeBetween,

@@ -8,9 +8,9 @@
  * Every member runs this check at the same point in the message order. As in `apply-cib-change.ts`, the results must
  * therefore stay the same within a protocol version.
  */
-import { uniqueCibId } from '../read-context.ts';
-import { everyElement } from '../xml-walk.ts';
-import type { XmlElement, XmlNode } from '../xml.ts';
+import { uniqueCibId } from '../read/context.ts';
+import { everyElement } from '../xml/walk.ts';
+import type { XmlElement, XmlNode } from '../xml/xml.ts';
 import type { CibChange } from './cib-change.ts';
 
 /**

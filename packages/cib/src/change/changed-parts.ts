@@ -1,6 +1,6 @@
 /** A change as a client sends it: the document before and after, with most unchanged parts omitted. */
-import { sameXml, withChildren } from '../xml-walk.ts';
-import type { XmlElement, XmlNode } from '../xml.ts';
+import { sameXml, withChildren } from '../xml/walk.ts';
+import type { XmlElement, XmlNode } from '../xml/xml.ts';
 import { childrenByKey, hasCibOrder, isSameList } from './cib-change.ts';
 
 type BothVersions = { readonly before: XmlElement; readonly after: XmlElement };

@@ -2,8 +2,8 @@
  * A configuration change that addresses elements by name and ID instead of by position. It can be applied to a later
  * version than the one it was computed from, as long as no other change has touched the same parts.
  */
-import { firstChild, newXmlElement, sameXml } from '../xml-walk.ts';
-import type { XmlElement, XmlNode } from '../xml.ts';
+import { firstChild, newXmlElement, sameXml } from '../xml/walk.ts';
+import type { XmlElement, XmlNode } from '../xml/xml.ts';
 
 /** The change to one element. */
 export type CibChange = {

@@ -1,7 +1,7 @@
 /** Applies one operation to a CIB and returns the resulting tree, without the usual version increment. */
 import { fail, ok, type Result } from '@holdfast/base';
-import { changeChild, newXmlElement, withChildren } from '../xml-walk.ts';
-import type { XmlElement } from '../xml.ts';
+import { changeChild, newXmlElement, withChildren } from '../xml/walk.ts';
+import type { XmlElement } from '../xml/xml.ts';
 import { applyCibDiff } from './diff-apply.ts';
 import { isNamedBy, isSameObject, matchesElement, describeElement } from './match.ts';
 import { mergeElement, newElementFrom } from './merge.ts';

@@ -1,8 +1,8 @@
 /** Applies operations to a CIB atomically and increments the CIB's version once (C8.2). */
 import { fail, ok, type Result } from '@holdfast/base';
-import { compareCibVersions, formatCibVersion, readCibVersion } from '../version.ts';
-import { firstChild, sameXml } from '../xml-walk.ts';
-import type { XmlElement } from '../xml.ts';
+import { compareCibVersions, formatCibVersion, readCibVersion } from '../model/version.ts';
+import { firstChild, sameXml } from '../xml/walk.ts';
+import type { XmlElement } from '../xml/xml.ts';
 import { applyOperation } from './apply.ts';
 import type { CibOperation, CibOperationFault } from './operation.ts';
 

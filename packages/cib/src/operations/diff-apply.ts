@@ -1,8 +1,8 @@
 /** Applies a format 2 diff atomically. */
 import { fail, ok, type Result } from '@holdfast/base';
-import { compareCibVersions, formatCibVersion, readCibVersion } from '../version.ts';
-import { childElements, firstChild, withChildren } from '../xml-walk.ts';
-import type { XmlElement, XmlNode } from '../xml.ts';
+import { compareCibVersions, formatCibVersion, readCibVersion } from '../model/version.ts';
+import { childElements, firstChild, withChildren } from '../xml/walk.ts';
+import type { XmlElement, XmlNode } from '../xml/xml.ts';
 import type { XmlPlace } from '../xpath/select.ts';
 import { cibDigest } from './digest.ts';
 import type { CibOperationFault } from './operation.ts';

@@ -1,8 +1,8 @@
 /** Computes the diff of two CIBs in format 2, which `crm_diff` writes and `cibadmin --patch` reads. */
 import { ownValue } from '@holdfast/base';
-import { newXmlElement } from '../xml-walk.ts';
-import { readCibVersion } from '../version.ts';
-import type { XmlElement, XmlNode } from '../xml.ts';
+import { newXmlElement } from '../xml/walk.ts';
+import { readCibVersion } from '../model/version.ts';
+import type { XmlElement, XmlNode } from '../xml/xml.ts';
 import { pathStepOf } from './places.ts';
 
 /** Returns the diff, or undefined if the CIBs are identical. Text between elements is ignored. */

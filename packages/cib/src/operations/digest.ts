@@ -1,8 +1,8 @@
 /** Checksums of CIBs (C8.4.5, C8.5.3), as Pacemaker's tools show them. */
 import { md5 } from '@holdfast/base';
-import { formatXmlCompactly } from '../xml-format.ts';
-import { withChildren } from '../xml-walk.ts';
-import type { XmlElement } from '../xml.ts';
+import { formatXmlCompactly } from '../xml/format.ts';
+import { withChildren } from '../xml/walk.ts';
+import type { XmlElement } from '../xml/xml.ts';
 
 /**
  * Attributes that record who changed the CIB and when. They may differ between members and are excluded from the

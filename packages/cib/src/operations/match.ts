@@ -1,5 +1,5 @@
 /** Determines whether two elements represent the same object. */
-import type { XmlElement } from '../xml.ts';
+import type { XmlElement } from '../xml/xml.ts';
 
 /** Returns whether both elements have the same name and ID. Two missing IDs count as equal. */
 export function isSameObject(a: XmlElement, b: XmlElement): boolean {

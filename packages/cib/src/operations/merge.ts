@@ -1,8 +1,8 @@
 /** Merges one element into another. Attributes are set and children are merged or added, but nothing is removed. */
 import { score, ownValue } from '@holdfast/base';
-import { parseCibScore } from '../literals.ts';
-import { withChildren } from '../xml-walk.ts';
-import type { XmlElement, XmlNode } from '../xml.ts';
+import { parseCibScore } from '../model/literals.ts';
+import { withChildren } from '../xml/walk.ts';
+import type { XmlElement, XmlNode } from '../xml/xml.ts';
 import { isSameObject } from './match.ts';
 
 export function mergeElement(target: XmlElement, data: XmlElement): XmlElement {

@@ -1,6 +1,6 @@
 /** The operations on a CIB and the reasons why they can be rejected. */
 import type { XPathProblem } from '../xpath/select.ts';
-import type { XmlElement } from '../xml.ts';
+import type { XmlElement } from '../xml/xml.ts';
 import { SECTION_NAMES } from './sections.ts';
 
 /** The part of the CIB that an operation applies to. The section `cib` means the whole document. */

@@ -1,7 +1,7 @@
 /** Finds and replaces elements by their position in a tree. */
-import { childElements, withChildren } from '../xml-walk.ts';
+import { childElements, withChildren } from '../xml/walk.ts';
 import type { XmlPlace } from '../xpath/select.ts';
-import type { XmlElement } from '../xml.ts';
+import type { XmlElement } from '../xml/xml.ts';
 
 export function elementAt(root: XmlElement, place: XmlPlace): XmlElement | undefined {
   let found: XmlElement | undefined = root;

@@ -1,7 +1,7 @@
 /** Queries parts of a CIB, as `cibadmin --query` does. */
 import { fail, ok, type Result } from '@holdfast/base';
-import { newXmlElement, withChildren } from '../xml-walk.ts';
-import type { XmlElement } from '../xml.ts';
+import { newXmlElement, withChildren } from '../xml/walk.ts';
+import type { XmlElement } from '../xml/xml.ts';
 import { selectXml, type XmlPlace } from '../xpath/select.ts';
 import type { CibOperationFault, CibScope } from './operation.ts';
 import { elementAt, writePath } from './places.ts';

@@ -1,6 +1,6 @@
 /** The CIB sections that a command can be restricted to. */
-import { firstChild } from '../xml-walk.ts';
-import type { XmlElement } from '../xml.ts';
+import { firstChild } from '../xml/walk.ts';
+import type { XmlElement } from '../xml/xml.ts';
 
 const IN_CONFIGURATION = [
   'crm_config',

@@ -1,6 +1,6 @@
 /** Keeps the constraints of DRBD's fence-peer handler valid while their clone is deleted, restored or renamed. */
-import { everyElement } from '../xml-walk.ts';
-import type { XmlElement } from '../xml.ts';
+import { everyElement } from '../xml/walk.ts';
+import type { XmlElement } from '../xml/xml.ts';
 import { DRBD_FENCE_PREFIX, sectionElements } from './find-records.ts';
 
 /** Returns the ID of the clone that the constraint applies to. */

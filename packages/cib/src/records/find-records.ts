@@ -4,8 +4,8 @@
  * again.
  */
 import { cibConfigurationElement } from '../change/cib-change.ts';
-import { childElements, everyElement, firstChild } from '../xml-walk.ts';
-import type { XmlElement } from '../xml.ts';
+import { childElements, everyElement, firstChild } from '../xml/walk.ts';
+import type { XmlElement } from '../xml/xml.ts';
 
 /** DRBD's fence-peer handler adds a constraint with this prefix while only one copy receives the writes. */
 export const DRBD_FENCE_PREFIX = 'drbd-fence-by-handler-';

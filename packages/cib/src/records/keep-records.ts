@@ -1,8 +1,8 @@
 /** Carries the current data records over a change of the configuration. */
 import { cibConfigurationElement } from '../change/cib-change.ts';
-import { changeSection, setNvPair } from '../edits.ts';
-import { childElements, replaceChild, sameXml, withChildren } from '../xml-walk.ts';
-import type { XmlElement, XmlNode } from '../xml.ts';
+import { changeSection, setNvPair } from '../change/edits.ts';
+import { childElements, replaceChild, sameXml, withChildren } from '../xml/walk.ts';
+import type { XmlElement, XmlNode } from '../xml/xml.ts';
 import { fenceConstraintFor, findFencedClone } from './fence-constraints.ts';
 import {
   type AttributeRecord,

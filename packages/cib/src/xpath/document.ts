@@ -1,6 +1,6 @@
 /** Flattens a tree into a list in document order, so that node sets can be sorted lists of indexes. */
 import { spendSteps, type WorkBudget } from '../work-budget.ts';
-import type { XmlElement, XmlNode } from '../xml.ts';
+import type { XmlElement, XmlNode } from '../xml/xml.ts';
 
 export type DocumentNode = {
   readonly kind: 'root' | 'element' | 'attribute' | 'text' | 'comment';

@@ -1,7 +1,7 @@
 /** Selects elements and attributes of a tree with XPath. */
 import { fail, ok, type Result } from '@holdfast/base';
 import { withinBudget, type WorkBudget } from '../work-budget.ts';
-import type { XmlElement } from '../xml.ts';
+import type { XmlElement } from '../xml/xml.ts';
 import { type DocumentNode, documentNodesOf, type XmlDocument } from './document.ts';
 import { evaluateXPath } from './evaluate.ts';
 import { parseXPath } from './parse.ts';

@@ -7,10 +7,10 @@ import {
   reportShellDaemonFault,
   type CrmShell,
 } from '../../core/shell.ts';
-import { clusterAdmitCommand } from './setup/admit-command.ts';
+import { clusterAdmitCommand } from './setup/join/admit-command.ts';
 import { clusterInitCommand } from './setup/init-command.ts';
-import { clusterInviteCommand } from './setup/invite-command.ts';
-import { clusterJoinCommand } from './setup/join-command.ts';
+import { clusterInviteCommand } from './setup/join/invite-command.ts';
+import { clusterJoinCommand } from './setup/join/command.ts';
 import { clusterTrustCommand } from './setup/trust-command.ts';
 import { CLUSTER_BACKUP_COMMANDS } from './backup/commands.ts';
 import { CLUSTER_SERVICE_COMMANDS } from './service.ts';

@@ -53,7 +53,7 @@ import {
   type ShellExitCode,
 } from '../../core/shell.ts';
 import { NODE_STOP_MS_MAX } from './service-on-nodes.ts';
-import { revokeOnRemainingNodes, revokeOnRemovedNode } from './setup/ssh-revocation.ts';
+import { revokeOnRemainingNodes, revokeOnRemovedNode } from './setup/ssh/revocation.ts';
 import { writeConfOnNodes } from '../corosync/distribute.ts';
 
 /** Empties a directory. The directory itself may be a mount point, which cannot be removed. */

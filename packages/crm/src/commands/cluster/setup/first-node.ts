@@ -41,8 +41,8 @@ import {
   writeSetupRecord,
 } from './record.ts';
 import { runSetupUndo } from './rollback.ts';
-import { configureFencing } from './fence-device.ts';
-import { testFenceLogins } from './fence-login.ts';
+import { configureFencing } from './fence/device.ts';
+import { testFenceLogins } from './fence/login.ts';
 import { planFirstArbitrator, withArbitratorAnswer } from './first-arbitrator.ts';
 import { checkSetupPreconditions, findNodeWatchdog, firewallHint, hostAddresses } from './host.ts';
 import { awaitMembers } from './membership.ts';

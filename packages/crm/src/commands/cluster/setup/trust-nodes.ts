@@ -17,9 +17,9 @@ import {
   onClusterHosts,
 } from '../../../host/cluster-hosts.ts';
 import { catchHostFault } from '../../../host/system-errors.ts';
-import { type MemberConnection, memberOverSsh } from './member-connection.ts';
-import { exchangeSshIdentities, type IdentifiedMember, identifyMember } from './ssh-exchange.ts';
-import { readSshIdentity, type SshIdentity } from './ssh-requests.ts';
+import { type MemberConnection, memberOverSsh } from './join/member-connection.ts';
+import { exchangeSshIdentities, type IdentifiedMember, identifyMember } from './ssh/exchange.ts';
+import { readSshIdentity, type SshIdentity } from './ssh/requests.ts';
 
 type TrustInput = {
   readonly host: readonly string[];

@@ -7,8 +7,11 @@ import { runProgram } from '@holdfast/base/test/run-program.js';
 import { type SetupAnswers, type SetupStep } from '@holdfast/bootstrap';
 import { emptyCib, parseXml, type XmlElement } from '@holdfast/cib';
 import { addConfNode } from '@holdfast/corosync-conf';
-import type { AdmissionAnswers, AdmissionRequest } from '#src/commands/cluster/setup/admission.js';
-import { joiningNodeSteps } from '#src/commands/cluster/setup/joining-steps.js';
+import type {
+  AdmissionAnswers,
+  AdmissionRequest,
+} from '#src/commands/cluster/setup/join/admission.js';
+import { joiningNodeSteps } from '#src/commands/cluster/setup/join/joining-steps.js';
 import t, { type Test } from 'tap';
 import { CRM_MAIN, type InProcess, shellFor } from '../../../support/crm.js';
 import { type FakeDaemon, fakeDaemon } from '../../../support/fake-daemon.js';

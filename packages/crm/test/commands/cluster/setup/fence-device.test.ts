@@ -4,7 +4,7 @@ import { fenceKindNamed } from '@holdfast/bootstrap';
 import { changeChild, emptyCib, formatXml, parseXml, readConfiguration } from '@holdfast/cib';
 import { changeCibSection, findResourceElement, nvpairValue } from '@holdfast/crm-language';
 import { fenceHeadStartMs } from '@holdfast/fencing';
-import { configureFencing } from '#src/commands/cluster/setup/fence-device.js';
+import { configureFencing } from '#src/commands/cluster/setup/fence/device.js';
 import t from 'tap';
 import { shellFor } from '../../../support/crm.js';
 import { fakeDaemon, withNodes } from '../../../support/fake-daemon.js';

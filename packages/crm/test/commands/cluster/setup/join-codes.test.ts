@@ -5,8 +5,8 @@ import { formatJoinCode, JOIN_SECRET_BYTES } from '@holdfast/bootstrap';
 import {
   callInvitingHost,
   INVITATION_TLS,
-} from '#src/commands/cluster/setup/invitation-protocol.js';
-import { openJoinCodes } from '#src/commands/cluster/setup/join-codes.js';
+} from '#src/commands/cluster/setup/join/invitation-protocol.js';
+import { openJoinCodes } from '#src/commands/cluster/setup/join/codes.js';
 import type { CrmShell } from '#src/core/shell.js';
 import t, { type Test } from 'tap';
 

@@ -3,13 +3,13 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fail, ok, type Result } from '@holdfast/base';
 import type { SetupAnswers } from '@holdfast/bootstrap';
-import { admitEverywhere } from '#src/commands/cluster/setup/admit-on-members.js';
-import type { AdmissionRequest } from '#src/commands/cluster/setup/admission.js';
+import { admitEverywhere } from '#src/commands/cluster/setup/join/admit-on-members.js';
+import type { AdmissionRequest } from '#src/commands/cluster/setup/join/admission.js';
 import {
   type AdmittingMember,
   parseAdmissionAnswer,
-} from '#src/commands/cluster/setup/member-connection.js';
-import { joinCluster, type JoinInput } from '#src/commands/cluster/setup/joining-node.js';
+} from '#src/commands/cluster/setup/join/member-connection.js';
+import { joinCluster, type JoinInput } from '#src/commands/cluster/setup/join/joining-node.js';
 import { writeSetupRecord } from '#src/commands/cluster/setup/record.js';
 import t from 'tap';
 import { shellFor } from '../../../support/crm.js';

@@ -1,0 +1,97 @@
+/** File operations that the agent context lacks: durable writes and free space. */
+import { open, readdir, rename, rm, stat, statfs } from 'node:fs/promises';
+import { dirname } from 'node:path';
+import { formatMegabytes, MEGABYTE, type PostgresWorld } from '../world.ts';
+
+export type DiskSpace = { readonly freeBytes: number; readonly totalBytes: number };
+
+/** With less free space than this, the server cannot create new WAL segments. */
+const FULL_BYTES = 32 * MEGABYTE;
+const LOW_BYTES = 1024 * MEGABYTE;
+const LOW_SHARE = 0.05;
+
+/**
+ * Replaces a file atomically and durably, and gives it the owner of the data directory. The database user can write
+ * to these directories, so the temporary file is created exclusively: a symbolic link in its place is not followed.
+ */
+export async function writePostgresFile(
+  { settings }: PostgresWorld,
+  path: string,
+  text: string,
+): Promise<void> {
+  const { uid, gid } = await stat(settings.data);
+  const temporary = `${path}.new`;
+  await rm(temporary, { force: true });
+  const file = await open(temporary, 'wx', 0o600);
+  try {
+    await file.chown(uid, gid);
+    await file.writeFile(text);
+    await file.sync();
+  } finally {
+    await file.close();
+  }
+  await rename(temporary, path);
+  await syncDirectory(dirname(path));
+}
+
+/** Creates an empty file without syncing it, so the file may be lost if power fails in the next few seconds. */
+export async function createEmptyPostgresFile(
+  { settings }: PostgresWorld,
+  path: string,
+): Promise<void> {
+  const { uid, gid } = await stat(settings.data);
+  const file = await open(path, 'wx', 0o600);
+  try {
+    await file.chown(uid, gid);
+  } finally {
+    await file.close();
+  }
+}
+
+export async function removePostgresFile(path: string): Promise<void> {
+  await rm(path, { force: true });
+  await syncDirectory(dirname(path));
+}
+
+async function syncDirectory(path: string): Promise<void> {
+  const directory = await open(path, 'r');
+  try {
+    await directory.sync();
+  } finally {
+    await directory.close();
+  }
+}
+
+/** Returns the names in a directory, or none if it cannot be read. */
+export function listDirectory(path: string): Promise<readonly string[]> {
+  return readdir(path).catch(() => []);
+}
+
+export async function readDiskSpace(path: string): Promise<DiskSpace | undefined> {
+  const found = await statfs(path).catch(() => undefined);
+  return found && { freeBytes: found.bavail * found.bsize, totalBytes: found.blocks * found.bsize };
+}
+
+/** Warns about the fullest filesystem that the server uses. Returns true if the data or the WAL has no space left. */
+export async function checkPostgresDisks(world: PostgresWorld): Promise<boolean> {
+  const { data } = world.settings;
+  const tablespaces = await listDirectory(`${data}/pg_tblspc`);
+  const essential = [data, `${data}/pg_wal`];
+  let leastBytes = Infinity;
+  let isFull = false;
+  for (const path of [...essential, ...tablespaces.map((name) => `${data}/pg_tblspc/${name}`)]) {
+    const space = await readDiskSpace(path);
+    if (space === undefined) continue;
+    const { freeBytes, totalBytes } = space;
+    isFull ||= freeBytes < FULL_BYTES && essential.includes(path);
+    const limit = Math.max(FULL_BYTES, Math.min(LOW_BYTES, totalBytes * LOW_SHARE));
+    if (freeBytes >= limit || freeBytes >= leastBytes) continue;
+    leastBytes = freeBytes;
+    const state = freeBytes < FULL_BYTES ? 'full' : 'nearly full';
+    world.warn(
+      'disk-space',
+      `the disk of ${path} is ${state} (${formatMegabytes(freeBytes)} free); free some space`,
+    );
+  }
+  return isFull;
+}

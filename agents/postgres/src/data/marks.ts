@@ -1,0 +1,92 @@
+/**
+ * Files stored next to the data directory, so that they survive when a new copy or pg_rewind replaces the directory's
+ * contents.
+ */
+import { createEmptyPostgresFile, removePostgresFile, writePostgresFile } from './disk.ts';
+import type { PostgresWorld } from '../world.ts';
+
+export type PostgresMarks = {
+  /** The data is being replaced, and no server may start with it. */
+  readonly incomplete: string;
+  /** See `PostgresAlone`. */
+  readonly alone: string;
+  readonly saved: string;
+  /** The password file with which a standby logs in to the primary. */
+  readonly passwords: string;
+  /** The target of the link `pg_wal`, so that a new copy uses the same disk. */
+  readonly walDirectory: string;
+  /** Holds this node's configuration and other files while the data is being replaced. */
+  readonly kept: string;
+  /** Includes postgresql.conf and adds the agent's settings, which must not get into a base backup. */
+  readonly settings: string;
+  /** A hash of the control file at the time when the agent stopped the server. */
+  readonly shutdown: string;
+  /** The ID of the last adoption for which this node's data was replaced. */
+  readonly replaced: string;
+};
+
+/** This server has acknowledged commits that some node may lack. */
+export type PostgresAlone = {
+  /** The timeline on which this server was the primary; 0 until the first monitor after the promotion. */
+  readonly timeline: number;
+  /** The nodes that have these commits nevertheless. */
+  readonly covered: readonly string[];
+};
+
+export function postgresMarks({
+  settings: { data },
+}: Pick<PostgresWorld, 'settings'>): PostgresMarks {
+  return {
+    incomplete: `${data}.incomplete`,
+    alone: `${data}.alone`,
+    saved: `${data}.saved`,
+    passwords: `${data}.pgpass`,
+    walDirectory: `${data}.waldir`,
+    kept: `${data}.holdfast-kept`,
+    settings: `${data}.holdfast.conf`,
+    shutdown: `${data}.holdfast-shutdown`,
+    replaced: `${data}.holdfast-replaced`,
+  };
+}
+
+/** Returns undefined if every node has all the commits that were acknowledged here. */
+export async function readPostgresAlone(world: PostgresWorld): Promise<PostgresAlone | undefined> {
+  const text = await world.files.read(postgresMarks(world).alone);
+  if (text === undefined) return undefined;
+  const [timeline, ...covered] = text.trim().split('\n');
+  // The names are published, and the database user could link this file to one that only root may read.
+  return {
+    timeline: Number(timeline) || 0,
+    covered: covered.filter((name) => /^[\w.-]+$/.test(name)),
+  };
+}
+
+/** The mark must be durable: it prevents the promotion of a stale node and ensures that diverged data is saved. */
+export async function markPostgresAlone(
+  world: PostgresWorld,
+  alone: PostgresAlone | undefined,
+): Promise<void> {
+  const path = postgresMarks(world).alone;
+  const text = alone && `${[alone.timeline, ...[...alone.covered].sort()].join('\n')}\n`;
+  if ((await world.files.read(path)) === text) return;
+  await (text === undefined ? removePostgresFile(path) : writePostgresFile(world, path, text));
+}
+
+export async function hasPostgresFile(world: PostgresWorld, name: string): Promise<boolean> {
+  return (await world.files.read(`${world.settings.data}/${name}`)) !== undefined;
+}
+
+/** Ensures that a server that is started outside the cluster is a standby. */
+export async function keepPostgresStandbySignal(world: PostgresWorld): Promise<void> {
+  const signal = `${world.settings.data}/standby.signal`;
+  if ((await world.files.read(signal)) === undefined) await createEmptyPostgresFile(world, signal);
+}
+
+/** Updates the password file if the `password` parameter has changed. */
+export async function keepPostgresPasswordFile(world: PostgresWorld): Promise<void> {
+  const { password } = world.settings;
+  if (password === undefined) return;
+  const path = postgresMarks(world).passwords;
+  const text = `*:*:*:*:${password.replaceAll(/[\\:]/g, String.raw`\$&`)}\n`;
+  if ((await world.files.read(path)) !== text) await writePostgresFile(world, path, text);
+}

@@ -1,0 +1,159 @@
+/** The state of the cluster: its nodes, the record, and what each instance publishes. */
+import { errorMessage } from '@holdfast/agent';
+import type { PostgresNodeState, PostgresRole, PostgresView } from './election.ts';
+import { parseXmlAttributes, queryCib, readPostgresRecord } from './record.ts';
+import { formatPostgresReport, parsePostgresReport, type PostgresReport } from './report.ts';
+import { formatWalLocation, parseWalLocation } from '../replication/wal.ts';
+import type { PostgresWorld } from '../world.ts';
+
+/** Both attributes are private: they change several times in a failover, and must not abort its transition. */
+function roleAttribute({ resource }: PostgresWorld): string {
+  return `postgres-${resource}`;
+}
+
+function reportAttribute({ resource }: PostgresWorld): string {
+  return `postgres-${resource}-report`;
+}
+
+export async function readPostgresView(world: PostgresWorld): Promise<PostgresView> {
+  const [record, status, roles, reports] = await Promise.all([
+    readPostgresRecord(world),
+    readPostgresNodes(world),
+    readPostgresRoles(world),
+    world.attributes.getAll(reportAttribute(world)),
+  ]);
+  // A configured node that has never joined has no status.
+  const unseen = record.nodes.map(({ name }) => [name, 'down'] as const);
+  const { states, system, adopted, replacement } = record;
+  // The cluster is about to demote such a primary, so nobody may follow it.
+  const isSuperseded = ([node, { kind }]: readonly [string, PostgresRole]): boolean =>
+    kind === 'primary' && adopted !== undefined && node !== adopted;
+  return {
+    ...{ self: world.node, states, system, adopted, replacement },
+    roles: new Map([...roles].filter((entry) => !isSuperseded(entry))),
+    nodes: new Map([...unseen, ...status]),
+    reports: new Map([...reports].map(([node, text]) => [node, parsePostgresReport(text)])),
+  };
+}
+
+export async function readPostgresRoles(
+  world: PostgresWorld,
+): Promise<ReadonlyMap<string, PostgresRole>> {
+  const texts = await world.attributes.getAll(roleAttribute(world));
+  const roles = new Map<string, PostgresRole>();
+  for (const [node, text] of texts) {
+    const role = parsePostgresRole(text);
+    if (role !== undefined) roles.set(node, role);
+  }
+  return roles;
+}
+
+/** Publishes this node's role, unless `known` shows that it is already published. */
+export async function publishPostgresRole(
+  world: PostgresWorld,
+  role: PostgresRole,
+  known?: PostgresView,
+): Promise<void> {
+  const text = formatPostgresRole(role);
+  const before = known?.roles.get(world.node);
+  if (before !== undefined && formatPostgresRole(before) === text) return;
+  await world.attributes.set(roleAttribute(world), text, { isPrivate: true });
+}
+
+export async function forgetPostgresRole(world: PostgresWorld): Promise<void> {
+  await world.attributes.remove(roleAttribute(world), { isPrivate: true });
+  await world.promotionScore.remove();
+}
+
+/** Changes the given fields of this node's report, and returns the result. */
+export async function publishPostgresReport(
+  world: PostgresWorld,
+  changes: PostgresReport,
+): Promise<PostgresReport> {
+  const before = await world.attributes.get(reportAttribute(world), { isPrivate: true });
+  const report = { ...parsePostgresReport(before ?? ''), ...changes };
+  const text = formatPostgresReport(report);
+  if (text !== before)
+    await world.attributes.set(reportAttribute(world), text, { isPrivate: true });
+  return report;
+}
+
+/** Publishes the lag of each connected standby, for the metrics. An unchanged value costs nothing. */
+export async function publishPostgresLags(
+  world: PostgresWorld,
+  standbys: readonly { readonly node: string; readonly lagBytes: number }[],
+): Promise<void> {
+  const name = `replica-lag-${world.resource}`;
+  const text = standbys.map(({ node, lagBytes }) => `${node}=${lagBytes}`).join(' ');
+  const published =
+    text === ''
+      ? world.attributes.remove(name, { isPrivate: true })
+      : world.attributes.set(name, text, { isPrivate: true });
+  // Only the metrics use the attribute, so an error must not fail the primary's monitor.
+  await published.catch((cause: unknown) => {
+    world.log('warning', errorMessage(cause));
+  });
+}
+
+/** Sets or removes the promotion score. The cluster ignores an update that does not change the value. */
+export async function setPromotionScore(
+  { promotionScore }: PostgresWorld,
+  score: number | undefined,
+): Promise<void> {
+  await (score === undefined ? promotionScore.remove() : promotionScore.set(score));
+}
+
+export function formatPostgresRole(role: PostgresRole): string {
+  switch (role.kind) {
+    case 'primary':
+      return `primary ${role.timeline}`;
+    case 'empty':
+      return 'empty';
+    case 'standby': {
+      const { position } = role;
+      if (position === undefined) return 'standby';
+      return `standby ${position.timeline} ${formatWalLocation(position.location)}`;
+    }
+  }
+}
+
+export function parsePostgresRole(text: string): PostgresRole | undefined {
+  const [kind, timeline, place] = text.split(' ');
+  const location = parseWalLocation(place ?? '');
+  if (kind === 'primary') return { kind, timeline: Number(timeline) };
+  if (kind === 'empty') return { kind };
+  if (kind !== 'standby') return undefined;
+  const position = location === undefined ? undefined : { timeline: Number(timeline), location };
+  return { kind, position };
+}
+
+export async function readPostgresNodes(
+  world: PostgresWorld,
+): Promise<ReadonlyMap<string, PostgresNodeState>> {
+  const xml = await queryCib(world, ['--no-children', '--xpath', '//node_state']);
+  const nodes = new Map<string, PostgresNodeState>();
+  for (const [, words = ''] of xml.matchAll(/<node_state\b([^>]*)/g)) {
+    const attributes = parseXmlAttributes(words);
+    nodes.set(attributes['uname'] ?? '', nodeStateOf(attributes));
+  }
+  if (![...nodes.values()].includes('unclean') || (await isFencing(world))) return nodes;
+  // Without fencing the cluster assumes that an absent node is off, and so must the agent.
+  return new Map([...nodes].map(([name, state]) => [name, state === 'unclean' ? 'down' : state]));
+}
+
+/**
+ * Derives a node's state from its `node_state` attributes. Newer versions store the time at which the node joined;
+ * older versions store `true`.
+ */
+export function nodeStateOf(state: Readonly<Record<string, string>>): PostgresNodeState {
+  const isThere = (value = 'false'): boolean => value !== 'false' && value !== '0';
+  const { in_ccm: inCluster, crmd, expected } = state;
+  if (isThere(inCluster) && crmd !== 'offline' && isThere(crmd)) return 'member';
+  return !isThere(inCluster) && expected === 'down' ? 'down' : 'unclean';
+}
+
+async function isFencing({ run }: PostgresWorld): Promise<boolean> {
+  const option = ['--type', 'crm_config', '--name', 'stonith-enabled', '--default', 'true'];
+  const { stdout } = await run(['crm_attribute', ...option, '--query', '--quiet']);
+  return !/^(false|off|no|n|0)$/i.test(stdout.trim());
+}

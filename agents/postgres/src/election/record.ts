@@ -1,0 +1,198 @@
+/**
+ * The replication record lists the nodes that have complete data and identifies their database. It is stored in
+ * permanent node attributes.
+ *
+ * Each change is a single patch against the configuration version that was read, and is made only if the writer is
+ * allowed to be the primary in that version. A delayed write from a former primary therefore cannot mark its successor
+ * as outdated.
+ */
+import { describeFailedCommand } from '@holdfast/agent';
+import {
+  isPromotablePostgresNode,
+  type PostgresDataState,
+  type PostgresDataStates,
+  type PostgresView,
+} from './election.ts';
+import type { PostgresWorld } from '../world.ts';
+
+export type PostgresRecord = Pick<PostgresView, 'adopted' | 'replacement'> & {
+  readonly states: PostgresDataStates;
+  /** The system identifier of the database; undefined before the first promotion. */
+  readonly system: string | undefined;
+  readonly nodes: readonly CibNode[];
+};
+
+type XmlAttributes = Readonly<Record<string, string>>;
+
+/** IDs are kept in their escaped form, as they appear in the XML. */
+type CibNode = {
+  readonly name: string;
+  readonly id: string;
+  readonly sets: string[];
+  readonly pairs: Map<
+    string,
+    { readonly set: string; readonly id: string; readonly value: string }
+  >;
+};
+
+/** A monitor must finish even if a member does not store the change. */
+const CIB_TIMEOUT_MS = 8000;
+const ATTEMPTS = 10;
+/** The exit code of cibadmin if the configuration has changed in the meantime. */
+const OLD_VERSION = 103;
+
+export function postgresDataAttribute({ resource }: { readonly resource: string }): string {
+  return `postgres-${resource}-data`;
+}
+
+/** An administrator sets this to `true`. The promotion changes it to `false`, and to `replace-ID` on other nodes. */
+export function postgresAdoptAttribute({ resource }: { readonly resource: string }): string {
+  return `postgres-${resource}-adopt`;
+}
+
+function systemAttribute({ resource }: PostgresWorld): string {
+  return `postgres-${resource}-system`;
+}
+
+export async function readPostgresRecord(world: PostgresWorld): Promise<PostgresRecord> {
+  const nodes = parseNodes(await queryCib(world, ['--scope', 'nodes']));
+  const states = new Map<string, PostgresDataState>();
+  let system: string | undefined;
+  for (const { name, pairs } of nodes) {
+    const value = pairs.get(postgresDataAttribute(world))?.value;
+    if (value !== 'complete' && value !== 'outdated') continue;
+    states.set(name, value);
+    system ??= pairs.get(systemAttribute(world))?.value;
+  }
+  const adopted = findAdoptedNode(world, nodes);
+  if (adopted !== undefined) {
+    for (const name of states.keys()) states.set(name, 'outdated');
+    states.set(adopted, 'complete');
+  }
+  const own = nodes.find(({ name }) => name === world.node && states.get(name) !== 'complete');
+  const replacement = own && /^replace-(\w+)$/.exec(adoptValueOf(world, own))?.[1];
+  return { states, system, nodes, adopted, replacement };
+}
+
+function adoptValueOf(world: PostgresWorld, { pairs }: CibNode): string {
+  return pairs.get(postgresAdoptAttribute(world))?.value ?? 'false';
+}
+
+function findAdoptedNode(world: PostgresWorld, nodes: readonly CibNode[]): string | undefined {
+  const names = nodes.filter((n) => adoptValueOf(world, n) === 'true').map(({ name }) => name);
+  if (names.length <= 1) return names[0];
+  world.warn(
+    'adoption',
+    `${postgresAdoptAttribute(world)} is ignored, because it is true on ${names.join(' and ')}; delete it on all but one node`,
+  );
+  return undefined;
+}
+
+/** Returns the change to a node's adoption attribute that goes with its new state. */
+function advanceAdoption(
+  world: PostgresWorld,
+  node: CibNode,
+  { isComplete, id }: { readonly isComplete: boolean; readonly id: string | undefined },
+): XmlAttributes {
+  const name = postgresAdoptAttribute(world);
+  if (id !== undefined) return { [name]: isComplete ? 'false' : `replace-${id}` };
+  return isComplete && adoptValueOf(world, node) !== 'false' ? { [name]: 'false' } : {};
+}
+
+/**
+ * Throws if the change was rejected or its result is unknown. The `change` callback receives the states to be
+ * modified.
+ */
+export async function changePostgresRecord(
+  world: PostgresWorld,
+  system: string,
+  change: (states: PostgresDataStates) => PostgresDataStates,
+): Promise<void> {
+  for (let attempt = 1; ; attempt += 1) {
+    const version = await readVersion(world);
+    const { states, nodes, adopted } = await readPostgresRecord(world);
+    if (!isPromotablePostgresNode(world.node, states))
+      throw new Error(`${world.node} is no longer recorded as having complete data`);
+    const after = new Map([...states, ...change(states)]);
+    const id = adopted && new Date(world.now()).toISOString().replaceAll(/[-:]|\.\d+/g, '');
+    const changes = nodes.flatMap((node) => {
+      const state = after.get(node.name);
+      return patchNode(node, {
+        ...(state && { [postgresDataAttribute(world)]: state, [systemAttribute(world)]: system }),
+        ...advanceAdoption(world, node, { isComplete: state === 'complete', id }),
+      });
+    });
+    if (changes.length === 0) return;
+    const patch = `<diff format="2">${formatVersions(version)}${changes.join('')}</diff>`;
+    const command = ['cibadmin', '--patch', '--xml-text', patch];
+    const ran = await world.run(command, { timeoutMs: CIB_TIMEOUT_MS });
+    if (ran.code === 0) return;
+    if (ran.code !== OLD_VERSION || attempt === ATTEMPTS)
+      throw new Error(`cannot change the cluster's record: ${describeFailedCommand(ran)}`);
+  }
+}
+
+async function readVersion(world: PostgresWorld): Promise<XmlAttributes> {
+  const xml = await queryCib(world, ['--no-children', '--xpath', '/cib']);
+  return parseXmlAttributes(/<cib\b([^>]*)/.exec(xml)?.[1] ?? '');
+}
+
+function formatVersions(version: XmlAttributes): string {
+  const { admin_epoch: admin = '0', epoch = '0', num_updates: updates = '0' } = version;
+  const source = `<source admin_epoch="${admin}" epoch="${epoch}" num_updates="${updates}"/>`;
+  const target = `<target admin_epoch="${admin}" epoch="${Number(epoch) + 1}" num_updates="0"/>`;
+  return `<version>${source}${target}</version>`;
+}
+
+/** Uses the same IDs as crm_attribute, so that the operator's commands change the same elements. */
+function patchNode({ id, sets, pairs }: CibNode, values: XmlAttributes): readonly string[] {
+  const nodePath = `/cib/configuration/nodes/node[@id='${id}']`;
+  const setPath = (set: string): string => `${nodePath}/instance_attributes[@id='${set}']`;
+  const create = (path: string, xml: string): string =>
+    `<change operation="create" path="${path}" position="0">${xml}</change>`;
+  const ownSet = `nodes-${id}`;
+  const changes: string[] = [];
+  const added: string[] = [];
+  for (const [name, value] of Object.entries(values)) {
+    const old = pairs.get(name);
+    const pairId = old?.id ?? `${ownSet}-${name.replaceAll(/[^\p{L}\p{N}\p{M}_.-]/gu, '.')}`;
+    const pair = `<nvpair id="${pairId}" name="${name}" value="${value}"/>`;
+    if (old === undefined) added.push(pair);
+    else if (old.value !== value)
+      changes.push(
+        `<change operation="modify" path="${setPath(old.set)}/nvpair[@id='${pairId}']"><change-list><change-attr name="value" operation="set" value="${value}"/></change-list><change-result>${pair}</change-result></change>`,
+      );
+  }
+  if (added.length === 0 || sets.includes(ownSet))
+    return [...changes, ...added.map((pair) => create(setPath(ownSet), pair))];
+  const set = `<instance_attributes id="${ownSet}">${added.join('')}</instance_attributes>`;
+  return [...changes, create(nodePath, set)];
+}
+
+function parseNodes(xml: string): readonly CibNode[] {
+  const nodes: CibNode[] = [];
+  for (const [, tag, words = ''] of xml.matchAll(/<(node|instance_attributes|nvpair)\b([^>]*)/g)) {
+    const { id = '', uname = '', name = '', value = '' } = parseXmlAttributes(words);
+    const node = nodes.at(-1);
+    if (tag === 'node') nodes.push({ name: uname, id, sets: [], pairs: new Map() });
+    else if (tag === 'instance_attributes') node?.sets.push(id);
+    else node?.pairs.set(name, { set: node.sets.at(-1) ?? '', id, value });
+  }
+  return nodes;
+}
+
+/** A monitor turns a slow query into a warning. Any other action would fail, so it waits until its own timeout. */
+export async function queryCib(
+  { run, isMonitor }: PostgresWorld,
+  words: readonly string[],
+): Promise<string> {
+  const options = isMonitor === true ? { timeoutMs: CIB_TIMEOUT_MS } : {};
+  const ran = await run(['cibadmin', '--query', ...words], options);
+  if (ran.code !== 0) throw new Error(`cannot query the cluster: ${describeFailedCommand(ran)}`);
+  return ran.stdout;
+}
+
+export function parseXmlAttributes(words: string): XmlAttributes {
+  const pairs = [...words.matchAll(/([\w-]+)="([^"]*)"/g)];
+  return Object.fromEntries(pairs.map(([, name = '', value = '']) => [name, value]));
+}

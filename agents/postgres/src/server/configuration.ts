@@ -1,0 +1,60 @@
+/** The settings of the running server that the agent checks at every monitor. */
+import { POSTGRES_RECOVERY_SETTINGS } from './control.ts';
+import { WEAK_COMMIT_OVERRIDES } from './facts.ts';
+import { executePostgres, type PostgresProcess, selectJsonObject } from './query.ts';
+import { POSTGRES_SLOT_SETTINGS, POSTGRES_SLOTS, type PostgresSlot } from '../slots/facts.ts';
+import type { PostgresWorld } from '../world.ts';
+
+/** The settings that `checkPostgresSetup` reads. */
+export const POSTGRES_SETUP_SETTINGS = [
+  ...['listen_addresses', 'hba_file', 'data_directory'],
+  ...['wal_level', 'max_wal_senders', 'fsync', 'full_page_writes'],
+] as const;
+
+export type PostgresConfiguration = {
+  readonly settings: Readonly<Record<string, string>>;
+  /** The value of synchronous_commit for sessions without an override. */
+  readonly synchronousCommit: string;
+  /** Roles and databases that override synchronous_commit with a weaker value. */
+  readonly weakCommits: readonly string[] | null;
+  /** Settings that the agent raised at startup to match the previous primary's values. */
+  readonly raised: readonly string[] | null;
+  readonly slots: readonly PostgresSlot[] | null;
+};
+
+const names = (list: readonly string[]): string => `('${list.join("', '")}')`;
+const RECOVERY_SETTINGS = Object.keys(POSTGRES_RECOVERY_SETTINGS);
+const READ_SETTINGS = [
+  ...[...POSTGRES_SETUP_SETTINGS, ...RECOVERY_SETTINGS],
+  ...[...POSTGRES_SLOT_SETTINGS, 'wal_receiver_status_interval'],
+];
+/** The configured value of the row `s` of pg_settings. */
+const FILE_VALUE = `coalesce((select f.setting from pg_file_settings f where lower(f.name) = s.name
+  order by seqno desc limit 1), s.boot_val)`;
+const COMMAND_LINE_SETS_COMMIT = `pg_read_file('postmaster.opts') ~ '"synchronous_commit=(on|remote_apply)"'`;
+
+const CONFIGURATION = selectJsonObject({
+  settings: `(select json_object_agg(name, setting) from pg_settings where name in ${names(READ_SETTINGS)})`,
+  // An override for the agent's own role or database hides the server-wide value.
+  synchronousCommit: `(select case when source !~ 'user|database' then setting
+    when ${COMMAND_LINE_SETS_COMMIT} then 'on' else ${FILE_VALUE} end
+    from pg_settings s where name = 'synchronous_commit')`,
+  weakCommits: `(select json_agg(concat_ws(' in ', 'role ' || nullif(setrole, 0)::regrole,
+    'database ' || (select datname from pg_database where oid = setdatabase))) ${WEAK_COMMIT_OVERRIDES})`,
+  raised: `(select json_agg(name || ' = ' || setting) from pg_settings s
+    where name in ${names(RECOVERY_SETTINGS)} and source = 'command line' and setting <> ${FILE_VALUE})`,
+  slots: POSTGRES_SLOTS,
+});
+
+export async function readPostgresConfiguration(
+  world: PostgresWorld,
+  server: PostgresProcess,
+): Promise<PostgresConfiguration> {
+  // The cast is safe because the query above defines the object's fields.
+  return JSON.parse(await executePostgres(world, server, CONFIGURATION)) as PostgresConfiguration;
+}
+
+/** Returns true if a commit with this value waits until the synchronous standbys have flushed it. */
+export function isDurableCommitSetting(value: string): boolean {
+  return /^(on|remote_apply|true|yes|1)$/i.test(value);
+}

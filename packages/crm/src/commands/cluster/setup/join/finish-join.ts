@@ -1,0 +1,117 @@
+/** The last steps after a host has joined: configuring its fence device and reporting the remaining risks. */
+import { ok, sameNodeName } from '@holdfast/base';
+import {
+  type FenceKind,
+  fenceKindCaveat,
+  fenceKindNamed,
+  type SetupAnswers,
+  type SetupRecord,
+  singleOutletRisks,
+} from '@holdfast/bootstrap';
+import { catchHostFault } from '../../../../host/system-errors.ts';
+import {
+  type CrmShell,
+  printShellInfo,
+  reportShellError,
+  SHELL_EXIT_OK,
+  callDaemonFromShell,
+  type ShellExitCode,
+} from '../../../../core/shell.ts';
+import type { AdmissionAnswers } from './admission.ts';
+import { configureFencing, drillFencing, fencingDangers } from '../fence/device.ts';
+import { writeSetupRecord } from '../record.ts';
+
+/** This file is written only during a node's own setup, so it must be copied to existing nodes manually. */
+const WATCHDOG_THERE =
+  'copy /etc/holdfast/sbd from this host to each of those nodes, then run crm cluster restart on them';
+
+export type JoinedNode = {
+  readonly cluster: AdmissionAnswers['look'];
+  readonly node: string;
+  readonly answers: SetupAnswers;
+  /** The kind of fencing, or undefined if the host replaces a node that already has a device. */
+  readonly kind: FenceKind | undefined;
+  readonly members: readonly string[];
+  readonly record: SetupRecord;
+  /** Problems with SSH access between the nodes. */
+  readonly sshRisks: readonly string[];
+};
+
+/**
+ * Configures this host's fence device, then tests the fencing paths. A join that is interrupted before the device is
+ * configured remains incomplete.
+ */
+export async function finishJoin(
+  shell: CrmShell,
+  { cluster, node, answers, kind, members, record, sshRisks }: JoinedNode,
+): Promise<ShellExitCode> {
+  const others = cluster.nodes.flatMap(({ name }) => (sameNodeName(name, node) ? [] : [name]));
+  const fenced =
+    kind === undefined
+      ? SHELL_EXIT_OK
+      : await configureFencing(shell, { kind, node, answers, others });
+  const written = await catchHostFault(async () => {
+    await writeSetupRecord(shell, { ...record, isComplete: true });
+    return ok(undefined);
+  });
+  if (!written.ok) return reportShellError(shell, written.fault);
+  if (fenced !== SHELL_EXIT_OK)
+    return reportShellError(
+      shell,
+      `${node} has no fence device yet, so its resources cannot be recovered if it is lost (crm configure primitive fence-${node} stonith:…)`,
+    );
+  // A replacement node inherits the old node's device.
+  const there = fenceKindNamed(cluster.known['fence']);
+  const way = kind ?? there;
+  const drilled = way?.isProvable === false ? SHELL_EXIT_OK : await drillFencing(shell, members);
+  const dangers = [
+    ...describeFenceKind(way, cluster, others),
+    ...singleOutletRisks(node, answers),
+    // Purely manual fencing needs no delays.
+    ...([way, there].every((each) => each?.isProvable === false)
+      ? []
+      : await fencingDangers(shell)),
+    ...sshRisks,
+  ];
+  if (dangers.length > 0)
+    shell.io.out(`\nRemaining risks:\n${dangers.map((each) => `  * ${each}\n`).join('')}`);
+  if (drilled === SHELL_EXIT_OK) await offerFastFailover(shell);
+  shell.io.out(`
+To create a first service and check its status:
+
+    crm configure primitive shop ocf:holdfast:service params command="/usr/bin/sleep infinity" op monitor interval=10s
+    crm status
+`);
+  if (drilled !== SHELL_EXIT_OK)
+    printShellInfo(shell, `fix the device (crm configure show), then run: crm fence drill ${node}`);
+  return drilled;
+}
+
+/** Shows the drills that enable fast failover. They are not run here, because one of them switches this node off. */
+async function offerFastFailover(shell: CrmShell): Promise<void> {
+  const status = await callDaemonFromShell(shell, 'fence.status', {});
+  const drills = (status.ok ? status.value.targets : [])
+    .filter(({ powerEvidence }) => powerEvidence?.state === 'unverified')
+    .map(({ node }) => `    crm fence drill ${node} --really\n`);
+  if (drills.length > 0)
+    shell.io.out(
+      `\nTo fail over within a second of a power loss, let the cluster switch each node off and on once:\n\n${drills.join('')}`,
+    );
+}
+
+/** Returns the remaining risks of this fencing method. */
+function describeFenceKind(
+  way: FenceKind | undefined,
+  { needsWatchdog, hasArbitrator = false }: JoinedNode['cluster'],
+  others: readonly string[],
+): readonly string[] {
+  if (way === undefined) return [];
+  const isNewNeed = way.needsWatchdog && needsWatchdog === false;
+  const caveat = fenceKindCaveat(way, hasArbitrator);
+  return [
+    ...(caveat === undefined ? [] : [caveat]),
+    ...(isNewNeed
+      ? [`${others.join(' and ')} cannot be fenced with this method yet: ${WATCHDOG_THERE}`]
+      : []),
+  ];
+}

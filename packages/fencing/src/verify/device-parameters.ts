@@ -1,0 +1,203 @@
+/** Checks the parameters of one fence device for invalid or probably unintended values. */
+import { nearestWord } from '@holdfast/base';
+import { type CibFault, parseDurationLeniently, optionValueFault } from '@holdfast/cib';
+import { whyFenceActionIsIgnored } from '../actions.ts';
+import type { ConfiguredFenceDevice } from '../configuration.ts';
+import { delayEntries, readDelayEntry, UNREADABLE_DELAY_MS } from '../delays.ts';
+import { fenceDeviceTimeoutMs } from '../device.ts';
+import { type HostEntry, splitHostEntries } from '../host-entries.ts';
+import { parseHostList, hasCommaJoinedHosts } from '../hosts.ts';
+import type { FenceDevice, FencingConfig } from '../fencer-types.ts';
+import { FENCING_PARAMETERS, findFencingParameter } from '../parameters.ts';
+import { isSbdFenceDevice } from '../proof.ts';
+
+type Fault = Pick<CibFault, 'severity' | 'what'>;
+
+function error(what: string): Fault {
+  return { severity: 'error', what };
+}
+
+function warning(what: string): Fault {
+  return { severity: 'warning', what };
+}
+
+export function checkFenceDeviceParameters(
+  { device }: ConfiguredFenceDevice,
+  config: Pick<FencingConfig, 'timeoutMs'>,
+): readonly CibFault[] {
+  return Object.entries(device.parameters).flatMap(([attribute, value]) =>
+    [...faultsIn(attribute, value), ...misfits(device, attribute, config)].map(
+      (fault): CibFault => ({ ...fault, element: device.id, attribute, value }),
+    ),
+  );
+}
+
+/** Returns the problems with a value, without considering other parameters. */
+function faultsIn(name: string, value: string): readonly Fault[] {
+  const parameter = findFencingParameter(name);
+  if (parameter === undefined) return name.startsWith('pcmk_') ? [unknown(name)] : [];
+  const { type } = parameter;
+  if (type === 'delay') return delayFaults(value);
+  if (type === 'plugs') return plugFaults(value);
+  if (type === 'names') return nameFaults(value);
+  const found = optionValueFault({ type, oldWords: new Map() }, value);
+  return found === undefined ? [] : [found];
+}
+
+function unknown(name: string): Fault {
+  const near = nearestWord(
+    name,
+    FENCING_PARAMETERS.map((each) => each.name),
+  );
+  const hint = near === undefined ? '' : `; did you mean ${near}?`;
+  return warning(`unknown fencing parameter${hint}`);
+}
+
+/**
+ * Checks a delay. If it is invalid, the device uses a fallback delay until it is corrected, because with no delay at
+ * all the two nodes would fence each other.
+ */
+function delayFaults(value: string): readonly Fault[] {
+  const seconds = UNREADABLE_DELAY_MS / 1000;
+  return delayEntries(value).flatMap((entry): readonly Fault[] => {
+    const of = entry.name === undefined ? '' : ` for ${entry.name}`;
+    if (entry.isNested || entry.value.includes(','))
+      return [
+        error(
+          `separate entries with ";", as in haone:15s;hatwo:0; until this is fixed, the device will wait ${seconds}s`,
+        ),
+      ];
+    const found = optionValueFault({ type: 'duration', oldWords: new Map() }, entry.value);
+    if (found === undefined) return [];
+    const now =
+      readDelayEntry(entry) === undefined
+        ? `; until this is fixed, the device will wait ${seconds}s`
+        : '';
+    return [{ ...found, what: `${found.what}${of}${now}` }];
+  });
+}
+
+function plugFaults(value: string): readonly Fault[] {
+  const entries = splitHostEntries(value);
+  const together = entries.filter(hasCommaJoinedHosts).map(({ name = '', value: plug }) => {
+    const pairs = entries.length === 1 ? 'only one pair' : `only ${entries.length} pairs`;
+    return warning(
+      `the map contains ${pairs}: the plug of ${name} is read as "${plug}", so ${name} cannot be fenced; separate pairs with ";"`,
+    );
+  });
+  const bare = entries
+    .filter(({ name, value: plug }) => name === undefined || name === '' || plug === '')
+    .map(({ name, value: plug }) =>
+      error(`expected a plug for each node, as in haone:1;hatwo:2, not "${name ?? plug}" alone`),
+    );
+  return [...together, ...bare, ...sharedPlugs(entries)];
+}
+
+/** Finds two nodes that share a plug, and nodes that are listed twice. */
+function sharedPlugs(entries: readonly HostEntry[]): readonly Fault[] {
+  const seen = new Map<string, string>();
+  const names = new Set<string>();
+  return entries.flatMap(({ name, value }): readonly Fault[] => {
+    if (name === undefined || name === '' || value === '') return [];
+    const key = name.toLowerCase();
+    const isTwice = names.has(key);
+    names.add(key);
+    if (isTwice) return [warning(`${name} is listed twice; only its last plug is used`)];
+    const twins = value.split(',').flatMap((plug) => seen.get(plug) ?? []);
+    for (const plug of value.split(',')) seen.set(plug, name);
+    const [other] = twins;
+    if (other === undefined) return [];
+    return [warning(`${other} and ${name} share a plug, so fencing one powers off both`)];
+  });
+}
+
+function nameFaults(value: string): readonly Fault[] {
+  const found = /[^\s,;:=]+[:=][^\s,;]*/.exec(value);
+  return found === null || parseHostList(value).length === 0
+    ? []
+    : [
+        warning(
+          `this parameter takes only node names, but "${found[0]}" includes a plug; specify plugs in pcmk_host_map`,
+        ),
+      ];
+}
+
+/** Returns the conflicts between a parameter and the device's other parameters. */
+function misfits(
+  device: FenceDevice,
+  name: string,
+  config: Pick<FencingConfig, 'timeoutMs'>,
+): readonly Fault[] {
+  const { parameters } = device;
+  const value = parameters[name] ?? '';
+  const check = parameters['pcmk_host_check']?.trim().toLowerCase();
+  switch (name) {
+    case 'pcmk_host_list':
+      return check === undefined || check === 'static-list'
+        ? []
+        : [warning(`this is ignored with pcmk_host_check=${check}; remove one of the two`)];
+    case 'pcmk_host_check':
+      return check === 'static-list' && !hasHosts(device)
+        ? [error('without pcmk_host_list or pcmk_host_map, the device cannot fence any node')]
+        : [];
+    case 'pcmk_delay_max':
+      return isBelowBase(parameters['pcmk_delay_base'], value)
+        ? [
+            warning(
+              'this value is less than pcmk_delay_base, so the delay will be capped at this value',
+            ),
+          ]
+        : [];
+    case 'action':
+      return [
+        warning('this is ignored because the cluster chooses the action; use stonith-action'),
+      ];
+    case 'method':
+      return isSbdFenceDevice(device) && value === 'onoff'
+        ? [warning('with onoff, a reboot leaves the node off permanently; use cycle')]
+        : [];
+    case 'power_wait':
+    case 'power_timeout':
+      return tooLong(device, name, config);
+    default:
+      return actionFaults(device, name);
+  }
+}
+
+function actionFaults(device: FenceDevice, name: string): readonly Fault[] {
+  const action = /^pcmk_(\w+)_action$/.exec(name)?.[1];
+  if (action === undefined || findFencingParameter(name) === undefined) return [];
+  const why = whyFenceActionIsIgnored(device, action);
+  return why === undefined ? [] : [warning(`this is ignored because ${why}; remove ${name}`)];
+}
+
+function hasHosts({ parameters }: FenceDevice): boolean {
+  return `${parameters['pcmk_host_list'] ?? ''}${parameters['pcmk_host_map'] ?? ''}`.trim() !== '';
+}
+
+function isBelowBase(base: string | undefined, most: string): boolean {
+  const mostMs = parseDurationLeniently(most) ?? 0;
+  return (
+    mostMs > 0 && delayEntries(base ?? '0').some((entry) => (readDelayEntry(entry) ?? 0) > mostMs)
+  );
+}
+
+/**
+ * Warns if the agent would be killed before its own wait or timeout elapses, in which case its "off" could never
+ * succeed.
+ */
+function tooLong(
+  device: FenceDevice,
+  name: string,
+  config: Pick<FencingConfig, 'timeoutMs'>,
+): readonly Fault[] {
+  const ownMs = parseDurationLeniently(device.parameters[name]) ?? 0;
+  const limitMs = fenceDeviceTimeoutMs(device, 'off', config);
+  return ownMs < limitMs
+    ? []
+    : [
+        warning(
+          `the agent will be killed after ${limitMs / 1000}s, before this time has elapsed; increase pcmk_off_timeout`,
+        ),
+      ];
+}

@@ -1,0 +1,145 @@
+/** Checks that need a live cluster: redundant fencing paths, node names, and shared points of failure. */
+import { nearestWord, type NodeName, sameNodeName } from '@holdfast/base';
+import type { CibFault, Configuration } from '@holdfast/cib';
+import { parseHostList, parseHostMap, deviceKnowsTarget } from '../hosts.ts';
+import type { FenceDevice, FencingConfig } from '../fencer-types.ts';
+import { supportsFenceStatus, isSbdFenceDevice } from '../proof.ts';
+import { fenceLevelsFor, fencePlanFor } from '../topology.ts';
+import { cutsRedundantConnections } from './supplies.ts';
+
+/** Facts about a live cluster that are not in its CIB, needed to find shared points of failure. */
+export type FencingSurroundings = {
+  /** All ring addresses, as configured. */
+  readonly ringAddresses: readonly string[];
+};
+
+export function checkLiveFencing(
+  configuration: Configuration,
+  fencer: FencingConfig,
+  { ringAddresses }: FencingSurroundings,
+  members: readonly NodeName[],
+): readonly CibFault[] {
+  const { devices } = fencer;
+  const known = configuration.nodes.map(({ name }) => name);
+  return [
+    ...devices.flatMap((device) => checkNetwork(device, ringAddresses)),
+    ...devices.flatMap(checkNames),
+    ...devices.flatMap((device) => checkTargets(device, known)),
+    ...checkLevelTargets(configuration, known),
+    ...members.flatMap((node) => checkSecond(fencer, node)),
+  ];
+}
+
+const ADDRESSES = ['ip', 'ipaddr', 'ipaddress', 'address', 'hostname'];
+
+/**
+ * Warns if a device is on the ring's network. Fencing must not depend on the switch whose failure separates the
+ * nodes.
+ */
+function checkNetwork(device: FenceDevice, ringAddresses: readonly string[]): readonly CibFault[] {
+  return ADDRESSES.flatMap((attribute): readonly CibFault[] => {
+    const value = device.parameters[attribute];
+    const network = networkOf(value);
+    if (value === undefined || network === undefined) return [];
+    const shared = ringAddresses.find((each) => networkOf(each) === network);
+    if (shared === undefined) return [];
+    const what = `the device is on the same network as the ring (${shared}): if that network fails, the nodes will lose contact and be unable to fence each other; move the device to its own network, or add a second ring link`;
+    return [{ severity: 'warning', element: device.id, attribute, value, what }];
+  });
+}
+
+/**
+ * Returns the first 24 bits of an IPv4 address or the first 64 bits of an IPv6 address, the most common subnet sizes.
+ */
+function networkOf(address: string | undefined): string | undefined {
+  const four = /^(\d{1,3}\.\d{1,3}\.\d{1,3})\.\d{1,3}$/.exec(address ?? '');
+  if (four !== null) return four[1];
+  if (address?.includes(':') !== true) return undefined;
+  const [head = '', tail] = address.toLowerCase().replace(/%.*$/, '').split('::');
+  const left = head.split(':').filter(Boolean);
+  const right = (tail ?? '').split(':').filter(Boolean);
+  const gap =
+    tail === undefined ? [] : Array<string>(Math.max(0, 8 - left.length - right.length)).fill('0');
+  return [...left, ...gap, ...right]
+    .slice(0, 4)
+    .map((part) => part.replace(/^0+(?=.)/, ''))
+    .join(':');
+}
+
+/**
+ * Warns about a device that lists no nodes. If such a device controls a single machine, it would falsely confirm any
+ * node as off.
+ */
+function checkNames(device: FenceDevice): readonly CibFault[] {
+  const names = ['pcmk_host_list', 'pcmk_host_map', 'pcmk_host_check'];
+  if (names.some((name) => device.parameters[name] !== undefined)) return [];
+  if (isSbdFenceDevice(device) || !supportsFenceStatus(device)) return [];
+  const what =
+    "the device lists no nodes (pcmk_host_list, pcmk_host_map), so it will be queried for a list; if it provides none, the cluster will assume that it can fence every node, and may use another node's outlet";
+  return [{ severity: 'warning', element: device.id, attribute: '', value: '', what }];
+}
+
+/** Warns about unknown node names. These are usually typos, which prevent the device from fencing the intended node. */
+function checkTargets(
+  { id: element, parameters }: FenceDevice,
+  known: readonly NodeName[],
+): readonly CibFault[] {
+  const { pcmk_host_map: map = '', pcmk_host_list: list = '' } = parameters;
+  const { pcmk_delay_base: delays = '' } = parameters;
+  const named = [
+    { attribute: 'pcmk_host_map', value: map, names: [...parseHostMap(map).keys()] },
+    { attribute: 'pcmk_host_list', value: list, names: parseHostList(list) },
+    { attribute: 'pcmk_delay_base', value: delays, names: [...parseHostMap(delays).keys()] },
+  ];
+  return named.flatMap(({ attribute, value, names }) =>
+    names
+      .flatMap((name) => strangerFault(name, known))
+      .map((what): CibFault => ({ severity: 'warning', element, attribute, value, what })),
+  );
+}
+
+function strangerFault(name: string, known: readonly NodeName[]): readonly string[] {
+  if (known.some((each) => sameNodeName(each, name))) return [];
+  const near = nearestWord(name, known);
+  const hint = near === undefined ? '' : `; did you mean ${near}?`;
+  return [`there is no node ${name}${hint}`];
+}
+
+function checkLevelTargets(
+  { fencingLevels }: Configuration,
+  known: readonly NodeName[],
+): readonly CibFault[] {
+  return fencingLevels.flatMap(({ id: element, target }) =>
+    target.kind !== 'name'
+      ? []
+      : strangerFault(target.name, known).map((what): CibFault => ({
+          severity: 'warning',
+          element,
+          attribute: 'target',
+          value: target.name,
+          what,
+        })),
+  );
+}
+
+/**
+ * Warns about a node without a second fencing path. With only one, a single failed cable, login or power supply
+ * prevents recovery. A level for redundant supplies is exempt, because the advice would lead to splitting it.
+ */
+function checkSecond(fencer: FencingConfig, node: NodeName): readonly CibFault[] {
+  const { devices } = fencer;
+  if (devices.length === 0) return [];
+  const hasLevels = fenceLevelsFor(fencer, node).length > 0;
+  const ways = hasLevels
+    ? fencePlanFor(fencer, { target: node, action: 'off' })
+    : devices
+        .filter((device) => deviceKnowsTarget(device, node) !== 'no')
+        .map((device) => [device]);
+  const [only, second] = ways;
+  if (second !== undefined || cutsRedundantConnections(only ?? [])) return [];
+  const what =
+    only === undefined
+      ? `no fence device can fence this node, so its resources will not be recovered if it is lost`
+      : `${only.map(({ id }) => id).join(' and ')} is the only way to fence this node: if it fails along with the node, no resources will be recovered; add a second device or level (fencing_topology)`;
+  return [{ severity: 'warning', element: node, attribute: '', value: '', what }];
+}

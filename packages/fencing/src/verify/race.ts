@@ -1,0 +1,156 @@
+/**
+ * Checks the fencing delays of a two-node cluster. Without delays, nodes that lose contact fence each other
+ * simultaneously and both go down.
+ */
+import type { NodeName } from '@holdfast/base';
+import {
+  type CibFault,
+  clusterOption,
+  type Configuration,
+  everyResource,
+  metaAttributesOf,
+  metaOption,
+  type Resource,
+} from '@holdfast/cib';
+import { delayBounds } from '../delays.ts';
+import { fenceAgentDelayMs } from '../device.ts';
+import { deviceKnowsTarget } from '../hosts.ts';
+import type { FenceDevice, FencingConfig } from '../fencer-types.ts';
+import { type FenceWait, waitOfFenceLevel, withoutManualFencing } from '../level-wait.ts';
+import { isSbdFenceDevice } from '../proof.ts';
+import { fenceLevelsFor, fencePlanFor } from '../topology.ts';
+
+/** The code of every diagnostic in this file. */
+export const FENCE_RACE = 'fence-race';
+
+export function checkRace(
+  configuration: Configuration,
+  config: FencingConfig,
+  members: readonly NodeName[],
+): readonly CibFault[] {
+  const fencer = withoutManualFencing(config);
+  const [one, two] = members;
+  if (members.length !== 2 || one === undefined || two === undefined) return [];
+  const priorityMs = clusterOption(configuration, 'priority-fencing-delay');
+  if (priorityMs > 0) return checkPriority(configuration, fencer, priorityMs);
+  const { devices } = fencer;
+  const first = waitBefore(fencer, one);
+  const second = waitBefore(fencer, two);
+  if (first === undefined || second === undefined) return checkAnyDelay(devices, members);
+  return areApart(first, second) ? [] : checkOverlap(devices, [one, two], [first, second]);
+}
+
+function areApart(first: FenceWait, second: FenceWait): boolean {
+  return first.leastMs > second.mostMs || second.leastMs > first.mostMs;
+}
+
+function checkOverlap(
+  devices: readonly FenceDevice[],
+  [one, two]: readonly [NodeName, NodeName],
+  [first, second]: readonly [FenceWait, FenceWait],
+): readonly CibFault[] {
+  const isPlain = first.mostMs === 0 && second.mostMs === 0;
+  if (!isPlain) return [onResources(overlap(one, two, first, second))];
+  const isShared = devices.some(
+    (device) =>
+      deviceKnowsTarget(device, one) === 'yes' && deviceKnowsTarget(device, two) === 'yes',
+  );
+  return devices.length > 1 || isShared ? [noDelay()] : [];
+}
+
+function onResources(what: string): CibFault {
+  return {
+    severity: 'warning',
+    element: 'resources',
+    attribute: '',
+    value: '',
+    what,
+    code: FENCE_RACE,
+  };
+}
+
+function runsAlikeOnBothNodes(configuration: Configuration, resource: Resource): boolean {
+  if (resource.kind !== 'clone' || resource.promotable) return false;
+  return metaOption(metaAttributesOf(configuration, resource), 'clone-max') !== 1;
+}
+
+/**
+ * Checks `priority-fencing-delay`. This delay protects the node whose resources have the higher priority, so it has no
+ * effect unless priorities are set.
+ */
+function checkPriority(
+  configuration: Configuration,
+  { devices }: FencingConfig,
+  priorityMs: number,
+): readonly CibFault[] {
+  const place = {
+    code: FENCE_RACE,
+    severity: 'warning',
+    element: 'cib-bootstrap-options',
+    attribute: 'priority-fencing-delay',
+    value: `${priorityMs / 1000}s`,
+  } as const;
+  const hasPriority = (resource: Resource): boolean =>
+    [...everyResource([resource])].some(
+      (each) => metaOption(metaAttributesOf(configuration, each), 'priority') > 0,
+    );
+  const prioritized = configuration.resources.filter(hasPriority);
+  if (prioritized.length === 0) {
+    const what =
+      'no resource has a priority, so neither node gets the delay and both may fence each other; set the priority meta-attribute on the important resources';
+    return [{ ...place, what }];
+  }
+  if (prioritized.every((each) => runsAlikeOnBothNodes(configuration, each))) {
+    const what =
+      'only clones that run on both nodes have a priority, so neither node gets the delay and both may fence each other; set the priority meta-attribute on a resource that runs on one node';
+    return [{ ...place, what }];
+  }
+  const longest = Math.max(
+    0,
+    ...configuration.nodes.flatMap(({ name }) =>
+      devices.map((device) => delayBounds(device, name).mostMs),
+    ),
+  );
+  if (longest === 0 || priorityMs > longest) return [];
+  const what = `a device has its own delay of up to ${longest / 1000}s, which can cancel out this one, so both nodes may fence each other; make this delay longer than the device's delay`;
+  return [{ ...place, what }];
+}
+
+function overlap(
+  ...[one, two, first, second]: readonly [NodeName, NodeName, FenceWait, FenceWait]
+): string {
+  return first.leastMs === second.leastMs && first.mostMs === second.mostMs
+    ? `equal delays protect neither node: if the link fails, ${one} and ${two} may fence each other; set a longer pcmk_delay_base on the device that fences the more important node`
+    : `the delay ranges for fencing ${one} and ${two} overlap, so both may fence each other; make one pcmk_delay_base longer than the other node's maximum delay`;
+}
+
+function noDelay(): CibFault {
+  return onResources(
+    'no fence device has a delay: if the link fails, both nodes may fence each other; set pcmk_delay_base on the device that fences the more important node',
+  );
+}
+
+/** Checks that at least one device has a delay. Used when it is not known which device fences which node. */
+function checkAnyDelay(
+  devices: readonly FenceDevice[],
+  members: readonly NodeName[],
+): readonly CibFault[] {
+  const hasDelay = devices.some((device) =>
+    members.some((node) => delayBounds(device, node).mostMs + fenceAgentDelayMs(device) > 0),
+  );
+  // A single device may serve only one node, but a shared disk serves both.
+  const isForOne = devices.length < 2 && !devices.some(isSbdFenceDevice);
+  return hasDelay || isForOne ? [] : [noDelay()];
+}
+
+/** Returns the delay of the first level that fences the node, or undefined if that level is not known. */
+function waitBefore(fencer: FencingConfig, node: NodeName): FenceWait | undefined {
+  const [level = []] = fencePlanFor(fencer, { target: node, action: 'off' });
+  const isCertain = fenceLevelsFor(fencer, node).length > 0;
+  if (
+    level.length === 0 ||
+    (!isCertain && level.some((each) => deviceKnowsTarget(each, node) !== 'yes'))
+  )
+    return undefined;
+  return waitOfFenceLevel(level, node);
+}

@@ -6,7 +6,7 @@
 # - for `npm run accept -- agents`: Debian's resource agents and the services that they manage;
 # - for the hosts with real systemd: systemd-nspawn, and a Debian 12 image (with --nightly, also Debian 13);
 # - for the gate: the Python linters;
-# - with --nightly, for `npm run test:nightly`: Chromium, crmsh, pcs, Ansible, PAF, redfishtool, debootstrap and QEMU.
+# - with --nightly, for `npm run test:nightly`: Chromium, crmsh, pcs, Ansible, PAF, redfishtool, an NFS client and QEMU.
 # Requires root. Called by `npm run setup:peers`, and by .ci/run on a new machine.
 set -eu
 # The quorum device packages and Booth are only unpacked, because installing them would add users and services to this
@@ -136,7 +136,7 @@ if [ "${1:-}" = --nightly ]; then
   [ -d /usr/lib/python3/dist-packages/pkg_resources ] || missing="$missing python3-pkg-resources"
   [ -x /usr/sbin/haproxy ] || missing="$missing haproxy"
   [ -x /usr/bin/redfishtool ] || missing="$missing redfishtool"
-  [ -x /usr/sbin/debootstrap ] || missing="$missing debootstrap"
+  [ -x /usr/bin/nfs-cp ] || missing="$missing libnfs-utils"
   [ -x /usr/sbin/mkfs.btrfs ] || missing="$missing btrfs-progs"
   [ -x /usr/sbin/mkfs.xfs ] || missing="$missing xfsprogs"
   command -v ansible-playbook >/dev/null 2>&1 || missing="$missing ansible-core"

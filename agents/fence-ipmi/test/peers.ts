@@ -1,25 +1,23 @@
-/** Starts two third-party BMC simulators, using the scripts in the shared lab directory. */
-import { spawn, spawnSync } from 'node:child_process';
+/** Starts two third-party BMC simulators, using the scripts in test/harness/scripts/power. */
+import { execFileSync, spawn } from 'node:child_process';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import * as fs from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { type FenceOutcome, hostAgentContext } from '@holdfast/agent';
-import { missing, SHARED } from '@holdfast/base/test/needs.js';
+import { missing, ROOT } from '@holdfast/base/test/needs.js';
 import { agent } from '@holdfast/fence-ipmi';
 
-const GIVEN = 'lab/fence';
-const SCRIPTS = join(SHARED, GIVEN);
+const SCRIPTS = join(ROOT, 'test/harness/scripts/power');
 const PYTHON = '/usr/bin/python3';
 const LAUNCHER = fileURLToPath(new URL('../../sbin/fence_holdfast_ipmi', import.meta.url));
-const MACHINE = 'n1';
 
 /** The reason for skipping tests that need either BMC, if any. */
-export const skip = missing({ packages: ['openipmi', 'python3-pyghmi'], shared: [GIVEN] });
+export const skip = missing({ packages: ['openipmi', 'python3-pyghmi'] });
 
 export type Given = Readonly<Record<string, string>>;
 
@@ -45,15 +43,9 @@ const world = hostAgentContext(
 export async function ipmiSim(kg?: string): Promise<Peer> {
   const directory = mkdtempSync(join(tmpdir(), 'holdfast-ipmi-sim-'));
   const port = await freePort();
-  const script = scripts(directory);
-  script('bin/power.sh', MACHINE, 'on');
-  script(
-    'start-ipmi-sim.sh',
-    ...['-n', MACHINE, '-p', port, '-u', 'admin', '-P', 'secret'],
-    ...(kg === undefined ? [] : ['-k', kg]),
-  );
+  controlIpmiSim(directory, 'start', '127.0.0.1', port, kg ?? '');
   return peer(directory, port, () => {
-    script('start-ipmi-sim.sh', '-n', MACHINE, '--stop');
+    controlIpmiSim(directory, 'stop');
     return Promise.resolve();
   });
 }
@@ -62,13 +54,8 @@ export async function ipmiSim(kg?: string): Promise<Peer> {
 export async function pyghmi(kg?: string): Promise<Peer> {
   const directory = mkdtempSync(join(tmpdir(), 'holdfast-pyghmi-'));
   const port = await freePort();
-  scripts(directory)('bin/power.sh', MACHINE, 'on');
-  const program = join(SCRIPTS, 'ipmi/pyghmi-bmc.py');
-  const secrets = ['admin', 'secret', ...(kg === undefined ? [] : [kg])];
-  const child = spawn(PYTHON, [program, MACHINE, port, ...secrets], {
-    env: { ...process.env, FENCE_LAB_RUN: directory },
-    stdio: 'ignore',
-  });
+  const args = [join(SCRIPTS, 'pyghmi-bmc.py'), directory, port, ...(kg === undefined ? [] : [kg])];
+  const child = spawn(PYTHON, args, { stdio: 'ignore' });
   const made = peer(directory, port, async () => {
     const ended = once(child, 'exit');
     child.kill('SIGKILL');
@@ -85,34 +72,24 @@ export async function pyghmi(kg?: string): Promise<Peer> {
 
 function peer(directory: string, port: string, end: () => Promise<void>): Peer {
   const base = { ip: '127.0.0.1', ipport: port, username: 'admin', password: 'secret' };
-  const script = scripts(directory);
-  const place = join(directory, 'power', MACHINE);
   return {
     port,
     act: (given) => agent.perform({ ...base, ...given }, world),
     run: (given) => execute({ ...base, ...given }),
-    power: () => script('bin/power.sh', MACHINE, 'status'),
+    power: () => (existsSync(join(directory, 'off')) ? 'off' : 'on'),
     plant: (fault, content) => {
-      mkdirSync(place, { recursive: true });
-      if (content === undefined) rmSync(join(place, fault), { force: true });
-      else writeFileSync(join(place, fault), content);
+      if (content === undefined) rmSync(join(directory, fault), { force: true });
+      else writeFileSync(join(directory, fault), content);
     },
     stop: async () => {
       await end();
-      script('bin/power.sh', MACHINE, 'off');
       rmSync(directory, { recursive: true, force: true });
     },
   };
 }
 
-function scripts(directory: string): (name: string, ...args: readonly string[]) => string {
-  const env = { ...process.env, FENCE_LAB_RUN: directory };
-  return (name, ...args) => {
-    // Background processes started by the script must not keep these pipes open.
-    const ran = spawnSync(join(SCRIPTS, name), args, { env, encoding: 'utf8' });
-    if (ran.status !== 0) throw new Error(`${name}: ${ran.stdout}${ran.stderr}`);
-    return ran.stdout.trim();
-  };
+function controlIpmiSim(...args: readonly string[]): void {
+  execFileSync(join(SCRIPTS, 'ipmi-sim.sh'), args);
 }
 
 async function execute(given: Given): Promise<FenceOutcome> {

@@ -1,17 +1,38 @@
 /** Tests the agent against a third-party SNMP engine, net-snmp's snmpd, with all three protocol versions. */
-import { spawn, spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import * as fs from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type FenceOutcome, hostAgentContext } from '@holdfast/agent';
-import { missing, SHARED } from '@holdfast/base/test/needs.js';
+import { eventually } from '@holdfast/base/test/eventually.js';
+import { missing, ROOT } from '@holdfast/base/test/needs.js';
 import { agent } from '@holdfast/fence-pdu';
 import t from 'tap';
 import { freePort } from './device.ts';
 
-const GIVEN = 'lab/fence';
-const SCRIPTS = join(SHARED, GIVEN);
+const ENTERPRISES = '.1.3.6.1.4.1';
+/** The sysObjectID of each model, relative to `ENTERPRISES`. */
+const MODELS = {
+  apc: '318.1.3.4.5',
+  apcms6: '318.1.3.4.6',
+  apcms: '318.1.3.4.1',
+  eaton: '534.6.6.6',
+  raritan: '13742.6',
+} as const;
+const CONFIGURATION = `rocommunity public 127.0.0.0/8
+rwcommunity private 127.0.0.0/8
+createUser lab-shaaes SHA authpass1 AES privpass1
+createUser lab-sha256 SHA-256 authpass1 AES privpass1
+createUser lab-sha512 SHA-512 authpass1 AES privpass1
+createUser lab-auth SHA authpass1
+rwuser lab-shaaes priv
+rwuser lab-sha256 priv
+rwuser lab-sha512 priv
+rwuser lab-auth auth
+pass_persist ${ENTERPRISES} /usr/bin/python3 ${join(ROOT, 'agents/fence-pdu/test/snmpd-outlets.py')}
+`;
 
 const world = hostAgentContext(
   { spawn, fs, kill: () => true, setTimeout, clearTimeout, now: () => Date.now() },
@@ -20,25 +41,29 @@ const world = hostAgentContext(
 
 type Peer = {
   readonly act: (given: Readonly<Record<string, string>>) => Promise<FenceOutcome>;
-  readonly stop: () => void;
+  readonly stop: () => Promise<void>;
 };
 
-async function snmpd(kind: string): Promise<Peer> {
+async function snmpd(model: keyof typeof MODELS): Promise<Peer> {
   const run = mkdtempSync(join(tmpdir(), 'holdfast-snmpd-'));
   const port = String(await freePort());
-  const env = { ...process.env, FENCE_LAB_RUN: run };
-  const script = (name: string, ...args: string[]): void => {
-    const ran = spawnSync(join(SCRIPTS, name), args, { env, encoding: 'utf8' });
-    if (ran.status !== 0) throw new Error(`${name}: ${ran.stdout}${ran.stderr}`);
-  };
-  script('start-snmp-pdu.sh', '-n', 'pdu', '-p', port, '-t', kind, '-o', 'n1 n2');
-  script('bin/power.sh', 'n1', 'on');
+  const file = join(run, 'pdu.conf');
+  writeFileSync(file, `${CONFIGURATION}sysObjectID ${ENTERPRISES}.${MODELS[model]}\n`);
+  const args = ['-f', '-Le', '-C', '-c', file, '-I', '-smux,mteTrigger,mteTriggerConf'];
+  const child = spawn('/usr/sbin/snmpd', [...args, `udp:127.0.0.1:${port}`], {
+    env: { ...process.env, SNMP_PERSISTENT_DIR: run, MIBS: '' },
+    stdio: ['ignore', 'ignore', 'pipe'],
+  });
+  const exited = once(child, 'exit');
+  let log = '';
+  child.stderr.on('data', (chunk: Buffer) => (log += chunk.toString()));
+  await eventually('snmpd has started', () => log.includes('NET-SNMP version') || log);
   const base = { ip: '127.0.0.1', ipport: port, snmp_timeout: '3s', snmp_retries: '1' };
   return {
     act: (given) => agent.perform({ ...base, ...given }, world),
-    stop: () => {
-      script('start-snmp-pdu.sh', '-n', 'pdu', '--stop');
-      for (const name of ['n1', 'n2']) script('bin/power.sh', name, 'off');
+    stop: async () => {
+      child.kill('SIGKILL');
+      await exited;
       rmSync(run, { recursive: true, force: true });
     },
   };
@@ -68,7 +93,7 @@ function user(name: string, more: Readonly<Record<string, string>>): Record<stri
   };
 }
 
-const skip = missing({ packages: ['snmpd'], shared: [GIVEN] });
+const skip = missing({ packages: ['snmpd', 'python3'] });
 
 void t.test(
   "snmpd's outlets can be switched with every SNMP version and user",

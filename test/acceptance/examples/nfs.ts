@@ -33,7 +33,10 @@ done`;
 function missingForNfs(): string | false {
   const machines = missingForMachines();
   if (machines !== undefined) return machines;
-  return !existsSync('/usr/bin/nfs-cp') && 'needs Debian packages: apt-get install libnfs-utils';
+  return (
+    !existsSync('/usr/bin/nfs-cp') &&
+    'needs Debian packages (npm run setup:peers -- --nightly): libnfs-utils'
+  );
 }
 
 export const NFS: Example = {

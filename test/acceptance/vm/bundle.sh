@@ -9,6 +9,5 @@ holdfast tools link
 install -D -m 644 /host/corosync.conf /etc/holdfast/corosync.conf
 if [ -e /host/authkey ]; then install -m 400 /host/authkey /etc/holdfast/authkey; fi
 install -m 644 /host/*.service /etc/systemd/system/
-grep -q haone /etc/hosts || printf '10.77.0.1 haone\n10.77.0.2 hatwo\n' >>/etc/hosts
 systemctl daemon-reload
 systemctl enable holdfast.service

@@ -1,13 +1,11 @@
 /**
  * Two emulated machines, each with systemd, a watchdog device, a disk for DRBD, and a BMC with an independent power
- * supply. The scripts in ../shared/lab/fence start them. A separate directory keeps a working copy of the scripts and
- * the base image for all disks.
+ * supply. The scripts in test/harness/scripts start them. A separate directory holds their image and their state.
  */
 import { spawn } from 'node:child_process';
 import {
   appendFileSync,
   closeSync,
-  cpSync,
   existsSync,
   mkdirSync,
   openSync,
@@ -19,12 +17,14 @@ import {
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { eventually } from '@holdfast/base/test/eventually.js';
-import { SHARED } from '@holdfast/base/test/needs.js';
+import { ROOT } from '@holdfast/base/test/needs.js';
 import { type Ended, MACHINE_NAMES, type MachineName } from '@holdfast/harness/machines.js';
 
-const SCRIPTS = 'lab/fence';
+const SCRIPTS = join(ROOT, 'test/harness/scripts');
+const SCRIPT_LOG = 'scripts.log';
+const INIT_PROGRAMS = { systemd: '/lib/systemd/systemd', fast: '/usr/local/sbin/lab-init' };
 /** Command prefix that enters the scripts' network. The host, and therefore the BMCs, use its last address. */
-export const IN_LAB_NETWORK = ['ip', 'netns', 'exec', 'fencelab'] as const;
+export const IN_LAB_NETWORK = ['ip', 'netns', 'exec', 'holdfast-vm'] as const;
 export const LAB_NETWORK = '10.77.0.0';
 export const BMC_ADDRESS = '10.77.0.254';
 const DISK_BYTES = 64 * 1024 * 1024;
@@ -37,11 +37,6 @@ const HIGH_PRIORITY = ['nice', '-n', '-10'] as const;
 const COMMAND_PREFIX = 'exec 2>&1; export NODE_OPTIONS=--jitless';
 
 export type Tell = (progress: string) => void;
-
-/** Returns the numbered name that the scripts use for a machine. */
-function labName(name: MachineName): string {
-  return `vm${MACHINE_NAMES.indexOf(name) + 1}`;
-}
 
 export function labAddress(name: MachineName): string {
   return `10.77.0.${MACHINE_NAMES.indexOf(name) + 1}`;
@@ -75,22 +70,16 @@ export class VirtualLab {
     this.#folder = folder;
     this.#owner = join(folder, 'owner');
     this.#tell = tell;
-    this.share = join(folder, 'vm/share');
-    this.keyFile = join(folder, 'vm/keys/id_ed25519');
+    this.share = join(folder, 'share');
+    this.keyFile = join(folder, 'image/id_ed25519');
   }
 
-  /** Copies the current scripts, and builds the image unless it already exists. */
+  /** Builds the image unless it is up to date, or running machines use it. */
   async prepare(): Promise<void> {
-    mkdirSync(this.#folder, { recursive: true });
-    cpSync(join(SHARED, SCRIPTS), this.#folder, { recursive: true });
     mkdirSync(this.share, { recursive: true });
-    const ready = join(this.#folder, 'vm/images/ready');
-    if (existsSync(ready)) return;
-    const log = join(this.#folder, 'image.log');
-    this.#tell(`building the image of the machines, which takes 5 minutes once (${log})`);
-    const code = await this.#script(['vm/setup.sh'], log);
-    if (code !== 0) throw new Error(`the image of the machines could not be built; see ${log}`);
-    writeFileSync(ready, '');
+    if ((await this.owner()) !== undefined) return;
+    this.#tell('preparing the image of the machines, which takes several minutes the first time');
+    await this.#mustRun(['vm/image.sh', join(this.#folder, 'image')]);
   }
 
   /** Returns the program whose machines were left running, or undefined if none are running. */
@@ -111,19 +100,17 @@ export class VirtualLab {
   ): Promise<void> {
     this.#tell('booting both machines');
     writeFileSync(this.#owner, program);
-    await this.#vm(['net-up']);
-    for (const name of MACHINE_NAMES) {
-      const vm = labName(name);
-      const disk = join(this.#folder, `${isDiskShared ? 'shared' : vm}.img`);
-      if (!isDiskShared || name === 'haone') makeEmptyDisk(disk);
-      mkdirSync(join(this.#folder, 'run/power', vm), { recursive: true });
-      writeFileSync(join(this.#folder, 'run/power', vm, 'backend'), 'vm\n');
-      const login = ['-a', BMC_ADDRESS, '-p', String(bmcPort(name)), '-u', 'admin', '-P', 'secret'];
-      const bmc = [...HIGH_PRIORITY, ...IN_LAB_NETWORK, './start-ipmi-sim.sh', '-n', vm, ...login];
-      if ((await this.#script(bmc)) !== 0) throw new Error(`the BMC of ${name} did not start`);
-      // If the kernel command line sets the name more than once, the last one wins.
-      const machine = ['--init', init, '--wd', 'i6300esb', '--mem', '768', '--disk', disk];
-      await this.#vm(['up', vm, ...machine, '--kopt', `lab.name=${name}`, '--fresh', '--nowait']);
+    await this.#mustRun(['vm/network.sh', 'create']);
+    for (const [index, name] of MACHINE_NAMES.entries()) {
+      const directory = join(this.#folder, name);
+      const disk = join(this.#folder, `${isDiskShared ? 'shared' : name}.img`);
+      if (!isDiskShared || index === 0) makeEmptyDisk(disk);
+      // An interrupted run may have left its BMC running.
+      await this.#mustRun(['power/ipmi-sim.sh', directory, 'stop']);
+      await this.#mustRun(this.#machine(name, 'create', `${index + 1}`, disk, INIT_PROGRAMS[init]));
+      const bmc = ['power/ipmi-sim.sh', directory, 'start', BMC_ADDRESS, String(bmcPort(name))];
+      await this.#mustRun([...HIGH_PRIORITY, ...IN_LAB_NETWORK, ...bmc]);
+      await this.switchOn(name);
     }
     for (const name of MACHINE_NAMES) await this.untilAnswers(name);
   }
@@ -133,42 +120,42 @@ export class VirtualLab {
   }
 
   async hasPower(name: MachineName): Promise<boolean> {
-    return (await this.#script(['./vm.sh', 'alive', labName(name)])) === 0;
+    return (await this.#script(this.#machine(name, 'status'))) === 0;
   }
 
   async cutPower(name: MachineName): Promise<void> {
-    await this.#vm(['kill', labName(name)]);
+    await this.#mustRun(this.#machine(name, 'off'));
     await this.#closeSsh(name);
   }
 
   /** Powers the machine on. Does nothing if it is already on. */
   async switchOn(name: MachineName): Promise<void> {
-    await this.#vm(['up', labName(name), '--nowait']);
+    await this.#mustRun(this.#machine(name, 'on'));
   }
 
   /** Unplugs the machine's only network cable. A power cycle reconnects it. */
   async pullCable(name: MachineName): Promise<void> {
-    await this.#vm(['link', labName(name), 'off']);
+    await this.#mustRun(this.#machine(name, 'unplug'));
   }
 
   /** Drops or forwards the frames between the two machines. The host can still reach both. */
   async setLinkBetweenMachines(state: 'up' | 'cut'): Promise<void> {
-    await this.#vm(state === 'up' ? ['heal'] : ['cut', ...MACHINE_NAMES.map(labName)]);
+    await this.#mustRun(['vm/network.sh', state === 'up' ? 'restore' : 'cut']);
   }
 
   /** Returns how many times QEMU has reported that the machine's watchdog fired. */
   watchdogResets(name: MachineName): number {
-    return (this.#read('run/vm', name, 'events').match(/ WATCHDOG /g) ?? []).length;
+    return (this.#read(name, 'qemu-events.log').match(/ WATCHDOG$/gm) ?? []).length;
   }
 
   /** Returns how many power-off requests the machine's BMC has received. */
   fences(name: MachineName): number {
-    return (this.#read('run/power', name, 'events').match(/ request off by=ipmi$/gm) ?? []).length;
+    return (this.#read(name, 'power-requests.log').match(/ off$/gm) ?? []).length;
   }
 
   /** Returns the machine's serial console output from all boots. */
   console(name: MachineName): string {
-    return this.#read('run/vm', name, 'console.log');
+    return this.#read(name, 'console.log');
   }
 
   /** Runs a command as root, and kills it if it exceeds `limitMs`. */
@@ -226,11 +213,11 @@ export class VirtualLab {
   async #end(): Promise<void> {
     if (!existsSync(this.#folder)) return;
     for (const name of MACHINE_NAMES) {
-      await this.#script(['./start-ipmi-sim.sh', '-n', labName(name), '--stop']);
+      await this.#script(['power/ipmi-sim.sh', join(this.#folder, name), 'stop']);
       await this.#closeSsh(name);
-      await this.#script(['./vm.sh', 'kill', labName(name)]);
+      await this.#script(this.#machine(name, 'off'));
     }
-    await this.#script(['./vm.sh', 'net-down']);
+    await this.#script(['vm/network.sh', 'delete']);
   }
 
   /**
@@ -241,7 +228,7 @@ export class VirtualLab {
     const options = [
       ...['StrictHostKeyChecking=no', 'UserKnownHostsFile=/dev/null', 'LogLevel=ERROR'],
       ...['ConnectTimeout=20', 'ServerAliveInterval=10', 'BatchMode=yes'],
-      ...['ControlMaster=auto', 'ControlPersist=10m', `ControlPath=${this.#folder}/run/ssh-%h`],
+      ...['ControlMaster=auto', 'ControlPersist=10m', `ControlPath=${this.#folder}/ssh-%h`],
     ].flatMap((option) => ['-o', option]);
     return [...IN_LAB_NETWORK, 'ssh', '-i', this.keyFile, ...options, `root@${labAddress(name)}`];
   }
@@ -254,8 +241,8 @@ export class VirtualLab {
     await this.#script([...this.#login(name), '-O', 'exit']);
   }
 
-  #read(place: string, name: MachineName, file: string): string {
-    const path = join(this.#folder, place, labName(name), file);
+  #read(name: MachineName, file: string): string {
+    const path = join(this.#folder, name, file);
     return existsSync(path) ? readFileSync(path, 'utf8') : '';
   }
 
@@ -264,25 +251,24 @@ export class VirtualLab {
     if (this.#ending !== undefined) throw new Error('the machines were stopped');
   }
 
-  async #vm(words: readonly string[]): Promise<void> {
+  #machine(name: MachineName, ...args: readonly string[]): readonly string[] {
+    return [...HIGH_PRIORITY, 'vm/machine.sh', join(this.#folder, name), ...args];
+  }
+
+  async #mustRun(command: readonly string[]): Promise<void> {
     this.#mustGoOn();
-    const log = join(this.#folder, 'vm.log');
-    if ((await this.#script([...HIGH_PRIORITY, './vm.sh', ...words], log)) !== 0)
-      throw new Error(`vm.sh ${words.join(' ')} failed; see ${log}`);
+    if ((await this.#script(command)) !== 0)
+      throw new Error(`${command.join(' ')} failed; see ${join(this.#folder, SCRIPT_LOG)}`);
   }
 
   /**
    * Runs a lab script. Its output goes to a file and never to a pipe, because the processes that it starts may
    * outlive it.
    */
-  #script(words: readonly string[], log = join(this.#folder, 'scripts.log')): Promise<number> {
+  #script(words: readonly string[]): Promise<number> {
     const [program = '', ...rest] = words;
-    const output = openSync(log, 'a');
-    const env = { ...process.env, FENCE_LAB_RUN: join(this.#folder, 'run') };
-    const child = spawn(program, rest, {
-      ...{ cwd: this.#folder, env },
-      stdio: ['ignore', output, output],
-    });
+    const output = openSync(join(this.#folder, SCRIPT_LOG), 'a');
+    const child = spawn(program, rest, { cwd: SCRIPTS, stdio: ['ignore', output, output] });
     closeSync(output);
     return new Promise((resolve, reject) => {
       child.once('error', reject);

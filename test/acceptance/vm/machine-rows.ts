@@ -73,7 +73,7 @@ function usage({ program, count }: MachineRows): string {
   --json        print a JSON object as the last line
   --keep        leave the machines running; the next run reuses them
   --stop        only stop machines that were left running
-  --folder DIR  the directory for the 4 GB machine image (default: ${VIRTUAL_LAB_FOLDER})
+  --folder DIR  the directory for the 2 GB machine image (default: ${VIRTUAL_LAB_FOLDER})
 
 The exit code is 1 if a row fails or a prerequisite is missing.
 `;

@@ -5,8 +5,8 @@ import { missing } from '@holdfast/base/test/needs.js';
 /** Debian packages that the regular test suite does not use, each mapped to one of its files. */
 const PACKAGES = {
   cpio: '/usr/bin/cpio',
-  debootstrap: '/usr/sbin/debootstrap',
   e2fsprogs: '/usr/sbin/mkfs.ext4',
+  mmdebstrap: '/usr/bin/mmdebstrap',
   nftables: '/usr/sbin/nft',
   python3: '/usr/bin/python3',
   'qemu-system-x86': '/usr/bin/qemu-system-x86_64',
@@ -17,8 +17,7 @@ const PACKAGES = {
 export function missingForMachines(): string | undefined {
   const others = missing({
     root: true,
-    packages: ['iproute2', 'kmod', 'openipmi', 'openssh-client'],
-    shared: ['lab/fence/vm.sh', 'seeds'],
+    packages: ['iproute2', 'kmod', 'openipmi', 'openssh-client', 'systemd'],
   });
   if (others !== false) return others;
   const names = Object.entries(PACKAGES)
@@ -26,5 +25,5 @@ export function missingForMachines(): string | undefined {
     .map(([name]) => name);
   return names.length === 0
     ? undefined
-    : `needs Debian packages: apt-get install --no-install-recommends ${names.join(' ')}`;
+    : `needs Debian packages (npm run setup:peers -- --nightly): ${names.join(', ')}`;
 }

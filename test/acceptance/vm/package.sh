@@ -5,7 +5,6 @@ set -eu
 rm -f /usr/local/bin/node
 apt-get install --yes --quiet --no-install-recommends /host/packages/*.deb </dev/null
 
-grep -q haone /etc/hosts || printf '10.77.0.1 haone\n10.77.0.2 hatwo\n' >>/etc/hosts
 install -D -m 644 /host/corosync.conf /etc/holdfast/corosync.conf
 install -m 400 /host/authkey /etc/holdfast/authkey
 install -m 644 /host/lab-mail.service /etc/systemd/system/lab-mail.service

@@ -81,7 +81,13 @@ export class PackagedPair {
     const make = (folder: string, ...words: readonly string[]): void => {
       rmSync(join(share, folder), { recursive: true, force: true });
       const program = join(CHECKOUT, 'tools/build/package-deb.mjs');
-      execFileSync(process.execPath, [program, '--to', join(share, folder), ...words]);
+      execFileSync(process.execPath, [
+        program,
+        '--uncompressed',
+        '--to',
+        join(share, folder),
+        ...words,
+      ]);
     };
     make('packages');
     make('next-packages', '--only', 'holdfast', '--version', nextVersion());

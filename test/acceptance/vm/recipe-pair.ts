@@ -45,7 +45,12 @@ async function fillShare(lab: VirtualLab): Promise<void> {
   const { share } = lab;
   const packages = join(share, 'packages');
   rmSync(packages, { recursive: true, force: true });
-  execFileSync(process.execPath, [join(CHECKOUT, 'tools/build/package-deb.mjs'), '--to', packages]);
+  execFileSync(process.execPath, [
+    join(CHECKOUT, 'tools/build/package-deb.mjs'),
+    '--uncompressed',
+    '--to',
+    packages,
+  ]);
   copyFileSync(join(CHECKOUT, 'test/acceptance/vm/recipe.sh'), join(share, 'recipe.sh'));
   copyFileSync(TILL_MAIN, join(share, 'till.mjs'));
   const hostKeys = await Promise.all(

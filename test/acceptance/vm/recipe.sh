@@ -2,7 +2,6 @@
 # Runs in each machine. Installs the packages under test and the till, but creates no cluster.
 set -eu
 apt-get install --yes --quiet --no-install-recommends /host/packages/*.deb </dev/null
-grep -q haone /etc/hosts || printf '10.77.0.1 haone\n10.77.0.2 hatwo\n' >>/etc/hosts
 cat /host/known_hosts >>/root/.ssh/known_hosts
 install -m 644 /host/till.mjs /opt/till.mjs
 useradd --system --user-group --uid 900 till

@@ -9,26 +9,13 @@ umask 022
 suite=$1
 shift
 here=$(dirname "$(readlink -f "$0")")
+. "$here/../debian.sh"
 cache=${HOLDFAST_HOSTS_CACHE:-/var/cache/holdfast-test-hosts}
 image=$cache/images/$suite-$(sha256sum <"$here/image-packages" | cut -c 1-12)
 
-find_mirror() {
-  # shellcheck disable=SC2016
-  mirror=${HOLDFAST_DEBIAN_MIRROR:-$(apt-get indextargets --format '$(REPO_URI)' 'Label: Debian' | sed -n 1p)}
-  [ -z "$mirror" ] || return 0
-  echo 'apt knows no Debian mirror: run apt-get update, or set HOLDFAST_DEBIAN_MIRROR' >&2
-  exit 1
-}
-
 build_root() {
   local root=$image/root.new
-  find_mirror
-  eval "$(apt-config shell http_proxy Acquire::http::Proxy)"
-  rm -rf --one-file-system "$root"
-  # The namespaces end the mounts and processes of an interrupted build.
-  http_proxy=${http_proxy:-} unshare --mount --pid --uts --fork --kill-child --mount-proc \
-    mmdebstrap --mode=root --variant=minbase --format=directory --dpkgopt=force-unsafe-io \
-    --include="$(xargs <"$here/image-packages")" "$suite" "$root" "deb $mirror $suite main"
+  bootstrap_debian "$suite" "$root" "$(xargs <"$here/image-packages")"
   chroot "$root" sh -ec 'useradd --create-home --shell /bin/bash --groups sudo anna; echo anna:tea | chpasswd'
   systemctl --quiet --root="$root" mask console-getty.service e2scrub_reap.service \
     {apt-daily,apt-daily-upgrade,dpkg-db-backup,e2scrub_all,fstrim}.timer

@@ -120,7 +120,12 @@ await compare('test/tsconfig.json', {
   references: references('test', importsBelow('test')),
 });
 projects.push('packages/web/browser', 'test');
-await compare('tsconfig.json', { files: [], references: projects.map((path) => ({ path })) });
+// `npx tap FILE` compiles with the options of the root project.
+await compare('tsconfig.json', {
+  extends: './tsconfig.base.json',
+  files: [],
+  references: projects.map((path) => ({ path })),
+});
 await compare(LAYERS, layers);
 
 if (differences.length > 0) {

@@ -119,6 +119,8 @@ export default defineConfig(
             '@holdfast/base/input-files',
             '@holdfast/base/installation',
             '@holdfast/base/options',
+            '@holdfast/base/processes',
+            '@holdfast/base/replace-file',
           ],
           paths: [
             {
@@ -143,7 +145,7 @@ export default defineConfig(
   },
   {
     files: [
-      'packages/base/src/{digest,idle-collection,input-files,installation}.ts',
+      'packages/base/src/{digest,idle-collection,input-files,installation,processes,replace-file}.ts',
       'packages/ipmi/src/crypto.ts',
     ],
     rules: { 'no-restricted-imports': 'off', 'no-restricted-globals': 'off' },

@@ -10,6 +10,7 @@ import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { readProcessStat } from '@holdfast/base/processes';
 import { ROOT } from '../build/workspaces.mjs';
 
 const STARTS = 9;
@@ -41,10 +42,8 @@ function command(program, words) {
 
 /** Returns the total CPU time of all child processes that have exited, in milliseconds. */
 function childrenCpuMs() {
-  const stat = readFileSync('/proc/self/stat', 'latin1');
-  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-  // In units of 10 ms.
-  return (Number(fields[13]) + Number(fields[14])) * 10;
+  // A tick is 10 ms.
+  return readProcessStat('self').childrenCpuTicks * 10;
 }
 
 function cpuMs(program, args) {

@@ -94,15 +94,6 @@ export async function askAsPostgres(
   throw new Error(`${command[0] ?? ''} failed: ${describeFailedCommand(ran)}`);
 }
 
-/** Quotes a string so that the shell treats it as a single literal word. */
-export function quoteShellWord(word: string): string {
-  return /^[\w./:=,@%+-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
-}
-
-export function shellLine(command: readonly string[]): string {
-  return command.map(quoteShellWord).join(' ');
-}
-
 /** Runs a task whose failure is not a failure of the server, and turns an error into a warning. */
 export async function warnOnError(
   world: PostgresWorld,

@@ -4,9 +4,8 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { TrialResult } from './conformance/protocol.ts';
-import { OCF } from '@holdfast/base';
+import { OCF, quoteShellWord } from '@holdfast/base';
 import { readProcFile, readProcLink } from './sandbox.ts';
-import { quoteShellArgument } from './subject.ts';
 import { hasExitCode, type TrialRun, WAITING_SCRIPT } from './trial-run.ts';
 
 /** The first process of the service, as the agent started it. */
@@ -81,7 +80,7 @@ export async function tryStartScript(
   const directory = mkdtempSync(join(tmpdir(), 'holdfast-ra-script-'));
   chmodSync(directory, 0o755);
   const script = join(directory, 'start-script');
-  const command = `${quoteShellArgument(program)} "$@"`;
+  const command = `${quoteShellWord(program)} "$@"`;
   writeFileSync(script, `#!/bin/sh\n${isDaemon ? `setsid ${command} &` : `${command}\nexit`}\n`, {
     mode: 0o755,
   });

@@ -6,6 +6,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { readProcessStat } from '@holdfast/base/processes';
 
 export type SandboxProcess = {
   readonly pid: number;
@@ -172,17 +173,11 @@ function findChild(parent: number | undefined): number | undefined {
 }
 
 function parentOf(pid: number): number {
-  return statField(pid, 1);
+  return Number(readProcessStat(pid)?.parent);
 }
 
 function startTimeOf(pid: number): number {
-  return statField(pid, 19);
-}
-
-/** `index` is counted from the field after the process name. */
-function statField(pid: number, index: number): number {
-  const stat = readProcFile(pid, 'stat');
-  return Number(stat.slice(stat.lastIndexOf(')') + 2).split(' ')[index]);
+  return Number(readProcessStat(pid)?.startTime);
 }
 
 function readMounts(pid: number): readonly SandboxMount[] {

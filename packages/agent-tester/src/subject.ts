@@ -11,7 +11,7 @@ import {
 } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { type AgentName, fail, ok, type Result } from '@holdfast/base';
+import { type AgentName, fail, ok, type Result, shellLine } from '@holdfast/base';
 import { installedFolder, installedProgram } from '@holdfast/base/installation';
 import { isTypeScriptFile, whyNoTypeScript } from '@holdfast/runners';
 
@@ -91,12 +91,8 @@ function moduleAgent(path: string, directory: string): Result<TestedAgent, strin
   const start = join(directory, type);
   const words = [process.execPath, fileURLToPath(installedProgram('agent-module')), path];
   mkdirSync(directory, { recursive: true });
-  writeFileSync(start, `#!/bin/sh\nexec ${words.map(quoteShellArgument).join(' ')} "$@"\n`);
+  writeFileSync(start, `#!/bin/sh\nexec ${shellLine(...words)} "$@"\n`);
   chmodSync(start, 0o755);
   const agent = { class: 'ocf', provider: 'test', type };
   return ok({ path: start, agent, isModule: true, script: undefined });
-}
-
-export function quoteShellArgument(word: string): string {
-  return `'${word.replaceAll("'", `'\\''`)}'`;
 }

@@ -1,5 +1,5 @@
 /** The driver for the checks. It runs the agent, signals its processes and observes the host. */
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { availableParallelism, hostname, loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -26,6 +26,7 @@ import {
   timerDelayMs,
 } from '@holdfast/base';
 import { installedFolder } from '@holdfast/base/installation';
+import { readProcessStat } from '@holdfast/base/processes';
 import { createStandaloneRunner, type StandaloneRunner } from '@holdfast/runners';
 import { type NumberedProcess, startProcessNumbered } from './pid-reuse.ts';
 import { findTestedAgent, type TestedAgent } from './subject.ts';
@@ -243,11 +244,7 @@ async function awaitCollection({ pids }: TestWorld): Promise<void> {
 }
 
 function isUncollected(pid: number): boolean {
-  try {
-    return /\) Z [^)]*$/.test(readFileSync(`/proc/${pid}/stat`, 'latin1'));
-  } catch {
-    return false;
-  }
+  return readProcessStat(pid)?.state === 'Z';
 }
 
 async function cutPower({ runner, resource, strangers }: TestWorld): Promise<void> {

@@ -4,7 +4,7 @@ import { mkdtempSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { TestCall, TestCallEnd, TrialRequest, TrialResult } from './conformance/protocol.ts';
-import { milliseconds } from '@holdfast/base';
+import { milliseconds, quoteShellWord } from '@holdfast/base';
 import type { StandaloneRunner } from '@holdfast/runners';
 import {
   hasExited,
@@ -14,7 +14,7 @@ import {
   type SandboxProcess,
   waitForExit,
 } from './sandbox.ts';
-import { quoteShellArgument, type TestedAgent } from './subject.ts';
+import type { TestedAgent } from './subject.ts';
 
 export type AgentParameters = Readonly<Record<string, string>>;
 
@@ -68,8 +68,8 @@ export class TrialRun {
   /** Makes later calls run the agent through this command prefix. */
   wrapAgent(prefix: readonly string[]): void {
     // nsenter changes to the root directory.
-    const enter = [...this.sandbox.enter, ...prefix].map(quoteShellArgument).join(' ');
-    const agent = quoteShellArgument(this.options.tested.path);
+    const enter = [...this.sandbox.enter, ...prefix].map(quoteShellWord).join(' ');
+    const agent = quoteShellWord(this.options.tested.path);
     const script = `#!/bin/sh\nexec ${enter} sh -c 'cd "$0" && exec "$@"' "$PWD" ${agent} "$@"\n`;
     writeFileSync(this.#agentPath, script, { mode: 0o755 });
   }

@@ -2,7 +2,14 @@
  * Builds the agent context on Node.js. The Node.js APIs are passed in instead of imported, so that executables and
  * the runner's worker build the same context from the same code.
  */
-import { fail, ok, type Result, type LogSeverity, timerDelayMs } from '@holdfast/base';
+import {
+  fail,
+  ok,
+  type Result,
+  type LogSeverity,
+  timerDelayMs,
+  parseProcessStat,
+} from '@holdfast/base';
 import type {
   HostSystem,
   LaunchOptions,
@@ -212,12 +219,8 @@ async function write(host: Host, path: string, text: string): Promise<void> {
 }
 
 async function info(host: Host, pid: number): Promise<ProcessInfo | undefined> {
-  const stat = await unlessMissing(host.fs.readFile(`/proc/${pid}/stat`, 'utf8'));
-  if (stat === undefined) return undefined;
-  // The command name in parentheses may contain any character, so parse from the last closing parenthesis.
-  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-  const [state = ''] = fields;
-  return { pid, startTime: fields[19] ?? '', isZombie: state === 'Z' || state === 'X' };
+  const stat = parseProcessStat(await unlessMissing(host.fs.readFile(`/proc/${pid}/stat`, 'utf8')));
+  return stat && { pid, startTime: stat.startTime, isZombie: stat.hasExited };
 }
 
 function sendSignal(host: Host, pid: number, signal: string): boolean {

@@ -1,4 +1,5 @@
 /** Reads processes and their relationships from /proc. */
+import { parseProcessStat } from '@holdfast/base';
 import type { HostSystem, ProcessInfo } from './agent-context.ts';
 
 export type ProcessId = Pick<ProcessInfo, 'pid' | 'startTime'>;
@@ -13,8 +14,6 @@ export type ProcessEntry = ProcessId & {
 };
 
 export type ProcessTable = ReadonlyMap<number, ProcessEntry>;
-
-const KERNEL_THREAD_FLAG = 0x200000;
 
 /**
  * Returns all live user-space processes. Throws if /proc is unreadable, because an empty table would mean "stopped".
@@ -31,23 +30,11 @@ export function readProcessTable(system: HostSystem): ProcessTable {
 
 /** Returns undefined if the process has exited or is a kernel thread. */
 export function readProcessEntry(system: HostSystem, pid: number): ProcessEntry | undefined {
-  const stat = system.read(`/proc/${pid}/stat`);
-  if (stat === undefined) return undefined;
-  const nameEnd = stat.lastIndexOf(')');
-  const fields = stat.slice(nameEnd + 2).split(' ');
-  const [state = 'X'] = fields;
-  // A process whose first thread has exited is shown as a zombie even though its other threads are still running.
-  const hasExited = state === 'X' || (state === 'Z' && Number(fields[17]) <= 1);
-  if (hasExited || (Number(fields[6]) & KERNEL_THREAD_FLAG) !== 0) return undefined;
-  return {
-    pid,
-    startTime: fields[19] ?? '',
-    name: stat.slice(stat.indexOf('(') + 1, nameEnd),
-    parent: Number(fields[1]),
-    session: Number(fields[3]),
-    isBusy: state === 'R' || state === 'D',
-    cpuTicks: Number(fields[11]) + Number(fields[12]),
-  };
+  const stat = parseProcessStat(system.read(`/proc/${pid}/stat`));
+  if (stat === undefined || stat.hasExited || stat.isKernelThread) return undefined;
+  const { startTime, name, parent, session, state, cpuTicks } = stat;
+  const isBusy = state === 'R' || state === 'D';
+  return { pid, startTime, name, parent, session, isBusy, cpuTicks };
 }
 
 /** Returns the process and its ancestors, nearest first. */

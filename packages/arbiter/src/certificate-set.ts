@@ -16,11 +16,11 @@ import {
   renameSync,
   rmSync,
   statSync,
-  writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { SecureContextOptions } from 'node:tls';
 import { errorMessage, wallClockNow } from '@holdfast/base';
+import { flushDirectorySync, replaceFileSync } from '@holdfast/base/replace-file';
 import { certificatePem, makeCertificate } from '@holdfast/certificates';
 
 const AUTHORITY = 'Holdfast arbiter CA';
@@ -98,8 +98,10 @@ export function importCertificateSet(directory: string, database: string): strin
     rmSync(fresh, { recursive: true, force: true });
     return `pk12util could not read ${database}: ${errorMessage(cause)}`;
   }
-  writeFileSync(join(fresh, 'passphrase'), passphrase, { mode: 0o600 });
-  writeFileSync(join(fresh, 'ca.pem'), readPem(authority));
+  // pk12util does not flush its output.
+  replaceFileSync(file, readFileSync(file), { mode: 0o600 });
+  replaceFileSync(join(fresh, 'passphrase'), passphrase, { mode: 0o600 });
+  replaceFileSync(join(fresh, 'ca.pem'), readPem(authority), { mode: 0o644 });
   rmSync(imported, { recursive: true, force: true });
   putInPlace(fresh, imported);
   return undefined;
@@ -130,7 +132,7 @@ function makeAuthority(place: string): void {
     'server-key.pem': server.key,
   };
   for (const [name, text] of Object.entries(files)) {
-    writeFileSync(join(fresh, name), text, { mode: 0o600 });
+    replaceFileSync(join(fresh, name), text, { mode: 0o600 });
   }
   putInPlace(fresh, place);
 }
@@ -146,4 +148,5 @@ function putInPlace(fresh: string, place: string): void {
     chownSync(fresh, uid, gid);
   }
   renameSync(fresh, place);
+  flushDirectorySync(dirname(place));
 }

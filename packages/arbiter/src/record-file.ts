@@ -1,7 +1,8 @@
 /** Stores the arbitrator's vote records on disk. The file is replaced atomically and flushed. */
 import { readFileSync } from 'node:fs';
-import { mkdir, open, rename } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { mkdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { replaceFile } from '@holdfast/base/replace-file';
 import type { QnetdClusterRecord } from '@holdfast/qdevice';
 
 const FORMAT = 1;
@@ -66,19 +67,5 @@ export async function writeRecordFile(
 ): Promise<void> {
   const path = pathIn(directory);
   await mkdir(directory, { recursive: true, mode: 0o700 });
-  const fresh = `${path}.new`;
-  const file = await open(fresh, 'w', 0o600);
-  try {
-    await file.writeFile(`${JSON.stringify({ format: FORMAT, clusters })}\n`);
-    await file.sync();
-  } finally {
-    await file.close();
-  }
-  await rename(fresh, path);
-  const place = await open(dirname(path));
-  try {
-    await place.sync();
-  } finally {
-    await place.close();
-  }
+  await replaceFile(path, `${JSON.stringify({ format: FORMAT, clusters })}\n`, { mode: 0o600 });
 }

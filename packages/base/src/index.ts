@@ -83,3 +83,5 @@ export {
 } from './program-help.ts';
 // The name used in version 0.1.0, which agents need for the type of `log`.
 export type { LogSeverity as Severity } from './note.ts';
+export { parseProcessStat } from './process-stat.ts';
+export { quoteShellWord, shellLine } from './shell-quoting.ts';

@@ -1,18 +1,8 @@
 /** The shared key file: random bytes that only root may read. */
 import { randomBytes } from 'node:crypto';
-import {
-  closeSync,
-  constants,
-  fchmodSync,
-  fstatSync,
-  fsyncSync,
-  linkSync,
-  openSync,
-  readFileSync,
-  rmSync,
-  writeSync,
-} from 'node:fs';
+import { closeSync, constants, fstatSync, openSync, readFileSync } from 'node:fs';
 import { fail, ok, type Result } from '@holdfast/base';
+import { replaceFileSync } from '@holdfast/base/replace-file';
 
 /** Size of a new key in bytes. */
 const KEY_BYTES = 256;
@@ -83,27 +73,14 @@ export function readKeyFile(path: string): Result<Buffer, KeyFault> {
 
 /** Writes a new random key with mode 0400. Never overwrites an existing file. */
 export function writeKeyFile(path: string): Result<undefined, KeyFault> {
-  const side = `${path}.new`;
   try {
-    rmSync(side, { force: true });
-    const file = openSync(side, 'wx', 0o400);
-    try {
-      fchmodSync(file, 0o400);
-      writeSync(file, randomBytes(KEY_BYTES));
-      fsyncSync(file);
-    } finally {
-      closeSync(file);
-    }
-    // Unlike a rename, a link fails if the name exists, so it cannot replace the cluster's key.
-    linkSync(side, path);
+    replaceFileSync(path, randomBytes(KEY_BYTES), { mode: 0o400, mustBeNew: true });
     return ok(undefined);
   } catch (cause) {
     const fault = faultOf(path, cause);
     if (fault.kind !== 'absent') return fail(fault);
     const way = 'its directory does not exist; create it, or specify another path with --file';
     return fail({ kind: 'disk', path, cause: way });
-  } finally {
-    rmSync(side, { force: true });
   }
 }
 

@@ -3,7 +3,8 @@
  * the power state.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
-import { closeSync, openSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { closeSync, openSync, rmSync } from 'node:fs';
+import { replaceFileSync } from '@holdfast/base/replace-file';
 import { killLabProcesses, OUTLET_PROCESS_MARK } from './processes.ts';
 
 export type WorkloadConfig = {
@@ -46,8 +47,7 @@ export function makeWorkload(parts: LoadParts): LabWorkload {
 function stateLoad(path: string | undefined): LabWorkload {
   const write = (power: 'on' | 'off'): void => {
     if (path === undefined) return;
-    writeFileSync(`${path}.new`, `${power}\n`);
-    renameSync(`${path}.new`, path);
+    replaceFileSync(path, `${power}\n`, { mode: 0o644, isVolatile: true });
   };
   return {
     start: () => {

@@ -4,6 +4,7 @@
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { readProcessStat } from '@holdfast/base/processes';
 
 /** The environment variable that marks everything started by one outlet. */
 export const OUTLET_PROCESS_MARK = 'HOLDFAST_LAB_OUTLET';
@@ -35,17 +36,9 @@ export function findLabProcesses(mark: string): LabProcess[] {
 
 /** Returns the process with this PID, or undefined if it does not exist or is a zombie. */
 export function readLabProcess(pid: number): LabProcess | undefined {
-  let text;
-  try {
-    text = readFileSync(`/proc/${pid}/stat`, 'latin1');
-  } catch {
-    return undefined;
-  }
-  // The second field is the command name in parentheses, which may itself contain spaces and parentheses.
-  const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
-  const [state = 'X'] = fields;
-  if (state === 'Z' || state === 'X') return undefined;
-  return { pid, group: Number(fields[2]), startedAtTicks: Number(fields[19]) };
+  const stat = readProcessStat(pid);
+  if (stat === undefined || stat.hasExited) return undefined;
+  return { pid, group: stat.group, startedAtTicks: Number(stat.startTime) };
 }
 
 /** Sends `signal`. Returns false if the process no longer exists. */

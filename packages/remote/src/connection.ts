@@ -1,7 +1,6 @@
 /** Runs commands and accesses files over an authenticated SSH connection. */
-import { fail, ok, type Result, timerDelayMs } from '@holdfast/base';
+import { fail, ok, type Result, timerDelayMs, shellLine } from '@holdfast/base';
 import type { Client } from 'ssh2';
-import { quoteForShell } from './quote.ts';
 import { StartMarkerFilter, withStartMarker } from './start-marker.ts';
 import type { SshTarget } from './target.ts';
 
@@ -57,7 +56,7 @@ const READ = `[ -e "$1" ] || exit ${NO_FILE}; exec cat -- "$1"`;
  */
 const WRITE = `set -e; umask 077; mkdir -p -- "$(dirname -- "$1")"; new=$(mktemp -- "$1.XXXXXX")
 trap 'rm -f -- "$new"' EXIT; cat >"$new"; [ "$(wc -c <"$new")" -eq "$3" ]
-chmod -- "$2" "$new"; sync -- "$new"; mv -f -- "$new" "$1"; trap - EXIT`;
+chmod -- "$2" "$new"; sync -- "$new"; mv -f -- "$new" "$1"; trap - EXIT; sync -- "$(dirname -- "$1")"`;
 
 export function openSshConnection(client: Client, target: SshTarget): SshConnection {
   const run: RunRemoteCommand = (words, options = {}) =>
@@ -127,7 +126,7 @@ function runRemoteCommand(
       done(fail(`a command on ${host} did not finish within ${timeoutMs / 1000} s`));
     }, timerDelayMs(timeoutMs));
     client.on('close', lost);
-    execOnHost(client, quoteForShell(marked.words), lost, (cause, channel) => {
+    execOnHost(client, shellLine(...marked.words), lost, (cause, channel) => {
       if (cause !== undefined) {
         done(fail(`could not run a command on ${host}: ${cause.message}`));
         return;

@@ -8,5 +8,4 @@ export {
 export { sshFingerprint } from './host-key.ts';
 export { generateSshKeyPair } from './key-pair.ts';
 export type { SshQuestions } from './questions.ts';
-export { quoteForShell } from './quote.ts';
 export { parseSshTarget, type SshDestination, type SshTarget } from './target.ts';

@@ -1,38 +1,7 @@
 /** The ring's persistent state: the ring numbers that may have been used, and the incarnation number. */
-import {
-  closeSync,
-  constants,
-  fdatasyncSync,
-  fsyncSync,
-  openSync,
-  readFileSync,
-  renameSync,
-  writeSync,
-} from 'node:fs';
-import { dirname } from 'node:path';
+import { closeSync, constants, fdatasyncSync, openSync, readFileSync, writeSync } from 'node:fs';
 import { errorMessage } from '@holdfast/base';
-
-/**
- * Replaces a file atomically: writes and flushes a temporary file, renames it, and flushes the directory. Throws on
- * I/O errors.
- */
-export function replaceRingNumberFile(path: string, text: string): void {
-  const side = `${path}.new`;
-  const file = openSync(side, 'w', 0o600);
-  try {
-    writeSync(file, text);
-    fsyncSync(file);
-  } finally {
-    closeSync(file);
-  }
-  renameSync(side, path);
-  const directory = openSync(dirname(path), 'r');
-  try {
-    fsyncSync(directory);
-  } finally {
-    closeSync(directory);
-  }
-}
+import { replaceFileSync } from '@holdfast/base/replace-file';
 
 /** Number of digits in the largest safe integer. */
 const NUMBER_DIGITS = 16;
@@ -61,7 +30,7 @@ function overwriteNumber(path: string, value: number): void {
 export function beginRingIncarnation(path: string, wallMs: number, copy?: string): number {
   const last = Math.max(readNumberFile(path), copy === undefined ? 0 : readNumberFile(copy));
   const life = Math.max(last + 1, wallMs);
-  replaceRingNumberFile(path, `${life}\n`);
+  replaceFileSync(path, `${life}\n`, { mode: 0o600 });
   if (copy !== undefined) overwriteNumberFile(copy, life);
   return life;
 }

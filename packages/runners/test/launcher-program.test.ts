@@ -2,6 +2,7 @@
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { parseProcessStat } from '@holdfast/base';
 import type { Note } from '@holdfast/base';
 import { missing } from '@holdfast/base/test/needs.js';
 import t from 'tap';
@@ -72,7 +73,7 @@ void t.test('the launcher program', { skip: missing({ packages: ['python3'] }) }
       const script = 'cat /proc/$$/stat; ls -m /proc/$$/fd; grep SigIgn /proc/$$/status';
       const { pid, end } = await shell(`sleep 0.1; ${script}`);
       const [stat = '', files, ignored = ''] = (end?.stdout ?? '').split('\n');
-      const group = Number(stat.slice(stat.lastIndexOf(')') + 2).split(' ')[2]);
+      const group = parseProcessStat(stat)?.group;
       t.equal(group, pid);
       // Count the descriptors here, because a pipeline in the script would add its own to the shell's.
       t.same(files?.match(/\b\d\b/g), ['0', '1', '2']);

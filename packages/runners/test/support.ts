@@ -12,6 +12,7 @@ import {
   type Note,
   resourceId,
 } from '@holdfast/base';
+import { readProcessStat } from '@holdfast/base/processes';
 import type { Operation, OperationResult, RepeatEnded } from '@holdfast/executor';
 import type { FenceAgentRun, SbdDiskId } from '@holdfast/fencing';
 import { createRunners, type FenceAgentRunnerExit, type Runners } from '@holdfast/runners';
@@ -194,13 +195,9 @@ export function script(path: string, text: string): void {
 
 /** Returns the process group ID of a process, or undefined if the process is dead. */
 export function groupOf(pid: number): number | undefined {
-  try {
-    const stat = readFileSync(`/proc/${pid}/stat`, 'latin1');
-    const [state, , group] = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-    return state === 'Z' || state === 'X' ? undefined : Number(group);
-  } catch {
-    return undefined;
-  }
+  const stat = readProcessStat(pid);
+  if (stat === undefined || stat.hasExited) return undefined;
+  return stat.group;
 }
 
 export function pidsIn(path: string): readonly number[] {

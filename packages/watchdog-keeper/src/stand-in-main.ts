@@ -1,8 +1,9 @@
 /**
  * The stand-in watchdog process. It is fed through standard input and kills a process group when it is no longer fed.
  */
-import { appendFileSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { appendFileSync, readdirSync, rmSync } from 'node:fs';
 import { wallClockNow, timerDelayMs } from '@holdfast/base';
+import { readProcessStat } from '@holdfast/base/processes';
 import {
   readKeeperProcessGroup,
   STAND_IN_DISARM,
@@ -42,22 +43,13 @@ function findDescendants(): readonly number[] {
   const children = new Map<number, number[]>();
   const found = new Set<number>();
   for (const pid of readdirSync('/proc').map(Number).filter(Number.isInteger)) {
-    const [, parent, ownGroup] = readStatFields(pid).map(Number);
+    const { parent, group: ownGroup } = readProcessStat(pid) ?? {};
     if (parent === undefined || pid === process.pid) continue;
     children.set(parent, [...(children.get(parent) ?? []), pid]);
     if (ownGroup === group) found.add(pid);
   }
   for (const pid of found) for (const child of children.get(pid) ?? []) found.add(child);
   return [...found];
-}
-
-function readStatFields(pid: number): readonly string[] {
-  try {
-    const stat = readFileSync(`/proc/${pid}/stat`, 'latin1');
-    return stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-  } catch {
-    return [];
-  }
 }
 
 let timer = setTimeout(fire, timerDelayMs(timeoutMs));

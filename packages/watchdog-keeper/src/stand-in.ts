@@ -3,10 +3,10 @@
  * group represents the machine. The stand-in does not protect any data and is reported as providing no protection.
  */
 import { spawn } from 'node:child_process';
-import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { fail, ok, type Result } from '@holdfast/base';
 import { installedProgram } from '@holdfast/base/installation';
+import { readProcessStat } from '@holdfast/base/processes';
 import type { WatchdogDevice } from './device.ts';
 
 export type WatchdogStandInOptions = {
@@ -62,11 +62,6 @@ export function openWatchdogStandIn(
 export function readKeeperProcessGroup(
   pid: number,
 ): { readonly group: number; readonly startedAt: string } | undefined {
-  try {
-    const text = readFileSync(`/proc/${pid}/stat`, 'utf8');
-    const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
-    return { group: Number(fields[2]), startedAt: fields[19] ?? '' };
-  } catch {
-    return undefined;
-  }
+  const stat = readProcessStat(pid);
+  return stat && { group: stat.group, startedAt: stat.startTime };
 }

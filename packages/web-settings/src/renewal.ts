@@ -1,7 +1,6 @@
 /** Keeps the generated certificate valid. Only root can do this, because the web process cannot write its files. */
-import { randomUUID } from 'node:crypto';
-import { chmod, rename, rm, writeFile } from 'node:fs/promises';
 import { errorMessage, ok, type Result } from '@holdfast/base';
+import { replaceFile } from '@holdfast/base/replace-file';
 import {
   type CertificateExpiry,
   pemChainValidUntilMs,
@@ -32,18 +31,14 @@ export async function maintainWebCertificate(
   };
   const renewed = settings.tls === null ? renewHostCertificate(tls.value, nowMs) : undefined;
   if (renewed === undefined) return ok(state);
-  // The daemon and the shell may renew at the same time.
-  const fresh = `${path}.${randomUUID()}`;
   try {
-    await writeFile(fresh, renewed.cert, { flush: true });
-    await chmod(fresh, 0o644);
-    await rename(fresh, path);
+    // The daemon and the shell may renew at the same time.
+    await replaceFile(path, renewed.cert, { mode: 0o644, hasOtherWriters: true });
     return ok({ ...state, validUntilMs: pemChainValidUntilMs(renewed.cert), isRenewed: true });
   } catch (cause) {
-    await rm(fresh, { force: true }).catch(() => undefined);
     return ok({
       ...state,
-      fix: `it cannot be renewed: ${errorMessage(cause).replaceAll(fresh, path)}`,
+      fix: `it cannot be renewed: ${errorMessage(cause)}`,
     });
   }
 }

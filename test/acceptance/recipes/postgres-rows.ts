@@ -1,5 +1,6 @@
 /** Acceptance rows for `crm setup postgres`. Each row starts with two hosts that have just formed a cluster. */
 import assert from 'node:assert/strict';
+import { quoteShellWord } from '@holdfast/base';
 import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { missing } from '@holdfast/base/test/needs.js';
 import { MACHINE_NAMES, MACHINE_WAIT, type MachineName } from '@holdfast/harness/machines.js';
@@ -10,7 +11,7 @@ import { type RecipeHosts, withJoinedHosts } from './hosts.ts';
 const ADDRESS = '10.78.0.110';
 /** The password contains characters that are special to the shell, to SQL and to .pgpass. */
 const PASSWORD = `s3cr$t 'x":\\y`;
-const QUOTED_PASSWORD = `'${PASSWORD.replaceAll("'", `'\\''`)}'`;
+const QUOTED_PASSWORD = quoteShellWord(PASSWORD);
 const ORDERS = 'create table orders as select 42 n';
 /** Prints a checksum of everything that a recipe may change, apart from the content of the databases. */
 const HOST_STATE = `find /etc/postgresql -type f | sort | xargs cat | cksum

@@ -3,10 +3,10 @@
  * and a third host runs their clients.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { quoteShellWord } from '@holdfast/base';
 import { runTool } from '@holdfast/harness/command.js';
 import {
   formPair,
-  shellQuote,
   type SystemdHost,
   type SystemdHosts,
   untilPairOnline,
@@ -81,7 +81,7 @@ async function servingNode(
   pattern = /^ha\w+$/m,
 ): Promise<string> {
   const output = await three.until(
-    `address=${address} timeout 10 sh -c ${shellQuote(query)}`,
+    `address=${address} timeout 10 sh -c ${quoteShellWord(query)}`,
     pattern,
   );
   return pattern.exec(output)?.[0] ?? '';

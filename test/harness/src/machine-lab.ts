@@ -1,5 +1,5 @@
 /** Simulated machines on a network switch, run by `holdfast lab`. Machine N is powered by outlet N of a PDU. */
-import { readFileSync } from 'node:fs';
+import { readProcessStat } from '@holdfast/base/processes';
 import type { LabStatus } from '@holdfast/lab';
 import { type PowerLab, startPowerLab } from './power-lab.ts';
 import { networkAddress, type SwitchNetwork } from './switch-network.ts';
@@ -82,11 +82,9 @@ export function withCachedPids(lab: MachineLab): MachineLab {
 
 /** Returns undefined if the process has exited. */
 function readStartTime(pid: number): string | undefined {
-  try {
-    return /\) [^ZX](?: \S+){18} (\d+)/.exec(readFileSync(`/proc/${pid}/stat`, 'latin1'))?.[1];
-  } catch {
-    return undefined;
-  }
+  const stat = readProcessStat(pid);
+  if (stat === undefined || stat.hasExited) return undefined;
+  return stat.startTime;
 }
 
 function labConfiguration(scenario: MachineLabScenario): object {

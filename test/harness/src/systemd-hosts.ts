@@ -8,7 +8,7 @@ export type { SystemdHost } from './systemd-hosts/host.ts';
 export { type HostLink, type SystemdHosts, withHosts } from './systemd-hosts/hosts.ts';
 export { builtPackages, imageDirectory, missingSystemdHosts } from './systemd-hosts/layers.ts';
 export { bootPair, formPair, untilPairOnline } from './systemd-hosts/pair.ts';
-export { HOST_WAIT, shellQuote } from './systemd-hosts/shell.ts';
+export { HOST_WAIT } from './systemd-hosts/shell.ts';
 export { PDU_ADDRESS } from './systemd-hosts/site.ts';
 
 /** Boots hosts that are not in a cluster. They are closed when the test ends. */

@@ -1,8 +1,8 @@
 /** The commands with which a user explores a cluster that `--keep` has left running. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
+import { shellLine } from '@holdfast/base';
 import { drbdCommandDirectory } from '@holdfast/drbd-lab';
-import { quoteForShell } from '@holdfast/remote';
 import { HOST_NUMBERS, SERVICE_PORT } from './corosync-conf.ts';
 import type { DemoCluster } from './demo-cluster.ts';
 import {
@@ -23,29 +23,29 @@ export function playgroundCommand(directory: DemoDirectory, name: string): strin
 /** Writes `haone` and `hatwo`, which run a command on that node, and `buy`, `unplug` and `split-brain`. */
 export function installPlayground({ folder, net }: DemoCluster): void {
   const write = (name: string, body: string): void => {
-    const script = `#!/bin/sh\ncd ${quoteForShell([PROJECT_DIRECTORY])} || exit\n${body}\n`;
+    const script = `#!/bin/sh\ncd ${shellLine(PROJECT_DIRECTORY)} || exit\n${body}\n`;
     writeFileSync(playgroundCommand(folder, name), script, { mode: 0o755 });
   };
   mkdirSync(playgroundCommand(folder, ''), { recursive: true });
   for (const node of NODE_NAMES) {
-    const commands = quoteForShell([drbdCommandDirectory(absolutePath(folder.root(node)))]);
-    const root = quoteForShell([folder.root(node)]);
+    const commands = shellLine(drbdCommandDirectory(absolutePath(folder.root(node))));
+    const root = shellLine(folder.root(node));
     write(
       node,
       `export HOLDFAST_ROOT=${root} PATH=${commands}:"$PATH"\n: "\${1:?specify a command, such as: crm status}"\nexec "$@"`,
     );
   }
   const till = `${net.prefix}.${HOST_NUMBERS.service}:${SERVICE_PORT}`;
-  write('buy', `exec ${quoteForShell([process.execPath, CUSTOMER_MAIN, till])} "\${1:-1}"`);
+  write('buy', `exec ${shellLine(process.execPath, CUSTOMER_MAIN, till)} "\${1:-1}"`);
   const unplug = join(import.meta.dirname, 'unplug-main.js');
-  write('unplug', `exec ${quoteForShell([process.execPath, unplug, folder.labControl])} "$@"`);
-  write('split-brain', `exec ${quoteForShell([process.execPath, SPLIT_BRAIN_MAIN, folder.path])}`);
+  write('unplug', `exec ${shellLine(process.execPath, unplug, folder.labControl)} "$@"`);
+  write('split-brain', `exec ${shellLine(process.execPath, SPLIT_BRAIN_MAIN, folder.path)}`);
 }
 
 /** Returns a path as the user would type it in `shellDirectory`. */
 export function displayPath(path: string, shellDirectory: string): string {
   const inside = relative(shellDirectory, path);
-  return quoteForShell([inside.startsWith('..') ? path : inside]);
+  return shellLine(inside.startsWith('..') ? path : inside);
 }
 
 /** Returns the instructions. Each indented line is a command that works in `shellDirectory`. */
@@ -55,7 +55,7 @@ export function describePlayground(directory: DemoDirectory, shellDirectory: str
   const [haone, hatwo] = [command('haone'), command('hatwo')];
   const primary = findPrimary(directory) ?? 'haone';
   const path = absolutePath(directory.path);
-  const option = path === DEFAULT_DIRECTORY ? '' : ` --folder ${quoteForShell([path])}`;
+  const option = path === DEFAULT_DIRECTORY ? '' : ` --folder ${shellLine(path)}`;
   return `
 The cluster is still running. Look at it, and buy three times:
 ${haone} crm status

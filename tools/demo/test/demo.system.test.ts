@@ -3,11 +3,11 @@ import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { shellLine } from '@holdfast/base';
 import t from 'tap';
 import { eventually } from '@holdfast/base/test/eventually.js';
 import { missing } from '@holdfast/base/test/needs.js';
 import { findLabProcesses } from '@holdfast/lab';
-import { quoteForShell } from '@holdfast/remote';
 import { demoDirectoryAt } from '#src/paths.js';
 import { isVolumeRedundant, readLedger } from '#src/volume-view.js';
 import { checkReport, directory, MAIN, options, RELEASED_STEPS, runDemo } from './run-demo.js';
@@ -39,7 +39,7 @@ void t.test(
   'Ctrl-C restores the terminal and leaves no process',
   { skip: missing({ packages: ['bsdutils'] }), timeout: 120_000 },
   async (t) => {
-    const command = `stty cols 80 rows 24; exec ${quoteForShell([process.execPath, MAIN, '--folder', directory])}`;
+    const command = `stty cols 80 rows 24; exec ${shellLine(process.execPath, MAIN, '--folder', directory)}`;
     const terminal = spawn('script', ['-qec', command, '/dev/null'], options);
     let screen = '';
     terminal.stdout.setEncoding('utf8').on('data', (text: string) => (screen += text));

@@ -1,17 +1,14 @@
 /** The shell scripts of one node. Only `crm` starts Node.js, which would add about 60 ms to every DRBD command. */
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { quoteShellWord } from '@holdfast/base';
 import { drbdCommandDirectory, drbdPaths } from './paths.ts';
 
 export const BOOT_SCRIPT = 'simulated-drbd-boot';
 const SECTOR_BYTES = 512;
 
-function quote(text: string): string {
-  return `'${text.replaceAll("'", String.raw`'\''`)}'`;
-}
-
 function nodeProgram(file: string): string {
-  return `${quote(process.execPath)} ${quote(fileURLToPath(new URL(file, import.meta.url)))}`;
+  return `${quoteShellWord(process.execPath)} ${quoteShellWord(fileURLToPath(new URL(file, import.meta.url)))}`;
 }
 
 /** Waits up to 20 s while the node's process is starting. Fails at once if the process is gone or is a zombie. */
@@ -57,15 +54,15 @@ export function lookAlikeScripts(
 ): Readonly<Record<string, string>> {
   const script = (body: string): string => `#!/bin/sh
 # Part of the simulated DRBD, a test device. Do not use it for production data.
-run=${quote(resolve(drbdPaths(root).run))}
+run=${quoteShellWord(resolve(drbdPaths(root).run))}
 ${body}
 `;
   const command = script(`${WAIT_FOR_PROCESS}\n${SEND_REQUEST}`);
-  const setPath = `export PATH=${quote(resolve(drbdCommandDirectory(root)))}:"$PATH"`;
+  const setPath = `export PATH=${quoteShellWord(resolve(drbdCommandDirectory(root)))}:"$PATH"`;
   return {
     drbdadm: command,
     drbdsetup: command,
-    uname: script(`[ "$*" = -n ] && echo ${quote(name)} && exit\ncommand -p uname "$@"`),
+    uname: script(`[ "$*" = -n ] && echo ${quoteShellWord(name)} && exit\ncommand -p uname "$@"`),
     cat: script(`case $* in
   /proc/drbd)
     set -- "$run/proc"
@@ -73,7 +70,7 @@ ${body}
   /sys/block/drbd0/size) echo ${sizeBytes / SECTOR_BYTES} && exit ;;
 esac
 command -p cat "$@"`),
-    crm: script(`exec ${nodeProgram('./crm-main.js')} ${quote(resolve(root))} "$@"`),
+    crm: script(`exec ${nodeProgram('./crm-main.js')} ${quoteShellWord(resolve(root))} "$@"`),
     [BOOT_SCRIPT]: script(`rm -rf "$run" && mkdir -p "$run" && mkfifo "$run/requests" || exit
 ${nodeProgram('./node-main.js')} "$1" &
 echo $! >"$run/pid"

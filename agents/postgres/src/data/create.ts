@@ -1,12 +1,13 @@
 /** Creates the initial database. This happens only once in the lifetime of a cluster. */
 import { fail, ok, type Result } from '@holdfast/agent';
+import { quoteShellWord, shellLine } from '@holdfast/base';
 import type { PostgresView } from '../election/election.ts';
 import {
   acceptPostgresLossCommand,
   isPostgresLossAccepted,
   postgresPeers,
 } from '../election/standing.ts';
-import { type PostgresSettings, type PostgresWorld, quoteShellWord, shellLine } from '../world.ts';
+import type { PostgresSettings, PostgresWorld } from '../world.ts';
 
 /** Initial server settings. `wal_keep_size` retains WAL so that a standby can catch up after an outage. */
 const SETTINGS = ["listen_addresses = '*'", 'wal_keep_size = 512MB'];
@@ -24,21 +25,21 @@ export function createPostgresLines(settings: PostgresSettings): Result<readonly
     (database) => `host ${database} all samenet scram-sha-256`,
   );
   const append = (lines: readonly string[], file: string): string =>
-    `printf '%s\\n' ${lines.map(quoteShellWord).join(' ')} >>${quoteShellWord(`${fresh}/${file}`)}`;
+    `printf '%s\\n' ${shellLine(...lines)} >>${quoteShellWord(`${fresh}/${file}`)}`;
   return ok([
-    shellLine(['rm', '-rf', fresh]),
+    shellLine('rm', '-rf', fresh),
     `(umask 077; printf '%s\\n' "$PGPASSWORD" >${quoteShellWord(secret)})`,
-    shellLine([
+    shellLine(
       ...[`${binaries}/initdb`, `--pgdata=${fresh}`, `--username=${user}`, `--pwfile=${secret}`],
       ...['--auth-local=peer', '--auth-host=scram-sha-256', '--data-checksums'],
       ...['--encoding=UTF8', '--locale=C.UTF-8'],
-    ]),
-    shellLine(['rm', '-f', secret]),
+    ),
+    shellLine('rm', '-f', secret),
     append(SETTINGS, 'postgresql.conf'),
     append(access, 'pg_hba.conf'),
     // rmdir fails unless the directory is empty, so existing files are never removed.
-    `if [ -e ${quoteShellWord(data)} ]; then ${shellLine(['rmdir', data])}; fi`,
-    shellLine(['mv', fresh, data]),
+    `if [ -e ${quoteShellWord(data)} ]; then ${shellLine('rmdir', data)}; fi`,
+    shellLine('mv', fresh, data),
   ]);
 }
 

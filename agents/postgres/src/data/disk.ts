@@ -1,6 +1,7 @@
 /** File operations that the agent context lacks: durable writes and free space. */
-import { open, readdir, rename, rm, stat, statfs } from 'node:fs/promises';
+import { open, readdir, rm, stat, statfs } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import { flushDirectory, replaceFile } from '@holdfast/base/replace-file';
 import { formatMegabytes, MEGABYTE, type PostgresWorld } from '../world.ts';
 
 export type DiskSpace = { readonly freeBytes: number; readonly totalBytes: number };
@@ -10,28 +11,14 @@ const FULL_BYTES = 32 * MEGABYTE;
 const LOW_BYTES = 1024 * MEGABYTE;
 const LOW_SHARE = 0.05;
 
-/**
- * Replaces a file atomically and durably, and gives it the owner of the data directory. The database user can write
- * to these directories, so the temporary file is created exclusively: a symbolic link in its place is not followed.
- */
+/** Replaces a file durably, and gives it the owner of the data directory. */
 export async function writePostgresFile(
   { settings }: PostgresWorld,
   path: string,
   text: string,
 ): Promise<void> {
   const { uid, gid } = await stat(settings.data);
-  const temporary = `${path}.new`;
-  await rm(temporary, { force: true });
-  const file = await open(temporary, 'wx', 0o600);
-  try {
-    await file.chown(uid, gid);
-    await file.writeFile(text);
-    await file.sync();
-  } finally {
-    await file.close();
-  }
-  await rename(temporary, path);
-  await syncDirectory(dirname(path));
+  await replaceFile(path, text, { mode: 0o600, owner: { uid, gid } });
 }
 
 /** Creates an empty file without syncing it, so the file may be lost if power fails in the next few seconds. */
@@ -50,16 +37,7 @@ export async function createEmptyPostgresFile(
 
 export async function removePostgresFile(path: string): Promise<void> {
   await rm(path, { force: true });
-  await syncDirectory(dirname(path));
-}
-
-async function syncDirectory(path: string): Promise<void> {
-  const directory = await open(path, 'r');
-  try {
-    await directory.sync();
-  } finally {
-    await directory.close();
-  }
+  await flushDirectory(dirname(path));
 }
 
 /** Returns the names in a directory, or none if it cannot be read. */

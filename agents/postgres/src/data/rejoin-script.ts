@@ -3,10 +3,11 @@
  * old data is saved before the mark `incomplete` is on disk, and that mark is on disk before the data changes.
  */
 import { dirname } from 'node:path';
+import { quoteShellWord, shellLine } from '@holdfast/base';
 import { COPY_FUNCTIONS, OWNERSHIP_FUNCTIONS } from './copy-script.ts';
 import { postgresMarks } from './marks.ts';
 import { postgresCommand, postgresSettingFunction } from '../server/start-script.ts';
-import { type PostgresWorld, quoteShellWord, shellLine } from '../world.ts';
+import type { PostgresWorld } from '../world.ts';
 
 export type PostgresSave = {
   readonly directory: string;
@@ -57,10 +58,10 @@ export function rejoinPostgresLines(
     RESTORE_FILES,
     'touch "$data/standby.signal"',
     'sync "$data"',
-    shellLine(['rm', '-f', alone]),
+    shellLine('rm', '-f', alone),
     ...(replacement === undefined
       ? []
-      : [`echo ${replacement} >${quoteShellWord(replaced)}`, shellLine(['sync', replaced])]),
+      : [`echo ${replacement} >${quoteShellWord(replaced)}`, shellLine('sync', replaced)]),
     'rm -f "$incomplete"',
     'sync "$parent"',
     'rm -rf "$kept"',
@@ -101,7 +102,7 @@ function rewindLines(world: Settings): readonly string[] {
     'if ! shares_directories; then',
     'mark_incomplete',
     'rm -f "$data/standby.signal"',
-    `LC_ALL=C "$binaries/pg_controldata" "$data" | grep -q 'state: *shut down' || ${shellLine([...recover, 'template1'])} </dev/null || :`,
+    `LC_ALL=C "$binaries/pg_controldata" "$data" | grep -q 'state: *shut down' || ${shellLine(...recover, 'template1')} </dev/null || :`,
     'rewound=yes',
     '"$binaries/pg_rewind" --no-ensure-shutdown --target-pgdata="$data" --source-server="$source" || rewound=',
     'fi',
@@ -199,13 +200,13 @@ done`;
 function saveLines(world: Settings, { directory, unconfirmedFrom }: PostgresSave): string[] {
   const { data } = world.settings;
   const [part, linked] = [`${directory}/data.part`, `${directory}/linked`];
-  const discard = shellLine(['rm', '-rf', part, linked]);
+  const discard = shellLine('rm', '-rf', part, linked);
   const copy = [
-    shellLine(['sh', '-e', '-c', SAVE_DATA, 'save', data, part, linked]),
-    shellLine(['sync', '--file-system', part]),
-    shellLine(['mv', part, `${directory}/data`]),
+    shellLine('sh', '-e', '-c', SAVE_DATA, 'save', data, part, linked),
+    shellLine('sync', '--file-system', part),
+    shellLine('mv', part, `${directory}/data`),
   ].join(' && ');
-  const create = shellLine(['mkdir', '-p', directory]);
+  const create = shellLine('mkdir', '-p', directory);
   if (unconfirmedFrom === undefined) {
     const noSpace = `there is no space to save the data that exists only on this node: free space in ${directory}, or set keep_diverged=false to discard it`;
     return [
@@ -217,7 +218,7 @@ function saveLines(world: Settings, { directory, unconfirmedFrom }: PostgresSave
       'if [ ! -e "$earlier/data" ]; then',
       discard,
       create,
-      `${copy} || { ${discard}; ${shellLine(['echo', noSpace])}; exit 1; }`,
+      `${copy} || { ${discard}; ${shellLine('echo', noSpace)}; exit 1; }`,
       'fi',
     ];
   }

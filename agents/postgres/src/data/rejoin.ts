@@ -1,4 +1,5 @@
 /** Decides how a stopped server rejoins the primary: as it is, with pg_rewind, or with a new copy. */
+import { shellLine } from '@holdfast/base';
 import { type PostgresControl, readPostgresControl } from '../server/control.ts';
 import type { PostgresView } from '../election/election.ts';
 import { postgresServerAt, type PostgresUpstream } from '../server/facts.ts';
@@ -23,7 +24,7 @@ import {
   walSegmentName,
   walSegmentsIn,
 } from '../replication/wal.ts';
-import { askAsPostgres, type PostgresWorld, runAsPostgres, shellLine } from '../world.ts';
+import { askAsPostgres, type PostgresWorld, runAsPostgres } from '../world.ts';
 
 export type PostgresRemains = PostgresControl & {
   readonly segments: readonly string[];
@@ -177,7 +178,7 @@ async function countCommits(
   const any = await runAsPostgres(world, [...words, '--limit=1'], options);
   if (any.stdout.trim() === '')
     return any.code === 0 || END_OF_WAL.test(any.stderr) ? undefined : Number.NaN;
-  const count = `${shellLine([...words, '--rmgr=Transaction'])} 2>/dev/null | grep -cE ' desc: (COMMIT|PREPARE)'`;
+  const count = `${shellLine(...words, '--rmgr=Transaction')} 2>/dev/null | grep -cE ' desc: (COMMIT|PREPARE)'`;
   const counted = await runAsPostgres(world, ['sh', '-c', count], options);
   return Number.parseInt(counted.stdout, 10);
 }

@@ -3,11 +3,12 @@
  * Standbys therefore run without restore_command, and get their timelines only from other nodes.
  */
 import { errorMessage } from '@holdfast/agent';
+import { shellLine } from '@holdfast/base';
 import { writePostgresFile } from '../data/disk.ts';
 import type { PostgresFacts, PostgresUpstream } from '../server/facts.ts';
 import { executePostgres, type PostgresProcess } from '../server/query.ts';
 import { walHistoryName } from './wal.ts';
-import { type PostgresWorld, runAsPostgres, shellLine } from '../world.ts';
+import { type PostgresWorld, runAsPostgres } from '../world.ts';
 import { readPostgresMemory, rememberPostgres } from '../memory.ts';
 
 const LOOKUP_MS = 5000;
@@ -82,7 +83,7 @@ async function isArchived(world: PostgresWorld, template: string, name: string):
   const values = new Map(Object.entries({ f: name, p: target, r: '0'.repeat(24), '%': '%' }));
   const command = template.replaceAll(/%(.)/g, (all, key: string) => values.get(key) ?? all);
   const seconds = Math.max(0.1, Math.min(LOOKUP_MS, world.remainingMs() / 4) / 1000).toFixed(1);
-  const fetch = shellLine(['timeout', '--signal=KILL', seconds, 'sh', '-c', command]);
+  const fetch = shellLine('timeout', '--signal=KILL', seconds, 'sh', '-c', command);
   const script = `trap 'rm -f ${target}' EXIT; ${fetch} >/dev/null 2>&1 && test -s ${target}`;
   const { code } = await runAsPostgres(world, ['sh', '-c', script], { directory: data });
   if (TIMED_OUT.includes(code))
@@ -123,7 +124,7 @@ export function withArchiveLines(upstream: PostgresUpstream | undefined): readon
     'if [ -z "$(setting restore_command)" ]; then',
     ...WITHOUT_ARCHIVE_LINES,
     'else',
-    ...(text === undefined ? [] : [`${shellLine(['printf', '%s', text])} >${file}; sync ${file}`]),
+    ...(text === undefined ? [] : [`${shellLine('printf', '%s', text)} >${file}; sync ${file}`]),
     `options="$options -c recovery_target_timeline=${timeline ?? 'current'}"`,
     'fi',
   ];

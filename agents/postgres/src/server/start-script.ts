@@ -1,11 +1,12 @@
 /** The shell scripts that start the server: as a standby, as a primary, or to recover a restored backup. */
+import { quoteShellWord, shellLine } from '@holdfast/base';
 import { WITHOUT_ARCHIVE_LINES } from '../replication/archive.ts';
 import { POSTGRES_RECOVERY_SETTINGS } from './control.ts';
 import { postgresServerAt } from './facts.ts';
 import { postgresMarks } from '../data/marks.ts';
 import { formatPostgresSetting, postgresConnection } from './query.ts';
 import { initialStandbyNames } from '../replication/strict.ts';
-import { postgresConfigFile, type PostgresWorld, quoteShellWord, shellLine } from '../world.ts';
+import { postgresConfigFile, type PostgresWorld } from '../world.ts';
 
 export type PostgresFollowing = {
   /** The values of primary_conninfo and primary_slot_name; a slot that the operator has configured is kept. */
@@ -47,7 +48,7 @@ export function postgresCommand(
 
 /** Defines the shell function `setting NAME`, which prints a configured value. */
 export function postgresSettingFunction(world: Pick<PostgresWorld, 'settings'>): string {
-  return `setting() { ${shellLine(postgresCommand(world))} -C "$1"; }`;
+  return `setting() { ${shellLine(...postgresCommand(world))} -C "$1"; }`;
 }
 
 /** Writes the agent's settings, and removes them from postgresql.auto.conf, which would override them. */
@@ -69,19 +70,19 @@ function preparePostgresLines(
     `cd ${quoteShellWord(data)}`,
     'umask 077',
     ...(password === undefined ? [] : [`${PASSWORD_LINE} >${quoteShellWord(passwords)}`]),
-    `if [ -L pg_wal ]; then readlink -f pg_wal >${quoteShellWord(walDirectory)}; else ${shellLine(['rm', '-f', walDirectory])}; fi`,
+    `if [ -L pg_wal ]; then readlink -f pg_wal >${quoteShellWord(walDirectory)}; else ${shellLine('rm', '-f', walDirectory)}; fi`,
     `own=${quoteShellWord(settings)}`,
     'touch "$own" postgresql.auto.conf',
-    `${shellLine(['sed', '-E', `/${replaced}/Id`, 'postgresql.auto.conf'])} >postgresql.auto.conf.new`,
-    `printf '%s\\n' ${own.map(quoteShellWord).join(' ')} >"$own.new"`,
-    `${shellLine(['sed', '-E', `/^include |${replaced}/d`])} "$own" >>"$own.new"`,
+    `${shellLine('sed', '-E', `/${replaced}/Id`, 'postgresql.auto.conf')} >postgresql.auto.conf.new`,
+    `printf '%s\\n' ${shellLine(...own)} >"$own.new"`,
+    `${shellLine('sed', '-E', `/^include |${replaced}/d`)} "$own" >>"$own.new"`,
     'case $(setting primary_slot_name) in ""|holdfast_*)',
     `echo "primary_slot_name = '${slot}'" >>"$own.new"`,
     'esac',
     'sync "$own.new" postgresql.auto.conf.new',
     'mv "$own.new" "$own"',
     'mv postgresql.auto.conf.new postgresql.auto.conf',
-    shellLine(['rm', '-f', shutdown]),
+    shellLine('rm', '-f', shutdown),
     'sync . "${own%/*}/"',
     'cd /',
   ];
@@ -122,7 +123,7 @@ export function restorePostgresLines(world: PostgresWorld): readonly string[] {
   const pgCtl = `${quoteShellWord(`${world.settings.binaries}/pg_ctl`)} --pgdata="$data"`;
   const { incomplete, alone } = postgresMarks(world);
   return [
-    shellLine(['rm', '-f', incomplete, alone]),
+    shellLine('rm', '-f', incomplete, alone),
     ...preparePostgresLines(world, NO_UPSTREAM),
     // A backup of a standby contains standby.signal, which takes precedence over recovery.signal.
     ...startPostgresLines(
@@ -159,7 +160,7 @@ export function startPostgresLines(
   return [
     postgresSettingFunction(world),
     `data=${quoteShellWord(data)}`,
-    `control() { LC_ALL=C ${shellLine([`${binaries}/pg_controldata`, data])}; }`,
+    `control() { LC_ALL=C ${shellLine(`${binaries}/pg_controldata`, data)}; }`,
     `options=${quoteShellWord(fixedOptions(world))}`,
     `version=$(cat ${quoteShellWord(`${data}/PG_VERSION`)})`,
     '[ "$version" -ge 16 ] || options="$options -c promote_trigger_file="',
@@ -170,9 +171,9 @@ export function startPostgresLines(
     ...modeLines,
     `for attempt in $(seq ${attempts}); do`,
     ...raisedSettingsLines(),
-    `if ${shellLine([...start, `--log=${logFile}`])} --options="$options$raised" || ${shellLine([pgCtl, 'status', `--pgdata=${data}`])}; then`,
+    `if ${shellLine(...start, `--log=${logFile}`)} --options="$options$raised" || ${shellLine(pgCtl, 'status', `--pgdata=${data}`)}; then`,
     // `pg_ctl restart` reuses the options in this file, and would keep the raised values forever.
-    `${shellLine(['sed', '-i', '-E', `s/ "-c" "(${raised})=[0-9]+"//g`, `${data}/postmaster.opts`])} || :`,
+    `${shellLine('sed', '-i', '-E', `s/ "-c" "(${raised})=[0-9]+"//g`, `${data}/postmaster.opts`)} || :`,
     'break',
     'fi',
     `[ "$attempt" -lt ${attempts} ] || { echo ${POSTGRES_START_FAILED}; exit 1; }`,

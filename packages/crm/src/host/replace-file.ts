@@ -1,32 +1,13 @@
-/** Replaces a file atomically by writing a temporary file next to it, flushing it and renaming it. */
-import { mkdir, open, rename, rm } from 'node:fs/promises';
+/** Writes a file on this host durably, and creates its directory if necessary. */
+import { mkdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
-
-export type HostFileRights = {
-  readonly mode: number;
-  /** Defaults to the user who writes the file. */
-  readonly owner?: { readonly uid: number; readonly gid: number };
-};
+import { type FileRights, replaceFile } from '@holdfast/base/replace-file';
 
 export async function writeHostFile(
   path: string,
   content: string | Uint8Array,
-  { mode, owner }: HostFileRights,
+  rights: FileRights,
 ): Promise<void> {
   await mkdir(dirname(path), { recursive: true });
-  const fresh = `${path}.new`;
-  const file = await open(fresh, 'w', mode);
-  try {
-    await file.chmod(mode);
-    if (owner !== undefined) await file.chown(owner.uid, owner.gid);
-    await file.writeFile(content);
-    await file.sync();
-  } catch (cause) {
-    await rm(fresh, { force: true });
-    // Add the path, because a disk-full error does not name the file.
-    throw cause instanceof Error ? Object.assign(cause, { path }) : cause;
-  } finally {
-    await file.close();
-  }
-  await rename(fresh, path);
+  await replaceFile(path, content, rights);
 }

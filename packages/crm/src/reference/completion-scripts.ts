@@ -2,6 +2,7 @@
  * Completion scripts for bash and zsh. The script for `crm` calls `crm --complete`, which knows IDs, nodes and
  * agents.
  */
+import { quoteShellWord } from '@holdfast/base';
 import type { ProgramHelp } from '@holdfast/base';
 
 /** Bash treats `:` and `=` as word breaks, so the prefix up to the last of them is stripped from each candidate. */
@@ -65,7 +66,7 @@ export function programCompletionScripts({ name, rows }: ProgramHelp): readonly 
   const bash = `# Completion for ${name}.
 complete -o default -W '${known.map(({ word }) => word).join(' ')}' ${name}
 `;
-  const described = known.map(({ word, help }) => `  '${word}:${help.replaceAll("'", "'\\''")}'`);
+  const described = known.map(({ word, help }) => `  ${quoteShellWord(`${word}:${help}`)}`);
   const zsh = `#compdef ${name}
 # Completion for ${name}.
 local -a known

@@ -12,6 +12,7 @@ import {
 } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { errorMessage, type Note, note } from '@holdfast/base';
+import { flushDirectorySync } from '@holdfast/base/replace-file';
 import {
   COROSYNC_CONF_PATH,
   type CorosyncConf,
@@ -79,4 +80,5 @@ function replaceWithLink(path: string, target: string): void {
     fresh,
   );
   renameSync(fresh, path);
+  flushDirectorySync(dirname(path));
 }

@@ -5,27 +5,13 @@
  * Therefore no client has to wait for the rename to `cib.xml`, which may even be deferred to a later change. For the
  * same reason, a rejected change must be removed from disk (`docs/internals/decisions/0008`).
  */
-import {
-  closeSync,
-  existsSync,
-  fsyncSync,
-  openSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-} from 'node:fs';
+import { existsSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { rename, rm } from 'node:fs/promises';
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
+import { flushDirectory, flushDirectorySync, replaceFile } from '@holdfast/base/replace-file';
 import { type CibFile, decodeCibFile, isNewerCibFile, PREPARED_CIB_FILES } from '@holdfast/cib';
 import { linkInPlace } from './cib-versions.ts';
-import {
-  fileExists,
-  flushDirectory,
-  overwriteFlushed,
-  replaceFile,
-  writeFlushed,
-  writeNamedFlushed,
-} from './durable-files.ts';
+import { fileExists, overwriteFlushed, writeFlushed, writeNamedFlushed } from './durable-files.ts';
 
 export const CIB_FILE = 'cib.xml';
 export const LAST_GOOD_CIB_FILE = 'cib.last.xml';
@@ -103,7 +89,7 @@ export class CibFiles {
     this.#isCheckpointDue = true;
     const { path, text } = this.#committed;
     // The file was deleted externally.
-    if (!(await fileExists(path))) await replaceFile(this.#folder, basename(path), text);
+    if (!(await fileExists(path))) await replaceFile(path, text, { mode: 0o600 });
     if (this.#superseded !== undefined) await this.#remove(this.#superseded);
     this.#superseded = undefined;
     await this.#putInForce(path, text);
@@ -173,9 +159,7 @@ export function takePreparedCib(folder: string, inForce: CibFile): CibFile {
       renameSync(path, join(folder, CIB_FILE));
       newest = read.value;
     } else rmSync(path);
-    const directory = openSync(folder, 'r');
-    fsyncSync(directory);
-    closeSync(directory);
+    flushDirectorySync(folder);
   }
   return newest;
 }

@@ -7,9 +7,9 @@ import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { md5, milliseconds } from '@holdfast/base';
 import { installedVersion } from '@holdfast/base/installation';
+import { replaceFile } from '@holdfast/base/replace-file';
 import { cibConfigurationElement, formatXml, type XmlElement } from '@holdfast/cib';
 import type { SafeModeStart } from '@holdfast/controller';
-import { replaceFile } from './durable-files.ts';
 
 const FILE = 'crashes.json';
 const REPORT = /^broken-\d+\.txt$/;
@@ -70,5 +70,7 @@ async function readRecord(directory: string): Promise<CrashRecord | undefined> {
 
 /** Ignores errors, because other writes report a failing disk. */
 async function writeRecord(directory: string, record: CrashRecord): Promise<void> {
-  await replaceFile(directory, FILE, JSON.stringify(record)).catch(() => undefined);
+  await replaceFile(join(directory, FILE), JSON.stringify(record), { mode: 0o600 }).catch(
+    () => undefined,
+  );
 }

@@ -1,7 +1,4 @@
-/**
- * Functions that write files durably before returning. Only `replaceFile` preserves the old content if the power fails
- * during the write.
- */
+/** Durable writes in place. Unlike `replaceFile`, they do not preserve the old content if the power fails. */
 import {
   close,
   constants,
@@ -11,9 +8,10 @@ import {
   open as openWithCallback,
   write,
 } from 'node:fs';
-import { access, open, rename, rm } from 'node:fs/promises';
+import { access, open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { flushDirectory } from '@holdfast/base/replace-file';
 
 const openFile = promisify(openWithCallback);
 const statFile = promisify(fstat);
@@ -88,25 +86,9 @@ async function writeWhole(file: number, bytes: Buffer): Promise<void> {
   for (let at = 0; at < bytes.length;) at += (await writeBytes(file, bytes, at)).bytesWritten;
 }
 
-/** Replaces a file atomically: writes a temporary file, renames it, and flushes the directory. */
-export async function replaceFile(directory: string, name: string, text: string): Promise<void> {
-  await writeFlushed(join(directory, `${name}.new`), text);
-  await rename(join(directory, `${name}.new`), join(directory, name));
-  await flushDirectory(directory);
-}
-
 /** Returns true if the error has this system error code, such as `ENOENT` or `ENOSPC`. */
 export function hasFileErrorCode(cause: unknown, code: string): boolean {
   return cause instanceof Error && 'code' in cause && cause.code === code;
-}
-
-export async function flushDirectory(folder: string): Promise<void> {
-  const directory = await openFile(folder, 'r');
-  try {
-    await flush(directory);
-  } finally {
-    close(directory, () => undefined);
-  }
 }
 
 export function fileExists(path: string): Promise<boolean> {

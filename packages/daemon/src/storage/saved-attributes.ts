@@ -6,9 +6,10 @@
  * overwrite this file when they join a cluster. The list therefore never survives a later daemon run during which one
  * of those nodes might have rejoined.
  */
-import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { errorMessage, note } from '@holdfast/base';
+import { replaceFileSync } from '@holdfast/base/replace-file';
 import type { RejoinAttributes, StoppedNodes } from '@holdfast/controller';
 import { bootId } from '../process/boot-id.ts';
 import type { DaemonLog } from '../process/log.ts';
@@ -43,8 +44,7 @@ export class KeptAttributesFile {
     const content: Content = { boot: bootId(), attributes };
     try {
       mkdirSync(this.#folder, { recursive: true });
-      writeFileSync(`${this.#path}.new`, JSON.stringify(content), { mode: 0o600 });
-      renameSync(`${this.#path}.new`, this.#path);
+      replaceFileSync(this.#path, JSON.stringify(content), { mode: 0o600, isVolatile: true });
       this.#isRefused = false;
     } catch (cause) {
       if (this.#isRefused) return;

@@ -10,13 +10,14 @@ import { access, copyFile, mkdir, readdir, readFile, rm, statfs } from 'node:fs/
 import { join } from 'node:path';
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import { type Note, note, sha256 } from '@holdfast/base';
+import { replaceFile } from '@holdfast/base/replace-file';
 import type { ReplicatedCibDiskEffect } from '@holdfast/controller';
 import { CheckpointThrottle } from './checkpoint-throttle.ts';
 import { CibFiles, CIB_FILE } from './cib-files.ts';
 import { CibVersions, cibVersionFileName } from './cib-versions.ts';
 import { DecisionFiles } from './decision-files.ts';
 import { DISK_HANGS, type DiskOperation, DiskQueue } from './disk-queue.ts';
-import { fileExists, hasFileErrorCode, replaceFile, writeFlushed } from './durable-files.ts';
+import { fileExists, hasFileErrorCode, writeFlushed } from './durable-files.ts';
 import {
   type FENCE_HISTORY_FILE,
   type OVERRIDES_FILE,
@@ -248,7 +249,7 @@ export class StateDisk {
   async #keepReplaced(text: string): Promise<void> {
     const mark = `${cibVersionFileName(text)}-${sha256(text).slice(0, 12)}`;
     const name = `${REPLACED_CIB_FILE}${mark}.xml`;
-    await replaceFile(this.#folder, name, text);
+    await replaceFile(join(this.#folder, name), text, { mode: 0o600 });
     await this.versions.keep(join(this.#folder, name), text);
     await this.#findReplaced();
   }
@@ -272,7 +273,7 @@ export class StateDisk {
   async #writeRecords(): Promise<void> {
     for (const name of this.#unwritten) {
       const text = this.#records.get(name) ?? '';
-      await replaceFile(this.#folder, name, text);
+      await replaceFile(join(this.#folder, name), text, { mode: 0o600 });
       if (this.#records.get(name) === text) this.#unwritten.delete(name);
     }
   }

@@ -2,8 +2,8 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { errorMessage, fail, isMissingFileError, ok, type Result } from '@holdfast/base';
+import { replaceFile } from '@holdfast/base/replace-file';
 import type { RpcFault } from '@holdfast/ipc';
-import { replaceFile } from '../storage/durable-files.ts';
 import { hashWebSecret, newWebSecret } from './sessions.ts';
 
 const FILE = 'web-screens.json';
@@ -83,7 +83,9 @@ export class WebScreens {
       const screens = edit(this.#screens);
       if (typeof screens === 'string') return fail({ code: 'invalid', message: screens });
       try {
-        await replaceFile(this.#directory, FILE, `${JSON.stringify(screens)}\n`);
+        await replaceFile(join(this.#directory, FILE), `${JSON.stringify(screens)}\n`, {
+          mode: 0o600,
+        });
       } catch (cause) {
         return fail({ code: 'failed', message: `cannot write ${FILE}: ${errorMessage(cause)}` });
       }

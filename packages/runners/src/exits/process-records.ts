@@ -2,8 +2,9 @@
  * Records the processes that scripts have left running, so that the next daemon watches them too. If the file is lost
  * or cannot be written, a failure is merely detected by the next regular monitor.
  */
-import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { replaceFileSync } from '@holdfast/base/replace-file';
 import { bootId } from '../journal/records.ts';
 import { isProcessGone, type ProcessId, readQuietly } from '../process/process-tree.ts';
 
@@ -44,8 +45,10 @@ export class ResourceProcessRecords {
     );
     try {
       mkdirSync(dirname(this.#path), { recursive: true, mode: 0o755 });
-      writeFileSync(`${this.#path}.new`, `${this.#boot}\n${lines.join('')}`, { mode: 0o600 });
-      renameSync(`${this.#path}.new`, this.#path);
+      replaceFileSync(this.#path, `${this.#boot}\n${lines.join('')}`, {
+        mode: 0o600,
+        isVolatile: true,
+      });
     } catch {
       return;
     }

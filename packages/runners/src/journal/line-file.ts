@@ -10,11 +10,10 @@ import {
   mkdirSync,
   openSync,
   readFileSync,
-  renameSync,
-  writeFileSync,
   writeSync,
 } from 'node:fs';
 import { dirname } from 'node:path';
+import { replaceFileSync } from '@holdfast/base/replace-file';
 
 const LINE_BYTES = 1024;
 /** Number of lines that are allocated initially and each time the file grows. */
@@ -43,8 +42,7 @@ export class AgentRunRecordFile {
     const file = this.#open();
     while (index >= this.#lines.length) this.#grow(file);
     if (isTooLong(text)) {
-      writeFileSync(`${this.path}.new`, text, { mode: 0o600 });
-      renameSync(`${this.path}.new`, `${this.path}.${index}`);
+      replaceFileSync(`${this.path}.${index}`, text, { mode: 0o600, isVolatile: true });
     }
     put(file, index, [text]);
     this.#lines[index] = text;

@@ -2,7 +2,7 @@
  * Secrets that are stored in files instead of the configuration (C1.11). For a parameter whose value is `lrm://`, the
  * file's contents are passed to the agent and nowhere else.
  */
-import { chmod, mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import {
   errorMessage,
@@ -13,6 +13,7 @@ import {
   isSecretFileName,
   resourceFileName,
 } from '@holdfast/base';
+import { replaceFile } from '@holdfast/base/replace-file';
 import { CachedReads } from '../cached-reads.ts';
 
 const DIRECTORY = 'var/lib/pacemaker/lrm/secrets';
@@ -106,20 +107,12 @@ export async function writeAgentSecret(
       return undefined;
     }
     await mkdir(dirname(path), { recursive: true, mode: 0o700 });
-    await replaceSecretFile(path, value);
-    await replaceSecretFile(`${path}.sign`, md5(value.trimEnd()));
+    await replaceFile(path, value, { mode: 0o600 });
+    await replaceFile(`${path}.sign`, md5(value.trimEnd()), { mode: 0o600 });
     return undefined;
   } catch (cause) {
     return errorMessage(cause);
   }
-}
-
-async function replaceSecretFile(path: string, text: string): Promise<void> {
-  const fresh = `${path}.new`;
-  await writeFile(fresh, text, { mode: 0o600, flush: true });
-  // The file may have already existed with different permissions.
-  await chmod(fresh, 0o600);
-  await rename(fresh, path);
 }
 
 /** Returns the path of a secret. All instances of a clone share the files of their resource. */

@@ -3,6 +3,7 @@
  * indefinitely, so only the time during which the thread could have run is counted.
  */
 import { readFileSync } from 'node:fs';
+import { parseProcessStat } from '@holdfast/base';
 
 /** The kernel's scheduling statistics for a thread, in milliseconds since it started. */
 export type PluginProcessUse = {
@@ -77,8 +78,7 @@ export function readPluginProcessUse(pid: number): PluginProcessUse {
   try {
     const own = readTimes(pid);
     const watcher = readTimes(process.pid);
-    const stat = readFileSync(`/proc/${pid}/task/${pid}/stat`, 'latin1');
-    const state = stat.charAt(stat.lastIndexOf(')') + 2);
+    const state = parseProcessStat(readFileSync(`/proc/${pid}/task/${pid}/stat`, 'latin1'))?.state;
     return {
       runMs: own.runMs,
       waitMs: own.waitMs + watcher.waitMs,

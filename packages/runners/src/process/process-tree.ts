@@ -3,6 +3,7 @@
  * ancestry and by the mark in their environment.
  */
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { readProcessStat } from '@holdfast/base/processes';
 
 /** The environment variable that marks an operation's processes. */
 export const AGENT_RUN_MARK = 'HOLDFAST_OP';
@@ -151,16 +152,9 @@ function readAll(): readonly Process[] {
 export function readProcess(
   pid: number,
 ): (OwnedProcess & { readonly session: number }) | undefined {
-  const stat = readQuietly(`/proc/${pid}/stat`);
-  if (stat === undefined) return undefined;
-  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-  if (fields[0] === 'Z' || fields[0] === 'X') return undefined;
-  return {
-    pid,
-    parent: Number(fields[1]),
-    session: Number(fields[3]),
-    startTime: fields[19] ?? '',
-  };
+  const stat = readProcessStat(pid);
+  if (stat === undefined || stat.hasExited) return undefined;
+  return { pid, parent: stat.parent, session: stat.session, startTime: stat.startTime };
 }
 
 /** Returns the value that an environment variable had when the process started. */

@@ -8,18 +8,10 @@
  * A job that is run out of order no longer delays any other job. The handover unit therefore also follows everything
  * that the daemon and the units follow. Otherwise, systemd would take the network down during the handover.
  */
-import {
-  chmodSync,
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { errorMessage, fail, ok, type Result } from '@holdfast/base';
+import { replaceFileSync } from '@holdfast/base/replace-file';
 import type { UnitFamily } from './unit-family.ts';
 import { relatedUnitNames, type UnitProperties } from './unit-properties.ts';
 
@@ -148,10 +140,7 @@ function writeIfChanged(path: string, text: string): boolean {
   if (existsSync(path) && readFileSync(path, 'utf8') === text) return false;
   mkdirSync(dirname(path), { recursive: true });
   // systemd may be reloading for another unit, and must not see a partial file.
-  const temporary = join(dirname(path), '.holdfast-new');
-  writeFileSync(temporary, text);
-  chmodSync(temporary, 0o644);
-  renameSync(temporary, path);
+  replaceFileSync(path, text, { mode: 0o644, isVolatile: true });
   return true;
 }
 

@@ -1,14 +1,11 @@
 /** Runs shell commands on a host. */
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
+import { quoteShellWord } from '@holdfast/base';
 import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { type EndedProgram, runProgram } from '@holdfast/base/test/run-program.js';
 
 /** Each attempt starts several processes, and a wait may span a reboot on a busy machine. */
 export const HOST_WAIT = { timeoutMs: 180_000, intervalMs: 300 } as const;
-
-export function shellQuote(word: string): string {
-  return `'${word.replaceAll("'", `'\\''`)}'`;
-}
 
 /** Returns the standard output, or throws if the program has failed. */
 export function outputOf(what: string, { code, out, err }: EndedProgram): string {
@@ -54,16 +51,16 @@ export class Shell {
   }
 
   read(path: string): Promise<string> {
-    return this.must(`cat ${shellQuote(path)}`);
+    return this.must(`cat ${quoteShellWord(path)}`);
   }
 
   /** Writes a file, and creates its parent directories. */
   async write(path: string, text: string, mode = 0o644): Promise<void> {
-    await this.must(`install -D -m ${mode.toString(8)} <(cat) ${shellQuote(path)}`, text);
+    await this.must(`install -D -m ${mode.toString(8)} <(cat) ${quoteShellWord(path)}`, text);
   }
 
   async exists(path: string): Promise<boolean> {
-    return (await this.must(`[ ! -e ${shellQuote(path)} ] || echo yes`)) !== '';
+    return (await this.must(`[ ! -e ${quoteShellWord(path)} ] || echo yes`)) !== '';
   }
 
   /** Returns context for the error after a timeout. */

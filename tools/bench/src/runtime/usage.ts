@@ -1,18 +1,19 @@
 /** Reads the total CPU and memory usage of all processes on simulated machines from /proc. */
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { basename } from 'node:path';
+import { parseProcessStat } from '@holdfast/base';
 
 /** /proc reports CPU time in units of 10 ms, regardless of the kernel's internal tick rate. */
 export const TICKS_PER_SECOND = 100;
 
 /** Returns the CPU time used so far, in seconds. The CPU time of an exited process is attributed to its parent. */
 export function machineCpuSeconds(processNamespaces: ReadonlySet<string>): number {
-  return cpuSeconds(processNamespaces, 11, 15);
+  return cpuSeconds(processNamespaces, 'all');
 }
 
 /** Returns the part of the CPU time that was used by exited processes. On an idle cluster, these are the agents. */
 export function endedProcessesCpuSeconds(processNamespaces: ReadonlySet<string>): number {
-  return cpuSeconds(processNamespaces, 13, 15);
+  return cpuSeconds(processNamespaces, 'children');
 }
 
 /** Returns the host's steal time and total CPU time so far, in ticks. */
@@ -22,16 +23,11 @@ export function hostStolenTicks(): { readonly stolen: number; readonly total: nu
   return { stolen: ticks.at(-1) ?? 0, total: ticks.reduce((sum, each) => sum + each, 0) };
 }
 
-/**
- * Sums the `stat` fields from index `from` up to `to`. They hold the user and system time of the process, followed by
- * those of its exited children.
- */
-function cpuSeconds(processNamespaces: ReadonlySet<string>, from: number, to: number): number {
+function cpuSeconds(processNamespaces: ReadonlySet<string>, whose: 'all' | 'children'): number {
   const ticks = sumOverProcesses(processNamespaces, (directory) => {
-    const stat = readFileSync(`${directory}/stat`, 'latin1');
-    // The command name is in parentheses and may contain spaces.
-    const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-    return fields.slice(from, to).reduce((sum, field) => sum + Number(field), 0);
+    const stat = parseProcessStat(readFileSync(`${directory}/stat`, 'latin1'));
+    if (stat === undefined) return 0;
+    return stat.childrenCpuTicks + (whose === 'all' ? stat.cpuTicks : 0);
   });
   return ticks / TICKS_PER_SECOND;
 }

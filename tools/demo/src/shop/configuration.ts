@@ -1,6 +1,6 @@
 /** The cluster configuration of the shop: fencing, and the stack of volume, filesystem, address and till. */
 import { pathToFileURL } from 'node:url';
-import { quoteForShell } from '@holdfast/remote';
+import { shellLine } from '@holdfast/base';
 import { type DemoNetwork, HOST_NUMBERS, SERVICE_PORT } from '../corosync-conf.ts';
 import { DEVICE_LOGINS, deviceAddressOptions } from '../devices.ts';
 import { VOLUME_DEVICE } from '../host/mounts.ts';
@@ -19,11 +19,11 @@ type ShopOptions = {
 export function shopConfiguration(net: DemoNetwork, options: ShopOptions): string[] {
   const pdu = `${deviceAddressOptions(net, 'rack-pdu')} community=${DEVICE_LOGINS.writeCommunity} power_timeout=1s`;
   const ip = `${net.prefix}.${HOST_NUMBERS.service}`;
-  const command = quoteForShell([
+  const command = shellLine(
     ...[process.execPath, '--import', pathToFileURL(PRELOAD_MAIN).href, TILL_MAIN],
     ...['--directory', MOUNT_POINT, '--listen', `${ip}:${SERVICE_PORT}`],
     ...(options.usesFsync ? [] : ['--no-fsync']),
-  ]);
+  );
   return [
     'property stonith-enabled=true stonith-action=reboot stonith-timeout=20s',
     'rsc_defaults resource-stickiness=100',

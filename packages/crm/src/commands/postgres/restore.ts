@@ -3,7 +3,7 @@
  * the restored server has been promoted, and a failed or interrupted restore can be repeated or abandoned.
  */
 import { posix } from 'node:path';
-import { fail } from '@holdfast/base';
+import { fail, shellLine } from '@holdfast/base';
 import {
   type CrmShell,
   printShellWarning,
@@ -12,7 +12,7 @@ import {
   SHELL_EXIT_USAGE,
   type ShellExitCode,
 } from '../../core/shell.ts';
-import { type NodePair, type RecipeNode, runScript, shellLine } from '../setup/nodes.ts';
+import { type NodePair, type RecipeNode, runScript } from '../setup/nodes.ts';
 import type { RecipeStep } from '../setup/plan.ts';
 import { runCrmCommands } from '../setup/resources.ts';
 import { printPlan, reportDryRun, withRecipeNodes } from '../setup/run-recipe.ts';

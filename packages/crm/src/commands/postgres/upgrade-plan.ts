@@ -1,7 +1,6 @@
 /** Plans a major upgrade. No step changes the old configuration or moves the old data, so the old version can return. */
 import { posix } from 'node:path';
-import { fail, ok, type Result } from '@holdfast/base';
-import { shellLine } from '../setup/nodes.ts';
+import { fail, ok, type Result, shellLine } from '@holdfast/base';
 import type { RecipePlan, RecipeStep } from '../setup/plan.ts';
 import {
   freeDirectoryStep,

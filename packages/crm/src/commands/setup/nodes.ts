@@ -126,10 +126,3 @@ export function parseProbeOutput(text: string): ProbeOutput {
       .filter((value) => value !== '');
   return { all, first: (key) => all(key)[0] ?? '' };
 }
-
-/** Returns a shell command line in which each argument is quoted if necessary. */
-export function shellLine(...args: readonly string[]): string {
-  return args
-    .map((arg) => (/^[\w@%+=:,./-]+$/.test(arg) ? arg : `'${arg.replaceAll("'", `'\\''`)}'`))
-    .join(' ');
-}

@@ -1,5 +1,5 @@
 /** Hands a systemd unit over to the cluster. */
-import { shellLine } from './nodes.ts';
+import { shellLine } from '@holdfast/base';
 import type { RecipeStep } from './plan.ts';
 
 type UnitState = { readonly node: string; readonly isEnabled: boolean; readonly isActive: boolean };

@@ -15,7 +15,7 @@ const COMMENT_PREFIX = 'holdfast-node:';
 const REPLACE_LINES = `set -e; umask "$2"; mkdir -p -- "$(dirname -- "$1")"; file=$(readlink -f -- "$1")
 touch -- "$file"; new=$(mktemp -- "$file.XXXXXX"); trap 'rm -f -- "$new"' EXIT; cp -p -- "$file" "$new"
 grep -av ' ${COMMENT_PREFIX}[^ ]*$' -- "$file" >"$new" || [ $? = 1 ]
-cat >>"$new"; sync -- "$new"; mv -f -- "$new" "$file"`;
+cat >>"$new"; sync -- "$new"; mv -f -- "$new" "$file"; sync -- "$(dirname -- "$file")"`;
 
 /** Authorizes exactly these nodes to log in as `user`. */
 export async function writeAuthorizedNodes(

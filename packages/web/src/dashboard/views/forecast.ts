@@ -1,5 +1,5 @@
 /** Predicts where the resources would run after a change or an event. */
-import { epochMs, ok, wallClockNow } from '@holdfast/base';
+import { epochMs, ok, wallClockNow, shellLine } from '@holdfast/base';
 import { type Cib, readCibElement } from '@holdfast/cib';
 import {
   describeWhatIfSimulationFault,
@@ -31,11 +31,8 @@ export function forecast(
   const changes = resourceRows(readClusterStatus(simulated.value.output(), now))
     .map(({ id, places }) => ({ id, before: before.get(id) ?? [], after: places }))
     .filter((each) => JSON.stringify(each.before) !== JSON.stringify(each.after));
-  const quoted = words.map((word) =>
-    /^[\w.:@=-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`,
-  );
   return ok({
-    command: ['crm', ...quoted].join(' '),
+    command: shellLine('crm', ...words),
     base: configurationVersion(current.version),
     changes,
     actions: schedule({ cib: simulated.value.input, now }).summary,

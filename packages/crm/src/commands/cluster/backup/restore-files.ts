@@ -4,8 +4,9 @@ import { chmod, chown, mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fail, ok, type Result } from '@holdfast/base';
+import type { FileRights } from '@holdfast/base/replace-file';
 import type { CrmShell } from '../../../core/shell.ts';
-import { type HostFileRights, writeHostFile } from '../../../host/replace-file.ts';
+import { writeHostFile } from '../../../host/replace-file.ts';
 import { runHostProgramWithInput } from '../../../host/run-program.ts';
 import { setFileAside } from '../setup/rollback.ts';
 import { listTarMembers } from './limits.ts';
@@ -15,7 +16,7 @@ export type SavedEntry = {
   readonly path: string;
   /** The content of a file, or undefined for a directory. */
   readonly content: Buffer | undefined;
-  readonly rights: Required<HostFileRights>;
+  readonly rights: Required<FileRights>;
 };
 
 /** Returns the files and directories in a tar file, with each directory before its contents. */

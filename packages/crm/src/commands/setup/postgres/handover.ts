@@ -1,7 +1,7 @@
 /** Builds the steps that hand existing servers and directories over to the cluster, and their rollback. */
 import { posix } from 'node:path';
 import { isIPv6 } from 'node:net';
-import { shellLine } from '../nodes.ts';
+import { shellLine } from '@holdfast/base';
 import { type CommandsStep, RECIPE_DIRECTORY, type RecipeStep } from '../plan.ts';
 import { releaseUnitSteps } from '../units.ts';
 import type { PostgresInstance } from './instances.ts';

@@ -1,6 +1,6 @@
 /** Queries the server whose data is kept, and checks that the other node has what a copy of it needs. */
-import { fail, ok, type Result } from '@holdfast/base';
-import { parseProbeOutput, probeNode, type RecipeNode, runScript, shellLine } from '../nodes.ts';
+import { fail, ok, type Result, shellLine } from '@holdfast/base';
+import { parseProbeOutput, probeNode, type RecipeNode, runScript } from '../nodes.ts';
 import { checkModules, type DatabaseContents, queryDatabaseContents } from './contents.ts';
 
 export type SourceServer = {

@@ -5,7 +5,7 @@
  * stores a random mark as the device UUID of the metadata that it creates. It resumes or rolls back only on a disk
  * that has this mark.
  */
-import { shellLine } from '../nodes.ts';
+import { shellLine } from '@holdfast/base';
 import type { MarkedDisk } from '../plan.ts';
 
 /** The superblock is the last whole block of this size. libblkid misses it if a partial block follows. */

@@ -1,6 +1,6 @@
 /** Decides whether two disks can form a replicated volume, what they would lose, and how they are prepared. */
+import { shellLine } from '@holdfast/base';
 import { formatVolumeBytes } from '../../volume/text.ts';
-import { shellLine } from '../nodes.ts';
 import type { DataLoss, MarkedDisk, RecipeStep } from '../plan.ts';
 import { markCommand, removeMetadataCommands, undoMetadataCommands } from './disk-metadata.ts';
 import type { DiskFacts, DiskSignature } from './disk.ts';

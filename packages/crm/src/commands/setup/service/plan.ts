@@ -1,8 +1,7 @@
 /** Plans a volume, a filesystem, an address and a service from what was found on the two nodes. */
-import { fail, ok, type Result } from '@holdfast/base';
+import { fail, ok, type Result, shellLine } from '@holdfast/base';
 import type { SetupAnswers } from '@holdfast/bootstrap';
 import type { XmlElement } from '@holdfast/cib';
-import { shellLine } from '../nodes.ts';
 import {
   addressObject,
   type CrmObject,

@@ -35,7 +35,7 @@ export async function runAcceptanceList(list: AcceptanceList): Promise<void> {
   --row N  run only this row, from 1 to ${count}
   --json   print a JSON object as the last line
 
-The exit code is 1 if a row fails or is missing, or if too many rows lack a prerequisite.
+The exit code is 1 if a row fails or is missing, if no row was run, or if too many rows lack a prerequisite.
 `;
   const kinds = { '--row': { from: 1, to: count }, '--json': 'flag' } as const;
   await runTool<Option>(usage, kinds, (words) => acceptAll(list, words));
@@ -55,7 +55,9 @@ async function acceptAll(
   const needs = countOf('needs');
   const replaced = countOf('replaced');
   const isHeld =
-    passed + needs + replaced === wanted && needs <= (only === undefined ? needsMax : 0);
+    passed > 0 &&
+    passed + needs + replaced === wanted &&
+    needs <= (only === undefined ? needsMax : 0);
   process.stdout.write(
     `\n${passed} of ${wanted} passed, ${countOf('FAILED')} failed, ${needs} lack a prerequisite, ${replaced} differ by design, ${missing} missing\n`,
   );

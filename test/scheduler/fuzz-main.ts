@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads';
 import { COUNT, runTool, SEED } from '@holdfast/harness/command.js';
-import { DECISION_MS_MAX, fuzz, type Fuzzed } from './fuzz-run.ts';
+import { checkRecordedTrees, DECISION_MS_MAX, fuzz, type Fuzzed } from './fuzz-run.ts';
 
 const USAGE = `npm run fuzz -- scheduler [--runs N] [--seed S]
 
@@ -72,7 +72,11 @@ if (!isMainThread) {
   });
   tell({ kind: 'end', end });
 } else {
-  await runTool(USAGE, { '--runs': COUNT, '--seed': SEED }, (words) =>
-    watch(words.number('--runs') ?? 10_000, words.number('--seed') ?? Date.now() % 1e6),
+  await runTool(
+    USAGE,
+    { '--runs': COUNT, '--seed': SEED },
+    (words) =>
+      checkRecordedTrees() &&
+      watch(words.number('--runs') ?? 10_000, words.number('--seed') ?? Date.now() % 1e6),
   );
 }

@@ -1,12 +1,16 @@
 /** Schedules mutated CIBs. Each must be rejected with an error message or scheduled within a time limit. */
-import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import fc from 'fast-check';
 import { epochMs } from '@holdfast/base';
+import {
+  cibsOf,
+  PACEMAKER_CASES,
+  SCHEDULER_COLLECTIONS,
+  type SchedulerCollection,
+} from '@holdfast/base/test/scheduler-cases.js';
+import { checkCases } from '@holdfast/base/test/third-party.js';
 import { parseXml, readCib, type XmlElement } from '@holdfast/cib';
 import { schedule } from '@holdfast/scheduler';
 import { type Mutation, mutate, mutation } from './fuzz-mutate.ts';
-import { COLLECTIONS } from './places.ts';
 
 /** CPU time limit for one scheduler run. The largest case takes a tenth of it without warm-up. */
 export const DECISION_MS_MAX = 5000;
@@ -20,18 +24,23 @@ export type Fuzzed = {
 };
 
 /** Returns the trees of all recorded CIBs that are available. */
-function recordedTrees(): readonly XmlElement[] {
-  return COLLECTIONS.flatMap(({ folder, skip }) => (skip === false ? treesIn(folder) : []));
+export function recordedTrees(): readonly XmlElement[] {
+  return SCHEDULER_COLLECTIONS.filter(({ skip }) => skip === false).flatMap(treesIn);
 }
 
-export function treesIn(folder: string): readonly XmlElement[] {
-  return readdirSync(folder)
-    .filter((name) => name.endsWith('.xml'))
-    .sort()
-    .flatMap((name) => {
-      const read = parseXml(readFileSync(join(folder, name), 'utf8'));
-      return read.ok ? [read.value] : [];
-    });
+/** Reports if `recordedTrees` lacks Pacemaker's cases. Returns false if their variable names a wrong path. */
+export function checkRecordedTrees(): boolean {
+  const { skip } = PACEMAKER_CASES;
+  if (skip === false) return checkCases('pacemaker');
+  process.stderr.write(`Only the golden cases are mutated. A full run ${skip}.\n`);
+  return true;
+}
+
+export function treesIn(collection: SchedulerCollection): readonly XmlElement[] {
+  return cibsOf(collection).flatMap(({ text }) => {
+    const read = parseXml(text);
+    return read.ok ? [read.value] : [];
+  });
 }
 
 type Plan = {

@@ -3,14 +3,15 @@ import t from 'tap';
 import { readCib } from '@holdfast/cib';
 import { fuzz, treesIn } from './fuzz-run.ts';
 import { mutate } from './fuzz-mutate.ts';
-import { COLLECTIONS } from './places.ts';
+import { GOLDEN_CASES, SCHEDULER_COLLECTIONS } from '@holdfast/base/test/scheduler-cases.js';
 
-for (const { name, folder, skip } of COLLECTIONS) {
+for (const collection of SCHEDULER_COLLECTIONS) {
+  const { name, skip } = collection;
   void t.test(
     `every mutated ${name} CIB that parses is scheduled in bounded time`,
     { skip },
     (t) => {
-      const { wrong, refused, runs } = fuzz({ runs: 300, seed: 20, trees: treesIn(folder) });
+      const { wrong, refused, runs } = fuzz({ runs: 300, seed: 20, trees: treesIn(collection) });
       t.equal(wrong, undefined);
       t.ok(refused > 0 && refused < runs / 2, `${refused} of ${runs} were rejected`);
       t.end();
@@ -19,7 +20,7 @@ for (const { name, folder, skip } of COLLECTIONS) {
 }
 
 void t.test('a mutation changes the document', (t) => {
-  const [tree] = treesIn(COLLECTIONS[0].folder);
+  const [tree] = treesIn(GOLDEN_CASES);
   t.ok(tree !== undefined, 'a recorded case exists');
   if (tree !== undefined) {
     const unchanged = mutate(tree, []);

@@ -4,7 +4,7 @@ import { prng } from '@holdfast/base';
 import { formatXml, type XmlElement } from '@holdfast/cib';
 import { simulate } from '@holdfast/scheduler';
 import { treesIn } from './fuzz-run.ts';
-import { COLLECTIONS } from './places.ts';
+import { SCHEDULER_COLLECTIONS } from '@holdfast/base/test/scheduler-cases.js';
 import { shuffle } from './shuffle.ts';
 
 /** Returns the actions, edges and scores in sorted order. */
@@ -13,13 +13,14 @@ function decided(tree: XmlElement): readonly string[] {
   return [...new Set(dot.split('\n'))].sort().concat(scores.split('\n').sort());
 }
 
-for (const { name, folder, skip } of COLLECTIONS) {
+for (const collection of SCHEDULER_COLLECTIONS) {
+  const { name, skip } = collection;
   void t.test(
     `every ${name} case gives the same result with its elements shuffled`,
     { skip },
     (t) => {
       const chance = prng(1);
-      const trees = treesIn(folder).map((tree) => ({ tree, other: shuffle(tree, chance) }));
+      const trees = treesIn(collection).map((tree) => ({ tree, other: shuffle(tree, chance) }));
       const changed = trees.filter(({ tree, other }) => formatXml(tree) !== formatXml(other));
       t.ok(changed.length > trees.length * 0.9, 'shuffling changes most of the cases');
       const wrong = changed.flatMap(({ tree, other }) => {

@@ -2,17 +2,15 @@
 import { chmodSync, existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
-import { GOLDEN, missing, SHARED } from '@holdfast/base/test/needs.js';
+import { FAULTS, GOLDEN, missing } from '@holdfast/base/test/needs.js';
 import { runProgram } from '@holdfast/base/test/run-program.js';
 import { clusterFor } from '@holdfast/harness/cluster.js';
 import type { TestNode } from '@holdfast/harness/node.js';
 import t, { type Test } from 'tap';
 
-const FAULTS = join(SHARED, 'cases/faults');
 const LIBEXEC = join(GOLDEN, '../../libexec');
 const options = {
   skip: missing({
-    shared: ['cases/faults'],
     packages: ['resource-agents', 'pacemaker-resource-agents'],
   }),
   timeout: 300_000,

@@ -1,14 +1,13 @@
 /** Runs the inputs that caused trouble for users, and that describe a host rather than a running cluster. */
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { missing, SHARED } from '@holdfast/base/test/needs.js';
+import { FAULTS, missing } from '@holdfast/base/test/needs.js';
 import { programPath } from '@holdfast/base/test/programs.js';
 import { type EndedProgram, runProgram } from '@holdfast/base/test/run-program.js';
 import { CHECKOUT } from '@holdfast/harness/paths.js';
 import t, { type Test } from 'tap';
 
-const FAULTS = join(SHARED, 'cases/faults');
-const options = { skip: missing({ root: true, shared: ['cases/faults'] }), timeout: 300_000 };
+const options = { skip: missing({ root: true }), timeout: 300_000 };
 const UNSHARE = 'unshare --mount --net --pid --fork --kill-child --mount-proc'.split(' ');
 
 /** Returns the lines of an input without its comment. */

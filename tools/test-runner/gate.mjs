@@ -50,15 +50,15 @@ const sources = incomplete.map(({ file }) => file.source);
 const repeated =
   sources.length === 0
     ? []
-    : await runSuite('the unit tests that were skipped, with peers and ../shared', (file) =>
+    : await runSuite('the unit tests that were skipped, with peers and third-party cases', (file) =>
         npm('test', '--json', join(directory, file), ...sources),
       );
 await staticChecks;
 rmSync(directory, { recursive: true });
 
 const results = [...unit.filter((result) => !incomplete.includes(result)), ...repeated, ...system];
-/** Everything else is installed, so only the cases in ../shared may be missing. */
-const isAllowedSkip = ({ reason }) => /^needs (\.\.\/shared\/[^;]*(; |$))+$/.test(reason);
+/** Everything else is installed, so only third-party cases may be missing. */
+const isAllowedSkip = ({ reason }) => /^needs (third-party cases: [^;]*(; |$))+$/.test(reason);
 const forbiddenSkips = results.flatMap(({ file, skipped }) =>
   skipped.filter((skip) => !isAllowedSkip(skip)).map((skip) => ({ file, ...skip })),
 );

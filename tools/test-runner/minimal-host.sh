@@ -2,7 +2,7 @@
 # Usage: minimal-host.sh OUTPUT_DIRECTORY COMMAND [ARGUMENT …]
 #
 # Runs a command in the checkout as an unprivileged user, on a root filesystem that has only Debian's
-# essential packages and Node.js: no Python, no peers, and no ../shared. The checkout is read-only.
+# essential packages and Node.js: no Python, no peers, and no third-party cases. The checkout is read-only.
 # The command can write its results to /output, which is OUTPUT_DIRECTORY. Needs root and dpkg.
 set -euo pipefail
 USER_ID=4321

@@ -18,8 +18,7 @@ const LOG_LINES_SHOWN = 30;
 const nothing = () => false;
 const peers = () =>
   missing({ root: true, packages: ['corosync', 'pacemaker-cli-utils'] }) || missingPacketFilter();
-const sharedCases = () => missing({ shared: ['cases'] });
-const peersAndCases = () => peers() || sharedCases();
+const peersAndCases = () => peers() || missing({ cases: ['pacemaker'] });
 const pacemaker = () => peers() || missing({ packages: ['pacemaker', 'crmsh'] });
 const paf = () => pacemaker() || missing({ packages: ['resource-agents-paf'] });
 const newestPostgres = () => peers() || missing({ packages: ['postgresql-newest'] });
@@ -49,8 +48,8 @@ const STEPS = [
   [`fuzz -- accepted --count 20000 --seed ${seed * 20_000}`, nothing],
   ['fuzz -- ring', nothing],
   [`fuzz -- shell --seed ${seed}`, nothing],
-  ['fuzz -- scheduler --runs 10000', sharedCases],
-  ['fuzz -- explain', sharedCases],
+  ['fuzz -- scheduler --runs 10000', nothing],
+  ['fuzz -- explain', nothing],
   ['compare:scheduler', peersAndCases],
   [`accept -- power-cuts --seed ${seed}`, nothing],
   ['accept -- ring', peers],
@@ -77,7 +76,7 @@ const STEPS = [
   ['accept -- package', missingForMachines],
   ['accept -- setup-service', missingForMachines],
   ['bench -- start --check', nothing],
-  ['bench -- scheduler --check', peersAndCases],
+  ['bench -- scheduler --check', peers],
   ['bench -- forecast --check', nothing],
   ['bench -- arbiter --check', peers],
   ['bench -- ring --check', peers],

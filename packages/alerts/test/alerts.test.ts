@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import t from 'tap';
 import { type AlertCall, type AlertEvent, newAlertState, stepAlerts } from '@holdfast/alerts';
 import { epochMs, nodeName } from '@holdfast/base';
-import { missing, SHARED } from '@holdfast/base/test/needs.js';
+import { GOLDEN } from '@holdfast/base/test/needs.js';
 import { type CibAlert, parseXml, readConfiguration } from '@holdfast/cib';
 import { formatTimestamp } from '#src/timestamp.js';
 
@@ -55,33 +55,29 @@ function callsFor(
   );
 }
 
-const RECORDED = 'cases/runtime/alert-env.txt';
+const RECORDED = 'runtime/alert-env.txt';
 
-void t.test(
-  'a failed monitor produces the recorded alert environment',
-  { skip: missing({ shared: [RECORDED] }) },
-  (t) => {
-    const [, first = ''] = readFileSync(join(SHARED, RECORDED), 'utf8').split(/^=== .*\n/m);
-    const recorded = Object.fromEntries(
-      first
-        .trim()
-        .split('\n')
-        .map((line) => line.split('=', 2)),
-    ) as Record<string, string>;
-    const alerts = alertsOf(
-      `<alert id="a" path="/p">${values('instance_attributes', { myvar: 'v1' })}<recipient id="a-1" value="other"/><recipient id="a-2" value="rcpt1"/></alert>`,
-    );
-    const call = callsFor(alerts, failed)[1];
-    const given = { ...call?.parameters, ...call?.environment };
-    // Timestamps differ from the recording, because they use whole milliseconds and this host's time zone.
-    const isTime = (name: string): boolean => /_timestamp(_usec)?$/.test(name);
-    t.same(Object.keys(given).sort(), Object.keys(recorded).sort());
-    for (const [name, value] of Object.entries(recorded))
-      if (!isTime(name)) t.equal(given[name], value, name);
-    t.equal(given['CRM_alert_timestamp_usec'], '150000');
-    t.end();
-  },
-);
+void t.test('a failed monitor produces the recorded alert environment', (t) => {
+  const [, first = ''] = readFileSync(join(GOLDEN, RECORDED), 'utf8').split(/^=== .*\n/m);
+  const recorded = Object.fromEntries(
+    first
+      .trim()
+      .split('\n')
+      .map((line) => line.split('=', 2)),
+  ) as Record<string, string>;
+  const alerts = alertsOf(
+    `<alert id="a" path="/p">${values('instance_attributes', { myvar: 'v1' })}<recipient id="a-1" value="other"/><recipient id="a-2" value="rcpt1"/></alert>`,
+  );
+  const call = callsFor(alerts, failed)[1];
+  const given = { ...call?.parameters, ...call?.environment };
+  // Timestamps differ from the recording, because they use whole milliseconds and this host's time zone.
+  const isTime = (name: string): boolean => /_timestamp(_usec)?$/.test(name);
+  t.same(Object.keys(given).sort(), Object.keys(recorded).sort());
+  for (const [name, value] of Object.entries(recorded))
+    if (!isTime(name)) t.equal(given[name], value, name);
+  t.equal(given['CRM_alert_timestamp_usec'], '150000');
+  t.end();
+});
 
 void t.test('each kind of event sets only its own variables', (t) => {
   const [all] = [alertsOf('<alert id="a" path="/p"><select><select_attributes/></select></alert>')];

@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import t from 'tap';
-import { GOLDEN, missing, SHARED } from '@holdfast/base/test/needs.js';
+import { GOLDEN } from '@holdfast/base/test/needs.js';
 import {
   describeConfFault,
   type ConfExternalNeeds,
@@ -13,8 +13,7 @@ import {
   parseCorosyncConf,
 } from '@holdfast/corosync-conf';
 
-const GIVEN = 'cases/corosync/verdicts.json';
-const skip = missing({ shared: [GIVEN] });
+const GIVEN = 'corosync-verdicts.json';
 
 type Case = { readonly id: string; readonly conf: string; readonly rc: number };
 
@@ -81,8 +80,8 @@ void t.test('golden files are accepted or rejected as by Corosync', (t) => {
   t.end();
 });
 
-void t.test('shared cases are accepted or rejected as by Corosync', { skip }, (t) => {
-  for (const { id, conf, rc } of casesIn(join(SHARED, GIVEN))) {
+void t.test('recorded cases are accepted or rejected as by Corosync', (t) => {
+  for (const { id, conf, rc } of casesIn(join(GOLDEN, GIVEN))) {
     const { isAccepted, said } = verdict(conf);
     t.equal(isAccepted, rc === 0, `${id}: ${said}`);
     const result = parseCorosyncConf(conf, 'cc.conf');
@@ -103,8 +102,8 @@ void t.test('shared cases are accepted or rejected as by Corosync', { skip }, (t
   t.end();
 });
 
-void t.test('every listed exception refers to an existing shared case', { skip }, (t) => {
-  const ids = new Set(casesIn(join(SHARED, GIVEN)).map(({ id }) => id));
+void t.test('every listed exception refers to an existing recorded case', (t) => {
+  const ids = new Set(casesIn(join(GOLDEN, GIVEN)).map(({ id }) => id));
   for (const id of [REFUSED, WARNED, SAID].flatMap((table) => Object.keys(table))) {
     t.ok(ids.has(id), id);
   }

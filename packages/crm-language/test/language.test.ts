@@ -1,6 +1,4 @@
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { missing, SHARED } from '@holdfast/base/test/needs.js';
+import { missing } from '@holdfast/base/test/needs.js';
 import { childElements, newXmlElement, emptyCib, parseXml, type XmlElement } from '@holdfast/cib';
 import t from 'tap';
 import { findCrmObject, cibSectionElements } from '#src/draft/cib-objects.js';
@@ -17,9 +15,9 @@ type ElementCase = {
   expected_xml?: string;
   expected_show?: string;
 };
+import { readCrmshRecording } from './support/crmsh-cases.js';
 
-const GIVEN = 'cases/crmsh/elements.json';
-const skip = missing({ shared: [GIVEN] });
+const skip = missing({ cases: ['crmsh-recordings'] });
 
 /** Lines that crmsh accepts and Holdfast intentionally rejects, each with the reason. */
 const REFUSED_ON_PURPOSE: Readonly<Record<string, string>> = {
@@ -87,8 +85,7 @@ function made(line: string, prior: readonly string[]): XmlElement | undefined {
   }
 }
 
-const cases =
-  skip === false ? (JSON.parse(readFileSync(join(SHARED, GIVEN), 'utf8')) as ElementCase[]) : [];
+const cases = skip === false ? (readCrmshRecording('elements.json') as ElementCase[]) : [];
 
 void t.test('every recorded line produces its recorded element', { skip }, (t) => {
   let count = 0;

@@ -9,7 +9,7 @@ import {
 } from '@holdfast/crm-language';
 import t from 'tap';
 import { loadConfiguration, showConfiguration } from './support/configuration-lines.js';
-import { ALL_CASES, givenCibs } from './support/given-cibs.js';
+import { givenCibs } from './support/given-cibs.js';
 
 function read(xml: string): XmlElement {
   const parsed = parseXml(xml);
@@ -34,10 +34,10 @@ function isKept(cib: XmlElement): boolean {
 
 void t.test(
   'all recorded CIBs survive a round trip',
-  { skip: missing({ shared: [ALL_CASES] }) },
+  { skip: missing({ cases: ['pacemaker'] }) },
   (t) => {
     const all = givenCibs();
-    t.ok(all.length > 600, `${all.length} CIBs`);
+    t.ok(all.length > 550, `${all.length} CIBs`);
     t.same(
       all.filter(({ root }) => !isKept(root)).map(({ name }) => name),
       [],

@@ -7,14 +7,14 @@ import { formatXml, type XmlElement } from '@holdfast/cib';
 import { eraseDraft } from '@holdfast/crm-language';
 import t from 'tap';
 import { loadConfiguration, showConfiguration } from './support/configuration-lines.js';
-import { ALL_CASES, givenCibs } from './support/given-cibs.js';
+import { givenCibs } from './support/given-cibs.js';
 
 const SCHEMAS = '/usr/share/pacemaker';
 /** The schema for CIBs that name none, or one that is not installed. */
 const NEWEST = 'pacemaker-3.9';
 
 const skip = missing({
-  shared: [ALL_CASES],
+  cases: ['pacemaker'],
   packages: ['libxml2-utils', 'pacemaker-common'],
 });
 

@@ -2,11 +2,9 @@
 import { randomBytes } from 'node:crypto';
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { missing, SHARED } from '@holdfast/base/test/needs.js';
+import { FAULTS, missing } from '@holdfast/base/test/needs.js';
 import t from 'tap';
 import { crm, crmProcess } from './support/crm.js';
-
-const FAULTS = 'cases/faults';
 
 type Row = { readonly file: string; readonly why: string; readonly says: readonly RegExp[] };
 
@@ -49,8 +47,8 @@ const ROWS: readonly Row[] = [
 ];
 
 for (const { file, why, says } of ROWS) {
-  void t.test(why, { skip: missing({ shared: [FAULTS] }) }, async (t) => {
-    const path = join(SHARED, FAULTS, file);
+  void t.test(why, async (t) => {
+    const path = join(FAULTS, file);
     const command = file.endsWith('.xml')
       ? ['simulate', '--xml-file', path]
       : ['corosync', 'verify', path];
@@ -72,15 +70,15 @@ const OFFLINE: readonly (readonly [file: string, words: string, says: RegExp])[]
   ],
 ];
 
-const skip = missing({ shared: [FAULTS], packages: ['resource-agents'] });
+const skip = missing({ packages: ['resource-agents'] });
 
 void t.test('a CIB file is verified and changed without a daemon', { skip }, async (t) => {
   const copy = join(t.testdir(), 'cib.xml');
   for (const [file, line, says] of OFFLINE) {
-    copyFileSync(join(SHARED, FAULTS, file), copy);
+    copyFileSync(join(FAULTS, file), copy);
     const words = line
       .split(' ')
-      .map((word) => (word.endsWith('.crm') ? join(SHARED, FAULTS, word) : word));
+      .map((word) => (word.endsWith('.crm') ? join(FAULTS, word) : word));
     const { code, err } = await crmProcess({ path: '/nowhere' }, words, '', { CIB_file: copy });
     t.equal(code, 0, `${line}: ${err}`);
     t.match(err, says, line);
@@ -90,7 +88,7 @@ void t.test('a CIB file is verified and changed without a daemon', { skip }, asy
 void t.test('a Corosync 2 file with a cipher is accepted', { skip }, async (t) => {
   const root = t.testdir({ etc: { holdfast: {} } });
   writeFileSync(join(root, 'etc/holdfast/authkey'), randomBytes(128), { mode: 0o400 });
-  const path = join(SHARED, FAULTS, 'corosync2-udpu-cipher.conf');
+  const path = join(FAULTS, 'corosync2-udpu-cipher.conf');
   const result = await crm({ path: '/nowhere' }, ['--root', root, 'corosync', 'verify', path]);
   t.match(result, { code: 0, err: /encrypted with AES-256-GCM/ });
 });
@@ -106,7 +104,7 @@ void t.test("the scheduler's actions are those of Pacemaker", { skip }, async (t
     'unfence-changed',
     'promote-broken-group',
   ]) {
-    const path = join(SHARED, FAULTS, 'scheduler', name);
+    const path = join(FAULTS, 'scheduler', name);
     const { out } = await crm({ path: '/nowhere' }, ['simulate', '--xml-file', `${path}.xml`]);
     t.same(actions(out), actions(readFileSync(`${path}.expected.txt`, 'utf8')), name);
   }

@@ -1,26 +1,19 @@
 /** Runs the command blocks of the two-node guide verbatim in a system shell. */
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { missing, SHARED } from '@holdfast/base/test/needs.js';
+import { missing } from '@holdfast/base/test/needs.js';
+import { readDrbdGuide } from '@holdfast/base/test/drbd-guide.js';
 import { type EndedProgram, runProgram } from '@holdfast/base/test/run-program.js';
 import { cibSectionElements, findCrmObject } from '@holdfast/crm-language';
-import { GIVEN_CASES, readGivenFile } from '@holdfast/crm-language/test/support/given-cibs.js';
+import { readCrmshRecording } from '@holdfast/crm-language/test/support/crmsh-cases.js';
 import t, { type Test } from 'tap';
 import { CRM_MAIN } from './support/crm.js';
 import { type FakeDaemon, fakeDaemon, withStatus } from './support/fake-daemon.js';
 import { RUNNING } from './support/guide.js';
 import { givenConfiguration, canonicalCib } from './support/given-cases.js';
 
-const GUIDE = 'spec/features-and-seed-tests.md';
-const skip = missing({ shared: [GUIDE, GIVEN_CASES] });
-
-/** Returns the first code block after the heading `AT-n`. */
-function blockOf(title: string): string {
-  const text = readFileSync(join(SHARED, GUIDE), 'utf8');
-  const [, block] = new RegExp(`\\*\\*${title} [^]*?\`\`\`\\n([^]*?)\`\`\``).exec(text) ?? [];
-  if (block === undefined) throw new Error(`${GUIDE} has no block ${title}`);
-  return block;
-}
+const skip = missing({ cases: ['guide'] });
+const withRecordings = { skip: missing({ cases: ['guide', 'crmsh-recordings'] }) };
 
 type Terminal = (text: string) => Promise<EndedProgram>;
 
@@ -45,13 +38,14 @@ function openTerminal(t: Test, daemon: FakeDaemon): Terminal {
   return (text) => runProgram(['sh'], { env, cwd: t.testdirName }, text);
 }
 
-void t.test("the guide's two configuration blocks are accepted", { skip }, async (t) => {
+void t.test("the guide's two configuration blocks are accepted", withRecordings, async (t) => {
   const daemon = await fakeDaemon(t);
   const type = openTerminal(t, daemon);
-  const first = await type(blockOf('AT-4'));
+  const [diskBlock = '', serviceBlock = ''] = readDrbdGuide().configure;
+  const first = await type(diskBlock);
   t.equal(first.code, 0, first.err);
   const recorded = (
-    readGivenFile('recorded.json') as readonly { id: string; expected_xml: string }[]
+    readCrmshRecording('recorded.json') as readonly { id: string; expected_xml: string }[]
   ).find(({ id }) => id === 'live-seed-k8s-two-node-1');
   const want = givenConfiguration(recorded?.expected_xml ?? '');
   for (const section of ['resources', 'constraints'])
@@ -66,7 +60,7 @@ void t.test("the guide's two configuration blocks are accepted", { skip }, async
       ),
       section,
     );
-  const second = await type(blockOf('AT-6'));
+  const second = await type(serviceBlock);
   t.equal(second.code, 0, second.err);
   t.equal(cibSectionElements(daemon.cib, 'constraints').length, 4);
   t.ok(findCrmObject(daemon.cib, 'ha_k8s_failover_service'));
@@ -75,13 +69,9 @@ void t.test("the guide's two configuration blocks are accepted", { skip }, async
 void t.test("the guide's move commands and script queries work", { skip }, async (t) => {
   const daemon = await fakeDaemon(t);
   const type = openTerminal(t, daemon);
-  await type(blockOf('AT-4') + blockOf('AT-6'));
+  await type(readDrbdGuide().configure.join('\n'));
   daemon.cib = withStatus(daemon.cib, RUNNING);
-  const lines = (title: string): readonly string[] =>
-    blockOf(title)
-      .split('\n')
-      .filter((line) => line.startsWith('sudo crm '));
-  const [status = '', move = '', clear = ''] = lines('AT-5');
+  const [status = '', move = '', clear = ''] = readDrbdGuide().commands;
   t.match((await type(status)).out, 'Online: [ haone hatwo ]');
   const moved = await type(move.replace('<primary_node_name>', 'hatwo'));
   t.equal(moved.code, 0, moved.err);
@@ -89,24 +79,21 @@ void t.test("the guide's move commands and script queries work", { skip }, async
   t.equal((await type(clear)).code, 0);
   t.notMatch(JSON.stringify(daemon.cib), 'cli-');
 
-  const [promoted = '', , standby = '', online = '', ...cleaning] = lines('AT-8');
-  t.match(await type(promoted), {
+  // The guide's recovery script depends on the following commands.
+  t.match(await type('crm resource status drbd_master_slave | grep Promoted'), {
     code: 0,
     out: 'resource drbd_master_slave is running on: haone Promoted\n',
   });
-  t.match(await type(`${standby}\n${online}`), { code: 0 });
-  t.equal(cleaning.length, 2);
-  for (const line of cleaning) {
-    // The guide abbreviates the other two commands.
-    const whole = line.replace(/\(.*/, '').replaceAll('…', line.split(/ +(?=ha_k8s)/)[0] ?? '');
-    t.match(await type(`set -e\n${whole}`), { code: 0 }, whole);
-  }
+  t.match(await type('crm node standby && crm node online'), { code: 0 });
+  for (const command of ['clear', 'cleanup'])
+    for (const id of ['ha_k8s_failover_service', 'fs_res', 'drbd_master_slave'])
+      t.match(await type(`crm resource ${command} ${id}`), { code: 0 }, `${command} ${id}`);
 });
 
 void t.test("the guide's corosync.conf is accepted with warnings", { skip }, async (t) => {
   const type = openTerminal(t, await fakeDaemon(t));
   const { code, err } = await type(
-    `cat >corosync.conf <<EOF\n${blockOf('AT-3')}EOF\ncrm corosync verify corosync.conf`,
+    `cat >corosync.conf <<EOF\n${readDrbdGuide().corosyncConf}EOF\ncrm corosync verify corosync.conf`,
   );
   t.equal(code, 0, err);
   for (const doubt of ['secauth', 'broadcast', 'bindnetaddr', 'last_man_standing', 'single link'])

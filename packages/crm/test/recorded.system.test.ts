@@ -2,7 +2,7 @@
 import { missing } from '@holdfast/base/test/needs.js';
 import { emptyCib } from '@holdfast/cib';
 import { configurationOf } from '@holdfast/crm-language';
-import { GIVEN_CASES, readGivenFile } from '@holdfast/crm-language/test/support/given-cibs.js';
+import { readCrmshRecording } from '@holdfast/crm-language/test/support/crmsh-cases.js';
 import t from 'tap';
 import { shellFor } from './support/crm.js';
 import { fakeDaemon } from './support/fake-daemon.js';
@@ -12,6 +12,7 @@ import {
   givenConfiguration,
   INTENDED_DIFFERENCES,
   runGivenCases,
+  sourceOf,
 } from './support/given-cases.js';
 
 type Session = {
@@ -22,9 +23,9 @@ type Session = {
   expected_show: string;
 };
 
-const skip = missing({ shared: [GIVEN_CASES] });
+const skip = missing({ cases: ['crmsh-recordings'] });
 
-const sessions = skip === false ? (readGivenFile('recorded.json') as readonly Session[]) : [];
+const sessions = skip === false ? (readCrmshRecording('recorded.json') as readonly Session[]) : [];
 
 void t.test('recorded sessions produce the recorded configuration', { skip }, async (t) => {
   for (const session of sessions) {
@@ -81,12 +82,16 @@ void t.test('invalid lines in a recorded session have no effect', { skip }, asyn
 });
 
 for (const kind of GIVEN_CASE_KINDS) {
-  void t.test(`${kind} produce the recorded results`, { skip }, async (t) => {
-    const results = await runGivenCases(t, kind);
-    const different = results.filter(
-      ({ id, difference }) => difference !== undefined && INTENDED_DIFFERENCES[id] === undefined,
-    );
-    t.ok(results.length > 0);
-    t.same(different, []);
-  });
+  void t.test(
+    `${kind} produce the recorded results`,
+    { skip: missing({ cases: [sourceOf(kind)] }) },
+    async (t) => {
+      const results = await runGivenCases(t, kind);
+      const different = results.filter(
+        ({ id, difference }) => difference !== undefined && INTENDED_DIFFERENCES[id] === undefined,
+      );
+      t.ok(results.length > 0);
+      t.same(different, []);
+    },
+  );
 }

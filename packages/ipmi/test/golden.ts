@@ -1,14 +1,10 @@
 /** Loads the datagrams of recorded sessions between ipmitool and two BMCs. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { missing, SHARED } from '@holdfast/base/test/needs.js';
+import { GOLDEN } from '@holdfast/base/test/needs.js';
 import { decodeIpmiPacket, IPMI_PAYLOAD_TYPE, type RmcpPlusPacket } from '#src/packet.js';
 
-const GIVEN = 'lab/fence/ipmi/golden';
-const DIRECTORY = join(SHARED, GIVEN);
-
-/** The reason for skipping tests that need the recordings, if these are missing. */
-export const skip = missing({ shared: [GIVEN] });
+const DIRECTORY = join(GOLDEN, 'ipmi');
 
 export type Datagram = { readonly from: 'console' | 'bmc'; readonly bytes: Buffer };
 

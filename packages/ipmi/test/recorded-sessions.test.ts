@@ -25,7 +25,7 @@ import * as rakp from '#src/rakp.js';
 import { openIpmiPacket, sealIpmiPacket } from '#src/seal.js';
 import { suiteOf } from '#src/suites.js';
 import { md5Code } from '#src/ipmi15-auth.js';
-import { type Datagram, firstOf, hex, recording, recordings, skip } from './golden.ts';
+import { type Datagram, firstOf, hex, recording, recordings } from './golden.ts';
 
 const PASSWORD = 'secret';
 const KG = 'abcdefghijklmnopqrs';
@@ -72,7 +72,7 @@ const SESSIONS: readonly { name: string; suite: number; kg?: string; sealed: num
   { name: 'pyghmi-suite3-status-user_admin-pw_secret', suite: 3, sealed: 14 },
 ];
 
-void t.test('the recordings are present', { skip }, (t) => {
+void t.test('the recordings are present', (t) => {
   t.equal(recordings().length, 12);
   t.end();
 });
@@ -80,7 +80,7 @@ void t.test('the recordings are present', { skip }, (t) => {
 for (const { name, suite, kg, sealed } of SESSIONS) {
   void t.test(
     `${name}: authentication codes, keys and all session packets match`,
-    { skip },
+
     (t) => {
       const datagrams = recording(name);
       const { exchange, code } = handshake(datagrams);
@@ -125,7 +125,7 @@ for (const { name, suite, kg, sealed } of SESSIONS) {
 
 void t.test(
   'every recorded frame and handshake message re-encodes to the same bytes',
-  { skip },
+
   (t) => {
     for (const name of recordings()) {
       for (const { bytes } of recording(name)) {
@@ -172,7 +172,7 @@ function encodedAgain(type: number, payload: Uint8Array): Uint8Array | undefined
   }
 }
 
-void t.test('the failures in the recordings are detected', { skip }, (t) => {
+void t.test('the failures in the recordings are detected', (t) => {
   const wrong = handshake(recording('suite3-wrong-password-user_admin-pw_wrong'));
   t.not(
     hex(rakp2Proof(wrong.exchange, ipmiUserKey('wrong'))),
@@ -206,7 +206,7 @@ void t.test('the failures in the recordings are detected', { skip }, (t) => {
 
 void t.test(
   'IPMI 1.5 sessionless frames, MD5 codes and messages match the recordings',
-  { skip },
+
   (t) => {
     let codes = 0;
     for (const name of recordings()) {

@@ -5,12 +5,12 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import t from 'tap';
-import { missing, SHARED } from '@holdfast/base/test/needs.js';
+import { GOLDEN } from '@holdfast/base/test/needs.js';
 import { callTool } from './call.js';
 import { type OneCluster, oneCluster, saveCib, xmlOf } from './one-cluster.js';
 
-const DIRECTORY = 'cases/runtime';
-const read = (name: string): string => readFileSync(join(SHARED, DIRECTORY, name), 'utf8');
+const DIRECTORY = 'runtime';
+const read = (name: string): string => readFileSync(join(GOLDEN, DIRECTORY, name), 'utf8');
 
 type Recorded = { readonly line: string; readonly output: string; readonly code: number };
 
@@ -73,32 +73,28 @@ function prepareFiles(cluster: OneCluster, line: string): void {
 const withVersionsLeftOut = (text: string): string =>
   text.replace(/(<(?:source|target)) [^>]*>/g, '$1/>');
 
-void t.test(
-  'the results match the recorded session',
-  { skip: missing({ shared: [DIRECTORY] }) },
-  (t) => {
-    const cluster = startCib();
-    const session = recordedSession(read('cibadmin.out'));
-    t.equal(session.length, 41);
-    for (const { line, output, code } of session) {
-      prepareFiles(cluster, line);
-      const ours = callTool(wordsOf(line), cluster.answers);
-      if (line.startsWith('crm_diff -o a.xml -n b.xml')) cluster.files.set('p.xml', ours.stdout);
-      const otherwise = OTHERWISE.find(([pattern]) => pattern.test(line));
-      if (otherwise !== undefined) {
-        t.equal(ours.code, otherwise[1], `${line}: ${otherwise[2]}`);
-        continue;
-      }
-      t.equal(ours.code, code, `${line}\n${ours.stderr}`);
-      if (WHOLE.test(line)) continue;
-      const [first = ''] = output.split('\n');
-      const isError = /^Call |^Couldn't /.test(first);
-      if (isError) t.ok(ours.stderr.startsWith(`${first}\n`), `${line}: ${first}`);
-      // Holdfast lists the errors instead of printing a rejected CIB.
-      const rest = isError ? output.slice(first.length + 1) : output;
-      if (code !== 78 && code !== 107)
-        t.equal(withVersionsLeftOut(ours.stdout), withVersionsLeftOut(rest), line);
+void t.test('the results match the recorded session', (t) => {
+  const cluster = startCib();
+  const session = recordedSession(read('cibadmin.out'));
+  t.equal(session.length, 41);
+  for (const { line, output, code } of session) {
+    prepareFiles(cluster, line);
+    const ours = callTool(wordsOf(line), cluster.answers);
+    if (line.startsWith('crm_diff -o a.xml -n b.xml')) cluster.files.set('p.xml', ours.stdout);
+    const otherwise = OTHERWISE.find(([pattern]) => pattern.test(line));
+    if (otherwise !== undefined) {
+      t.equal(ours.code, otherwise[1], `${line}: ${otherwise[2]}`);
+      continue;
     }
-    t.end();
-  },
-);
+    t.equal(ours.code, code, `${line}\n${ours.stderr}`);
+    if (WHOLE.test(line)) continue;
+    const [first = ''] = output.split('\n');
+    const isError = /^Call |^Couldn't /.test(first);
+    if (isError) t.ok(ours.stderr.startsWith(`${first}\n`), `${line}: ${first}`);
+    // Holdfast lists the errors instead of printing a rejected CIB.
+    const rest = isError ? output.slice(first.length + 1) : output;
+    if (code !== 78 && code !== 107)
+      t.equal(withVersionsLeftOut(ours.stdout), withVersionsLeftOut(rest), line);
+  }
+  t.end();
+});

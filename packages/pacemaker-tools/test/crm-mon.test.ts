@@ -2,14 +2,13 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ok } from '@holdfast/base';
-import { missing, SHARED } from '@holdfast/base/test/needs.js';
+import { GOLDEN, missing } from '@holdfast/base/test/needs.js';
+import { casesPath } from '@holdfast/base/test/third-party.js';
 import { firstChild, readCib } from '@holdfast/cib';
 import type { ToolCib } from '#src/index.js';
 import t from 'tap';
 import { type Answers, callTool, type Ended } from './call.js';
 import { recordedCib } from './recorded.js';
-
-const RECORDED = ['cases/runtime/config.xml', 'cases/runtime/status-after-start.xml'];
 
 function live(cib: string): Answers {
   return {
@@ -47,36 +46,23 @@ function fromFile(line: string, cib: string): Ended {
   return callTool(line, answers, { CIB_file: '/dev/fd/63' });
 }
 
-void t.test(
-  "the XML output matches Pacemaker's for the same cluster",
-  { skip: missing({ shared: RECORDED }) },
-  (t) => {
-    const said = readFileSync(join(SHARED, 'cases/runtime/tools-attributes.out'), 'utf8').split(
-      '\n',
-    );
-    const first = said.indexOf('  <nodes>');
-    const last = said.findIndex((line) => line.includes('<clone id="sc"'));
-    t.ok(first > 0 && last > first, 'the recording has nodes and resources');
-    const { code, stdout } = callTool('crm_mon -1X', live(recordedCib()));
-    t.equal(code, 0);
-    t.match(stdout, said.slice(first, last + 1).join('\n'));
-    t.match(
-      stdout,
-      '<crm_mon version="2.1.5">\n  <pacemakerd sys_from="pacemakerd" state="running"',
-    );
-    t.end();
-  },
-);
+void t.test("the XML output matches Pacemaker's for the same cluster", (t) => {
+  const said = readFileSync(join(GOLDEN, 'runtime/tools-attributes.out'), 'utf8').split('\n');
+  const first = said.indexOf('  <nodes>');
+  const last = said.findIndex((line) => line.includes('<clone id="sc"'));
+  t.ok(first > 0 && last > first, 'the recording has nodes and resources');
+  const { code, stdout } = callTool('crm_mon -1X', live(recordedCib()));
+  t.equal(code, 0);
+  t.match(stdout, said.slice(first, last + 1).join('\n'));
+  t.match(stdout, '<crm_mon version="2.1.5">\n  <pacemakerd sys_from="pacemakerd" state="running"');
+  t.end();
+});
 
-void t.test(
-  'the simple status for monitoring is one line',
-  { skip: missing({ shared: RECORDED }) },
-  (t) => {
-    const { stdout } = callTool('crm_mon -s', live(recordedCib()));
-    t.equal(stdout, 'CLUSTER OK: 2 nodes online, 3 resource instances configured\n');
-    t.end();
-  },
-);
+void t.test('the simple status for monitoring is one line', (t) => {
+  const { stdout } = callTool('crm_mon -s', live(recordedCib()));
+  t.equal(stdout, 'CLUSTER OK: 2 nodes online, 3 resource instances configured\n');
+  t.end();
+});
 
 const SMALL = `<cib validate-with="none" have-quorum="1" dc-uuid="1"><configuration><crm_config/>
 <nodes><node id="1" uname="node1"/></nodes><resources/>
@@ -150,14 +136,14 @@ void t.test('an unsupported option is reported', (t) => {
 const ALIKE = ['bundle-interleave-promote', 'bug-cl-5212', 'cloned-group', 'ticket-clone-22'];
 
 const TOOL = '/usr/sbin/crm_mon';
-const needs = { packages: ['pacemaker-cli-utils'], shared: ['cases/scheduler/xml'] } as const;
+const needs = { packages: ['pacemaker-cli-utils'], cases: ['pacemaker'] } as const;
 
 void t.test(
   'the output for recorded clusters matches the installed crm_mon',
   { skip: missing(needs) },
   (t) => {
     for (const name of ALIKE) {
-      const path = join(SHARED, 'cases/scheduler/xml', `${name}.xml`);
+      const path = join(casesPath('pacemaker'), 'xml', `${name}.xml`);
       // Use the property name that the installed version supports.
       const cib = readFileSync(path, 'utf8').replaceAll('"fencing-enabled"', '"stonith-enabled"');
       const CIB_file = join(t.testdir({ 'cib.xml': cib }), 'cib.xml');

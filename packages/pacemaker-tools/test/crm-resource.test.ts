@@ -11,29 +11,23 @@ import { recordedCib, recordedOutput } from './recorded.js';
 
 const RESOURCES = /<resources>[^]*<.resources>/;
 
-const NEEDS = { shared: ['cases/runtime/config.xml', 'cases/runtime/tools-attributes.out'] };
-
-void t.test(
-  "the output that agents parse matches Pacemaker's for the same cluster",
-  { skip: missing(NEEDS) },
-  (t) => {
-    const answers: Answers = { 'cib.read': () => ok(read(recordedCib())) };
-    const recorded = recordedOutput('tools-attributes.out');
-    for (const line of [
-      '--locate -r sc',
-      '--locate -r s',
-      '--locate -r r1',
-      '--list-raw',
-      '--list-operations -N node1',
-    ]) {
-      const { code, stdout } = callTool(`crm_resource ${line}`, answers);
-      t.equal(code, 0, line);
-      t.not(stdout, '', line);
-      t.ok(recorded.includes(stdout), `${line}: ${stdout}`);
-    }
-    t.end();
-  },
-);
+void t.test("the output that agents parse matches Pacemaker's for the same cluster", (t) => {
+  const answers: Answers = { 'cib.read': () => ok(read(recordedCib())) };
+  const recorded = recordedOutput('tools-attributes.out');
+  for (const line of [
+    '--locate -r sc',
+    '--locate -r s',
+    '--locate -r r1',
+    '--list-raw',
+    '--list-operations -N node1',
+  ]) {
+    const { code, stdout } = callTool(`crm_resource ${line}`, answers);
+    t.equal(code, 0, line);
+    t.not(stdout, '', line);
+    t.ok(recorded.includes(stdout), `${line}: ${stdout}`);
+  }
+  t.end();
+});
 
 function read(text: string) {
   const document = readCib(text);

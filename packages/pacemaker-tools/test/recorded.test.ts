@@ -1,13 +1,12 @@
 /** Tests that calls recorded with Pacemaker 2.1.5 produce the same output and exit codes with Holdfast. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { missing, SHARED } from '@holdfast/base/test/needs.js';
+import { GOLDEN } from '@holdfast/base/test/needs.js';
 import t from 'tap';
 import { callTool } from './call.js';
 import { fakeCluster } from './cluster.js';
 
-const DIRECTORY = 'cases/runtime';
-const skip = missing({ shared: [DIRECTORY] });
+const DIRECTORY = 'runtime';
 const AGENT = { OCF_RESOURCE_INSTANCE: 's' };
 
 /**
@@ -15,7 +14,7 @@ const AGENT = { OCF_RESOURCE_INSTANCE: 's' };
  * success.
  */
 function recorded(file: string, from: string, to: string): readonly string[] {
-  const lines = readFileSync(join(SHARED, DIRECTORY, file), 'utf8').split('\n');
+  const lines = readFileSync(join(GOLDEN, DIRECTORY, file), 'utf8').split('\n');
   const start = lines.indexOf(from);
   const end = lines.indexOf(to, start);
   if (start < 0 || end < 0) throw new Error(`${file} has no section ${from}`);
@@ -89,14 +88,14 @@ const SECTIONS: readonly (readonly [from: string, to: string, rows: readonly Row
 const ATTRD_LINES = 7;
 
 for (const [from, to, rows] of SECTIONS)
-  void t.test(from, { skip }, (t) => {
+  void t.test(from, (t) => {
     const lines = recorded('tools-attributes.out', from, to);
     t.same(printed(rows), from === '## attrd' ? lines.slice(0, ATTRD_LINES) : lines);
     t.end();
   });
 
-void t.test('the commands listed in the recording produce the same output', { skip }, (t) => {
-  const text = readFileSync(join(SHARED, DIRECTORY, 'tools-resource-stonith.out'), 'utf8');
+void t.test('the commands listed in the recording produce the same output', (t) => {
+  const text = readFileSync(join(GOLDEN, DIRECTORY, 'tools-resource-stonith.out'), 'utf8');
   const calls = text
     .split(/^\$ /m)
     .filter((each) => /^(crm_standby|crm_attribute) /.test(each))

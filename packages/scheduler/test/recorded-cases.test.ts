@@ -1,18 +1,10 @@
 /** Schedules every CIB in the case collections and checks that its graph can run to completion. */
-import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import t from 'tap';
 import { epochMs } from '@holdfast/base';
-import { GOLDEN, missing, SHARED } from '@holdfast/base/test/needs.js';
+import { cibsOf, SCHEDULER_COLLECTIONS } from '@holdfast/base/test/scheduler-cases.js';
 import { readCib } from '@holdfast/cib';
 import { schedule } from '@holdfast/scheduler';
 import { advanceTransition, newTransition } from '@holdfast/transition';
-
-const GIVEN = 'cases/scheduler/xml';
-const COLLECTIONS = [
-  { kind: 'golden', folder: join(GOLDEN, 'scheduler/xml'), skip: false },
-  { kind: 'given', folder: join(SHARED, GIVEN), skip: missing({ shared: [GIVEN] }) },
-] as const;
 
 function walk(text: string): string {
   const read = readCib(text);
@@ -29,15 +21,15 @@ function walk(text: string): string {
   return 'held up';
 }
 
-for (const { kind, folder, skip } of COLLECTIONS) {
+for (const collection of SCHEDULER_COLLECTIONS) {
   void t.test(
-    `every ${kind} case is scheduled, and its graph runs to completion`,
-    { skip },
+    `every ${collection.name} case is scheduled, and its graph runs to completion`,
+    { skip: collection.skip },
     (t) => {
-      const names = readdirSync(folder).filter((name) => name.endsWith('.xml'));
-      t.ok(names.length > 0, 'there are cases');
-      const wrong = names.sort().flatMap((name) => {
-        const outcome = walk(readFileSync(join(folder, name), 'utf8'));
+      const cibs = cibsOf(collection);
+      t.ok(cibs.length > 0, 'there are cases');
+      const wrong = cibs.flatMap(({ name, text }) => {
+        const outcome = walk(text);
         return outcome === 'complete' ? [] : [`${name}: ${outcome}`];
       });
       t.same(wrong, []);

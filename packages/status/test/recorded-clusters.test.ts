@@ -1,8 +1,8 @@
 /** Compares the status of every recorded cluster with Pacemaker's output for it. */
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { epochMs } from '@holdfast/base';
-import { GOLDEN, missing, SHARED } from '@holdfast/base/test/needs.js';
+import { SCHEDULER_COLLECTIONS } from '@holdfast/base/test/scheduler-cases.js';
 import { readCib } from '@holdfast/cib';
 import {
   describeFailCountStatus,
@@ -14,12 +14,6 @@ import {
   describeTicketStatus,
 } from '@holdfast/status';
 import t from 'tap';
-
-const GIVEN = 'cases/scheduler';
-const COLLECTIONS = [
-  { kind: 'golden', folder: join(GOLDEN, 'scheduler'), skip: false },
-  { kind: 'given', folder: join(SHARED, GIVEN), skip: missing({ shared: [GIVEN] }) },
-] as const;
 
 /** Returns the lines under `Node List:` and `Full List of Resources:`, without bullets. */
 function recorded(directory: string, name: string): readonly string[] {
@@ -54,9 +48,9 @@ function read(directory: string, name: string): readonly string[] {
   return lines.map(newerWords);
 }
 
-for (const { kind, folder, skip } of COLLECTIONS) {
+for (const { name: kind, directory, caseNames, skip } of SCHEDULER_COLLECTIONS) {
   void t.test(`the status of each ${kind} cluster matches Pacemaker's output`, { skip }, (t) => {
-    const names = readdirSync(join(folder, 'xml')).map((file) => file.replace(/\.xml$/, ''));
+    const [folder, names] = [directory(), caseNames()];
     t.ok(names.length > 0, `${names.length} clusters`);
     for (const name of names)
       t.equal(read(folder, name).join('\n'), recorded(folder, name).join('\n'), name);

@@ -24,7 +24,7 @@ type Call = { readonly action: string; readonly id: string; readonly machine: st
 
 /** Returns the path of the call log, which is on the shared disk. */
 function callsFile({ disk }: Machines): string {
-  return join(disk(VICTIM), '../shared/calls');
+  return join(disk(VICTIM), '../media/calls');
 }
 
 function callsOf(machines: Machines): readonly Call[] {

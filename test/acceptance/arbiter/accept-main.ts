@@ -53,6 +53,10 @@ async function acceptAll(words: ProgramOptions<keyof typeof KINDS>): Promise<boo
     ),
     () => judgeFirstPair(qnetd !== undefined),
   ];
+  if (only !== undefined && judges[only - 1] === undefined) {
+    process.stderr.write(`Row ${only} does not apply to corosync-qnetd. Omit --qnetd.\n`);
+    return false;
+  }
   let held = true;
   for (const [index, judge] of judges.entries()) {
     if (judge === undefined || (only !== undefined && only !== index + 1)) continue;

@@ -22,7 +22,7 @@ export const DRBD_KUBERNETES: Example = {
   run: async () => {
     let result: ExampleResult | undefined;
     const act = async (machines: Machines): Promise<void> => {
-      mkdirSync(join(machines.disk('haone'), '../shared/drbd/disk'), { recursive: true });
+      mkdirSync(join(machines.disk('haone'), '../media/drbd/disk'), { recursive: true });
       await machines.configure(readConfiguration());
       await machines.settled();
       result = await throughFaults(machines);

@@ -35,7 +35,7 @@ Exit code 1 where a write is lost, or something does not come back.
       const result = await run((progress) => process.stderr.write(`  ${progress}\n`));
       process.stdout.write(formatExampleResult(result));
       if (words.has('--json')) process.stdout.write(`${JSON.stringify({ name, ...result })}\n`);
-      return result.lost.length === 0;
+      return result.acknowledged > 0 && result.lost.length === 0;
     } catch (cause) {
       process.stderr.write(`${program}: ${errorMessage(cause)}\n`);
       return false;

@@ -11,10 +11,10 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { missing, SHARED } from '@holdfast/base/test/needs.js';
+import { missing } from '@holdfast/base/test/needs.js';
+import { readDrbdGuide } from '@holdfast/base/test/drbd-guide.js';
 import t from 'tap';
 
-const GUIDE = 'spec/features-and-seed-tests.md';
 const PACKAGING = join(import.meta.dirname, '../../../../packaging/debian');
 const SYSTEM_UNITS = 'usr/lib/systemd/system';
 const [SERVICE, FAILOVER] = ['two-node-ha-k8s', 'two-node-ha-k8s-failover'] as const;
@@ -25,10 +25,9 @@ const NOBODY = 65534;
 function writeUnits(root: string): string {
   const units = join(root, SYSTEM_UNITS);
   mkdirSync(units, { recursive: true });
-  const text = readFileSync(join(SHARED, GUIDE), 'utf8');
-  const blocks = text.slice(text.indexOf('**AT-7')).matchAll(/```\n([^]*?)```/g);
-  for (const name of [SERVICE, FAILOVER])
-    writeFileSync(join(units, `${name}.service`), blocks.next().value?.[1] ?? '');
+  const { serviceUnit, failoverUnit } = readDrbdGuide();
+  writeFileSync(join(units, `${SERVICE}.service`), serviceUnit);
+  writeFileSync(join(units, `${FAILOVER}.service`), failoverUnit);
   cpSync(join(PACKAGING, 'holdfast.service'), join(units, 'holdfast.service'));
   const commands = readFileSync(join(PACKAGING, 'commands'), 'utf8');
   const script = commands.replaceAll('/usr/', `${root}/usr/`);
@@ -58,7 +57,7 @@ function propertiesOf(units: string, unit: string): string {
   return blocks.find((block) => block.startsWith(`${unit}.service:`)) ?? `${stdout}${stderr}`;
 }
 
-const skip = missing({ packages: ['systemd'], shared: [GUIDE] });
+const skip = missing({ packages: ['systemd'], cases: ['guide'] });
 
 void t.test("the guide's units are loaded and ordered correctly", { skip }, (t) => {
   const root = mkdtempSync(join(tmpdir(), 'holdfast-units-'));

@@ -137,7 +137,7 @@ for (const release of RELEASES.filter(({ version }) => version !== '0.1.0')) {
     const built = await builtRelease(release);
     await withMachines(async (machines) => {
       const { must } = machines;
-      execFileSync('cp', ['-a', built, join(machines.disk('haone'), '../shared/release')]);
+      execFileSync('cp', ['-a', built, join(machines.disk('haone'), '../media/release')]);
       for (const name of MACHINE_NAMES) {
         await must(name, 'chmod 755 /media/release; install -d -o postgres /var/lib/postgresql');
         await replaceDaemon(machines, name, '/media/release');

@@ -12,7 +12,7 @@ export type PostgresSite = { readonly machines: Machines; readonly bindir: strin
 
 /** Returns the outside host's path of a file that the machines see in /media. */
 export function sharedPath({ disk }: Machines, name: string): string {
-  return join(disk('haone'), '../shared', name);
+  return join(disk('haone'), '../media', name);
 }
 
 export class OutsideServer {

@@ -5,5 +5,4 @@
 import { runAcceptanceList } from '../program.ts';
 import { ROWS } from './rows.ts';
 
-const needsMax = ROWS.filter((row) => 'needs' in row).length;
-await runAcceptanceList({ name: 'ra-test', rows: ROWS, count: ROWS.length, needsMax });
+await runAcceptanceList({ name: 'ra-test', rows: ROWS, count: ROWS.length, needsMax: 0 });

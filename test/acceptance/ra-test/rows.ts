@@ -19,8 +19,6 @@ type AgentCase = {
   readonly needsDevice?: true;
   /** The agent's known violations, which were also confirmed manually. */
   readonly faults?: readonly RegExp[];
-  /** The reason why the agent cannot run on the test host, and where it is tested instead. */
-  readonly needs?: string;
 };
 
 const ADDRESS = '10.79.0.9';
@@ -149,10 +147,10 @@ async function tryAgent({ agent, parameters, needsDevice, faults }: AgentCase): 
 }
 
 const AGENTS: readonly Row[] = [...HOLDFAST, ...DEBIAN].map((each, index) => {
-  const { agent, faults = [], needs } = each;
+  const { agent, faults = [] } = each;
   const what = faults.length === 0 ? 'has no fault' : `has ${faults.length} faults`;
   const row = { number: index + 1, name: `${agent} ${what}` };
-  return needs === undefined ? { ...row, run: () => tryAgent(each) } : { ...row, needs };
+  return { ...row, run: () => tryAgent(each) };
 });
 
 const GOOD: Row = {

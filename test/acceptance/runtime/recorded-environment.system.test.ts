@@ -2,17 +2,17 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { eventuallyValue } from '@holdfast/base/test/eventually.js';
-import { missing, SHARED } from '@holdfast/base/test/needs.js';
+import { GOLDEN } from '@holdfast/base/test/needs.js';
 import t from 'tap';
 import { type OneNode, primitive, withOwnNode } from './node.ts';
 import type { AgentCall } from './recording-agent.ts';
 
-const RECORDED = 'cases/runtime';
+const RECORDED = 'runtime';
 /** Pacemaker 2.1.5 sets this variable only by accident. */
 const NOT_OURS = 'OCF_OUTPUT_FORMAT';
 
 function recordedNames(file: string): readonly string[] {
-  const lines = readFileSync(join(SHARED, RECORDED, file), 'utf8')
+  const lines = readFileSync(join(GOLDEN, RECORDED, file), 'utf8')
     .trim()
     .split('\n');
   const names = lines.map((line) => line.split('=', 1)[0] ?? '');
@@ -53,17 +53,14 @@ async function runPromotableClone({ client, configure, result, calls }: OneNode)
   );
 }
 
-void t.test(
-  'the environment has exactly the recorded variable names',
-  { skip: missing({ shared: [RECORDED] }) },
-  (t) =>
-    withOwnNode(async (node) => {
-      await runPromotableClone(node);
-      const find = (action: string, isWanted: Wanted = () => true): readonly string[] =>
-        namesOf(node.calls('s', action).find(isWanted));
-      t.same(find('monitor'), recordedNames('env-monitor-s.txt'), 'probe');
-      t.same(find('start'), recordedNames('env-start-s.txt'), 'start');
-      t.same(find('notify', told('start')), recordedNames('env-notify-s.txt'), 'notify');
-      t.same(find('promote'), recordedNames('env-promote-s.txt'), 'promote');
-    }),
+void t.test('the environment has exactly the recorded variable names', (t) =>
+  withOwnNode(async (node) => {
+    await runPromotableClone(node);
+    const find = (action: string, isWanted: Wanted = () => true): readonly string[] =>
+      namesOf(node.calls('s', action).find(isWanted));
+    t.same(find('monitor'), recordedNames('env-monitor-s.txt'), 'probe');
+    t.same(find('start'), recordedNames('env-start-s.txt'), 'start');
+    t.same(find('notify', told('start')), recordedNames('env-notify-s.txt'), 'notify');
+    t.same(find('promote'), recordedNames('env-promote-s.txt'), 'promote');
+  }),
 );

@@ -1,13 +1,13 @@
 /** Tests that the guide contains everything that `npm run accept -- vm` extracts from it. */
 import t from 'tap';
 import { missing } from '@holdfast/base/test/needs.js';
-import { readDrbdGuide } from './guide.ts';
+import { readDrbdGuide } from '@holdfast/base/test/drbd-guide.js';
 
 const ADDRESSES = { HAONE_ADDR: '10.0.0.1', HATWO_ADDR: '10.0.0.2', netaddr: '10.0.0.0' };
 
 void t.test(
   'all parts of the guide are extracted',
-  { skip: missing({ shared: ['seeds'] }) },
+  { skip: missing({ cases: ['guide'] }) },
   (t) => {
     const { configure, corosyncConf, resource, failoverUnit } = readDrbdGuide(ADDRESSES);
     t.equal(configure.length, 2);

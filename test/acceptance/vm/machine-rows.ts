@@ -96,7 +96,7 @@ async function actOut(
     if (row.number === 1) break;
   }
   const passed = verdicts.filter(({ is }) => is === 'passed').length;
-  const held = passed === rows.length;
+  const held = passed > 0 && passed === rows.length;
   process.stdout.write(`\n${passed} of ${rows.length} passed\n`);
   if (isJson) process.stdout.write(`${JSON.stringify({ held, passed, rows: verdicts })}\n`);
   return held;

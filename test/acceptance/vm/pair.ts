@@ -6,17 +6,16 @@ import { MACHINE_NAMES, type MachineName, otherMachine } from '@holdfast/harness
 import {
   bmcFenceDevices,
   shareBundle,
+  shareMembership,
   TOKEN_MS,
   untilClusterRests,
   untilMachinesMeet,
 } from './cluster.ts';
-import { type DrbdGuide, readDrbdGuide } from './guide.ts';
-import { LAB_NETWORK, labAddress, type Tell, untilSeen, type VirtualLab } from './lab.ts';
+import { drbdSetup, FAILOVER_UNIT, MOUNT_POINT } from './drbd-setup.ts';
+import { type Tell, untilSeen, type VirtualLab } from './lab.ts';
 
 const CHECKOUT = fileURLToPath(new URL('../../../../', import.meta.url));
 const OWN_FILES = ['machine.sh', 'two-node-ha-k8s.service'];
-const FAILOVER_UNIT = 'two-node-ha-k8s-failover';
-export const MOUNT_POINT = '/mnt/drbd0';
 
 const HANDLER = '/usr/lib/holdfast/bin/holdfast-exec /usr/lib/drbd';
 /** With these settings, DRBD asks the cluster to prevent the promotion of a lost peer before it resumes I/O. */
@@ -35,22 +34,18 @@ const ASK_STATE = `grep '^ 0:' /proc/drbd && tail -n 1 ${MOUNT_POINT}/served-by 
 export class GuidePair {
   readonly lab: VirtualLab;
   readonly tell: Tell;
-  readonly #guide: DrbdGuide;
+  readonly setup = drbdSetup();
 
   constructor(lab: VirtualLab, tell: Tell) {
     this.lab = lab;
     this.tell = tell;
-    this.#guide = readDrbdGuide({
-      HAONE_ADDR: labAddress('haone'),
-      HATWO_ADDR: labAddress('hatwo'),
-      netaddr: LAB_NETWORK,
-    });
   }
 
   /** Installs Holdfast, DRBD and the units on both machines. The cluster has no resources yet. */
   async install(): Promise<void> {
     const { lab } = this;
     this.tell('installing the bundle, DRBD and the units on both machines');
+    this.tell(`using ${this.setup.source}`);
     this.#fillShare();
     await Promise.all(MACHINE_NAMES.map((name) => lab.must(name, 'sh /host/machine.sh')));
     await Promise.all(MACHINE_NAMES.map((name) => lab.must(name, 'drbdadm up r0')));
@@ -87,10 +82,10 @@ export class GuidePair {
     const before = await lab.must('haone', 'crm configure show');
     if (!before.includes('op_defaults'))
       await lab.must('haone', 'crm configure op_defaults timeout=120s');
-    for (const block of this.#guide.configure) {
+    for (const block of this.setup.configure) {
       const [first = block] = /^primitive \S+ /m.exec(block) ?? [];
       if (before.includes(first)) continue;
-      this.tell(`entering the guide's block with "${first.trim()}"`);
+      this.tell(`entering the block with "${first.trim()}"`);
       await lab.must('haone', `sudo() { "$@"; }\nDRBD_MOUNT_DIR=${MOUNT_POINT}\n${block}`);
     }
   }
@@ -148,11 +143,13 @@ export class GuidePair {
     shareBundle(this.lab);
     for (const name of OWN_FILES)
       copyFileSync(join(CHECKOUT, 'test/acceptance/vm', name), join(share, name));
-    const { corosyncConf, resource, failoverUnit } = this.#guide;
-    writeFileSync(
-      join(share, 'corosync.conf'),
-      corosyncConf.replace('totem {', `totem {\n  token: ${TOKEN_MS}`),
-    );
+    const { corosyncConf, resource, failoverUnit } = this.setup;
+    if (corosyncConf === undefined) shareMembership(this.lab);
+    else
+      writeFileSync(
+        join(share, 'corosync.conf'),
+        corosyncConf.replace('totem {', `totem {\n  token: ${TOKEN_MS}`),
+      );
     writeFileSync(join(share, 'r0.res'), resource);
     writeFileSync(join(share, 'r0-fencing.res'), resource.replace('resource r0 {\n', DRBD_FENCING));
     writeFileSync(join(share, `${FAILOVER_UNIT}.service`), failoverUnit);

@@ -8,7 +8,8 @@ import {
   type MachineName,
   otherMachine,
 } from '@holdfast/harness/machines.js';
-import { type GuidePair, MOUNT_POINT } from './pair.ts';
+import { MOUNT_POINT } from './drbd-setup.ts';
+import type { GuidePair } from './pair.ts';
 import { writeSynced } from './writer.ts';
 
 export const ROWS_COUNT = 6;
@@ -21,7 +22,7 @@ export function guideRows(pair: GuidePair): readonly Row[] {
   return [
     {
       number: 1,
-      name: "the guide's configuration promotes, mounts and starts the unit on one machine",
+      name: 'the configuration promotes, mounts and starts the unit on one machine',
       run: act(isSetUp),
     },
     {
@@ -91,10 +92,10 @@ async function comesBack(pair: GuidePair): Promise<void> {
   assert.equal(await pair.settled(), survivor, 'the service stays where it is');
 
   pair.tell(`moving the service to ${lost}`);
-  await pair.lab.must(survivor, `crm resource move fs_res ${lost}`);
+  await pair.lab.must(survivor, `crm resource move ${pair.setup.filesystemId} ${lost}`);
   await pair.takesOver(lost, 'the move');
   assert.equal(await pair.lab.must(lost, `cat ${file}`), survivor);
-  await pair.lab.must(lost, 'crm resource clear fs_res');
+  await pair.lab.must(lost, `crm resource clear ${pair.setup.filesystemId}`);
   assert.equal(await pair.settled(), lost, 'the service stays when the move is cleared');
 }
 

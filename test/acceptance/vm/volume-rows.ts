@@ -4,7 +4,7 @@ import type { Row } from '../row.ts';
 import { MACHINE_NAMES, otherMachine } from '@holdfast/harness/machines.js';
 import { untilClusterRests, untilMachinesMeet } from './cluster.ts';
 import { labAddress, untilSeen } from './lab.ts';
-import { MOUNT_POINT } from './pair.ts';
+import { MOUNT_POINT } from './drbd-setup.ts';
 import type { VolumePair } from './volume-pair.ts';
 import { writeSynced } from './writer.ts';
 

@@ -4,7 +4,7 @@
  */
 import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { MACHINE_WAIT, type MachineName } from '@holdfast/harness/machines.js';
-import { MOUNT_POINT } from './pair.ts';
+import { MOUNT_POINT } from './drbd-setup.ts';
 import type { VirtualLab } from './lab.ts';
 
 export type SyncedLines = {

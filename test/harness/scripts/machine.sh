@@ -13,7 +13,7 @@ mount -t tmpfs tmpfs /run
 install -d /run/lock
 # On a real host, tmpfiles.d creates this directory.
 if id postgres >/dev/null 2>&1; then install -d -o postgres -g postgres /run/postgresql; fi
-mount --bind "$disk/../shared" /media
+mount --bind "$disk/../media" /media
 # Each machine has its own directory for agents that are installed with `npm install --global`.
 packages="$(dirname "$(readlink -f "$(command -v node)")")/../lib/node_modules"
 if [ -d "$packages" ]; then mount --bind "$disk/packages" "$packages"; fi

@@ -85,7 +85,7 @@ export async function withMachines(
   );
   let lab: MachineLab | undefined;
   try {
-    mkdirSync(join(folder, 'shared'));
+    mkdirSync(join(folder, 'media'));
     for (const name of MACHINE_NAMES) writeDisk(join(folder, name), tokenMs);
     for (const srv of mounts)
       execFileSync('mount', [

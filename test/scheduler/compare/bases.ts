@@ -1,12 +1,17 @@
 /** Selects the recorded clusters for which the installed Pacemaker version still produces the recorded result. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { GOLDEN } from '@holdfast/base/test/needs.js';
+import { readSchedulerCase } from '@holdfast/base/test/scheduler-cases.js';
+import { casesPath, schedulerCaseNames } from '@holdfast/base/test/third-party.js';
 import { formatXml, parseXml } from '@holdfast/cib';
-import { CASES, EXAMPLES } from '../places.ts';
 import { loosen, tighten, type Tree } from '../tree.ts';
 import { speakOlder } from './dialect.ts';
 import { judge, type Level, LEVELS } from './judge.ts';
 import { askReference, type Outcome } from './reference.ts';
+
+/** Small clusters, each with the output of the current and of the installed Pacemaker version. */
+const EXAMPLES = join(GOLDEN, 'scheduler-examples');
 
 /** Execution date for inputs that have none. It is later than most operation histories. */
 export const NOW_SECONDS = 1_700_000_000;
@@ -20,7 +25,9 @@ export type Base = {
 
 /** Returns all recorded clusters, translated to the syntax of the installed version. */
 export function recorded(): readonly Base[] {
-  return basesIn(join(CASES, 'xml'), undefined);
+  const directory = casesPath('pacemaker');
+  const names = new Set(schedulerCaseNames(directory));
+  return basesIn(join(directory, 'xml'), undefined).filter(({ name }) => names.has(name));
 }
 
 /** Returns the small example clusters, which are suitable for many simultaneous changes. */
@@ -68,6 +75,7 @@ function isTheSameStill({ name, examplesOf = '' }: Base): boolean {
 }
 
 function outcomeOf(name: string): Outcome {
-  const read = (kind: string): string => readFileSync(join(CASES, kind, `${name}.${kind}`), 'utf8');
+  const directory = casesPath('pacemaker');
+  const read = (kind: string): string => readSchedulerCase(directory, name, kind);
   return { dot: read('dot'), scores: read('scores'), summary: read('summary') };
 }

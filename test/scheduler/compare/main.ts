@@ -5,9 +5,9 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ABSENT, hasCases } from '../places.ts';
 import { prng } from '@holdfast/base';
 import type { ProgramOptions } from '@holdfast/base/options';
+import { checkCases } from '@holdfast/base/test/third-party.js';
 import { COUNT, runTool, SEED } from '@holdfast/harness/command.js';
 import { type Base, examples, recorded, textOf, trustedLevels } from './bases.ts';
 import { reasonOf } from './known.ts';
@@ -28,7 +28,9 @@ const USAGE = `npm run compare:scheduler -- [options]
   --keep DIR     save the differing cases in DIR
   --json         print a JSON object instead of text
 
-The exit code is 1 if a difference is not of a known kind.
+Without --small, HOLDFAST_PACEMAKER_CASES must name a Pacemaker checkout.
+The exit code is 1 if nothing was compared, or if a difference is not of a known kind.
+The differences that --what-if finds are only reported.
 `;
 const KINDS = {
   '--runs': COUNT,
@@ -48,6 +50,14 @@ type Choice = {
   /** Version of the installed `crm_simulate`. */
   readonly version: string;
 };
+
+const ALL_REJECTED =
+  'the installed crm_simulate rejects these clusters, or does not reproduce their recordings';
+
+function nothingCompared(reason: string): false {
+  process.stderr.write(`Nothing was compared: ${reason}.\n`);
+  return false;
+}
 
 function tell(report: Report): void {
   const { runs, refused, same, known, findings } = report;
@@ -91,7 +101,11 @@ function keep(folder: string, findings: readonly Finding[]): void {
 }
 
 /** Compares the unchanged clusters under the what-if options that operators use. */
-async function tellWhatIf(bases: readonly Base[], folder: string, choice: Choice): Promise<void> {
+async function tellWhatIf(
+  bases: readonly Base[],
+  folder: string,
+  choice: Choice,
+): Promise<boolean> {
   const { runs } = choice;
   let [alike, refused] = [0, 0];
   for (let run = 0; run < runs; run += 1) {
@@ -102,11 +116,12 @@ async function tellWhatIf(bases: readonly Base[], folder: string, choice: Choice
     const answer = await askWhatIf(base, seed, folder);
     const { words } = answer;
     const differences = answer.differences?.filter(({ level }) => levels.includes(level));
-    if (differences === undefined) refused += 1;
+    if (differences === undefined || levels.length === 0) refused += 1;
     else if (differences.length === 0) alike += 1;
     else tellLines(`${base.name}, seed ${seed}: ${words}`, differences);
   }
   process.stdout.write(`${runs} questions, ${refused} refused, ${alike} answered alike\n`);
+  return runs > refused || nothingCompared(ALL_REJECTED);
 }
 
 async function tellCompared(
@@ -135,25 +150,25 @@ async function tellCompared(
     }));
     process.stdout.write(`${JSON.stringify({ ...report, version, known, findings })}\n`);
   } else tell(report);
+  if (report.runs === report.refused) return nothingCompared(ALL_REJECTED);
   return report.findings.length === 0;
 }
 
 async function compareAll(words: ProgramOptions<keyof typeof KINDS>): Promise<boolean> {
+  if (!words.has('--small') && !checkCases('pacemaker')) return false;
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-compare-'));
   try {
     const version = await referenceVersion(folder);
-    const missing = hasCases() ? 'crm_simulate is not installed: nothing was compared' : ABSENT;
-    if (!hasCases() || version === undefined) {
-      process.stdout.write(`${missing}\n`);
-      return true;
-    }
+    if (version === undefined)
+      return nothingCompared('crm_simulate is not installed; run npm run setup:peers');
     const all = words.has('--small') ? examples() : recorded();
     const bases = all.filter(({ name }) => [undefined, name].includes(words.text('--base')));
+    if (bases.length === 0)
+      return nothingCompared(`no valid cluster matches "${words.text('--base') ?? '*'}"`);
     const [runs, seed] = [words.number('--runs') ?? 1000, words.number('--seed') ?? 1];
     const choice = { runs, seed, words, version };
     if (!words.has('--what-if')) return await tellCompared(bases, folder, choice);
-    await tellWhatIf(bases, folder, choice);
-    return true;
+    return await tellWhatIf(bases, folder, choice);
   } finally {
     rmSync(folder, { recursive: true });
   }

@@ -2,8 +2,7 @@
 import { prng } from '@holdfast/base';
 import type { ExplanationLine } from '@holdfast/scheduler';
 import { draw, changed } from '../compare/change.ts';
-import { treesIn } from '../fuzz-run.ts';
-import { COLLECTIONS } from '../places.ts';
+import { recordedTrees } from '../fuzz-run.ts';
 import { loosen, type Tree } from '../tree.ts';
 import { answersAbout } from './answers.ts';
 import { readClaims } from './claims.ts';
@@ -29,7 +28,7 @@ export type JudgedAnswer = {
 };
 
 export function recordedClusters(): readonly Tree[] {
-  return COLLECTIONS.flatMap(({ folder, skip }) => (skip === false ? treesIn(folder) : []))
+  return recordedTrees()
     .map(loosen)
     .filter((root) => sizeOf(root) <= ELEMENTS_MAX);
 }

@@ -5,7 +5,7 @@ import t from 'tap';
 import { assert, nodeName } from '@holdfast/base';
 import { parseXml } from '@holdfast/cib';
 import type { CauseStatement, LineContent } from '@holdfast/scheduler';
-import { ROOT } from '../places.ts';
+import { ROOT } from '@holdfast/base/test/needs.js';
 import { loosen } from '../tree.ts';
 import { judgeAnswer } from './check.ts';
 import { Experiment } from './experiment.ts';

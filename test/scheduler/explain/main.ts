@@ -4,6 +4,7 @@
  */
 import { formatXml } from '@holdfast/cib';
 import { COUNT, runTool, SEED } from '@holdfast/harness/command.js';
+import { checkRecordedTrees } from '../fuzz-run.ts';
 import { tighten } from '../tree.ts';
 import { checkCluster, clusterOf, type JudgedAnswer, recordedClusters } from './check.ts';
 import { Report } from './report.ts';
@@ -42,6 +43,7 @@ function show({ seed, subject, texts, lines }: JudgedAnswer): void {
 }
 
 await runTool(USAGE, KINDS, (words) => {
+  if (!checkRecordedTrees()) return false;
   const clusters = recordedClusters();
   const first = words.number('--seed') ?? 1;
   if (words.has('--xml')) {
@@ -64,5 +66,6 @@ await runTool(USAGE, KINDS, (words) => {
   for (const seed of only ?? []) check(Number(seed));
   for (let seed = first; report.asked < resources; seed += 1) check(seed);
   process.stdout.write(report.text());
-  return report.isGood;
+  if (report.asked === 0) process.stderr.write('These clusters have no resource to explain.\n');
+  return report.asked > 0 && report.isGood;
 });

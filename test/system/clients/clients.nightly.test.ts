@@ -1,13 +1,13 @@
 /** Runs third-party clients, unchanged, against a pair that was installed from the Debian package. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { missing, PEERS, SHARED } from '@holdfast/base/test/needs.js';
+import { missing, PEERS, ROOT } from '@holdfast/base/test/needs.js';
 import { CHECKOUT } from '@holdfast/harness/paths.js';
 import t, { type Test } from 'tap';
 import { type OnHost, startPackagedPair } from './packaged-pair.ts';
 import { PCS_EFFECTS, SHOW_STATE } from './pcs-effects.ts';
 
-const COMMANDS = 'lab/clients/pcs-commands.txt';
+const COMMANDS = 'test/system/clients/pcs-commands.txt';
 
 const skip = missing({
   root: true,
@@ -25,7 +25,7 @@ async function succeeds(t: Test, run: OnHost, command: string, output = /^/): Pr
 }
 
 async function testPcsCommands(t: Test, run: OnHost): Promise<void> {
-  const lines = readFileSync(join(SHARED, COMMANDS), 'utf8')
+  const lines = readFileSync(join(ROOT, COMMANDS), 'utf8')
     .split('\n')
     .filter((line) => /^[^#]/.test(line))
     // pcs rejects the ambiguous agent name, and later lines need the resource.
@@ -103,7 +103,7 @@ async function testFenceHistory(t: Test, run: OnHost): Promise<void> {
 void t.test('third-party clients', { skip }, async (t) => {
   const run = await startPackagedPair(t);
   const skipUnless = (needs: Parameters<typeof missing>[0]) => ({ skip: missing(needs) });
-  await t.test('pcs', skipUnless({ shared: [COMMANDS] }), (t) => testPcsCommands(t, run));
+  await t.test('pcs', (t) => testPcsCommands(t, run));
   // The remaining tests must not depend on the fence devices of the first.
   await succeeds(t, run, 'pcs property set stonith-enabled=false');
   await t.test('crmsh', skipUnless({ packages: ['crmsh'] }), (t) => testCrmsh(t, run));

@@ -1,9 +1,10 @@
 /**
- * Provides test CIBs: the project's recorded cases, those in the shared directory, and helpers for small inline ones.
+ * Provides test CIBs: the project's recorded cases, Pacemaker's, and helpers for small inline ones.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { GOLDEN, missing, SHARED } from '@holdfast/base/test/needs.js';
+import { GOLDEN } from '@holdfast/base/test/needs.js';
+import { cibsOf, GOLDEN_CASES, PACEMAKER_CASES } from '@holdfast/base/test/scheduler-cases.js';
 import { parseXml, type XmlElement } from '@holdfast/cib';
 
 export type CibCase = { readonly name: string; readonly text: string };
@@ -17,20 +18,18 @@ export type Collection = {
   readonly cases: () => readonly CibCase[];
 };
 
-const GIVEN = ['cases/scheduler/xml', 'cases/scheduler-examples'];
-
 export const COLLECTIONS: readonly Collection[] = [
   {
     name: 'golden',
     skip: false,
     countMin: 50,
-    cases: () => casesIn(join(GOLDEN, 'scheduler/xml')),
+    cases: () => [...cibsOf(GOLDEN_CASES), ...casesIn(join(GOLDEN, 'scheduler-examples'))],
   },
   {
     name: 'given',
-    skip: missing({ shared: GIVEN }),
+    skip: PACEMAKER_CASES.skip,
     countMin: 500,
-    cases: () => GIVEN.flatMap((directory) => casesIn(join(SHARED, directory))),
+    cases: () => cibsOf(PACEMAKER_CASES),
   },
 ];
 

@@ -1,34 +1,27 @@
-/**
- * The directory of third-party recorded cases. Every configuration in it is used, regardless of its original purpose.
- */
+/** Collects the configurations of all recorded cases, regardless of their original purpose. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { SHARED } from '@holdfast/base/test/needs.js';
+import { FAULTS, GOLDEN, missing } from '@holdfast/base/test/needs.js';
+import { cibsOf, PACEMAKER_CASES } from '@holdfast/base/test/scheduler-cases.js';
 import { parseXml, type XmlElement } from '@holdfast/cib';
-
-export const ALL_CASES = 'cases';
-export const GIVEN_CASES = 'cases/crmsh';
-
-/** Reads a JSON file of recorded cases, such as `sessions.json`. */
-export function readGivenFile(name: string): unknown {
-  return JSON.parse(readFileSync(join(SHARED, GIVEN_CASES, name), 'utf8'));
-}
+import { readCrmshCases } from './crmsh-cases.js';
 
 /** `root` is a `<cib>` element. If only a configuration was recorded, it is wrapped in an otherwise empty `<cib>`. */
 export type GivenCib = { readonly name: string; readonly root: XmlElement };
 
+/** Needs Pacemaker's cases, and includes those of crmsh if they are available. */
 export function givenCibs(): readonly GivenCib[] {
-  const files = readdirSync(join(SHARED, ALL_CASES), { encoding: 'utf8', recursive: true })
-    .filter((path) => path.endsWith('.xml'))
-    .sort()
-    .map((path) => ({ name: path, text: readFileSync(join(SHARED, ALL_CASES, path), 'utf8') }));
-  const sessions = ['recorded.json', 'commands.json'].flatMap((file) =>
-    (readGivenFile(file) as readonly { id: string; expected_xml?: string }[]).flatMap(
-      ({ id, expected_xml: text }) =>
-        text === undefined ? [] : [{ name: `${GIVEN_CASES}/${file}: ${id}`, text }],
-    ),
+  const files = [FAULTS, join(GOLDEN, 'scheduler-examples'), join(GOLDEN, 'runtime')].flatMap(
+    (directory) =>
+      readdirSync(directory, { encoding: 'utf8', recursive: true })
+        .filter((name) => name.endsWith('.xml'))
+        .map((name) => ({ name, text: readFileSync(join(directory, name), 'utf8') })),
   );
-  return [...files, ...sessions].flatMap(({ name, text }) => {
+  const sessions = [
+    ...(missing({ cases: ['crmsh'] }) === false ? readCrmshCases('commands') : []),
+    ...(missing({ cases: ['crmsh-recordings'] }) === false ? readCrmshCases('recorded') : []),
+  ].flatMap(({ id, expected_xml: text }) => (text === undefined ? [] : [{ name: id, text }]));
+  return [...cibsOf(PACEMAKER_CASES), ...files, ...sessions].flatMap(({ name, text }) => {
     const parsed = parseXml(text);
     if (!parsed.ok) throw new Error(`${name}: ${parsed.fault.what}`);
     const root = cibOf(parsed.value);

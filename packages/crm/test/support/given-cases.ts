@@ -17,7 +17,7 @@ import {
 import type { Test } from 'tap';
 import { filterText } from '#src/core/external-programs.js';
 import { loadConfiguration } from '@holdfast/crm-language/test/support/configuration-lines.js';
-import { readGivenFile } from '@holdfast/crm-language/test/support/given-cibs.js';
+import { type CrmshCase, readCrmshCases } from '@holdfast/crm-language/test/support/crmsh-cases.js';
 import { type InProcess, shellFor } from './crm.js';
 import { type FakeDaemon, fakeDaemon, withNodes } from './fake-daemon.js';
 
@@ -32,17 +32,6 @@ export const INTENDED_DIFFERENCES: Readonly<Record<string, string>> = {
 
 /** `difference` is undefined if the result matches the recording. */
 export type GivenCaseResult = { readonly id: string; readonly difference: string | undefined };
-
-type GivenCase = {
-  readonly id: string;
-  readonly input: readonly string[];
-  readonly rc?: number;
-  /** Describes how the case was recorded. */
-  readonly reference?: string;
-  readonly query?: string;
-  readonly expected_xml?: string;
-  readonly expected_show?: string;
-};
 
 type Ended = {
   readonly want: XmlElement;
@@ -129,7 +118,7 @@ async function runAll({ shell }: Place, lines: readonly string[]): Promise<boole
 }
 
 /** Replays a `configure` session, and returns the part of the configuration that it shows at the end. */
-async function endSession(place: Place, each: GivenCase): Promise<Ended> {
+async function endSession(place: Place, each: CrmshCase): Promise<Ended> {
   const lines = each.input.filter((line) => line !== 'quit');
   const isRefused = await runAll(place, ['configure', ...lines, 'commit']);
   const { cib } = place.daemon;
@@ -154,10 +143,15 @@ const BASIC_SET = [
 ];
 
 /** Replays resource and node commands, and returns the one object that the case queries. */
-async function endCommands(place: Place, each: GivenCase): Promise<Ended> {
+async function endCommands(place: Place, each: CrmshCase): Promise<Ended> {
+  // Older crmsh releases add no operations and no interleave attribute to the initial configuration.
+  const hasDefaults = readCrmshCases('commands')[0]?.expected_xml?.includes('<op ') === true;
+  const initial = BASIC_SET.map((line) =>
+    hasDefaults ? line : line.replace(/ op .*|( meta)? interleave=true/, ''),
+  );
   await runAll(
     place,
-    BASIC_SET.map((line) => `configure ${line}`),
+    initial.map((line) => `configure ${line}`),
   );
   const lines = each.input.map((line) => line.replace(/^-F /, ''));
   const isRefused = await runAll(place, lines);
@@ -168,7 +162,7 @@ async function endCommands(place: Place, each: GivenCase): Promise<Ended> {
 }
 
 /** Replays a session, and returns the whole configuration. */
-async function endRecorded(place: Place, each: GivenCase): Promise<Ended> {
+async function endRecorded(place: Place, each: CrmshCase): Promise<Ended> {
   const isRefused = await runAll(place, ['configure', ...each.input]);
   const want = givenConfiguration(each.expected_xml ?? '');
   return { want, got: configurationOf(place.daemon.cib), isRefused };
@@ -183,13 +177,17 @@ const KINDS = {
 export type GivenCaseKind = keyof typeof KINDS;
 export const GIVEN_CASE_KINDS = Object.keys(KINDS) as readonly GivenCaseKind[];
 
+export function sourceOf(kind: GivenCaseKind): 'crmsh' | 'crmsh-recordings' {
+  return kind === 'recorded' ? 'crmsh-recordings' : 'crmsh';
+}
+
 export async function runGivenCases(
   t: Pick<Test, 'teardown'>,
   kind: GivenCaseKind,
 ): Promise<readonly GivenCaseResult[]> {
   const { end, start } = KINDS[kind];
   const results: GivenCaseResult[] = [];
-  for (const each of readGivenFile(`${kind}.json`) as readonly GivenCase[]) {
+  for (const each of readCrmshCases(kind)) {
     // Some cases record only messages, and no configuration.
     if ((each.expected_xml ?? each.expected_show) === undefined) continue;
     const isForced = kind !== 'recorded' || each.reference?.includes('-F') === true;
@@ -200,5 +198,6 @@ export async function runGivenCases(
     const isRight = each.rc !== undefined && each.rc !== 0 && ended.isRefused;
     results.push({ id: each.id, difference: isRight ? undefined : differenceOf(ended) });
   }
+  if (results.length === 0) throw new Error(`no case of the kind "${kind}" has an expected result`);
   return results;
 }

@@ -1,12 +1,4 @@
-/**
- * Generates CIBs of a given size. Uses the shared generator if it is available, and otherwise builds CIBs of the same
- * shape.
- */
-import { spawnSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
-import { SHARED } from '@holdfast/base/test/needs.js';
-
-const GENERATOR = `${SHARED}/tools/gen-cib.mjs`;
+/** Generates CIBs of a given size. */
 
 export const STATES = ['fresh', 'steady', 'failover'] as const;
 /** Fresh clusters in which each group or clone depends on the previous one. */
@@ -20,23 +12,8 @@ export const CHAINS: readonly BenchSize[] = [
   { n: 200, nodes: 16, state: 'clones' },
 ];
 
-/** Limit on the generator's output in bytes, ten times the size of the largest input. */
-const OUTPUT_BYTES_MAX = 1024 * 1024 * 1024;
-
 export function isChain(state: BenchState): state is BenchChain {
   return state === 'groups' || state === 'clones';
-}
-
-export function benchCib(size: BenchSize): string {
-  if (isChain(size.state) || !existsSync(GENERATOR)) return ownCib(size);
-  const { n, nodes, state } = size;
-  const done = spawnSync(
-    process.execPath,
-    [GENERATOR, '--n', String(n), '--nodes', String(nodes), '--state', state],
-    { encoding: 'utf8', maxBuffer: OUTPUT_BYTES_MAX },
-  );
-  if (done.status !== 0) throw new Error(`the generator failed: ${done.stderr}`);
-  return done.stdout;
 }
 
 type Making = {
@@ -46,7 +23,7 @@ type Making = {
   readonly placed: Map<string, number>;
 };
 
-function ownCib({ n, nodes, state }: BenchSize): string {
+export function benchCib({ n, nodes, state }: BenchSize): string {
   const making: Making = { resources: [], constraints: [], placed: new Map() };
   if (isChain(state)) addChain(making, n, state);
   else addBlocks(making, n, nodes);
@@ -91,27 +68,37 @@ function interleaved(id: string, inner: string): string {
   return `<clone id="${id}"><meta_attributes id="${id}-m"><nvpair id="${id}-i" name="interleave" value="true"/></meta_attributes>${inner}</clone>`;
 }
 
+function resourceId(number: number): string {
+  return `r${String(number).padStart(5, '0')}`;
+}
+
 function primitive(making: Making, number: number, node: number): string {
-  const id = `r${String(number).padStart(5, '0')}`;
+  const id = resourceId(number);
   making.placed.set(id, node);
   return `<primitive id="${id}" class="ocf" provider="pacemaker" type="Dummy"><operations><op id="${id}-m" name="monitor" interval="10s"/></operations></primitive>`;
 }
 
 function addBlock(making: Making, from: number, count: number, nodes: number): void {
-  const home = from % nodes;
+  // The group, the chain and the ten primitives of each block take turns on the nodes.
+  const nodeAt = (turn: number): number => ((from / 20) * 12 + turn) % nodes;
   const { resources, constraints } = making;
   const isWhole = count === 20;
   const single = (at: number): void => {
-    resources.push(primitive(making, from + at, (from + at) % nodes));
+    const [number, node] = [from + at, nodeAt(isWhole ? at - 8 : at)];
+    resources.push(primitive(making, number, node));
+    if (at % 10 >= 3) return;
+    constraints.push(
+      `<rsc_location id="l${number}" rsc="${resourceId(number)}" node="node${node + 1}" score="${50 + (number % 100)}"/>`,
+    );
   };
   for (let at = isWhole ? 10 : 0; at < count; at += 1) single(at);
   if (!isWhole) return;
-  const members = [0, 1, 2, 3, 4].map((at) => primitive(making, from + at, home)).join('');
+  const members = [0, 1, 2, 3, 4].map((at) => primitive(making, from + at, nodeAt(0))).join('');
   resources.push(`<group id="g${from}">${members}</group>`);
   for (const at of [5, 6, 7, 8]) {
-    resources.push(primitive(making, from + at, home));
+    resources.push(primitive(making, from + at, nodeAt(1)));
     if (at === 5) continue;
-    const [a, b] = [from + at - 1, from + at].map((each) => `r${String(each).padStart(5, '0')}`);
+    const [a, b] = [from + at - 1, from + at].map(resourceId);
     constraints.push(
       `<rsc_colocation id="c-${b ?? ''}" rsc="${b ?? ''}" with-rsc="${a ?? ''}" score="INFINITY"/>`,
       `<rsc_order id="o-${b ?? ''}" first="${a ?? ''}" then="${b ?? ''}"/>`,

@@ -100,6 +100,12 @@ function measureAll(words: BenchWords): readonly Row[] {
 }
 
 await runTool(USAGE, KINDS, (words) => {
+  if (words.has('--check') && !hasReference()) {
+    process.stderr.write(
+      '--check needs crm_simulate and time. To install them, run: npm run setup:peers\n',
+    );
+    return false;
+  }
   const rows = measureAll(words);
   const growth = exponents(rows);
   for (const { nodes, state, exponent } of growth)

@@ -1,9 +1,7 @@
 /** Extracts the configuration snippets of the two-node DRBD guide verbatim from its text. */
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { SHARED } from '@holdfast/base/test/needs.js';
+import { readFileSync } from 'node:fs';
+import { casesPath } from './third-party.ts';
 
-const FOLDER = join(SHARED, 'seeds');
 const CONFIGURE = /^sudo crm configure <<EOF\n.*?^EOF$/gms;
 
 export type DrbdGuide = {
@@ -14,19 +12,21 @@ export type DrbdGuide = {
   readonly resource: string;
   /** The unit that the cluster starts, which restarts the actual service. */
   readonly failoverUnit: string;
+  readonly serviceUnit: string;
+  /** The single-line commands that show the status, move the file system, and clear the move. */
+  readonly commands: readonly string[];
 };
 
 /** Addresses of the guide's machines, keyed by placeholder name. */
 export type GuideAddresses = Readonly<Record<'HAONE_ADDR' | 'HATWO_ADDR' | 'netaddr', string>>;
 
-export function readDrbdGuide(addresses: GuideAddresses): DrbdGuide {
-  const names = existsSync(FOLDER) ? readdirSync(FOLDER) : [];
-  const texts = names.map((name) => readFileSync(join(FOLDER, name), 'utf8'));
-  const text = texts.find((each) => each.match(CONFIGURE) !== null);
-  if (text === undefined) throw new Error(`${FOLDER} has no guide with "sudo crm configure <<EOF"`);
+/** Replaces the placeholders for which `addresses` has a value. */
+export function readDrbdGuide(addresses: Partial<GuideAddresses> = {}): DrbdGuide {
+  const path = casesPath('guide');
+  const text = readFileSync(path, 'utf8');
   const piece = (what: string, pattern: RegExp): string => {
     const [, found] = pattern.exec(text) ?? [];
-    if (found === undefined) throw new Error(`the guide in ${FOLDER} has no ${what}`);
+    if (found === undefined) throw new Error(`the guide in ${path} has no ${what}`);
     return Object.entries(addresses).reduce(
       (made, [place, address]) => made.replaceAll(`\${${place}}`, address),
       found,
@@ -36,6 +36,8 @@ export function readDrbdGuide(addresses: GuideAddresses): DrbdGuide {
     configure: text.match(CONFIGURE) ?? [],
     corosyncConf: piece('corosync.conf', /tee \/etc\/corosync\/corosync\.conf\n(.*?)^EOF$/ms),
     resource: piece('r0.res', /tee \/etc\/drbd\.d\/r0\.res\n(.*?)^EOF$/ms),
+    commands: text.match(/^sudo crm (status|resource).*/gm) ?? [],
+    serviceUnit: piece('unit for the service', /^```\n(\[Unit\]\nDescription=K8s.*?)^```$/ms),
     failoverUnit: piece(
       'unit for the cluster',
       /^```\n(\[Unit\]\nDescription=Managed by Pacemaker.*?)^```$/ms,

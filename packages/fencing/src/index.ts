@@ -91,3 +91,5 @@ export {
   type SbdWatchFinding,
   unwatchedSbdPaths,
 } from './sbd-watch.ts';
+export { type RingLayout, ringLayoutWarnings } from './ring-layout.ts';
+export { ringAddressFaults } from './verify/ring-addresses.ts';

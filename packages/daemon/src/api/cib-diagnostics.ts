@@ -10,8 +10,11 @@ import {
   type XmlElement,
 } from '@holdfast/cib';
 import { confArbitratorDevice, type CorosyncConf } from '@holdfast/corosync-conf';
-import { cibFaultsWithArbitrator, verifyCibWithFencing } from '@holdfast/fencing';
-import { ringAddressFaults } from './ring-address-conflicts.ts';
+import {
+  cibFaultsWithArbitrator,
+  verifyCibWithFencing,
+  ringAddressFaults,
+} from '@holdfast/fencing';
 
 type Verified = { readonly configuration: XmlElement; readonly faults: readonly CibFault[] };
 

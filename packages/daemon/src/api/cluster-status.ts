@@ -28,7 +28,6 @@ import { timeWarnings } from './time-warnings.ts';
 import { memberDiskTroubles, peersDiskWarnings } from '../members/disk-reports.ts';
 import { timeConflicts } from '../config/timeout-conflicts.ts';
 import {
-  twoNodeFencingWarning,
   apiQuorumDevice,
   apiQuorumStatus,
   arbitratorWarnings,
@@ -36,13 +35,18 @@ import {
 } from './quorum.ts';
 import type { DaemonConfiguration } from '../config/node-configuration.ts';
 import type { NodeDriver } from '../node/driver.ts';
-import { daemonArbitratorPlacementWarnings } from '../qdevice/placement.ts';
+import { runningRingLayout } from '../config/ring-layout.ts';
 import { readMemberReports } from '../members/reports.ts';
 import { alertFailureRecords } from '../members/diagnostics.ts';
 import { powerMisreportWarnings } from '../members/power-reports.ts';
 import { resourceWarningRecords } from '../members/resource-warnings.ts';
 import { sbdWatchWarnings } from '../node/sbd-watch.ts';
-import { isPartialFencingLevel, watchdogFencingWarnings, verifyFencing } from '@holdfast/fencing';
+import {
+  isPartialFencingLevel,
+  watchdogFencingWarnings,
+  verifyFencing,
+  ringLayoutWarnings,
+} from '@holdfast/fencing';
 import { suspensionWarnings } from '../members/suspensions.ts';
 
 type StatusParts = {
@@ -97,8 +101,10 @@ export async function clusterStatus({ world, version }: StatusParts): Promise<Cl
       ...protocolWarnings(ring.protocol, nameOf),
       ...confMismatchWarnings(quorum),
       ...arbitratorWarnings(apiQuorumDevice(world, reading.quorum)),
-      ...daemonArbitratorPlacementWarnings(world, reading.cib.configuration),
-      ...twoNodeFencingWarning(reading.quorum, reading.cib.configuration),
+      ...ringLayoutWarnings(
+        runningRingLayout(world, reading.quorum.flags),
+        reading.cib.configuration,
+      ),
       ...valueWarnings(reading.root),
       ...unreadableSettings(reading.cib.configuration),
       ...pending,

@@ -1,8 +1,6 @@
 /** The client API for votes and corosync.conf. */
 import { fail, ok, type Result } from '@holdfast/base';
-import { clusterOption, type Configuration } from '@holdfast/cib';
 import { type ConfChange, describeConfFault } from '@holdfast/corosync-conf';
-import { readFencingConfig } from '@holdfast/fencing';
 import type {
   ClusterStatus,
   ConfChangeRecord,
@@ -111,24 +109,6 @@ export function apiQuorumStatus(
     strangers: strangers.map(({ id, sections }) => ({ node: nameOf(id), sections })),
     device: device === undefined ? null : { votes: device.votes, counted: device.isCounted },
   };
-}
-
-/**
- * Warns while a two_node cluster has no working fencing configuration. With two_node, both sides of a split have
- * quorum, and only fencing prevents them from running every resource twice (T6.41).
- */
-export function twoNodeFencingWarning(
-  view: QuorumView,
-  configuration: Configuration,
-): readonly string[] {
-  if (!view.flags.includes('2Node')) return [];
-  const isOn = clusterOption(configuration, 'stonith-enabled');
-  const hasDevice = readFencingConfig(configuration).devices.length > 0;
-  if (isOn && hasDevice) return [];
-  const why = isOn ? 'no fence device is in use' : 'fencing is disabled';
-  return [
-    `two_node is set, but ${why}: if the nodes lose contact, both will have quorum and may start the same resources; configure a fence device for each node`,
-  ];
 }
 
 /** Warns about each member whose corosync.conf differs. */

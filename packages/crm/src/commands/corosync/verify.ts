@@ -28,6 +28,8 @@ import {
   corosyncConfShowCommand,
 } from '../../host/corosync-file.ts';
 import { corosyncConfTimeConflicts } from '../../host/corosync-timeouts.ts';
+import { corosyncConfFindings } from '../../host/corosync-findings.ts';
+import { fetchCib } from '../../core/cib/change.ts';
 
 /**
  * Implements `verify [FILE]`, which prints every error and warning with its line, followed by the effective voting
@@ -110,11 +112,15 @@ async function keyFaults(shell: CrmShell, conf: CorosyncConf): Promise<readonly 
   return [];
 }
 
-/** Returns warnings about settings that are valid in general but wrong for this host. */
+/** Returns warnings about settings that are valid in general but wrong for this host or cluster. */
 async function doubtsHere(shell: CrmShell, conf: CorosyncConf): Promise<readonly string[]> {
   const names = confExternalNeeds(conf).names.map(({ name }) => name);
   const host = await shell.io.host?.(names);
-  return host === undefined ? [] : corosyncConfFaultsOnHost(conf, host).map(describeConfFault);
+  const live = await fetchCib(shell);
+  return [
+    ...(host === undefined ? [] : corosyncConfFaultsOnHost(conf, host).map(describeConfFault)),
+    ...(await corosyncConfFindings(conf, live.ok ? live.value.cib : undefined)),
+  ];
 }
 
 function rulesOf(conf: CorosyncConf): readonly string[] {

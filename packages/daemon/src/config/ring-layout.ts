@@ -1,16 +1,16 @@
-/** Uses the addresses known to this daemon to check where the arbitrator is running. */
-import type { Configuration } from '@holdfast/cib';
+/** Describes the running corosync.conf with the addresses that this daemon knows. */
 import { confArbitratorDevice } from '@holdfast/corosync-conf';
-import { arbitratorPlacementWarnings } from '@holdfast/fencing';
+import type { RingLayout } from '@holdfast/fencing';
 import type { NodeDriver } from '../node/driver.ts';
 
-export function daemonArbitratorPlacementWarnings(
+export function runningRingLayout(
   { parts: { confFile }, qdevice }: NodeDriver,
-  configuration: Configuration,
-): readonly string[] {
+  quorumFlags: readonly string[],
+): RingLayout {
   const { running, configured } = confFile;
   const host = confArbitratorDevice(running.quorum)?.net?.host;
-  if (host === undefined) return [];
+  const isTwoNode = quorumFlags.includes('2Node');
+  if (host === undefined) return { isTwoNode, arbitrator: undefined };
   const { local, remote } = qdevice.ends;
   const nodes = running.nodes.map(({ id, name, addresses }) => {
     const resolved = configured.addresses.flatMap(({ peers }) => peers.get(id)?.address ?? []);
@@ -19,5 +19,5 @@ export function daemonArbitratorPlacementWarnings(
     return { name, addresses: [...addresses, ...resolved, ...(isOwn ? [local] : [])] };
   });
   const addresses = remote === undefined ? [] : [remote];
-  return arbitratorPlacementWarnings({ host, addresses, nodes }, configuration);
+  return { isTwoNode, arbitrator: { host, addresses, nodes } };
 }

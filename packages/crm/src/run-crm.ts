@@ -83,6 +83,19 @@ async function runShell(
     return completeFromShell(shell, options.complete, options.cib);
   const chosen = await prepareShell(shell, options);
   if (chosen !== SHELL_EXIT_OK) return chosen;
+  if (options.cibsecret !== undefined) {
+    const { runCibsecret } = await import('./commands/resource/cibsecret.ts');
+    return runCibsecret(shell, words, options.cibsecret === 'cib');
+  }
+  return runCommands(shell, options, words, isInteractive);
+}
+
+async function runCommands(
+  shell: CrmShell,
+  options: CrmProgramOptions,
+  words: readonly string[],
+  isInteractive: boolean,
+): Promise<ShellExitCode> {
   const place = openShellSession(shell, await loadRootLevel());
   const [first = ''] = words;
   const below = words.length === 1 ? await loadShellLevel(place.root, first) : undefined;

@@ -85,6 +85,8 @@ type OwnRequests = {
   'environment.read': { params: { name: string }; result: string | undefined };
   /** Runs an agent's `validate-all` action with the caller's privileges. Only for a tool with `isLocal`. */
   'agent.validate': { params: AgentValidation; result: RpcResourceRunEnd };
+  /** Runs `crm` with the caller's privileges and without a terminal. Only for a tool with `isLocal`. */
+  'shell.run': { params: { words: readonly string[] }; result: ToolResult };
   /** Waits, then returns the wall clock time. */
   'time.wait': { params: { ms: number }; result: { nowMs: number } };
 };

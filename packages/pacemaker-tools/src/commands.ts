@@ -22,6 +22,9 @@ import { corosyncCfgtool } from './commands/corosync-cfgtool.ts';
 import { crmRule } from './commands/crm-rule.ts';
 import { DAEMON_TOOLS } from './commands/daemon-metadata.ts';
 import { iso8601 } from './commands/iso8601.ts';
+import { cibsecret } from './commands/cibsecret.ts';
+import { crmError } from './commands/crm-error.ts';
+import { crmReport } from './commands/crm-report.ts';
 import type { Tool } from './tool.ts';
 
 export const TOOLS = {
@@ -47,6 +50,9 @@ export const TOOLS = {
   'corosync-cfgtool': corosyncCfgtool,
   crm_rule: crmRule,
   iso8601,
+  cibsecret,
+  crm_error: crmError,
+  crm_report: crmReport,
   ...DAEMON_TOOLS,
 } as const satisfies Readonly<Record<string, Tool>>;
 

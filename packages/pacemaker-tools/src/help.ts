@@ -2,7 +2,7 @@
 import { COMMON_OPTIONS, type Tool } from './tool.ts';
 import type { ToolOption } from './options.ts';
 
-export function toolHelp(program: string, { summary, options }: Tool): string {
+export function toolHelp(program: string, { summary, operands, options }: Tool): string {
   const taken = new Set(Object.values(options).flatMap(({ spelled }) => spelled.split(' ')));
   const common = Object.values(COMMON_OPTIONS).filter(
     ({ spelled }) => !taken.has(spelled.split(' ')[0] ?? ''),
@@ -12,7 +12,7 @@ export function toolHelp(program: string, { summary, options }: Tool): string {
     .map((option) => [spelling(option), option.help ?? ''] as const);
   const width = Math.max(...rows.map(([left]) => left.length));
   const lines = rows.map(([left, right]) => `  ${left.padEnd(width)}  ${right}`);
-  return `${program}: ${summary}\n\nUsage: ${program} [OPTION…]\n\n${lines.join('\n')}\n`;
+  return `${program}: ${summary}\n\nUsage: ${program} [OPTION…]${operands ? ` ${operands}` : ''}\n\n${lines.join('\n')}\n`;
 }
 
 /** Returns the first short and first long spelling of an option. The others are legacy spellings. */

@@ -43,6 +43,7 @@ type Known = ReadonlyMap<string, readonly [name: string, option: ToolOption]>;
 export function readOptions<Table extends OptionTable>(
   argv: readonly string[],
   table: Table,
+  hasOptionsFirst = false,
 ): Result<ToolOptions<keyof Table & string>, string> {
   const known = spellings(table);
   const reading: Reading = { given: [], words: [] };
@@ -58,6 +59,7 @@ export function readOptions<Table extends OptionTable>(
         ? readShort(word, rest, known, reading)
         : void reading.words.push(word);
     if (fault !== undefined) return fail(fault);
+    if (hasOptionsFirst && reading.words.length > 0) reading.words.push(...rest.splice(0));
   }
   return ok(toolOptionsOf(reading));
 }

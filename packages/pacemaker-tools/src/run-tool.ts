@@ -106,8 +106,11 @@ function findTool(program: string): Tool | undefined {
   return Object.hasOwn(TOOLS, program) ? TOOLS[program as keyof typeof TOOLS] : undefined;
 }
 
-function optionsOf({ words }: ToolCall, { options }: Tool): Result<ToolOptions, string> {
+function optionsOf(
+  { words }: ToolCall,
+  { options, hasOptionsFirst }: Tool,
+): Result<ToolOptions, string> {
   const common = Object.entries(COMMON_OPTIONS).filter(([name]) => !Object.hasOwn(options, name));
   const table: OptionTable = { ...options, ...Object.fromEntries(common) };
-  return readOptions(words, table);
+  return readOptions(words, table, hasOptionsFirst);
 }

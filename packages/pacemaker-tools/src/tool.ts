@@ -6,7 +6,11 @@ import type { ToolOptions, OptionTable } from './options.ts';
 type Definition<Table extends OptionTable> = {
   /** A one-line description for --help. */
   readonly summary: string;
+  /** The positional arguments, for --help. */
+  readonly operands?: string;
   readonly options: Table;
+  /** Options end at the first positional argument, so that later arguments may start with a dash. */
+  readonly hasOptionsFirst?: true;
   readonly run: (
     call: ToolCall,
     options: ToolOptions<keyof Table & string>,

@@ -85,6 +85,7 @@ export function busyCluster(): OneCluster {
   const answers: Answers = {
     ...cluster.answers,
     'input.read': () => new TextEncoder().encode(BUSY_CIB),
+    'shell.run': () => ({ code: 0, stdout: '', stderr: '' }),
     'environment.read': () => 'from the environment',
     'time.wait': ({ ms }) => ({ nowMs: (nowMs += ms === 0 ? 0 : 3_600_000) }),
     'conf.read': () => {

@@ -15,6 +15,8 @@ export type CrmProgramOptions = {
   readonly display?: string;
   /** A partial command line, for bash and zsh completion. */
   readonly complete?: string;
+  /** Set if the arguments are those of `cibsecret`. */
+  readonly cibsecret?: 'cib' | 'files';
 };
 
 function collect(value: string, before: readonly string[] = []): readonly string[] {
@@ -39,6 +41,7 @@ export function createCrmProgram(): Command {
     .option('-d, --debug', 'accepted for compatibility')
     .option('--scriptdir <directory>', 'accepted for compatibility')
     .addOption(new Option('--complete <line>').hideHelp())
+    .addOption(new Option('--cibsecret <scope>').choices(['cib', 'files']).hideHelp())
     .version(installedVersion())
     .passThroughOptions()
     .enablePositionalOptions()

@@ -2,7 +2,9 @@
  * Stores parameter values in separate files on every node, with `lrm://` as the placeholder in the configuration.
  * Directories, files and checksums match those of Pacemaker's `cibsecret`.
  */
-import { dirname, join } from 'node:path';
+import { statSync } from 'node:fs';
+import { readdir } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
 import { fail, md5, ok, type Result } from '@holdfast/base';
 import { callDaemonFromShell, type CrmShell } from '../core/shell.ts';
 import {
@@ -140,4 +142,21 @@ async function readSecret(
   return sign.value?.toString('utf8').trim() === md5(value)
     ? ok(value)
     : fail(`${path}.sign does not match the MD5 checksum of ${path}`);
+}
+
+export async function readLocalSecret(
+  shell: CrmShell,
+  place: SecretPlace,
+): Promise<Result<string, string>> {
+  const read = await readSecretFiles(shell, place, ({ isLocal }) => isLocal);
+  return read.ok ? (read.value[0]?.answer ?? fail('this host is not a cluster node')) : read;
+}
+
+/** Lists the secrets that have a checksum file on this host. Throws if this user may not read them. */
+export async function listLocalSecrets({ options }: CrmShell): Promise<readonly SecretPlace[]> {
+  const directory = join(options.root, PACEMAKER_SECRETS);
+  if (statSync(directory, { throwIfNoEntry: false }) === undefined) return [];
+  return (await readdir(directory, { recursive: true }))
+    .filter((path) => /^[^/]+\/[^/]+\.sign$/.test(path))
+    .map((path) => ({ resource: dirname(path), parameter: basename(path, '.sign') }));
 }

@@ -1,9 +1,11 @@
-/** Serves the requests of a tool that runs without a daemon: files, standard input and this host's agents. */
+/** Serves the requests of a tool that runs without a daemon: files, standard input, `crm` and this host's agents. */
+import { spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { setTimeout as wait } from 'node:timers/promises';
 import { errorMessage, fail, ok, type Result, wallClockNow, timerDelayMs } from '@holdfast/base';
+import { installedCommand } from '@holdfast/base/installation';
 import type { ToolRequest, ToolRequests } from '@holdfast/pacemaker-tools';
 
 type LocalAnswers = {
@@ -29,6 +31,13 @@ const ANSWERS: LocalAnswers = {
     }),
   'input.read': () => buffer(process.stdin),
   'environment.read': ({ name }) => process.env[name],
+  'shell.run': ({ words }) => {
+    const { error, status, stdout, stderr } = spawnSync(installedCommand('crm'), words, {
+      encoding: 'utf8',
+    });
+    if (error !== undefined) return { code: 1, stdout: '', stderr: `${error.message}\n` };
+    return { code: status ?? 1, stdout, stderr };
+  },
   'time.wait': ({ ms }) => wait(timerDelayMs(ms)).then(() => ({ nowMs: wallClockNow() })),
   'agent.list': async (params) => (await agents()).listHostAgents(params),
   'agent.metadata': async ({ agent }) => (await agents()).readHostAgentMetadata(agent),

@@ -1,5 +1,6 @@
 /** Packs and unpacks report directories with the host's tar. */
-import { chmod, mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { chmod, mkdir, readdir, readFile, writeFile, cp } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { fail, ok, type Result } from '@holdfast/base';
 import { runHostProgram, runHostProgramWithInput } from '../../host/run-program.ts';
@@ -56,5 +57,17 @@ export async function packReport(
   const { code, stderr } = await runHostProgram('tar', [...words, `--exclude=${first}`, name]);
   if (code !== 0) return fail(`${file} cannot be written: ${stderr.trim()}`);
   await chmod(file, 0o600);
+  return ok(undefined);
+}
+
+/** Copies the report to a new directory that only its owner can read. */
+export async function copyReport(
+  parent: string,
+  name: string,
+  directory: string,
+): Promise<Result<void, string>> {
+  if (existsSync(directory)) return fail(`${directory} already exists; choose another name`);
+  await mkdir(directory, { recursive: true, mode: 0o700 });
+  await cp(join(parent, name), directory, { recursive: true });
   return ok(undefined);
 }

@@ -10,6 +10,7 @@ import {
   crmOnHost,
   findClusterHosts,
   onClusterHosts,
+  selectClusterHosts,
 } from '../../host/cluster-hosts.ts';
 import {
   callDaemonFromShell,
@@ -21,7 +22,13 @@ import {
   SHELL_EXIT_USAGE,
   type ShellExitCode,
 } from '../../core/shell.ts';
-import { REPORT_OVERVIEW_FILE, packReport, unpackNodeReport, writeReportTexts } from './archive.ts';
+import {
+  REPORT_OVERVIEW_FILE,
+  copyReport,
+  packReport,
+  unpackNodeReport,
+  writeReportTexts,
+} from './archive.ts';
 import { collectClusterTexts } from './cluster-texts.ts';
 import { collectHostTexts } from './host-texts.ts';
 import { collectReportSecrets } from './known-secrets.ts';
@@ -34,10 +41,16 @@ export type ReportRequest = {
   readonly from: string | undefined;
   readonly to: string | undefined;
   readonly isSingleNode: boolean;
+  /** The other nodes to query. If empty, all are queried. */
+  readonly nodes: readonly string[];
+  readonly isDirectory: boolean;
 };
 
 /** Generous timeout, because a node may have large logs and a slow disk. */
 const NODE_MS_MAX = 5 * 60_000;
+
+const AS_ARCHIVE = { suffix: '.tar.gz', save: packReport };
+const AS_DIRECTORY = { suffix: '', save: copyReport };
 
 export async function makeClusterReport(
   shell: CrmShell,
@@ -45,13 +58,16 @@ export async function makeClusterReport(
 ): Promise<ShellExitCode> {
   const window = parseReportWindow(order.from, order.to, shell.io.now());
   if (!window.ok) return reportShellError(shell, window.fault, SHELL_EXIT_USAGE);
+  const fault = await requestFault(shell, order);
+  if (fault !== undefined) return reportShellError(shell, fault, SHELL_EXIT_USAGE);
+  const { suffix, save } = order.isDirectory ? AS_DIRECTORY : AS_ARCHIVE;
   const name = `crm-report-${stamp(shell.io.now())}`;
   const parent = await mkdtemp(join(tmpdir(), 'holdfast-report-'));
   try {
     const others = await collect(shell, join(parent, name), order, window.value);
     const isPiped = order.file === '-';
-    const file = isPiped ? join(parent, 'report') : resolve(order.file ?? `${name}.tar.gz`);
-    const packed = await packReport(parent, name, file);
+    const file = isPiped ? join(parent, 'report') : resolve(order.file ?? name + suffix);
+    const packed = await save(parent, name, file);
     if (!packed.ok) return reportShellError(shell, packed.fault);
     if (isPiped) shell.io.outBytes(await readFile(file));
     else shell.io.out(`${file}\n`);
@@ -67,6 +83,16 @@ export async function makeClusterReport(
   }
 }
 
+async function requestFault(
+  shell: CrmShell,
+  { file, nodes, isDirectory }: ReportRequest,
+): Promise<string | undefined> {
+  if (isDirectory && file === '-') return 'a directory cannot be written to standard output';
+  if (nodes.length === 0) return undefined;
+  const hosts = await findClusterHosts(shell, nodes);
+  return hosts.ok ? undefined : hosts.fault;
+}
+
 function stamp(nowMs: number): string {
   return new Date(nowMs).toISOString().slice(0, 19).replaceAll(':', '');
 }
@@ -75,7 +101,7 @@ function stamp(nowMs: number): string {
 async function collect(
   shell: CrmShell,
   folder: string,
-  { isSingleNode }: ReportRequest,
+  { isSingleNode, nodes }: ReportRequest,
   window: ReportWindow,
 ): Promise<readonly ClusterHostAnswer<void>[]> {
   const live = await callDaemonFromShell(shell, 'cib.query', {});
@@ -85,7 +111,11 @@ async function collect(
   const hosts = await findClusterHosts(shell);
   const all = hosts.ok ? hosts.value : [];
   const self = all.find(({ isLocal }) => isLocal)?.name ?? hostname();
-  const others = isSingleNode ? [] : await collectFromOthers(shell, all, { folder, window, clean });
+  const chosen = selectClusterHosts(all, nodes);
+  const others =
+    isSingleNode || !chosen.ok
+      ? []
+      : await collectFromOthers(shell, chosen.value, { folder, window, clean });
   const texts = [
     ...(await collectClusterTexts(shell)),
     ...(cib === undefined ? [] : [{ name: 'cib.xml', text: cib }]),

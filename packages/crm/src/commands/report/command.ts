@@ -27,9 +27,22 @@ export const reportCommand = defineShellCommand({
       help: 'end of the logs; default now',
     },
     { name: '--single-node', short: '-S', help: 'collect data from this node only' },
+    {
+      name: '--nodes',
+      value: { name: 'NODES', kind: 'text' },
+      help: 'the other nodes to query, separated by commas; default all',
+    },
+    { name: '--directory', help: 'create FILE as a directory instead of an archive' },
   ],
-  run: async (shell, { file, from, to, singleNode }) => {
+  run: async (shell, { file, from, to, nodes, singleNode, directory }) => {
     const { makeClusterReport } = await import('./collect.ts');
-    return makeClusterReport(shell, { file, from, to, isSingleNode: singleNode });
+    return makeClusterReport(shell, {
+      file,
+      from,
+      to,
+      nodes: nodes?.match(/[^\s,]+/g) ?? [],
+      isSingleNode: singleNode,
+      isDirectory: directory,
+    });
   },
 });

@@ -8,6 +8,7 @@ import {
   type SecretPlace,
   secretPath,
   writeSecretFiles,
+  readLocalSecret,
 } from '../../host/secret-files.ts';
 import { changeCib, fetchCib } from '../../core/cib/change.ts';
 import {
@@ -27,6 +28,8 @@ import { requireResource, setResourcePair, type ShellCibEdit } from './edits.ts'
 type SecretInput = SecretPlace & {
   readonly action: 'set' | 'stash' | 'unstash' | 'delete' | 'show' | 'check' | 'sync';
   readonly value: string | undefined;
+  /** Skips unreachable nodes even without `--force`. */
+  readonly skipsAbsent?: boolean;
 };
 
 export async function runSecretCommand(
@@ -42,11 +45,8 @@ export async function runSecretCommand(
       'a copy of the configuration is in use, but secret files belong to the live cluster; switch to the live cluster with "cib use live"',
       SHELL_EXIT_UNSAFE,
     );
-  const read = await fetchCib(shell);
-  if (!read.ok) return reportShellDaemonFault(shell, read.fault);
-  const found = requireResource(read.value.cib, resource);
-  if (!found.ok) return reportShellError(shell, found.fault, 105);
-  const now = nvpairValue(found.value, 'instance_attributes', parameter);
+  const now = await readSecretParameter(shell, input);
+  if (typeof now === 'number') return now;
   switch (action) {
     case 'set':
       return setSecret(shell, input);
@@ -66,6 +66,18 @@ export async function runSecretCommand(
     case 'delete':
       return forgetSecret(shell, input, null);
   }
+}
+
+/** Returns the parameter's value in the configuration, or the exit code after reporting an error. */
+export async function readSecretParameter(
+  shell: CrmShell,
+  { resource, parameter }: SecretPlace,
+): Promise<string | undefined | ShellExitCode> {
+  const read = await fetchCib(shell);
+  if (!read.ok) return reportShellDaemonFault(shell, read.fault);
+  const found = requireResource(read.value.cib, resource);
+  if (!found.ok) return reportShellError(shell, found.fault, 105);
+  return nvpairValue(found.value, 'instance_attributes', parameter);
 }
 
 /**
@@ -103,7 +115,7 @@ function stashSecret(
  */
 async function keepSecret(
   shell: CrmShell,
-  { resource, parameter }: SecretPlace,
+  { resource, parameter, skipsAbsent = shell.options.isForced }: SecretInput,
   value: string,
 ): Promise<ShellExitCode> {
   const pair = { name: parameter, value: SECRET_IN_FILE };
@@ -111,8 +123,7 @@ async function keepSecret(
     setResourcePair(cib, resource, 'instance_attributes', pair);
   const agreed = await confirmSecretEffects(shell, edit);
   if (agreed !== SHELL_EXIT_OK) return agreed;
-  const { isForced } = shell.options;
-  const written = await writeSecretFiles(shell, { resource, parameter }, value, isForced);
+  const written = await writeSecretFiles(shell, { resource, parameter }, value, skipsAbsent);
   if (!written.ok)
     return reportShellError(
       shell,
@@ -152,14 +163,11 @@ async function useSecret(shell: CrmShell, input: SecretInput): Promise<ShellExit
     );
     return SHELL_EXIT_OK;
   }
-  const read = await readSecretFiles(shell, input, ({ isLocal }) => isLocal);
-  if (!read.ok) return reportShellError(shell, read.fault);
-  const [own] = read.value;
-  if (own?.answer.ok !== true)
-    return reportShellError(shell, own?.answer.fault ?? 'this host is not a cluster node');
+  const own = await readLocalSecret(shell, input);
+  if (!own.ok) return reportShellError(shell, own.fault);
   return action === 'sync'
-    ? keepSecret(shell, input, own.answer.value)
-    : forgetSecret(shell, input, own.answer.value);
+    ? keepSecret(shell, input, own.value)
+    : forgetSecret(shell, input, own.value);
 }
 
 /** Checks that the secret is intact and identical on all nodes. */
@@ -195,7 +203,13 @@ async function forgetSecret(
     (cib) => setResourcePair(cib, resource, 'instance_attributes', pair),
     confirmImmediateEffects,
   );
-  if (code !== SHELL_EXIT_OK) return code;
+  return code === SHELL_EXIT_OK ? removeSecretFiles(shell, place) : code;
+}
+
+export async function removeSecretFiles(
+  shell: CrmShell,
+  place: SecretPlace,
+): Promise<ShellExitCode> {
   const left = await deleteSecretFiles(shell, place);
   for (const fault of left) reportShellError(shell, `could not delete the secret file: ${fault}`);
   return left.length === 0 ? SHELL_EXIT_OK : SHELL_EXIT_FAILED;

@@ -1,5 +1,5 @@
 // Collects the licenses of the libraries included in a bundle.
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 /** Extracts `node_modules/NAME` or `…/node_modules/@SCOPE/NAME` from the path of a library file. */
@@ -10,19 +10,26 @@ export function licensesOf(sources, root) {
   const directories = new Set([...sources].flatMap((path) => LIBRARY.exec(path)?.[0] ?? []));
   return [...directories]
     .sort()
-    .map((directory) => licenseOf(join(root, directory)))
+    .map((directory) => licenseOf(join(root, directory), root))
     .join('\n');
 }
 
-function licenseOf(directory) {
-  const read = (name) => readFileSync(join(directory, name), 'utf8').replaceAll('\r', '');
-  const manifest = JSON.parse(read('package.json'));
-  const names = readdirSync(directory);
-  const file = names.find((name) => /^licen[cs]e/i.test(name));
-  const inReadme = () =>
-    (names.includes('README.md') ? /^# License\n([^#]*)/m : /$^/).exec(read('README.md'))?.[1];
-  const author = typeof manifest.author === 'string' ? manifest.author : manifest.author?.name;
-  const text = file === undefined ? (inReadme() ?? `Copyright ${author}`) : read(file);
-  const license = manifest.license ?? manifest.licenses?.[0]?.type;
-  return `${manifest.name} ${manifest.version} (${license})\n\n${text.trim()}\n`;
+/** Throws if no complete text is found. `packaging/licenses` has the texts that libraries omit from their packages. */
+function licenseOf(directory, root) {
+  const read = (...path) =>
+    existsSync(join(...path)) ? readFileSync(join(...path), 'utf8').replaceAll('\r', '') : '';
+  const { name, version, license, licenses } = JSON.parse(read(directory, 'package.json'));
+  const files = readdirSync(directory).filter((file) => /^(licen[cs]e|copying|notice)/i.test(file));
+  const supplement = `packaging/licenses/${name}.txt`;
+  const text = [
+    files
+      .sort()
+      .map((file) => read(directory, file))
+      .join('\n'),
+    /^# License\n([^#]*)/m.exec(read(directory, 'README.md'))?.[1] ?? '',
+    read(root, supplement),
+  ].find((each) => /warrant/i.test(each) && /liab(le|ility)/i.test(each));
+  if (text === undefined)
+    throw new Error(`${name} ${version} has no complete license text; add it as ${supplement}`);
+  return `${name} ${version} (${license ?? licenses?.[0]?.type})\n\n${text.trim()}\n`;
 }

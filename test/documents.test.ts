@@ -14,6 +14,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import t from 'tap';
+import { deadLinks } from './markdown-links.ts';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 
@@ -33,34 +34,10 @@ const packages = readdirSync(join(ROOT, 'packages'), { withFileTypes: true })
   .filter(({ name }) => existsSync(join(ROOT, 'packages', name, 'package.json')))
   .map(({ name }) => name);
 
-/** Returns the anchors of all headings. For example, `## When it is cut` becomes `when-it-is-cut`. */
-function anchors(text: string): readonly string[] {
-  return [...text.matchAll(/^#+ (.+)$/gm)].map(([, heading = '']) =>
-    heading
-      .toLowerCase()
-      .replace(/[^\p{L}\p{N} _-]/gu, '')
-      .replaceAll(' ', '-'),
-  );
-}
-
-/** Returns the broken links in the text of a document located in `folder`. */
-function deadLinks(text: string, folder: string): readonly string[] {
-  const prose = text.replace(/^```.*?^```/gms, '');
-  const targets = [...prose.matchAll(/\]\(([^)\s]+)\)/g)].map(([, target = '']) => target);
-  return targets.filter((target) => {
-    if (/^https?:/.test(target)) return false;
-    const [path = '', anchor] = target.split('#');
-    const file = join(ROOT, folder, path);
-    if (!existsSync(file)) return true;
-    if (anchor === undefined) return false;
-    return !anchors(path === '' ? text : readFileSync(file, 'utf8')).includes(anchor);
-  });
-}
-
 void t.test('every link resolves', (t) => {
   for (const document of documents) {
     const text = readFileSync(join(ROOT, document), 'utf8');
-    t.same(deadLinks(text, dirname(document)), [], document);
+    t.same(deadLinks(text, join(ROOT, dirname(document))), [], document);
   }
   t.end();
 });
@@ -97,7 +74,7 @@ void t.test('the generated reference pages are up to date', (t) => {
 void t.test('a broken link is detected', (t) => {
   const text =
     '# One, two\n[a](#one-two) [b](#three) [c](quorum.md) [d](nothing.md) [e](quorum.md#no)\n';
-  t.same(deadLinks(text, 'docs/operate'), ['#three', 'nothing.md', 'quorum.md#no']);
+  t.same(deadLinks(text, join(ROOT, 'docs/operate')), ['#three', 'nothing.md', 'quorum.md#no']);
   t.end();
 });
 

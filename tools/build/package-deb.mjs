@@ -159,6 +159,7 @@ function makeHoldfast(directory) {
       filter: (path) => !isCache(path),
     });
   } else run(process.execPath, ['tools/build/bundle.mjs', '--to', bundle, '--version', version]);
+  for (const path of filesBelow(bundle)) if (path.endsWith('.map')) rmSync(path);
   const name = directoryName(bundle);
   // `current` is created when the package is configured; see packaging/debian/folders.
   symlinkSync('current/bin', join(lib, 'bin'));

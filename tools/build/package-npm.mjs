@@ -1,13 +1,22 @@
 // `npm run package:npm`: builds two npm packages in `dist`. `holdfast` contains the bundle. `@holdfast/agent`
 // contains the agent library and a copy of `base`, so that it has no dependencies.
 import { execFileSync } from 'node:child_process';
-import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  copyFileSync,
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { copyAgentLibrary, writeAgentTypes } from './agent-library.mjs';
 import { compile } from './compile.mjs';
-import { ROOT } from './workspaces.mjs';
+import { installManual } from './manual/install.mjs';
+import { readJson, ROOT } from './workspaces.mjs';
 
 const { values: options } = parseArgs({
   options: { to: { type: 'string', default: join(ROOT, 'dist') } },
@@ -37,14 +46,27 @@ function packAgent(directory) {
   pack(directory);
 }
 
+/** Packs a copy, because the packaged manual differs from that of the checkout. */
+function packHoldfast(directory) {
+  const manifest = readJson('package.json');
+  for (const key of ['scripts', 'workspaces', 'devDependencies']) delete manifest[key];
+  writeFileSync(join(directory, 'package.json'), `${JSON.stringify(manifest, null, 2)}\n`);
+  const filter = (path) => !path.endsWith('.map') && path !== join(ROOT, 'build/cache');
+  for (const name of ['build', 'LICENSE'])
+    cpSync(join(ROOT, name), join(directory, name), { recursive: true, filter });
+  installManual(directory);
+  pack(directory);
+}
+
 mkdirSync(target, { recursive: true });
-// npm runs tools/build/prepare.mjs first.
-pack(ROOT);
+await import('./prepare.mjs');
 await compile({ withTests: false });
 writeAgentTypes();
-const directory = mkdtempSync(join(tmpdir(), 'holdfast-npm-'));
-try {
-  packAgent(directory);
-} finally {
-  rmSync(directory, { recursive: true, force: true });
+for (const make of [packHoldfast, packAgent]) {
+  const directory = mkdtempSync(join(tmpdir(), 'holdfast-npm-'));
+  try {
+    make(directory);
+  } finally {
+    rmSync(directory, { recursive: true, force: true });
+  }
 }

@@ -3,7 +3,7 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { compile } from './compile.mjs';
+import { prepareGitClone } from './git-install.mjs';
 import { isProduct, ROOT, workspaceDirectories } from './workspaces.mjs';
 
 const bundle = join(ROOT, 'build/package.json');
@@ -15,6 +15,7 @@ const OTHERS = [
   'agents/sbin',
   'libexec',
   'package-lock.json',
+  'packaging/licenses',
   'tools/build/bundle.mjs',
   'tools/build/licenses.mjs',
   'tools/build/validators.mjs',
@@ -36,7 +37,10 @@ function isNewerThanSources(time) {
   return files.every((path) => statSync(path).mtimeMs < time);
 }
 
+prepareGitClone();
 if (!existsSync(bundle) || !isNewerThanSources(statSync(bundle).mtimeMs)) {
+  // This module imports packages that may just have been installed.
+  const { compile } = await import('./compile.mjs');
   // The bundle is made from the sources, but the build scripts import the compiled packages.
   await compile({ withTests: false });
   execFileSync(process.execPath, ['tools/build/bundle.mjs'], {

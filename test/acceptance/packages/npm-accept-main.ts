@@ -1,11 +1,14 @@
 /**
  * Entry point of `npm run accept -- npm`. Tests installation from a git URL and the type declarations for agent authors.
  */
+import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { runAcceptanceList } from '../program.ts';
 import { agentOfReadme, CHECKOUT, NpmProject, runBuildProgram } from './npm-project.ts';
+import { deadManualLinks } from '../../markdown-links.ts';
 
-const ROWS_COUNT = 2;
+const ROWS_COUNT = 3;
+const GIT_URL = `git+file://${CHECKOUT.replace(/\/$/, '')}`;
 
 /** Returns an acceptance row's function, which runs `act` in a temporary npm project. */
 function inProject(act: (project: NpmProject) => void): () => Promise<void> {
@@ -21,10 +24,18 @@ function inProject(act: (project: NpmProject) => void): () => Promise<void> {
 }
 
 function installFromGit(project: NpmProject): void {
-  project.install([`git+file://${CHECKOUT.replace(/\/$/, '')}`]);
+  project.install([GIT_URL]);
   project.run('npx', ['crm', '--version']);
   project.run('npx', ['holdfastd', '--help']);
   project.run('npx', ['holdfast', 'keygen', '--file', 'authkey']);
+}
+
+function installGloballyFromGit(project: NpmProject): void {
+  const prefix = join(project.folder, 'prefix');
+  project.install([GIT_URL], ['--global', '--prefix', prefix]);
+  assert.match(project.run(join(prefix, 'bin/crm'), ['--version']), /^\d+\.\d+/);
+  project.run(join(prefix, 'bin/holdfastd'), ['--help']);
+  assert.deepEqual(deadManualLinks(join(prefix, 'lib/node_modules/holdfast')), []);
 }
 
 function checkTypes(project: NpmProject): void {
@@ -52,6 +63,11 @@ await runAcceptanceList({
       number: 2,
       name: '@holdfast/agent includes type declarations that pass strict checking',
       run: inProject(checkTypes),
+    },
+    {
+      number: 3,
+      name: 'global installation from a Git URL provides the programs and the manual',
+      run: inProject(installGloballyFromGit),
     },
   ],
 });

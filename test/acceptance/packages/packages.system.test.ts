@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { builtPackages, missingSystemdHosts } from '@holdfast/harness/systemd-hosts.js';
 import t from 'tap';
 import { agentOfReadme, NpmProject, runBuildProgram } from './npm-project.ts';
+import { deadManualLinks } from '../../markdown-links.ts';
 
 const project = new NpmProject();
 t.teardown(() => {
@@ -17,6 +18,7 @@ void t.test('both npm packages install without a registry', (t) => {
   const tarballs = made.filter((line) => line.endsWith('.tgz'));
   t.equal(tarballs.length, 2);
   project.install(tarballs, ['--offline']);
+  t.same(deadManualLinks(join(project.folder, 'node_modules/holdfast')), []);
   t.end();
 });
 
@@ -55,6 +57,16 @@ void t.test('the Debian package holdfast', { skip: missingSystemdHosts() }, asyn
     [],
     'root owns all files',
   );
+  t.same(
+    files.filter((line) => line.endsWith('.map')),
+    [],
+    'no source maps',
+  );
+  const unpacked = join(project.folder, 'deb');
+  execFileSync('dpkg-deb', ['--extract', join(directory, name), unpacked]);
+  const doc = join(unpacked, 'usr/share/doc/holdfast');
+  t.same(deadManualLinks(doc), []);
+  t.match(readFileSync(join(doc, 'copyright'), 'utf8'), /^saxes .*\n\nThe ISC License/m);
   const hasCurrent = files.some((line) => /\/holdfast\/current( |$)/.test(line));
   t.notOk(hasCurrent, 'otherwise a daemon could start from files that the next upgrade changes');
   t.match(query('--field'), /^Depends: .*nodejs \(>= 20\.19\) \| holdfast-runtime/m);

@@ -1,15 +1,26 @@
 // Copies the manual and the examples into a package.
-import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  lstatSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { ROOT } from '../workspaces.mjs';
 
-const SHIPPED = ['README.md', 'SECURITY.md', 'docs', 'examples'];
+const PAGES = ['README.md', 'CHANGELOG.md', 'SECURITY.md'];
+const DIRECTORIES = ['docs', 'examples'];
+const SHIPPED = [...PAGES, ...DIRECTORIES];
 const BUILD_OUTPUT = ['node_modules', 'dist', 'dist-test'];
 
-/**
- * Links to files that only a source checkout has are replaced by their text.
- * @param {string} target
- */
+/** Matches a code block, which is left unchanged, or a link to a file. */
+const BLOCK_OR_LINK = /^```.*?^```|!?\[([^\]\n]+)\]\((?!\w+:)([^)#\s]+)[^)\s]*\)/gms;
+
+/** @param {string} target */
 export function installManual(target) {
   const filter = (path) => !BUILD_OUTPUT.includes(basename(path));
   for (const name of SHIPPED)
@@ -18,13 +29,27 @@ export function installManual(target) {
       filter,
       verbatimSymlinks: true,
     });
-  for (const entry of readdirSync(target, { recursive: true, withFileTypes: true })) {
-    if (!entry.isFile() || !entry.name.endsWith('.md')) continue;
-    const path = join(entry.parentPath, entry.name);
-    const text = readFileSync(path, 'utf8').replace(
-      /\[([^\]\n]+)\]\((?!https?:)([^)#\s]+)[^)\s]*\)/g,
-      (link, label, file) => (existsSync(join(dirname(path), file)) ? link : label),
-    );
+  resolveManualLinks(target);
+}
+
+/**
+ * Replaces each link to a file that only a source checkout has by its text.
+ * @param {string} root
+ */
+export function resolveManualLinks(root) {
+  const isShipped = (path) => SHIPPED.includes(path.split('/')[0]) && existsSync(join(root, path));
+  const files = DIRECTORIES.flatMap((directory) =>
+    readdirSync(join(root, directory), { recursive: true }).map((name) => join(directory, name)),
+  );
+  for (const page of [...PAGES, ...files.filter((name) => name.endsWith('.md'))]) {
+    const path = join(root, page);
+    // npm drops symbolic links, and a page's relative links are dead if it is read from another directory.
+    const text = lstatSync(path).isSymbolicLink()
+      ? `See [${readlinkSync(path)}](${readlinkSync(path)}).\n`
+      : readFileSync(path, 'utf8').replace(BLOCK_OR_LINK, (all, label, file) =>
+          file === undefined || isShipped(join(dirname(page), file)) ? all : label,
+        );
+    rmSync(path);
     writeFileSync(path, text);
   }
 }

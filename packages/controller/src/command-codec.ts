@@ -1,53 +1,6 @@
-/** Encodes and decodes commands, and defines which protocol version supports each one. */
+/** Encodes and decodes commands, and defines which release supports each one. */
 import type { ClusterCommand, ClusterCommandEnvelope } from './commands.ts';
-
-/** The protocol version to assume if a ring does not report one. */
-export const FIRST_COMMAND_PROTOCOL = 2;
-
-/** From this version on, failures are counted and cleared per operation. */
-export const ATTRIBUTES_PROTOCOL = 3;
-
-/** From this version on, a member whose daemon has restarted counts as the newest member of a view. */
-export const RESTARTS_PROTOCOL = 3;
-
-/** From this version on, proposals may be operations, and queued proposals are prepared as a batch. */
-export const BATCH_PROTOCOL = 4;
-
-/**
- * From this version on, a prepared change counts as stored, and members report when they have removed a rejected
- * change from disk.
- */
-export const ONE_FLUSH_PROTOCOL = 5;
-
-/**
- * From this version on, a batch waits for the clients that received their responses together
- * (`configuration/gathering.ts`).
- */
-export const GATHERING_PROTOCOL = 6;
-
-/** From this version on, a resent fencing failure does not count against the member that has taken over the fencing. */
-export const FENCE_ORIGIN_PROTOCOL = 7;
-
-/** From this version on, if two replicas have the same term, the one from the later ring wins. */
-export const TERM_RING_PROTOCOL = 8;
-
-/**
- * From this version on, offers include each member's information about absent nodes (`view/witness.ts`) and its
- * promise to self-fence by watchdog.
- */
-export const WITNESS_PROTOCOL = 9;
-
-/** From this version on, members hold tickets (`tickets/replicate-tickets.ts`). */
-export const TICKET_PROTOCOL = 9;
-
-/** From this version on, members forget the names of attributes that were deleted long ago. */
-export const FORGETTING_PROTOCOL = 10;
-
-/** From this version on, the checks of a fencing path are ordered by delivery, and `cluster-time-zone` is known. */
-export const CLOCKS_PROTOCOL = 10;
-
-/** From this version on, payloads that are too large for the ring are sent in parts (`payload-parts.ts`). */
-export const PARTS_PROTOCOL = 3;
+import { type Release, hasMemberBefore } from './releases.ts';
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
@@ -57,56 +10,55 @@ export function encodeClusterCommand(envelope: ClusterCommandEnvelope): Uint8Arr
 }
 
 /**
- * The ring protocol version that introduced each command. A new command must be listed here with a new version, and is
- * not sent while the ring is using an older version. A new field in an existing command must be safe for older members
- * to ignore.
+ * The release that introduced each command. A command is not sent while the ring has an older member. A new field in an
+ * existing command must be safe for older members to ignore.
  */
-const SINCE: Readonly<Record<ClusterCommand['kind'], number>> = {
-  offer: FIRST_COMMAND_PROTOCOL,
-  snapshot: FIRST_COMMAND_PROTOCOL,
-  'begin-term': FIRST_COMMAND_PROTOCOL,
-  propose: FIRST_COMMAND_PROTOCOL,
-  prepared: FIRST_COMMAND_PROTOCOL,
-  stored: FIRST_COMMAND_PROTOCOL,
-  execute: FIRST_COMMAND_PROTOCOL,
-  cancel: FIRST_COMMAND_PROTOCOL,
-  result: FIRST_COMMAND_PROTOCOL,
-  cancelled: FIRST_COMMAND_PROTOCOL,
-  'fence-begin': FIRST_COMMAND_PROTOCOL,
-  'fence-end': FIRST_COMMAND_PROTOCOL,
-  'fence-ask': FIRST_COMMAND_PROTOCOL,
-  'fence-progress': FIRST_COMMAND_PROTOCOL,
-  'fence-released': FIRST_COMMAND_PROTOCOL,
-  'fence-news': FIRST_COMMAND_PROTOCOL,
-  'drill-ask': FIRST_COMMAND_PROTOCOL,
-  'drill-end': FIRST_COMMAND_PROTOCOL,
-  'fence-confirm': FIRST_COMMAND_PROTOCOL,
-  attribute: FIRST_COMMAND_PROTOCOL,
-  cleanup: FIRST_COMMAND_PROTOCOL,
-  order: FIRST_COMMAND_PROTOCOL,
-  'shutdown-go': FIRST_COMMAND_PROTOCOL,
-  goodbye: FIRST_COMMAND_PROTOCOL,
-  'operation-refused': 3,
-  'operation-lost': 3,
-  'attribute-change': 3,
-  'attribute-publish': 3,
-  'simulated-failure': 3,
-  'propose-operation': BATCH_PROTOCOL,
-  'lost-configuration': BATCH_PROTOCOL,
-  'lost-configuration-seen': BATCH_PROTOCOL,
-  'secret-file': BATCH_PROTOCOL,
-  'secret-file-end': BATCH_PROTOCOL,
-  discarded: ONE_FLUSH_PROTOCOL,
-  'next-batch': GATHERING_PROTOCOL,
-  'watchdog-promise': WITNESS_PROTOCOL,
-  'member-message': WITNESS_PROTOCOL,
-  'ticket-change': TICKET_PROTOCOL,
-  'ticket-changed': TICKET_PROTOCOL,
-  'fence-cleanup': TICKET_PROTOCOL,
+const SINCE: Readonly<Record<ClusterCommand['kind'], Release>> = {
+  offer: '0.1.0',
+  snapshot: '0.1.0',
+  'begin-term': '0.1.0',
+  propose: '0.1.0',
+  prepared: '0.1.0',
+  stored: '0.1.0',
+  execute: '0.1.0',
+  cancel: '0.1.0',
+  result: '0.1.0',
+  cancelled: '0.1.0',
+  'fence-begin': '0.1.0',
+  'fence-end': '0.1.0',
+  'fence-ask': '0.1.0',
+  'fence-progress': '0.1.0',
+  'fence-released': '0.1.0',
+  'fence-news': '0.1.0',
+  'drill-ask': '0.1.0',
+  'drill-end': '0.1.0',
+  'fence-confirm': '0.1.0',
+  attribute: '0.1.0',
+  cleanup: '0.1.0',
+  order: '0.1.0',
+  'shutdown-go': '0.1.0',
+  goodbye: '0.1.0',
+  'operation-refused': '0.2.0',
+  'operation-lost': '0.2.0',
+  'attribute-change': '0.2.0',
+  'attribute-publish': '0.2.0',
+  'simulated-failure': '0.2.0',
+  'propose-operation': '0.2.0',
+  'lost-configuration': '0.2.0',
+  'lost-configuration-seen': '0.2.0',
+  'secret-file': '0.2.0',
+  'secret-file-end': '0.2.0',
+  discarded: '0.2.0',
+  'next-batch': '0.2.0',
+  'watchdog-promise': '0.3.0',
+  'member-message': '0.3.0',
+  'ticket-change': '0.3.0',
+  'ticket-changed': '0.3.0',
+  'fence-cleanup': '0.3.0',
 };
 
 export function isCommandSupported(protocol: number, { kind }: ClusterCommand): boolean {
-  return SINCE[kind] <= protocol;
+  return !hasMemberBefore({ protocol }, SINCE[kind]);
 }
 
 /**

@@ -387,7 +387,7 @@ export type ClusterCommand =
       readonly node: NodeName | null;
       /** Clears only the fail counts or only the operation history. If absent, both are cleared. */
       readonly what?: 'failures' | 'history';
-      /** Clears only the failures of this operation. Sent since `ATTRIBUTES_PROTOCOL`. */
+      /** Clears only the failures of this operation. Sent since 0.2.0. */
       readonly operation?: FailedOperationKey;
       /** Set if the DC lifts a ban because of `failure-retry`. This affects only the delay of the next attempt. */
       readonly isRetry?: true;

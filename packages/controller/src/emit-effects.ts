@@ -2,11 +2,12 @@
 import { note, type LogFields, type LogEvent, type LogSeverity } from '@holdfast/base';
 import { clusterOption } from '@holdfast/cib';
 import type { ClusterCommand, ViewOffer } from './commands.ts';
-import { encodeClusterCommand, isCommandSupported, PARTS_PROTOCOL } from './command-codec.ts';
+import { encodeClusterCommand, isCommandSupported } from './command-codec.ts';
 import type { ControllerEffect } from './inputs-and-effects.ts';
 import { splitPayload } from './payload-parts.ts';
 import { type ControllerState, hasOtherMembers } from './state.ts';
 import { isSafeForOlderMembers } from './view/older-members.ts';
+import { hasMemberBefore } from './releases.ts';
 
 export function emitEffect(state: ControllerState, effect: ControllerEffect): void {
   state.effects.push(effect);
@@ -41,7 +42,7 @@ export function multicastClusterCommand(
     return;
   }
   const whole = encodeClusterCommand({ view: state.view.id, tag, command });
-  const payloads = state.protocol >= PARTS_PROTOCOL ? splitPayload(whole) : [whole];
+  const payloads = hasMemberBefore(state, '0.2.0') ? [whole] : splitPayload(whole);
   for (const payload of payloads)
     emitEffect(state, { kind: 'multicast', payload, isSafe: isSafe(state, command) });
 }

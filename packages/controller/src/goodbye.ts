@@ -23,7 +23,6 @@ import {
   nodeNameOf,
 } from './state.ts';
 import { activeResourceNames, isBeingProbed } from './view/left-active.ts';
-import { hasOlderMembers } from './view/older-members.ts';
 import { markNodeLeaving, restoreReplicaHistory } from './view/replica.ts';
 import {
   absentNodeNames,
@@ -41,6 +40,7 @@ import {
 import { arrivingResources } from './operations/unfinished-migrations.ts';
 import { withImpliedUnfencing } from './fencing/unfencing.ts';
 import { usableStoppedNodes } from './view/kept-witness.ts';
+import { hasMemberBefore } from './releases.ts';
 
 export function applyLeaveCommand(
   state: ControllerState,
@@ -79,7 +79,7 @@ function onShutdownAllowed(state: ControllerState): void {
     return;
   }
   const mustRelease = state.config.watchdogMs !== undefined && ownActiveResources(state).length > 0;
-  if (!mustRelease || !hasOtherMembers(state) || hasOlderMembers(state)) {
+  if (!mustRelease || !hasOtherMembers(state) || hasMemberBefore(state, '0.3.0')) {
     sayGoodbye(state);
     return;
   }

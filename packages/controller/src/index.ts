@@ -1,5 +1,5 @@
 export { CLOCK_TOLERANCE_MS, localEventTimeMs } from './clocks/event-times.ts';
-export { CLOCKS_PROTOCOL } from './command-codec.ts';
+export { hasMemberBefore } from './releases.ts';
 export { confirmationDueAt } from './configuration/confirmation-time.ts';
 export { hasFencePathCycledSince } from './fencing/fence-history.ts';
 export type { RejoinAttributes } from './attributes/attribute-state.ts';

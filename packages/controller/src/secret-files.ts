@@ -3,12 +3,12 @@
  * over the ring, but never appear in the CIB or any other cluster record.
  */
 import type { NodeName } from '@holdfast/base';
-import { BATCH_PROTOCOL } from './command-codec.ts';
 import type { ClusterCommand } from './commands.ts';
 import { answerOperatorRequest, refuseOperatorRequest } from './configuration/proposals.ts';
 import { emitEffect, multicastClusterCommand } from './emit-effects.ts';
 import type { ControllerInput, OperatorRequest } from './inputs-and-effects.ts';
 import { type ControllerState, nodeNameOf } from './state.ts';
+import { hasMemberBefore } from './releases.ts';
 
 /**
  * Requests that every node write a secret. Unless `isForMembers` is set, the request is refused if a node is absent,
@@ -20,7 +20,7 @@ export function requestSecretFile(
   { isForMembers, ...file }: OperatorRequest & { kind: 'write-secret' },
 ): void {
   const { view, config, protocol } = state;
-  if (protocol < BATCH_PROTOCOL) {
+  if (hasMemberBefore({ protocol }, '0.2.0')) {
     const text =
       'a member is running an older Holdfast version that cannot receive secrets over the ring';
     refuseOperatorRequest(state, id, 'refused', text);

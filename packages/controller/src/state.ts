@@ -7,17 +7,16 @@ import { newReplicatedCibStore, type ReplicatedCibStoreState } from './store/cib
 import type { CibProposal } from './store/store-inputs-and-effects.ts';
 import type { InterruptedOperation } from '@holdfast/executor';
 import type { ResourceGraphAction } from '@holdfast/transition';
-import {
-  type ClusterCommand,
-  type ClusterCommandEnvelope,
-  type FenceHistoryEntry,
-  type ReplicatedFenceProgress,
-  type JoinOfferOperation,
-  type ReplicatedFenceProof,
-  type ViewOffer,
-  type ViewId,
+import type {
+  ClusterCommand,
+  ClusterCommandEnvelope,
+  FenceHistoryEntry,
+  ReplicatedFenceProgress,
+  JoinOfferOperation,
+  ReplicatedFenceProof,
+  ViewOffer,
+  ViewId,
 } from './commands.ts';
-import { FIRST_COMMAND_PROTOCOL } from './command-codec.ts';
 import type { ControllerConfig, ControllerEffect, QuorumReading } from './inputs-and-effects.ts';
 import { formatFenceHistory, parseFenceHistory } from './fencing/fence-history.ts';
 import { interruptedOperationHistory } from './operations/interrupted-operations.ts';
@@ -29,6 +28,7 @@ import { newTransitionRunner, type TransitionRunner } from './dc/runner-state.ts
 import { usableStoppedNodes } from './view/kept-witness.ts';
 import type { WaitingRequest } from './waiting-request.ts';
 import { newSafeModeState, type SafeModeStart, type SafeModeState } from './safe-mode-state.ts';
+import { RELEASE_PROTOCOLS } from './releases.ts';
 
 /** The current view and how far this member has progressed in agreeing on it. */
 type View =
@@ -321,7 +321,7 @@ export function controller(config: ControllerConfig, disk: RestoredState): Contr
     witness: newWitnessState(name, stopped),
     view: { kind: 'none' },
     parts: new Map(),
-    protocol: FIRST_COMMAND_PROTOCOL,
+    protocol: RELEASE_PROTOCOLS['0.1.0'],
     legacyMembers: [],
     safeMode: newSafeModeState(disk.safeMode, store.root),
     previous: '',

@@ -1,7 +1,6 @@
 /** Tests that when another member takes over a failed fencing operation, the first failure is counted only once. */
 import { nodeName } from '@holdfast/base';
 import t from 'tap';
-import { FENCE_ORIGIN_PROTOCOL } from '#src/command-codec.js';
 import type { ClusterCommand } from '#src/commands.js';
 import { pendingFences, recordFenceBegin } from '#src/fencing/fence-history.js';
 import { onFenceEnd } from '#src/fencing/fence-lifecycle.js';
@@ -19,7 +18,7 @@ const FAILURE: ClusterCommand & { kind: 'fence-end' } = {
 /** Returns a state in which haone has failed to fence the target and hatwo has taken over. */
 function takenOver(): ControllerState {
   const state = member();
-  state.protocol = FENCE_ORIGIN_PROTOCOL;
+  state.protocol = 8;
   const own = { history: [], transientAttributes: {} };
   markMember(state.replica, { id: ONE, name: HAONE, incarnation: 'haone-1' }, own);
   markMember(state.replica, { id: TWO, name: HATWO, incarnation: 'hatwo-1' }, own);

@@ -39,7 +39,7 @@ void t.test('interleaved parts from several senders are reassembled', (t) => {
 
 void t.test('a large command is applied when its last part arrives', (t) => {
   const state = member();
-  state.protocol = 3;
+  state.protocol = 8;
   const value = 'x'.repeat(1_500_000);
   const change = { kind: 'set', names: ['note'], nodes: [...state.config.names.values()] } as const;
   multicastClusterCommand(state, { kind: 'attribute-change', change: { ...change, value } });

@@ -31,7 +31,7 @@ function apply(state: ControllerState, command: ClusterCommand): void {
 }
 
 void t.test('a start is refused and removed from the history', (t) => {
-  const state = leaving(3);
+  const state = leaving(8);
   apply(state, { kind: 'execute', transitionKey: '3:1:0:x', action: action('start') });
   const history = (): unknown => state.replica.nodes.get(HAONE)?.history;
   t.match(
@@ -51,7 +51,7 @@ void t.test(
   'a stop is still executed, and so is a start if older members cannot handle a refusal',
   (t) => {
     for (const [protocol, task] of [
-      [3, 'stop'],
+      [8, 'stop'],
       [2, 'start'],
     ] as const) {
       const state = leaving(protocol);

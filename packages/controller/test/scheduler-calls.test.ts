@@ -106,7 +106,7 @@ function changeWithoutPause(state: ControllerState, untilMs: number): number {
 
 void t.test('continuous changes do not starve the scheduler', (t) => {
   const state = member([ONE]);
-  state.protocol = 5;
+  state.protocol = 8;
   state.stored.set(ONE, { term: 1, version: replicatedCibVersion(state.store) });
   const changes = changeWithoutPause(state, 5000);
   const { lastTransition: decisions } = state.transitionRunner;

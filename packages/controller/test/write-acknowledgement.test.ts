@@ -72,7 +72,7 @@ void t.test('a change is committed when every member has prepared it', (t) => {
 
 void t.test('no change is committed until every member has stored the term', (t) => {
   const state = member();
-  state.protocol = 5;
+  state.protocol = 8;
   const version = formatCibVersion(replicatedCibVersion(state.store));
   const { isInForce } = proposed(state);
   for (const id of [ONE, TWO])

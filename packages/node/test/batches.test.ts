@@ -267,7 +267,7 @@ void t.test('both nodes can lose power between the flush and the response', (t) 
 
 void t.test('members with an older protocol receive whole documents, one at a time', (t) => {
   const c = cluster(['a', 'b'], false);
-  c.protocol = 3;
+  c.protocol = 2;
   for (const host of c.hosts) boot(c, host);
   form(c, c.hosts);
   const [a, b] = c.hosts;

@@ -82,7 +82,7 @@ void t.test('a rule can test which node is the DC', (t) => {
 
 void t.test('a DC whose daemon restarts is no longer the DC', (t) => {
   for (const [protocol, expected] of [
-    [3, 'b'],
+    [8, 'b'],
     [2, 'a'],
   ] as const) {
     const { c, a, b } = pair();

@@ -9,7 +9,7 @@ void t.test(
   'with a 0.1.0 member, a cleanup of one operation clears all failures on all members',
   (t) => {
     for (const [protocol, left] of [
-      [3, [undefined, '3']],
+      [8, [undefined, '3']],
       [2, [undefined, undefined]],
     ] as const) {
       const c = cluster(['a', 'b'], true);

@@ -97,7 +97,7 @@ function checkLoss(t: Test, { protocol, slow, full, lost }: Loss): void {
   t.ok(seen.size > 1, 'power was cut both before and after the responses');
 }
 
-for (const protocol of [6, 5, 4, 3])
+for (const protocol of [10, 8, 2])
   void t.test(
     `acknowledged changes are kept and rejected ones stay absent, version ${protocol}`,
     (t) => {

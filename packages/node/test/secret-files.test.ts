@@ -55,7 +55,7 @@ void t.test('a secret is refused if the members run an older version', (t) => {
   const c = pair();
   const [a] = c.hosts;
   if (a === undefined) throw new Error('a host');
-  c.protocol = 3;
+  c.protocol = 2;
   form(c, c.hosts);
   const answer = ask(c, a, { kind: 'write-secret', isForMembers: true, ...SECRET })();
   t.match(answer, { fault: { message: /older Holdfast/ } });

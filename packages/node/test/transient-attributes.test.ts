@@ -19,10 +19,11 @@ import {
   settle,
 } from './support/cluster.js';
 import { counted, valuesOf } from './support/attribute-values.js';
+import { RING_PROTOCOL_VERSIONS } from '@holdfast/totem';
 
 type Pair = { readonly c: Cluster; readonly a: Host; readonly b: Host };
 
-function pair(protocol = 3): Pair {
+function pair(protocol = RING_PROTOCOL_VERSIONS.newest): Pair {
   const c = cluster(['a', 'b'], true);
   c.protocol = protocol;
   for (const host of c.hosts) boot(c, host);
@@ -129,9 +130,9 @@ void t.test('a new DC restarts the dampening delay and keeps the pending values'
 
 void t.test('an accepted update survives a view change and is applied once', (t) => {
   for (const [before, after] of [
-    [3, 3],
-    [3, 2],
-    [2, 3],
+    [8, 3],
+    [8, 2],
+    [2, 8],
   ] as const) {
     const { c, a, b } = pair(before);
     ask(c, a, set('count', '5'));
@@ -186,7 +187,7 @@ void t.test('a 0.1.0 member receives only updates that it can store', (t) => {
   t.notOk(said.some((text) => /attribute-|value\+\+|secret/.test(text)));
   const key = { kind: 'attribute.query', of: attributesHere(a.machine.controller) };
   t.equal(key.of.nodes.get(nodeName('a'))?.unpublishedAttributes?.['key'], 'secret');
-  c.protocol = 3;
+  c.protocol = RING_PROTOCOL_VERSIONS.newest;
   form(c, c.hosts);
   t.equal(
     attributesHere(b.machine.controller).nodes.get(nodeName('a'))?.unpublishedAttributes?.['key'],

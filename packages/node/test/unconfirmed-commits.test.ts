@@ -227,7 +227,7 @@ void t.test('the other members roll back while an older daemon is the DC', (t) =
   const { c, hosts } = running();
   const [a, b, third] = hosts;
   checkCommitted(t, commitConfirmed(c, b, configuration('old', 'new'), MINUTE));
-  c.protocol = 3;
+  c.protocol = 2;
   form(c, hosts);
   // Simulate a daemon that does not support `commit confirmed`.
   a.machine.controller.wallOffsetMs = 0;
@@ -241,7 +241,7 @@ void t.test('no rollback timer is set before the members have agreed on the view
   const { c, hosts } = running();
   const [, b] = hosts;
   checkCommitted(t, commitConfirmed(c, b, configuration('old', 'new'), MINUTE));
-  c.protocol = 3;
+  c.protocol = 2;
   beginView(c, hosts);
   c.time += 2 * MINUTE;
   t.equal(controllerDeadline(b.machine.controller), undefined);
@@ -263,7 +263,7 @@ void t.test('an existing ACL reference to a resource does not prevent its rollba
 
 void t.test('the change is refused if a member cannot roll it back', (t) => {
   const { c, hosts } = running();
-  c.protocol = 3;
+  c.protocol = 2;
   form(c, hosts);
   const answer = commitConfirmed(c, hosts[0], configuration('old', 'new'), MINUTE);
   t.match(answer, { fault: { code: 'refused', message: /older version of Holdfast/ } });

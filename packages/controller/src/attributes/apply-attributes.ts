@@ -9,9 +9,9 @@ import type { ClusterCommand } from '../commands.ts';
 import { confirmUnfencingRecord } from '../fencing/unfencing.ts';
 import { mirrorAttributes } from '../operations/local-operations.ts';
 import type { ControllerState } from '../state.ts';
-import { FORGETTING_PROTOCOL } from '../command-codec.ts';
 import { applySafeModeEnd } from '../safe-mode.ts';
 import { applyResignation } from '../dc/resignation.ts';
+import { hasMemberBefore } from '../releases.ts';
 
 export function applyAttributeCommand(
   state: ControllerState,
@@ -55,7 +55,7 @@ function countedAnew(
       return setAttributeAtOnce(replica, command.node, command.name, command.value);
     case 'attribute-change':
       return changeAttributes(replica, command.change, {
-        keepsDeletedNames: protocol < FORGETTING_PROTOCOL,
+        keepsDeletedNames: hasMemberBefore({ protocol }, '0.4.0'),
       });
     case 'attribute-publish':
       return publishDampenedAttributes(replica, command.due);

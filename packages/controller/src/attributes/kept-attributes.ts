@@ -9,11 +9,11 @@ import {
 } from '@holdfast/attributes';
 import type { NodeName } from '@holdfast/base';
 import type { ViewOffer } from '../commands.ts';
-import { FIRST_COMMAND_PROTOCOL } from '../command-codec.ts';
 import { emitEffect } from '../emit-effects.ts';
 import type { ControllerState } from '../state.ts';
 import type { ReplicatedState } from '../view/replica.ts';
 import { repeatableChanges } from './accepted-changes.ts';
+import { hasMemberBefore } from '../releases.ts';
 
 /** Returns whether an attribute describes the daemon itself and therefore must not survive a daemon restart. */
 function isOfDaemon(name: string): boolean {
@@ -73,7 +73,7 @@ export function joinOfferAttributes(
 ): TransientNodeAttributes {
   const offered = transientNodeAttributesOf({ ...attributes?.values, transientAttributes });
   // Members running 0.1.0 would not accept restored attributes.
-  if (restored === undefined || protocol === FIRST_COMMAND_PROTOCOL) return offered;
+  if (restored === undefined || hasMemberBefore({ protocol }, '0.2.0')) return offered;
   const known = incarnations.get(name);
   if (known === undefined) return restored.values;
   const state = nodes.get(name);

@@ -10,7 +10,6 @@ import {
   type XmlElement,
 } from '@holdfast/cib';
 import { statusTimeText } from '@holdfast/status';
-import { BATCH_PROTOCOL } from '../command-codec.ts';
 import type { ConfigurationChangeNote } from '../inputs-and-effects.ts';
 import { type ControllerState, wallClockMs, localNodeName } from '../state.ts';
 import { applyProposedOperation } from '../store/apply-proposals.ts';
@@ -20,6 +19,7 @@ import { multicastCibProposal, PROPOSALS_MAX } from './gathering.ts';
 import { forgottenNodeRefusal } from './known-nodes.ts';
 import { refuseOperatorRequest } from './proposals.ts';
 import { newerIdRefusal } from '../view/older-names.ts';
+import { hasMemberBefore } from '../releases.ts';
 
 /** Proposes a complete document. It is rejected unless it is based on the committed version. */
 export function proposeReplacement(
@@ -62,7 +62,7 @@ export function proposeOperation(
   { operation, user, note }: Author & { readonly operation: ProposedCibOperation },
   now: Instant,
 ): void {
-  if (state.protocol < BATCH_PROTOCOL) {
+  if (hasMemberBefore(state, '0.2.0')) {
     if (!mayPropose(state, id, note)) return;
     state.waiting.set(id, { kind: 'operation', operation, user, isProposed: false, attempts: 1 });
     return;
@@ -97,7 +97,7 @@ export function proposeOwnOperation(
   now: Instant,
 ): void {
   const user = 'holdfast';
-  if (state.protocol < BATCH_PROTOCOL) {
+  if (hasMemberBefore(state, '0.2.0')) {
     const applied = applyProposedOperation(state.store.root, operation, true);
     if (applied.ok) multicastPatch(state, id, { root: applied.value, user }, now);
     return;
@@ -144,7 +144,7 @@ function mayPropose(
   id: string,
   note: ConfigurationChangeNote = {},
 ): boolean {
-  if (note.confirmWithinMs !== undefined && state.protocol < BATCH_PROTOCOL) {
+  if (note.confirmWithinMs !== undefined && hasMemberBefore(state, '0.2.0')) {
     const text =
       'a member is running an older version of Holdfast that cannot roll back a change automatically; commit without "confirmed", or upgrade every node first';
     refuseOperatorRequest(state, id, 'refused', text);
@@ -234,7 +234,7 @@ function proposalOrigin(
   const writtenAt = statusTimeText(new Date(wallMs));
   const origin = { id, base: baseOf(state), user, origin: localNodeName(state), writtenAt };
   // Older members would not update the CIB attributes that are derived from the remaining fields.
-  if (protocol < BATCH_PROTOCOL) return origin;
+  if (hasMemberBefore({ protocol }, '0.2.0')) return origin;
   const isSafe = view.kind === 'agreed' && view.authoritative;
   return {
     ...origin,

@@ -4,7 +4,6 @@
  * received the request.
  */
 import { type Instant, instantAfter, milliseconds } from '@holdfast/base';
-import { BATCH_PROTOCOL } from '../command-codec.ts';
 import { logEvent } from '../emit-effects.ts';
 import { type ControllerState, isDc } from '../state.ts';
 import {
@@ -19,6 +18,7 @@ import {
 } from './change-requests.ts';
 import { confirmationDueAt } from './confirmation-time.ts';
 import { answerOperatorRequest } from './proposals.ts';
+import { hasMemberBefore } from '../releases.ts';
 
 /** The retry interval for a rollback, which can fail if a member cannot write to its disk. */
 const AGAIN = milliseconds(5000);
@@ -36,7 +36,7 @@ export function undoDeadline(state: ControllerState): Instant | undefined {
   if (view.kind !== 'agreed' || !view.isCounted) return undefined;
   // An older DC does not support rollbacks. In that case every member proposes the same rollback, and the first one
   // takes effect.
-  const isOurs = isDc(state) || protocol < BATCH_PROTOCOL;
+  const isOurs = isDc(state) || hasMemberBefore({ protocol }, '0.2.0');
   if (!isOurs || !mayChangeConfiguration(state)) return undefined;
   const { undoAskedAt } = state.transitionRunner;
   const due = confirmationDueAt(state, untilMs);

@@ -10,10 +10,10 @@
  * together. Sent individually, each would take a token rotation and wake every member.
  */
 import { earliestInstant, type Instant, instantAfter, milliseconds } from '@holdfast/base';
-import { GATHERING_PROTOCOL } from '../command-codec.ts';
 import type { ClusterCommand } from '../commands.ts';
 import { multicastClusterCommand } from '../emit-effects.ts';
 import { type CibProposalBatch, type ControllerState, isDc } from '../state.ts';
+import { hasMemberBefore } from '../releases.ts';
 
 /** Maximum number of pending proposals. Further requests are told to try again. */
 export const PROPOSALS_MAX = 256;
@@ -43,7 +43,7 @@ export function gatherProposals(
 ): boolean {
   const count = Math.min(proposals.length + state.proposals.length, PROPOSALS_MAX);
   const isAlone = count < 2 || state.proposals.length >= count;
-  if (state.protocol < GATHERING_PROTOCOL || isAlone) return false;
+  if (hasMemberBefore(state, '0.2.0') || isAlone) return false;
   const wantedMs = GATHERING_FACTOR * (now - since) + GATHERING_MS_EACH * count;
   const waitMs = Math.min(wantedMs, GATHERING_MS_MAX);
   state.gathering = { count, until: instantAfter(now, milliseconds(waitMs)), isEndSaid: false };

@@ -3,12 +3,12 @@
  * administrator has reviewed them.
  */
 import type { ClusterCommand } from '../commands.ts';
-import { BATCH_PROTOCOL } from '../command-codec.ts';
 import { multicastClusterCommand } from '../emit-effects.ts';
 import type { ControllerState } from '../state.ts';
 import { stepReplicatedCibStore as stepStore } from '../store/cib-store.ts';
 import { answerOperatorRequest } from './proposals.ts';
 import { handleReplicatedCibEffects } from './store-effects.ts';
+import { hasMemberBefore } from '../releases.ts';
 
 type LostConfigurationCommand = ClusterCommand & { kind: `lost-configuration${string}` };
 
@@ -17,7 +17,7 @@ type LostConfigurationCommand = ClusterCommand & { kind: `lost-configuration${st
  * configurations.
  */
 export function tellLostConfiguration(state: ControllerState, text: string): void {
-  if (state.protocol >= BATCH_PROTOCOL)
+  if (!hasMemberBefore(state, '0.2.0'))
     multicastClusterCommand(state, { kind: 'lost-configuration', text });
 }
 
@@ -34,7 +34,7 @@ export function applyLostConfiguration(
 
 /** Marks the replaced configurations as reviewed, which clears the warning on all nodes. */
 export function seeLostConfigurations(state: ControllerState, id: string): void {
-  if (state.protocol >= BATCH_PROTOCOL)
+  if (!hasMemberBefore(state, '0.2.0'))
     multicastClusterCommand(state, { kind: 'lost-configuration-seen' });
   else applyLostConfiguration(state, { kind: 'lost-configuration-seen' });
   answerOperatorRequest(state, id, { kind: 'outcome', text: 'noted' });

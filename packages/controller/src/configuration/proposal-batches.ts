@@ -3,7 +3,6 @@
  * are then either committed on all members at the same point in the message order, or rejected on all members.
  */
 import type { Instant, NodeId } from '@holdfast/base';
-import { BATCH_PROTOCOL, ONE_FLUSH_PROTOCOL } from '../command-codec.ts';
 import type { ClusterCommand } from '../commands.ts';
 import { logEvent, multicastClusterCommand } from '../emit-effects.ts';
 import {
@@ -16,7 +15,6 @@ import {
 import type { CibProposalRefusal, RefusedCibProposal } from '../store/apply-proposals.ts';
 import { stepReplicatedCibStore as stepStore, replicatedCibVersion } from '../store/cib-store.ts';
 import type { CibBranch } from '../store/lineage.ts';
-import { hasOlderMembers } from '../view/older-members.ts';
 import { decodeProposalRefusal, encodeProposalRefusal } from '../view/older-refusals.ts';
 import type { CibProposal } from '../store/store-inputs-and-effects.ts';
 import { noteConfirmationTime } from './confirmation-time.ts';
@@ -25,6 +23,7 @@ import { noteChangesAtRisk } from './lost-changes.ts';
 import { answerStoredChanges, refuseOperatorRequest } from './proposals.ts';
 import { handleReplicatedCibEffects } from './store-effects.ts';
 import { readCibVersionText } from './version-text.ts';
+import { hasMemberBefore } from '../releases.ts';
 
 /**
  * Maximum number of attempts for an operation. With older members, an operation is proposed again if another change
@@ -55,7 +54,7 @@ export function beginNextBatch(state: ControllerState, now: Instant): void {
  * same point in the message order on every member. With older members, proposals are prepared one at a time.
  */
 function prepareNextBatch(state: ControllerState, now: Instant): void {
-  const isBatched = state.protocol >= BATCH_PROTOCOL;
+  const isBatched = !hasMemberBefore(state, '0.2.0');
   while (state.batch === undefined) {
     const proposals = state.proposals.splice(0, isBatched ? PROPOSALS_MAX : 1);
     const [first] = proposals;
@@ -64,7 +63,7 @@ function prepareNextBatch(state: ControllerState, now: Instant): void {
     state.batch = { id, proposals, since: now, prepared: new Map() };
     const about = { id, proposals: proposals.map(({ proposal }) => proposal) };
     // Older members do not report when they have removed a rejected change from disk.
-    const isKept = state.protocol >= ONE_FLUSH_PROTOCOL && hasEveryDiskTerm(state);
+    const isKept = !hasMemberBefore(state, '0.2.0') && hasEveryDiskTerm(state);
     const effects = stepStore(state.store, {
       kind: 'propose',
       isKept,
@@ -90,7 +89,7 @@ function prepareNextBatch(state: ControllerState, now: Instant): void {
  */
 function branchOf(state: ControllerState): CibBranch | undefined {
   const { view, store, agreedAtMs } = state;
-  if (view.kind !== 'agreed' || hasOlderMembers(state)) return undefined;
+  if (view.kind !== 'agreed' || hasMemberBefore(state, '0.3.0')) return undefined;
   const term = view.authoritative ? store.term : undefined;
   return { id: `${view.id}-${agreedAtMs.toString(36)}`, term };
 }
@@ -137,7 +136,8 @@ function decideOnBatch(state: ControllerState, now: Instant): void {
   }
   // Commit only after every member has stored the term. If only one member had stored it, a change committed in that
   // term would, after a power loss, override a term started by the other members.
-  if (protocol < ONE_FLUSH_PROTOCOL || hasEveryDiskTerm(state)) commitBatch(state, batch, now);
+  if (hasMemberBefore({ protocol }, '0.2.0') || hasEveryDiskTerm(state))
+    commitBatch(state, batch, now);
 }
 
 const MEMBERS_DIFFER =
@@ -178,7 +178,8 @@ function refuseBatch(
   const { view, protocol } = state;
   state.batch = undefined;
   handleReplicatedCibEffects(state, stepStore(state.store, { kind: 'discard', id: batch.id }));
-  const disks = view.kind === 'agreed' && protocol >= ONE_FLUSH_PROTOCOL ? view.members : [];
+  const disks =
+    view.kind === 'agreed' && !hasMemberBefore({ protocol }, '0.2.0') ? view.members : [];
   for (const { proposal } of batch.proposals)
     refuseProposal(state, batch.proposals, { id: proposal.id, ...refusal }, disks);
   prepareNextBatch(state, now);

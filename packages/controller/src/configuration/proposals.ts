@@ -5,9 +5,9 @@ import { emitEffect, multicastClusterCommand } from '../emit-effects.ts';
 import type { OperatorAnswer, OperatorRequestFault } from '../inputs-and-effects.ts';
 import { type ControllerState, isDc, nodeNameOf } from '../state.ts';
 import { stepReplicatedCibStore as stepStore, replicatedCibVersion } from '../store/cib-store.ts';
-import { hasOlderMembers } from '../view/older-members.ts';
 import { absentNodeNames, absentNodeVotes, partitionRulesOf } from '../view/votes.ts';
 import { handleReplicatedCibEffects } from './store-effects.ts';
+import { hasMemberBefore } from '../releases.ts';
 
 /** Responds to every request whose change is stored on the disk of every member. */
 export function answerStoredChanges(state: ControllerState): void {
@@ -96,7 +96,9 @@ export function beginTermIfAllowed(state: ControllerState): void {
  */
 function nextTerm(state: ControllerState, ringSeq: number): number {
   const next = state.store.term + 1;
-  return state.config.names.size > 2 && !hasOlderMembers(state) ? Math.max(next, ringSeq) : next;
+  return state.config.names.size > 2 && !hasMemberBefore(state, '0.3.0')
+    ? Math.max(next, ringSeq)
+    : next;
 }
 
 export function onBeginTerm(state: ControllerState, term: number): void {

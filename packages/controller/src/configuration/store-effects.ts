@@ -3,10 +3,10 @@ import { instantAfter, type Instant, milliseconds } from '@holdfast/base';
 import { formatCibVersion } from '@holdfast/cib';
 import { needsCibStoreRetry, stepReplicatedCibStore as stepStore } from '../store/cib-store.ts';
 import type { ReplicatedCibStoreEffect } from '../store/store-inputs-and-effects.ts';
-import { ONE_FLUSH_PROTOCOL } from '../command-codec.ts';
 import { holdPreparedChange } from '../dc/scheduler-calls.ts';
 import type { ControllerState } from '../state.ts';
 import { emitEffect, multicastClusterCommand } from '../emit-effects.ts';
+import { hasMemberBefore } from '../releases.ts';
 
 /** How long to wait before retrying a failed disk write. */
 const STORE_AGAIN = milliseconds(1000);
@@ -42,7 +42,7 @@ export function handleReplicatedCibEffects(
         break;
       case 'discarded':
         // Older members do not expect this report.
-        if (state.protocol >= ONE_FLUSH_PROTOCOL) multicastClusterCommand(state, effect);
+        if (!hasMemberBefore(state, '0.2.0')) multicastClusterCommand(state, effect);
         break;
       case 'refused':
         // The node that made the proposal responds to the client.

@@ -24,7 +24,7 @@ import {
   membersWithoutStoredTerm,
   nodeNameOf,
 } from '../state.ts';
-import { hasOlderMembers } from '../view/older-members.ts';
+import { hasMemberBefore } from '../releases.ts';
 
 type AgreedView = ControllerState['view'] & { readonly kind: 'agreed' };
 
@@ -33,7 +33,8 @@ const DISK_WAIT_MAX = milliseconds(10_000);
 
 export function isTermAwaited(state: ControllerState): boolean {
   const { view, transitionRunner } = state;
-  if (view.kind !== 'agreed' || !hasOtherMembers(state) || !hasOlderMembers(state)) return false;
+  if (view.kind !== 'agreed' || !hasOtherMembers(state) || !hasMemberBefore(state, '0.3.0'))
+    return false;
   if (view.authoritative) return termStorageDeadline(state) !== undefined;
   return transitionRunner.termAsked === view.id;
 }
@@ -68,7 +69,7 @@ function beginTermStorage(state: ControllerState, { id, members }: AgreedView, n
   const isAnyNew = incarnations.some((each) => !termStorage.incarnations.includes(each));
   const isAnyAbsent = [...config.names.keys()].some((node) => !members.includes(node));
   termStorage.view = id;
-  if (isAnyNew && isAnyAbsent && hasOtherMembers(state) && hasOlderMembers(state)) {
+  if (isAnyNew && isAnyAbsent && hasOtherMembers(state) && hasMemberBefore(state, '0.3.0')) {
     // Continue an unfinished wait from the previous view, so that a node that keeps rejoining cannot prolong the wait.
     if ((termStorage.until ?? now) <= now) termStorage.until = instantAfter(now, DISK_WAIT_MAX);
     return;

@@ -10,7 +10,7 @@ import type {
   ReplicatedFenceProof,
 } from '../commands.ts';
 import type { ReplicatedState } from '../view/replica.ts';
-import { CLOCKS_PROTOCOL } from '../command-codec.ts';
+import { hasMemberBefore, RELEASE_PROTOCOLS } from '../releases.ts';
 
 /** Maximum number of completed fencing operations to keep. When it is exceeded, the older half is discarded. */
 const FENCES_MAX = 500;
@@ -90,7 +90,7 @@ export function countFailedFence(
 export function recordFenceProof(
   state: ReplicatedState,
   proof: ReplicatedFenceProof,
-  protocol = CLOCKS_PROTOCOL,
+  protocol: number = RELEASE_PROTOCOLS['0.4.0'],
 ): void {
   const before = state.proofs.find((each) => keyOf(each) === keyOf(proof));
   const goodAtMs = proof.isGood ? proof.atMs : (before?.goodAtMs ?? null);
@@ -102,7 +102,7 @@ export function recordFenceProof(
       ...proof,
       goodAtMs,
       ...(cycledAtMs !== undefined && { cycledAtMs }),
-      ...(protocol >= CLOCKS_PROTOCOL && orderAfter(state.proofs, proof, before)),
+      ...(!hasMemberBefore({ protocol }, '0.4.0') && orderAfter(state.proofs, proof, before)),
     },
   ]);
 }
@@ -169,7 +169,9 @@ export function missingFenceRecords(
     proofs: mine.proofs.filter((proof) => {
       const other = theirs.proofs.find((each) => keyOf(each) === keyOf(proof));
       if (other === undefined) return true;
-      return protocol < CLOCKS_PROTOCOL ? other.atMs < proof.atMs : orderOf(other) < orderOf(proof);
+      return hasMemberBefore({ protocol }, '0.4.0')
+        ? other.atMs < proof.atMs
+        : orderOf(other) < orderOf(proof);
     }),
   };
 }
@@ -182,7 +184,7 @@ export function mergeFenceRecords(
   state: ReplicatedState,
   news: FenceRecords,
   from: NodeName,
-  protocol = CLOCKS_PROTOCOL,
+  protocol: number = RELEASE_PROTOCOLS['0.4.0'],
 ): void {
   const { fences, proofs } = missingFenceRecords(state, news, from, protocol);
   const all = [...state.fences, ...fences];

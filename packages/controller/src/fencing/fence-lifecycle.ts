@@ -5,7 +5,6 @@
 import type { Instant, NodeName } from '@holdfast/base';
 import { clusterOption } from '@holdfast/cib';
 import { emitFenceAlert } from '../alert-events.ts';
-import { FENCE_ORIGIN_PROTOCOL } from '../command-codec.ts';
 import type { ClusterCommand, FenceHistoryEntry } from '../commands.ts';
 import { completeDcTransitionAction } from '../dc/transition-runner.ts';
 import {
@@ -21,7 +20,6 @@ import {
   pendingFences,
   recordFenceCycle,
 } from './fence-history.ts';
-import { hasOlderMembers } from '../view/older-members.ts';
 import { witnessNodeDown } from '../view/witness.ts';
 import { isNodeProvenDown } from '../view/replica.ts';
 import { type ControllerState, isViewMember, localNodeName, hasOtherMembers } from '../state.ts';
@@ -31,6 +29,7 @@ import { requestLocalFencing } from './fence-request.ts';
 import { fenceLocalNode } from './self-reset.ts';
 import { markFencedNodeDown } from '../operations/unfinished-migrations.ts';
 import { localEventTimeMs } from '../clocks/event-times.ts';
+import { hasMemberBefore } from '../releases.ts';
 
 export function onFenceBegin(
   state: ControllerState,
@@ -111,7 +110,7 @@ function mayContinueFencing(
   { byHand, target }: FenceHistoryEntry,
 ): boolean {
   const { view, quorum, store } = state;
-  if (byHand || isViewMember(state, target) || hasOlderMembers(state)) return true;
+  if (byHand || isViewMember(state, target) || hasMemberBefore(state, '0.3.0')) return true;
   if (clusterOption(store.configuration, 'no-quorum-policy') === 'ignore') return true;
   return view.kind === 'agreed' && view.isCounted && quorum.quorate;
 }
@@ -129,7 +128,7 @@ export function reassignFence(
   const tried = [...entry.tried, entry.origin];
   const { target, action, id } = entry;
   // No other node can unfence a node that had to do it itself.
-  if (action === 'on' && entry.origin === target && !hasOlderMembers(state)) return false;
+  if (action === 'on' && entry.origin === target && !hasMemberBefore(state, '0.3.0')) return false;
   const device = entry.device ?? undefined;
   const next = chooseFenceExecutor(state, { target, action, device }, tried);
   if (next === undefined || next === target) return false;
@@ -230,7 +229,7 @@ function isTakenOver(
   { outcome }: ClusterCommand & { kind: 'fence-end' },
   entry: FenceHistoryEntry,
 ): boolean {
-  if (state.protocol < FENCE_ORIGIN_PROTOCOL || outcome === 'fenced') return false;
+  if (hasMemberBefore(state, '0.2.0') || outcome === 'fenced') return false;
   return entry.origin !== from && isFenceRunning(state, entry);
 }
 
@@ -315,7 +314,8 @@ function isProofShared(
   provenIn: string | undefined,
 ): boolean {
   const { view, witness, replica } = state;
-  if (hasOlderMembers(state) || (view.kind === 'agreed' && view.id === provenIn)) return true;
+  if (hasMemberBefore(state, '0.3.0') || (view.kind === 'agreed' && view.id === provenIn))
+    return true;
   // The confirmation identifies the member's incarnation, so it cannot be stale.
   if (isViewMember(state, target)) return true;
   return isNodeProvenDown(replica, target) || (!hasOtherMembers(state) && witness.down.has(target));

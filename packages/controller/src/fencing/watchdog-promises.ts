@@ -14,10 +14,10 @@ import { watchdogFencingWaitMs } from '@holdfast/fencing';
 import type { ClusterCommand, ViewOffer } from '../commands.ts';
 import { emitEffect, multicastClusterCommand } from '../emit-effects.ts';
 import { type ControllerState, nodeNameOf } from '../state.ts';
-import { hasOlderMembers } from '../view/older-members.ts';
 import { absentNodeNames, partitionRulesOf } from '../view/votes.ts';
 import type { WatchdogPromise } from '../view/witness-state.ts';
 import { isWitnessed } from '../view/witness.ts';
+import { hasMemberBefore } from '../releases.ts';
 
 /** Returns how long to wait for a lost node to be reset, or null if waiting cannot confirm a reset. */
 export function lostMemberResetMs(state: ControllerState, target: NodeName): number | null {
@@ -109,7 +109,7 @@ export function judgeAbsentPromises(
   state: ControllerState,
   offers: ReadonlyMap<NodeId, ViewOffer>,
 ): void {
-  if (hasOlderMembers(state)) return;
+  if (hasMemberBefore(state, '0.3.0')) return;
   // Process the offers again, because this member may have been ignoring quorum until it installed the snapshot.
   for (const [id, offer] of offers) onOfferedPromise(state, id, offer);
   for (const name of absentNodeNames(state)) {
@@ -136,8 +136,8 @@ export function trackWatchdogPromises(state: ControllerState): void {
   const isCounted = view.kind === 'agreed' && view.isCounted;
   if (isCounted && quorum.quorate) engageWatchdog(state);
   if (isQuorumIgnored(state) || isIgnoringPrepared(state)) witness.watchdogs.clear();
-  else if (isCounted && hasOlderMembers(state)) assumeMemberPromises(state);
-  if (view.kind === 'agreed' && !hasOlderMembers(state)) announceOwnPromise(state);
+  else if (isCounted && hasMemberBefore(state, '0.3.0')) assumeMemberPromises(state);
+  if (view.kind === 'agreed' && !hasMemberBefore(state, '0.3.0')) announceOwnPromise(state);
   trackWatchdogWaits(state);
 }
 

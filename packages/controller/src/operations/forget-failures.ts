@@ -4,7 +4,6 @@
 import type { Instant, NodeName } from '@holdfast/base';
 import type { ResourceHistory } from '@holdfast/cib';
 import type { ClusterCommand } from '../commands.ts';
-import { ATTRIBUTES_PROTOCOL } from '../command-codec.ts';
 import { completeDcTransitionAction } from '../dc/transition-runner.ts';
 import { emitEffect, multicastClusterCommand } from '../emit-effects.ts';
 import { countLiftedBan } from '../failure-bans.ts';
@@ -17,6 +16,7 @@ import { clearLocalHistory, mirrorAttributes } from './local-operations.ts';
 import { isFailedOperation, resourceBaseName } from './operation-history.ts';
 import { eraseHistorySafely } from './unfinished-migrations.ts';
 import { releaseRefreshedLocks } from './shutdown-locks.ts';
+import { hasMemberBefore } from '../releases.ts';
 
 type CleanupRequest = OperatorRequest & { kind: 'cleanup' };
 type CleanupCommand = ClusterCommand & { kind: 'cleanup' };
@@ -36,7 +36,7 @@ function cleanupCommands(
   const all = { kind: 'cleanup', resource, node } as const;
   // Older members would also clear the failures of other operations, so in a mixed-version cluster every member clears
   // them, for consistency.
-  const isKnown = state.protocol >= ATTRIBUTES_PROTOCOL;
+  const isKnown = !hasMemberBefore(state, '0.2.0');
   const only = operation !== undefined && isKnown ? { operation } : {};
   if (!isOnlyFailed) return [{ ...all, ...only }];
   const isMeant = (record: ResourceHistory): boolean =>

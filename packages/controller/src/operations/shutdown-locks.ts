@@ -8,8 +8,8 @@ import { type NodeName, OCF } from '@holdfast/base';
 import type { CibNodeState, CibStatus } from '@holdfast/cib';
 import type { ClusterCommand, ShutdownLock } from '../commands.ts';
 import { type ControllerState, isViewMember } from '../state.ts';
-import { hasOlderMembers } from '../view/older-members.ts';
 import { isFailedOperation } from './operation-history.ts';
+import { hasMemberBefore } from '../releases.ts';
 
 export function releaseShutdownLocks(
   { replica }: ControllerState,
@@ -26,7 +26,8 @@ export function trackShutdownLock(
   { action, entry }: Pick<ClusterCommand & { kind: 'result' }, 'action' | 'entry'>,
 ): void {
   const { resource, agent, task, shutdownLock: since } = action;
-  const isLocking = since !== undefined && !isFailedOperation(entry) && !hasOlderMembers(state);
+  const isLocking =
+    since !== undefined && !isFailedOperation(entry) && !hasMemberBefore(state, '0.3.0');
   if (isLocking || task === 'start' || (task === 'monitor' && entry.rc === OCF.ok))
     releaseShutdownLocks(state, (lock) => lock.resource === resource);
   if (isLocking)

@@ -6,7 +6,6 @@
  * all members merge the offers.
  */
 import type { NodeId } from '@holdfast/base';
-import { TICKET_PROTOCOL } from '../command-codec.ts';
 import type { ClusterCommand, ViewOffer } from '../commands.ts';
 import { logEvent, multicastClusterCommand } from '../emit-effects.ts';
 import { type ControllerState, nodeNameOf } from '../state.ts';
@@ -20,6 +19,7 @@ import {
   ticketValueKey,
   withTicketChange,
 } from './ticket-values.ts';
+import { hasMemberBefore } from '../releases.ts';
 
 type Offers = ReadonlyMap<NodeId, ViewOffer>;
 
@@ -50,7 +50,7 @@ export function applyTicketCommand(
  * holds no ticket at all, because a revocation could not reach that member.
  */
 export function mergeOfferedTickets(state: ControllerState, offers: Offers): void {
-  const isSupported = state.protocol >= TICKET_PROTOCOL;
+  const isSupported = !hasMemberBefore(state, '0.3.0');
   const newestTerm = Math.max(...[...offers.values()].map(({ term }) => term));
   const sender = chooseSnapshotSender(offers);
   const copies = [...offers]
@@ -85,7 +85,7 @@ function setTicketValues(
   const { replica } = state;
   const before = new Map(replica.tickets.map((each) => [each.id, each]));
   replica.ticketValues = values;
-  replica.tickets = state.protocol >= TICKET_PROTOCOL ? ticketStatesOf(values) : [];
+  replica.tickets = hasMemberBefore(state, '0.3.0') ? [] : ticketStatesOf(values);
   const after = new Map(replica.tickets.map((each) => [each.id, each]));
   for (const id of new Set([...before.keys(), ...after.keys()]))
     for (const [flag, set, cleared] of FLAGS) {

@@ -1,13 +1,13 @@
 /** Validates a request to change a ticket, and responds when every member has applied the change. */
 import { fail, type Instant, type NodeId, ok, type Result } from '@holdfast/base';
 import { cibElementId, clusterOption, isCibNodeDown, parseBoolean } from '@holdfast/cib';
-import { TICKET_PROTOCOL } from '../command-codec.ts';
 import { answerOperatorRequest, refuseOperatorRequest } from '../configuration/proposals.ts';
 import { multicastClusterCommand } from '../emit-effects.ts';
 import type { OperatorRequest, OperatorRequestFault } from '../inputs-and-effects.ts';
 import { type ControllerState, localNodeName, wallClockMs } from '../state.ts';
 import { absentNodeNames } from '../view/votes.ts';
 import { type TicketChange, withTicketChange } from './ticket-values.ts';
+import { hasMemberBefore } from '../releases.ts';
 
 type TicketRequest = OperatorRequest & { kind: 'change-ticket' };
 type Values = TicketChange['values'];
@@ -112,7 +112,7 @@ function obstacleTo(
   const { ticket, values } = change;
   if (view.kind !== 'agreed' || !view.isCounted)
     return { code: 'not-ready', message: 'the membership is changing; try again in a moment' };
-  if (protocol < TICKET_PROTOCOL) {
+  if (hasMemberBefore({ protocol }, '0.3.0')) {
     const message = `ticket ${ticket} cannot be changed, and no ticket is granted, while a member is running an older version of Holdfast; upgrade every node`;
     return { code: 'refused', message };
   }

@@ -6,21 +6,17 @@
  * the later ring, and the DC waits for the term to be written to the members' disks (`dc/term-wait.ts`). No other ring
  * needs these measures.
  */
-import { TERM_RING_PROTOCOL, WITNESS_PROTOCOL } from '../command-codec.ts';
 import type { ClusterCommand, ViewOffer } from '../commands.ts';
 import { type ControllerState, hasOtherMembers } from '../state.ts';
-
-export function hasOlderMembers({ protocol }: ControllerState): boolean {
-  return protocol < WITNESS_PROTOCOL;
-}
+import { hasMemberBefore } from '../releases.ts';
 
 export function isSafeForOlderMembers(state: ControllerState, { kind }: ClusterCommand): boolean {
-  if (!hasOlderMembers(state)) return false;
+  if (!hasMemberBefore(state, '0.3.0')) return false;
   return kind === 'snapshot' || (kind === 'begin-term' && hasOtherMembers(state));
 }
 
 /** Returns the tie-breaker field of the offer. Version 0.1.0 ignores it, so rings with such members omit it. */
 export function termRingOffer(state: ControllerState): Pick<ViewOffer, 'termRingSeq'> {
-  const isCounted = hasOlderMembers(state) && state.protocol >= TERM_RING_PROTOCOL;
+  const isCounted = hasMemberBefore(state, '0.3.0') && !hasMemberBefore(state, '0.2.0');
   return isCounted ? { termRingSeq: state.replica.termRingSeq } : {};
 }

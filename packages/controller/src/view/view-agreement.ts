@@ -6,16 +6,10 @@
  * 4. The view is agreed.
  */
 import { mergeAttributeSettings, transientNodeAttributesOf } from '@holdfast/attributes';
-import { type Instant, type NodeId } from '@holdfast/base';
+import type { Instant, NodeId } from '@holdfast/base';
 import { formatCibVersion } from '@holdfast/cib';
 import { isCibStored, replicatedCibVersion } from '../store/cib-store.ts';
-import {
-  type ClusterCommandEnvelope,
-  type ViewOffer,
-  type ReplicaSnapshot,
-  type ViewId,
-} from '../commands.ts';
-import { FIRST_COMMAND_PROTOCOL, RESTARTS_PROTOCOL } from '../command-codec.ts';
+import type { ClusterCommandEnvelope, ViewOffer, ReplicaSnapshot, ViewId } from '../commands.ts';
 import { repeatAcceptedChanges } from '../attributes/accepted-changes.ts';
 import { joinOfferAttributes } from '../attributes/kept-attributes.ts';
 import { mirrorAttributes } from '../operations/local-operations.ts';
@@ -37,7 +31,7 @@ import {
 } from '../fencing/watchdog-promises.ts';
 import { termOfLastChange } from '../store/lineage.ts';
 import { carryProofsOver } from '../fencing/fence-results.ts';
-import { hasOlderMembers, termRingOffer } from './older-members.ts';
+import { termRingOffer } from './older-members.ts';
 import { chooseSnapshotSender } from './snapshot-sender.ts';
 import { installSnapshot, snapshotOf } from './snapshots.ts';
 import { forgetRingMembers, judgeAbsentNodes, testimonyOf } from './witness.ts';
@@ -46,6 +40,7 @@ import { withCurrentUnfencing } from '../fencing/unfencing.ts';
 import { mergeOfferedTickets, ticketOffer } from '../tickets/replicate-tickets.ts';
 import { recordSafeModeOffers } from '../safe-mode.ts';
 import { adoptEventAges, eventAgesOffer } from '../clocks/event-times.ts';
+import { hasMemberBefore, RELEASE_PROTOCOLS } from '../releases.ts';
 
 function viewId(ringId: ViewMembership['ringId']): ViewId {
   return `${ringId.representative}.${ringId.seq}`;
@@ -61,7 +56,7 @@ export function onViewMembership(
   forgetRingMembers(state, membership, now);
   carryProofsOver(state, membership, viewId(membership.ringId));
   state.previous = previousOf(state);
-  state.protocol = membership.protocol ?? FIRST_COMMAND_PROTOCOL;
+  state.protocol = membership.protocol ?? RELEASE_PROTOCOLS['0.1.0'];
   discardProposals(state);
   abandonDcTransition(state);
   state.stored.clear();
@@ -101,7 +96,7 @@ export function onViewMembership(
     ...hostOffer(state),
     knownSbd: Object.fromEntries(state.replica.sbd),
     ...termRingOffer(state),
-    ...(hasOlderMembers(state)
+    ...(hasMemberBefore(state, '0.3.0')
       ? {}
       : { hasChangeInTerm: termOfLastChange(state.store.root) === state.store.term }),
     testimony: testimonyOf(state),
@@ -221,7 +216,7 @@ export function agreeOnView(
   takeOverOperations(state, view.offers, now);
   mergeOfferedTickets(state, view.offers);
   adoptEventAges(state, view.offers, now);
-  if (hasOlderMembers(state)) replica.shutdownLocks = [];
+  if (hasMemberBefore(state, '0.3.0')) replica.shutdownLocks = [];
   state.view = {
     kind: 'agreed',
     id: view.id,
@@ -254,7 +249,7 @@ export function agreeOnView(
  * 0.1.0 does not check for restarts.
  */
 function hasStayed(state: ControllerState, id: NodeId, offer: ViewOffer | undefined): boolean {
-  if (offer === undefined || state.protocol < RESTARTS_PROTOCOL) return offer !== undefined;
+  if (offer === undefined || hasMemberBefore(state, '0.2.0')) return offer !== undefined;
   return state.replica.incarnations.get(nodeNameOf(state, id)) === offer.incarnation;
 }
 

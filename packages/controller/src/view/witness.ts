@@ -12,7 +12,6 @@
  */
 import type { Instant, NodeId, NodeName } from '@holdfast/base';
 import { clusterOption, isCibNodeDaemonStopped } from '@holdfast/cib';
-import { WITNESS_PROTOCOL } from '../command-codec.ts';
 import type { ViewOffer } from '../commands.ts';
 import { logEvent } from '../emit-effects.ts';
 import type { ViewMembership } from '../inputs-and-effects.ts';
@@ -20,6 +19,7 @@ import { cibNodeRef, type ControllerState, nodeNameOf } from '../state.ts';
 import { isNodeProvenDown, markNodeDown } from './replica.ts';
 import { configuredNodeVotes, partitionRulesOf } from './votes.ts';
 import type { StoppedNodes, Testimony } from './witness-state.ts';
+import { hasMemberBefore } from '../releases.ts';
 
 type Offers = ReadonlyMap<NodeId, ViewOffer>;
 
@@ -111,7 +111,7 @@ export function judgeAbsentNodes(state: ControllerState, offers: Offers): void {
     if (offers.has(id)) {
       state.witness.departing.delete(name);
       forgetStoppedNode(state, name);
-    } else if (state.protocol < WITNESS_PROTOCOL) adoptReplicaRecord(state, name);
+    } else if (hasMemberBefore(state, '0.3.0')) adoptReplicaRecord(state, name);
     else judgeAbsentNode(state, offers, name);
   }
 }

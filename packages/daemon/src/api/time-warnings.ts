@@ -1,6 +1,6 @@
 /** The status warnings that concern clocks, deadlines and the time zone. */
 import { describeCibFault, localDateExpression, verifyRuleTimeZone } from '@holdfast/cib';
-import { CLOCKS_PROTOCOL, confirmationDueAt, type ControllerState } from '@holdfast/controller';
+import { confirmationDueAt, type ControllerState, hasMemberBefore } from '@holdfast/controller';
 import type { NodeDriver } from '../node/driver.ts';
 import { unconfirmedCommitWarnings } from './versions.ts';
 import { memberCertificateWarnings } from '../members/certificate-reports.ts';
@@ -23,7 +23,7 @@ export function timeWarnings(
 
 function timeZoneWarnings({ store, protocol, view }: ControllerState): readonly string[] {
   const { timeZone = 'UTC' } = store.configuration;
-  const hasOlderMembers = view.kind === 'agreed' && protocol < CLOCKS_PROTOCOL;
+  const hasOlderMembers = view.kind === 'agreed' && hasMemberBefore({ protocol }, '0.4.0');
   if (hasOlderMembers && timeZone !== 'UTC' && localDateExpression(store.root) !== undefined)
     return [
       `a member that runs 0.3.0 or earlier evaluates date rules in UTC instead of ${timeZone} while it is the DC; upgrade Holdfast on every node`,

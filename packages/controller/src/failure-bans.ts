@@ -21,7 +21,8 @@ import {
 } from './operations/resource-dependencies.ts';
 import { backoffMs, retryKey } from './retries.ts';
 import { isSchedulingSuspended } from './safe-mode.ts';
-import { type BanRetries, type ControllerState, wallClockMs } from './state.ts';
+import { type ControllerState, wallClockMs } from './state.ts';
+import type { BanRetries } from './view/view-state.ts';
 
 const FIRST_DELAY_MS = 10_000;
 const SHORTEST_DELAY_MS = 1000;
@@ -39,7 +40,7 @@ export function noteResultForBans(
   entry: HistoryEntry,
   now: Instant,
 ): void {
-  const { banRetries } = state;
+  const { banRetries } = state.agreement;
   const key = retryKey(where.node, where.resource);
   const known = banRetries.get(key);
   // The rest of the transition may take long.
@@ -50,7 +51,11 @@ export function noteResultForBans(
   banRetries.set(key, { ...where, count: isInRow ? known.count : 0, lastAt: now });
 }
 
-export function countLiftedBan({ banRetries }: ControllerState, where: Place, now: Instant): void {
+export function countLiftedBan(
+  { agreement: { banRetries } }: ControllerState,
+  where: Place,
+  now: Instant,
+): void {
   const key = retryKey(where.node, where.resource);
   banRetries.set(key, { ...where, count: (banRetries.get(key)?.count ?? 0) + 1, lastAt: now });
 }
@@ -84,8 +89,8 @@ export function upcomingBanRetries(
     .map(({ resource, node, at }) => ({ resource, node, inMs: at - now }));
 }
 
-function isDecisionCurrent({ transitionRunner }: ControllerState): boolean {
-  const { phase, dirty, rerunReason, isConfigurationNew, failures } = transitionRunner;
+function isDecisionCurrent({ transitionRunner, scheduling: { dirty } }: ControllerState): boolean {
+  const { phase, rerunReason, isConfigurationNew, failures } = transitionRunner;
   const isOutdated = dirty !== undefined || rerunReason !== undefined || isConfigurationNew;
   return !isOutdated && failures === 0 && (phase.kind === 'idle' || phase.kind === 'walking');
 }
@@ -96,7 +101,7 @@ function isDecisionCurrent({ transitionRunner }: ControllerState): boolean {
  */
 function plannedRetries(state: ControllerState, now: Instant): readonly PlannedRetry[] {
   const bans = obstructingBans(state, now).map(({ resource, node, longestDelayMs }) => {
-    const known = state.banRetries.get(retryKey(node, resource));
+    const known = state.agreement.banRetries.get(retryKey(node, resource));
     if (known === undefined) return { resource, node, at: now, delayMs: 0 };
     const delayMs = backoffMs(
       FIRST_DELAY_MS,
@@ -119,7 +124,7 @@ function obstructingBans(state: ControllerState, now: Instant): readonly Failure
   if (isSchedulingSuspended(state) || !hasStoppedAfterFailure(state)) return [];
   const cluster = readClusterStatus(cibSnapshot(state), epochMs(wallClockMs(state, now)));
   const wasRetried = ({ node, resource }: Place): boolean =>
-    (state.banRetries.get(retryKey(node, resource))?.count ?? 0) > 0;
+    (state.agreement.banRetries.get(retryKey(node, resource))?.count ?? 0) > 0;
   const bans = retriableFailureBans(cluster);
   const graph = resourceDependenciesOf(state.store.configuration);
   const needed = new Set<string>();
@@ -152,7 +157,7 @@ function isBusy(state: ControllerState, resource: string): boolean {
       )
       .flatMap(({ action }) => (action.kind === 'resource' ? [action] : [])),
   );
-  return [...unfinished, ...state.underWay.values()].some((each) =>
+  return [...unfinished, ...state.agreement.underWay.values()].some((each) =>
     related.has(topLevelResource(graph, each.resource)),
   );
 }

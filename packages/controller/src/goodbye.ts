@@ -93,9 +93,10 @@ export function watchdogReleaseWait(state: ControllerState): string | undefined 
   if (!state.witness.isEngaged || !resetsWithoutQuorum(state)) return undefined;
   const active = activeResourceNames(ownActiveResources(state));
   // If this partition is a majority, every later quorum includes a member that has received the withdrawal.
+  // While quorum is pending, the arbitrator may still choose a minority.
   const isMajority =
     2 * absentNodeVotes(state) < configuredNodeVotes(state) &&
-    (state.quorum.quorate || !partitionRulesOf(state).allowsMinority);
+    (state.quorum.kind === 'quorate' || !partitionRulesOf(state).allowsMinority);
   if (active.length === 0 || isMajority) return undefined;
   const absent = absentNodeNames(state).filter(
     (name) => !isCibNodeDaemonStopped(state.replica.nodes.get(name)),

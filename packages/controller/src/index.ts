@@ -22,6 +22,7 @@ export type {
   ControllerInput,
   ReplicatedCibDiskEffect,
   OperatorRequest,
+  QuorumReading,
 } from './inputs-and-effects.ts';
 export { withoutMemberMarks } from './store/member-marks.ts';
 export { unconfirmedCommitters, unconfirmedUntilMs } from './store/unconfirmed-commits.ts';
@@ -50,3 +51,4 @@ export {
 export { checkControllerInvariants, checkControllerRuntimeInvariants } from './invariants.ts';
 export { isSchedulingSuspended, SAFE_MODE_GRACE_MS } from './safe-mode.ts';
 export type { SafeModeStart } from './safe-mode-state.ts';
+export { lastVoteCount } from './quorum-status.ts';

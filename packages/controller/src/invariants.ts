@@ -9,9 +9,10 @@ import { checkViewInvariants } from './view/invariants.ts';
 
 /** Checks the invariants that no peer, file or operator can violate. The daemon runs this check after every step. */
 export function checkControllerRuntimeInvariants(state: ControllerState): void {
-  const { view, transitionRunner, replica, config, batch, store } = state;
+  const { view, transitionRunner, replica, config, store } = state;
+  const { batch } = state.ring;
   const kind = transitionRunner.draining.length > 0 ? 'draining' : transitionRunner.phase.kind;
-  if (kind !== 'idle' && (view.kind !== 'agreed' || !view.isCounted))
+  if (kind !== 'idle' && (view.kind !== 'agreed' || state.quorum.kind === 'pending'))
     throw new InvariantError(
       `a transition runs only in a view that is agreed and counted: phase ${kind}, view ${view.kind}`,
     );
@@ -39,8 +40,12 @@ export function checkControllerInvariants(state: ControllerState): void {
   checkLeaving(state);
 }
 
-function checkTransitionRunner({ transitionRunner, fencesInFlight }: ControllerState): void {
-  const { phase, dirty } = transitionRunner;
+function checkTransitionRunner({
+  transitionRunner,
+  scheduling: { dirty },
+  agreement: { fencesInFlight },
+}: ControllerState): void {
+  const { phase } = transitionRunner;
   const [fence] = fencesInFlight;
   if (fence !== undefined && (phase.kind === 'scheduling' || phase.kind === 'walking'))
     throw new InvariantError(
@@ -68,7 +73,11 @@ function checkWalk(
     );
 }
 
-function checkPendingFences({ view, replica, expectedFenceEnds }: ControllerState): void {
+function checkPendingFences({
+  view,
+  replica,
+  agreement: { expectedFenceEnds },
+}: ControllerState): void {
   if (view.kind !== 'agreed') return;
   for (const { state, id, target, origin, originLife } of replica.fences) {
     // An earlier executor may have announced a result, which ends the operation when it is delivered.

@@ -17,12 +17,8 @@ import { emitEffect, logEvent } from './emit-effects.ts';
 import { pendingFences } from './fencing/fence-history.ts';
 import { watchdogReleaseWait } from './goodbye.ts';
 import { operationsUnderWay } from './operations/operations-under-way.ts';
-import {
-  type ControllerState,
-  wallClockMs,
-  localNodeName,
-  type OperationUnderWay,
-} from './state.ts';
+import { type ControllerState, wallClockMs, localNodeName } from './state.ts';
+import type { OperationUnderWay } from './view/view-state.ts';
 
 /**
  * One reason for a delayed shutdown. `what` completes the phrase "waiting for". `ageMs` and `limitMs` are the elapsed
@@ -37,8 +33,7 @@ export type ShutdownWait = {
 /** Returns the reasons why a requested shutdown has not completed, or an empty list if nothing blocks it. */
 export function shutdownWaits(state: ControllerState, now: Instant): readonly ShutdownWait[] {
   if (state.leavingSince === undefined) return [];
-  if (state.view.kind !== 'agreed' || !state.view.isCounted)
-    return [untimed('the members to agree on a new membership')];
+  if (state.quorum.kind === 'pending') return [untimed('the members to agree on a new membership')];
   const fences = pendingFences(state.replica).map(({ target, progress }) =>
     untimed(`fencing of ${target}${progress === null ? '' : `: ${progress.words}`}`),
   );

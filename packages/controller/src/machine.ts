@@ -39,7 +39,7 @@ import { introductionProposalId } from './configuration/proposal-batches.ts';
 import { answerStoredChanges, beginTermIfAllowed } from './configuration/proposals.ts';
 import { undoCommitsInTime, undoDeadline } from './configuration/confirmation.ts';
 import { nodesThatMayRun } from './configuration/known-nodes.ts';
-import type { ControllerEffect, ControllerInput } from './inputs-and-effects.ts';
+import type { ControllerEffect, ControllerInput, QuorumReading } from './inputs-and-effects.ts';
 import { dcDeadline } from './dc/dc-deadline.ts';
 import { termStorageDeadline, trackTermStorage } from './dc/term-wait.ts';
 import { escalateShutdown, shutdownEscalationAt } from './leaving.ts';
@@ -52,6 +52,8 @@ import { emitEffect, multicastClusterCommand, logEvent } from './emit-effects.ts
 import { onUnfencingAgents } from './fencing/unfencing.ts';
 import { safeModeDeadline, trackSafeMode } from './safe-mode.ts';
 import { onWallClock } from './clocks/local-times.ts';
+import { countedQuorum, lastVoteCount } from './quorum-status.ts';
+import { requestSchedule } from './dc/scheduling-state.ts';
 
 export function stepController(
   state: ControllerState,
@@ -68,7 +70,7 @@ export function stepController(
   retryCibStore(state, now);
   endCibGatheringInTime(state, now);
   proposeWaitingOperations(state, now);
-  if (state.view.kind === 'agreed' && state.view.isCounted) {
+  if (state.quorum.kind !== 'pending') {
     beginTermIfAllowed(state);
     introduceMembers(state, now);
     undoCommitsInTime(state, now);
@@ -194,7 +196,7 @@ function onNodelist(state: ControllerState, input: ControllerInput & { kind: 'no
   const before = votingOf(state);
   state.config = { ...state.config, names, votes, hasSafeOffers, quorumDevice, partitionRules };
   if (votingOf(state) !== before) dropAbsentPromises(state);
-  state.transitionRunner.dirty ??= 'the nodelist changed';
+  requestSchedule(state, 'the nodelist changed');
 }
 
 function onDelivered(
@@ -202,7 +204,7 @@ function onDelivered(
   { from, payload }: ControllerInput & { kind: 'delivered' },
   now: Instant,
 ): void {
-  const whole = collectPayload(state.parts, from, payload);
+  const whole = collectPayload(state.ring.parts, from, payload);
   if (whole === undefined) return;
   const envelope = decodeClusterCommand(whole);
   if (envelope === undefined) {
@@ -213,18 +215,17 @@ function onDelivered(
   applyClusterCommand(state, from, envelope, now);
 }
 
-function onQuorum(state: ControllerState, reading: ControllerState['quorum'], now: Instant): void {
-  if (state.view.kind === 'agreed' && !state.view.isCounted) {
-    state.view.isCounted = true;
-    requestShutdown(state, now);
-  }
-  if (reading.quorate !== state.quorum.quorate) {
-    state.transitionRunner.dirty = reading.quorate ? 'quorum was gained' : 'quorum was lost';
+function onQuorum(state: ControllerState, reading: QuorumReading, now: Instant): void {
+  const { quorum: before, view } = state;
+  state.quorum =
+    view.kind === 'agreed' ? countedQuorum(reading) : { kind: 'pending', previous: reading };
+  if (before.kind === 'pending' && view.kind === 'agreed') requestShutdown(state, now);
+  if (reading.quorate !== lastVoteCount(before).quorate) {
+    requestSchedule(state, reading.quorate ? 'quorum was gained' : 'quorum was lost', 'major');
     const policy = clusterOption(state.store.configuration, 'no-quorum-policy');
     if (!reading.quorate && policy !== 'ignore') withdrawFencesWithoutQuorum(state);
   }
-  if (reading.quorate && state.view.kind === 'agreed') state.witness.lateJoiners.clear();
-  state.quorum = reading;
+  if (state.quorum.kind === 'quorate') state.witness.lateJoiners.clear();
 }
 
 /** Writes the agreed fencing results and verification records to disk when they change. Every member does this. */
@@ -250,16 +251,16 @@ const INTRODUCE_AGAIN = milliseconds(5000);
  * them.
  */
 function introduceMembers(state: ControllerState, now: Instant): void {
-  if (state.view.kind !== 'agreed' || !isDc(state) || !state.quorum.quorate) return;
-  if (state.batch !== undefined) return;
-  const { introduced, introducedAt } = state.transitionRunner;
+  if (state.view.kind !== 'agreed' || !isDc(state) || state.quorum.kind !== 'quorate') return;
+  if (state.ring.batch !== undefined) return;
+  const { introduced, introducedAt } = state.local;
   const isRefused = introduced === undefined && introducedAt !== undefined;
   if (isRefused && instantAfter(introducedAt, INTRODUCE_AGAIN) > now) return;
   const version = replicatedCibVersion(state.store);
   const key = `${state.view.id} from ${formatCibVersion(version)}`;
   if (introduced === key) return;
-  state.transitionRunner.introduced = key;
-  state.transitionRunner.introducedAt = now;
+  state.local.introduced = key;
+  state.local.introducedAt = now;
   let root = state.store.root;
   for (const node of nodesThatMayRun(state)) root = ensureCibNodeEntry(root, node);
   if (root === state.store.root) return;

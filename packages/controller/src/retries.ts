@@ -21,8 +21,9 @@ import { findResource, readClusterStatus as readStanding } from '@holdfast/statu
 import type { GraphAction } from '@holdfast/transition';
 import { cibSnapshot } from './dc/cib-snapshot.ts';
 import { resourceBaseName, isFailedOperation } from './operations/operation-history.ts';
-import { type ControllerState, type ResourceFailures, wallClockMs } from './state.ts';
+import { type ControllerState, wallClockMs } from './state.ts';
 import { logEvent } from './emit-effects.ts';
+import type { ResourceFailures } from './view/view-state.ts';
 
 /** A resource that has run this long is considered recovered, and its next failure starts a new count. */
 const RECOVERED_MS = 5000;
@@ -37,7 +38,7 @@ export function retryKey(node: NodeName, resource: string): string {
 
 /** Updates the consecutive failure count with the result of an operation on `node`. */
 export function countOperationResult(
-  { failing }: ControllerState,
+  { agreement: { failing } }: ControllerState,
   where: { readonly node: NodeName; readonly resource: string },
   entry: HistoryEntry,
   now: Instant,
@@ -70,7 +71,7 @@ function isDown(known: ResourceFailures | undefined): boolean {
  * Resets the backoff after a cleanup, so that the next attempt is immediate. A null `resource` or `node` matches all.
  */
 export function resetRetryPauses(
-  { failing, banRetries }: ControllerState,
+  { agreement: { failing, banRetries } }: ControllerState,
   resource: string | null,
   node: NodeName | null,
 ): void {
@@ -116,12 +117,12 @@ export function retryPauseUntil(
 ): Instant | undefined {
   if (action.kind !== 'resource' || !BEGINNINGS.has(action.task)) return undefined;
   const key = retryKey(action.node, action.resource);
-  const known = state.failing.get(key);
+  const known = state.agreement.failing.get(key);
   if (known === undefined) return undefined;
   const at = nextTryAt(known);
   if (at <= now || !isEndless(state, now)(action.resource)) return undefined;
   if (!known.isTold) {
-    state.failing.set(key, { ...known, isTold: true });
+    state.agreement.failing.set(key, { ...known, isTold: true });
     const text = `${action.resource} failed on ${action.node} ${known.count} times in a row: retrying with increasing delays of up to ${formatDuration(milliseconds(LONGEST_PAUSE_MS))}; fix the cause and run crm resource cleanup ${action.resource} to retry immediately`;
     logEvent(state, 'warning', 'start-postponed', text);
   }
@@ -137,7 +138,7 @@ type Retry = {
 
 /** Returns the retries that are currently delayed, for status output. */
 export function pausedRetries(state: ControllerState, now: Instant): readonly Retry[] {
-  const waiting = [...state.failing.values()].filter(
+  const waiting = [...state.agreement.failing.values()].filter(
     (each) => isDown(each) && nextTryAt(each) > now,
   );
   if (waiting.length === 0) return [];

@@ -21,6 +21,7 @@ import type { ClusterCommand, ViewOffer } from './commands.ts';
 import { logEvent, multicastClusterCommand } from './emit-effects.ts';
 import { type ControllerState, isViewMember, localNodeName, nodeNameOf } from './state.ts';
 import { isNodeProvenDown } from './view/replica.ts';
+import { requestSchedule } from './dc/scheduling-state.ts';
 
 const END_ATTRIBUTE = 'holdfast-safe-mode';
 
@@ -38,7 +39,7 @@ export function trackSafeMode(state: ControllerState, now: Instant): void {
     else if (member.fenceAt === undefined) member.fenceAt = instantAfter(now, SAFE_MODE_GRACE_MS);
     else if (member.fenceAt !== 'due' && member.fenceAt <= now) {
       member.fenceAt = 'due';
-      state.transitionRunner.dirty ??= `${name} is still in safe mode`;
+      requestSchedule(state, `${name} is still in safe mode`);
     }
   }
 }
@@ -120,7 +121,7 @@ export function applySafeModeEnd(
   { node, name }: ClusterCommand & { kind: 'attribute' },
 ): void {
   if (name === END_ATTRIBUTE && state.safeMode.members.delete(node))
-    state.transitionRunner.dirty ??= `${node} left safe mode`;
+    requestSchedule(state, `${node} left safe mode`);
 }
 
 /** Returns true if every member is in safe mode. */

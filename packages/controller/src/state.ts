@@ -2,9 +2,8 @@
 import type { FencerResult } from '@holdfast/fencing';
 import type { TransientNodeAttributes } from '@holdfast/attributes';
 import { instant, type Instant, type NodeId, type NodeName, nodeName } from '@holdfast/base';
-import type { CibNodeState, ResourceHistory, CibVersion, XmlElement } from '@holdfast/cib';
+import type { CibNodeState, ResourceHistory, XmlElement } from '@holdfast/cib';
 import { newReplicatedCibStore, type ReplicatedCibStoreState } from './store/cib-store.ts';
-import type { CibProposal } from './store/store-inputs-and-effects.ts';
 import type { InterruptedOperation } from '@holdfast/executor';
 import type { ResourceGraphAction } from '@holdfast/transition';
 import type {
@@ -12,16 +11,14 @@ import type {
   ClusterCommandEnvelope,
   FenceHistoryEntry,
   ReplicatedFenceProgress,
-  JoinOfferOperation,
   ReplicatedFenceProof,
   ViewOffer,
   ViewId,
 } from './commands.ts';
-import type { ControllerConfig, ControllerEffect, QuorumReading } from './inputs-and-effects.ts';
+import type { ControllerConfig, ControllerEffect } from './inputs-and-effects.ts';
 import { formatFenceHistory, parseFenceHistory } from './fencing/fence-history.ts';
 import { interruptedOperationHistory } from './operations/interrupted-operations.ts';
 import type { AcceptedAttributeChange, RejoinAttributes } from './attributes/attribute-state.ts';
-import type { CollectedParts } from './payload-parts.ts';
 import { newReplicatedState, type ReplicatedState } from './view/replica.ts';
 import { newWitnessState, type StoppedNodes, type WitnessState } from './view/witness-state.ts';
 import { newTransitionRunner, type TransitionRunner } from './dc/runner-state.ts';
@@ -29,6 +26,15 @@ import { usableStoppedNodes } from './view/kept-witness.ts';
 import type { WaitingRequest } from './waiting-request.ts';
 import { newSafeModeState, type SafeModeStart, type SafeModeState } from './safe-mode-state.ts';
 import { RELEASE_PROTOCOLS } from './releases.ts';
+import type { QuorumStatus } from './quorum-status.ts';
+import {
+  newRingState,
+  type RingState,
+  newAgreementState,
+  type AgreementState,
+  type ResourceFailures,
+} from './view/view-state.ts';
+import { newSchedulingState, type SchedulingState } from './dc/scheduling-state.ts';
 
 /** The current view and how far this member has progressed in agreeing on it. */
 type View =
@@ -48,8 +54,6 @@ type View =
       readonly id: ViewId;
       readonly ringSeq: number;
       readonly members: readonly NodeId[];
-      /** True once the votes have been counted. No decisions are made before that. */
-      isCounted: boolean;
       /** True if a term began in this view, so that changes stored in it cannot lose a later conflict. */
       authoritative: boolean;
     };
@@ -63,35 +67,6 @@ type TermStorage = {
   until: Instant | undefined;
   /** The incarnations of members that do not need to be waited for again. */
   incarnations: readonly (string | undefined)[];
-};
-
-/** A delivered proposal and its sender. */
-export type PendingProposal = { readonly proposal: CibProposal; readonly from: NodeId };
-
-/** A batch of proposals that the members are writing to disk. */
-export type CibProposalBatch = {
-  /** The ID of the first proposal. */
-  readonly id: string;
-  readonly proposals: readonly PendingProposal[];
-  readonly since: Instant;
-  /** The members that have the batch on disk, each with the checksum of what it wrote. */
-  readonly prepared: Map<NodeId, string | undefined>;
-};
-
-/** State of the wait for further proposals. Identical on every member, except for the deadline. */
-type CibProposalGathering = {
-  /** Number of proposals to wait for. */
-  readonly count: number;
-  readonly until: Instant;
-  readonly isEndSaid: boolean;
-};
-
-/** This node's proposals for the next batch, held back so that they can be multicast together. */
-type HeldCibProposals = {
-  /** Number of proposals to wait for. */
-  readonly count: number;
-  readonly until: Instant;
-  readonly commands: ClusterCommand[];
 };
 
 /** This node's own state, which is independent of the view. */
@@ -128,6 +103,12 @@ type LocalState = {
     readonly failure: FencerResult & { kind: 'fence-failed' };
     readonly until: Instant;
   }[];
+  /** The view and configuration version for which the members were last added to the configuration. */
+  introduced: string | undefined;
+  /** When the DC proposed adding the members to the configuration. */
+  introducedAt: Instant | undefined;
+  /** When this node last proposed to roll back unconfirmed changes. */
+  undoAskedAt: Instant | undefined;
   /** The number of ticket changes that this daemon has sent. */
   ticketSerial: number;
   /** When this member last learned the incarnation of each node. */
@@ -144,29 +125,6 @@ type LocalState = {
   };
 };
 
-/** The recent failures of a resource on a node. */
-export type ResourceFailures = {
-  readonly resource: string;
-  readonly node: NodeName;
-  /** Number of consecutive failures. */
-  readonly count: number;
-  readonly lastAt: Instant;
-  /**
-   * When the resource was last started or promoted after the failure, or undefined if it has not been started or
-   * promoted since then.
-   */
-  readonly upSince: Instant | undefined;
-  readonly isTold: boolean;
-};
-
-/** The attempts to run a resource on a node from which its failures had banned it (`failure-bans.ts`). */
-export type BanRetries = Pick<ResourceFailures, 'resource' | 'node'> & {
-  /** The number of times in a row that the ban was lifted. */
-  readonly count: number;
-  /** The time of the latest failure or attempt. */
-  readonly lastAt: Instant;
-};
-
 /** The recent runs of a resource on a node (`short-runs.ts`). */
 export type ResourceRuns = Pick<ResourceFailures, 'resource' | 'node'> &
   Readonly<Record<'failures' | 'withinMs' | 'intervalMs', number>> & {
@@ -174,19 +132,6 @@ export type ResourceRuns = Pick<ResourceFailures, 'resource' | 'node'> &
     /** The time of the last start or failure. */
     readonly since: Instant;
   };
-
-/** A request that `executor` has sent to a fence device and that may still power off `target`. */
-export type FenceInFlight = { readonly executor: NodeName; readonly target: NodeName };
-
-/** An operation that has been ordered and has not finished. */
-export type OperationUnderWay = Omit<JoinOfferOperation, 'transitionKey' | 'ageMs'> & {
-  readonly node: NodeName;
-  readonly since: Instant;
-  /** True if the operation was ordered in an earlier view. */
-  readonly isCarried: boolean;
-  /** True for `record-pending=false`. Clients see the previous history until the operation has finished. */
-  readonly isHidden: boolean;
-};
 
 /** The state last reported to alert agents. */
 type AlertedState = {
@@ -202,43 +147,18 @@ export type ControllerState = {
   readonly replica: ReplicatedState;
   readonly witness: WitnessState;
   view: View;
-  readonly parts: CollectedParts;
+  ring: RingState;
+  agreement: AgreementState;
   /** The ring protocol version that all members of the view support. */
   protocol: number;
-  /** The members that run 0.3.0 or earlier (`view/older-names.ts`, `dc/resignation.ts`). */
-  legacyMembers: readonly NodeName[];
   readonly safeMode: SafeModeState;
   previous: string;
-  quorum: QuorumReading;
+  quorum: QuorumStatus;
   readonly local: LocalState;
-  /** Proposals queued until `batch` is committed or rejected. */
-  proposals: PendingProposal[];
-  batch: CibProposalBatch | undefined;
-  /**
-   * Delays the next batch in order to collect further proposals from clients that received their previous responses at
-   * the same time (`configuration/gathering.ts`).
-   */
-  gathering: CibProposalGathering | undefined;
-  heldProposals: HeldCibProposals | undefined;
-  /** The last stored term and version that each member reported in this view. */
-  readonly stored: Map<NodeId, { readonly term: number; readonly version: CibVersion }>;
   readonly termStorage: TermStorage;
   readonly waiting: Map<string, WaitingRequest>;
-  readonly transitionRunner: TransitionRunner;
-  /**
-   * Members that a fencing operation from an earlier view may still power off. Scheduling waits until the operation
-   * has finished.
-   */
-  fencesInFlight: readonly FenceInFlight[];
-  /**
-   * Fencing operations whose result will be reported in this view. Until then, they stay pending and scheduling
-   * waits.
-   */
-  expectedFenceEnds: Set<string>;
-  /** Fencing operations whose target rejoined before they finished. They are not retried if they fail. */
-  readonly supersededFences: Set<string>;
-  /** The view's timestamp for history entries, identical on all members. */
-  agreedAtMs: number;
+  readonly scheduling: SchedulingState;
+  transitionRunner: TransitionRunner;
   /** The serialized fencing history that is on disk or being written. */
   recorded: string;
   /** The records from which `recorded` was serialized. */
@@ -253,14 +173,6 @@ export type ControllerState = {
   unconfirmed: { readonly untilMs: number; readonly dueAt: Instant } | undefined;
   /** When this node was asked to shut down, or undefined if no shutdown has been requested. */
   leavingSince: Instant | undefined;
-  /** Operations that have been ordered and have not finished, by transition key. */
-  readonly underWay: Map<string, OperationUnderWay>;
-  /** Number of processor cores that each member reported. */
-  readonly cores: Map<NodeName, number>;
-  /** Resources that failed in this view, by node and name. */
-  readonly failing: Map<string, ResourceFailures>;
-  /** Unlike `failing`, this survives a configuration change, which an agent may make in every attempt. */
-  readonly banRetries: Map<string, BanRetries>;
   readonly runs: Map<string, ResourceRuns>;
   /** When to retry a failed write of the committed configuration. */
   storeAgainAt: Instant | undefined;
@@ -301,6 +213,9 @@ function newLocalState(
     before: new Map(),
     fenceEnds: [],
     deliveredFenceEnds: [],
+    introduced: undefined,
+    introducedAt: undefined,
+    undoAskedAt: undefined,
     ticketSerial: 0,
     awaitedResets: [],
     incarnationsSince: instant(0),
@@ -320,36 +235,24 @@ export function controller(config: ControllerConfig, disk: RestoredState): Contr
     replica: { ...newReplicatedState(), ...record },
     witness: newWitnessState(name, stopped),
     view: { kind: 'none' },
-    parts: new Map(),
+    ring: newRingState(),
+    agreement: newAgreementState(),
     protocol: RELEASE_PROTOCOLS['0.1.0'],
-    legacyMembers: [],
     safeMode: newSafeModeState(disk.safeMode, store.root),
     previous: '',
-    quorum: { quorate: false, totalVotes: 0 },
+    quorum: { kind: 'pending', previous: { quorate: false, totalVotes: 0 } },
     local: newLocalState(config, name, { ...disk, stopped }),
     initialNodes: new Set(config.names.keys()),
-    fencesInFlight: [],
-    expectedFenceEnds: new Set(),
-    supersededFences: new Set(),
-    agreedAtMs: 0,
     recorded: formatFenceHistory(record),
     recordedOf: record,
-    proposals: [],
-    batch: undefined,
-    gathering: undefined,
-    heldProposals: undefined,
-    stored: new Map(),
     termStorage: { view: undefined, until: undefined, incarnations: [] },
     waiting: new Map(),
+    scheduling: newSchedulingState(),
     transitionRunner: newTransitionRunner(),
     wallOffsetMs: 0,
     eventTimes: { byNode: new Map(), added: 0 },
     unconfirmed: undefined,
     leavingSince: undefined,
-    underWay: new Map(),
-    cores: new Map(),
-    failing: new Map(),
-    banRetries: new Map(),
     runs: new Map(),
     storeAgainAt: undefined,
     alerted: { view: '', members: new Map(), attributes: new Map() },
@@ -387,7 +290,7 @@ export function isViewMember(state: ControllerState, name: NodeName): boolean {
 
 export function membersWithoutStoredTerm({
   view,
-  stored,
+  ring: { stored },
   store,
 }: ControllerState): readonly NodeId[] {
   const members = view.kind === 'none' ? [] : view.members;
@@ -402,9 +305,7 @@ export function hasOtherMembers({ view }: ControllerState): boolean {
  * Returns the DC, which is the longest-standing member of the agreed view, or undefined until the votes are counted.
  */
 export function dcOf(state: ControllerState): NodeId | undefined {
-  return state.view.kind === 'agreed' && state.view.isCounted
-    ? state.replica.seniority[0]
-    : undefined;
+  return state.quorum.kind === 'pending' ? undefined : state.replica.seniority[0];
 }
 
 export function isDc(state: ControllerState): boolean {

@@ -32,14 +32,14 @@ function takenOver(): ControllerState {
 
 void t.test('a repeated failure is not attributed to the member that took over', (t) => {
   const state = takenOver();
-  state.expectedFenceEnds.add('f');
+  state.agreement.expectedFenceEnds.add('f');
   onFenceEnd(state, HAONE, FAILURE);
   t.match(
     pendingFences(state.replica),
     [{ origin: HATWO, tried: [HAONE] }],
     'the operation continues',
   );
-  t.equal(state.expectedFenceEnds.size, 0, 'the earlier result is no longer awaited');
+  t.equal(state.agreement.expectedFenceEnds.size, 0, 'the earlier result is no longer awaited');
   onFenceEnd(state, HATWO, FAILURE);
   t.same(pendingFences(state.replica), [], 'a failure on the current member ends the operation');
   t.end();

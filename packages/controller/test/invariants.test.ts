@@ -24,14 +24,14 @@ void t.test('the daemon detects a decision outside an agreed view', (t) => {
   const batch = { id: 'change', proposals: [], since: instant(0), prepared: new Map() };
   expectViolations(t, scheduling, checkControllerRuntimeInvariants, [
     ['a view that is agreed and counted', (s) => (s.view = { kind: 'none' })],
-    ['a view that is agreed and counted', (s) => Object.assign(s.view, { isCounted: false })],
+    ['a view that is agreed and counted', (s) => Object.assign(s.quorum, { kind: 'pending' })],
     ['only the DC runs a transition', (s) => (s.replica.seniority = [TWO, ONE])],
     [
       'does not outlive its view',
       (s) => {
         s.transitionRunner.phase = { kind: 'idle' };
         s.view = { kind: 'none' };
-        s.batch = batch;
+        s.ring.batch = batch;
       },
     ],
     [
@@ -60,7 +60,7 @@ void t.test('the full check detects disagreement within the controller', (t) => 
     ['from exactly the members', (s) => (s.replica.seniority = [ONE])],
     [
       'a stored version never exceeds the committed one',
-      (s) => s.stored.set(TWO, { term: 1, version: newer }),
+      (s) => s.ring.stored.set(TWO, { term: 1, version: newer }),
     ],
     [
       'the last queued write',
@@ -68,7 +68,7 @@ void t.test('the full check detects disagreement within the controller', (t) => 
     ],
     [
       'may still power off a member',
-      (s) => (s.fencesInFlight = [{ executor: HAONE, target: HATWO }]),
+      (s) => (s.agreement.fencesInFlight = [{ executor: HAONE, target: HATWO }]),
     ],
     ['assigned to a running member', (s) => Object.assign(s.replica, { fences: [fence] })],
     ['saved for rollback', (s) => s.local.before.set('1:1:0:haone', undefined)],

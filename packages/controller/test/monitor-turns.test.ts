@@ -2,9 +2,10 @@
 import { type Instant, instant, milliseconds, resourceId } from '@holdfast/base';
 import type { GraphAction } from '@holdfast/transition';
 import t from 'tap';
-import { abandonDcTransition, onDcTransitionScheduled } from '#src/dc/transition-runner.js';
+import { onDcTransitionScheduled } from '#src/dc/transition-runner.js';
 import type { ControllerState } from '#src/state.js';
 import { HAONE, member, said } from './support/member.ts';
+import { newTransitionRunner } from '#src/dc/runner-state.js';
 
 function action(id: number, task: string, intervalMs: number): GraphAction {
   return {
@@ -27,7 +28,7 @@ function action(id: number, task: string, intervalMs: number): GraphAction {
  * time.
  */
 function begin(state: ControllerState, actions: readonly GraphAction[], now: Instant): string[] {
-  const seq = state.transitionRunner.lastSeq;
+  const seq = state.scheduling.lastSeq;
   state.transitionRunner.phase = { kind: 'scheduling', seq };
   const graph = { actions, batchLimit: 1, migrationLimit: 0 };
   const scheduled = { kind: 'scheduled', seq, graph, recheckInMs: undefined, notes: [] } as const;
@@ -37,7 +38,7 @@ function begin(state: ControllerState, actions: readonly GraphAction[], now: Ins
 
 void t.test('a transition that replaces an aborted one does not restart the wait', (t) => {
   const state = member();
-  state.cores.set(HAONE, 1);
+  state.agreement.cores.set(HAONE, 1);
   const both = [action(1, 'monitor', 10_000), action(2, 'start', 0)];
   t.same(begin(state, both, instant(0)), ['start']);
   t.same(begin(state, both, instant(50_000)), ['start'], 'after the first transition was aborted');
@@ -48,7 +49,7 @@ void t.test('a transition that replaces an aborted one does not restart the wait
   );
   t.same(begin(state, [], instant(80_000)), [], 'all resources have started');
   t.same(begin(state, both, instant(90_000)), ['start']);
-  abandonDcTransition(state);
+  state.transitionRunner = newTransitionRunner();
   t.same(begin(state, both, instant(200_000)), ['start']);
   t.end();
 });

@@ -18,7 +18,7 @@ function changeAt(state: ControllerState, now: Instant): boolean {
 }
 
 function answerAt(state: ControllerState, now: Instant): boolean {
-  const { lastSeq: seq } = state.transitionRunner;
+  const { lastSeq: seq } = state.scheduling;
   const result = { seq, graph: NO_ACTIONS, recheckInMs: undefined, notes: [] };
   const effects = stepController(state, { kind: 'scheduled', ...result }, now);
   return effects.some(({ kind }) => kind === 'schedule');
@@ -107,9 +107,9 @@ function changeWithoutPause(state: ControllerState, untilMs: number): number {
 void t.test('continuous changes do not starve the scheduler', (t) => {
   const state = member([ONE]);
   state.protocol = 8;
-  state.stored.set(ONE, { term: 1, version: replicatedCibVersion(state.store) });
+  state.ring.stored.set(ONE, { term: 1, version: replicatedCibVersion(state.store) });
   const changes = changeWithoutPause(state, 5000);
-  const { lastTransition: decisions } = state.transitionRunner;
+  const { lastTransition: decisions } = state.scheduling;
   t.ok(decisions >= 5, `${decisions} decisions`);
   t.ok(changes > 500, `${changes} changes`);
   t.end();
@@ -120,7 +120,7 @@ void t.test('other events are scheduled immediately', (t) => {
   changeAt(state, instant(1000));
   answerAt(state, instant(1100));
   t.notOk(changeAt(state, instant(1110)));
-  state.transitionRunner.dirty = 'a resource failed';
+  state.scheduling.dirty = 'a resource failed';
   scheduleTransitionIfNeeded(state, instant(1120));
   t.ok(taken(state).some(({ kind }) => kind === 'schedule'));
   t.notOk(

@@ -13,7 +13,7 @@ void t.test(
     Object.assign(termStorage, { view: '1.4', until: instant(10_000) });
     transitionRunner.phase = { kind: 'delayed', why: 'a start', until: instant(1000) };
     t.equal(dcDeadline(state), 1000);
-    transitionRunner.dirty = 'quorum changed';
+    state.scheduling.dirty = 'quorum changed';
     scheduleTransitionIfNeeded(state, instant(2000));
     t.equal(dcDeadline(state), undefined);
     t.end();

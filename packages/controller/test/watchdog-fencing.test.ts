@@ -6,6 +6,7 @@ import t from 'tap';
 import { lostMemberResetMs } from '#src/fencing/watchdog-promises.js';
 import type { ControllerState } from '#src/state.js';
 import { HATWO, member, ONE } from './support/member.ts';
+import { countedQuorum } from '#src/quorum-status.js';
 
 /**
  * Returns a state in which haone has lost hatwo. The watchdog of hatwo resets it after 5 s, and the cluster waits 10
@@ -22,7 +23,7 @@ function lost({ nodes = 3, policy = 'stop', isQuorate = true, isArmed = true }):
   for (let id = 3; id <= nodes; id += 1) names.set(nodeId(id), nodeName(`n${id}`));
   const partitionRules = { ...state.config.partitionRules, isExclusive: nodes > 2 };
   state.config = { ...state.config, names, partitionRules };
-  state.quorum = { quorate: isQuorate, totalVotes: 2 };
+  state.quorum = countedQuorum({ quorate: isQuorate, totalVotes: 2 });
   if (isArmed) state.witness.watchdogs.set(HATWO, 5000);
   return state;
 }

@@ -42,7 +42,7 @@ function fencerCluster({ controller, config, fencer, trust }: NodeMachine): Fenc
     self,
     members: isValid ? view.members.flatMap((id) => config.names.get(id) ?? []) : [],
     nodeCount: config.names.size,
-    isQuorate: isValid && view.isCounted && quorum.quorate,
+    isQuorate: isValid && quorum.kind === 'quorate',
     fencedByOthers: pendingFences(replica)
       .filter(({ origin, action }) => origin !== self && action !== 'on')
       .map(({ target }) => target),

@@ -43,7 +43,7 @@ function checkControllerQuorum({ controller, quorum }: NodeMachine): void {
       `the votes are counted for the agreed view: view of ring ${view.ringSeq}, votes of ring ${quorum.ringSeq}`,
     );
   const isQuorate = quorum.isQuorate && quorum.pendingUntil === undefined;
-  if (view.isCounted && controller.quorum.quorate && !isQuorate)
+  if (controller.quorum.kind === 'quorate' && !isQuorate)
     throw new InvariantError(
       `the controller assumes quorum only if the vote count grants it: view ${view.id}`,
     );

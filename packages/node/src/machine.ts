@@ -131,7 +131,7 @@ function refuseWaiting(state: NodeMachine, now: Instant, out: NodeEffect[]): voi
 function trustAgain(state: NodeMachine, now: Instant, out: NodeEffect[]): void {
   const { trust, ringSeq, controller: control } = state;
   if (trust.kind !== 'void' || ringSeq <= trust.upTo) return;
-  if (control.view.kind !== 'agreed' || !control.view.isCounted) return;
+  if (control.view.kind !== 'agreed' || control.quorum.kind === 'pending') return;
   state.trust = { kind: 'sure' };
   toExecutor(state, { kind: 'tick' }, now, out);
   toFencer(state, { kind: 'tick' }, now, out);

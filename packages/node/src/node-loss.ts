@@ -35,7 +35,7 @@ export type NodeLossFacts = {
 export function readNodeLossFacts(state: NodeMachine): NodeLossFacts | undefined {
   const { controller, quorum, config } = state;
   const { view, witness, store, replica } = controller;
-  if (view.kind !== 'agreed' || !view.isCounted) return undefined;
+  if (view.kind !== 'agreed' || controller.quorum.kind === 'pending') return undefined;
   const sbd = sbdWatchFindings(controller);
   const { isExclusive } = currentPartitionRules(quorum);
   const members = [...controller.config.names]

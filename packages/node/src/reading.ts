@@ -66,18 +66,19 @@ export function nodePartitionRights({
   if (view.kind !== 'agreed') return undefined;
   // A reachable arbitrator will not vote for another partition until it has notified this partition that the vote has
   // been revoked.
-  if (!view.isCounted) return isQuorumAwaitingDevice(quorumState) ? 'allowed' : undefined;
-  if (quorum.quorate) return view.authoritative ? 'vouched' : 'allowed';
+  if (quorum.kind === 'pending') return isQuorumAwaitingDevice(quorumState) ? 'allowed' : undefined;
+  if (quorum.kind === 'quorate') return view.authoritative ? 'vouched' : 'allowed';
   return clusterOption(store.configuration, 'no-quorum-policy') === 'ignore' ? 'allowed' : 'lost';
 }
 
 export function readNodeActivity(state: NodeMachine): string {
-  const { view, transitionRunner: deciding, underWay, replica } = state.controller;
+  const { view, transitionRunner: deciding, scheduling, replica } = state.controller;
+  const { underWay } = state.controller.agreement;
   if (view.kind === 'none') return 'waiting';
   if (view.kind === 'joining') return 'joining';
   switch (deciding.phase.kind) {
     case 'idle': {
-      if (deciding.isConfigurationNew || deciding.startupWait !== 'over') return 'scheduling';
+      if (deciding.isConfigurationNew || scheduling.startupWait !== 'over') return 'scheduling';
       // Only the DC executes a transition. The other nodes see only the actions that the DC has requested.
       const isFencing = replica.fences.some((fence) => fence.state === 'pending');
       return underWay.size > 0 || isFencing || deciding.draining.length > 0 ? 'transition' : 'idle';

@@ -1,6 +1,11 @@
 /** The state of a complete node: its state machines and the data that connects them. */
 import { type NodeId, nodeName } from '@holdfast/base';
-import { controller, type ControllerInput, type ControllerState } from '@holdfast/controller';
+import {
+  controller,
+  type ControllerInput,
+  type ControllerState,
+  type QuorumReading,
+} from '@holdfast/controller';
 import { executor, type ExecutorState } from '@holdfast/executor';
 import { fencer, type FencerState } from '@holdfast/fencer';
 import { powerMonitor, type PowerMonitorState } from '@holdfast/power-monitor';
@@ -58,7 +63,7 @@ export function controllerVoting(
 export function controllerReading(
   state: QuorumState,
   { quorate, totalVotes, device }: QuorumView,
-): ControllerState['quorum'] {
+): QuorumReading {
   return {
     rules: currentPartitionRules(state),
     quorate,

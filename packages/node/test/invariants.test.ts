@@ -40,7 +40,7 @@ void t.test('the full check detects an operation that only one state machine kno
     ['its own call number', (s) => (s.executor.lastCall = 0)],
     [
       'an outdated transition is aborted',
-      (s) => (s.controller.transitionRunner.dirty = 'quorum was lost'),
+      (s) => (s.controller.scheduling.dirty = 'quorum was lost'),
     ],
     [
       'exactly the actions in flight',

@@ -189,7 +189,7 @@ void t.test('a resource is not started on top of a dependency that is still stop
 void t.test('the wait for an operation that never reports a result is limited', (t) => {
   const { c, a, b } = pair();
   const silent = { node: b.name, resource: 'web', task: 'start', limitMs: 60_000, before: null };
-  a.machine.controller.underWay.set('1:1:0:former', {
+  a.machine.controller.agreement.underWay.set('1:1:0:former', {
     ...silent,
     isCarried: true,
     isHidden: false,

@@ -130,7 +130,7 @@ void t.test('a new DC restarts the dampening delay and keeps the pending values'
 
 void t.test('an accepted update survives a view change and is applied once', (t) => {
   for (const [before, after] of [
-    [8, 3],
+    [10, 10],
     [8, 2],
     [2, 8],
   ] as const) {

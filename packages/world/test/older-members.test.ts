@@ -10,7 +10,7 @@ void t.test('a resource is not placed on a member whose release rejects its name
   for (const older of ['haone', 'hatwo']) {
     const { world } = simulatedPair({ web: WEB, properties: { 'cluster-recheck-interval': '5s' } });
     for (const { node } of world.hosts.flatMap(({ daemon }) => daemon ?? []))
-      node.controller.legacyMembers = [nodeName(older)];
+      node.controller.agreement.legacyMembers = [nodeName(older)];
     world.run(20_000);
     t.same(
       world.hosts.map(({ services }) => services.running().includes('büro')),

@@ -89,10 +89,10 @@ function followQuorum(world: World, nodes: readonly string[], add: Story['add'])
   const quorate = new Set(nodes);
   world.on('daemon-started', ({ node }) => quorate.delete(node));
   world.on('stepped', ({ node, machine: { controller } }) => {
-    const { view, quorum } = controller;
-    if (view.kind !== 'agreed' || !view.isCounted || quorum.quorate === quorate.has(node)) return;
-    if (quorum.quorate) quorate.add(node);
+    const { quorum } = controller;
+    if (quorum.kind === 'pending' || quorum.count.quorate === quorate.has(node)) return;
+    if (quorum.count.quorate) quorate.add(node);
     else quorate.delete(node);
-    add(`${node} ${quorum.quorate ? 'has' : 'loses'} quorum`);
+    add(`${node} ${quorum.count.quorate ? 'has' : 'loses'} quorum`);
   });
 }

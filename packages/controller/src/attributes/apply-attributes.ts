@@ -12,6 +12,7 @@ import type { ControllerState } from '../state.ts';
 import { applySafeModeEnd } from '../safe-mode.ts';
 import { applyResignation } from '../dc/resignation.ts';
 import { hasMemberBefore } from '../releases.ts';
+import { requestSchedule } from '../dc/scheduling-state.ts';
 
 export function applyAttributeCommand(
   state: ControllerState,
@@ -29,7 +30,7 @@ export function applyAttributeCommand(
   // Rewriting an unchanged value does not trigger the scheduler.
   if (first === undefined) return;
   if ([...nodes].some(([name, node]) => isReason(before.get(name), node)))
-    state.transitionRunner.dirty ??= `attribute ${first} changed`;
+    requestSchedule(state, `attribute ${first} changed`);
 }
 
 /**

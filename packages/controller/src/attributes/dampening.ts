@@ -10,10 +10,8 @@ import { type ControllerState, isDc } from '../state.ts';
 
 export function publishAttributesAsDc(state: ControllerState, now: Instant): void {
   const { dampened } = state.transitionRunner;
-  if (!isDc(state) || !isCommandSupported(state.protocol, { kind: 'attribute-publish', due: [] })) {
-    dampened.clear();
+  if (!isDc(state) || !isCommandSupported(state.protocol, { kind: 'attribute-publish', due: [] }))
     return;
-  }
   const waiting = waitingAttributes(state.replica);
   for (const name of dampened.keys()) if (!waiting.has(name)) dampened.delete(name);
   for (const [name, { changes, delayMs }] of waiting) {

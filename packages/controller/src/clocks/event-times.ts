@@ -40,7 +40,7 @@ function nodeEvents(state: ControllerState): readonly EventId[] {
   return [
     ...eventsOfNode(localNodeName(state), state.local.own),
     ...[...state.replica.nodes].flatMap(([name, node]) => eventsOfNode(name, node)),
-    ...[...state.underWay.values()].flatMap(({ node, before }) =>
+    ...[...state.agreement.underWay.values()].flatMap(({ node, before }) =>
       (before?.ops ?? []).map(({ lastRcChange }): EventId => [node, lastRcChange * 1000]),
     ),
   ];

@@ -3,6 +3,7 @@ import type { EpochMs, Instant, NodeName } from '@holdfast/base';
 import type { CibNodeState, CibStatus, ResourceHistory } from '@holdfast/cib';
 import type { ControllerState } from '../state.ts';
 import { CLOCK_TOLERANCE_MS, isFailureTimeAttribute, localEventTimeMs } from './event-times.ts';
+import { requestSchedule } from '../dc/scheduling-state.ts';
 
 /** Maps timestamps to local times, both in seconds. */
 type Corrections = ReadonlyMap<number, number>;
@@ -16,7 +17,7 @@ export function onWallClock(state: ControllerState, wall: EpochMs, now: Instant)
   const stepMs = Math.abs(wall - now - state.wallOffsetMs);
   if (stepMs < READING_NOISE_MS) return;
   if (state.wallOffsetMs !== 0 && stepMs > CLOCK_TOLERANCE_MS)
-    state.transitionRunner.dirty ??= 'the clock was set';
+    requestSchedule(state, 'the clock was set');
   state.wallOffsetMs = wall - now;
 }
 

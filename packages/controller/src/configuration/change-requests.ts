@@ -20,6 +20,7 @@ import { forgottenNodeRefusal } from './known-nodes.ts';
 import { refuseOperatorRequest } from './proposals.ts';
 import { newerIdRefusal } from '../view/older-names.ts';
 import { hasMemberBefore } from '../releases.ts';
+import { lastVoteCount } from '../quorum-status.ts';
 
 /** Proposes a complete document. It is rejected unless it is based on the committed version. */
 export function proposeReplacement(
@@ -132,10 +133,12 @@ export function proposeWaitingOperations(state: ControllerState, now: Instant): 
  * and the receipt then reports that the change is not durable.
  */
 export function mayChangeConfiguration({ quorum, store, view }: ControllerState): boolean {
-  // The last vote count is not valid while the quorum device's vote is pending.
-  const isCounted = view.kind !== 'agreed' || view.isCounted;
+  // A change that is proposed while the members agree waits for the view, and its receipt reports whether it is
+  // durable. The wait for an arbitrator is long and may end with a refusal, so the previous count is not used then.
+  const isQuorate =
+    view.kind === 'agreed' ? quorum.kind === 'quorate' : lastVoteCount(quorum).quorate;
   const isIgnored = clusterOption(store.configuration, 'no-quorum-policy') === 'ignore';
-  return (isCounted && quorum.quorate) || isIgnored;
+  return isQuorate || isIgnored;
 }
 
 /** Returns true if a change may be proposed. Otherwise rejects the request. */
@@ -156,7 +159,7 @@ function mayPropose(
     refuseOperatorRequest(state, id, 'no-quorum', text);
     return false;
   }
-  if (state.proposals.length < PROPOSALS_MAX) return true;
+  if (state.ring.proposals.length < PROPOSALS_MAX) return true;
   const text = 'too many changes are in progress; try again';
   refuseOperatorRequest(state, id, 'not-ready', text);
   return false;

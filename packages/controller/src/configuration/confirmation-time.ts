@@ -4,8 +4,9 @@
  * every member has restarted since.
  */
 import { instant, type Instant, instantAfter, milliseconds } from '@holdfast/base';
-import type { ControllerState, PendingProposal } from '../state.ts';
+import type { ControllerState } from '../state.ts';
 import { unconfirmedUntilMs } from '../store/unconfirmed-commits.ts';
+import type { PendingProposal } from '../view/view-state.ts';
 
 /** Starts the confirmation timer. Call this once the proposals are committed. */
 export function noteConfirmationTime(

@@ -31,14 +31,13 @@ export function undoDeadline(state: ControllerState): Instant | undefined {
   const untilMs = unconfirmedUntilMs(state.store.root);
   // The deadline cannot be evaluated until the driver has supplied the wall clock time.
   if (untilMs === undefined || state.wallOffsetMs === 0) return undefined;
-  const { view, protocol } = state;
   // Nothing can be proposed until the members have agreed, so a deadline would wake the driver in a busy loop.
-  if (view.kind !== 'agreed' || !view.isCounted) return undefined;
+  if (state.quorum.kind === 'pending') return undefined;
   // An older DC does not support rollbacks. In that case every member proposes the same rollback, and the first one
   // takes effect.
-  const isOurs = isDc(state) || hasMemberBefore({ protocol }, '0.2.0');
+  const isOurs = isDc(state) || hasMemberBefore(state, '0.2.0');
   if (!isOurs || !mayChangeConfiguration(state)) return undefined;
-  const { undoAskedAt } = state.transitionRunner;
+  const { undoAskedAt } = state.local;
   const due = confirmationDueAt(state, untilMs);
   if (undoAskedAt === undefined) return due;
   const again = instantAfter(undoAskedAt, AGAIN);
@@ -50,7 +49,7 @@ export function undoCommitsInTime(state: ControllerState, now: Instant): void {
   const untilMs = unconfirmedUntilMs(root);
   const due = undoDeadline(state);
   if (untilMs === undefined || due === undefined || due > now) return;
-  state.transitionRunner.undoAskedAt = now;
+  state.local.undoAskedAt = now;
   const { kept } = undoUnconfirmedCommits(root);
   const rest =
     kept.length === 0 ? '' : `; later changes that others made to ${kept.join(', ')} will be kept`;

@@ -12,8 +12,9 @@
 import { earliestInstant, type Instant, instantAfter, milliseconds } from '@holdfast/base';
 import type { ClusterCommand } from '../commands.ts';
 import { multicastClusterCommand } from '../emit-effects.ts';
-import { type CibProposalBatch, type ControllerState, isDc } from '../state.ts';
+import { type ControllerState, isDc } from '../state.ts';
 import { hasMemberBefore } from '../releases.ts';
+import type { CibProposalBatch } from '../view/view-state.ts';
 
 /** Maximum number of pending proposals. Further requests are told to try again. */
 export const PROPOSALS_MAX = 256;
@@ -41,15 +42,19 @@ export function gatherProposals(
   { proposals, since }: CibProposalBatch,
   now: Instant,
 ): boolean {
-  const count = Math.min(proposals.length + state.proposals.length, PROPOSALS_MAX);
-  const isAlone = count < 2 || state.proposals.length >= count;
+  const count = Math.min(proposals.length + state.ring.proposals.length, PROPOSALS_MAX);
+  const isAlone = count < 2 || state.ring.proposals.length >= count;
   if (hasMemberBefore(state, '0.2.0') || isAlone) return false;
   const wantedMs = GATHERING_FACTOR * (now - since) + GATHERING_MS_EACH * count;
   const waitMs = Math.min(wantedMs, GATHERING_MS_MAX);
-  state.gathering = { count, until: instantAfter(now, milliseconds(waitMs)), isEndSaid: false };
+  state.ring.gathering = {
+    count,
+    until: instantAfter(now, milliseconds(waitMs)),
+    isEndSaid: false,
+  };
   const own = proposals.filter(({ from }) => from === state.config.self).length;
   const until = instantAfter(now, milliseconds(waitMs * HOLDING_SHARE));
-  if (own > 1) state.heldProposals = { count: own, until, commands: [] };
+  if (own > 1) state.ring.heldProposals = { count: own, until, commands: [] };
   return true;
 }
 
@@ -57,14 +62,14 @@ export function gatherProposals(
  * Multicasts or holds a proposal. All of this node's proposals go through this function, so that they stay in order.
  */
 export function multicastCibProposal(state: ControllerState, command: ClusterCommand): void {
-  const held = state.heldProposals;
+  const held = state.ring.heldProposals;
   if (held === undefined) multicastClusterCommand(state, command);
   else if (held.commands.push(command) >= held.count) releaseHeldProposals(state);
 }
 
 export function releaseHeldProposals(state: ControllerState): void {
-  const commands = state.heldProposals?.commands ?? [];
-  state.heldProposals = undefined;
+  const commands = state.ring.heldProposals?.commands ?? [];
+  state.ring.heldProposals = undefined;
   for (const command of commands) multicastClusterCommand(state, command);
 }
 
@@ -73,19 +78,19 @@ export function releaseHeldProposals(state: ControllerState): void {
  * batch will start without them.
  */
 export function endCibGatheringInTime(state: ControllerState, now: Instant): void {
-  const { gathering, heldProposals } = state;
+  const { gathering, heldProposals } = state.ring;
   if (heldProposals !== undefined && heldProposals.until <= now) releaseHeldProposals(state);
   const due = gatheringEnd(state);
   if (gathering === undefined || due === undefined || due > now) return;
-  state.gathering = { ...gathering, isEndSaid: true };
+  state.ring.gathering = { ...gathering, isEndSaid: true };
   multicastClusterCommand(state, { kind: 'next-batch' });
 }
 
 export function cibGatheringDeadline(state: ControllerState): Instant | undefined {
-  return earliestInstant(state.heldProposals?.until, gatheringEnd(state));
+  return earliestInstant(state.ring.heldProposals?.until, gatheringEnd(state));
 }
 
 function gatheringEnd(state: ControllerState): Instant | undefined {
-  const { gathering } = state;
+  const { gathering } = state.ring;
   return isDc(state) && gathering?.isEndSaid === false ? gathering.until : undefined;
 }

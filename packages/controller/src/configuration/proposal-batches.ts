@@ -5,13 +5,7 @@
 import type { Instant, NodeId } from '@holdfast/base';
 import type { ClusterCommand } from '../commands.ts';
 import { logEvent, multicastClusterCommand } from '../emit-effects.ts';
-import {
-  type CibProposalBatch,
-  type ControllerState,
-  membersWithoutStoredTerm,
-  nodeNameOf,
-  type PendingProposal,
-} from '../state.ts';
+import { type ControllerState, membersWithoutStoredTerm, nodeNameOf } from '../state.ts';
 import type { CibProposalRefusal, RefusedCibProposal } from '../store/apply-proposals.ts';
 import { stepReplicatedCibStore as stepStore, replicatedCibVersion } from '../store/cib-store.ts';
 import type { CibBranch } from '../store/lineage.ts';
@@ -24,6 +18,7 @@ import { answerStoredChanges, refuseOperatorRequest } from './proposals.ts';
 import { handleReplicatedCibEffects } from './store-effects.ts';
 import { readCibVersionText } from './version-text.ts';
 import { hasMemberBefore } from '../releases.ts';
+import type { PendingProposal, CibProposalBatch } from '../view/view-state.ts';
 
 /**
  * Maximum number of attempts for an operation. With older members, an operation is proposed again if another change
@@ -37,14 +32,14 @@ export function onCibProposal(
   proposal: CibProposal,
   now: Instant,
 ): void {
-  state.proposals.push({ proposal, from });
-  const { gathering, proposals } = state;
+  state.ring.proposals.push({ proposal, from });
+  const { gathering, proposals } = state.ring;
   if (gathering === undefined || proposals.length >= gathering.count) beginNextBatch(state, now);
 }
 
 /** Stops waiting for further proposals and starts the next batch. */
 export function beginNextBatch(state: ControllerState, now: Instant): void {
-  state.gathering = undefined;
+  state.ring.gathering = undefined;
   releaseHeldProposals(state);
   prepareNextBatch(state, now);
 }
@@ -55,12 +50,12 @@ export function beginNextBatch(state: ControllerState, now: Instant): void {
  */
 function prepareNextBatch(state: ControllerState, now: Instant): void {
   const isBatched = !hasMemberBefore(state, '0.2.0');
-  while (state.batch === undefined) {
-    const proposals = state.proposals.splice(0, isBatched ? PROPOSALS_MAX : 1);
+  while (state.ring.batch === undefined) {
+    const proposals = state.ring.proposals.splice(0, isBatched ? PROPOSALS_MAX : 1);
     const [first] = proposals;
     if (first === undefined) return;
     const { id } = first.proposal;
-    state.batch = { id, proposals, since: now, prepared: new Map() };
+    state.ring.batch = { id, proposals, since: now, prepared: new Map() };
     const about = { id, proposals: proposals.map(({ proposal }) => proposal) };
     // Older members do not report when they have removed a rejected change from disk.
     const isKept = !hasMemberBefore(state, '0.2.0') && hasEveryDiskTerm(state);
@@ -74,7 +69,7 @@ function prepareNextBatch(state: ControllerState, now: Instant): void {
     const refused = effects.filter((effect) => effect.kind === 'refused');
     if (isBatched) {
       for (const each of refused) refuseProposal(state, proposals, each);
-      if (refused.length === proposals.length) state.batch = undefined;
+      if (refused.length === proposals.length) state.ring.batch = undefined;
     } else {
       // Older members continue only after some member has multicast the rejection.
       for (const each of refused)
@@ -88,7 +83,8 @@ function prepareNextBatch(state: ControllerState, now: Instant): void {
  * reusing ring numbers.
  */
 function branchOf(state: ControllerState): CibBranch | undefined {
-  const { view, store, agreedAtMs } = state;
+  const { view, store } = state;
+  const { agreedAtMs } = state.agreement;
   if (view.kind !== 'agreed' || hasMemberBefore(state, '0.3.0')) return undefined;
   const term = view.authoritative ? store.term : undefined;
   return { id: `${view.id}-${agreedAtMs.toString(36)}`, term };
@@ -112,7 +108,8 @@ export function onCibPrepared(
   { id, fault, staleReason, digest }: ClusterCommand & { kind: 'prepared' },
   now: Instant,
 ): void {
-  const { batch, view } = state;
+  const { view } = state;
+  const { batch } = state.ring;
   if (view.kind !== 'agreed' || batch?.id !== id) return;
   if (fault !== undefined) {
     const refusal = decodeProposalRefusal({ fault, staleReason });
@@ -125,7 +122,8 @@ export function onCibPrepared(
 
 /** Commits or rejects the batch if every member has prepared it. */
 function decideOnBatch(state: ControllerState, now: Instant): void {
-  const { batch, view, protocol } = state;
+  const { view, protocol } = state;
+  const { batch } = state.ring;
   if (view.kind !== 'agreed' || batch === undefined) return;
   if (!view.members.every((member) => batch.prepared.has(member))) return;
   const digests = new Set([...batch.prepared.values()].filter((each) => each !== undefined));
@@ -145,7 +143,7 @@ const MEMBERS_DIFFER =
 
 function commitBatch(state: ControllerState, batch: CibProposalBatch, now: Instant): void {
   const { root } = state.store;
-  state.batch = undefined;
+  state.ring.batch = undefined;
   handleReplicatedCibEffects(state, stepStore(state.store, { kind: 'commit', id: batch.id }));
   noteChangesAtRisk(state, root);
   noteConfirmationTime(state, batch.proposals, now);
@@ -176,7 +174,7 @@ function refuseBatch(
   now: Instant,
 ): void {
   const { view, protocol } = state;
-  state.batch = undefined;
+  state.ring.batch = undefined;
   handleReplicatedCibEffects(state, stepStore(state.store, { kind: 'discard', id: batch.id }));
   const disks =
     view.kind === 'agreed' && !hasMemberBefore({ protocol }, '0.2.0') ? view.members : [];
@@ -216,8 +214,7 @@ function refuseProposal(
   { id, fault, isStale }: RefusedCibProposal,
   disks: readonly NodeId[] = [],
 ): void {
-  if (id === introductionProposalId(state.transitionRunner.introduced))
-    state.transitionRunner.introduced = undefined;
+  if (id === introductionProposalId(state.local.introduced)) state.local.introduced = undefined;
   const from = proposals.find(({ proposal }) => proposal.id === id)?.from;
   const waiting = state.waiting.get(id);
   if (from !== state.config.self || waiting === undefined) return;
@@ -235,15 +232,9 @@ function refuseProposal(
   refuseOperatorRequest(state, id, 'stale', fault);
 }
 
-/**
- * Discards all proposals when a view ends. A proposal that was not committed in its own view will never be committed.
- */
+/** Removes the prepared batch from the store when a view ends, because it will never be committed. */
 export function discardProposals(state: ControllerState): void {
-  const { batch } = state;
-  state.batch = undefined;
-  state.gathering = undefined;
-  state.heldProposals = undefined;
-  state.proposals = [];
+  const { batch } = state.ring;
   if (batch === undefined) return;
   handleReplicatedCibEffects(state, stepStore(state.store, { kind: 'discard', id: batch.id }));
 }
@@ -254,7 +245,7 @@ export function onCibStored(
   { term, version }: ClusterCommand & { kind: 'stored' },
   now: Instant,
 ): void {
-  state.stored.set(from, { term, version: readCibVersionText(version) });
+  state.ring.stored.set(from, { term, version: readCibVersionText(version) });
   decideOnBatch(state, now);
   answerStoredChanges(state);
 }

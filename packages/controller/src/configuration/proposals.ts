@@ -16,7 +16,7 @@ export function answerStoredChanges(state: ControllerState): void {
   for (const [id, waiting] of state.waiting) {
     if (waiting.kind !== 'storing') continue;
     const everywhere = view.members.every((member) => {
-      const stored = state.stored.get(member);
+      const stored = state.ring.stored.get(member);
       return (
         stored !== undefined &&
         stored.term >= state.store.term &&
@@ -73,17 +73,17 @@ function unprovenNames(state: ControllerState): readonly string[] {
  * absent node is confirmed down.
  */
 function mayAcknowledge(state: ControllerState): boolean {
-  if (!state.quorum.quorate) return false;
+  if (state.quorum.kind !== 'quorate') return false;
   let configured = 0;
   for (const votes of state.config.votes.values()) configured += votes;
-  return state.quorum.totalVotes * 2 > configured || unprovenNames(state).length === 0;
+  return state.quorum.count.totalVotes * 2 > configured || unprovenNames(state).length === 0;
 }
 
 /** Begins a new term if this node is the DC and its partition may acknowledge changes. */
 export function beginTermIfAllowed(state: ControllerState): void {
   if (state.view.kind !== 'agreed' || state.view.authoritative || !isDc(state)) return;
-  if (!mayAcknowledge(state) || state.transitionRunner.termAsked === state.view.id) return;
-  state.transitionRunner.termAsked = state.view.id;
+  if (!mayAcknowledge(state) || state.ring.isTermRequested) return;
+  state.ring.isTermRequested = true;
   multicastClusterCommand(state, { kind: 'begin-term', term: nextTerm(state, state.view.ringSeq) });
 }
 

@@ -60,7 +60,7 @@ export function handleReplicatedCibEffects(
       case 'in-force':
         emitEffect(state, effect);
         state.replica.attempts.clear();
-        state.failing.clear();
+        state.agreement.failing.clear();
         state.transitionRunner.isConfigurationNew = true;
         break;
     }

@@ -19,6 +19,7 @@ import { withImpliedUnfencing } from '../fencing/unfencing.ts';
 import { withShutdownLocks } from '../operations/shutdown-locks.ts';
 import { withNewerIdsBanned } from '../view/older-names.ts';
 import { withLocalEventTimes } from '../clocks/local-times.ts';
+import { lastVoteCount } from '../quorum-status.ts';
 
 /** Returns the committed configuration and the current status. */
 export function cibSnapshot(state: ControllerState): Cib {
@@ -43,7 +44,7 @@ export function cibSnapshot(state: ControllerState): Cib {
         ),
       ),
     ),
-    quorate: state.quorum.quorate,
+    quorate: lastVoteCount(state.quorum).quorate,
     dc: dc === undefined ? undefined : nodeNameOf(state, dc),
   });
 }
@@ -58,7 +59,7 @@ function withLateJoiners(
   { quorum, store, witness }: ControllerState,
   status: CibStatus,
 ): CibStatus {
-  if (quorum.quorate) return status;
+  if (lastVoteCount(quorum).quorate) return status;
   const policy = clusterOption(store.configuration, 'no-quorum-policy');
   if (policy !== 'freeze' && policy !== 'demote') return status;
   const nodes = status.nodes.map((node) =>
@@ -77,7 +78,10 @@ function withLateJoiners(
  * meantime. The replica keeps their real state, so that a member that is lost before fencing finishes counts as
  * unclean.
  */
-function withHeld({ fencesInFlight: held }: ControllerState, status: CibStatus): CibStatus {
+function withHeld(
+  { agreement: { fencesInFlight: held } }: ControllerState,
+  status: CibStatus,
+): CibStatus {
   if (held.length === 0) return status;
   const nodes = status.nodes.map((node) =>
     held.some(({ target }) => target === node.name) ? { ...node, join: 'pending' } : node,

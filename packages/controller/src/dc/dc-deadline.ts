@@ -2,23 +2,24 @@
 import { earliestInstant, type Instant } from '@holdfast/base';
 import { type ControllerState, isDc } from '../state.ts';
 import { drainStartTime, lostActionDeadline } from './draining.ts';
-import type { TransitionRunner } from './runner-state.ts';
 
 export function dcDeadline(state: ControllerState): Instant | undefined {
   const { transitionRunner: deciding } = state;
   if (!isDc(state)) return undefined;
   return earliestInstant(
     deciding.heldChanges?.until,
-    deciding.startupWait === 'over' ? undefined : deciding.startupWait,
-    phaseDeadline(deciding),
+    state.scheduling.startupWait === 'over' ? undefined : state.scheduling.startupWait,
+    phaseDeadline(state),
     deciding.banCheckAt,
     lostActionDeadline(deciding),
     drainStartTime(state),
   );
 }
 
-function phaseDeadline(deciding: TransitionRunner): Instant | undefined {
-  const { phase, dirty, recheckAt, retryAt, isConfigurationNew, restsUntil } = deciding;
+function phaseDeadline(state: ControllerState): Instant | undefined {
+  const { transitionRunner: deciding } = state;
+  const { phase, recheckAt, retryAt, isConfigurationNew } = deciding;
+  const { dirty, restsUntil } = state.scheduling;
   if (phase.kind === 'idle')
     return earliestInstant(recheckAt, retryAt, isConfigurationNew ? restsUntil : undefined);
   // The delay does not expire while scheduling is waiting for a new term or for fencing.

@@ -23,9 +23,10 @@ const DRAINING_MAX = 32;
 /** Returns the time at which the current transition may be left to drain, or undefined if the DC must wait for it. */
 export function drainStartTime({
   transitionRunner,
-  underWay,
+  scheduling: { dirty },
+  agreement: { underWay },
 }: ControllerState): Instant | undefined {
-  const { phase, dirty, rerunReason, draining } = transitionRunner;
+  const { phase, rerunReason, draining } = transitionRunner;
   if (phase.kind !== 'walking' || draining.length >= DRAINING_MAX) return undefined;
   if (dirty === undefined && rerunReason === undefined) return undefined;
   let at = 0;

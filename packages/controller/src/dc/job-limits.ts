@@ -15,7 +15,7 @@ export function dcJobLimits(state: ControllerState): ReadonlyMap<NodeName, numbe
   const configured = clusterOption(state.store.configuration, 'node-action-limit');
   for (const id of state.view.members) {
     const name = nodeNameOf(state, id);
-    const cores = state.cores.get(name);
+    const cores = state.agreement.cores.get(name);
     if (configured > 0) limits.set(name, configured);
     else if (cores !== undefined) limits.set(name, JOBS_PER_CORE * cores);
   }

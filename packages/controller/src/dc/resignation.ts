@@ -11,6 +11,7 @@ import { logEvent, multicastClusterCommand } from '../emit-effects.ts';
 import { pendingFences } from '../fencing/fence-history.ts';
 import { type ControllerState, hasOtherMembers, localNodeName, nodeNameOf } from '../state.ts';
 import { hasMemberBefore } from '../releases.ts';
+import { requestSchedule } from './scheduling-state.ts';
 
 const ATTRIBUTE = 'holdfast-resignation';
 const FAILURES_MAX = 3;
@@ -39,7 +40,7 @@ export function applyResignation(
   const [dc, next, ...others] = state.replica.seniority;
   if (dc === undefined || next === undefined || nodeNameOf(state, dc) !== node) return;
   state.replica.seniority = [next, ...others, dc];
-  state.transitionRunner.dirty = 'the DC changed';
+  requestSchedule(state, 'the DC changed', 'major');
   const text = `${nodeNameOf(state, next)} is taking over as DC, because the scheduler on ${node} keeps failing`;
   logEvent(state, 'warning', 'dc-resigned', text);
 }

@@ -10,7 +10,8 @@ import {
   type TransitionState,
 } from '@holdfast/transition';
 import type { DcDampenedAttribute } from '../attributes/attribute-state.ts';
-import type { ClusterCommand, ViewId } from '../commands.ts';
+import type { ClusterCommand } from '../commands.ts';
+import type { SchedulingState } from './scheduling-state.ts';
 
 export type DcActionInFlight = {
   readonly action: GraphAction;
@@ -45,26 +46,13 @@ export type DcEndedAction = {
   readonly isGood: boolean;
 };
 
-/** The state of scheduling and transition execution. It is used only while this node is the DC. */
+/** The state that ends with the DC's role. It is replaced whole when the membership changes or another node is the DC. */
 export type TransitionRunner = {
   phase: DcTransitionPhase;
   /** Aborted transitions whose remaining actions no longer block the scheduler (`draining.ts`). */
   draining: DcWalk[];
-  /** The reason why the scheduler must run again, or undefined if nothing has changed since its last run. */
-  dirty: string | undefined;
-  /** The end of the wait for other nodes, or undefined before the first view (`startup-wait.ts`). */
-  startupWait: Instant | 'over' | undefined;
   /** Whether the scheduler has not yet seen the committed configuration (`scheduler-calls.ts`). */
   isConfigurationNew: boolean;
-  /** When the scheduler was last invoked. Configuration changes do not invoke it again until `restsUntil`. */
-  askedAt: Instant | undefined;
-  restsUntil: Instant | undefined;
-  /**
-   * The length of the pause that ends at `restsUntil`. `isRestAwaited` is true if a change has had to wait for the
-   * pause to end.
-   */
-  restMs: number;
-  isRestAwaited: boolean;
   /** The time since which configuration changes have made every scheduler result stale. */
   overtakenSince: Instant | undefined;
   /**
@@ -75,8 +63,6 @@ export type TransitionRunner = {
   /** The number of consecutive calculations that have failed (`resignation.ts`). */
   failures: number;
   isResigning: boolean;
-  lastSeq: number;
-  lastTransition: number;
   recheckAt: Instant | undefined;
   retryAt: Instant | undefined;
   /** When to check whether `failure-retry` lifts a ban. */
@@ -101,28 +87,25 @@ export type TransitionRunner = {
   readonly unrecordedUnfencings: Set<NodeName>;
   /** The attributes whose dampening delay is running, keyed by name. */
   readonly dampened: Map<string, DcDampenedAttribute>;
-  /** The view in which a new term has already been requested. */
-  termAsked: ViewId | undefined;
-  /** The view and configuration version for which the members were last added to the configuration. */
-  introduced: string | undefined;
-  /** When the DC proposed adding the members to the configuration. */
-  introducedAt: Instant | undefined;
-  /** When this node last proposed to roll back unconfirmed changes. */
-  undoAskedAt: Instant | undefined;
+};
+
+export type DcState = {
+  readonly transitionRunner: TransitionRunner;
+  readonly scheduling: SchedulingState;
 };
 
 /** The longest time that a running service may go unmonitored while many others are starting. */
 const MONITORS_DEFERRED_MAX = milliseconds(60_000);
 
 export function beginDcWalk(
-  runner: TransitionRunner,
+  { transitionRunner: runner, scheduling }: DcState,
   plan: Pick<DcWalk, 'transition' | 'configuration'>,
   now: Instant,
 ): DcWalk {
-  runner.lastTransition += 1;
+  scheduling.lastTransition += 1;
   runner.monitorsDueAt ??= instantAfter(now, MONITORS_DEFERRED_MAX);
   const empty = { inFlight: new Map(), postponed: new Map() };
-  runner.phase = { kind: 'walking', number: runner.lastTransition, ...plan, ...empty };
+  runner.phase = { kind: 'walking', number: scheduling.lastTransition, ...plan, ...empty };
   return runner.phase;
 }
 
@@ -145,19 +128,11 @@ export function newTransitionRunner(): TransitionRunner {
   return {
     phase: { kind: 'idle' },
     draining: [],
-    dirty: undefined,
-    startupWait: undefined,
     isConfigurationNew: false,
-    askedAt: undefined,
-    restsUntil: undefined,
-    restMs: 0,
-    isRestAwaited: false,
     overtakenSince: undefined,
     heldChanges: undefined,
     failures: 0,
     isResigning: false,
-    lastSeq: 0,
-    lastTransition: 0,
     recheckAt: undefined,
     retryAt: undefined,
     banCheckAt: undefined,
@@ -168,9 +143,5 @@ export function newTransitionRunner(): TransitionRunner {
     monitorsDueAt: undefined,
     unrecordedUnfencings: new Set(),
     dampened: new Map(),
-    termAsked: undefined,
-    introduced: undefined,
-    introducedAt: undefined,
-    undoAskedAt: undefined,
   };
 }

@@ -17,13 +17,14 @@ import type { ClusterCommand } from '../commands.ts';
 import { emitEffect, logEvent, multicastClusterCommand } from '../emit-effects.ts';
 import { dcVisibleCib } from '../operations/operations-under-way.ts';
 import type { ControllerState } from '../state.ts';
-
-/** The reason for a decision that follows a configuration change. */
-export const CONFIGURATION_CHANGED = 'the configuration changed';
 import { cibSnapshot } from './cib-snapshot.ts';
 import type { TransitionRunner } from './runner-state.ts';
 import { withSafeMembers } from './safe-members.ts';
 import { isSchedulingSuspended } from '../safe-mode.ts';
+import { requestSchedule } from './scheduling-state.ts';
+
+/** The reason for a decision that follows a configuration change. */
+export const CONFIGURATION_CHANGED = 'the configuration changed';
 
 /**
  * After the scheduler returns a result, configuration changes do not trigger it again until this multiple of its run
@@ -40,8 +41,10 @@ const OVERTAKEN_MS_MAX = milliseconds(500);
 const HELD_MS_MAX = milliseconds(5000);
 
 /** Triggers the scheduler for a changed configuration, unless it is already running or paused. */
-export function lookAtChangedConfiguration(deciding: TransitionRunner, now: Instant): void {
-  const { phase, restsUntil, heldChanges } = deciding;
+export function lookAtChangedConfiguration(state: ControllerState, now: Instant): void {
+  const { transitionRunner: deciding, scheduling } = state;
+  const { phase, heldChanges } = deciding;
+  const { restsUntil } = scheduling;
   if (!deciding.isConfigurationNew || phase.kind === 'scheduling') return;
   if (
     heldChanges === undefined &&
@@ -49,44 +52,45 @@ export function lookAtChangedConfiguration(deciding: TransitionRunner, now: Inst
     restsUntil !== undefined &&
     now < restsUntil
   ) {
-    deciding.isRestAwaited = true;
+    scheduling.isRestAwaited = true;
     return;
   }
   deciding.isConfigurationNew = false;
-  deciding.dirty ??= CONFIGURATION_CHANGED;
+  requestSchedule(state, CONFIGURATION_CHANGED);
 }
 
 export function askScheduler(state: ControllerState, now: Instant): void {
-  const { transitionRunner: deciding } = state;
+  const { transitionRunner: deciding, scheduling } = state;
   if (deciding.isResigning || isSchedulingSuspended(state)) return;
-  deciding.lastSeq += 1;
-  deciding.phase = { kind: 'scheduling', seq: deciding.lastSeq };
-  const { dirty: why = '' } = deciding;
+  scheduling.lastSeq += 1;
+  deciding.phase = { kind: 'scheduling', seq: scheduling.lastSeq };
+  const { dirty: why = '' } = scheduling;
   logEvent(state, 'debug', 'schedule', `running the scheduler: ${why}`);
-  deciding.dirty = undefined;
+  scheduling.dirty = undefined;
   deciding.isConfigurationNew = false;
-  deciding.askedAt = now;
+  scheduling.askedAt = now;
   deciding.recheckAt = undefined;
   const { overtakenSince } = deciding;
   if (overtakenSince !== undefined && now - overtakenSince >= OVERTAKEN_MS_MAX)
     deciding.heldChanges ??= { until: instantAfter(now, HELD_MS_MAX), words: [] };
   emitEffect(state, {
     kind: 'schedule',
-    seq: deciding.lastSeq,
+    seq: scheduling.lastSeq,
     why,
     cib: withSafeMembers(state, dcVisibleCib(state, cibSnapshot(state), now), now),
   });
 }
 
 /** Finishes a scheduler invocation. Returns false if its result is stale. */
-export function endSchedulerCall(deciding: TransitionRunner, now: Instant): boolean {
-  const tookMs = now - (deciding.askedAt ?? now);
-  const backoffMs = deciding.isRestAwaited ? Math.min(2 * deciding.restMs, BACKOFF_MS_MAX) : 0;
-  deciding.restMs = Math.max(Math.min(REST_FACTOR * tookMs, REST_MS_MAX), backoffMs);
-  deciding.isRestAwaited = false;
+export function endSchedulerCall(state: ControllerState, now: Instant): boolean {
+  const { transitionRunner: deciding, scheduling } = state;
+  const tookMs = now - (scheduling.askedAt ?? now);
+  const backoffMs = scheduling.isRestAwaited ? Math.min(2 * scheduling.restMs, BACKOFF_MS_MAX) : 0;
+  scheduling.restMs = Math.max(Math.min(REST_FACTOR * tookMs, REST_MS_MAX), backoffMs);
+  scheduling.isRestAwaited = false;
   deciding.phase = { kind: 'idle' };
-  deciding.restsUntil = instantAfter(now, milliseconds(deciding.restMs));
-  const isNew = deciding.dirty === undefined && !deciding.isConfigurationNew;
+  scheduling.restsUntil = instantAfter(now, milliseconds(scheduling.restMs));
+  const isNew = scheduling.dirty === undefined && !deciding.isConfigurationNew;
   if (isNew) deciding.overtakenSince = undefined;
   else if (deciding.isConfigurationNew) deciding.overtakenSince ??= now;
   return isNew;

@@ -11,13 +11,13 @@ import { absentNodeNames } from '../view/votes.ts';
 
 /** Begins or ends the wait. It ends early when no node is left to look for, or when an older member is the DC. */
 export function trackStartupWait(state: ControllerState, now: Instant): void {
-  const { view, config, replica, transitionRunner: runner } = state;
-  if (view.kind !== 'agreed' || runner.startupWait === 'over') return;
+  const { view, config, replica, scheduling } = state;
+  if (view.kind !== 'agreed' || scheduling.startupWait === 'over') return;
   const until =
-    runner.startupWait ?? instantAfter(now, config.ringTimes?.tokenMs ?? milliseconds(0));
+    scheduling.startupWait ?? instantAfter(now, config.ringTimes?.tokenMs ?? milliseconds(0));
   const isAnyMissing = absentNodeNames(state).some(
     (name) => !isCibNodeDaemonStopped(replica.nodes.get(name)),
   );
-  runner.startupWait =
+  scheduling.startupWait =
     now < until && isAnyMissing && replica.seniority[0] === config.self ? until : 'over';
 }

@@ -32,11 +32,11 @@ type AgreedView = ControllerState['view'] & { readonly kind: 'agreed' };
 const DISK_WAIT_MAX = milliseconds(10_000);
 
 export function isTermAwaited(state: ControllerState): boolean {
-  const { view, transitionRunner } = state;
+  const { view, ring } = state;
   if (view.kind !== 'agreed' || !hasOtherMembers(state) || !hasMemberBefore(state, '0.3.0'))
     return false;
   if (view.authoritative) return termStorageDeadline(state) !== undefined;
-  return transitionRunner.termAsked === view.id;
+  return ring.isTermRequested;
 }
 
 /** Returns the deadline for storing the term, or undefined if this node is not waiting for the members to store one. */

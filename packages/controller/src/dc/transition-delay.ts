@@ -8,24 +8,24 @@ import type { ControllerState } from '../state.ts';
 
 /** Ends the delay. Returns true if it has expired and no event has occurred in the meantime. */
 export function endTransitionDelay(
-  { transitionRunner: deciding }: ControllerState,
+  { transitionRunner: deciding, scheduling }: ControllerState,
   now: Instant,
 ): boolean {
   const { phase } = deciding;
-  if (phase.kind !== 'delayed' || deciding.dirty !== undefined || phase.until > now) return false;
-  deciding.dirty = phase.why;
+  if (phase.kind !== 'delayed' || scheduling.dirty !== undefined || phase.until > now) return false;
+  scheduling.dirty = phase.why;
   deciding.phase = { kind: 'idle' };
   return true;
 }
 
 /** Starts the delay. Returns false if none is configured or there is nothing to schedule. */
 export function beginTransitionDelay(
-  { transitionRunner: deciding, store }: ControllerState,
+  { transitionRunner: deciding, scheduling, store }: ControllerState,
   now: Instant,
 ): boolean {
   const delayMs = clusterOption(store.configuration, 'transition-delay');
-  if (delayMs <= 0 || deciding.dirty === undefined) return false;
-  deciding.phase = { kind: 'delayed', why: deciding.dirty, until: instantAfter(now, delayMs) };
-  deciding.dirty = undefined;
+  if (delayMs <= 0 || scheduling.dirty === undefined) return false;
+  deciding.phase = { kind: 'delayed', why: scheduling.dirty, until: instantAfter(now, delayMs) };
+  scheduling.dirty = undefined;
   return true;
 }

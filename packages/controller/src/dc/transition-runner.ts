@@ -46,32 +46,33 @@ import {
   type DcEndedAction,
   type DcWalk,
   stepDcWalk,
-  type TransitionRunner,
+  newTransitionRunner,
 } from './runner-state.ts';
 import { emitEffect, logEvent } from '../emit-effects.ts';
 import { trackStartupWait } from './startup-wait.ts';
 import { recordUnfencing } from '../fencing/unfencing.ts';
 import { countSchedulerFailures } from './resignation.ts';
+import { requestSchedule } from './scheduling-state.ts';
 
 /** Checks for pending work. Called at the end of every step. */
 export function scheduleTransitionIfNeeded(state: ControllerState, now: Instant): void {
   const { transitionRunner: deciding } = state;
   trackStartupWait(state, now);
   if (!isDc(state)) {
-    abandonDcTransition(state);
+    state.transitionRunner = newTransitionRunner();
     return;
   }
   releaseHeldChanges(state, now);
   giveUpSilent(state, now);
   beginPostponed(state, now);
   lookWhenDue(state, now);
-  lookAtChangedConfiguration(deciding, now);
+  lookAtChangedConfiguration(state, now);
   const isDelayOver = endTransitionDelay(state, now);
   drainWhenDue(state, now);
   liftDueBans(state, now);
-  if (deciding.dirty === undefined || isFenceOpen(state)) return;
-  abortTransition(state, deciding.dirty, now);
-  if (!isAtRest(state) || isTermAwaited(state) || deciding.startupWait !== 'over') return;
+  if (state.scheduling.dirty === undefined || isFenceOpen(state)) return;
+  abortTransition(state, state.scheduling.dirty, now);
+  if (!isAtRest(state) || isTermAwaited(state) || state.scheduling.startupWait !== 'over') return;
   if (deciding.unrecordedUnfencings.size > 0) return;
   if (isDelayOver || !beginTransitionDelay(state, now)) askScheduler(state, now);
 }
@@ -87,13 +88,14 @@ function drainWhenDue(state: ControllerState, now: Instant): void {
   const { transitionRunner: deciding } = state;
   const startAt = drainStartTime(state);
   if (startAt === undefined || startAt > now) return;
-  requestRerun(deciding);
-  abortTransition(state, deciding.dirty ?? '', now);
+  requestRerun(state);
+  abortTransition(state, state.scheduling.dirty ?? '', now);
   if (deciding.phase.kind === 'walking') beginDraining(state, deciding.phase);
 }
 
-function requestRerun(runner: TransitionRunner): void {
-  runner.dirty ??= runner.rerunReason;
+function requestRerun(state: ControllerState): void {
+  const { transitionRunner: runner } = state;
+  if (runner.rerunReason !== undefined) requestSchedule(state, runner.rerunReason);
   runner.rerunReason = undefined;
 }
 
@@ -105,11 +107,11 @@ function lookWhenDue(state: ControllerState, now: Instant): void {
   const { transitionRunner: deciding } = state;
   if (isAtRest(state) && deciding.recheckAt !== undefined && deciding.recheckAt <= now) {
     deciding.recheckAt = undefined;
-    deciding.dirty ??= 'the recheck time was reached';
+    requestSchedule(state, 'the recheck time was reached');
   }
   if (deciding.retryAt !== undefined && deciding.retryAt <= now) {
     deciding.retryAt = undefined;
-    deciding.dirty ??= 'retrying a failed fencing operation';
+    requestSchedule(state, 'retrying a failed fencing operation');
   }
 }
 
@@ -118,9 +120,8 @@ function lookWhenDue(state: ControllerState, now: Instant): void {
  * its result.
  */
 function isFenceOpen({
-  fencesInFlight: held,
-  expectedFenceEnds: endsToCome,
   replica,
+  agreement: { fencesInFlight: held, expectedFenceEnds: endsToCome },
 }: ControllerState): boolean {
   return held.length > 0 || pendingFences(replica).some(({ id }) => endsToCome.has(id));
 }
@@ -136,7 +137,7 @@ export function onDcTransitionScheduled(
 ): void {
   const { transitionRunner: deciding } = state;
   if (deciding.phase.kind !== 'scheduling' || deciding.phase.seq !== input.seq) return;
-  if (!endSchedulerCall(deciding, now)) return;
+  if (!endSchedulerCall(state, now)) return;
   for (const each of input.notes) emitEffect(state, each);
   countSchedulerFailures(state, input.hasFailed === true);
   deciding.banCheckAt = now;
@@ -148,7 +149,7 @@ export function onDcTransitionScheduled(
   if (input.graph.actions.length === 0) deciding.monitorsDueAt = undefined;
   if (graph.actions.length === 0) return;
   const transition = newTransition(graph, dcJobLimits(state));
-  const walk = beginDcWalk(deciding, { transition, configuration }, now);
+  const walk = beginDcWalk(state, { transition, configuration }, now);
   const deferred = input.graph.actions.length - graph.actions.length;
   const rest = deferred === 0 ? '' : `; ${deferred} more must wait for operations in progress`;
   logEvent(
@@ -188,14 +189,15 @@ function advance(
         });
         if (effect.outcome === 'complete' && hasFencedAbsentNode(state, walk))
           deciding.rerunReason ??= 'a node was fenced';
-        endWalk(deciding, walk, effect.outcome);
+        endWalk(state, walk, effect.outcome);
         deciding.banCheckAt = now;
         break;
     }
   }
 }
 
-function endWalk(runner: TransitionRunner, walk: DcWalk, outcome: TransitionOutcome): void {
+function endWalk(state: ControllerState, walk: DcWalk, outcome: TransitionOutcome): void {
+  const { transitionRunner: runner } = state;
   if (runner.phase !== walk) {
     runner.draining = runner.draining.filter((each) => each !== walk);
     return;
@@ -204,7 +206,7 @@ function endWalk(runner: TransitionRunner, walk: DcWalk, outcome: TransitionOutc
   if (outcome === 'complete') runner.monitorsDueAt = undefined;
   if (outcome === 'failed' && runner.retryAt === undefined)
     runner.rerunReason ??= 'a transition failed';
-  requestRerun(runner);
+  requestRerun(state);
 }
 
 /**
@@ -248,7 +250,7 @@ function fire(state: ControllerState, phase: DcWalk, action: GraphAction, now: I
 /** Starts the postponed actions that are due. */
 function beginPostponed(state: ControllerState, now: Instant): void {
   const { phase } = state.transitionRunner;
-  if (phase.kind !== 'walking' || state.transitionRunner.dirty !== undefined) return;
+  if (phase.kind !== 'walking' || state.scheduling.dirty !== undefined) return;
   for (const [id, at] of phase.postponed) {
     if (at > now) continue;
     phase.postponed.delete(id);
@@ -303,11 +305,12 @@ function afterDrainedAction(
   now: Instant,
 ): void {
   const { transitionRunner: deciding } = state;
-  const { phase, dirty } = deciding;
+  const { phase } = deciding;
+  const { dirty } = state.scheduling;
   deciding.rerunReason ??= `an action of transition ${walk.number} finished`;
   if (isGood && phase.kind === 'walking' && dirty === undefined)
     fireWithinLimits(state, phase, now);
-  else requestRerun(deciding);
+  else requestRerun(state);
 }
 
 function giveUpSilent(state: ControllerState, now: Instant): void {
@@ -329,28 +332,6 @@ function giveUpSilentIn(state: ControllerState, phase: DcWalk, now: Instant): vo
     phase.inFlight.set(key, { ...flight, giveUpAt: undefined });
     if (action.kind === 'resource' && tellLostOperation(state, action, key, now)) continue;
     completeDcTransitionAction(state, key, false);
-    state.transitionRunner.dirty ??= 'an action was lost';
+    requestSchedule(state, 'an action was lost');
   }
-}
-
-/** Discards all scheduling state, because this node is not, or is no longer, the DC. */
-export function abandonDcTransition(state: ControllerState): void {
-  const { transitionRunner: deciding } = state;
-  deciding.phase = { kind: 'idle' };
-  deciding.isConfigurationNew = false;
-  // The held changes belong to a view that has ended.
-  deciding.heldChanges = undefined;
-  deciding.overtakenSince = undefined;
-  deciding.draining = [];
-  deciding.failures = 0;
-  deciding.isResigning = false;
-  deciding.rerunReason = undefined;
-  deciding.completed = [];
-  deciding.unrecordedUnfencings.clear();
-  deciding.monitorsDueAt = undefined;
-  deciding.recheckAt = undefined;
-  deciding.retryAt = undefined;
-  deciding.retryPlanned = undefined;
-  deciding.banCheckAt = undefined;
-  deciding.fencePauses.clear();
 }

@@ -7,6 +7,7 @@ import { witnessNodeDown } from '../view/witness.ts';
 import { type ControllerState, isViewMember, localNodeName } from '../state.ts';
 import { emitEffect, logEvent } from '../emit-effects.ts';
 import { markFencedNodeDown } from '../operations/unfinished-migrations.ts';
+import { requestSchedule } from '../dc/scheduling-state.ts';
 
 /** Applies a manual confirmation. It has the same effect as one from a device, but is recorded as manual. */
 export function onFenceConfirm(
@@ -38,7 +39,7 @@ export function onFenceConfirm(
     });
   }
   for (const id of ids) completeDcTransitionAction(state, id, true);
-  state.transitionRunner.dirty = `${target} was confirmed off`;
+  requestSchedule(state, `${target} was confirmed off`, 'major');
 }
 
 /** Adds a history entry for a node that was confirmed off while no fencing operation was pending. */

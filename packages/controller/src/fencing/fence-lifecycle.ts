@@ -30,6 +30,7 @@ import { fenceLocalNode } from './self-reset.ts';
 import { markFencedNodeDown } from '../operations/unfinished-migrations.ts';
 import { localEventTimeMs } from '../clocks/event-times.ts';
 import { hasMemberBefore } from '../releases.ts';
+import { requestSchedule } from '../dc/scheduling-state.ts';
 
 export function onFenceBegin(
   state: ControllerState,
@@ -109,10 +110,11 @@ function mayContinueFencing(
   state: ControllerState,
   { byHand, target }: FenceHistoryEntry,
 ): boolean {
-  const { view, quorum, store } = state;
+  const { quorum, store } = state;
   if (byHand || isViewMember(state, target) || hasMemberBefore(state, '0.3.0')) return true;
   if (clusterOption(store.configuration, 'no-quorum-policy') === 'ignore') return true;
-  return view.kind === 'agreed' && view.isCounted && quorum.quorate;
+  // The members may come from different views, so their previous counts would give different results.
+  return quorum.kind === 'quorate';
 }
 
 /**
@@ -176,7 +178,7 @@ export function onFenceEnd(
 ): void {
   const { ids } = command;
   rememberTold(state, command);
-  for (const id of ids) state.expectedFenceEnds.delete(id);
+  for (const id of ids) state.agreement.expectedFenceEnds.delete(id);
   const named = pendingFences(state.replica).filter(({ id }) => ids.includes(id));
   const entries = named.filter((entry) => !isTakenOver(state, from, command, entry));
   if (entries.length > 0 || named.length === 0) endFences(state, command, entries);
@@ -189,7 +191,7 @@ function endFences(
 ): void {
   const { target, devices, detail, atMs } = command;
   const isOutlived =
-    entries.length > 0 && entries.every(({ id }) => state.supersededFences.has(id));
+    entries.length > 0 && entries.every(({ id }) => state.agreement.supersededFences.has(id));
   const outcome = isOutlived && command.outcome === 'failed' ? 'withdrawn' : command.outcome;
   const isOver = (entry: FenceHistoryEntry): boolean =>
     outcome !== 'failed' || !reassignFence(state, entry, `${entry.origin} failed: ${detail}`);
@@ -216,7 +218,7 @@ function endFences(
   const awaited = overIds.filter((id) =>
     completeDcTransitionAction(state, id, outcome === 'fenced'),
   );
-  if (awaited.length === 0) state.transitionRunner.dirty ??= `fencing of ${target} finished`;
+  if (awaited.length === 0) requestSchedule(state, `fencing of ${target} finished`);
 }
 
 /**

@@ -20,13 +20,14 @@ import {
 import type { ControllerInput } from '../inputs-and-effects.ts';
 import {
   type ControllerState,
-  type FenceInFlight,
   isViewMember,
   nodeNameOf,
   localNodeName,
   wallClockMs,
 } from '../state.ts';
 import { emitEffect, multicastClusterCommand } from '../emit-effects.ts';
+import { requestSchedule } from '../dc/scheduling-state.ts';
+import type { FenceInFlight } from '../view/view-state.ts';
 
 /**
  * Returns the nodes that a local fencing operation in progress may still power off. They are announced in the offer.
@@ -46,14 +47,13 @@ export function restoreFences(
   offers: ReadonlyMap<NodeName, Pick<ViewOffer, 'shooting' | 'ended'>>,
   atMs: number,
 ): void {
-  state.fencesInFlight = [...offers].flatMap(([holder, { shooting }]) =>
+  state.agreement.fencesInFlight = [...offers].flatMap(([holder, { shooting }]) =>
     shooting
       .filter((target) => isViewMember(state, target))
       .map((target): FenceInFlight => ({ executor: holder, target })),
   );
-  state.expectedFenceEnds = new Set([...offers.values()].flatMap(({ ended }) => ended));
-  state.supersededFences.clear();
-  state.agreedAtMs = atMs;
+  state.agreement.expectedFenceEnds = new Set([...offers.values()].flatMap(({ ended }) => ended));
+  state.agreement.agreedAtMs = atMs;
   endPointless(state, pendingFences(state.replica));
   withdrawOwn(state);
   answerForgottenFences(state);
@@ -82,12 +82,12 @@ function resendFenceEnds(state: ControllerState): void {
  * same on all members.
  */
 function endPointless(state: ControllerState, fences: readonly FenceHistoryEntry[]): void {
-  const { agreedAtMs } = state;
+  const { agreedAtMs } = state.agreement;
   for (const fence of fences) {
-    const isEnding = state.expectedFenceEnds.has(fence.id);
+    const isEnding = state.agreement.expectedFenceEnds.has(fence.id);
     if (!isEnding && !isFenceRunning(state, fence)) takeOver(state, fence, agreedAtMs);
     else if (!isOver(state, fence)) continue;
-    else if (isEnding || isHeld(state, fence)) state.supersededFences.add(fence.id);
+    else if (isEnding || isHeld(state, fence)) state.agreement.supersededFences.add(fence.id);
     else endUnproven(state, fence, `${fence.target} rejoined before it was fenced`, agreedAtMs);
   }
 }
@@ -114,7 +114,7 @@ function isOver(state: ControllerState, { target, byHand, life }: FenceHistoryEn
 }
 
 function isHeld(
-  { fencesInFlight: held }: ControllerState,
+  { agreement: { fencesInFlight: held } }: ControllerState,
   { origin, target }: FenceHistoryEntry,
 ): boolean {
   return held.some((hold) => hold.executor === origin && hold.target === target);
@@ -193,7 +193,7 @@ export function onFencerProgress(
   }
   if (!wasShooting || jobs.get(target)?.fencingInFlight === true) return;
   const self = localNodeName(state);
-  const isHeld = state.fencesInFlight.some(
+  const isHeld = state.agreement.fencesInFlight.some(
     (hold) => hold.executor === self && hold.target === target,
   );
   if (isHeld || state.view.kind === 'joining')
@@ -221,14 +221,14 @@ export function onFenceReleased(
   { target }: ClusterCommand & { kind: 'fence-released' },
   now: Instant,
 ): void {
-  const before = state.fencesInFlight.length;
-  state.fencesInFlight = state.fencesInFlight.filter(
+  const before = state.agreement.fencesInFlight.length;
+  state.agreement.fencesInFlight = state.agreement.fencesInFlight.filter(
     (hold) => hold.executor !== holder || hold.target !== target,
   );
-  if (state.fencesInFlight.length === before) return;
+  if (state.agreement.fencesInFlight.length === before) return;
   if (holder === localNodeName(state)) withdrawAbandoned(state, target, now);
-  if (state.fencesInFlight.length === 0)
-    state.transitionRunner.dirty ??= 'fencing of cluster members is no longer in progress';
+  if (state.agreement.fencesInFlight.length === 0)
+    requestSchedule(state, 'fencing of cluster members is no longer in progress');
 }
 
 /**
@@ -236,7 +236,8 @@ export function onFenceReleased(
  * absent when an operation ended may bring it back as pending, while a later job against the same target is running.
  */
 function withdrawAbandoned(state: ControllerState, target: NodeName, now: Instant): void {
-  const { local, replica, supersededFences } = state;
+  const { local, replica } = state;
+  const { supersededFences } = state.agreement;
   const reported = local.fenceEnds.flatMap(({ ids }) => ids);
   for (const { id, ...fence } of pendingFences(replica)) {
     const isOwn = fence.target === target && fence.origin === localNodeName(state);
@@ -248,7 +249,7 @@ function withdrawAbandoned(state: ControllerState, target: NodeName, now: Instan
 
 /** Returns the members that a fencing operation in progress may still power off, for status output. */
 export function membersBeingFenced(state: ControllerState): readonly NodeName[] {
-  const held = new Set(state.fencesInFlight.map(({ target }) => target));
+  const held = new Set(state.agreement.fencesInFlight.map(({ target }) => target));
   const { view } = state;
   if (view.kind !== 'agreed') return [];
   return view.members.map((id) => nodeNameOf(state, id)).filter((name) => held.has(name));

@@ -18,6 +18,7 @@ import { pendingFences } from './fence-history.ts';
 import { requestLocalFencing } from './fence-request.ts';
 import { onFencerResult } from './fence-results.ts';
 import { lostMemberResetMs, promisedResetMs } from './watchdog-promises.ts';
+import { lastVoteCount } from '../quorum-status.ts';
 
 /** The time for a member to reset itself and drop out of the ring. A member that runs 0.3.0 or earlier never does. */
 const RESET_MS_MAX = milliseconds(120_000);
@@ -63,7 +64,8 @@ function whyResetIsRefused(
   { target, device, byHand }: FenceHistoryEntry,
 ): string | undefined {
   if (device !== null) return `there is no other member that could fence ${target}`;
-  const wouldWait = quorum.quorate && config.partitionRules.coldStartVotes > quorum.totalVotes;
+  const { quorate, totalVotes } = lastVoteCount(quorum);
+  const wouldWait = quorate && config.partitionRules.coldStartVotes > totalVotes;
   return wouldWait && !byHand
     ? `${target} is the only member and would have no quorum after a reset, so it will be fenced when another node joins`
     : undefined;
@@ -87,7 +89,7 @@ export function onFencerFailure(
 ): void {
   const { target, ids } = failure;
   const entry = pendingFences(state.replica).find(({ id }) => ids.includes(id));
-  const isWanted = entry?.device === null && !state.supersededFences.has(entry.id);
+  const isWanted = entry?.device === null && !state.agreement.supersededFences.has(entry.id);
   const isMember = state.view.kind === 'agreed' && isViewMember(state, target);
   if (!isWanted || !isMember || !hasWatchdogLevel(state, entry)) {
     onFencerResult(state, failure, now);
@@ -106,9 +108,9 @@ export function onFencerFailure(
 
 /** Begins the watchdog wait for each member that has left in order to reset itself. Called at the end of every step. */
 export function trackAwaitedResets(state: ControllerState, now: Instant): void {
-  const { local, view } = state;
+  const { local, quorum } = state;
   if (local.awaitedResets.length === 0) return;
-  const isCounted = view.kind === 'agreed' && view.isCounted;
+  const isCounted = quorum.kind !== 'pending';
   local.awaitedResets = local.awaitedResets.filter(({ failure, until }) => {
     const entries = pendingFences(state.replica).filter(({ id }) => failure.ids.includes(id));
     const watchdogMs = isCounted ? lostMemberResetMs(state, failure.target) : null;

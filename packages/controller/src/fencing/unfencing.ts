@@ -5,6 +5,7 @@ import type { TransientNodeAttributes } from '@holdfast/attributes';
 import type { FenceGraphAction } from '@holdfast/transition';
 import { emitEffect, multicastClusterCommand } from '../emit-effects.ts';
 import { type ControllerState, wallClockMs } from '../state.ts';
+import { requestSchedule } from '../dc/scheduling-state.ts';
 
 const UNFENCED = '#node-unfenced';
 
@@ -45,7 +46,7 @@ export function withCurrentUnfencing(
 
 export function onUnfencingAgents(state: ControllerState, agents: readonly string[]): void {
   state.unfencingAgents = new Set(agents);
-  state.transitionRunner.dirty ??= "a fence agent's metadata requires unfencing";
+  requestSchedule(state, "a fence agent's metadata requires unfencing");
   emitEffect(state, { kind: 'in-force', configuration: withImpliedUnfencing(state) });
 }
 

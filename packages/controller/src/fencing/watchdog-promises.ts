@@ -18,15 +18,17 @@ import { absentNodeNames, partitionRulesOf } from '../view/votes.ts';
 import type { WatchdogPromise } from '../view/witness-state.ts';
 import { isWitnessed } from '../view/witness.ts';
 import { hasMemberBefore } from '../releases.ts';
+import { lastVoteCount } from '../quorum-status.ts';
 
 /** Returns how long to wait for a lost node to be reset, or null if waiting cannot confirm a reset. */
 export function lostMemberResetMs(state: ControllerState, target: NodeName): number | null {
   if (!absentNodeNames(state).includes(target)) return null;
-  const { config, view } = state;
-  // Until the arbitrator has voted, `quorate` describes the previous view, and the target may be the one that wins.
+  const { config, view, quorum } = state;
+  // The previous count keeps a wait going through a view change. It does not apply while the arbitrator decides,
+  // because the target may be the one that wins.
   const isVotePending =
-    config.quorumDevice !== undefined && view.kind === 'agreed' && !view.isCounted;
-  if (!state.quorum.quorate || isVotePending) return null;
+    config.quorumDevice !== undefined && view.kind === 'agreed' && quorum.kind === 'pending';
+  if (!lastVoteCount(quorum).quorate || isVotePending) return null;
   return promisedResetMs(state, target) ?? null;
 }
 
@@ -133,10 +135,10 @@ export function dropAbsentPromises(state: ControllerState): void {
 export function trackWatchdogPromises(state: ControllerState): void {
   const { view, witness, config, quorum } = state;
   if (config.watchdogMs === undefined && state.replica.watchdogs.size === 0) return;
-  const isCounted = view.kind === 'agreed' && view.isCounted;
-  if (isCounted && quorum.quorate) engageWatchdog(state);
+  if (quorum.kind === 'quorate') engageWatchdog(state);
   if (isQuorumIgnored(state) || isIgnoringPrepared(state)) witness.watchdogs.clear();
-  else if (isCounted && hasMemberBefore(state, '0.3.0')) assumeMemberPromises(state);
+  else if (quorum.kind !== 'pending' && hasMemberBefore(state, '0.3.0'))
+    assumeMemberPromises(state);
   if (view.kind === 'agreed' && !hasMemberBefore(state, '0.3.0')) announceOwnPromise(state);
   trackWatchdogWaits(state);
 }

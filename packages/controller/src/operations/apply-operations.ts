@@ -24,6 +24,7 @@ import {
 } from './operation-history.ts';
 import { beginOperation } from './operations-under-way.ts';
 import { trackShutdownLock } from './shutdown-locks.ts';
+import { requestSchedule } from '../dc/scheduling-state.ts';
 
 type OperationCommand = ClusterCommand & {
   kind: 'execute' | 'cancel' | 'result' | 'cancelled' | 'operation-refused' | 'operation-lost';
@@ -58,7 +59,7 @@ export function applyOperationCommand(
       if (command.node === localNodeName(state)) cancelOperationForDc(state, command);
       return;
     case 'result':
-      state.underWay.delete(command.entry.transitionKey);
+      state.agreement.underWay.delete(command.entry.transitionKey);
       applyResult(state, sender, command, now);
       return;
     case 'operation-refused':
@@ -66,14 +67,14 @@ export function applyOperationCommand(
       return;
     case 'operation-lost': {
       const { action, entry } = command;
-      state.underWay.delete(entry.transitionKey);
-      state.transitionRunner.dirty ??= 'an action was lost';
+      state.agreement.underWay.delete(entry.transitionKey);
+      requestSchedule(state, 'an action was lost');
       if (action.node === localNodeName(state)) fileOwnEntry(state, action, entry);
       applyResult(state, action.node, command, now);
       return;
     }
     case 'cancelled':
-      state.underWay.delete(command.transitionKey);
+      state.agreement.underWay.delete(command.transitionKey);
       recordReplicatedCancel(
         state.replica,
         sender,
@@ -111,7 +112,7 @@ function applyResult(
   const isGood = !hasFailed || isFailureIgnored(action);
   const ended = `${what} returned ${entry.rc}`;
   if (!completeDcTransitionAction(state, entry.transitionKey, isGood))
-    state.transitionRunner.dirty ??= ended;
+    requestSchedule(state, ended);
   else if (!isGood) noteDcActionFailure(state, ended);
 }
 

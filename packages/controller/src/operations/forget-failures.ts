@@ -17,6 +17,7 @@ import { isFailedOperation, resourceBaseName } from './operation-history.ts';
 import { eraseHistorySafely } from './unfinished-migrations.ts';
 import { releaseRefreshedLocks } from './shutdown-locks.ts';
 import { hasMemberBefore } from '../releases.ts';
+import { requestSchedule } from '../dc/scheduling-state.ts';
 
 type CleanupRequest = OperatorRequest & { kind: 'cleanup' };
 type CleanupCommand = ClusterCommand & { kind: 'cleanup' };
@@ -81,7 +82,7 @@ export function applyCleanup(
   if (tag !== undefined && completeDcTransitionAction(state, tag, true)) return;
   state.replica.attempts.clear();
   if (tag !== undefined) emitEffect(state, { kind: 'fence-cleanup' });
-  state.transitionRunner.dirty ??= 'failures were cleared';
+  requestSchedule(state, 'failures were cleared');
 }
 
 function updateBackoff(

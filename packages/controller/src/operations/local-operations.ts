@@ -26,6 +26,7 @@ import { type ControllerState, localNodeName } from '../state.ts';
 import { isFromEarlierView } from './operations-under-way.ts';
 import { emitEffect, multicastClusterCommand, logEvent } from '../emit-effects.ts';
 import { noteOperationTime } from '../clocks/event-times.ts';
+import { requestSchedule } from '../dc/scheduling-state.ts';
 
 /** Starts an operation that the DC ordered on this node. The operation is recorded as pending before it starts. */
 export function startOperationForDc(
@@ -217,9 +218,9 @@ export function onOperationRefused(
   { transitionKey, resource, history }: ClusterCommand & { kind: 'operation-refused' },
 ): void {
   restoreReplicaHistory(state.replica, from, resource, history);
-  const wasUnderWay = state.underWay.delete(transitionKey);
+  const wasUnderWay = state.agreement.underWay.delete(transitionKey);
   if (completeDcTransitionAction(state, transitionKey, false) || wasUnderWay)
-    state.transitionRunner.dirty ??= `${from} did not start an operation on ${resource}`;
+    requestSchedule(state, `${from} did not start an operation on ${resource}`);
 }
 
 /** Applies a delivered cleanup command to this node's own history. */

@@ -16,14 +16,10 @@ import { isStateChangingOperation } from '@holdfast/executor';
 import type { GraphAction, ResourceGraphAction } from '@holdfast/transition';
 import { withLocalRecordTimes } from '../clocks/local-times.ts';
 import type { JoinOfferOperation, ViewOffer } from '../commands.ts';
-import {
-  type ControllerState,
-  localNodeName,
-  nodeNameOf,
-  type OperationUnderWay,
-} from '../state.ts';
+import { type ControllerState, localNodeName, nodeNameOf } from '../state.ts';
 import { resourceBaseName } from './operation-history.ts';
 import { mayBeOrdered, mayProbeRenamed } from './resource-dependencies.ts';
+import type { OperationUnderWay } from '../view/view-state.ts';
 
 /**
  * Registers an operation once the DC's request for it has been delivered. Must be called before the resource's history
@@ -40,7 +36,7 @@ export function beginOperation(
   const history = state.replica.nodes.get(node)?.history ?? [];
   const before = history.find((each) => each.resource === resource) ?? null;
   const limitMs = (action.timeoutLimitMs ?? timeoutMs) + startDelayMs;
-  state.underWay.set(transitionKey, {
+  state.agreement.underWay.set(transitionKey, {
     node,
     resource,
     task,
@@ -57,7 +53,7 @@ export function beginOperation(
  * needs to wait for them.
  */
 export function joinOfferOperations(
-  { local, underWay }: ControllerState,
+  { local, agreement: { underWay } }: ControllerState,
   now: Instant,
 ): readonly JoinOfferOperation[] {
   return [...underWay].flatMap(([transitionKey, operation]) => {
@@ -73,14 +69,12 @@ export function takeOverOperations(
   offers: ReadonlyMap<NodeId, ViewOffer>,
   now: Instant,
 ): void {
-  state.underWay.clear();
-  state.cores.clear();
   for (const [id, { running = [], cores }] of offers) {
     const node = nodeNameOf(state, id);
-    if (cores !== undefined) state.cores.set(node, cores);
+    if (cores !== undefined) state.agreement.cores.set(node, cores);
     for (const { transitionKey, ageMs, ...operation } of running) {
       const since = instantAfter(now, milliseconds(-ageMs));
-      state.underWay.set(transitionKey, {
+      state.agreement.underWay.set(transitionKey, {
         ...operation,
         ...{ node, since, isCarried: true, isHidden: false },
       });
@@ -89,7 +83,10 @@ export function takeOverOperations(
 }
 
 /** Returns true if the operation was carried over from an earlier view, or is being announced in this node's offer. */
-export function isFromEarlierView({ view, underWay }: ControllerState, key: string): boolean {
+export function isFromEarlierView(
+  { view, agreement: { underWay } }: ControllerState,
+  key: string,
+): boolean {
   return view.kind === 'joining' || underWay.get(key)?.isCarried === true;
 }
 
@@ -101,7 +98,7 @@ function isLostAt(state: ControllerState, { since, limitMs }: OperationUnderWay)
 
 /** Returns the operations in progress that were ordered in an earlier view, by this or a previous DC. */
 function carriedOperations(state: ControllerState, now: Instant): readonly OperationUnderWay[] {
-  return [...state.underWay.values()].filter(
+  return [...state.agreement.underWay.values()].filter(
     (operation) => operation.isCarried && isLostAt(state, operation) > now,
   );
 }
@@ -115,7 +112,7 @@ export function formerDcOperationDeadline(
   action: GraphAction,
   now: Instant,
 ): Instant | undefined {
-  if (action.kind !== 'resource' || state.underWay.size === 0) return undefined;
+  if (action.kind !== 'resource' || state.agreement.underWay.size === 0) return undefined;
   const found = carriedOperations(state, now).find(
     (each) =>
       isInTheWay(each, action) ||
@@ -169,7 +166,7 @@ const TELLING: ReadonlySet<string> = new Set(['start', 'monitor', 'migrate_to', 
 export function dcVisibleCib(state: ControllerState, cib: Cib, now: Instant): Cib {
   const draining = state.transitionRunner.draining
     .flatMap(({ inFlight }) => [...inFlight.keys()])
-    .flatMap((key) => state.underWay.get(key) ?? [])
+    .flatMap((key) => state.agreement.underWay.get(key) ?? [])
     .filter(({ task }) => task !== 'notify');
   return withRecordsBefore(
     state,
@@ -183,7 +180,7 @@ export function clientVisibleCib(state: ControllerState, cib: Cib): Cib {
   return withRecordsBefore(
     state,
     cib,
-    [...state.underWay.values()].filter(({ isHidden }) => isHidden),
+    [...state.agreement.underWay.values()].filter(({ isHidden }) => isHidden),
   );
 }
 
@@ -216,7 +213,7 @@ function withRecordBefore(
 /** Returns the operations in progress on all nodes, local ones first, for status output. */
 export function operationsUnderWay(state: ControllerState): readonly OperationUnderWay[] {
   const here = localNodeName(state);
-  return [...state.underWay.values()].sort(
+  return [...state.agreement.underWay.values()].sort(
     (one, other) => Number(other.node === here) - Number(one.node === here),
   );
 }

@@ -13,6 +13,7 @@ import { type ControllerState, wallClockMs, localNodeName } from '../state.ts';
 import { recordReplicatedResult } from '../view/replica.ts';
 import { mirrorAttributes } from './local-operations.ts';
 import { addHistoryEntry, finishedHistoryEntry } from './operation-history.ts';
+import { requestSchedule } from '../dc/scheduling-state.ts';
 
 /** Placeholder for the DC's ID in the transition key of an operation that no DC ordered. */
 const NOBODY = 'xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx';
@@ -55,7 +56,7 @@ export function applySimulatedFailure(
     state.local.own = { ...own, history: addHistoryEntry(own.history, resource, agent, entry) };
     mirrorAttributes(state);
   }
-  state.transitionRunner.dirty ??= `a failure of ${resource} on ${node} was simulated`;
+  requestSchedule(state, `a failure of ${resource} on ${node} was simulated`);
 }
 
 function failureEntry(

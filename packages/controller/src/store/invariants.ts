@@ -11,7 +11,7 @@ export function checkStoreRuntimeInvariants({ busy, jobs }: ReplicatedCibStoreSt
     );
 }
 
-export function checkStoreInvariants({ store, stored }: ControllerState): void {
+export function checkStoreInvariants({ store, ring: { stored } }: ControllerState): void {
   const committed = readCibVersion(store.root);
   const prepared = store.prepared && readCibVersion(store.prepared.root);
   if (prepared !== undefined && compareCibVersions(prepared, committed) <= 0)

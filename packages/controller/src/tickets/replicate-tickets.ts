@@ -20,6 +20,7 @@ import {
   withTicketChange,
 } from './ticket-values.ts';
 import { hasMemberBefore } from '../releases.ts';
+import { requestSchedule } from '../dc/scheduling-state.ts';
 
 type Offers = ReadonlyMap<NodeId, ViewOffer>;
 
@@ -92,7 +93,7 @@ function setTicketValues(
       const isSet = after.get(id)?.[flag] === true;
       if (isSet === (before.get(id)?.[flag] === true)) continue;
       const what = `ticket ${id} was ${isSet ? set : cleared}`;
-      state.transitionRunner.dirty ??= what;
+      requestSchedule(state, what);
       logEvent(state, 'notice', 'ticket', `${what} ${why}`);
     }
 }

@@ -106,18 +106,19 @@ function isWithdrawing({ granted = 'true', standby }: Values): boolean {
 }
 
 function obstacleTo(
-  { view, protocol, quorum, store, replica }: ControllerState,
+  { protocol, quorum, store, replica }: ControllerState,
   change: TicketChange,
 ): OperatorRequestFault | undefined {
   const { ticket, values } = change;
-  if (view.kind !== 'agreed' || !view.isCounted)
+  if (quorum.kind === 'pending')
     return { code: 'not-ready', message: 'the membership is changing; try again in a moment' };
   if (hasMemberBefore({ protocol }, '0.3.0')) {
     const message = `ticket ${ticket} cannot be changed, and no ticket is granted, while a member is running an older version of Holdfast; upgrade every node`;
     return { code: 'refused', message };
   }
   const mayAct =
-    quorum.quorate || clusterOption(store.configuration, 'no-quorum-policy') === 'ignore';
+    quorum.kind === 'quorate' ||
+    clusterOption(store.configuration, 'no-quorum-policy') === 'ignore';
   if (!mayAct && isEnabling(values)) {
     const message = `ticket ${ticket} cannot be granted or activated because this partition has no quorum; crm explain quorum shows how to restore it`;
     return { code: 'no-quorum', message };

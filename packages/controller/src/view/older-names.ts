@@ -27,7 +27,7 @@ function newerIds(resources: readonly Resource[]): readonly string[] {
 
 /** Returns the reason to reject the configuration, or undefined if every member can run its new resources. */
 export function newerIdRefusal(
-  { legacyMembers, store }: ControllerState,
+  { store, agreement: { legacyMembers } }: ControllerState,
   root: XmlElement,
 ): string | undefined {
   if (legacyMembers.length === 0) return undefined;
@@ -39,7 +39,10 @@ export function newerIdRefusal(
   return `the name "${id}" is not supported by the Holdfast version on ${legacyMembers.join(', ')}; upgrade every node first, or use an ASCII name that begins with a letter`;
 }
 
-export function withNewerIdsBanned({ legacyMembers }: ControllerState, cib: Cib): Cib {
+export function withNewerIdsBanned(
+  { agreement: { legacyMembers } }: ControllerState,
+  cib: Cib,
+): Cib {
   if (legacyMembers.length === 0) return cib;
   const { configuration } = cib;
   const bans = bannedIds(configuration).flatMap((id) =>

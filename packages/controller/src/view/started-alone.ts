@@ -23,7 +23,7 @@ export function trackStartedAlone(state: ControllerState): void {
   const { view, local } = state;
   if (view.kind !== 'agreed') return;
   if (hasOtherMembers(state)) local.start = 'met-peer';
-  else if (view.isCounted) local.start = startWhileAlone(state);
+  else if (state.quorum.kind !== 'pending') local.start = startWhileAlone(state);
   const value = local.start === 'alone' ? 'true' : null;
   if ((local.own.transientAttributes[ATTRIBUTE] ?? null) === value) local.startSentIn = undefined;
   else if (local.startSentIn !== view.id) {

@@ -13,7 +13,6 @@ import type { ClusterCommandEnvelope, ViewOffer, ReplicaSnapshot, ViewId } from 
 import { repeatAcceptedChanges } from '../attributes/accepted-changes.ts';
 import { joinOfferAttributes } from '../attributes/kept-attributes.ts';
 import { mirrorAttributes } from '../operations/local-operations.ts';
-import { abandonDcTransition } from '../dc/transition-runner.ts';
 import { takeOverOperations, joinOfferOperations } from '../operations/operations-under-way.ts';
 import { restoreFences, targetsBeingFenced } from '../fencing/fences-across-views.ts';
 import { recordSbdAnnouncements } from '../fencing/sbd-announcements.ts';
@@ -41,6 +40,10 @@ import { mergeOfferedTickets, ticketOffer } from '../tickets/replicate-tickets.t
 import { recordSafeModeOffers } from '../safe-mode.ts';
 import { adoptEventAges, eventAgesOffer } from '../clocks/event-times.ts';
 import { hasMemberBefore, RELEASE_PROTOCOLS } from '../releases.ts';
+import { newRingState, newAgreementState } from './view-state.ts';
+import { newTransitionRunner } from '../dc/runner-state.ts';
+import { requestSchedule } from '../dc/scheduling-state.ts';
+import { lastVoteCount } from '../quorum-status.ts';
 
 function viewId(ringId: ViewMembership['ringId']): ViewId {
   return `${ringId.representative}.${ringId.seq}`;
@@ -58,9 +61,9 @@ export function onViewMembership(
   state.previous = previousOf(state);
   state.protocol = membership.protocol ?? RELEASE_PROTOCOLS['0.1.0'];
   discardProposals(state);
-  abandonDcTransition(state);
-  state.stored.clear();
-  state.parts.clear();
+  state.ring = newRingState();
+  state.transitionRunner = newTransitionRunner();
+  state.quorum = { kind: 'pending', previous: lastVoteCount(state.quorum) };
   state.view = {
     kind: 'joining',
     id: viewId(membership.ringId),
@@ -104,7 +107,6 @@ export function onViewMembership(
     ...ticketOffer(state),
   });
   answerLostRequests(state, now);
-  state.transitionRunner.dampened.clear();
   repeatAcceptedChanges(state);
 }
 
@@ -205,7 +207,8 @@ export function agreeOnView(
   const kept = replica.seniority.filter((id) => hasStayed(state, id, view.offers.get(id)));
   replica.seniority = [...kept, ...view.members.filter((id) => !kept.includes(id))];
   recordSafeModeOffers(state, view.offers);
-  state.legacyMembers = view.members
+  state.agreement = newAgreementState();
+  state.agreement.legacyMembers = view.members
     .filter((id) => view.offers.get(id)?.containsFaults !== true)
     .map((id) => nodeNameOf(state, id));
   eraseHistorySafely(state, () => {
@@ -222,7 +225,6 @@ export function agreeOnView(
     id: view.id,
     ringSeq: view.ringSeq,
     members: view.members,
-    isCounted: false,
     authoritative: false,
   };
   const voters = [...view.offers].map(([id, { quorum, incarnation, bootId }]) => ({
@@ -237,9 +239,7 @@ export function agreeOnView(
     members: voters.sort((a, b) => a.id - b.id),
   });
   updateFencingState(state, view.offers);
-  state.failing.clear();
-  state.banRetries.clear();
-  state.transitionRunner.dirty = 'the membership changed';
+  requestSchedule(state, 'the membership changed', 'major');
   if (isCibStored(state.store)) announceStored(state);
   return view.backlog;
 }

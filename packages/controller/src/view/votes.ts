@@ -2,9 +2,10 @@
 import type { NodeName } from '@holdfast/base';
 import type { PartitionRules } from '../inputs-and-effects.ts';
 import type { ControllerState } from '../state.ts';
+import { lastVoteCount } from '../quorum-status.ts';
 
 export function partitionRulesOf({ quorum, config }: ControllerState): PartitionRules {
-  return quorum.rules ?? config.partitionRules;
+  return lastVoteCount(quorum).rules ?? config.partitionRules;
 }
 
 export function configuredNodeVotes({ config }: ControllerState): number {

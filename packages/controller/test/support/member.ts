@@ -1,7 +1,7 @@
 /** Provides one member of a two-node cluster in an agreed view. There is no ring; tests call the handlers directly. */
 import { nodeId, nodeName } from '@holdfast/base';
 import { emptyCib } from '@holdfast/cib';
-import { type ClusterCommand } from '#src/commands.js';
+import type { ClusterCommand } from '#src/commands.js';
 import { decodeClusterCommand } from '#src/command-codec.js';
 import type { ControllerEffect } from '#src/inputs-and-effects.js';
 import { controller, type ControllerState } from '#src/state.js';
@@ -31,10 +31,9 @@ export function member(members = [ONE, TWO]): ControllerState {
     id: '1.4',
     members,
     ringSeq: 4,
-    isCounted: true,
     authoritative: true,
   };
-  state.quorum = { quorate: true, totalVotes: members.length };
+  state.quorum = { kind: 'quorate', count: { quorate: true, totalVotes: members.length } };
   state.replica.seniority = members;
   return state;
 }

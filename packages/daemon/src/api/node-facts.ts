@@ -19,7 +19,7 @@ export async function apiNodeServing(world: NodeDriver): Promise<NodeServing> {
   if (parts.node.trust.kind === 'asking') await parts.ring.status();
   const { controller, trust } = parts.node;
   const { name } = parts.confFile.configured.self;
-  const leaving = [...controller.underWay.values()]
+  const leaving = [...controller.agreement.underWay.values()]
     .filter(({ node, task }) => node === name && LEAVING.has(task))
     .map(({ resource }) => resource);
   return { isViewValid: trust.kind === 'sure', leaving };

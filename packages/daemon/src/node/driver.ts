@@ -9,6 +9,7 @@ import {
   type ReplicatedCibDiskEffect,
   type OperatorRequest,
   withWatchedSbdDisks,
+  lastVoteCount,
 } from '@holdfast/controller';
 import {
   checkNodeRuntimeInvariants,
@@ -182,7 +183,10 @@ export class NodeDriver {
     checkNodeRuntimeInvariants(this.parts.node);
     this.#unfencingAgents.update(this.parts.node.controller.store.configuration);
     for (const effect of effects) this.#onNodeEffect(effect);
-    this.changeTimes.onQuorum(this.parts.node.controller.quorum.quorate, wallClockNow);
+    this.changeTimes.onQuorum(
+      lastVoteCount(this.parts.node.controller.quorum).quorate,
+      wallClockNow,
+    );
     this.diagnostics.update();
     this.changes.onStep(input, effects);
     this.readiness.update();

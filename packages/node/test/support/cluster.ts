@@ -6,7 +6,7 @@
 import { type CallId, epochMs, type Instant, instant, milliseconds } from '@holdfast/base';
 import { loopLimit } from '@holdfast/base/test/loop-limit.js';
 import { parseXml, replaceChild, firstChild } from '@holdfast/cib';
-import { type OperatorAnswer, type OperatorRequest } from '@holdfast/controller';
+import type { OperatorAnswer, OperatorRequest } from '@holdfast/controller';
 import { checkNodeInvariants, type NodeEffect, type NodeInput, stepNode } from '@holdfast/node';
 import { schedule } from '@holdfast/scheduler';
 import { endRun, runDevice } from './agents.ts';
@@ -44,7 +44,7 @@ export function form(c: Cluster, members: readonly Host[]): void {
   beginView(c, members);
   settle(c);
   for (const { machine } of members) {
-    const { startupWait } = machine.controller.transitionRunner;
+    const { startupWait } = machine.controller.scheduling;
     if (typeof startupWait === 'number') pass(c, startupWait - c.time);
   }
 }
@@ -149,10 +149,10 @@ function deliveryLimitOf(c: Cluster): () => boolean {
  */
 function endGathering(c: Cluster): boolean {
   const first = c.view.find(({ isUp, machine }) => {
-    const { gathering } = machine.controller;
+    const { gathering } = machine.controller.ring;
     return isUp && gathering?.isEndSaid === false;
   });
-  const until = first?.machine.controller.gathering?.until;
+  const until = first?.machine.controller.ring.gathering?.until;
   if (until === undefined) return false;
   c.time = Math.max(c.time, until);
   for (const host of c.view) if (host.isUp) feed(c, host, { kind: 'tick' });

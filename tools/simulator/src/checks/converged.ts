@@ -3,6 +3,7 @@ import { sameXml } from '@holdfast/cib';
 import { type NodeMachine, readNodeMachine } from '@holdfast/node';
 import type { Host, World } from '@holdfast/world';
 import { type ClusterDesign, isCloned, isPromotable, primitivesOf } from '../scenario/scenario.ts';
+import { lastVoteCount } from '@holdfast/controller';
 
 export type Unsettled = {
   readonly checker: 'liveness' | 'answers' | 'equal-cibs';
@@ -41,7 +42,7 @@ function membershipProblem({ hosts }: World): string | undefined {
     if (view.kind !== 'agreed') return `${name} has no agreed view`;
     if (view.members.length !== hosts.length)
       return `${name} sees ${view.members.length} of ${hosts.length} members`;
-    if (!quorum.quorate) return `${name} is not quorate`;
+    if (!lastVoteCount(quorum).quorate) return `${name} is not quorate`;
     views.add(view.id);
   }
   return views.size === 1 ? undefined : `the nodes are in ${views.size} different views`;
@@ -62,7 +63,8 @@ function placementProblem({ hosts }: World, { resources }: ClusterDesign): strin
 
 function activityProblem(world: World): string | undefined {
   for (const { host, machine } of membersOf(world)) {
-    const { transitionRunner, underWay, replica } = machine.controller;
+    const { transitionRunner, replica } = machine.controller;
+    const { underWay } = machine.controller.agreement;
     const pending = replica.fences.find(({ state }) => state === 'pending');
     if (pending !== undefined) return `${pending.target} is being fenced`;
     if (transitionRunner.phase.kind !== 'idle' || underWay.size > 0)

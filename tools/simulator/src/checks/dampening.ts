@@ -5,11 +5,9 @@
 import type { CibNodeState } from '@holdfast/cib';
 import type { NodeMachine } from '@holdfast/node';
 import type { Host, World } from '@holdfast/world';
+import { hasMemberBefore } from '@holdfast/controller';
 
 export const DAMPENED_ATTRIBUTE = { name: 'ping', delayMs: 3000 } as const;
-
-/** While a member has an older ring protocol, values take effect at once. */
-const DAMPENING_PROTOCOL = 3;
 
 type Values = ReadonlyMap<string, string>;
 
@@ -30,9 +28,9 @@ export class DampeningChecker {
 
   /** Checks only the DC. Timing on other members is unreliable because they may have been frozen. */
   stepped(host: Host, { controller }: Pick<NodeMachine, 'controller'>): void {
-    const { view, replica, protocol } = controller;
-    const isDc = view.kind === 'agreed' && view.isCounted && replica.seniority[0] === host.id;
-    if (!isDc || protocol < DAMPENING_PROTOCOL) {
+    const { quorum, view, replica, protocol } = controller;
+    const isDc = quorum.kind !== 'pending' && replica.seniority[0] === host.id;
+    if (!isDc || hasMemberBefore({ protocol }, '0.2.0')) {
       this.#seen.delete(host.id);
       return;
     }

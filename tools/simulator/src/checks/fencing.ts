@@ -89,16 +89,17 @@ export class FencingChecker {
   /** Returns the reason why the node has no right to fence the victim now, or undefined if it has. */
   #objection(node: string, victim: string): string | undefined {
     const controller = this.#world.host(node).daemon?.node.controller;
-    if (controller?.view.kind !== 'agreed' || !controller.view.isCounted) return undefined;
+    if (controller?.view.kind !== 'agreed' || controller.quorum.kind === 'pending')
+      return undefined;
     const policy = clusterOption(controller.store.configuration, 'no-quorum-policy');
     const isMember = controller.view.members.includes(this.#world.host(victim).id);
     if (
       isMember &&
       !this.#suspects.has(victim) &&
-      (controller.quorum.quorate || policy !== 'fence')
+      (controller.quorum.kind === 'quorate' || policy !== 'fence')
     )
       return 'which is a member and has not failed to stop a resource';
-    return isMember || controller.quorum.quorate || this.#waivers.has('no-lone-fencing')
+    return isMember || controller.quorum.kind === 'quorate' || this.#waivers.has('no-lone-fencing')
       ? undefined
       : 'but has no quorum';
   }

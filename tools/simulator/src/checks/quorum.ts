@@ -17,8 +17,7 @@ export function quorateMembers({ daemon }: Host): readonly number[] | undefined 
     controller: { view, quorum },
     trust,
   } = daemon.node;
-  const isQuorate =
-    view.kind === 'agreed' && view.isCounted && quorum.quorate && trust.kind === 'sure';
+  const isQuorate = view.kind === 'agreed' && quorum.kind === 'quorate' && trust.kind === 'sure';
   return isQuorate && daemon.isCurrent() ? view.members : undefined;
 }
 
@@ -28,7 +27,7 @@ function votedMembers({ daemon }: Host): readonly number[] | undefined {
   const { view } = daemon.node.controller;
   const isCounted =
     view.kind === 'agreed' &&
-    view.isCounted &&
+    daemon.node.controller.quorum.kind !== 'pending' &&
     quorumView(daemon.node.quorum).device?.isCounted === true;
   return isCounted ? view.members : undefined;
 }

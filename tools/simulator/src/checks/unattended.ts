@@ -2,6 +2,7 @@
 import type { World } from '@holdfast/world';
 import { deviceParameters } from '../cluster/fencing.ts';
 import { type ClusterDesign, isPromotable, primitivesOf } from '../scenario/scenario.ts';
+import { lastVoteCount } from '@holdfast/controller';
 
 /** Reports at once if fencing has switched off every node, even if a command in flight restores one later. */
 export function watchDualFencing(world: World): void {
@@ -24,7 +25,8 @@ export function whyOperatorIsNeeded(world: World, cluster: ClusterDesign): strin
   const devices = [...deviceParameters(cluster).keys()];
   for (const { name, daemon } of hosts) {
     const controller = daemon?.node.controller;
-    if (controller?.quorum.quorate !== true) return `${name} has no quorum`;
+    if (controller === undefined || !lastVoteCount(controller.quorum).quorate)
+      return `${name} has no quorum`;
     const attributes = Object.keys(controller.replica.nodes.get(name)?.transientAttributes ?? {});
     const failed = devices.find((id) =>
       attributes.some((each) => each.startsWith(`fail-count-${id}#`)),

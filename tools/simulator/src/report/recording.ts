@@ -2,6 +2,7 @@
 import type { GraphAction } from '@holdfast/transition';
 import type { Host, World } from '@holdfast/world';
 import type { Step } from '../scenario/scenario.ts';
+import { lastVoteCount } from '@holdfast/controller';
 
 export type Change = {
   readonly atMs: number;
@@ -119,8 +120,8 @@ export class Recorder {
       if (view.kind !== 'agreed') this.#set(`${node} membership`, 'off', 'forming');
       else {
         const members = namesOf(world.hosts, view.members);
-        const text = quorum.quorate ? members : `${members} (no quorum)`;
-        this.#set(`${node} membership`, quorum.quorate ? 'up' : 'down', text);
+        const text = lastVoteCount(quorum).quorate ? members : `${members} (no quorum)`;
+        this.#set(`${node} membership`, lastVoteCount(quorum).quorate ? 'up' : 'down', text);
       }
     });
   }

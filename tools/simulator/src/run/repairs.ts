@@ -8,6 +8,7 @@ import { TICKET } from '../scenario/scenario.ts';
 import { restoreDesign } from '../steps/cib-edits.ts';
 import type { Stage } from '../steps/step-kind.ts';
 import { ticketRequest } from '../steps/ticket-actions.ts';
+import { lastVoteCount } from '@holdfast/controller';
 
 const ROUND_MS = 2000;
 /** An outlet that has been off for this long is assumed to have been left off by mistake. */
@@ -97,7 +98,7 @@ export class Repairs {
 function isReady({ daemon }: Host): boolean {
   if (daemon?.isCurrent() !== true) return false;
   const { view, quorum } = daemon.node.controller;
-  return view.kind === 'agreed' && quorum.quorate;
+  return view.kind === 'agreed' && lastVoteCount(quorum).quorate;
 }
 
 function isLeavingWithoutTicket({ daemon, services }: Host): boolean {

@@ -46,9 +46,7 @@ export function beginDraining(state: ControllerState, walk: DcWalk): void {
   const { transitionRunner: runner } = state;
   runner.draining.push(walk);
   runner.phase = { kind: 'idle' };
-  const [first = '', ...others] = actionsInFlight([walk]).map(describeAction);
-  const more = others.length === 0 ? '' : ` and ${others.length} more`;
-  const text = `scheduling again while transition ${walk.number} waits for ${first}${more}`;
+  const text = `scheduling again while transition ${walk.number} waits for ${describeActions(actionsInFlight([walk]))}`;
   logEvent(state, 'info', 'transition', text);
 }
 
@@ -67,7 +65,14 @@ export function lostActionDeadline(runner: TransitionRunner): Instant | undefine
   return earliestInstant(...flights.map(({ giveUpAt }) => giveUpAt));
 }
 
+/** Names the first action and counts the others. */
+export function describeActions([first, ...others]: readonly GraphAction[]): string {
+  if (first === undefined) return 'no action';
+  return `${describeAction(first)}${others.length === 0 ? '' : ` and ${others.length} more`}`;
+}
+
 function describeAction(action: GraphAction): string {
   if (action.kind === 'resource') return describeOperation(action, action.node);
+  if (action.kind === 'fence') return `fencing (${action.action}) of ${action.target}`;
   return `a ${action.kind} action`;
 }

@@ -20,7 +20,6 @@ import type { ControllerState } from '../state.ts';
 import { cibSnapshot } from './cib-snapshot.ts';
 import type { TransitionRunner } from './runner-state.ts';
 import { withSafeMembers } from './safe-members.ts';
-import { isSchedulingSuspended } from '../safe-mode.ts';
 import { requestSchedule } from './scheduling-state.ts';
 
 /** The reason for a decision that follows a configuration change. */
@@ -61,7 +60,6 @@ export function lookAtChangedConfiguration(state: ControllerState, now: Instant)
 
 export function askScheduler(state: ControllerState, now: Instant): void {
   const { transitionRunner: deciding, scheduling } = state;
-  if (deciding.isResigning || isSchedulingSuspended(state)) return;
   scheduling.lastSeq += 1;
   deciding.phase = { kind: 'scheduling', seq: scheduling.lastSeq };
   const { dirty: why = '' } = scheduling;
@@ -131,4 +129,9 @@ export function recheckTime(
     inMs === undefined ? undefined : instantAfter(now, inMs),
     intervalMs > 0 ? instantAfter(now, milliseconds(intervalMs)) : undefined,
   );
+}
+
+/** A recheck applies only to an idle cluster and never interrupts a transition (C6.5.2). */
+export function recheckDeadline({ phase, recheckAt }: TransitionRunner): Instant | undefined {
+  return phase.kind === 'idle' || phase.kind === 'delayed' ? recheckAt : undefined;
 }

@@ -29,11 +29,10 @@ import {
   lookAtChangedConfiguration,
   releaseHeldChanges,
   recheckTime,
+  recheckDeadline,
 } from './scheduler-calls.ts';
 import { sendDcAction } from './send-action.ts';
-import { isTermAwaited } from './term-wait.ts';
 import { beginTransitionDelay, endTransitionDelay } from './transition-delay.ts';
-import { pendingFences } from '../fencing/fence-history.ts';
 import { fencePauseUntil, noteFenceFailure, planFenceRetry } from '../fencing/fence-retries.ts';
 import type { ControllerInput } from '../inputs-and-effects.ts';
 import { formerDcOperationDeadline } from '../operations/operations-under-way.ts';
@@ -53,10 +52,10 @@ import { trackStartupWait } from './startup-wait.ts';
 import { recordUnfencing } from '../fencing/unfencing.ts';
 import { countSchedulerFailures } from './resignation.ts';
 import { requestSchedule } from './scheduling-state.ts';
+import { schedulingWait } from './scheduling-wait.ts';
 
 /** Checks for pending work. Called at the end of every step. */
 export function scheduleTransitionIfNeeded(state: ControllerState, now: Instant): void {
-  const { transitionRunner: deciding } = state;
   trackStartupWait(state, now);
   if (!isDc(state)) {
     state.transitionRunner = newTransitionRunner();
@@ -70,10 +69,9 @@ export function scheduleTransitionIfNeeded(state: ControllerState, now: Instant)
   const isDelayOver = endTransitionDelay(state, now);
   drainWhenDue(state, now);
   liftDueBans(state, now);
-  if (state.scheduling.dirty === undefined || isFenceOpen(state)) return;
+  if (state.scheduling.dirty === undefined) return;
   abortTransition(state, state.scheduling.dirty, now);
-  if (!isAtRest(state) || isTermAwaited(state) || state.scheduling.startupWait !== 'over') return;
-  if (deciding.unrecordedUnfencings.size > 0) return;
+  if (schedulingWait(state) !== undefined) return;
   if (isDelayOver || !beginTransitionDelay(state, now)) askScheduler(state, now);
 }
 
@@ -99,13 +97,10 @@ function requestRerun(state: ControllerState): void {
   runner.rerunReason = undefined;
 }
 
-/**
- * Triggers a recheck or a fencing retry that is due. A recheck applies only to an idle cluster and never interrupts a
- * transition (C6.5.2).
- */
+/** Triggers a recheck or a fencing retry that is due. */
 function lookWhenDue(state: ControllerState, now: Instant): void {
   const { transitionRunner: deciding } = state;
-  if (isAtRest(state) && deciding.recheckAt !== undefined && deciding.recheckAt <= now) {
+  if ((recheckDeadline(deciding) ?? Infinity) <= now) {
     deciding.recheckAt = undefined;
     requestSchedule(state, 'the recheck time was reached');
   }
@@ -113,21 +108,6 @@ function lookWhenDue(state: ControllerState, now: Instant): void {
     deciding.retryAt = undefined;
     requestSchedule(state, 'retrying a failed fencing operation');
   }
-}
-
-/**
- * Returns whether a fencing operation that began before this view may still power off a member or has not yet reported
- * its result.
- */
-function isFenceOpen({
-  replica,
-  agreement: { fencesInFlight: held, expectedFenceEnds: endsToCome },
-}: ControllerState): boolean {
-  return held.length > 0 || pendingFences(replica).some(({ id }) => endsToCome.has(id));
-}
-
-function isAtRest({ transitionRunner: deciding }: ControllerState): boolean {
-  return deciding.phase.kind === 'idle' || deciding.phase.kind === 'delayed';
 }
 
 export function onDcTransitionScheduled(

@@ -6,7 +6,7 @@ import { scheduleTransitionIfNeeded } from '#src/dc/transition-runner.js';
 import { member } from './support/member.ts';
 
 void t.test(
-  'a transition-delay that expires while the term is being stored sets no deadline',
+  'a transition-delay that expires while the term is being stored leaves only the deadline of the term',
   (t) => {
     const state = member();
     const { transitionRunner, termStorage } = state;
@@ -15,7 +15,7 @@ void t.test(
     t.equal(dcDeadline(state), 1000);
     state.scheduling.dirty = 'quorum changed';
     scheduleTransitionIfNeeded(state, instant(2000));
-    t.equal(dcDeadline(state), undefined);
+    t.equal(dcDeadline(state), 10_000);
     t.end();
   },
 );

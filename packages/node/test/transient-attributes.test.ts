@@ -146,7 +146,7 @@ void t.test('an accepted update survives a view change and is applied once', (t)
     // In the new view, the ring delivers the messages that it could not send in the old one.
     c.stream.push(...lost.map((each) => ({ ...each, view: c.ringSeq })));
     settle(c);
-    const expected = after === 3 ? '7' : '6';
+    const expected = after === 2 ? '6' : '7';
     t.same([counted(a, 'count')[0], counted(b, 'count')[0]], [expected, expected]);
     for (const host of c.hosts) t.equal(host.answers.get(`up-${host.name}`)?.kind, 'outcome');
   }

@@ -60,3 +60,4 @@ export {
   checkArbitratorInvariants,
   checkArbitratorRuntimeInvariants,
 } from './server/invariants.ts';
+export { wouldWinArbitration } from './server/forecast.ts';

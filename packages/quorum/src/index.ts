@@ -15,7 +15,7 @@ export {
   quorum,
   type QuorumState,
 } from './state.ts';
-export { wouldKeepQuorum } from './forecast.ts';
+export { wouldBeQuorateAfterSplit, wouldKeepQuorum } from './forecast.ts';
 export { quorumView } from './view.ts';
 export { dependsOnQuorateMemberships, votesNeeded } from './votes.ts';
 export { configuredPartitionRules, currentPartitionRules } from './partition-rules.ts';

@@ -1,6 +1,5 @@
 /** Predicts whether the other members could fence a node, and how long that would take. */
 import { fail, type NodeName, OCF, ok, type Result } from '@holdfast/base';
-import { clusterOption } from '@holdfast/cib';
 import {
   type DeviceLevel,
   deviceKnowsTarget,
@@ -15,7 +14,7 @@ import {
   waitOfFenceLevel,
 } from '@holdfast/fencing';
 import type { MemberLossFacts, NodeLossFacts } from '@holdfast/node';
-import { type Cluster, failedOperationText, primitivesOf } from '@holdfast/status';
+import { type Cluster, failedOperationText, primitivesOf, priorityFencingDelay } from '@holdfast/status';
 import type { FailingQuery, MissingFile, Obstacle } from './model.ts';
 import { missingFileObstacles } from './missing-files.ts';
 
@@ -45,7 +44,7 @@ export function forecastFencing(question: FenceQuestion): Result<number, readonl
   );
   const executors = facts.members.map((each) => each.name).filter((each) => each !== name);
   const obstacles: Obstacle[] = [];
-  let spentMs = priorityDelayMs(question);
+  let spentMs = priorityFencingDelay(cluster, name, (node) => executors.includes(node.name));
   for (const level of levels) {
     const found = executors.map((executor) =>
       level.flatMap((device) => deviceObstacle(question, device, executor) ?? []),
@@ -68,16 +67,6 @@ function noDeviceObstacle({ cib }: Cluster, name: NodeName): Obstacle {
   }
   const fix = 'add a fence device for it (docs/operate/fencing.md)';
   return { code: 'fencing', subject: name, text: `no device can fence ${name}`, fix };
-}
-
-/** Half of the nodes wait for `priority-fencing-delay` before they fence the node with the highest priority. */
-function priorityDelayMs({ cluster, facts, target }: FenceQuestion): number {
-  const others = cluster.nodes.filter(({ name }) => name !== target.name);
-  const own = cluster.nodeByName.get(target.name.toLowerCase())?.priority ?? 0;
-  const isDelayed =
-    2 * (facts.members.length - 1) <= facts.configuredNodes &&
-    others.some(({ priority }) => priority < own);
-  return isDelayed ? clusterOption(cluster.cib.configuration, 'priority-fencing-delay') : 0;
 }
 
 function levelMs({ facts, target }: FenceQuestion, level: DeviceLevel): number {

@@ -1,7 +1,7 @@
 /** Chooses the member that executes a fencing operation, and the delay before it starts. */
 import { epochMs, type Instant, type NodeName } from '@holdfast/base';
 import { clusterOption, type CibNodeState } from '@holdfast/cib';
-import { readClusterStatus as readStanding } from '@holdfast/status';
+import { readClusterStatus as readStanding, priorityFencingDelay } from '@holdfast/status';
 import { cibSnapshot } from '../dc/cib-snapshot.ts';
 import {
   type ControllerState,
@@ -120,29 +120,14 @@ function watches(node: CibNodeState | undefined, device: string): boolean {
   return last !== undefined && last.task !== 'stop' && last.rc === 0 && last.opStatus === 0;
 }
 
-/**
- * Returns the `priority-fencing-delay` to apply, or 0 if it does not apply. A partition with at most half of the nodes
- * waits for this delay before fencing the lost node whose resources have the highest priority.
- */
+/** Returns the `priority-fencing-delay` that this partition, or the one that `isHere` describes, applies to the target. */
 export function priorityFencingDelayMs(
   state: ControllerState,
   target: NodeName,
   atMs: number,
   isHere: (name: NodeName) => boolean = (name) => isViewMember(state, name),
 ): number {
-  const delayMs = clusterOption(state.store.configuration, 'priority-fencing-delay');
-  const names = [...state.config.names.values()];
-  const lost = names.filter((name) => !isHere(name));
-  if (delayMs === 0 || lost.length * 2 < names.length || !lost.includes(target)) return 0;
-  const carried = carriedBy(state, atMs);
-  const of = (name: NodeName): number => carried.get(name) ?? 0;
-  const isTop = lost.every((name) => of(name) <= of(target));
-  const isAboveSome = names.some((name) => of(name) < of(target));
-  return isTop && isAboveSome ? delayMs : 0;
-}
-
-/** Returns the total priority of the resources on each node, as computed by the scheduler (A2.9.1). */
-function carriedBy(state: ControllerState, atMs: number): ReadonlyMap<NodeName, number> {
-  const { nodes } = readStanding(cibSnapshot(state), epochMs(atMs));
-  return new Map(nodes.map(({ name, priority }) => [name, priority]));
+if (clusterOption(state.store.configuration, 'priority-fencing-delay') === 0) return 0;
+const cluster = readStanding(cibSnapshot(state), epochMs(atMs));
+return priorityFencingDelay(cluster, target, ({ name }) => isHere(name));
 }

@@ -75,6 +75,10 @@ function answerLms(
   return { vote, effects: [] };
 }
 
+export function lmsAlgorithmOf({ algorithm }: QnetdCluster): typeof decideLms {
+return algorithm === '2nodelms' ? decideTwoNodeLms : decideLms;
+}
+
 function decideLmsVote(
   state: QnetdState,
   cluster: QnetdCluster,
@@ -82,7 +86,7 @@ function decideLmsVote(
   now: Instant,
 ): QnetdDecision {
   const isNew = isNewcomer(cluster, node);
-  const decide = cluster.algorithm === '2nodelms' ? decideTwoNodeLms : decideLms;
+  const decide = lmsAlgorithmOf(cluster);
   const wish = decide(cluster, node, isNew);
   const members = node.members ?? [node.nodeId];
   const holders = wish === 'ack' && !node.holdsContestedVote ? otherHolders(cluster, members) : [];

@@ -19,17 +19,21 @@ export function decideFfsplit(
 ): readonly QnetdEffect[] | undefined {
   cluster.chosen = undefined;
   if (!isStable(cluster)) return undefined;
-  const best = cluster.nodes.reduce<QnetdNode | undefined>(
-    (sofar, node) => (isBetter(cluster, node, sofar) ? node : sofar),
-    undefined,
-  );
-  cluster.chosen = best?.members ?? [];
+  cluster.chosen = bestFfsplitPartition(cluster);
   // A node that has not reported its partition yet may still win. With wait_for_all, even a brief refusal ends its quorum.
   const losers = cluster.nodes.filter(
     ({ nodeId, members }) => members !== undefined && !cluster.chosen?.includes(nodeId),
   );
   const refusals = losers.map((node) => sendVoteInfo(node, 'nack'));
   return [...refusals, ...grantFfsplit(state, cluster, now)];
+}
+
+export function bestFfsplitPartition(cluster: QnetdCluster): readonly number[] {
+  const best = cluster.nodes.reduce<QnetdNode | undefined>(
+    (sofar, node) => (isBetter(cluster, node, sofar) ? node : sofar),
+    undefined,
+  );
+return best?.members ?? [];
 }
 
 /** Grants the vote to the chosen nodes as soon as no other node can still hold it. */

@@ -7,7 +7,7 @@ import { describeQdeviceError, QDEVICE_ERROR, type QdeviceAlgorithm } from '../w
 import { isOfOtherCluster, recordClusterIdentity } from './cluster-identity.ts';
 import type { QnetdEffect } from './protocol.ts';
 import { sameTieBreaker } from './rings.ts';
-import type { QnetdCluster, QnetdConnection, QnetdState } from './state.ts';
+import { type QnetdCluster, type QnetdConnection, type QnetdState, newQnetdNode, newQnetdCluster } from './state.ts';
 
 export const QNETD_MAX_MESSAGE_BYTES = 32768;
 
@@ -108,23 +108,7 @@ function onInit(
   const stores: QnetdEffect[] = [];
   if (error === QDEVICE_ERROR.none && clusterName !== undefined) {
     const cluster = openCluster(state, clusterName, message);
-    const node = {
-      client,
-      nodeId: message.nodeId,
-      heartbeatMs: message.heartbeatMs,
-      keepsActivePartition: false,
-      ringId: message.ringId,
-      configured: undefined,
-      members: undefined,
-      heuristics: undefined,
-      voteSeq: 0,
-      unansweredNack: undefined,
-      lastVote: undefined,
-      lastDecision: undefined,
-      retryAt: undefined,
-      hasGivenUpVote: false,
-      holdsContestedVote: false,
-    };
+    const node = newQnetdNode(client, message);
     connection.node = node;
     cluster.nodes = [...cluster.nodes, node];
     if (recordClusterIdentity(cluster, message) && cluster.partition.length > 0) {
@@ -216,22 +200,8 @@ function openCluster(
     known.tieBreaker = tieBreaker;
     return known;
   }
-  const cluster: QnetdCluster = {
-    name,
-    identity: undefined,
-    algorithm,
-    tieBreaker,
-    nodes: [],
-    chosen: undefined,
-    partition: [],
-    heartbeatMs: 0,
-    grownAtVersion: 0,
-    oldVotes: new Map(),
-    unreported: new Set(),
-    reserved: [],
-    endingReservations: new Map(),
-    hasUnknownPast: !state.knowsPast,
-  };
+  const cluster = newQnetdCluster(name, { algorithm, tieBreaker });
+cluster.hasUnknownPast = !state.knowsPast;
   state.clusters.set(name, cluster);
   return cluster;
 }

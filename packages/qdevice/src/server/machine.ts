@@ -19,7 +19,7 @@ import { deadPeerAt, forgottenVoteEnd, oldVoteEnd } from './old-votes.ts';
 import type { QnetdClusterRecord, QnetdConfig, QnetdEffect, QnetdInput } from './protocol.ts';
 import { answerQnetdRequest } from './requests.ts';
 import { endReservation, releaseReservations } from './reservations.ts';
-import type { QnetdCluster, QnetdConnection, QnetdState } from './state.ts';
+import { type QnetdCluster, type QnetdConnection, type QnetdState, newQnetdCluster } from './state.ts';
 
 /** Time within which a connection must complete the handshake. */
 const INTRODUCTION_MS = milliseconds(10000);
@@ -37,20 +37,14 @@ export function qnetd(
     const { name, partition, heartbeatMs, identity, reserved = [] } = record;
     const end = forgottenVoteEnd(now, heartbeatMs);
     return {
-      name,
-      identity,
-      algorithm: 'unknown',
-      tieBreaker: { mode: 'lowest' },
-      nodes: [],
-      chosen: undefined,
+      ...newQnetdCluster(name, { algorithm: 'unknown', tieBreaker: { mode: 'lowest' } }),
+identity,
       partition,
       heartbeatMs,
-      grownAtVersion: 0,
       oldVotes: new Map(partition.map((id) => [id, end])),
       unreported: new Set(partition),
       reserved,
-      endingReservations: new Map(),
-      hasUnknownPast: false,
+      
     };
   });
   return {

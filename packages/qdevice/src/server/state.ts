@@ -90,3 +90,42 @@ export type QnetdState = {
   version: number;
   storedVersion: number;
 };
+
+export function newQnetdNode(client: number, { nodeId, heartbeatMs, ringId }: Pick<QnetdNode, 'nodeId' | 'heartbeatMs' | 'ringId'>): QnetdNode {
+return {
+      client,
+      nodeId,
+      heartbeatMs,
+      keepsActivePartition: false,
+      ringId,
+      configured: undefined,
+      members: undefined,
+      heuristics: undefined,
+      voteSeq: 0,
+      unansweredNack: undefined,
+      lastVote: undefined,
+      lastDecision: undefined,
+      retryAt: undefined,
+      hasGivenUpVote: false,
+      holdsContestedVote: false,
+    };
+}
+
+export function newQnetdCluster(name: string, { algorithm, tieBreaker }: Pick<QnetdCluster, 'algorithm' | 'tieBreaker'>): QnetdCluster {
+return {
+    name,
+    identity: undefined,
+    algorithm,
+    tieBreaker,
+    nodes: [],
+    chosen: undefined,
+    partition: [],
+    heartbeatMs: 0,
+    grownAtVersion: 0,
+    oldVotes: new Map(),
+    unreported: new Set(),
+    reserved: [],
+    endingReservations: new Map(),
+    hasUnknownPast: false,
+  };
+}

@@ -1,10 +1,5 @@
 /** Schedules the action that fences a node (B5.6). */
-import {
-  canFenceNode,
-  type Cluster,
-  type ClusterNode,
-  markNodeStatusUnclean,
-} from '@holdfast/status';
+import { canFenceNode, type ClusterNode, markNodeStatusUnclean, priorityFencingDelay } from '@holdfast/status';
 import { type ActionCause, type ScheduledAction, newAction, addActionMeta } from './action.ts';
 import { rememberAction } from './action-index.ts';
 import { requireAction } from './action-standing.ts';
@@ -74,20 +69,7 @@ function delay(
 ): void {
   const ms = cluster.options.priorityFencingDelayMs;
   if (ms <= 0 || (!isAsked && !action.meta.has('priority-fencing-delay'))) return;
-  const isDue = deservesDelay(cluster, node);
-  addActionMeta(action, 'priority-fencing-delay', String(isDue ? Math.round(ms / 1000) : 0));
+  const delayMs = priorityFencingDelay(cluster, node.name, ({ isOnline }) => isOnline);
+  addActionMeta(action, 'priority-fencing-delay', String(Math.round(delayMs / 1000)));
 }
 
-/**
- * In a partition without a majority, fencing of the lost node with the highest priority is delayed, so that the lost
- * node has a chance to fence this partition first.
- */
-function deservesDelay({ nodes }: Cluster, target: ClusterNode): boolean {
-  if (target.kind !== 'member' || target.isOnline) return false;
-  const members = nodes.filter(({ kind }) => kind === 'member');
-  const online = members.filter(({ isOnline }) => isOnline).length;
-  if (online > Math.floor(members.length / 2)) return false;
-  const priorities = members.map(({ priority }) => priority);
-  const top = Math.max(...priorities);
-  return Math.min(...priorities) !== top && target.priority === top;
-}

@@ -11,7 +11,6 @@ import { isCibNodeDaemonStopped, mayResourceBeActive, type ResourceHistory } fro
 import { isStateChangingOperation } from '@holdfast/executor';
 import type { ClusterCommand } from './commands.ts';
 import { answerOperatorRequest } from './configuration/proposals.ts';
-import { completeDcTransitionAction } from './dc/transition-runner.ts';
 import { emitEffect, logEvent, multicastClusterCommand } from './emit-effects.ts';
 import { withdrawSbdAnnouncement } from './fencing/sbd-announcements.ts';
 import { onWatchdogPromise, resetsWithoutQuorum } from './fencing/watchdog-promises.ts';
@@ -41,6 +40,7 @@ import { arrivingResources } from './operations/unfinished-migrations.ts';
 import { withImpliedUnfencing } from './fencing/unfencing.ts';
 import { usableStoppedNodes } from './view/kept-witness.ts';
 import { hasMemberBefore } from './releases.ts';
+import { completeDcTransitionAction } from './dc/walks.ts';
 
 export function applyLeaveCommand(
   state: ControllerState,

@@ -17,11 +17,7 @@ import { acceptedChangesDeadline, answerAcceptedChanges } from './attributes/acc
 import { keepAttributesForRejoin } from './attributes/kept-attributes.ts';
 import { dcDampeningDeadline, publishAttributesAsDc } from './attributes/dampening.ts';
 import { decodeClusterCommand } from './command-codec.ts';
-import {
-  scheduleTransitionIfNeeded,
-  continueDcTransition,
-  onDcTransitionScheduled,
-} from './dc/transition-runner.ts';
+import { scheduleTransitionIfNeeded, onDcTransitionScheduled } from './dc/transition-runner.ts';
 import { answerFences } from './fencing/fence-answers.ts';
 import { onFencerDrillResult } from './fencing/fence-drills.ts';
 import { onFencerProgress, withdrawFencesWithoutQuorum } from './fencing/fences-across-views.ts';
@@ -54,6 +50,7 @@ import { safeModeDeadline, trackSafeMode } from './safe-mode.ts';
 import { onWallClock } from './clocks/local-times.ts';
 import { countedQuorum, lastVoteCount } from './quorum-status.ts';
 import { requestSchedule } from './dc/scheduling-state.ts';
+import { continueDcTransition } from './dc/walks.ts';
 
 export function stepController(
   state: ControllerState,

@@ -26,11 +26,11 @@ export function readNodeFenceRace(
     fencer: readFencingConfig(configuration),
     isFencingDisabled: !clusterOption(configuration, 'stonith-enabled'),
     detectMs,
-isQuorate: (side) => {
-const ids = idsOf(side);
-const hasVote = arbitrator !== undefined && wouldWinArbitration(arbitrator, ids);
-return wouldBeQuorateAfterSplit(quorum, ids, hasVote);
-},
+    isQuorate: (side) => {
+      const ids = idsOf(side);
+      const hasVote = arbitrator !== undefined && wouldWinArbitration(arbitrator, ids);
+      return wouldBeQuorateAfterSplit(quorum, ids, hasVote);
+    },
     executorOf: (order, side) => chooseFenceExecutorAmong(state.controller, order, side),
     priorityDelayMs: (target, side) =>
       priorityFencingDelayMs(state.controller, target, atMs, (each) => side.includes(each)),
@@ -42,4 +42,3 @@ return wouldBeQuorateAfterSplit(quorum, ids, hasVote);
 
 const ARBITRATOR_NOTE =
   'this assumes that both sides can reach the arbitrator and have the same heuristics result; otherwise the arbitrator prefers the side with the better result';
-

@@ -3,6 +3,9 @@ import t from 'tap';
 import type { RaceCut } from '@holdfast/fencing';
 import { readNodeFenceRace } from '@holdfast/node';
 import { boot, cluster, type Cluster, configure, form } from './support/cluster.ts';
+import { nodeName } from '@holdfast/base';
+import { priorityFencingDelayMs } from '@holdfast/controller';
+import { on, primitive, recoveryPair } from './support/recovery.ts';
 
 const DETECT_MS = 2200;
 
@@ -146,6 +149,32 @@ void t.test('with fencing disabled, no node is fenced, whatever devices are conf
     const [cut] = cuts(PAIR, devices, false);
     t.same([cut?.shots, cut?.survivors, cut?.isSafe], [[], PAIR, false]);
     t.match(cut?.verdict, /^fencing is disabled.*MAY RUN TWICE/);
+  }
+  t.end();
+});
+
+void t.test('of four nodes with three priorities, only the highest is protected', (t) => {
+  const priorities = Object.entries({ a: 30, b: 10, c: 20, d: 10 });
+  const { a } = recoveryPair(
+    {
+      resources: priorities
+        .map(([node, priority]) => primitive(`r-${node}`, { priority }))
+        .join(''),
+      constraints: priorities.map(([node]) => on(node, `r-${node}`)).join(''),
+      options: { 'priority-fencing-delay': '15s' },
+    },
+    ['c', 'd'],
+  );
+  for (const [side, target, expected] of [
+    ['cd', 'a', 15_000],
+    ['cd', 'b', 0],
+    ['ab', 'c', 0],
+    ['bcd', 'a', 0],
+  ] as const) {
+    const delayMs = priorityFencingDelayMs(a.machine.controller, nodeName(target), 0, (name) =>
+      side.includes(name),
+    );
+    t.equal(delayMs, expected, `${side} fences ${target}`);
   }
   t.end();
 });

@@ -1,7 +1,7 @@
 /** Tests that recovery waits for the operations in progress that it depends on, and for no others. */
-import t from 'tap';
+import t, { type Test } from 'tap';
 import { instant } from '@holdfast/base';
-import { controllerDeadline } from '@holdfast/controller';
+import { controllerDeadline, dcWaitAt } from '@holdfast/controller';
 import { readNodeMachine } from '@holdfast/node';
 import { ask, endSlow, form, freeze, pass } from './support/cluster.js';
 import {
@@ -18,14 +18,39 @@ import {
 const STOPPED = { 'target-role': 'Stopped' };
 const WEB_RESTART = ['web stop on a', 'web start on a'];
 
+/** Runs the test twice. The second time, the membership changes after every configuration change. */
+function testAcrossViews(
+  name: string,
+  body: (t: Test, newPair: typeof recoveryPair) => void,
+): void {
+  void t.test(name, (t) => {
+    body(t, recoveryPair);
+  });
+  void t.test(`${name}, across a membership change`, (t) => {
+    body(t, reformingPair);
+  });
+}
+
+function reformingPair(design: Design): RecoveryPair {
+  const pair = recoveryPair(design);
+  const apply = (next: Design): void => {
+    pair.apply(next);
+    form(pair.c, pair.c.hosts);
+  };
+  return { ...pair, apply };
+}
+
 /** Returns a pair in which web is running, and the start of archive has been in progress for two seconds. */
-function whileArchiveStarts(rest: Partial<Design> = {}): RecoveryPair {
+function whileArchiveStarts(
+  newPair: typeof recoveryPair,
+  rest: Partial<Design> = {},
+): RecoveryPair {
   const designWith = (archive: string): Design => ({
     constraints: on('a', 'web') + on('b', 'archive'),
     ...rest,
     resources: primitive('web') + archive + (rest.resources ?? ''),
   });
-  const pair = recoveryPair(designWith(primitive('archive', STOPPED)));
+  const pair = newPair(designWith(primitive('archive', STOPPED)));
   pair.c.slow.add('archive start');
   pair.apply(designWith(primitive('archive')));
   if (!pair.events().some((line) => line.startsWith('archive start begins')))
@@ -33,8 +58,8 @@ function whileArchiveStarts(rest: Partial<Design> = {}): RecoveryPair {
   return pair;
 }
 
-void t.test('a failed resource is restarted during an unrelated start', (t) => {
-  const { c, a, crash, events } = whileArchiveStarts();
+testAcrossViews('a failed resource is restarted during an unrelated start', (t, newPair) => {
+  const { c, a, crash, events } = whileArchiveStarts(newPair);
   crash('web');
   t.same(events(), WEB_RESTART);
   t.equal(readNodeMachine(a.machine).activity, 'transition');
@@ -54,8 +79,8 @@ const DEPENDENCIES: readonly (readonly [string, string, boolean])[] = [
 ];
 
 for (const [why, constraints, mustWait] of DEPENDENCIES) {
-  void t.test(`recovery ${mustWait ? 'waits' : 'does not wait'} if ${why}`, (t) => {
-    const { c, crash, events } = whileArchiveStarts({
+  testAcrossViews(`recovery ${mustWait ? 'waits' : 'does not wait'} if ${why}`, (t, newPair) => {
+    const { c, crash, events } = whileArchiveStarts(newPair, {
       resources: primitive('fs'),
       constraints: on('a', 'web', 'fs') + constraints,
     });
@@ -67,24 +92,27 @@ for (const [why, constraints, mustWait] of DEPENDENCIES) {
   });
 }
 
-void t.test('a dependent starts only after the start in progress has succeeded', (t) => {
-  for (const isGood of [true, false]) {
-    const { c, crash, events } = whileArchiveStarts({
-      resources: primitive('index'),
-      constraints: on('a', 'web', 'index') + on('b', 'archive') + order('archive', 'index'),
-    });
-    crash('web');
-    t.same(events(), WEB_RESTART);
-    if (!isGood) c.broken.add('archive start');
-    endSlow(c, 'archive start');
-    t.equal(events().includes('index start on a'), isGood);
-  }
-  t.end();
-});
+testAcrossViews(
+  'a dependent starts only after the start in progress has succeeded',
+  (t, newPair) => {
+    for (const isGood of [true, false]) {
+      const { c, crash, events } = whileArchiveStarts(newPair, {
+        resources: primitive('index'),
+        constraints: on('a', 'web', 'index') + on('b', 'archive') + order('archive', 'index'),
+      });
+      crash('web');
+      t.same(events(), WEB_RESTART);
+      if (!isGood) c.broken.add('archive start');
+      endSlow(c, 'archive start');
+      t.equal(events().includes('index start on a'), isGood);
+    }
+    t.end();
+  },
+);
 
-void t.test('a healthy service is not stopped for a move that has to wait', (t) => {
+testAcrossViews('a healthy service is not stopped for a move that has to wait', (t, newPair) => {
   const stack = ['web', 'archive'].map((id) => order('fs', id) + colocation(id, 'fs')).join('');
-  const { c, apply, events } = whileArchiveStarts({
+  const { c, apply, events } = whileArchiveStarts(newPair, {
     resources: primitive('fs'),
     constraints: on('a', 'fs') + stack,
   });
@@ -96,8 +124,10 @@ void t.test('a healthy service is not stopped for a move that has to wait', (t) 
   t.end();
 });
 
-void t.test('a deleted dependency still applies to the operation in progress', (t) => {
-  const { c, apply, events } = whileArchiveStarts({ constraints: order('web', 'archive') });
+testAcrossViews('a deleted dependency still applies to the operation in progress', (t, newPair) => {
+  const { c, apply, events } = whileArchiveStarts(newPair, {
+    constraints: order('web', 'archive'),
+  });
   apply({ resources: '' });
   t.same(events(), []);
   endSlow(c, 'archive start');
@@ -105,21 +135,24 @@ void t.test('a deleted dependency still applies to the operation in progress', (
   t.end();
 });
 
-void t.test('a failed start is recovered during an unrelated start of the same transition', (t) => {
-  const { c, a, apply, events } = recoveryPair({ resources: '' });
-  c.slow.add('archive start').add('web start');
-  const constraints = on('a', 'web') + on('b', 'archive');
-  apply({ resources: primitive('web') + primitive('archive'), constraints });
-  events();
-  c.broken.add('web start');
-  endSlow(c, 'web start');
-  t.same(events().slice(0, 3), ['web start on a', 'web stop on a', 'web start on b']);
-  t.ok(a.said.some((line) => line.endsWith('waits for archive start on b')));
-  t.end();
-});
+testAcrossViews(
+  'a failed start is recovered during an unrelated start of the same transition',
+  (t, newPair) => {
+    const { c, a, apply, events } = newPair({ resources: '' });
+    c.slow.add('archive start').add('web start');
+    const constraints = on('a', 'web') + on('b', 'archive');
+    apply({ resources: primitive('web') + primitive('archive'), constraints });
+    events();
+    c.broken.add('web start');
+    endSlow(c, 'web start');
+    t.same(events().slice(0, 3), ['web start on a', 'web stop on a', 'web start on b']);
+    t.match(dcWaitAt(a.machine.controller, instant(c.time)), { reason: 'archive start on b' });
+    t.end();
+  },
+);
 
-void t.test('the DC waits one second for an operation that has just begun', (t) => {
-  const { c, a, b, events } = recoveryPair({ resources: primitive('web') + primitive('archive') });
+testAcrossViews('the DC waits one second for an operation that has just begun', (t, newPair) => {
+  const { c, a, b, events } = newPair({ resources: primitive('web') + primitive('archive') });
   c.slow.add('archive stop');
   const fail = (resource: string): unknown => {
     const node = a.runs.has(resource) ? a.name : b.name;
@@ -134,8 +167,8 @@ void t.test('the DC waits one second for an operation that has just begun', (t) 
   t.end();
 });
 
-void t.test('a failed stop is fenced during an unrelated start', (t) => {
-  const { c, crash, events } = whileArchiveStarts({
+testAcrossViews('a failed stop is fenced during an unrelated start', (t, newPair) => {
+  const { c, crash, events } = whileArchiveStarts(newPair, {
     constraints: on('b', 'web') + on('a', 'archive'),
   });
   c.broken.add('web stop');
@@ -144,20 +177,26 @@ void t.test('a failed stop is fenced during an unrelated start', (t) => {
   t.end();
 });
 
-void t.test('a lost node is recovered during a start that shares a prerequisite', (t) => {
-  const { c, a, b, events } = whileArchiveStarts({
-    resources: clone('fs', { interleave: 'true' }),
-    constraints:
-      on('a', 'web') + on('b', 'archive') + order('fs-clone', 'web') + order('fs-clone', 'archive'),
-  });
-  a.isUp = false;
-  form(c, [b]);
-  t.same(events(), ['b shoots a', 'web start on b']);
-  t.end();
-});
+testAcrossViews(
+  'a lost node is recovered during a start that shares a prerequisite',
+  (t, newPair) => {
+    const { c, a, b, events } = whileArchiveStarts(newPair, {
+      resources: clone('fs', { interleave: 'true' }),
+      constraints:
+        on('a', 'web') +
+        on('b', 'archive') +
+        order('fs-clone', 'web') +
+        order('fs-clone', 'archive'),
+    });
+    a.isUp = false;
+    form(c, [b]);
+    t.same(events(), ['b shoots a', 'web start on b']);
+    t.end();
+  },
+);
 
-void t.test('a failover continues during a slow start that it has begun', (t) => {
-  const { c, a, b, crash, events } = recoveryPair({
+testAcrossViews('a failover continues during a slow start that it has begun', (t, newPair) => {
+  const { c, a, b, crash, events } = newPair({
     resources: primitive('web') + primitive('archive'),
     constraints: on('b', 'web', 'archive'),
   });
@@ -170,8 +209,8 @@ void t.test('a failover continues during a slow start that it has begun', (t) =>
   t.end();
 });
 
-void t.test('a new DC takes over the operations of a draining transition', (t) => {
-  const { c, a, b, crash, events } = whileArchiveStarts();
+testAcrossViews('a new DC takes over the operations of a draining transition', (t, newPair) => {
+  const { c, a, b, crash, events } = whileArchiveStarts(newPair);
   crash('web');
   events();
   a.isUp = false;
@@ -181,9 +220,9 @@ void t.test('a new DC takes over the operations of a draining transition', (t) =
   t.end();
 });
 
-void t.test('a draining transition still sends its post-notifications', (t) => {
+testAcrossViews('a draining transition still sends its post-notifications', (t, newPair) => {
   const constraints = on('a', 'web');
-  const { c, a, apply, crash, events } = recoveryPair({ resources: primitive('web'), constraints });
+  const { c, a, apply, crash, events } = newPair({ resources: primitive('web'), constraints });
   c.slow.add('db start');
   apply({ resources: primitive('web') + clone('db', { notify: 'true' }), constraints });
   events();
@@ -198,8 +237,8 @@ void t.test('a draining transition still sends its post-notifications', (t) => {
   t.end();
 });
 
-void t.test('an operation of a draining transition is still declared lost', (t) => {
-  const { c, a, b, crash } = whileArchiveStarts({ options: { 'cluster-delay': '1s' } });
+testAcrossViews('an operation of a draining transition is still declared lost', (t, newPair) => {
+  const { c, a, b, crash } = whileArchiveStarts(newPair, { options: { 'cluster-delay': '1s' } });
   crash('web');
   freeze(b);
   pass(c, 58_000);
@@ -207,8 +246,8 @@ void t.test('an operation of a draining transition is still declared lost', (t) 
   t.end();
 });
 
-void t.test('the operations of a draining transition count toward the limits', (t) => {
-  const { c, crash, events } = whileArchiveStarts({ options: { 'batch-limit': 1 } });
+testAcrossViews('the operations of a draining transition count toward the limits', (t, newPair) => {
+  const { c, crash, events } = whileArchiveStarts(newPair, { options: { 'batch-limit': 1 } });
   crash('web');
   t.same(events(), []);
   endSlow(c, 'archive start');
@@ -220,34 +259,37 @@ for (const [task, meta] of [
   ['stop', {}],
   ['migrate_to', { 'allow-migrate': 'true' }],
 ] as const) {
-  void t.test(`capacity is not reused while a ${task} operation is in progress`, (t) => {
-    const designWith = (vmNode: string, web: string): Design => ({
-      resources: primitive('db') + primitive('vm', meta) + web,
-      constraints: on('a', 'db', 'web') + on(vmNode, 'vm'),
-      options: { 'placement-strategy': 'utilization' },
-    });
-    const { c, apply, events } = recoveryPair(designWith('a', primitive('web', STOPPED)));
-    c.slow.add(`vm ${task}`);
-    apply(designWith('b', primitive('web', STOPPED)));
-    apply(designWith('b', primitive('web')));
-    t.same(events(), [`vm ${task} begins on a`]);
-    endSlow(c, `vm ${task}`);
-    t.match(events().join(), /vm stop on a.*web start on a/);
-    t.end();
-  });
+  testAcrossViews(
+    `capacity is not reused while a ${task} operation is in progress`,
+    (t, newPair) => {
+      const designWith = (vmNode: string, web: string): Design => ({
+        resources: primitive('db') + primitive('vm', meta) + web,
+        constraints: on('a', 'db', 'web') + on(vmNode, 'vm'),
+        options: { 'placement-strategy': 'utilization' },
+      });
+      const { c, apply, events } = newPair(designWith('a', primitive('web', STOPPED)));
+      c.slow.add(`vm ${task}`);
+      apply(designWith('b', primitive('web', STOPPED)));
+      apply(designWith('b', primitive('web')));
+      t.same(events(), [`vm ${task} begins on a`]);
+      endSlow(c, `vm ${task}`);
+      t.match(events().join(), /vm stop on a.*web start on a/);
+      t.end();
+    },
+  );
 }
 
-void t.test('a node that shuts down waits only for its own operations', (t) => {
+testAcrossViews('a node that shuts down waits only for its own operations', (t, newPair) => {
   for (const name of ['a', 'b'] as const) {
-    const pair = whileArchiveStarts();
+    const pair = whileArchiveStarts(newPair);
     ask(pair.c, pair[name], { kind: 'stop' });
     t.equal(pair.events().includes(`${name} leaves`), name === 'a');
   }
   t.end();
 });
 
-void t.test('a node that shuts down waits for outstanding post-notifications', (t) => {
-  const { c, a, b, apply } = recoveryPair({ resources: '' });
+testAcrossViews('a node that shuts down waits for outstanding post-notifications', (t, newPair) => {
+  const { c, a, b, apply } = newPair({ resources: '' });
   c.slow.add('db start');
   apply({
     resources: clone('db', { notify: 'true' }),
@@ -260,15 +302,18 @@ void t.test('a node that shuts down waits for outstanding post-notifications', (
   t.end();
 });
 
-void t.test('a renamed resource is probed on the target only after its migration', (t) => {
-  const resources = primitive('vm', { 'allow-migrate': 'true' });
-  const { c, b, apply, events } = recoveryPair({ resources, constraints: on('a', 'vm') });
-  c.slow.add('vm migrate_to');
-  apply({ resources, constraints: on('b', 'vm') });
-  form(c, c.hosts);
-  apply({ resources: primitive('guest'), constraints: on('a', 'guest') });
-  b.runs.add('guest');
-  endSlow(c, 'vm migrate_to');
-  t.match(events().join(), /guest stop on b.*guest start on a/);
-  t.end();
-});
+testAcrossViews(
+  'a renamed resource is probed on the target only after its migration',
+  (t, newPair) => {
+    const resources = primitive('vm', { 'allow-migrate': 'true' });
+    const { c, b, apply, events } = newPair({ resources, constraints: on('a', 'vm') });
+    c.slow.add('vm migrate_to');
+    apply({ resources, constraints: on('b', 'vm') });
+    form(c, c.hosts);
+    apply({ resources: primitive('guest'), constraints: on('a', 'guest') });
+    b.runs.add('guest');
+    endSlow(c, 'vm migrate_to');
+    t.match(events().join(), /guest stop on b.*guest start on a/);
+    t.end();
+  },
+);

@@ -10,6 +10,7 @@ import {
   configure,
   endSlow,
   form,
+  freeze,
   type Host,
   pass,
 } from './support/cluster.js';
@@ -188,22 +189,15 @@ void t.test('a resource is not started on top of a dependency that is still stop
 
 void t.test('the wait for an operation that never reports a result is limited', (t) => {
   const { c, a, b } = pair();
-  const silent = { node: b.name, resource: 'web', task: 'start', limitMs: 60_000, before: null };
-  a.machine.controller.agreement.underWay.set('1:1:0:former', {
-    ...silent,
-    isCarried: true,
-    isHidden: false,
-    since: instant(c.time),
-  });
+  c.slow.add('web start');
   configure(c, a, inside(primitive('web'), on('b', 'web')));
+  form(c, c.hosts);
+  freeze(b);
+  const isLost = (): boolean => a.said.some((line) => line.startsWith('action-lost'));
   pass(c, 119_000);
-  t.equal(
-    times(c, 'web start on b'),
-    0,
-    'the wait lasts for the operation timeout plus cluster-delay',
-  );
+  t.notOk(isLost(), 'the wait lasts for the operation timeout plus cluster-delay');
   pass(c, 2000);
-  t.equal(times(c, 'web start on b'), 1, 'the operation is then scheduled again');
+  t.ok(isLost());
   t.end();
 });
 

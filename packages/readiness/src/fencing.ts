@@ -14,7 +14,12 @@ import {
   waitOfFenceLevel,
 } from '@holdfast/fencing';
 import type { MemberLossFacts, NodeLossFacts } from '@holdfast/node';
-import { type Cluster, failedOperationText, primitivesOf, priorityFencingDelay } from '@holdfast/status';
+import {
+  type Cluster,
+  failedOperationText,
+  primitivesOf,
+  priorityFencingDelay,
+} from '@holdfast/status';
 import type { FailingQuery, MissingFile, Obstacle } from './model.ts';
 import { missingFileObstacles } from './missing-files.ts';
 

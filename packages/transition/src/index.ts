@@ -8,6 +8,7 @@ export type {
 export { isPowerOffAction } from './graph.ts';
 export {
   advanceTransition,
+  isFollowUp,
   newTransition,
   walkTransitionGraphAtOnce,
   type TransitionEffect,

@@ -11,7 +11,6 @@ import {
 } from '@holdfast/transition';
 import type { DcDampenedAttribute } from '../attributes/attribute-state.ts';
 import type { ClusterCommand } from '../commands.ts';
-import type { SchedulingState } from './scheduling-state.ts';
 
 export type DcActionInFlight = {
   readonly action: GraphAction;
@@ -37,8 +36,13 @@ export type DcWalk = {
   readonly inFlight: Map<string, DcActionInFlight>;
   /** The deadlines of starts that are postponed because their resource has just failed on that node. */
   readonly postponed: Map<ActionId, Instant>;
+  /** The nodes that have been absent since the transition began. Its notifications would be out of date for them. */
+  readonly departed: Set<NodeName>;
   readonly number: number;
 };
+
+/** A transition that a membership change has interrupted, with the keys of the requests that were not delivered. */
+export type InterruptedWalk = { readonly walk: DcWalk; readonly undelivered: readonly string[] };
 
 export type DcEndedAction = {
   readonly walk: DcWalk;
@@ -51,6 +55,8 @@ export type TransitionRunner = {
   phase: DcTransitionPhase;
   /** Aborted transitions whose remaining actions no longer block the scheduler (`draining.ts`). */
   draining: DcWalk[];
+  /** Whether `draining` includes the operations that began before this node became the DC (`take-over.ts`). */
+  hasTakenOver: boolean;
   /** Whether the scheduler has not yet seen the committed configuration (`scheduler-calls.ts`). */
   isConfigurationNew: boolean;
   /** The time since which configuration changes have made every scheduler result stale. */
@@ -89,24 +95,27 @@ export type TransitionRunner = {
   readonly dampened: Map<string, DcDampenedAttribute>;
 };
 
-export type DcState = {
-  readonly transitionRunner: TransitionRunner;
-  readonly scheduling: SchedulingState;
-};
-
 /** The longest time that a running service may go unmonitored while many others are starting. */
 const MONITORS_DEFERRED_MAX = milliseconds(60_000);
 
-export function beginDcWalk(
-  { transitionRunner: runner, scheduling }: DcState,
+export function newDcWalk(
+  numbers: { lastTransition: number },
   plan: Pick<DcWalk, 'transition' | 'configuration'>,
-  now: Instant,
 ): DcWalk {
-  scheduling.lastTransition += 1;
+  numbers.lastTransition += 1;
+  return {
+    kind: 'walking',
+    number: numbers.lastTransition,
+    ...plan,
+    inFlight: new Map(),
+    postponed: new Map(),
+    departed: new Set(),
+  };
+}
+
+export function beginDcWalk(runner: TransitionRunner, walk: DcWalk, now: Instant): void {
   runner.monitorsDueAt ??= instantAfter(now, MONITORS_DEFERRED_MAX);
-  const empty = { inFlight: new Map(), postponed: new Map() };
-  runner.phase = { kind: 'walking', number: scheduling.lastTransition, ...plan, ...empty };
-  return runner.phase;
+  runner.phase = walk;
 }
 
 /** Advances the transition by one event, first releasing the deferred monitors if they are due. */
@@ -116,7 +125,7 @@ export function stepDcWalk(
   event: TransitionEvent,
   now: Instant,
 ): readonly TransitionEffect[] {
-  const isDue = monitorsDueAt !== undefined && monitorsDueAt <= now;
+  const isDue = event.kind !== 'abort' && monitorsDueAt !== undefined && monitorsDueAt <= now;
   const begun =
     isDue && transition.areMonitorsDeferred
       ? advanceTransition(transition, { kind: 'monitors-due' })
@@ -128,6 +137,7 @@ export function newTransitionRunner(): TransitionRunner {
   return {
     phase: { kind: 'idle' },
     draining: [],
+    hasTakenOver: false,
     isConfigurationNew: false,
     overtakenSince: undefined,
     heldChanges: undefined,

@@ -75,7 +75,7 @@ export function askScheduler(state: ControllerState, now: Instant): void {
     kind: 'schedule',
     seq: scheduling.lastSeq,
     why,
-    cib: withSafeMembers(state, dcVisibleCib(state, cibSnapshot(state), now), now),
+    cib: withSafeMembers(state, dcVisibleCib(state, cibSnapshot(state)), now),
   });
 }
 

@@ -1,5 +1,6 @@
 /** The scheduling state that outlasts views and the DC's role. */
 import type { Instant } from '@holdfast/base';
+import type { InterruptedWalk } from './runner-state.ts';
 
 export type SchedulingState = {
   /** The reason why the scheduler must run again, or undefined if nothing has changed since its last run. */
@@ -17,6 +18,8 @@ export type SchedulingState = {
   isRestAwaited: boolean;
   lastSeq: number;
   lastTransition: number;
+  /** This node's transitions, from a membership change until the next DC is known. */
+  readonly interrupted: InterruptedWalk[];
 };
 
 export function newSchedulingState(): SchedulingState {
@@ -29,6 +32,7 @@ export function newSchedulingState(): SchedulingState {
     isRestAwaited: false,
     lastSeq: 0,
     lastTransition: 0,
+    interrupted: [],
   };
 }
 

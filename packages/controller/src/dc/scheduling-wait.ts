@@ -5,15 +5,20 @@
 import { earliestInstant, type Instant } from '@holdfast/base';
 import { pendingFences } from '../fencing/fence-history.ts';
 import { isSchedulingSuspended } from '../safe-mode.ts';
-import type { ControllerState } from '../state.ts';
-import { actionsInFlight, describeActions, drainStartTime } from './draining.ts';
+import { type ControllerState, isDc } from '../state.ts';
+import {
+  actionsInFlight,
+  describeActions,
+  drainStartTime,
+  lostActionDeadline,
+} from './draining.ts';
 import type { DcWalk } from './runner-state.ts';
 import { isTermAwaited, termStorageDeadline } from './term-wait.ts';
 
 export type SchedulingWait = {
   /** Completes the phrase "waiting for". */
   readonly reason: string;
-  /** When the DC stops waiting, or undefined if only an event ends the wait. */
+  /** When the DC reconsiders at the latest, or undefined if only an event ends the wait. */
   readonly until?: Instant | undefined;
 };
 
@@ -25,10 +30,30 @@ export function schedulingWait(state: ControllerState): SchedulingWait | undefin
   return state.scheduling.dirty === undefined ? pause(state) : obstacle(state);
 }
 
+/** Returns the wait for status output. `inMs` is the time until the DC reconsiders, or null if there is no limit. */
+export function dcWaitAt(
+  state: ControllerState,
+  now: Instant,
+): { readonly reason: string; readonly inMs: number | null } | null {
+  if (state.view.kind !== 'agreed')
+    return { reason: 'the members to agree on a new membership', inMs: null };
+  if (state.quorum.kind === 'pending') return { reason: "the arbitrator's vote", inMs: null };
+  const wait = isDc(state) ? schedulingWait(state) : undefined;
+  if (wait === undefined) return null;
+  return {
+    reason: wait.reason,
+    inMs: wait.until === undefined ? null : Math.max(0, Math.ceil(wait.until - now)),
+  };
+}
+
 function transitionWait(state: ControllerState, walk: DcWalk): SchedulingWait {
   // An outdated transition does not start its postponed actions.
   const postponed = state.scheduling.dirty === undefined ? [...walk.postponed] : [];
-  const until = earliestInstant(drainStartTime(state), ...postponed.map(([, at]) => at));
+  const until = earliestInstant(
+    drainStartTime(state),
+    lostActionDeadline(state.transitionRunner),
+    ...postponed.map(([, at]) => at),
+  );
   if (walk.inFlight.size > 0) return { reason: describeActions(actionsInFlight([walk])), until };
   const retries = postponed.flatMap(([id]) => walk.transition.steps.get(id)?.action ?? []);
   const reason =
@@ -75,5 +100,9 @@ function pause({ transitionRunner, scheduling }: ControllerState): SchedulingWai
   if (isConfigurationNew)
     return { reason: 'further configuration changes', until: scheduling.restsUntil };
   if (retryAt !== undefined) return { reason: 'the next fencing attempt', until: retryAt };
-  return draining.length > 0 ? { reason: describeActions(actionsInFlight(draining)) } : undefined;
+  if (draining.length === 0) return undefined;
+  return {
+    reason: describeActions(actionsInFlight(draining)),
+    until: lostActionDeadline(transitionRunner),
+  };
 }

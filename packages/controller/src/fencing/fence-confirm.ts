@@ -1,13 +1,13 @@
 /** Handles an operator's confirmation that a node is off, for cases in which no device can confirm it. */
 import { emitFenceAlert } from '../alert-events.ts';
 import type { ClusterCommand } from '../commands.ts';
-import { completeDcTransitionAction } from '../dc/transition-runner.ts';
 import { recordFenceBegin, recordFenceEnds, pendingFences } from './fence-history.ts';
 import { witnessNodeDown } from '../view/witness.ts';
 import { type ControllerState, isViewMember, localNodeName } from '../state.ts';
 import { emitEffect, logEvent } from '../emit-effects.ts';
 import { markFencedNodeDown } from '../operations/unfinished-migrations.ts';
 import { requestSchedule } from '../dc/scheduling-state.ts';
+import { completeDcTransitionAction } from '../dc/walks.ts';
 
 /** Applies a manual confirmation. It has the same effect as one from a device, but is recorded as manual. */
 export function onFenceConfirm(

@@ -127,7 +127,7 @@ export function priorityFencingDelayMs(
   atMs: number,
   isHere: (name: NodeName) => boolean = (name) => isViewMember(state, name),
 ): number {
-if (clusterOption(state.store.configuration, 'priority-fencing-delay') === 0) return 0;
-const cluster = readStanding(cibSnapshot(state), epochMs(atMs));
-return priorityFencingDelay(cluster, target, ({ name }) => isHere(name));
+  if (clusterOption(state.store.configuration, 'priority-fencing-delay') === 0) return 0;
+  const cluster = readStanding(cibSnapshot(state), epochMs(atMs));
+  return priorityFencingDelay(cluster, target, ({ name }) => isHere(name));
 }

@@ -6,7 +6,6 @@ import type { Instant, NodeName } from '@holdfast/base';
 import { clusterOption } from '@holdfast/cib';
 import { emitFenceAlert } from '../alert-events.ts';
 import type { ClusterCommand, FenceHistoryEntry } from '../commands.ts';
-import { completeDcTransitionAction } from '../dc/transition-runner.ts';
 import {
   chooseFenceExecutor,
   multicastFenceOrder,
@@ -31,6 +30,7 @@ import { markFencedNodeDown } from '../operations/unfinished-migrations.ts';
 import { localEventTimeMs } from '../clocks/event-times.ts';
 import { hasMemberBefore } from '../releases.ts';
 import { requestSchedule } from '../dc/scheduling-state.ts';
+import { completeDcTransitionAction } from '../dc/walks.ts';
 
 export function onFenceBegin(
   state: ControllerState,

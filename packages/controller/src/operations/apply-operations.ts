@@ -3,13 +3,16 @@ import type { Instant, NodeId, NodeName } from '@holdfast/base';
 import { clusterOption } from '@holdfast/cib';
 import { describeOperation, type ResourceGraphAction } from '@holdfast/transition';
 import type { ClusterCommand } from '../commands.ts';
-import { completeDcTransitionAction, noteDcActionFailure } from '../dc/transition-runner.ts';
 import { logEvent } from '../emit-effects.ts';
 import { noteResultForBans } from '../failure-bans.ts';
 import { countOperationResult } from '../retries.ts';
 import { countShortRun } from '../short-runs.ts';
 import { type ControllerState, localNodeName, nodeNameOf } from '../state.ts';
-import { recordReplicatedCancel, recordReplicatedResult } from '../view/replica.ts';
+import {
+  recordReplicatedCancel,
+  recordReplicatedResult,
+  replicatedHistoryOf,
+} from '../view/replica.ts';
 import {
   cancelOperationForDc,
   fileOwnEntry,
@@ -25,6 +28,7 @@ import {
 import { beginOperation } from './operations-under-way.ts';
 import { trackShutdownLock } from './shutdown-locks.ts';
 import { requestSchedule } from '../dc/scheduling-state.ts';
+import { completeDcTransitionAction, noteDcActionFailure } from '../dc/walks.ts';
 
 type OperationCommand = ClusterCommand & {
   kind: 'execute' | 'cancel' | 'result' | 'cancelled' | 'operation-refused' | 'operation-lost';
@@ -45,8 +49,7 @@ export function applyOperationCommand(
       const { action, transitionKey } = command;
       beginOperation(state, transitionKey, action, now);
       if (action.intervalMs === 0) {
-        const known = state.replica.nodes.get(action.node)?.history;
-        const before = known?.find(({ resource }) => resource === action.resource);
+        const before = replicatedHistoryOf(state.replica, action.node, action.resource);
         const entry = pendingHistoryEntry(action, transitionKey, before);
         recordReplicatedResult(state.replica, action.node, { ...action, entry }, false);
       }

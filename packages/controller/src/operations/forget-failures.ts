@@ -4,7 +4,6 @@
 import type { Instant, NodeName } from '@holdfast/base';
 import type { ResourceHistory } from '@holdfast/cib';
 import type { ClusterCommand } from '../commands.ts';
-import { completeDcTransitionAction } from '../dc/transition-runner.ts';
 import { emitEffect, multicastClusterCommand } from '../emit-effects.ts';
 import { countLiftedBan } from '../failure-bans.ts';
 import type { OperatorRequest } from '../inputs-and-effects.ts';
@@ -18,6 +17,7 @@ import { eraseHistorySafely } from './unfinished-migrations.ts';
 import { releaseRefreshedLocks } from './shutdown-locks.ts';
 import { hasMemberBefore } from '../releases.ts';
 import { requestSchedule } from '../dc/scheduling-state.ts';
+import { completeDcTransitionAction } from '../dc/walks.ts';
 
 type CleanupRequest = OperatorRequest & { kind: 'cleanup' };
 type CleanupCommand = ClusterCommand & { kind: 'cleanup' };

@@ -11,7 +11,6 @@ import type { ResourceGraphAction } from '@holdfast/transition';
 import { emitOperationAlert } from '../alert-events.ts';
 import type { ClusterCommand } from '../commands.ts';
 import { isCommandSupported } from '../command-codec.ts';
-import { completeDcTransitionAction } from '../dc/transition-runner.ts';
 import { restoreReplicaHistory } from '../view/replica.ts';
 import {
   dropRecurringOperation,
@@ -27,6 +26,7 @@ import { isFromEarlierView } from './operations-under-way.ts';
 import { emitEffect, multicastClusterCommand, logEvent } from '../emit-effects.ts';
 import { noteOperationTime } from '../clocks/event-times.ts';
 import { requestSchedule } from '../dc/scheduling-state.ts';
+import { completeDcTransitionAction } from '../dc/walks.ts';
 
 /** Starts an operation that the DC ordered on this node. The operation is recorded as pending before it starts. */
 export function startOperationForDc(

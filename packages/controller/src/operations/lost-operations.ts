@@ -8,7 +8,7 @@ import { finishedHistoryEntry } from './operation-history.ts';
 
 /**
  * Multicasts a command that records the operation as failed on every member. Returns false if older members do not
- * support the command.
+ * support the command, or if this node knows too little about the operation to record it.
  */
 export function tellLostOperation(
   state: ControllerState,
@@ -16,6 +16,7 @@ export function tellLostOperation(
   transitionKey: string,
   now: Instant,
 ): boolean {
+  if (state.agreement.underWay.get(transitionKey)?.isReconstructed === true) return false;
   const result = {
     rc: OCF.error,
     status: 'timed-out',

@@ -113,7 +113,7 @@ function recorded(
   return { ...action, task: isOnRecordAsPromoted(before) ? 'promote' : 'start' };
 }
 
-function isOnRecordAsPromoted(history: ResourceHistory | undefined): boolean {
+export function isOnRecordAsPromoted(history: ResourceHistory | undefined): boolean {
   if (history === undefined) return false;
   const { resource, ops } = history;
   const last = ops.find(({ id }) => id === `${resource}_last_0`);

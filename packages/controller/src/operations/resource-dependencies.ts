@@ -32,26 +32,13 @@ type Link = readonly [prerequisites: readonly string[], dependents: readonly str
 /** Returns the top-level resources that an ID in a constraint refers to. */
 type Resolve = (id: string) => readonly string[];
 
-const orderGraphs = new WeakMap<Configuration, ResourceDependencies>();
-const fullGraphs = new WeakMap<Configuration, ResourceDependencies>();
+const graphs = new WeakMap<Configuration, ResourceDependencies>();
 
 /** Returns the dependencies that result from ordering and colocation constraints. */
 export function resourceDependenciesOf(configuration: Configuration): ResourceDependencies {
-  const graph = fullGraphs.get(configuration) ?? graphOf(configuration, configuration.constraints);
-  fullGraphs.set(configuration, graph);
+  const graph = graphs.get(configuration) ?? graphOf(configuration);
+  graphs.set(configuration, graph);
   return graph;
-}
-
-/** Returns true if one of the two resources is ordered after the other, directly or through other resources. */
-export function mayBeOrdered(configuration: Configuration, one: string, other: string): boolean {
-  const graph =
-    orderGraphs.get(configuration) ??
-    graphOf(
-      configuration,
-      configuration.constraints.filter(({ kind }) => kind === 'order'),
-    );
-  orderGraphs.set(configuration, graph);
-  return relatedResources(graph, one).has(topLevelResource(graph, other));
 }
 
 /** A resource that is no longer configured is its own top-level resource. */
@@ -109,10 +96,7 @@ export function visitReachable(edges: Edges, start: string, visited: Set<string>
   return found;
 }
 
-function graphOf(
-  { resources, tags }: Configuration,
-  constraints: readonly Constraint[],
-): ResourceDependencies {
+function graphOf({ resources, tags, constraints }: Configuration): ResourceDependencies {
   const topLevel = new Map<string, string>();
   const templateUsers: Edges = new Map();
   for (const top of resources) {

@@ -175,6 +175,14 @@ export function isNodeProvenDown(state: ReplicatedState, name: NodeName): boolea
   return isCibNodeDown(state.nodes.get(name));
 }
 
+export function replicatedHistoryOf(
+  state: ReplicatedState,
+  name: NodeName,
+  resource: string,
+): ResourceHistory | undefined {
+  return state.nodes.get(name)?.history.find((each) => each.resource === resource);
+}
+
 /** Replaces the history of a resource on a node, or removes it if `record` is null. */
 export function restoreReplicaHistory(
   state: ReplicatedState,

@@ -41,9 +41,9 @@ import { recordSafeModeOffers } from '../safe-mode.ts';
 import { adoptEventAges, eventAgesOffer } from '../clocks/event-times.ts';
 import { hasMemberBefore, RELEASE_PROTOCOLS } from '../releases.ts';
 import { newRingState, newAgreementState } from './view-state.ts';
-import { newTransitionRunner } from '../dc/runner-state.ts';
 import { requestSchedule } from '../dc/scheduling-state.ts';
 import { lastVoteCount } from '../quorum-status.ts';
+import { interruptTransitions } from '../dc/take-over.ts';
 
 function viewId(ringId: ViewMembership['ringId']): ViewId {
   return `${ringId.representative}.${ringId.seq}`;
@@ -62,7 +62,7 @@ export function onViewMembership(
   state.protocol = membership.protocol ?? RELEASE_PROTOCOLS['0.1.0'];
   discardProposals(state);
   state.ring = newRingState();
-  state.transitionRunner = newTransitionRunner();
+  interruptTransitions(state, membership);
   state.quorum = { kind: 'pending', previous: lastVoteCount(state.quorum) };
   state.view = {
     kind: 'joining',
@@ -207,6 +207,7 @@ export function agreeOnView(
   const kept = replica.seniority.filter((id) => hasStayed(state, id, view.offers.get(id)));
   replica.seniority = [...kept, ...view.members.filter((id) => !kept.includes(id))];
   recordSafeModeOffers(state, view.offers);
+  const { underWay: known } = state.agreement;
   state.agreement = newAgreementState();
   state.agreement.legacyMembers = view.members
     .filter((id) => view.offers.get(id)?.containsFaults !== true)
@@ -216,7 +217,7 @@ export function agreeOnView(
     judgeAbsentNodes(state, view.offers);
   });
   judgeAbsentPromises(state, view.offers);
-  takeOverOperations(state, view.offers, now);
+  takeOverOperations(state, view.offers, known, now);
   mergeOfferedTickets(state, view.offers);
   adoptEventAges(state, view.offers, now);
   if (hasMemberBefore(state, '0.3.0')) replica.shutdownLocks = [];

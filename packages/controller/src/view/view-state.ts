@@ -1,9 +1,10 @@
 /** The state that ends with a view. Each of the two objects is replaced whole, so no field outlives its view. */
 import type { Instant, NodeId, NodeName } from '@holdfast/base';
-import type { CibVersion } from '@holdfast/cib';
+import type { CibVersion, Configuration } from '@holdfast/cib';
 import type { ClusterCommand, JoinOfferOperation } from '../commands.ts';
 import type { CollectedParts } from '../payload-parts.ts';
 import type { CibProposal } from '../store/store-inputs-and-effects.ts';
+import type { ResourceGraphAction } from '@holdfast/transition';
 
 /** A delivered proposal and its sender. */
 export type PendingProposal = { readonly proposal: CibProposal; readonly from: NodeId };
@@ -64,10 +65,15 @@ export type FenceInFlight = { readonly executor: NodeName; readonly target: Node
 export type OperationUnderWay = Omit<JoinOfferOperation, 'transitionKey' | 'ageMs'> & {
   readonly node: NodeName;
   readonly since: Instant;
+  readonly action: ResourceGraphAction;
+  /** True if this node has not seen the request, so that `action` has only what the offer and the history show. */
+  readonly isReconstructed: boolean;
+  /** The configuration under which this node first saw the operation. */
+  readonly configuration: Configuration;
+  /** True for the start of a clone instance that began while another instance was promoted. */
+  readonly joinsPromoted: boolean;
   /** True if the operation was ordered in an earlier view. */
   readonly isCarried: boolean;
-  /** True for `record-pending=false`. Clients see the previous history until the operation has finished. */
-  readonly isHidden: boolean;
 };
 
 /** The exchanges of messages that a new ring cuts off. */

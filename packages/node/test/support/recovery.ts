@@ -59,24 +59,27 @@ export function colocation(dependent: string, primary: string): string {
   return `<rsc_colocation id="c-${dependent}-${primary}" rsc="${dependent}" with-rsc="${primary}" score="INFINITY"/>`;
 }
 
-function xmlOf({ resources, constraints = '', options = {}, tags = '' }: Design): string {
-  const nodes = ['a', 'b'].map(
-    (name, index) =>
+function xmlOf(
+  { resources, constraints = '', options = {}, tags = '' }: Design,
+  { hosts }: Cluster,
+): string {
+  const nodes = hosts.map(
+    ({ name }, index) =>
       `<node id="${index + 1}" uname="${name}">${nvSet('utilization', name, { cpu: 2 })}</node>`,
   );
   const properties = nvSet('cluster_property_set', 'o', { 'stonith-enabled': 'true', ...options });
   return `<crm_config>${properties}</crm_config><nodes>${nodes.join('')}</nodes><resources>${device('kill')}${resources}</resources><constraints>${constraints}</constraints><tags>${tags}</tags>`;
 }
 
-/** Returns a pair with fencing, in which `a` is the DC and the design is running. */
-export function recoveryPair(design: Design): RecoveryPair {
-  const c = cluster(['a', 'b'], true);
+/** Returns a pair with fencing, in which `a` is the DC and the design is running. `others` names further members. */
+export function recoveryPair(design: Design, others: readonly string[] = []): RecoveryPair {
+  const c = cluster(['a', 'b', ...others], others.length === 0);
   const [a, b] = c.hosts;
   if (a === undefined || b === undefined) throw new Error('the cluster has two hosts');
   for (const host of c.hosts) boot(c, host);
   form(c, c.hosts);
   const apply = (next: Design): void => {
-    const response = configure(c, a, xmlOf(next))();
+    const response = configure(c, a, xmlOf(next, c))();
     if (response?.kind === 'fault') throw new Error(response.fault.message);
     pass(c, 2000);
   };

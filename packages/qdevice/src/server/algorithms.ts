@@ -76,7 +76,7 @@ function answerLms(
 }
 
 export function lmsAlgorithmOf({ algorithm }: QnetdCluster): typeof decideLms {
-return algorithm === '2nodelms' ? decideTwoNodeLms : decideLms;
+  return algorithm === '2nodelms' ? decideTwoNodeLms : decideLms;
 }
 
 function decideLmsVote(

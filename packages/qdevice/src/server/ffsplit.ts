@@ -33,7 +33,7 @@ export function bestFfsplitPartition(cluster: QnetdCluster): readonly number[] {
     (sofar, node) => (isBetter(cluster, node, sofar) ? node : sofar),
     undefined,
   );
-return best?.members ?? [];
+  return best?.members ?? [];
 }
 
 /** Grants the vote to the chosen nodes as soon as no other node can still hold it. */

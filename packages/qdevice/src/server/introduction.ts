@@ -7,7 +7,13 @@ import { describeQdeviceError, QDEVICE_ERROR, type QdeviceAlgorithm } from '../w
 import { isOfOtherCluster, recordClusterIdentity } from './cluster-identity.ts';
 import type { QnetdEffect } from './protocol.ts';
 import { sameTieBreaker } from './rings.ts';
-import { type QnetdCluster, type QnetdConnection, type QnetdState, newQnetdNode, newQnetdCluster } from './state.ts';
+import {
+  type QnetdCluster,
+  type QnetdConnection,
+  type QnetdState,
+  newQnetdNode,
+  newQnetdCluster,
+} from './state.ts';
 
 export const QNETD_MAX_MESSAGE_BYTES = 32768;
 
@@ -201,7 +207,7 @@ function openCluster(
     return known;
   }
   const cluster = newQnetdCluster(name, { algorithm, tieBreaker });
-cluster.hasUnknownPast = !state.knowsPast;
+  cluster.hasUnknownPast = !state.knowsPast;
   state.clusters.set(name, cluster);
   return cluster;
 }

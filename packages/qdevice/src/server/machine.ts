@@ -19,7 +19,12 @@ import { deadPeerAt, forgottenVoteEnd, oldVoteEnd } from './old-votes.ts';
 import type { QnetdClusterRecord, QnetdConfig, QnetdEffect, QnetdInput } from './protocol.ts';
 import { answerQnetdRequest } from './requests.ts';
 import { endReservation, releaseReservations } from './reservations.ts';
-import { type QnetdCluster, type QnetdConnection, type QnetdState, newQnetdCluster } from './state.ts';
+import {
+  type QnetdCluster,
+  type QnetdConnection,
+  type QnetdState,
+  newQnetdCluster,
+} from './state.ts';
 
 /** Time within which a connection must complete the handshake. */
 const INTRODUCTION_MS = milliseconds(10000);
@@ -38,13 +43,12 @@ export function qnetd(
     const end = forgottenVoteEnd(now, heartbeatMs);
     return {
       ...newQnetdCluster(name, { algorithm: 'unknown', tieBreaker: { mode: 'lowest' } }),
-identity,
+      identity,
       partition,
       heartbeatMs,
       oldVotes: new Map(partition.map((id) => [id, end])),
       unreported: new Set(partition),
       reserved,
-      
     };
   });
   return {

@@ -91,28 +91,34 @@ export type QnetdState = {
   storedVersion: number;
 };
 
-export function newQnetdNode(client: number, { nodeId, heartbeatMs, ringId }: Pick<QnetdNode, 'nodeId' | 'heartbeatMs' | 'ringId'>): QnetdNode {
-return {
-      client,
-      nodeId,
-      heartbeatMs,
-      keepsActivePartition: false,
-      ringId,
-      configured: undefined,
-      members: undefined,
-      heuristics: undefined,
-      voteSeq: 0,
-      unansweredNack: undefined,
-      lastVote: undefined,
-      lastDecision: undefined,
-      retryAt: undefined,
-      hasGivenUpVote: false,
-      holdsContestedVote: false,
-    };
+export function newQnetdNode(
+  client: number,
+  { nodeId, heartbeatMs, ringId }: Pick<QnetdNode, 'nodeId' | 'heartbeatMs' | 'ringId'>,
+): QnetdNode {
+  return {
+    client,
+    nodeId,
+    heartbeatMs,
+    keepsActivePartition: false,
+    ringId,
+    configured: undefined,
+    members: undefined,
+    heuristics: undefined,
+    voteSeq: 0,
+    unansweredNack: undefined,
+    lastVote: undefined,
+    lastDecision: undefined,
+    retryAt: undefined,
+    hasGivenUpVote: false,
+    holdsContestedVote: false,
+  };
 }
 
-export function newQnetdCluster(name: string, { algorithm, tieBreaker }: Pick<QnetdCluster, 'algorithm' | 'tieBreaker'>): QnetdCluster {
-return {
+export function newQnetdCluster(
+  name: string,
+  { algorithm, tieBreaker }: Pick<QnetdCluster, 'algorithm' | 'tieBreaker'>,
+): QnetdCluster {
+  return {
     name,
     identity: undefined,
     algorithm,

@@ -1,5 +1,10 @@
 /** Schedules the action that fences a node (B5.6). */
-import { canFenceNode, type ClusterNode, markNodeStatusUnclean, priorityFencingDelay } from '@holdfast/status';
+import {
+  canFenceNode,
+  type ClusterNode,
+  markNodeStatusUnclean,
+  priorityFencingDelay,
+} from '@holdfast/status';
 import { type ActionCause, type ScheduledAction, newAction, addActionMeta } from './action.ts';
 import { rememberAction } from './action-index.ts';
 import { requireAction } from './action-standing.ts';
@@ -72,4 +77,3 @@ function delay(
   const delayMs = priorityFencingDelay(cluster, node.name, ({ isOnline }) => isOnline);
   addActionMeta(action, 'priority-fencing-delay', String(Math.round(delayMs / 1000)));
 }
-

@@ -75,6 +75,8 @@ void t.test('an earlier stop on the source does not hide a migration in progress
   whileMigrating(pair);
   apply(vmOn('b', UNMANAGED));
   form(c, c.hosts);
+  // A DC of an older release does not wait for the migration after a membership change.
+  a.machine.controller.transitionRunner.draining = [];
   ask(c, b, { kind: 'stop' });
   t.same(goodbyes(pair), ACTIVE);
   t.end();

@@ -1,7 +1,7 @@
 /** Tests what the DC does with the operations and notifications that outlast a view. */
 import t from 'tap';
 import { dcWaitAt } from '@holdfast/controller';
-import { ask, endSlow, form, pass } from './support/cluster.js';
+import { ask, beginView, endSlow, form, pass, settle } from './support/cluster.js';
 import { clone, colocation, on, order, primitive, recoveryPair } from './support/recovery.js';
 import { instant } from '@holdfast/base';
 
@@ -23,7 +23,10 @@ for (const lost of ['a', 'b'] as const) {
       [pair[lost].name, '100'],
       [pair[next].name, '10'],
     ] as const)
-      ask(c, pair.a, { kind: 'attribute-change', change: { node, name: 'master-db', value } });
+      ask(c, pair.a, {
+        kind: 'update-attributes',
+        update: { kind: 'set', node, name: { exact: 'master-db' }, value },
+      });
     c.slow.add('db start');
     apply({ resources, constraints });
     t.same(events(), [`db promote on ${lost}`, `web start on ${lost}`, 'db start begins on c']);
@@ -47,9 +50,10 @@ for (const hasSeenRequest of [true, false]) {
       c.slow.add('archive start');
       apply({ resources, constraints: on('a', 'fs') + stack });
       events();
+      beginView(c, c.hosts);
       for (const { machine } of c.hosts) machine.controller.replica.seniority = [b.id, a.id];
       if (!hasSeenRequest) b.machine.controller.agreement.underWay.clear();
-      form(c, c.hosts);
+      settle(c);
       apply({ resources, constraints: on('b', 'fs') + stack });
       t.same(events(), []);
       t.match(dcWaitAt(b.machine.controller, instant(c.time)), { reason: 'archive start on a' });

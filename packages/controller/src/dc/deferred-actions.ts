@@ -55,23 +55,28 @@ export function withoutDeferredActions(
   if (draining.length === 0) return graph;
   const deferral = newDeferral(graph, resourceDependenciesOf(configuration));
   for (const walk of draining) deferRelatedToWalk(state, deferral, walk);
-  const mustWait = nodeConflicts(
-    draining.flatMap(({ transition }) => remainingTransitionActions(transition)),
-    configuration,
-    localNodeName(state),
-  );
+  const remaining = draining.flatMap(({ transition }) => remainingTransitionActions(transition));
+  const mustWait = nodeConflicts(remaining, configuration, localNodeName(state));
   for (const action of graph.actions) if (mustWait(action)) deferral.deferred.add(action);
   const successors = successorsOf(graph);
   // The loop also visits the actions that are added while it runs.
   for (const action of deferral.deferred) {
     for (const next of successors.get(action.id) ?? []) deferral.deferred.add(next);
-    deferRelatedToAction(deferral, action);
+    // The scheduler repeats a start that is in progress, and `deferRelatedToWalk` has covered that start.
+    if (!remaining.some((busy) => isSameStart(busy, action)))
+      deferRelatedToAction(deferral, action);
   }
   const removed = new Set([...deferral.deferred].map(({ id }) => id));
   const actions = graph.actions
     .filter(({ id }) => !removed.has(id))
     .map((action) => ({ ...action, after: action.after.filter((id) => !removed.has(id)) }));
   return { ...graph, actions: actions.every(({ kind }) => kind === 'pseudo') ? [] : actions };
+}
+
+function isSameStart(one: GraphAction, other: GraphAction): boolean {
+  if (one.kind !== 'resource' || other.kind !== 'resource') return false;
+  const areStarts = one.task === 'start' && other.task === 'start';
+  return areStarts && one.node === other.node && one.resource === other.resource;
 }
 
 /** Omits fencing, which never waits for an operation in progress. */

@@ -167,7 +167,8 @@ void t.test('ACLs are enforced for each user', { skip }, async (t) => {
     code: 0,
     out: /by ann on haone was refused[^]*no ACL rule/,
   });
-  for (const topic of ['fence', 'quorum', 'stop', 'commit', 'failover'])
+  t.match(await crm('explain wait', ann), { code: 0, out: /^the DC \(haone\) is (not )?waiting/ });
+  for (const topic of ['fence', 'quorum', 'stop', 'commit', 'failover', 'wait'])
     t.match(
       await crm(`explain ${topic}`, bob),
       { code: 77, out: /^$/ },

@@ -13,6 +13,7 @@ export const READING_METHODS: ReadonlySet<MethodName> = new Set<MethodName>([
   'cluster.readiness',
   'cluster.status',
   'cluster.stopping',
+  'cluster.waiting',
   'agent.list',
   'agent.broken',
   'agent.metadata',

@@ -66,7 +66,7 @@ export const rootLevel: ShellLevel = {
         {
           name: 'SUBJECT',
           kind: 'explain-subject',
-          help: 'a resource, a node, or a topic: fence, quorum, stop, commit, failover, readiness',
+          help: 'a resource, a node, or a topic: fence, quorum, stop, commit, failover, readiness, wait',
         },
         {
           name: 'NAME',

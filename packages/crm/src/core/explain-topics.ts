@@ -10,6 +10,7 @@ export const EXPLAIN_TOPICS = [
   'commit',
   'failover',
   'readiness',
+  'wait',
 ] as const;
 
 export type ExplainTopic = (typeof EXPLAIN_TOPICS)[number];
@@ -25,6 +26,7 @@ export const EXPLAIN_TOPIC_HELP: Readonly<Record<ExplainTopic, string>> = {
   commit: 'why the last configuration change was refused',
   failover: 'how long the recovery from a lost node took, step by step',
   readiness: 'whether the cluster would recover if a node failed now, and how quickly',
+  wait: 'what the DC is waiting for, and for how long',
 };
 
 export type ExplainInput = {

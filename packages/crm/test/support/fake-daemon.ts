@@ -264,6 +264,7 @@ function answersOf(daemon: FakeDaemon): Answers {
       return ok({ outcome: 'left the cluster' });
     },
     'cluster.stopping': () => ok(daemon.stopping.shift() ?? { waitsFor: [], escalatesInMs: null }),
+    'cluster.waiting': () => ok({ dc: 'haone', wait: null }),
     'agent.units': () =>
       ok({
         warnings: [

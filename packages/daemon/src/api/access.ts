@@ -123,6 +123,7 @@ const NEEDS: Readonly<Partial<Record<MethodName, Need>>> = {
   'log.read': { right: 'read' },
   'fence.history': { right: 'read', section: 'status' },
   'fence.status': { right: 'read', section: 'configuration' },
+  'cluster.waiting': { right: 'read', section: 'status' },
   'node.devices': { right: 'read', section: 'status' },
   'node.serving': { right: 'read', section: 'status' },
   'node.statistics': { right: 'read' },

@@ -8,6 +8,7 @@ import { composeCib, type CibReading } from './cib-document.ts';
 import type { NodeDriver } from '../node/driver.ts';
 import type { PrivateParameters } from './private-parameters.ts';
 import type { RequestChecker } from './request-checks.ts';
+import { cibSnapshot, dcWaitAt } from '@holdfast/controller';
 
 export type DiagnosticsParts = {
   readonly world: NodeDriver;
@@ -18,6 +19,8 @@ export type DiagnosticsParts = {
 };
 
 const RESPONSE_MS_MAX = 10_000;
+/** Every `crm explain` asks, and must respond promptly even if the DC has just died. */
+const DC_RESPONSE_MS_MAX = 2000;
 /** Shorter than the shell's timeout for this method. */
 const ALERT_TEST_MS_MAX = 9 * 60_000;
 
@@ -72,6 +75,25 @@ export async function apiUnitWarnings(
     }),
   );
   return ok({ warnings: byNode.flat().filter(({ resource }) => isReadable(resource)) });
+}
+
+/** Asks the DC, because the other members do not know why it waits. */
+export async function apiDcWait({
+  world,
+}: DiagnosticsParts): Promise<Result<Methods['cluster.waiting']['result'], RpcFault>> {
+  const { controller } = world.parts.node;
+  const { dc } = cibSnapshot(controller);
+  if (dc === undefined) return ok({ dc: null, wait: dcWaitAt(controller, world.now()) });
+  if (controller.agreement.legacyMembers.includes(dc)) {
+    const message = `the DC (${dc}) runs an older version that does not report why it waits; upgrade it`;
+    return fail({ code: 'unsupported', message });
+  }
+  const answer = await world.diagnostics.call(
+    { method: 'dc.wait', params: {} },
+    dc,
+    DC_RESPONSE_MS_MAX,
+  );
+  return answer.ok ? ok({ dc, wait: answer.value }) : answer;
 }
 
 /** Removes the reports on resources and alerts that the caller may not read: their text may quote any parameter. */

@@ -20,13 +20,7 @@ import {
   type XmlElement,
 } from '@holdfast/cib';
 import type { OperatorAnswer } from '@holdfast/controller';
-import {
-  type Caller,
-  type Handler,
-  type MethodName,
-  type Methods,
-  type RpcFault,
-} from '@holdfast/ipc';
+import type { Caller, Handler, MethodName, Methods, RpcFault } from '@holdfast/ipc';
 import { readNodeFenceRace, readNodeMachine, readNodeShutdown } from '@holdfast/node';
 import { type Runners, unitsAtBoot } from '@holdfast/runners';
 import { type ApiAccess, apiAccessOf, apiSizeRefusal, isRestrictedCaller } from './access.ts';
@@ -42,6 +36,7 @@ import { apiCibHistory, apiCibVersion, seeLostConfigurations } from './versions.
 import {
   apiAlertTest,
   apiResourceLog,
+  apiDcWait,
   apiUnitWarnings,
   visibleClusterStatus,
 } from './diagnostics.ts';
@@ -176,6 +171,7 @@ const ANSWERS: Answers = {
   },
   'ticket.change': changeApiTicket,
   'resource.log': apiResourceLog,
+  'cluster.waiting': apiDcWait,
   'agent.units': apiUnitWarnings,
   'alert.test': apiAlertTest,
   'fence.request': async (parts, { node, action }) =>

@@ -34,6 +34,7 @@ import {
 import { UnitReports } from './unit-reports.ts';
 import { ClockSkew } from './clock-skew.ts';
 import { CertificateReports } from './certificate-reports.ts';
+import { dcWaitAt } from '@holdfast/controller';
 
 type Driver = MemberReportPublisher & {
   readonly parts: {
@@ -51,6 +52,7 @@ type Driver = MemberReportPublisher & {
 
 type Request =
   | { readonly method: 'agent.units'; readonly params: object }
+  | { readonly method: 'dc.wait'; readonly params: object }
   | { readonly method: 'clock.read'; readonly params: object }
   | {
       readonly method: 'resource.log';
@@ -65,6 +67,7 @@ type Request =
 
 type Responses = {
   readonly 'agent.units': readonly UnitWarning[];
+  readonly 'dc.wait': Methods['cluster.waiting']['result']['wait'];
   readonly 'clock.read': number;
   readonly 'resource.log': Methods['resource.log']['result'];
   readonly 'alert.test': Methods['alert.test']['result'];
@@ -153,6 +156,7 @@ export class NodeDiagnostics {
     const { node, runners, alerts } = this.#driver.parts;
     const { config, store } = node.controller;
     if (request.method === 'clock.read') return ok(wallClockNow());
+    if (request.method === 'dc.wait') return ok(dcWaitAt(node.controller, this.#driver.now()));
     if (request.method === 'agent.units') return ok(await this.#units.survey());
     if (request.method === 'drbd.generations')
       return ok(await readLocalDrbdGenerations(request.params.resources));

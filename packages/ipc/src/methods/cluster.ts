@@ -178,6 +178,14 @@ export const CLUSTER_METHODS = {
   'cluster.stop': { params: record({ user: word }), result: outcome },
   /** Returns what a stopping node is waiting for. */
   'cluster.stopping': { params: nothing, result: stopProgress },
+  /** Returns what the DC is waiting for, or null if it is idle. `inMs` is the time until it reconsiders. */
+  'cluster.waiting': {
+    params: nothing,
+    result: record({
+      dc: orNull(text),
+      wait: orNull(record({ reason: text, inMs: orNull(count) })),
+    }),
+  },
   /** Returns the arbitrator as this node sees it, or null if corosync.conf has none. */
   'quorum.device': { params: nothing, result: record({ device: orNull(quorumDeviceRecord) }) },
   /**

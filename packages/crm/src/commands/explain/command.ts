@@ -22,6 +22,7 @@ import { findLiveObstacle } from './live-conditions.ts';
 import { reportUnreachedDaemon } from './no-daemon.ts';
 import { explainTopic } from './topic-command.ts';
 import { asExplainTopic, EXPLAIN_TOPICS, type ExplainInput } from '../../core/explain-topics.ts';
+import { readDcWaitNotices } from './dc-wait.ts';
 
 export async function runExplainCommand(
   shell: CrmShell,
@@ -78,7 +79,7 @@ async function explainNow(
 ): Promise<ShellExitCode> {
   const status = await readLiveStatus(shell);
   const obstacle = status && (await readLiveObstacle(shell, status, subject));
-  const extra = status && subjectNotices(status, subject);
+  const extra = status && (await readNotices(shell, status, subject, obstacle));
   const notices = noticeText(extra?.notices);
   const lines = obstacle && answerLines(obstacle);
   if (lines !== undefined && !json) {
@@ -94,6 +95,18 @@ async function explainNow(
   if (code !== SHELL_EXIT_OK || json) return code;
   shell.io.out(notices);
   return all ? showRecord(shell, subject) : code;
+}
+
+/** An obstacle already says what the cluster is waiting for. */
+async function readNotices(
+  shell: CrmShell,
+  status: CrmStatus,
+  subject: string,
+  obstacle: Answer | undefined,
+): Promise<ReturnType<typeof subjectNotices>> {
+  const own = subjectNotices(status, subject);
+  const waits = obstacle === undefined ? await readDcWaitNotices(shell) : [];
+  return { ...own, notices: [...own.notices, ...waits] };
 }
 
 function noticeText(notices: readonly string[] = []): string {

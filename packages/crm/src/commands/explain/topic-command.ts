@@ -1,4 +1,4 @@
-/** Implements `crm explain` for the topics `fence`, `quorum`, `stop`, `commit`, `failover` and `readiness`. */
+/** Implements `crm explain` for the topics. */
 import { fail, ok, type Result, sameNodeName } from '@holdfast/base';
 import { suggestShellWord } from '@holdfast/crm-language';
 import type { RpcFault } from '@holdfast/ipc';
@@ -25,6 +25,7 @@ import { explainQuorum } from './quorum.ts';
 import { explainReadiness } from './readiness.ts';
 import { explainStop } from './stop.ts';
 import type { ExplainInput, ExplainTopic } from '../../core/explain-topics.ts';
+import { explainDcWait } from './dc-wait.ts';
 
 const DAY_MS = 86_400_000;
 
@@ -74,6 +75,8 @@ function checkTopicWords(
     return fail(
       `unexpected argument "${name}"; run the command on a node in the partition that you want explained`,
     );
+  if (name !== undefined && topic === 'wait')
+    return fail(`unexpected argument "${name}"; for a resource or node, run crm explain ${name}`);
   if (at === undefined) return ok(undefined);
   if (topic !== 'fence' && topic !== 'failover')
     return fail(
@@ -133,6 +136,8 @@ async function answerTopic(
         );
       return fail(olderDaemonFault(facts, read.fault, 'record refused changes'));
     }
+    case 'wait':
+      return answerWait(shell, facts);
     case 'readiness':
       return answerReadiness(shell, facts, name);
     case 'failover': {
@@ -160,6 +165,16 @@ async function answerReadiness(
   return read.ok
     ? ok(explainReadiness(read.value, node, shell.io.now()))
     : fail(olderDaemonFault(facts, read.fault, 'report failover readiness'));
+}
+
+async function answerWait(
+  shell: CrmShell,
+  facts: ClusterFacts,
+): Promise<Result<FullAnswer, RpcFault>> {
+  const read = await callDaemonFromShell(shell, 'cluster.waiting', {});
+  return read.ok
+    ? ok(explainDcWait(read.value))
+    : fail(olderDaemonFault(facts, read.fault, 'report why the DC waits'));
 }
 
 function olderDaemonFault({ cluster }: ClusterFacts, fault: RpcFault, ability: string): RpcFault {

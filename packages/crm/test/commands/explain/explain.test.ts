@@ -91,7 +91,7 @@ const ROWS: readonly (readonly [
   [
     'its stop',
     BROKEN_DEVICE,
-    'stop web',
+    'stop wait web',
     /^web has not stopped on hatwo\n {2}hatwo is not confirmed off/,
   ],
   [

@@ -114,7 +114,7 @@ void t.test('a start that keeps failing elsewhere does not keep the DC from leav
   });
   c.broken.add('db start');
   ask(c, a, { kind: 'stop' });
-  pass(c, 5000);
+  pass(c, 121_000);
   t.notOk(a.isUp);
   t.end();
 });
@@ -126,5 +126,71 @@ void t.test('the DC reports the end of a timed wait', (t) => {
     reason: 'transition-delay to expire',
     inMs: 28_000,
   });
+  t.end();
+});
+
+void t.test('a partition without quorum stops what a start in progress does not need', (t) => {
+  const stack = ['web', 'archive'].map((id) => order('fs', id) + colocation(id, 'fs')).join('');
+  const { c, a, apply, events } = recoveryPair({ resources: '' }, ['c']);
+  c.slow.add('archive start');
+  apply({
+    resources: primitive('fs') + primitive('web') + primitive('archive'),
+    constraints: on('a', 'fs') + stack,
+  });
+  events();
+  form(c, [a]);
+  t.same(events(), ['web stop on a']);
+  endSlow(c, 'archive start');
+  t.same(events(), ['archive start on a', 'archive stop on a', 'fs stop on a']);
+  t.end();
+});
+
+void t.test('a service fails over between two instances while a third is starting', (t) => {
+  const resources = clone('db') + primitive('web');
+  const constraints = on('b', 'web') + colocation('web', 'db-clone');
+  const { c, b, apply, events } = recoveryPair({ resources, constraints: constraints + ban('c') }, [
+    'c',
+  ]);
+  c.slow.add('db start');
+  apply({
+    resources,
+    constraints: `${constraints}<rsc_location id="next" rsc="web" node="a" score="50"/>`,
+  });
+  events();
+  b.isUp = false;
+  form(
+    c,
+    c.hosts.filter(({ isUp }) => isUp),
+  );
+  t.same(events().slice(1), ['web start on a']);
+  t.end();
+});
+
+void t.test('the first promotion waits until every instance has started', (t) => {
+  const { c, a, apply, events } = recoveryPair({ resources: '' });
+  c.slow.add('db start');
+  apply({ resources: clone('db', { promotable: 'true' }) });
+  c.running.find(({ host }) => host === a)?.end();
+  ask(c, a, {
+    kind: 'update-attributes',
+    update: { kind: 'set', node: a.name, name: { exact: 'master-db' }, value: '10' },
+  });
+  form(c, c.hosts);
+  t.notMatch(events().join(), /promote/);
+  endSlow(c, 'db start');
+  t.match(events().join(), /db promote on a/);
+  t.end();
+});
+
+void t.test('an interrupted transition does not report a stop on a lost node', (t) => {
+  const { c, a, apply } = recoveryPair({ resources: NOTIFYING }, ['c']);
+  c.slow.add('db stop');
+  apply({ resources: NOTIFYING, constraints: ban('b') });
+  a.said.length = 0;
+  form(c, [a]);
+  t.match(
+    a.said.find((line) => /^(op-done|transition):/.test(line)),
+    /is aborted/,
+  );
   t.end();
 });

@@ -12,6 +12,7 @@ export function dcDeadline(state: ControllerState): Instant | undefined {
     schedulingWait(state)?.until,
     recheckDeadline(runner),
     runner.retryAt,
+    runner.shutdownDueAt,
     runner.heldChanges?.until,
     runner.banCheckAt,
     lostActionDeadline(runner),

@@ -8,14 +8,13 @@
  * The actions of a top-level resource are deferred together or not at all. Otherwise, a healthy service could be
  * stopped for a move, and then stay down until a long operation has finished.
  */
-import { clusterOption, type Configuration, mayResourceBeActive } from '@holdfast/cib';
+import { clusterOption, type Configuration } from '@holdfast/cib';
 import { isStateChangingOperation } from '@holdfast/executor';
 import {
   type ActionId,
   type GraphAction,
   remainingTransitionActions,
   type TransitionGraph,
-  isFollowUp,
   isPowerOffAction,
 } from '@holdfast/transition';
 import {
@@ -27,9 +26,8 @@ import {
   visitReachable,
 } from '../operations/resource-dependencies.ts';
 import type { DcWalk } from './runner-state.ts';
-import type { NodeName } from '@holdfast/base';
-import { type ControllerState, localNodeName } from '../state.ts';
-import { replicatedHistoryOf } from '../view/replica.ts';
+import type { ControllerState } from '../state.ts';
+import { drainingActions } from './draining.ts';
 
 type Deferral = {
   readonly dependencies: ResourceDependencies;
@@ -43,6 +41,7 @@ type Deferral = {
 type Direction = 'prerequisites' | 'dependents';
 
 const DEACTIVATING: ReadonlySet<string> = new Set(['stop', 'demote', 'migrate_to']);
+const RELEASING: ReadonlySet<string> = new Set(['stop', 'demote', 'notify']);
 const CLAIMS_CAPACITY: ReadonlySet<string> = new Set(['start', 'migrate_from']);
 
 /** Returns the part of the graph that is independent of the draining transitions. */
@@ -53,10 +52,14 @@ export function withoutDeferredActions(
   const { draining } = state.transitionRunner;
   const { configuration } = state.store;
   if (draining.length === 0) return graph;
-  const deferral = newDeferral(graph, resourceDependenciesOf(configuration));
+  const remaining = drainingActions(state.transitionRunner);
+  const isUrgent = urgentActions(state, graph, remaining);
+  const deferral = newDeferral(
+    graph.actions.filter((each) => !isUrgent(each)),
+    resourceDependenciesOf(configuration),
+  );
   for (const walk of draining) deferRelatedToWalk(state, deferral, walk);
-  const remaining = draining.flatMap(({ transition }) => remainingTransitionActions(transition));
-  const mustWait = nodeConflicts(remaining, configuration, localNodeName(state));
+  const mustWait = nodeConflicts(remaining, configuration);
   for (const action of graph.actions) if (mustWait(action)) deferral.deferred.add(action);
   const successors = successorsOf(graph);
   // The loop also visits the actions that are added while it runs.
@@ -87,13 +90,42 @@ function successorsOf({ actions }: TransitionGraph): ReadonlyMap<ActionId, Graph
   return successors;
 }
 
-function newDeferral(graph: TransitionGraph, dependencies: ResourceDependencies): Deferral {
+/** Returns a predicate for the actions that wait only if they are ordered after a deferred action. */
+function urgentActions(
+  { quorum, store: { configuration } }: ControllerState,
+  { actions }: TransitionGraph,
+  remaining: readonly GraphAction[],
+): (action: GraphAction) => boolean {
+  const policy = clusterOption(configuration, 'no-quorum-policy');
+  const isReleasing = quorum.kind === 'inquorate' && policy !== 'ignore' && policy !== 'freeze';
+  const topOf = (resource: string): string =>
+    topLevelResource(resourceDependenciesOf(configuration), resource);
+  const changing = new Set(
+    actions.flatMap((each) =>
+      each.kind === 'resource' && isStateChangingOperation(each.task) ? topOf(each.resource) : [],
+    ),
+  );
+  return (action) => {
+    if (action.kind !== 'resource' && action.kind !== 'cancel') return false;
+    const here = remaining.filter((each) => nodesOf(each).includes(action.node));
+    // A node that has joined may be running a second copy.
+    if (action.task === 'monitor' && action.intervalMs === 0) return here.length === 0;
+    // The notification reports a fenced instance, which no later transition would do.
+    if (action.task === 'notify' && !changing.has(topOf(action.resource))) return true;
+    // The other partition may already be starting the resource.
+    const isRelease = action.kind === 'cancel' || RELEASING.has(action.task);
+    return isReleasing && isRelease && here.every((each) => resourceOf(each) !== action.resource);
+  };
+}
+
+function newDeferral(
+  actions: readonly GraphAction[],
+  dependencies: ResourceDependencies,
+): Deferral {
   const actionsOf = new Map<string, GraphAction[]>();
-  for (const action of graph.actions) {
+  for (const action of actions) {
     const resource = resourceOf(action);
-    // A post-notification waits only for the actions that it reports, because no later transition would send it.
-    if (resource !== undefined && !isFollowUp(action))
-      append(actionsOf, topLevelResource(dependencies, resource), action);
+    if (resource !== undefined) append(actionsOf, topLevelResource(dependencies, resource), action);
   }
   const visited = { prerequisites: new Set<string>(), dependents: new Set<string>() };
   return { dependencies, actionsOf, visited, deferred: new Set() };
@@ -105,11 +137,7 @@ function deferRelatedToWalk(state: ControllerState, deferral: Deferral, walk: Dc
   for (const busy of remainingTransitionActions(walk.transition)) {
     const resource = resourceOf(busy);
     if (resource === undefined) continue;
-    const nodes = independentNodes(state, walk, busy);
-    const mayRun = (action: GraphAction): boolean =>
-      (action.kind === 'resource' || action.kind === 'cancel') &&
-      !DEACTIVATING.has(action.task) &&
-      nodes.includes(action.node);
+    const mayRun = independentActions(state, walk, busy);
     deferResource(deferral, resource, mayRun);
     for (const graph of graphs) {
       const related = relatedResources(graph, resource);
@@ -120,21 +148,21 @@ function deferRelatedToWalk(state: ControllerState, deferral: Deferral, walk: Dc
 }
 
 /**
- * An instance that joins a promoted clone may copy data for hours. It takes no part in the choice of the next promoted
- * instance, so it must not hold up a failover to the nodes that already run one. Returns those nodes.
+ * Returns a predicate for the related actions that need not wait for `busy`. An instance that joins a clone may copy
+ * data for hours, and must not hold up a failover between the other nodes.
  */
-function independentNodes(
-  { agreement, replica }: ControllerState,
+function independentActions(
+  { agreement }: ControllerState,
   { inFlight }: DcWalk,
   busy: GraphAction,
-): readonly NodeName[] {
+): (action: GraphAction) => boolean {
   const [key = ''] = [...inFlight].find(([, { action }]) => action === busy) ?? [];
   const operation = agreement.underWay.get(key);
-  if (operation?.joinsPromoted !== true) return [];
-  return [...replica.nodes.keys()].filter((name) => {
-    const history = replicatedHistoryOf(replica, name, operation.resource);
-    return name !== operation.node && history !== undefined && mayResourceBeActive(history);
-  });
+  if (operation?.isJoiningClone !== true) return () => false;
+  return (action) =>
+    (action.kind === 'resource' || action.kind === 'cancel') &&
+    !DEACTIVATING.has(action.task) &&
+    action.node !== operation.node;
 }
 
 /**
@@ -173,18 +201,14 @@ function deferResource(
 function nodeConflicts(
   remaining: readonly GraphAction[],
   configuration: Configuration,
-  dc: NodeName,
 ): (action: GraphAction) => boolean {
   // A migrating resource uses capacity on both nodes, but the scheduler counts it on only one.
   const hasCapacities = clusterOption(configuration, 'placement-strategy') !== 'default';
   const migrating = new Set(hasCapacities ? remaining.flatMap(migrationNodes) : []);
   const busyNodes = new Set(remaining.flatMap(nodesOf));
   const operations = remaining.filter((each) => each.kind === 'resource');
-  // The next DC would not know about the notifications that have not been sent yet.
-  const isNotifying = operations.some(({ task }) => task === 'notify');
   return (action) => {
-    if (action.kind === 'shutdown')
-      return (isNotifying && action.node === dc) || busyNodes.has(action.node);
+    if (action.kind === 'shutdown') return busyNodes.has(action.node);
     if (action.kind !== 'resource') return false;
     if (operations.some((each) => mayProbeRenamed(configuration, action, each))) return true;
     return CLAIMS_CAPACITY.has(action.task) && migrating.has(action.node);

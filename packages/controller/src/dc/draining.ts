@@ -6,7 +6,11 @@
  * its resources.
  */
 import { earliestInstant, type Instant, instant } from '@holdfast/base';
-import { describeOperation, type GraphAction } from '@holdfast/transition';
+import {
+  describeOperation,
+  type GraphAction,
+  remainingTransitionActions,
+} from '@holdfast/transition';
 import { logEvent } from '../emit-effects.ts';
 import type { ControllerState } from '../state.ts';
 import type { DcWalk, TransitionRunner } from './runner-state.ts';
@@ -53,6 +57,11 @@ export function beginDraining(state: ControllerState, walk: DcWalk): void {
 /** Returns the draining transitions and the current one. */
 export function activeDcWalks({ draining, phase }: TransitionRunner): readonly DcWalk[] {
   return phase.kind === 'walking' ? [...draining, phase] : draining;
+}
+
+/** Returns the actions that the draining transitions are running or have yet to send. */
+export function drainingActions({ draining }: TransitionRunner): readonly GraphAction[] {
+  return draining.flatMap(({ transition }) => remainingTransitionActions(transition));
 }
 
 export function actionsInFlight(walks: readonly DcWalk[]): readonly GraphAction[] {

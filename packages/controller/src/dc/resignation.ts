@@ -2,8 +2,8 @@
  * A DC whose scheduler keeps failing passes its role to the next member, which may have more memory or an intact
  * installation. No daemon exits, so a calculation that fails everywhere merely rotates the role.
  *
- * Every member changes the seniority at the same point in the message order. The DC resigns only if none of its actions
- * is in flight, and decides nothing afterward, so two DCs never act at once. The message is the deletion of an attribute
+ * Every member changes the seniority at the same point in the message order. The DC resigns only if no fencing
+ * is in progress, and decides nothing afterward, so two DCs never act at once. The message is the deletion of an attribute
  * that was never set. Older members would ignore it, so the DC keeps its role in a ring with such a member.
  */
 import type { ClusterCommand } from '../commands.ts';
@@ -22,7 +22,7 @@ export function countSchedulerFailures(state: ControllerState, hasFailed: boolea
   runner.failures = hasFailed ? runner.failures + 1 : 0;
   if (runner.failures < FAILURES_MAX || !hasOtherMembers(state) || hasMemberBefore(state, '0.4.0'))
     return;
-  if (runner.draining.length > 0 || pendingFences(state.replica).length > 0) return;
+  if (pendingFences(state.replica).length > 0) return;
   runner.isResigning = true;
   multicastClusterCommand(state, {
     kind: 'attribute',

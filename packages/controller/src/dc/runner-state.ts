@@ -71,6 +71,8 @@ export type TransitionRunner = {
   isResigning: boolean;
   recheckAt: Instant | undefined;
   retryAt: Instant | undefined;
+  /** When a DC that is shutting down stops waiting for its post-notifications. */
+  shutdownDueAt: Instant | undefined;
   /** When to check whether `failure-retry` lifts a ban. */
   banCheckAt: Instant | undefined;
   /** The node whose fencing failed in this step. */
@@ -145,6 +147,7 @@ export function newTransitionRunner(): TransitionRunner {
     isResigning: false,
     recheckAt: undefined,
     retryAt: undefined,
+    shutdownDueAt: undefined,
     banCheckAt: undefined,
     retryPlanned: undefined,
     fencePauses: new Map(),

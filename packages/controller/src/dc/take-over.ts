@@ -65,9 +65,10 @@ function resumeWalk(
   now: Instant,
 ): void {
   const events: TransitionEvent[] = [{ kind: 'abort', why: 'the membership changed' }];
-  for (const [key, { action }] of [...walk.inFlight]) {
+  for (const [key, { action, giveUpAt }] of [...walk.inFlight]) {
     const operation = state.agreement.underWay.get(key);
     const hasStayed = action.kind === 'resource' && !walk.departed.has(action.node);
+    if (operation !== undefined && hasStayed && giveUpAt !== undefined) continue;
     if (operation !== undefined) walk.inFlight.set(key, flightOf(state, operation, action, now));
     else if (hasStayed && isFollowUp(action) && undelivered.includes(key))
       sendDcAction(state, walk, action, now);
@@ -98,7 +99,8 @@ function endOf(
     ({ transitionKey, callId }) => transitionKey === key && callId >= 0,
   );
   if (result !== undefined) return { kind: 'completed', id, ok: !isFailedOperation(result) };
-  return departed.has(action.node)
+  // The instances that did start must be notified. Nothing may report a stop or demotion on a node that is not fenced.
+  return departed.has(action.node) && action.task === 'start'
     ? { kind: 'completed', id, ok: false }
     : { kind: 'postponed', id };
 }

@@ -82,12 +82,16 @@ function drainWhenDue(state: ControllerState, now: Instant): void {
   if (deciding.phase.kind === 'walking') beginDraining(state, deciding.phase);
 }
 
-/** Triggers a recheck or a fencing retry that is due. */
+/** Triggers a recheck, a shutdown or a fencing retry that is due. */
 function lookWhenDue(state: ControllerState, now: Instant): void {
   const { transitionRunner: deciding } = state;
   if ((recheckDeadline(deciding) ?? Infinity) <= now) {
     deciding.recheckAt = undefined;
     requestSchedule(state, 'the recheck time was reached');
+  }
+  if (deciding.shutdownDueAt !== undefined && deciding.shutdownDueAt <= now) {
+    deciding.shutdownDueAt = undefined;
+    requestSchedule(state, 'the DC is no longer delaying its shutdown');
   }
   if (deciding.retryAt !== undefined && deciding.retryAt <= now) {
     deciding.retryAt = undefined;
@@ -106,11 +110,9 @@ export function onDcTransitionScheduled(
   for (const each of input.notes) emitEffect(state, each);
   countSchedulerFailures(state, input.hasFailed === true);
   deciding.banCheckAt = now;
-  const { draining } = deciding;
   const { configuration } = state.store;
-  // A draining transition needs no recheck, because each of its results runs the scheduler.
-  if (draining.length === 0) deciding.recheckAt = recheckTime(state, input.recheckInMs, now);
-  const graph = withOwnShutdownLast(state, withoutDeferredActions(state, input.graph));
+  deciding.recheckAt = recheckTime(state, input.recheckInMs, now);
+  const graph = withOwnShutdownLast(state, withoutDeferredActions(state, input.graph), now);
   if (input.graph.actions.length === 0) deciding.monitorsDueAt = undefined;
   if (graph.actions.length === 0) return;
   const transition = newTransition(graph, dcJobLimits(state));

@@ -39,7 +39,8 @@ function newOperation(
   action: ResourceGraphAction,
   since: Instant,
 ): OperationUnderWay {
-  const { node, resource, task, timeoutMs, startDelayMs } = action;
+  const { node, resource, task, timeoutMs, startDelayMs, parameters } = action;
+  const isPlainClone = 'CRM_meta_clone' in parameters && !('CRM_meta_promoted_max' in parameters);
   const isPromotedOn = (other: NodeName): boolean =>
     other !== node && isOnRecordAsPromoted(replicatedHistoryOf(state.replica, other, resource));
   return {
@@ -52,7 +53,8 @@ function newOperation(
     action,
     isReconstructed: false,
     configuration: state.store.configuration,
-    joinsPromoted: task === 'start' && [...state.replica.nodes.keys()].some(isPromotedOn),
+    isJoiningClone:
+      task === 'start' && (isPlainClone || [...state.replica.nodes.keys()].some(isPromotedOn)),
     isCarried: false,
   };
 }

@@ -70,8 +70,8 @@ export type OperationUnderWay = Omit<JoinOfferOperation, 'transitionKey' | 'ageM
   readonly isReconstructed: boolean;
   /** The configuration under which this node first saw the operation. */
   readonly configuration: Configuration;
-  /** True for the start of a clone instance that began while another instance was promoted. */
-  readonly joinsPromoted: boolean;
+  /** True for the start of a clone instance, unless the clone has yet to choose an instance to promote. */
+  readonly isJoiningClone: boolean;
   /** True if the operation was ordered in an earlier view. */
   readonly isCarried: boolean;
 };

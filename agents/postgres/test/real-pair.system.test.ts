@@ -1,5 +1,5 @@
 /** Tests the agent with real servers. Every acknowledged commit must be on the next primary or in the saved data. */
-import { existsSync, readdirSync, rmSync } from 'node:fs';
+import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { missing } from '@holdfast/base/test/needs.js';
 import t from 'tap';
@@ -30,6 +30,11 @@ void t.test('failover with asynchronous replication', { skip }, async (t) => {
   await pair.untilRecorded(cluster, 'hatwo', 'outdated');
   await pair.sql('haone', 'insert into n values (2)');
   process.kill(pair.serverPid('haone'), 'SIGKILL');
+  // A power loss between creating a file and changing its owner leaves it to root.
+  for (const name of ['.holdfast.conf.new', '/standby.signal']) {
+    rmSync(pair.data('hatwo') + name, { force: true });
+    writeFileSync(pair.data('hatwo') + name, '', { mode: 0o600 });
+  }
   await ask('hatwo', 'start', { code: 0 });
   await ask('haone', 'monitor', { code: 7 });
   t.match(scores(), { haone: '1000' }, 'the killed primary keeps its promotion score');

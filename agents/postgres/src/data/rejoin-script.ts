@@ -6,7 +6,11 @@ import { dirname } from 'node:path';
 import { quoteShellWord, shellLine } from '@holdfast/base';
 import { COPY_FUNCTIONS, OWNERSHIP_FUNCTIONS } from './copy-script.ts';
 import { postgresMarks } from './marks.ts';
-import { postgresCommand, postgresSettingFunction } from '../server/start-script.ts';
+import {
+  postgresCommand,
+  postgresSettingFunction,
+  signalFileLine,
+} from '../server/start-script.ts';
 import type { PostgresWorld } from '../world.ts';
 
 export type PostgresSave = {
@@ -56,7 +60,7 @@ export function rejoinPostgresLines(
     `keep_files() {\n${keepFilesLines(keepsConfiguration)}\n}`,
     ...(method === 'copy' ? ['copy'] : rewindLines(world)),
     RESTORE_FILES,
-    'touch "$data/standby.signal"',
+    signalFileLine('standby'),
     'sync "$data"',
     shellLine('rm', '-f', alone),
     ...(replacement === undefined

@@ -51,6 +51,12 @@ export function postgresSettingFunction(world: Pick<PostgresWorld, 'settings'>):
   return `setting() { ${shellLine(...postgresCommand(world))} -C "$1"; }`;
 }
 
+/** Creates a signal file in `$data`. One that belongs to root is replaced, because backups could not read it. */
+export function signalFileLine(kind: 'standby' | 'recovery'): string {
+  const file = `"$data"/${kind}.signal`;
+  return `[ -w ${file} ] || { touch ${file}.new; mv -f ${file}.new ${file}; }`;
+}
+
 /** Writes the agent's settings, and removes them from postgresql.auto.conf, which would override them. */
 function preparePostgresLines(
   world: PostgresWorld,
@@ -72,6 +78,8 @@ function preparePostgresLines(
     ...(password === undefined ? [] : [`${PASSWORD_LINE} >${quoteShellWord(passwords)}`]),
     `if [ -L pg_wal ]; then readlink -f pg_wal >${quoteShellWord(walDirectory)}; else ${shellLine('rm', '-f', walDirectory)}; fi`,
     `own=${quoteShellWord(settings)}`,
+    // A power loss can leave the agent's temporary files behind while they still belong to root.
+    'rm -f "$own.new" postgresql.auto.conf.new pg_wal/????????.history.new',
     'touch "$own" postgresql.auto.conf',
     `${shellLine('sed', '-E', `/${replaced}/Id`, 'postgresql.auto.conf')} >postgresql.auto.conf.new`,
     `printf '%s\\n' ${shellLine(...own)} >"$own.new"`,
@@ -102,7 +110,7 @@ export function standbyPostgresLines(
   return [
     ...preparePostgresLines(world, following),
     ...startPostgresLines(world, [
-      'touch "$data/standby.signal"',
+      signalFileLine('standby'),
       'sync "$data"',
       `options="$options ${NO_TARGET} -c recovery_min_apply_delay=0"`,
       ...archiveLines,
@@ -129,7 +137,7 @@ export function restorePostgresLines(world: PostgresWorld): readonly string[] {
     ...startPostgresLines(
       world,
       [
-        'touch "$data/recovery.signal"',
+        signalFileLine('recovery'),
         'rm -f "$data/standby.signal"',
         // With this name, the result counts as recovered outside the cluster if the adoption is withdrawn.
         'options="$options -c listen_addresses= -c cluster_name=holdfast-restore"',

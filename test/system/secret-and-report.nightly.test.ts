@@ -19,7 +19,9 @@ echo '<resource-agent name="shop"><parameters><parameter name="pin"/></parameter
 void t.test('cibsecret and crm_report', async (t) => {
   const cluster = clusterFor(t);
   cluster.install('usr/lib/ocf/resource.d/test/shop', AGENT);
-  await cluster.start({ tokenMs: 10_000 });
+  // Only an encrypted ring carries secrets.
+  for (const node of cluster.nodes) node.write('etc/corosync/authkey', 'k'.repeat(256), 0o400);
+  await cluster.start({ tokenMs: 10_000, totem: '  secauth: on\n' });
   const [one, two] = [cluster.node('haone'), cluster.node('hatwo')];
   t.match(await one.crm('configure', CONFIGURATION), { code: 0 });
   const run = (

@@ -4,6 +4,8 @@ import type { Result } from '@holdfast/base';
 
 const EXIT_VIOLATION = 1;
 const EXIT_USAGE = 64;
+/** Nearly all objects of a run are short-lived, so a large young generation saves collections. */
+const LIMITS = { maxYoungGenerationSizeMb: 192 };
 
 /** Runs a program with its options and resolves to the exit code. `run` resolves to true if all invariants held. */
 export async function runCommand<Options extends { readonly isHelp: boolean }>(
@@ -47,7 +49,7 @@ export async function runThreads(
   };
   const runShare = (workerData: unknown): Promise<void> =>
     new Promise((resolve, reject) => {
-      const worker = new Worker(script, { ...options, workerData });
+      const worker = new Worker(script, { ...options, workerData, resourceLimits: LIMITS });
       threads.push(worker);
       worker.on('message', (message: unknown) => {
         onMessage(message, stopAll);

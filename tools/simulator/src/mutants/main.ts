@@ -1,4 +1,5 @@
 /** Entry point of `npm run sim:mutants`, which measures how many deliberate bugs the simulator finds. */
+import { readFileSync, writeFileSync } from 'node:fs';
 import { performance } from 'node:perf_hooks';
 import { fail, ok, type Result } from '@holdfast/base';
 import { parseProgramOptions } from '@holdfast/base/options';
@@ -6,8 +7,9 @@ import type { Level } from '@holdfast/world';
 import { type Outcome, runBatch } from '../batch.ts';
 import { NUMBER_RANGE } from '../batch-options.ts';
 import { formatSeconds, printLine, runCommand } from '../command.ts';
-import { simulate } from '../run/simulate.ts';
-import { loadMutations, type Mutation } from './mutation.ts';
+import { type Finding, searchJointly } from './joint-search.ts';
+import { loadMutations, mutatedSources, type Mutation } from './mutation.ts';
+import { installEditSwitch } from './switch.ts';
 
 /** The number of seeds for each injected bug. Both levels need about the same CPU time for theirs. */
 const SEEDS: Readonly<Record<Level, number>> = { packets: 200, memberships: 400 };
@@ -16,6 +18,7 @@ const SEPARATE_FACTOR = 5;
 /** The share of the bugs that must be found. The reverted fixes and the planted bugs must all be found. */
 const BUGS_FOUND_MIN = 0.9;
 const SEPARATE_AREAS = ['reverted-fixes', 'planted'];
+const SEEDS_FILE = new URL('../../finding-seeds.json', import.meta.url);
 
 const USAGE = `npm run sim:mutants -- [NAME | AREA]... [OPTION...]
 
@@ -27,8 +30,10 @@ Applies each mutation in tools/simulator/mutations to the compiled code, and run
   --seeds COUNT  give up on a mutation after COUNT seeds; by default, reverted fixes and planted bugs
                  get ${SEPARATE_FACTOR} times as many seeds as the injected bugs
   --from N       start at seed N (default: 1)
+  --record       store the seeds that find the mutations; later runs try those first, unless
+                 --packets, --seeds or --from is given
   --json         print a JSON object as the last line
-  --workers N    test N mutations at a time (default: 2)
+  --workers N    use N threads for a mutation that edits code outside functions (default: 2)
 
 The exit code is 1 if fewer than ${100 * BUGS_FOUND_MIN}% of the bugs are found, or if a reverted fix or a planted bug is missed.`;
 
@@ -39,6 +44,8 @@ type Options = {
   /** The number of seeds for every mutation, or undefined for the defaults. */
   readonly seedCount: number | undefined;
   readonly workers: number;
+  readonly usesRecord: boolean;
+  readonly isRecording: boolean;
   readonly isList: boolean;
   readonly isJson: boolean;
   readonly isHelp: boolean;
@@ -48,7 +55,8 @@ type Trial = {
   readonly name: string;
   readonly area: string;
   /** The seed that found the bug and the check that failed, or null if the bug was missed. */
-  readonly found: { readonly seed: number; readonly checker: string } | null;
+  readonly found: Finding | null;
+  /** The time since the previous result. */
   readonly realMs: number;
 };
 
@@ -56,6 +64,7 @@ function readOptions(argv: readonly string[]): Result<Options, string> {
   const flags = {
     '--list': 'flag',
     '--packets': 'flag',
+    '--record': 'flag',
     '--json': 'flag',
     '--help': 'flag',
   } as const;
@@ -73,6 +82,8 @@ function readOptions(argv: readonly string[]): Result<Options, string> {
   const unknown = operands.find((word) => !all.some((each) => isNamedBy(word, each)));
   if (unknown !== undefined)
     return fail(`there is no mutation or area named ${unknown}; --list prints the names`);
+  if (has('--record') && has('--packets'))
+    return fail('--record and --packets cannot be combined; omit one of them');
   const level = has('--packets') ? 'packets' : 'memberships';
   return ok({
     mutations: all.filter(
@@ -82,36 +93,44 @@ function readOptions(argv: readonly string[]): Result<Options, string> {
     firstSeed: number('--from') ?? 1,
     seedCount: number('--seeds'),
     workers: number('--workers') ?? 2,
+    usesRecord: !(['--packets', '--seeds', '--from'] as const).some(has),
+    isRecording: has('--record'),
     ...{ isList: has('--list'), isJson: has('--json'), isHelp: has('--help') },
   });
 }
 
-/** Runs seeds until one fails because of the mutation. A seed that also fails without the mutation does not count. */
-async function search(
+/** Runs seeds on new threads until one fails with the mutation, and passes without it. */
+async function searchInThreads(
   name: string,
-  level: Level,
   seeds: readonly number[],
-): Promise<Trial['found']> {
-  const failures: Outcome[] = [];
-  await runBatch(
-    seeds.map((seed) => ({ seed, level })),
-    1,
-    { mutation: name },
-    (outcome) => {
-      if (outcome.violation !== undefined) failures.push(outcome);
-    },
-  );
-  const [failure] = failures;
-  if (failure?.violation === undefined) return null;
-  const { scenario, violation } = failure;
-  if (simulate(scenario).violation === undefined)
-    return { seed: scenario.seed, checker: violation.checker };
-  printLine(`seed ${scenario.seed} also fails without a mutation, and is skipped`);
-  return search(
+  options: Options,
+  isClean: (seed: number) => boolean,
+): Promise<Finding | null> {
+  const outcomes: Outcome[] = [];
+  const jobs = seeds.map((seed) => ({ seed, level: options.level }));
+  await runBatch(jobs, options.workers, { mutation: name }, (outcome) => outcomes.push(outcome));
+  const last = outcomes.at(-1);
+  if (last?.violation === undefined) return null;
+  const { seed } = last.scenario;
+  if (isClean(seed)) return { seed, checker: last.violation.checker };
+  const done = new Set(outcomes.map(({ scenario }) => scenario.seed));
+  return searchInThreads(
     name,
-    level,
-    seeds.filter((seed) => seed > scenario.seed),
+    seeds.filter((each) => !done.has(each)),
+    options,
+    isClean,
   );
+}
+
+function recordedSeeds(): Map<string, number> {
+  return new Map(
+    Object.entries(JSON.parse(readFileSync(SEEDS_FILE, 'utf8')) as Record<string, number>),
+  );
+}
+
+function recordSeed(name: string, seed: number): void {
+  const entries = [...recordedSeeds().set(name, seed)].sort(([a], [b]) => (a < b ? -1 : 1));
+  writeFileSync(SEEDS_FILE, `${JSON.stringify(Object.fromEntries(entries), undefined, 2)}\n`);
 }
 
 function seedsFor({ area }: Mutation, { level, firstSeed, seedCount }: Options): readonly number[] {
@@ -119,26 +138,57 @@ function seedsFor({ area }: Mutation, { level, firstSeed, seedCount }: Options):
   return Array.from({ length }, (_, index) => firstSeed + index);
 }
 
-async function runTrials(options: Options): Promise<readonly Trial[]> {
-  const { mutations, level, workers } = options;
-  const waiting = [...mutations];
-  const trials: Trial[] = [];
+/** Returns a function that prints a result and adds it to `trials`. */
+function reporter(
+  trials: Trial[],
+  options: Options,
+): (mutation: Mutation, found: Finding | null) => void {
+  const { mutations } = options;
   const width = Math.max(...mutations.map(({ name }) => name.length));
-  const work = async (): Promise<void> => {
-    for (let mutation = waiting.shift(); mutation !== undefined; mutation = waiting.shift()) {
-      const began = performance.now();
-      const seeds = seedsFor(mutation, options);
-      const found = await search(mutation.name, level, seeds);
-      const realMs = Math.round(performance.now() - began);
-      trials.push({ name: mutation.name, area: mutation.area, found, realMs });
-      const result =
-        found === null ? `MISSED by ${seeds.length} seeds` : `seed ${found.seed}: ${found.checker}`;
-      printLine(
-        `[${trials.length}/${mutations.length}] ${mutation.name.padEnd(width)}  ${result} (${formatSeconds(realMs)})`,
-      );
-    }
+  let began = performance.now();
+  return (mutation, found) => {
+    const { name, area } = mutation;
+    const realMs = Math.round(performance.now() - began);
+    began += realMs;
+    trials.push({ name, area, found, realMs });
+    if (found !== null && options.isRecording) recordSeed(name, found.seed);
+    const result =
+      found === null
+        ? `MISSED by ${seedsFor(mutation, options).length} seeds`
+        : `seed ${found.seed}: ${found.checker}`;
+    printLine(
+      `[${trials.length}/${mutations.length}] ${name.padEnd(width)}  ${result} (${formatSeconds(realMs)})`,
+    );
   };
-  await Promise.all(Array.from({ length: workers }, work));
+}
+
+async function runTrials(options: Options): Promise<readonly Trial[]> {
+  const { mutations, level } = options;
+  const code = await installEditSwitch(mutations.flatMap(({ edits }) => edits));
+  const { runJob } = await import('../outcome.ts');
+  const run = (seed: number, group: readonly Mutation[]): string | undefined => {
+    code.apply(group.flatMap(({ edits }) => edits));
+    const checker = runJob({ seed, level }, {}).violation?.checker;
+    if (checker !== undefined && group.length === 0)
+      printLine(`seed ${seed} also fails without a mutation, and is skipped`);
+    return checker;
+  };
+  const trials: Trial[] = [];
+  const onResult = reporter(trials, options);
+  const recorded = options.usesRecord ? recordedSeeds() : new Map<string, number>();
+  searchJointly(
+    mutations.filter(({ edits }) => code.canApply(edits)),
+    {
+      ...{ run, recorded, onResult },
+      areCompatible: (group) => code.canApply(group.flatMap(({ edits }) => edits)),
+      seedsFor: (mutation) => seedsFor(mutation, options),
+    },
+  );
+  const isClean = (seed: number): boolean => run(seed, []) === undefined;
+  for (const mutation of mutations.filter(({ edits }) => !code.canApply(edits))) {
+    const seeds = [recorded.get(mutation.name) ?? [], seedsFor(mutation, options)].flat();
+    onResult(mutation, await searchInThreads(mutation.name, seeds, options, isClean));
+  }
   return trials;
 }
 
@@ -148,10 +198,7 @@ function summarize(trials: readonly Trial[]): boolean {
   const results = [...new Set(trials.map(groupOf))].map((group) => {
     const own = trials.filter((trial) => groupOf(trial) === group);
     const found = own.filter((trial) => trial.found !== null).length;
-    const minutes = own.reduce((sum, { realMs }) => sum + realMs, 0) / 60_000;
-    printLine(
-      `${group}: ${found} of ${own.length} found, ${(found / minutes).toFixed(1)} per minute of one thread`,
-    );
+    printLine(`${group}: ${found} of ${own.length} found`);
     return found >= own.length * (group === 'bugs' ? BUGS_FOUND_MIN : 1);
   });
   return results.every((isEnough) => isEnough);
@@ -162,6 +209,8 @@ async function run(options: Options): Promise<boolean> {
     for (const { name, change } of options.mutations) printLine(`${name}: ${change}`);
     return true;
   }
+  // This throws if a mutation no longer matches the compiled code.
+  for (const mutation of options.mutations) mutatedSources(mutation);
   const trials = await runTrials(options);
   const isEnough = summarize(trials);
   if (options.isJson)

@@ -1,5 +1,6 @@
 export type { AgentFault } from './agents/faults.ts';
 export type { AgentModel, AgentRun } from './agents/model.ts';
+export { serviceModel } from './agents/service-model.ts';
 export type { ArbitratorClient, HeuristicsResult } from './arbitrator/arbitrator.ts';
 export { type OwnershipLimit, ownershipLimits, watchOwnership } from './checks/ownership.ts';
 export { Alarm } from './core/alarm.ts';

@@ -100,7 +100,8 @@ function reportFailure(outcome: Outcome, request: Request, isFirst: boolean): vo
     `seed ${scenario.seed} violates ${violation.checker} at ${(violation.at / 1000).toFixed(3)} s:`,
   );
   printLine(`  ${violation.text}`);
-  if (outcome.shrunk !== undefined)
+  if (scenario.exercises !== undefined) printLine(`  exercises: ${scenario.exercises.join(', ')}`);
+  else if (outcome.shrunk !== undefined)
     printLine(
       `  shrunk from ${outcome.scenario.steps.length} steps to ${scenario.steps.length}: ${scenario.steps.map(({ kind }) => kind).join(', ')}`,
     );

@@ -9,6 +9,7 @@ import {
   simulationBatchOptions,
 } from './batch-options.ts';
 import type { ScenarioChoice } from './draw/scenario.ts';
+import { EXERCISES } from './exercises/exercises.ts';
 import { loadMutations, mutatedSources } from './mutants/mutation.ts';
 import { whyNotWritable } from './report/output-files.ts';
 
@@ -36,6 +37,7 @@ export const SIMULATOR_USAGE = `npm run sim -- [--seed N | --seeds COUNT [--from
   --cuts C       simulate only C link cuts in two-node clusters, with devices of varying speed
   --outages C    simulate only C reboots of a switch that carries the ring and the devices of a pair
   --unattended   simulate only runs in which no operator acts
+  --exercise X   simulate only the exercise X, or only runs with exercises if X is all
   --plant NAME   inject a bug; npm run sim:mutants -- --list prints the names
   --story        print the full history of a single run
   --save FILE    write the scenario of a single run, or the minimal scenario of a failure
@@ -57,6 +59,7 @@ const ARGUMENTS = {
   '--cuts': { from: 1, to: 100 },
   '--outages': { from: 1, to: 100 },
   '--unattended': 'flag',
+  '--exercise': 'text',
   '--plant': 'text',
   '--save': 'text',
   '--html': 'text',
@@ -78,6 +81,7 @@ const DRAWING_OPTIONS = [
   '--cuts',
   '--outages',
   '--unattended',
+  '--exercise',
 ] as const;
 
 const EXCLUSIVE_OPTIONS = [
@@ -89,11 +93,22 @@ const EXCLUSIVE_OPTIONS = [
   ['--outages', '--nodes'],
   ['--unattended', '--ticks'],
   ['--unattended', '--cuts'],
+  ['--exercise', '--ticks'],
+  ['--exercise', '--cuts'],
+  ['--exercise', '--outages'],
+  ['--exercise', '--unattended'],
 ] as const;
 
 function unknownMutation(name: string, names: readonly string[]): string {
   const nearest = nearestWord(name, names);
   return `--plant ${name}: expected one of the names that npm run sim:mutants -- --list prints${nearest === undefined ? '' : `; did you mean ${nearest}?`}`;
+}
+
+function exerciseProblem(name: string | undefined): string | undefined {
+  const names = ['all', ...Object.keys(EXERCISES)];
+  return name === undefined || names.includes(name)
+    ? undefined
+    : `--exercise ${name}: expected one of ${names.join(', ')}`;
 }
 
 function mutationProblem(name: string | undefined): string | undefined {
@@ -144,7 +159,11 @@ export function readOptions(argv: readonly string[]): Result<SimulatorOptions, s
   if (!read.ok) return read;
   const words = read.value;
   const mutation = words.text('--plant');
-  const problem = conflict(words) ?? mutationProblem(mutation) ?? outputProblem(words);
+  const problem =
+    conflict(words) ??
+    exerciseProblem(words.text('--exercise')) ??
+    mutationProblem(mutation) ??
+    outputProblem(words);
   if (problem !== undefined) return fail(problem);
   const level = words.has('--fast') ? 'memberships' : 'packets';
   return ok({
@@ -155,6 +174,7 @@ export function readOptions(argv: readonly string[]): Result<SimulatorOptions, s
       ticks: words.number('--ticks'),
       cuts: words.number('--cuts'),
       outages: words.number('--outages'),
+      exercise: words.text('--exercise'),
       isUnattended: words.has('--unattended'),
     },
     files: words.operands,

@@ -2,6 +2,7 @@
 import { METHOD_NAMES, READING_METHODS } from '@holdfast/ipc';
 import t from 'tap';
 import { drawScenario } from '#src/draw/scenario.js';
+import { EXERCISES } from '#src/exercises/exercises.js';
 import { outcomeOf } from '#src/outcome.js';
 import { FENCING_DESIGNS, MOMENTS, RESOURCE_KINDS } from '#src/scenario/scenario.js';
 import { STEP_KINDS } from '#src/steps/kinds.js';
@@ -50,46 +51,56 @@ void t.test('a drawn scenario has the requested node count and duration', (t) =>
   t.end();
 });
 
-void t.test('500 seeds draw every kind of step, moment, resource, fencing and heuristics', (t) => {
-  const scenarios = Array.from({ length: 500 }, (_, index) => drawScenario({ seed: index + 1 }));
-  const clusters = scenarios.map(({ cluster }) => cluster);
-  const steps = scenarios.flatMap((scenario) => scenario.steps);
-  const missing = (all: readonly unknown[], drawn: readonly unknown[]) =>
-    all.filter((each) => !drawn.includes(each));
-  t.same(
-    missing(
-      Object.keys(STEP_KINDS),
-      steps.map(({ kind }) => kind),
-    ),
-    [],
-  );
-  t.same(
-    missing(
-      MOMENTS,
-      steps.map(({ when }) => when),
-    ),
-    [],
-  );
-  t.same(
-    missing(
-      RESOURCE_KINDS,
-      clusters.flatMap(({ resources }) => resources.map(({ kind }) => kind)),
-    ),
-    [],
-  );
-  t.same(
-    missing(
-      FENCING_DESIGNS,
-      clusters.map(({ fencing }) => fencing),
-    ),
-    [],
-  );
-  t.same(
-    missing(
-      ['on', 'sync', undefined],
-      clusters.map(({ heuristics }) => heuristics),
-    ),
-    [],
-  );
-  t.end();
-});
+void t.test(
+  '500 seeds draw every kind of step, exercise, moment, resource, fencing and heuristics',
+  (t) => {
+    const scenarios = Array.from({ length: 500 }, (_, index) => drawScenario({ seed: index + 1 }));
+    const clusters = scenarios.map(({ cluster }) => cluster);
+    const steps = scenarios.flatMap((scenario) => scenario.steps);
+    const missing = (all: readonly unknown[], drawn: readonly unknown[]) =>
+      all.filter((each) => !drawn.includes(each));
+    t.same(
+      missing(
+        Object.keys(STEP_KINDS),
+        steps.map(({ kind }) => kind),
+      ),
+      [],
+    );
+    t.same(
+      missing(
+        Object.keys(EXERCISES),
+        scenarios.flatMap(({ exercises = [] }) => exercises),
+      ),
+      [],
+    );
+    t.same(
+      missing(
+        MOMENTS,
+        steps.map(({ when }) => when),
+      ),
+      [],
+    );
+    t.same(
+      missing(
+        RESOURCE_KINDS,
+        clusters.flatMap(({ resources }) => resources.map(({ kind }) => kind)),
+      ),
+      [],
+    );
+    t.same(
+      missing(
+        FENCING_DESIGNS,
+        clusters.map(({ fencing }) => fencing),
+      ),
+      [],
+    );
+    t.same(
+      missing(
+        ['on', 'sync', undefined],
+        clusters.map(({ heuristics }) => heuristics),
+      ),
+      [],
+    );
+    t.end();
+  },
+);

@@ -1,4 +1,5 @@
 /** The interface for a model of a resource agent. */
+import type { Milliseconds } from '@holdfast/base';
 import type { Operation, OperationResult } from '@holdfast/executor';
 import type { Machine } from '../host/machine.ts';
 import type { Services } from './services.ts';
@@ -19,6 +20,8 @@ export type AgentRun = {
   /** Calls `run` after `waitMs` if the agent is still alive then. */
   after(waitMs: number, run: () => void): void;
   exit(rc: number, printed?: AgentPrinted): void;
+  /** Tells the daemon the timeout that the service sets for itself, as a systemd unit does. */
+  reportTimeout(timeoutMs: Milliseconds): void;
   /** Sets the promotion score of the resource on this node, or removes it. */
   setPromotionScore(score: number | undefined): void;
   /** Returns the services of another node, or undefined if that node does not respond. */

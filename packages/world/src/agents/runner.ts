@@ -62,6 +62,9 @@ export class AgentRunner {
         process.isAlive = false;
         if (this.#daemon.isAlive) this.#end(call, process, rc, printed);
       },
+      reportTimeout: (timeoutMs) => {
+        this.#daemon.input({ kind: 'own-timeout', call, timeoutMs });
+      },
       setPromotionScore: (score) => {
         this.#setAttribute(`master-${op.resource}`, score?.toString());
       },

@@ -8,7 +8,7 @@ import type { Job } from './services.ts';
 /** The promoted instance has the higher score, so that the role does not move without a reason. */
 const SCORES = { promoted: 1000, unpromoted: 100 };
 
-export function serviceModel(timing: Timing): AgentModel {
+export function serviceModel(timing: Pick<Timing, 'startMs' | 'stopMs'>): AgentModel {
   return (run) => {
     const { random } = run.machine;
     switch (run.op.task) {

@@ -77,6 +77,8 @@ const LOAD_WATTS = 200;
 const SUCCESS: DeviceReply = { code: 0, output: '' };
 
 export class FenceDevices {
+  /** Models of the devices that switch no power, such as a storage fabric, by resource ID. */
+  readonly models = new Map<string, (caller: string, run: FenceAgentRun) => DeviceReply>();
   readonly #context: Context;
   readonly #hardware: Hardware;
   readonly #network: Network;
@@ -133,7 +135,12 @@ export class FenceDevices {
     const name = (this.#plugsUsedBy(run)[0] ?? this.#plugsOf(run.device)[0])?.controller;
     if (name === undefined) {
       queue.after(1, () => {
-        reply({ code: 1, output: `${run.device} is not connected to anything` });
+        reply(
+          this.models.get(run.device)?.(caller, run) ?? {
+            code: 1,
+            output: `${run.device} is not connected to anything`,
+          },
+        );
       });
       return;
     }

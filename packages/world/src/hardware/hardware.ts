@@ -10,7 +10,7 @@ export class Hardware {
   readonly wiring: Wiring;
   readonly #context: Context;
   readonly #elements: Map<string, WiringElement>;
-  readonly #routes = new Map<string, Route[]>();
+  readonly #routes = new Map<string, Map<string, Route[]>>();
   readonly #failed = new Set<string>();
   readonly #destroyed = new Set<string>();
   /** The time at which each element that is switched off was switched off. */
@@ -25,8 +25,13 @@ export class Hardware {
     this.wiring = wiring;
     this.#elements = new Map(wiring.elements.map((element) => [element.name, element]));
     for (const route of wiring.routes)
-      for (const key of [`${route.from} ${route.to}`, `${route.to} ${route.from}`])
-        this.#routes.set(key, [...(this.#routes.get(key) ?? []), route]);
+      for (const [from, to] of [
+        [route.from, route.to],
+        [route.to, route.from],
+      ] as const) {
+        const known = this.#routes.get(from) ?? new Map<string, Route[]>();
+        this.#routes.set(from, known.set(to, [...(known.get(to) ?? []), route]));
+      }
     for (const name of this.#elements.keys()) this.isWorking(name);
   }
 
@@ -104,7 +109,7 @@ export class Hardware {
 
   /** Returns true if a route between the two elements is intact. Without `link`, a route of any link counts. */
   hasRoute(from: string, to: string, link?: number): boolean {
-    const routes = this.#routes.size === 0 ? undefined : this.#routes.get(`${from} ${to}`);
+    const routes = this.#routes.get(from)?.get(to);
     if (routes === undefined) return true;
     return routes.some(
       (route) =>

@@ -69,6 +69,11 @@ export class AvailabilityChecker {
     if (episode.affordable === undefined) this.#episode = undefined;
   }
 
+  /** An exercise has its own expectations of which nodes go down. */
+  onExercises(): void {
+    this.#episode = undefined;
+  }
+
   /** An operator who switches an outlet on before a fencing race is decided may change its winner. */
   onManualSwitch(): void {
     if (this.#episode?.victims.size === 0) this.#episode = undefined;

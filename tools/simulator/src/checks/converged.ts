@@ -61,7 +61,7 @@ function placementProblem({ hosts }: World, { resources }: ClusterDesign): strin
   return undefined;
 }
 
-function activityProblem(world: World): string | undefined {
+export function activityProblem(world: World): string | undefined {
   for (const { host, machine } of membersOf(world)) {
     const { transitionRunner, replica } = machine.controller;
     const { underWay } = machine.controller.agreement;

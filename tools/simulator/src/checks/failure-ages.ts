@@ -1,4 +1,5 @@
 /** Checks that the scheduler sees no failure as older than it is, or as lying in the future. */
+import { OCF } from '@holdfast/base';
 import type { World } from '@holdfast/world';
 
 /** The controller's tolerance, plus the rounding to whole seconds. */
@@ -6,9 +7,21 @@ const MARGIN_MS = 5000;
 
 export function watchFailureAges(world: World): void {
   const firstEnds = new Map<string, number>();
-  world.on('operation-ended', ({ node, op, rc }) => {
-    const key = `${node} ${op.userData} ${rc}`;
+  const recordEnd = (key: string): void => {
     if (!firstEnds.has(key)) firstEnds.set(key, world.now());
+  };
+  world.on('operation-ended', ({ node, op, rc }) => {
+    recordEnd(`${node} ${op.userData} ${rc}`);
+  });
+  // An operation that the DC gives up on has failed at that time, even if its agent ends later.
+  const running = new Map<string, number>();
+  world.on('operation-started', ({ node, op }) =>
+    running.set(`${node} ${op.userData}`, world.now() + op.timeoutMs),
+  );
+  world.on('operation-ended', ({ node, op }) => running.delete(`${node} ${op.userData}`));
+  world.on('note', ({ note }) => {
+    if (note.event !== 'action-lost') return;
+    for (const [key, dueAt] of running) if (dueAt <= world.now()) recordEnd(`${key} ${OCF.error}`);
   });
   world.on('decided', ({ node: dc, cib, wallMs }) => {
     for (const { name, history } of cib.status.nodes)

@@ -148,3 +148,14 @@ export function watchOperations(world: World): void {
     for (const key of running.keys()) if (key.startsWith(`${node} `)) running.delete(key);
   });
 }
+
+/** In a settled cluster, reports `colocation` if a resource runs without the one that it must share a node with. */
+export function checkColocations(world: World, cluster: ClusterDesign): void {
+  for (const { first, then, needsPromotion, isColocated } of dependenciesOf(cluster))
+    for (const { name, services } of isColocated ? world.hosts : []) {
+      const primary = services.get(first);
+      const isMissing = primary === undefined || (needsPromotion && !primary.isPromoted);
+      if (services.get(then) !== undefined && isMissing)
+        world.report('colocation', `${then} runs on ${name} without ${first}`);
+    }
+}

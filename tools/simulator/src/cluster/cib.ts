@@ -11,18 +11,19 @@ import {
   TICKET,
   topIdOf,
 } from '../scenario/scenario.ts';
+import { colocationElement, orderElement } from './constraint-forms.ts';
 import { deviceParameters, fencingLevels } from './fencing.ts';
 
 type Values = Readonly<Record<string, string>>;
 
-function nvSet(tag: string, id: string, values: Values): XmlElement[] {
+export function nvSet(tag: string, id: string, values: Values): XmlElement[] {
   const pairs = Object.entries(values).map(([name, value]) =>
     newXmlElement('nvpair', { id: `${id}-${name}`, name, value }),
   );
   return pairs.length === 0 ? [] : [newXmlElement(tag, { id }, pairs)];
 }
 
-function operations(id: string, entries: readonly Values[]): XmlElement {
+export function operations(id: string, entries: readonly Values[]): XmlElement {
   const ops = entries.map((entry, index) =>
     newXmlElement('op', { id: `${id}-op-${index}`, interval: '0s', ...entry }),
   );
@@ -99,7 +100,10 @@ export function resourcesElement(cluster: ClusterDesign): XmlElement {
   ]);
 }
 
-function constraintsOf(resource: ResourceDesign, { resources }: ClusterDesign): XmlElement[] {
+function constraintsOf(
+  resource: ResourceDesign,
+  { resources, constraintForm }: ClusterDesign,
+): XmlElement[] {
   const { id, prefers, isColocated } = resource;
   const rsc = topIdOf(resource);
   const first = resources.find((each) => each.id === resource.after);
@@ -108,26 +112,10 @@ function constraintsOf(resource: ResourceDesign, { resources }: ClusterDesign): 
       ? []
       : [newXmlElement('rsc_location', { id: `l-${id}`, rsc, node: prefers, score: '150' })];
   if (first === undefined) return found;
-  const isPromoted = isPromotable(first);
-  const actions: Values = isPromoted ? { 'first-action': 'promote', 'then-action': 'start' } : {};
-  found.push(
-    newXmlElement('rsc_order', {
-      id: `o-${id}`,
-      first: topIdOf(first),
-      then: rsc,
-      kind: 'Mandatory',
-      ...actions,
-    }),
-  );
-  if (isColocated !== true) return found;
-  const primary = {
-    'with-rsc': topIdOf(first),
-    ...(isPromoted && { 'with-rsc-role': 'Promoted' }),
-  };
-  return [
-    ...found,
-    newXmlElement('rsc_colocation', { id: `c-${id}`, rsc, ...primary, score: 'INFINITY' }),
-  ];
+  const relation = { first: topIdOf(first), then: rsc, isPromoted: isPromotable(first) };
+  found.push(orderElement(`o-${id}`, relation, constraintForm));
+  if (isColocated === true) found.push(colocationElement(`c-${id}`, relation, constraintForm));
+  return found;
 }
 
 function ticketConstraints({ ticketLossPolicy }: ClusterDesign): XmlElement[] {

@@ -2,12 +2,18 @@
 import type { Prng } from '@holdfast/base';
 import { between, type Level, pick, randomStream } from '@holdfast/world';
 import { clusterWiring } from '../cluster/fencing.ts';
-import { type ClusterDesign, hasArbitrator, type Scenario } from '../scenario/scenario.ts';
+import {
+  type ClusterDesign,
+  CONSTRAINT_FORMS,
+  hasArbitrator,
+  type Scenario,
+} from '../scenario/scenario.ts';
 import { isUpToDate } from '../steps/configuration-actions.ts';
 import { isExplainableKind } from '../steps/kinds.ts';
 import type { Drawing } from '../steps/step-kind.ts';
 import { type ClusterChoice, drawCluster } from './cluster.ts';
 import { drawEpisodes } from './episodes.ts';
+import { drawExercises } from './exercises.ts';
 import { withSbd } from './sbd.ts';
 import { drawMembershipWalk } from './membership-walk.ts';
 import { drawSingleFailures } from './single-failures.ts';
@@ -30,6 +36,8 @@ export type ScenarioChoice = {
   readonly outages?: number | undefined;
   /** Draws a run without an operator. By default, one seed in eight does. */
   readonly isUnattended?: boolean | undefined;
+  /** If set, the scenario consists of this exercise, or of several for `all`. */
+  readonly exercise?: string | undefined;
 };
 
 /** How many of 40 seeds have each style of scenario. */
@@ -90,11 +98,39 @@ function drawSpecific(
   return drawing && { cluster: drawing.cluster, ...drawEpisodes(drawing, topic) };
 }
 
-/** A third of the clusters have wrong clocks. */
+/** Exercises replace half of the scenarios in the styles that do not aim at a rare state. */
+function isExercised(choice: ScenarioChoice): boolean {
+  const { seed, ticks, cuts, outages, isUnattended } = choice;
+  if ((ticks ?? cuts ?? outages) !== undefined || isUnattended === true) return false;
+  const style = drawStyle(randomStream(seed, 'scenario'), choice);
+  return (
+    ['faults', 'administration', 'single-failures'].includes(style) &&
+    randomStream(seed, 'is-exercised').chance(1, 2)
+  );
+}
+
+/** Apart from exercises, a third of the clusters have wrong clocks, and half have constraints with sets. */
 export function drawScenario(choice: ScenarioChoice): Scenario {
+  const { seed, level = 'packets', nodeCount, exercise } = choice;
+  if (exercise !== undefined || isExercised(choice))
+    return {
+      seed,
+      level,
+      ...drawExercises(
+        randomStream(seed, 'exercises'),
+        nodeCount,
+        exercise === 'all' ? undefined : exercise,
+      ),
+    };
   const scenario = drawSite(choice);
-  if (!randomStream(choice.seed, 'has-clock-faults').chance(1, 3)) return scenario;
-  return { ...scenario, cluster: { ...scenario.cluster, hasClockFaults: true } };
+  const forms = randomStream(seed, 'constraint-form');
+  const cluster = {
+    ...scenario.cluster,
+    ...(randomStream(seed, 'has-clock-faults').chance(1, 3) && { hasClockFaults: true }),
+    ...(scenario.cluster.isExplained !== true &&
+      forms.chance(1, 2) && { constraintForm: pick(forms, CONSTRAINT_FORMS) }),
+  };
+  return { ...scenario, cluster };
 }
 
 /** Half of the clusters have been drilled, and half have metered outlets. */

@@ -17,6 +17,7 @@ type OnAnswer = (answer: OperatorAnswer) => void;
 export type EditOptions = {
   /** Whether to replace the whole configuration instead of sending a patch that tolerates concurrent changes. */
   readonly isReplacement?: boolean;
+  readonly user?: string;
   readonly confirmWithinMs?: number;
   readonly onAnswer?: OnAnswer;
 };
@@ -66,7 +67,10 @@ export class Operator {
     const before = host.daemon?.node.controller.store.root;
     if (before === undefined) return;
     const root = change(before);
-    const common = { user: OPERATOR_USER, note: { confirmWithinMs: options.confirmWithinMs } };
+    const common = {
+      user: options.user ?? OPERATOR_USER,
+      note: { confirmWithinMs: options.confirmWithinMs },
+    };
     const request: OperatorRequest =
       options.isReplacement === true
         ? {

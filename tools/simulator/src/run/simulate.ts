@@ -11,7 +11,7 @@ import { watchDeliveryOrder } from '../checks/delivery-order.ts';
 import { DurabilityChecker } from '../checks/durability.ts';
 import { type ExplanationCounts, watchExplanations } from '../checks/explanations.ts';
 import { FencingChecker } from '../checks/fencing.ts';
-import { watchOperations, watchOrder } from '../checks/operations.ts';
+import { checkColocations, watchOperations, watchOrder } from '../checks/operations.ts';
 import { watchQuorum } from '../checks/quorum.ts';
 import { watchConfirmations, watchRecovery } from '../checks/recovery.ts';
 import { watchBlindSbd, watchUnfenceableNodes } from '../checks/sbd.ts';
@@ -22,6 +22,8 @@ import { longestFailoverMs } from '../draw/single-failures.ts';
 import { watchWitnesses } from '../checks/witnesses.ts';
 import { cibElement } from '../cluster/cib.ts';
 import { worldOf } from '../cluster/world.ts';
+import { INSTANCE, INSTANCE_LIMIT } from '../exercises/elements.ts';
+import { runExercises } from '../exercises/exercises.ts';
 import type { Scenario, Step } from '../scenario/scenario.ts';
 import type { Stage } from '../steps/step-kind.ts';
 import { attachVolume, type Volume } from '../volume/volume.ts';
@@ -132,7 +134,7 @@ class Run {
       'world',
       `${cluster.nodes} nodes, fencing by ${cluster.fencing}, resources ${cluster.resources.map(({ id }) => id).join(' ')}`,
     );
-    if (!this.#settle('after its first start', () => undefined)) return;
+    if (!this.#settle('after its first start', () => undefined) || !this.#exercise()) return;
     const attributes = cluster.hasAttributeAgents === true ? new AttributeAgents(world) : undefined;
     this.player.start(this.#scenario.steps);
     const end = world.now() + this.#scenario.lengthMs;
@@ -160,6 +162,13 @@ class Run {
     this.#checkFinalState(attributes);
   }
 
+  #exercise(): boolean {
+    const { exercises } = this.#scenario;
+    if (exercises === undefined) return true;
+    this.#availability.onExercises();
+    return runExercises(this.stage, exercises, this.fencing.requested);
+  }
+
   #recoverUnattended(): void {
     const { world, cluster } = this.stage;
     const limitMs = UNATTENDED_MS_MAX + 2 * longestFailoverMs(cluster);
@@ -176,7 +185,8 @@ class Run {
   }
 
   #checkFinalState(attributes: AttributeAgents | undefined): void {
-    const { world, durability } = this.stage;
+    const { world, cluster, durability } = this.stage;
+    checkColocations(world, cluster);
     // The last dampened values take effect only after their delay.
     if (attributes !== undefined && !world.run(DAMPENED_ATTRIBUTE.delayMs)) return;
     const daemon = world.hosts[0]?.daemon;
@@ -229,7 +239,9 @@ class Run {
 
 /** Starts the checks that need nothing but the world's events. */
 function watchSafety({ world, cluster, waivers }: Stage): void {
-  const limits = ownershipLimits(readCibElement(cibElement(cluster)).cib.configuration);
+  const limits = new Map(
+    ownershipLimits(readCibElement(cibElement(cluster)).cib.configuration),
+  ).set(INSTANCE, INSTANCE_LIMIT);
   const isOwnershipWaived = (): boolean => waivers.has('one-owner');
   watchOwnership(world, limits, isOwnershipWaived);
   watchRecovery(world, limits, isOwnershipWaived);

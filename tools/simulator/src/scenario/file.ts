@@ -1,9 +1,11 @@
 /** Reads and writes scenario files. */
 import { fail, ok, type Result } from '@holdfast/base';
 import { Ajv, type ErrorObject, type ValidateFunction } from 'ajv';
+import { EXERCISES } from '../exercises/exercises.ts';
 import { STEP_KINDS } from '../steps/kinds.ts';
 import { findInconsistency, SELECTORS } from './consistency.ts';
 import {
+  CONSTRAINT_FORMS,
   FENCE_AGENT_KINDS,
   FENCING_DESIGNS,
   MOMENTS,
@@ -64,7 +66,7 @@ const CLUSTER = object(
       properties: OPTIONS,
       resourceDefaults: OPTIONS,
     },
-    resources: { type: 'array', minItems: 1, maxItems: 100, items: RESOURCE },
+    resources: { type: 'array', maxItems: 100, items: RESOURCE },
   },
   {
     ...{
@@ -76,6 +78,7 @@ const CLUSTER = object(
       sbdStyle: { enum: ['options', 'legacy'] },
     },
     ...{
+      constraintForm: { enum: CONSTRAINT_FORMS },
       hasBlankNode: FLAG,
       olderProtocol: integer(2, 8),
       hasLauncher: FLAG,
@@ -114,7 +117,10 @@ const SCHEMA = object(
     },
     steps: { type: 'array', maxItems: STEPS_MAX, items: STEP },
   },
-  { description: TEXT },
+  {
+    description: TEXT,
+    exercises: { type: 'array', uniqueItems: true, items: { enum: Object.keys(EXERCISES) } },
+  },
 );
 
 let validate: ValidateFunction<ScenarioFile> | undefined;

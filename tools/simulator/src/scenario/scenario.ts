@@ -35,8 +35,13 @@ export const RESOURCE_KINDS = [
 
 /** The ticket of a site, and the additional service that depends on it. */
 export const TICKET = { name: 'site', service: 'geo' } as const;
-/** The policy `fence` is omitted, because the checks would report its fencing as needless. */
+/** The policy `fence` has an exercise of its own. */
 export const TICKET_LOSS_POLICIES = ['stop', 'demote', 'freeze'] as const;
+
+/** The ways to write an order or a colocation with resource sets. */
+export const CONSTRAINT_FORMS = ['one-set', 'two-sets'] as const;
+
+export type ConstraintForm = (typeof CONSTRAINT_FORMS)[number];
 
 export type ResourceDesign = {
   /** The ID of the primitive. A group has the primitives `ID-1` and `ID-2`. */
@@ -87,6 +92,8 @@ export type ClusterDesign = {
   readonly properties: Readonly<Record<string, string>>;
   readonly resourceDefaults: Readonly<Record<string, string>>;
   readonly resources: readonly ResourceDesign[];
+  /** By default, each constraint names a pair of resources. */
+  readonly constraintForm?: ConstraintForm;
   /** Whether the last node has no configuration until it joins the cluster. */
   readonly hasBlankNode?: boolean;
   /** The newest ring protocol of the last node until it is upgraded, if it runs an older release. */
@@ -154,6 +161,8 @@ export type Scenario = {
   readonly seed: number;
   readonly level: Level;
   readonly cluster: ClusterDesign;
+  /** The names of the exercises that run before the steps. They add their own resources. */
+  readonly exercises?: readonly string[];
   readonly steps: readonly Step[];
   /** The time from the first settled state until all faults are repaired. */
   readonly lengthMs: number;

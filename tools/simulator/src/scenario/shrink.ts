@@ -15,7 +15,12 @@ const RUNS_MAX = 600;
 
 type Reduction = (scenario: Scenario) => Iterable<Scenario>;
 
-const REDUCTIONS: readonly Reduction[] = [withFewerSteps, withSimplerCluster, withShorterTimes];
+const REDUCTIONS: readonly Reduction[] = [
+  withFewerExercises,
+  withFewerSteps,
+  withSimplerCluster,
+  withShorterTimes,
+];
 
 /** Returns the smallest scenario found in which `checker` still reports the first violation. */
 export function shrink(scenario: Scenario, checker: string): Scenario {
@@ -48,6 +53,12 @@ function unaimed(scenario: Scenario): readonly Scenario[] {
   return [[...played.values()], named, [...played.keys()]].map((steps) => ({ ...scenario, steps }));
 }
 
+function* withFewerExercises(scenario: Scenario): Iterable<Scenario> {
+  const { exercises = [] } = scenario;
+  for (const name of exercises)
+    yield { ...scenario, exercises: exercises.filter((each) => each !== name) };
+}
+
 /** Removes halves, quarters and so on down to single steps (delta debugging). */
 function* withFewerSteps(scenario: Scenario): Iterable<Scenario> {
   const { steps } = scenario;
@@ -65,6 +76,7 @@ function without<Value extends object>(value: Value, key: string): Value {
 
 function* simplerClusters(cluster: ClusterDesign, steps: readonly Step[]): Iterable<ClusterDesign> {
   for (const key of [
+    'constraintForm',
     'isExplained',
     'hasClockFaults',
     'hasAttributeAgents',

@@ -41,7 +41,7 @@ export function setResourceValue(
 
 /** Replaces the object with this ID in a section. Without a new element, the object is deleted. */
 export function putObject(
-  section: 'resources' | 'constraints' | 'nodes',
+  section: 'resources' | 'constraints' | 'nodes' | 'tags' | 'fencing-topology',
   id: string,
   element?: XmlElement,
 ): CibEdit {

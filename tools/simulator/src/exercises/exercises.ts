@@ -1,0 +1,95 @@
+/**
+ * An exercise uses one feature of a healthy cluster, with random nodes, settings and timing. Under arbitrary faults,
+ * almost any delay or omission can be correct. An exercise knows every fault, so it can expect a result by a deadline.
+ */
+import { changeChild, cibConfigurationElement } from '@holdfast/cib';
+import { cibElement } from '../cluster/cib.ts';
+import type { Stage } from '../steps/step-kind.ts';
+import { alerts, commitConfirmed, locations, secrets } from './administration.ts';
+import { Bench, type Exercise, ExerciseFailure } from './bench.ts';
+import { dependencies } from './dependencies.ts';
+import { failureRetry, monitorFailures, retryBackoff, shortRuns } from './failures.ts';
+import {
+  drills,
+  fenceDelays,
+  fenceRetries,
+  selfReset,
+  ticketFencing,
+  unfencing,
+} from './fencing.ts';
+import { fenceSettings } from './fence-settings.ts';
+import { nodeList, safeMode, shutdownEscalation, shutdownLock } from './nodes.ts';
+import {
+  constantChanges,
+  jobLimits,
+  lostOperation,
+  migrationLimit,
+  notifications,
+  resignation,
+  transitionDelay,
+  unitTimeouts,
+} from './transitions.ts';
+
+export const EXERCISES: Readonly<Record<string, Exercise>> = {
+  ...{ dependencies, locations, notifications, resignation, unfencing, drills, secrets, alerts },
+  'job-limits': jobLimits,
+  'migration-limit': migrationLimit,
+  'transition-delay': transitionDelay,
+  'lost-operation': lostOperation,
+  'unit-timeouts': unitTimeouts,
+  'retry-backoff': retryBackoff,
+  'failure-retry': failureRetry,
+  'short-runs': shortRuns,
+  'monitor-failures': monitorFailures,
+  'shutdown-lock': shutdownLock,
+  'shutdown-escalation': shutdownEscalation,
+  'node-list': nodeList,
+  'safe-mode': safeMode,
+  'ticket-fencing': ticketFencing,
+  'self-reset': selfReset,
+  'fence-retries': fenceRetries,
+  'fence-delays': fenceDelays,
+  'fence-settings': fenceSettings,
+  'constant-changes': constantChanges,
+  'commit-confirmed': commitConfirmed,
+};
+
+/** Runs the exercises in order. They add the nodes that may be fenced to `expendable`. Returns false after a violation. */
+export function runExercises(
+  stage: Stage,
+  names: readonly string[],
+  expendable: Set<string>,
+): boolean {
+  try {
+    for (const name of names) {
+      stage.world.log('world', `the exercise ${name} begins`);
+      const bench = new Bench(stage, name, expendable);
+      EXERCISES[name]?.(bench);
+      restore(bench);
+    }
+    return true;
+  } catch (cause) {
+    if (cause instanceof ExerciseFailure) return false;
+    throw cause;
+  }
+}
+
+function restore(bench: Bench): void {
+  const { world, cluster } = bench.stage;
+  bench.agents.release();
+  world.repairAll();
+  bench.startAll();
+  bench.end();
+  bench.request({ kind: 'cleanup', resource: undefined, node: undefined, isOnlyFailed: true });
+  bench.settle();
+  const designed = cibConfigurationElement(cibElement(cluster));
+  bench.commit(
+    'restore the designed configuration',
+    [(cib) => changeChild(cib, 'configuration', () => designed)],
+    { isReplacement: true },
+  );
+  bench.settle();
+  for (const { name, services } of world.hosts)
+    bench.expect(services.active().length === 0, `the deleted services stop on ${name}`);
+  bench.expendable.clear();
+}

@@ -1,0 +1,220 @@
+/** Exercises for fencing that has a cause other than a split, and for its timing. */
+import { newXmlElement } from '@holdfast/cib';
+import { between, type DeviceBehaviorName, pick } from '@holdfast/world';
+import { fencingLevels } from '../cluster/fencing.ts';
+import { nodeNames, TICKET } from '../scenario/scenario.ts';
+import { putObject, setResourceValue } from '../steps/cib-edits.ts';
+import { ticketRequest } from '../steps/ticket-actions.ts';
+import { type Bench, FAILOVER_MS } from './bench.ts';
+import { A, B, fenceDevice, prefer, property, put, service } from './elements.ts';
+
+const FABRIC = 'x-fabric';
+
+function setDevices({ world }: Bench, behavior: DeviceBehaviorName): void {
+  world.log('world', `the fence devices are ${behavior}`);
+  for (const { controller } of world.hardware.wiring.plugs)
+    world.devices.setBehavior(controller, behavior);
+}
+
+/** Adds a device that controls access to storage, and returns the nodes that have access. */
+function addFabric(bench: Bench): ReadonlySet<string> {
+  const { world, random, one, stage } = bench;
+  const admitted = new Set<string>();
+  world.devices.models.set(FABRIC, (caller, { action, target }) => {
+    if (action === 'on') {
+      bench.expect(
+        caller === target && !admitted.has(target),
+        `${target} unfences itself, and only once`,
+      );
+      admitted.add(target);
+    }
+    if (action === 'off') admitted.delete(target);
+    return { code: action === 'status' && !admitted.has(target) ? 2 : 0, output: '' };
+  });
+  const isImplied = random.chance(1, 2);
+  const announce = ({ node }: { readonly node: string }): void => {
+    if (isImplied)
+      world.host(node).daemon?.input({ kind: 'unfencing-agents', agents: ['fence_fabric'] });
+  };
+  for (const { name } of world.hosts) announce({ node: name });
+  bench.on('daemon-started', announce);
+  const hosts = { pcmk_host_list: nodeNames(stage.cluster).join(' ') };
+  const device = fenceDevice(
+    FABRIC,
+    'fence_fabric',
+    hosts,
+    isImplied ? {} : { provides: 'unfencing' },
+  );
+  const level = newXmlElement('fencing-level', {
+    id: `${one.name}-1`,
+    target: one.name,
+    index: '1',
+    devices: FABRIC,
+  });
+  bench.configure(
+    'add a fabric device',
+    put(device),
+    put(level),
+    putObject('fencing-topology', `${one.name}-2`),
+  );
+  return admitted;
+}
+
+/** No service starts on a node without access to the storage, even if the node was cut off without a reboot. */
+export function unfencing(bench: Bench): void {
+  const { one, other } = bench;
+  const admitted = addFabric(bench);
+  bench.on('operation-started', ({ node, op }) => {
+    if (op.resource === A && op.task === 'start')
+      bench.expect(admitted.has(node), `${node} is unfenced before a start`);
+  });
+  bench.configure('add a service', put(service(A)), prefer(A, other));
+  bench.expectOn(A, other);
+  one.crashDaemon();
+  bench.eventually(`${one.name} is cut off`, () => !admitted.has(one.name), FAILOVER_MS);
+  bench.settle();
+  bench.throughout(`${one.name} stays cut off`, () => !admitted.has(one.name));
+  bench.startAll();
+  bench.configure(`move ${A}`, prefer(A, one));
+  bench.expectOn(A, one);
+}
+
+/** With `loss-policy=fence`, a revocation fences the owner, unless standby has stopped the service first. */
+export function ticketFencing(bench: Bench): void {
+  const { one, random } = bench;
+  const dependency = newXmlElement('rsc_ticket', {
+    id: 'x-ticket',
+    rsc: A,
+    ticket: TICKET.name,
+    'loss-policy': 'fence',
+  });
+  const isStopped = (): boolean => bench.owner(A) === undefined;
+  bench.configure(
+    'add a service that needs a ticket',
+    put(service(A)),
+    prefer(A, one),
+    put(dependency),
+  );
+  bench.expect(isStopped(), `${A} waits for its ticket`);
+  bench.request(ticketRequest({ granted: 'true' }));
+  bench.expectOn(A, one);
+  const [{ daemon }, isGraceful] = [one, random.chance(1, 3)];
+  if (isGraceful) bench.request(ticketRequest({ standby: 'true' }));
+  else bench.expendable.add(one.name);
+  bench.settle();
+  bench.request(ticketRequest({ granted: 'false' }), bench.other);
+  if (!isGraceful)
+    bench.eventually(`${one.name} is fenced`, () => one.daemon !== daemon, FAILOVER_MS);
+  bench.expendable.clear();
+  bench.throughout(`${A} stays stopped`, isStopped);
+}
+
+/** A drill switches nothing, and succeeds only if every device responds to every other member. */
+export function drills(bench: Bench): void {
+  const { world, one, random, stage } = bench;
+  const devices = fencingLevels(stage.cluster, one.name).flat();
+  const succeeds = (): boolean =>
+    bench.request({ kind: 'drill', node: one.name, device: undefined }).kind !== 'fault';
+  bench.expect(succeeds(), 'a drill of working devices succeeds');
+  bench.settle();
+  for (const { name, daemon } of world.hosts) {
+    const proofs = daemon?.node.controller.replica.proofs.filter(
+      ({ target, isGood }) => target === one.name && isGood,
+    );
+    bench.expect(
+      proofs?.length === devices.length * bench.except(one).length,
+      `${name} records every path to ${one.name}`,
+    );
+  }
+  const { id } = pick(random, devices);
+  world.devices.setBehavior(id, pick(random, ['failing', 'silent', 'broken']));
+  bench.expect(!succeeds(), `a drill reveals that ${id} does not work`);
+}
+
+/** A node that cannot stop a service is fenced. The last member of a pair waits for its peer, unless an operator insists. */
+export function selfReset(bench: Bench): void {
+  const { world, one, other, random, agents } = bench;
+  bench.configure('add a service', put(service(A)), prefer(A, one));
+  const isAlone = world.hosts.length === 2;
+  if (isAlone) bench.stop(other);
+  else bench.expendable.add(one.name);
+  const downs = bench.collect('powered-off');
+  world.agentFaults.add({ task: 'stop', effect: 'fails', resource: A });
+  one.services.crash(A);
+  bench.run(30_000);
+  bench.expendable.add(one.name);
+  if (isAlone && random.chance(1, 2)) {
+    bench.stage.operator.send(one, 'fence the last member', {
+      kind: 'fence',
+      node: one.name,
+      action: 'reboot',
+    });
+    bench.eventually(`${one.name} resets itself`, () => downs[0]?.cause === 'panic');
+  }
+  other.startDaemon();
+  bench.eventually(
+    `${A} is recovered`,
+    () => downs.length > 0 && agents.runsOf(A, 'start').length > 1,
+    FAILOVER_MS,
+  );
+}
+
+/** Failed fencing is retried after increasing pauses, which a new transition does not shorten. */
+export function fenceRetries(bench: Bench): void {
+  const { one, agents, world } = bench;
+  bench.configure('add a service', put(service(A)), prefer(A, one));
+  const times: number[] = [];
+  bench.on('note', ({ note }) => {
+    if (note.event === 'fence-retry') times.push(world.now());
+  });
+  setDevices(bench, 'failing');
+  one.crashDaemon();
+  bench.eventually('fencing is tried five times', () => times.length >= 5, 6 * FAILOVER_MS);
+  const notes = bench.collect('note');
+  bench.request({
+    kind: 'update-attributes',
+    update: { kind: 'set', name: { exact: 'load' }, node: bench.other.name, value: '1' },
+  });
+  bench.throughout(
+    'the next attempt waits',
+    () => notes.every(({ note }) => note.event !== 'fence-started'),
+    5000,
+  );
+  bench.expendable.add(one.name);
+  setDevices(bench, 'good');
+  bench.eventually(`${A} is recovered`, () => agents.runsOf(A, 'start').length > 1, FAILOVER_MS);
+}
+
+/** A lost node is fenced after its configured delay and no later, even if an unrelated operation is slow. */
+export function fenceDelays(bench: Bench): void {
+  const { one, other, random, world, agents, stage } = bench;
+  const [style, delayMs] = [
+    pick(random, ['priority', 'pcmk_delay_base']),
+    1000 * between(random, 20, 40),
+  ];
+  const favorite = pick(random, [one, one, other]);
+  const edits =
+    style === 'priority'
+      ? [property('priority-fencing-delay', `${delayMs}ms`)]
+      : fencingLevels(stage.cluster, one.name)
+          .flat()
+          .map(({ id }) =>
+            setResourceValue(id, 'instance_attributes', style, `${favorite.name}:${delayMs}ms`),
+          );
+  bench.configure(
+    `protect ${favorite.name} by ${style}`,
+    ...edits,
+    put(service(A, { meta: { priority: '10' } })),
+    prefer(A, favorite),
+  );
+  agents.hold(B, 'start');
+  bench.configure('add a slow service', put(service(B)), prefer(B, other));
+  const orders = bench.collect('fence-ordered');
+  one.crashDaemon();
+  if (favorite === one && (style !== 'priority' || world.hosts.length === 2))
+    bench.throughout('fencing waits', () => orders.length === 0, delayMs);
+  bench.expendable.add(one.name);
+  bench.eventually('fencing begins', () => orders.length > 0, 15_000);
+  bench.eventually(`${one.name} is switched on again`, () => one.daemon !== undefined, FAILOVER_MS);
+  bench.eventually(`${A} runs`, () => bench.owner(A) !== undefined);
+}

@@ -55,6 +55,8 @@ function isSafe(state: ControllerState, command: ClusterCommand): boolean {
   if (command.kind === 'offer')
     return state.config.hasSafeOffers === true || mayWithdrawPromise(state, command);
   if (command.kind === 'watchdog-promise') return !command.isGiven && hasOtherMembers(state);
+  // The sender exits on delivery and cannot retransmit. A member that missed the goodbye would fence it.
+  if (command.kind === 'goodbye') return hasOtherMembers(state);
   return command.kind === 'order' || isSafeForOlderMembers(state, command);
 }
 

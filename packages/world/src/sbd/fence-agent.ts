@@ -133,6 +133,7 @@ export class SbdFenceAgent {
         .flatMap((path) => this.#disks.open(caller, path) ?? [])
         .every((slots) => isFencingMessage(slots.get(run.plug)));
       call.after(header.msgwaitMs - header.watchdogMs, () => {
+        if (!isKept) this.#context.log(caller, `finds the SBD slot of ${run.plug} overwritten`);
         if (isKept) this.#confirm(call);
         else call.exit(1, `the message for ${run.plug} was overwritten before it was delivered`);
       });

@@ -2,6 +2,7 @@
 import { fail, ok, type Result } from '@holdfast/base';
 import { Ajv, type ErrorObject, type ValidateFunction } from 'ajv';
 import { EXERCISES } from '../exercises/exercises.ts';
+import type { Edit } from '../mutants/mutation.ts';
 import { STEP_KINDS } from '../steps/kinds.ts';
 import { findInconsistency, SELECTORS } from './consistency.ts';
 import {
@@ -16,7 +17,11 @@ import {
 } from './scenario.ts';
 
 /** A scenario, optionally with a description of the bug that it reproduced. */
-export type ScenarioFile = Scenario & { readonly description?: string };
+export type ScenarioFile = Scenario & {
+  readonly description?: string;
+  /** The branch that the scenario must reach: an edit that disables it, or text that it logs. */
+  readonly keptFor?: Edit | { readonly logged: string };
+};
 
 const DAY_MS = 86_400_000;
 const STEPS_MAX = 10_000;
@@ -119,6 +124,9 @@ const SCHEMA = object(
   },
   {
     description: TEXT,
+    keptFor: {
+      oneOf: [object({ file: TEXT, find: TEXT, replace: TEXT }), object({ logged: TEXT })],
+    },
     exercises: { type: 'array', uniqueItems: true, items: { enum: Object.keys(EXERCISES) } },
   },
 );

@@ -4,10 +4,12 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Script } from 'node:vm';
 import t from 'tap';
+import { searchJointly } from '#src/mutants/joint-search.js';
 import { applyEdits, loadMutations, mutatedSources } from '#src/mutants/mutation.js';
 
 const AREAS = [
   'arbitrator',
+  'controller',
   'executor',
   'fencer',
   'planted',
@@ -93,5 +95,34 @@ void t.test('the hooks apply a mutation in the main thread and in a worker threa
   t.equal(unknown.status, 78);
   t.equal(unknown.stdout, '');
   t.match(unknown.stderr, /there is no mutation named "unknown"/);
+  t.end();
+});
+
+void t.test('a joint search counts only the seeds that fail with one mutation alone', (t) => {
+  const failures: Readonly<Record<number, (names: readonly string[]) => boolean>> = {
+    1: () => true,
+    2: (names) => names.includes('plain') && names.includes('harmless'),
+    3: (names) => names.includes('plain'),
+    4: (names) => names.includes('hidden') && !names.includes('harmless'),
+    9: (names) => names.includes('recorded'),
+  };
+  const results: Record<string, number | null> = {};
+  searchJointly(
+    ['plain', 'harmless', 'hidden', 'recorded'].map((name) => ({ ...ENTRY, name, area: '' })),
+    {
+      run: (seed, group) =>
+        failures[seed]?.(group.map(({ name }) => name)) === true ? 'order' : undefined,
+      areCompatible: () => true,
+      seedsFor: () => [1, 2, 3, 4],
+      recorded: new Map([
+        ['recorded', 9],
+        ['plain', 8],
+      ]),
+      onResult: ({ name }, found) => {
+        results[name] = found?.seed ?? null;
+      },
+    },
+  );
+  t.same(results, { plain: 3, harmless: null, hidden: 4, recorded: 9 });
   t.end();
 });

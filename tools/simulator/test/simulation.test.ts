@@ -52,9 +52,9 @@ void t.test('a drawn scenario has the requested node count and duration', (t) =>
 });
 
 void t.test(
-  '500 seeds draw every kind of step, exercise, moment, resource, fencing and heuristics',
+  '1,000 seeds draw every kind of step, exercise, moment, resource, fencing and heuristics',
   (t) => {
-    const scenarios = Array.from({ length: 500 }, (_, index) => drawScenario({ seed: index + 1 }));
+    const scenarios = Array.from({ length: 1000 }, (_, index) => drawScenario({ seed: index + 1 }));
     const clusters = scenarios.map(({ cluster }) => cluster);
     const steps = scenarios.flatMap((scenario) => scenario.steps);
     const missing = (all: readonly unknown[], drawn: readonly unknown[]) =>

@@ -52,6 +52,8 @@ const STYLE_SHARES = {
   topic: 14,
 };
 
+const UNATTENDED_ONE_IN = 8;
+
 /** The number of designs that are drawn at most to find one that suits a topic. */
 const DESIGNS_MAX = 1000;
 
@@ -102,6 +104,7 @@ function drawSpecific(
 function isExercised(choice: ScenarioChoice): boolean {
   const { seed, ticks, cuts, outages, isUnattended } = choice;
   if ((ticks ?? cuts ?? outages) !== undefined || isUnattended === true) return false;
+  if (randomStream(seed, 'unattended').chance(1, UNATTENDED_ONE_IN)) return false;
   const style = drawStyle(randomStream(seed, 'scenario'), choice);
   return (
     ['faults', 'administration', 'single-failures'].includes(style) &&
@@ -137,7 +140,7 @@ export function drawScenario(choice: ScenarioChoice): Scenario {
 function drawSite(choice: ScenarioChoice): Scenario {
   const { seed, level = 'packets', nodeCount: nodes, outages, isUnattended } = choice;
   const site = randomStream(seed, 'unattended');
-  const isDrawn = site.chance(1, 8) && (choice.cuts ?? choice.ticks) === undefined;
+  const isDrawn = site.chance(1, UNATTENDED_ONE_IN) && (choice.cuts ?? choice.ticks) === undefined;
   if (isDrawn || isUnattended === true || outages !== undefined)
     return { seed, level, ...drawUnattended(site, { level, nodes }, outages) };
   const scenario = withTicket(randomStream(choice.seed, 'ticket'), drawDesignAndSteps(choice));

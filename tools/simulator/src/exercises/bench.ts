@@ -1,9 +1,11 @@
 /** The means with which an exercise drives a cluster and compares the outcome with its expectations. */
 import type { Prng } from '@holdfast/base';
+import { changeChild, cibConfigurationElement } from '@holdfast/cib';
 import type { OperatorAnswer, OperatorRequest } from '@holdfast/controller';
 import type { QuorumAsk } from '@holdfast/quorum';
 import { type Host, pick, type World, type WorldEvent, type WorldEventKind } from '@holdfast/world';
 import { activityProblem } from '../checks/converged.ts';
+import { cibElement } from '../cluster/cib.ts';
 import type { EditOptions } from '../run/operator.ts';
 import type { CibEdit } from '../steps/cib-edits.ts';
 import type { Stage } from '../steps/step-kind.ts';
@@ -168,6 +170,19 @@ export class Bench {
   configure(description: string, ...edits: CibEdit[]): void {
     this.commit(description, edits);
     this.settle();
+  }
+
+  restoreConfiguration(): void {
+    const { world, cluster } = this.stage;
+    const designed = cibConfigurationElement(cibElement(cluster));
+    this.commit(
+      'restore the designed configuration',
+      [(cib) => changeChild(cib, 'configuration', () => designed)],
+      { isReplacement: true },
+    );
+    this.settle();
+    for (const { name, services } of world.hosts)
+      this.expect(services.active().length === 0, `the deleted services stop on ${name}`);
   }
 
   stop(host: Host): void {

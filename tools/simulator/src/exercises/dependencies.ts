@@ -1,20 +1,37 @@
 /** Disturbs services that depend on each other while one of their operations is slow. */
+import type { Operation } from '@holdfast/executor';
 import { type Host, pick } from '@holdfast/world';
 import type { Bench } from './bench.ts';
 import { A, B, C, FREE, prefer, put, service, targetRole } from './elements.ts';
 import { type Workload, WORKLOADS } from './workloads.ts';
 
 const IDS = [A, B, C];
-const ROUNDS = 3;
+const WORKLOADS_PER_RUN = 3;
+/** In most workloads, the others wait for the start of the first service and for the stop of the last. */
+const SLOW_OPERATIONS = [
+  [A, 'start'],
+  [A, 'start'],
+  [B, 'start'],
+  [C, 'start'],
+  [A, 'stop'],
+  [B, 'stop'],
+  [C, 'stop'],
+] as const;
 
 export function dependencies(bench: Bench): void {
-  const [name, workload] = pick(bench.random, Object.entries(WORKLOADS));
-  watchOrder(bench, workload);
-  bench.configure(`add services with ${name}`, ...[service(FREE), ...workload.elements].map(put));
-  for (let count = 0; count < ROUNDS; count += 1) {
+  let current: Workload | undefined;
+  bench.on('operation-started', ({ op }) => {
+    if (current !== undefined) checkOrder(bench, current, op);
+  });
+  for (let count = 0; count < WORKLOADS_PER_RUN; count += 1) {
+    const [name, workload] = pick(bench.random, Object.entries(WORKLOADS));
+    current = workload;
+    bench.configure(`add services with ${name}`, ...[service(FREE), ...workload.elements].map(put));
     playRound(bench, workload);
-    for (const id of IDS) bench.expect(bench.owner(id) !== undefined, `${id} runs`, 'liveness');
-    checkColocation(bench, workload);
+    if (bench.random.chance(1, 2)) playRound(bench, workload);
+    // Deleted resources stop in no particular order.
+    current = undefined;
+    bench.restoreConfiguration();
   }
 }
 
@@ -25,7 +42,8 @@ function playRound(bench: Bench, workload: Workload): void {
   };
   const change = pick(random, ['none', 'join', 'join', 'restart']);
   if (change === 'join') bench.stop(pick(random, world.hosts));
-  agents.hold(pick(random, IDS), pick(random, ['start', 'start', 'stop']));
+  const [slow, task] = pick(random, SLOW_OPERATIONS);
+  agents.hold(slow, task);
   setRoles('Stopped');
   setRoles(null);
   // The node with the slow operation stays, but the DC may change.
@@ -56,6 +74,8 @@ function playRound(bench: Bench, workload: Workload): void {
   );
   agents.release();
   bench.settle();
+  for (const id of IDS) bench.expect(bench.owner(id) !== undefined, `${id} runs`, 'liveness');
+  checkColocation(bench, workload);
 }
 
 /** Returns the host on which the service is active or starting. */
@@ -77,27 +97,30 @@ function checkColocation(bench: Bench, { together = [], apart = [] }: Workload):
   }
 }
 
-function watchOrder(
+function checkOrder(bench: Bench, workload: Workload, { resource, task }: Operation): void {
+  if (task === 'start') checkStart(bench, workload, resource);
+  for (const [first, then] of workload.ordered ?? [])
+    if (task === 'stop' && resource === first)
+      bench.expect(placeOf(bench, then) === undefined, `${then} stops before ${first}`, 'order');
+}
+
+function checkStart(
   bench: Bench,
   { ordered = [], startsAfter = [], notDuring = [] }: Workload,
+  resource: string,
 ): void {
   const { agents } = bench;
   const isReady = (id: string): boolean =>
     bench.owner(id) !== undefined && !agents.isRunning(id, 'stop');
   const needs = [...startsAfter, ...ordered.map(([first, then]) => [then, first] as const)];
-  bench.on('operation-started', ({ op: { resource, task } }) => {
-    for (const [then, ...anyOf] of needs)
-      if (task === 'start' && resource === then)
-        bench.expect(anyOf.some(isReady), `${then} starts after ${anyOf.join(' or ')}`, 'order');
-    for (const [first, then] of notDuring)
-      if (task === 'start' && resource === then)
-        bench.expect(
-          !agents.isRunning(first, 'start'),
-          `${then} waits for the start of ${first}`,
-          'order',
-        );
-    for (const [first, then] of ordered)
-      if (task === 'stop' && resource === first)
-        bench.expect(placeOf(bench, then) === undefined, `${then} stops before ${first}`, 'order');
-  });
+  for (const [then, ...anyOf] of needs)
+    if (resource === then)
+      bench.expect(anyOf.some(isReady), `${then} starts after ${anyOf.join(' or ')}`, 'order');
+  for (const [first, then] of notDuring)
+    if (resource === then)
+      bench.expect(
+        !agents.isRunning(first, 'start'),
+        `${then} waits for the start of ${first}`,
+        'order',
+      );
 }

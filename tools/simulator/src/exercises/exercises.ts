@@ -2,8 +2,6 @@
  * An exercise uses one feature of a healthy cluster, with random nodes, settings and timing. Under arbitrary faults,
  * almost any delay or omission can be correct. An exercise knows every fault, so it can expect a result by a deadline.
  */
-import { changeChild, cibConfigurationElement } from '@holdfast/cib';
-import { cibElement } from '../cluster/cib.ts';
 import type { Stage } from '../steps/step-kind.ts';
 import { alerts, commitConfirmed, locations, secrets } from './administration.ts';
 import { Bench, type Exercise, ExerciseFailure } from './bench.ts';
@@ -75,21 +73,12 @@ export function runExercises(
 }
 
 function restore(bench: Bench): void {
-  const { world, cluster } = bench.stage;
   bench.agents.release();
-  world.repairAll();
+  bench.world.repairAll();
   bench.startAll();
   bench.end();
   bench.request({ kind: 'cleanup', resource: undefined, node: undefined, isOnlyFailed: true });
   bench.settle();
-  const designed = cibConfigurationElement(cibElement(cluster));
-  bench.commit(
-    'restore the designed configuration',
-    [(cib) => changeChild(cib, 'configuration', () => designed)],
-    { isReplacement: true },
-  );
-  bench.settle();
-  for (const { name, services } of world.hosts)
-    bench.expect(services.active().length === 0, `the deleted services stop on ${name}`);
+  bench.restoreConfiguration();
   bench.expendable.clear();
 }

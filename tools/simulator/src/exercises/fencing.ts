@@ -198,6 +198,7 @@ export function fenceDelays(bench: Bench): void {
       ? [property('priority-fencing-delay', `${delayMs}ms`)]
       : fencingLevels(stage.cluster, one.name)
           .flat()
+          .slice(0, 1)
           .map(({ id }) =>
             setResourceValue(id, 'instance_attributes', style, `${favorite.name}:${delayMs}ms`),
           );

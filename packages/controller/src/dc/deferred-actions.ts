@@ -141,8 +141,8 @@ function deferRelatedToWalk(state: ControllerState, deferral: Deferral, walk: Dc
     deferResource(deferral, resource, mayRun);
     for (const graph of graphs) {
       const related = relatedResources(graph, resource);
-      for (const [id, top] of graph.topLevel)
-        if (related.has(top)) deferResource(deferral, id, mayRun);
+      const members = [...graph.topLevel].filter(([, top]) => related.has(top));
+      for (const [id] of members) deferResource(deferral, id, mayRun);
     }
   }
 }

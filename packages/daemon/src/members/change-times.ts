@@ -1,4 +1,5 @@
 /** Tracks when the links and quorum last changed, as observed by this daemon. */
+import { type ControllerState, lastVoteCount } from '@holdfast/controller';
 
 type LinkEvent =
   | { readonly kind: 'link-up' | 'link-down'; readonly link: number; readonly peer: number }
@@ -21,7 +22,8 @@ export class ChangeTimes {
   }
 
   /** Records a quorum change. `now` is called only if quorum has changed. */
-  onQuorum(isQuorate: boolean, now: () => number): void {
+  onQuorum(quorum: ControllerState['quorum'], now: () => number): void {
+    const isQuorate = lastVoteCount(quorum).quorate;
     if (isQuorate === this.#isQuorate) return;
     this.#isQuorate = isQuorate;
     this.quorumSinceMs = now();

@@ -9,7 +9,6 @@ import {
   type ReplicatedCibDiskEffect,
   type OperatorRequest,
   withWatchedSbdDisks,
-  lastVoteCount,
 } from '@holdfast/controller';
 import {
   checkNodeRuntimeInvariants,
@@ -183,10 +182,7 @@ export class NodeDriver {
     checkNodeRuntimeInvariants(this.parts.node);
     this.#unfencingAgents.update(this.parts.node.controller.store.configuration);
     for (const effect of effects) this.#onNodeEffect(effect);
-    this.changeTimes.onQuorum(
-      lastVoteCount(this.parts.node.controller.quorum).quorate,
-      wallClockNow,
-    );
+    this.changeTimes.onQuorum(this.parts.node.controller.quorum, wallClockNow);
     this.diagnostics.update();
     this.changes.onStep(input, effects);
     this.readiness.update();

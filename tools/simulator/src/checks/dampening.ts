@@ -29,7 +29,8 @@ export class DampeningChecker {
   /** Checks only the DC. Timing on other members is unreliable because they may have been frozen. */
   stepped(host: Host, { controller }: Pick<NodeMachine, 'controller'>): void {
     const { quorum, view, replica, protocol } = controller;
-    const isDc = quorum.kind !== 'pending' && replica.seniority[0] === host.id;
+    const isDc =
+      view.kind === 'agreed' && quorum.kind !== 'pending' && replica.seniority[0] === host.id;
     if (!isDc || hasMemberBefore({ protocol }, '0.2.0')) {
       this.#seen.delete(host.id);
       return;

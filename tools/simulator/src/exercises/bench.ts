@@ -80,8 +80,11 @@ export class Bench {
 
   /** Advances time until the condition is met. Returns false if the limit is reached first. */
   waitFor(isMet: () => boolean, limitMs: number = REACTION_MS): boolean {
-    for (const end = this.world.now() + limitMs; !isMet(); this.run(POLL_MS))
+    const end = this.world.now() + limitMs;
+    while (!isMet()) {
       if (this.world.now() >= end) return false;
+      this.run(POLL_MS);
+    }
     return true;
   }
 

@@ -119,7 +119,8 @@ export function drills(bench: Bench): void {
   bench.settle();
   for (const { name, daemon } of world.hosts) {
     const proofs = daemon?.node.controller.replica.proofs.filter(
-      ({ target, isGood }) => target === one.name && isGood,
+      ({ target, device, isGood }) =>
+        target === one.name && isGood && devices.some(({ id }) => id === device),
     );
     bench.expect(
       proofs?.length === devices.length * bench.except(one).length,

@@ -5,6 +5,8 @@ directory=$(dirname "$0")
 case " $* " in
   '  ' | *' --help '* | *' -h '*) ;;
   *)
+    # The first installation empties node_modules, where the runtime is cached.
+    node "$directory/../build/setup.mjs" --quiet
     runtime=$(node "$directory/runtime-path.mjs")
     PATH=$runtime:$PATH
     echo "Node.js $(node --version) (holdfast-runtime); $(nproc) cores; load average $(cut -d ' ' -f 1-3 /proc/loadavg)" >&2

@@ -2,6 +2,7 @@
 // writes a line with the file's CPU time into the TAP output, so that the runner can split it.
 import { readFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
+import { readProcessStat } from '@holdfast/base/processes';
 import { END_OF_FILE } from './tap-output.mjs';
 
 // tap derives the names of temporary directories from the arguments that it sees when it is loaded.
@@ -15,9 +16,8 @@ t.setTimeout(0);
 
 /** Returns the CPU time of this process and its exited children. The kernel counts in ticks of 10 ms. */
 function cpuMs() {
-  const stat = readFileSync('/proc/self/stat', 'utf8');
-  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-  return fields.slice(11, 15).reduce((sum, ticks) => sum + Number(ticks) * 10, 0);
+  const { cpuTicks, childrenCpuTicks } = readProcessStat('self');
+  return (cpuTicks + childrenCpuTicks) * 10;
 }
 
 /** Random inputs are the same in every run, unless DRAWS selects another seed. */

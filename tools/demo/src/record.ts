@@ -1,5 +1,5 @@
 /** Records on disk which processes a demonstration started, so that a later run can clean up after a crash. */
-import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
 import {
   killLabProcesses,
   findLabProcesses,
@@ -8,6 +8,7 @@ import {
   signalLabProcess,
 } from '@holdfast/lab';
 import { waitForCondition } from './until.ts';
+import { replaceFileSync } from '@holdfast/base/replace-file';
 
 const END_LIMIT_MS = 15_000;
 
@@ -23,8 +24,7 @@ export type RunRecord = {
 };
 
 export function writeRunRecord(path: string, record: RunRecord): void {
-  writeFileSync(`${path}.new`, `${JSON.stringify(record)}\n`);
-  renameSync(`${path}.new`, path);
+  replaceFileSync(path, `${JSON.stringify(record)}\n`, { mode: 0o644, isVolatile: true });
 }
 
 /** Returns true if this exact process is still running. The PID alone may have been reused. */

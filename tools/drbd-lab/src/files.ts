@@ -1,8 +1,9 @@
 /** Reads and writes a node's configuration, disk and status. */
-import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { DrbdConfig, DrbdNodeStatus } from '@holdfast/simulated-drbd';
 import { drbdPaths } from './paths.ts';
+import { replaceFileSync } from '@holdfast/base/replace-file';
 
 export type NodeConfig = DrbdConfig & {
   /** The absolute path of the peer's root directory. Only the look-alike of `crm` uses it, in place of SSH. */
@@ -17,8 +18,7 @@ export type StatusFile = { readonly pid: number; readonly status?: DrbdNodeStatu
  */
 export function replaceFile(path: string, content: string | Uint8Array, mode = 0o644): void {
   mkdirSync(dirname(path), { recursive: true });
-  writeFileSync(`${path}.new`, content, { mode });
-  renameSync(`${path}.new`, path);
+  replaceFileSync(path, content, { mode, isVolatile: true });
 }
 
 export function readNodeConfig(root: string): NodeConfig {

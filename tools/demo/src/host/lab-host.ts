@@ -2,8 +2,9 @@
  * The state that a real host keeps in its kernel: the mount table, the page cache and the floating address. A lab
  * machine keeps it in files below `run`, which the machine loses with its power.
  */
-import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { replaceFileSync } from '@holdfast/base/replace-file';
 
 /** The description of a lab machine. The paths are absolute. */
 export type LabHost = {
@@ -72,6 +73,5 @@ function statePath(root: string, key: keyof KernelState): string {
 
 function writeJson(path: string, value: object): void {
   mkdirSync(dirname(path), { recursive: true });
-  writeFileSync(`${path}.new`, `${JSON.stringify(value)}\n`);
-  renameSync(`${path}.new`, path);
+  replaceFileSync(path, `${JSON.stringify(value)}\n`, { mode: 0o644, isVolatile: true });
 }

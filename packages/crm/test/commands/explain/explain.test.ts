@@ -91,7 +91,7 @@ const ROWS: readonly (readonly [
   [
     'its stop',
     BROKEN_DEVICE,
-    'stop wait web',
+    'stop web',
     /^web has not stopped on hatwo\n {2}hatwo is not confirmed off/,
   ],
   [
@@ -288,7 +288,7 @@ void t.test('topics and their arguments are completed', async (t) => {
       .join(' ');
   t.equal(
     await words('explain '),
-    'commit failover fence haone hatwo pdu quorum readiness stop web',
+    'commit failover fence haone hatwo pdu quorum readiness stop wait web',
   );
   t.equal(await words('explain fence '), 'haone hatwo');
   t.equal(await words('explain stop w'), 'web');

@@ -51,8 +51,12 @@ export async function installEditSwitch(all: readonly Edit[]): Promise<EditSwitc
       );
       for (const [site, before] of current) {
         const text = textWith(site, edits);
-        if (text === before) continue;
-        modules.get(site.file)?.evaluateInModule(`${site.node.id.name}$ = ${text}`);
+        // An edit may declare a variable before the function, and each run needs a new one.
+        if (text === before && text.startsWith('function')) continue;
+        const { name } = site.node.id;
+        modules
+          .get(site.file)
+          ?.evaluateInModule(`${name}$ = (() => { ${text}; return ${name}; })()`);
         current.set(site, text);
       }
     },

@@ -135,6 +135,8 @@ export function alerts(bench: Bench): void {
     );
   };
   setAttribute(bench, 'color', 'red');
+  // The deletion may go to another node, which would ignore it until the value has arrived there.
+  bench.settle();
   setAttribute(bench, 'color', null);
   bench.configure('add a service', put(service(A)), prefer(A, one));
   for (const value of ['red', null]) expectAlert({ name: 'color', value }, [bench.dc()]);

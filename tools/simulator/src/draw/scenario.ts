@@ -22,6 +22,7 @@ import { withTicket } from './tickets.ts';
 import { TOPICS } from './topics.ts';
 import { drawUnattended } from './unattended.ts';
 import { withVolume } from './volume.ts';
+import { drawSwingVoter, suitsSwingVoter } from './swing-voter.ts';
 
 export type ScenarioChoice = {
   readonly seed: number;
@@ -100,6 +101,17 @@ function drawSpecific(
   return drawing && { cluster: drawing.cluster, ...drawEpisodes(drawing, topic) };
 }
 
+/** Replaces one topic in thirty with a swing voter. */
+function drawSwing(
+  random: Prng,
+  style: Style,
+  choice: ClusterChoice,
+): ReturnType<typeof drawSpecific> {
+  if (style !== 'topic' || !random.chance(1, 30)) return undefined;
+  const drawing = drawSuitable(random, choice, suitsSwingVoter);
+  return drawing && { cluster: drawing.cluster, ...drawSwingVoter(drawing) };
+}
+
 /** Exercises replace half of the scenarios in the styles that do not aim at a rare state. */
 function isExercised(choice: ScenarioChoice): boolean {
   const { seed, ticks, cuts, outages, isUnattended } = choice;
@@ -169,7 +181,8 @@ function drawDesignAndSteps({
     isForSplits: style === 'splits',
     isForWalk: style === 'walk',
   };
-  const specific = drawSpecific(random, style, choice);
+  const specific =
+    drawSwing(randomStream(seed, 'swing'), style, choice) ?? drawSpecific(random, style, choice);
   if (specific !== undefined) return { seed, level, ...specific };
   const cluster = withStorage(seed, choice, drawCluster(random, choice));
   const drawing = { random, cluster, wiring: clusterWiring(cluster) };

@@ -101,6 +101,8 @@ function reportFailure(outcome: Outcome, request: Request, isFirst: boolean): vo
   );
   printLine(`  ${violation.text}`);
   if (scenario.exercises !== undefined) printLine(`  exercises: ${scenario.exercises.join(', ')}`);
+  if (scenario.interruption !== undefined)
+    printLine(`  interrupted exercise: ${scenario.interruption.exercise}`);
   else if (outcome.shrunk !== undefined)
     printLine(
       `  shrunk from ${outcome.scenario.steps.length} steps to ${scenario.steps.length}: ${scenario.steps.map(({ kind }) => kind).join(', ')}`,

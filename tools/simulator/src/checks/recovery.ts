@@ -102,7 +102,7 @@ export function watchConfirmations(
   const judge = (entry: FenceHistoryEntry): void => {
     const began = beganAt.get(entry.id) ?? world.now();
     beganAt.set(entry.id, began);
-    if (entry.state !== 'done' || judged.has(entry.id)) return;
+    if (entry.state !== 'done' || entry.action === 'on' || judged.has(entry.id)) return;
     judged.add(entry.id);
     checkConfirmation(entry, began);
   };

@@ -1,10 +1,26 @@
 /** Draws a scenario that consists of exercises. */
 import type { Prng } from '@holdfast/base';
-import { pick } from '@holdfast/world';
-import { EXERCISES } from '../exercises/exercises.ts';
+import { between, drawFrom, pick } from '@holdfast/world';
+import { clusterWiring } from '../cluster/fencing.ts';
+import { EXERCISES, INTERRUPTIBLE } from '../exercises/exercises.ts';
 import type { ClusterDesign, Scenario } from '../scenario/scenario.ts';
+import { drawStep } from './steps.ts';
 
 const DRAWS = 5;
+/** The faults that interrupt an exercise. None of them refers to a resource. */
+const FAULT_KINDS = [
+  'split',
+  'isolate',
+  'memberships',
+  'unplug',
+  'blackout',
+  'panic',
+  'freeze',
+  'crash-daemon',
+  'restart-daemon',
+  'disk-full',
+  'device',
+];
 
 /** `dependencies` has by far the most variants, so every scenario has it, unless `only` selects one exercise. */
 export function drawExercises(
@@ -28,5 +44,21 @@ export function drawExercises(
   };
   const drawn = Array.from({ length: DRAWS }, () => pick(random, Object.keys(EXERCISES)));
   const exercises = only === undefined ? [...new Set([...drawn, 'dependencies'])] : [only];
-  return { cluster, exercises, steps: [], lengthMs: 0 };
+  const exercise = only ?? pick(random, INTERRUPTIBLE);
+  if (!INTERRUPTIBLE.includes(exercise)) return { cluster, exercises, steps: [], lengthMs: 0 };
+  const interruption = {
+    exercise,
+    afterMs: drawFrom(random, [2000, 15_000], [10_000, 40_000], [30_000, 150_000]),
+  };
+  const lengthMs = between(random, 20_000, 60_000);
+  const drawing = { random, cluster, wiring: clusterWiring(cluster) };
+  const steps = Array.from({ length: between(random, 1, 6) }, (_, index) =>
+    drawStep(
+      drawing,
+      pick(random, FAULT_KINDS),
+      between(random, 0, index === 0 ? 1000 : lengthMs - 1),
+      '@dc',
+    ),
+  );
+  return { cluster, exercises, interruption, steps, lengthMs };
 }

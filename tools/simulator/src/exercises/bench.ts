@@ -1,13 +1,11 @@
 /** The means with which an exercise drives a cluster and compares the outcome with its expectations. */
 import type { Prng } from '@holdfast/base';
-import { changeChild, cibConfigurationElement } from '@holdfast/cib';
 import type { OperatorAnswer, OperatorRequest } from '@holdfast/controller';
 import type { QuorumAsk } from '@holdfast/quorum';
 import { type Host, pick, type World, type WorldEvent, type WorldEventKind } from '@holdfast/world';
 import { activityProblem } from '../checks/converged.ts';
-import { cibElement } from '../cluster/cib.ts';
 import type { EditOptions } from '../run/operator.ts';
-import type { CibEdit } from '../steps/cib-edits.ts';
+import { type CibEdit, replaceWithDesign } from '../steps/cib-edits.ts';
 import type { Stage } from '../steps/step-kind.ts';
 import { ControlledAgents } from './controlled-agents.ts';
 
@@ -15,6 +13,9 @@ export type Exercise = (bench: Bench) => void;
 
 /** Ends an exercise after a check has reported a violation. */
 export class ExerciseFailure extends Error {}
+
+/** Ends an exercise so that random faults can act on its state. */
+class Interruption extends Error {}
 
 /** Enough for a monitor, several slow calculations of the scheduler, and a few operations. */
 export const REACTION_MS = 25_000;
@@ -34,7 +35,8 @@ export class Bench {
   /** The nodes that may be fenced or reset. */
   readonly expendable: Set<string>;
   readonly #name: string;
-  #isOver = false;
+  #phase: 'running' | 'interrupted' | 'over' = 'running';
+  #interruptAt = Infinity;
 
   constructor(stage: Stage, name: string, expendable: Set<string>) {
     this.stage = stage;
@@ -50,11 +52,36 @@ export class Bench {
     });
   }
 
-  /** Listens until the exercise ends. */
+  /** Listens until the exercise ends or is interrupted. */
   on<Kind extends WorldEventKind>(kind: Kind, listener: (event: WorldEvent<Kind>) => void): void {
     this.world.on(kind, (event) => {
-      if (!this.#isOver) listener(event);
+      if (this.#phase === 'running') listener(event);
     });
+  }
+
+  /** Listens also during the faults that follow an interruption. */
+  always<Kind extends WorldEventKind>(
+    kind: Kind,
+    listener: (event: WorldEvent<Kind>) => void,
+  ): void {
+    this.world.on(kind, (event) => {
+      if (this.#phase !== 'over') listener(event);
+    });
+  }
+
+  /** Runs the exercise for at most this long. Afterward, only the listeners of `always` remain. */
+  interrupt(exercise: Exercise, afterMs: number): void {
+    this.#interruptAt = this.world.now() + afterMs;
+    try {
+      exercise(this);
+    } catch (cause) {
+      if (!(cause instanceof Interruption)) throw cause;
+    }
+    this.#phase = 'interrupted';
+  }
+
+  isRunning(): boolean {
+    return this.#phase === 'running';
   }
 
   /** Returns a list to which all further events of this kind are added. */
@@ -65,17 +92,19 @@ export class Bench {
   }
 
   end(): void {
-    this.#isOver = true;
+    this.#phase = 'over';
   }
 
   expect(isMet: boolean, what: string, checker: string = this.#name): void {
     if (isMet) return;
     this.world.report(checker, `expected that ${what}`);
-    throw new ExerciseFailure();
+    if (this.#phase !== 'interrupted') throw new ExerciseFailure();
   }
 
   run(lengthMs: number): void {
-    if (!this.world.run(lengthMs)) throw new ExerciseFailure();
+    if (!this.world.run(Math.min(lengthMs, this.#interruptAt - this.world.now())))
+      throw new ExerciseFailure();
+    if (this.world.now() >= this.#interruptAt) throw new Interruption();
   }
 
   /** Advances time until the condition is met. Returns false if the limit is reached first. */
@@ -177,12 +206,9 @@ export class Bench {
 
   restoreConfiguration(): void {
     const { world, cluster } = this.stage;
-    const designed = cibConfigurationElement(cibElement(cluster));
-    this.commit(
-      'restore the designed configuration',
-      [(cib) => changeChild(cib, 'configuration', () => designed)],
-      { isReplacement: true },
-    );
+    this.commit('restore the designed configuration', [replaceWithDesign(cluster)], {
+      isReplacement: true,
+    });
     this.settle();
     for (const { name, services } of world.hosts)
       this.expect(services.active().length === 0, `the deleted services stop on ${name}`);

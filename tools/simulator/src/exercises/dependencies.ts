@@ -23,6 +23,13 @@ export function dependencies(bench: Bench): void {
   bench.on('operation-started', ({ op }) => {
     if (current !== undefined) checkOrder(bench, current, op);
   });
+  // Under faults, a node cannot know the state of the others, but the order on each node still holds.
+  bench.always('operation-started', ({ node, op: { resource, task } }) => {
+    const { services } = bench.world.host(node);
+    for (const [first, then] of current?.ordered ?? [])
+      if (task === 'stop' && resource === first && services.get(first) !== undefined)
+        bench.expect(services.get(then) === undefined, `${then} stops before ${first}`, 'order');
+  });
   for (let count = 0; count < WORKLOADS_PER_RUN; count += 1) {
     const [name, workload] = pick(bench.random, Object.entries(WORKLOADS));
     current = workload;

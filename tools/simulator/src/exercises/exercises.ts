@@ -2,6 +2,8 @@
  * An exercise uses one feature of a healthy cluster, with random nodes, settings and timing. Under arbitrary faults,
  * almost any delay or omission can be correct. An exercise knows every fault, so it can expect a result by a deadline.
  */
+import { between } from '@holdfast/world';
+import type { Scenario } from '../scenario/scenario.ts';
 import type { Stage } from '../steps/step-kind.ts';
 import { alerts, commitConfirmed, locations, secrets } from './administration.ts';
 import { Bench, type Exercise, ExerciseFailure } from './bench.ts';
@@ -52,24 +54,46 @@ export const EXERCISES: Readonly<Record<string, Exercise>> = {
   'commit-confirmed': commitConfirmed,
 };
 
+/** The final repair does not restore corosync.conf. */
+export const INTERRUPTIBLE: readonly string[] = Object.keys(EXERCISES).filter(
+  (name) => name !== 'node-list',
+);
+
 /** Runs the exercises in order. They add the nodes that may be fenced to `expendable`. Returns false after a violation. */
 export function runExercises(
   stage: Stage,
-  names: readonly string[],
+  { exercises = [], interruption, lengthMs }: Scenario,
   expendable: Set<string>,
 ): boolean {
   try {
-    for (const name of names) {
+    for (const name of exercises) {
       stage.world.log('world', `the exercise ${name} begins`);
       const bench = new Bench(stage, name, expendable);
       EXERCISES[name]?.(bench);
       restore(bench);
     }
+    if (interruption === undefined) return true;
+    const { exercise: name, afterMs } = interruption;
+    stage.world.log('world', `the exercise ${name} begins, and is interrupted after ${afterMs} ms`);
+    const bench = new Bench(stage, name, expendable);
+    bench.interrupt(EXERCISES[name] as Exercise, afterMs);
+    exposeToFaults(bench, lengthMs);
     return true;
   } catch (cause) {
     if (cause instanceof ExerciseFailure) return false;
     throw cause;
   }
+}
+
+/** A held operation ends at some time during the faults. */
+function exposeToFaults(bench: Bench, lengthMs: number): void {
+  const { world, random, agents } = bench;
+  world.queue.after(between(random, 0, lengthMs), () => {
+    agents.release();
+  });
+  world.queue.after(lengthMs, () => {
+    bench.end();
+  });
 }
 
 function restore(bench: Bench): void {

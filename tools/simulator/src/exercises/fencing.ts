@@ -23,12 +23,14 @@ function addFabric(bench: Bench): ReadonlySet<string> {
   world.devices.models.set(FABRIC, (caller, { action, target }) => {
     if (action === 'on') {
       bench.expect(
-        caller === target && !admitted.has(target),
+        caller === target && !(admitted.has(target) && bench.isRunning()),
         `${target} unfences itself, and only once`,
       );
       admitted.add(target);
     }
     if (action === 'off') admitted.delete(target);
+    if (action === 'off' && !bench.isRunning())
+      stage.waivers.waive('one-owner', `${target} may keep running without its storage`);
     return { code: action === 'status' && !admitted.has(target) ? 2 : 0, output: '' };
   });
   const isImplied = random.chance(1, 2);
@@ -37,7 +39,7 @@ function addFabric(bench: Bench): ReadonlySet<string> {
       world.host(node).daemon?.input({ kind: 'unfencing-agents', agents: ['fence_fabric'] });
   };
   for (const { name } of world.hosts) announce({ node: name });
-  bench.on('daemon-started', announce);
+  world.on('daemon-started', announce);
   const hosts = { pcmk_host_list: nodeNames(stage.cluster).join(' ') };
   const device = fenceDevice(
     FABRIC,
@@ -64,8 +66,16 @@ function addFabric(bench: Bench): ReadonlySet<string> {
 export function unfencing(bench: Bench): void {
   const { one, other } = bench;
   const admitted = addFabric(bench);
-  bench.on('operation-started', ({ node, op }) => {
-    if (op.resource === A && op.task === 'start')
+  // A daemon that is cut off while it runs cannot know that until it rejoins.
+  const unaware = new Set<string>();
+  bench.always('daemon-started', ({ node }) => unaware.delete(node));
+  bench.always('stepped', ({ node }) => admitted.has(node) && unaware.add(node));
+  bench.always(
+    'membership',
+    ({ node, membership }) => membership.members.length > 1 && unaware.delete(node),
+  );
+  bench.always('operation-started', ({ node, op }) => {
+    if (op.resource === A && op.task === 'start' && !unaware.has(node))
       bench.expect(admitted.has(node), `${node} is unfenced before a start`);
   });
   bench.configure('add a service', put(service(A)), prefer(A, other));

@@ -97,7 +97,7 @@ export function safeMode(bench: Bench): void {
     reason: 'it crashed',
     retryAfterMs: milliseconds(end === 'retry' ? 100_000 : 900_000),
   };
-  bench.on('daemon-started', () => (one.disk.safeMode = undefined));
+  bench.always('daemon-started', () => (one.disk.safeMode = undefined));
   const [since, started] = [world.now(), bench.collect('operation-started')];
   if (!bench.restart(one)) return;
   const isPassive = (): boolean => started.every(({ node }) => node !== one.name);

@@ -5,7 +5,7 @@
 import { cibConfigurationElement, sameXml } from '@holdfast/cib';
 import type { Host } from '@holdfast/world';
 import { TICKET } from '../scenario/scenario.ts';
-import { restoreDesign } from '../steps/cib-edits.ts';
+import { replaceWithDesign, restoreDesign } from '../steps/cib-edits.ts';
 import type { Stage } from '../steps/step-kind.ts';
 import { ticketRequest } from '../steps/ticket-actions.ts';
 import { lastVoteCount } from '@holdfast/controller';
@@ -72,7 +72,9 @@ export class Repairs {
     const host = world.hosts.find(isReady);
     const current = host?.daemon?.node.controller.store.root;
     if (host === undefined || current === undefined) return;
-    const restore = restoreDesign(cluster);
+    // A design without resources is used by exercises, which change every part of the configuration.
+    const restore =
+      cluster.resources.length === 0 ? replaceWithDesign(cluster) : restoreDesign(cluster);
     if (!sameXml(cibConfigurationElement(restore(current)), cibConfigurationElement(current))) {
       operator.edit(host, 'restore the designed configuration', restore, { isReplacement: true });
       return;

@@ -163,10 +163,10 @@ class Run {
   }
 
   #exercise(): boolean {
-    const { exercises } = this.#scenario;
-    if (exercises === undefined) return true;
+    const { exercises, interruption } = this.#scenario;
+    if ((exercises ?? interruption) === undefined) return true;
     this.#availability.onExercises();
-    return runExercises(this.stage, exercises, this.fencing.requested);
+    return runExercises(this.stage, this.#scenario, this.fencing.requested);
   }
 
   #recoverUnattended(): void {

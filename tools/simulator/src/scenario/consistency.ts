@@ -109,10 +109,11 @@ export function findInconsistency(scenario: Scenario): string | undefined {
 type Problems = Iterable<string | undefined>;
 
 function* problemsOf(scenario: Scenario): Problems {
-  const { exercises = [], cluster } = scenario;
-  if (exercises.length === 0 && cluster.resources.length === 0)
+  const { exercises = [], interruption, cluster } = scenario;
+  const hasExercises = exercises.length > 0 || interruption !== undefined;
+  if (!hasExercises && cluster.resources.length === 0)
     yield 'cluster/resources is empty; add a resource or an exercise';
-  if (exercises.length > 0 && cluster.resources.length > 0)
+  if (hasExercises && cluster.resources.length > 0)
     yield 'cluster/resources is not empty, but exercises add their own resources; remove the resources or the exercises';
   yield* clusterProblems(scenario.cluster);
   yield* resourceProblems(scenario.cluster);

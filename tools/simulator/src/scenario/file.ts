@@ -1,7 +1,7 @@
 /** Reads and writes scenario files. */
 import { fail, ok, type Result } from '@holdfast/base';
 import { Ajv, type ErrorObject, type ValidateFunction } from 'ajv';
-import { EXERCISES } from '../exercises/exercises.ts';
+import { EXERCISES, INTERRUPTIBLE } from '../exercises/exercises.ts';
 import type { Edit } from '../mutants/mutation.ts';
 import { STEP_KINDS } from '../steps/kinds.ts';
 import { findInconsistency, SELECTORS } from './consistency.ts';
@@ -128,6 +128,7 @@ const SCHEMA = object(
       oneOf: [object({ file: TEXT, find: TEXT, replace: TEXT }), object({ logged: TEXT })],
     },
     exercises: { type: 'array', uniqueItems: true, items: { enum: Object.keys(EXERCISES) } },
+    interruption: object({ exercise: { enum: INTERRUPTIBLE }, afterMs: TIME }),
   },
 );
 

@@ -163,6 +163,8 @@ export type Scenario = {
   readonly cluster: ClusterDesign;
   /** The names of the exercises that run before the steps. They add their own resources. */
   readonly exercises?: readonly string[];
+  /** A further exercise, which is abandoned after this time. The steps then act on the state that it has reached. */
+  readonly interruption?: { readonly exercise: string; readonly afterMs: number };
   readonly steps: readonly Step[];
   /** The time from the first settled state until all faults are repaired. */
   readonly lengthMs: number;

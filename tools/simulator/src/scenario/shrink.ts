@@ -55,6 +55,8 @@ function unaimed(scenario: Scenario): readonly Scenario[] {
 
 function* withFewerExercises(scenario: Scenario): Iterable<Scenario> {
   const { exercises = [] } = scenario;
+  if (scenario.interruption !== undefined)
+    yield { ...without(scenario, 'interruption'), steps: [] };
   for (const name of exercises)
     yield { ...scenario, exercises: exercises.filter((each) => each !== name) };
 }

@@ -9,8 +9,9 @@ import {
   withAttributes,
   withChildren,
   type XmlElement,
+  cibConfigurationElement,
 } from '@holdfast/cib';
-import { constraintsElement, resourcesElement } from '../cluster/cib.ts';
+import { cibElement, constraintsElement, resourcesElement } from '../cluster/cib.ts';
 import { type ClusterDesign, nodeNames } from '../scenario/scenario.ts';
 import { FENCE_CONSTRAINT_ID } from '../volume/constraint.ts';
 
@@ -66,6 +67,12 @@ export function renamePrimitive(from: string, to: string): CibEdit {
     ),
   );
   return (cib) => dropIn(renameIn(cib));
+}
+
+/** Replaces the whole configuration with the designed one. */
+export function replaceWithDesign(cluster: ClusterDesign): CibEdit {
+  const designed = cibConfigurationElement(cibElement(cluster));
+  return (cib) => changeChild(cib, 'configuration', () => designed);
 }
 
 /** Undoes every change that keeps a resource from running. The changes that the durability check tracks remain. */

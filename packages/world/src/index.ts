@@ -13,6 +13,7 @@ export {
   DEVICE_BEHAVIORS,
   type DeviceBehavior,
   type DeviceBehaviorName,
+  type ModelReply,
 } from './hardware/devices.ts';
 export { GOOD_PATH, type PathQuality } from './hardware/network.ts';
 export type { Daemon } from './host/daemon.ts';

@@ -48,6 +48,9 @@ export type DeviceBehaviorName = keyof typeof DEVICE_BEHAVIORS;
 
 export type DeviceReply = { readonly code: number; readonly output: string };
 
+/** A model responds after `afterMs`, or by default at once. */
+export type ModelReply = DeviceReply & { readonly afterMs?: number };
+
 /** A running fence agent. */
 export type DeviceCaller = {
   readonly node: string;
@@ -77,8 +80,10 @@ const LOAD_WATTS = 200;
 const SUCCESS: DeviceReply = { code: 0, output: '' };
 
 export class FenceDevices {
-  /** Models of the devices that switch no power, such as a storage fabric, by resource ID. */
-  readonly models = new Map<string, (caller: string, run: FenceAgentRun) => DeviceReply>();
+  /** Models of the devices that are not part of the wiring, such as a storage fabric, by resource ID. */
+  readonly models = new Map<string, (caller: string, run: FenceAgentRun) => ModelReply>();
+  /** The devices whose resources fail to start, whether or not the device responds. */
+  readonly failingResources = new Set<string>();
   readonly #context: Context;
   readonly #hardware: Hardware;
   readonly #network: Network;
@@ -108,12 +113,14 @@ export class FenceDevices {
   }
 
   heal(): void {
+    this.failingResources.clear();
     for (const controller of this.#controllers.values())
       Object.assign(controller, { behavior: GOOD, misreportsUntil: 0 });
   }
 
   /** Returns true if the start or monitor of the device's resource succeeds on the node. */
   isUsable(caller: string, device: string): boolean {
+    if (this.failingResources.has(device)) return false;
     return this.#plugsOf(device).every(({ controller }) => {
       const { result, ignoredPerMille } = this.#controller(controller).behavior;
       return (
@@ -135,12 +142,7 @@ export class FenceDevices {
     const name = (this.#plugsUsedBy(run)[0] ?? this.#plugsOf(run.device)[0])?.controller;
     if (name === undefined) {
       queue.after(1, () => {
-        reply(
-          this.models.get(run.device)?.(caller, run) ?? {
-            code: 1,
-            output: `${run.device} is not connected to anything`,
-          },
-        );
+        this.#runModel(caller, run, reply);
       });
       return;
     }
@@ -164,6 +166,18 @@ export class FenceDevices {
         reply(result);
       });
     });
+  }
+
+  #runModel(caller: string, run: FenceAgentRun, reply: DeviceCaller['reply']): void {
+    const result = this.models.get(run.device)?.(caller, run) ?? {
+      code: 1,
+      output: `${run.device} is not connected to anything`,
+    };
+    if (result.afterMs === undefined) reply(result);
+    else
+      this.#context.queue.after(result.afterMs, () => {
+        reply(result);
+      });
   }
 
   #execute(run: FenceAgentRun, { result }: DeviceBehavior): DeviceReply {

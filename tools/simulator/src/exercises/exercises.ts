@@ -17,6 +17,7 @@ import {
   ticketFencing,
   unfencing,
 } from './fencing.ts';
+import { FENCER_EXERCISES } from './fencer/exercises.ts';
 import { fenceSettings } from './fence-settings.ts';
 import { nodeList, safeMode, shutdownEscalation, shutdownLock } from './nodes.ts';
 import {
@@ -49,6 +50,7 @@ export const EXERCISES: Readonly<Record<string, Exercise>> = {
   'self-reset': selfReset,
   'fence-retries': fenceRetries,
   'fence-delays': fenceDelays,
+  ...FENCER_EXERCISES,
   'fence-settings': fenceSettings,
   'constant-changes': constantChanges,
   'commit-confirmed': commitConfirmed,

@@ -47,6 +47,7 @@ function addFabric(bench: Bench): ReadonlySet<string> {
     hosts,
     isImplied ? {} : { provides: 'unfencing' },
   );
+  const parent = pick(random, [undefined, 'group']);
   const level = newXmlElement('fencing-level', {
     id: `${one.name}-1`,
     target: one.name,
@@ -55,7 +56,7 @@ function addFabric(bench: Bench): ReadonlySet<string> {
   });
   bench.configure(
     'add a fabric device',
-    put(device),
+    put(parent === undefined ? device : newXmlElement(parent, { id: 'x-fabrics' }, [device])),
     put(level),
     putObject('fencing-topology', `${one.name}-2`),
   );
@@ -84,9 +85,18 @@ export function unfencing(bench: Bench): void {
   bench.eventually(`${one.name} is cut off`, () => !admitted.has(one.name), FAILOVER_MS);
   bench.settle();
   bench.throughout(`${one.name} stays cut off`, () => !admitted.has(one.name));
+  const isRefused = (): boolean =>
+    bench.request({ kind: 'fence', node: one.name, action: 'on' }).kind === 'fault';
+  bench.expect(isRefused(), 'an absent node cannot be unfenced');
+  bench.expendable.clear();
   bench.startAll();
   bench.configure(`move ${A}`, prefer(A, one));
   bench.expectOn(A, one);
+  bench.world.devices.models.set(FABRIC, (caller) => ({
+    code: Number(caller === one.name),
+    output: '',
+  }));
+  bench.expect(isRefused(), 'no other node takes over unfencing that has failed');
 }
 
 /** With `loss-policy=fence`, a revocation fences the owner, unless standby has stopped the service first. */

@@ -76,9 +76,35 @@ function failingResource(rack: Rack, bench: Bench): void {
   bench.expect(length === 5, `the start is tried five times, not ${length}`);
 }
 
+/** The last member may switch off its own outlet if it is meant to stay off. */
+function lastMemberOff(rack: Rack, bench: Bench): void {
+  const { first, target } = rack;
+  if (bench.world.hosts.length > 2) return;
+  rack.install([[first]]);
+  bench.stop(bench.other);
+  bench.stage.operator.send(target, 'switch off the last member', rack.fence('off'));
+  rack.expectCall(first, 'off');
+  bench.run(1000);
+}
+
+/** A member that has lost quorum together with the executor does not take over. */
+function noTakeoverWithoutQuorum(rack: Rack, bench: Bench): void {
+  const { first } = rack;
+  if (bench.world.hosts.length !== 3) return;
+  first.parameters = { pcmk_delay_base: '10s' };
+  rack.install([[first]], prefer(first.id, bench.other));
+  rack.loseTarget();
+  bench.expendable.add(bench.other.name);
+  bench.other.crashDaemon();
+  rack.expectNoCall(first, 'off');
+  bench.expect(!rack.hasLogged('fence-taken-over'), 'the operation is not taken over');
+}
+
 export const EXECUTOR_CASES: readonly FencerCase[] = [
   takeover,
   twoTargets,
   lastMember,
   failingResource,
+  lastMemberOff,
+  noTakeoverWithoutQuorum,
 ];

@@ -92,6 +92,21 @@ function afterFailedReboot(rack: Rack): void {
   rack.expectCall(first, 'on', 28_000, 30_000);
 }
 
+/** A damaged file of pending commands neither prevents a start nor switches anything. */
+function damagedFile(rack: Rack, bench: Bench): void {
+  const { first, target } = rack;
+  rack.install([[first]]);
+  bench.stop(target);
+  const incomplete = { target: target.name, device: first.id };
+  target.disk.powerOn = pick(bench.random, [
+    '[{"tar',
+    JSON.stringify({ pending: [null, incomplete] }),
+  ]);
+  bench.startAll();
+  bench.run(5000);
+  rack.expectCount(first, 'on', 0);
+}
+
 export const POWER_ON_CASES: readonly FencerCase[] = [
   repeatedOn,
   canceledOn,
@@ -99,4 +114,5 @@ export const POWER_ON_CASES: readonly FencerCase[] = [
   obsoleteOn,
   afterFailedReboot,
   executorRestarts,
+  damagedFile,
 ];

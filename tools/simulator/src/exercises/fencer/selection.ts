@@ -81,9 +81,20 @@ function trustedExitCode(rack: Rack, bench: Bench): void {
   bench.expect(first.calls('off')[0]?.plug === '4,5', 'the agent receives the mapped plugs');
 }
 
+/** A watchdog level cannot confirm the fencing of a node that has no watchdog. */
+function missingWatchdog(rack: Rack): void {
+  const { first, second } = rack;
+  first.agent = 'fence_watchdog';
+  rack.install([[first], [second]]);
+  rack.loseTarget();
+  rack.expectCall(second, 'off');
+  rack.expectReboot();
+}
+
 export const SELECTION_CASES: readonly FencerCase[] = [
   hostChecks,
   noSuitableDevice,
   heuristic,
   trustedExitCode,
+  missingWatchdog,
 ];

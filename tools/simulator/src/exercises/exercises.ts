@@ -56,9 +56,9 @@ export const EXERCISES: Readonly<Record<string, Exercise>> = {
   'commit-confirmed': commitConfirmed,
 };
 
-/** The final repair does not restore corosync.conf. */
+/** The final repair does not restore corosync.conf, and scripted fence devices are often miswired on purpose. */
 export const INTERRUPTIBLE: readonly string[] = Object.keys(EXERCISES).filter(
-  (name) => name !== 'node-list',
+  (name) => name !== 'node-list' && !(name in FENCER_EXERCISES),
 );
 
 /** Runs the exercises in order. They add the nodes that may be fenced to `expendable`. Returns false after a violation. */

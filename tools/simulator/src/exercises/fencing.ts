@@ -63,6 +63,17 @@ function addFabric(bench: Bench): ReadonlySet<string> {
   return admitted;
 }
 
+/** Makes both attempts of the fabric's next "on" fail. */
+function failNextUnfencing({ world: { devices } }: Bench): void {
+  const working = devices.models.get(FABRIC);
+  let attempts = 0;
+  devices.models.set(FABRIC, (caller, run) => {
+    if (run.action === 'on') attempts += 1;
+    const isFailing = run.action === 'on' && attempts <= 2;
+    return isFailing || working === undefined ? { code: 1, output: '' } : working(caller, run);
+  });
+}
+
 /** No service starts on a node without access to the storage, even if the node was cut off without a reboot. */
 export function unfencing(bench: Bench): void {
   const { one, other } = bench;
@@ -92,10 +103,7 @@ export function unfencing(bench: Bench): void {
   bench.startAll();
   bench.configure(`move ${A}`, prefer(A, one));
   bench.expectOn(A, one);
-  bench.world.devices.models.set(FABRIC, (caller) => ({
-    code: Number(caller === one.name),
-    output: '',
-  }));
+  failNextUnfencing(bench);
   bench.expect(isRefused(), 'no other node takes over unfencing that has failed');
 }
 

@@ -145,13 +145,13 @@ export default defineConfig(
   },
   {
     files: [
-      'packages/base/src/{digest,idle-collection,input-files,installation,processes,replace-file}.ts',
+      'packages/base/src/{data/digest,idle-collection,input-files,installation,processes,replace-file}.ts',
       'packages/ipmi/src/crypto.ts',
     ],
     rules: { 'no-restricted-imports': 'off', 'no-restricted-globals': 'off' },
   },
   {
-    files: ['packages/base/src/clock.ts'],
+    files: ['packages/base/src/time/clock.ts'],
     rules: {
       'no-restricted-imports': 'off',
       'no-restricted-globals': 'off',

@@ -43,7 +43,7 @@ module.exports = {
       from: {
         path: `^packages/(${PURE.join('|')})/src/`,
         pathNot:
-          '^packages/(base/src/(clock|digest|idle-collection|input-files|installation|processes|replace-file)|ipmi/src/(crypto|udp)|agent/src/(process|trace-file))\\.ts$',
+          '^packages/(base/src/(time/clock|data/digest|idle-collection|input-files|installation|processes|replace-file)|ipmi/src/(crypto|udp)|agent/src/(process|trace-file))\\.ts$',
       },
       to: { dependencyTypes: ['core'] },
     },

@@ -52,8 +52,8 @@ void t.test('a missing function and a different call order are detected', async 
   ]);
   const trace = await traceCalls([
     ...walk,
-    { name: 'parseScore', file: 'base/src/score.ts' },
-    { name: 'formatScore', file: 'base/src/score.ts' },
+    { name: 'parseScore', file: 'base/src/values/score.ts' },
+    { name: 'formatScore', file: 'base/src/values/score.ts' },
   ]);
   t.teardown(trace.end);
   t.same(trace.missing, [`noSuch in ${file}`]);

@@ -5,12 +5,12 @@ export {
   type ServiceClass,
   SYSTEMD_UNIT_TYPES,
   systemdUnitName,
-} from './agent-name.ts';
-export { assert, InvariantError, assertNever } from './assert.ts';
-export { concatBytes } from './bytes.ts';
-export { type ClockSources, monotonicClock, monotonicNow, wallClockNow } from './clock.ts';
-export { md5, sha256 } from './digest.ts';
-export { formatDuration, parseDuration, parseDurationLeniently } from './duration.ts';
+} from './values/agent-name.ts';
+export { assert, InvariantError, assertNever } from './errors/assert.ts';
+export { concatBytes } from './data/bytes.ts';
+export { type ClockSources, monotonicClock, monotonicNow, wallClockNow } from './time/clock.ts';
+export { md5, sha256 } from './data/digest.ts';
+export { formatDuration, parseDuration, parseDurationLeniently } from './time/duration.ts';
 export {
   type CallId,
   callId,
@@ -21,23 +21,23 @@ export {
   type ResourceId,
   resourceId,
   sameNodeName,
-} from './ids.ts';
+} from './values/ids.ts';
 export {
   CONFIGURATION_ID_RULE,
   isConfigurationId,
   isSecretFileName,
   isXmlName,
   resourceFileName,
-} from './names.ts';
-export { ownValue } from './own-value.ts';
-export { LOG_EVENTS, type LogEvent } from './log-events.ts';
-export type { LogFields } from './log-fields.ts';
-export { type Note, note, type LogSeverity } from './note.ts';
-export { explainOddCharacter, formatCodePoint } from './odd-character.ts';
-export { errorMessage, errorStack, isMissingFileError } from './error-text.ts';
-export { OCF, OCF_OPERATION_STATUS, ocfExitCodeText } from './ocf.ts';
-export { type Prng, prng } from './prng.ts';
-export { fail, ok, type Result } from './result.ts';
+} from './values/names.ts';
+export { ownValue } from './data/own-value.ts';
+export { LOG_EVENTS, type LogEvent } from './logging/log-events.ts';
+export type { LogFields } from './logging/log-fields.ts';
+export { type Note, note, type LogSeverity } from './logging/note.ts';
+export { explainOddCharacter, formatCodePoint } from './text/odd-character.ts';
+export { errorMessage, errorStack, isMissingFileError } from './errors/text.ts';
+export { OCF, OCF_OPERATION_STATUS, ocfExitCodeText } from './values/ocf.ts';
+export { type Prng, prng } from './data/prng.ts';
+export { fail, ok, type Result } from './errors/result.ts';
 export {
   addScores,
   formatScore,
@@ -47,7 +47,7 @@ export {
   score,
   type Score,
   ZERO_SCORE,
-} from './score.ts';
+} from './values/score.ts';
 export {
   isSecretName,
   maskSecretsInText,
@@ -57,12 +57,12 @@ export {
   redactSecretValues,
   SECRET_IN_FILE,
   SECRET_MASK,
-} from './secret.ts';
-export { appendItem } from './short-list.ts';
-export { listOf } from './name-list.ts';
-export { nearestWord } from './nearest-word.ts';
-export { parseJsonText } from './json-text.ts';
-export { decodeTextFile } from './text-encoding.ts';
+} from './logging/secret.ts';
+export { appendItem } from './data/short-list.ts';
+export { listOf } from './text/name-list.ts';
+export { nearestWord } from './text/nearest-word.ts';
+export { parseJsonText } from './text/json-text.ts';
+export { decodeTextFile } from './text/encoding.ts';
 export {
   instantAfter,
   earliestInstant,
@@ -73,15 +73,15 @@ export {
   milliseconds,
   type Milliseconds,
   timerDelayMs,
-} from './time.ts';
+} from './time/time.ts';
 export {
   formatHelpRows,
   formatProgramHelp,
   type HelpRow,
   type ProgramHelp,
   wrapHelpText,
-} from './program-help.ts';
+} from './text/program-help.ts';
 // The name used in version 0.1.0, which agents need for the type of `log`.
-export type { LogSeverity as Severity } from './note.ts';
-export { parseProcessStat } from './process-stat.ts';
-export { quoteShellWord, shellLine } from './shell-quoting.ts';
+export type { LogSeverity as Severity } from './logging/note.ts';
+export { parseProcessStat } from './text/process-stat.ts';
+export { quoteShellWord, shellLine } from './text/shell-quoting.ts';

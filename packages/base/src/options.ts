@@ -3,8 +3,8 @@
  * is a separate entry point so that importing `@holdfast/base` does not load commander.
  */
 import { Command, CommanderError, type ParseOptionsResult } from 'commander';
-import { fail, ok, type Result } from './result.ts';
-import { nearestWord } from './nearest-word.ts';
+import { fail, ok, type Result } from './errors/result.ts';
+import { nearestWord } from './text/nearest-word.ts';
 
 /** The value that an option takes: none, any text, one of a set of choices, or an integer in a range. */
 export type ProgramOptionKind =

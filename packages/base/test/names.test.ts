@@ -1,5 +1,5 @@
 import t from 'tap';
-import { isConfigurationId, resourceFileName } from '#src/names.js';
+import { isConfigurationId, resourceFileName } from '#src/values/names.js';
 
 void t.test('an ID is an XML name without a colon', (t) => {
   for (const id of ['büro', '数据库', 'हिंदी', 'a·b', '__proto__']) t.ok(isConfigurationId(id), id);

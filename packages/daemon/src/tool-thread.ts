@@ -2,7 +2,7 @@
 import { parentPort } from 'node:worker_threads';
 import { assert, errorStack, ok } from '@holdfast/base';
 import { CRM_EXIT, runTool, type ToolSteps, type ToolResult } from '@holdfast/pacemaker-tools';
-import { type CibReading, toolCibFor } from './api/cib-document.ts';
+import { type CibReading, toolCibFor } from './api/configuration/cib-document.ts';
 import { runRequestCheck } from './api/request-checks.ts';
 import type { ToolThreadInput, ToolThreadOutput } from './tools/worker.ts';
 

@@ -10,20 +10,20 @@ import {
 } from '@holdfast/cib';
 import type { MethodName, RpcFault } from '@holdfast/ipc';
 import t from 'tap';
-import { apiAccessRefusal } from '#src/api/access.js';
+import { apiAccessRefusal } from '#src/api/access/access.js';
 import {
   parseApiChange,
   parseConfiguration,
   readApiChange,
   readApiReplacement,
-} from '#src/api/changes.js';
+} from '#src/api/configuration/changes.js';
 import {
   attributeUpdateRefusal,
   nodeAttributeRefusal,
   nodePowerChangeRefusal,
   visibleAttributes,
-} from '#src/api/attribute-access.js';
-import { composeCib, type CibReading } from '#src/api/cib-document.js';
+} from '#src/api/access/attribute-access.js';
+import { composeCib, type CibReading } from '#src/api/configuration/cib-document.js';
 import { PAIR_CONF } from './support/pair-conf.js';
 import { readingOf } from './support/acl-reading.js';
 

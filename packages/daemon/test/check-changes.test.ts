@@ -2,8 +2,8 @@
 import { valueOf } from '@holdfast/base/test/value-of.js';
 import { cibConfigurationElement, parseXml, type XmlElement } from '@holdfast/cib';
 import t from 'tap';
-import type { ApiAccess } from '#src/api/access.js';
-import { checkChange } from '#src/api/check-changes.js';
+import type { ApiAccess } from '#src/api/access/access.js';
+import { checkChange } from '#src/api/configuration/check-changes.js';
 import { NodeDriver } from '#src/node/driver.js';
 import { checkInline, isCostlyToVerify, type RequestChecker } from '#src/api/request-checks.js';
 import { ToolWorker } from '#src/tools/worker.js';

@@ -2,8 +2,8 @@
 import { nodeName } from '@holdfast/base';
 import { firstChild, formatXml, newXmlElement, readCib } from '@holdfast/cib';
 import t from 'tap';
-import { unconfirmedCommitWarnings } from '#src/api/versions.js';
-import { toolCib, toolCibFor } from '#src/api/cib-document.js';
+import { unconfirmedCommitWarnings } from '#src/api/configuration/versions.js';
+import { toolCib, toolCibFor } from '#src/api/configuration/cib-document.js';
 
 const XML = `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/><nodes/>
 <resources><primitive id="d" class="stonith" type="x"><instance_attributes id="i">

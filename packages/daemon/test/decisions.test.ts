@@ -7,7 +7,7 @@ import { type Cib, formatXml, readCib, statusToXml } from '@holdfast/cib';
 import type { DecisionRecord } from '@holdfast/ipc';
 import { schedule } from '@holdfast/scheduler';
 import t, { type Test } from 'tap';
-import { decisionInputText } from '#src/api/cib-document.js';
+import { decisionInputText } from '#src/api/configuration/cib-document.js';
 import { DecisionFiles } from '#src/storage/decision-files.js';
 import { DecisionRecorder } from '#src/storage/decision-recorder.js';
 import { surplusDecisions } from '#src/storage/decision-retention.js';

@@ -1,7 +1,7 @@
 import { parseXml, readConfiguration } from '@holdfast/cib';
 import t from 'tap';
-import type { ApiAccess } from '#src/api/access.js';
-import { apiNodeStatistics } from '#src/api/node-statistics.js';
+import type { ApiAccess } from '#src/api/access/access.js';
+import { apiNodeStatistics } from '#src/api/status/node-statistics.js';
 import type { NodeDriver } from '#src/node/driver.js';
 
 function lagsOf(published: string, access: ApiAccess): unknown {

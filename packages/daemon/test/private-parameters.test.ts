@@ -1,8 +1,8 @@
 import { fail, ok } from '@holdfast/base';
 import { readCib } from '@holdfast/cib';
 import t from 'tap';
-import { apiSizeRefusal } from '#src/api/access.js';
-import { PrivateParameters } from '#src/api/private-parameters.js';
+import { apiSizeRefusal } from '#src/api/access/access.js';
+import { PrivateParameters } from '#src/api/access/private-parameters.js';
 
 const read =
   readCib(`<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/><nodes/><resources>

@@ -1,7 +1,7 @@
 import { valueOf } from '@holdfast/base/test/value-of.js';
 import { parseXml } from '@holdfast/cib';
 import t from 'tap';
-import { cibFaults } from '#src/api/cib-diagnostics.js';
+import { cibFaults } from '#src/api/configuration/cib-diagnostics.js';
 import { PAIR_CONF } from './support/pair-conf.js';
 
 void t.test('a ring address is not accepted as a service address', (t) => {

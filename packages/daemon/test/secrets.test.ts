@@ -1,6 +1,6 @@
 import { formatXml, maskCibSecrets, parseXml, type XmlElement } from '@holdfast/cib';
 import t from 'tap';
-import { maskMetadataSecrets, redactApiAnswer } from '#src/api/secrets.js';
+import { maskMetadataSecrets, redactApiAnswer } from '#src/api/access/secrets.js';
 
 void t.test('secret values are masked for read-only users', (t) => {
   const rows: readonly [string, boolean][] = [

@@ -1,7 +1,7 @@
 /** Tests that ACLs apply to tickets like any other part of the status section. */
 import { aclPermissionsFor } from '@holdfast/cib';
 import t from 'tap';
-import { ticketChangeRefusal } from '#src/api/ticket-access.js';
+import { ticketChangeRefusal } from '#src/api/access/ticket-access.js';
 import { readingOf } from './support/acl-reading.js';
 
 const GRANT = { ticket: 'A', values: { granted: 'true' }, user: 'ann' };

@@ -10,7 +10,7 @@ import { boot, cluster } from '@holdfast/node/test/support/cluster.js';
 import t, { type Test } from 'tap';
 import { pathsUnder } from '#src/config/paths.js';
 import type { NodeDriver } from '#src/node/driver.js';
-import { UserSockets } from '#src/api/user-sockets.js';
+import { UserSockets } from '#src/api/access/user-sockets.js';
 
 type Bench = {
   readonly sockets: UserSockets;

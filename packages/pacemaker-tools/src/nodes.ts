@@ -1,7 +1,7 @@
 /** Resolves the node that a call refers to (C5.4.1) and looks up nodes in the CIB. */
 import { sameNodeName } from '@holdfast/base';
 import type { Cib } from '@holdfast/cib';
-import { cibFileOf } from './cib-source.ts';
+import { cibFileOf } from './cib/source.ts';
 import type { ToolCall } from './call.ts';
 
 export type KnownNode = { readonly id: string; readonly name: string };

@@ -1,7 +1,7 @@
 /** Executes a call: finds the tool, parses its options and runs it. */
 import { parseDuration, type Result } from '@holdfast/base';
 import type { ToolCall, ToolResult, ToolSteps } from './call.ts';
-import { cibFileOf } from './cib-source.ts';
+import { cibFileOf } from './cib/source.ts';
 import { TOOLS } from './commands.ts';
 import { CRM_EXIT } from './exit-codes.ts';
 import { toolHelp } from './help.ts';

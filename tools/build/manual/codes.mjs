@@ -1,6 +1,6 @@
 // Generates the references of exit codes and log events.
-import { LOG_EVENTS } from '../../../packages/base/dist/log-events.js';
-import { OCF, ocfExitCodeText } from '../../../packages/base/dist/ocf.js';
+import { LOG_EVENTS } from '../../../packages/base/dist/logging/log-events.js';
+import { OCF, ocfExitCodeText } from '../../../packages/base/dist/values/ocf.js';
 import { CRM_EXIT_CODES } from '../../../packages/crm/dist/reference/crm-manual.js';
 import { HOLDFASTD_EXIT } from '../../../packages/daemon/dist/cli/exit.js';
 import { CRM_EXIT, toolExitCodeWords } from '../../../packages/pacemaker-tools/dist/exit-codes.js';

@@ -5,8 +5,8 @@ import { cibNodeAttributeFault } from '@holdfast/cib';
 import { attributesHere } from '@holdfast/controller';
 import type { AttributeRecord, RpcAttributeUpdate, RpcFault } from '@holdfast/ipc';
 import type { NodeMachine } from '@holdfast/node';
-import type { ApiAccess } from './access.ts';
-import type { CibReading } from './cib-document.ts';
+import type { ApiAccess } from './access/access.ts';
+import type { CibReading } from './configuration/cib-document.ts';
 import { isMemberReportAttribute } from '../members/reports.ts';
 import type { RequestChecker } from './request-checks.ts';
 

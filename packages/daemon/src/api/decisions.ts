@@ -2,9 +2,9 @@
 import { fail, ok, type Result } from '@holdfast/base';
 import { formatXml, newXmlElement, parseXml } from '@holdfast/cib';
 import type { Methods, RpcFault } from '@holdfast/ipc';
-import { type ApiAccess, apiAccessForCib } from './access.ts';
+import { type ApiAccess, apiAccessForCib } from './access/access.ts';
 import type { DecisionFiles } from '../storage/decision-files.ts';
-import type { PrivateParameters } from './private-parameters.ts';
+import type { PrivateParameters } from './access/private-parameters.ts';
 import type { RequestChecker } from './request-checks.ts';
 
 export type Viewer = {

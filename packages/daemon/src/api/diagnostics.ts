@@ -3,10 +3,10 @@ import { alertTimeoutMsMax } from '@holdfast/alerts';
 import { fail, type NodeName, ok, type Result, sameNodeName, wallClockNow } from '@holdfast/base';
 import { everyElement, type XmlElement } from '@holdfast/cib';
 import type { ClusterStatus, Methods, RpcFault } from '@holdfast/ipc';
-import type { ApiAccess } from './access.ts';
-import { composeCib, type CibReading } from './cib-document.ts';
+import type { ApiAccess } from './access/access.ts';
+import { composeCib, type CibReading } from './configuration/cib-document.ts';
 import type { NodeDriver } from '../node/driver.ts';
-import type { PrivateParameters } from './private-parameters.ts';
+import type { PrivateParameters } from './access/private-parameters.ts';
 import type { RequestChecker } from './request-checks.ts';
 import { cibSnapshot, dcWaitAt } from '@holdfast/controller';
 

@@ -23,16 +23,21 @@ import type { OperatorAnswer } from '@holdfast/controller';
 import type { Caller, Handler, MethodName, Methods, RpcFault } from '@holdfast/ipc';
 import { readNodeFenceRace, readNodeMachine, readNodeShutdown } from '@holdfast/node';
 import { type Runners, unitsAtBoot } from '@holdfast/runners';
-import { type ApiAccess, apiAccessOf, apiSizeRefusal, isRestrictedCaller } from './access.ts';
-import { parseApiChange } from './changes.ts';
+import {
+  type ApiAccess,
+  apiAccessOf,
+  apiSizeRefusal,
+  isRestrictedCaller,
+} from './access/access.ts';
+import { parseApiChange } from './configuration/changes.ts';
 import {
   changeApiConfiguration,
   replaceApiConfiguration,
   requestApiChange,
   setApiNodeAttribute,
-} from './commits.ts';
+} from './configuration/commits.ts';
 import { apiAttributes, attributeRequestOf } from './attributes.ts';
-import { apiCibHistory, apiCibVersion, seeLostConfigurations } from './versions.ts';
+import { apiCibHistory, apiCibVersion, seeLostConfigurations } from './configuration/versions.ts';
 import {
   apiAlertTest,
   apiResourceLog,
@@ -40,21 +45,21 @@ import {
   apiUnitWarnings,
   visibleClusterStatus,
 } from './diagnostics.ts';
-import { apiNodeDevices, apiNodeServing } from './node-facts.ts';
-import { apiNodeStatistics } from './node-statistics.ts';
+import { apiNodeDevices, apiNodeServing } from './status/node-facts.ts';
+import { apiNodeStatistics } from './status/node-statistics.ts';
 import { recordTransientOverride } from '../readiness/transient-overrides.ts';
-import { apiReadiness } from './readiness.ts';
+import { apiReadiness } from './status/readiness.ts';
 import { apiDecision } from './decisions.ts';
-import { verifyChange } from './check-changes.ts';
-import { composeCib } from './cib-document.ts';
+import { verifyChange } from './configuration/check-changes.ts';
+import { composeCib } from './configuration/cib-document.ts';
 import { directOperation } from './resource-run.ts';
-import { clusterStatus } from './cluster-status.ts';
+import { clusterStatus } from './status/cluster-status.ts';
 import { toApiFault } from './errors.ts';
-import { PrivateParameters } from './private-parameters.ts';
+import { PrivateParameters } from './access/private-parameters.ts';
 import { apiQuorumDevice, reloadCorosyncConf } from './quorum.ts';
 import { apiFenceHistory, apiFencingStatus, serveFenceDrill } from './fencing.ts';
-import { maskMetadataSecrets, redactApiAnswer } from './secrets.ts';
-import { apiRefusals, recordRefusal } from './rejected-changes.ts';
+import { maskMetadataSecrets, redactApiAnswer } from './access/secrets.ts';
+import { apiRefusals, recordRefusal } from './configuration/rejected-changes.ts';
 import { checkInline, type RequestChecker } from './request-checks.ts';
 import { ringTimeoutsFromConf } from '@holdfast/node-settings';
 import { readLogPart } from './log-part.ts';

@@ -7,15 +7,15 @@ import { attributeChangeFor } from '@holdfast/attributes';
 import type { Cib, XmlElement } from '@holdfast/cib';
 import type { MethodName, RpcFault } from '@holdfast/ipc';
 import { forecastFailover } from '@holdfast/readiness';
-import { type ApiAccess, apiAccessRefusal, visibleApiCib } from './access.ts';
-import { readApiChange, readApiReplacement, verifyApiChange } from './changes.ts';
+import { type ApiAccess, apiAccessRefusal, visibleApiCib } from './access/access.ts';
+import { readApiChange, readApiReplacement, verifyApiChange } from './configuration/changes.ts';
 import {
   attributeUpdateRefusal,
   nodeAttributeRefusal,
   visibleAttributes,
-} from './attribute-access.ts';
-import { composeCib, type CibReading, toolCibFor } from './cib-document.ts';
-import { ticketChangeRefusal } from './ticket-access.ts';
+} from './access/attribute-access.ts';
+import { composeCib, type CibReading, toolCibFor } from './configuration/cib-document.ts';
+import { ticketChangeRefusal } from './access/ticket-access.ts';
 
 const CHECKS = {
   accessRefusal: (

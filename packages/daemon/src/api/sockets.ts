@@ -4,10 +4,10 @@ import { type Handler, IpcError, serve, type Server, serveToolSocket } from '@ho
 import { apiHandler } from './handler.ts';
 import { HOLDFASTD_EXIT, type StartFault } from '../cli/exit.ts';
 import type { DaemonPaths } from '../config/paths.ts';
-import { PrivateParameters } from './private-parameters.ts';
+import { PrivateParameters } from './access/private-parameters.ts';
 import { ToolWorker } from '../tools/worker.ts';
 import { toolHandler } from '../tools/handler.ts';
-import { UserSockets } from './user-sockets.ts';
+import { UserSockets } from './access/user-sockets.ts';
 import { WebService } from '../web/service.ts';
 
 /** Opens all sockets. If one fails to open, the others are closed. */

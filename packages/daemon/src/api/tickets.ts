@@ -2,8 +2,8 @@
 import { fail, ok, type Result } from '@holdfast/base';
 import type { Methods, RpcFault } from '@holdfast/ipc';
 import type { NodeDriver } from '../node/driver.ts';
-import type { ApiAccess } from './access.ts';
-import type { CibReading } from './cib-document.ts';
+import type { ApiAccess } from './access/access.ts';
+import type { CibReading } from './configuration/cib-document.ts';
 import { toApiFault } from './errors.ts';
 import type { RequestChecker } from './request-checks.ts';
 

@@ -18,7 +18,7 @@ import type { DrbdGenerationsByResource } from '@holdfast/drbd';
 import type { AlertFailureRecord, Methods, RpcFault } from '@holdfast/ipc';
 import type { NodeInput, NodeMachine } from '@holdfast/node';
 import type { Runners, UnitWarning } from '@holdfast/runners';
-import { readLocalDrbdGenerations } from '../api/drbd-facts.ts';
+import { readLocalDrbdGenerations } from '../api/status/drbd-facts.ts';
 import type { AlertCaller } from '../node/alert-caller.ts';
 import type { DaemonLog } from '../process/log.ts';
 import { StandbyLog } from './standby-log.ts';

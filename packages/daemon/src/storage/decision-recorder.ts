@@ -1,7 +1,7 @@
 /** Records the DC's decisions on its disk, together with their input. */
 import { type Cib, formatCibVersion, lastCibChange, type XmlElement } from '@holdfast/cib';
 import { CONFIGURATION_CHANGED } from '@holdfast/controller';
-import { decisionInputText } from '../api/cib-document.ts';
+import { decisionInputText } from '../api/configuration/cib-document.ts';
 import type { DecisionFiles } from './decision-files.ts';
 import { DecisionCounter } from '../scheduler/decision-causes.ts';
 import type { ScheduledDecision, SchedulerWorker } from '../scheduler/worker.ts';

@@ -36,11 +36,11 @@ import {
   apiAccessOf,
   apiAccessRefusal,
   isRestrictedCaller,
-} from '../api/access.ts';
-import { composeCib, type CibReading, toolCibFor } from '../api/cib-document.ts';
+} from '../api/access/access.ts';
+import { composeCib, type CibReading, toolCibFor } from '../api/configuration/cib-document.ts';
 import { answerCrmStatus, CRM_STATUS_IN_SHELL, CRM_STATUS_PROGRAM } from './crm-status.ts';
 import type { NodeDriver } from '../node/driver.ts';
-import type { PrivateParameters } from '../api/private-parameters.ts';
+import type { PrivateParameters } from '../api/access/private-parameters.ts';
 import type { ToolWorker } from './worker.ts';
 
 type ToolParts = {

@@ -11,8 +11,8 @@ import {
   type ToolRequest,
   type ToolResult,
 } from '@holdfast/pacemaker-tools';
-import type { ApiAccess } from '../api/access.ts';
-import type { CibReading } from '../api/cib-document.ts';
+import type { ApiAccess } from '../api/access/access.ts';
+import type { CibReading } from '../api/configuration/cib-document.ts';
 import { type CheckName, type RequestChecker, requestChecker } from '../api/request-checks.ts';
 import { SCHEDULER_MEMORY } from '../scheduler/worker.ts';
 

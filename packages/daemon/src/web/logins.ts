@@ -1,7 +1,7 @@
 /** Issues, lists, checks and ends the sessions of the dashboard. */
 import { fail, note, type Note, ok, type Result, wallClockNow } from '@holdfast/base';
 import type { Caller, Methods, RpcFault, WebSessionRecord } from '@holdfast/ipc';
-import { isRestrictedCaller } from '../api/access.ts';
+import { isRestrictedCaller } from '../api/access/access.ts';
 import { type WebScreen, WebScreens } from './screens.ts';
 import { webRightsOf, type WebSession, WebSessions } from './sessions.ts';
 

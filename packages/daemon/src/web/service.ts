@@ -16,7 +16,7 @@ import {
   WEB_CERTIFICATE_RENEWED,
   type WebSettings,
 } from '@holdfast/web-settings';
-import { hostUserId } from '../api/host-accounts.ts';
+import { hostUserId } from '../api/access/host-accounts.ts';
 import type { DaemonPaths } from '../config/paths.ts';
 import type { NodeDriver } from '../node/driver.ts';
 import { WebLogins } from './logins.ts';

@@ -13,7 +13,7 @@ import {
   READING_METHODS,
   type RpcFault,
 } from '@holdfast/ipc';
-import { isRestrictedCaller } from '../api/access.ts';
+import { isRestrictedCaller } from '../api/access/access.ts';
 import type { CheckedSession, WebLogins } from './logins.ts';
 
 export type WebSocketParts = {

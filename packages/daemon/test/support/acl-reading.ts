@@ -1,6 +1,6 @@
 /** A two-node CIB in which the user ann has the given ACL rules. */
 import { readCib } from '@holdfast/cib';
-import type { CibReading } from '#src/api/cib-document.js';
+import type { CibReading } from '#src/api/configuration/cib-document.js';
 
 export const NODES = [1, 2].map((id) => `<node id="${id}" uname="ha${id}"/>`).join('');
 export const STATES = [1, 2]

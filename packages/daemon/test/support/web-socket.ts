@@ -3,7 +3,7 @@ import { dirname } from 'node:path';
 import { fail, ok } from '@holdfast/base';
 import { type Caller, type Client, connect, type Handler, serve } from '@holdfast/ipc';
 import type { Test } from 'tap';
-import { apiAccessRefusal } from '#src/api/access.js';
+import { apiAccessRefusal } from '#src/api/access/access.js';
 import { emptyCib } from '@holdfast/cib';
 import { WebLogins } from '#src/web/logins.js';
 import { webSocketHandler } from '#src/web/socket-handler.js';

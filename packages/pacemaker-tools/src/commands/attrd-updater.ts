@@ -2,7 +2,7 @@
 import { fail, ok, parseDurationLeniently, type Result } from '@holdfast/base';
 import { newXmlElement } from '@holdfast/cib';
 import type { RpcFault } from '@holdfast/ipc';
-import { ATTRIBUTE_WAIT_OPTION } from '../attribute-scope.ts';
+import { ATTRIBUTE_WAIT_OPTION } from '../attributes/scope.ts';
 import { ask, type ToolCall, type ToolResult, type ToolSteps } from '../call.ts';
 import { CRM_EXIT, toolExitCodeOfFault } from '../exit-codes.ts';
 import { findKnownNode, targetNodeName } from '../nodes.ts';
@@ -10,7 +10,7 @@ import type { ToolOptions } from '../options.ts';
 import { OUTPUT_OPTIONS } from '../output.ts';
 import { xmlResult } from '../pacemaker-result.ts';
 import { defineTool, toolFailure, toolSuccess } from '../tool.ts';
-import { changeTransient } from '../transient.ts';
+import { changeTransient } from '../attributes/transient.ts';
 
 const OPTIONS = {
   name: { spelled: '-n --name', value: 'NAME', help: 'attribute name' },

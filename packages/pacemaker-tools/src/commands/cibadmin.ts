@@ -12,13 +12,13 @@ import {
   type XmlElement,
 } from '@holdfast/cib';
 import type { ToolCall, ToolResult, ToolSteps } from '../call.ts';
-import { runCibadminOperation, cibadminFailure, upgradeCibSchema } from '../cib-operations.ts';
-import { readToolCib } from '../cib-source.ts';
+import { runCibadminOperation, cibadminFailure, upgradeCibSchema } from '../cib/operations.ts';
+import { readToolCib } from '../cib/source.ts';
 import { CRM_EXIT } from '../exit-codes.ts';
 import { isCibMember } from '../nodes.ts';
 import type { ToolOptions } from '../options.ts';
 import { defineTool, toolFailure, toolSuccess } from '../tool.ts';
-import { readXmlInput, XML_INPUT_OPTIONS } from '../xml-input.ts';
+import { readXmlInput, XML_INPUT_OPTIONS } from '../cib/xml-input.ts';
 
 const AS_USER = 'run cibadmin as the user whose ACLs should apply';
 

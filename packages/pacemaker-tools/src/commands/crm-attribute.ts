@@ -1,6 +1,6 @@
 /** `crm_attribute`: node attributes and cluster options (C5.6). */
-import { runCrmAttributeCommand } from '../attribute-command.ts';
-import { CRM_ATTRIBUTE_OPTIONS } from '../attribute-scope.ts';
+import { runCrmAttributeCommand } from '../attributes/command.ts';
+import { CRM_ATTRIBUTE_OPTIONS } from '../attributes/scope.ts';
 import { LIST_OPTIONS_OPTIONS, listOptions } from '../option-metadata.ts';
 import { defineTool } from '../tool.ts';
 

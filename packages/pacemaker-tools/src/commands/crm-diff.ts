@@ -13,7 +13,7 @@ import { ask, type ToolCall, type ToolResult, type ToolSteps } from '../call.ts'
 import { CRM_EXIT } from '../exit-codes.ts';
 import type { ToolOptions } from '../options.ts';
 import { defineTool, toolFailure, toolSuccess } from '../tool.ts';
-import { readInputFile } from '../xml-input.ts';
+import { readInputFile } from '../cib/xml-input.ts';
 
 const OPTIONS = {
   original: { spelled: '-o --original', value: 'FILE', help: 'the old CIB' },

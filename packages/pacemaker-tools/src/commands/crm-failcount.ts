@@ -2,12 +2,12 @@
 import { formatScore, parseDurationLeniently, score } from '@holdfast/base';
 import { type Cib, parseCibScore } from '@holdfast/cib';
 import { ask, type ToolCall } from '../call.ts';
-import { readToolCib } from '../cib-source.ts';
+import { readToolCib } from '../cib/source.ts';
 import { CRM_EXIT, toolExitCodeOfFault } from '../exit-codes.ts';
 import { findKnownNode, targetNodeName } from '../nodes.ts';
 import type { ToolOptions } from '../options.ts';
 import { defineTool, toolFailure, toolSuccess } from '../tool.ts';
-import { transientNames, transientValue } from '../transient.ts';
+import { transientNames, transientValue } from '../attributes/transient.ts';
 
 const OPTIONS = {
   query: { spelled: '-G --query --get-value', help: 'show the fail count' },

@@ -2,8 +2,8 @@
  * `crm_master`: the legacy name of `crm_attribute --promotion`. The score is permanent unless `-l reboot` is given
  * (C5.6.8).
  */
-import { runCrmAttributeCommand } from '../attribute-command.ts';
-import { CRM_ATTRIBUTE_OPTIONS, nodeAttributeSection } from '../attribute-scope.ts';
+import { runCrmAttributeCommand } from '../attributes/command.ts';
+import { CRM_ATTRIBUTE_OPTIONS, nodeAttributeSection } from '../attributes/scope.ts';
 import { defineTool } from '../tool.ts';
 
 export const crmMaster = defineTool({

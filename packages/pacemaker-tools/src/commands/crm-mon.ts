@@ -3,7 +3,7 @@ import { epochMs } from '@holdfast/base';
 import { formatXml, newXmlElement, parseDurationLeniently } from '@holdfast/cib';
 import { readClusterStatus } from '@holdfast/status';
 import { ask, type ToolCall, type ToolRepeat, type ToolResult, type ToolSteps } from '../call.ts';
-import { cibFileOf, readToolCib } from '../cib-source.ts';
+import { cibFileOf, readToolCib } from '../cib/source.ts';
 import { CRM_EXIT, toolExitCodeOfFault } from '../exit-codes.ts';
 import { type CrmMonFacts, type CrmMonView, liveCrmMonFacts } from '../monitor/facts.ts';
 import { crmMonPage } from '../monitor/html.ts';

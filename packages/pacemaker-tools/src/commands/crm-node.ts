@@ -1,7 +1,7 @@
 /** `crm_node`: shows the local node's identity and the cluster membership (C5.8.1). */
 import type { Cib } from '@holdfast/cib';
 import type { ToolCall, ToolResult, ToolSteps } from '../call.ts';
-import { readToolCib } from '../cib-source.ts';
+import { readToolCib } from '../cib/source.ts';
 import { CRM_EXIT } from '../exit-codes.ts';
 import { findKnownNode, isCibMember, targetNodeName } from '../nodes.ts';
 import type { ToolOptions } from '../options.ts';

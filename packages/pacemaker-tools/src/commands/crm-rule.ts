@@ -12,12 +12,12 @@ import {
   type RuleDateContext,
 } from '@holdfast/cib';
 import type { ToolCall, ToolResult } from '../call.ts';
-import { readToolCib } from '../cib-source.ts';
+import { readToolCib } from '../cib/source.ts';
 import { CRM_EXIT } from '../exit-codes.ts';
 import { OUTPUT_OPTIONS } from '../output.ts';
 import { xmlResult } from '../pacemaker-result.ts';
 import { defineTool, toolFailure } from '../tool.ts';
-import { readXmlInput, XML_INPUT_OPTIONS } from '../xml-input.ts';
+import { readXmlInput, XML_INPUT_OPTIONS } from '../cib/xml-input.ts';
 
 export const crmRule = defineTool({
   summary: 'check whether rules are in effect',

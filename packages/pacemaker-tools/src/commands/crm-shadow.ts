@@ -14,8 +14,8 @@ import {
   type XmlElement,
 } from '@holdfast/cib';
 import { ask, type ToolCall, type ToolResult, type ToolSteps } from '../call.ts';
-import { changeToolCib, storeCib } from '../change-cib.ts';
-import { readToolCib } from '../cib-source.ts';
+import { changeToolCib, storeCib } from '../cib/change-cib.ts';
+import { readToolCib } from '../cib/source.ts';
 import { CRM_EXIT } from '../exit-codes.ts';
 import type { ToolOptions } from '../options.ts';
 import { defineTool, toolFailure, toolSuccess } from '../tool.ts';

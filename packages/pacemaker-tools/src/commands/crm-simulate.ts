@@ -16,7 +16,7 @@ import {
 } from '@holdfast/scheduler';
 import { describePrimitiveStatus, primitivesOf, readClusterStatus } from '@holdfast/status';
 import type { ToolCall, ToolCib, ToolResult, ToolSteps } from '../call.ts';
-import { cibFileOf, readCibFile, readToolCib } from '../cib-source.ts';
+import { cibFileOf, readCibFile, readToolCib } from '../cib/source.ts';
 import { CRM_EXIT } from '../exit-codes.ts';
 import type { ToolOptions } from '../options.ts';
 import { OUTPUT_OPTIONS, writeToolOutput } from '../output.ts';

@@ -1,8 +1,12 @@
 /** `crm_standby`: queries and changes a node's `standby` attribute (C5.6.9). */
-import { runCrmAttributeCommand } from '../attribute-command.ts';
-import { CRM_ATTRIBUTE_OPTIONS, nodeAttributeSection, writtenSection } from '../attribute-scope.ts';
+import { runCrmAttributeCommand } from '../attributes/command.ts';
+import {
+  CRM_ATTRIBUTE_OPTIONS,
+  nodeAttributeSection,
+  writtenSection,
+} from '../attributes/scope.ts';
 import { CRM_EXIT } from '../exit-codes.ts';
-import { showCrmAttributes } from '../show-attributes.ts';
+import { showCrmAttributes } from '../attributes/show-attributes.ts';
 import { defineTool } from '../tool.ts';
 
 export const crmStandby = defineTool({

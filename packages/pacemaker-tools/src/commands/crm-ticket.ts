@@ -8,8 +8,8 @@ import {
   type XmlElement,
 } from '@holdfast/cib';
 import { ask, type ToolCall, type ToolCib, type ToolResult, type ToolSteps } from '../call.ts';
-import { storeCib } from '../change-cib.ts';
-import { cibFileOf, readToolCib } from '../cib-source.ts';
+import { storeCib } from '../cib/change-cib.ts';
+import { cibFileOf, readToolCib } from '../cib/source.ts';
 import { CRM_EXIT, toolExitCodeOfFault } from '../exit-codes.ts';
 import type { ToolOptions } from '../options.ts';
 import {

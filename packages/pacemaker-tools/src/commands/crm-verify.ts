@@ -3,13 +3,13 @@ import { fail, ok, type Result } from '@holdfast/base';
 import { type CibFault, describeCibFault, formatXml, type XmlElement } from '@holdfast/cib';
 import { cibFaultsWithArbitrator, verifyCibWithFencing } from '@holdfast/fencing';
 import { ask, type ToolCall, type ToolResult, type ToolSteps } from '../call.ts';
-import { readToolCib } from '../cib-source.ts';
+import { readToolCib } from '../cib/source.ts';
 import { CRM_EXIT } from '../exit-codes.ts';
 import type { ToolOptions } from '../options.ts';
 import { xmlResult } from '../pacemaker-result.ts';
 import { OUTPUT_OPTIONS } from '../output.ts';
 import { defineTool, toolFailure } from '../tool.ts';
-import { readXmlInput, XML_INPUT_OPTIONS } from '../xml-input.ts';
+import { readXmlInput, XML_INPUT_OPTIONS } from '../cib/xml-input.ts';
 
 const OPTIONS = {
   live: { spelled: '-L --live-check', help: 'check the live configuration' },

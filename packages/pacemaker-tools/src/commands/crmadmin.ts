@@ -1,7 +1,7 @@
 /** `crmadmin`: shows which node is the DC and whether a node's controller responds (C5.8.4). */
 import { type Cib, newXmlElement, type XmlElement } from '@holdfast/cib';
 import { ask, type ToolCall, type ToolResult, type ToolSteps } from '../call.ts';
-import { readToolCib } from '../cib-source.ts';
+import { readToolCib } from '../cib/source.ts';
 import { CRM_EXIT, toolExitCodeOfFault } from '../exit-codes.ts';
 import { pacemakerdElement } from '../monitor/xml.ts';
 import { findKnownNode } from '../nodes.ts';

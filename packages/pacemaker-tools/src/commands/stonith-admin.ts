@@ -2,21 +2,21 @@
 import { fail, ok, type Result } from '@holdfast/base';
 import { stonithAdminValidate } from '../agent-validation.ts';
 import type { ToolCall, ToolResult, ToolSteps } from '../call.ts';
-import { readToolCib } from '../cib-source.ts';
+import { readToolCib } from '../cib/source.ts';
 import { CRM_EXIT } from '../exit-codes.ts';
-import { fenceTimeLimit, stonithAdminConfirm, stonithAdminFence } from '../fence-commands.ts';
+import { fenceTimeLimit, stonithAdminConfirm, stonithAdminFence } from '../fence/commands.ts';
 import {
   stonithAdminCleanup,
   stonithAdminHistory,
   stonithAdminLastFenced,
-} from '../fence-history.ts';
+} from '../fence/history.ts';
 import {
   stonithAdminMetadata,
   stonithAdminQueryDevice,
   stonithAdminListTargets,
   stonithAdminListDevices,
   stonithAdminListInstalled,
-} from '../fence-devices.ts';
+} from '../fence/devices.ts';
 import type { ToolOptions } from '../options.ts';
 import { OUTPUT_OPTIONS } from '../output.ts';
 import { defineTool, toolFailure } from '../tool.ts';

@@ -1,7 +1,7 @@
 /** `--force-start` and related options, which run the agent on this node regardless of the cluster's state (C5.8.3). */
 import { agentActionResult, parameterOverrides } from '../agent-validation.ts';
 import { ask, type ToolResult } from '../call.ts';
-import { cibFileOf } from '../cib-source.ts';
+import { cibFileOf } from '../cib/source.ts';
 import { CRM_EXIT, toolExitCodeOfFault } from '../exit-codes.ts';
 import { toolFailure } from '../tool.ts';
 import { type CrmResourceInstances, readCrmResourceInstances } from './read.ts';

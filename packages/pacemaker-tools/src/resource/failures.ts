@@ -2,7 +2,7 @@
 import { fail, ok, parseDuration, type Result } from '@holdfast/base';
 import { type ClusterNode, everyResourcePart, topAncestorOf } from '@holdfast/status';
 import { ask, type ToolResult, type ToolSteps } from '../call.ts';
-import { cibFileOf } from '../cib-source.ts';
+import { cibFileOf } from '../cib/source.ts';
 import { CRM_EXIT, toolExitCodeOfFault } from '../exit-codes.ts';
 import { toolFailure, toolSuccess } from '../tool.ts';
 import { awaitCleanupProbes } from './probes.ts';

@@ -10,7 +10,7 @@ import {
 } from '@holdfast/cib';
 import { primitivesOf } from '@holdfast/status';
 import type { ToolCall, ToolResult, ToolSteps } from '../call.ts';
-import { changeToolCib } from '../change-cib.ts';
+import { changeToolCib } from '../cib/change-cib.ts';
 import { CRM_EXIT } from '../exit-codes.ts';
 import { toolFailure, toolSuccess } from '../tool.ts';
 import {

@@ -10,13 +10,13 @@ import {
 } from '@holdfast/cib';
 import { currentNode, instanceParameters } from '@holdfast/status';
 import type { ToolCall, ToolResult, ToolSteps } from '../call.ts';
-import { changeToolCib } from '../change-cib.ts';
+import { changeToolCib } from '../cib/change-cib.ts';
 import { CRM_EXIT } from '../exit-codes.ts';
 import {
   addCrmAttributePair,
   changeCrmAttributePairs,
   findCrmAttributePairs,
-} from '../nv-places.ts';
+} from '../attributes/nv-places.ts';
 import { xmlResult, xmlTextElement } from '../pacemaker-result.ts';
 import { toolFailure, toolSuccess } from '../tool.ts';
 import { colocatedDependents } from './dependents.ts';

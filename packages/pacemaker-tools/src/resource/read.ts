@@ -2,7 +2,7 @@
 import { epochMs, fail, ok, type Result } from '@holdfast/base';
 import { type Cluster, type ClusterResource, readClusterStatus } from '@holdfast/status';
 import type { ToolCib, ToolResult, ToolSteps } from '../call.ts';
-import { readToolCib } from '../cib-source.ts';
+import { readToolCib } from '../cib/source.ts';
 import { CRM_EXIT } from '../exit-codes.ts';
 import { toolFailure } from '../tool.ts';
 import { findCrmResourceInstances, crmResourceNotFound, type CrmResourceCall } from './verb.ts';

@@ -1,7 +1,7 @@
 /** `--delete`: removes a resource from the configuration. The cluster stops it if it is running. */
 import { ok, fail } from '@holdfast/base';
 import { withChildren, type XmlElement } from '@holdfast/cib';
-import { changeToolCib } from '../change-cib.ts';
+import { changeToolCib } from '../cib/change-cib.ts';
 import { CRM_EXIT } from '../exit-codes.ts';
 import { toolFailure, toolSuccess } from '../tool.ts';
 import {

@@ -7,7 +7,7 @@ import {
   topAncestorOf,
 } from '@holdfast/status';
 import { ask, type ToolCall, type ToolResult, type ToolSteps } from '../call.ts';
-import { cibFileOf } from '../cib-source.ts';
+import { cibFileOf } from '../cib/source.ts';
 import { CRM_EXIT } from '../exit-codes.ts';
 import { toolFailure, toolSuccess } from '../tool.ts';
 import { setRestartBan } from './locations.ts';

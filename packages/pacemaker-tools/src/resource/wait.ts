@@ -1,7 +1,7 @@
 /** `--wait`: waits until the cluster is idle. */
 import { fail, ok, parseDuration, type Result } from '@holdfast/base';
 import type { ToolCall, ToolResult } from '../call.ts';
-import { cibFileOf } from '../cib-source.ts';
+import { cibFileOf } from '../cib/source.ts';
 import { CRM_EXIT, toolExitCodeOfFault } from '../exit-codes.ts';
 import { toolFailure, toolSuccess } from '../tool.ts';
 import { awaitIdleCluster } from './idle.ts';

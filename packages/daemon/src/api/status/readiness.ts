@@ -1,0 +1,25 @@
+/** The socket method for failover readiness. */
+import type { FailoverReadiness } from '@holdfast/ipc';
+import { type DiagnosticsParts, readableObjects } from '../diagnostics.ts';
+
+const HIDDEN = 'the details require read access to the whole configuration';
+
+/** A cause may quote any part of the configuration, so a caller who cannot read all of it gets only the verdicts. */
+export async function apiReadiness(
+  parts: DiagnosticsParts,
+  waitMs: number | undefined,
+): Promise<FailoverReadiness> {
+  const readiness = await parts.world.readiness.current(waitMs);
+  if (parts.access.kind !== 'rules') return readiness;
+  const isReadable = await readableObjects(parts, ['configuration']);
+  if (isReadable(undefined)) return readiness;
+  return {
+    ...readiness,
+    nodes: readiness.nodes.map((each) => ({ ...each, moves: [], lost: [] })),
+    causes: readiness.causes.map((each) => ({
+      ...each,
+      ...{ subject: '', text: `${each.code} (${HIDDEN})`, fix: null, by: null },
+    })),
+    overrides: [],
+  };
+}

@@ -1,0 +1,111 @@
+/** Applies configuration changes to the cluster or to the file named by `CIB_file`. */
+import { fail, ok, type Result } from '@holdfast/base';
+import {
+  changedCibParts,
+  cibConfigurationElement,
+  formatCibVersion,
+  formatXml,
+  newXmlElement,
+  type XmlElement,
+} from '@holdfast/cib';
+import type { Receipt, RpcFault } from '@holdfast/ipc';
+import { ask, type ToolCall, type ToolCib, type ToolResult, type ToolSteps } from '../call.ts';
+import { cibFileOf, readToolCib } from './source.ts';
+import { CRM_EXIT, toolExitCodeOfFault } from '../exit-codes.ts';
+import { toolFailure } from '../tool.ts';
+import { warnAboutRecords } from './data-records.ts';
+
+/** Maximum number of attempts if a change conflicts with a concurrent update. */
+const ATTEMPTS = 10;
+
+/**
+ * Reads the CIB, applies `change`, stores the result and returns the outcome. `change` may be called several times.
+ * It receives a `<cib>` element; for the live CIB, only the configuration section is used.
+ */
+export function* changeToolCib<Value>(
+  call: ToolCall,
+  change: (root: XmlElement, cib: ToolCib) => Result<readonly [XmlElement, Value], ToolResult>,
+): ToolSteps<Result<Value, ToolResult>> {
+  for (let attempt = 1; ; attempt += 1) {
+    const read = yield* readToolCib(call);
+    if (!read.ok) return read;
+    const file = cibFileOf(call);
+    const before =
+      file === undefined && read.value.configuration !== undefined
+        ? newXmlElement('cib', {}, [read.value.configuration])
+        : read.value.root;
+    const made = change(before, read.value);
+    if (!made.ok) return made;
+    const [after, value] = made.value;
+    if (after === before) return ok(value);
+    const fault = yield* storeCib(call, { before, after });
+    if (fault === undefined) return ok(value);
+    if (fault.code !== CRM_EXIT.old || attempt >= ATTEMPTS) return fail(fault);
+  }
+}
+
+type CibVersions = { readonly before: XmlElement; readonly after: XmlElement };
+
+/**
+ * Sends only the changed parts, so that other clients can change other parts concurrently. Returns an error if another
+ * client has changed the same part.
+ */
+export function* storeCib(
+  call: ToolCall,
+  { before, after }: CibVersions,
+): ToolSteps<ToolResult | undefined> {
+  const file = cibFileOf(call);
+  if (file !== undefined) return yield* save(call, file, after);
+  const parts = changedCibParts({
+    before: cibConfigurationElement(before),
+    after: cibConfigurationElement(after),
+  });
+  const answer = yield* ask('cib.change', {
+    before: formatXml(parts.before),
+    after: formatXml(parts.after),
+    ...changeNote(call),
+  });
+  return failureOf(call, answer);
+}
+
+/**
+ * Replaces the CIB with `root`, provided that the CIB is still at the version that was read. Otherwise returns an
+ * error. The live CIB keeps its `validate-with` unless `schema` is given.
+ */
+export function* replaceCib(
+  call: ToolCall,
+  { cib }: ToolCib,
+  root: XmlElement,
+  schema?: string,
+): ToolSteps<ToolResult | undefined> {
+  const file = cibFileOf(call);
+  if (file !== undefined) return yield* save(call, file, root);
+  const base = formatCibVersion(cib.version);
+  const answer = yield* ask('cib.replace', {
+    base,
+    xml: formatXml(root),
+    ...(schema === undefined ? {} : { schema }),
+    ...changeNote(call),
+  });
+  return failureOf(call, answer);
+}
+
+/** Returns the note for the configuration history. The arguments are omitted because they may contain secrets. */
+function changeNote({ user, program }: ToolCall): {
+  readonly user: string;
+  readonly words: string;
+} {
+  return { user, words: program };
+}
+
+function failureOf(call: ToolCall, answer: Result<Receipt, RpcFault>): ToolResult | undefined {
+  if (!answer.ok) return toolFailure(call, toolExitCodeOfFault(answer.fault), answer.fault.message);
+  warnAboutRecords(call, answer.value.warnings);
+  return undefined;
+}
+
+function* save(call: ToolCall, path: string, root: XmlElement): ToolSteps<ToolResult | undefined> {
+  const written = yield* ask('file.write', { path, content: formatXml(root) });
+  if (written.ok) return undefined;
+  return toolFailure(call, CRM_EXIT.ioError, `could not write ${path}: ${written.fault}`);
+}

@@ -20,6 +20,8 @@ const peers = () =>
   missing({ root: true, packages: ['corosync', 'pacemaker-cli-utils'] }) || missingPacketFilter();
 const peersAndCases = () => peers() || missing({ cases: ['pacemaker'] });
 const pacemaker = () => peers() || missing({ packages: ['pacemaker', 'crmsh'] });
+const pacemakerLibrary = () =>
+  pacemaker() || missing({ packages: ['gcc', 'pkg-config', 'pacemaker-dev'] });
 const paf = () => pacemaker() || missing({ packages: ['resource-agents-paf'] });
 const newestPostgres = () => peers() || missing({ packages: ['postgresql-newest'] });
 const hosts =
@@ -82,7 +84,7 @@ const STEPS = [
   ['bench -- ring --check', peers],
   ['bench -- runtime --check', pacemaker],
   ['bench -- failover --check', pacemaker],
-  ['bench -- cib --check', pacemaker],
+  ['bench -- cib --check', pacemakerLibrary],
   ['bench -- postgres --check --rounds 1', paf],
 ].map(([name, needs]) => ({
   name,

@@ -8,8 +8,10 @@ export function describeCorosyncQuorumRules(
   nodes: readonly ConfNode[],
   quorum: Omit<EffectiveQuorumConf, 'self'>,
 ): readonly string[] {
-  const { expectedVotes, twoNode, waitForAll, lastManStanding, downscale } = quorum;
+  const { twoNode, waitForAll, lastManStanding, downscale } = quorum;
   const votes = nodes.map((node) => `${node.name} ${node.votes}`).join(', ');
+  const total = nodes.reduce((sum, node) => sum + node.votes, quorum.device?.votes ?? 0);
+  const expectedVotes = Math.max(quorum.expectedVotes, total);
   const needed = twoNode ? 1 : Math.floor(expectedVotes / 2) + 1;
   return [
     `votes: ${votes}; ${expectedVotes} expected, ${needed} needed for quorum`,
@@ -49,5 +51,7 @@ function tieBreakerRules({ autoTieBreaker }: Omit<EffectiveQuorumConf, 'self'>):
 function deviceRules({ device }: Omit<EffectiveQuorumConf, 'self'>): readonly string[] {
   if (device === undefined) return [];
   const wins = device.masterWins ? '; the partition that receives them has quorum' : '';
-  return [`device: ${device.votes} votes, cast for at most one partition${wins}`];
+  return [
+    `device: ${device.votes} ${device.votes === 1 ? 'vote' : 'votes'}, cast for at most one partition${wins}`,
+  ];
 }

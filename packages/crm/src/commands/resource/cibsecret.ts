@@ -88,6 +88,9 @@ async function distribute(
   const written = everywhere.ok ? everywhere : await writeSecretFiles(shell, place, value, true);
   if (!written.ok) return reportShellError(shell, written.fault, CRM_EXIT.unavailable);
   for (const fault of written.value)
-    printShellWarning(shell, `${fault}; run "cibsecret sync" when that node is back`);
+    printShellWarning(
+      shell,
+      `${place.parameter} of ${place.resource} was not copied: ${fault}; run "cibsecret sync" when that node is back`,
+    );
   return SHELL_EXIT_OK;
 }

@@ -1,5 +1,5 @@
 /** `crm resource secret`: stores a parameter value in files on the nodes instead of in the configuration. */
-import { SECRET_IN_FILE, isSecretFileName } from '@holdfast/base';
+import { SECRET_IN_FILE, isSecretFileName, shellLine } from '@holdfast/base';
 import type { XmlElement } from '@holdfast/cib';
 import { nvpairValue } from '@holdfast/crm-language';
 import {
@@ -203,7 +203,16 @@ async function forgetSecret(
     (cib) => setResourcePair(cib, resource, 'instance_attributes', pair),
     confirmImmediateEffects,
   );
-  return code === SHELL_EXIT_OK ? removeSecretFiles(shell, place) : code;
+  if (code !== SHELL_EXIT_OK) return code;
+  const removed = await removeSecretFiles(shell, place);
+  if (removed !== SHELL_EXIT_OK) {
+    const retry = shellLine('cibsecret', '-C', 'delete', resource, parameter);
+    printShellInfo(
+      shell,
+      `the configuration no longer uses the secret files; to delete the remaining ones, run: ${retry}`,
+    );
+  }
+  return removed;
 }
 
 export async function removeSecretFiles(

@@ -245,6 +245,7 @@ void t.test('a secret file that cannot be deleted is reported', async (t) => {
   rmSync(join(on('hatwo'), `${FILE}.sign`));
   mkdirSync(join(on('hatwo'), `${FILE}.sign`));
   t.equal(await shell.run('resource secret pdu delete community'), 1);
+  t.match(shell.said.err, /no longer uses .* cibsecret -C delete \S+ community/);
   t.match(shell.said.err, /could not delete the secret file: hatwo: .*community\.sign/);
   t.equal(statSync(join(on('haone'), FILE), { throwIfNoEntry: false }), undefined);
 });

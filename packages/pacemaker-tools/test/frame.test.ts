@@ -27,6 +27,8 @@ void t.test('cibsecret and crm_report run the shell only for a valid call', (t) 
     ['cibsecret set a b', CRM_EXIT.usage],
     ['crm_report -f 2026-1-5 -t now out', 'report --from 2026-01-05 --to 0s out.tar.gz'],
     ['crm_report -f 2026-1-5 9:00 out', CRM_EXIT.usage],
+    ['crm_report -f 9:3:0 out/', 'report --from 09:03:00 out/'],
+    ['crm_report -f 1.5h .', 'report --from 1.5h .'],
     ['crm_report -p pin', CRM_EXIT.unsupported],
   ] as const) {
     const { code, stdout } = callTool(line, {

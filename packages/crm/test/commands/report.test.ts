@@ -9,6 +9,7 @@ import {
   statSync,
   writeFileSync,
 } from 'node:fs';
+import { readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fail, ok } from '@holdfast/base';
@@ -189,4 +190,25 @@ void t.test('no file of a report contains an injected secret', async (t) => {
       files.some((file) => file.endsWith(name)),
       name,
     );
+});
+
+void t.test('the destination of a report may be a directory or a pipe', async (t) => {
+  const root = plantedHost(t);
+  const shell = await shellFor(await fakeDaemon(t), false, root);
+  const report = (path: string): Promise<number> =>
+    shell.runCommand('report', '--single-node', join(root, path));
+  for (const path of ['absent/report.tar.gz', 'absent/']) {
+    shell.said.err = '';
+    t.equal(await report(path), 1);
+    t.match(shell.said.err, /absent is not a directory; create it/);
+  }
+  t.equal(await report('etc'), 0);
+  t.match(shell.said.out, /\/etc\/crm-report-.*\.tar\.gz\n$/);
+
+  const pipe = join(root, 'pipe');
+  execFileSync('mkfifo', ['-m', '666', pipe]);
+  const [code, bytes] = await Promise.all([report('pipe'), readFile(pipe)]);
+  t.equal(code, 0);
+  t.match(execFileSync('tar', ['-tz'], { input: bytes, encoding: 'utf8' }), '0-overview.txt');
+  t.equal(statSync(pipe).mode & 0o777, 0o666, 'a special file keeps its mode');
 });

@@ -76,10 +76,11 @@ function reportArguments(options: Options, dest: string | undefined): readonly s
   if (options.has('directory')) words.push('--directory');
   if (dest === undefined) return words;
   const path = dest.startsWith('-') ? `./${dest}` : dest;
-  return [...words, options.has('directory') ? path : path.replace(/(\.tar\.gz)?$/, '.tar.gz')];
+  const isDirectory = options.has('directory') || /(^|\/)\.{0,2}$/.test(path);
+  return [...words, isDirectory ? path : path.replace(/(\.tar\.gz)?$/, '.tar.gz')];
 }
 
 /** The original accepts `now`, and fields without leading zeros, as in `2026-1-5 9:3:0`. */
 function shellTime(time: string): string {
-  return time === 'now' ? '0s' : time.replace(/(?<![\d.])\d\b/g, '0$&');
+  return time === 'now' ? '0s' : time.replace(/(?<=[-:])\d\b|(?<![\d.])\d(?=:)/g, '0$&');
 }

@@ -1,9 +1,10 @@
 /** Packs and unpacks report directories with the host's tar. */
-import { existsSync } from 'node:fs';
-import { chmod, mkdir, readdir, readFile, writeFile, cp } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { createReadStream, existsSync } from 'node:fs';
+import { mkdir, open, readdir, readFile, writeFile, cp } from 'node:fs/promises';
+import { dirname, join, resolve } from 'node:path';
 import { fail, ok, type Result } from '@holdfast/base';
 import { runHostProgram, runHostProgramWithInput } from '../../host/run-program.ts';
+import { catchHostFault } from '../../host/system-errors.ts';
 import type { ReportText } from './host-texts.ts';
 
 /** The file to read first. */
@@ -46,6 +47,23 @@ export async function unpackNodeReport(
   return ok(undefined);
 }
 
+/** Returns the path of the archive. If the destination is a directory, the archive gets its default name there. */
+export function archivePath(name: string, destination = '.'): Result<string, string> {
+  const isDirectory = destination.endsWith('/') || existsSync(`${destination}/`);
+  const file = resolve(destination, isDirectory ? `${name}.tar.gz` : '');
+  return existsSync(`${dirname(file)}/`)
+    ? ok(file)
+    : fail(`${dirname(file)} is not a directory; create it, or choose another destination`);
+}
+
+/** Returns the path of a report that is written as a new directory. */
+export function directoryPath(name: string, destination = name): Result<string, string> {
+  const directory = resolve(destination);
+  return existsSync(directory)
+    ? fail(`${directory} already exists; choose another name`)
+    : ok(directory);
+}
+
 /** Packs `parent/name` into `file`, with the overview as the first entry. */
 export async function packReport(
   parent: string,
@@ -53,11 +71,21 @@ export async function packReport(
   file: string,
 ): Promise<Result<void, string>> {
   const first = `${name}/${REPORT_OVERVIEW_FILE}`;
-  const words = ['-C', parent, '--owner=0', '--group=0', '-czf', file, first];
+  const packed = join(parent, `${name}.tar.gz`);
+  const words = ['-C', parent, '--owner=0', '--group=0', '-czf', packed, first];
   const { code, stderr } = await runHostProgram('tar', [...words, `--exclude=${first}`, name]);
-  if (code !== 0) return fail(`${file} cannot be written: ${stderr.trim()}`);
-  await chmod(file, 0o600);
-  return ok(undefined);
+  if (code !== 0) return fail(`the report cannot be packed: ${stderr.trim()}`);
+  return catchHostFault(async () => {
+    const output = await open(file, 'w', 0o600);
+    try {
+      // A device or a pipe, such as /dev/null, must keep its mode.
+      if ((await output.stat()).isFile()) await output.chmod(0o600);
+      await writeFile(output, createReadStream(packed));
+      return ok(undefined);
+    } finally {
+      await output.close();
+    }
+  });
 }
 
 /** Copies the report to a new directory that only its owner can read. */
@@ -66,8 +94,8 @@ export async function copyReport(
   name: string,
   directory: string,
 ): Promise<Result<void, string>> {
-  if (existsSync(directory)) return fail(`${directory} already exists; choose another name`);
-  await mkdir(directory, { recursive: true, mode: 0o700 });
+  await mkdir(dirname(directory), { recursive: true, mode: 0o700 });
+  await mkdir(directory, { mode: 0o700 });
   await cp(join(parent, name), directory, { recursive: true });
   return ok(undefined);
 }

@@ -2,7 +2,7 @@
 import { rmSync } from 'node:fs';
 import { mkdtemp, readFile } from 'node:fs/promises';
 import { hostname, tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { fail, type Result } from '@holdfast/base';
 import {
   type ClusterHost,
@@ -24,7 +24,9 @@ import {
 } from '../../core/shell.ts';
 import {
   REPORT_OVERVIEW_FILE,
+  archivePath,
   copyReport,
+  directoryPath,
   packReport,
   unpackNodeReport,
   writeReportTexts,
@@ -49,8 +51,8 @@ export type ReportRequest = {
 /** Generous timeout, because a node may have large logs and a slow disk. */
 const NODE_MS_MAX = 5 * 60_000;
 
-const AS_ARCHIVE = { suffix: '.tar.gz', save: packReport };
-const AS_DIRECTORY = { suffix: '', save: copyReport };
+const AS_ARCHIVE = { pathOf: archivePath, save: packReport };
+const AS_DIRECTORY = { pathOf: directoryPath, save: copyReport };
 
 export async function makeClusterReport(
   shell: CrmShell,
@@ -60,13 +62,15 @@ export async function makeClusterReport(
   if (!window.ok) return reportShellError(shell, window.fault, SHELL_EXIT_USAGE);
   const fault = await requestFault(shell, order);
   if (fault !== undefined) return reportShellError(shell, fault, SHELL_EXIT_USAGE);
-  const { suffix, save } = order.isDirectory ? AS_DIRECTORY : AS_ARCHIVE;
+  const { pathOf, save } = order.isDirectory ? AS_DIRECTORY : AS_ARCHIVE;
   const name = `crm-report-${stamp(shell.io.now())}`;
+  const path = pathOf(name, order.file);
+  if (!path.ok) return reportShellError(shell, path.fault);
   const parent = await mkdtemp(join(tmpdir(), 'holdfast-report-'));
   try {
     const others = await collect(shell, join(parent, name), order, window.value);
     const isPiped = order.file === '-';
-    const file = isPiped ? join(parent, 'report') : resolve(order.file ?? name + suffix);
+    const file = isPiped ? join(parent, 'report') : path.value;
     const packed = await save(parent, name, file);
     if (!packed.ok) return reportShellError(shell, packed.fault);
     if (isPiped) shell.io.outBytes(await readFile(file));

@@ -120,7 +120,6 @@ await compare('test/tsconfig.json', {
   references: references('test', importsBelow('test')),
 });
 projects.push('packages/web/browser', 'test');
-// `npx tap FILE` compiles with the options of the root project.
 await compare('tsconfig.json', {
   extends: './tsconfig.base.json',
   files: [],

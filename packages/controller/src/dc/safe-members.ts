@@ -127,9 +127,13 @@ function recordOtherOwners({ inactive, unpromoted }: SafeModeMember, instances: 
 
 /** A failed probe or an unfinished operation also makes a resource active, but does not rule out another node. */
 function showsOwner({ resource, ops }: ResourceHistory): boolean {
-  const last = ops.find(({ id }) => id === `${resource}_last_0`);
+  // The steps of a migration have their own entries, and do not replace the previous operation.
+  const latest = ops.filter(
+    ({ id, task }) => id === `${resource}_last_0` || task.startsWith('migrate_'),
+  );
+  if (latest.some(({ opStatus }) => opStatus === OCF_OPERATION_STATUS.pending)) return false;
+  const last = latest.sort((one, other) => one.callId - other.callId).at(-1);
   if (last === undefined) return ops.some(hasProbeFoundResource);
-  if (last.opStatus === OCF_OPERATION_STATUS.pending) return false;
   return (
     OWNER_TASKS.has(last.task) ||
     hasProbeFoundResource(last) ||

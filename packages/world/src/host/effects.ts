@@ -1,5 +1,6 @@
 /** Performs the effects of one daemon's state machine. */
 import { type CallId, epochMs, milliseconds, type Note } from '@holdfast/base';
+import { hasMemberBefore } from '@holdfast/controller';
 import { isSbdFenceDevice } from '@holdfast/fencing';
 import type { NodeEffect } from '@holdfast/node';
 import { schedule } from '@holdfast/scheduler';
@@ -42,7 +43,7 @@ const RETRANSMIT_MS = 1000;
 
 const HANDLERS: Handlers = {
   multicast: ({ payload, isSafe }, { daemon }) => {
-    daemon.ring.multicast(payload, isSafe);
+    daemon.ring.multicast(asSentByRelease(daemon, payload), isSafe);
   },
   'disk-prepare': writeToDisk,
   'disk-commit': writeToDisk,
@@ -131,6 +132,15 @@ const HANDLERS: Handlers = {
 
 export function performEffect(effect: NodeEffect, targets: EffectTargets): void {
   (HANDLERS[effect.kind] as (effect: NodeEffect, targets: EffectTargets) => void)(effect, targets);
+}
+
+/** Releases before 0.4.0 do not set `containsFaults` in their offers, which is how their peers recognize them. */
+function asSentByRelease({ settings }: Daemon, payload: Uint8Array): Uint8Array {
+  const protocol = settings.ring.protocol?.newest ?? Infinity;
+  if (!hasMemberBefore({ protocol }, '0.4.0')) return payload;
+  const text = new TextDecoder().decode(payload);
+  const older = text.replace('"containsFaults":true', '"containsFaults":null');
+  return older === text ? payload : new TextEncoder().encode(older);
 }
 
 function writeToDisk(work: Parameters<Disk['submit']>[0], { daemon, disk }: EffectTargets): void {

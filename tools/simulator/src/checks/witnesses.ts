@@ -4,7 +4,7 @@
  */
 import type { NodeId, NodeName } from '@holdfast/base';
 import { isCibNodeDown } from '@holdfast/cib';
-import type { ControllerState } from '@holdfast/controller';
+import { type ControllerState, hasMemberBefore } from '@holdfast/controller';
 import type { Daemon, Host, World } from '@holdfast/world';
 import { type ClusterDesign, lowersExpectedVotes } from '../scenario/scenario.ts';
 
@@ -101,6 +101,7 @@ class WitnessChecker {
     { offers }: JoiningView,
     { name }: Host,
   ): void {
+    if (hasMemberBefore(controller, '0.3.0')) return;
     const isDown = isCibNodeDown(controller.replica.nodes.get(name));
     if (!isDown && !this.#isNewlyListed(host, controller, name)) return;
     const witnesses = [...offers.values()].filter(({ testimony }) =>

@@ -1,13 +1,17 @@
 /** The agents of an exercise. They are quick unless the exercise holds an operation, and they record their runs. */
 import { milliseconds } from '@holdfast/base';
 import { type AgentRun, serviceModel, type World } from '@holdfast/world';
-import { EXERCISE_PRIMITIVES } from './elements.ts';
+import { EXERCISE_PRIMITIVES, SERVICE_AGENT, type Values } from './elements.ts';
 
 export type RecordedRun = AgentRun & { readonly at: number };
 
 const QUICK = serviceModel({ startMs: [[50, 700]], stopMs: [[50, 500]] });
 /** The timeout that every simulated systemd unit sets for itself. */
 export const UNIT_TIMEOUT_MS = milliseconds(150_000);
+
+/** An agent that can reload every parameter except `RESTART_PARAMETER`. */
+export const RELOADABLE_AGENT: Values = { ...SERVICE_AGENT, type: 'reloadable' };
+export const RESTART_PARAMETER = 'port';
 
 export class ControlledAgents {
   /** The runs of all operations that do not recur. */
@@ -19,6 +23,10 @@ export class ControlledAgents {
     const model = (started: AgentRun): void => {
       const run = { ...started, at: world.now() };
       const { resource, task, intervalMs, agent } = run.op;
+      if (agent.type === RELOADABLE_AGENT['type'])
+        run.exit = (rc): void => {
+          started.exit(rc, { restartParameters: [RESTART_PARAMETER] });
+        };
       if (intervalMs === 0) this.runs.push(run);
       if (agent.class === 'systemd') run.reportTimeout(UNIT_TIMEOUT_MS);
       if (this.#held === undefined && this.#awaited === `${resource} ${task}`) {

@@ -14,7 +14,8 @@ export const [A, B, C, FREE, INSTANCE, CLONE] = [
   'x-instance',
   'x-clone',
 ];
-export const EXERCISE_PRIMITIVES: readonly string[] = [A, B, C, FREE, INSTANCE];
+export const NON_ASCII = 'x-büro';
+export const EXERCISE_PRIMITIVES: readonly string[] = [A, B, C, FREE, INSTANCE, NON_ASCII];
 export const INSTANCE_LIMIT: OwnershipLimit = { active: Infinity, promoted: 1 };
 export const SERVICE_AGENT = { class: 'ocf', provider: 'holdfast', type: 'service' };
 export const MONITOR_MS = 5000;

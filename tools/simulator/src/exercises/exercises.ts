@@ -7,8 +7,16 @@ import type { Scenario } from '../scenario/scenario.ts';
 import type { Stage } from '../steps/step-kind.ts';
 import { alerts, commitConfirmed, locations, secrets } from './administration.ts';
 import { Bench, type Exercise, ExerciseFailure } from './bench.ts';
+import { concurrentChanges, largeConfiguration, partialRollback } from './changes.ts';
 import { dependencies } from './dependencies.ts';
-import { failureRetry, monitorFailures, retryBackoff, shortRuns } from './failures.ts';
+import {
+  failureRetry,
+  monitorFailures,
+  retryBackoff,
+  selectiveCleanup,
+  shortRuns,
+  toleratedFailures,
+} from './failures.ts';
 import {
   drills,
   fenceDelays,
@@ -19,9 +27,20 @@ import {
 } from './fencing.ts';
 import { FENCER_EXERCISES } from './fencer/exercises.ts';
 import { fenceSettings } from './fence-settings.ts';
-import { nodeList, safeMode, shutdownEscalation, shutdownLock } from './nodes.ts';
+import { blockedShutdown, nodeList, safeMode, shutdownEscalation, shutdownLock } from './nodes.ts';
+import { downgrade, olderNames, olderRequests, termStorage } from './older-members.ts';
+import {
+  interruptedOperation,
+  pendingOperation,
+  refusedOperation,
+  reload,
+  startDuringShutdown,
+} from './operations.ts';
+import { memberMessages, refusals, tickets } from './requests.ts';
+import { safeBystander, safeMigration, safeReturn, safeShutdown } from './safe-members.ts';
 import {
   constantChanges,
+  coreLimit,
   jobLimits,
   lostOperation,
   migrationLimit,
@@ -54,11 +73,36 @@ export const EXERCISES: Readonly<Record<string, Exercise>> = {
   'fence-settings': fenceSettings,
   'constant-changes': constantChanges,
   'commit-confirmed': commitConfirmed,
+  'concurrent-changes': concurrentChanges,
+  'large-configuration': largeConfiguration,
+  'partial-rollback': partialRollback,
+  downgrade,
+  'older-names': olderNames,
+  'older-requests': olderRequests,
+  'term-storage': termStorage,
+  'interrupted-operation': interruptedOperation,
+  'pending-operation': pendingOperation,
+  'refused-operation': refusedOperation,
+  reload,
+  'start-during-shutdown': startDuringShutdown,
+  'member-messages': memberMessages,
+  refusals,
+  tickets,
+  'safe-bystander': safeBystander,
+  'safe-migration': safeMigration,
+  'safe-return': safeReturn,
+  'safe-shutdown': safeShutdown,
+  'tolerated-failures': toleratedFailures,
+  'selective-cleanup': selectiveCleanup,
+  'blocked-shutdown': blockedShutdown,
+  'core-limit': coreLimit,
 };
 
-/** The final repair does not restore corosync.conf, and scripted fence devices are often miswired on purpose. */
+/** The final repair restores neither corosync.conf nor the release. Scripted fence devices may be miswired on purpose. */
 export const INTERRUPTIBLE: readonly string[] = Object.keys(EXERCISES).filter(
-  (name) => name !== 'node-list' && !(name in FENCER_EXERCISES),
+  (name) =>
+    !['node-list', 'downgrade', 'older-names', 'older-requests', 'term-storage'].includes(name) &&
+    !(name in FENCER_EXERCISES),
 );
 
 /** Runs the exercises in order. They add the nodes that may be fenced to `expendable`. Returns false after a violation. */

@@ -1,9 +1,11 @@
 /** Exercises for the handling of services that fail. */
-import { failingResources } from '@holdfast/controller';
+import { milliseconds } from '@holdfast/base';
+import { failingResources, pausedRetries, upcomingBanRetries } from '@holdfast/controller';
 import { between, type Host, pick } from '@holdfast/world';
 import { colocationElement } from '../cluster/constraint-forms.ts';
 import { type Bench, FAILOVER_MS } from './bench.ts';
 import { A, B, MONITOR, MONITOR_MS, prefer, property, put, service } from './elements.ts';
+import { attributeOf, controllerOf, expectDcWait, expectEqual } from './observations.ts';
 
 /** The time for the operations and calculations between two attempts. */
 const SLACK_MS = 15_000;
@@ -30,11 +32,32 @@ export function retryBackoff(bench: Bench): void {
   ]);
   expectPauses(bench, one, [0, 1000, 2000, 4000, 8000, 16_000, 32_000, 60_000, 60_000]);
   bench.run(5000);
+  const announcedMs = expectDcWait(bench, 'retry');
+  for (const host of bench.members()) {
+    const [retry] = pausedRetries(controllerOf(bench, host), host.now());
+    bench.expect(
+      retry?.failures === 10 && Math.abs(retry.inMs - announcedMs) < 1000,
+      `${host.name} reports ten failures and the DC's pause`,
+    );
+  }
   bench.commit('add another service during the pause', [put(service(B)), prefer(B, one)]);
   bench.expectOn(B, one);
   world.agentFaults.clear();
   bench.request(CLEANUP);
   bench.expectOn(A, one);
+}
+
+function expectAnnouncedRetry(bench: Bench): void {
+  bench.settle();
+  const notes = bench.collect('note');
+  const isLifted = (): boolean => notes.some(({ note }) => note.event === 'failure-retry');
+  const upcoming = upcomingBanRetries(controllerOf(bench), bench.dc().now());
+  bench.expect(upcoming.length > 0, 'the next attempt is announced');
+  bench.eventually(
+    'a ban is lifted as announced',
+    isLifted,
+    Math.min(...upcoming.map(({ inMs }) => inMs)) + 1000,
+  );
 }
 
 /** Bans are lifted with increasing delays, but only while they keep a service from running. */
@@ -57,6 +80,7 @@ export function failureRetry(bench: Bench): void {
       count >= 5 && count <= 8,
       `${A} is tried 5 to 8 times in 200 s, not ${count} times`,
     );
+    expectAnnouncedRetry(bench);
     world.agentFaults.clear();
     bench.eventually(`${A} recovers`, () => bench.owner(A) !== undefined, 50_000 + SLACK_MS);
     return;
@@ -121,4 +145,72 @@ export function monitorFailures(bench: Bench): void {
   if (reaction === 'stop') bench.expect(bench.owner(A) === undefined, `${A} stays stopped`);
   else if (reaction === 'standby') bench.expectElsewhere(A, one);
   else bench.expectOn(A, one, FAILOVER_MS);
+}
+
+/** A service is restarted only after `failure-threshold` failed monitors in a row, or at once if it has stopped. */
+export function toleratedFailures(bench: Bench): void {
+  const { world, one, random, agents } = bench;
+  const threshold = between(random, 2, 4);
+  const ops = [{ ...MONITOR, 'failure-threshold': String(threshold) }];
+  bench.configure(`failure-threshold=${threshold}`, put(service(A, { ops })), prefer(A, one));
+  for (const times of [threshold - 1, threshold - 1, threshold]) {
+    world.agentFaults.add({
+      task: 'monitor',
+      effect: 'fails',
+      resource: A,
+      sparesProbes: true,
+      times,
+    });
+    bench.run((times + 2) * MONITOR_MS);
+    bench.settle();
+    expectEqual(
+      bench,
+      `the number of stops after ${times} failures`,
+      agents.runsOf(A, 'stop').length,
+      times === threshold ? 1 : 0,
+    );
+  }
+  one.services.crash(A);
+  bench.eventually(
+    'the next monitor reports the crash',
+    () => attributeOf(bench, one, monitorFailCount(A)) === '2',
+    MONITOR_MS + 1000,
+  );
+}
+
+function monitorFailCount(resource: string): string {
+  return `fail-count-${resource}#monitor_${MONITOR_MS}`;
+}
+
+/** A cleanup affects only the resource, node and operation that it names. */
+export function selectiveCleanup(bench: Bench): void {
+  const { one, other, agents } = bench;
+  const monitor = { task: 'monitor', intervalMs: milliseconds(MONITOR_MS) };
+  bench.configure(
+    'add two services',
+    ...[A, B].flatMap((id) => [put(service(id)), prefer(id, one)]),
+  );
+  for (const id of [A, B]) one.services.crash(id);
+  for (const id of [A, B]) bench.expectOn(id, one);
+  bench.settle();
+  const before = agents.runs.length;
+  const expectCleared = (cleared: readonly string[]): void => {
+    bench.settle();
+    const clean = [A, B].filter(
+      (id) => attributeOf(bench, one, monitorFailCount(id)) === undefined,
+    );
+    expectEqual(bench, 'the list of services without a fail count', clean, cleared);
+    expectEqual(
+      bench,
+      'the list of probed services',
+      agents.runs.slice(before).map(({ op }) => op.resource),
+      cleared,
+    );
+  };
+  bench.request({ ...CLEANUP, node: other.name });
+  bench.request({ ...CLEANUP, operation: { ...monitor, task: 'start' } });
+  bench.request({ ...CLEANUP, operation: { ...monitor, intervalMs: milliseconds(1000) } });
+  expectCleared([]);
+  bench.request({ ...CLEANUP, operation: monitor });
+  expectCleared([A]);
 }

@@ -1,10 +1,13 @@
 /** Exercises in which a node leaves, returns or is restricted. */
-import { milliseconds } from '@holdfast/base';
+import { newXmlElement } from '@holdfast/cib';
+import { type ShutdownWait, shutdownWaits } from '@holdfast/controller';
 import { pick } from '@holdfast/world';
 import { daemonSettings } from '../cluster/corosync-conf.ts';
 import { putObject } from '../steps/cib-edits.ts';
 import { type Bench, FAILOVER_MS } from './bench.ts';
 import { A, B, CLONE, clone, INSTANCE, prefer, property, put, service } from './elements.ts';
+import { controllerOf, expectEqual } from './observations.ts';
+import { planSafeMode } from './safe-members.ts';
 
 /** A lock lasts until its node returns, its limit expires, or a refresh names the node. */
 export function shutdownLock(bench: Bench): void {
@@ -42,6 +45,10 @@ export function shutdownEscalation(bench: Bench): void {
   agents.hold(A, 'stop');
   stage.operator.send(one, 'stop the daemon', { kind: 'stop' });
   bench.throughout('the shutdown waits', () => one.daemon !== undefined, 39_000);
+  const [wait] = shutdownWaits(controllerOf(bench, one), one.now());
+  const ageMs = bench.world.now() - (agents.held()?.at ?? 0);
+  expectEqual(bench, 'the reported wait', wait?.what, `stop of ${A} on ${one.name}`);
+  bench.expect(Math.abs((wait?.ageMs ?? 0) - ageMs) < 1000, 'the age of the stop is reported');
   bench.expendable.add(one.name);
   bench.eventually('the daemon exits', () => one.daemon === undefined, 2000);
   bench.eventually(`${A} is recovered`, () => agents.runsOf(A, 'start').length > 1, FAILOVER_MS);
@@ -93,11 +100,7 @@ export function safeMode(bench: Bench): void {
     prefer(A, one),
     prefer(B, other),
   );
-  one.disk.safeMode = {
-    reason: 'it crashed',
-    retryAfterMs: milliseconds(end === 'retry' ? 100_000 : 900_000),
-  };
-  bench.always('daemon-started', () => (one.disk.safeMode = undefined));
+  planSafeMode(bench, end === 'retry' ? 100_000 : undefined);
   const [since, started] = [world.now(), bench.collect('operation-started')];
   if (!bench.restart(one)) return;
   const isPassive = (): boolean => started.every(({ node }) => node !== one.name);
@@ -121,4 +124,24 @@ export function safeMode(bench: Bench): void {
   bench.expect(agents.runsOf(A, 'stop').length === 0, `${A} keeps running`);
   one.services.crash(A);
   bench.expectOn(A, one);
+}
+
+/** A shutdown names the service that could not be stopped, and continues after a cleanup. */
+export function blockedShutdown(bench: Bench): void {
+  const { one, world, stage } = bench;
+  const ops = [{ name: 'stop', timeout: '20s', 'on-fail': 'block' }];
+  const group = newXmlElement('group', { id: 'x-group' }, [service(A, { ops })]);
+  const waits = (): readonly ShutdownWait[] => shutdownWaits(controllerOf(bench, one), one.now());
+  bench.configure('add a group', put(group), prefer('x-group', one));
+  expectEqual(bench, 'the list of waits', waits(), []);
+  world.agentFaults.add({ task: 'stop', effect: 'fails', resource: A });
+  stage.operator.send(one, 'stop the daemon', { kind: 'stop' });
+  const isReported = (): boolean => waits().some(({ what }) => what.includes(`cleanup ${A}`));
+  bench.eventually('the failed stop is reported', isReported);
+  bench.run(10_000);
+  bench.expect(isReported(), 'the shutdown still waits');
+  one.services.deactivate(A);
+  bench.request({ kind: 'cleanup', resource: A, node: one.name }, bench.other);
+  bench.eventually(`${one.name} leaves`, () => one.daemon === undefined);
+  bench.expectElsewhere(A, one);
 }

@@ -17,6 +17,7 @@ import {
   service,
   targetRole,
 } from './elements.ts';
+import { expectDcWait, expectEqual, intercept } from './observations.ts';
 
 /** A slow clone action is announced before and after, even if a node joins or the configuration changes meanwhile. */
 export function notifications(bench: Bench): void {
@@ -41,7 +42,7 @@ export function notifications(bench: Bench): void {
           parameters['CRM_meta_notify_operation'] === task &&
           parameters[`CRM_meta_notify_${task}_uname`]?.includes(actor) === true,
       );
-  bench.startAll();
+  if (random.chance(1, 2)) bench.startAll();
   bench.configure('add an unrelated service', put(service(FREE)));
   for (const { name } of members) {
     bench.expect(
@@ -51,12 +52,26 @@ export function notifications(bench: Bench): void {
     bench.expect(!isNotified(name, 'post'), `the post-notification waits for the ${task}`);
   }
   agents.release();
+  joinAfterResult(bench, task);
   bench.settle();
   for (const { name } of members)
     bench.expect(
       (task === 'stop' && name === actor) || isNotified(name, 'post'),
       `${name} is notified after the ${task} on ${actor}`,
     );
+}
+
+/** Delays the DC's reaction to a result until the absent node has joined, so that it acts in a view that has ended. */
+function joinAfterResult(bench: Bench, task: string): void {
+  if (bench.other.daemon !== undefined) return;
+  const dc = bench.dc();
+  bench.eventually(
+    `the ${task} ends`,
+    intercept(bench, dc, { kind: 'result', task }, () => {
+      dc.stall(2500);
+    }),
+  );
+  bench.startAll();
 }
 
 /** A slow operation of an earlier transition or view occupies exactly one job slot. */
@@ -121,6 +136,7 @@ export function transitionDelay(bench: Bench): void {
     bench.commit(`add ${id}`, [put(service(id))]);
     bench.throughout('no operation runs', () => agents.runs.length === 0, delayMs - 1500);
   }
+  bench.expect(expectDcWait(bench, 'transition-delay') < 5000, 'the remaining delay is reported');
   bench.eventually('the transition begins', () => agents.runs.length > 0, 5000);
 }
 
@@ -214,4 +230,27 @@ export function constantChanges(bench: Bench): void {
   };
   change(20);
   bench.eventually(`${A} is recovered`, isRecovered);
+}
+
+/** By default, a node runs two operations per processor core. */
+export function coreLimit(bench: Bench): void {
+  const { agents, one } = bench;
+  const { settings } = one;
+  const ids = [A, B, C, FREE];
+  bench.stop(one);
+  one.settings = { ...settings, node: { ...settings.node, cores: 1 } };
+  bench.startAll();
+  let most = 0;
+  bench.on('operation-started', ({ node }) => {
+    if (node === one.name)
+      most = Math.max(
+        most,
+        1 + agents.runs.filter((run) => run.isAlive() && run.machine === one).length,
+      );
+  });
+  bench.configure('add four services', ...ids.flatMap((id) => [put(service(id)), prefer(id, one)]));
+  for (const id of ids) bench.expectOn(id, one);
+  expectEqual(bench, 'the highest number of concurrent operations', most, 2);
+  bench.stop(one);
+  one.settings = settings;
 }

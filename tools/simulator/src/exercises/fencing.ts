@@ -40,7 +40,8 @@ function addFabric(bench: Bench): ReadonlySet<string> {
   };
   for (const { name } of world.hosts) announce({ node: name });
   world.on('daemon-started', announce);
-  const hosts = { pcmk_host_list: nodeNames(stage.cluster).join(' ') };
+  // The nodes still count as unfenced by an earlier fabric if it had the same parameters.
+  const hosts = { pcmk_host_list: nodeNames(stage.cluster).join(' '), zone: String(world.now()) };
   const device = fenceDevice(
     FABRIC,
     'fence_fabric',

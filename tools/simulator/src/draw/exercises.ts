@@ -6,7 +6,7 @@ import { EXERCISES, INTERRUPTIBLE } from '../exercises/exercises.ts';
 import type { ClusterDesign, Scenario } from '../scenario/scenario.ts';
 import { drawStep } from './steps.ts';
 
-const DRAWS = 5;
+const DRAWS = 8;
 /** The faults that interrupt an exercise. None of them refers to a resource. */
 const FAULT_KINDS = [
   'split',

@@ -13,7 +13,8 @@ root=$work/root
 node=$(node --print process.execPath)
 # Pacemaker and Corosync are installed but disabled, because Holdfast must work on hosts that have them.
 packages=(systemd-sysv dbus udev kmod iproute2 iputils-ping procps psmisc e2fsprogs xfsprogs openssh-server nftables
-  busybox-static drbd-utils nfs-kernel-server corosync pacemaker pacemaker-cli-utils resource-agents libstdc++6)
+  busybox-static drbd-utils nfs-kernel-server corosync pacemaker pacemaker-cli-utils resource-agents libstdc++6
+  etcd-server openssl)
 
 # The kernel package is only unpacked, without the drivers for physical hardware.
 add_kernel() {
@@ -61,7 +62,7 @@ configure_system() {
   sed -i 's/^hosts:.*/hosts: files/' "$root/etc/nsswitch.conf"
   rm -f "$root"/etc/{hostname,resolv.conf}
   systemctl --quiet --root="$root" enable lab-boot
-  chroot "$root" systemctl --quiet disable pacemaker corosync drbd nfs-server rpcbind
+  chroot "$root" systemctl --quiet disable pacemaker corosync drbd etcd nfs-server rpcbind
   # These units would only slow down the boot.
   systemctl --quiet --root="$root" mask {apt-daily,apt-daily-upgrade,dpkg-db-backup,e2scrub_all,fstrim}.timer \
     {e2scrub_reap,getty@tty1,getty-static,logd,nfs-blkmap,modprobe@{dm_mod,drm,fuse,loop,efi_pstore}}.service \

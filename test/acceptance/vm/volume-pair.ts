@@ -1,4 +1,4 @@
-/** The cluster from the DRBD guide with Holdfast's agents, configured as in examples/drbd-kubernetes. */
+/** The cluster from the DRBD guide with Holdfast's agents, configured as in volume.crm. */
 import { copyFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -8,7 +8,7 @@ import { labAddress } from './lab.ts';
 import { GuidePair } from './pair.ts';
 
 const CONFIGURATION = fileURLToPath(
-  new URL('../../../../examples/drbd-kubernetes/cluster.crm', import.meta.url),
+  new URL('../../../../test/acceptance/vm/volume.crm', import.meta.url),
 );
 
 export class VolumePair extends GuidePair {
@@ -32,7 +32,7 @@ export class VolumePair extends GuidePair {
     await Promise.all(MACHINE_NAMES.map((name) => lab.must(name, `${install} && ${known}`)));
   }
 
-  /** Applies the example's configuration file and the settings specific to this lab. */
+  /** Applies volume.crm and the settings specific to this lab. */
   async configure(): Promise<void> {
     const { lab } = this;
     await untilMachinesMeet(lab);
@@ -40,7 +40,7 @@ export class VolumePair extends GuidePair {
     for (const name of MACHINE_NAMES)
       await lab.must(name, 'cp /host/r0-fencing.res /etc/drbd.d/r0.res');
     const lines = `op_defaults timeout=120s\n${bmcFenceDevices()}\n${readFileSync(CONFIGURATION, 'utf8')}`;
-    this.tell('entering the configuration of examples/drbd-kubernetes');
+    this.tell('entering the configuration of volume.crm');
     await lab.must('haone', `crm configure <<'END'\n${lines}\ncommit\nEND`);
   }
 

@@ -6,7 +6,8 @@
 # - for `npm run accept -- agents`: Debian's resource agents and the services that they manage;
 # - for the hosts with real systemd: systemd-nspawn, and a Debian 12 image (with --nightly, also Debian 13);
 # - for the gate: the Python linters;
-# - with --nightly, for `npm run test:nightly`: Chromium, crmsh, pcs, Ansible, PAF, redfishtool, an NFS client and QEMU.
+# - with --nightly, for `npm run test:nightly`: Chromium, crmsh, pcs, Ansible, PAF, redfishtool, an NFS client, QEMU,
+#   Dqlite and Kubernetes.
 # Requires root. Called by `npm run setup:peers`, and by .ci/run on a new machine.
 set -eu
 # The quorum device packages and Booth are only unpacked, because installing them would add users and services to this
@@ -50,6 +51,15 @@ install_newest_postgres() {
   [ -x "$prefix/bin/postgres" ] || [ "$(id -u)" != 0 ] || ! command -v micromamba >/dev/null 2>&1 ||
     micromamba create -q -y -p "$prefix" -c conda-forge 'postgresql>=18'
 }
+# Debian has only kubectl. Kubernetes comes from conda-forge; without micromamba, its tests are skipped.
+install_kubernetes() {
+  [ "$(id -u)" = 0 ] && command -v micromamba >/dev/null 2>&1 || return 0
+  prefix=/opt/holdfast-test-kubernetes
+  [ -x "$prefix/bin/kubectl" ] ||
+    micromamba create -q -y -p "$prefix" -c conda-forge kubernetes-server=1.34.3 kubernetes-client=1.34.3
+  [ -x "$prefix-previous/bin/kubeadm" ] ||
+    micromamba create -q -y -p "$prefix-previous" -c conda-forge kubernetes-server=1.33.4
+}
 # The hosts' images have no security updates, so these packages are usually a later minor version.
 # Debian 13 hosts need the library to run PostgreSQL 15.
 download_postgres_update() (
@@ -64,7 +74,8 @@ build_host_images() {
   offered="nginx postgresql pacemaker-resource-agents"
   # shellcheck disable=SC2086
   if [ "$mode" = --nightly ]; then
-    bash "$image" trixie $offered pgbackrest
+    bash "$image" trixie $offered pgbackrest etcd-server etcd-client openssl containerd runc \
+      containernetworking-plugins busybox-static iptables e2fsprogs
     bash "$image" bookworm $offered mariadb-server redis-server samba smbclient mosquitto mosquitto-clients \
       python3-apt crmsh pacemaker-cli-utils pcs booth resource-agents-paf lintian man-db bash-completion zsh \
       corosync-qnetd corosync-qdevice
@@ -76,6 +87,7 @@ add_unpackaged() {
   unpack_peers
   [ "$mode" != --nightly ] || unpack_clients
   [ "$mode" != --nightly ] || install_newest_postgres
+  [ "$mode" != --nightly ] || install_kubernetes
   [ "$mode" != --nightly ] || download_postgres_update
   [ "$(id -u)" != 0 ] || build_host_images
 }
@@ -138,6 +150,7 @@ if [ "${1:-}" = --nightly ]; then
   [ -d /usr/lib/python3/dist-packages/pkg_resources ] || missing="$missing python3-pkg-resources"
   [ -x /usr/sbin/haproxy ] || missing="$missing haproxy"
   [ -x /usr/bin/redfishtool ] || missing="$missing redfishtool"
+  [ -x /usr/bin/dqlite-demo ] || missing="$missing go-dqlite"
   [ -x /usr/bin/nfs-cp ] || missing="$missing libnfs-utils"
   [ -x /usr/sbin/mkfs.btrfs ] || missing="$missing btrfs-progs"
   [ -x /usr/sbin/mkfs.xfs ] || missing="$missing xfsprogs"

@@ -13,6 +13,7 @@ name=$1 address=$2
 disk=/run/site/disks/$name work=/run/site/$name.work root=/run/site/root
 
 remove_cgroup "/sys/fs/cgroup/$name"
+while [ -e "/run/site/$name.hold" ]; do sleep 0.2; done
 mkdir "/sys/fs/cgroup/$name"
 echo 0 >"/sys/fs/cgroup/$name/cgroup.procs"
 for path in /run/netns /run/systemd; do mount -t tmpfs tmpfs $path; done
@@ -42,6 +43,7 @@ ip link delete "$name" 2>/dev/null || true
 ip netns add host
 ip link add "$name" up type veth peer name eth0 address "02:78:00:00:00:0${address##*.}" netns host
 [ -e "/run/site/$name.cut" ] || ip link set "$name" master br0
+[ ! -e "/run/site/$name.forward" ] || nsenter --net=/run/netns/host sysctl -q net.ipv4.ip_forward=1
 
 # systemd-nspawn keeps /sys, /proc/sys and the SysRq trigger read-only, and exposes none of this machine's devices.
 SYSTEMD_NSPAWN_UNIFIED_HIERARCHY=1 SYSTEMD_NSPAWN_LOCK=0 exec systemd-nspawn --boot --quiet --register=no --keep-unit \

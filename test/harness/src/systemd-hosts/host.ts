@@ -15,6 +15,7 @@ export class SystemdHost extends Shell {
   readonly bmcAddress: string;
   readonly outlet: number;
   readonly #site: Site;
+  readonly #lab: Shell;
 
   constructor(site: Site, name: string, number: number) {
     super(name, site.enter(name));
@@ -22,6 +23,7 @@ export class SystemdHost extends Shell {
     this.bmcAddress = bmcAddress(number);
     this.outlet = number;
     this.#site = site;
+    this.#lab = new Shell('the lab', site.enter('lab'));
   }
 
   /** The options with which `crm cluster init` and `join` configure the PDU for this host. */
@@ -80,8 +82,22 @@ export class SystemdHost extends Shell {
     await this.#site.request({ do: 'switch', device: 'pdu', outlet: this.outlet, command: 'off' });
   }
 
+  /** Keeps the host from booting again until `powerOn` is called, even if fencing restores its power. */
+  holdBoot(): void {
+    writeFileSync(this.#marker('hold'), '');
+  }
+
+  /** Takes the link down and freezes all processes, like a kernel that hangs. Only a loss of power ends this. */
+  async hang(): Promise<void> {
+    const cgroup = `/sys/fs/cgroup/${this.name}/payload`;
+    await this.#lab.must(`ip link set ${this.name} down
+      echo 1 >${cgroup}/cgroup.freeze
+      timeout 60 sh -c 'while grep -qs "frozen 0" ${cgroup}/cgroup.events; do sleep 0.01; done'`);
+  }
+
   /** Switches the host on, and waits until it has booted. */
   async powerOn(): Promise<void> {
+    rmSync(this.#marker('hold'), { force: true });
     await this.#site.request({ do: 'switch', device: 'pdu', outlet: this.outlet, command: 'on' });
     await this.#site.request({ do: 'press', machine: this.name, button: 'on' });
     await this.untilBooted();
@@ -105,6 +121,13 @@ export class SystemdHost extends Shell {
     await this.#setLink('master', 'br0');
   }
 
+  /** Enables IP forwarding, also across reboots. The host cannot do this itself, because its /proc/sys is read-only. */
+  async enableForwarding(): Promise<void> {
+    writeFileSync(this.#marker('forward'), '');
+    await this.#lab.must(`read -r pid </sys/fs/cgroup/${this.name}/payload/init.scope/cgroup.procs
+      nsenter --target $pid --net sysctl -q net.ipv4.ip_forward=1`);
+  }
+
   /** Returns true if the simulated watchdog, which `--watchdog stand-in` selects, has ever expired. */
   async hasWatchdogFired(): Promise<boolean> {
     return (await this.read('/var/log/holdfast/watchdog.log')).includes('stand-in-fired');
@@ -121,7 +144,7 @@ export class SystemdHost extends Shell {
   }
 
   /** Returns the path of a file that boot.sh looks for. */
-  #marker(kind: 'cut' | 'wipe'): string {
+  #marker(kind: 'cut' | 'forward' | 'hold' | 'wipe'): string {
     return join(this.#site.directory, `${this.name}.${kind}`);
   }
 

@@ -21,6 +21,8 @@ export type HostsOptions = {
   readonly devices?: readonly SiteDevice[];
   /** The initial disks, from `saveDisks`. */
   readonly snapshot?: string;
+  /** The Debian release, if the test needs a particular one. */
+  readonly suite?: string | undefined;
 };
 
 export class SystemdHosts {
@@ -99,15 +101,22 @@ export class SystemdHosts {
 
 /** Boots the hosts and calls `prepare`. If either fails, the hosts are closed; otherwise the caller closes them. */
 export async function bootHosts(
-  { count = 2, isInstalled = true, packages, devices = [], snapshot = '' }: HostsOptions = {},
+  {
+    count = 2,
+    isInstalled = true,
+    packages,
+    devices = [],
+    snapshot = '',
+    suite,
+  }: HostsOptions = {},
   prepare?: (hosts: SystemdHosts) => Promise<unknown>,
 ): Promise<SystemdHosts> {
-  const reason = missingSystemdHosts();
+  const reason = missingSystemdHosts([], suite);
   if (reason !== false) throw new Error(`booting the hosts ${reason}`);
   const names = NAMES.slice(0, count);
-  const image = imageDirectory();
+  const image = imageDirectory(suite);
   const site = await openSite(names, devices, {
-    LAYERS: [...(isInstalled ? [await installedLayer()] : []), join(image, 'root')].join(':'),
+    LAYERS: [...(isInstalled ? [await installedLayer(suite)] : []), join(image, 'root')].join(':'),
     SNAPSHOT: snapshot,
     REPOSITORY: join(image, 'repository'),
     PACKAGES: resolve(packages ?? (await builtPackages())),

@@ -60,8 +60,8 @@ export function builtPackages(): Promise<string> {
 }
 
 /** Returns the layer in which the built packages are installed. */
-export async function installedLayer(): Promise<string> {
-  const [image, packages] = [imageDirectory(), await builtPackages()];
+export async function installedLayer(suite = SUITE): Promise<string> {
+  const [image, packages] = [imageDirectory(suite), await builtPackages()];
   const script = join(SCRIPTS, 'install.sh');
   const name = `installed-${shortHash(image, packages, readFileSync(script))}`;
   const entry = await cached(name, async (directory) =>

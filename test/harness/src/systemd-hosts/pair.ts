@@ -23,15 +23,15 @@ export async function untilPairOnline({ one, two }: SystemdHosts): Promise<void>
 }
 
 /** Boots the cluster from disks that are prepared once for each build. The caller closes it. */
-export async function bootPair(): Promise<SystemdHosts> {
+export async function bootPair(suite?: string): Promise<SystemdHosts> {
   const sources = join(CHECKOUT, 'test/harness/src/systemd-hosts');
-  const hash = shortHash(await installedLayer(), hashOfFiles(SCRIPTS), hashOfFiles(sources));
+  const hash = shortHash(await installedLayer(suite), hashOfFiles(SCRIPTS), hashOfFiles(sources));
   const snapshot = await cached(`pair-${hash}`, (directory) =>
-    withHosts({}, async (hosts) => {
+    withHosts({ suite }, async (hosts) => {
       await formPair(hosts);
       await hosts.each((host) => host.must('systemctl stop holdfast; rm -rf /var/log/journal/*'));
       await hosts.saveDisks(directory);
     }),
   );
-  return bootHosts({ snapshot }, untilPairOnline);
+  return bootHosts({ snapshot, suite }, untilPairOnline);
 }

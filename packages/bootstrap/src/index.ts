@@ -20,6 +20,7 @@ export {
   type NodeWatchdog,
   WATCHDOG_CONF_PATH,
 } from './node-files.ts';
+export { kubernetesAgentManifest } from './kubernetes-manifest.ts';
 export { singleOutletRisks } from './pdu.ts';
 export {
   answerSetupUnattended,

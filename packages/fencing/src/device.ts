@@ -95,3 +95,8 @@ export function haveDifferentRedfishSystems(one: FenceDevice, other: FenceDevice
     return first !== '' && second !== '' && first !== second;
   });
 }
+
+/** Returns true if the device is declared to cut a node's access to storage or a network, and not its power. */
+export function cutsOnlyAccess(device: FenceDevice): boolean {
+  return device.isUnfencing === true || device.cuts === 'access';
+}

@@ -11,6 +11,7 @@ export {
   fenceDeviceParametersFor,
   fenceDeviceTries,
   haveDifferentRedfishSystems,
+  cutsOnlyAccess,
 } from './device.ts';
 export {
   fenceDeviceFallsBackToStatus,

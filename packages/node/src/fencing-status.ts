@@ -8,6 +8,7 @@ import {
   fenceDevicesFor,
   type ReplicatedFenceProof,
   membersBeingFenced,
+  readHostStop,
 } from '@holdfast/controller';
 import type { NodeMachine } from './state.ts';
 import { fenceBudgetMs, fencePlanFor, readFencingConfig } from '@holdfast/fencing';
@@ -20,7 +21,7 @@ export type FencePathReading = {
   readonly proof: ReplicatedFenceProof | undefined;
 };
 
-type FenceTargetReading = {
+type FenceTargetReading = ReturnType<typeof readHostStop> & {
   readonly node: NodeName;
   /** The devices of each fencing level. All devices of a level must succeed. */
   readonly levels: readonly (readonly string[])[];
@@ -47,6 +48,7 @@ export function readNodeFencing({ controller }: NodeMachine): FencingReading {
       levels: fencePlanFor(config, order).map((level) => level.map(({ id }) => id)),
       attempts: replica.attempts.get(node),
       isHeld: held.includes(node),
+      ...readHostStop(controller, node),
       budgetMs: fenceBudgetMs(config, order),
     };
   });

@@ -9,7 +9,16 @@ import type { Operation, OperationResult } from '@holdfast/executor';
 import t from 'tap';
 import { groupOf, type Harness, harness, PROJECT } from './support.ts';
 
-const AGENTS = ['address', 'dummy', 'filesystem', 'kine', 'postgres', 'service', 'volume'];
+const AGENTS = [
+  'address',
+  'dummy',
+  'filesystem',
+  'kine',
+  'kubernetes',
+  'postgres',
+  'service',
+  'volume',
+];
 const FORMS = {
   plugin: {
     ocfPaths: [],

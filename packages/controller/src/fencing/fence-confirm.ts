@@ -26,6 +26,7 @@ export function onFenceConfirm(
   state.replica.attempts.delete(target);
   markFencedNodeDown(state, target);
   witnessNodeDown(state, target);
+  if (entry) state.witness.hostStops.set(target, { id: entry.id, method: 'manual', atMs });
   logEvent(state, 'warning', 'fence-by-hand', {
     text: `${by} manually confirmed that ${target} is off`,
     node: target,

@@ -26,6 +26,7 @@ import { emitEffect, logEvent } from '../emit-effects.ts';
 import { findFencedFailure } from './fence-failure.ts';
 import { requestLocalFencing } from './fence-request.ts';
 import { fenceLocalNode } from './self-reset.ts';
+import { witnessHostStop } from './stopped-hosts.ts';
 import { markFencedNodeDown } from '../operations/unfinished-migrations.ts';
 import { localEventTimeMs } from '../clocks/event-times.ts';
 import { hasMemberBefore } from '../releases.ts';
@@ -267,9 +268,10 @@ function rememberTold(
 
 function proven(
   state: ControllerState,
-  { target, detail, life: ended, provenIn, tookMs }: ClusterCommand & { kind: 'fence-end' },
+  command: ClusterCommand & { kind: 'fence-end' },
   entries: readonly FenceHistoryEntry[],
 ): void {
+  const { target, detail, life: ended, provenIn, tookMs } = command;
   const { replica } = state;
   if (entries.length > 0 && entries.every(({ action }) => action === 'on')) {
     logEvent(state, 'notice', 'fence-confirmed', {
@@ -295,6 +297,7 @@ function proven(
     return;
   }
   witnessNodeDown(state, target);
+  witnessHostStop(state, command, entries);
   if (isViewMember(state, target)) replica.fenced.set(target, life);
   else markFencedNodeDown(state, target);
   logEvent(state, 'notice', 'fence-confirmed', {

@@ -30,8 +30,17 @@ export type Testimony = StoppedNodes & {
  */
 export type WatchdogPromise = 'given' | 'pending' | 'refused';
 
+/** A fencing operation that ended every process on a host. `atMs` is the wall clock time of its confirmation. */
+export type HostStop = {
+  readonly id: string;
+  readonly method: 'power' | 'watchdog' | 'manual';
+  readonly atMs: number;
+};
+
 export type WitnessState = {
   readonly down: Set<NodeName>;
+  /** The nodes in `down` whose host was stopped by fencing. */
+  readonly hostStops: Map<NodeName, HostStop>;
   readonly left: Map<NodeName, string>;
   /** Nodes whose goodbye message was delivered and that have been in every ring since then. */
   readonly departing: Set<NodeName>;
@@ -60,6 +69,7 @@ export function newWitnessState(self: NodeName, kept: StoppedNodes | undefined):
   return {
     down: new Set(kept?.down),
     left: new Map(Object.entries(kept?.left ?? {}).map(([name, life]) => [nodeName(name), life])),
+    hostStops: new Map(),
     departing: new Set(),
     watchdogs: new Map(),
     secondHand: new Set(),

@@ -46,6 +46,7 @@ export function forgetRingMembers(
 
 export function forgetStoppedNode({ witness }: ControllerState, name: NodeName): void {
   witness.down.delete(name);
+  witness.hostStops.delete(name);
   witness.left.delete(name);
 }
 
@@ -60,6 +61,7 @@ export function witnessNodeDown({ witness }: ControllerState, name: NodeName): v
 
 export function witnessNodeLeftActive({ witness, replica }: ControllerState, name: NodeName): void {
   witness.down.delete(name);
+  witness.hostStops.delete(name);
   witness.left.set(name, replica.incarnations.get(name) ?? '');
 }
 

@@ -22,6 +22,7 @@ const PLUGINS = [
   'address',
   'postgres',
   'kine',
+  'kubernetes',
   'volume',
   'fence-ipmi',
   'fence-redfish',

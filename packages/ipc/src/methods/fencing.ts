@@ -69,6 +69,12 @@ const fencingStatus = record({
       budgetMs: count,
       /** Absent if no member queries a power device of the node. */
       powerEvidence: optional(powerEvidence),
+      /** Versions up to 0.3.0 do not set it. */
+      isMember: optional(flag),
+      /** The fencing operation that ended every process on the host, if this daemon has not seen the node since. */
+      stoppedBy: optional(
+        record({ id: text, method: oneOf('power', 'watchdog', 'manual'), atMs: count }),
+      ),
     }),
   ),
   paths: list(fencePath),

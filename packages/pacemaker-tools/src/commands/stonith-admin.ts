@@ -8,6 +8,7 @@ import { fenceTimeLimit, stonithAdminConfirm, stonithAdminFence } from '../fence
 import {
   stonithAdminCleanup,
   stonithAdminHistory,
+  stonithAdminHosts,
   stonithAdminLastFenced,
 } from '../fence/history.ts';
 import {
@@ -46,6 +47,10 @@ const OPTIONS = {
     help: "show the fencing history of a node, or of all nodes ('*')",
   },
   last: { spelled: '-h --last', value: 'NODE', help: 'show when this node was last fenced' },
+  hosts: {
+    spelled: '--stopped-hosts',
+    help: 'show as JSON which hosts fencing has stopped (Holdfast only)',
+  },
   fence: { spelled: '-F --fence', value: 'NODE', help: 'power a node off' },
   reboot: { spelled: '-B --reboot', value: 'NODE', help: 'power-cycle a node' },
   unfence: { spelled: '-U --unfence', value: 'NODE', help: 'power a node on' },
@@ -125,6 +130,7 @@ const COMMANDS = {
   metadata: (call, options) => stonithAdminMetadata(call, options.text('agent'), isXml(options)),
   query: (call, _options, device) => stonithAdminQueryDevice(call, device),
   last: (call, options, node) => stonithAdminLastFenced(call, node, isXml(options)),
+  hosts: (call) => stonithAdminHosts(call),
   validate: (call, options) => stonithAdminValidate(call, options),
   history: (call, options, node) =>
     options.has('cleanup')

@@ -38,6 +38,17 @@ export function* stonithAdminHistory(call: ToolCall, wish: HistoryWish): ToolSte
   return toolSuccess([...shown.map(lineOf), count].map((line) => `${line}\n`).join(''));
 }
 
+export function* stonithAdminHosts(call: ToolCall): ToolSteps<ToolResult> {
+  const answer = yield* ask('fence.status', {});
+  if (!answer.ok) return toolFailure(call, toolExitCodeOfFault(answer.fault), answer.fault.message);
+  const hosts = answer.value.targets.map(({ node, isMember, stoppedBy }) => ({
+    node,
+    isMember,
+    stoppedBy,
+  }));
+  return toolSuccess(`${JSON.stringify(hosts)}\n`);
+}
+
 export function* stonithAdminCleanup(call: ToolCall, node: string): ToolSteps<ToolResult> {
   const answer = yield* ask('fence.cleanup', {
     ...(node === '*' ? {} : { node }),

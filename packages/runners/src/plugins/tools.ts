@@ -13,6 +13,7 @@ const PROGRAMS: ReadonlySet<string> = new Set([
   'attrd_updater',
   'cibadmin',
   'corosync-cmapctl',
+  'stonith_admin',
 ]);
 /** The variables that libexec/tool-client sends. */
 const SENT = /^(CIB_|OCF_RESOURCE_INSTANCE$|OCF_RESKEY_(CRM_meta_|crm_feature_set$))/;
@@ -51,7 +52,7 @@ function request([program = '', ...words]: readonly string[], env: Environment):
 
 /**
  * Calls a tool through the socket. Returns undefined if the executable must be run instead because the socket is
- * inaccessible or the call needs a file.
+ * inaccessible or the call needs a file or must run in the caller's process.
  */
 function callTool(
   command: readonly string[],
@@ -95,7 +96,7 @@ function callTool(
         held = held.subarray(HEAD_BYTES + content.length);
         if (kind === 'O' || kind === 'E') output[kind].push(content);
         else if (kind === 'X') end(result(Number(content.toString())));
-        else if (/[A-Z]/.test(kind)) end(undefined);
+        else if (/[A-Zl]/.test(kind)) end(undefined);
       }
     });
     socket.on('error', () => undefined);

@@ -1,0 +1,98 @@
+/** Warns about files that would break Kubernetes later: keys that differ between nodes, and expiring certificates. */
+import { createHash } from 'node:crypto';
+import { join } from 'node:path';
+import { errorMessage, type Warning } from '@holdfast/agent';
+import { certificateExpiryWarning, pemChainValidUntilMs } from '@holdfast/certificates';
+import { readKubeconfig } from './kubeconfig.ts';
+import { type KubernetesContext, splitPaths } from './parameters.ts';
+import { readdir } from 'node:fs/promises';
+
+const CERTIFICATE = /\.(crt|pem)$/;
+const KUBECONFIG = /\.(conf|kubeconfig|yaml)$/;
+/** A kubelet keeps the certificates that it has replaced. `kubelet-client-current.pem` links to the one in use. */
+const ROTATED = /^kubelet-\w+-\d{4}-/;
+
+export function digestAttribute({ resource }: KubernetesContext): string {
+  return `${resource}-files`;
+}
+
+function digest(text: string): string {
+  return createHash('sha256').update(text).digest('hex').slice(0, 12);
+}
+
+export async function sharedFileWarnings(context: KubernetesContext): Promise<readonly Warning[]> {
+  const { attributes, files, parameters } = context;
+  const own = await Promise.all(
+    splitPaths(parameters.shared_files).map(async (path) => {
+      const text = await files.read(path).catch(() => undefined);
+      return {
+        path,
+        key: `${digest(path)}:`,
+        content: text === undefined ? 'missing' : digest(text),
+      };
+    }),
+  );
+  if (own.length === 0) return [];
+  const value = own.map(({ key, content }) => key + content).join(',');
+  const published = await attributes.getAll(digestAttribute(context));
+  if (published.get(context.node ?? '') !== value)
+    await attributes.set(digestAttribute(context), value, { isPrivate: true });
+  return own.flatMap(({ path, key, content }) => {
+    if (content === 'missing')
+      return [{ code: 'file-missing', message: `${path} is missing or unreadable` }];
+    const others = [...published]
+      .filter(
+        ([node, theirs]) =>
+          node !== context.node && theirs.includes(key) && !theirs.includes(key + content),
+      )
+      .map(([node]) => node);
+    const message = `${path} is different on ${others.join(', ')}; copy the correct file to all nodes`;
+    return others.length === 0 ? [] : [{ code: 'files-differ', message }];
+  });
+}
+
+/** Reports only the certificate that expires first, because a distribution renews its certificates together. */
+export async function certificateWarnings(context: KubernetesContext): Promise<readonly Warning[]> {
+  const warnings: Warning[] = [];
+  const unreadable =
+    (path: string) =>
+    (cause: unknown): [] => {
+      warnings.push({
+        code: 'certificate-unreadable',
+        message: `cannot check ${path}: ${errorMessage(cause)}`,
+      });
+      return [];
+    };
+  const paths = [context.parameters.kubeconfig];
+  for (const directory of splitPaths(context.parameters.certificates))
+    paths.push(...(await listCertificates(directory).catch(unreadable(directory))));
+  const expiries = await Promise.all(
+    paths.map((path) => readExpiry(context, path).catch(unreadable(path))),
+  );
+  const [first] = expiries.flat().sort((a, b) => a.validUntilMs - b.validUntilMs);
+  const fix = 'renew it, and restart the programs that use it';
+  const message = first && certificateExpiryWarning({ ...first, fix }, context.now());
+  return message === undefined ? warnings : [...warnings, { code: 'certificate-expiry', message }];
+}
+
+async function listCertificates(directory: string): Promise<readonly string[]> {
+  return (await readdir(directory))
+    .filter((name) => (CERTIFICATE.test(name) || KUBECONFIG.test(name)) && !ROTATED.test(name))
+    .map((name) => join(directory, name));
+}
+
+async function readExpiry(
+  { files }: KubernetesContext,
+  path: string,
+): Promise<{ name: string; validUntilMs: number }> {
+  const name = `a certificate in ${path}`;
+  if (CERTIFICATE.test(path))
+    return { name, validUntilMs: pemChainValidUntilMs((await files.read(path)) ?? '') };
+  const config = await readKubeconfig(files, path);
+  return {
+    name,
+    validUntilMs: pemChainValidUntilMs(
+      config.ok ? [config.value.cert, config.value.ca].join('\n') : '',
+    ),
+  };
+}

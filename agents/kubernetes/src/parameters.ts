@@ -1,0 +1,54 @@
+/** The agent's parameters. */
+import type { Context } from '@holdfast/agent';
+
+export const PARAMETERS = {
+  kubeconfig: {
+    type: 'string',
+    required: true,
+    reloadable: true,
+    pattern: '^/.+$',
+    shortdesc: 'Absolute path of the kubeconfig file',
+    longdesc:
+      'Its current context must have a token or a client certificate. The agent warns until the file exists, and notices when it changes.',
+  },
+  node_map: {
+    type: 'string',
+    default: '',
+    reloadable: true,
+    shortdesc: 'Kubernetes names of the cluster nodes',
+    longdesc:
+      'For example haone:k8s-a;hatwo:k8s-b. Names that differ only in case or domain need no entry.',
+  },
+  api_url: {
+    type: 'string',
+    pattern: '^https://\\S+$',
+    shortdesc: "URL of this node's API server",
+    longdesc:
+      'For example https://127.0.0.1:6443. If set, the node attribute is 2000 while this server is ready, 1000 while it is alive but not ready, and 0 otherwise.',
+  },
+  attribute: {
+    type: 'string',
+    shortdesc: "Name of the node attribute for the API server's score",
+    longdesc: 'Defaults to the resource ID followed by -api.',
+  },
+  shared_files: {
+    type: 'string',
+    default: '',
+    reloadable: true,
+    shortdesc: 'Files that must be equal on all nodes',
+    longdesc: 'Separate paths with spaces. The instances of a clone warn if their files differ.',
+  },
+  certificates: {
+    type: 'string',
+    default: '',
+    reloadable: true,
+    shortdesc: 'Directories with certificates and kubeconfig files',
+    longdesc: 'Separate paths with spaces. The agent warns 30 days before a certificate expires.',
+  },
+} as const;
+
+export type KubernetesContext = Context<typeof PARAMETERS>;
+
+export function splitPaths(text: string): readonly string[] {
+  return text.split(/\s+/).filter((path) => path !== '');
+}

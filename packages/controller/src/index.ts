@@ -53,4 +53,4 @@ export { isSchedulingSuspended, SAFE_MODE_GRACE_MS } from './safe-mode.ts';
 export type { SafeModeStart } from './safe-mode-state.ts';
 export { lastVoteCount } from './quorum-status.ts';
 export { dcWaitAt } from './dc/scheduling-wait.ts';
-export { readHostStop } from './fencing/stopped-hosts.ts';
+export { type HostStopReading, readHostStop } from './fencing/stopped-hosts.ts';

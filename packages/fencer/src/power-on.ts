@@ -20,6 +20,7 @@ import {
   fenceDeviceTimeoutMs,
   isRetryableFencingFailure,
   proofKindOf,
+  cutsOnlyAccess,
 } from '@holdfast/fencing';
 import {
   claimDevice,
@@ -49,8 +50,7 @@ const RECENT_MS = 120_000;
 const POSTPONE_MS = 2000;
 
 function isRestorable(device: FenceDevice): boolean {
-  const cutsAccess = device.isUnfencing === true || device.cuts === 'access';
-  return isPowerSwitch(device) && canSwitchOn(device) && !cutsAccess;
+  return isPowerSwitch(device) && canSwitchOn(device) && !cutsOnlyAccess(device);
 }
 
 /** Records that the device is about to switch off the job's target. Returns true if a write must be awaited. */

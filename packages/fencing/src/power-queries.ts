@@ -1,5 +1,6 @@
 /** Determines which fence devices can be queried for a node's power status while the cluster is not fencing it. */
 import { parseBoolean } from '@holdfast/cib';
+import { cutsOnlyAccess } from './device.ts';
 import type { FenceDevice, FencingConfig } from './fencer-types.ts';
 import { canonicalAgentName, isManualFenceDevice, isSbdFenceDevice, proofKindOf } from './proof.ts';
 
@@ -38,9 +39,7 @@ export function powerQueryKindOf(device: FenceDevice): PowerQueryKind | undefine
 
 function reportsPower(device: FenceDevice): boolean {
   if (isSbdFenceDevice(device) || isManualFenceDevice(device)) return false;
-  return (
-    proofKindOf(device) === 'status' && device.isUnfencing !== true && device.cuts !== 'access'
-  );
+  return proofKindOf(device) === 'status' && !cutsOnlyAccess(device);
 }
 
 /** Marks the devices that are not known to switch power. `kinds` is what the agents' metadata shows. */

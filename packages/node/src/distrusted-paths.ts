@@ -12,6 +12,7 @@ import {
   type FencerResult,
   isPowerSwitch,
   powerQueryKindOf,
+  cutsOnlyAccess,
 } from '@holdfast/fencing';
 import {
   doubtedDevices,
@@ -129,6 +130,7 @@ function checkedQuery(state: NodeMachine, check: Check): Check {
   if (isOff !== true || !state.fencer.cluster.members.includes(target)) return check;
   const words = misreportText({ device, target });
   const isFenced = state.fencer.jobs.has(target) || state.controller.replica.fenced.has(target);
-  const cutsAccess = device.isUnfencing === true || device.cuts === 'access';
-  return isFenced || cutsAccess ? { ...check, isGood: false, words } : { ...wrong, words };
+  return isFenced || cutsOnlyAccess(device)
+    ? { ...check, isGood: false, words }
+    : { ...wrong, words };
 }

@@ -8,6 +8,7 @@ import {
   fenceDevicesFor,
   type ReplicatedFenceProof,
   membersBeingFenced,
+  type HostStopReading,
   readHostStop,
 } from '@holdfast/controller';
 import type { NodeMachine } from './state.ts';
@@ -21,7 +22,7 @@ export type FencePathReading = {
   readonly proof: ReplicatedFenceProof | undefined;
 };
 
-type FenceTargetReading = ReturnType<typeof readHostStop> & {
+type FenceTargetReading = HostStopReading & {
   readonly node: NodeName;
   /** The devices of each fencing level. All devices of a level must succeed. */
   readonly levels: readonly (readonly string[])[];
@@ -36,7 +37,7 @@ export type FencingReading = {
   readonly paths: readonly FencePathReading[];
 };
 
-export function readNodeFencing({ controller }: NodeMachine): FencingReading {
+export function readNodeFencing({ controller, fenceAgentKinds }: NodeMachine): FencingReading {
   const config = readFencingConfig(controller.store.configuration);
   const names = [...controller.config.names.values()];
   const { replica } = controller;
@@ -48,7 +49,7 @@ export function readNodeFencing({ controller }: NodeMachine): FencingReading {
       levels: fencePlanFor(config, order).map((level) => level.map(({ id }) => id)),
       attempts: replica.attempts.get(node),
       isHeld: held.includes(node),
-      ...readHostStop(controller, node),
+      ...readHostStop(controller, node, fenceAgentKinds),
       budgetMs: fenceBudgetMs(config, order),
     };
   });

@@ -37,6 +37,10 @@ const HOLDFAST: readonly AgentCase[] = [
       listen_address: `unix://${folder}/etcd.sock`,
     }),
   },
+  {
+    agent: 'ocf:holdfast:kubernetes',
+    parameters: (folder) => ({ kubeconfig: `${folder}/agent.conf` }),
+  },
   { agent: 'ocf:holdfast:volume', parameters: { drbd_resource: 'r0' } },
 ];
 

@@ -2,6 +2,7 @@
 import { emitFenceAlert } from '../alert-events.ts';
 import type { ClusterCommand } from '../commands.ts';
 import { recordFenceBegin, recordFenceEnds, pendingFences } from './fence-history.ts';
+import { witnessFence } from './stopped-hosts.ts';
 import { witnessNodeDown } from '../view/witness.ts';
 import { type ControllerState, isViewMember, localNodeName } from '../state.ts';
 import { emitEffect, logEvent } from '../emit-effects.ts';
@@ -24,9 +25,9 @@ export function onFenceConfirm(
   const entry = state.replica.fences.findLast((each) => each.target === target);
   emitFenceAlert(state, entry, 'fenced', end.detail);
   state.replica.attempts.delete(target);
+  witnessFence(state, entry ? [entry] : [], { by: 'manual', devices: [], atMs });
   markFencedNodeDown(state, target);
   witnessNodeDown(state, target);
-  if (entry) state.witness.hostStops.set(target, { id: entry.id, method: 'manual', atMs });
   logEvent(state, 'warning', 'fence-by-hand', {
     text: `${by} manually confirmed that ${target} is off`,
     node: target,

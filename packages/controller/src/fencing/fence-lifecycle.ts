@@ -26,7 +26,7 @@ import { emitEffect, logEvent } from '../emit-effects.ts';
 import { findFencedFailure } from './fence-failure.ts';
 import { requestLocalFencing } from './fence-request.ts';
 import { fenceLocalNode } from './self-reset.ts';
-import { witnessHostStop } from './stopped-hosts.ts';
+import { witnessFence } from './stopped-hosts.ts';
 import { markFencedNodeDown } from '../operations/unfinished-migrations.ts';
 import { localEventTimeMs } from '../clocks/event-times.ts';
 import { hasMemberBefore } from '../releases.ts';
@@ -297,7 +297,7 @@ function proven(
     return;
   }
   witnessNodeDown(state, target);
-  witnessHostStop(state, command, entries);
+  witnessFence(state, entries, command);
   if (isViewMember(state, target)) replica.fenced.set(target, life);
   else markFencedNodeDown(state, target);
   logEvent(state, 'notice', 'fence-confirmed', {

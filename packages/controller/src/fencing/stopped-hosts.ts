@@ -1,6 +1,6 @@
 /**
- * Records the fencing operations that ended every process of their target. This is more than the cluster needs for its
- * own resources, and is meant for agents that recover processes outside its control, such as Kubernetes Pods.
+ * Determines whether fencing ended every process of its target. This is more than the cluster needs for its own
+ * resources, and is meant for agents that recover processes outside its control, such as Kubernetes Pods.
  */
 import type { NodeName } from '@holdfast/base';
 import {
@@ -8,46 +8,69 @@ import {
   deviceKindOf,
   type FenceDevice,
   readFencingConfig,
+  withAgentKinds,
 } from '@holdfast/fencing';
-import type { ClusterCommand, FenceHistoryEntry } from '../commands.ts';
+import type { FenceHistoryEntry } from '../commands.ts';
 import { type ControllerState, isViewMember } from '../state.ts';
-import type { HostStop } from '../view/witness-state.ts';
+import type { WitnessedFence } from '../view/witness-state.ts';
 import { sbdAnnouncementOf } from './sbd-announcements.ts';
 
-type HostReading = { readonly isMember: boolean; readonly stoppedBy?: HostStop };
+type StopMethod = 'power' | 'watchdog' | 'manual';
+type AgentKinds = ReadonlyMap<string, FenceDevice['cuts']>;
 
-/** The caller must have a confirmation that is newer than the target's last join. */
-export function witnessHostStop(
+export type HostStopReading = {
+  readonly isMember: boolean;
+  /** Set if fencing stopped the host and its daemon has not been seen since. The host may have booted again. */
+  readonly stoppedBy?: { readonly id: string; readonly method: StopMethod; readonly atMs: number };
+};
+
+/** Must be called before the target is marked as down, with a confirmation that is newer than its last join. */
+export function witnessFence(
   state: ControllerState,
-  { target, devices, by, atMs }: ClusterCommand & { kind: 'fence-end' },
   entries: readonly FenceHistoryEntry[],
+  { devices, by, atMs }: Pick<WitnessedFence, 'by' | 'atMs'> & Pick<FenceHistoryEntry, 'devices'>,
 ): void {
   const entry = entries.find(({ action }) => action !== 'on');
   if (entry === undefined) return;
-  const methods = readFencingConfig(state.store.configuration)
-    .devices.filter(({ id }) => devices.includes(id))
-    .map((device) => stopMethodOf(state, device, target));
-  const isReset = by === 'watchdog' || methods.includes('watchdog');
-  if (!isReset && !methods.includes('power')) return;
-  const method = methods.includes('power') ? 'power' : 'watchdog';
-  state.witness.hostStops.set(target, { id: entry.id, method, atMs });
+  const { id, target } = entry;
+  const all = readFencingConfig(state.store.configuration);
+  const config = { ...all, devices: all.devices.filter((each) => devices.includes(each.id)) };
+  state.witness.fences.set(target, { id, by, atMs, config, wasArmed: wasArmed(state, target) });
 }
 
-function stopMethodOf(
+/** Only a running daemon reads its SBD slot and keeps its watchdog armed. */
+function wasArmed(state: ControllerState, target: NodeName): boolean {
+  const { replica, witness } = state;
+  if (replica.nodes.get(target)?.expected !== 'member') return false;
+  return (
+    witness.watchdogs.has(target) || (sbdAnnouncementOf(state, target)?.watched.length ?? 0) > 0
+  );
+}
+
+export function readHostStop(
   state: ControllerState,
-  device: FenceDevice,
-  target: NodeName,
-): HostStop['method'] | undefined {
-  const kind = deviceKindOf(device);
-  // Only a running daemon reads its slot.
-  if (kind === 'sbd')
-    return (sbdAnnouncementOf(state, target)?.watched.length ?? 0) > 0 ? 'watchdog' : undefined;
-  if (kind === 'watchdog') return state.witness.watchdogs.has(target) ? 'watchdog' : undefined;
-  return kind === 'fabric' || kind === 'condition' || cutsOnlyAccess(device) ? undefined : 'power';
+  node: NodeName,
+  kinds: AgentKinds,
+): HostStopReading {
+  const isMember = isViewMember(state, node);
+  const fence = state.witness.fences.get(node);
+  const method = fence && stopMethodOf(fence, kinds);
+  if (fence === undefined || method === undefined) return { isMember };
+  return { isMember, stoppedBy: { id: fence.id, method, atMs: fence.atMs } };
 }
 
-/** `stoppedBy` is set if fencing stopped the host and its daemon has not been seen since. The host may have booted. */
-export function readHostStop(state: ControllerState, node: NodeName): HostReading {
-  const stoppedBy = state.witness.hostStops.get(node);
-  return { isMember: isViewMember(state, node), ...(stoppedBy && { stoppedBy }) };
+function stopMethodOf(fence: WitnessedFence, kinds: AgentKinds): StopMethod | undefined {
+  if (fence.by === 'manual') return 'manual';
+  const methods = withAgentKinds(fence.config, kinds).devices.map(deviceMethodOf);
+  if (fence.by === 'watchdog') return fence.wasArmed ? 'watchdog' : undefined;
+  if (methods.includes('power')) return 'power';
+  return methods.find((method) => method === 'manual' || (method === 'watchdog' && fence.wasArmed));
+}
+
+function deviceMethodOf(device: FenceDevice): StopMethod | undefined {
+  const kind = deviceKindOf(device);
+  if (kind === 'sbd' || kind === 'watchdog') return 'watchdog';
+  if (kind === 'passive') return 'manual';
+  if (kind === 'fabric' || kind === 'condition' || cutsOnlyAccess(device)) return undefined;
+  return kind === 'unknown' && device.cuts === 'unknown' ? undefined : 'power';
 }

@@ -1,5 +1,6 @@
 /** One daemon's first-hand knowledge of other nodes. It is never copied from a snapshot. */
 import { type Instant, type NodeName, nodeName } from '@holdfast/base';
+import type { FencingConfig } from '@holdfast/fencing';
 
 /** The nodes whose daemon is known to have stopped. */
 export type StoppedNodes = {
@@ -30,17 +31,21 @@ export type Testimony = StoppedNodes & {
  */
 export type WatchdogPromise = 'given' | 'pending' | 'refused';
 
-/** A fencing operation that ended every process on a host. `atMs` is the wall clock time of its confirmation. */
-export type HostStop = {
+/** A successful fencing operation. `atMs` is the wall clock time of its confirmation. */
+export type WitnessedFence = {
   readonly id: string;
-  readonly method: 'power' | 'watchdog' | 'manual';
+  readonly by: 'device' | 'watchdog' | 'manual';
   readonly atMs: number;
+  /** The configuration at that time, with only the devices that were used. */
+  readonly config: FencingConfig;
+  /** True if the target was last seen with a daemon that would reset its host. */
+  readonly wasArmed: boolean;
 };
 
 export type WitnessState = {
   readonly down: Set<NodeName>;
-  /** The nodes in `down` whose host was stopped by fencing. */
-  readonly hostStops: Map<NodeName, HostStop>;
+  /** The nodes in `down` that were fenced. */
+  readonly fences: Map<NodeName, WitnessedFence>;
   readonly left: Map<NodeName, string>;
   /** Nodes whose goodbye message was delivered and that have been in every ring since then. */
   readonly departing: Set<NodeName>;
@@ -69,7 +74,7 @@ export function newWitnessState(self: NodeName, kept: StoppedNodes | undefined):
   return {
     down: new Set(kept?.down),
     left: new Map(Object.entries(kept?.left ?? {}).map(([name, life]) => [nodeName(name), life])),
-    hostStops: new Map(),
+    fences: new Map(),
     departing: new Set(),
     watchdogs: new Map(),
     secondHand: new Set(),

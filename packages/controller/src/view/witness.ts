@@ -46,7 +46,7 @@ export function forgetRingMembers(
 
 export function forgetStoppedNode({ witness }: ControllerState, name: NodeName): void {
   witness.down.delete(name);
-  witness.hostStops.delete(name);
+  witness.fences.delete(name);
   witness.left.delete(name);
 }
 
@@ -61,7 +61,7 @@ export function witnessNodeDown({ witness }: ControllerState, name: NodeName): v
 
 export function witnessNodeLeftActive({ witness, replica }: ControllerState, name: NodeName): void {
   witness.down.delete(name);
-  witness.hostStops.delete(name);
+  witness.fences.delete(name);
   witness.left.set(name, replica.incarnations.get(name) ?? '');
 }
 

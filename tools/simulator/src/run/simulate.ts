@@ -19,6 +19,7 @@ import { watchMerges, watchPairTerms, watchTerms } from '../checks/terms.ts';
 import { checkTicketService, watchTickets } from '../checks/tickets.ts';
 import { watchDualFencing, whyOperatorIsNeeded } from '../checks/unattended.ts';
 import { longestFailoverMs } from '../draw/single-failures.ts';
+import { watchStoppedHosts } from '../checks/stopped-hosts.ts';
 import { watchWitnesses } from '../checks/witnesses.ts';
 import { cibElement } from '../cluster/cib.ts';
 import { worldOf } from '../cluster/world.ts';
@@ -251,6 +252,7 @@ function watchSafety({ world, cluster, waivers }: Stage): void {
   watchFailureAges(world);
   watchAbsentNodes(world, cluster, waivers);
   watchWitnesses(world, cluster);
+  watchStoppedHosts(world);
   watchRiskReports(world);
   watchUnfenceableNodes(world, cluster);
   watchBlindSbd(world, cluster);

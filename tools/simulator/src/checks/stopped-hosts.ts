@@ -1,0 +1,33 @@
+/** Checks that a host that a daemon reports as stopped by fencing has been off since they last formed a view. */
+import { readHostStop } from '@holdfast/controller';
+import type { Daemon, World } from '@holdfast/world';
+
+export function watchStoppedHosts(world: World): void {
+  /** The incarnations of the daemons that each host has run since it last lost power. */
+  const sinceBoot = new Map<string, Set<string | undefined>>();
+  /** For each daemon, the incarnation of each node in the last view that they shared. */
+  const met = new WeakMap<Daemon, Map<string, string | undefined>>();
+  world.on('powered-off', ({ node }) => sinceBoot.delete(node));
+  world.on('stepped', ({ node, machine: { controller, fenceAgentKinds } }) => {
+    const { daemon } = world.host(node);
+    const { view, replica, witness } = controller;
+    if (daemon === undefined || view.kind !== 'agreed') return;
+    sinceBoot.set(
+      node,
+      (sinceBoot.get(node) ?? new Set<string | undefined>()).add(replica.incarnations.get(node)),
+    );
+    const peers = met.get(daemon) ?? new Map<string, string | undefined>();
+    met.set(daemon, peers);
+    for (const { id, name } of world.hosts)
+      if (view.members.includes(id)) peers.set(name, replica.incarnations.get(name));
+    for (const name of witness.fences.keys()) {
+      if (sinceBoot.get(name)?.has(peers.get(name)) !== true) continue;
+      const method = readHostStop(controller, name, fenceAgentKinds).stoppedBy?.method;
+      if (method !== undefined && method !== 'manual')
+        world.report(
+          'false-witness',
+          `${node} reports that ${name} was stopped (${method}), but it has not been off`,
+        );
+    }
+  });
+}

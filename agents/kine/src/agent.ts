@@ -10,6 +10,10 @@ import {
 } from '@holdfast/agent';
 import { type KineSettings, monitorKine, startKine, stopKine } from './kine.ts';
 import { findKineOption, type TlsFiles } from './tls.ts';
+import { POOL_OPTION } from './warnings.ts';
+
+/** Kine's own pool is unlimited. Three instances of this size fit into PostgreSQL's default of 100 connections. */
+const POOL_SIZE = 30;
 
 const PARAMETERS = {
   endpoint: {
@@ -63,8 +67,7 @@ const PARAMETERS = {
     type: 'string',
     default: '',
     shortdesc: 'Additional options for Kine',
-    longdesc:
-      'Separate options with spaces, for example: --compact-interval=10m --ca-file=/etc/kine/ca.crt',
+    longdesc: `Separate options with spaces, for example: --compact-interval=10m --ca-file=/etc/kine/ca.crt. For PostgreSQL and MySQL, the agent adds --${POOL_OPTION}=${POOL_SIZE} unless that option is given here.`,
   },
   user: { type: 'string', shortdesc: 'User that runs Kine', longdesc: 'Defaults to root.' },
   log_file: {
@@ -125,15 +128,15 @@ function withKine(
   context: Asked,
   act: (context: Asked, settings: KineSettings) => Promise<Outcome>,
 ): Promise<Outcome> | Outcome {
-  const { endpoint, log_file: logFile } = context.parameters;
+  const { log_file: logFile } = context.parameters;
   const command = kineCommand(context.parameters);
   const isStarting = context.task === 'start' || context.task === 'validate-all';
   const fault = isStarting ? findParameterFault(context.parameters, command) : undefined;
   if (fault !== undefined) return failed(fault, OCF.notConfigured);
   return act(context, {
-    endpoint,
     logFile,
     // `options` may override the parameters.
+    endpoint: findKineOption(command, 'endpoint') ?? '',
     listenAddress: (findKineOption(command, 'listen-address') ?? '').replace(
       /^(?:tcp|https?):\/\//,
       '',
@@ -189,6 +192,10 @@ function kineCommand(parameters: Asked['parameters']): readonly string[] {
     'server-key-file': parameters.key_file,
     'trusted-ca-file': parameters.client_ca_file,
   };
+  const given = options.split(/\s+/).filter((word) => word !== '');
+  const byDefault = (option: string, value: number): readonly string[] =>
+    findKineOption(given, option) === undefined ? [`--${option}=${value}`] : [];
+  const hasPool = /^(?:postgres|mysql)/.test(findKineOption(given, 'endpoint') ?? endpoint);
   return [
     program,
     `--endpoint=${endpoint}`,
@@ -197,8 +204,9 @@ function kineCommand(parameters: Asked['parameters']): readonly string[] {
       path === undefined ? [] : `--${option}=${path}`,
     ),
     // By default, Kine binds port 8080 on all addresses, so two instances on one node would conflict.
-    ...(options.includes('--metrics-bind-address') ? [] : ['--metrics-bind-address=0']),
-    ...options.split(/\s+/).filter((word) => word !== ''),
+    ...byDefault('metrics-bind-address', 0),
+    ...(hasPool ? byDefault(POOL_OPTION, POOL_SIZE) : []),
+    ...given,
   ];
 }
 

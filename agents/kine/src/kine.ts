@@ -13,6 +13,7 @@ import {
   withWarnings,
   resourceFileName,
 } from '@holdfast/agent';
+import { diagnoseDatabase, QUERY_MS } from './database.ts';
 import { callEtcd, type EtcdAnswer, type EtcdTls } from './etcd-call.ts';
 import { readMonitorTls } from './tls.ts';
 import { databaseCheckFile, type KineExposure, kineWarnings } from './warnings.ts';
@@ -40,6 +41,12 @@ const START_POLL_MS = 100;
  * the reason for the failure.
  */
 const START_SHARE = 0.9;
+/** Largest fraction of that time that is reserved for finding out why the database cannot be used. */
+const DIAGNOSIS_SHARE = 0.2;
+/** Kine retries a rejected login for five minutes before it listens, so a start checks the login at this interval. */
+const LOGIN_CHECK_MS = 5000;
+/** Kine ignores SIGTERM during those retries, and has no requests to finish. */
+const STARTING_STOP_MS = 1000;
 const START_LIMIT_MS = 60_000;
 /**
  * How long a start keeps restarting Kine. Kine exits if its first database queries fail, as happens during a database
@@ -54,11 +61,33 @@ export async function startKine(world: Asked, settings: KineSettings): Promise<O
   const tls = await readMonitorTls(world, settings.tls);
   if (!tls.ok) return failed(tls.fault, OCF.notInstalled);
   const limitMs = Number(world.meta['timeout'] ?? START_LIMIT_MS) * START_SHARE;
+  const diagnosisMs = Math.min(QUERY_MS, Math.ceil(limitMs * DIAGNOSIS_SHARE));
+  await world.files.write(startingFile(world), '');
+  const outcome = await startWithRestarts(world, settings, tls.value, limitMs - diagnosisMs);
+  if (outcome.code === OCF.ok) {
+    await world.files.remove(startingFile(world));
+    return checkStarted(world, settings);
+  }
+  const problem =
+    outcome.code === OCF.error ? await diagnoseDatabase(world, settings, diagnosisMs) : undefined;
+  if (problem !== undefined) {
+    world.log('info', outcome.reason);
+    return failed(`Kine cannot use its database: ${problem.message}`);
+  }
+  const log = settings.logFile ?? `crm resource log ${world.resource}`;
+  return failed(`${outcome.reason}; see ${log}`, outcome.code);
+}
+
+async function startWithRestarts(
+  world: Asked,
+  settings: KineSettings,
+  tls: EtcdTls | undefined,
+  limitMs: number,
+): Promise<Outcome> {
   const from = world.monotonicNow();
   const restartsUntil = from + Math.min(RESTARTS_MS, limitMs);
   for (;;) {
-    const outcome = await startOnce(world, settings, tls.value, from + limitMs);
-    if (outcome.code === OCF.ok) return checkStarted(world, settings);
+    const outcome = await startOnce(world, settings, tls, from + limitMs);
     const mayRestart =
       outcome.code === OCF.error &&
       world.monotonicNow() + RESTART_PAUSE_MS < restartsUntil &&
@@ -94,32 +123,35 @@ async function startOnce(
 ): Promise<Outcome> {
   const { process, listenAddress } = settings;
   const started = await startServiceProcess(world, process);
-  if (started.code !== OCF.ok) return failed(withLog(started.reason, settings), started.code);
+  if (started.code !== OCF.ok) return started;
+  let checkAt = world.monotonicNow() + LOGIN_CHECK_MS;
   for (;;) {
     const leftMs = Math.max(START_POLL_MS, until - world.monotonicNow());
     const health = await readHealthKey(settings, tls, Math.min(HEALTH_LIMIT_MS, leftMs));
     // Check the process before trusting the response, which may come from another server on the same port.
     const running = await monitorServiceProcess(world, process);
     if (running.code !== OCF.ok)
-      return failed(
-        withLog(
-          `Kine exited: ${running.reason || 'check that the database is reachable'}`,
-          settings,
-        ),
-      );
+      return failed(`Kine exited: ${running.reason || 'check that the database is reachable'}`);
     if (health.kind === 'answered') return success;
     if (world.monotonicNow() >= until)
       return failed(
         `Kine is running, but no key can be read at ${listenAddress}: ${health.reason}`,
       );
+    if (world.monotonicNow() >= checkAt && world.monotonicNow() + QUERY_MS < until) {
+      const problem = await diagnoseDatabase(world, settings, QUERY_MS);
+      if (problem?.isPermanent === true) return failed(problem.message);
+      checkAt = world.monotonicNow() + LOGIN_CHECK_MS;
+    }
     await world.sleep(START_POLL_MS);
   }
 }
 
 export async function stopKine(world: Asked, { process }: KineSettings): Promise<Outcome> {
-  const stopped = await stopServiceProcess(world, process);
+  const isStarting = (await world.files.read(startingFile(world))) !== undefined;
+  const stopTimeoutMs = Math.min(process.stopTimeoutMs, isStarting ? STARTING_STOP_MS : Infinity);
+  const stopped = await stopServiceProcess(world, { ...process, stopTimeoutMs });
   if (stopped.code === OCF.ok)
-    for (const file of [failingSinceFile(world), databaseCheckFile(world)])
+    for (const file of [startingFile(world), failingSinceFile(world), databaseCheckFile(world)])
       await world.files.remove(file);
   return stopped;
 }
@@ -185,6 +217,7 @@ function failingSinceFile({ stateFolder, resource }: Asked): string {
   return `${stateFolder}/kine-${resourceFileName(resource)}.failing`;
 }
 
-function withLog(reason: string, { logFile }: KineSettings): string {
-  return logFile === undefined ? reason : `${reason}; see ${logFile}`;
+/** Returns the path of the file that exists from the beginning of a start until Kine has served a request. */
+function startingFile({ stateFolder, resource }: Asked): string {
+  return `${stateFolder}/kine-${resourceFileName(resource)}.starting`;
 }

@@ -1,27 +1,33 @@
-/** Warns about settings that let Kine run, but that expose or can lose Kubernetes data. */
+/** Warns about settings that let Kine run, but that expose Kubernetes data, or can lose or reject writes. */
 import {
   errorMessage,
   type TimedAgentContext,
   type Warning,
   resourceFileName,
 } from '@holdfast/agent';
-import { certificateWarnings, type TlsFiles } from './tls.ts';
+import { isPostgresEndpoint, type KineDatabase, queryDatabase } from './database.ts';
+import { certificateWarnings, findKineOption, type TlsFiles } from './tls.ts';
 
-export type KineExposure = {
-  readonly endpoint: string;
+export type KineExposure = KineDatabase & {
   readonly listenAddress: string;
   readonly tls: TlsFiles | undefined;
-  readonly process: { readonly env: Readonly<Record<string, string>> };
 };
 
-type Context = TimedAgentContext & { readonly resource: string };
+type Context = TimedAgentContext & {
+  readonly resource: string;
+  readonly meta: Readonly<Record<string, string>>;
+};
+
+export const POOL_OPTION = 'datastore-max-open-connections';
 
 const LOCAL = /^(?:unix:\/\/|(?:localhost|127\.[\d.]+|\[::1\]):)/;
 
-/** Both settings are read as Kine's user, because `synchronous_commit` can be set per role and database. */
-const QUERY =
-  "select current_setting('synchronous_commit'), current_setting('synchronous_standby_names')";
-const QUERY_MS = 3000;
+/** The settings are read as Kine's user, because they can be set per role and database. */
+const QUERY = `select current_setting('synchronous_commit'), current_setting('synchronous_standby_names'), least(
+  current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int
+    - coalesce(current_setting('reserved_connections', true)::int, 0),
+  (select least(nullif(rolconnlimit, -1), nullif(datconnlimit, -1)) from pg_roles, pg_database
+    where rolname = session_user and datname = current_database() and not rolsuper))`;
 const QUERY_EVERY_MS = 60_000;
 
 export async function kineWarnings(
@@ -34,12 +40,29 @@ export async function kineWarnings(
     const message = `anyone who can reach ${listenAddress} can read and change all Kubernetes data; listen on 127.0.0.1, or set cert_file, key_file and client_ca_file`;
     warnings.push({ code: 'unauthenticated', message });
   }
-  const problem = await findDatabaseProblem(context, settings);
+  const [problem = '', connections = ''] = await checkDatabase(context, settings);
   if (problem !== '') {
     const message = `database replication is not synchronous (${problem}), so a failover can lose changes that Kubernetes has acknowledged`;
     warnings.push({ code: 'database-not-synchronous', message });
   }
-  return warnings;
+  return connections === ''
+    ? warnings
+    : [...warnings, ...poolWarnings(context, settings, Number(connections))];
+}
+
+function poolWarnings(
+  { meta }: Context,
+  { process }: KineDatabase,
+  allowed: number,
+): readonly Warning[] {
+  const instances = Number(meta['clone_max'] ?? 1);
+  const size = Number(findKineOption(process.command, POOL_OPTION));
+  // The agent's own query needs one more connection for each instance.
+  const sizeMax = Math.floor(allowed / instances) - 1;
+  if (size > 0 && size <= sizeMax) return [];
+  const wanted = size > 0 ? (size + 1) * instances : 'any number of';
+  const message = `Kine and its monitor may open ${wanted} connections, but the database allows ${allowed}, so requests can fail under load; set --${POOL_OPTION}=${Math.max(1, sizeMax)} or less in options, or raise the limit of the database`;
+  return [{ code: 'connection-limit', message }];
 }
 
 export function databaseCheckFile({ stateFolder, resource }: Context): string {
@@ -47,27 +70,24 @@ export function databaseCheckFile({ stateFolder, resource }: Context): string {
 }
 
 /**
- * Returns the problem found by the last successful query, or an empty string if there is none or no query has
- * succeeded.
+ * Returns the replication problem and the number of allowed connections, as found by the last successful query. Each
+ * is empty or missing if there is none or no query has succeeded.
  */
-async function findDatabaseProblem(
-  context: Context,
-  { endpoint, process }: KineExposure,
-): Promise<string> {
-  if (endpoint.startsWith('sqlite://')) return 'SQLite is a local file';
-  if (!/^postgres(ql)?:\/\//.test(endpoint)) return '';
+async function checkDatabase(context: Context, database: KineDatabase): Promise<readonly string[]> {
+  if (database.endpoint.startsWith('sqlite://')) return ['SQLite is a local file'];
+  if (!isPostgresEndpoint(database.endpoint)) return [];
   const file = databaseCheckFile(context);
-  const [checkedAt = '', known = ''] = (await context.files.read(file))?.split('\n') ?? [];
+  const [checkedAt = '', ...known] = (await context.files.read(file))?.split('\n') ?? [];
   if (checkedAt !== '' && context.monotonicNow() - Number(checkedAt) < QUERY_EVERY_MS) return known;
-  const command = ['psql', '--no-psqlrc', '--no-password', '-At', '--command', QUERY, endpoint];
-  const { code, stdout } = await context.run(command, { env: process.env, timeoutMs: QUERY_MS });
-  const problem = code === 0 ? describeSettings(stdout) : known;
+  const { code, stdout } = await queryDatabase(context, database, QUERY);
+  const found =
+    code === 0 ? [describeSettings(stdout), /\|(\d+)$/m.exec(stdout)?.[1] ?? ''] : known;
   await context.files
-    .write(file, `${context.monotonicNow()}\n${problem}\n`)
+    .write(file, [context.monotonicNow(), ...found].join('\n'))
     .catch((cause: unknown) => {
       context.log('warning', `could not write ${file}: ${errorMessage(cause)}`);
     });
-  return problem;
+  return found;
 }
 
 function describeSettings(row: string): string {

@@ -1,5 +1,5 @@
 /** A minimal etcd client that reads and creates keys like the Kubernetes API server. */
-import { callEtcd } from '#src/etcd-call.js';
+import { callEtcd, type EtcdCall } from '#src/etcd-call.js';
 import {
   decodeCreateResponse,
   decodeRangeResponse,
@@ -7,6 +7,8 @@ import {
   encodeRangeRequest,
   type EtcdKeyValue,
 } from './etcd-messages.js';
+
+type Options = Partial<Pick<EtcdCall, 'limitMs' | 'tls'>>;
 
 const LIMIT_MS = 1000;
 
@@ -17,21 +19,31 @@ const LIMIT_MS = 1000;
 export async function readEtcdKeys(
   address: string,
   directory: string,
+  options: Options = {},
 ): Promise<readonly EtcdKeyValue[]> {
   // "0" is the character that follows "/" in ASCII.
   const end = directory.replace(/\/$/, '0');
   return decodeRangeResponse(
-    await askEtcd(address, 'KV/Range', encodeRangeRequest(directory, end)),
+    await askEtcd(address, 'KV/Range', encodeRangeRequest(directory, end), options),
   );
 }
 
 /** Creates a key. Returns false if the key already exists. */
-export async function createEtcdKey(address: string, pair: EtcdKeyValue): Promise<boolean> {
-  return decodeCreateResponse(await askEtcd(address, 'KV/Txn', encodeCreateRequest(pair)));
+export async function createEtcdKey(
+  address: string,
+  pair: EtcdKeyValue,
+  options: Options = {},
+): Promise<boolean> {
+  return decodeCreateResponse(await askEtcd(address, 'KV/Txn', encodeCreateRequest(pair), options));
 }
 
-export async function askEtcd(address: string, method: string, message: Buffer): Promise<Buffer> {
-  const answer = await callEtcd({ address, method, message, limitMs: LIMIT_MS });
+export async function askEtcd(
+  address: string,
+  method: string,
+  message: Buffer,
+  options: Options = {},
+): Promise<Buffer> {
+  const answer = await callEtcd({ address, method, message, limitMs: LIMIT_MS, ...options });
   if (answer.kind === 'answered') return answer.message;
   throw new Error(answer.reason);
 }

@@ -83,7 +83,7 @@ void t.test('monitor tolerates a database failover until database_timeout expire
 void t.test('start reports an unavailable database before the operation times out', async (t) => {
   const host = createAgentTestHost();
   const at = { listen_address: await etcdWith(t, () => 14) };
-  const reason = `Kine is running, but no key can be read at ${at.listen_address}: no database`;
+  const reason = `Kine is running, but no key can be read at ${at.listen_address}: no database; see crm resource log etcd`;
   t.match(await ask(host, 'start', at), { code: 1, reason });
   t.ok(host.monotonicNow() < 2000, `${host.monotonicNow()} ms`);
   t.match(await ask(host, 'stop', at), { code: 0 });
@@ -134,11 +134,16 @@ void t.test('options are passed to Kine, and invalid parameters are reported', a
   const at = { listen_address: await etcdWith(t, () => 0) };
   const common = `kine --endpoint=${GIVEN.endpoint} --listen-address=${at.listen_address}`;
   await ask(host, 'start', { ...at, password: 'secret' });
-  t.same(launches(host), [`${common} --metrics-bind-address=0`]);
+  t.same(launches(host), [
+    `${common} --metrics-bind-address=0 --datastore-max-open-connections=30`,
+  ]);
   await ask(host, 'stop', at);
-  const options = '--metrics-bind-address=127.0.0.1:9090  --debug';
+  const options = '--metrics-bind-address=127.0.0.1:9090  -datastore-max-open-connections 5';
   await ask(host, 'start', { ...at, options });
-  t.equal(launches(host).at(-1), `${common} --metrics-bind-address=127.0.0.1:9090 --debug`);
+  t.equal(
+    launches(host).at(-1),
+    `${common} --metrics-bind-address=127.0.0.1:9090 -datastore-max-open-connections 5`,
+  );
 
   const wrong = [
     { endpoint: 'postgres://kine:secret@10.0.0.10/kubernetes' },
@@ -157,6 +162,42 @@ void t.test('options are passed to Kine, and invalid parameters are reported', a
       { code: 0 },
       'stop succeeds despite invalid parameters',
     );
+  }
+});
+
+void t.test('start names the database error, and waits only if it may be temporary', async (t) => {
+  const listen_address = await listenOn({ teardown: endAtOnce }, createServer());
+  const login = 'psql: error: connection to server at "10.0.0.10", port 5432 failed:';
+  for (const [stderr, reason, isEarly] of [
+    [
+      `${login} FATAL:  password authentication failed for user "kine"`,
+      /database: password auth/,
+      true,
+    ],
+    [`${login} No route to host`, /10.0.0.10.*No route to host; check the endpoint/, false],
+    ['psql: error: invalid percent-encoded token: "secret%"', /^(?!.*secret).*ECONNREFUSED/, false],
+  ] as const) {
+    const host = createAgentTestHost({ run: () => ({ code: 2, stderr }) });
+    t.match(await ask(host, 'start', { listen_address, CRM_meta_timeout: '15000' }), {
+      code: 1,
+      reason,
+    });
+    t.equal(host.monotonicNow() < 6000, isEarly);
+  }
+});
+
+void t.test('the pools of all instances must fit into the connection limit', async (t) => {
+  const listen_address = await etcdWith(t, () => 0);
+  for (const [allowed, options, warnings] of [
+    [97, '', undefined],
+    [47, '', [{ message: /open 62 connections, but the database allows 47.*=22 or less/ }]],
+    [47, '--datastore-max-open-connections=22', undefined],
+    [97, '--datastore-max-open-connections 0', [{ message: /any number of connections/ }]],
+  ] as const) {
+    const host = createAgentTestHost({ run: () => `on|"hatwo"|${allowed}\n` });
+    const given = { listen_address, options, CRM_meta_clone_max: '2' };
+    for (const task of ['start', 'monitor'])
+      t.match(await ask(host, task, given), { code: 0, warnings });
   }
 });
 

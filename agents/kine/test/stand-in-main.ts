@@ -1,10 +1,15 @@
 /**
  * A substitute for Kine on hosts that do not have it. It accepts the same options and implements the part of the etcd
  * API that the tests and examples use: reading and creating keys. Keys are stored in PostgreSQL, or only in memory
- * with `memory://`.
+ * with `memory://`. ../README.md lists the behavior of Kine that it reproduces.
  */
-import { rmSync } from 'node:fs';
-import { createServer, type ServerHttp2Stream } from 'node:http2';
+import { readFileSync, rmSync } from 'node:fs';
+import {
+  createSecureServer,
+  createServer,
+  type IncomingHttpHeaders,
+  type ServerHttp2Stream,
+} from 'node:http2';
 import { parseArgs } from 'node:util';
 import { frameEtcdMessage } from '#src/etcd-call.js';
 import {
@@ -23,24 +28,39 @@ const { values } = parseArgs({
   options: {
     endpoint: { type: 'string', default: '' },
     'listen-address': { type: 'string', default: '0.0.0.0:2379' },
+    'server-cert-file': { type: 'string' },
+    'server-key-file': { type: 'string' },
+    'trusted-ca-file': { type: 'string' },
+    'datastore-max-open-connections': { type: 'string', default: '0' },
     'metrics-bind-address': { type: 'string' },
   },
 });
 const { endpoint, 'listen-address': address } = values;
-const store = endpoint.startsWith('memory://') ? memoryStore() : postgresStore(endpoint);
+const poolSize = Number(values['datastore-max-open-connections']);
+// Like Kine, do not exit on SIGTERM while waiting for the database.
+process.on('SIGTERM', () => undefined);
+const store = endpoint.startsWith('memory://')
+  ? memoryStore()
+  : await postgresStore(endpoint, poolSize > 0 ? poolSize : Infinity);
 
-const METHODS: Readonly<Record<string, (message: Buffer) => Promise<Buffer | undefined>>> = {
+type Method = (message: Buffer, signal: AbortSignal) => Promise<Buffer | undefined>;
+
+const METHODS: Readonly<Record<string, Method>> = {
   '/etcdserverpb.KV/Range': async (message) => {
     const { key, rangeEnd } = decodeRangeRequest(message);
     return encodeRangeResponse(await store.read(key, rangeEnd || `${key}\u0001`));
   },
-  '/etcdserverpb.KV/Txn': async (message) => {
+  '/etcdserverpb.KV/Txn': async (message, signal) => {
     const pair = decodeCreateRequest(message);
-    return pair && encodeCreateResponse(await store.create(pair));
+    return pair && encodeCreateResponse(await store.create(pair, signal));
   },
 };
 
 async function answer(stream: ServerHttp2Stream, path: string): Promise<void> {
+  const request = new AbortController();
+  stream.once('close', () => {
+    request.abort();
+  });
   const chunks: Buffer[] = [];
   for await (const chunk of stream) chunks.push(chunk as Buffer);
   const message = Buffer.concat(chunks).subarray(frameEtcdMessage(Buffer.alloc(0)).length);
@@ -50,7 +70,7 @@ async function answer(stream: ServerHttp2Stream, path: string): Promise<void> {
     stream.respond({ ...head, ...ending }, { endStream: true });
   };
   try {
-    const reply = await METHODS[path]?.(message);
+    const reply = await METHODS[path]?.(message, request.signal);
     if (reply === undefined) {
       refuse(UNIMPLEMENTED, 'the stand-in of Kine cannot do that');
       return;
@@ -65,10 +85,16 @@ async function answer(stream: ServerHttp2Stream, path: string): Promise<void> {
   }
 }
 
-// Like Kine, fail at startup if the database is unavailable.
-await store.read('health', 'health\u0001');
-const server = createServer();
-server.on('stream', (stream, headers) => {
+const [cert, key, ca] = [
+  values['server-cert-file'],
+  values['server-key-file'],
+  values['trusted-ca-file'],
+].map((file) => (file === undefined ? undefined : readFileSync(file)));
+const server =
+  cert === undefined
+    ? createServer()
+    : createSecureServer({ cert, key, ca, requestCert: ca !== undefined });
+server.on('stream', (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => {
   stream.on('error', () => undefined);
   void answer(stream, headers[':path'] ?? '').catch(() => undefined);
 });

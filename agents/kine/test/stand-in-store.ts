@@ -1,14 +1,15 @@
-/** Key storage for the Kine stand-in: PostgreSQL, through one long-lived `psql` process, or memory. */
+/** Key storage for the Kine stand-in: PostgreSQL, through a pool of `psql` processes, or memory. */
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { EtcdKeyValue } from './etcd-messages.js';
 
 /** Each method rejects if the database operation fails. */
 export type KeyStore = {
   /** Returns the keys from `first` (inclusive) to `end` (exclusive). */
   readonly read: (first: string, end: string) => Promise<readonly EtcdKeyValue[]>;
-  /** Creates a key. Returns false if the key already exists. */
-  readonly create: (pair: EtcdKeyValue) => Promise<boolean>;
+  /** Creates a key. Returns false if the key already exists. The signal cancels the statement. */
+  readonly create: (pair: EtcdKeyValue, signal: AbortSignal) => Promise<boolean>;
 };
 
 export function memoryStore(): KeyStore {
@@ -30,15 +31,58 @@ export function memoryStore(): KeyStore {
 
 const TABLE = 'create table if not exists kine (name text collate "C" primary key, value text)';
 
-export function postgresStore(endpoint: string): KeyStore {
-  let session: SqlSession | undefined;
-  const ask = async (sql: string): Promise<readonly string[]> => {
-    if (session?.hasEnded !== false) {
-      session = new SqlSession(endpoint);
-      await session.ask(TABLE);
+const CONNECT_ATTEMPTS = 300;
+const CONNECT_PAUSE_MS = 1000;
+const IDLE_SESSIONS_MAX = 2;
+
+type Query = (sql: string, signal?: AbortSignal) => Promise<readonly string[]>;
+
+/** Opens a connection for each simultaneous query. Beyond `size` connections, a query waits. */
+function sessionPool(endpoint: string, size: number): Query {
+  let idle: SqlSession[] = [];
+  let busy = 0;
+  const waiting: (() => void)[] = [];
+  return async (sql, signal) => {
+    while (busy >= size) await new Promise<void>((resolve) => waiting.push(resolve));
+    busy += 1;
+    idle = idle.filter(({ hasEnded }) => !hasEnded);
+    const session = idle.pop() ?? new SqlSession(endpoint);
+    const cancel = (): void => {
+      session.cancel();
+    };
+    signal?.addEventListener('abort', cancel);
+    try {
+      signal?.throwIfAborted();
+      return await session.ask(sql);
+    } finally {
+      signal?.removeEventListener('abort', cancel);
+      if (idle.length < IDLE_SESSIONS_MAX) idle.push(session);
+      else session.close();
+      busy -= 1;
+      waiting.shift()?.();
     }
-    return session.ask(sql);
   };
+}
+
+/** Tries to create the database, and ignores any error: usually the database exists. */
+async function createDatabase(endpoint: string): Promise<void> {
+  const [, server = '', name = '', query = ''] =
+    /^(\w+:\/\/[^/]*)\/(\w+)(.*)$/.exec(endpoint) ?? [];
+  if (name === '') return;
+  const session = new SqlSession(`${server}/postgres${query}`);
+  await session.ask(`create database "${name}"`).catch(() => undefined);
+  session.close();
+}
+
+/** Waits for a connection to the database. Rejects if none is made, or if the table cannot be created. */
+export async function postgresStore(endpoint: string, poolSize: number): Promise<KeyStore> {
+  const ask = sessionPool(endpoint, poolSize);
+  await createDatabase(endpoint);
+  for (let attempt = 1; attempt < CONNECT_ATTEMPTS; attempt += 1) {
+    if ((await ask('select 1').catch(() => undefined)) !== undefined) break;
+    await sleep(CONNECT_PAUSE_MS);
+  }
+  await ask(TABLE);
   return {
     read: async (first, end) => {
       const range = `name >= ${literal(first)} and name < ${literal(end)}`;
@@ -48,9 +92,12 @@ export function postgresStore(endpoint: string): KeyStore {
         return { key, value };
       });
     },
-    create: async ({ key, value }) => {
+    create: async ({ key, value }, signal) => {
       const row = `(${literal(key)}, ${literal(value)})`;
-      const made = await ask(`insert into kine values ${row} on conflict do nothing returning 1`);
+      const made = await ask(
+        `insert into kine values ${row} on conflict do nothing returning 1`,
+        signal,
+      );
       return made.length > 0;
     },
   };
@@ -78,7 +125,7 @@ class SqlSession {
   constructor(endpoint: string) {
     const words = ['--no-psqlrc', '--quiet', '--tuples-only', '--no-align', '--field-separator=\t'];
     // Force line buffering; otherwise psql would hold back its results.
-    this.#psql = spawn('stdbuf', ['--output=L', 'psql', ...words, endpoint]);
+    this.#psql = spawn('stdbuf', ['--output=L', 'psql', '--no-password', ...words, endpoint]);
     createInterface({ input: this.#psql.stdout }).on('line', (line) => {
       this.#take(line);
     });
@@ -101,6 +148,17 @@ class SqlSession {
       this.#waiting.push({ lines: [], resolve, reject });
       this.#psql.stdin.write(`${sql};\n\\echo ${END} :SQLSTATE\n`);
     });
+  }
+
+  /** Sends a cancel request to the server, after which `psql` exits. */
+  cancel(): void {
+    this.#psql.kill('SIGINT');
+    this.close();
+  }
+
+  close(): void {
+    this.hasEnded = true;
+    this.#psql.stdin.end();
   }
 
   #take(line: string): void {

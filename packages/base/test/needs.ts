@@ -40,6 +40,7 @@ const PACKAGES = {
   'btrfs-progs': '/usr/sbin/mkfs.btrfs',
   xfsprogs: '/usr/sbin/mkfs.xfs',
   gcc: '/usr/bin/cc',
+  'go-dqlite': '/usr/bin/dqlite-demo',
   haproxy: '/usr/sbin/haproxy',
   iproute2: '/usr/bin/ip',
   'iputils-ping': '/usr/bin/ping',

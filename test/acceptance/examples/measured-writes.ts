@@ -28,13 +28,18 @@ export type MeasuredWrites = {
    * Measures the outage caused by one fault. `happen` injects the fault and resolves when the cluster has recovered.
    */
   readonly measure: (fault: string, happen: () => Promise<unknown>) => Promise<void>;
+  /** Waits until `count` more writes have been acknowledged. */
+  readonly untilWritten: (count: number) => Promise<void>;
   /** Stops the client and compares the acknowledged numbers with the stored ones. */
   readonly compare: (readAll: () => Promise<readonly number[]>) => Promise<ExampleResult>;
   readonly stop: () => Promise<void>;
 };
 
 /** Starts the command `client`, which must print each number once it is acknowledged and run until it is killed. */
-export function startMeasuredWrites(client: readonly string[]): MeasuredWrites {
+export function startMeasuredWrites(
+  client: readonly string[],
+  wait: Parameters<typeof eventuallyValue>[3] = MACHINE_WAIT,
+): MeasuredWrites {
   const [program = '', ...words] = client;
   const child = spawn(program, words, { stdio: ['ignore', 'pipe', 'inherit'] });
   const numbers: number[] = [];
@@ -50,7 +55,7 @@ export function startMeasuredWrites(client: readonly string[]): MeasuredWrites {
       `a write is taken ${when}`,
       () => numbers,
       (seen) => seen.length > count,
-      MACHINE_WAIT,
+      wait,
     );
   };
   const stop = async (): Promise<void> => {
@@ -66,6 +71,10 @@ export function startMeasuredWrites(client: readonly string[]): MeasuredWrites {
       await happen();
       await nextWrite(`after this: ${fault}`);
       faults.push({ fault, outageMs: longestPause(timesMs.slice(from)) });
+    },
+    untilWritten: async (count) => {
+      const wanted = numbers.length + count;
+      while (numbers.length < wanted) await nextWrite(`after ${numbers.length} of ${wanted}`);
     },
     compare: async (readAll) => {
       await stop();

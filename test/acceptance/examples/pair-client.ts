@@ -3,12 +3,12 @@ import { fileURLToPath } from 'node:url';
 import type { Machines } from '@holdfast/harness/machines.js';
 import { type ExampleResult, type MeasuredWrites, startMeasuredWrites } from './measured-writes.ts';
 
-const CLIENT = fileURLToPath(new URL('client-main.js', import.meta.url));
+export const CLIENT = fileURLToPath(new URL('client-main.js', import.meta.url));
 
 /** Writes continuously while `act` injects faults, then checks that every acknowledged write is still present. */
 export async function writeThroughFaults(
   machines: Machines,
-  service: { readonly kind: 'notes' | 'etcd'; readonly address: string },
+  service: { readonly kind: 'notes' | 'etcd' | 'dqlite'; readonly address: string },
   act: (writes: MeasuredWrites) => Promise<void>,
 ): Promise<ExampleResult> {
   const words = (task: string): readonly string[] => [

@@ -71,6 +71,10 @@ export const PROGRAM_GROUPS = {
         'test/dist-test/acceptance/services/accept-main.js',
         "Debian's units of five services through a reboot, a power cut and a reinstallation",
       ],
+      'setup-etcd': [
+        'test/dist-test/acceptance/vm/etcd-main.js',
+        'the etcd of `crm setup kubernetes` through three power cuts, on two virtual machines',
+      ],
       'setup-postgres': [
         'test/dist-test/acceptance/recipes/postgres-main.js',
         '`crm setup postgres` for a new and an existing database, on two hosts with systemd',

@@ -77,6 +77,7 @@ const STEPS = [
   ['accept -- volume', missingForMachines],
   ['accept -- package', missingForMachines],
   ['accept -- setup-service', missingForMachines],
+  ['accept -- setup-etcd', missingForMachines],
   ['bench -- start --check', nothing],
   ['bench -- scheduler --check', peers],
   ['bench -- forecast --check', nothing],

@@ -97,6 +97,7 @@ export class VirtualLab {
     program: string,
     isDiskShared = false,
     init: 'systemd' | 'fast' = 'systemd',
+    diskBytes: number = DISK_BYTES,
   ): Promise<void> {
     this.#tell('booting both machines');
     writeFileSync(this.#owner, program);
@@ -104,7 +105,7 @@ export class VirtualLab {
     for (const [index, name] of MACHINE_NAMES.entries()) {
       const directory = join(this.#folder, name);
       const disk = join(this.#folder, `${isDiskShared ? 'shared' : name}.img`);
-      if (!isDiskShared || index === 0) makeEmptyDisk(disk);
+      if (!isDiskShared || index === 0) makeEmptyDisk(disk, diskBytes);
       // An interrupted run may have left its BMC running.
       await this.#mustRun(['power/ipmi-sim.sh', directory, 'stop']);
       await this.#mustRun(this.#machine(name, 'create', `${index + 1}`, disk, INIT_PROGRAMS[init]));
@@ -279,8 +280,8 @@ export class VirtualLab {
   }
 }
 
-function makeEmptyDisk(path: string): void {
+function makeEmptyDisk(path: string, bytes: number): void {
   rmSync(path, { force: true });
   writeFileSync(path, '');
-  truncateSync(path, DISK_BYTES);
+  truncateSync(path, bytes);
 }

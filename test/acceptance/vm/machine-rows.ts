@@ -14,6 +14,8 @@ export type MachineRows = {
   /** Name of the npm script. */
   readonly program: string;
   readonly count: number;
+  /** Size of each data disk, if the default is too small. */
+  readonly diskBytes?: number;
   /** Prepares freshly booted machines for the rows. */
   readonly install: (lab: VirtualLab, tell: Tell) => Promise<void>;
   readonly rows: (lab: VirtualLab, tell: Tell) => readonly Row[];
@@ -52,7 +54,7 @@ export async function runMachineRows(list: MachineRows): Promise<void> {
     try {
       await lab.prepare();
       if (owner === undefined) {
-        await lab.boot(program);
+        await lab.boot(program, false, 'systemd', list.diskBytes);
         await list.install(lab, tell);
       } else tell('continuing with the machines that were left running');
       return await actOut(list, lab, { only: words.number('--row'), isJson: words.has('--json') });

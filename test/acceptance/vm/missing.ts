@@ -17,7 +17,7 @@ const PACKAGES = {
 export function missingForMachines(): string | undefined {
   const others = missing({
     root: true,
-    packages: ['iproute2', 'kmod', 'openipmi', 'openssh-client', 'systemd'],
+    packages: ['curl', 'iproute2', 'kmod', 'openipmi', 'openssh-client', 'systemd'],
   });
   if (others !== false) return others;
   const names = Object.entries(PACKAGES)

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { TILL_MAIN } from '@holdfast/demo';
 import { MACHINE_NAMES, type MachineName } from '@holdfast/harness/machines.js';
 import { CHECKOUT } from '@holdfast/harness/paths.js';
-import { bmcFenceDevices, TOKEN_MS, untilMachinesMeet } from './cluster.ts';
+import { bmcFenceDevices, TOKEN_MS, untilClusterRests, untilMachinesMeet } from './cluster.ts';
 import { labAddress, type Tell, untilSeen, type VirtualLab } from './lab.ts';
 
 const SETUP_MS = 15 * 60_000;
@@ -39,6 +39,21 @@ export async function formCluster(lab: VirtualLab, log: Tell): Promise<void> {
   await untilMachinesMeet(lab);
   const lines = ['op_defaults timeout=120s', bmcFenceDevices(), 'property stonith-enabled=true'];
   await lab.must('haone', `crm configure <<'END'\n${lines.join('\n')}\ncommit\nEND`);
+}
+
+export async function findPrimary(lab: VirtualLab): Promise<MachineName> {
+  return / ro:Primary\//.test(await lab.must('haone', 'cat /proc/drbd')) ? 'haone' : 'hatwo';
+}
+
+/** Waits until a failed machine has rejoined, its disk is up to date, and the cluster is idle. */
+export async function untilResynchronized(lab: VirtualLab, name: MachineName): Promise<void> {
+  await untilMachinesMeet(lab);
+  await untilSeen(
+    `${name} has resynchronized`,
+    async () => / ds:UpToDate\/UpToDate /.test((await lab.run(name, 'cat /proc/drbd')).said),
+    SETUP_MS,
+  );
+  await untilClusterRests(lab);
 }
 
 async function fillShare(lab: VirtualLab): Promise<void> {

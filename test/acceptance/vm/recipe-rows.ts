@@ -9,10 +9,10 @@ import {
   LEDGER_FILE,
   parseReceipts,
 } from '@holdfast/demo';
-import { MACHINE_NAMES, type MachineName, otherMachine } from '@holdfast/harness/machines.js';
+import { MACHINE_NAMES, otherMachine } from '@holdfast/harness/machines.js';
 import type { Row } from '../row.ts';
-import { untilClusterRests, untilMachinesMeet } from './cluster.ts';
 import { IN_LAB_NETWORK, type Tell, untilSeen, type VirtualLab } from './lab.ts';
+import { findPrimary, untilResynchronized } from './recipe-pair.ts';
 
 export const RECIPE_ROWS_COUNT = 4;
 
@@ -87,11 +87,7 @@ async function survivesPowerCut(lab: VirtualLab, log: Tell): Promise<void> {
   const audit = auditReceipts(parseReceipts(receipts), `${ledger}\n`);
   log(describeAudit(audit));
   assert.ok(audit.isCorrect, describeAudit(audit));
-  await untilMachinesMeet(lab);
-  await untilSeen(`${active} has resynchronized`, async () =>
-    / ds:UpToDate\/UpToDate /.test((await lab.run(active, 'cat /proc/drbd')).said),
-  );
-  await untilClusterRests(lab);
+  await untilResynchronized(lab, active);
 }
 
 async function keepsFilesystem(lab: VirtualLab, log: Tell): Promise<void> {
@@ -145,8 +141,4 @@ async function removeTill(lab: VirtualLab): Promise<void> {
   await lab.must('haone', `crm configure delete shop shop-volumes ${primitives}`);
   for (const name of MACHINE_NAMES)
     await lab.must(name, 'rm /etc/drbd.d/shop.res && head -c 64M /dev/zero >/dev/vdb');
-}
-
-async function findPrimary(lab: VirtualLab): Promise<MachineName> {
-  return / ro:Primary\//.test(await lab.must('haone', 'cat /proc/drbd')) ? 'haone' : 'hatwo';
 }

@@ -5,7 +5,7 @@ import { type ClusterNode, everyResourcePart, instanceParameters } from '@holdfa
 import type { CrmShell } from '../../core/shell.ts';
 import { followProgress, type Progress } from '../setup/progress.ts';
 import { findFailure, nodeWithRole } from '../setup/readiness.ts';
-import { runCrmCommands, stopClone } from '../setup/resources.ts';
+import { runCrmCommands, stopAndWait } from '../setup/resources.ts';
 import type { StepResult } from '../setup/steps.ts';
 import { readCrmStatus } from '../status/command.ts';
 
@@ -92,7 +92,7 @@ export async function stopDatabase(
   { id, clone }: Database,
 ): Promise<Result<Database, string>> {
   shell.io.out(`Stopping ${clone} …\n`);
-  const stopped = await stopClone(shell, clone, [id]);
+  const stopped = await stopAndWait(shell, [clone], [id]);
   return stopped.ok ? readDatabase(shell, id) : stopped;
 }
 

@@ -1,6 +1,6 @@
 /** The `postgres` level, whose commands replace the database of a pair as a whole. */
 import { defineShellCommand, type ShellLevel } from '../../core/level.ts';
-import { PLAN_OPTIONS } from '../setup/level.ts';
+import { PLAN_OPTIONS } from '../setup/options.ts';
 
 const RESOURCE_OPTION = {
   name: '--resource',

@@ -36,12 +36,16 @@ export async function applyPlan(
     for (const [index, step] of plan.steps.entries()) {
       if (index < record.started - 1) continue;
       shell.io.out(`[${index + 1}/${plan.steps.length}] ${stepTitle(step)}\n`);
-      const wasManaged = record.wasManaged || step.kind === 'configure';
+      const wasManaged =
+        record.wasManaged ||
+        plan.steps.slice(0, index + 1).some(({ kind }) => kind === 'configure');
       const saved = await save({ started: index + 1, wasManaged });
       const done = saved.ok ? await runStep({ shell, nodes, password }, step) : saved;
       if (!done.ok) return done;
     }
-    return waitUntilRedundant(shell, nodes, plan.goal);
+    return plan.goal === undefined
+      ? ok('The resources run.')
+      : waitUntilRedundant(shell, nodes, plan.goal);
   });
   if (!result.ok) {
     reportShellError(shell, result.fault);

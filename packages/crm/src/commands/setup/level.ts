@@ -1,6 +1,8 @@
 /** The `setup` level, whose recipes configure a complete replicated service, and the `script` level that lists them. */
 import { defineShellCommand, type ShellLevel } from '../../core/level.ts';
 import { SHELL_EXIT_OK } from '../../core/shell.ts';
+import { kubernetesCommand } from './kubernetes/command.ts';
+import { DISK_OPTION, PLAN_OPTIONS, PROCEDURE, RECIPE_OPTIONS } from './options.ts';
 
 const ADDRESS_OPTION = {
   name: '--address',
@@ -8,36 +10,12 @@ const ADDRESS_OPTION = {
   help: 'unused IP address that clients will connect to',
 } as const;
 
-export const PLAN_OPTIONS = [
-  {
-    name: '--overwrite',
-    value: { name: 'CONTENT', kind: 'text' },
-    isRepeated: true,
-    help: 'confirm that existing data may be replaced; the plan prints the value',
-  },
-  { name: '--yes', help: 'apply the plan without a prompt; does not replace --overwrite' },
-  { name: '--dry-run', help: 'check the nodes and print the plan, but change nothing' },
-] as const;
-
-const COMMON_OPTIONS = [
-  ...PLAN_OPTIONS,
-  { name: '--undo', help: 'roll back an interrupted or failed setup' },
-] as const;
-
-const PROCEDURE =
-  'The command prompts for any missing setting, checks both nodes over SSH, and prints its plan before it changes anything. To resume an interrupted setup, run the command again on either node.';
-
 const serviceCommand = defineShellCommand({
   names: 'service',
   help: 'Set up a service with a replicated disk, a filesystem and a floating address.',
   details: `${PROCEDURE} It succeeds when the service runs and both copies of the disk are up to date. Both nodes need DRBD.`,
   options: [
-    {
-      name: '--disk',
-      value: { name: 'DISK', kind: 'text' },
-      isRepeated: true,
-      help: 'block device to replicate; use NODE=DISK for each node if the paths differ',
-    },
+    DISK_OPTION,
     {
       name: '--data',
       value: { name: 'new|NODE', kind: 'text' },
@@ -70,7 +48,7 @@ const serviceCommand = defineShellCommand({
       value: { name: 'NAME', kind: 'text' },
       help: "name of the resource group and the DRBD resource (default: the mount point's last component)",
     },
-    ...COMMON_OPTIONS,
+    ...RECIPE_OPTIONS,
   ],
   run: async (shell, input) => {
     const { runRecipe } = await import('./run-recipe.ts');
@@ -113,7 +91,7 @@ const postgresCommand = defineShellCommand({
       value: { name: 'NAME', kind: 'text' },
       help: 'name of the resource (default: db)',
     },
-    ...COMMON_OPTIONS,
+    ...RECIPE_OPTIONS,
   ],
   run: async (shell, input) => {
     const { runRecipe } = await import('./run-recipe.ts');
@@ -145,7 +123,7 @@ const nodeCommand = defineShellCommand({
   },
 });
 
-const RECIPE_COMMANDS = [serviceCommand, postgresCommand];
+const RECIPE_COMMANDS = [serviceCommand, postgresCommand, kubernetesCommand];
 
 export const setupShellLevel: ShellLevel = {
   name: 'setup',
@@ -160,7 +138,7 @@ export const scriptShellLevel: ShellLevel = {
       help: 'List the recipes of "crm setup".',
       run: (shell) => {
         for (const { names, help } of RECIPE_COMMANDS)
-          shell.io.out(`crm setup ${names.join('').padEnd(10)}${help}\n`);
+          shell.io.out(`crm setup ${names.join('').padEnd(12)}${help}\n`);
         return SHELL_EXIT_OK;
       },
     }),

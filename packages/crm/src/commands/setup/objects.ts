@@ -20,6 +20,7 @@ type PrimitiveDefinition = {
   readonly agent: string;
   /** A parameter whose value is undefined is omitted. */
   readonly parameters: Readonly<Record<string, string | undefined>>;
+  readonly meta?: Readonly<Record<string, string>>;
   readonly operations: readonly Operation[];
 };
 
@@ -27,9 +28,21 @@ export function objectId([, id = '']: CrmObject): string {
   return id;
 }
 
+export function primitiveIds(objects: readonly CrmObject[]): readonly string[] {
+  return objects.filter(([kind]) => kind === 'primitive').map(objectId);
+}
+
+/** Returns the resources that are in no group or clone. */
+export function topResourceIds(objects: readonly CrmObject[]): readonly string[] {
+  const parents = objects.filter(([kind]) => kind === 'group' || kind === 'clone');
+  return [...parents.map(objectId), ...primitiveIds(objects)].filter((id) =>
+    parents.every((parent) => !parent.includes(id, 2)),
+  );
+}
+
 /** An explicit timeout overrides `op_defaults`, so a longer default of the cluster is used instead of the recipe's. */
 export function primitiveObject(cib: XmlElement, definition: PrimitiveDefinition): CrmObject {
-  const { id, agent, parameters, operations } = definition;
+  const { id, agent, parameters, meta = {}, operations } = definition;
   const assignments = Object.entries(parameters).flatMap(([name, value]) =>
     value === undefined ? [] : [`${name}=${value}`],
   );
@@ -37,7 +50,7 @@ export function primitiveObject(cib: XmlElement, definition: PrimitiveDefinition
   return [
     ...['primitive', id, agent],
     ...(assignments.length === 0 ? [] : ['params', ...assignments]),
-    ...failurePolicyArguments(cib),
+    ...metaArguments(cib, meta),
     ...operations.flatMap(([action, seconds, ...settings]) => [
       ...['op', action, ...settings],
       `timeout=${Math.max(seconds, minimum)}s`,
@@ -45,13 +58,14 @@ export function primitiveObject(cib: XmlElement, definition: PrimitiveDefinition
   ];
 }
 
-/** Returns the settings that move and retry a failing resource, except for those that the cluster's defaults contain. */
-function failurePolicyArguments(cib: XmlElement): readonly string[] {
+/** Adds the settings that move and retry a failing resource, except for those that the cluster's defaults contain. */
+function metaArguments(cib: XmlElement, meta: Readonly<Record<string, string>>): readonly string[] {
   const defaults = defaultsOf(cib, 'rsc_defaults');
   const missing = Object.entries(RECOMMENDED_FAILURE_POLICY).filter(
     ([name]) => defaults[name] === undefined,
   );
-  return missing.length === 0 ? [] : ['meta', ...missing.map((pair) => pair.join('='))];
+  const pairs = [...missing, ...Object.entries(meta)];
+  return pairs.length === 0 ? [] : ['meta', ...pairs.map((pair) => pair.join('='))];
 }
 
 function defaultsOf(
@@ -66,11 +80,17 @@ function defaultTimeoutSeconds(cib: XmlElement): number {
   return Math.ceil((parseDurationLeniently(timeout) ?? 0) / 1000);
 }
 
-export function addressObject(cib: XmlElement, id: string, ip: string): CrmObject {
+export function addressObject(
+  cib: XmlElement,
+  id: string,
+  ip: string,
+  meta: Readonly<Record<string, string>> = {},
+): CrmObject {
   return primitiveObject(cib, {
     id,
     agent: 'ocf:holdfast:address',
     parameters: { ip },
+    meta,
     operations: [['monitor', 20, 'interval=10s']],
   });
 }

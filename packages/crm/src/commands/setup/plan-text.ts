@@ -31,7 +31,7 @@ export function stepTitle(step: RecipeStep): string {
         ? 'connect the blank disks and create the filesystem'
         : `copy the disk of ${step.node} to the other node`;
     case 'copy':
-      return `copy ${step.path} from ${step.node} to the other node`;
+      return `copy ${step.isPartial === true ? 'files in ' : ''}${step.path} from ${step.node} to the other node`;
     case 'password':
       return `${step.node}: set the password of the role postgres`;
     case 'secret':

@@ -65,13 +65,20 @@ export type RecipeStep =
       readonly node: string;
       readonly path: string;
       readonly files: readonly string[];
+      /** Whether only `files` are copied. */
+      readonly isPartial?: boolean;
     }
   /** Sets the password of the role postgres. `psql` is the command that connects to the server. */
   | { readonly kind: 'password'; readonly node: string; readonly psql: string }
   /** Stores the password as a secret parameter of the resource on both nodes. */
   | { readonly kind: 'secret'; readonly resource: string }
   /** Adds objects to the cluster configuration. Each object is given as the arguments of a `configure` command. */
-  | { readonly kind: 'configure'; readonly objects: readonly (readonly string[])[] };
+  | {
+      readonly kind: 'configure';
+      readonly objects: readonly (readonly string[])[];
+      /** Whether the step ends only when the resources run, because later steps need them. */
+      readonly waits?: boolean;
+    };
 
 /** Existing data that a plan replaces. */
 export type DataLoss = {
@@ -99,12 +106,16 @@ export type RecipePlan = {
   readonly steps: readonly RecipeStep[];
   readonly losses: readonly DataLoss[];
   readonly warnings: readonly string[];
-  readonly goal: RecipeGoal;
+  /** Absent if the plan replicates no data. */
+  readonly goal?: RecipeGoal;
   /** The node that had the database before. A rollback restarts it there, so that node must have the newest data. */
   readonly originalNode?: string;
   /** The lines that are printed on success. */
   readonly summary: readonly string[];
 };
+
+/** Steps that complete an earlier setup. They can be repeated, so they need neither a record nor a rollback. */
+export type RecipeCompletion = Pick<RecipePlan, 'steps' | 'warnings' | 'summary'>;
 
 export type PlanningContext = {
   readonly nodes: NodePair;
@@ -119,6 +130,10 @@ export type Recipe = {
   readonly survey: (nodes: NodePair) => Promise<readonly string[]>;
   /** Inspects both nodes without changing them, and returns the plan or all obstacles that were found. */
   readonly plan: (context: PlanningContext) => Promise<Result<RecipePlan, readonly string[]>>;
+  /** For a recipe that is run twice. Returns undefined if the first run has not taken place. */
+  readonly planCompletion?: (
+    context: PlanningContext,
+  ) => Promise<Result<RecipeCompletion, readonly string[]> | undefined>;
 };
 
 /** The answer that holds the password. */

@@ -18,6 +18,7 @@ import type { RecipeGoal } from './plan.ts';
 import { standbyProgress } from './postgres/standby.ts';
 import { followProgress, type Progress } from './progress.ts';
 import { volumeProgress } from './service/synchronize.ts';
+import { type CrmObject, primitiveIds } from './objects.ts';
 
 /** Longer than the start timeouts, so that a resource that does not start is reported with its own error. */
 const STALL_MS = 6 * 60_000;
@@ -55,6 +56,33 @@ export function waitUntilRedundant(
     // While no data is being transferred, the cluster's status gives the more specific reason.
     const isIdle = replication.kind === 'pending' && (replication.position ?? 0) === 0;
     return isIdle && resources.kind === 'pending' ? resources : replication;
+  });
+}
+
+/** Waits until each primitive runs, and on both nodes if it is in a clone that is not promotable. */
+export function waitUntilStarted(
+  shell: CrmShell,
+  objects: readonly CrmObject[],
+): Promise<Result<string, string>> {
+  const ids = primitiveIds(objects);
+  const cloned = objects
+    .filter((each) => each[0] === 'clone' && !each.includes('promotable=true'))
+    .map(([, , id]) => id);
+  return followProgress(shell, STALL_MS, async (): Promise<Progress<string>> => {
+    const status = await readCrmStatus(shell);
+    if (!status.ok) return { kind: 'failed', error: status.fault.message };
+    const { found } = status.value;
+    const error = findFailure(found, ids);
+    if (error !== undefined) return { kind: 'failed', error };
+    const running = found.nodes
+      .flatMap((node) => node.running)
+      .filter((each) => !each.isStartPending);
+    const stopped = ids.find(
+      (id) => running.filter(({ xmlId }) => xmlId === id).length < (cloned.includes(id) ? 2 : 1),
+    );
+    return stopped === undefined
+      ? { kind: 'done', value: '' }
+      : waiting(`waiting for ${stopped} to start`);
   });
 }
 

@@ -14,8 +14,8 @@ import { closeShell, type CrmShell, openShell, SHELL_EXIT_OK } from '../../core/
 import { putObjectInDraft } from '../configure/commands.ts';
 import { commitDraft, withDraft } from '../configure/draft.ts';
 import { readCrmStatus } from '../status/command.ts';
-import { type CrmObject, objectId } from './objects.ts';
-import type { RecipePlan } from './plan.ts';
+import { type CrmObject, objectId, primitiveIds, topResourceIds } from './objects.ts';
+import type { RecipeGoal, RecipePlan } from './plan.ts';
 import { followProgress, type Progress } from './progress.ts';
 import { nodeWithRole } from './readiness.ts';
 
@@ -56,36 +56,44 @@ export async function removeResources(
     const stale = findStaleOriginal(readClusterFromXml(current.value.cib, shell.io.now()), plan);
     return stale === undefined ? ok(undefined) : fail(stale);
   }
-  const stopped = await stopResources(shell, plan);
+  const existing = objects.filter((each) => ids.includes(objectId(each)));
+  const stopped = await stopResources(shell, plan, existing);
   if (!stopped.ok) return stopped;
   const commands = [
-    ['resource', 'cleanup', plan.goal.clone],
+    ...topResourceIds(existing).map((id) => ['resource', 'cleanup', id]),
     ['configure', 'delete', ...ids.toReversed()],
   ];
   const removed = await runCrmCommands(shell, commands);
-  return removed.ok ? removeRecords(shell, plan) : removed;
+  const { goal } = plan;
+  const hasData = goal !== undefined && primitiveIds(objects).includes(goal.replicated);
+  return removed.ok && hasData ? removeRecords(shell, goal) : removed;
 }
 
-async function stopResources(shell: CrmShell, plan: RecipePlan): Promise<Result<unknown, string>> {
-  const { replicated, clone, dependents } = plan.goal;
+async function stopResources(
+  shell: CrmShell,
+  plan: RecipePlan,
+  objects: readonly CrmObject[],
+): Promise<Result<unknown, string>> {
   const before = await readCrmStatus(shell);
   if (!before.ok) return fail(before.fault.message);
   const stale = findStaleOriginal(before.value.found, plan);
   if (stale !== undefined) return fail(stale);
-  // The colocation constraint stops the dependent resources too.
-  const stopped = await stopClone(shell, clone, [replicated, ...dependents]);
+  const stopped = await stopAndWait(shell, topResourceIds(objects), primitiveIds(objects));
   if (!stopped.ok) return stopped;
   const error = findStaleOriginal(stopped.value, plan);
   return error === undefined ? ok(undefined) : fail(error);
 }
 
-/** Stops the clone, and returns the status when none of the primitives `ids` is active. */
-export async function stopClone(
+/** Stops the resources, and returns the status when none of the primitives `ids` is active. */
+export async function stopAndWait(
   shell: CrmShell,
-  clone: string,
+  resources: readonly string[],
   ids: readonly string[],
 ): Promise<Result<Cluster, string>> {
-  const requested = await runCrmCommands(shell, [['resource', 'stop', clone]]);
+  const requested = await runCrmCommands(
+    shell,
+    resources.map((id) => ['resource', 'stop', id]),
+  );
   if (!requested.ok) return requested;
   return followProgress(shell, STOP_STALL_MS, async (): Promise<Progress<Cluster>> => {
     const status = await readCrmStatus(shell);
@@ -95,7 +103,7 @@ export async function stopClone(
       .flatMap(({ running }) => running.map(({ xmlId }) => xmlId))
       .find((id) => ids.includes(id));
     if (active !== undefined || cluster.controller !== 'idle')
-      return { kind: 'pending', text: `waiting for ${active ?? clone} to stop` };
+      return { kind: 'pending', text: `waiting for ${active ?? resources.join(', ')} to stop` };
     return { kind: 'done', value: found };
   });
 }
@@ -104,7 +112,7 @@ export async function stopClone(
 export function findStaleOriginal(cluster: Cluster, plan: RecipePlan): string | undefined {
   const { originalNode, goal } = plan;
   const original = cluster.nodes.find(({ name }) => name === originalNode);
-  if (original === undefined) return undefined;
+  if (original === undefined || goal === undefined) return undefined;
   const primary = nodeWithRole(cluster, goal.replicated, 'Promoted') ?? original;
   const isOutdated = original.attributes.get(`postgres-${goal.replicated}-data`) === 'outdated';
   return primary === original && !isOutdated
@@ -115,7 +123,7 @@ export function findStaleOriginal(cluster: Cluster, plan: RecipePlan): string | 
 /** Deletes the data records of the resources, which would mislead a later setup. */
 async function removeRecords(
   shell: CrmShell,
-  { goal: { replica, replicated, clone } }: RecipePlan,
+  { replica, replicated, clone }: RecipeGoal,
 ): Promise<Result<unknown, string>> {
   const current = await fetchCib(shell);
   if (!current.ok) return fail(current.fault.message);
@@ -131,12 +139,10 @@ async function removeRecords(
 }
 
 function cleanUp(shell: CrmShell, objects: readonly CrmObject[]): Promise<Result<unknown, string>> {
-  const primitives = objects.filter(([kind]) => kind === 'primitive').map(objectId);
-  const clones = objects.filter(([kind]) => kind === 'clone').map(objectId);
   return runCrmCommands(shell, [
-    ...primitives.map((id) => ['resource', 'cleanup', id]),
-    // An interrupted rollback may have stopped the clone.
-    ...clones.map((id) => ['resource', 'start', id]),
+    ...primitiveIds(objects).map((id) => ['resource', 'cleanup', id]),
+    // An interrupted rollback may have stopped the resources.
+    ...topResourceIds(objects).map((id) => ['resource', 'start', id]),
   ]);
 }
 

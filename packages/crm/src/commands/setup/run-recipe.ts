@@ -31,6 +31,7 @@ import {
   type RecipePlan,
 } from './plan.ts';
 import { isOwnerRunning, newRecord, readRecord, type RecipeRecord } from './record.ts';
+import { runSteps } from './steps.ts';
 
 export type RecipeInput = Consent & {
   /** The answers that were given as options. */
@@ -76,7 +77,7 @@ async function dispatch(session: Session): Promise<ShellExitCode> {
   if (record === undefined)
     return input.undo
       ? reportShellError(shell, `there is no unfinished crm setup ${recipe} to roll back`)
-      : startSetup(session, {});
+      : ((await completeSetup(session)) ?? startSetup(session, {}));
   const { owner, plan, started } = record;
   if (owner !== null && (await isOwnerRunning(nodes, owner)))
     return reportShellError(
@@ -88,6 +89,34 @@ async function dispatch(session: Session): Promise<ShellExitCode> {
   return restartSetup(session, record);
 }
 
+/** Returns undefined if there is no earlier setup to complete. */
+async function completeSetup({
+  shell,
+  nodes,
+  definition,
+  input,
+}: Session): Promise<ShellExitCode | undefined> {
+  if (definition.planCompletion === undefined) return undefined;
+  const current = await fetchCib(shell);
+  if (!current.ok) return reportShellDaemonFault(shell, current.fault);
+  const planned = await definition.planCompletion({
+    nodes,
+    cib: current.value.cib,
+    answers: givenAnswers(input),
+  });
+  if (planned === undefined) return undefined;
+  if (!planned.ok) return reportObstacles(shell, planned.fault);
+  printPlan(shell, { ...planned.value, losses: [] }, []);
+  if (input.dryRun) return reportDryRun(shell);
+  const confirmed = await confirmPlan(shell, [], input);
+  if (!confirmed.ok) return reportObstacles(shell, confirmed.fault, SHELL_EXIT_UNSAFE);
+  const done = await runSteps(shell, nodes, planned.value.steps);
+  if (!done.ok)
+    return reportObstacles(shell, [done.fault, 'correct the problem and run the command again']);
+  shell.io.out(`\n${planned.value.summary.join('\n')}\n`);
+  return SHELL_EXIT_OK;
+}
+
 /** Rolls back a setup that cannot be resumed, and starts it again. */
 async function restartSetup(session: Session, record: RecipeRecord): Promise<ShellExitCode> {
   const { shell, recipe, input } = session;
@@ -95,7 +124,7 @@ async function restartSetup(session: Session, record: RecipeRecord): Promise<She
   const current = await fetchCib(shell);
   if (!current.ok) return reportShellDaemonFault(shell, current.fault);
   // The administrator may have completed the setup by hand, and a rollback would then damage a running service.
-  const values = ['address', 'mount'].flatMap((name) => answers[name] ?? []);
+  const values = ['address', 'datastore-address', 'mount'].flatMap((name) => answers[name] ?? []);
   const [conflict] = findValueConflicts(current.value.cib, values);
   if (conflict !== undefined)
     return reportShellError(

@@ -17,6 +17,7 @@ import { isUnverifiedWipe } from './service/disk-metadata.ts';
 import { verifyDiskUnchanged } from './service/disk.ts';
 import { synchronizeDisks } from './service/synchronize.ts';
 import { stepTitle } from './plan-text.ts';
+import { waitUntilStarted } from './readiness.ts';
 
 export type StepContext = {
   readonly shell: CrmShell;
@@ -56,13 +57,13 @@ export async function runStep(
     case 'synchronize':
       return synchronizeDisks(shell, [node, peer], step);
     case 'copy':
-      return copyDirectory(node, peer, step.path);
+      return copyDirectory(node, peer, step);
     case 'password':
       return setRolePassword(node, step.psql, `'${scramVerifier(password)}'`);
     case 'secret':
       return writeSecretFiles(shell, passwordSecret(step.resource), password, false);
     case 'configure':
-      return addResources(shell, step.objects);
+      return configure(shell, step);
     default:
       return assertNever(step);
   }
@@ -109,6 +110,14 @@ export async function undoStep(context: StepContext, step: RecipeStep): Promise<
     default:
       return assertNever(step);
   }
+}
+
+async function configure(
+  shell: CrmShell,
+  { objects, waits }: Extract<RecipeStep, { kind: 'configure' }>,
+): Promise<StepResult> {
+  const added = await addResources(shell, objects);
+  return added.ok && waits === true ? waitUntilStarted(shell, objects) : added;
 }
 
 function nodesOfStep({ nodes }: Pick<StepContext, 'nodes'>, step: RecipeStep): NodePair {
@@ -172,14 +181,25 @@ async function runCommands(
 }
 
 /** tar restores owners by name, so the files are readable even if postgres has different IDs on the two nodes. */
-async function copyDirectory(from: RecipeNode, to: RecipeNode, path: string): Promise<StepResult> {
-  const args = [path];
+async function copyDirectory(
+  from: RecipeNode,
+  to: RecipeNode,
+  { path, files, isPartial }: Extract<RecipeStep, { kind: 'copy' }>,
+): Promise<StepResult> {
+  const members =
+    isPartial === true
+      ? ['--dereference', ...files.map((file) => `.${file.slice(path.length)}`)]
+      : ['.'];
+  const args = [path, ...members];
   const pack =
-    'set -e; archive=$(mktemp); trap \'rm -f "$archive"\' EXIT; tar -C "$1" -cf "$archive" .; base64 "$archive"';
+    'set -e; archive=$(mktemp); trap \'rm -f "$archive"\' EXIT; tar -cf "$archive" -C "$@"; sync -f -- "$1"; base64 "$archive"';
   const archive = await runScript(from, pack, { args });
   if (!archive.ok) return archive;
   const input = Buffer.from(archive.value, 'base64');
-  return runScript(to, 'mkdir -p -- "$1" && tar -C "$1" -xpf -', { args, input });
+  return runScript(to, 'mkdir -p -- "$1" && tar -C "$1" -xpf - && sync -f -- "$1"', {
+    args,
+    input,
+  });
 }
 
 /** The session disables statement logging, so that not even the hash of the password reaches the server's log. */

@@ -7,6 +7,7 @@ import type { ClusterHostAccess } from '../../../host/cluster-hosts.ts';
 import { clusterKeyPath } from '../../../host/cluster-key.ts';
 import { PACEMAKER_SECRETS } from '../../../host/secret-files.ts';
 import { SSH_TRUST_DIRECTORY } from '../../../host/ssh/peers.ts';
+import { K3S_SERVER, SHARED_KEYS } from '../../setup/kubernetes/files.ts';
 
 /** Paths relative to the root directory. A path that does not exist on a node is skipped. */
 export type BackupPaths = {
@@ -30,6 +31,8 @@ const AGENT_CONFIGURATION: ReadonlyMap<string | undefined, readonly string[]> = 
   ['volume', DRBD_PATHS],
   ['drbd', DRBD_PATHS],
   ['postgres', ['etc/postgresql', 'etc/systemd/system/postgresql.service.d']],
+  // k3s keeps its keys in the datastore, encrypted with the token.
+  ['kubernetes', [...SHARED_KEYS.kubeadm, `${K3S_SERVER}/token`].map((path) => path.slice(1))],
 ]);
 
 /** Parameters of fence agents whose value is a file that the agent needs. */

@@ -27,10 +27,11 @@ import { runSteps } from '../steps.ts';
 import { releaseUnitSteps } from '../units.ts';
 import {
   type ConfiguredPrimitive,
-  findDifferingFiles,
+  copyDifferingFiles,
   type Preparation,
   type Replacement,
 } from './plan.ts';
+import { prepareKubernetes } from './kubernetes.ts';
 import { preparePostgres } from './postgres.ts';
 import { prepareVolume } from './volume.ts';
 
@@ -159,7 +160,11 @@ export function parseDisks(
 }
 
 async function planNode(shell: CrmShell, replacement: Replacement): Promise<Preparation> {
-  const parts = [await prepareSecrets(replacement), await prepareUnits(shell, replacement)];
+  const parts = [
+    await copyDifferingFiles(replacement.nodes, `/${PACEMAKER_SECRETS}`),
+    await prepareKubernetes(replacement),
+    await prepareUnits(shell, replacement),
+  ];
   for (const primitive of replacement.primitives) {
     const prepare = PREPARATIONS[formatAgentName(primitive.agent)];
     if (prepare !== undefined) parts.push(await prepare(replacement, primitive));
@@ -172,14 +177,6 @@ async function planNode(shell: CrmShell, replacement: Replacement): Promise<Prep
     losses: plans.flatMap(({ losses }) => losses),
     warnings: plans.flatMap(({ warnings }) => warnings),
   });
-}
-
-async function prepareSecrets({ nodes }: Replacement): Promise<Preparation> {
-  const path = `/${PACEMAKER_SECRETS}`;
-  const files = await findDifferingFiles(nodes, path);
-  if (!files.ok) return fail([files.fault]);
-  const copy = { kind: 'copy', node: nodes[0].name, path, files: files.value } as const;
-  return ok({ steps: files.value.length === 0 ? [] : [copy], losses: [], warnings: [] });
 }
 
 /** A package may have been installed after the node joined. */

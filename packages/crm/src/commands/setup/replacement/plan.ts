@@ -1,5 +1,5 @@
 /** The types and steps that the preparations of a replacement node share. */
-import { type AgentName, ok, type Result } from '@holdfast/base';
+import { type AgentName, fail, ok, type Result } from '@holdfast/base';
 import { type NodePair, onBothNodes, runScript } from '../nodes.ts';
 import type { RecipePlan } from '../plan.ts';
 
@@ -39,4 +39,11 @@ export async function findDifferingFiles(
       .map((line) => line.replace(/^\S+ +/, ''))
       .sort(),
   );
+}
+
+export async function copyDifferingFiles(nodes: NodePair, path: string): Promise<Preparation> {
+  const files = await findDifferingFiles(nodes, path);
+  if (!files.ok) return fail([files.fault]);
+  const copy = { kind: 'copy', node: nodes[0].name, path, files: files.value } as const;
+  return ok({ steps: files.value.length === 0 ? [] : [copy], losses: [], warnings: [] });
 }

@@ -1,0 +1,51 @@
+/** The recipe `crm setup kubernetes`: inspects both nodes and passes the findings to the planners. */
+import { fail, type Result } from '@holdfast/base';
+import { checkFloatingAddress } from '../address.ts';
+import { type NodePair, startingWith } from '../nodes.ts';
+import { backupStamp, type PlanningContext, type Recipe, type RecipePlan } from '../plan.ts';
+import { SERVICE_RECIPE } from '../service/recipe.ts';
+import { findNewClusterErrors, findProgramErrors, findRunningClusterErrors } from './checks.ts';
+import { findAgent, planCompletion, withFurthestFirst } from './completion.ts';
+import { planEtcd } from './etcd.ts';
+import { inspectKubernetesHosts } from './hosts.ts';
+import { planKine } from './kine.ts';
+import { planExistingCluster, planNewCluster } from './plan.ts';
+import { kubernetesQuestions } from './questions.ts';
+
+export const KUBERNETES_RECIPE: Recipe = {
+  name: 'kubernetes',
+  questions: kubernetesQuestions,
+  survey: SERVICE_RECIPE.survey,
+  plan: inspectAndPlan,
+  planCompletion: async ({ nodes, cib, answers }) => {
+    if (findAgent(cib) === undefined) return undefined;
+    const hosts = await inspectKubernetesHosts(withLocalFirst(nodes), answers);
+    return hosts.ok
+      ? planCompletion({ cib, answers, hosts: hosts.value, stamp: backupStamp() })
+      : fail([hosts.fault]);
+  },
+};
+
+function withLocalFirst(nodes: NodePair): NodePair {
+  return startingWith(nodes, nodes.find(({ isLocal }) => isLocal)?.name ?? '');
+}
+
+async function inspectAndPlan(
+  context: PlanningContext,
+): Promise<Result<RecipePlan, readonly string[]>> {
+  const { nodes, answers } = context;
+  const inspected = await inspectKubernetesHosts(withLocalFirst(nodes), answers);
+  if (!inspected.ok) return fail([inspected.fault]);
+  const hosts = withFurthestFirst(inspected.value);
+  const facts = { ...context, hosts, stamp: backupStamp() };
+  const { address, datastore: kind } = answers;
+  const errors = [
+    ...(kind === 'existing' ? findRunningClusterErrors : findNewClusterErrors)(hosts, answers),
+    ...findProgramErrors(hosts, answers['run-kubeadm'] === undefined ? [] : ['kubelet', 'kubectl']),
+    ...(address === undefined ? [] : await checkFloatingAddress(nodes, address)),
+  ];
+  if (kind === 'existing') return errors.length > 0 ? fail(errors) : planExistingCluster(facts);
+  const datastore = await (kind === 'kine' ? planKine : planEtcd)(facts);
+  if (!datastore.ok) return fail([...errors, ...datastore.fault]);
+  return errors.length > 0 ? fail(errors) : planNewCluster(facts, datastore.value);
+}

@@ -1,0 +1,56 @@
+/** Tells the user what remains to be done after the recipe. */
+import { shellLine } from '@holdfast/base';
+import type { SetupAnswers } from '@holdfast/bootstrap';
+import { DATASTORE_TLS } from './datastore.ts';
+import { API_PORT, KUBEADM_ADMIN, kubeadmFile } from './files.ts';
+import { hostAndPort, type KubernetesHost, type KubernetesHosts } from './hosts.ts';
+import { kubernetesNodeName } from './questions.ts';
+
+export const COMPLETE_SUMMARY = 'When a node is fenced, its Pods are released to the other node.';
+export const KUBEADM_SUMMARY = `To use kubectl, run export KUBECONFIG=${KUBEADM_ADMIN}. A node becomes Ready when a Pod network is installed.`;
+
+export function newClusterSummary(
+  hosts: KubernetesHosts,
+  answers: SetupAnswers,
+  endpoint: string,
+): readonly string[] {
+  const api = `The address of the API is https://${hostAndPort(answers['address'] ?? '', API_PORT)}.`;
+  if (answers['run-kubeadm'] !== undefined) return [api, COMPLETE_SUMMARY, KUBEADM_SUMMARY];
+  if (answers['distribution'] === 'kubeadm')
+    return [
+      api,
+      `Kubernetes does not run yet. Review ${kubeadmFile('NODE')} on each node, and then run:`,
+      '  crm setup kubernetes --run-kubeadm',
+    ];
+  return [
+    api,
+    'Kubernetes does not run yet. Install k3s with these options, and with the same secret in K3S_TOKEN on both nodes:',
+    ...hosts.flatMap((host) => [
+      `  # on ${host.node}`,
+      `  k3s server ${k3sOptions(host, answers, endpoint).join(' \\\n    ')}`,
+    ]),
+    "Then run crm setup kubernetes again, which compares the keys and creates the agent's credential.",
+  ];
+}
+
+function k3sOptions(
+  { node, address }: KubernetesHost,
+  answers: SetupAnswers,
+  endpoint: string,
+): readonly string[] {
+  const options = {
+    'datastore-endpoint': endpoint,
+    ...(endpoint.startsWith('https:') && {
+      'datastore-cafile': DATASTORE_TLS.ca,
+      'datastore-certfile': DATASTORE_TLS.clientCert,
+      'datastore-keyfile': DATASTORE_TLS.clientKey,
+    }),
+    'tls-san': answers['address'],
+    'cluster-cidr': answers['pod-subnet'],
+    'service-cidr': answers['service-subnet'],
+    'node-name': kubernetesNodeName(answers, node),
+    'node-ip': address,
+    'advertise-address': address,
+  };
+  return Object.entries(options).map(([name, value = '']) => shellLine(`--${name}`, value));
+}

@@ -1,0 +1,27 @@
+/** The options that several recipes have. */
+
+export const DISK_OPTION = {
+  name: '--disk',
+  value: { name: 'DISK', kind: 'text' },
+  isRepeated: true,
+  help: 'block device to replicate; use NODE=DISK for each node if the paths differ',
+} as const;
+
+export const PLAN_OPTIONS = [
+  {
+    name: '--overwrite',
+    value: { name: 'CONTENT', kind: 'text' },
+    isRepeated: true,
+    help: 'confirm that existing data may be replaced; the plan prints the value',
+  },
+  { name: '--yes', help: 'apply the plan without a prompt; does not replace --overwrite' },
+  { name: '--dry-run', help: 'check the nodes and print the plan, but change nothing' },
+] as const;
+
+export const RECIPE_OPTIONS = [
+  ...PLAN_OPTIONS,
+  { name: '--undo', help: 'roll back an interrupted or failed setup' },
+] as const;
+
+export const PROCEDURE =
+  'The command prompts for any missing setting, checks both nodes over SSH, and prints its plan before it changes anything. To resume an interrupted setup, run the command again on either node.';

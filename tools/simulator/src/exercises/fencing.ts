@@ -125,7 +125,7 @@ export function ticketFencing(bench: Bench): void {
     put(dependency),
   );
   bench.expect(isStopped(), `${A} waits for its ticket`);
-  bench.request(ticketRequest({ granted: 'true' }));
+  bench.request(ticketRequest({ granted: 'true', standby: 'false' }));
   bench.expectOn(A, one);
   const [{ daemon }, isGraceful] = [one, random.chance(1, 3)];
   if (isGraceful) bench.request(ticketRequest({ standby: 'true' }));

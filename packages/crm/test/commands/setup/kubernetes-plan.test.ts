@@ -1,0 +1,168 @@
+/** Tests the questions, the checks and the plan of `crm setup kubernetes` for hosts in various states. */
+import { answerSetupUnattended, checkSetupAnswer } from '@holdfast/bootstrap';
+import {
+  findNewClusterErrors,
+  findRunningClusterErrors,
+} from '#src/commands/setup/kubernetes/checks.js';
+import { planCompletion } from '#src/commands/setup/kubernetes/completion.js';
+import { etcdDatastore } from '#src/commands/setup/kubernetes/etcd.js';
+import { readKubernetesHost } from '#src/commands/setup/kubernetes/hosts.js';
+import { planExistingCluster, planNewCluster } from '#src/commands/setup/kubernetes/plan.js';
+import { kubernetesQuestions } from '#src/commands/setup/kubernetes/questions.js';
+import { parseProbeOutput } from '#src/commands/setup/nodes.js';
+import { formatSteps } from '#src/commands/setup/plan-text.js';
+import { planService } from '#src/commands/setup/service/plan.js';
+import t from 'tap';
+import { cibWith, errorsOf, serviceFacts, valueOf } from '../../support/recipe-facts.js';
+
+type Answers = Record<string, string>;
+
+const GIVEN = { address: '192.0.2.10', 'datastore-address': '192.0.2.9', disk: '/dev/sdb' };
+const KEY = 'digest=/etc/kubernetes/pki/sa.key';
+const RUNNING = [
+  'installation=/etc/kubernetes/kubelet.conf',
+  'kubeconfig=/etc/kubernetes/admin.conf',
+  'listener=*:6443',
+  `${KEY} 1`,
+];
+const questions = (answers: Answers) => kubernetesQuestions(['haone', 'hatwo'], answers);
+
+function host(node: string, address: string, lines: readonly string[]) {
+  const programs = ['etcd', 'openssl', 'kubeadm', 'kubelet', 'kubectl'].map(
+    (name) => `program=${name} /usr/bin/${name}`,
+  );
+  const base = [
+    `address=${address}`,
+    `subnet=${address}/24`,
+    'version=etcd 3.5.30',
+    'version=kubeadm 1.34.3',
+  ];
+  return readKubernetesHost(node, parseProbeOutput([...programs, ...base, ...lines].join('\n')));
+}
+
+function facts(one: readonly string[] = [], two: readonly string[] = [], given: Answers = {}) {
+  return {
+    ...{ cib: cibWith(), stamp: 'T' },
+    answers: answerSetupUnattended(questions, { ...GIVEN, ...given }).answers,
+    hosts: [host('haone', '192.0.2.1', one), host('hatwo', '192.0.2.2', two)] as const,
+  };
+}
+
+function plan(found: ReturnType<typeof facts>) {
+  const name = 'kubernetes-etcd';
+  const answers = {
+    name,
+    address: found.answers['datastore-address'] ?? '',
+    mount: `/var/lib/${name}`,
+    service: 'etcd',
+  };
+  const service = valueOf(planService({ ...serviceFacts({}, {}, { name }), answers }));
+  return valueOf(planNewCluster(found, valueOf(etcdDatastore(found, service))));
+}
+
+void t.test('invalid and inapplicable options are refused by name', (t) => {
+  const rows: [Answers, RegExp][] = [
+    [{ 'datastore-address': GIVEN.address }, /--datastore-address .*different addresses/],
+    [{ datastore: 'kine' }, /--disk .*does not apply to --datastore kine/],
+    [{ distribution: 'k3s', 'run-kubeadm': 'yes' }, /--run-kubeadm .*does not apply/],
+    [{ 'password-file': 'secret' }, /^--password-file (?!.*secret).*does not apply/],
+    [{ 'pod-subnet': '10.0.0.0' }, /--pod-subnet .*such as 10.244.0.0\/16/],
+    [{ 'service-subnet': 'fd00::/112' }, /--service-subnet/],
+    [{ 'node-map': 'haone:A"b' }, /lowercase DNS name/],
+    [{ 'node-map': 'haone:hatwo' }, /its own name/],
+    [{ 'ignore-preflight-errors': 'all' }, /single checks/],
+    [{ name: 'k'.repeat(28) }, /at most 27/],
+  ];
+  for (const [given, error] of rows) {
+    const answers: Answers = { ...GIVEN, ...given };
+    const errors = questions(answers).flatMap((each) =>
+      each.option in answers ? (checkSetupAnswer(each, answers[each.option] ?? '') ?? []) : [],
+    );
+    t.match(errors.join('\n'), error);
+  }
+  t.end();
+});
+
+void t.test('etcd avoids the ports of a server that the host already has', (t) => {
+  const text = (lines: string[]) => formatSteps(plan(facts([], lines)).steps);
+  t.match(text(['listener=127.0.0.1:2379']), 'listen-client-urls: https://192.0.2.9:2379');
+  t.match(text(['listener=*:2379']), 'endpoints: ["https://192.0.2.9:2380"]');
+  t.match(text(['listener=[::1]:2391']), 'http://127.0.0.1:2392/health?exclude=NOSPACE');
+  t.end();
+});
+
+void t.test("kubeadm's check of etcd is disabled only with a warning", (t) => {
+  const old = plan(facts([], ['version=etcd 3.5.9']));
+  t.match(formatSteps(old.steps), 'ExternalEtcdVersion');
+  t.match(old.warnings.join('\n'), 'etcd 3.5.9 is older');
+  t.notMatch(formatSteps(plan(facts()).steps), 'ExternalEtcdVersion');
+  t.end();
+});
+
+void t.test('k3s gets options instead of files, with the mapped names and IPv6 URLs', (t) => {
+  const given = {
+    distribution: 'k3s',
+    'node-map': 'hatwo:till-b',
+    address: 'fd01::a',
+    'datastore-address': 'fd01::9',
+  };
+  const { steps, summary } = plan(facts([], [], given));
+  t.notMatch(formatSteps(steps), 'kubeadm');
+  t.match(formatSteps(steps), 'node_map=hatwo:till-b');
+  for (const option of [
+    "--datastore-endpoint 'https://[fd01::9]:2379'",
+    '--node-name till-b',
+    '--cluster-cidr fd00:',
+  ])
+    t.match(summary.join('\n'), option);
+  t.end();
+});
+
+void t.test('obstacles to a new cluster are reported with a fix', (t) => {
+  const rows: [ReturnType<typeof facts>, RegExp][] = [
+    [facts(), /^$/],
+    [facts([`${KEY} 1`]), /^$/],
+    [facts([`${KEY} 1`], [`${KEY} 2`]), /sa.key differs between haone and hatwo/],
+    [facts([], RUNNING), /hatwo: Kubernetes is already set up.*--datastore existing/],
+    [facts(['listener=0.0.0.0:6443']), /haone: another program listens on port 6443/],
+    [
+      facts(['subnet=10.100.3.4/24']),
+      /10.100.3.4\/24 overlaps 10.96.0.0\/12; choose another --service-subnet/,
+    ],
+    [facts(['version=kubeadm 1.9.0']), /1.9.0 on haone and 1.34.3 on hatwo[^]*too old/],
+    [facts(['file=/etc/holdfast/kubernetes/pki/ca.key']), /files of an earlier setup/],
+  ];
+  for (const [{ hosts, answers }, error] of rows)
+    t.match(findNewClusterErrors(hosts, answers).join('\n'), error);
+  t.end();
+});
+
+void t.test('a running cluster is checked, and gets only the agent', (t) => {
+  const errors = (lines: string[], answers: Answers = {}) =>
+    findRunningClusterErrors(facts(RUNNING, lines).hosts, answers).join('\n');
+  t.equal(errors([]), '', 'a worker has no keys');
+  t.match(errors(['listener=*:6443']), 'sa.key is missing on hatwo');
+  t.match(errors([...RUNNING, 'unlisted=NOT'], GIVEN), 'certificate does not name 192.0.2.10');
+  const found = facts([...RUNNING, 'datastore=/etc/kubernetes/manifests/etcd.yaml'], RUNNING);
+  const { steps, warnings } = valueOf(planExistingCluster({ ...found, answers: { name: 'k' } }));
+  t.same(formatSteps(steps).match(/primitive \S+/g), ['primitive k-node']);
+  t.match(warnings, [/the API stops when haone fails/]);
+  t.end();
+});
+
+void t.test(
+  'a second run joins the node that lacks Kubernetes, and never creates new keys',
+  (t) => {
+    const files = ['kubeadm-haone.yaml', 'kubeadm-hatwo.yaml', 'agent.conf'].map(
+      (name) => `file=/etc/holdfast/kubernetes/${name}`,
+    );
+    const complete = (lines: string[], answers: Answers = { 'run-kubeadm': 'yes' }) =>
+      planCompletion({ ...facts(files, [...files, ...lines]), answers });
+    t.same(formatSteps(valueOf(complete(RUNNING)).steps).match(/\w+: run kubeadm \w+/g), [
+      'haone: run kubeadm join',
+    ]);
+    t.match(errorsOf(complete([])), 'neither node has its keys');
+    t.match(errorsOf(complete(RUNNING, GIVEN)), 'omit --address');
+    t.end();
+  },
+);

@@ -39,6 +39,10 @@ export const PROGRAM_GROUPS = {
         'test/dist-test/acceptance/install/accept-main.js',
         'cluster setup on two fresh hosts, as a new user performs it',
       ],
+      kubernetes: [
+        'test/dist-test/acceptance/kubernetes/accept-main.js',
+        'real Kubernetes from `crm setup kubernetes`, under 20 faults',
+      ],
       npm: [
         'test/dist-test/acceptance/packages/npm-accept-main.js',
         'installation of the npm package from a Git URL',
@@ -123,6 +127,10 @@ export const PROGRAM_GROUPS = {
       forecast: [
         'tools/bench/dist/scheduler/forecast-main.js',
         'the failover forecast for a large cluster, compared with one scheduler run',
+      ],
+      kubernetes: [
+        'test/dist-test/acceptance/kubernetes/bench-main.js',
+        'the failover of a Pod, compared with the same cluster without the agent',
       ],
       postgres: [
         'tools/bench/dist/postgres/main.js',

@@ -2,6 +2,7 @@
 // Usage: npm run test:nightly -- [--list] [PATTERN …]
 import { existsSync, mkdirSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { missingKubernetesHosts } from '../../test/harness/dist/kubernetes-hosts.js';
 import { missingPacketFilter } from '../../test/harness/dist/namespaces.js';
 import { missingSystemdHosts } from '../../test/harness/dist/systemd-hosts.js';
 import { missing, NEWEST_POSTGRES } from '../../packages/base/dist-test/needs.js';
@@ -72,6 +73,8 @@ const STEPS = [
   [`accept -- postgres --pairs 2 --seed ${seed}`, peers],
   [`accept -- postgres --pairs 2 --seed ${seed} --bindir ${NEWEST_POSTGRES}`, newestPostgres],
   ['accept -- setup-postgres', hosts('postgresql')],
+  ['example:drbd-kubernetes', missingKubernetesHosts],
+  ['accept -- kubernetes', missingKubernetesHosts],
   ['example:nfs', missingForMachines],
   ['accept -- vm', missingForMachines],
   ['accept -- volume', missingForMachines],
@@ -87,6 +90,7 @@ const STEPS = [
   ['bench -- failover --check', pacemaker],
   ['bench -- cib --check', pacemakerLibrary],
   ['bench -- postgres --check --rounds 1', paf],
+  ['bench -- kubernetes --check', missingKubernetesHosts],
 ].map(([name, needs]) => ({
   name,
   needs,

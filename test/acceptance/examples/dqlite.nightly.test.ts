@@ -10,7 +10,7 @@ import t from 'tap';
 import { homeOf } from '../agents/life.ts';
 import { writeThroughFaults } from './pair-client.ts';
 
-const PROGRAMS = '/mnt/examples/drbd-kubernetes/stand-ins';
+const PROGRAMS = '/mnt/test/harness/scripts/mock-drbd-directory';
 const SERVICE = { kind: 'dqlite', address: '10.78.0.121:8080' } as const;
 const KEYS_PER_PHASE = 100;
 

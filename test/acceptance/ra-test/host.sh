@@ -9,7 +9,7 @@ if id postgres >/dev/null 2>&1; then install -d -o postgres -g postgres /run/pos
 mount -t sysfs sysfs /sys
 # Replace DRBD's commands with simulations, which keep their state in /media.
 mount -t tmpfs tmpfs /media
-mount --bind "$(dirname "$0")/../../../examples/drbd-kubernetes/stand-ins" /usr/local/sbin
+mount --bind "$(dirname "$0")/../../../test/harness/scripts/mock-drbd-directory" /usr/local/sbin
 ip link set lo up
 ip link add eth0 type veth peer name far-end
 echo 8 >/proc/sys/net/ipv4/conf/far-end/arp_ignore

@@ -1,0 +1,70 @@
+/** `npm run bench -- kubernetes`: the time from a power cut until a Pod serves again, with and without the agent. */
+import { monotonicNow } from '@holdfast/base';
+import { eventually } from '@holdfast/base/test/eventually.js';
+import { runTool } from '@holdfast/harness/command.js';
+import { cutPower } from '@holdfast/harness/kubernetes-hosts.js';
+import { firstSuccess, formatSeconds, type Success } from './client.ts';
+import { type Kubernetes, untilHealthy, untilServing } from './cluster.ts';
+import { checkInvariants } from './invariants.ts';
+import { place } from './placement.ts';
+import { printProgress, runOnKubernetes } from './program.ts';
+
+const RATIO_MAX = 0.1;
+const EVICTION_WAIT = { timeoutMs: 15 * 60_000 };
+
+const USAGE = `npm run bench -- kubernetes [--check] [--skip-baseline]
+
+Cuts the power of the node that has etcd, the API address, the elected controllers and a Deployment's
+Pod, and keeps it off. Repeats this after removing the agent's credential, so that Kubernetes has to
+evict the Pod by itself. Needs root and npm run setup:peers -- --nightly.
+
+  --check          fail if the Pod needs more than ${RATIO_MAX} of the time without the agent
+  --skip-baseline  skip the second power cut, which takes more than six minutes
+`;
+
+/** Returns the time until the Deployment responds. */
+async function measure(cluster: Kubernetes, hasAgent: boolean): Promise<number> {
+  const { hosts, client } = cluster;
+  await place(cluster, hosts.one);
+  printProgress(`cutting the power of haone, ${hasAgent ? 'with' : 'without'} the agent's release`);
+  hosts.one.holdBoot();
+  const cutAt = monotonicNow();
+  await cutPower(hosts, hosts.one);
+  const offAt = monotonicNow();
+  const timeOf = async (what: string, requests: readonly Success[]): Promise<number> => {
+    await eventually(what, () => firstSuccess(requests, offAt) !== undefined, EVICTION_WAIT);
+    const durationMs = (firstSuccess(requests, offAt)?.atMs ?? NaN) - cutAt;
+    printProgress(`  ${what} after ${formatSeconds(durationMs)}`);
+    return durationMs;
+  };
+  await timeOf('the API accepts a write', client.writes);
+  const podMs = await timeOf("the Deployment's Pod serves", client.pages);
+  if (hasAgent) {
+    await untilServing(cluster, hosts.two);
+    printProgress(
+      `  the StatefulSet's Pod runs as well after ${formatSeconds(monotonicNow() - cutAt)}`,
+    );
+  }
+  await hosts.one.powerOn();
+  await untilHealthy(cluster);
+  await checkInvariants(cluster);
+  return podMs;
+}
+
+await runTool(USAGE, { '--check': 'flag', '--skip-baseline': 'flag' }, (options) => {
+  if (options.has('--check') && options.has('--skip-baseline')) {
+    process.stderr.write('--check needs the baseline; remove --skip-baseline\n');
+    return false;
+  }
+  return runOnKubernetes(async (cluster) => {
+    const withAgentMs = await measure(cluster, true);
+    if (options.has('--skip-baseline')) return true;
+    await cluster.hosts.each((host) => host.must('rm /etc/holdfast/kubernetes/agent.conf'));
+    const ratio = withAgentMs / (await measure(cluster, false));
+    const isMet = ratio <= RATIO_MAX;
+    printProgress(
+      `ratio ${ratio.toFixed(3)}; the target of ${RATIO_MAX} is ${isMet ? 'met' : 'MISSED'}`,
+    );
+    return isMet || !options.has('--check');
+  });
+});

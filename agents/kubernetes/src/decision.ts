@@ -25,6 +25,7 @@ export type NodeFacts = {
   readonly taint: 'none' | 'own' | 'foreign';
   /** What the agent recorded on the Node together with its taint. */
   readonly release: { readonly fence: unknown; readonly heartbeat: unknown } | undefined;
+  /** Not checked once the release is complete, because a kubelet that starts later finds the taint. */
   readonly isKubeletListening: boolean;
 };
 
@@ -122,7 +123,7 @@ function decideAfterTaint(
   if (watch === undefined) return 'none';
   // An administrator has removed or replaced the taint. That decision holds until the next fencing.
   if (facts.taint !== 'own') return release.fence === watch.fence.id ? 'none' : 'lift';
-  if (!facts.isReady) return 'none';
   // A kubelet that is already running may have read its Pods before the taint was there.
-  return facts.isKubeletListening ? 'lift' : 'mark-not-ready';
+  if (facts.isKubeletListening) return 'lift';
+  return facts.isReady ? 'mark-not-ready' : 'none';
 }

@@ -1,11 +1,11 @@
 /** Warns about files that would break Kubernetes later: keys that differ between nodes, and expiring certificates. */
 import { createHash } from 'node:crypto';
+import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { errorMessage, type Warning } from '@holdfast/agent';
 import { certificateExpiryWarning, pemChainValidUntilMs } from '@holdfast/certificates';
 import { readKubeconfig } from './kubeconfig.ts';
 import { type KubernetesContext, splitPaths } from './parameters.ts';
-import { readdir } from 'node:fs/promises';
 
 const CERTIFICATE = /\.(crt|pem)$/;
 const KUBECONFIG = /\.(conf|kubeconfig|yaml)$/;

@@ -113,13 +113,15 @@ async function reconcileNode(
   host: Host,
   name: string,
 ): Promise<Result<Finding, ApiFault>> {
+  let last: Change | undefined;
   for (let step = 0; step < STEPS_MAX; step += 1) {
     const before = memory.nodes.get(host.node) ?? {};
     const fence = openWatch(before)?.fence.id;
     const reading = await readNode(
       api,
       name,
-      ({ taint, isReady }) => fence !== undefined && (taint === 'none' || isReady),
+      ({ taint, isReady }) =>
+        fence !== undefined && (taint === 'none' || isReady || last === 'taint'),
     );
     if (!reading.ok) return reading;
     const { facts } = reading.value;
@@ -131,6 +133,7 @@ async function reconcileNode(
         [fence, facts.release].every((each) => each === undefined) && decision === 'none';
       return ok({ isSettled, warnings: nodeWarnings(decision, host.node, name) });
     }
+    last = decision;
     const changed = await changeNode(api, reading.value, decision, { fence, nowMs: context.now() });
     if (changed.ok) context.log('notice', `Kubernetes node ${name}: ${CHANGES[decision]}`);
     else if (changed.fault.status !== 409) return changed;
@@ -155,7 +158,7 @@ function nodeWarnings(
 ): readonly Warning[] {
   if (decision === 'none' || decision === 'wait') return [];
   const reasons: Record<Problem, string> = {
-    'not-ready': `check the kubelet and the Pod network on ${host}`,
+    'not-ready': `check the kubelet and the Pod network on ${host}; its Pods are released only if it is fenced`,
     'not-fenced': `its Pods are not released, because ${host} may still be running them; if it is off, run: crm fence confirm ${host}`,
     'kubelet-listening': `its kubelet is running but has not reached the API since ${host} was fenced; repair the kubelet, or stop it to release the Pods`,
   };

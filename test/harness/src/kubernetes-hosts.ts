@@ -32,7 +32,7 @@ const PACKAGES = [
   ...['etcd-server', 'etcd-client', 'openssl', 'e2fsprogs', 'iptables'],
   ...['containerd', 'runc', 'containernetworking-plugins', 'busybox-static'],
 ];
-const PROGRAMS: Readonly<Record<KubernetesVersion, string>> = {
+export const KUBERNETES_PROGRAMS: Readonly<Record<KubernetesVersion, string>> = {
   [KUBERNETES_VERSION]: '/opt/holdfast-test-kubernetes/bin',
   [PREVIOUS_KUBERNETES_VERSION]: '/opt/holdfast-test-kubernetes-previous/bin',
 };
@@ -43,7 +43,9 @@ const SHARED = '/srv/share/kubernetes';
 export function missingKubernetesHosts(): string | false {
   const reason = missingSystemdHosts(PACKAGES, SUITE);
   if (reason !== false) return reason;
-  if (!Object.values(PROGRAMS).every((directory) => existsSync(join(directory, 'kubeadm'))))
+  if (
+    !Object.values(KUBERNETES_PROGRAMS).every((directory) => existsSync(join(directory, 'kubeadm')))
+  )
     return 'needs Kubernetes from conda-forge (install micromamba; npm run setup:peers -- --nightly)';
   if (!existsSync('/dev/loop-control')) return 'needs loop devices';
   return (
@@ -80,7 +82,8 @@ async function prepareHosts(hosts: SystemdHosts, version: KubernetesVersion): Pr
   const versions = new Set<KubernetesVersion>([version, KUBERNETES_VERSION]);
   const shared = join(hosts.share, 'kubernetes');
   await cp(join(CHECKOUT, 'test/harness/scripts/kubernetes'), shared, { recursive: true });
-  for (const each of versions) await cp(PROGRAMS[each], join(shared, each), { recursive: true });
+  for (const each of versions)
+    await cp(KUBERNETES_PROGRAMS[each], join(shared, each), { recursive: true });
   await hosts.one.authorizeOn(hosts.two);
   await hosts.each(async (host) => {
     const podSubnet = `10.244.${host.outlet}.0/24`;

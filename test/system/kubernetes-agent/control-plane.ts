@@ -6,10 +6,11 @@ import { join } from 'node:path';
 import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { type EndedProgram, runProgram } from '@holdfast/base/test/run-program.js';
 import { kubernetesAgentManifest } from '@holdfast/bootstrap';
+import { KUBERNETES_PROGRAMS, KUBERNETES_VERSION } from '@holdfast/harness/kubernetes-hosts.js';
 import type { Machines } from '@holdfast/harness/machines.js';
 import { stopProcess } from '@holdfast/harness/processes.js';
 
-const BIN = '/opt/holdfast-test-kubernetes/bin';
+const BIN = KUBERNETES_PROGRAMS[KUBERNETES_VERSION];
 export const WAIT = { timeoutMs: 240_000, intervalMs: 1000 } as const;
 
 export function missingControlPlane(): string | false {

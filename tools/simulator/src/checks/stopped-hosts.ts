@@ -1,6 +1,8 @@
 /** Checks that a host that a daemon reports as stopped by fencing has been off since they last formed a view. */
+import type { NodeName } from '@holdfast/base';
 import { readHostStop } from '@holdfast/controller';
-import type { Daemon, World } from '@holdfast/world';
+import type { Daemon, World, WorldEvent } from '@holdfast/world';
+import { SCRIPTED_DEVICE_PREFIX } from '../exercises/fencer/scripted-device.ts';
 
 export function watchStoppedHosts(world: World): void {
   /** The incarnations of the daemons that each host has run since it last lost power. */
@@ -8,9 +10,9 @@ export function watchStoppedHosts(world: World): void {
   /** For each daemon, the incarnation of each node in the last view that they shared. */
   const met = new WeakMap<Daemon, Map<string, string | undefined>>();
   world.on('powered-off', ({ node }) => sinceBoot.delete(node));
-  world.on('stepped', ({ node, machine: { controller, fenceAgentKinds } }) => {
+  world.on('stepped', ({ node, machine }) => {
     const { daemon } = world.host(node);
-    const { view, replica, witness } = controller;
+    const { view, replica, witness } = machine.controller;
     if (daemon === undefined || view.kind !== 'agreed') return;
     sinceBoot.set(
       node,
@@ -20,14 +22,22 @@ export function watchStoppedHosts(world: World): void {
     met.set(daemon, peers);
     for (const { id, name } of world.hosts)
       if (view.members.includes(id)) peers.set(name, replica.incarnations.get(name));
-    for (const name of witness.fences.keys()) {
-      if (sinceBoot.get(name)?.has(peers.get(name)) !== true) continue;
-      const method = readHostStop(controller, name, fenceAgentKinds).stoppedBy?.method;
-      if (method !== undefined && method !== 'manual')
+    for (const name of witness.fences.keys())
+      if (sinceBoot.get(name)?.has(peers.get(name)) === true && isReportedStopped(machine, name))
         world.report(
           'false-witness',
-          `${node} reports that ${name} was stopped (${method}), but it has not been off`,
+          `${node} reports that ${name} was stopped, but it has not been off`,
         );
-    }
   });
+}
+
+/** Ignores operators and scripted devices, which may falsely confirm that a host is off. */
+function isReportedStopped(
+  { controller, fenceAgentKinds }: WorldEvent<'stepped'>['machine'],
+  name: NodeName,
+): boolean {
+  const devices = controller.witness.fences.get(name)?.config.devices ?? [];
+  if (devices.some(({ id }) => id.startsWith(SCRIPTED_DEVICE_PREFIX))) return false;
+  const { stoppedBy } = readHostStop(controller, name, fenceAgentKinds);
+  return stoppedBy !== undefined && stoppedBy.method !== 'manual';
 }

@@ -8,7 +8,7 @@ import { OPERATOR_USER } from '../../run/operator.ts';
 import { type CibEdit, putObject } from '../../steps/cib-edits.ts';
 import { type Bench, REACTION_MS } from '../bench.ts';
 import { fenceDevice, put, targetRole } from '../elements.ts';
-import { ScriptedDevice } from './scripted-device.ts';
+import { SCRIPTED_DEVICE_PREFIX, ScriptedDevice } from './scripted-device.ts';
 
 export type FencerCase = (rack: Rack, bench: Bench) => void;
 
@@ -38,7 +38,11 @@ export class Rack {
       else world.hardware.repair(one.name);
     };
     const device = (index: number): ScriptedDevice =>
-      new ScriptedDevice(world, `x-switch-${Math.floor(world.now())}-${index}`, onSwitched);
+      new ScriptedDevice(
+        world,
+        `${SCRIPTED_DEVICE_PREFIX}${Math.floor(world.now())}-${index}`,
+        onSwitched,
+      );
     this.#bench = bench;
     this.#notes = bench.collect('note');
     this.target = one;

@@ -57,3 +57,5 @@ export class ScriptedDevice {
     return SUCCEEDS;
   }
 }
+
+export const SCRIPTED_DEVICE_PREFIX = 'x-switch-';

@@ -1,5 +1,6 @@
 /** Plans Kine on the PostgreSQL pair of `crm setup postgres`. */
 import { fail, ok, SECRET_IN_FILE } from '@holdfast/base';
+import { onBothNodes, probeNode } from '../nodes.ts';
 import { primitiveObject } from '../objects.ts';
 import type { RecipePlan } from '../plan.ts';
 import { POSTGRES_RECIPE } from '../postgres/recipe.ts';
@@ -12,12 +13,16 @@ import {
   type KubernetesContext,
   type PlannedDatastore,
 } from './datastore.ts';
-import { freePort, hostAndPort } from './hosts.ts';
+import { FIND_PROGRAMS, freePort, hostAndPort } from './hosts.ts';
+
+/** A wrapper script may print no help. The agent then checks at the start that Kine requires certificates. */
+const PROBE = `${FIND_PROGRAMS}
+timeout -s KILL 20 kine --help 2>&1 | grep -o -e --endpoint -e --trusted-ca-file | emit option`;
 
 export async function planKine(context: KubernetesContext): Promise<PlannedDatastore> {
-  const { hosts, answers } = context;
+  const { answers } = context;
   const { 'datastore-address': address = '', name = '', distribution } = answers;
-  const errors = findProgramErrors(hosts, distribution === 'k3s' ? [] : ['kine', 'openssl']);
+  const errors = distribution === 'k3s' ? [] : await findKineErrors(context);
   const database = await POSTGRES_RECIPE.plan({
     ...context,
     answers: { ...answers, address, name: `${name}-db`, synchronous: 'yes' },
@@ -26,10 +31,44 @@ export async function planKine(context: KubernetesContext): Promise<PlannedDatas
   return errors.length > 0 ? fail(errors) : ok(kineDatastore(context, database.value));
 }
 
+async function findKineErrors({ hosts, nodes }: KubernetesContext): Promise<readonly string[]> {
+  const missing = findProgramErrors(hosts, ['kine', 'openssl']);
+  if (missing.length > 0) return missing;
+  const probes = await onBothNodes(nodes, (node) => probeNode(node, PROBE));
+  if (!probes.ok) return [probes.fault];
+  const errors = nodes.flatMap(({ name }, index) => {
+    const options = probes.value[index]?.all('option') ?? [];
+    return options.length === 0 || options.includes('--trusted-ca-file')
+      ? []
+      : `${name}: this Kine cannot verify client certificates; install a version that supports --trusted-ca-file`;
+  });
+  if (hosts[0].programs.get('kine') === hosts[1].programs.get('kine')) return errors;
+  const paths = hosts.map(({ node, programs }) => `${programs.get('kine') ?? ''} on ${node}`);
+  return [...errors, `Kine is ${paths.join(' and ')}; install it at the same path on both nodes`];
+}
+
+function kineWarnings(answers: KubernetesContext['answers']): readonly string[] {
+  const { data = 'new', distribution, 'datastore-address': address = '' } = answers;
+  const warnings = [
+    'with Kine, a write that timed out can be read and then vanish in a failover; acknowledged writes are kept',
+  ];
+  if (data !== 'new')
+    warnings.push(
+      `pg_hba.conf must accept the password of postgres from both nodes and from ${address}; if the database kubernetes exists, Kine uses its content`,
+    );
+  if (distribution === 'k3s')
+    warnings.push(
+      'in the options for k3s, replace PASSWORD with the percent-encoded password',
+      'k3s does not limit its database connections; if it logs "too many clients", raise PostgreSQL\'s max_connections',
+    );
+  return warnings;
+}
+
 export function kineDatastore(
   { cib, hosts, answers }: Omit<KubernetesContext, 'nodes'>,
-  plan: RecipePlan,
+  postgres: RecipePlan,
 ): Datastore {
+  const plan = { ...postgres, warnings: [...postgres.warnings, ...kineWarnings(answers)] };
   const { 'datastore-address': address = '', name = '', port = '', distribution } = answers;
   const database = `${hostAndPort(address, port)}/kubernetes`;
   // k3s contains Kine.
@@ -73,6 +112,7 @@ export function kineDatastore(
       ['order', `${id}-after-address`, 'Mandatory:', `${name}-db-address`, `${id}s`],
     ],
     endpoint: `https://${listener}`,
+    // This check requests /version over HTTP, but Kine serves only gRPC.
     ignoredChecks: ['ExternalEtcdVersion'],
   };
 }

@@ -29,6 +29,8 @@ const QUERY = `select current_setting('synchronous_commit'), current_setting('sy
   (select least(nullif(rolconnlimit, -1), nullif(datconnlimit, -1)) from pg_roles, pg_database
     where rolname = session_user and datname = current_database() and not rolsuper))`;
 const QUERY_EVERY_MS = 60_000;
+/** Kine often starts just before the standby is synchronous, and that warning should clear promptly. */
+const RECHECK_MS = 5000;
 
 export async function kineWarnings(
   context: Context,
@@ -78,7 +80,8 @@ async function checkDatabase(context: Context, database: KineDatabase): Promise<
   if (!isPostgresEndpoint(database.endpoint)) return [];
   const file = databaseCheckFile(context);
   const [checkedAt = '', ...known] = (await context.files.read(file))?.split('\n') ?? [];
-  if (checkedAt !== '' && context.monotonicNow() - Number(checkedAt) < QUERY_EVERY_MS) return known;
+  const everyMs = (known[0] ?? '') === '' ? QUERY_EVERY_MS : RECHECK_MS;
+  if (checkedAt !== '' && context.monotonicNow() - Number(checkedAt) < everyMs) return known;
   const { code, stdout } = await queryDatabase(context, database, QUERY);
   const found =
     code === 0 ? [describeSettings(stdout), /\|(\d+)$/m.exec(stdout)?.[1] ?? ''] : known;

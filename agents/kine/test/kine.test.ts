@@ -213,7 +213,7 @@ void t.test('an open listener and asynchronous replication cause warnings', asyn
     ['on|"hatwo"', undefined],
   ] as const) {
     row = settings;
-    await host.sleep(60_000);
+    await host.sleep(5000);
     t.match(await messages('monitor'), expected);
   }
   t.match(await messages('monitor', { options: '--listen-address 0.0.0.0:2379' }), [

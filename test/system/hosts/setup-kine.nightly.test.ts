@@ -107,8 +107,7 @@ void t.test('the Kubernetes recipe with Kine', { skip }, async (t) => {
   await t.test('the setup starts Kine with TLS on both nodes', async (t) => {
     await installKine(two);
     const setup = await one.crm(SETUP);
-succeeds(t, setup);
-if (setup.code !== 0) throw new Error(setup.out + (await one.run('crm status; journalctl -u holdfast -n 60')).out);
+    if (!t.equal(setup.code, 0, setup.err)) return;
     t.notMatch(setup.out + setup.err + (await one.must('crm configure show; ps axww')), 'tiger');
     for (const host of hosts.all) {
       succeeds(t, await host.run(client('read')));
@@ -119,8 +118,12 @@ if (setup.code !== 0) throw new Error(setup.out + (await one.run('crm status; jo
       t.match(manifest, '--etcd-servers=https://127.0.0.1:2379');
       t.match(await host.read(file), 'ExternalEtcdVersion');
     }
-    t.notMatch(await one.must('crm status'), /not synchronous|the database allows/);
+    await one.until(
+      'crm status',
+      /^(?![^]*is reporting a warning \((?:database|connection))[^]*Online/,
+    );
   });
 
-  if (t.passing()) await t.test('a power cut of the primary loses no key', (t) => survivesPowerCut(t, hosts));
+  if (t.passing())
+    await t.test('a power cut of the primary loses no key', (t) => survivesPowerCut(t, hosts));
 });

@@ -52,10 +52,16 @@ export function primitiveObject(cib: XmlElement, definition: PrimitiveDefinition
     ...(assignments.length === 0 ? [] : ['params', ...assignments]),
     ...metaArguments(cib, meta),
     ...operations.flatMap(([action, seconds, ...settings]) => [
-      ...['op', action, ...settings],
+      ...['op', action, ...settings.filter((each) => !isAgentSetting(each))],
       `timeout=${Math.max(seconds, minimum)}s`,
+      ...settings.filter(isAgentSetting),
     ]),
   ];
+}
+
+/** The syntax requires such a setting to follow the operation's own attributes. */
+function isAgentSetting(setting: string): boolean {
+  return setting.startsWith('OCF_');
 }
 
 /** Adds the settings that move and retry a failing resource, except for those that the cluster's defaults contain. */

@@ -20,6 +20,16 @@ spec:
           path: /livez?exclude=etcd
 `;
 
+/**
+ * No Pod is replaced until the leases of a lost node have expired, which takes 15 s by default. A leader exits if it
+ * cannot renew its lease before the deadline, so the deadline must outlast a switchover of the datastore.
+ */
+const LEADER_ELECTION = `
+  extraArgs:
+    - { name: leader-elect-lease-duration, value: 10s }
+    - { name: leader-elect-renew-deadline, value: 8s }
+    - { name: leader-elect-retry-period, value: 1s }`;
+
 type KubeadmDatastore = Pick<Datastore, 'endpoint' | 'ignoredChecks'>;
 
 /** Returns the steps that write the files for both nodes on the first one. */
@@ -76,6 +86,8 @@ etcd:
     keyFile: ${DATASTORE_TLS.clientKey}
 apiServer:
   extraArgs: [{ name: shutdown-watch-termination-grace-period, value: 1s }]
+controllerManager:${LEADER_ELECTION}
+scheduler:${LEADER_ELECTION}
 `,
     `apiVersion: kubelet.config.k8s.io/v1beta1
 kind: KubeletConfiguration

@@ -54,7 +54,8 @@ async function moveLeaders({ hosts }: Kubernetes, host: SystemdHost): Promise<vo
   const pids = (await peer.must(`pidof ${ELECTED.join(' ')}`)).trim();
   await peer.must(`kill -STOP ${pids}`);
   await host.until(LEADERS, bothLeadersOn(host));
-  await peer.run(`kill -KILL ${pids}`);
+  // A kubelet doubles its delay with each restart of a container. These restarts are not part of a fault.
+  await peer.must(`kill -KILL ${pids} || true; systemctl restart kubelet`);
 }
 
 function bothLeadersOn({ name }: SystemdHost): RegExp {

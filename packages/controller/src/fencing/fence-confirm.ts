@@ -25,7 +25,7 @@ export function onFenceConfirm(
   const entry = state.replica.fences.findLast((each) => each.target === target);
   emitFenceAlert(state, entry, 'fenced', end.detail);
   state.replica.attempts.delete(target);
-  witnessFence(state, entry ? [entry] : [], { by: 'manual', devices: [], atMs });
+  witnessFence(state, entry ? [entry] : [], { by: 'human', devices: [], atMs });
   markFencedNodeDown(state, target);
   witnessNodeDown(state, target);
   logEvent(state, 'warning', 'fence-by-hand', {

@@ -60,7 +60,7 @@ export function readHostStop(
 }
 
 function stopMethodOf(fence: WitnessedFence, kinds: AgentKinds): StopMethod | undefined {
-  if (fence.by === 'manual') return 'manual';
+  if (fence.by === 'human') return 'manual';
   const methods = withAgentKinds(fence.config, kinds).devices.map(deviceMethodOf);
   if (fence.by === 'watchdog') return fence.wasArmed ? 'watchdog' : undefined;
   if (methods.includes('power')) return 'power';

@@ -1,6 +1,6 @@
 /** One daemon's first-hand knowledge of other nodes. It is never copied from a snapshot. */
 import { type Instant, type NodeName, nodeName } from '@holdfast/base';
-import type { FencingConfig } from '@holdfast/fencing';
+import type { FencingConfig, ProvenBy } from '@holdfast/fencing';
 
 /** The nodes whose daemon is known to have stopped. */
 export type StoppedNodes = {
@@ -34,7 +34,7 @@ export type WatchdogPromise = 'given' | 'pending' | 'refused';
 /** A successful fencing operation. `atMs` is the wall clock time of its confirmation. */
 export type WitnessedFence = {
   readonly id: string;
-  readonly by: 'device' | 'watchdog' | 'manual';
+  readonly by: ProvenBy;
   readonly atMs: number;
   /** The configuration at that time, with only the devices that were used. */
   readonly config: FencingConfig;

@@ -83,8 +83,7 @@ async function checkDatabase(context: Context, database: KineDatabase): Promise<
   const everyMs = (known[0] ?? '') === '' ? QUERY_EVERY_MS : RECHECK_MS;
   if (checkedAt !== '' && context.monotonicNow() - Number(checkedAt) < everyMs) return known;
   const { code, stdout } = await queryDatabase(context, database, QUERY);
-  const found =
-    code === 0 ? [describeSettings(stdout), /\|(\d+)$/m.exec(stdout)?.[1] ?? ''] : known;
+  const found = code === 0 ? readRow(stdout) : known;
   await context.files
     .write(file, [context.monotonicNow(), ...found].join('\n'))
     .catch((cause: unknown) => {
@@ -93,8 +92,12 @@ async function checkDatabase(context: Context, database: KineDatabase): Promise<
   return found;
 }
 
-function describeSettings(row: string): string {
-  const [commit = '', standbys] = row.trim().split('|');
+function readRow(row: string): readonly string[] {
+  const [commit = '', standbys, connections = ''] = row.trim().split('|');
+  return [describeReplication(commit, standbys), connections];
+}
+
+function describeReplication(commit: string, standbys: string | undefined): string {
   if (['off', 'local', 'remote_write'].includes(commit)) return `synchronous_commit is ${commit}`;
   return standbys === '' ? 'synchronous_standby_names is empty' : '';
 }

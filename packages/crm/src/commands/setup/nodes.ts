@@ -35,7 +35,7 @@ has() { command -v -- "$1" >/dev/null 2>&1; }
 require() { for program; do has "$program" || echo "missing=$program"; done; }`;
 export const LIST_ADDRESSES = String.raw`ip -o address | sed -n 's/.* inet6\{0,1\} \([^ /]*\).*/address=\1/p'`;
 const SCRIPT_TIMEOUT_MS = 5 * 60_000;
-const ERROR_LINES_MAX = 6;
+const ERROR_LINES_MAX = 10;
 
 /** Runs `act` with one connection to each node, so that the user has to log in only once. */
 export async function withNodePair<Value>(

@@ -1,6 +1,6 @@
 /** Runs a recipe: collects the answers, checks the nodes, prints the plan, obtains confirmation, and applies it. */
 import { errorMessage, fail, ok, type Result } from '@holdfast/base';
-import type { SetupAnswers } from '@holdfast/bootstrap';
+import type { SetupAnswers, SetupQuestion } from '@holdfast/bootstrap';
 import type { XmlElement } from '@holdfast/cib';
 import { everyResourceElement } from '@holdfast/crm-language';
 import { fetchCib } from '../../core/cib/change.ts';
@@ -227,7 +227,11 @@ async function collectAnswers(
   if (shell.io.ask !== undefined && given['data'] === undefined)
     for (const line of await definition.survey(nodes)) shell.io.err(`${line}\n`);
   const names = nodes.map(({ name }) => name);
-  return askSetupQuestions(shell, (answers) => definition.questions(names, answers), given);
+  const questions = (answers: SetupAnswers): readonly SetupQuestion[] =>
+    definition.questions(names, answers);
+  const asked = await askSetupQuestions(shell, questions, given);
+  // A later answer can invalidate an option. The second pass finds every question answered, and only checks.
+  return asked.ok ? askSetupQuestions(shell, questions, asked.value) : asked;
 }
 
 function givenAnswers({ options }: RecipeInput): SetupAnswers {

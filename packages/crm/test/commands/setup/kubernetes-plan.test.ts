@@ -74,7 +74,7 @@ void t.test('invalid and inapplicable options are refused by name', (t) => {
     [{ name: 'k'.repeat(28) }, /at most 27/],
   ];
   for (const [given, error] of rows) {
-    const answers: Answers = { ...GIVEN, ...given };
+    const answers: Answers = { datastore: 'etcd', ...GIVEN, ...given };
     const errors = questions(answers).flatMap((each) =>
       each.option in answers ? (checkSetupAnswer(each, answers[each.option] ?? '') ?? []) : [],
     );
@@ -121,6 +121,7 @@ void t.test('k3s gets options instead of files, with the mapped names and IPv6 U
 void t.test('obstacles to a new cluster are reported with a fix', (t) => {
   const rows: [ReturnType<typeof facts>, RegExp][] = [
     [facts(), /^$/],
+    [facts(['listener=*:10250']), /haone: a kubelet listens/],
     [facts([`${KEY} 1`]), /^$/],
     [facts([`${KEY} 1`], [`${KEY} 2`]), /sa.key differs between haone and hatwo/],
     [facts([], RUNNING), /hatwo: Kubernetes is already set up.*--datastore existing/],
@@ -143,10 +144,23 @@ void t.test('a running cluster is checked, and gets only the agent', (t) => {
   t.equal(errors([]), '', 'a worker has no keys');
   t.match(errors(['listener=*:6443']), 'sa.key is missing on hatwo');
   t.match(errors([...RUNNING, 'unlisted=NOT'], GIVEN), 'certificate does not name 192.0.2.10');
-  const found = facts([...RUNNING, 'datastore=/etc/kubernetes/manifests/etcd.yaml'], RUNNING);
+  const found = facts(
+    [
+      ...RUNNING,
+      'name=haone.example.org',
+      'account=holdfast',
+      'datastore=/etc/kubernetes/manifests/etcd.yaml',
+    ],
+    RUNNING,
+  );
   const { steps, warnings } = valueOf(planExistingCluster({ ...found, answers: { name: 'k' } }));
   t.same(formatSteps(steps).match(/primitive \S+/g), ['primitive k-node']);
-  t.match(warnings, [/the API stops when haone fails/]);
+  t.match(warnings, [/add --node-map hatwo:NAME/, /the API stops when haone fails/]);
+  t.notMatch(
+    JSON.stringify(steps),
+    'delete --ignore-not-found',
+    'a rollback keeps an earlier account',
+  );
   t.end();
 });
 

@@ -1,7 +1,7 @@
 /** Finds the obstacles to a Kubernetes setup, other than those of its disk or database. */
 import { BlockList, isIPv6 } from 'node:net';
 import type { SetupAnswers } from '@holdfast/bootstrap';
-import { API_PORT, KUBERNETES_DIRECTORY } from './files.ts';
+import { API_PORT, KUBEADM_PKI, KUBELET_PORT, KUBERNETES_DIRECTORY } from './files.ts';
 import { isPortInUse, type KubernetesHost, type KubernetesHosts } from './hosts.ts';
 import { KUBERNETES_NAME, kubernetesNodeName } from './questions.ts';
 
@@ -21,6 +21,11 @@ export function findProgramErrors(
     const hint = name === 'etcd' ? " (Debian's package is etcd-server)" : '';
     if (lacking.length > 0)
       return lacking.map(({ node }) => `${node}: ${name} is not in PATH; install it${hint}`);
+    const paths = new Set(hosts.map(({ programs }) => programs.get(name)));
+    if (['etcd', 'kine'].includes(name) && paths.size > 1)
+      return [
+        `the nodes have ${[...paths].join(' and ')}, but a resource has one path; install ${name} in the same directory on both`,
+      ];
     const [one, other] = hosts.map(
       ({ versions }) => /\d+\.\d+/.exec(versions.get(name) ?? '')?.[0],
     );
@@ -115,6 +120,10 @@ function findHostErrors(host: KubernetesHost, answers: SetupAnswers): readonly s
         `another program listens on port ${API_PORT}, which the API server needs; stop it`,
       ],
       [
+        isPortInUse(host, KUBELET_PORT),
+        `a kubelet listens on port ${KUBELET_PORT}; use --datastore existing, or remove that installation`,
+      ],
+      [
         !KUBERNETES_NAME.test(kubernetesNodeName(answers, node)),
         `Kubernetes does not accept this node name; add --node-map ${node}:NAME`,
       ],
@@ -161,14 +170,50 @@ export function findRunningClusterErrors(
   ];
 }
 
+/** Warns of what would keep the agent from releasing Pods in a cluster that the recipe has not prepared. */
+export function findAgentWarnings(
+  hosts: KubernetesHosts,
+  answers: SetupAnswers,
+  hasLocalApi: boolean,
+): readonly string[] {
+  const [{ server, nodeNames, digests }] = hosts;
+  const short = (name: string): string => name.replace(/\..*/, '');
+  const target = URL.canParse(server) ? new URL(server).hostname.replace(/[[\]]/g, '') : '';
+  const [holder, other] = hosts.filter(
+    ({ node, subnets }) =>
+      short(target) === short(node) || subnets.some((each) => each.startsWith(`${target}/`)),
+  );
+  return applicable([
+    [
+      digests.size === 0,
+      'no keys of kubeadm, k3s or RKE2 were found, so none were compared; list those of your distribution in the parameter shared_files',
+    ],
+    [
+      !hasLocalApi && holder !== undefined && other === undefined,
+      `the agents will use ${server}, which is on ${holder?.node ?? ''}; unless that address fails over, the Pods of that node cannot be released`,
+    ],
+    ...hosts.map(
+      ({ node }) =>
+        [
+          !nodeNames.map(short).includes(short(kubernetesNodeName(answers, node))),
+          `Kubernetes has no node named ${kubernetesNodeName(answers, node)}, so the Pods of ${node} would not be released; add --node-map ${node}:NAME`,
+        ] as const,
+    ),
+  ]);
+}
+
 export function findHostWarnings(
-  { node, hasSwap, localDatastore, installation }: KubernetesHost,
+  { node, hasSwap, localDatastore, installation, digests }: KubernetesHost,
   answers: SetupAnswers,
 ): readonly string[] {
   return applicable([
     [
       hasSwap && installation === '' && answers['distribution'] === 'kubeadm',
       `${node}: swap is on, and by default the kubelet then refuses to start; run swapoff -a, and remove swap from /etc/fstab`,
+    ],
+    [
+      answers['data'] === node && answers['distribution'] === 'kubeadm' && digests.size === 0,
+      `${node}: if the kept data contains a Kubernetes cluster, restore its keys in ${KUBEADM_PKI} first; new keys would invalidate its tokens and certificates`,
     ],
     [
       localDatastore !== '',

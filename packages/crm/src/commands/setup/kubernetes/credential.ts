@@ -9,7 +9,8 @@ const MANIFEST = `${KUBERNETES_DIRECTORY}/agent-rbac.yaml`;
 const KUBECTL = 'kubectl --request-timeout 30s';
 
 /** The token never appears in a plan or in the arguments of a program. */
-const WRITE_KUBECONFIG = String.raw`field() { ${KUBECTL} --namespace kube-system get secret holdfast-token --output "jsonpath={.data.$1}"; }
+const WRITE_KUBECONFIG = String.raw`${KUBECTL} apply --filename ${MANIFEST}
+field() { ${KUBECTL} --namespace kube-system get secret holdfast-token --output "jsonpath={.data.$1}"; }
 for attempt in $(seq 90); do token=$(field token | base64 -d); [ -z "$token" ] || break; sleep 1; done
 [ -n "$token" ] || { echo 'kube-controller-manager has not issued a token; check that it runs' >&2; exit 1; }
 authority=$(field 'ca\.crt')
@@ -21,6 +22,11 @@ umask 077; cat >${AGENT_KUBECONFIG}.new <<END
 END
 sync ${AGENT_KUBECONFIG}.new; mv ${AGENT_KUBECONFIG}.new ${AGENT_KUBECONFIG}`;
 
+/** Kubernetes keeps a stored token even after its signing key has been replaced. */
+const REPLACE_REJECTED_TOKEN = `if ${KUBECTL} --kubeconfig ${AGENT_KUBECONFIG} get --raw /api 2>&1 | grep -q 'logged in'; then
+  ${KUBECTL} --namespace kube-system delete secret holdfast-token; write_kubeconfig
+fi`;
+
 /**
  * `kubeconfig` is the administrator's file on the first host. With `isLocal`, each agent uses the API server on its own
  * node, and the last steps then prove that both servers accept the token.
@@ -30,7 +36,7 @@ export function credentialSteps(
   kubeconfig: string,
   isLocal: boolean,
 ): readonly RecipeStep[] {
-  const [{ node }] = hosts;
+  const [{ node, hasAccount }] = hosts;
   const prelude = [FIND_PROGRAMS, FIND_KUBECTL];
   const asAdministrator = [...prelude, `export KUBECONFIG=${shellLine(kubeconfig)}`];
   return [
@@ -39,14 +45,16 @@ export function credentialSteps(
       ...{ kind: 'commands', node, title: "create the agent's credential" },
       commands: [
         ...asAdministrator,
-        `${KUBECTL} apply --filename ${MANIFEST}`,
         `server=${isLocal ? LOCAL_API : "$(kubectl config view --minify --output 'jsonpath={.clusters[0].cluster.server}')"}`,
-        ...WRITE_KUBECONFIG.split('\n'),
+        ...['write_kubeconfig() {', ...WRITE_KUBECONFIG.split('\n'), '}', 'write_kubeconfig'],
+        ...REPLACE_REJECTED_TOKEN.split('\n'),
       ],
-      undo: [
-        ...asAdministrator,
-        `${KUBECTL} delete --ignore-not-found --filename ${MANIFEST} || echo 'warning=the service account kube-system/holdfast could not be deleted'`,
-      ],
+      undo: hasAccount
+        ? []
+        : [
+            ...asAdministrator,
+            `${KUBECTL} delete --ignore-not-found --filename ${MANIFEST} || echo 'warning=the service account kube-system/holdfast could not be deleted'`,
+          ],
     },
     {
       kind: 'copy',

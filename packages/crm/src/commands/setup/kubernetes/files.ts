@@ -9,8 +9,10 @@ export const KUBEADM_ADMIN = '/etc/kubernetes/admin.conf';
 /** Exists from the start of kubeadm until it has succeeded. */
 export const UNFINISHED_MARK = '/etc/kubernetes/holdfast-setup-unfinished';
 export const K3S_SERVER = '/var/lib/rancher/k3s/server';
+export const RKE2_SERVER = '/var/lib/rancher/rke2/server';
 export const KUBERNETES_AGENT = 'ocf:holdfast:kubernetes';
 export const API_PORT = 6443;
+export const KUBELET_PORT = 10_250;
 export const LOCAL_API = `https://127.0.0.1:${API_PORT}`;
 
 export type Distribution = 'kubeadm' | 'k3s';
@@ -24,6 +26,13 @@ export const SHARED_KEYS: Readonly<Record<Distribution, readonly string[]>> = {
     (name) => `${K3S_SERVER}/tls/${name}`,
   ),
 };
+
+/** The same files of all distributions that the recipe recognizes. */
+export const KNOWN_KEYS: readonly string[] = [
+  ...Object.values(SHARED_KEYS).flat(),
+  ...SHARED_KEYS.k3s.map((path) => path.replace(K3S_SERVER, RKE2_SERVER)),
+  ...[K3S_SERVER, RKE2_SERVER].map((directory) => `${directory}/cred/encryption-config.json`),
+];
 
 export const CERTIFICATE_DIRECTORIES: Readonly<Record<Distribution, string>> = {
   kubeadm: KUBEADM_PKI,

@@ -4,10 +4,11 @@ import type { SetupAnswers } from '@holdfast/bootstrap';
 import { type NodePair, onBothNodes, probeNode, type ProbeOutput } from '../nodes.ts';
 import {
   K3S_SERVER,
+  KNOWN_KEYS,
   KUBEADM_ADMIN,
   KUBEADM_PKI,
   KUBERNETES_DIRECTORY,
-  SHARED_KEYS,
+  RKE2_SERVER,
   UNFINISHED_MARK,
 } from './files.ts';
 
@@ -32,6 +33,11 @@ export type KubernetesHost = {
   readonly kubeconfig: string;
   /** Why the API cannot be used with that file, or an empty string. */
   readonly apiError: string;
+  /** The URL in that file. */
+  readonly server: string;
+  readonly nodeNames: readonly string[];
+  /** Whether the agent's manifest has been applied. */
+  readonly hasAccount: boolean;
   /** The files in the recipe's directory. */
   readonly recipeFiles: readonly string[];
   readonly hasSwap: boolean;
@@ -42,7 +48,7 @@ export type KubernetesHost = {
 export type KubernetesHosts = readonly [KubernetesHost, KubernetesHost];
 
 /** sudo omits the directories in which k3s and downloaded programs are usually installed. */
-export const FIND_PROGRAMS = 'PATH="$PATH:/usr/local/bin:/snap/bin"';
+export const FIND_PROGRAMS = 'PATH="$PATH:/usr/local/bin:/snap/bin:/var/lib/rancher/rke2/bin"';
 export const FIND_KUBECTL = 'command -v kubectl >/dev/null || kubectl() { k3s kubectl "$@"; }';
 
 const INSPECT = String.raw`${FIND_PROGRAMS}
@@ -54,10 +60,11 @@ for name in etcd kine openssl kubeadm kubelet kubectl k3s; do command -v $name |
 etcd --version 2>/dev/null | sed -n 's/^etcd Version:/version=etcd/p'
 kubeadm version --output short 2>/dev/null | sed 's/^v/version=kubeadm /'
 manifests=/etc/kubernetes/manifests
-ls -Ud ${UNFINISHED_MARK} $manifests/kube-apiserver.yaml /etc/kubernetes/kubelet.conf ${K3S_SERVER}/token 2>/dev/null | emit installation
-ls -d $manifests/etcd.yaml ${K3S_SERVER}/db/state.db ${K3S_SERVER}/db/etcd/member 2>/dev/null | emit datastore
+ls -Ud ${UNFINISHED_MARK} $manifests/kube-apiserver.yaml /etc/kubernetes/kubelet.conf ${K3S_SERVER}/token \
+  /var/lib/rancher/*/agent/kubelet.kubeconfig /var/snap/microk8s/current /var/lib/k0s/kubelet.conf 2>/dev/null | emit installation
+ls -d $manifests/etcd.yaml ${K3S_SERVER}/db/state.db ${K3S_SERVER}/db/etcd/member ${RKE2_SERVER}/db/etcd/member 2>/dev/null | emit datastore
 encryption=$(sed -n 's/.*- --encryption-provider-config=//p' $manifests/kube-apiserver.yaml 2>/dev/null)
-${shellLine('sha256sum', ...Object.values(SHARED_KEYS).flat())} ${K3S_SERVER}/cred/encryption-config.json "$encryption" 2>/dev/null |
+${shellLine('sha256sum', ...KNOWN_KEYS)} "$encryption" 2>/dev/null |
   sed 's/^\([^ ]*\)  \(.*\)/digest=\2 \1/'
 find ${KUBERNETES_DIRECTORY} -type f 2>/dev/null | emit file
 sed 1d /proc/swaps 2>/dev/null | emit swap
@@ -68,7 +75,10 @@ if [ -n "$2" ]; then set -- "$2"; else set -- ${KUBEADM_ADMIN} /etc/rancher/k3s/
 for file; do
   [ -f "$file" ] || continue
   printf 'kubeconfig=%s\n' "$file"
-  output=$(kubectl --kubeconfig "$file" --request-timeout 15s get --raw '/api/v1/nodes?limit=1' 2>&1) || printf '%s\n' "$output" | tail -n 1 | emit error
+  output=$(kubectl --kubeconfig "$file" --request-timeout 15s get nodes --output name 2>&1) || printf '%s\n' "$output" | tail -n 1 | emit error
+  printf '%s\n' "$output" | sed -n 's|^node/|name=|p'
+  echo "server=$(kubectl --kubeconfig "$file" config view --minify --output 'jsonpath={.clusters[0].cluster.server}')"
+  kubectl --kubeconfig "$file" --request-timeout 15s get clusterrole holdfast --output name 2>/dev/null | emit account
   break
 done`;
 
@@ -98,6 +108,9 @@ export function readKubernetesHost(node: string, { first, all }: ProbeOutput): K
     localDatastore: first('datastore'),
     kubeconfig: first('kubeconfig'),
     apiError: first('error'),
+    server: first('server'),
+    nodeNames: all('name'),
+    hasAccount: first('account') !== '',
     recipeFiles: all('file'),
     hasSwap: first('swap') !== '',
     hasPatches: first('patches') !== '',

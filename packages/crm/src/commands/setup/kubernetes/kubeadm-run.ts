@@ -14,6 +14,9 @@ const REPEAT_CHECKS = [
   ...[6443, 10_250, 10_257, 10_259].map((port) => `Port-${port}`),
 ].join(',');
 
+/** Names the setup that has run kubeadm on this node. Only that setup may reset the node. */
+const OWNER_MARK = '/etc/kubernetes/holdfast-setup';
+
 export function needsKubeadm({ installation }: KubernetesHost): boolean {
   return installation === '' || installation === UNFINISHED_MARK;
 }
@@ -49,23 +52,25 @@ function kubeadmStep(node: string, action: 'init' | 'join', stamp: string): Reci
   return {
     kind: 'commands',
     node,
-    title: `run kubeadm ${action}, which can take several minutes`,
+    title: `run kubeadm ${action} (a rollback runs kubeadm reset)`,
     commands: [
       FIND_PROGRAMS,
       `if [ -e ${UNFINISHED_MARK} ]; then set -- --ignore-preflight-errors ${REPEAT_CHECKS}`,
       'elif [ -e /etc/kubernetes/kubelet.conf ]; then exit 0; fi',
-      `mkdir -p /etc/kubernetes; touch ${UNFINISHED_MARK}`,
       ...(action === 'join' ? discovery : []),
+      `kubeadm ${action} phase preflight ${config} "$@" ||`,
+      `  { echo 'to ignore a check, add it to ignorePreflightErrors in' ${shellLine(kubeadmFile(node))} >&2; exit 1; }`,
+      `mkdir -p /etc/kubernetes; touch ${UNFINISHED_MARK}; echo ${stamp} >${OWNER_MARK}`,
       'systemctl enable kubelet.service',
       `kubeadm ${action} ${config} "$@"`,
       `rm ${UNFINISHED_MARK}`,
     ],
     undo: [
       FIND_PROGRAMS,
-      '[ -d /etc/kubernetes ] || exit 0',
+      `grep -qsx ${stamp} ${OWNER_MARK} || exit 0`,
       `[ -e ${saved} ] || cp -a /etc/kubernetes ${saved}`,
       'kubeadm reset --force --skip-phases remove-etcd-member',
-      `rm -f ${UNFINISHED_MARK}`,
+      `rm -f ${UNFINISHED_MARK} ${OWNER_MARK}`,
       `echo "warning=the keys of Kubernetes were saved in ${saved}"`,
     ],
   };

@@ -8,7 +8,7 @@ import {
   primitiveObject,
 } from '../objects.ts';
 import { PASSWORD_OPTION, RECIPE_DIRECTORY, type RecipePlan, type RecipeStep } from '../plan.ts';
-import { findHostWarnings } from './checks.ts';
+import { findAgentWarnings, findHostWarnings } from './checks.ts';
 import { credentialSteps } from './credential.ts';
 import type { Datastore, KubernetesContext } from './datastore.ts';
 import {
@@ -90,7 +90,11 @@ export function planExistingCluster(facts: KubernetesFacts): Result<RecipePlan, 
         waits: true,
       },
     ],
-    ...{ losses: [], warnings: [], summary: [COMPLETE_SUMMARY] },
+    ...{
+      losses: [],
+      warnings: findAgentWarnings(hosts, facts.answers, hasLocalApi),
+      summary: [COMPLETE_SUMMARY],
+    },
   });
 }
 

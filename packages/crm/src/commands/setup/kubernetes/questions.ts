@@ -58,6 +58,7 @@ export function kubernetesQuestions(
           : name.check?.(answer),
     },
   ];
+  if (answers['datastore'] === undefined) return questions;
   const selection = `--datastore ${datastore}${datastore === 'existing' ? '' : ` --distribution ${distribution}`}`;
   const unused = Object.keys(answers).filter((option) =>
     questions.every((each) => each.option !== option),

@@ -21,7 +21,7 @@ function step(node: string, name: string): RecipeStep {
   return { kind: 'commands', node, title: name, commands: [`do-${name}`], undo: [`undo-${name}`] };
 }
 
-const PLAN: RecipePlan = {
+const PLAN: RecipePlan & Required<Pick<RecipePlan, 'goal'>> = {
   answers: { mount: '/srv/a' },
   steps: [
     step('haone', 'first'),

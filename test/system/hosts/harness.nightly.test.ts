@@ -33,6 +33,16 @@ void t.test('a host keeps its disk until it is wiped', options, async (t) => {
   t.match(await one.crm('--version'), { code: 0 });
 });
 
+void t.test('a host without power loses its link', options, async (t) => {
+  const { one, client } = await hostsFor(t, { count: 1 });
+  // A bind mount keeps the host's network namespace alive, as an unfinished TCP connection does.
+  await client.must(
+    'ip netns attach kept $(head -n 1 /sys/fs/cgroup/haone/payload/init.scope/cgroup.procs)',
+  );
+  await one.powerOff();
+  await t.resolves(client.until('! ip link show haone'));
+});
+
 void t.test('the pair fences a host that is cut off', options, async (t) => {
   const pair = await pairFor(t);
   t.same(await pair.fencings(), []);

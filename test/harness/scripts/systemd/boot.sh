@@ -13,6 +13,8 @@ name=$1 address=$2
 disk=/run/site/disks/$name work=/run/site/$name.work root=/run/site/root
 
 remove_cgroup "/sys/fs/cgroup/$name"
+# The kernel removes the link of the previous boot asynchronously.
+ip link delete "$name" 2>/dev/null || true
 while [ -e "/run/site/$name.hold" ]; do sleep 0.2; done
 mkdir "/sys/fs/cgroup/$name"
 echo 0 >"/sys/fs/cgroup/$name/cgroup.procs"
@@ -38,12 +40,13 @@ if [ ! -e $root/etc/hostname ]; then
   echo "$name" >$root/etc/hostname
 fi
 
-# The kernel removes the link of the previous boot asynchronously.
-ip link delete "$name" 2>/dev/null || true
 ip netns add host
 ip link add "$name" up type veth peer name eth0 address "02:78:00:00:00:0${address##*.}" netns host
 [ -e "/run/site/$name.cut" ] || ip link set "$name" master br0
 [ ! -e "/run/site/$name.forward" ] || nsenter --net=/run/netns/host sysctl -q net.ipv4.ip_forward=1
+# Unacknowledged TCP data keeps the network namespace of a dead host alive for minutes, and it would still answer ARP.
+# This process survives the power cut. The next boot ends it with the cgroup.
+env -u HOLDFAST_LAB_OUTLET setsid --fork sh -c "tail --pid $$ -s 0.1 -f /dev/null; ip link delete $name" &>/dev/null
 
 # systemd-nspawn keeps /sys, /proc/sys and the SysRq trigger read-only, and exposes none of this machine's devices.
 SYSTEMD_NSPAWN_UNIFIED_HIERARCHY=1 SYSTEMD_NSPAWN_LOCK=0 exec systemd-nspawn --boot --quiet --register=no --keep-unit \

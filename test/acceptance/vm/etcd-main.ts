@@ -19,6 +19,8 @@ const POWER_CUTS = 3;
 const KEYS_PER_PHASE = 100;
 
 async function setsUpEtcd(lab: VirtualLab, log: Tell): Promise<void> {
+  // On a busy host, an emulated etcd needs minutes to start.
+  await lab.must('haone', 'crm configure op_defaults timeout=600s');
   log(await lab.must('haone', SETUP, LIMIT_MS));
   assert.match(await lab.must('haone', 'cat /proc/drbd'), / ds:UpToDate\/UpToDate /);
   await copyClientFiles(lab);

@@ -56,11 +56,15 @@ export async function runFault(
   const sinceMs = monotonicNow();
   await inject(cluster, host);
   await untilHealthy(cluster);
-  const fenced = new Set((await hosts.fencings()).slice(earlier).map(({ outlet }) => outlet));
+  const fenced = new Set((await fencedOutlets(cluster)).slice(earlier));
   if (fenced.size > Number(losesNode))
     throw new Error(`fenced the outlets ${[...fenced].join(' and ')}`);
   if (!losesNode) strictEqual(await host.until(POD_IDENTITIES), pods, 'a Pod was evicted');
   return { apiMs: outageMs(client.writes, sinceMs), deploymentMs: outageMs(client.pages, sinceMs) };
+}
+
+async function fencedOutlets({ hosts }: Kubernetes): Promise<readonly (number | undefined)[]> {
+  return (await hosts.fencings()).map((event) => ('outlet' in event ? event.outlet : undefined));
 }
 
 /** The host returns only after both workloads have moved to its peer. */
@@ -82,11 +86,11 @@ async function split(cluster: Kubernetes): Promise<void> {
   await hosts.partition([hosts.one.name, hosts.two.name]);
   const orders = await eventuallyValue(
     'a node is fenced',
-    () => hosts.fencings(),
+    () => fencedOutlets(cluster),
     (all) => all.length > earlier,
     RECOVERY_WAIT,
   );
-  const survivor = orders[earlier]?.outlet === hosts.one.outlet ? hosts.two : hosts.one;
+  const survivor = orders[earlier] === hosts.one.outlet ? hosts.two : hosts.one;
   await survivor.until('crm_mon -1', /OFFLINE: /);
   await untilServing(cluster, survivor);
   await survivor.must('nft delete table ip cut');

@@ -71,6 +71,8 @@ export function etcdDatastore(
     parameters: {
       command,
       monitor_url: `${urls.metrics}/health?exclude=NOSPACE`,
+      // One slow read makes etcd report that it is unhealthy.
+      monitor_retry: 'true',
       stop_timeout: '1s',
     },
     operations: [

@@ -73,13 +73,6 @@ const PARAMETERS = {
     longdesc:
       'A GET request must return a status from 200 to 399. Redirects are not followed, and the certificate is not verified.',
   },
-  monitor_retry: {
-    type: 'boolean',
-    default: false,
-    shortdesc: 'Repeat a failed health check',
-    longdesc:
-      'The monitor repeats failed health checks every second, and gives up shortly before its timeout.',
-  },
   ready_command: {
     type: 'string',
     shortdesc: 'Readiness check',
@@ -171,7 +164,6 @@ function readService({ parameters, stateFolder, resource }: ServiceAgentContext)
   const service = {
     command,
     healthChecks: checks('monitor'),
-    retriesHealthChecks: parameters.monitor_retry,
     readinessChecks: checks('ready'),
     env: Object.fromEntries(
       variables.map((entry) => {

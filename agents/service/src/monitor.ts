@@ -14,7 +14,6 @@ import { runCheck, type ServiceCheck } from './checks.ts';
 
 export type WatchedService = ServiceProcess & {
   readonly healthChecks: readonly ServiceCheck[];
-  readonly retriesHealthChecks: boolean;
   readonly readinessChecks: readonly ServiceCheck[];
 };
 
@@ -25,7 +24,6 @@ const DEFAULT_TIMEOUT_MS = 20_000;
 /** The time that a start keeps in reserve to report why the service is not ready. */
 const START_MARGIN_MS_MAX = 2000;
 const READY_POLL_MS = 200;
-const RETRY_MS = 1000;
 /** A check that began too early may hang, so it is repeated. The limit grows, because the check may just be slow. */
 const FIRST_ATTEMPT_MS = 4000;
 const ATTEMPT_GROWTH = 4;
@@ -34,18 +32,11 @@ export async function monitorService(
   context: OperationContext,
   service: WatchedService,
 ): Promise<Outcome> {
-  let leftMs = Math.min(operationBudgetMs(context), timeoutMsOf(context));
-  const until = context.monotonicNow() + leftMs;
-  for (;;) {
-    const processes = await monitorServiceProcess(context, service);
-    if (processes.code !== OCF.ok) return processes;
-    const error = await findCheckError(context, service, service.healthChecks, leftMs);
-    if (error === undefined) return success;
-    leftMs = until - context.monotonicNow() - RETRY_MS;
-    if (!service.retriesHealthChecks || leftMs < RETRY_MS || context.signal.aborted)
-      return failed(`the process runs, but ${error}`);
-    await context.sleep(RETRY_MS);
-  }
+  const processes = await monitorServiceProcess(context, service);
+  if (processes.code !== OCF.ok) return processes;
+  const limitMs = Math.min(operationBudgetMs(context), timeoutMsOf(context));
+  const error = await findCheckError(context, service, service.healthChecks, limitMs);
+  return error === undefined ? success : failed(`the process runs, but ${error}`);
 }
 
 /** Succeeds once all checks pass, so that neither the first monitor nor a dependent resource comes too early. */

@@ -41,43 +41,6 @@ void t.test('a start may use most of its timeout', async (t) => {
   }
 });
 
-void t.test('a monitor repeats a failed check only with monitor_retry', async (t) => {
-  const host = realHost(t);
-  await host.perform('start', { command: host.sleep });
-  for (const [retry, healthyAtMs, expected] of [
-    ['false', 3000, { code: 1, nowMs: 0 }],
-    ['true', 3000, { code: 0, nowMs: 3000 }],
-    ['true', Infinity, { code: 1, nowMs: 7000 }],
-  ] as const) {
-    let nowMs = 0;
-    const parameters = {
-      command: host.sleep,
-      monitor_command: 'check',
-      monitor_retry: retry,
-      CRM_meta_timeout: '10000',
-    };
-    const { code } = await agent.perform(
-      { task: 'monitor', resource: 'web', parameters },
-      {
-        ...host.context,
-        monotonicNow: () => nowMs,
-        sleep: (ms) => {
-          nowMs += ms;
-          return Promise.resolve();
-        },
-        run: () =>
-          Promise.resolve({
-            code: Number(nowMs < healthyAtMs),
-            stdout: '',
-            stderr: '',
-            failure: undefined,
-          }),
-      },
-    );
-    t.same({ code, nowMs }, expected);
-  }
-});
-
 void t.test('a port and a URL are checked', async (t) => {
   const { perform, sleep: command } = realHost(t);
   let readinessRequests = 0;

@@ -26,9 +26,12 @@ function blocks(title: string, page = 'kubernetes-maintenance'): string[] {
   return [...section.matchAll(/```sh\n# on .*\n([^`]*)```/g)].map(([, script = '']) => script);
 }
 
-/** Kubernetes is not installed from Debian packages, so the test replaces its programs instead of apt-get. */
+/** The test replaces the programs instead of apt-get. kubeadm's system verification would reject the hosts' cgroups. */
+const PRELUDE = `apt-get() { :; }
+kubeadm() { [ $1 != upgrade ] || set -- "$@" --ignore-preflight-errors SystemVerification; command kubeadm "$@"; }`;
+
 function follow(host: SystemdHost, title: string, index = 0): Promise<string> {
-  return host.must(`apt-get() { :; }\n${blocks('# ').join('')}${blocks(title)[index] ?? 'false'}`);
+  return host.must(`${PRELUDE}\n${blocks('# ').join('')}${blocks(title)[index] ?? 'false'}`);
 }
 
 async function holderOf({ hosts }: Kubernetes, address: string): Promise<SystemdHost> {

@@ -7,13 +7,12 @@ import { SERVICE_RECIPE } from '../service/recipe.ts';
 import { findProgramErrors, isOlderVersion } from './checks.ts';
 import {
   certificateStep,
-  DATASTORE_PORT,
   DATASTORE_TLS,
   type KubernetesContext,
   type PlannedDatastore,
 } from './datastore.ts';
 import { KUBERNETES_DIRECTORY } from './files.ts';
-import { freePort, hostAndPort } from './hosts.ts';
+import { freePort } from './hosts.ts';
 
 const CONFIGURATION = `${KUBERNETES_DIRECTORY}/etcd.yaml`;
 /** A distribution's etcd.service has the ports below this one, even if it is not running now. */
@@ -71,14 +70,13 @@ export function etcdDatastore(
     parameters: {
       command,
       monitor_url: `${urls.metrics}/health?exclude=NOSPACE`,
-      // One slow read makes etcd report that it is unhealthy.
-      monitor_retry: 'true',
       stop_timeout: '1s',
     },
     operations: [
       ['start', 180],
       ['stop', 60],
-      ['monitor', 15, 'interval=5s'],
+      // One slow read makes etcd report that it is unhealthy.
+      ['monitor', 10, 'interval=3s', 'failure-threshold=3'],
     ],
   });
   const steps = plan.steps.map((step): RecipeStep =>

@@ -7,12 +7,13 @@ import { SERVICE_RECIPE } from '../service/recipe.ts';
 import { findProgramErrors, isOlderVersion } from './checks.ts';
 import {
   certificateStep,
+  DATASTORE_PORT,
   DATASTORE_TLS,
   type KubernetesContext,
   type PlannedDatastore,
 } from './datastore.ts';
 import { KUBERNETES_DIRECTORY } from './files.ts';
-import { freePort } from './hosts.ts';
+import { freePort, hostAndPort } from './hosts.ts';
 
 const CONFIGURATION = `${KUBERNETES_DIRECTORY}/etcd.yaml`;
 /** A distribution's etcd.service has the ports below this one, even if it is not running now. */
@@ -127,7 +128,7 @@ function examine(
       );
   const unsupported = olderThan(VERSION_SUPPORTED).map(
     (version) =>
-      `etcd ${version} is older than Kubernetes 1.34 supports, so kubeadm's check ExternalEtcdVersion is disabled; install ${VERSION_SUPPORTED} or later if you can`,
+      `etcd ${version} is older than Kubernetes 1.34 supports (kubeadm's check ExternalEtcdVersion, which the recipe disables); install ${VERSION_SUPPORTED} or later if you can`,
   );
   return {
     errors: [

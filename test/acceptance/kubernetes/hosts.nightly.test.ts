@@ -11,7 +11,8 @@ void t.test('the Kubernetes hosts', { skip: missingKubernetesHosts() }, async (t
   const hosts = await bootKubernetesHosts();
   t.teardown(() => hosts.close());
   const { one, two } = hosts;
-  const writable = 'find /proc/sys /sys/fs/cgroup/* -ignore_readdir_race -writable ! -name boot_id';
+  const writable =
+    'find /proc/sys /sys/fs/cgroup -mindepth 1 -ignore_readdir_race -writable ! -name boot_id';
   t.equal(
     await one.must(`bash /srv/share/kubernetes/isolate.sh ${writable}`),
     '',

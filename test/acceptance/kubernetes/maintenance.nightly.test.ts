@@ -127,7 +127,7 @@ void t.test('the procedures of the manual', { skip: missingKubernetesHosts() }, 
     },
     async (cluster) => {
       for (const procedure of [upgrades, restores, replaces, failsOver])
-        await procedure(t, cluster);
+        await t.test(procedure.name, (t) => procedure(t, cluster));
     },
     PREVIOUS_KUBERNETES_VERSION,
   ),

@@ -28,6 +28,8 @@ for image in $("$programs/kubeadm" config images list --kubernetes-version "$ver
     etcd) continue ;;
     kube-apiserver | kube-controller-manager | kube-scheduler) ln -s "$programs/$name" "$path" ;;
     coredns) touch usr/{health,ready} && idle 'httpd -h /usr -p 8080; httpd -h /usr -p 8181' >"$path" ;;
+    # The health check of kubeadm upgrade runs pause -v.
+    pause) idle '[ "$1" != -v ] || exit 0' >"$path" ;;
     *) idle >"$path" ;;
   esac
   tar --dereference --mode 755 -cf top.tar usr

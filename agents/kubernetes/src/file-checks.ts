@@ -43,7 +43,9 @@ export async function sharedFileWarnings(context: KubernetesContext): Promise<re
     const others = [...published]
       .filter(
         ([node, theirs]) =>
-          node !== context.node && theirs.includes(key) && !theirs.includes(key + content),
+          node !== context.node &&
+          theirs.includes(key) &&
+          ![content, 'missing'].some((each) => theirs.includes(key + each)),
       )
       .map(([node]) => node);
     const message = `${path} is different on ${others.join(', ')}; copy the correct file to all nodes`;

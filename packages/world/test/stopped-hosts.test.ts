@@ -44,6 +44,18 @@ for (const [options, expected] of LOSSES)
     t.end();
   });
 
+void t.test('the wait for a watchdog proves no reset of a node without resources', (t) => {
+  const { world, haone, method } = watchedPair({ fencing: 'watchdog' });
+  haone.request('stop', { kind: 'stop' });
+  method();
+  haone.startDaemon();
+  method();
+  t.same(haone.services.running(), []);
+  world.hardware.fail('haone');
+  t.equal(method(), undefined);
+  t.end();
+});
+
 for (const fencing of ['pdu', 'sbd', 'watchdog'] as const)
   void t.test(`fencing by ${fencing} after a clean stop`, (t) => {
     const pair = watchedPair({ fencing });

@@ -14,6 +14,8 @@ import type { FenceHistoryEntry } from '../commands.ts';
 import { type ControllerState, isViewMember } from '../state.ts';
 import type { WitnessedFence } from '../view/witness-state.ts';
 import { sbdAnnouncementOf } from './sbd-announcements.ts';
+import { describeActiveResource } from '../view/lost-node.ts';
+import { withImpliedUnfencing } from './unfencing.ts';
 
 type StopMethod = 'power' | 'watchdog' | 'manual';
 type AgentKinds = ReadonlyMap<string, FenceDevice['cuts']>;
@@ -33,15 +35,18 @@ export function witnessFence(
   const entry = entries.find(({ action }) => action !== 'on');
   if (entry === undefined) return;
   const { id, target } = entry;
-  const all = readFencingConfig(state.store.configuration);
+  const all = readFencingConfig(withImpliedUnfencing(state));
   const config = { ...all, devices: all.devices.filter((each) => devices.includes(each.id)) };
-  state.witness.fences.set(target, { id, by, atMs, config, wasArmed: wasArmed(state, target) });
+  state.witness.fences.set(target, { id, by, atMs, config, wasArmed: wasArmed(state, target, by) });
 }
 
 /** Only a running daemon reads its SBD slot and keeps its watchdog armed. */
-function wasArmed(state: ControllerState, target: NodeName): boolean {
+function wasArmed(state: ControllerState, target: NodeName, by: WitnessedFence['by']): boolean {
   const { replica, witness } = state;
-  if (replica.nodes.get(target)?.expected !== 'member') return false;
+  const node = replica.nodes.get(target);
+  if (node?.expected !== 'member') return false;
+  // A node that has never had quorum does not reset itself. Only an active resource rules that out.
+  if (by === 'watchdog' && node.history.flatMap(describeActiveResource).length === 0) return false;
   return (
     witness.watchdogs.has(target) || (sbdAnnouncementOf(state, target)?.watched.length ?? 0) > 0
   );

@@ -60,7 +60,9 @@ void t.test('an unsuitable disk or address is refused', (t) => {
   t.equal(errorsOf(plan({ disk: { sizeBytes: 950 * MIB } })), '');
   t.match(errorsOf(plan({ disk: { uses: ['is mounted on /'] } })), 'is mounted on /');
   t.match(errorsOf(plan({}, { addresses: [] })), 'does not have the address 192.0.2.2');
-  const restored = { drbd: { disks: ['/dev/sdb'], resources: ['shop'], hasResourceFile: true } };
+  const restored = {
+    drbd: { disks: ['/dev/sdb', '/dev/sdb'], resources: ['shop'], hasResourceFile: true },
+  };
   t.equal(errorsOf(plan(restored, { files: [FILE, FILE] })), '');
   t.match(errorsOf(plan(restored)), 'belongs to an existing DRBD resource');
   t.end();

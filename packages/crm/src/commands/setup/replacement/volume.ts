@@ -141,15 +141,18 @@ function findVolumeErrors({
 }: VolumeFacts): readonly string[] {
   const { node, path, sizeBytes, aliases } = target;
   const { address } = hostSection(files[0], node);
-  // A restored backup already defines this resource, with its disk.
-  const own = aliases.includes(hostSection(files[1], node).disk)
-    ? drbd.disks.findIndex((each) => aliases.includes(each))
-    : -1;
+  // A restored backup already defines this resource. DRBD lists the disks of both hosts, which may have one path.
+  const ownCount = [node, source.node].filter((each) =>
+    aliases.includes(hostSection(files[1], each).disk),
+  ).length;
+  const own = drbd.disks
+    .flatMap((each, index) => (aliases.includes(each) ? [index] : []))
+    .slice(0, ownCount);
   const others = {
     ...drbd,
     hasResourceFile: false,
     resources: drbd.resources.filter((each) => each !== name),
-    disks: drbd.disks.filter((_, index) => index !== own),
+    disks: drbd.disks.filter((_, index) => !own.includes(index)),
   };
   const fits =
     sizeBytes >= source.sizeBytes || (volumeBytes > 0 && usableBytes(sizeBytes) >= volumeBytes);

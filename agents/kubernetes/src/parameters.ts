@@ -19,6 +19,14 @@ export const PARAMETERS = {
     longdesc:
       'For example haone:k8s-a;hatwo:k8s-b. Names that differ only in case or domain need no entry.',
   },
+  trust_watchdog: {
+    type: 'boolean',
+    default: false,
+    reloadable: true,
+    shortdesc: 'Also release Pods after fencing by SBD or a watchdog',
+    longdesc:
+      'If Holdfast is stopped on a node that has just lost contact with the others, the node counts as fenced without a reset, and its Pods would then run twice.',
+  },
   api_url: {
     type: 'string',
     pattern: '^https://\\S+$',

@@ -42,7 +42,11 @@ export async function trackHosts(
   const ran = await context.run(['stonith_admin', '--stopped-hosts'], { timeoutMs: DAEMON_MS });
   if (ran.code !== 0)
     return fail(`stonith_admin --stopped-hosts failed: ${describeFailedCommand(ran)}`);
-  const hosts = JSON.parse(ran.stdout) as readonly Host[];
+  const hosts = (JSON.parse(ran.stdout) as readonly Host[]).map((host): Host =>
+    host.stoppedBy?.method === 'watchdog' && !context.parameters.trust_watchdog
+      ? { node: host.node, isMember: host.isMember }
+      : host,
+  );
   for (const host of hosts)
     memory.nodes.set(host.node, rememberFence(memory.nodes.get(host.node) ?? {}, host));
   if (memory.hosts?.text !== ran.stdout) {

@@ -64,14 +64,14 @@ class MockApi {
   }
 }
 
-async function started(t: Test, isFenced: boolean) {
+async function started(t: Test, isFenced: boolean, method = 'power') {
   const api = new MockApi();
   await once(api.server.listen(0, '127.0.0.1'), 'listening');
   t.teardown(() => {
     api.server.close().closeAllConnections();
   });
   const server = `https://127.0.0.1:${(api.server.address() as AddressInfo).port}`;
-  const stoppedBy = isFenced ? { id: 'f', method: 'power', atMs: 1 } : undefined;
+  const stoppedBy = isFenced ? { id: 'f', method, atMs: 1 } : undefined;
   const host = createAgentTestHost({
     run: () => JSON.stringify([{ node: 'hatwo', isMember: !isFenced, stoppedBy }]),
   });
@@ -105,6 +105,15 @@ void t.test('one monitor releases a node, despite a concurrent change', async (t
   t.equal((await run('monitor')).warnings, undefined);
   t.match(api.node.spec.taints, [{ key: 'other' }, { key: /out-of-service/ }]);
   t.equal(api.node.status.conditions[0]?.status, 'False');
+});
+
+void t.test('fencing by a watchdog releases a node only with trust_watchdog', async (t) => {
+  const { api, run } = await started(t, true, 'watchdog');
+  await run('monitor');
+  t.same(api.node.spec.taints, []);
+  await run('reload-agent', { trust_watchdog: 'true' });
+  await run('monitor', { trust_watchdog: 'true' });
+  t.match(api.node.spec.taints, [{ key: /out-of-service/ }]);
 });
 
 for (const status of ['True', 'Unknown'])

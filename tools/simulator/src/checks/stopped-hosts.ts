@@ -10,6 +10,10 @@ export function watchStoppedHosts(world: World): void {
   /** For each daemon, the incarnation of each node in the last view that they shared. */
   const met = new WeakMap<Daemon, Map<string, string | undefined>>();
   world.on('powered-off', ({ node }) => sinceBoot.delete(node));
+  /** The hosts whose daemon has left cleanly since they booted, and has thereby disarmed the watchdog. */
+  const left = new Set<string>();
+  world.on('powered-off', ({ node }) => left.delete(node));
+  world.on('daemon-ended', ({ node, how }) => how === 'left' && left.add(node));
   world.on('stepped', ({ node, machine }) => {
     const { daemon } = world.host(node);
     const { view, replica, witness } = machine.controller;
@@ -23,7 +27,10 @@ export function watchStoppedHosts(world: World): void {
     for (const { id, name } of world.hosts)
       if (view.members.includes(id)) peers.set(name, replica.incarnations.get(name));
     for (const name of witness.fences.keys())
-      if (sinceBoot.get(name)?.has(peers.get(name)) === true && isReportedStopped(machine, name))
+      if (
+        sinceBoot.get(name)?.has(peers.get(name)) === true &&
+        isReportedStopped(machine, name, left.has(name))
+      )
         world.report(
           'false-witness',
           `${node} reports that ${name} was stopped, but it has not been off`,
@@ -35,9 +42,12 @@ export function watchStoppedHosts(world: World): void {
 function isReportedStopped(
   { controller, fenceAgentKinds }: WorldEvent<'stepped'>['machine'],
   name: NodeName,
+  hasLeft: boolean,
 ): boolean {
   const devices = controller.witness.fences.get(name)?.config.devices ?? [];
   if (devices.some(({ id }) => id.startsWith(SCRIPTED_DEVICE_PREFIX))) return false;
   const { stoppedBy } = readHostStop(controller, name, fenceAgentKinds);
+  // The other nodes may have missed the clean stop. The agent therefore trusts a watchdog only on request.
+  if (stoppedBy?.method === 'watchdog') return !hasLeft;
   return stoppedBy !== undefined && stoppedBy.method !== 'manual';
 }

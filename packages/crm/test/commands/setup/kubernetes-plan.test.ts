@@ -99,6 +99,18 @@ void t.test("kubeadm's check of etcd is disabled only with a warning", (t) => {
   t.end();
 });
 
+void t.test('the plan warns if fencing would release no Pods', (t) => {
+  const warnings = (type: string) =>
+    plan({
+      ...facts(),
+      cib: cibWith(`<primitive id="f" class="stonith" type="${type}"/>`),
+    }).warnings.join();
+  t.match(warnings('fence_sbd'), 'trust_watchdog=true on kubernetes-node');
+  t.match(warnings('fence_scsi'), 'use a power device');
+  t.notMatch(warnings('fence_ipmilan'), 'Pods');
+  t.end();
+});
+
 void t.test('k3s gets options instead of files, with the mapped names and IPv6 URLs', (t) => {
   const given = {
     distribution: 'k3s',

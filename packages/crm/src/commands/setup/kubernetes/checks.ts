@@ -1,6 +1,8 @@
 /** Finds the obstacles to a Kubernetes setup, other than those of its disk or database. */
 import { BlockList, isIPv6 } from 'node:net';
 import type { SetupAnswers } from '@holdfast/bootstrap';
+import { clusterOption, readCibElement, type XmlElement } from '@holdfast/cib';
+import { deviceKindOf, readFencingConfig } from '@holdfast/fencing';
 import { API_PORT, KUBEADM_PKI, KUBELET_PORT, KUBERNETES_DIRECTORY } from './files.ts';
 import { isPortInUse, type KubernetesHost, type KubernetesHosts } from './hosts.ts';
 import { KUBERNETES_NAME, kubernetesNodeName } from './questions.ts';
@@ -218,6 +220,21 @@ export function findHostWarnings(
     [
       localDatastore !== '',
       `${node}: Kubernetes runs its own datastore here (${localDatastore}); unless that is an etcd with at least three members, the API stops when ${node} fails, and no Pod can move`,
+    ],
+  ]);
+}
+
+export function findFencingWarnings(cib: XmlElement, agent: string): readonly string[] {
+  const { configuration } = readCibElement(cib).cib;
+  const kinds = readFencingConfig(configuration).devices.map(deviceKindOf);
+  return applicable([
+    [
+      kinds.includes('sbd') || clusterOption(configuration, 'stonith-watchdog-timeout') !== 0,
+      `fencing by SBD or a watchdog releases no Pods unless you set trust_watchdog=true on ${agent}; see crm ra info ocf:holdfast:kubernetes`,
+    ],
+    [
+      kinds.includes('fabric'),
+      'fencing by a storage or network device releases no Pods, because it does not stop them; use a power device',
     ],
   ]);
 }

@@ -8,7 +8,7 @@ import {
   primitiveObject,
 } from '../objects.ts';
 import { PASSWORD_OPTION, RECIPE_DIRECTORY, type RecipePlan, type RecipeStep } from '../plan.ts';
-import { findAgentWarnings, findHostWarnings } from './checks.ts';
+import { findAgentWarnings, findFencingWarnings, findHostWarnings } from './checks.ts';
 import { credentialSteps } from './credential.ts';
 import type { Datastore, KubernetesContext } from './datastore.ts';
 import {
@@ -114,7 +114,11 @@ function checked(
     answers: Object.fromEntries(
       Object.entries(answers).filter(([name]) => name !== PASSWORD_OPTION),
     ),
-    warnings: [...plan.warnings, ...hosts.flatMap((host) => findHostWarnings(host, answers))],
+    warnings: [
+      ...plan.warnings,
+      ...findFencingWarnings(cib, `${answers['name'] ?? ''}-node`),
+      ...hosts.flatMap((host) => findHostWarnings(host, answers)),
+    ],
   });
 }
 

@@ -66,9 +66,16 @@ async function adopts(t: Test, { one }: SystemdHosts) {
   t.match(await one.must('crm configure show kubernetes-node'), KEY);
 }
 
+async function shutsDown(t: Test, { one, two }: SystemdHosts) {
+  const pods = `${KUBECTL} --request-timeout 5s -n kube-system get pods -l k8s-app=kube-dns -o wide`;
+  await one.until(pods, /Running.*till-b/);
+  await two.shutDown();
+  t.ok(await one.until(pods, /Running.*haone[^]*Running.*haone/), 'CoreDNS moves without fencing');
+}
+
 void t.test('the recipe in two runs', { skip: missingKubernetesHosts() }, async (t) => {
   const hosts = await bootKubernetesHosts();
   t.teardown(() => hosts.close());
-  for (const part of [rollsBack, completes, comparesKeys, adopts]) await part(t, hosts);
+  for (const part of [rollsBack, completes, comparesKeys, adopts, shutsDown]) await part(t, hosts);
   t.same(await hosts.fencings(), []);
 });

@@ -69,6 +69,8 @@ void t.test('invalid and inapplicable options are refused by name', (t) => {
     [{ 'pod-subnet': '10.0.0.0' }, /--pod-subnet .*such as 10.244.0.0\/16/],
     [{ 'service-subnet': 'fd00::/112' }, /--service-subnet/],
     [{ 'node-map': 'haone:A"b' }, /lowercase DNS name/],
+    [{ 'pod-subnet': '10.244.0.0/24' }, /large enough for both nodes/],
+    [{ 'node-map': 'haone:hatwo,hatwo:haone' }, /its own name/],
     [{ 'node-map': 'haone:hatwo' }, /its own name/],
     [{ 'ignore-preflight-errors': 'all' }, /single checks/],
     [{ name: 'k'.repeat(28) }, /at most 27/],

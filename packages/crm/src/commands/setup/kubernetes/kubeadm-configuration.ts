@@ -92,8 +92,11 @@ scheduler:${LEADER_ELECTION}
     `apiVersion: kubelet.config.k8s.io/v1beta1
 kind: KubeletConfiguration
 # A host that shuts down is not fenced, so its kubelet must end the Pods.
-shutdownGracePeriod: 30s
-shutdownGracePeriodCriticalPods: 10s
+# CoreDNS ends before the API server, to which the kubelet reports that.
+shutdownGracePeriodByPodPriority:
+  - { priority: 0, shutdownGracePeriodSeconds: 15 }
+  - { priority: 2000000000, shutdownGracePeriodSeconds: 10 }
+  - { priority: 2000001000, shutdownGracePeriodSeconds: 5 }
 `,
   ];
 }

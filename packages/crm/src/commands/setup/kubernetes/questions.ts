@@ -11,6 +11,12 @@ export const KUBERNETES_NAME = /^[a-z\d]([a-z\d.-]{0,251}[a-z\d])?$/;
 /** The names of the datastore's resources have a suffix. */
 const NAME_LENGTH_MAX = 27;
 
+/** The smallest subnets for IPv4 and IPv6. Each node gets a /24 or a /64 for its Pods. */
+const PREFIX_MAX: Readonly<Record<string, readonly [number, number]>> = {
+  Pod: [23, 63],
+  Service: [28, 124],
+};
+
 const DATASTORE_QUESTION: SetupQuestion = {
   ...{ option: 'datastore', text: 'Where does Kubernetes store its objects?', proposal: 'etcd' },
   choices: [
@@ -115,8 +121,10 @@ function subnetQuestions({ address, distribution }: SetupAnswers): readonly Setu
       const isValid =
         isIP(ip) !== 0 &&
         [0, isIP(ip)].includes(family) &&
-        Number(prefix) < (isIP(ip) === 4 ? 32 : 128);
-      return isValid ? undefined : `expected a subnet such as ${proposals[index] ?? ''}`;
+        Number(prefix) <= (PREFIX_MAX[kind]?.[isIP(ip) === 4 ? 0 : 1] ?? 0);
+      return isValid
+        ? undefined
+        : `expected a subnet that is large enough for both nodes, such as ${proposals[index] ?? ''}`;
     },
   }));
 }
@@ -153,10 +161,12 @@ function checkNodeMap(nodes: readonly string[], map: string): string | undefined
   );
   if (!isValid)
     return `expected ${nodes.map((node) => `${node}:NAME`).join(',')}, where each NAME is a lowercase DNS name`;
-  return new Set(nodes.map((node) => kubernetesNodeName({ 'node-map': map }, node))).size ===
-    nodes.length
+  const names = nodes.flatMap((node) => [
+    ...new Set([node.toLowerCase(), kubernetesNodeName({ 'node-map': map }, node)]),
+  ]);
+  return new Set(names).size === names.length
     ? undefined
-    : 'each node needs its own name';
+    : "each node needs its own name, which is not the other node's";
 }
 
 export function kubernetesNodeName(answers: SetupAnswers, node: string): string {

@@ -16,7 +16,7 @@ export type KubernetesHost = {
   readonly node: string;
   /** The node's own address in the subnet of the API. */
   readonly address: string;
-  /** All addresses of the node, with their prefix lengths. */
+  /** The addresses of the node outside the Pod network, with their prefix lengths. */
   readonly subnets: readonly string[];
   /** The path of each program that is installed. */
   readonly programs: ReadonlyMap<string, string>;
@@ -51,10 +51,13 @@ export type KubernetesHosts = readonly [KubernetesHost, KubernetesHost];
 export const FIND_PROGRAMS = 'PATH="$PATH:/usr/local/bin:/snap/bin:/var/lib/rancher/rke2/bin"';
 export const FIND_KUBECTL = 'command -v kubectl >/dev/null || kubectl() { k3s kubectl "$@"; }';
 
+/** `kubeadm reset` leaves the interfaces of the Pod network behind. */
+const POD_INTERFACES = 'cni0|flannel|cilium|vxlan.calico|tunl0|kube-';
+
 const INSPECT = String.raw`${FIND_PROGRAMS}
 require ip ss
 [ -z "$1" ] || ip -oneline route get "$1" | sed -n 's/.* src \([^ ]*\).*/address=\1/p'
-ip -oneline address | sed -n 's/.* inet6\{0,1\} \([^ ]*\/[0-9]*\) .*/subnet=\1/p'
+ip -oneline address | grep -vE '^[0-9]+: (${POD_INTERFACES})' | sed -n 's/.* inet6\{0,1\} \([^ ]*\/[0-9]*\) .*/subnet=\1/p'
 ss -Hltn | while read -r _ _ _ socket _; do echo "listener=$socket"; done
 for name in etcd kine openssl kubeadm kubelet kubectl k3s; do command -v $name | sed "s/^/program=$name /"; done
 etcd --version 2>/dev/null | sed -n 's/^etcd Version:/version=etcd/p'

@@ -31,6 +31,11 @@ export class ControlledAgents {
       if (agent.class === 'systemd') run.reportTimeout(UNIT_TIMEOUT_MS);
       if (this.#held === undefined && this.#awaited === `${resource} ${task}`) {
         run.machine.log(`${resource} ${task} is slow`);
+        // A slow migration loses its connection if the target loses power, even if the power returns.
+        const lost = new Set<string>();
+        world.on('powered-off', ({ node }) => lost.add(node));
+        run.servicesOf = (node): ReturnType<AgentRun['servicesOf']> =>
+          lost.has(node) ? undefined : started.servicesOf(node);
         this.#held = run;
       } else QUICK(run);
     };

@@ -14,7 +14,6 @@ import type { FenceHistoryEntry } from '../commands.ts';
 import { type ControllerState, isViewMember } from '../state.ts';
 import type { WitnessedFence } from '../view/witness-state.ts';
 import { sbdAnnouncementOf } from './sbd-announcements.ts';
-import { describeActiveResource } from '../view/lost-node.ts';
 import { withImpliedUnfencing } from './unfencing.ts';
 
 type StopMethod = 'power' | 'watchdog' | 'manual';
@@ -43,10 +42,9 @@ export function witnessFence(
 /** Only a running daemon reads its SBD slot and keeps its watchdog armed. */
 function wasArmed(state: ControllerState, target: NodeName, by: WitnessedFence['by']): boolean {
   const { replica, witness } = state;
-  const node = replica.nodes.get(target);
-  if (node?.expected !== 'member') return false;
+  if (replica.nodes.get(target)?.expected !== 'member') return false;
   // A node that has never had quorum does not reset itself. Only an active resource rules that out.
-  if (by === 'watchdog' && node.history.flatMap(describeActiveResource).length === 0) return false;
+  if (by === 'watchdog' && !witness.lostActive.has(target)) return false;
   return (
     witness.watchdogs.has(target) || (sbdAnnouncementOf(state, target)?.watched.length ?? 0) > 0
   );

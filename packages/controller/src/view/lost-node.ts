@@ -15,6 +15,7 @@ export function recordAbsentNode(state: ControllerState, name: NodeName): void {
   markNodeAbsent(state.replica, name);
   if (node?.inCluster !== true || node.expected !== 'member') return;
   const active = node.history.flatMap(describeActiveResource);
+  if (active.length > 0) state.witness.lostActive.add(name);
   const ran = active.map(({ resource, isPromoted }) =>
     isPromoted ? `${resource} (promoted)` : resource,
   );
@@ -26,7 +27,7 @@ export function recordAbsentNode(state: ControllerState, name: NodeName): void {
  * Returns the resource's name if it is active. Returns an empty list for stopped resources and for fence devices,
  * which serve no clients.
  */
-export function describeActiveResource({
+function describeActiveResource({
   resource,
   agent,
   ops,

@@ -46,6 +46,8 @@ export type WitnessState = {
   readonly down: Set<NodeName>;
   /** The nodes in `down` that were fenced. */
   readonly fences: Map<NodeName, WitnessedFence>;
+  /** The nodes that ran resources when this daemon last saw them leave without a goodbye. */
+  readonly lostActive: Set<NodeName>;
   readonly left: Map<NodeName, string>;
   /** Nodes whose goodbye message was delivered and that have been in every ring since then. */
   readonly departing: Set<NodeName>;
@@ -75,6 +77,7 @@ export function newWitnessState(self: NodeName, kept: StoppedNodes | undefined):
     down: new Set(kept?.down),
     left: new Map(Object.entries(kept?.left ?? {}).map(([name, life]) => [nodeName(name), life])),
     fences: new Map(),
+    lostActive: new Set(),
     departing: new Set(),
     watchdogs: new Map(),
     secondHand: new Set(),

@@ -47,6 +47,7 @@ export function forgetRingMembers(
 export function forgetStoppedNode({ witness }: ControllerState, name: NodeName): void {
   witness.down.delete(name);
   witness.fences.delete(name);
+  witness.lostActive.delete(name);
   witness.left.delete(name);
 }
 

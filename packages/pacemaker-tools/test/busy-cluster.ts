@@ -95,7 +95,7 @@ export function busyCluster(): OneCluster {
     'cluster.status': () => ok(STATUS),
     'corosync.reload': () => ok({ outcome: 'done', changes: [], warnings: [] }),
     'fence.history': () => ok({ entries: [fence('done'), fence('failed')] }),
-    'fence.status': () => ok({ enabled: true, problems: [], targets: [], paths: [] }),
+    'fence.status': () => ok({ targets: [], paths: [] }),
     'attribute.query': () => ok({ attributes: [ATTRIBUTE] }),
     'agent.list': () => ok({ agents: ['ocf:pacemaker:Dummy'] }),
     'agent.metadata': () => ok({ xml: '<resource-agent/>' }),

@@ -36,15 +36,12 @@ async function findKineErrors({ hosts, nodes }: KubernetesContext): Promise<read
   if (missing.length > 0) return missing;
   const probes = await onBothNodes(nodes, (node) => probeNode(node, PROBE));
   if (!probes.ok) return [probes.fault];
-  const errors = nodes.flatMap(({ name }, index) => {
+  return nodes.flatMap(({ name }, index) => {
     const options = probes.value[index]?.all('option') ?? [];
     return options.length === 0 || options.includes('--trusted-ca-file')
       ? []
       : `${name}: this Kine cannot verify client certificates; install a version that supports --trusted-ca-file`;
   });
-  if (hosts[0].programs.get('kine') === hosts[1].programs.get('kine')) return errors;
-  const paths = hosts.map(({ node, programs }) => `${programs.get('kine') ?? ''} on ${node}`);
-  return [...errors, `Kine is ${paths.join(' and ')}; install it at the same path on both nodes`];
 }
 
 function kineWarnings(answers: KubernetesContext['answers']): readonly string[] {

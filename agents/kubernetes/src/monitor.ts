@@ -42,7 +42,7 @@ export async function runChecks(context: KubernetesContext): Warnings {
   }
 }
 
-/** Discards the results that depend on the parameters or on continuous observation. Fencing stays on record. */
+/** Discards the results that depend on the parameters or on continuous observation. Recorded fencing is kept. */
 export async function resetChecks(context: KubernetesContext): Promise<void> {
   const memory = await loadMemory(context);
   interruptWatches(memory);

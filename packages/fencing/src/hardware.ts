@@ -52,6 +52,11 @@ export function isNetworkSwitch(device: FenceDevice): boolean {
   return deviceKindOf(device) === 'fabric' && !/scsi|mpath|nvme/.test(device.agent);
 }
 
+/** Returns true if each plug of the device is an outlet or a port, which can be switched by itself. */
+export function hasSeparatePlugs(device: FenceDevice): boolean {
+  return deviceKindOf(device) === 'pdu' || isNetworkSwitch(device);
+}
+
 /** Returns the devices of a level without those that only check a condition. */
 export function switchingDevicesOf(level: DeviceLevel): DeviceLevel {
   return level.filter((device) => deviceKindOf(device) !== 'condition');
@@ -88,6 +93,26 @@ export function targetsOf(
 /** Returns true if the device may be used against the node, or lists it although the node's levels omit the device. */
 export function isWiredTo(fencing: FencingConfig, device: FenceDevice, node: NodeName): boolean {
   return isListed(device, node) || targetsOf(fencing, device, [node]).length > 0;
+}
+
+/**
+ * Returns true if the device is a PDU or smart plug whose own power loss would take down the target and no other
+ * node. Its silence is then the only sign of that loss.
+ */
+export function failsTogetherWith(
+  fencing: FencingConfig,
+  device: FenceDevice,
+  target: NodeName,
+  others: readonly NodeName[],
+): boolean {
+  const isOnlySupplyOf = (node: NodeName): boolean => {
+    const supplies = fencing.devices.filter(
+      (each) => deviceKindOf(each) === 'pdu' && isWiredTo(fencing, each, node),
+    );
+    const addresses = new Set(supplies.map(deviceAddress));
+    return addresses.size === 1 && addresses.has(deviceAddress(device));
+  };
+  return deviceKindOf(device) === 'pdu' && isOnlySupplyOf(target) && !others.some(isOnlySupplyOf);
 }
 
 /** Returns the plugs that the device receives for a target, as written in the CIB. */

@@ -36,6 +36,8 @@ export {
   deviceAddress,
   deviceHost,
   deviceKindOf,
+  failsTogetherWith,
+  hasSeparatePlugs,
   isWiredTo,
   normalizeOutlet,
   outletsOf,

@@ -55,12 +55,6 @@ function banned(...nodes: readonly string[]): string {
 }
 
 const WRONG: readonly Row[] = [
-  {
-    why: 'two plugs with fence_apc_snmp',
-    given: { pcmk_host_map: 'haone:1,5;hatwo:2,6' },
-    is: /only the first plug/,
-    severity: 'warning',
-  },
   ...[
     { pcmk_host_map: 'haone:0;hatwo:1' },
     { pcmk_host_map: 'hatwo:1', pcmk_host_list: 'haone' },
@@ -229,7 +223,7 @@ void t.test('each mistake produces one message', (t) => {
 const RIGHT: readonly Row[] = [
   { why: 'two plugs, apart by their delays' },
   { why: 'names in another case', given: { pcmk_host_map: 'HAONE:1;HaTwo:2' } },
-  { why: 'several plugs', agent: 'fence-pdu', given: { pcmk_host_map: 'haone:1,3;hatwo:2,4' } },
+  { why: 'several plugs', given: { pcmk_host_map: 'haone:1,3;hatwo:2,4' } },
   {
     why: 'long units',
     given: { pcmk_delay_base: 'haone:15seconds;hatwo:0', pcmk_off_timeout: '2minutes' },

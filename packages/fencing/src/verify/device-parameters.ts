@@ -30,7 +30,6 @@ export function checkFenceDeviceParameters(
     [
       ...faultsIn(attribute, value),
       ...misfits(device, attribute, config),
-      ...plugListFaults(device, attribute),
       ...smartPlugFaults(device, attribute, config),
     ].map((fault): CibFault => ({ ...fault, element: device.id, attribute, value })),
   );
@@ -166,19 +165,6 @@ function misfits(
     default:
       return actionFaults(device, name);
   }
-}
-
-function plugListFaults({ agent, parameters }: FenceDevice, name: string): readonly Fault[] {
-  if (agent !== 'fence_apc_snmp' || !['pcmk_host_map', 'plug', 'port'].includes(name)) return [];
-  return splitHostEntries(parameters[name] ?? '').some(
-    (entry) => entry.value.includes(',') && !hasCommaJoinedHosts(entry),
-  )
-    ? [
-        warning(
-          'fence_apc_snmp 4.12 switches only the first plug of a list and reports success, so the node would keep running; use fence-pdu, or one device for each plug in one level',
-        ),
-      ]
-    : [];
 }
 
 /** The monitor of a smart plug does not know the targets, so it succeeds even if no relay is assigned to them. */

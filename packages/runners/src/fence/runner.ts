@@ -11,6 +11,7 @@ import {
   agentNotInstalledResult,
   AGENT_RUNNER_EXIT_CODES,
 } from '../results.ts';
+import { inputsPerPlug, runInTurn } from './plug-lists.ts';
 import { withDefaultSbdDisks } from './sbd.ts';
 import { hideSecrets } from '../ocf/secrets.ts';
 import {
@@ -104,7 +105,7 @@ export function runFenceAgent(
 
 function start(
   tools: AgentRunnerTools,
-  { agent, given, mark }: FenceRequest,
+  { device = '', agent, given, mark }: FenceRequest,
   end: (code: number, output: string) => void,
 ): AgentRun | undefined {
   const plugin = `stonith:${agent}`;
@@ -115,7 +116,11 @@ function start(
   }
   const path = locatedFenceAgent(tools, agent);
   if (path === undefined) return undefined;
-  return startFenceExecutable(tools, { path, given, mark }, end);
+  return runInTurn(
+    inputsPerPlug({ id: device, agent, parameters: given }),
+    (input, onEnd) => startFenceExecutable(tools, { path, given: input, mark }, onEnd),
+    end,
+  );
 }
 
 function whyFenceAgentIsMissing(tools: AgentRunnerTools, agent: string): string {

@@ -1,0 +1,60 @@
+/**
+ * Runs a fence executable once for each plug of a list. Several SNMP agents of fence-agents 4.12 accept a list, but
+ * switch and query only its first plug, and so report a running node as off.
+ */
+import { type FenceDevice, hasSeparatePlugs } from '@holdfast/fencing';
+import { type AgentRun, ENDED_AGENT_RUN } from '../types.ts';
+
+const DONE = 0;
+const FAILED = 1;
+const OFF = 2;
+const PLUG_PARAMETERS = ['plug', 'port'];
+
+type Input = Readonly<Record<string, string>>;
+type OnEnd = (code: number, output: string) => void;
+
+/** Returns the input of each call. A reboot is not split, because the plugs must be off at the same time. */
+export function inputsPerPlug(device: FenceDevice): readonly Input[] {
+  const given = device.parameters;
+  if (!['off', 'on', 'status'].includes(given['action'] ?? '') || !hasSeparatePlugs(device))
+    return [given];
+  const list = given['plug'] ?? given['port'] ?? '';
+  const names = PLUG_PARAMETERS.filter((name) => given[name] === list);
+  const plugs = list.split(given['plug_separator'] ?? ',').map((plug) => plug.trim());
+  if (plugs.length < 2 || plugs.includes('') || given['plug_separator'] === '') return [given];
+  return plugs.map((plug) => ({
+    ...given,
+    ...Object.fromEntries(names.map((name) => [name, plug])),
+  }));
+}
+
+/**
+ * Makes the calls in turn, because many devices allow only one login. The result is "off" or success only if it is so
+ * for every plug. "on" continues after a failure, because one supply is enough to start the node.
+ */
+export function runInTurn(
+  inputs: readonly Input[],
+  start: (given: Input, onEnd: OnEnd) => AgentRun,
+  onEnd: OnEnd,
+): AgentRun {
+  let running = ENDED_AGENT_RUN;
+  let isKilled = false;
+  let decisive: Parameters<OnEnd> | undefined;
+  const begin = (index: number): void => {
+    const given = inputs[index] ?? {};
+    running = start(given, (code, output) => {
+      if (code !== (given['action'] === 'status' ? OFF : DONE)) decisive ??= [code, output];
+      const isDecided = decisive !== undefined && given['action'] !== 'on';
+      if (isDecided || index + 1 === inputs.length) onEnd(...(decisive ?? [code, output]));
+      else if (isKilled) onEnd(FAILED, 'the fence agent was killed');
+      else begin(index + 1);
+    });
+  };
+  begin(0);
+  return {
+    kill: (isAlone) => {
+      isKilled = true;
+      running.kill(isAlone);
+    },
+  };
+}

@@ -128,7 +128,7 @@ const SMART_PLUG: FenceKind = {
     },
   ],
   caveat:
-    'a plug cannot fence a host that has a battery, or while its Wi-Fi is down; give it a fixed address, and set the host to start when power returns',
+    'a plug cannot fence a host that has a battery, or while the plug itself has no power or Wi-Fi; give it a fixed address, and set the host to start when power returns',
 };
 
 const MANUAL: FenceKind = {

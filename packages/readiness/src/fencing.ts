@@ -5,6 +5,7 @@ import {
   deviceKindOf,
   deviceKnowsTarget,
   everyFenceDevice,
+  failsTogetherWith,
   type FenceDevice,
   fenceDeviceTimeoutMs,
   fencePlanFor,
@@ -30,11 +31,16 @@ export type FencingOutcome = {
 const UNTESTED_DEVICE_MS = 2000;
 /** The usual `msgwait` of a shared disk, assumed until a drill has measured it. */
 const UNTESTED_SBD_MS = 10_000;
+const INDEPENDENT_LEVEL =
+  'add a fencing level that does not depend on the power of the node (see crm analyze)';
+
+/** In a `circuit-loss`, the power fails before it reaches the node's outlet. */
+type NodeFailure = 'hang' | 'power-loss' | 'circuit-loss';
 
 /** Returns the expected outcome, or the reasons why no fencing level would succeed. */
 export function forecastFencing(
   question: FenceQuestion,
-  failure: 'hang' | 'power-loss',
+  failure: NodeFailure,
 ): Result<FencingOutcome, readonly Obstacle[]> {
   const { cluster, config, facts, target } = question;
   if (!cluster.options.isFencing) return ok({ level: [], delayMs: 0, failingMs: 0, switchMs: 0 });
@@ -49,7 +55,10 @@ export function forecastFencing(
   let delayMs = priorityFencingDelay(cluster, name, (node) => executors.includes(node.name));
   let failingMs = 0;
   for (const level of levels) {
-    const unpowered = failure === 'power-loss' ? powerLossObstacles(level, name) : [];
+    const unpowered = [
+      ...(failure === 'hang' ? [] : powerLossObstacles(level, name)),
+      ...(failure === 'circuit-loss' ? circuitLossObstacles(question, level, executors) : []),
+    ];
     const found = executors.map((executor) => [
       ...level.flatMap((device) => deviceObstacle(question, device, executor) ?? []),
       ...unpowered,
@@ -70,7 +79,22 @@ function powerLossObstacles(level: DeviceLevel, name: NodeName): readonly Obstac
       code: 'power-loss',
       subject: name,
       text: `if ${name} loses power, ${id} cannot confirm that it is off, and recovery waits for an operator`,
-      fix: 'add a fencing level that does not depend on the power of the node (see crm analyze)',
+      fix: INDEPENDENT_LEVEL,
+    }));
+}
+
+function circuitLossObstacles(
+  { config, target: { name } }: FenceQuestion,
+  level: DeviceLevel,
+  others: readonly NodeName[],
+): readonly Obstacle[] {
+  return level
+    .filter((device) => failsTogetherWith(config, device, name, others))
+    .map(({ id }) => ({
+      code: 'power-loss',
+      subject: name,
+      text: `if ${id} loses power together with ${name}, it cannot confirm that ${name} is off, and recovery waits for an operator`,
+      fix: `${INDEPENDENT_LEVEL}; if all nodes share one circuit, run crm configure rsc_defaults harmless-warnings=power-loss`,
     }));
 }
 

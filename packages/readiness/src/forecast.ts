@@ -112,8 +112,9 @@ function forecastNode(situation: Situation, member: MemberLossFacts): NodeForeca
   const { moves, lost, startMs } = recovery;
   if (!fencing.ok) return notReady(obstacles, stranded);
   const unpowered = forecastFencing(question, 'power-loss');
+  const disconnected = forecastFencing(question, 'circuit-loss');
   const latent = withoutHarmless(situation, [
-    ...(unpowered.ok ? [] : powerLossCauses(unpowered.fault)),
+    ...(disconnected.ok ? [] : powerLossCauses(disconnected.fault)),
     ...(input.rebootProblems ?? []).filter(({ subject }) => subject === node),
   ]);
   const outcomes = { hang: fencing.value, powerLoss: unpowered.ok ? unpowered.value : undefined };

@@ -7,6 +7,8 @@ import { after, settledCluster } from './support/settled.ts';
 const dummy = (id: string, more = ''): string => `primitive ${id} ocf:holdfast:dummy ${more}`;
 const PDU = 'primitive pdu stonith:fence-pdu params pcmk_host_list="a b"';
 const BMC = 'primitive bmc stonith:fence-ipmi params pcmk_host_list="a b"';
+const plug = (node: string, address = node): string =>
+  `primitive plug-${node} stonith:fence-smartplug params ip=${address} pcmk_host_map=${node}:${node === 'a' ? 1 : 2}`;
 const WEB = [dummy('web'), 'location home web 100: a'];
 
 const PAIRS: Readonly<Record<string, readonly [readonly string[], ...object[]]>> = {
@@ -17,6 +19,23 @@ const PAIRS: Readonly<Record<string, readonly [readonly string[], ...object[]]>>
     { code: 'power-loss', nodes: ['b'] },
   ],
   'only a BMC, on purpose': [[BMC, ...WEB, 'rsc_defaults harmless-warnings=power-loss']],
+  'a smart plug for each node': [
+    [plug('a'), plug('b'), ...WEB],
+    { code: 'power-loss', text: /^if plug-a loses power together with a/, nodes: ['a'] },
+    { code: 'power-loss', text: /^if plug-b loses power together with b/, nodes: ['b'] },
+  ],
+  'a PDU for each node': [
+    [...[plug('a'), plug('b')].map((line) => line.replace('smartplug', 'pdu')), ...WEB],
+    { code: 'power-loss', nodes: ['a'] },
+    { code: 'power-loss', nodes: ['b'] },
+  ],
+  'smart plugs on one circuit': [
+    [plug('a'), plug('b'), ...WEB, 'rsc_defaults harmless-warnings=power-loss'],
+  ],
+  'one smart plug with two relays': [[plug('a', 'strip'), plug('b', 'strip'), ...WEB]],
+  'two PDUs that each supply both nodes': [
+    [PDU, PDU.replace('pdu ', 'pdu2 '), 'fencing_topology pdu,pdu2', ...WEB],
+  ],
   'a PDU behind its BMC': [[BMC, PDU, 'fencing_topology a: bmc pdu b: bmc pdu', ...WEB]],
   'a disabled fence device': [
     [`${PDU} meta target-role=Stopped`, ...WEB],
@@ -25,6 +44,7 @@ const PAIRS: Readonly<Record<string, readonly [readonly string[], ...object[]]>>
   'a node that no device can fence': [
     [PDU.replace('"a b"', 'b'), ...WEB],
     { code: 'fencing', text: 'no device can fence a', nodes: ['a'] },
+    { code: 'power-loss', text: /^if pdu loses power together with b/, nodes: ['b'] },
   ],
   'a peer in maintenance mode': [
     [PDU, ...WEB, 'node 2: b attributes maintenance=on'],

@@ -9,7 +9,7 @@ import { digestAuthorization, type DigestNonce, parseDigestChallenge } from './d
 import type { PlugContext } from './parameters.ts';
 
 const RETRY_MS = 500;
-/** The time for which a Shelly refuses new logins when it has no room for them. */
+/** The time for which a Shelly refuses new logins when its table of nonces is full. */
 const THROTTLE_MS = 2000;
 const CHALLENGES_MAX = 3;
 const UNAUTHORIZED = 401;
@@ -22,7 +22,7 @@ export type PlugClient = {
   readonly context: PlugContext;
   readonly endpoint: DeviceEndpoint;
   readonly transport: Transport;
-  /** Nonces that are not in use. A Shelly has room for only 32, and throttles clients that keep asking for more. */
+  /** Nonces that are not in use. A Shelly keeps only 32, and throttles clients that keep asking for more. */
   readonly nonces: DigestNonce[];
   /** False for the cluster's periodic queries, which it repeats itself. */
   readonly retries: boolean;

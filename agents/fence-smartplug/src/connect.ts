@@ -1,7 +1,14 @@
 /** Finds out which API a plug has, and remembers that and its login from one action to the next. */
 import type { DeviceAnswer } from '@holdfast/agent';
 import { errorMessage, fail, ok } from '@holdfast/base';
-import { httpTransport, identityOf, numberAt, readEndpoint, textAt } from '@holdfast/device-http';
+import {
+  type DeviceEndpoint,
+  httpTransport,
+  identityOf,
+  numberAt,
+  readEndpoint,
+  textAt,
+} from '@holdfast/device-http';
 import { type PlugClient, request } from './client.ts';
 import type { DigestNonce } from './digest.ts';
 import type { Firmware } from './firmware.ts';
@@ -11,6 +18,7 @@ import { isTasmota, TASMOTA } from './tasmota.ts';
 
 const HTTP_PORT = 80;
 const HTTPS_PORT = 443;
+const FORGOTTEN_AFTER_MS = 3_600_000;
 const FIRMWARES = { auto: undefined, shelly: SHELLY, 'shelly-gen1': SHELLY_GEN1, tasmota: TASMOTA };
 
 type PlugMemory = {
@@ -19,6 +27,7 @@ type PlugMemory = {
   readonly offPeriods: Map<string, { readonly sinceMs: number; readonly untilMs: number }>;
   detected?: Firmware | undefined;
   certificateValidUntilMs?: number;
+  usedAtMs: number;
 };
 
 export type Plug = {
@@ -28,6 +37,8 @@ export type Plug = {
 };
 
 const memories = new Map<string, PlugMemory>();
+/** All steps of one action share a context, so `password_script` runs once per action. */
+const endpoints = new WeakMap<PlugContext, DeviceAnswer<DeviceEndpoint>>();
 
 /** Runs `work` with the configured plug, and turns an exception into an error that names the plug. */
 export async function withPlug<Value>(
@@ -37,11 +48,11 @@ export async function withPlug<Value>(
 ): Promise<DeviceAnswer<Value>> {
   const { parameters, signal } = context;
   if (parameters.shell_timeout <= 0) return fail('shell_timeout must be longer than 0');
-  const endpoint = await readEndpoint(context, ...schemeAndPortOf(context));
+  const endpoint =
+    endpoints.get(context) ?? (await readEndpoint(context, ...schemeAndPortOf(context)));
+  endpoints.set(context, endpoint);
   if (!endpoint.ok) return endpoint;
-  const key = identityOf(endpoint.value);
-  const memory: PlugMemory = memories.get(key) ?? { nonces: [], offPeriods: new Map() };
-  memories.set(key, memory);
+  const memory = recallPlug(identityOf(endpoint.value), context.monotonicNow());
   const transport = httpTransport(endpoint.value, signal, (validUntilMs) => {
     memory.certificateValidUntilMs = validUntilMs;
   });
@@ -54,6 +65,20 @@ export async function withPlug<Value>(
     memory.detected = undefined;
     return fail(`smart plug ${endpoint.value.origin.host}: ${errorMessage(cause)}`);
   }
+}
+
+/** Each new password starts a new entry, so unused ones are removed. */
+function recallPlug(key: string, nowMs: number): PlugMemory {
+  for (const [each, { usedAtMs }] of memories)
+    if (nowMs - usedAtMs > FORGOTTEN_AFTER_MS) memories.delete(each);
+  const memory: PlugMemory = memories.get(key) ?? {
+    nonces: [],
+    offPeriods: new Map(),
+    usedAtMs: nowMs,
+  };
+  memory.usedAtMs = nowMs;
+  memories.set(key, memory);
+  return memory;
 }
 
 function schemeAndPortOf({ parameters }: PlugContext): ['http' | 'https', number] {

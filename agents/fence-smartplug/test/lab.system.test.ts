@@ -1,6 +1,7 @@
 /** Tests the agent against the lab's plugs. */
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { pipeline } from 'node:stream';
 import { createServer } from 'node:tls';
@@ -32,6 +33,15 @@ async function startPlug(t: Test, options: object = {}) {
   const power = () => bank.outlets.map((outlet) => outlet.power).join();
   return { lab, address, bank, power, act: plugAgent({ ip: address, ipport: String(PORT) }) };
 }
+
+void t.test('password_script runs once for an action', async (t) => {
+  const { act } = await startPlug(t, { firmware: 'shelly' });
+  const directory = t.testdir({ password: PASSWORD });
+  const script = `${directory}/script`;
+  writeFileSync(script, `#!/bin/sh\ncd "\${0%/*}"; echo >>runs; cat password\n`, { mode: 0o755 });
+  t.match(await act('reboot', { password: '', password_script: script }), { code: 0 });
+  t.equal(readFileSync(`${directory}/runs`, 'utf8'), '\n');
+});
 
 for (const firmware of ['shelly', 'shelly-gen1', 'tasmota']) {
   void t.test(`${firmware}: only the requested relay is switched`, async (t) => {

@@ -11,6 +11,8 @@ import {
 import { CRM_EXIT, runTool, type ToolRequest } from '@holdfast/pacemaker-tools';
 import { queryCib } from './cib.ts';
 
+type Response = Result<unknown, RpcFault>;
+
 export type MoveOptions = {
   readonly resource: string;
   readonly node: string;
@@ -48,6 +50,7 @@ async function runCrmResource(
   client: Client,
   user: string,
   words: readonly string[],
+  snapshot?: Response,
 ): Promise<Result<void, RpcFault>> {
   const status = await client.call('cluster.status', {});
   if (!status.ok) return status;
@@ -62,25 +65,27 @@ async function runCrmResource(
     host: name,
     nowMs: wallClockNow(),
   });
-  let response: Result<unknown, RpcFault> = status;
+  let response: Response = status;
+  let firstRead: Response | undefined;
   let step = steps.next();
   while (step.done !== true) {
-    response = await serve(client, step.value);
+    const isFirstRead = step.value.name === 'cib.read' && firstRead === undefined;
+    response = (isFirstRead ? snapshot : undefined) ?? (await serve(client, step.value));
+    if (isFirstRead) firstRead = response;
     step = steps.next(response);
   }
   const { code, stderr } = step.value;
   if (!response.ok) return response;
   if (code === CRM_EXIT.ok) return ok(undefined);
-  // The resource is already on the node, but an earlier move may be about to take it away.
-  if (code === CRM_EXIT.exists) return runCrmResource(client, user, [...words, '--force']);
+  // The resource is already on the node, but an earlier move may be about to take it away. The second run must
+  // see the same placement, because --force would ban any other node on which it found the resource.
+  if (code === CRM_EXIT.exists && snapshot === undefined)
+    return runCrmResource(client, user, [...words, '--force'], firstRead);
   const [message = ''] = stderr.replace(/^crm_resource: /, '').split('\n');
   return fail({ code: 'invalid', message });
 }
 
-async function serve(
-  client: Client,
-  { name, params }: ToolRequest,
-): Promise<Result<unknown, RpcFault>> {
+async function serve(client: Client, { name, params }: ToolRequest): Promise<Response> {
   if (isMethodName(name)) return client.call(name, params as Methods[MethodName]['params']);
   if (name !== 'cib.read') throw new Error(`unexpected request ${name}`);
   const queried = await queryCib(client);

@@ -42,6 +42,19 @@ void t.test('a program follows and changes a cluster', async (t) => {
   t.match(await move('web', '--force'), { fault: { code: 'invalid', message: /--force/ } });
   t.match(await move('web', 'haone'), { ok: true }, 'already there');
   t.match((await one.crm('configure show')).out, /cli-prefer-web .*haone/);
+  t.match(await clearMoves(client, { resource: 'web', user }), { ok: true });
+  let reads = 0;
+  const overtaken = {
+    ...client,
+    call: async (...call) => {
+      if (call[0] === 'cib.query' && ++reads === 2) await one.crm('--wait node standby haone');
+      return client.call(...call);
+    },
+  } as typeof client;
+  t.match(await moveResource(overtaken, { resource: 'web', node: 'haone', user }), { ok: true });
+  t.notMatch((await one.crm('configure show')).out, 'cli-ban', 'a concurrent move bans no node');
+  await one.crm('--wait node online haone');
+  events.length = 0;
   const example = pathOf('examples/client/watch-and-move.mjs');
   t.match(await runProgram([process.execPath, example, 'web', 'hatwo'], { env }), {
     code: 0,

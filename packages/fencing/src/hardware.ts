@@ -52,9 +52,13 @@ export function isNetworkSwitch(device: FenceDevice): boolean {
   return deviceKindOf(device) === 'fabric' && !/scsi|mpath|nvme/.test(device.agent);
 }
 
-/** Returns true if each plug of the device is an outlet or a port, which can be switched by itself. */
-export function hasSeparatePlugs(device: FenceDevice): boolean {
-  return deviceKindOf(device) === 'pdu' || isNetworkSwitch(device);
+/**
+ * Returns true if an executable receives the action once for each plug of a list. A reboot is not split, because the
+ * plugs must be off at the same time.
+ */
+export function isSentPerPlug(device: FenceDevice, action: string): boolean {
+  const hasSeparatePlugs = deviceKindOf(device) === 'pdu' || isNetworkSwitch(device);
+  return hasSeparatePlugs && ['off', 'on', 'status'].includes(action);
 }
 
 /** Returns the devices of a level without those that only check a condition. */

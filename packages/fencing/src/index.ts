@@ -37,7 +37,7 @@ export {
   deviceHost,
   deviceKindOf,
   failsTogetherWith,
-  hasSeparatePlugs,
+  isSentPerPlug,
   isWiredTo,
   normalizeOutlet,
   outletsOf,

@@ -55,6 +55,16 @@ function banned(...nodes: readonly string[]): string {
 }
 
 const WRONG: readonly Row[] = [
+  {
+    why: 'a reboot of two plugs by a third-party agent',
+    given: {
+      pcmk_host_map: 'haone:1,5;hatwo:2,6',
+      pcmk_off_action: 'reboot',
+      pcmk_trust_exit_code: 'true',
+    },
+    is: /whole list of plugs/,
+    severity: 'warning',
+  },
   ...[
     { pcmk_host_map: 'haone:0;hatwo:1' },
     { pcmk_host_map: 'hatwo:1', pcmk_host_list: 'haone' },

@@ -35,6 +35,16 @@ void t.test(
   },
 );
 
+void t.test('a plug that hangs does not keep the others off', async (t) => {
+  const h = harness({
+    fence: { fence_apc: 'sed -n s/^plug=//p | tee -a "$HOLDFAST_ROOT/plugs" | grep 5 || sleep 60' },
+  });
+  const run = { agent: 'fence_apc', parameters: { plug: '1,5' }, timeoutMs: milliseconds(2000) };
+  t.match(await h.fence({ ...run, action: 'on' }), { code: 1 });
+  t.equal(readFileSync(join(h.root, 'plugs'), 'utf8'), '1\n5\n');
+  await h.close();
+});
+
 void t.test('a fence device may have its password in a file', async (t) => {
   const h = harness({
     fence: {

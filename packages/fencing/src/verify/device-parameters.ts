@@ -1,11 +1,11 @@
 /** Checks the parameters of one fence device for invalid or probably unintended values. */
 import { nearestWord, nodeName } from '@holdfast/base';
 import { type CibFault, parseDurationLeniently, optionValueFault } from '@holdfast/cib';
-import { whyFenceActionIsIgnored } from '../actions.ts';
+import { fenceAgentAction, whyFenceActionIsIgnored } from '../actions.ts';
 import type { ConfiguredFenceDevice } from '../configuration.ts';
 import { delayEntries, readDelayEntry, UNREADABLE_DELAY_MS } from '../delays.ts';
 import { fenceDeviceTimeoutMs } from '../device.ts';
-import { plugsOf } from '../hardware.ts';
+import { isSentPerPlug, plugsOf } from '../hardware.ts';
 import { type HostEntry, splitHostEntries } from '../host-entries.ts';
 import { parseHostList, hasCommaJoinedHosts } from '../hosts.ts';
 import type { FenceDevice, FencingConfig } from '../fencer-types.ts';
@@ -30,6 +30,7 @@ export function checkFenceDeviceParameters(
     [
       ...faultsIn(attribute, value),
       ...misfits(device, attribute, config),
+      ...plugListFaults(device, attribute),
       ...smartPlugFaults(device, attribute, config),
     ].map((fault): CibFault => ({ ...fault, element: device.id, attribute, value })),
   );
@@ -165,6 +166,22 @@ function misfits(
     default:
       return actionFaults(device, name);
   }
+}
+
+function plugListFaults(device: FenceDevice, name: string): readonly Fault[] {
+  const { agent, parameters } = device;
+  const action = fenceAgentAction(device, 'off');
+  const isPlugin = agent.startsWith('fence-');
+  const isSentWhole = !isPlugin && isSentPerPlug(device, 'off') && !isSentPerPlug(device, action);
+  const hasList = splitHostEntries(parameters[name] ?? '').some(
+    (entry) => entry.value.includes(',') && !hasCommaJoinedHosts(entry),
+  );
+  if (!isSentWhole || !hasList || !['pcmk_host_map', 'plug', 'port'].includes(name)) return [];
+  return [
+    warning(
+      `${agent} receives the action ${action} with the whole list of plugs, and some agents switch only the first, so that the node keeps running; remove pcmk_off_action`,
+    ),
+  ];
 }
 
 /** The monitor of a smart plug does not know the targets, so it succeeds even if no relay is assigned to them. */

@@ -105,7 +105,7 @@ export function runFenceAgent(
 
 function start(
   tools: AgentRunnerTools,
-  { device = '', agent, given, mark }: FenceRequest,
+  { device = '', agent, given, mark, timeoutMs }: FenceRequest,
   end: (code: number, output: string) => void,
 ): AgentRun | undefined {
   const plugin = `stonith:${agent}`;
@@ -118,6 +118,7 @@ function start(
   if (path === undefined) return undefined;
   return runInTurn(
     inputsPerPlug({ id: device, agent, parameters: given }),
+    timeoutMs,
     (input, onEnd) => startFenceExecutable(tools, { path, given: input, mark }, onEnd),
     end,
   );

@@ -14,6 +14,7 @@ import {
   realpathSync,
   renameSync,
   rmSync,
+  statSync,
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -53,6 +54,26 @@ function installation(t: Test): Installation {
     },
   };
 }
+
+void t.test('a reinstallation repairs the current version', (t) => {
+  const { lib, unpack, folders } = installation(t);
+  const file = join(lib, 'current/lib/holdfastd.js');
+  const reinstall = (): string => {
+    unpack('one');
+    t.match(folders(['add', '1']), { code: 0, err: '' });
+    return readFileSync(file, 'utf8');
+  };
+  reinstall();
+  const { ino } = statSync(file);
+  reinstall();
+  t.equal(statSync(file).ino, ino, 'an intact file is kept');
+  writeFileSync(file, 'damaged');
+  t.equal(reinstall(), 'one');
+  rmSync(join(lib, 'current/lib'), { recursive: true });
+  t.equal(reinstall(), 'one');
+  t.strictSame(readdirSync(lib).sort(), ['1', 'current', 'folders', 'package']);
+  t.end();
+});
 
 void t.test('a version becomes current only when it is complete, and keeps its files', (t) => {
   const { lib, unpack, folders } = installation(t);

@@ -23,9 +23,18 @@ all_ours 'after an upgrade of Holdfast'
 rpm --verify "${others[@]}" || fail 'the upgraded files were not restored'
 
 /usr/lib/holdfast/commands divert
+unit=/usr/lib/systemd/system/pacemaker.service migrated=/var/lib/holdfast/from-pacemaker.json
+mkdir /etc/systemd/system/pacemaker.service.d
+printf '[Unit]\nRequires=corosync-qdevice.service\n' >/etc/systemd/system/pacemaker.service.d/old.conf
+touch $migrated
 strictly rpm -e "${others[@]}"
 all_ours 'after the removal of the other packages'
 nothing_diverted
+! systemctl show -P Requires holdfast | grep corosync || fail "Pacemaker's drop-in applies to Holdfast"
+rm -r /etc/systemd/system/pacemaker.service.d
+/usr/lib/holdfast/commands link
+[ "$(readlink $unit)" = holdfast.service ] || fail 'the alias is missing'
+rm $migrated
 
 crm cluster init --node one --address 127.0.0.1 --fence none
 install_others 3

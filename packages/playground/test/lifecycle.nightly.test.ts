@@ -1,5 +1,5 @@
 /** Starts and ends the playground in every supported way. */
-import { existsSync, mkdirSync } from 'node:fs';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { shellLine } from '@holdfast/base';
 import { eventually } from '@holdfast/base/test/eventually.js';
@@ -73,3 +73,22 @@ for (const shell of ['bash', 'zsh', 'fish', 'dash'])
       );
     },
   );
+
+void t.test('a real resource is stopped on exit', { timeout }, async (t) => {
+  const directory = t.testdir({ 'design.crm': 'primitive web ocf:local:marker\n' });
+  const [agent, marker] = [join(directory, 'marker'), join(directory, 'started')];
+  const script = `#!/bin/sh
+state=$HA_RSCTMP/marker
+case $1 in
+  start) touch "$state" '${marker}' ;;
+  stop) rm -f "$state" '${marker}' ;;
+  monitor) [ -e "$state" ] || exit 7 ;;
+  meta-data) echo '<resource-agent name="marker"><parameters/><actions/></resource-agent>' ;;
+esac
+`;
+  writeFileSync(agent, script, { mode: 0o755 });
+  const options = ['--agent', agent, '--cib', join(directory, 'design.crm')];
+  const session = new Session(t, [...PLAYGROUND, ...options]);
+  t.equal(await session.finish(`expect started ls '${directory}'`), '');
+  t.notOk(existsSync(marker));
+});

@@ -1,15 +1,24 @@
 /** The running machines of a playground, with their power cords, links and watchdogs. */
 import { readFileSync, renameSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { Lab, type PduEvent, type PowerFeed, signalLabProcess } from '@holdfast/lab';
+import {
+  Lab,
+  type PduEvent,
+  type PowerFeed,
+  readLabProcess,
+  signalLabProcess,
+} from '@holdfast/lab';
 import type { Hardware } from '../design/hardware.ts';
 import type { Plan } from '../design/plan.ts';
 import { writeTemporaryFile } from './files.ts';
 import { currentRoot, type PlaygroundNode, POWERED_OFF_FILE, type Site } from './layout.ts';
 import { RingRelay } from './relay.ts';
 import { labScenario } from './scenario.ts';
+import { waitForCondition } from './until.ts';
 
 const WATCHDOG_POLL_MS = 500;
+const STOP_LIMIT_MS = 20_000;
+const DAEMON = /\/(holdfastd|daemon\/dist\/main)\.js\0/;
 /** On a real host, the systemd unit resets the machine when the daemon exits in this way. */
 const SELF_FENCED = 'exit code 101';
 
@@ -24,6 +33,7 @@ export class Machines {
   readonly cutLinks = new Set<string>();
   /** The cords of the nodes that no PDU powers. */
   readonly #wallSockets = new Map<string, PowerFeed>();
+  readonly #hasRealResources: boolean;
   #current: PlaygroundNode | undefined;
   #watchdogs: NodeJS.Timeout | undefined;
 
@@ -33,6 +43,7 @@ export class Machines {
     this.hardware = plan.hardware;
     this.sbd = plan;
     this.lab = lab;
+    this.#hasRealResources = plan.realAgents.length > 0;
   }
 
   static async start(site: Site, plan: Plan, nodes: readonly PlaygroundNode[]): Promise<Machines> {
@@ -56,6 +67,7 @@ export class Machines {
 
   async close(): Promise<void> {
     clearInterval(this.#watchdogs);
+    if (this.#hasRealResources) await this.#stopDaemons();
     await this.lab.close();
   }
 
@@ -100,6 +112,18 @@ export class Machines {
   lastOutput(node: string): string {
     const text = readOrEmpty(join(this.site.directory, 'lab', `${node}.out`));
     return text.trimEnd().split('\n').slice(-5).join('\n');
+  }
+
+  /** Only its stop action removes all of a real resource, such as a server that has overwritten its environment. */
+  async #stopDaemons(): Promise<void> {
+    const daemons = this.nodes
+      .filter(({ name }) => !this.frozen.has(name))
+      .flatMap(({ name }) => this.lab.machine(name).processes())
+      .filter(({ pid }) => DAEMON.test(readOrEmpty(`/proc/${pid}/cmdline`)));
+    for (const { pid } of daemons) signalLabProcess(pid, 'SIGTERM');
+    await waitForCondition('the daemons have stopped', STOP_LIMIT_MS, () =>
+      daemons.every(({ pid }) => readLabProcess(pid) === undefined),
+    ).catch(() => undefined);
   }
 
   /** The shell stays on a node that is off if no other is running. `crm` then reports the reason. */

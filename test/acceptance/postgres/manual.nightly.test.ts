@@ -79,11 +79,7 @@ void t.test('an existing database', { skip }, async (t) => {
     );
     t.notMatch(await follow(machines, 'Using an existing database'), / db\b.*on ha/);
     await untilHealthy(machines);
-    await follow(
-      machines,
-      'Restarting a server, and minor upgrades',
-      'PGDATA=/var/lib/postgresql/15/main',
-    );
+    await follow(machines, 'Restarting a server', 'PGDATA=/var/lib/postgresql/15/main');
     await untilHealthy(machines);
     t.equal(await findPrimary(machines), 'haone', 'the restart caused no failover');
     const pid = await must('haone', 'head -1 /var/lib/postgresql/15/main/postmaster.pid');

@@ -1,7 +1,7 @@
 import t from 'tap';
 import { findTestDevice } from '#src/fence/devices.js';
 import { whyNotContained } from '#src/fence/parameters.js';
-import { BASELINE_TRIAL, PLUG_LIST_TRIAL } from '#src/fence/trials.js';
+import { BASELINE_TRIAL, FENCE_TRIALS, PLUG_LIST_TRIAL } from '#src/fence/trials.js';
 import {
   isHarmlessFailure,
   judgePlugList,
@@ -45,6 +45,18 @@ void t.test('only a harmless failure is repeated', (t) => {
   t.ok(isHarmlessFailure(BASELINE_TRIAL, seen({ code: 1 })));
   t.notOk(isHarmlessFailure(BASELINE_TRIAL, seen({})));
   t.notOk(isHarmlessFailure(BASELINE_TRIAL, seen({ code: 1, printsPassword: true })));
+  t.end();
+});
+
+void t.test('a timeout is inconclusive if the device has reported "off"', (t) => {
+  const [trial = BASELINE_TRIAL] = FENCE_TRIALS.filter(({ name }) => name === 'lying-status');
+  const commanded = (isReportedOff: boolean) =>
+    ({
+      ...seen({ code: 1, timedOut: true, isReportedOff }),
+      events: [{ kind: 'set' }],
+    }) as TrialObservation;
+  t.ok(isHarmlessFailure(trial, commanded(true)));
+  t.notOk(isHarmlessFailure(trial, commanded(false)));
   t.end();
 });
 

@@ -99,9 +99,8 @@ async function repeatAlone(test: Test, trials: readonly FenceTrial[]): Promise<s
     const seen = await observeTrial(test, trial);
     test.signal.throwIfAborted();
     const check = judgeTrial(trial, seen);
-    test.record(
-      check.outcome === 'passed' ? { ...check, advice: [...check.advice, REPEATED] } : check,
-    );
+    const hasRecovered = check.outcome === 'passed' && !isHarmlessFailure(trial, seen);
+    test.record(hasRecovered ? { ...check, advice: [...check.advice, REPEATED] } : check);
     if (hasMissedFault(trial, seen)) missed.push(trial.name);
   }
   if (missed.length === 0) return undefined;

@@ -117,11 +117,17 @@ export function judgeTrial(trial: FenceTrial, seen: TrialObservation): FenceChec
   return { ...finishedCheck(trial, faults), advice: [...new Set(apply(ADVICE_RULES))], falseOffs };
 }
 
-/** Returns whether the agent did nothing wrong but fail: either with a healthy device, or before it met the fault. */
+/**
+ * Returns whether the agent did nothing wrong but fail: with a device that is healthy or reports the expected state, or
+ * before it met the fault.
+ */
 export function isHarmlessFailure(trial: FenceTrial, seen: TrialObservation): boolean {
   const { code, ...lenient } = trial;
   const hasFailed =
     hasMissedFault(trial, seen) ||
+    seen.calls.some(
+      (call) => call.action === 'off' && call.code === 1 && call.isOn && call.isReportedOff,
+    ) ||
     (code !== undefined && seen.calls.every((call) => call.code === 1));
   return hasFailed && judgeTrial(lenient, seen).faults.length === 0;
 }

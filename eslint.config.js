@@ -49,6 +49,7 @@ export default defineConfig(
       'build/',
       'build.new/',
       '.tap/',
+      '.peers/',
       'coverage/',
       '.demo*/',
       'node_modules/',

@@ -50,11 +50,20 @@ void t.test('only a harmless failure is repeated', (t) => {
 
 void t.test('a timeout is inconclusive if the device has reported "off"', (t) => {
   const [trial = BASELINE_TRIAL] = FENCE_TRIALS.filter(({ name }) => name === 'lying-status');
-  const commanded = (isReportedOff: boolean) =>
-    ({
-      ...seen({ code: 1, timedOut: true, isReportedOff }),
-      events: [{ kind: 'set' }],
-    }) as TrialObservation;
+  const commanded = (isReportedOff: boolean): TrialObservation => ({
+    ...seen({ code: 1, timedOut: true, isReportedOff }),
+    events: [
+      {
+        kind: 'set',
+        outlet: 2,
+        command: 'off',
+        outcome: 'lied',
+        seq: 1,
+        at: 0,
+        by: { kind: 'hand' },
+      },
+    ],
+  });
   t.ok(isHarmlessFailure(trial, commanded(true)));
   t.notOk(isHarmlessFailure(trial, commanded(false)));
   t.end();

@@ -39,7 +39,12 @@ function directoryFor(t: Test): string {
   return directory;
 }
 
-for (const replace of [replaceFile, replaceFileSync])
+const REPLACERS: readonly ((...args: Parameters<typeof replaceFile>) => unknown)[] = [
+  replaceFile,
+  replaceFileSync,
+];
+
+for (const replace of REPLACERS)
   void t.test(`${replace.name} follows no link and leaves no temporary file`, async (t) => {
     const directory = directoryFor(t);
     const [path, other] = [join(directory, 'file'), join(directory, 'other')];

@@ -44,13 +44,13 @@ void t.test('a program follows and changes a cluster', async (t) => {
   t.match((await one.crm('configure show')).out, /cli-prefer-web .*haone/);
   t.match(await clearMoves(client, { resource: 'web', user }), { ok: true });
   let reads = 0;
-  const overtaken = {
+  const overtaken: typeof client = {
     ...client,
     call: async (...call) => {
       if (call[0] === 'cib.query' && ++reads === 2) await one.crm('--wait node standby haone');
       return client.call(...call);
     },
-  } as typeof client;
+  };
   t.match(await moveResource(overtaken, { resource: 'web', node: 'haone', user }), { ok: true });
   t.notMatch((await one.crm('configure show')).out, 'cli-ban', 'a concurrent move bans no node');
   await one.crm('--wait node online haone');

@@ -108,7 +108,7 @@ async function failsOver(t: Test, cluster: Kubernetes) {
   await one.must(
     `${KUBECTL} cordon hatwo\n${walk.replace('nginx:1', WORKLOAD_IMAGE).replaceAll('shop', 'walk')}kubectl uncordon hatwo`,
   );
-  await one.holdBoot();
+  one.holdBoot();
   await cutPower(cluster.hosts, one);
   await untilServing(cluster, two);
   t.match(

@@ -10,7 +10,7 @@ void t.test('each firewalld service opens exactly its default ports', (t) => {
   const rows = [
     ['holdfast', 'udp', `${MCASTPORT_DEFAULT}-${MCASTPORT_DEFAULT + LINKS_MAX - 1}`],
     ['holdfast-arbiter', 'tcp', DEVICE_PORT_DEFAULT],
-    ['holdfast-dashboard', 'tcp', DEFAULT_WEB_SETTINGS.dashboard?.port],
+    ['holdfast-dashboard', 'tcp', DEFAULT_WEB_SETTINGS.dashboard.port],
     ['holdfast-metrics', 'tcp', DEFAULT_WEB_SETTINGS.metrics?.port],
   ] as const;
   for (const [name, protocol, port] of rows) {

@@ -32,7 +32,7 @@ property resume-policy=${policy} resume-delay=2s`,
 }
 
 async function cutPower(...nodes: readonly TestNode[]): Promise<void> {
-  for (const { daemon } of nodes) process.kill(-(daemon?.pid ?? Number.NaN), 'SIGKILL');
+  for (const { daemon } of nodes) process.kill(-(daemon.pid ?? Number.NaN), 'SIGKILL');
   await Promise.all(nodes.map((node) => node.stop('SIGKILL')));
   for (const { root } of nodes) rmSync(join(root, 'run'), { recursive: true, force: true });
 }

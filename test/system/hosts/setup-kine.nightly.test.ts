@@ -83,10 +83,9 @@ void t.test('the Kubernetes recipe with Kine', { skip }, async (t) => {
     await installKine(one);
     t.match((await one.crm(SETUP)).err, 'hatwo: kine is not in PATH');
     await installKine(two, 'echo --endpoint value --server-cert-file value');
+    t.match((await one.crm(SETUP)).err, /hatwo: .*--trusted-ca-file/);
     await two.must('mv /usr/local/bin/kine /usr/bin/');
-    const { err } = await one.crm(SETUP);
-    t.match(err, /hatwo: .*--trusted-ca-file/);
-    t.match(err, /\/usr\/bin\/kine on hatwo/);
+    t.match((await one.crm(SETUP)).err, '/usr/local/bin/kine and /usr/bin/kine');
     t.notOk(await one.exists(DIRECTORY));
     await two.must('rm /usr/bin/kine');
   });

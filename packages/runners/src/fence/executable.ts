@@ -3,11 +3,8 @@ import { childElements, firstChild, parseXml } from '@holdfast/cib';
 import { agentEnvironment, CLUSTER_ENVIRONMENT } from '../ocf/environment.ts';
 import { type ChildEnd, startChild } from '../process/child.ts';
 import type { AgentRun, AgentRunnerTools } from '../types.ts';
+import { DONE, FAILED, OFF } from './exit-codes.ts';
 import { type FenceCommand, fenceExecutableCommand } from './library-script.ts';
-
-const DONE = 0;
-const FAILED = 1;
-const OFF = 2;
 
 const FENCER_ENVIRONMENT = {
   ...CLUSTER_ENVIRONMENT,

@@ -5,10 +5,8 @@
 import { timerDelayMs } from '@holdfast/base';
 import { type FenceDevice, isSentPerPlug } from '@holdfast/fencing';
 import { type AgentRun, ENDED_AGENT_RUN } from '../types.ts';
+import { DONE, FAILED, OFF } from './exit-codes.ts';
 
-const DONE = 0;
-const FAILED = 1;
-const OFF = 2;
 const PLUG_PARAMETERS = ['plug', 'port'];
 
 type Input = Readonly<Record<string, string>>;

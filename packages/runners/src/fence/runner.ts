@@ -3,6 +3,7 @@ import { privateAgentParameters } from '@holdfast/cib';
 import { milliseconds, redactSecrets, timerDelayMs } from '@holdfast/base';
 import type { Operation, OperationResult } from '@holdfast/executor';
 import { startFenceExecutable } from './executable.ts';
+import { DONE, FAILED } from './exit-codes.ts';
 import { agentFileCandidates } from '../metadata/files.ts';
 import { whyAgentIsMissing } from '../ocf/missing-agent.ts';
 import type { PluginEnd } from '../plugins/pending-operations.ts';
@@ -27,9 +28,6 @@ import {
   fenceDeviceTries,
 } from '@holdfast/fencing';
 import { parseAgentWarnings } from '../output/warnings.ts';
-
-const DONE = 0;
-const FAILED = 1;
 
 /**
  * If an agent has not started because its plugin is not ready, its timeout is extended by `WAIT_MS`, at most

@@ -119,9 +119,18 @@ export function failsTogetherWith(
   return deviceKindOf(device) === 'pdu' && isOnlySupplyOf(target) && !others.some(isOnlySupplyOf);
 }
 
+/** Splits a list of plugs at the device's `plug_separator`, which is a comma by default. */
+export function splitPlugs(
+  { parameters }: Pick<FenceDevice, 'parameters'>,
+  list: string,
+): readonly string[] {
+  const separator = parameters['plug_separator'] ?? ',';
+  return separator === '' ? [list] : list.split(separator);
+}
+
 /** Returns the plugs that the device receives for a target, as written in the CIB. */
 export function plugsOf(device: FenceDevice, target: NodeName): readonly string[] {
-  return fenceDeviceParametersFor(device, target).plug.split(',');
+  return splitPlugs(device, fenceDeviceParametersFor(device, target).plug);
 }
 
 export function outletsOf(device: FenceDevice, target: NodeName): readonly string[] {

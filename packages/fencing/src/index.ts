@@ -42,6 +42,7 @@ export {
   normalizeOutlet,
   outletsOf,
   plugsOf,
+  splitPlugs,
   switchingDevicesOf,
   targetsOf,
 } from './hardware.ts';

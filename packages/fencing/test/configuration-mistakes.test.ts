@@ -98,6 +98,22 @@ const WRONG: readonly Row[] = [
     is: /haone and hatwo share a plug/,
   },
   {
+    why: 'one plug for two nodes, in a list with another separator',
+    given: { pcmk_host_map: 'haone:1;hatwo:2+1', plug_separator: '+' },
+    is: /haone and hatwo share a plug/,
+  },
+  {
+    why: 'a reboot of two plugs, in a list with another separator',
+    given: {
+      pcmk_host_map: 'haone:1+5;hatwo:2+6',
+      plug_separator: '+',
+      pcmk_off_action: 'reboot',
+      pcmk_trust_exit_code: 'true',
+    },
+    is: /whole list of plugs/,
+    severity: 'warning',
+  },
+  {
     why: 'a node twice',
     given: { pcmk_host_map: 'haone:1;HAone:2' },
     is: /HAone is listed twice/,

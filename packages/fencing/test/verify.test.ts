@@ -221,10 +221,10 @@ void t.test('a BMC or outlet shared by two nodes is reported, even across device
   });
   const redfish = (id: string, host: string, system?: string): Device =>
     board(id, host, system === undefined ? {} : { systems_uri: system }, 'fence-redfish');
-  const outlet = (id: string, map: string, ip = '198.51.100.9'): Device => ({
+  const outlet = (id: string, map: string, ip = '198.51.100.9', more = {}): Device => ({
     id,
     agent: 'fence-pdu',
-    parameters: { pcmk_host_map: map, ip },
+    parameters: { pcmk_host_map: map, ip, ...more },
   });
   const rows: readonly (readonly [string, readonly Device[], RegExp | undefined])[] = [
     ['the board of the other', [board('x', 'a'), board('y', 'b')], /^y: .*the BMC of a/],
@@ -254,6 +254,11 @@ void t.test('a BMC or outlet shared by two nodes is reported, even across device
     [
       'one outlet',
       [outlet('x', 'a:1'), outlet('y', 'b:2,1')],
+      /b uses an outlet that x assigns to a/,
+    ],
+    [
+      'one outlet, in a list with another separator',
+      [outlet('x', 'a:1'), outlet('y', 'b:2+1', undefined, { plug_separator: '+' })],
       /b uses an outlet that x assigns to a/,
     ],
     ['each has its own', [outlet('x', 'a:1'), outlet('y', 'b:2')], undefined],

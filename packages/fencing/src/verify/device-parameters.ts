@@ -5,7 +5,7 @@ import { fenceAgentAction, whyFenceActionIsIgnored } from '../actions.ts';
 import type { ConfiguredFenceDevice } from '../configuration.ts';
 import { delayEntries, readDelayEntry, UNREADABLE_DELAY_MS } from '../delays.ts';
 import { fenceDeviceTimeoutMs } from '../device.ts';
-import { isSentPerPlug, plugsOf } from '../hardware.ts';
+import { isSentPerPlug, plugsOf, splitPlugs } from '../hardware.ts';
 import { type HostEntry, splitHostEntries } from '../host-entries.ts';
 import { parseHostList, hasCommaJoinedHosts } from '../hosts.ts';
 import type { FenceDevice, FencingConfig } from '../fencer-types.ts';
@@ -28,7 +28,7 @@ export function checkFenceDeviceParameters(
 ): readonly CibFault[] {
   return Object.entries(device.parameters).flatMap(([attribute, value]) =>
     [
-      ...faultsIn(attribute, value),
+      ...faultsIn(device, attribute, value),
       ...misfits(device, attribute, config),
       ...plugListFaults(device, attribute),
       ...smartPlugFaults(device, attribute, config),
@@ -36,13 +36,13 @@ export function checkFenceDeviceParameters(
   );
 }
 
-/** Returns the problems with a value, without considering other parameters. */
-function faultsIn(name: string, value: string): readonly Fault[] {
+/** Returns the problems with the syntax and the contents of one value. */
+function faultsIn(device: FenceDevice, name: string, value: string): readonly Fault[] {
   const parameter = findFencingParameter(name);
   if (parameter === undefined) return name.startsWith('pcmk_') ? [unknown(name)] : [];
   const { type } = parameter;
   if (type === 'delay') return delayFaults(value);
-  if (type === 'plugs') return plugFaults(value);
+  if (type === 'plugs') return plugFaults(device, value);
   if (type === 'names') return nameFaults(value);
   const found = optionValueFault({ type, oldWords: new Map() }, value);
   return found === undefined ? [] : [found];
@@ -81,7 +81,7 @@ function delayFaults(value: string): readonly Fault[] {
   });
 }
 
-function plugFaults(value: string): readonly Fault[] {
+function plugFaults(device: FenceDevice, value: string): readonly Fault[] {
   const entries = splitHostEntries(value);
   const together = entries.filter(hasCommaJoinedHosts).map(({ name = '', value: plug }) => {
     const pairs = entries.length === 1 ? 'only one pair' : `only ${entries.length} pairs`;
@@ -94,11 +94,11 @@ function plugFaults(value: string): readonly Fault[] {
     .map(({ name, value: plug }) =>
       error(`expected a plug for each node, as in haone:1;hatwo:2, not "${name ?? plug}" alone`),
     );
-  return [...together, ...bare, ...sharedPlugs(entries)];
+  return [...together, ...bare, ...sharedPlugs(device, entries)];
 }
 
 /** Finds two nodes that share a plug, and nodes that are listed twice. */
-function sharedPlugs(entries: readonly HostEntry[]): readonly Fault[] {
+function sharedPlugs(device: FenceDevice, entries: readonly HostEntry[]): readonly Fault[] {
   const seen = new Map<string, string>();
   const names = new Set<string>();
   return entries.flatMap(({ name, value }): readonly Fault[] => {
@@ -107,8 +107,9 @@ function sharedPlugs(entries: readonly HostEntry[]): readonly Fault[] {
     const isTwice = names.has(key);
     names.add(key);
     if (isTwice) return [warning(`${name} is listed twice; only its last plug is used`)];
-    const twins = value.split(',').flatMap((plug) => seen.get(plug) ?? []);
-    for (const plug of value.split(',')) seen.set(plug, name);
+    const plugs = splitPlugs(device, value);
+    const twins = plugs.flatMap((plug) => seen.get(plug) ?? []);
+    for (const plug of plugs) seen.set(plug, name);
     const [other] = twins;
     if (other === undefined) return [];
     return [warning(`${other} and ${name} share a plug, so fencing one powers off both`)];
@@ -174,7 +175,7 @@ function plugListFaults(device: FenceDevice, name: string): readonly Fault[] {
   const isPlugin = agent.startsWith('fence-');
   const isSentWhole = !isPlugin && isSentPerPlug(device, 'off') && !isSentPerPlug(device, action);
   const hasList = splitHostEntries(parameters[name] ?? '').some(
-    (entry) => entry.value.includes(',') && !hasCommaJoinedHosts(entry),
+    (entry) => splitPlugs(device, entry.value).length > 1 && !hasCommaJoinedHosts(entry),
   );
   if (!isSentWhole || !hasList || !['pcmk_host_map', 'plug', 'port'].includes(name)) return [];
   return [

@@ -4,7 +4,7 @@ import type { CibFault } from '@holdfast/cib';
 import { haveDifferentRedfishSystems } from '../device.ts';
 import type { FenceDevice } from '../fencer-types.ts';
 import { deviceKnowsTarget, parseHostMap } from '../hosts.ts';
-import { deviceHost } from '../hardware.ts';
+import { deviceHost, splitPlugs } from '../hardware.ts';
 
 /** BMC agents. Each device controls one machine, and ignores the plug. */
 const BOARD = /^fence[-_](holdfast_)?(ipmi|ipmilan|idrac|ilo\d*|imm|redfish)$/;
@@ -58,5 +58,5 @@ function switchesOf(device: FenceDevice, node: NodeName): readonly string[] {
   if (BOARD.test(device.agent)) return [place];
   const mapped = [...parseHostMap(map)].find(([name]) => sameNodeName(name, node))?.[1];
   const plugs = plug ?? port ?? mapped;
-  return plugs === undefined ? [] : plugs.split(',').map((each) => `${place} ${each}`);
+  return plugs === undefined ? [] : splitPlugs(device, plugs).map((each) => `${place} ${each}`);
 }

@@ -3,7 +3,7 @@
  * switch and query only its first plug, and so report a running node as off.
  */
 import { timerDelayMs } from '@holdfast/base';
-import { type FenceDevice, isSentPerPlug } from '@holdfast/fencing';
+import { type FenceDevice, isSentPerPlug, splitPlugs } from '@holdfast/fencing';
 import { type AgentRun, ENDED_AGENT_RUN } from '../types.ts';
 import { DONE, FAILED, OFF } from './exit-codes.ts';
 
@@ -18,8 +18,8 @@ export function inputsPerPlug(device: FenceDevice): readonly Input[] {
   if (!isSentPerPlug(device, given['action'] ?? '')) return [given];
   const list = given['plug'] ?? given['port'] ?? '';
   const names = PLUG_PARAMETERS.filter((name) => given[name] === list);
-  const plugs = list.split(given['plug_separator'] ?? ',').map((plug) => plug.trim());
-  if (plugs.length < 2 || plugs.includes('') || given['plug_separator'] === '') return [given];
+  const plugs = splitPlugs(device, list).map((plug) => plug.trim());
+  if (plugs.length < 2 || plugs.includes('')) return [given];
   return plugs.map((plug) => ({
     ...given,
     ...Object.fromEntries(names.map((name) => [name, plug])),

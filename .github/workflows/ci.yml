@@ -36,6 +36,11 @@ jobs:
   nightly:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-24.04
+    # A job may run for six hours, which is too short for the whole suite.
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1, 2, 3, 4, 5, 6, 7, 8]
     timeout-minutes: 360
     container:
       image: node:20-bookworm
@@ -52,4 +57,4 @@ jobs:
       - name: Trust the checkout, which belongs to the runner's user
         run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - run: npm run setup:peers -- --nightly
-      - run: npm run test:nightly
+      - run: npm run test:nightly -- --shard ${{ matrix.shard }}/${{ strategy.job-total }}

@@ -1,8 +1,9 @@
 // `npm run test:nightly`: the checks that take too long for the gate, one after the other.
-// Usage: npm run test:nightly -- [--list] [--resume] [PATTERN …]
+// Usage: npm run test:nightly -- [--list] [--resume] [--shard N/COUNT] [PATTERN …]
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { parseArgs } from 'node:util';
 import { missingKubernetesHosts } from '../../test/harness/dist/kubernetes-hosts.js';
 import { missingPacketFilter } from '../../test/harness/dist/namespaces.js';
 import { missingSystemdHosts } from '../../test/harness/dist/systemd-hosts.js';
@@ -13,7 +14,7 @@ import { printTotals } from './report.mjs';
 import { describeStep, readTestResults, runStep } from './steps.mjs';
 
 const LOG_DIRECTORY = '.nightly';
-const STEP_LIMIT = '120m';
+const STEP_LIMIT = '4h';
 const LOG_LINES_SHOWN = 30;
 
 // Each of these returns the reason why a step cannot run on this host, or a false value.
@@ -137,18 +138,37 @@ const commit = spawnSync('git', ['describe', '--always', '--dirty'], {
 const isCommitted = Boolean(commit) && !commit.endsWith('-dirty');
 
 const print = (text) => process.stdout.write(`${text}\n`);
-const args = process.argv.slice(2);
-const patterns = args.filter((arg) => !['--list', '--resume'].includes(arg));
-for (const pattern of patterns.filter((each) => !STEPS.some(({ name }) => name.includes(each)))) {
-  process.stderr.write(
-    `No step has "${pattern}" in its name. To list the steps: npm run test:nightly -- --list\n`,
-  );
+
+function refuse(problem) {
+  process.stderr.write(`${problem}\n`);
   process.exit(2);
 }
+
+function readArguments() {
+  try {
+    return parseArgs({
+      allowPositionals: true,
+      options: {
+        list: { type: 'boolean' },
+        resume: { type: 'boolean' },
+        shard: { type: 'string', default: '1/1' },
+      },
+    });
+  } catch (error) {
+    return refuse(error.message);
+  }
+}
+
+const { values: options, positionals: patterns } = readArguments();
+for (const pattern of patterns.filter((each) => !STEPS.some(({ name }) => name.includes(each))))
+  refuse(`No step has "${pattern}" in its name. To list the steps: npm run test:nightly -- --list`);
+const [shard, shardCount] = (/^(\d+)\/(\d+)$/.exec(options.shard) ?? []).slice(1).map(Number);
+if (!(shard >= 1 && shard <= shardCount))
+  refuse(`--shard: expected N/COUNT with N from 1 to COUNT, such as 2/8, found "${options.shard}"`);
 const steps = STEPS.filter(
   ({ name }) => patterns.length === 0 || patterns.some((each) => name.includes(each)),
-);
-if (args.includes('--list')) {
+).filter((_step, index) => index % shardCount === shard - 1);
+if (options.list) {
   for (const { name, needs } of steps) {
     const last = lastResult(name);
     const state = last
@@ -169,7 +189,7 @@ for (const [index, { name, needs, command }] of steps.entries()) {
     results.push({ passed: 0, failed: 0, skipped: [{ name, reason }] });
     continue;
   }
-  const last = args.includes('--resume') && isCommitted ? lastResult(name) : undefined;
+  const last = options.resume && isCommitted ? lastResult(name) : undefined;
   if (last?.isPassed && last.commit === commit) {
     print(`${position} ${describeStep(last)} (earlier run)`);
     results.push({ passed: 1, failed: 0, skipped: [] });

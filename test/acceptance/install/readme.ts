@@ -47,8 +47,11 @@ export async function followReadme(hosts: SystemdHosts): Promise<boolean> {
   }
   await untilServiceRuns(hosts, hosts.two);
   const totalMs = performance.now() - startedAt;
-  print(`\nfrom the first command to the running service: ${seconds(totalMs)} (under 120 s)`);
-  print(`the commands alone: ${seconds(ownMs)} (under 20 s)`);
+  const times = [
+    `from the first command to the running service: ${seconds(totalMs)} (limit: ${seconds(TOTAL_MS_MAX)})`,
+    `the commands alone: ${seconds(ownMs)} (limit: ${seconds(OWN_MS_MAX)})`,
+  ].join('\n');
+  print(`\n${times}`);
   const [status = ''] = codeBlocks(readPage('README.md'), 'console');
   await untilStatus(hosts.one, status.replace(/.*\n/, ''));
 
@@ -67,7 +70,10 @@ export async function followReadme(hosts: SystemdHosts): Promise<boolean> {
   );
   await typeOn(left, `crm --force cluster remove ${lost.name}`);
   await typeOn(left, '! grep holdfast-node /root/.ssh/authorized_keys');
-  return totalMs < TOTAL_MS_MAX && ownMs < OWN_MS_MAX;
+  const isInTime = totalMs < TOTAL_MS_MAX && ownMs < OWN_MS_MAX;
+  if (!isInTime)
+    print(`\nFAILED: every command worked, but the installation was too slow:\n${times}`);
+  return isInTime;
 }
 
 /** Runs the commands without a terminal, while root's login script prints text. */

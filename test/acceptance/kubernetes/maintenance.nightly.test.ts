@@ -1,6 +1,7 @@
 /** Follows docs/operate/kubernetes-maintenance.md, and then the walk-through of docs/operate/kubernetes.md. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { monotonicNow } from '@holdfast/base';
 import {
   API_ADDRESS,
@@ -19,6 +20,9 @@ import t, { type Test } from 'tap';
 import { formatSeconds, outageMs } from './client.js';
 import { type Kubernetes, peerOf, untilHealthy, untilServing, withKubernetes } from './cluster.js';
 import { checkInvariants } from './invariants.js';
+
+/** The manual's wait after the upgrade of a kubelet. */
+const KUBELET_WAIT_MS = 60_000;
 
 function blocks(title: string, page = 'kubernetes-maintenance'): string[] {
   const manual = readFileSync(join(CHECKOUT, `docs/operate/${page}.md`), 'utf8');
@@ -49,10 +53,15 @@ async function upgrades(t: Test, cluster: Kubernetes) {
   await hosts.each((host) => upgradeKubernetesProgram(host, 'kubeadm'));
   await follow(first, 'Upgrading Kubernetes', 0);
   await follow(peerOf(hosts, first), 'Upgrading Kubernetes', 1);
-  for (const host of hosts.all) {
+  for (const host of [first, peerOf(hosts, first)]) {
+    const apiServer = () => host.must('pgrep -x kube-apiserver');
+    const before = await apiServer();
     await upgradeKubernetesProgram(host, 'kubelet');
     await follow(host, 'Upgrading Kubernetes', 2);
+    t.not((await holderOf(cluster, API_ADDRESS)).name, host.name, 'the address has left');
+    await sleep(KUBELET_WAIT_MS);
     await untilHealthy(cluster);
+    t.comment(`the API server of ${host.name} has restarted: ${before !== (await apiServer())}`);
     t.match(await host.must('curl -ks https://127.0.0.1:6443/version'), KUBERNETES_VERSION);
     t.match(await host.must(`${KUBECTL} get node ${host.name}`), KUBERNETES_VERSION);
     t.match(await host.read('/etc/kubernetes/manifests/kube-apiserver.yaml'), 'exclude=etcd');

@@ -150,6 +150,39 @@ proveAnswers([
     ],
   },
   {
+    why: 'a guest is fenced because its host is lost',
+    about: 'web',
+    shape: {
+      properties: {},
+      resources: primitive('vm', meta('vm', { 'remote-node': 'g1' })) + primitive('web'),
+      nodes: {
+        haone: { is: 'lost', has: { vm: ['start 0'], 'g1 remote pacemaker': ['start 0'] } },
+        hatwo: online,
+        g1: { is: 'remote', has: { web: ['start 0'] } },
+      },
+    },
+    all: [
+      'g1 will be fenced (reboot): haone is lost and has not been confirmed off: peer is no longer part of the cluster',
+    ],
+  },
+  {
+    why: 'a guest is fenced because its launcher has failed',
+    about: 'web',
+    shape: {
+      properties: {},
+      resources: primitive('vm', meta('vm', { 'remote-node': 'g1' })) + primitive('web'),
+      nodes: {
+        haone: {
+          is: 'online',
+          has: { vm: ['start 0', 'monitor/10000 7'], 'g1 remote pacemaker': ['start 0'] },
+        },
+        hatwo: online,
+        g1: { is: 'remote', has: { web: ['start 0'] } },
+      },
+    },
+    all: ['g1 will be fenced (reboot): vm_monitor_10000 failed on haone'],
+  },
+  {
     why: 'a member with two failed stops is fenced for each',
     about: 'ip',
     shape: {

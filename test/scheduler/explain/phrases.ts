@@ -143,8 +143,9 @@ export function readPhrase(cause: CauseStatement, there: string): Phrase | undef
       const phrase = readPhrase(cause.cause, there);
       return phrase && { ...phrase, isLink: false };
     }
-    // These are valid only inside a node state and in a list of causes.
     case 'connection':
+      return { elements: [], isLink: true };
+    // This is valid only in a list of causes.
     case 'unfenced':
       return undefined;
   }
@@ -186,7 +187,7 @@ function nodeStatePhrase(cause: Statement<'node-state'>, there: string): Phrase 
     return because === undefined ? named(nodeAttribute(node, state)) : undefined;
   if (state === 'would-be-fenced') return because && readPhrase(because, node);
   if (because === undefined) return named(presence(node));
-  if (because.kind === 'connection') return { elements: [], isLink: true };
+  if (because.kind === 'connection') return readPhrase(because, node);
   return isUnclean(cause)
     ? withElements(readPhrase(because, node), [presence(node)])
     : readPhrase(because, there);

@@ -71,6 +71,8 @@ function statingState(
  */
 export function fenceCauseOf(cluster: Cluster, node: ClusterNode): DecisionCause | undefined {
   const { name, fenceCause } = node;
+  const guest = guestLossCause(cluster, node);
+  if (guest !== undefined) return guest;
   if (fenceCause === undefined) return undefined;
   const { code, reason, resource, constraint } = fenceCause;
   const failures = fencedFailures(cluster, node);
@@ -83,6 +85,17 @@ export function fenceCauseOf(cluster: Cluster, node: ClusterNode): DecisionCause
   const removals = fenceRemovals(cluster, node);
   const cause = { kind: 'node', id: name, ...stating(statement), remedy: undefined } as const;
   return removals.length === 0 ? cause : { ...cause, removals };
+}
+
+/** A guest is fenced along with its host, or because its launcher or connection has ended while it had resources. */
+function guestLossCause(cluster: Cluster, node: ClusterNode): DecisionCause | undefined {
+  const code = node.fenceCause?.code;
+  if (node.kind !== 'guest' || code === 'resource-failed') return undefined;
+  const host = node.connection?.launcher?.active.find((each) => each.isUnclean);
+  if (host !== undefined) return ownStateCause(cluster, host);
+  return code === 'resource-active'
+    ? node.connection && interruptionCause(cluster, node.connection)
+    : undefined;
 }
 
 function fencedFailures({ failures }: Cluster, node: ClusterNode): readonly FailedOperation[] {
@@ -127,24 +140,26 @@ function connectionCause(cluster: Cluster, node: ClusterNode): DecisionCause | u
   const { name, kind, connection } = node;
   if (kind === 'member' || node.isStandby || node.isMaintenance) return undefined;
   if (connection === undefined) return ruleCause('no-connection', name, name);
+  const cause = interruptionCause(cluster, connection);
+  return cause && { ...cause, ...statingState(node, cause.statement) };
+}
+
+/** Returns the reason why a connection resource or its launcher is not running. */
+function interruptionCause(
+  cluster: Cluster,
+  connection: ClusterResource,
+): DecisionCause | undefined {
   for (const each of [connection.launcher, connection]) {
-    const stop = each === undefined ? undefined : stopCause(cluster, each);
+    if (each === undefined) continue;
+    const stop = stopCause(cluster, each);
     // The connection is being stopped because the node is shutting down, so the stop is an effect, not a cause.
-    if (stop?.kind === 'rule') return undefined;
-    if (stop !== undefined) return { ...stop, ...statingState(node, stop.statement) };
+    if (stop !== undefined) return stop.kind === 'rule' ? undefined : stop;
     const failures = cluster.failures.filter(({ resource }) => resource === each);
-    if (failures.length === 0 || each === undefined) continue;
-    const cause = failureCause(failures, cleanupRemedy(each));
-    return { ...cause, ...statingState(node, cause.statement) };
+    if (failures.length > 0) return failureCause(failures, cleanupRemedy(each));
   }
   const { id } = connection.launcher ?? connection;
-  return {
-    kind: 'resource',
-    id,
-    ...statingState(node, { kind: 'connection', resource: id }),
-    remedy: undefined,
-    behind: id,
-  };
+  const stated = stating({ kind: 'connection', resource: id });
+  return { kind: 'resource', id, ...stated, remedy: undefined, behind: id };
 }
 
 function stateOf(

@@ -90,12 +90,12 @@ function orderFences(
   for (const fence of first) relate(fence, ofDc, FIRST_BEFORE_THEN);
 }
 
-/** Fences a guest node, which is considered off once its launcher has stopped (B5.4). */
+/** Fences a guest node, which is considered off once its launcher has stopped on every node (B5.4, B10.7.7). */
 function fenceGuest(work: SchedulerWork, node: ClusterNode): void {
   const { connection } = node;
   const launcher = connection?.launcher;
   const actions = launcher === undefined ? [] : actionsOf(launcher);
-  const stop = actions.find(({ task }) => task === 'stop');
+  const stops = actions.filter(({ task }) => task === 'stop');
   const op = actions.some(({ task }) => task === 'start') ? 'reboot' : 'off';
   const fence = scheduleFencing(work, node, {
     op,
@@ -104,13 +104,14 @@ function fenceGuest(work: SchedulerWork, node: ClusterNode): void {
   });
   fence.isPseudo = true;
   unblockAction(fence);
-  if (stop !== undefined) {
+  for (const stop of stops) {
     const before =
       stop.isPseudo && stop.node !== undefined
         ? scheduleFencing(work, stop.node, { requiredBy: 'node-state' })
         : stop;
     relate(before, fence, FIRST_BLOCKS_THEN | FIRST_MAKES_THEN);
-  } else if (connection !== undefined) {
+  }
+  if (stops.length === 0 && connection !== undefined) {
     relate(newestActionOf(connection, 'stop'), fence, FIRST_BEFORE_THEN);
   }
   orderAround(work, fence, node);

@@ -7,6 +7,7 @@ import { formatXml } from '@holdfast/cib';
 import type { Base } from './compare/bases.ts';
 import { changed, draw } from './compare/change.ts';
 import { judge } from './compare/judge.ts';
+import { known, knownInput } from './compare/known.ts';
 import { fewerElements } from './compare/minimise.ts';
 import { element } from './compare/scene.ts';
 import { below, tighten, type Tree } from './tree.ts';
@@ -66,3 +67,25 @@ void t.test(
     );
   },
 );
+
+void t.test('a known difference does not hide another one', (t) => {
+  const { root } = cluster();
+  const status = (ours: string, reference: string) =>
+    knownInput(root, [
+      { level: 'status', by: 'ours', line: `* web:1 (ocf:holdfast:dummy): ${ours}` },
+      { level: 'status', by: 'reference', line: `* web:1 (ocf:holdfast:dummy): ${reference}` },
+    ]);
+  t.equal(status('Stopped (not installed)', 'Stopped'), 'masked probes of unique instances');
+  t.equal(status('Stopped', 'Stopped (not installed)'), undefined);
+  t.equal(status('FAILED haone', 'FAILED haone (Monitoring)'), 'pending monitors that have failed');
+  t.equal(status('FAILED hatwo', 'FAILED haone (Monitoring)'), undefined);
+
+  const migratable = tree('cib', element('nvpair', { name: 'allow-migrate' }));
+  const edge = (by: 'ours' | 'reference', suffix: string) =>
+    known({ level: 'edge', by, line: `vm_stop_0 haone -> db_stop_0 haone${suffix}` }, migratable);
+  t.equal(edge('ours', ''), 'waits for migrations');
+  t.equal(edge('reference', ' (not waited for)'), 'waits for migrations');
+  t.equal(edge('reference', ''), undefined, 'a wait that only the reference has');
+  t.equal(edge('ours', ' (not waited for)'), undefined);
+  t.end();
+});

@@ -1,9 +1,24 @@
 /**
- * Lists the known differences between the installed Pacemaker version and the newer, recorded one, so that they need
- * not be investigated again.
+ * Lists the known differences from the installed Pacemaker version, so that they need not be investigated again.
+ * Holdfast either follows the newer, recorded version in these, or deviates deliberately.
  */
 import { below, elements, type Tree } from '../tree.ts';
 import type { Difference } from './judge.ts';
+import {
+  chainsOf,
+  differsOnlyBy,
+  hasBothColocations,
+  hasCircle,
+  hasRole,
+  isBetweenInstances,
+  isInCollective,
+  isMandatory,
+  isOnlyScores,
+  isStopBeforeEarlierStart,
+  movesMoreInstances,
+  named,
+  negativeColocations,
+} from './patterns.ts';
 
 type Known = {
   readonly name: string;
@@ -31,7 +46,7 @@ const KNOWN: readonly Known[] = [
       'B10.7.2 of docs/internals/spec: a service stops only after the machine on it has migrated away',
     explains: ({ level, by, line }, root) =>
       level === 'edge' &&
-      by === 'ours' &&
+      (by === 'reference') === line.endsWith('(not waited for)') &&
       /_stop_0 .* -> \S+_(stop|demote)_0/.test(line) &&
       below(root).some(({ tree }) => tree.attributes.get('name') === 'allow-migrate'),
   },
@@ -79,8 +94,7 @@ const KNOWN_INPUTS: readonly KnownInput[] = [
     name: 'what is disliked by what is disliked',
     reason: 'A4.6.15: a dislike attracts what is apart from it in one case only; new',
     isIn: (root, differences) =>
-      negativeColocations(root).length >
-      (differences.every(({ level }) => level === 'score') ? 0 : 1),
+      negativeColocations(root).length > (isOnlyScores(differences) ? 0 : 1),
   },
   {
     name: 'changed while frozen',
@@ -94,130 +108,86 @@ const KNOWN_INPUTS: readonly KnownInput[] = [
     reason: 'A4.5.3: where the circle is cut depends on who is asked first, which changed (A4.7)',
     isIn: hasCircle,
   },
-];
-
-/**
- * Returns true if all differing actions belong to clones, and Pacemaker stops an instance that Holdfast leaves in
- * place.
- */
-function movesMoreInstances(root: Tree, differences: readonly Difference[]): boolean {
-  const actions = differences.filter(({ level }) => level === 'action');
-  const isOfClone = ({ line }: Difference): boolean =>
-    isInCollective(line.replace(/^Cancel /, '').replace(/_[a-z-]+_\d+( .*)?$/, ' '), root);
-  return (
-    actions.some(({ by, line }) => by === 'reference' && / *_stop_0 /.test(`${line} `)) &&
-    actions.every(isOfClone)
-  );
-}
-
-function negativeColocations(root: Tree): readonly Tree[] {
-  return below(root)
-    .map(({ tree }) => tree)
-    .filter(({ name }) => name === 'rsc_colocation')
-    .filter(({ attributes }) => attributes.get('score')?.startsWith('-') === true);
-}
-
-function hasRole(colocation: Tree): boolean {
-  return [colocation, ...below(colocation).map(({ tree }) => tree)].some(({ attributes }) =>
-    ['role', 'rsc-role', 'with-rsc-role'].some((name) => attributes.has(name)),
-  );
-}
-
-/** Returns true if the colocations form a cycle from dependents to primaries. */
-function hasCircle(root: Tree): boolean {
-  const primaries = new Map<string, string[]>();
-  for (const { tree } of below(root)) {
-    if (tree.name !== 'rsc_colocation') continue;
-    for (const [dependent, primary] of pairsOf(tree)) {
-      const from = topOf(root, dependent);
-      primaries.set(from, [...(primaries.get(from) ?? []), topOf(root, primary)]);
-    }
-  }
-  const leadsTo = (from: string, to: string, seen: Set<string>): boolean =>
-    (primaries.get(from) ?? []).some((next) => {
-      if (next === to) return true;
-      return !seen.has(next) && leadsTo(next, to, seen.add(next));
-    });
-  return [...primaries.keys()].some((each) => leadsTo(each, each, new Set()));
-}
-
-/**
- * Returns the colocated pairs. In sets, each member is colocated with the members before it and with all later sets.
- */
-function pairsOf(colocation: Tree): readonly (readonly [dependent: string, primary: string])[] {
-  const { attributes } = colocation;
-  const [dependent, primary] = [attributes.get('rsc'), attributes.get('with-rsc')];
-  if (dependent !== undefined && primary !== undefined) return [[dependent, primary]];
-  const sets = elements(colocation, 'resource_set').map((set) =>
-    elements(set, 'resource_ref').map((ref) => ref.attributes.get('id') ?? ''),
-  );
-  return sets.flatMap((set, index) =>
-    set.flatMap((id, at) =>
-      [...set.slice(0, at), ...sets.slice(index + 1).flat()].map((other) => [id, other] as const),
-    ),
-  );
-}
-
-/** Returns true if a resource is the dependent of both a mandatory and an optional colocation. */
-function hasBothColocations(root: Tree): boolean {
-  const kinds = new Map<string, Set<boolean>>();
-  for (const { tree } of below(root)) {
-    if (tree.name !== 'rsc_colocation') continue;
-    const isMandatory = (tree.attributes.get('score') ?? '').endsWith('INFINITY');
-    const members = below(tree).filter((each) => each.tree.name === 'resource_ref');
-    const ids = members.map((each) => each.tree.attributes.get('id'));
-    for (const id of [tree.attributes.get('rsc'), ...ids]) {
-      const top = topOf(root, id ?? '');
-      kinds.set(top, (kinds.get(top) ?? new Set()).add(isMandatory));
-    }
-  }
-  kinds.delete('');
-  return [...kinds.values()].some(({ size }) => size > 1);
-}
-
-/** Returns the ID of the group that contains the resource, or the resource's own ID if there is none. */
-function topOf(root: Tree, id: string): string {
-  const isMember = (tree: Tree): boolean =>
-    elements(tree, 'primitive').some(({ attributes }) => attributes.get('id') === id);
-  const group = below(root).find(({ tree }) => tree.name === 'group' && isMember(tree));
-  return group?.tree.attributes.get('id') ?? id;
-}
-
-function isStopBeforeEarlierStart(line: string, root: Tree): boolean {
-  const [, stopped, started] =
-    /^(\S+?)(?::\d+)?_(?:stop|monitor)_0 .* -> (\S+?)(?::\d+)?_start_0 /.exec(`${line} `) ?? [];
-  return below(root).some(({ tree }) => {
-    const members = elements(tree, 'primitive').map(({ attributes }) => attributes.get('id'));
-    const [later, earlier] = [members.indexOf(stopped), members.indexOf(started)];
-    return tree.name === 'group' && earlier >= 0 && later > earlier;
-  });
-}
-
-/**
- * Returns true if a line such as `web:0 allocation score on haone: 5` refers to part of a clone or bundle, with or
- * without an instance number.
- */
-function isInCollective(line: string, root: Tree): boolean {
-  const id = line.split(' ')[0] ?? '';
-  return below(root).some(
-    ({ tree }) =>
-      ['clone', 'master', 'bundle'].includes(tree.name) &&
-      [tree, ...below(tree).map((each) => each.tree)].some(
-        ({ attributes }) =>
-          attributes.get('id') !== undefined &&
-          (id === attributes.get('id') || id.startsWith(`${attributes.get('id') ?? ''}:`)),
+  {
+    name: 'dependents of a dependent group',
+    reason: "A6 item 14: 2.1.5 does not pass them on to the group's primary",
+    isIn: (root, differences) =>
+      isOnlyScores(differences) &&
+      chainsOf(root).some(({ dependent }) =>
+        named(root, 'group').some(({ attributes }) => attributes.get('id') === dependent),
       ),
-  );
-}
-
-/** Returns true for an edge between instances of one clone, such as `web:0_start_0 haone -> web:2_start_0 hathree`. */
-function isBetweenInstances(line: string): boolean {
-  const [, one, task, other, again] =
-    /^(\S+?)(?::\d+)?_(start|stop|monitor)_0 .* -> (\S+?)(?::\d+)?_(start|stop)_0 /.exec(
-      `${line} `,
-    ) ?? [];
-  return one !== undefined && one === other && (task === again || task === 'monitor');
-}
+  },
+  {
+    name: 'chains with a finite score',
+    reason: 'A6 item 9: the scores of a chain are multiplied; in 2.1.5 only the last one counts',
+    isIn: (root, differences) =>
+      isOnlyScores(differences) &&
+      chainsOf(root).some(({ colocation }) => !isMandatory(colocation)),
+  },
+  {
+    name: 'instances behind an unrunnable probe',
+    reason: 'B2.7 1a: no further instance starts; 2.1.5 starts it if the probed instance is active',
+    isIn: (_root, differences) =>
+      differences.some(
+        ({ by, line }) =>
+          by === 'ours' &&
+          /^\* Start (\S+):\d+ .* due to unrunnable \1:\d+ monitor \(blocked\)$/.test(line),
+      ),
+  },
+  {
+    name: 'failed migrations of instances',
+    reason:
+      'B10.7.8: the instance is also stopped on the target; 2.1.5 stops it on the source only',
+    isIn: (root) =>
+      named(root, 'lrm_resource').some(
+        (tree) =>
+          isInCollective(tree.attributes.get('id') ?? '', root) &&
+          elements(tree, 'lrm_rsc_op').some(
+            ({ attributes }) =>
+              attributes.get('operation') === 'migrate_to' && attributes.get('rc-code') !== '0',
+          ),
+      ),
+  },
+  {
+    name: 'launchers on several nodes',
+    reason: 'B10.7.7: a guest is off when its launcher has stopped on every node, not on one',
+    isIn: (root, differences) =>
+      differences.every(({ by, line }) => {
+        const [, launcher] = /^(\S+)_stop_0 \S+ -> stonith /.exec(line) ?? [];
+        const histories = named(root, 'lrm_resource').filter(
+          ({ attributes }) => attributes.get('id') === launcher,
+        );
+        return by === 'ours' && histories.length > 1;
+      }),
+  },
+  {
+    name: 'masked probes of unique instances',
+    reason: 'B8.4: the status names the probe result; 2.1.5 omits it for a unique instance',
+    isIn: (_root, differences) =>
+      differsOnlyBy(
+        differences,
+        'ours',
+        /(?<=:\d+ \S+ Stopped) \((not installed|invalid parameter)\)/,
+      ),
+  },
+  {
+    name: 'pending monitors that have failed',
+    reason: 'A2.7.8: a pending entry that is not newer than its failure is ignored; new',
+    isIn: (_root, differences) =>
+      differsOnlyBy(differences, 'reference', /(?<=FAILED.*) \(Monitoring\)/),
+  },
+  {
+    name: 'starts that are required and unrunnable',
+    reason: 'B4.7.5: either is the reason for a stop; the recorded cases all say "unrunnable"',
+    isIn: (_root, differences) =>
+      differsOnlyBy(
+        differences,
+        'reference',
+        /(?<=^\* Stop .* due to )required(?= \S+-(docker|podman)-\d+ start$)/,
+        'unrunnable',
+      ),
+  },
+];
 
 /** Returns the reason why the named difference is not a Holdfast bug. */
 export function reasonOf(name: string): string {

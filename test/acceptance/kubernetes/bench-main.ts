@@ -10,6 +10,7 @@ import { place } from './placement.ts';
 import { printProgress, runOnKubernetes } from './program.ts';
 
 const RATIO_MAX = 0.1;
+const CREDENTIAL = '/etc/holdfast/kubernetes/agent.conf';
 const EVICTION_WAIT = { timeoutMs: 15 * 60_000 };
 
 const USAGE = `npm run bench -- kubernetes [--check] [--skip-baseline]
@@ -26,6 +27,9 @@ evict the Pod by itself. Needs root and npm run setup:peers -- --nightly.
 async function measure(cluster: Kubernetes, hasAgent: boolean): Promise<number> {
   const { hosts, client } = cluster;
   await place(cluster, hosts.one);
+  // The cluster is not ready without the credential, so it is removed only for the power cut itself. Only the
+  // surviving node releases Pods.
+  if (!hasAgent) await hosts.two.must(`mv ${CREDENTIAL} ${CREDENTIAL}.removed`);
   printProgress(`cutting the power of haone, ${hasAgent ? 'with' : 'without'} the agent's release`);
   hosts.one.holdBoot();
   const cutAt = monotonicNow();
@@ -44,7 +48,7 @@ async function measure(cluster: Kubernetes, hasAgent: boolean): Promise<number> 
     printProgress(
       `  the StatefulSet's Pod runs as well after ${formatSeconds(monotonicNow() - cutAt)}`,
     );
-  }
+  } else await hosts.two.must(`mv ${CREDENTIAL}.removed ${CREDENTIAL}`);
   await hosts.one.powerOn();
   await untilHealthy(cluster);
   await checkInvariants(cluster);
@@ -59,7 +63,6 @@ await runTool(USAGE, { '--check': 'flag', '--skip-baseline': 'flag' }, (options)
   return runOnKubernetes(async (cluster) => {
     const withAgentMs = await measure(cluster, true);
     if (options.has('--skip-baseline')) return true;
-    await cluster.hosts.each((host) => host.must('rm /etc/holdfast/kubernetes/agent.conf'));
     const ratio = withAgentMs / (await measure(cluster, false));
     const isMet = ratio <= RATIO_MAX;
     printProgress(

@@ -16,9 +16,8 @@ export function stopDependentsOfFailedInstances(work: SchedulerWork): void {
     const { resource, node } = stop;
     if (resource?.isFailed !== true || !isRealStop(stop)) continue;
     for (const dependent of dependentsOfPromotion(topAncestorOf(resource))) {
-      const first = newestActionOf(dependent, 'stop');
-      if (first !== undefined && first.node === node && isRealStop(first))
-        relate(first, stop, FIRST_BEFORE_THEN);
+      const first = newestActionOf(dependent, 'stop', node);
+      if (first !== undefined && isRealStop(first)) relate(first, stop, FIRST_BEFORE_THEN);
     }
   }
 }

@@ -127,3 +127,11 @@ void t.test('input past a limit is refused without a simulation', (t) => {
   t.match(tryDesign({ crm: WEB, nodes: 9 }), { fault: [/9 nodes, but at most 8/] });
   t.end();
 });
+
+void t.test('a device with a plug_separator switches every outlet of a node', (t) => {
+  const plan = planOf({
+    crm: `${WEB}primitive pdu stonith:fence_apc_snmp params ip=203.0.113.3 plug_separator=+ pcmk_host_map="haone:1+3;hatwo:2+4" pcmk_delay_base=haone:15s`,
+  });
+  t.equal(resultOf(plan, 'power:haone'), 'fails over in N s');
+  t.end();
+});

@@ -1,6 +1,6 @@
 /** Simulates the PDUs and BMCs that fence agents talk to. Each has its own speed and its own faults. */
 import { nodeName, type Prng } from '@holdfast/base';
-import type { FenceAgentRun } from '@holdfast/fencing';
+import { type FenceAgentRun, splitPlugs } from '@holdfast/fencing';
 import type { Context } from '../core/context.ts';
 import { drawFrom } from '../core/random.ts';
 import type { Range } from '../spec.ts';
@@ -249,9 +249,9 @@ export class FenceDevices {
     return this.#hardware.wiring.plugs.filter((plug) => plug.device === device);
   }
 
-  #plugsUsedBy({ device, plug }: FenceAgentRun): readonly Plug[] {
-    const names = plug.split(',');
-    return this.#plugsOf(device).filter(
+  #plugsUsedBy(run: FenceAgentRun): readonly Plug[] {
+    const names = splitPlugs(run, run.plug);
+    return this.#plugsOf(run.device).filter(
       (each) => each.plug === undefined || names.includes(each.plug),
     );
   }

@@ -1,8 +1,8 @@
 // Runs the compiled tests. See USAGE, and docs/internals/testing.md.
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
-import { parseArgs } from 'node:util';
 import { ROOT } from '../build/workspaces.mjs';
+import { readArguments, refuse } from './arguments.mjs';
 import { findTestFiles, SUITES } from './files.mjs';
 import { printProblems, printResult, printSlowest, printTotals } from './report.mjs';
 import { recordDurations, runTests } from './schedule.mjs';
@@ -17,29 +17,15 @@ Run the test files whose path contains one of the patterns, or all of them.
   --record        Store the durations, by which later runs are scheduled.
 `;
 
-function refuse(problem) {
-  process.stderr.write(`${problem}\n`);
-  process.exit(2);
-}
+const OPTIONS = {
+  suite: { type: 'string', multiple: true, default: ['unit', 'system'] },
+  slowest: { type: 'boolean' },
+  json: { type: 'string' },
+  record: { type: 'boolean' },
+  help: { type: 'boolean', short: 'h' },
+};
 
-function readArguments() {
-  try {
-    return parseArgs({
-      allowPositionals: true,
-      options: {
-        suite: { type: 'string', multiple: true, default: ['unit', 'system'] },
-        slowest: { type: 'boolean' },
-        json: { type: 'string' },
-        record: { type: 'boolean' },
-        help: { type: 'boolean', short: 'h' },
-      },
-    });
-  } catch (error) {
-    return refuse(`${error.message}\n\n${USAGE}`);
-  }
-}
-
-const { values: options, positionals: patterns } = readArguments();
+const { values: options, positionals: patterns } = readArguments(OPTIONS, USAGE);
 if (options.help) {
   process.stdout.write(USAGE);
   process.exit(0);

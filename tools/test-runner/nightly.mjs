@@ -1,18 +1,18 @@
 // `npm run test:nightly`: the checks that take too long for the gate, one after the other.
-// Usage: npm run test:nightly -- [--list] [--resume] [--shard N/COUNT] [PATTERN …]
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { parseArgs } from 'node:util';
 import { missingKubernetesHosts } from '../../test/harness/dist/kubernetes-hosts.js';
 import { missingPacketFilter } from '../../test/harness/dist/namespaces.js';
 import { missingSystemdHosts } from '../../test/harness/dist/systemd-hosts.js';
 import { missing, NEWEST_POSTGRES } from '../../packages/base/dist-test/needs.js';
 import { missingForMachines } from '../../test/dist-test/acceptance/vm/missing.js';
 import { ROOT } from '../build/workspaces.mjs';
+import { readArguments, refuse } from './arguments.mjs';
 import { printTotals } from './report.mjs';
 import { describeStep, readTestResults, runStep } from './steps.mjs';
 
+const USAGE = 'Usage: npm run test:nightly -- [--list] [--resume] [--shard N/COUNT] [PATTERN …]';
 const LOG_DIRECTORY = '.nightly';
 const STEP_LIMIT = '4h';
 const LOG_LINES_SHOWN = 30;
@@ -139,27 +139,13 @@ const isCommitted = Boolean(commit) && !commit.endsWith('-dirty');
 
 const print = (text) => process.stdout.write(`${text}\n`);
 
-function refuse(problem) {
-  process.stderr.write(`${problem}\n`);
-  process.exit(2);
-}
+const OPTIONS = {
+  list: { type: 'boolean' },
+  resume: { type: 'boolean' },
+  shard: { type: 'string', default: '1/1' },
+};
 
-function readArguments() {
-  try {
-    return parseArgs({
-      allowPositionals: true,
-      options: {
-        list: { type: 'boolean' },
-        resume: { type: 'boolean' },
-        shard: { type: 'string', default: '1/1' },
-      },
-    });
-  } catch (error) {
-    return refuse(error.message);
-  }
-}
-
-const { values: options, positionals: patterns } = readArguments();
+const { values: options, positionals: patterns } = readArguments(OPTIONS, USAGE);
 for (const pattern of patterns.filter((each) => !STEPS.some(({ name }) => name.includes(each))))
   refuse(`No step has "${pattern}" in its name. To list the steps: npm run test:nightly -- --list`);
 const [shard, shardCount] = (/^(\d+)\/(\d+)$/.exec(options.shard) ?? []).slice(1).map(Number);

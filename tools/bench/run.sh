@@ -9,6 +9,8 @@ case " $* " in
     node "$directory/../build/setup.mjs" --quiet
     runtime=$(node "$directory/runtime-path.mjs")
     PATH=$runtime:$PATH
+    # Node.js parses these certificates at every start, which would be measured too. Only the downloads need them.
+    unset NODE_EXTRA_CA_CERTS
     echo "Node.js $(node --version) (holdfast-runtime); $(nproc) cores; load average $(cut -d ' ' -f 1-3 /proc/loadavg)" >&2
     ;;
 esac

@@ -73,9 +73,11 @@ function isInEffect(controller: ControllerState, off: FenceHistoryEntry): boolea
   if (state === 'pending') return true;
   if (off.isConfirmedByHand === true || life !== replica.incarnations.get(target)) return false;
   const local = (stampMs: number): number => localEventTimeMs(controller, target, stampMs);
-  const later = replica.fences.filter(
-    (each) => each.target === target && local(each.startedAtMs) > local(startedAtMs),
-  );
+  // Operations against an earlier incarnation are older. Their timestamps can say otherwise, because the ages of
+  // events are lost when all nodes restart.
+  const later = replica.fences
+    .filter((each) => each.target === target && each.life === life)
+    .filter((each) => local(each.startedAtMs) > local(startedAtMs));
   if (later.some(({ byHand }) => byHand)) return false;
   return (
     state === 'done' ||

@@ -16,9 +16,9 @@ import {
   FENCE_DEVICE_STATUS_EXIT,
   type FenceDevice,
   type FenceOrder,
-  fenceDeviceParametersFor,
   fenceDeviceTimeoutMs,
   isRetryableFencingFailure,
+  plugsOf,
   proofKindOf,
   cutsOnlyAccess,
 } from '@holdfast/fencing';
@@ -69,7 +69,7 @@ export function preparePowerOn(turn: StepContext, job: FenceJob, device: FenceDe
     earlierManualOffs: job.earlierManualOffs,
     isOnlySupply:
       currentFenceLevel(job).filter(isPowerSwitch).length === 1 &&
-      !fenceDeviceParametersFor(device, target).plug.includes(','),
+      plugsOf(device, target).length === 1,
     isOnlyForMember,
   });
   store(turn, [...state.powerOns.filter((each) => !isSame(each)), record]);

@@ -154,3 +154,17 @@ void t.test('an outlet is no longer watched once it is on and its node has rejoi
   t.same(fencer.respond(36_000, 36_000), ['info: pdu has powered n2 back on']);
   t.end();
 });
+
+void t.test('a device with several outlets for a node is not a single supply', (t) => {
+  const rows = [
+    [{ pcmk_host_map: 'n2:1' }, true],
+    [{ pcmk_host_map: 'n2:1,2' }, false],
+    [{ pcmk_host_map: 'n2:1+2', plug_separator: '+' }, false],
+    [{ pcmk_host_map: 'n2:rack,left', plug_separator: '+' }, true],
+  ] as const;
+  for (const [parameters, isOnlySupply] of rows) {
+    const { disk } = confirmedOff(device('pdu', parameters));
+    t.match(disk.text, new RegExp(`"isOnlySupply": ?${isOnlySupply}`), parameters.pcmk_host_map);
+  }
+  t.end();
+});

@@ -149,8 +149,14 @@ export function termStorage(bench: Bench): void {
   }
   const isDelayed = isFull && absent.length > 0;
   if (isDelayed) {
+    // The wait begins with the quorum, but the DC reports it only after a scheduler run that is in progress.
+    const endsAt = world.now() + 9000;
     expectDcWait(bench, 'term');
-    bench.throughout(`${A} waits for the term`, () => bench.owner(A) !== other, 9000);
+    bench.throughout(
+      `${A} waits for the term`,
+      () => bench.owner(A) !== other,
+      endsAt - world.now(),
+    );
   }
   bench.expectOn(A, other);
   expectEqual(

@@ -29,3 +29,4 @@ export {
 } from './wiring.ts';
 export { createWorld, type World } from './world.ts';
 export { neighborPort } from './hardware/neighbors.ts';
+export { isFencingMessage } from './sbd/disks.ts';

@@ -13,6 +13,7 @@ import {
   waitsForAll,
 } from '../scenario/scenario.ts';
 import { TICKET_ACTIONS } from '../steps/ticket-actions.ts';
+import { hasUnreadFencingMessage } from './sbd.ts';
 
 type Episode = {
   /** The sets of nodes that the failure may cost. All nodes that go down must be in one of them. */
@@ -53,6 +54,8 @@ export class AvailabilityChecker {
 
   /** Starts an episode. The cluster must be idle, with no fault in effect. */
   onSettled(): void {
+    // The reset that such a message will cause belongs to the previous failure.
+    if (hasUnreadFencingMessage(this.#world)) return;
     this.#episode = {
       affordable: undefined,
       hasOutage: false,

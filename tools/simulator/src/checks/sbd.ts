@@ -1,11 +1,20 @@
 /** Checks that the cluster does not rely on SBD for a node that may not read its messages. */
-import type { Daemon, Host, World } from '@holdfast/world';
+import { type Daemon, type Host, isFencingMessage, type World } from '@holdfast/world';
 import { sbdPaths } from '../cluster/sbd.ts';
 import type { ClusterDesign } from '../scenario/scenario.ts';
 
 export function watchesAllDisks({ loadedWatchdogFile }: Host, cluster: ClusterDesign): boolean {
   const watched = loadedWatchdogFile?.sbd?.disks.map(({ path }) => path) ?? [];
   return sbdPaths(cluster).every((path) => watched.includes(path));
+}
+
+/** Returns true if a disk that a node watches has a fencing message for that node. */
+export function hasUnreadFencingMessage({ hosts, sharedDisks }: World): boolean {
+  return hosts.some(({ name, loadedWatchdogFile }) =>
+    (loadedWatchdogFile?.sbd?.disks ?? []).some(({ path }) =>
+      isFencingMessage(sharedDisks.open(name, path)?.get(name)),
+    ),
+  );
 }
 
 /** Returns true if the daemon could read the headers of the fence device's disks, which identify them. */

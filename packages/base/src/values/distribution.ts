@@ -15,6 +15,7 @@ const INSTALL = { debian: 'apt install', redhat: 'dnf install', suse: 'zypper in
 const PACKAGES = {
   postgresql: { debian: 'postgresql', redhat: 'postgresql-server', suse: 'postgresql-server' },
   drbd: { debian: 'drbd-utils', redhat: 'drbd9x-utils (from ELRepo)', suse: 'drbd-utils' },
+  e2fsprogs: { debian: 'e2fsprogs', redhat: 'e2fsprogs', suse: 'e2fsprogs' },
   etcd: { debian: 'etcd-server', redhat: undefined, suse: 'etcd' },
 };
 

@@ -37,6 +37,7 @@ export function serviceNode(node: string, changes: NodeChanges = {}): ServiceNod
         sectorBytes: 512,
         filesystemBytes: 0,
         minimumBytes: 0,
+        hasExtTools: true,
         checksum: '1-77',
         mark: '0123456789abcdef',
         externalParts: [],

@@ -12,7 +12,7 @@ void t.test('a rehearsal moves promoted roles', { skip: missingSystemdHosts() },
   const { one, two } = hosts;
   await installMockDrbd(hosts);
   await hosts.each(async (host) => {
-    await host.install('nginx', 'postgresql');
+    await host.install('nginx', 'postgresql', 'e2fsprogs');
     await host.must('systemctl disable --now nginx');
   });
   await one.must('echo host all all samenet scram-sha-256 >>/etc/postgresql/*/main/pg_hba.conf');

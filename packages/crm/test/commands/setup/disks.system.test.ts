@@ -61,6 +61,7 @@ void t.test('a filesystem that fills its disk keeps the data at its end', { skip
   const before = await sh(`mkfs.ext4 -qF "$1"; mkdir "$2/mnt"; mount "$1" "$2/mnt"; cd "$2/mnt"
     cat /dev/zero >first || true; truncate --size=-3M first; sync -f .; cat /dev/urandom >last || true; sync -f .; rm first; cksum <last`);
   const source = await inspect();
+  t.ok(source.hasExtTools);
   t.equal(source.filesystemBytes, source.sizeBytes);
   t.ok(source.minimumBytes > 0 && source.minimumBytes < source.sizeBytes);
   t.ok((await verifyDiskUnchanged(node, source)).ok);

@@ -143,6 +143,20 @@ void t.test('obstacles on either host are reported with a fix', (t) => {
   t.end();
 });
 
+void t.test('missing programs for ext4 are reported before a disk is written to', (t) => {
+  const without = ({ disk } = { disk: {} }) => ({ disk: { ...disk, hasExtTools: false } });
+  const error = /^haone: the programs for ext4 are not installed; run apt install e2fsprogs$/;
+  t.match(errorsOf(planService(serviceFacts(without()))), error);
+  t.match(errorsOf(planService(serviceFacts(without(filesystem('ext4', 0)), {}, KEEP))), error);
+  const warnings = (facts: ServiceFacts) => valueOf(planService(facts)).warnings.join();
+  t.match(warnings(serviceFacts({}, without())), /hatwo: the filesystem will not be checked/);
+  t.notMatch(
+    warnings(serviceFacts(without(filesystem('xfs', 512 * MIB)), without(), KEEP)),
+    'e2fsprogs',
+  );
+  t.end();
+});
+
 void t.test('a mount point that the host uses is rejected', (t) => {
   const { disk } = serviceNode('haone', filesystem('ext4'));
   const errors = (output: string): string =>

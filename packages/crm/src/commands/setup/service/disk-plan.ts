@@ -48,6 +48,13 @@ export function soleFilesystem({ signatures }: DiskFacts): DiskSignature | undef
   return other === undefined && /^(ext[234]|xfs)$/.test(only?.type ?? '') ? only : undefined;
 }
 
+/** Returns true if the volume will have an ext2, ext3 or ext4 filesystem, and the disk's node has no programs for it. */
+export function lacksExtTools({ source, keepsData }: DiskPair, disk: DiskFacts): boolean {
+  return (
+    !disk.hasExtTools && (!keepsData || soleFilesystem(source)?.type.startsWith('ext') === true)
+  );
+}
+
 export function findDiskErrors(pair: DiskPair): readonly string[] {
   const { source, target } = pair;
   const errors = [source, target].flatMap(({ node, path, uses, sizeBytes }) => [
@@ -120,6 +127,10 @@ export function findWarningsOfDisk(disk: DiskFacts): readonly string[] {
 export function findDiskWarnings(pair: DiskPair): readonly string[] {
   const { source, target } = pair;
   const warnings = [source, target].flatMap(findWarningsOfDisk);
+  if (lacksExtTools(pair, target))
+    warnings.push(
+      `${target.node}: the filesystem will not be checked before it is mounted there; install e2fsprogs`,
+    );
   if (Math.abs(source.sizeBytes - target.sizeBytes) >= MIB)
     warnings.push(
       `the disks differ in size (${formatVolumeBytes(source.sizeBytes)} on ${source.node}, ${formatVolumeBytes(target.sizeBytes)} on ${target.node}); the volume gets the smaller size`,

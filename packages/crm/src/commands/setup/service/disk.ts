@@ -34,6 +34,8 @@ export type DiskFacts = {
   readonly filesystemBytes: number;
   /** The smallest size that resize2fs accepts for the filesystem, or 0 if it is unknown. */
   readonly minimumBytes: number;
+  /** Whether the node has the programs that create, inspect and check ext2, ext3 and ext4 filesystems. */
+  readonly hasExtTools: boolean;
   /** The parts of the filesystem that are on other devices, such as `an external journal`. */
   readonly externalParts: readonly string[];
   /** Whether multipath is installed with a blacklist that does not cover DRBD's devices. */
@@ -86,6 +88,7 @@ while read -r number start length; do
   echo "partition=$number: $length $(blkid -p -O $((start * 512)) -o value -s TYPE -s LABEL "$device" | tr '\\n' ' ')"
 done
 lsblk --noheadings --raw --paths --output NAME,PARTUUID "$device" | sed '1d; s/ / PARTUUID=/' | tr ' ' '\\n' | emit member
+has mkfs.ext4 && has dumpe2fs && has e2fsck && has resize2fs && echo exttools=yes
 dumpe2fs -h "$device" 2>/dev/null | sed -n 's/^Block count: */blocks=/p; s/^Block size: */blocksize=/p; s/^Journal UUID: */journal=/p'
 case $signatures in *ext[234]*) resize2fs -P "$device" 2>/dev/null | sed -n 's/^Estimated minimum.*: */minimum=/p' ;; esac
 [ "$(head -c 4 "$device" | tr -d '\\0')" != XFSB ] || od -An -v -tx1 -w52 -j4 -N52 "$device" | tr -d ' ' | emit xfs
@@ -145,6 +148,7 @@ export function readDiskFacts(node: string, path: string, output: ProbeOutput): 
     scan: scan === 'blank' || scan === 'sampled' ? scan : 'data',
     filesystemBytes: readFilesystemBytes(output),
     minimumBytes: Number(first('minimum')) * Number(first('blocksize')),
+    hasExtTools: first('exttools') !== '',
     externalParts: readExternalParts(output),
     isDrbdOpenToMultipath: first('unlisted') !== '',
     checksum: first('checksum'),

@@ -1,5 +1,5 @@
 /** Plans a volume, a filesystem, an address and a service from what was found on the two nodes. */
-import { fail, ok, type Result, shellLine } from '@holdfast/base';
+import { fail, installAdvice, ok, type Result, shellLine } from '@holdfast/base';
 import type { SetupAnswers } from '@holdfast/bootstrap';
 import type { XmlElement } from '@holdfast/cib';
 import {
@@ -19,6 +19,7 @@ import {
   findDiskErrors,
   findDiskLosses,
   findDiskWarnings,
+  lacksExtTools,
   markedDisk,
   soleFilesystem,
 } from './disk-plan.ts';
@@ -116,7 +117,12 @@ function findErrors({ cib, settings, nodes }: ServiceFacts, disks: DiskPair): re
     ...(versions.size > 1
       ? [`the nodes have DRBD ${[...versions].join(' and ')}; install the same version on both`]
       : []),
-    ...findDiskErrors(disks),
+    // Without these programs, the facts about an existing filesystem are incomplete.
+    ...(lacksExtTools(disks, source.disk)
+      ? [
+          `${source.disk.node}: the programs for ext4 are not installed; ${installAdvice(source.drbd.family, 'e2fsprogs')}`,
+        ]
+      : findDiskErrors(disks)),
     ...nodes.flatMap(({ mountErrors }) => mountErrors),
     ...findProgramErrors(program, [source.program, target.program], isOnVolume),
     ...nodes.flatMap((node) => findUnitErrors(node.program, keepsData ? directory : undefined)),

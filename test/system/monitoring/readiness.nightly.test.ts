@@ -120,6 +120,11 @@ location prefer-haone shop 100: haone\ncommit\n`,
   await untilVerdict(haone, /late cannot run on hatwo: ocf:test:removed is not installed/);
   cluster.install('usr/lib/ocf/resource.d/test/removed', RESOURCE_AGENT);
   await untilVerdict(haone, /^ready/);
+  rmSync(join(hatwo.root, 'usr/lib/ocf/resource.d/test/removed'));
+  const health = async () => (await haone.crm('cluster health --local')).out;
+  t.match(await health(), /late cannot run on hatwo/, 'health does not wait for the next check');
+  cluster.install('usr/lib/ocf/resource.d/test/removed', RESOURCE_AGENT);
+  t.notMatch(await health(), /late cannot run on hatwo/);
 
   const secret = 'var/lib/pacemaker/lrm/secrets/late/password';
   const storeSecret = (node: TestNode): void => {

@@ -25,7 +25,7 @@ import { type PreflightDriver, PreflightWatch } from '../preflight/watch.ts';
 import type { RehearsalCall } from '../rehearsal/context.ts';
 import { StandbyLog } from './standby-log.ts';
 import { MemberCalls } from './calls.ts';
-import { openMissingFilePublisher } from './missing-files.ts';
+import { type MissingFilePublisher, openMissingFilePublisher } from './missing-files.ts';
 import { openPowerReportPublisher } from './power-reports.ts';
 import { type MemberReport, reportEntries, reportText, reportTime } from './report-values.ts';
 import { publishMemberReport, readMemberReports } from './reports.ts';
@@ -107,7 +107,7 @@ export class NodeDiagnostics {
   readonly #driver: Driver;
   readonly #warnings: ResourceWarningPublisher;
   readonly #publishPowerFindings: () => void;
-  readonly #publishMissingAgents: (now: Instant) => void;
+  readonly #missingFiles: MissingFilePublisher;
   readonly #units: UnitReports;
   readonly #calls: MemberCalls;
   readonly #standby = new StandbyLog();
@@ -120,7 +120,7 @@ export class NodeDiagnostics {
     this.preflight = new PreflightWatch(driver);
     this.#warnings = openResourceWarningPublisher(driver);
     this.#publishPowerFindings = openPowerReportPublisher(driver);
-    this.#publishMissingAgents = openMissingFilePublisher(driver);
+    this.#missingFiles = openMissingFilePublisher(driver);
     this.#units = new UnitReports(driver);
     this.#calls = new MemberCalls({
       controller: driver.parts.node.controller,
@@ -146,7 +146,7 @@ export class NodeDiagnostics {
     this.#warnings.update(now);
     this.#publishAlertFailures(now);
     this.#publishPowerFindings();
-    this.#publishMissingAgents(now);
+    this.#missingFiles.update(now);
     this.#units.update(now);
     this.preflight.update();
   }
@@ -173,8 +173,10 @@ export class NodeDiagnostics {
     if (request.method === 'rehearsal')
       return ok(await this.#driver.rehearsal.serve(request.params));
     if (request.method === 'agent.units') return ok(await this.#units.survey());
-    if (request.method === 'resource.preflight')
+    if (request.method === 'resource.preflight') {
+      await this.#missingFiles.refresh();
       return ok(await this.preflight.examine(request.params.resources));
+    }
     if (request.method === 'drbd.generations')
       return ok(await readLocalDrbdGenerations(request.params.resources));
     if (request.method === 'resource.log') {

@@ -23,23 +23,35 @@ type Driver = MemberReportPublisher & {
 const CHECK_EVERY = milliseconds(10_000);
 const ENTRIES_MAX = 100;
 
-/** Returns a function to call after each input to the node. */
-export function openMissingFilePublisher(driver: Driver): (now: Instant) => void {
+export type MissingFilePublisher = {
+  /** Starts a check if one is due. Call this after each input to the node. */
+  readonly update: (now: Instant) => void;
+  /** Resolves when the result of a check that began after this call has been published. Safe mode omits it. */
+  readonly refresh: () => Promise<void>;
+};
+
+export function openMissingFilePublisher(driver: Driver): MissingFilePublisher {
   const { node, runners } = driver.parts;
   let checkAt: Instant | undefined;
-  let isChecking = false;
+  let running: Promise<void> | undefined;
   const check = async (): Promise<void> => {
     const { config, store } = node.controller;
     const entries = await missingEntries(store.configuration, runners);
     const published = readMemberReports(node, 'agents').get(config.names.get(config.self) ?? '');
     if (JSON.stringify(entries) !== JSON.stringify(reportEntries(published)))
-      void publishMemberReport(driver, 'agents', entries.length === 0 ? null : { entries });
+      await publishMemberReport(driver, 'agents', entries.length === 0 ? null : { entries });
   };
-  return (now) => {
-    if (isChecking || (checkAt !== undefined && now < checkAt)) return;
-    checkAt = instantAfter(now, CHECK_EVERY);
-    isChecking = true;
-    void check().then(() => (isChecking = false));
+  const start = (): Promise<void> => (running ??= check().finally(() => (running = undefined)));
+  return {
+    update: (now) => {
+      if (running !== undefined || (checkAt !== undefined && now < checkAt)) return;
+      checkAt = instantAfter(now, CHECK_EVERY);
+      void start();
+    },
+    refresh: async () => {
+      await running;
+      if (node.controller.safeMode.own === undefined) await start();
+    },
   };
 }
 

@@ -6,6 +6,7 @@ import { below, elements, type Tree } from '../tree.ts';
 import type { Difference } from './judge.ts';
 import {
   chainsOf,
+  concernsOnly,
   differsOnlyBy,
   hasBothColocations,
   hasCircle,
@@ -128,20 +129,21 @@ const KNOWN_INPUTS: readonly KnownInput[] = [
     name: 'instances behind an unrunnable probe',
     reason: 'B2.7 1a: no further instance starts; 2.1.5 starts it if the probed instance is active',
     isIn: (_root, differences) =>
-      differences.some(
-        ({ by, line }) =>
-          by === 'ours' &&
-          /^\* Start (\S+):\d+ .* due to unrunnable \1:\d+ monitor \(blocked\)$/.test(line),
-      ),
+      differences.some(({ by, line }) => {
+        const [, blocked] =
+          /^\* Start (\S+):\d+ .* due to unrunnable \1:\d+ monitor \(blocked\)$/.exec(line) ?? [];
+        return by === 'ours' && blocked !== undefined && concernsOnly(differences, blocked);
+      }),
   },
   {
     name: 'failed migrations of instances',
     reason:
       'B10.7.8: the instance is also stopped on the target; 2.1.5 stops it on the source only',
-    isIn: (root) =>
+    isIn: (root, differences) =>
       named(root, 'lrm_resource').some(
         (tree) =>
           isInCollective(tree.attributes.get('id') ?? '', root) &&
+          concernsOnly(differences, tree.attributes.get('id') ?? '') &&
           elements(tree, 'lrm_rsc_op').some(
             ({ attributes }) =>
               attributes.get('operation') === 'migrate_to' && attributes.get('rc-code') !== '0',

@@ -30,6 +30,16 @@ export function differsOnlyBy(
   return changed.sort().join('\n') === others.sort().join('\n');
 }
 
+/** Returns true if every differing line names an instance of the primitive, or lists the nodes of a clone. */
+export function concernsOnly(differences: readonly Difference[], primitive: string): boolean {
+  const idOf = (word: string): string =>
+    word.replace(/_(migrate_)?[a-z]+_\d+$/, '').replace(/:\d+$/, '');
+  return differences.every(
+    ({ line }) =>
+      /^\* (Started|Stopped): \[/.test(line) || line.split(' ').map(idOf).includes(idOf(primitive)),
+  );
+}
+
 /** Returns the colocations whose dependent is itself the primary of a colocation, each with that dependent. */
 export function chainsOf(
   root: Tree,
@@ -74,8 +84,7 @@ export function hasRole(colocation: Tree): boolean {
 /** Returns true if the colocations form a cycle from dependents to primaries. */
 export function hasCircle(root: Tree): boolean {
   const primaries = new Map<string, string[]>();
-  for (const { tree } of below(root)) {
-    if (tree.name !== 'rsc_colocation') continue;
+  for (const tree of named(root, 'rsc_colocation')) {
     for (const [dependent, primary] of pairsOf(tree)) {
       const from = topOf(root, dependent);
       primaries.set(from, [...(primaries.get(from) ?? []), topOf(root, primary)]);
@@ -109,10 +118,8 @@ function pairsOf(colocation: Tree): readonly (readonly [dependent: string, prima
 /** Returns true if a resource is the dependent of both a mandatory and an optional colocation. */
 export function hasBothColocations(root: Tree): boolean {
   const kinds = new Map<string, Set<boolean>>();
-  for (const { tree } of below(root)) {
-    if (tree.name !== 'rsc_colocation') continue;
-    const members = below(tree).filter((each) => each.tree.name === 'resource_ref');
-    const ids = members.map((each) => each.tree.attributes.get('id'));
+  for (const tree of named(root, 'rsc_colocation')) {
+    const ids = named(tree, 'resource_ref').map(({ attributes }) => attributes.get('id'));
     for (const id of [tree.attributes.get('rsc'), ...ids]) {
       const top = topOf(root, id ?? '');
       kinds.set(top, (kinds.get(top) ?? new Set()).add(isMandatory(tree)));
@@ -126,17 +133,16 @@ export function hasBothColocations(root: Tree): boolean {
 function topOf(root: Tree, id: string): string {
   const isMember = (tree: Tree): boolean =>
     elements(tree, 'primitive').some(({ attributes }) => attributes.get('id') === id);
-  const group = below(root).find(({ tree }) => tree.name === 'group' && isMember(tree));
-  return group?.tree.attributes.get('id') ?? id;
+  return named(root, 'group').find(isMember)?.attributes.get('id') ?? id;
 }
 
 export function isStopBeforeEarlierStart(line: string, root: Tree): boolean {
   const [, stopped, started] =
     /^(\S+?)(?::\d+)?_(?:stop|monitor)_0 .* -> (\S+?)(?::\d+)?_start_0 /.exec(`${line} `) ?? [];
-  return below(root).some(({ tree }) => {
+  return named(root, 'group').some((tree) => {
     const members = elements(tree, 'primitive').map(({ attributes }) => attributes.get('id'));
     const [later, earlier] = [members.indexOf(stopped), members.indexOf(started)];
-    return tree.name === 'group' && earlier >= 0 && later > earlier;
+    return earlier >= 0 && later > earlier;
   });
 }
 

@@ -35,7 +35,7 @@ export type Plan = {
   readonly runs: number;
   readonly seed: number;
   readonly changesMax: number;
-  /** Whether to also remove elements, which takes several hundred scheduler runs for each kind. */
+  /** Whether to also remove elements, which takes several hundred scheduler runs for each difference. */
   readonly isMinimised: boolean;
   /** Called with the first finding of each kind, as soon as it has been minimized. */
   readonly onFinding: (finding: Finding) => void;
@@ -102,7 +102,7 @@ type Suspect = {
   readonly ask: (root: Tree, among?: readonly Level[]) => Promise<Compared>;
 };
 
-/** Reduces a difference and files it under its kind. Only the first finding of a kind is fully minimized. */
+/** Reduces a difference and files it under its kind. Each one is minimized, because one kind can have several causes. */
 async function examine(
   { plan, base, drawn, ask }: Suspect,
   found: readonly Difference[],
@@ -114,26 +114,20 @@ async function examine(
   const again = await ask(root);
   const differences = again.kind === 'different' ? again.differences : found;
   const kind = kindOf(differences);
-  const before = tally.findings.get(kind);
-  if (before !== undefined) {
-    before.count += 1;
-    return;
-  }
   const finding = {
     ...{ kind, count: 1, base: base.name, seed: plan.seed, differences },
     changes: left.map(({ change }) => change.name),
     smallest: root,
   };
-  tally.findings.set(kind, finding);
   const told = plan.isMinimised ? await smallestOf(finding, ask) : finding;
   const name = knownInput(told.smallest, told.differences);
-  if (name === undefined) {
-    tally.findings.set(kind, { ...told, count: finding.count });
+  const before = tally.findings.get(kind);
+  if (name !== undefined) count(tally.known, name);
+  else if (before !== undefined) before.count += 1;
+  else {
+    tally.findings.set(kind, told);
     plan.onFinding(told);
-    return;
   }
-  tally.findings.delete(kind);
-  tally.known.set(name, (tally.known.get(name) ?? 0) + finding.count);
 }
 
 async function smallestOf(finding: Finding, ask: Suspect['ask']): Promise<Finding> {

@@ -128,6 +128,28 @@ export function eventAgesOffer(
 }
 
 /**
+ * Learns of later events that have repeated a known timestamp, which happens with whole seconds after a clock was set
+ * back. The ages are compared with this member's own offer, so that a slow agreement makes no event younger.
+ */
+function adoptRepeatedEvents(
+  state: ControllerState,
+  offers: ReadonlyMap<NodeId, ViewOffer>,
+  now: Instant,
+): void {
+  const lowestAges = new Map<string, number>();
+  for (const [node, stampMs, ageMs] of [...offers.values()].flatMap(({ ages = [] }) => ages)) {
+    const key = `${node} ${stampMs}`;
+    if (stampMs % 1000 === 0) lowestAges.set(key, Math.min(ageMs, lowestAges.get(key) ?? ageMs));
+  }
+  for (const [node, stampMs, ageMs] of offers.get(state.config.self)?.ages ?? []) {
+    const at = timeOf(state, [node, stampMs]);
+    const lowestMs = lowestAges.get(`${node} ${stampMs}`);
+    if (at !== undefined && lowestMs !== undefined)
+      noteEvent(state, [node, stampMs], Math.min(now, at + ageMs - lowestMs));
+  }
+}
+
+/**
  * Learns the times of the events that this member has not witnessed. If no member reports an age, the timestamp is
  * compared with the clock of its own node.
  */
@@ -139,6 +161,7 @@ export function adoptEventAges(
   const adopt = (id: EventId, ageMs: number): void => {
     if (timeOf(state, id) === undefined) noteEvent(state, id, now - Math.max(0, ageMs));
   };
+  adoptRepeatedEvents(state, offers, now);
   const untilMs = unconfirmedUntilMs(state.store.root);
   for (const { ages = [], confirmation } of offers.values()) {
     for (const [node, stampMs, ageMs] of ages) adopt([node, stampMs], ageMs);

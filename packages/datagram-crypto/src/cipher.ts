@@ -64,31 +64,36 @@ function nonceOf(counter: number): Buffer {
   return nonce;
 }
 
-const TRIALS = 300;
-const TRIAL_BYTES = 1400;
+const ROUNDS = 20;
+const DATAGRAMS_PER_ROUND = 5;
+/** With small datagrams, the overhead of the calls would hide the difference between the ciphers. */
+const TRIAL_BYTES = 8000;
 /**
  * ChaCha20 is chosen only if it is clearly faster; otherwise measurement noise would cause identical hosts to choose
  * different ciphers.
  */
 const CLEARLY = 0.8;
 
-/** Returns AES-256-GCM, unless this host lacks AES instructions and ChaCha20 is faster. Takes about 5 ms. */
-export function fasterCipher(): CipherName {
-  const aes = trial('aes-256-gcm');
-  const chacha = trial('chacha20-poly1305');
-  return chacha < aes * CLEARLY ? 'chacha20-poly1305' : 'aes-256-gcm';
+/**
+ * Returns AES-256-GCM, unless this host lacks AES instructions and ChaCha20 is faster. The ciphers take turns, because
+ * the first calls of a thread are slow with either.
+ */
+export function fasterCipher(measureMs = measureRound): CipherName {
+  let aesMs = Infinity;
+  let chachaMs = Infinity;
+  for (let round = 0; round < ROUNDS; round += 1) {
+    aesMs = Math.min(aesMs, measureMs('aes-256-gcm'));
+    chachaMs = Math.min(chachaMs, measureMs('chacha20-poly1305'));
+  }
+  return chachaMs < aesMs * CLEARLY ? 'chacha20-poly1305' : 'aes-256-gcm';
 }
 
-/** Returns the time of the fastest of five rounds, in milliseconds. */
-function trial(cipher: CipherName): number {
+/** Returns the time to encrypt a few datagrams, in milliseconds. */
+function measureRound(cipher: CipherName): number {
   const key = createSecretKey(Buffer.alloc(32));
   const plain = Buffer.alloc(TRIAL_BYTES);
-  let best = Infinity;
-  for (let round = 0; round < 5; round += 1) {
-    const start = performance.now();
-    for (let counter = 1; counter <= TRIALS / 5; counter += 1)
-      encryptDatagram({ cipher, key, counter, additional: plain.subarray(0, 28) }, plain);
-    best = Math.min(best, performance.now() - start);
-  }
-  return best;
+  const start = performance.now();
+  for (let counter = 1; counter <= DATAGRAMS_PER_ROUND; counter += 1)
+    encryptDatagram({ cipher, key, counter, additional: plain.subarray(0, 28) }, plain);
+  return performance.now() - start;
 }

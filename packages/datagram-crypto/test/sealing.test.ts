@@ -186,7 +186,21 @@ void t.test('keys are derived per RFC 5869 and differ by incarnation, sender and
     { ...use, counter: 2 ** 32 },
   ].map((each) => datagramKey(master, each).export().toString('hex'));
   t.equal(new Set(keys).size, keys.length);
-  t.ok(['aes-256-gcm', 'chacha20-poly1305'].includes(fasterCipher()));
+  t.end();
+});
+
+void t.test('the choice of the cipher does not depend on warm-up', (t) => {
+  const choose = (aesMs: number, chachaMs: number) => {
+    let calls = 0;
+    return fasterCipher((cipher) => {
+      calls += 1;
+      return (cipher === 'aes-256-gcm' ? aesMs : chachaMs) + 40 / calls;
+    });
+  };
+  t.equal(choose(1, 1.2), 'aes-256-gcm', 'with AES instructions');
+  t.equal(choose(1, 0.9), 'aes-256-gcm', 'if the difference is small');
+  t.equal(choose(3, 1), 'chacha20-poly1305', 'without AES instructions');
+  t.ok(['aes-256-gcm', 'chacha20-poly1305'].includes(fasterCipher()), 'on this host');
   t.end();
 });
 

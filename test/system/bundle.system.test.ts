@@ -1,6 +1,14 @@
 /** Tests that the bundle is self-contained by running a one-node cluster from a directory without node_modules. */
 import { spawnSync } from 'node:child_process';
-import { accessSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  accessSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { DAEMON_MALLOC_TUNABLES, INSTALLED_PROGRAMS } from '@holdfast/base/installation';
@@ -106,6 +114,18 @@ void t.test('V8 can store the source text of the daemon at one byte per characte
     const wide = source.split('\n').filter((line) => /[\u0100-\uffff]/.test(line));
     t.same(wide, [], `${name} has no character outside Latin-1; use \\u in regular expressions`);
   }
+  t.end();
+});
+
+// An import evaluates the module's lazy WebSocket exports, which makes Node.js 24 load a second HTTP client.
+void t.test('no long-running program imports node:http', (t) => {
+  const lib = join(bundle, 'lib');
+  const importers = readdirSync(lib)
+    .filter((name) => name.endsWith('.js') && !name.startsWith('alert-'))
+    .filter((name) =>
+      /\b(from|import)[\s(]*"(node:)?http"/.test(readFileSync(join(lib, name), 'utf8')),
+    );
+  t.same(importers, [], 'use process.getBuiltinModule instead');
   t.end();
 });
 

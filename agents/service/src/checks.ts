@@ -106,8 +106,8 @@ function openPort({ host, port }: Target & { kind: 'tcp' }, signal: AbortSignal)
 const BODY_WAIT_MS = 200;
 
 /** The certificate is not verified: it rarely names the local address, and a restart would not renew it. */
-async function requestUrl(url: URL, signal: AbortSignal): Promise<string | undefined> {
-  const { get } = await (url.protocol === 'https:' ? import('node:https') : import('node:http'));
+function requestUrl(url: URL, signal: AbortSignal): Promise<string | undefined> {
+  const { get } = process.getBuiltinModule(url.protocol === 'https:' ? 'node:https' : 'node:http');
   const options = {
     signal,
     agent: false,

@@ -195,7 +195,7 @@ async function exchange(
   connection: DeviceConnection,
   { path, headers: ownHeaders, body, responseMs, keepsAlive }: HttpRequest,
 ): Promise<Exchange> {
-  const { request: sendRequest } = await import('node:http');
+  const { request: sendRequest } = process.getBuiltinModule('node:http');
   const { socket, settings } = connection;
   if (!socket.writable) return fail({ kind: 'unreachable', text: 'the connection was closed' });
   const sentAt = monotonicNow();

@@ -45,7 +45,7 @@ export async function runClientCheck(target: string, timeoutMs: number): Promise
 }
 
 async function request(url: URL, signal: AbortSignal): Promise<string | null> {
-  const { get } = await (url.protocol === 'https:' ? import('node:https') : import('node:http'));
+  const { get } = process.getBuiltinModule(url.protocol === 'https:' ? 'node:https' : 'node:http');
   const response = await new Promise<IncomingMessage>((resolve, reject) => {
     get(url, { signal, agent: false }, resolve).on('error', reject);
   });

@@ -1,7 +1,7 @@
 /** The sockets of a device module: HTTP, lines over TCP, or UDP datagrams. */
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
-import * as http from 'node:http';
+import type * as http from 'node:http';
 import { createServer, type Server, type Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
@@ -33,7 +33,7 @@ export function serveDeviceModule(
   if (service.device.datagram !== undefined) return serveDatagrams(service);
   const server =
     service.device.line === undefined
-      ? http.createServer((request, response) => {
+      ? process.getBuiltinModule('node:http').createServer((request, response) => {
           serveHttp(service, request, response).catch(() => response.destroy());
         })
       : createServer({ allowHalfOpen: true }, (socket) => {

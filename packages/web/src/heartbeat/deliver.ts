@@ -1,6 +1,4 @@
 /** Sends the request of one heartbeat. */
-import { request as httpRequest } from 'node:http';
-import { request as httpsRequest } from 'node:https';
 import { errorMessage } from '@holdfast/base';
 import type { HeartbeatRequest } from './message.ts';
 
@@ -18,8 +16,9 @@ export function deliverHeartbeat(
   let timer: NodeJS.Timeout | undefined;
   return new Promise<string | undefined>((resolve, reject) => {
     const headers = { 'user-agent': 'holdfast', ...(body && { 'content-type': body.type }) };
-    const send = url.protocol === 'https:' ? httpsRequest : httpRequest;
-    const request = send(url, { method, headers, ca, signal, agent: false }, (response) => {
+    const client = process.getBuiltinModule(url.protocol === 'https:' ? 'node:https' : 'node:http');
+    const options = { method, headers, ca, signal, agent: false };
+    const request = client.request(url, options, (response) => {
       const { statusCode = 0 } = response;
       resolve(statusCode >= 200 && statusCode < 300 ? undefined : `HTTP ${statusCode}`);
       response.destroy();

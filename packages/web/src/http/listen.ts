@@ -1,6 +1,6 @@
 /** Opens an HTTP or HTTPS port with limits on connections, headers and time. */
 import { once } from 'node:events';
-import { createServer as createHttpServer, type RequestListener } from 'node:http';
+import type { RequestListener } from 'node:http';
 import { createServer as createHttpsServer, Server as HttpsServer } from 'node:https';
 import type { AddressInfo, Socket } from 'node:net';
 import { errorMessage } from '@holdfast/base';
@@ -40,7 +40,7 @@ export async function listen(
   const minVersion = 'TLSv1.2';
   const server =
     tls === undefined
-      ? createHttpServer(options, onRequest)
+      ? process.getBuiltinModule('node:http').createServer(options, onRequest)
       : createHttpsServer(
           { ...options, ...tls, minVersion, handshakeTimeout: headersMsMax },
           onRequest,

@@ -8,11 +8,13 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { ProgramOptions } from '@holdfast/base/options';
 import { COUNT, runTool } from '@holdfast/harness/command.js';
+import { median } from '../runtime/targets.ts';
 import { benchCib, type BenchSize, CHAINS, STATES } from './input.ts';
-import { hasReference, measureEngine, measureReference } from './measure.ts';
-import { broken, exponents, isComparedSize, type Row } from './targets.ts';
+import { hasReference, type Measured, measureEngine, measureReference } from './measure.ts';
+import { broken, exponents, hasGrowthTarget, isComparedSize, type Row } from './targets.ts';
 
 const CHILD = fileURLToPath(new URL('child-main.js', import.meta.url));
+const GROWTH_TURNS = 3;
 const USAGE = `npm run bench -- scheduler [--check] [--quick] [--runs N] [--json]
 
   --check   exit with 1 if a target is missed
@@ -21,7 +23,7 @@ const USAGE = `npm run bench -- scheduler [--check] [--quick] [--runs N] [--json
   --json    print a JSON object as the last line
 
 The inputs "groups" and "clones" are chains in which each resource is colocated with the previous one.
-A full run takes about six minutes.
+A full run takes about ten minutes.
 `;
 const KINDS = { '--check': 'flag', '--quick': 'flag', '--runs': COUNT, '--json': 'flag' } as const;
 type BenchWords = ProgramOptions<keyof typeof KINDS>;
@@ -34,12 +36,37 @@ function shown(value: number | undefined, digits: number): string {
   return value === undefined ? '-' : value.toFixed(digits);
 }
 
-function measure(directory: string, size: BenchSize, least: number, isCompared: boolean): Row {
-  const file = join(directory, 'cib.xml');
-  writeFileSync(file, benchCib(size));
-  const engine = measureEngine(CHILD, file, least);
-  const reference = isCompared && isComparedSize(size) ? measureReference(file) : undefined;
-  return { ...size, engine, reference };
+/**
+ * Measures inputs that differ only in size. The sizes take turns, because a change in the speed of the host would
+ * otherwise look like growth. Pacemaker runs afterward, since it can take minutes.
+ */
+function measureSeries(
+  directory: string,
+  series: readonly BenchSize[],
+  least: number,
+  isCompared: boolean,
+): readonly Row[] {
+  const inputs = series.map((size) => {
+    const file = join(directory, `${size.n}.xml`);
+    writeFileSync(file, benchCib(size));
+    const turns: Measured[] = [];
+    return { size, file, turns };
+  });
+  const turnCount = series.some(hasGrowthTarget) ? GROWTH_TURNS : 1;
+  for (let turn = 0; turn < turnCount; turn += 1)
+    for (const { file, turns } of inputs) turns.push(measureEngine(CHILD, file, least));
+  return inputs.map(({ size, file, turns }) => {
+    const medianOf = (name: keyof Measured): number => median(turns.map((each) => each[name]));
+    const engine = {
+      wallMs: medianOf('wallMs'),
+      cpuMs: medianOf('cpuMs'),
+      peakMb: medianOf('peakMb'),
+    };
+    const reference = isCompared && isComparedSize(size) ? measureReference(file) : undefined;
+    const row = { ...size, engine, reference };
+    print(row);
+    return row;
+  });
 }
 
 function print({ n, nodes, state, engine, reference }: Row): void {
@@ -64,20 +91,17 @@ function print({ n, nodes, state, engine, reference }: Row): void {
  */
 const HISTORIES_MAX = 40_000;
 
-/**
- * Returns the inputs to measure. All sizes in a series are measured consecutively so that host conditions are nearly
- * the same for each.
- */
-function sizes(isQuick: boolean): readonly BenchSize[] {
+function allSeries(isQuick: boolean): readonly (readonly BenchSize[])[] {
   const nodeCounts = isQuick ? [8] : [2, 8, 32];
   const growing = nodeCounts.flatMap((nodes) =>
-    STATES.flatMap((state) =>
+    STATES.map((state) =>
       [10, 100, 1000, 5000]
         .filter((n) => n * nodes <= HISTORIES_MAX)
         .map((n) => ({ n, nodes, state })),
     ),
   );
-  return [...CHAINS.filter(({ nodes }) => nodeCounts.includes(nodes) || !isQuick), ...growing];
+  const chains = CHAINS.filter(({ nodes }) => nodeCounts.includes(nodes) || !isQuick);
+  return [...chains.map((size) => [size]), ...growing];
 }
 
 function measureAll(words: BenchWords): readonly Row[] {
@@ -89,11 +113,9 @@ function measureAll(words: BenchWords): readonly Row[] {
   );
   const directory = mkdtempSync(join(tmpdir(), 'holdfast-bench-'));
   try {
-    return sizes(words.has('--quick')).map((size) => {
-      const row = measure(directory, size, words.number('--runs') ?? 3, isCompared);
-      print(row);
-      return row;
-    });
+    return allSeries(words.has('--quick')).flatMap((series) =>
+      measureSeries(directory, series, words.number('--runs') ?? 3, isCompared),
+    );
   } finally {
     rmSync(directory, { recursive: true });
   }

@@ -42,6 +42,10 @@ const SMALL = 10;
 /** Node count at which the scaling target and the small-cluster target are checked. */
 const NODES = 8;
 
+export function hasGrowthTarget({ nodes }: Pick<BenchSize, 'nodes'>): boolean {
+  return nodes === NODES;
+}
+
 /** Returns the least-squares slope of log(CPU) against log(resources), for 100 resources or more. */
 export function exponents(rows: readonly Row[]): readonly Growth[] {
   const kinds = new Map<string, Row[]>();
@@ -88,7 +92,7 @@ export function broken(rows: readonly Row[]): readonly string[] {
     }
   }
   for (const { nodes, state, exponent } of exponents(rows)) {
-    if (nodes !== NODES || exponent <= EXPONENT_MAX) continue;
+    if (!hasGrowthTarget({ nodes }) || exponent <= EXPONENT_MAX) continue;
     misses.push(
       `${nodes} nodes, ${state}: grows with exponent ${exponent.toFixed(2)} (target: ${EXPONENT_MAX})`,
     );

@@ -22,6 +22,8 @@ ln -s "/usr/lib/postgresql/$version/lib/"* "$(mkdir -p "$bin/../lib" && echo "$b
 [ "$layout" != suse ] || ln -s "$bin"/* /usr/bin
 printf 'ID=test\nID_LIKE="%s"\n' "$like" >/etc/os-release
 install -d -m 700 -o postgres -g postgres /var/lib/pgsql "${data%/*}" "$data"
+# The installation of the package ran su, and the user's systemd instance outlives that login by 10 s.
+systemctl stop "user@$(id -u postgres).service"
 usermod --home /var/lib/pgsql postgres
 
 setting=Environment=PGDATA=$data/

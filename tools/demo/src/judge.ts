@@ -31,15 +31,21 @@ export function demoInstancesInJournal(
   journal: readonly DemoServiceJournalEntry[],
   proofs: readonly DemoInstanceEndProof[],
 ): ServiceInstance[] {
-  const lives = new Map<string, DemoServiceJournalEntry[]>();
+  const lives: DemoServiceJournalEntry[][] = [];
+  const latest = new Map<string, DemoServiceJournalEntry[]>();
   for (const entry of journal) {
     if (entry.kind === 'refused') continue;
     const key = `${entry.node} ${entry.pid}`;
-    const life = lives.get(key);
-    if (life === undefined) lives.set(key, [entry]);
-    else life.push(entry);
+    let life = latest.get(key);
+    // The kernel reuses PIDs, so every `start` entry begins a new instance.
+    if (life === undefined || entry.kind === 'start') {
+      life = [];
+      lives.push(life);
+      latest.set(key, life);
+    }
+    life.push(entry);
   }
-  return [...lives.values()]
+  return lives
     .map((life) => instanceOf(life, proofs))
     .filter((instance) => instance !== undefined)
     .sort((a, b) => a.startedAt - b.startedAt);

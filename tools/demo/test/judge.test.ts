@@ -84,6 +84,24 @@ void t.test('two instances overlap unless the first is confirmed to have ended',
       overlaps: [],
     },
     {
+      why: 'a PID is reused after a stop',
+      journal: ['haone 1 start@0 stop@50', 'hatwo 2 start@60 stop@90', 'haone 1 start@100'],
+      proofs: [],
+      overlaps: [],
+    },
+    {
+      why: 'a PID is reused after a power cut',
+      journal: ['haone 1 start@0 beat@25', 'hatwo 2 start@60 stop@90', 'haone 1 start@100'],
+      proofs: [off('haone', 40)],
+      overlaps: [],
+    },
+    {
+      why: 'an instance with a reused PID starts too early',
+      journal: ['haone 1 start@0 stop@50', 'hatwo 2 start@60 stop@90', 'haone 1 start@80'],
+      proofs: [],
+      overlaps: ['haone over hatwo by 10'],
+    },
+    {
       why: 'three at once are three pairs',
       journal: [
         'haone 1 start@0 stop@100',

@@ -2,6 +2,7 @@
 import { fail, ok, type Result } from '@holdfast/base';
 import {
   changedCibParts,
+  type Cib,
   cibConfigurationElement,
   formatCibVersion,
   formatXml,
@@ -14,6 +15,7 @@ import { cibFileOf, readToolCib } from './source.ts';
 import { CRM_EXIT, toolExitCodeOfFault } from '../exit-codes.ts';
 import { toolFailure } from '../tool.ts';
 import { warnAboutRecords } from './data-records.ts';
+import { sendChange } from './interrupted-change.ts';
 
 /** Maximum number of attempts if a change conflicts with a concurrent update. */
 const ATTEMPTS = 10;
@@ -38,13 +40,18 @@ export function* changeToolCib<Value>(
     if (!made.ok) return made;
     const [after, value] = made.value;
     if (after === before) return ok(value);
-    const fault = yield* storeCib(call, { before, after });
+    const fault = yield* storeCib(call, { before, after, cib: read.value.cib });
     if (fault === undefined) return ok(value);
     if (fault.code !== CRM_EXIT.old || attempt >= ATTEMPTS) return fail(fault);
   }
 }
 
-type CibVersions = { readonly before: XmlElement; readonly after: XmlElement };
+type CibVersions = {
+  readonly before: XmlElement;
+  readonly after: XmlElement;
+  /** The cluster from which `before` was read. Without it, an interrupted change is not repeated. */
+  readonly cib?: Cib;
+};
 
 /**
  * Sends only the changed parts, so that other clients can change other parts concurrently. Returns an error if another
@@ -52,7 +59,7 @@ type CibVersions = { readonly before: XmlElement; readonly after: XmlElement };
  */
 export function* storeCib(
   call: ToolCall,
-  { before, after }: CibVersions,
+  { before, after, cib }: CibVersions,
 ): ToolSteps<ToolResult | undefined> {
   const file = cibFileOf(call);
   if (file !== undefined) return yield* save(call, file, after);
@@ -60,11 +67,15 @@ export function* storeCib(
     before: cibConfigurationElement(before),
     after: cibConfigurationElement(after),
   });
-  const answer = yield* ask('cib.change', {
+  const params = {
     before: formatXml(parts.before),
     after: formatXml(parts.after),
     ...changeNote(call),
-  });
+  };
+  const send = (): ToolSteps<Result<Receipt, RpcFault>> => ask('cib.change', params);
+  const answer = yield* cib === undefined
+    ? send()
+    : sendChange(call, { cib, before, after, isForOneVersion: false, send });
   return failureOf(call, answer);
 }
 
@@ -74,19 +85,20 @@ export function* storeCib(
  */
 export function* replaceCib(
   call: ToolCall,
-  { cib }: ToolCib,
+  { cib, root: before }: ToolCib,
   root: XmlElement,
   schema?: string,
 ): ToolSteps<ToolResult | undefined> {
   const file = cibFileOf(call);
   if (file !== undefined) return yield* save(call, file, root);
-  const base = formatCibVersion(cib.version);
-  const answer = yield* ask('cib.replace', {
-    base,
+  const params = {
+    base: formatCibVersion(cib.version),
     xml: formatXml(root),
     ...(schema === undefined ? {} : { schema }),
     ...changeNote(call),
-  });
+  };
+  const send = (): ToolSteps<Result<Receipt, RpcFault>> => ask('cib.replace', params);
+  const answer = yield* sendChange(call, { cib, before, after: root, isForOneVersion: true, send });
   return failureOf(call, answer);
 }
 

@@ -43,7 +43,7 @@ export function* runCibadminOperation(
     const { cib: after, warnings } = withCurrentRecords(call, operation, change);
     const fault = isForOneVersion(operation)
       ? yield* replaceCib(call, read.value, after)
-      : yield* storeCib(call, { before: root, after });
+      : yield* storeCib(call, { before: root, after, cib: read.value.cib });
     if (fault === undefined) {
       warnAboutRecords(call, warnings);
       return toolSuccess('');

@@ -1,7 +1,6 @@
 import t from 'tap';
 import {
   formatPostgresRole,
-  nodeStateOf,
   parsePostgresRole,
   publishPostgresLags,
 } from '#src/election/cluster.js';
@@ -20,21 +19,6 @@ void t.test('a published role survives a round trip through format and parse', (
     t.same(parsePostgresRole(text), role);
   }
   t.equal(parsePostgresRole('somebody else wrote this'), undefined);
-  t.end();
-});
-
-void t.test('an absent node counts as down only when that is confirmed', (t) => {
-  const rows = [
-    [{ in_ccm: 'true', crmd: 'online', join: 'member', expected: 'member' }, 'member'],
-    [{ in_ccm: '1701000000', crmd: '1701000000', expected: 'member' }, 'member'],
-    [{ in_ccm: 'false', crmd: 'offline', join: 'down', expected: 'member' }, 'unclean'],
-    [{ in_ccm: '0', crmd: '0', expected: 'member' }, 'unclean'],
-    [{ in_ccm: 'false', crmd: 'offline', join: 'down', expected: 'down' }, 'down'],
-    [{ in_ccm: 'true', crmd: 'offline', expected: 'member' }, 'unclean'],
-    [{}, 'unclean'],
-  ] as const;
-  for (const [state, expected] of rows)
-    t.equal(nodeStateOf(state), expected, JSON.stringify(state));
   t.end();
 });
 

@@ -1,12 +1,12 @@
 /** The state of the cluster: its nodes, the record, and what each instance publishes. */
-import { errorMessage, isFencingEnabled } from '@holdfast/agent';
+import { errorMessage, readNodeStates } from '@holdfast/agent';
 import {
   type PostgresNodeState,
   type PostgresRole,
   postgresRoleAttribute,
   type PostgresView,
 } from './election.ts';
-import { parseXmlAttributes, queryCib, readPostgresRecord } from './record.ts';
+import { cibQueryOptions, readPostgresRecord } from './record.ts';
 import { formatPostgresReport, parsePostgresReport, type PostgresReport } from './report.ts';
 import { formatWalLocation, parseWalLocation } from '../replication/wal.ts';
 import type { PostgresWorld } from '../world.ts';
@@ -128,27 +128,8 @@ export function parsePostgresRole(text: string): PostgresRole | undefined {
   return { kind, position };
 }
 
-export async function readPostgresNodes(
+export function readPostgresNodes(
   world: PostgresWorld,
 ): Promise<ReadonlyMap<string, PostgresNodeState>> {
-  const xml = await queryCib(world, ['--no-children', '--xpath', '//node_state']);
-  const nodes = new Map<string, PostgresNodeState>();
-  for (const [, words = ''] of xml.matchAll(/<node_state\b([^>]*)/g)) {
-    const attributes = parseXmlAttributes(words);
-    nodes.set(attributes['uname'] ?? '', nodeStateOf(attributes));
-  }
-  if (![...nodes.values()].includes('unclean') || (await isFencingEnabled(world))) return nodes;
-  // Without fencing the cluster assumes that an absent node is off, and so must the agent.
-  return new Map([...nodes].map(([name, state]) => [name, state === 'unclean' ? 'down' : state]));
-}
-
-/**
- * Derives a node's state from its `node_state` attributes. Newer versions store the time at which the node joined;
- * older versions store `true`.
- */
-export function nodeStateOf(state: Readonly<Record<string, string>>): PostgresNodeState {
-  const isThere = (value = 'false'): boolean => value !== 'false' && value !== '0';
-  const { in_ccm: inCluster, crmd, expected } = state;
-  if (isThere(inCluster) && crmd !== 'offline' && isThere(crmd)) return 'member';
-  return !isThere(inCluster) && expected === 'down' ? 'down' : 'unclean';
+  return readNodeStates(world, cibQueryOptions(world));
 }

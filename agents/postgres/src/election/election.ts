@@ -1,4 +1,5 @@
 /** Determines which nodes are eligible for promotion, and which of them has the best data. */
+import type { NodeState } from '@holdfast/agent';
 import type { PostgresReport } from './report.ts';
 import { isNewerWalPosition, type WalPosition } from '../replication/wal.ts';
 
@@ -31,8 +32,7 @@ export function postgresRoleAttribute({ resource }: { readonly resource: string 
   return `postgres-${resource}`;
 }
 
-/** An `unclean` node is absent and not confirmed off, so it could still be promoted. */
-export type PostgresNodeState = 'member' | 'down' | 'unclean';
+export type PostgresNodeState = NodeState;
 
 /** The cluster as one operation sees it. */
 export type PostgresView = {

@@ -6,7 +6,7 @@
  * allowed to be the primary in that version. A delayed write from a former primary therefore cannot mark its successor
  * as outdated.
  */
-import { describeFailedCommand } from '@holdfast/agent';
+import { describeFailedCommand, type RunOptions } from '@holdfast/agent';
 import {
   isPromotablePostgresNode,
   type PostgresDataState,
@@ -199,17 +199,17 @@ function parseNodes(xml: string): readonly CibNode[] {
 }
 
 /** A monitor turns a slow query into a warning. Any other action would fail, so it waits until its own timeout. */
-export async function queryCib(
-  { run, isMonitor }: PostgresWorld,
-  words: readonly string[],
-): Promise<string> {
-  const options = isMonitor === true ? { timeoutMs: CIB_TIMEOUT_MS } : {};
-  const ran = await run(['cibadmin', '--query', ...words], options);
+export function cibQueryOptions({ isMonitor }: PostgresWorld): RunOptions {
+  return isMonitor === true ? { timeoutMs: CIB_TIMEOUT_MS } : {};
+}
+
+async function queryCib(world: PostgresWorld, words: readonly string[]): Promise<string> {
+  const ran = await world.run(['cibadmin', '--query', ...words], cibQueryOptions(world));
   if (ran.code !== 0) throw new Error(`cannot query the cluster: ${describeFailedCommand(ran)}`);
   return ran.stdout;
 }
 
-export function parseXmlAttributes(words: string): XmlAttributes {
+function parseXmlAttributes(words: string): XmlAttributes {
   const pairs = [...words.matchAll(/([\w-]+)="([^"]*)"/g)];
   return Object.fromEntries(pairs.map(([, name = '', value = '']) => [name, value]));
 }

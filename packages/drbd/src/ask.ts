@@ -6,7 +6,7 @@ import type { DrbdCopy } from './copies.ts';
 import { type DrbdGenerations, parseGenerations } from './generations.ts';
 import { parseProcDrbd } from './proc-status.ts';
 import { parseDrbdSetupStatus } from './setup-status.ts';
-import type { DrbdStatus } from './status.ts';
+import { DRBD_SUSPENSION_CAUSES, type DrbdStatus, type DrbdSuspension } from './status.ts';
 
 export type DrbdCommandEnd = {
   /** The exit code, or undefined if the command could not be started or was killed. */
@@ -78,7 +78,19 @@ export async function readDrbdStatus(
     return isAbsent ? ok(undefined) : fail(describeDrbdFailure(['cat', PROC], proc));
   }
   if (!/^version: 8\./m.test(proc.stdout)) return fail(describeDrbdFailure(command, told));
-  return readProcStatus(host, resource, proc.stdout);
+  const status = await readProcStatus(host, resource, proc.stdout);
+  if (!status.ok || status.value?.suspended === undefined) return status;
+  return ok({ ...status.value, suspended: await readSuspensionCause(host, resource) });
+}
+
+/** /proc/drbd shows only that I/O is suspended. */
+async function readSuspensionCause(
+  host: DrbdHost,
+  { name }: DrbdResource,
+): Promise<DrbdSuspension> {
+  const { stdout } = await host.run(['drbdsetup', 'status', name]);
+  const causes = / suspended:(\S+)/.exec(stdout)?.[1]?.split(',') ?? [];
+  return DRBD_SUSPENSION_CAUSES.find((each) => causes.includes(each)) ?? 'unknown';
 }
 
 /**

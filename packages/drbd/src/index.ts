@@ -30,5 +30,5 @@ export {
 } from './copies.ts';
 export { compareGenerations, type DrbdGenerations, parseGenerations } from './generations.ts';
 export { type DrbdTrust, scoreDrbdPromotion } from './promotion.ts';
-export { type DrbdStatus, isDrbdConnected } from './status.ts';
+export { type DrbdStatus, isDrbdAwaitingFence, isDrbdConnected, isDrbdInSync } from './status.ts';
 export { readDrbdVolumeFacts } from './volume-facts.ts';

@@ -1,6 +1,12 @@
 /** Parses a resource's status from DRBD 9's `drbdsetup status --json`. */
 import type { DrbdResource } from './conf.ts';
-import { type PeerStatus, type DrbdStatus, type DrbdSuspension, readConnection } from './status.ts';
+import {
+  DRBD_SUSPENSION_CAUSES,
+  type PeerStatus,
+  type DrbdStatus,
+  type DrbdSuspension,
+  readConnection,
+} from './status.ts';
 
 /** The JSON output. Missing fields default to the most restrictive value. */
 type Told = {
@@ -14,6 +20,7 @@ type Told = {
   readonly 'force-io-failures'?: boolean;
   readonly devices?: readonly {
     readonly volume?: number;
+    readonly minor?: number;
     readonly 'disk-state'?: string;
     readonly client?: boolean;
     readonly quorum?: boolean;
@@ -62,18 +69,20 @@ export function parseDrbdSetupStatus(
     role,
     ...(devices.some(({ quorum }) => quorum === false) ? { lacksQuorum: true } : {}),
     ...(suspended === undefined ? {} : { suspended }),
-    volumes: devices.map(({ volume = 0, 'disk-state': disk = 'DUnknown', client = false }) => ({
-      ...{ volume, disk },
-      isClient: client,
-    })),
+    volumes: devices.map(
+      ({ volume = 0, minor, 'disk-state': disk = 'DUnknown', client = false }) => ({
+        ...{ volume, disk },
+        ...(minor !== undefined && { minor }),
+        isClient: client,
+      }),
+    ),
     peers: peers.length < expected ? [...peers, MISSING] : peers,
   };
 }
 
 function readSuspension(told: Told): DrbdSuspension | undefined {
   if (told['force-io-failures'] === true) return 'io-failures';
-  const causes = ['quorum', 'no-data', 'fencing', 'user'] as const;
-  const cause = causes.find((each) => told[`suspended-${each}`] === true);
+  const cause = DRBD_SUSPENSION_CAUSES.find((each) => told[`suspended-${each}`] === true);
   return cause ?? (told.suspended === true ? 'unknown' : undefined);
 }
 

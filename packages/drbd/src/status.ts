@@ -29,13 +29,16 @@ export type PeerStatus = {
 
 export type DrbdSuspension = 'quorum' | 'no-data' | 'io-failures' | 'fencing' | 'user' | 'unknown';
 
+/** If several causes apply, the first one is reported. `fencing` is last, so that it always is the only cause. */
+export const DRBD_SUSPENSION_CAUSES = ['quorum', 'no-data', 'user', 'fencing'] as const;
+
 export type DrbdStatus = {
   readonly role: string;
   readonly volumes: readonly VolumeStatus[];
   readonly peers: readonly PeerStatus[];
   /** Present if DRBD 9 has lost quorum. */
   readonly lacksQuorum?: true;
-  /** Present if I/O is suspended or is being forced to fail. DRBD 8.4 does not report the cause. */
+  /** Present if I/O is suspended or is being forced to fail. */
   readonly suspended?: DrbdSuspension;
 };
 
@@ -59,4 +62,17 @@ export function readConnection(word: string): DrbdConnection {
 
 export function isDrbdConnected({ peers }: DrbdStatus): boolean {
   return peers.every(({ connection }) => connection === 'Connected');
+}
+
+/** Returns true if every copy is connected and up to date. */
+export function isDrbdInSync(status: DrbdStatus): boolean {
+  const disks = [status, ...status.peers].flatMap(({ volumes }) => volumes.map(({ disk }) => disk));
+  return isDrbdConnected(status) && disks.every((disk) => disk === 'UpToDate');
+}
+
+/** Returns true if a primary with current data has suspended I/O only because its peer has not been fenced. */
+export function isDrbdAwaitingFence(status: DrbdStatus): boolean {
+  const { role, suspended, volumes } = status;
+  const isCurrent = volumes.length > 0 && volumes.every(({ disk }) => disk === 'UpToDate');
+  return role === 'Primary' && suspended === 'fencing' && isCurrent && !isDrbdConnected(status);
 }

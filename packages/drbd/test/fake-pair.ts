@@ -20,6 +20,8 @@ type Node = {
   unsyncedKib: number;
   /** True if a process has the device open. */
   isBusy: boolean;
+  /** The causes for which I/O is suspended. */
+  suspended: readonly ('user' | 'fencing')[];
 };
 
 export type FakeDrbdPairOptions = {
@@ -29,6 +31,7 @@ export type FakeDrbdPairOptions = {
 };
 
 const FIRST_GENERATION = 0x1000;
+const NO_MINOR = "Cannot determine minor device number of device 'r0'\n";
 const SIZE_KIB = 65_496;
 const KERNEL_CONFIGURATION = `resource r0 {
     _this_host {
@@ -186,14 +189,19 @@ export class FakeDrbdPair {
   #setup(node: Node, words: readonly string[]): DrbdCommandEnd {
     const [command = '', name = ''] = words;
     if (command === 'down' || command === 'secondary') {
-      if (command === 'secondary' && name === 'r0' && this.#version === 8) {
-        const stderr = "Cannot determine minor device number of device 'r0'\n";
-        return { code: 20, stdout: '', stderr };
-      }
+      if (command === 'secondary' && name === 'r0' && this.#version === 8)
+        return { code: 20, stdout: '', stderr: NO_MINOR };
       if ((name !== 'r0' && name !== '0') || !node.isUp) return said('');
       this.commands.push(`${node.name}: drbdsetup ${words.join(' ')}`);
       return this.#change(node, command, []);
     }
+    if (command === 'resume-io') {
+      if (name !== '0') return { code: 20, stdout: '', stderr: NO_MINOR };
+      node.suspended = [];
+      return said('');
+    }
+    if (command === 'status' && name === 'r0')
+      return said(`r0 role:${node.role} suspended:${node.suspended.join() || 'no'}\n`);
     if (command === 'show') return said(node.isUp && name === 'r0' ? KERNEL_CONFIGURATION : '');
     if (!name.startsWith('-'))
       return { code: 10, stdout: '', stderr: `${name}: No such resource\n` };
@@ -210,7 +218,7 @@ export class FakeDrbdPair {
     const { role, disk, unsyncedKib } = node;
     const connection = node.link === 'Connecting' ? 'WFConnection' : node.link;
     const peer = this.#seenPeer(node);
-    return `${head} 0: cs:${connection} ro:${role}/${peer.role} ds:${disk}/${peer.disk} C r-----
+    return `${head} 0: cs:${connection} ro:${role}/${peer.role} ds:${disk}/${peer.disk} C ${node.suspended.length > 0 ? 's' : 'r'}-----
     ns:0 nr:0 dw:40 dr:2545 al:2 bm:0 lo:0 pe:0 ua:0 ap:0 ep:1 wo:f oos:${unsyncedKib}
 `;
   }
@@ -218,7 +226,9 @@ export class FakeDrbdPair {
   #json(node: Node): string {
     const peer = this.#seenPeer(node);
     return `${JSON.stringify({
-      ...{ name: 'r0', 'node-id': 0, role: node.role, suspended: false, 'write-ordering': 'flush' },
+      ...{ name: 'r0', 'node-id': 0, role: node.role, 'write-ordering': 'flush' },
+      suspended: node.suspended.length > 0,
+      ...Object.fromEntries(node.suspended.map((cause) => [`suspended-${cause}`, true])),
       devices: [
         {
           ...{ volume: 0, minor: 0, 'disk-state': node.disk, client: false, quorum: true },
@@ -292,6 +302,7 @@ function newNode(name: string): Node {
     writes: [],
     unsyncedKib: 0,
     isBusy: false,
+    suspended: [],
   };
 }
 

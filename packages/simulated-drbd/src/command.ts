@@ -2,9 +2,9 @@
 
 export const DRBDADM_COMMANDS = [
   ...['dump', 'get-gi', 'role', 'cstate', 'dstate', 'create-md', 'up', 'adjust', 'down'],
-  ...['primary', 'secondary', 'connect', 'disconnect', 'outdate'],
+  ...['primary', 'secondary', 'connect', 'disconnect', 'outdate', 'resume-io'],
 ] as const;
-export const DRBDSETUP_COMMANDS = ['status', 'show', 'secondary', 'down'] as const;
+export const DRBDSETUP_COMMANDS = ['status', 'show', 'secondary', 'down', 'resume-io'] as const;
 
 export type Command = {
   readonly kind: (typeof DRBDADM_COMMANDS)[number] | (typeof DRBDSETUP_COMMANDS)[number];

@@ -1,5 +1,6 @@
 /** Runs administrative commands. Queries are answered at once, and all other commands run one at a time. */
 import type { Command } from './command.ts';
+import { resumeIo } from './fencing.ts';
 import { parseCommand } from './parse-command.ts';
 import { adjust, connect, createMetadata, disconnect, down, outdate, up } from './resource.ts';
 import { failure, noMetadata, notUp, success } from './results.ts';
@@ -102,6 +103,9 @@ function execute(step: Step, pending: PendingCommand): CommandResult | undefined
       return disconnect(step, pending);
     case 'outdate':
       return outdate(step);
+    case 'resume-io':
+      resumeIo(state);
+      return success();
   }
 }
 
@@ -114,5 +118,6 @@ function formatStatus(state: DrbdState): string {
     state.session === undefined
       ? `connection:${state.connection === 'StandAlone' ? 'StandAlone' : 'Connecting'}`
       : `role:${state.peerRole}\n    replication:${state.connection === 'Connected' ? 'Established' : state.connection} peer-disk:${state.peerDisk}`;
-  return `${state.config.resource} role:${state.role}\n  disk:${state.disk}\n  peer ${peer}\n`;
+  const suspended = state.isSuspended ? ' suspended:fencing' : '';
+  return `${state.config.resource} role:${state.role}${suspended}\n  disk:${state.disk}\n  peer ${peer}\n`;
 }

@@ -45,6 +45,12 @@ export function onFencePeerExited(step: Step, id: number, code: number): void {
   state.isSuspended = false;
 }
 
+/** Resumes I/O without the handler. The state of the peer's disk remains unknown. */
+export function resumeIo(state: DrbdState): void {
+  if (state.isSuspended) divergeFromPeer(state);
+  state.isSuspended = false;
+}
+
 function isPeerExcluded({ disk }: DrbdState, code: number): boolean {
   // An unreachable peer may have newer data than a disk that is merely consistent.
   if (code === FENCE_PEER_EXIT.unreachable) return disk === 'UpToDate';

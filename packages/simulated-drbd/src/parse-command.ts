@@ -42,7 +42,7 @@ function checkTarget(
       : unknownResource(target);
   // Stopping a resource that does not exist succeeds.
   if (kind === 'down' && target !== resource && target !== 'all') return success();
-  if (kind !== 'secondary')
+  if (kind !== 'secondary' && kind !== 'resume-io')
     return [resource, 'all'].includes(target)
       ? undefined
       : failure(10, `${target}: No such resource`);

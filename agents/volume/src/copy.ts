@@ -13,6 +13,7 @@ import type { DrbdResource, DrbdStatus } from '@holdfast/drbd';
 import { assessCopy } from './assessment.ts';
 import { findRenamedResource, rememberDevice } from './device-identity.ts';
 import { forgetDivergence } from './divergence.ts';
+import { completeHandlers } from './failed-handlers.ts';
 import { noteAloneTime, readCopyStatus, runDrbdadm, runDrbdsetup } from './drbdadm.ts';
 import type { VolumeContext } from './parameters.ts';
 import { releaseCopy } from './role.ts';
@@ -53,8 +54,8 @@ export async function monitorCopy(
   context: VolumeContext,
   resource: DrbdResource,
 ): Promise<Outcome> {
-  const status = await readSettledStatus(context, resource);
-  if (status === undefined) {
+  const found = await readSettledStatus(context, resource);
+  if (found === undefined) {
     const renamed = await findRenamedResource(context, resource);
     return renamed === undefined
       ? notRunning()
@@ -63,8 +64,11 @@ export async function monitorCopy(
         );
   }
   await rememberDevice(context, resource);
-  await noteAloneTime(context, resource, status);
-  const warnings = await rate(context, resource, status);
+  await noteAloneTime(context, resource, found);
+  const { status, warnings: ofHandlers } = context.isProbe
+    ? { status: found, warnings: [] }
+    : await completeHandlers(context, resource, found, { isMonitor: true });
+  const warnings = [...ofHandlers, ...(await rate(context, resource, status))];
   // A primary that has lost its disk keeps using the peer's disk until the peer is promoted.
   if (status.role === 'Primary') return withWarnings(promoted, warnings);
   const lost = describeLostDisk(status);
@@ -72,8 +76,11 @@ export async function monitorCopy(
 }
 
 export async function rateCopy(context: VolumeContext, resource: DrbdResource): Promise<Outcome> {
-  const status = await readSettledStatus(context, resource);
-  if (status !== undefined) await rate(context, resource, status);
+  const found = await readSettledStatus(context, resource);
+  if (found === undefined) return success;
+  // The notification that a fenced peer has stopped arrives sooner than the next monitor.
+  const { status } = await completeHandlers(context, resource, found, { isMonitor: false });
+  await rate(context, resource, status);
   return success;
 }
 

@@ -48,7 +48,7 @@ export async function runDrbdadm(
  */
 export async function runDrbdsetup(
   context: VolumeContext,
-  command: 'secondary' | 'down',
+  command: 'secondary' | 'down' | 'resume-io',
   { name }: DrbdResource,
   { volumes }: DrbdStatus,
 ): Promise<string | undefined> {
@@ -59,7 +59,7 @@ export async function runDrbdsetup(
   };
   const failure = await run(name);
   if (failure?.includes('minor device number') !== true) return failure;
-  // DRBD 8.4 demotes devices, not resources.
+  // Some commands apply to devices, not to resources. In DRBD 8.4, that includes a demotion.
   for (const minor of volumes.flatMap((each) => each.minor ?? [])) {
     const ofDevice = await run(String(minor));
     if (ofDevice !== undefined) return ofDevice;

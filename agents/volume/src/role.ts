@@ -48,6 +48,8 @@ async function makePrimary(
   isVouchedFor: boolean,
 ): Promise<string | undefined> {
   await forgetDivergence(context);
+  // LINBIT's handler creates no constraint for a disk that is not UpToDate, even if the peer has been fenced. Without
+  // one, the peer could later be taken for current.
   if (isVouchedFor && resource.safety?.hasConstraintHandler === true)
     await addOwnConstraint(context);
   return runDrbdadm(context, isVouchedFor ? 'primary --force' : 'primary', resource);

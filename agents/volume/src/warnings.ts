@@ -9,7 +9,8 @@ const SUSPENSIONS: Readonly<Record<NonNullable<DrbdStatus['suspended']>, string>
   quorum: 'is suspended until DRBD has quorum again',
   'no-data': 'is suspended because no up-to-date copy is reachable',
   'io-failures': 'is failing because the device was forcibly demoted; close the device',
-  fencing: 'is suspended until the fence-peer handler succeeds; see the kernel log',
+  fencing:
+    'is suspended until the peer can no longer be promoted; see crm status and the kernel log',
   user: 'was suspended manually; resume it with drbdadm resume-io',
   unknown: 'is suspended; see the kernel log',
 };

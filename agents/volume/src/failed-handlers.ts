@@ -1,0 +1,109 @@
+/**
+ * Completes the work of DRBD's handlers. DRBD calls each of them only once. If the fence-peer handler fails, I/O stays
+ * suspended. If the unfence handler fails, its constraint prevents the next failover.
+ *
+ * Each step is also safe while the handler is still running.
+ */
+import { errorMessage, operationBudgetMs, readNodeStates, type Warning } from '@holdfast/agent';
+import {
+  type DrbdResource,
+  type DrbdStatus,
+  isDrbdAwaitingFence,
+  isDrbdInSync,
+} from '@holdfast/drbd';
+import {
+  addOwnConstraint,
+  awaitStoredConstraints,
+  createConstraint,
+  deleteConstraint,
+  mayHaveConstraints,
+  readConstraints,
+} from './constraint.ts';
+import { readCopyStatus, runDrbdsetup } from './drbdadm.ts';
+import type { VolumeContext } from './parameters.ts';
+
+type Completion = { readonly status: DrbdStatus; readonly warnings: readonly Warning[] };
+
+/** A change waits for as long as a dead peer counts as a member. The operation must not time out meanwhile. */
+const BUDGET_SHARE = 0.5;
+const LIMIT_MS_MAX = 60_000;
+
+/** Returns the status afterward. An error is only a warning, because demoting a suspended device would hang. */
+export async function completeHandlers(
+  context: VolumeContext,
+  resource: DrbdResource,
+  status: DrbdStatus,
+  { isMonitor }: { readonly isMonitor: boolean },
+): Promise<Completion> {
+  // With more copies, the constraint names several nodes.
+  if (resource.safety?.hasConstraintHandler !== true || resource.hosts.length !== 2)
+    return { status, warnings: [] };
+  const limited = withTimeLimit(context);
+  try {
+    if (isDrbdAwaitingFence(status))
+      return { status: (await resumeIo(limited, resource)) ?? status, warnings: [] };
+    if (isMonitor) await removeStaleConstraint(limited, resource, status);
+    return { status, warnings: [] };
+  } catch (cause) {
+    return { status, warnings: [{ code: 'recovery', message: errorMessage(cause) }] };
+  }
+}
+
+function withTimeLimit(context: VolumeContext): VolumeContext {
+  const limitMs = Math.min(LIMIT_MS_MAX, operationBudgetMs(context) * BUDGET_SHARE);
+  const end = context.monotonicNow() + limitMs;
+  const run: VolumeContext['run'] = (command) =>
+    context.run(command, { timeoutMs: Math.max(1, Math.ceil(end - context.monotonicNow())) });
+  return { ...context, run };
+}
+
+/** Resumes I/O once the peer cannot be promoted. Returns the new status, or undefined if that is not proven yet. */
+async function resumeIo(
+  context: VolumeContext,
+  resource: DrbdResource,
+): Promise<DrbdStatus | undefined> {
+  if (await hasUncleanNode(context)) return undefined;
+  await addOwnConstraint(context);
+  await awaitStoredConstraints(context);
+  // A node that is still a member has stored the change. If it has rejoined, its configuration may have replaced ours.
+  if (await hasUncleanNode(context)) return undefined;
+  if ((await readConstraints(context)).owners.original !== context.node) return undefined;
+  const status = await readCopyStatus(context, resource);
+  if (status === undefined || !isDrbdAwaitingFence(status)) return status;
+  const failure = await runDrbdsetup(context, 'resume-io', resource, status);
+  if (failure !== undefined) throw new Error(failure);
+  context.log(
+    'warning',
+    `resumed I/O on ${resource.name}: the fence-peer handler has not succeeded, but the peer can no longer be promoted`,
+  );
+  return readCopyStatus(context, resource);
+}
+
+async function hasUncleanNode(context: VolumeContext): Promise<boolean> {
+  return [...(await readNodeStates(context)).values()].includes('unclean');
+}
+
+/**
+ * If the connection fails just before the removal, the fence-peer handler finds the constraint in place and lets the
+ * primary write alone. A copy therefore stays until DRBD has been seen in sync after the removal. Only the owner does
+ * this, because its peer may notice a failed connection later.
+ */
+async function removeStaleConstraint(
+  context: VolumeContext,
+  resource: DrbdResource,
+  status: DrbdStatus,
+): Promise<void> {
+  if (!(await mayHaveConstraints(context))) return;
+  const constraints = await readConstraints(context);
+  const { original, copy } = constraints.owners;
+  if (original === context.node && isDrbdInSync(status)) {
+    await createConstraint(context, constraints, 'copy');
+    await deleteConstraint(context, constraints, 'original');
+  } else if (copy !== context.node) return;
+  const after = await readCopyStatus(context, resource);
+  const isStale = after !== undefined && isDrbdInSync(after);
+  if (!isStale) await addOwnConstraint(context);
+  await deleteConstraint(context, await readConstraints(context), 'copy');
+  if (isStale)
+    context.log('notice', `removed the fence-peer constraint, because ${resource.name} is in sync`);
+}

@@ -4,7 +4,7 @@ import { simulate } from '#src/run/simulate.js';
 import { parseScenario } from '#src/scenario/file.js';
 import type { ResourceDesign, Scenario, Step } from '#src/scenario/scenario.js';
 
-function scenario(steps: readonly Step[], bug: Pick<ResourceDesign, 'injectedBug'> = {}): Scenario {
+function scenario(steps: readonly Step[], bug: Partial<ResourceDesign> = {}): Scenario {
   return {
     seed: 1,
     level: 'memberships',
@@ -62,6 +62,69 @@ void t.test('an outdated replica is promoted only if the fence-peer handler is s
     'writes-lost',
     2,
   ]);
+  t.end();
+});
+
+/** DRBD notices the failure before the cluster does. */
+function withLongToken(played: Scenario): Scenario {
+  return { ...played, lengthMs: 40_000, cluster: { ...played.cluster, tokenMs: 5000 } };
+}
+
+/** Cuts the power of the standby. Returns the first violation's check, and what happens before the standby returns. */
+function afterStandbyFails(failingHandlers: boolean): readonly (string | undefined)[] {
+  const steps = [{ atMs: 3000, kind: 'unplug', node: 'hatwo', forMs: 35_000 }] as const;
+  const {
+    world,
+    violation,
+    startedAt = 0,
+  } = simulate(withLongToken(scenario(steps, { failingHandlers })));
+  const milestone = /handler exited with code \d|node-lost|fence-confirmed|agent has resumed I\/O/;
+  const events = world.history.events.filter(({ at }) => at < startedAt + 35_000);
+  return [violation?.checker, ...events.flatMap(({ text }) => milestone.exec(text) ?? [])];
+}
+
+void t.test('a handler that a membership change interrupts succeeds after the fencing', (t) => {
+  t.same(afterStandbyFails(false), [
+    undefined,
+    'node-lost',
+    'fence-confirmed',
+    'handler exited with code 4',
+  ]);
+  t.end();
+});
+
+void t.test('the agent resumes I/O after a failed handler, but only after the fencing', (t) => {
+  t.same(afterStandbyFails(true), [
+    undefined,
+    'handler exited with code 1',
+    'node-lost',
+    'fence-confirmed',
+    'agent has resumed I/O',
+  ]);
+  t.end();
+});
+
+void t.test('a primary that loses the fence race has acknowledged no write alone', (t) => {
+  for (const failingHandlers of [false, true]) {
+    const split = withLongToken(
+      scenario([{ atMs: 3000, kind: 'split', groups: [['haone'], ['hatwo']], forMs: 30_000 }], {
+        failingHandlers,
+      }),
+    );
+    const delay = { node: 'hatwo', style: 'base', ms: 10_000 } as const;
+    t.same(outcomeOf({ ...split, cluster: { ...split.cluster, delay } }), [undefined, 2]);
+  }
+  t.end();
+});
+
+void t.test('with failing handlers, a failover is blocked only while the peer is behind', (t) => {
+  const cut = { atMs: 0, kind: 'cut-replication', forMs: 15_000 } as const;
+  const failover = (atMs: number): ReturnType<typeof outcomeOf> => {
+    const steps = [cut, { atMs, kind: 'unplug', node: '@owner', forMs: 14_000 }] as const;
+    return outcomeOf({ ...scenario(steps, { failingHandlers: true }), lengthMs: 50_000 });
+  };
+  t.same(failover(12_000), [undefined, 1]);
+  t.same(failover(30_000), [undefined, 2]);
   t.end();
 });
 

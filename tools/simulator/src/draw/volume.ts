@@ -13,7 +13,12 @@ export function withVolume(random: Prng, cluster: ClusterDesign): ClusterDesign 
     // The node with the newest data runs the resources, so their priority cannot protect a particular node.
     ...(delay?.style === 'priority' && { delay: { ...delay, style: 'base' } }),
     resources: [
-      { id: 'disk', kind: 'volume', monitorS: between(random, 5, 20) },
+      {
+        id: 'disk',
+        kind: 'volume',
+        monitorS: between(random, 5, 20),
+        ...(random.chance(1, 3) && { failingHandlers: true }),
+      },
       {
         id: 'db',
         kind: pick(random, ['service', 'service', 'group']),

@@ -151,17 +151,16 @@ class Run {
       return;
     }
     this.#idleSince = undefined;
-    const unfinished = {
-      checker: 'liveness',
-      what: 'the operator has not finished the repairs',
-    } as const;
-    if (
-      !this.#settle('after the repair', () =>
-        this.#repairs.isDone() ? differenceBetweenMembers(world) : unfinished,
-      )
-    )
-      return;
-    this.#checkFinalState(attributes);
+    if (this.#settle('after the repair', () => this.#findRemainingProblem()))
+      this.#checkFinalState(attributes);
+  }
+
+  #findRemainingProblem(): Unsettled | undefined {
+    const what = this.#repairs.isDone()
+      ? this.#volume?.findUnfinishedHandler()
+      : 'the operator has not finished the repairs';
+    if (what !== undefined) return { checker: 'liveness', what };
+    return differenceBetweenMembers(this.stage.world);
   }
 
   #exercise(): boolean {
@@ -177,7 +176,7 @@ class Run {
     const end = world.now() + limitMs;
     for (let goodSince = world.now(); world.now() < goodSince + STAYS_UP_MS;) {
       if (!world.run(CHECK_EVERY_MS)) return;
-      const problem = whyOperatorIsNeeded(world, cluster);
+      const problem = whyOperatorIsNeeded(world, cluster) ?? this.#volume?.findUnfinishedHandler();
       if (problem === undefined) continue;
       goodSince = world.now();
       if (goodSince > end)

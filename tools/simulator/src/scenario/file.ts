@@ -53,6 +53,7 @@ const RESOURCE = object(
     after: ID,
     isColocated: FLAG,
     prefers: NODE,
+    failingHandlers: FLAG,
     injectedBug: { enum: ['acknowledge-early', 'promote-outdated'] },
   },
 );

@@ -53,6 +53,8 @@ export type ResourceDesign = {
   /** Whether this resource must run on the same node as the one named by `after`. */
   readonly isColocated?: boolean;
   readonly prefers?: string;
+  /** Whether the handlers of a volume's DRBD fail, so that its agent has to do their work. */
+  readonly failingHandlers?: boolean;
   /** A defect of a volume's simulated DRBD, which the checks must detect. It is never drawn. */
   readonly injectedBug?: InjectedBug;
 };

@@ -3,6 +3,7 @@ import { nodeName } from '@holdfast/base';
 import {
   changeChild,
   childElements,
+  DRBD_FENCE_PREFIX,
   setCibClusterProperty,
   setNodeAttribute,
   setNvPair,
@@ -13,7 +14,6 @@ import {
 } from '@holdfast/cib';
 import { cibElement, constraintsElement, resourcesElement } from '../cluster/cib.ts';
 import { type ClusterDesign, nodeNames } from '../scenario/scenario.ts';
-import { FENCE_CONSTRAINT_ID } from '../volume/constraint.ts';
 
 export type CibEdit = (cib: XmlElement) => XmlElement;
 
@@ -82,8 +82,8 @@ export function restoreDesign(cluster: ClusterDesign): CibEdit {
     root = inSection('constraints', (current) =>
       withChildren(current, [
         ...childElements(constraintsElement(cluster)),
-        ...childElements(current).filter(
-          ({ attributes }) => attributes['id'] === FENCE_CONSTRAINT_ID,
+        ...childElements(current).filter(({ attributes: { id = '' } }) =>
+          id.startsWith(DRBD_FENCE_PREFIX),
         ),
       ]),
     )(root);

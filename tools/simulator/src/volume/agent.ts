@@ -1,8 +1,10 @@
 /** A model of the agent ocf:holdfast:volume, with the same waits, retries and promotion scores. */
 import { OCF, type Result } from '@holdfast/base';
-import { type DrbdStatus, scoreDrbdPromotion } from '@holdfast/drbd';
+import { scoreDrbdPromotion } from '@holdfast/drbd';
 import type { DrbdNodeStatus } from '@holdfast/simulated-drbd';
 import { type AgentRun, between } from '@holdfast/world';
+import { completeHandlers } from './failed-handlers.ts';
+import { agentStatusOf, type Context, isConnecting, type Procedure } from './procedure.ts';
 import type { Replica } from './replica.ts';
 
 const CONNECT_MS = 10_000;
@@ -12,11 +14,6 @@ const DEMOTE_MS = 30_000;
 const FIRST_PAUSE_MS = 10;
 const PAUSE_MS_MAX = 500;
 const TIMEOUT_SHARE = 0.8;
-
-/** A procedure yields a number to sleep for that time, or the words of a command, for whose success it then waits. */
-type Procedure<Value> = Generator<number | string, Value, boolean>;
-
-type Context = { readonly run: AgentRun; readonly replica: Replica };
 
 type Status = DrbdNodeStatus | undefined;
 
@@ -39,7 +36,12 @@ export function runVolumeAgent(run: AgentRun, replica: Replica): void {
     if (next.done === true) {
       if (run.fault !== 'hangs') run.exit(run.fault === 'fails' ? OCF.error : next.value);
     } else if (typeof next.value === 'string') replica.command(next.value, resumeSoon);
-    else run.after(next.value, resume.bind(undefined, true));
+    else if (typeof next.value === 'number') run.after(next.value, resume.bind(undefined, true));
+    else {
+      const { words, untilMs } = next.value;
+      const isWanted = (): boolean => run.isAlive() && run.machine.now() < untilMs;
+      replica.cibadmin.run(words, isWanted, resumeSoon);
+    }
   };
   const resumeSoon = (isSuccess: boolean): void => {
     run.after(between(random, 2, 40), resume.bind(undefined, isSuccess));
@@ -70,31 +72,12 @@ function* readStatusAfter(
   }
 }
 
-function isConnecting({ connection }: DrbdNodeStatus): boolean {
-  return connection === 'WFConnection' || connection === 'WFReportParams';
-}
-
 function isConsistentOnly({ disk }: DrbdNodeStatus): boolean {
   return disk === 'Consistent';
 }
 
 function scoreOf(status: DrbdNodeStatus): Result<number, string> {
-  const volume = { volume: 0, isClient: false };
-  const other = status.connection === 'StandAlone' ? 'StandAlone' : 'Connected';
-  const converted: DrbdStatus = {
-    role: status.role,
-    volumes: [{ ...volume, disk: status.disk }],
-    peers: [
-      {
-        name: 'the peer',
-        connection: isConnecting(status) ? 'Connecting' : other,
-        role: status.peerRole,
-        volumes: [{ ...volume, disk: status.peerDisk, outOfSyncBytes: status.outOfSyncBytes }],
-      },
-    ],
-    ...(status.isSuspended && { suspended: 'unknown' }),
-  };
-  return scoreDrbdPromotion(converted, { isGuarded: true, allowsDataLoss: false });
+  return scoreDrbdPromotion(agentStatusOf(status), { isGuarded: true, allowsDataLoss: false });
 }
 
 function rate({ run }: Context, status: DrbdNodeStatus): void {
@@ -117,7 +100,11 @@ function* start(context: Context): Procedure<number> {
 }
 
 function* rateWhenSettled(context: Context): Procedure<Status> {
-  const status = yield* readStatusAfter(context, isConsistentOnly, pacer(context, CONSISTENT_MS));
+  yield* readStatusAfter(context, isConsistentOnly, pacer(context, CONSISTENT_MS));
+  const { task, intervalMs } = context.run.op;
+  const isProbe = task === 'monitor' && intervalMs === 0;
+  if (!isProbe) yield* completeHandlers(context);
+  const status = context.replica.status();
   if (status !== undefined) rate(context, status);
   return status;
 }

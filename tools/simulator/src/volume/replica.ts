@@ -17,6 +17,7 @@ import {
 } from '@holdfast/simulated-drbd';
 import { Alarm, type Host, type World } from '@holdfast/world';
 import type { ResourceDesign } from '../scenario/scenario.ts';
+import { Cibadmin } from './cibadmin.ts';
 import { Handlers } from './handlers.ts';
 
 export const DISK_BYTES = 2 * BLOCK_BYTES;
@@ -45,6 +46,9 @@ type Kernel = {
 
 export class Replica {
   readonly host: Host;
+  readonly peer: string;
+  readonly design: ResourceDesign;
+  readonly cibadmin: Cibadmin;
   readonly image = new Uint8Array(DISK_BYTES);
   readonly #parts: ReplicaParts;
   readonly #random: Prng;
@@ -55,6 +59,9 @@ export class Replica {
   constructor(parts: ReplicaParts) {
     const { world, host } = parts;
     this.host = host;
+    this.peer = parts.peer;
+    this.design = parts.design;
+    this.cibadmin = new Cibadmin(world, host);
     this.#parts = parts;
     this.#random = world.random(`replica ${host.name}`);
     this.#metadata = parts.metadata;
@@ -111,7 +118,11 @@ export class Replica {
     const alarm = new Alarm(world, `DRBD on ${host.name}`, host.later.bind(host), () => {
       this.#step({ kind: 'tick' });
     });
-    const handlers = new Handlers(this.#parts);
+    const handlers = new Handlers({
+      ...this.#parts,
+      cibadmin: this.cibadmin,
+      random: this.#random,
+    });
     return { state, alarm, handlers, callers: new Map(), wasInSync: false };
   }
 

@@ -1,9 +1,12 @@
 /** A volume that is replicated between two hosts, and the checks of its data: `writes-lost` and `split-brain`. */
+import { isDrbdInSync } from '@holdfast/drbd';
 import { type DrbdMessage, synchronizedMetadata } from '@holdfast/simulated-drbd';
 import type { World } from '@holdfast/world';
 import type { Waivers } from '../run/waivers.ts';
 import { type ClusterDesign, primitivesOf, type ResourceDesign } from '../scenario/scenario.ts';
 import { runVolumeAgent } from './agent.ts';
+import { allowedNode } from './constraint.ts';
+import { agentStatusOf } from './procedure.ts';
 import { Replica } from './replica.ts';
 import { Writer } from './writer.ts';
 
@@ -67,6 +70,19 @@ export class Volume {
         `the primary on ${replica.host.name} lacks ${missing.length} of the acknowledged writes, starting with record ${first.record}, which ${first.node} acknowledged at ${first.at} ms`,
       );
     }
+  }
+
+  /** Returns what keeps a running primary from writing or from failing over, or undefined if nothing does. */
+  findUnfinishedHandler(): string | undefined {
+    for (const replica of this.#replicas) {
+      const { host } = replica;
+      const status = replica.status();
+      if (status?.isSuspended === true) return `I/O is suspended on ${host.name}`;
+      const allowed = allowedNode(host, 'original') ?? allowedNode(host, 'copy');
+      if (status !== undefined && isDrbdInSync(agentStatusOf(status)) && allowed !== undefined)
+        return `the copies are in sync, but only ${allowed} may be promoted`;
+    }
+    return undefined;
   }
 
   /** An override of quorum may discard the constraint of the fence-peer handler, like any other durable change. */

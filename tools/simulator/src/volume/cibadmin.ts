@@ -1,0 +1,105 @@
+/** Runs the product's `cibadmin` against a simulated daemon, for DRBD's handlers and the volume agent. */
+import { fail, InvariantError, ok, type Result } from '@holdfast/base';
+import {
+  cibChangeBetween,
+  cibConfigurationElement,
+  parseXml,
+  type XmlElement,
+} from '@holdfast/cib';
+import type { OperatorAnswer, OperatorRequest } from '@holdfast/controller';
+import { readNodeMachine } from '@holdfast/node';
+import { runTool, type ToolRequest } from '@holdfast/pacemaker-tools';
+import type { Host, World } from '@holdfast/world';
+
+type Daemon = NonNullable<Host['daemon']>;
+type Reply = (answer: unknown) => void;
+
+const WATCH_MS = 100;
+
+export class Cibadmin {
+  readonly #world: World;
+  readonly #host: Host;
+  readonly #replies = new Map<string, Reply>();
+  #requests = 0;
+
+  constructor(world: World, host: Host) {
+    this.#world = world;
+    this.#host = host;
+    world.on('answered', ({ id, answer }) => {
+      this.#replies.get(id)?.(apiResult(answer));
+      this.#replies.delete(id);
+    });
+  }
+
+  /** The command fails if the daemon exits, and is killed as soon as `isWanted` returns false. */
+  run(words: readonly string[], isWanted: () => boolean, done: (isSuccess: boolean) => void): void {
+    const host = this.#host;
+    const { daemon, name } = host;
+    let isOver = false;
+    const end = (isSuccess: boolean): void => {
+      if (!isOver) host.later(1, done.bind(undefined, isSuccess));
+      isOver = true;
+    };
+    const watch = (): void => {
+      if (daemon?.isAlive !== true || !isWanted()) end(false);
+      else if (!isOver) host.later(WATCH_MS, watch);
+    };
+    watch();
+    const steps = runTool({
+      ...{ program: 'cibadmin', words, environment: {}, user: 'root', version: '' },
+      ...{ node: { name, id: 0 }, host: name, nowMs: host.now() },
+    });
+    const resume: Reply = (answer) => {
+      daemon?.later(1, () => {
+        if (isOver) return;
+        const step = steps.next(answer);
+        if (step.done === true) end(step.value.code === 0);
+        else this.#perform(daemon, step.value, resume);
+      });
+    };
+    resume(undefined);
+  }
+
+  #perform(daemon: Daemon, request: ToolRequest, reply: Reply): void {
+    const host = this.#host;
+    const { cib, root } = readNodeMachine(daemon.node);
+    if (request.name === 'cib.read')
+      reply(ok({ cib, root, configuration: cibConfigurationElement(root) }));
+    else if (request.name === 'time.wait')
+      host.later(request.params.ms, () => {
+        reply({ nowMs: host.now() });
+      });
+    else if (request.name === 'cluster.status') {
+      // No caller runs the command long after it has last seen the peer as a member.
+      const absent = cib.status.nodes.filter(({ inCluster }) => inCluster !== true);
+      reply(ok({ lost: absent.map(({ name }) => ({ node: name, sinceMs: host.now() })) }));
+    } else {
+      this.#requests += 1;
+      const id = `cibadmin-${host.name}-${this.#world.now()}-${this.#requests}`;
+      this.#replies.set(id, reply);
+      host.request(id, operatorRequest(request));
+    }
+  }
+}
+
+function operatorRequest({ name, params }: ToolRequest): OperatorRequest {
+  const user = 'root';
+  if (name === 'cib.replace')
+    return { kind: 'replace-configuration', base: params.base, root: element(params.xml), user };
+  if (name !== 'cib.change') throw new InvariantError(`cibadmin has requested ${name}`);
+  const change = cibChangeBetween(element(params.before), element(params.after));
+  return { kind: 'change-configuration', change, user };
+}
+
+function element(xml: string): XmlElement {
+  const parsed = parseXml(xml);
+  if (!parsed.ok) throw new InvariantError('cibadmin has sent invalid XML');
+  return parsed.value;
+}
+
+function apiResult(answer: OperatorAnswer): Result<unknown, unknown> {
+  if (answer.kind !== 'fault') return ok(answer.kind === 'receipt' ? answer.receipt : answer);
+  const { code, message } = answer.fault;
+  const isGeneric = code === 'lost' || code === 'refused';
+  return fail({ code: isGeneric ? 'failed' : code, message, isOutcomeUnknown: code === 'lost' });
+}

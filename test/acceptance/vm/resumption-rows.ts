@@ -34,7 +34,7 @@ async function resumesAsSurvivor(pair: VolumePair): Promise<void> {
   const { lab } = pair;
   const [active, survivor] = await setPolicy(pair, 'safe');
   const replicated = await writeSynced(lab, active);
-  await whileBroken(pair, active, async () => {
+  await pair.whileBroken(active, async () => {
     await pair.takesOver(survivor, 'the failure');
     const alone = await writeSynced(lab, survivor);
     await powerCycle(pair, survivor);
@@ -52,7 +52,7 @@ async function resumesBeforePromotion(pair: VolumePair): Promise<void> {
   // The ban extends the short time between the fencing and the promotion.
   await lab.must(active, `crm configure location hold disks role=Promoted -inf: ${survivor}`);
   const replicated = await writeSynced(lab, active);
-  await whileBroken(pair, active, async () => {
+  await pair.whileBroken(active, async () => {
     await untilStatusShows(pair, survivor, new RegExp(`OFFLINE: \\[ ${active}`));
     await lab.must(survivor, 'crm_resource --wait');
     await powerCycle(pair, survivor);
@@ -101,20 +101,6 @@ async function setPolicy(
   return [active, otherMachine(active)];
 }
 
-async function whileBroken(
-  { lab, tell }: VolumePair,
-  name: MachineName,
-  act: () => Promise<void>,
-): Promise<void> {
-  tell(`${name} fails and does not boot again`);
-  await lab.setCondition(name, 'broken');
-  try {
-    await act();
-  } finally {
-    await lab.setCondition(name, 'repaired');
-  }
-}
-
 async function powerCycle({ lab, tell }: VolumePair, name: MachineName): Promise<void> {
   tell(`booting ${name} alone after a power cut`);
   await lab.cutPower(name);
@@ -129,10 +115,7 @@ async function peerReturns(pair: VolumePair, owner: MachineName): Promise<void> 
   pair.tell(`${otherMachine(owner)} returns`);
   assert.equal(await pair.settled(), owner, 'the service stays where it is');
   assert.equal(await readStarts(), starts, 'the service is not restarted');
-  await untilSeen('the fence-peer constraint is removed', async () => {
-    const constraints = await lab.must(owner, CONSTRAINTS);
-    return !constraints.includes('drbd-fence-by-handler') || constraints;
-  });
+  await pair.untilUnconstrained(owner);
 }
 
 /** Returns the state in which DRBD attached the disk, or an empty string if it has not done so since the boot. */

@@ -2,9 +2,9 @@
 import { copyFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { MACHINE_NAMES } from '@holdfast/harness/machines.js';
+import { MACHINE_NAMES, type MachineName } from '@holdfast/harness/machines.js';
 import { bmcFenceDevices, untilClusterRests, untilMachinesMeet } from './cluster.ts';
-import { labAddress } from './lab.ts';
+import { labAddress, untilSeen } from './lab.ts';
 import { GuidePair } from './pair.ts';
 
 const CONFIGURATION = fileURLToPath(
@@ -42,6 +42,24 @@ export class VolumePair extends GuidePair {
     const lines = `op_defaults timeout=120s\n${bmcFenceDevices()}\n${readFileSync(CONFIGURATION, 'utf8')}`;
     this.tell('entering the configuration of volume.crm');
     await lab.must('haone', `crm configure <<'END'\n${lines}\ncommit\nEND`);
+  }
+
+  /** Runs `act` while the machine has no power and cannot boot. */
+  async whileBroken<Value>(name: MachineName, act: () => Promise<Value>): Promise<Value> {
+    this.tell(`${name} fails and does not boot again`);
+    await this.lab.setCondition(name, 'broken');
+    try {
+      return await act();
+    } finally {
+      await this.lab.setCondition(name, 'repaired');
+    }
+  }
+
+  untilUnconstrained(on: MachineName): Promise<void> {
+    return untilSeen('the fence-peer constraint is removed', async () => {
+      const constraints = await this.lab.must(on, 'cibadmin --query --scope constraints');
+      return !constraints.includes('drbd-fence-by-handler') || constraints;
+    });
   }
 
   /** Disables or enables all fencing. Without it, a network partition produces two primaries. */

@@ -5,11 +5,13 @@ import { MACHINE_NAMES, otherMachine } from '@holdfast/harness/machines.js';
 import { untilClusterRests, untilMachinesMeet } from './cluster.ts';
 import { labAddress, untilSeen } from './lab.ts';
 import { MOUNT_POINT } from './drbd-setup.ts';
+import { handlerRows } from './handler-rows.ts';
+import { cutNetwork, MEND_NETWORK } from './network-cuts.ts';
 import { resumptionRows } from './resumption-rows.ts';
 import type { VolumePair } from './volume-pair.ts';
 import { writeSynced } from './writer.ts';
 
-export const VOLUME_ROWS_COUNT = 7;
+export const VOLUME_ROWS_COUNT = 10;
 /**
  * Clears `NODE_OPTIONS`, because the SSH client needs WebAssembly, which is unavailable in the interpreter-only mode
  * used on the machines.
@@ -43,6 +45,7 @@ export function volumeRows(pair: VolumePair): readonly Row[] {
       run: act(endsSplitBrain),
     },
     ...resumptionRows(pair),
+    ...handlerRows(pair),
   ];
 }
 
@@ -65,24 +68,6 @@ async function takesOver(pair: VolumePair): Promise<void> {
   await synced.isAllOn(survivor);
   assert.equal(await pair.settled(), survivor, 'the service stays where it is');
 }
-
-/**
- * Returns a command that drops all traffic to and from `peer`, or only the traffic on DRBD's port if `peer` is
- * omitted.
- */
-function cutNetwork(peer?: string): string {
-  const [source, target] =
-    peer === undefined
-      ? ['tcp dport 7788 drop; tcp sport 7788 drop', 'tcp dport 7788 drop; tcp sport 7788 drop']
-      : [`ip saddr ${peer} drop`, `ip daddr ${peer} drop`];
-  return `nft -f - <<'END'
-table inet cut {
-  chain in { type filter hook input priority 0; ${source}; }
-  chain out { type filter hook output priority 0; ${target}; }
-}
-END`;
-}
-const MEND_NETWORK = 'nft delete table inet cut';
 
 async function staysBehind(pair: VolumePair): Promise<void> {
   const { lab } = pair;

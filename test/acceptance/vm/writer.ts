@@ -1,6 +1,6 @@
 /**
- * Runs a program that writes numbered lines to the replicated disk, each followed by fsync, until its machine goes
- * down.
+ * Runs a program that writes numbered lines to the replicated disk, each followed by fsync, until it is stopped or
+ * its machine goes down.
  */
 import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { MACHINE_WAIT, type MachineName } from '@holdfast/harness/machines.js';
@@ -8,6 +8,10 @@ import { MOUNT_POINT } from './drbd-setup.ts';
 import type { VirtualLab } from './lab.ts';
 
 export type SyncedLines = {
+  /** Returns the number of lines that have been acknowledged. */
+  readonly count: () => number;
+  /** Ends the writer, which would otherwise keep the file system busy. */
+  readonly stop: () => Promise<void>;
   /** Rejects if a line that was acknowledged before the machine went down is missing on `name`. */
   readonly isAllOn: (name: MachineName) => Promise<void>;
 };
@@ -22,7 +26,7 @@ const FIRST_LINES = 5;
 export async function writeSynced(lab: VirtualLab, on: MachineName): Promise<SyncedLines> {
   const mark = `synced-${process.pid}-${Math.round(performance.now())}`;
   const file = `${MOUNT_POINT}/${mark}`;
-  const loop = `n=0; while n=$((n + 1)) && echo $n >>${file} && sync ${file} && echo ${mark} $n >/dev/ttyS0; do :; done`;
+  const loop = `n=0; while [ ! -e /run/${mark} ] && n=$((n + 1)) && echo $n >>${file} && sync ${file} && echo ${mark} $n >/dev/ttyS0; do :; done`;
   await lab.must(on, `setsid sh -c '${loop}' </dev/null >/dev/null 2>&1 &`);
   const acknowledged = (): number =>
     Math.max(
@@ -38,6 +42,10 @@ export async function writeSynced(lab: VirtualLab, on: MachineName): Promise<Syn
     MACHINE_WAIT,
   );
   return {
+    count: acknowledged,
+    stop: async () => {
+      await lab.must(on, `touch /run/${mark}`);
+    },
     isAllOn: async (name) => {
       const count = acknowledged();
       const there = (await lab.must(name, `cat ${file}`)).split('\n');

@@ -108,7 +108,7 @@ void t.test('a repeated increment is applied once', (t) => {
 
 void t.test('while the peer is not fenced, only the fence-peer handler keeps waiting', (t) => {
   const unknown = play(SET_RECORD, { responses: ['unknown'] });
-  t.match(unknown, { code: 1, seconds: 15, sent: 1, stderr: /membership changed/ });
+  t.match(unknown, { code: 1, seconds: 15, sent: 1, stderr: /waiting for node2 to rejoin/ });
   t.match(play(SET_RECORD, {}), { code: 1, seconds: 15, stderr: /node2 left while the change/ });
   const late = play(FENCE_PEER, { responses: ['unknown'], end: [600, 'fenced'] });
   t.match(late, { code: 0, seconds: 600, sent: 2 });
@@ -138,7 +138,12 @@ void t.test('without fencing, a change is repeated at once', (t) => {
 
 void t.test('the removal of a fence-peer constraint is never repeated', (t) => {
   const story = { responses: ['unknown'], end: [1, 'fenced'], constraints: CONSTRAINT } as const;
-  t.match(play(UNFENCE_PEER, story), { code: 1, sent: 1, cib: /drbd-fence-by-handler/ });
+  t.match(play(UNFENCE_PEER, story), {
+    code: 1,
+    sent: 1,
+    cib: /drbd-fence-by-handler/,
+    stderr: /only when .* in sync/,
+  });
   t.end();
 });
 

@@ -6,7 +6,7 @@
  * handler then lets the primary write alone. A change is therefore repeated, and reported as successful, only when
  * each of those nodes is a member again or is confirmed down.
  */
-import { fail, type Result } from '@holdfast/base';
+import { fail, ok, type Result } from '@holdfast/base';
 import {
   type Cib,
   clusterOption,
@@ -43,6 +43,10 @@ const FENCE_PEER_WAIT_MS = 24 * 3_600_000;
 /** The longest time between the handler's check that its peer is a member and the start of its command. */
 const FENCE_PEER_CHECK_MS = 10_000;
 
+/** The lost node may have found its constraint in place, and written alone, since the removal was requested. */
+const UNFENCE_INTERRUPTED =
+  "the membership changed while DRBD's fence constraint was being removed; if it still exists, remove it only when crm volume status shows that the copies are in sync";
+
 export function* sendChange(call: ToolCall, change: InterruptibleChange): ToolSteps<Answer> {
   const purpose = purposeOf(change);
   const untilMs = call.nowMs + (purpose === 'fences-peer' ? FENCE_PEER_WAIT_MS : WAIT_MS);
@@ -54,11 +58,12 @@ export function* sendChange(call: ToolCall, change: InterruptibleChange): ToolSt
     const fault = findInterruption(answer, members, purpose);
     if (fault === undefined) return finalAnswer(change, answer, interruption);
     if (interruption?.isOutcomeUnknown !== true) interruption = fault;
-    // The lost node may have found its constraint in place, and written alone, since the removal was requested.
-    const isRepeated = purpose !== 'unfences-peer' && attempt < ATTEMPTS;
-    const cib = isRepeated ? yield* awaitNodes(members, untilMs) : undefined;
-    if (cib === undefined) return fail(interruption);
-    members = [...memberNames(cib)];
+    if (purpose === 'unfences-peer') return fail({ ...fault, message: UNFENCE_INTERRUPTED });
+    if (attempt === ATTEMPTS) return fail(interruption);
+    const cib = yield* awaitNodes(members, untilMs);
+    if (!cib.ok)
+      return fail({ ...interruption, message: `${interruption.message} (${cib.fault})` });
+    members = [...memberNames(cib.value)];
   }
 }
 
@@ -102,7 +107,7 @@ function findInterruption(
   const { durable, storedOn } = answer.value;
   const absent = members.filter((name) => !storedOn.includes(name));
   if (durable || absent.length === 0) return undefined;
-  const message = `${absent.join(', ')} left while the change was in progress, so the change may be lost; when the node has rejoined or has been fenced, check whether the change was applied`;
+  const message = `${absent.join(', ')} left while the change was in progress, so the change may be lost; check later whether it was applied`;
   return { code: 'failed', message, isOutcomeUnknown: true };
 }
 
@@ -116,15 +121,18 @@ function finalAnswer(
   return isForOneVersion && answer.fault.code === 'stale' ? answer : fail(interruption);
 }
 
-/** Returns the CIB once it can be changed and each of the nodes is a member or is down, or undefined after the limit. */
-function* awaitNodes(names: readonly string[], untilMs: number): ToolSteps<Cib | undefined> {
+/** Returns the CIB once it can be changed and each of the nodes is a member or is down, or else the obstacle. */
+function* awaitNodes(names: readonly string[], untilMs: number): ToolSteps<Result<Cib, string>> {
   for (;;) {
     const { nowMs } = yield* ask('time.wait', { ms: POLL_MS });
     const read = yield* ask('cib.read', {});
-    if (!read.ok) return undefined;
+    if (!read.ok) return fail(read.fault.message);
     const { cib } = read.value;
-    if (isChangeable(cib) && names.every((name) => isMemberOrDown(cib, name))) return cib;
-    if (nowMs >= untilMs) return undefined;
+    const lost = names.filter((name) => !isMemberOrDown(cib, name));
+    if (lost.length === 0 && isChangeable(cib)) return ok(cib);
+    if (nowMs < untilMs) continue;
+    const awaited = lost.length > 0 ? `${lost.join(', ')} to rejoin or be fenced` : 'quorum';
+    return fail(`timed out waiting for ${awaited}`);
   }
 }
 

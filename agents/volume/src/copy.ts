@@ -79,7 +79,10 @@ export async function rateCopy(context: VolumeContext, resource: DrbdResource): 
   const found = await readSettledStatus(context, resource);
   if (found === undefined) return success;
   // The notification that a fenced peer has stopped arrives sooner than the next monitor.
-  const { status } = await completeHandlers(context, resource, found, { isMonitor: false });
+  const { status, warnings } = await completeHandlers(context, resource, found, {
+    isMonitor: false,
+  });
+  for (const { message } of warnings) context.log('warning', message);
   await rate(context, resource, status);
   return success;
 }

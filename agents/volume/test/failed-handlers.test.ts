@@ -19,6 +19,9 @@ function constraint(id: string, node: string): string {
   return `<rsc_location id="${id}" rsc="disks"><rule id="${id}-r" role="Master" score="-INFINITY"><expression id="${id}-e" attribute="#uname" operation="ne" value="${node}"/></rule></rsc_location>`;
 }
 
+/** Returns a result to make the command fail. */
+type Hook = (command: readonly string[]) => { readonly code: number } | undefined;
+
 type Options = {
   readonly version?: FakeDrbdVersion;
   readonly constraints?: string;
@@ -50,7 +53,7 @@ function primary({ version = 8, constraints = '', handler }: Options = {}) {
   };
   const node = {
     ...{ drbd, host, perform },
-    beforeCibadmin: (_command: readonly string[]): { code: number } | undefined => undefined,
+    beforeCibadmin: (() => undefined) as Hook,
     monitor: () => perform('monitor', { CRM_meta_interval: '10000' }),
     setPeer: (state: keyof typeof PEER_STATES): void => {
       const status = `<status><node_state id="2" uname="hatwo" ${PEER_STATES[state]}/></status>`;
@@ -117,7 +120,10 @@ void t.test('an existing constraint counts only when every member has stored it'
   node.beforeCibadmin = (command) => (command.includes('--bump') ? { code: 1 } : undefined);
   t.match(await node.monitor(), { code: 8, warnings: [{ code: 'recovery' }] });
   t.ok(node.isSuspended(), 'the change fails');
-  node.beforeCibadmin = (command) => void (command.includes('--bump') && node.setPeer('lost'));
+  node.beforeCibadmin = (command) => {
+    if (command.includes('--bump')) node.setPeer('lost');
+    return undefined;
+  };
   await node.monitor();
   t.ok(node.isSuspended(), 'the peer is lost meanwhile');
   node.beforeCibadmin = () => undefined;

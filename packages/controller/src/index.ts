@@ -9,6 +9,7 @@ export { CONFIGURATION_CHANGED } from './dc/scheduler-calls.ts';
 export { fenceDevicesFor } from './fencing/fence-drills.ts';
 export { chooseFenceExecutorAmong, priorityFencingDelayMs } from './fencing/fence-executor.ts';
 export { withImpliedUnfencing } from './fencing/unfencing.ts';
+export { isLocalNodeBeingFenced } from './fencing/fences-across-views.ts';
 export { pendingFences } from './fencing/fence-history.ts';
 export { resourcesWithFailCount } from './fencing/fence-retries.ts';
 export { isNodeProvenDown } from './view/replica.ts';

@@ -4,6 +4,7 @@ import { type Cib, clusterOption, type XmlElement } from '@holdfast/cib';
 import {
   areChangesDurable,
   type FenceHistoryEntry,
+  isLocalNodeBeingFenced,
   pausedRetries,
   cibSnapshot,
   clientVisibleCib,
@@ -67,7 +68,9 @@ export function nodePartitionRights({
   // A reachable arbitrator will not vote for another partition until it has notified this partition that the vote has
   // been revoked.
   if (quorum.kind === 'pending') return isQuorumAwaitingDevice(quorumState) ? 'allowed' : undefined;
-  if (quorum.kind === 'quorate') return view.authoritative ? 'vouched' : 'allowed';
+  // SBD fencing succeeds without a response, because a node that cannot read its slot is assumed to reset itself.
+  if (quorum.kind === 'quorate')
+    return view.authoritative && !isLocalNodeBeingFenced(controller) ? 'vouched' : 'allowed';
   return clusterOption(store.configuration, 'no-quorum-policy') === 'ignore' ? 'allowed' : 'lost';
 }
 

@@ -7,8 +7,8 @@ import { type Instant, instant, type Milliseconds, note, type Note } from '@hold
 
 /**
  * The rights of a node's partition. `lost`: the partition must not run resources. `allowed`: the partition may run
- * resources, but nodes outside it may declare this node dead. `vouched`: the partition may run resources, and no node
- * outside it can continue without this node.
+ * resources, but nodes outside it may declare this node dead. `vouched`: the partition may run resources, no node
+ * outside it can continue without this node, and this node is not being fenced.
  */
 export type WatchdogPartitionRights = 'lost' | 'allowed' | 'vouched';
 

@@ -38,6 +38,13 @@ export function targetsBeingFenced({ local }: ControllerState): readonly NodeNam
     .map(([target]) => target);
 }
 
+/** Returns true while this member may yet be reported as fenced, even by an operation from an earlier view. */
+export function isLocalNodeBeingFenced(state: ControllerState): boolean {
+  const pending = pendingFences(state.replica).filter(({ action }) => action !== 'on');
+  const self = localNodeName(state);
+  return [...pending, ...state.agreement.fencesInFlight].some(({ target }) => target === self);
+}
+
 /**
  * Reconciles pending fencing operations with a newly agreed view. `atMs` is the view's timestamp, which is the same
  * on all members.

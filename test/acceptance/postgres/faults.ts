@@ -144,7 +144,11 @@ export const FAULTS: Readonly<Record<string, Fault>> = {
   'freeze-server': async (context) => {
     const { pair } = context;
     const name = anyNode(context);
-    await pair.machines.must(name, `kill -STOP ${POSTMASTER} $(pgrep --parent ${POSTMASTER})`);
+    // Unlike kill, pkill succeeds if one of the backends has exited in the meantime.
+    await pair.machines.must(
+      name,
+      `kill -STOP ${POSTMASTER} && pkill -STOP --parent ${POSTMASTER}`,
+    );
     await sleep(500);
     await pair.untilCommit(otherMachine(name));
   },

@@ -67,14 +67,29 @@ class Database {
   /** Makes commits wait for a standby that does not exist, or releases them. */
   async holdCommits(isHeld: boolean): Promise<void> {
     const names = isHeld ? 'absent' : '';
-    this.sql(`alter system set synchronous_standby_names = '${names}'`);
-    this.sql('select pg_reload_conf()');
+    await this.#sqlInBurst(`alter system set synchronous_standby_names = '${names}'`);
+    await this.#sqlInBurst('select pg_reload_conf()');
     await eventually(
       'the setting is active',
-      () => this.sql('show synchronous_standby_names') === names,
+      async () => (await this.#sqlInBurst('show synchronous_standby_names')) === names,
     );
     // The checkpointer publishes the setting to the other processes.
-    this.sql('checkpoint');
+    await this.#sqlInBurst('checkpoint');
+  }
+
+  /** Waits for a slot: until they are rejected, other users' connections occupy even the reserved ones. */
+  async #sqlInBurst(statement: string): Promise<string> {
+    let output = '';
+    await eventually('the server accepts a connection', () => {
+      try {
+        output = this.sql(statement);
+        return true;
+      } catch (cause) {
+        if (String(cause).includes('too many clients')) return false;
+        throw cause;
+      }
+    });
+    return output;
   }
 
   #run(program: string, ...args: readonly string[]): string {

@@ -17,6 +17,8 @@ import { askPostgresPair, findPrimary, untilSynchronous } from '../example-postg
 
 const ROOT = join(import.meta.dirname, '../../../..');
 const MANUAL = readFileSync(join(ROOT, 'docs/operate/postgres.md'), 'utf8');
+/** Matches the command line, because the process name depends on the version of Node.js. */
+const FIND_DAEMON = "pgrep --full '^node .*(daemon/dist/main|holdfastd)[.]js'";
 const OPTIONS = { tokenMs: 3000 };
 const skip = missing({ root: true, packages: ['iproute2', 'postgresql'] });
 
@@ -101,10 +103,9 @@ void t.test('an existing database', { skip }, async (t) => {
 });
 
 async function replaceDaemon(machines: Machines, name: MachineName, root: string): Promise<void> {
-  const daemon = "$(pgrep --full '^node .*(daemon/dist/main|holdfastd)[.]js')";
   await machines.must(
     name,
-    `pid=${daemon}; kill $pid; while kill -0 $pid 2>&-; do sleep 0.1; done`,
+    `pid=$(${FIND_DAEMON}); kill $pid; while kill -0 $pid 2>&-; do sleep 0.1; done`,
   );
   await machines.must(name, `setsid --fork ${root}/bin/holdfastd --quiet >/dev/null 2>&1`);
   await machines.settled();
@@ -140,7 +141,7 @@ for (const release of RELEASES.filter(({ version }) => version !== '0.1.0')) {
       }
       await machines.configure(readFileSync(join(ROOT, 'examples/postgres/cluster.crm'), 'utf8'));
       await untilSynchronous(machines);
-      t.match(await must('haone', 'pgrep --list-full node'), '/media/release/');
+      t.match(await must('haone', `${FIND_DAEMON} --list-full`), '/media/release/');
       await askPostgresPair(machines, 'create table orders as select 42 n');
       const onBoth = (command: string): Promise<string[]> =>
         Promise.all(MACHINE_NAMES.map((name) => must(name, command)));

@@ -6,6 +6,7 @@
 # BMC_KEY can have at most 19 characters, because ipmi_sim 2.0.33 drops the 20th.
 set -eu
 here=$(dirname "$(readlink -f "$0")")
+. "$here/../priority.sh"
 export MACHINE_DIRECTORY=$1
 bmc=$1/bmc
 
@@ -49,7 +50,10 @@ END
 setsid ipmi_sim -n -c "$bmc/lan.conf" -f "$bmc/cmd.emu" -s "$bmc/state" </dev/null >>"$1/bmc.log" 2>&1 &
 echo $! >"$bmc/pid"
 for _ in {1..1200}; do
-  ! grep -qE "^ *[0-9]+: [0-9A-F]+:$(printf %04X "$4") " /proc/net/udp || exit 0
+  if grep -qE "^ *[0-9]+: [0-9A-F]+:$(printf %04X "$4") " /proc/net/udp; then
+    set_session_priority $!
+    exit 0
+  fi
   kill -0 $! 2>/dev/null || break
   sleep 0.05
 done

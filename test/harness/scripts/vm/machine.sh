@@ -8,6 +8,7 @@
 set -eu
 script=$(readlink -f "$0")
 here=${script%/*}
+. "$here/../priority.sh"
 directory=$1
 name=${directory##*/}
 lab=${directory%/*}
@@ -49,6 +50,7 @@ power_on() {
     -virtfs "local,path=$lab/share,mount_tag=host,security_model=none,readonly=on" \
     -chardev "file,id=console,path=$directory/console.log,append=on" -serial chardev:console \
     -qmp "unix:$directory/commands.sock,server=on,wait=off" -qmp "unix:$directory/events.sock,server=on,wait=off" 9>&-
+  ! is_on || set_session_priority "$pid"
   setsid python3 "$here/qmp.py" "$directory/events.sock" </dev/null >>"$directory/qemu-events.log" 2>&1 9>&- &
 }
 

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { emptyCib, formatXml } from '@holdfast/cib';
 import t from 'tap';
 import { completeShellLine } from '#src/core/completion/line.js';
-import { crm, crmProcess, shellFor } from '../support/crm.js';
+import { crm, shellFor } from '../support/crm.js';
 import { fakeDaemon, withNodes } from '../support/fake-daemon.js';
 
 void t.test('completions depend on the position in the line', async (t) => {
@@ -75,10 +75,11 @@ void t.test('completions come from the selected cluster or shadow copy', async (
     [{}, '-c nothing', ''],
   ] as const) {
     const line = `${before} node ready `;
-    const found = await crmProcess(daemon, ['--complete', line], '', {
-      CIB_shadow_dir: directory,
-      ...environment,
-    });
+    const variables = { CIB_shadow_dir: directory, ...environment };
+    Object.assign(process.env, variables);
+    // On a busy host, a child process would reach the completion timeout and print nothing.
+    const found = await crm(daemon, ['--complete', line]);
+    for (const name of Object.keys(variables)) Reflect.deleteProperty(process.env, name);
     t.equal(found.out.trim(), out, `${JSON.stringify(environment)} ${before}`);
   }
 });

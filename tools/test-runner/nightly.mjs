@@ -109,16 +109,16 @@ const STEPS = [
 }));
 STEPS.unshift(
   {
-    name: 'tests (*.nightly.test.ts)',
+    name: 'tests (*.release.test.ts)',
     needs: nothing,
-    command: [process.execPath, 'tools/test-runner/main.mjs', '--suite', 'nightly'],
+    command: [process.execPath, 'tools/test-runner/main.mjs', '--suite', 'release'],
   },
   {
     name: 'Debian 13 (test/system/hosts)',
     needs: () => missingSystemdHosts([], 'trixie'),
     command: [
       ...['env', 'HOLDFAST_TEST_DEBIAN=trixie', process.execPath, 'tools/test-runner/main.mjs'],
-      ...['--suite', 'system', '--suite', 'nightly', 'test/system/hosts/'],
+      ...['--suite', 'system', '--suite', 'release', 'test/system/hosts/'],
     ],
   },
 );

@@ -9,7 +9,7 @@ const WORKER = join(ROOT, 'tools/test-runner/worker.mjs');
 const END_LINE = new RegExp(`^ *# ${END_OF_FILE} (\\d+)$`);
 
 /** A file that takes longer is considered hung. These limits allow for a heavily loaded host. */
-const FILE_MS_MAX = { unit: 600_000, system: 600_000, nightly: 3_600_000 };
+const FILE_MS_MAX = { unit: 600_000, system: 600_000, release: 3_600_000 };
 /** After its last file, a worker only has to run its teardown and exit. */
 const EXIT_MS_MAX = 60_000;
 /** A process that a test left behind may hold the pipes open after the worker has exited. */

@@ -10,7 +10,7 @@ import { canIsolateTests, runFiles } from './run-files.mjs';
 const DURATIONS_FILE = join(ROOT, 'tools/test-runner/durations.json');
 const DURATIONS = JSON.parse(readFileSync(DURATIONS_FILE, 'utf8'));
 const RECORDED_SECONDS_MIN = 1;
-const DEFAULT_DURATION = { unit: [0.2, 0.2], system: [10, 6], nightly: [600, 600] };
+const DEFAULT_DURATION = { unit: [0.2, 0.2], system: [10, 6], release: [600, 600] };
 
 /**
  * System tests run daemons whose timeouts are real. They keep part of the CPU free, and no test
@@ -32,7 +32,7 @@ export async function runTests(files, onResult) {
     const capacity = canIsolateTests() ? cores * SYSTEM_CPU_SHARE : 0;
     const withBundle = run({ HOLDFAST_TEST_BUNDLE: join(ROOT, 'build') });
     await runJobs(of('system').map(singleFileJob), capacity, withBundle);
-    await runJobs(of('nightly').map(singleFileJob), capacity, withBundle);
+    await runJobs(of('release').map(singleFileJob), capacity, withBundle);
   } finally {
     rmSync(home, { recursive: true, force: true });
   }

@@ -13,7 +13,7 @@ const COMPILED = {
 } as const;
 
 /**
- * Returns the script to run with Node. In the system and nightly suites it is the bundled program,
+ * Returns the script to run with Node. In the system and release suites it is the bundled program,
  * which starts in a quarter of the time.
  */
 export function programPath(name: keyof typeof COMPILED): string {

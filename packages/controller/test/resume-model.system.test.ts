@@ -1,4 +1,4 @@
-/** Checks the rules for resuming in a pair without an arbitrator. The nightly test covers the other designs. */
+/** Checks the rules for resuming in a pair without an arbitrator. The release test covers the other designs. */
 import t from 'tap';
 import { PLAIN } from './support/resume-model.ts';
 import { searchForHarm } from './support/resume-search.ts';

@@ -1,4 +1,4 @@
-/** The filesystem scenarios that depend most on the kernel. The nightly comparison runs all of them. */
+/** The filesystem scenarios that depend most on the kernel. The release check runs all of them. */
 import { missing } from '@holdfast/base/test/needs.js';
 import t from 'tap';
 import { CHECKOUT, holdfastAgent, runScenario } from './scenarios.ts';

@@ -9,7 +9,7 @@ import { outputOf } from './shell.ts';
 
 export const SCRIPTS = join(CHECKOUT, 'test/harness/scripts/systemd');
 
-/** The Debian release of the hosts. The nightly suite repeats tests with `trixie`. */
+/** The Debian release of the hosts. The search repeats tests with `trixie`. */
 const SUITE = process.env['HOLDFAST_TEST_DEBIAN'] ?? 'bookworm';
 
 /** Returns the directory in which image.sh has created `root` and `repository`. */

@@ -1,5 +1,5 @@
 /**
- * Runs the runtime acceptance list in the nightly suite. Rows with their own scenario run here. Rows covered by
+ * Runs the runtime acceptance list in the release check. Rows with their own scenario run here. Rows covered by
  * a package test run in that package, and this file only checks that the named tests still exist.
  */
 import { readFileSync } from 'node:fs';

@@ -115,13 +115,13 @@ function reportFailure(outcome: Outcome, request: Request, isFirst: boolean): vo
 
 /** Runs the jobs, and reports each failure as soon as it is known. */
 async function runJobs(request: Request, coverage: Coverage | undefined): Promise<Totals> {
-  const { jobs, isKeepGoing, isShrinking, isCovering, mutation } = request;
+  const { jobs, isKeepGoing, isShrinking, isCovering, mutation, budgetMs } = request;
   const began = performance.now();
   const isSingle = jobs.length === 1;
   const totals = newTotals();
   let reportedAt = began;
   const options: BatchOptions = {
-    ...{ isKeepGoing, isShrinking, isCovering, mutation },
+    ...{ isKeepGoing, isShrinking, isCovering, mutation, budgetMs },
     isStory: isSingle && request.isStory,
     replays: isSingle && request.html !== undefined ? 'all' : 'failures',
   };

@@ -25,11 +25,13 @@ export type SimulatorOptions = SimulationBatchOptions & {
   /** The file to which the HTML timeline is written. */
   readonly html: string | undefined;
   readonly isCovering: boolean;
+  readonly budgetMs: number | undefined;
 };
 
 export const SIMULATOR_USAGE = `npm run sim -- [--seed N | --seeds COUNT [--from N] | FILE...] [OPTION...]
 
   --seed N       run one seed; --seeds COUNT runs COUNT seeds, starting at 1 or at --from N
+  --minutes M    start no further seed after M minutes; without --seeds, run until then
   FILE           replay a scenario file
   --fast         draw memberships and deliveries directly instead of simulating packets
   --nodes N      use N nodes in every cluster, from 2 to 5 (default: random)
@@ -54,6 +56,7 @@ const SEEDS_MAX = 1_000_000;
 const ARGUMENTS = {
   ...SIMULATION_BATCH_ARGUMENTS,
   '--seeds': { from: 1, to: SEEDS_MAX },
+  '--minutes': 'text',
   '--fast': 'flag',
   '--nodes': { from: 2, to: 5 },
   '--ticks': { ...NUMBER_RANGE, to: 3600 },
@@ -77,6 +80,7 @@ const DRAWING_OPTIONS = [
   '--seed',
   '--seeds',
   '--from',
+  '--minutes',
   '--fast',
   '--nodes',
   '--ticks',
@@ -90,6 +94,7 @@ const DRAWING_OPTIONS = [
 const EXCLUSIVE_OPTIONS = [
   ['--seed', '--seeds'],
   ['--seed', '--from'],
+  ['--seed', '--minutes'],
   ['--cuts', '--ticks'],
   ['--hangs', '--ticks'],
   ['--hangs', '--cuts'],
@@ -110,6 +115,12 @@ const EXCLUSIVE_OPTIONS = [
 function unknownMutation(name: string, names: readonly string[]): string {
   const nearest = nearestWord(name, names);
   return `--plant ${name}: expected one of the names that npm run sim:mutants -- --list prints${nearest === undefined ? '' : `; did you mean ${nearest}?`}`;
+}
+
+function minutesProblem(text: string | undefined): string | undefined {
+  return text === undefined || (/^\d+(\.\d+)?$/.test(text) && Number(text) > 0)
+    ? undefined
+    : `--minutes ${text}: expected a positive number, such as 30 or 0.5`;
 }
 
 function exerciseProblem(name: string | undefined): string | undefined {
@@ -167,15 +178,18 @@ export function readOptions(argv: readonly string[]): Result<SimulatorOptions, s
   if (!read.ok) return read;
   const words = read.value;
   const mutation = words.text('--plant');
+  const minutes = words.text('--minutes');
   const problem =
     conflict(words) ??
+    minutesProblem(minutes) ??
     exerciseProblem(words.text('--exercise')) ??
     mutationProblem(mutation) ??
     outputProblem(words);
   if (problem !== undefined) return fail(problem);
   const level = words.has('--fast') ? 'memberships' : 'packets';
   return ok({
-    ...simulationBatchOptions(words, 20),
+    ...simulationBatchOptions(words, minutes === undefined ? 20 : SEEDS_MAX),
+    budgetMs: minutes === undefined ? undefined : Number(minutes) * 60_000,
     choice: {
       level,
       nodeCount: words.number('--nodes'),

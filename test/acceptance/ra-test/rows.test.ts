@@ -1,0 +1,16 @@
+/** `npm run accept -- ra-test` must cover every bundled agent. */
+import { readdirSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import t from 'tap';
+import { ROWS } from './rows.ts';
+
+const OWN = fileURLToPath(new URL('../../../../agents/ocf/holdfast', import.meta.url));
+
+void t.test('every Holdfast agent has a row', (t) => {
+  for (const name of readdirSync(OWN))
+    t.ok(
+      ROWS.some((row) => row.name.startsWith(`ocf:holdfast:${name} `)),
+      `${name}: add it to test/acceptance/ra-test/rows.ts`,
+    );
+  t.end();
+});

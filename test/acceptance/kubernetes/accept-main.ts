@@ -18,12 +18,13 @@ const LAYOUTS: readonly (readonly Role[])[] = [
   [],
 ];
 
-const USAGE = `npm run accept -- kubernetes [--faults N] [--kind KIND]...
+const USAGE = `npm run accept -- kubernetes [--faults N | --once] [--kind KIND]...
 
 Runs crm setup kubernetes with real kubeadm on two hosts, and injects faults. A shared loop device
 stands in for DRBD. Needs root and npm run setup:peers -- --nightly.
 
   --faults N   the number of faults (default: ${FAULTS_DEFAULT})
+  --once       inject each kind of fault once
   --kind KIND  use only these kinds, in this order (default: all):
                ${KINDS.join(', ')}
 
@@ -56,10 +57,13 @@ async function runFaults(
   );
 }
 
-await runTool(USAGE, { '--faults': COUNT, '--kind': { oneOf: KINDS } }, (options) =>
+const OPTIONS = { '--faults': COUNT, '--once': 'flag', '--kind': { oneOf: KINDS } } as const;
+
+await runTool(USAGE, OPTIONS, (options) =>
   runOnKubernetes(async (cluster) => {
     const kinds = options.has('--kind') ? (options.texts('--kind') as FaultKind[]) : KINDS;
-    await runFaults(cluster, kinds, options.number('--faults') ?? FAULTS_DEFAULT);
+    const usual = options.has('--once') ? kinds.length : FAULTS_DEFAULT;
+    await runFaults(cluster, kinds, options.number('--faults') ?? usual);
     await proveOverlapDetector(cluster);
     printProgress('control passed: after a deliberately wrong taint, the test detected two Pods');
     return true;

@@ -79,15 +79,15 @@ async function runDivergence(site: Site, print: Print): Promise<void> {
 async function runBlackouts(site: Site, words: Words, print: Print): Promise<void> {
   const random = prng(words.number('--seed') ?? 1);
   const count = words.number('--blackouts') ?? DEFAULT_BLACKOUTS;
-  const cases = Object.keys(BLACKOUTS).flatMap((kind) =>
-    ['primary', 'standby'].map((role) => [kind, role]),
-  );
-  // Drawn without replacement, so that ten blackouts cover every case.
-  const remaining: string[][] = [];
+  const kinds = Object.keys(BLACKOUTS);
+  // Drawn without replacement, so that one round covers every kind, and two cover it in both roles.
+  const remaining: string[] = [];
   let primary = await site.pair.untilReplicating();
   for (let number = 1; number <= count; number += 1) {
-    if (remaining.length === 0) remaining.push(...cases);
-    const [kind = '', role = ''] = remaining.splice(random.below(remaining.length), 1).flat();
+    if (remaining.length === 0) remaining.push(...kinds);
+    const [kind = ''] = remaining.splice(random.below(remaining.length), 1);
+    const round = Math.floor((number - 1) / kinds.length);
+    const role = (kinds.indexOf(kind) + round) % 2 === 0 ? 'primary' : 'standby';
     const node = role === 'primary' ? primary : otherMachine(primary);
     const label = `${number}/${count} ${kind}, former ${role} ${node}`;
     const from = monotonicNow();

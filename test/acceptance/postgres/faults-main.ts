@@ -17,12 +17,13 @@ const DEFAULT_FAULTS = 200;
 const MACHINES = { tokenMs: 2000, srvMegabytes: 600 };
 /** These faults may cause a second failover before the slot has been synchronized again. */
 const MAY_LOSE_SLOT: ReadonlySet<string> = new Set(['power-in-rejoin']);
-const USAGE = `npm run accept -- postgres [--faults N] [--pairs N] [--seed N] [--only LIST] [--bindir DIR]
+const USAGE = `npm run accept -- postgres [--faults N | --once] [--pairs N] [--seed N] [--only LIST] [--bindir DIR]
 
 Injects random faults into a pair with synchronous=true that starts from an existing database, and has a WAL
 archive and a logical subscriber. Needs root.
 
   --faults N    the number of faults (default: ${DEFAULT_FAULTS})
+  --once        injects each kind of fault once
   --pairs N     shares the faults among this many pairs, with consecutive seeds (default: 1)
   --seed N      selects the faults and their delays (default: 1)
   --only LIST   restricts the faults to some of these, separated by commas:
@@ -34,10 +35,11 @@ report lost redundancy, the subscriber's rows differ, a failover slot is lost, o
 With KEEP_LOGS=DIR, the machines' disks are kept then.
 `;
 
-type Option = '--faults' | '--pairs' | '--seed' | '--only' | '--bindir';
+type Option = '--faults' | '--once' | '--pairs' | '--seed' | '--only' | '--bindir';
 
 const KINDS = {
   '--faults': COUNT,
+  '--once': 'flag',
   '--pairs': COUNT,
   '--seed': SEED,
   '--only': 'text',
@@ -72,7 +74,7 @@ async function run(words: ProgramOptions<Option>): Promise<boolean> {
     return false;
   }
   const bindir = preparePrograms(words.text('--bindir'));
-  const count = words.number('--faults') ?? DEFAULT_FAULTS;
+  const count = words.number('--faults') ?? (words.has('--once') ? names.length : DEFAULT_FAULTS);
   const shared = { names, bindir, count, started: 0, passed: 0, commits: 0 };
   const seeds = Array.from(
     { length: words.number('--pairs') ?? 1 },

@@ -21,7 +21,7 @@ export type MachineRows = {
   readonly rows: (lab: VirtualLab, tell: Tell) => readonly Row[];
 };
 
-type Words = { readonly only: number | undefined; readonly isJson: boolean };
+type Words = { readonly only: readonly number[]; readonly isJson: boolean };
 
 export async function runMachineRows(list: MachineRows): Promise<void> {
   const { program } = list;
@@ -57,7 +57,10 @@ export async function runMachineRows(list: MachineRows): Promise<void> {
         await lab.boot(program, false, 'systemd', list.diskBytes);
         await list.install(lab, tell);
       } else tell('continuing with the machines that were left running');
-      return await actOut(list, lab, { only: words.number('--row'), isJson: words.has('--json') });
+      return await actOut(list, lab, {
+        only: words.texts('--row').map(Number),
+        isJson: words.has('--json'),
+      });
     } catch (cause) {
       const why = errorMessage(cause);
       process.stderr.write(`${program}: ${why}\n`);
@@ -69,9 +72,9 @@ export async function runMachineRows(list: MachineRows): Promise<void> {
 }
 
 function usage({ program, count }: MachineRows): string {
-  return `npm run accept -- ${program} [--row N] [--json] [--keep | --stop] [--folder DIR]
+  return `npm run accept -- ${program} [--row N]... [--json] [--keep | --stop] [--folder DIR]
 
-  --row N       run only this row, from 1 to ${count}
+  --row N       run only these rows, from 1 to ${count}
   --json        print a JSON object as the last line
   --keep        leave the machines running; the next run reuses them
   --stop        only stop machines that were left running
@@ -86,7 +89,9 @@ async function actOut(
   lab: VirtualLab,
   { only, isJson }: Words,
 ): Promise<boolean> {
-  const rows = list.rows(lab, tell).filter(({ number }) => only === undefined || number === only);
+  const rows = list
+    .rows(lab, tell)
+    .filter(({ number }) => only.length === 0 || only.includes(number));
   const verdicts: Verdict[] = [];
   for (const row of rows) {
     const verdict = await judge(row);

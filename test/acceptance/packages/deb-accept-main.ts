@@ -23,7 +23,7 @@ const ROWS = [
 ];
 
 if (!process.argv.includes('--help')) {
-  buildTwoVersions('package-deb.mjs');
+  await buildTwoVersions('deb');
   const index = execFileSync('apt-ftparchive', ['packages', '.'], { cwd: PACKAGES });
   writeFileSync(join(PACKAGES, 'Packages'), index);
 }

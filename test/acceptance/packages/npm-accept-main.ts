@@ -4,20 +4,20 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { packagesOf } from '@holdfast/harness/builds.js';
 import { runAcceptanceList } from '../program.ts';
-import { agentOfReadme, CHECKOUT, NpmProject, runBuildProgram } from './npm-project.ts';
+import { agentOfReadme, CHECKOUT, NpmProject } from './npm-project.ts';
 import { deadManualLinks } from '../../markdown-links.ts';
 
 const ROWS_COUNT = 3;
 const GIT_URL = `git+file://${CHECKOUT.replace(/\/$/, '')}`;
 
 /** Returns an acceptance row's function, which runs `act` in a temporary npm project. */
-function inProject(act: (project: NpmProject) => void): () => Promise<void> {
-  return () => {
+function inProject(act: (project: NpmProject) => Promise<void> | void): () => Promise<void> {
+  return async () => {
     const project = new NpmProject();
     try {
-      act(project);
-      return Promise.resolve();
+      await act(project);
     } finally {
       project.remove();
     }
@@ -39,9 +39,9 @@ function installGloballyFromGit(project: NpmProject): void {
   assert.deepEqual(deadManualLinks(join(prefix, 'lib/node_modules/holdfast')), []);
 }
 
-function checkTypes(project: NpmProject): void {
-  const made = runBuildProgram('package-npm.mjs', ['--to', join(project.folder, 'tarballs')]);
-  project.install(made.split('\n').filter((line) => /holdfast-(agent|client).*\.tgz$/.test(line)));
+async function checkTypes(project: NpmProject): Promise<void> {
+  const tarballs = await packagesOf('npm');
+  project.install(tarballs.filter((line) => /holdfast-(agent|client).*\.tgz$/.test(line)));
   project.write('notice.mjs', agentOfReadme());
   const example = readFileSync(join(CHECKOUT, 'examples/client/watch-and-move.mjs'), 'utf8');
   const mistake =

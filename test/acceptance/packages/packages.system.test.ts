@@ -2,9 +2,10 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { packagesOf } from '@holdfast/harness/builds.js';
 import { builtPackages, missingSystemdHosts } from '@holdfast/harness/systemd-hosts.js';
 import t from 'tap';
-import { agentOfReadme, NpmProject, runBuildProgram } from './npm-project.ts';
+import { agentOfReadme, NpmProject } from './npm-project.ts';
 import { deadManualLinks } from '../../markdown-links.ts';
 
 const project = new NpmProject();
@@ -12,14 +13,11 @@ t.teardown(() => {
   project.remove();
 });
 
-void t.test('the npm packages install without a registry', (t) => {
-  const folder = join(project.folder, 'tarballs');
-  const made = runBuildProgram('package-npm.mjs', ['--to', folder]).trim().split('\n');
-  const tarballs = made.filter((line) => line.endsWith('.tgz'));
+void t.test('the npm packages install without a registry', async (t) => {
+  const tarballs = await packagesOf('npm');
   t.equal(tarballs.length, 3);
   project.install(tarballs, ['--offline']);
   t.same(deadManualLinks(join(project.folder, 'node_modules/holdfast')), []);
-  t.end();
 });
 
 void t.test('the programs in the holdfast package run', (t) => {

@@ -4,15 +4,19 @@ import { join } from 'node:path';
 import { missing } from '@holdfast/base/test/needs.js';
 import { Session } from '@holdfast/playground/test/session.js';
 import { chromium } from 'playwright-core';
+import { packagesOf } from '@holdfast/harness/builds.js';
 import t from 'tap';
-import { NpmProject, runBuildProgram } from './npm-project.ts';
+import { NpmProject } from './npm-project.ts';
 
 const AS_USER =
   process.getuid?.() === 0 ? ['setpriv', '--reuid=65534', '--regid=65534', '--clear-groups'] : [];
 
-function installTarball(project: NpmProject): void {
-  const made = runBuildProgram('package-npm.mjs', ['--to', join(project.folder, 'tarballs')]);
-  project.install(made.match(/^.*\/holdfast-\d[^/\n]*\.tgz$/gm) ?? [], ['--offline']);
+async function installTarball(project: NpmProject): Promise<void> {
+  const tarballs = await packagesOf('npm');
+  project.install(
+    tarballs.filter((path) => /holdfast-\d[^/]*\.tgz$/.test(path)),
+    ['--offline'],
+  );
   chmodSync(project.folder, 0o755);
 }
 
@@ -24,7 +28,7 @@ void t.test(
     t.teardown(() => {
       project.remove();
     });
-    installTarball(project);
+    await installTarball(project);
     const holdfast = join(project.folder, 'node_modules/.bin/holdfast');
     const example = join(project.folder, 'node_modules/holdfast/examples/postgres/cluster.crm');
     const startedAt = performance.now();

@@ -1,7 +1,7 @@
 /** Builds the Debian package and the RPM twice, with the options of a release. */
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { missing } from '@holdfast/base/test/needs.js';
+import { packagesOf } from '@holdfast/harness/builds.js';
 import t from 'tap';
 import { runBuildProgram } from './npm-project.ts';
 
@@ -12,13 +12,14 @@ for (const [format, tool] of [
   void t.test(
     `the ${format} package is reproducible`,
     { skip: missing({ packages: [tool] }) },
-    (t) => {
-      const directory = t.testdir();
-      const build = (name: string): Buffer => {
-        const args = ['--only', 'holdfast', '--to', join(directory, name)];
-        return readFileSync(runBuildProgram(`package-${format}.mjs`, args).trim());
-      };
-      t.ok(build('one').equals(build('two')));
-      t.end();
+    async (t) => {
+      const args = ['--only', 'holdfast'];
+      const [first = ''] = await packagesOf(format, ...args);
+      const second = runBuildProgram(`package-${format}.mjs`, [
+        ...args,
+        '--to',
+        t.testdir(),
+      ]).trim();
+      t.ok(readFileSync(first).equals(readFileSync(second)));
     },
   );

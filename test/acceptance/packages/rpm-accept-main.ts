@@ -3,9 +3,10 @@ import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { runProgram } from '@holdfast/base/test/run-program.js';
+import { copyPackages } from '@holdfast/harness/builds.js';
 import { runAcceptanceList } from '../program.ts';
 import type { Row } from '../row.ts';
-import { CHECKOUT, runBuildProgram } from './npm-project.ts';
+import { CHECKOUT } from './npm-project.ts';
 import { buildTwoVersions, PACKAGES, readScript, scriptRow } from './script-rows.ts';
 
 function row(number: number, name: string, script: string, setting = ''): Row {
@@ -36,7 +37,8 @@ const ROWS = [
 ];
 
 if (!process.argv.includes('--help')) {
-  buildTwoVersions('package-rpm.mjs');
-  runBuildProgram('package-deb.mjs', ['--version', '0.1.2', '--uncompressed', '--to', PACKAGES]);
+  await buildTwoVersions('rpm');
+  await copyPackages(PACKAGES, 'deb', '--only', 'holdfast-runtime');
+  await copyPackages(PACKAGES, 'deb', '--only', 'holdfast', '--version', '0.1.2');
 }
 await runAcceptanceList({ name: 'rpm', rows: ROWS, count: ROWS.length, needsMax: 0, atOnce: 1 });

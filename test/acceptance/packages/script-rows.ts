@@ -2,9 +2,10 @@
 import { chmodSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { copyPackages } from '@holdfast/harness/builds.js';
 import { withHosts } from '@holdfast/harness/systemd-hosts.js';
 import type { Row } from '../row.ts';
-import { CHECKOUT, runBuildProgram } from './npm-project.ts';
+import { CHECKOUT } from './npm-project.ts';
 
 /** Number of lines of script output to show after a failure. */
 const LINES_SHOWN = 15;
@@ -20,10 +21,10 @@ export function readScript(name: string): string {
 }
 
 /** Builds the runtime, and this checkout as the versions 0.1.1 and 0.1.2. */
-export function buildTwoVersions(program: string): void {
-  runBuildProgram(program, ['--only', 'holdfast-runtime', '--to', PACKAGES]);
+export async function buildTwoVersions(format: 'deb' | 'rpm'): Promise<void> {
+  await copyPackages(PACKAGES, format, '--only', 'holdfast-runtime');
   for (const version of ['0.1.1', '0.1.2'])
-    runBuildProgram(program, ['--only', 'holdfast', '--version', version, '--to', PACKAGES]);
+    await copyPackages(PACKAGES, format, '--only', 'holdfast', '--version', version);
 }
 
 export function scriptRow(number: number, name: string, script: string): Row {

@@ -36,9 +36,9 @@ function print(line: string): void {
   process.stdout.write(`${line}\n`);
 }
 
-/** Builds the bundle, and returns the directory with the packaged Node.js. */
+/** Updates the bundle, and returns the directory with the packaged Node.js. */
 async function prepareRuntime(): Promise<string> {
-  execFileSync('npm', ['run', '--silent', 'bundle'], { cwd: ROOT, stdio: 'inherit' });
+  execFileSync('npm', ['run', '--silent', 'prepare'], { cwd: ROOT, stdio: 'inherit' });
   const { fetchRuntime } = (await import(join(ROOT, 'tools/build/runtime.mjs'))) as {
     fetchRuntime: (architecture: string) => { folder: string };
   };

@@ -1,6 +1,6 @@
 /** Helpers shared by all clusters on the emulated machines. */
 import { execFileSync } from 'node:child_process';
-import { copyFileSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, cpSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { MACHINE_NAMES } from '@holdfast/harness/machines.js';
@@ -43,10 +43,15 @@ export function bmcFenceDevices(): string {
   return [...devices, 'property stonith-timeout=120s'].join('\n');
 }
 
-/** Builds this checkout into the share, as a bundle that needs only Node.js, for `bundle.sh` to install. */
+/** Copies the bundle of this checkout to the share, for `bundle.sh` to install. */
 export function shareBundle({ share }: VirtualLab): void {
-  const words = [join(CHECKOUT, 'tools/build/bundle.mjs'), '--to', join(share, 'holdfast')];
-  execFileSync(process.execPath, words, { stdio: ['ignore', 'ignore', 'inherit'] });
+  execFileSync(process.execPath, [join(CHECKOUT, 'tools/build/prepare.mjs')]);
+  rmSync(join(share, 'holdfast'), { recursive: true, force: true });
+  cpSync(join(CHECKOUT, 'build'), join(share, 'holdfast'), {
+    recursive: true,
+    verbatimSymlinks: true,
+    filter: (path) => !/\/build\/cache$|\.map$/.test(path),
+  });
   for (const name of ['bundle.sh', 'holdfast.service'])
     copyFileSync(join(CHECKOUT, 'test/acceptance/vm', name), join(share, name));
 }

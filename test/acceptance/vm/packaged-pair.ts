@@ -2,10 +2,10 @@
  * The two machines with Holdfast's Debian packages installed. Each runs a service that reveals whether it was ever
  * restarted.
  */
-import { execFileSync } from 'node:child_process';
 import { copyFileSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { copyPackages } from '@holdfast/harness/builds.js';
 import { MACHINE_NAMES, type MachineName } from '@holdfast/harness/machines.js';
 import {
   bmcFenceDevices,
@@ -32,7 +32,7 @@ export class PackagedPair {
   }
 
   async install(): Promise<void> {
-    this.#fillShare();
+    await this.#fillShare();
     this.tell('installing the packages on both machines');
     await Promise.all(MACHINE_NAMES.map((name) => this.lab.must(name, 'sh /host/package.sh')));
   }
@@ -75,22 +75,15 @@ export class PackagedPair {
   }
 
   /** Writes the packages of this checkout, those of a next release, and the files for /etc to the share. */
-  #fillShare(): void {
+  async #fillShare(): Promise<void> {
     this.tell('building the packages of this version and of a next one');
     const { share } = this.lab;
-    const make = (folder: string, ...words: readonly string[]): void => {
+    const make = (folder: string, ...words: readonly string[]): Promise<void> => {
       rmSync(join(share, folder), { recursive: true, force: true });
-      const program = join(CHECKOUT, 'tools/build/package-deb.mjs');
-      execFileSync(process.execPath, [
-        program,
-        '--uncompressed',
-        '--to',
-        join(share, folder),
-        ...words,
-      ]);
+      return copyPackages(join(share, folder), 'deb', '--uncompressed', ...words);
     };
-    make('packages');
-    make('next-packages', '--only', 'holdfast', '--version', nextVersion());
+    await make('packages');
+    await make('next-packages', '--only', 'holdfast', '--version', nextVersion());
     for (const name of ['package.sh', 'lab-mail.service'])
       copyFileSync(join(CHECKOUT, 'test/acceptance/vm', name), join(share, name));
     shareMembership(this.lab);

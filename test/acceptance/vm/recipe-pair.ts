@@ -1,8 +1,8 @@
 /** The two machines after installation, `crm cluster init` and `crm cluster join`, without any service. */
-import { execFileSync } from 'node:child_process';
 import { copyFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { TILL_MAIN } from '@holdfast/demo';
+import { copyPackages } from '@holdfast/harness/builds.js';
 import { MACHINE_NAMES, type MachineName } from '@holdfast/harness/machines.js';
 import { CHECKOUT } from '@holdfast/harness/paths.js';
 import { bmcFenceDevices, TOKEN_MS, untilClusterRests, untilMachinesMeet } from './cluster.ts';
@@ -60,12 +60,7 @@ async function fillShare(lab: VirtualLab): Promise<void> {
   const { share } = lab;
   const packages = join(share, 'packages');
   rmSync(packages, { recursive: true, force: true });
-  execFileSync(process.execPath, [
-    join(CHECKOUT, 'tools/build/package-deb.mjs'),
-    '--uncompressed',
-    '--to',
-    packages,
-  ]);
+  await copyPackages(packages, 'deb', '--uncompressed');
   copyFileSync(join(CHECKOUT, 'test/acceptance/vm/recipe.sh'), join(share, 'recipe.sh'));
   copyFileSync(TILL_MAIN, join(share, 'till.mjs'));
   const hostKeys = await Promise.all(

@@ -7,6 +7,7 @@ import { dirname, join } from 'node:path';
 import { eventually } from '@holdfast/base/test/eventually.js';
 import { PEERS } from '@holdfast/base/test/needs.js';
 import { type EndedProgram, runProgram } from '@holdfast/base/test/run-program.js';
+import { packagesOf } from '@holdfast/harness/builds.js';
 import { corosyncConf } from '@holdfast/harness/corosync-conf.js';
 import { enterMachine, UNSHARE_MACHINE } from '@holdfast/harness/machine-lab.js';
 import { CHECKOUT } from '@holdfast/harness/paths.js';
@@ -25,26 +26,17 @@ const ENVIRONMENT = {
 export type OnHost = (command: string, input?: string) => Promise<EndedProgram>;
 
 /** Returns the package in `HOLDFAST_PACKAGE`, or builds one. */
-async function packageIn(directory: string): Promise<string> {
+async function testedPackage(): Promise<string> {
   const given = process.env['HOLDFAST_PACKAGE'];
   if (given !== undefined) return given;
-  const program = join(CHECKOUT, 'tools/build/package-deb.mjs');
-  const built = await runProgram([
-    process.execPath,
-    program,
-    '--only',
-    'holdfast',
-    '--to',
-    directory,
-  ]);
-  if (built.code !== 0) throw new Error(`the package cannot be built: ${built.err}`);
-  return built.out.trim().split('\n').at(-1) ?? '';
+  const [built = ''] = await packagesOf('deb', '--only', 'holdfast');
+  return built;
 }
 
 /** Starts the hosts and waits until both are members. They end with the test. */
 export async function startPackagedPair(t: Test): Promise<OnHost> {
   const directory = mkdtempSync(join(tmpdir(), 'holdfast-clients-'));
-  const made = await packageIn(directory);
+  const made = await testedPackage();
   const conf = corosyncConf(NAMES, networkAddress, { transport: 'knet', tokenMs: 10_000 });
   writeFileSync(join(directory, 'corosync.conf'), conf);
   writeFileSync(join(directory, 'authkey'), randomBytes(256), { mode: 0o400 });

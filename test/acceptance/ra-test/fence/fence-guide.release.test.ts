@@ -2,8 +2,9 @@
 import { chmodSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { type EndedProgram, runProgram } from '@holdfast/base/test/run-program.js';
+import { packagesOf } from '@holdfast/harness/builds.js';
 import t from 'tap';
-import { NpmProject, runBuildProgram } from '../../packages/npm-project.ts';
+import { NpmProject } from '../../packages/npm-project.ts';
 
 const NOBODY = 65_534;
 const GUIDE = 'reference/writing-fence-agents.md';
@@ -12,7 +13,7 @@ t.teardown(() => {
   project.remove();
 });
 const { folder } = project;
-const tarballs = runBuildProgram('package-npm.mjs', ['--to', join(folder, 'tarballs')]).split('\n');
+const tarballs = await packagesOf('npm');
 project.install(
   tarballs.filter((path) => /holdfast-\d[^/]*\.tgz$/.test(path)),
   ['--offline'],

@@ -35,9 +35,10 @@ export function hashOfFiles(directory: string, ignored?: RegExp): string {
 export async function cached(
   name: string,
   build: (directory: string) => Promise<unknown>,
+  parent = BUILDS,
 ): Promise<string> {
-  mkdirSync(BUILDS, { recursive: true });
-  const entry = join(BUILDS, name);
+  mkdirSync(parent, { recursive: true });
+  const entry = join(parent, name);
   await withLock(`${entry}.lock`, async () => {
     const now = new Date();
     utimesSync(`${entry}.lock`, now, now);
@@ -47,15 +48,15 @@ export async function cached(
     mkdirSync(draft);
     await build(draft);
     renameSync(draft, entry);
-    await removeUnused(now.getTime() - UNUSED_MS_MAX);
+    await removeUnused(parent, now.getTime() - UNUSED_MS_MAX);
   });
   return entry;
 }
 
 /** The time of an entry's lock file is that of its last use. */
-async function removeUnused(sinceMs: number): Promise<void> {
-  for (const name of readdirSync(BUILDS).filter((each) => !each.endsWith('.lock'))) {
-    const entry = join(BUILDS, name.replace(/\.new$/, ''));
+async function removeUnused(parent: string, sinceMs: number): Promise<void> {
+  for (const name of readdirSync(parent).filter((each) => !each.endsWith('.lock'))) {
+    const entry = join(parent, name.replace(/\.new$/, ''));
     const isUnused = (): boolean => statSync(`${entry}.lock`).mtimeMs < sinceMs;
     if (!isUnused()) continue;
     await withLock(`${entry}.lock`, () => {

@@ -6,8 +6,8 @@
 # - for `npm run accept -- agents`: Debian's resource agents and the services that they manage;
 # - for the hosts with real systemd: systemd-nspawn, and a Debian 12 image (with --nightly, also Debian 13);
 # - for the gate: the Python linters;
-# - with --nightly, for `npm run test:nightly`: Chromium, crmsh, pcs, Ansible, PAF, redfishtool, an NFS client, QEMU,
-#   Dqlite, Kubernetes and the RPM tools.
+# - with --nightly, for the release check and the search: Chromium, crmsh, pcs, Ansible, PAF, redfishtool, an NFS client, QEMU,
+#   Dqlite, Kubernetes, the RPM tools and the image of the virtual machines.
 # Requires root. Called by `npm run setup:peers`, and by .ci/run on a new machine.
 set -eu
 # The quorum device packages and Booth are only unpacked, because installing them would add users and services to this
@@ -79,6 +79,7 @@ build_host_images() {
     bash "$image" bookworm $offered mariadb-server redis-server samba smbclient mosquitto mosquitto-clients \
       python3-apt crmsh pacemaker-cli-utils pcs booth resource-agents-paf lintian man-db bash-completion zsh \
       corosync-qnetd corosync-qdevice nut-server nut-client rpm dnf zypper firewalld qemu-user libstdc++6-arm64-cross
+    [ "$(uname -m)" != x86_64 ] || bash "$(dirname "$0")/../test/harness/scripts/vm/image.sh" /var/tmp/holdfast-vm/image
   else
     bash "$image" bookworm $offered
   fi

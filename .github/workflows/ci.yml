@@ -36,7 +36,7 @@ jobs:
   nightly:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-24.04
-    # A job may run for six hours, which is too short for the whole suite.
+    # Each job starts without the search's records, so its time must suffice for a turn of each step in its shard.
     strategy:
       fail-fast: false
       matrix:
@@ -57,4 +57,4 @@ jobs:
       - name: Trust the checkout, which belongs to the runner's user
         run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - run: npm run setup:peers -- --nightly
-      - run: npm run test:nightly -- --shard ${{ matrix.shard }}/${{ strategy.job-total }}
+      - run: npm run test:nightly -- --minutes 240 --shard ${{ matrix.shard }}/${{ strategy.job-total }}

@@ -7,7 +7,7 @@ case " $* " in
   *)
     # The first installation empties node_modules, where the runtime is cached.
     node "$directory/../build/setup.mjs" --quiet
-    runtime=$(node "$directory/runtime-path.mjs")
+    runtime=$(node "$directory/../build/runtime-path.mjs")
     PATH=$runtime:$PATH
     # Node.js parses these certificates at every start, which would be measured too. Only the downloads need them.
     unset NODE_EXTRA_CA_CERTS

@@ -10,23 +10,21 @@ const CACHE =
 
 /**
  * Returns the version and a directory that contains `bin/node` and `LICENSE`. `architecture` is a Debian architecture
- * name.
+ * name. `manifest` specifies the version and the checksums.
  */
-export function fetchRuntime(architecture) {
-  const { version, packages } = JSON.parse(
-    readFileSync(join(ROOT, 'packaging/runtime.json'), 'utf8'),
-  );
+export function fetchRuntime(architecture, manifest = 'packaging/runtime.json') {
+  const { version, packages } = JSON.parse(readFileSync(join(ROOT, manifest), 'utf8'));
   const wanted = packages[architecture];
   if (wanted === undefined)
     throw new Error(
       `no runtime is available for ${architecture}; the supported architectures are ${Object.keys(packages).join(' and ')}`,
     );
   const folder = join(CACHE, `${wanted.name}-${version}`);
-  if (!existsSync(folder)) unpack(`${wanted.name}@${version}`, wanted.integrity, folder);
+  if (!existsSync(folder)) unpack(`${wanted.name}@${version}`, wanted.integrity, folder, manifest);
   return { version, folder };
 }
 
-function unpack(specifier, integrity, directory) {
+function unpack(specifier, integrity, directory, manifest) {
   const fresh = `${directory}.new`;
   rmSync(fresh, { recursive: true, force: true });
   mkdirSync(fresh, { recursive: true });
@@ -37,9 +35,7 @@ function unpack(specifier, integrity, directory) {
   const archive = join(fresh, JSON.parse(told)[0].filename);
   const sum = `sha512-${createHash('sha512').update(readFileSync(archive)).digest('base64')}`;
   if (sum !== integrity)
-    throw new Error(
-      `${specifier}: the checksum is ${sum}, but packaging/runtime.json expects ${integrity}`,
-    );
+    throw new Error(`${specifier}: the checksum is ${sum}, but ${manifest} expects ${integrity}`);
   const wanted = ['package/bin/node', 'package/LICENSE'];
   execFileSync('tar', ['-xzf', archive, '-C', fresh, '--strip-components=1', ...wanted]);
   rmSync(archive);

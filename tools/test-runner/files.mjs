@@ -1,10 +1,10 @@
 // Finds the test files. The name of a file determines its suite: NAME.system.test.ts,
-// NAME.release.test.ts, or else the unit suite.
+// NAME.release.test.ts, NAME.search.test.ts, or else the unit suite.
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT, workspaceDirectories } from '../build/workspaces.mjs';
 
-export const SUITES = ['unit', 'system', 'release'];
+export const SUITES = ['unit', 'system', 'release', 'search'];
 
 /** Returns all test files as `{ source, compiled, owner, suite }`, with paths relative to the root. */
 export function findTestFiles() {
@@ -23,6 +23,6 @@ function filesBelow(owner, directory) {
       source: `${directory}/${name}`,
       compiled: `${owner}/dist-test/${name.replace(/\.ts$/, '.js')}`,
       owner,
-      suite: /\.(system|release)\.test\.ts$/.exec(name)?.[1] ?? 'unit',
+      suite: /\.(system|release|search)\.test\.ts$/.exec(name)?.[1] ?? 'unit',
     }));
 }

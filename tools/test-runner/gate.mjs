@@ -1,64 +1,71 @@
-// The checks of .ci/run: npm test on a minimal host, the system tests, and the static checks.
-import { mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+// The checks of .ci/run: the static checks, npm test on a minimal host, and the system tests.
+import { mkdtempSync, rmSync } from 'node:fs';
+import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { formatSeconds, printProblems, printSlowest, printTotals } from './report.mjs';
-import { describeStep, readTestResults, runStep } from './steps.mjs';
+import { shellLine } from '@holdfast/base';
+import { testEnvironment } from './environment.mjs';
+import { runQueue } from './queue.mjs';
+import {
+  formatSeconds,
+  isAllowedSkip,
+  print,
+  printProblems,
+  printSlowest,
+  printTotals,
+} from './report.mjs';
+import { describeStep, logTail, readTestResults, runStep } from './steps.mjs';
 
-/** The lists run in parallel. */
-const STATIC_CHECKS = [['npm run lint:gate'], ['npm run types:source', 'npm run layers']];
+/** These end before the first test starts, so that they cannot delay a daemon. The longest comes first. */
+const CPU_BOUND_SCRIPTS = [
+  'lint:syntax',
+  'format:check',
+  'lint:types',
+  'types',
+  'layers',
+  'prepare',
+];
 
+const env = testEnvironment();
 const directory = mkdtempSync(join(tmpdir(), 'holdfast-gate-'));
-const print = (text) => process.stdout.write(`${text}\n`);
 const steps = [];
 
-/** Runs static checks at low priority, in parallel with the system tests, which mostly wait for timers. */
-async function runStaticChecks(commands) {
-  for (const command of commands) {
-    const log = join(directory, `${command.replaceAll(' ', '-')}.log`);
-    const step = await runStep(command, ['nice', ...command.split(' ')], openSync(log, 'w'));
-    steps.push(step);
-    print(`== ${describeStep(step)}${step.isPassed ? '' : `\n${readFileSync(log, 'utf8')}`}`);
-  }
+async function runScript(script) {
+  const [command, log] = [`npm run ${script}`, join(directory, `${script}.log`)];
+  const step = await runStep({ name: command, command, isolation: 'none' }, { env, log });
+  steps.push(step);
+  print(`${describeStep(step)}${step.isPassed ? '' : `\n${logTail(log, Infinity)}`}`);
 }
 
-/** `command` receives the name of the file for the results. */
-async function runSuite(name, command) {
+/** `commandFor` receives the name of the file for the results. */
+async function runSuite(name, commandFor) {
   print(`== ${name}`);
   const file = `results-${steps.length}.json`;
-  const step = await runStep(name, command(file));
-  steps.push(step);
+  steps.push(
+    await runStep({ name, command: shellLine(commandFor(file)), isolation: 'none' }, { env }),
+  );
   return readTestResults(join(directory, file));
 }
 
-const npm = (script, ...args) => ['npm', 'run', '--silent', script, '--', ...args];
-const minimalHost = ['bash', 'tools/test-runner/minimal-host.sh', directory];
+print(`== static checks and the bundle, on Node.js ${process.versions.node}`);
+await runQueue(
+  CPU_BOUND_SCRIPTS.map((script) => ({ seconds: 1, cpuSeconds: 1, run: () => runScript(script) })),
+  availableParallelism(),
+);
 
 const unit = await runSuite('npm test, as an unprivileged user with only Node.js', (file) => [
-  ...minimalHost,
+  ...['bash', 'tools/test-runner/minimal-host.sh', directory],
   ...['npm', 'test', '--silent', '--', '--json', `/output/${file}`],
 ]);
 
-const staticChecks = Promise.all(STATIC_CHECKS.map(runStaticChecks));
-const system = await runSuite('npm run test:system', (file) =>
-  npm('test:system', '--json', join(directory, file)),
-);
-
 // A second run replaces the first one's counts. A file that has already failed stays failed.
 const incomplete = unit.filter(({ skipped, failed }) => skipped.length > 0 && failed === 0);
-const sources = incomplete.map(({ file }) => file.source);
-const repeated =
-  sources.length === 0
-    ? []
-    : await runSuite('the unit tests that were skipped, with peers and third-party cases', (file) =>
-        npm('test', '--json', join(directory, file), ...sources),
-      );
-await staticChecks;
+const asRoot = await runSuite('the system tests, and the unit tests that were skipped', (file) => [
+  ...['node', 'tools/test-runner/main.mjs', '--json', join(directory, file)],
+  ...['.system.test.ts', ...incomplete.map((result) => result.file.source)],
+]);
 rmSync(directory, { recursive: true });
 
-const results = [...unit.filter((result) => !incomplete.includes(result)), ...repeated, ...system];
-/** Everything else is installed, so only third-party cases may be missing. */
-const isAllowedSkip = ({ reason }) => /^needs (third-party cases: [^;]*(; |$))+$/.test(reason);
+const results = [...unit.filter((result) => !incomplete.includes(result)), ...asRoot];
 const forbiddenSkips = results.flatMap(({ file, skipped }) =>
   skipped.filter((skip) => !isAllowedSkip(skip)).map((skip) => ({ file, ...skip })),
 );

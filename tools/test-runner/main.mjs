@@ -1,11 +1,10 @@
 // Runs the compiled tests. See USAGE, and docs/internals/testing.md.
-import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
-import { ROOT } from '../build/workspaces.mjs';
 import { readArguments, refuse } from './arguments.mjs';
+import { recordDurations } from './durations.mjs';
 import { findTestFiles, SUITES } from './files.mjs';
-import { printProblems, printResult, printSlowest, printTotals } from './report.mjs';
-import { recordDurations, runTests } from './schedule.mjs';
+import { isComplete, printProblems, printResult, printSlowest, printTotals } from './report.mjs';
+import { runTests } from './schedule.mjs';
 
 const USAGE = `Usage: node tools/test-runner/main.mjs [OPTION …] [PATTERN …]
 
@@ -14,7 +13,7 @@ Run the test files whose path contains one of the patterns, or all of them.
   --suite NAME    Run this suite: ${SUITES.join(', ')}. May be repeated. Default: unit and system.
   --slowest       Print the ten slowest files.
   --json FILE     Write the result of each test file to FILE.
-  --record        Store the durations, by which later runs are scheduled.
+  --record        Store the durations in durations.json, by which runs are scheduled.
 `;
 
 const OPTIONS = {
@@ -46,10 +45,6 @@ const files = [...new Set(patterns.length === 0 ? allFiles : patterns.flatMap(ma
   isSelected,
 );
 
-// These suites run the bundled programs, which start faster and are what users install.
-if (files.some(({ suite }) => suite !== 'unit'))
-  execFileSync(process.execPath, ['tools/build/prepare.mjs'], { cwd: ROOT, stdio: 'inherit' });
-
 const results = [];
 await runTests(files, (result) => {
   results.push(result);
@@ -57,7 +52,10 @@ await runTests(files, (result) => {
 });
 
 if (options.json !== undefined) writeFileSync(options.json, JSON.stringify(results));
-if (options.record) recordDurations(results, allFiles);
+recordDurations(
+  results.filter(isComplete).map((result) => ({ ...result, name: result.file.source })),
+  options.record,
+);
 if (options.slowest) printSlowest(results);
 printProblems(results);
 process.exitCode = printTotals(results) ? 0 : 1;

@@ -4,11 +4,21 @@ import { failureLines } from './tap-output.mjs';
 const FAILURE_LINES_MAX = 200;
 const SLOWEST_COUNT = 10;
 
-const print = (text) => process.stdout.write(`${text}\n`);
+export const print = (text) => process.stdout.write(`${text}\n`);
 const sum = (results, count) => results.reduce((total, result) => total + count(result), 0);
 
 export function formatSeconds(ms) {
   return `${(ms / 1000).toFixed(1)} s`;
+}
+
+/** Returns true if nothing has failed or was skipped. */
+export function isComplete({ failed, skipped }) {
+  return failed === 0 && skipped.length === 0;
+}
+
+/** Third-party cases are the only prerequisite that the project cannot install. */
+export function isAllowedSkip({ reason }) {
+  return /^needs (third-party cases: [^;]*(; |$))+$/.test(reason);
 }
 
 /** Prints one line for the file, followed by the output of whatever failed. */
@@ -33,14 +43,19 @@ export function printSlowest(results) {
     );
 }
 
-/** Prints the number of skipped tests for each reason, and the files that failed. */
-export function printProblems(results) {
+/** Prints the number of skipped tests for each reason. */
+export function printSkips(results) {
   const skips = results.flatMap(({ skipped }) => skipped);
   if (skips.length > 0) print('\nSkipped tests:');
   for (const reason of [...new Set(skips.map((skip) => skip.reason))].sort())
     print(
       `${String(skips.filter((skip) => skip.reason === reason).length).padStart(5)}  ${reason}`,
     );
+}
+
+/** Prints the skipped tests, and the files that failed. */
+export function printProblems(results) {
+  printSkips(results);
   const failures = results.filter(({ failed }) => failed > 0);
   if (failures.length > 0) print('\nFailed files:');
   for (const { file } of failures) print(`  ${file.source}`);

@@ -1,23 +1,55 @@
-// Runs the commands of the gate and of the nightly run.
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { existsSync, readFileSync } from 'node:fs';
+// Runs the steps of the gate, the release check and the search.
+import { closeSync, existsSync, mkdirSync, openSync, readFileSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
 import { ROOT } from '../build/workspaces.mjs';
+import { startProcess } from './processes.mjs';
 import { formatSeconds } from './report.mjs';
 
+/** A step that takes longer is considered hung. */
+const STEP_MS_MAX = 3_600_000;
+
+/** @typedef {{ name: string, isPassed: boolean, isTimedOut?: boolean, wallMs: number, cpuMs?: number }} StepResult */
+
 /**
- * Runs a command in the checkout, and returns `{ name, isPassed, wallMs }`. `output` is a file
- * descriptor for everything that the command prints; by default it prints to this process's output.
+ * Runs a shell command in the checkout. Without `log`, the command prints to this process's output.
+ *
+ * @param {{ name: string, command: string, isolation?: import('./processes.mjs').Isolation }} step
+ * @param {{ env: NodeJS.ProcessEnv, log?: string, limitMs?: number }} options
+ * @returns {Promise<StepResult>}
  */
-export async function runStep(name, [program, ...args], output = 'inherit') {
+export async function runStep(
+  { name, command, isolation = 'full' },
+  { env, log, limitMs = STEP_MS_MAX },
+) {
   const startedAt = performance.now();
-  const child = spawn(program, args, { cwd: ROOT, stdio: ['ignore', output, output] });
-  const [code] = await once(child, 'exit');
-  return { name, isPassed: code === 0, wallMs: performance.now() - startedAt };
+  if (log !== undefined) mkdirSync(dirname(resolve(ROOT, log)), { recursive: true });
+  const output = log === undefined ? 'inherit' : openSync(resolve(ROOT, log), 'w');
+  const { stop, ended } = startProcess(['sh', '-c', command], { env, output, isolation });
+  if (log !== undefined) closeSync(output);
+  let isTimedOut = false;
+  const timer = setTimeout(() => {
+    isTimedOut = true;
+    stop();
+  }, limitMs);
+  const { isClean, cpuMs } = await ended;
+  clearTimeout(timer);
+  return {
+    name,
+    isPassed: isClean && !isTimedOut,
+    isTimedOut,
+    wallMs: performance.now() - startedAt,
+    cpuMs,
+  };
 }
 
-export function describeStep({ name, isPassed, wallMs }) {
-  return `${isPassed ? 'ok    ' : 'FAILED'}${formatSeconds(wallMs).padStart(10)}  ${name}`;
+/** @param {StepResult} result */
+export function describeStep({ name, isPassed, isTimedOut, wallMs }) {
+  return `${isPassed ? 'ok    ' : 'FAILED'}${formatSeconds(wallMs).padStart(10)}  ${name}${isTimedOut ? ' (timed out)' : ''}`;
+}
+
+/** @returns {string} The last lines of a log. */
+export function logTail(log, count = 40) {
+  return readFileSync(resolve(ROOT, log), 'utf8').trimEnd().split('\n').slice(-count).join('\n');
 }
 
 /** Returns the results that `tools/test-runner/main.mjs --json` has written, or none if it did not get that far. */

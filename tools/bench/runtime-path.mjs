@@ -1,6 +1,0 @@
-// Prints the directory that contains the Node.js of holdfast-runtime, after downloading it if necessary.
-import { resolve } from 'node:path';
-import { fetchRuntime } from '../build/runtime.mjs';
-
-const { folder } = fetchRuntime(process.arch === 'x64' ? 'amd64' : process.arch);
-process.stdout.write(`${resolve(folder, 'bin')}\n`);

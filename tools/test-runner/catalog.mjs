@@ -1,0 +1,149 @@
+// The steps of the release check and of the search. docs/internals/testing.md explains which belongs where.
+import { NEWEST_POSTGRES } from '../../packages/base/dist-test/needs.js';
+import { durationOf } from './durations.mjs';
+import { findTestFiles } from './files.mjs';
+import * as needs from './prerequisites.mjs';
+
+/**
+ * @typedef {object} Step
+ * @property {string} name
+ * @property {string} command A shell command. The search replaces the word SEED.
+ * @property {import('./prerequisites.mjs').Prerequisite} needs
+ * @property {import('./processes.mjs').Isolation} [isolation] The default is `full`, which has no network access.
+ * @property {object} [file] The test file that the command runs.
+ * @property {'first' | 'last'} [alone] In the release check, the step runs by itself before or after the queue.
+ * @property {number} [minutes] In the search, the estimated duration on two cores.
+ * @property {boolean} [takesMinutes] In the search, the command can be shortened with --minutes.
+ */
+
+/** @returns {Step} */
+const script = (name, prerequisite = needs.nothing, more = {}) => ({
+  ...{ name, command: `npm run ${name}`, needs: prerequisite },
+  ...more,
+});
+
+/** @returns {Step} */
+const testFile = (file) => ({
+  name: `tests ${file.source}`,
+  command: `node tools/test-runner/main.mjs --suite ${file.suite} ${file.source}`,
+  needs: needs.root,
+  file,
+  minutes: durationOf(file.source, file.suite).seconds / 60,
+});
+
+/** @returns {Step} */
+const onDebian13 = (step) => ({
+  ...step,
+  name: `Debian 13: ${step.name}`,
+  command: `HOLDFAST_TEST_DEBIAN=trixie ${step.command}`,
+  needs: needs.debian13,
+});
+
+const FILES = findTestFiles();
+const filesOf = (suite) => FILES.filter((file) => file.suite === suite).map(testFile);
+const rows = (...numbers) => numbers.map((number) => `--row ${number}`).join(' ');
+const OLDEST_NODE = 'node tools/build/runtime-path.mjs tools/test-runner/oldest-runtime.json';
+
+/** Downloads and builds what several steps share. They run without network access. */
+export const PREPARATION = {
+  name: 'earlier releases and other runtimes',
+  command: [
+    'node test/dist-test/compatibility/build-releases-main.js',
+    `node --input-type=module -e "(await import('./tools/build/runtime.mjs')).fetchRuntime('arm64')"`,
+    OLDEST_NODE,
+  ].join(' && '),
+  needs: needs.root,
+  isolation: 'processes',
+};
+
+/** @type {Step[]} */
+export const RELEASE_STEPS = [
+  {
+    name: 'gate (types:all, lint, format:check, layers, test, test:system)',
+    command: 'bash .ci/run',
+    ...{ needs: needs.root, isolation: 'processes', alone: 'first' },
+  },
+  {
+    name: 'npm test on the oldest supported Node.js',
+    command: `oldest=$(${OLDEST_NODE}) && PATH=$oldest:$PATH npm test`,
+    ...{ needs: needs.nothing, alone: 'first' },
+  },
+  // Its flood saturates a core, and its members have short timeouts.
+  script('accept -- ring', needs.peers, { alone: 'first' }),
+  ...filesOf('release'),
+  script('sim:mutants -- --workers 1'),
+  script('sim -- --seeds 100 --workers 1'),
+  script('sim -- --fast --from 101 --seeds 400 --workers 1'),
+  script('sim:readiness -- --kills 100'),
+  script('compare:scheduler -- --runs 100', needs.peersAndCases),
+  script('accept -- power-cuts --cuts 6 --seed 1'),
+  script('accept -- arbiter', needs.peers),
+  script('accept -- switch-reboots --outages 8', needs.peers),
+  script('accept -- analyze', needs.peers),
+  script('accept -- agents', needs.peers),
+  script('accept -- ra-test', needs.peers),
+  script('accept -- explain', needs.peers),
+  script('accept -- npm', needs.peers, { isolation: 'processes' }),
+  script('accept -- deb', needs.hosts('lintian')),
+  script('accept -- rpm', needs.rpm),
+  script('accept -- arm64', needs.arm64),
+  script('accept -- upgrade', needs.hosts('nginx')),
+  script('accept -- services', needs.hosts('samba')),
+  script('accept -- ansible', needs.ansible),
+  script('accept -- install', needs.hosts()),
+  script('accept -- setup-postgres', needs.hosts('postgresql')),
+  onDebian13(script('accept -- install')),
+  onDebian13(script('accept -- setup-postgres --row 1')),
+  script('accept -- postgres --once', needs.peers),
+  script('accept -- blackouts --blackouts 5', needs.peers),
+  script('accept -- kubernetes --once', needs.kubernetes),
+  // The virtual machines have a higher CPU priority, and would starve other tests.
+  script(`accept -- volume ${rows(1, 2, 3, 4, 8)}`, needs.machines, { alone: 'last' }),
+];
+
+const turn = (minutes, name, prerequisite) => script(name, prerequisite, { minutes });
+const simulation = (options) =>
+  script(`sim -- ${options} --from SEED`, needs.nothing, { minutes: 2, takesMinutes: true });
+
+/** @type {Step[]} */
+export const SEARCH_STEPS = [
+  simulation('--fast --seeds 500'),
+  simulation('--seeds 250'),
+  turn(1, 'fuzz -- accepted --count 500 --seed SEED'),
+  turn(1, 'fuzz -- scheduler --runs 1000 --seed SEED'),
+  turn(1, 'fuzz -- shell --count 5000 --seed SEED'),
+  turn(1, 'fuzz -- ring --datagrams 200000 --seed SEED'),
+  turn(1, 'fuzz -- explain --seed SEED'),
+  turn(1, 'sim:ring -- --seeds 200 --from SEED'),
+  turn(1, 'sim:readiness -- --kills 200 --from SEED'),
+  simulation('--fast --seeds 100 --hangs 10'),
+  simulation('--fast --seeds 200 --outages 5'),
+  simulation('--fast --seeds 200 --exercise blackouts'),
+  turn(5, 'accept -- power-cuts --cuts 20 --plant none --seed SEED'),
+  turn(15, 'accept -- postgres --faults 48 --pairs 2 --seed SEED', needs.peers),
+  turn(
+    15,
+    `accept -- postgres --faults 48 --pairs 2 --bindir ${NEWEST_POSTGRES} --seed SEED`,
+    needs.newestPostgres,
+  ),
+  turn(15, 'accept -- blackouts --blackouts 10 --seed SEED', needs.peers),
+  // The remaining steps have no seed. Most of them vary through the timing of real programs.
+  turn(6, 'accept -- switch-reboots', needs.peers),
+  turn(5, 'accept -- estimates', needs.hosts()),
+  turn(10, 'example:postgres', needs.peers),
+  turn(10, 'compare:scheduler', needs.peersAndCases),
+  turn(40, 'accept -- kubernetes', needs.kubernetes),
+  turn(10, 'example:drbd-kubernetes', needs.kubernetes),
+  turn(25, `accept -- volume ${rows(1, 5, 6, 7)}`, needs.machines),
+  turn(20, `accept -- volume ${rows(1, 9, 10)}`, needs.machines),
+  turn(25, 'accept -- vm', needs.machines),
+  turn(25, 'accept -- package', needs.machines),
+  turn(25, 'accept -- setup-service', needs.machines),
+  turn(25, 'accept -- setup-etcd', needs.machines),
+  turn(15, 'example:nfs', needs.machines),
+  turn(92, 'accept -- soak', needs.peers),
+  ...filesOf('search'),
+  ...FILES.filter(({ source }) => source.startsWith('test/system/hosts/')).map((file) =>
+    onDebian13(testFile(file)),
+  ),
+];

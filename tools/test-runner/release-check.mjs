@@ -1,0 +1,82 @@
+// The release check: runs each step once, most of them in parallel.
+import { durationOf, recordDurations } from './durations.mjs';
+import { runQueue } from './queue.mjs';
+import { print } from './report.mjs';
+import { describeStep, logTail } from './steps.mjs';
+
+const PROGRESS_INTERVAL_MS = 60_000;
+
+/**
+ * @typedef {import('./catalog.mjs').Step} Step
+ * @typedef {{ step: Step, isPassed?: boolean, skipped: { reason: string }[], log?: string }} Outcome
+ *
+ * @typedef {object} ReleaseOptions
+ * @property {import('./records.mjs').StepRecords} records
+ * @property {NodeJS.ProcessEnv} env
+ * @property {string} commit The output of `git describe --dirty`, or an empty string.
+ * @property {boolean} [isResuming]
+ * @property {boolean} [isRecording]
+ * @property {(text: string) => void} [report]
+ */
+
+const durationKey = ({ file, name }) => file?.source ?? name;
+
+/** Returns the result from an earlier run if it is complete, and belongs to exactly this code. */
+function earlierPass(step, { records, commit, isResuming }) {
+  if (!isResuming || commit === '' || commit.endsWith('-dirty')) return undefined;
+  const last = records.last(step);
+  return last?.isPassed && last.commit === commit && last.skipped.length === 0 ? last : undefined;
+}
+
+/** @returns {Promise<Outcome & { text: string }>} */
+async function checkStep(step, options) {
+  const { records, env, commit, isRecording, report = print } = options;
+  const reason = step.needs();
+  if (reason) return { step, skipped: [{ reason }], text: `skipped ${step.name}: ${reason}` };
+  const earlier = earlierPass(step, options);
+  if (earlier) return { ...earlier, step, text: `${describeStep(earlier)} (earlier run)` };
+  const log = records.path(step, '.log');
+  if (step.alone) report(`running ${step.name} (log: ${log})`);
+  const result = await records.run(step, { env, log });
+  records.store(step, { ...result, commit });
+  if (result.isPassed && result.skipped.length === 0)
+    recordDurations([{ ...result, name: durationKey(step) }], isRecording);
+  const text = [describeStep(result), ...(result.isPassed ? [] : [logTail(log)])].join('\n');
+  return { ...result, step, log, text };
+}
+
+/**
+ * @param {Step[]} steps
+ * @param {ReleaseOptions} options
+ * @returns {Promise<Outcome[]>}
+ */
+export async function runReleaseCheck(steps, options) {
+  const { report = print } = options;
+  const outcomes = [];
+  const active = new Set();
+  const position = () =>
+    `[${outcomes.length}/${steps.length}, ${Math.round(process.uptime() / 60)} min]`;
+  const progress = setInterval(
+    () => report(`${position()} still running: ${[...active].join('; ')}`),
+    PROGRESS_INTERVAL_MS,
+  );
+  const run = async (step) => {
+    active.add(step.name);
+    const outcome = await checkStep(step, options);
+    active.delete(step.name);
+    outcomes.push(outcome);
+    report(`${position()} ${outcome.text}`);
+    progress.refresh();
+  };
+  const phase = (alone) => steps.filter((step) => step.alone === alone);
+  for (const step of phase('first')) await run(step);
+  await runQueue(
+    phase(undefined).map((step) => ({
+      ...durationOf(durationKey(step), 'release'),
+      run: () => run(step),
+    })),
+  );
+  for (const step of phase('last')) await run(step);
+  clearInterval(progress);
+  return outcomes;
+}

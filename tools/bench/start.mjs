@@ -2,8 +2,7 @@
 // alternately on one machine, and prints the medians and their ratio. Counts opened files with strace, if it is
 // installed.
 //
-// Also compares the CPU time of `crm status` with that of `node -e 0`. With `-- --check`, exits with 1 if the
-// difference exceeds the target.
+// Also compares the CPU time of `crm status` with that of `node -e 0`.
 import { spawn, spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
@@ -11,12 +10,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { readProcessStat } from '@holdfast/base/processes';
+import { runBenchmark } from '#src/check.js';
+import { recordedRatios } from '#src/recorded.js';
 import { ROOT } from '../build/workspaces.mjs';
 
 const STARTS = 9;
 const COMMANDS = 21;
-/** Maximum CPU time that the bundled `crm status` may use beyond that of Node.js itself. */
-const STATUS_CPU_MS_MAX = 60;
 const directory = mkdtempSync(join(tmpdir(), 'holdfast-bench-'));
 const bundle = join(directory, 'bundle');
 const root = join(directory, 'one');
@@ -110,7 +109,11 @@ async function row(name, unit, times, measure) {
   const found = { bundled: [], compiled: [] };
   for (let i = 0; i < times; i += 1)
     for (const layout of Object.keys(found)) found[layout].push(await measure(LAYOUTS[layout]));
-  const [ours, plain] = [median(found.bundled), median(found.compiled)];
+  printRow(name, unit, median(found.bundled), median(found.compiled));
+}
+
+/** @type {(name: string, unit: string, ours: number, plain: number) => void} */
+function printRow(name, unit, ours, plain) {
   const figures = `${ours.toFixed(0)} ÷ ${plain.toFixed(0)} ${unit}`;
   process.stdout.write(`${name.padEnd(36)}${figures.padEnd(20)}${(ours / plain).toFixed(2)}\n`);
 }
@@ -134,14 +137,13 @@ try {
     await row(name, 'ms', COMMANDS, ({ crm }) => command(crm, words));
     await row(`${name}, files opened`, 'files', 1, ({ crm }) => filesOpened(crm, words));
   }
-  const { plain, status } = statusCpuMs();
-  const isHeld = status - plain <= STATUS_CPU_MS_MAX;
-  const figures = `${status.toFixed(0)} − ${plain.toFixed(0)} ms`;
-  const verdict = `${(status - plain).toFixed(0)} ≤ ${STATUS_CPU_MS_MAX} ms: ${isHeld ? 'held' : 'MISSED'}`;
-  process.stdout.write(
-    `${'crm status − node -e 0, CPU'.padEnd(36)}${figures.padEnd(20)}${verdict}\n`,
-  );
-  if (!isHeld && process.argv.includes('--check')) process.exitCode = 1;
+  const check = { recorded: recordedRatios('start'), isCheck: process.argv.includes('--check') };
+  const { isPassed } = await runBenchmark(check, () => {
+    const { plain, status } = statusCpuMs();
+    printRow('crm status ÷ node -e 0, CPU', 'ms', status, plain);
+    return { ratios: { statusCpu: status / plain } };
+  });
+  if (!isPassed) process.exitCode = 1;
 } finally {
   if (last !== undefined) await end(last);
   rmSync(directory, { recursive: true, force: true });

@@ -1,6 +1,7 @@
 /** `npm run bench -- kubernetes`: the time from a power cut until a Pod serves again, with and without the agent. */
 import { monotonicNow } from '@holdfast/base';
 import { eventually } from '@holdfast/base/test/eventually.js';
+import { CHECK_HELP, recordedRatios, runBenchmark } from '@holdfast/bench';
 import { runTool } from '@holdfast/harness/command.js';
 import { cutPower } from '@holdfast/harness/kubernetes-hosts.js';
 import { firstSuccess, formatSeconds, type Success } from './client.ts';
@@ -9,7 +10,6 @@ import { checkInvariants } from './invariants.ts';
 import { place } from './placement.ts';
 import { printProgress, runOnKubernetes } from './program.ts';
 
-const RATIO_MAX = 0.1;
 const CREDENTIAL = '/etc/holdfast/kubernetes/agent.conf';
 const EVICTION_WAIT = { timeoutMs: 15 * 60_000 };
 
@@ -19,7 +19,7 @@ Cuts the power of the node that has etcd, the API address, the elected controlle
 Pod, and keeps it off. Repeats this after removing the agent's credential, so that Kubernetes has to
 evict the Pod by itself. Needs root and npm run setup:peers -- --nightly.
 
-  --check          fail if the Pod needs more than ${RATIO_MAX} of the time without the agent
+  --check          ${CHECK_HELP}
   --skip-baseline  skip the second power cut, which takes more than six minutes
 `;
 
@@ -60,14 +60,17 @@ await runTool(USAGE, { '--check': 'flag', '--skip-baseline': 'flag' }, (options)
     process.stderr.write('--check needs the baseline; remove --skip-baseline\n');
     return false;
   }
+  const recorded = recordedRatios('kubernetes');
+  const check = { recorded, isCheck: options.has('--check'), print: printProgress };
   return runOnKubernetes(async (cluster) => {
-    const withAgentMs = await measure(cluster, true);
-    if (options.has('--skip-baseline')) return true;
-    const ratio = withAgentMs / (await measure(cluster, false));
-    const isMet = ratio <= RATIO_MAX;
-    printProgress(
-      `ratio ${ratio.toFixed(3)}; the target of ${RATIO_MAX} is ${isMet ? 'met' : 'MISSED'}`,
-    );
-    return isMet || !options.has('--check');
+    // A violated invariant is thrown, so it is never followed by a second measurement.
+    const { isPassed } = await runBenchmark(check, async () => {
+      const withAgentMs = await measure(cluster, true);
+      const ratios: Record<string, number> = {};
+      if (!options.has('--skip-baseline'))
+        ratios['pod'] = withAgentMs / (await measure(cluster, false));
+      return { ratios };
+    });
+    return isPassed;
   });
 });

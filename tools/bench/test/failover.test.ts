@@ -8,7 +8,7 @@ import type { PduEvent } from '@holdfast/lab';
 import t from 'tap';
 import { outageSeconds } from '#src/failover/client.js';
 import { queriesPerTenSeconds } from '#src/failover/idle.js';
-import { outageVerdict } from '#src/failover/verdicts.js';
+import { failoverFindings, outageVerdict, overlapVerdict } from '#src/failover/verdicts.js';
 
 const FIRST = { machine: 'one', startedAtTicks: 1 };
 const RESTARTED = { machine: 'one', startedAtTicks: 2 };
@@ -27,16 +27,19 @@ void t.test('the outage is the longest time between two responses', (t) => {
   t.end();
 });
 
-void t.test('a row compares medians, unless it allows no outage', (t) => {
-  const rows = [
-    { ratioMax: 0.1, holdfast: [1, 1, 9], pacemaker: [10], isMet: true, why: 'one slow round' },
-    { ratioMax: 0.1, holdfast: [1], pacemaker: [9, 10], isMet: false, why: 'an even count' },
-    { ratioMax: 0.1, holdfast: [1, 1, NaN], pacemaker: [10], isMet: false, why: 'a round failed' },
-    { ratioMax: undefined, holdfast: [0, 0], pacemaker: [], isMet: true, why: 'no outage' },
-    { ratioMax: undefined, holdfast: [0, 0, 1], pacemaker: [], isMet: false, why: 'one outage' },
-  ];
-  for (const { ratioMax, isMet, why, ...outages } of rows)
-    t.equal(outageVerdict('row', { what: 'a failure', ratioMax }, outages).isMet, isMet, why);
+void t.test('a row compares medians, but a single round can be a violation', (t) => {
+  const [plain, strict] = [{ what: 'a failure' }, { what: 'a failure', forbidsOutage: true }];
+  const { ratios, violations = {} } = failoverFindings([
+    outageVerdict('slow', plain, { holdfast: [1, 1, 9], pacemaker: [9, 11] }),
+    outageVerdict('failed', plain, { holdfast: [1, 1, NaN], pacemaker: [10] }),
+    outageVerdict('peer failed', plain, { holdfast: [1], pacemaker: [NaN] }),
+    outageVerdict('steady', strict, { holdfast: [0, 0], pacemaker: [] }),
+    outageVerdict('interrupted', strict, { holdfast: [0, 0, 1], pacemaker: [] }),
+    overlapVerdict(1, 0),
+  ]);
+  t.equal(ratios['slow'], 0.1);
+  t.strictSame(Object.keys(violations), ['failed', 'interrupted', 'overlaps']);
+  t.equal(overlapVerdict(0, 1).violation, undefined, "Pacemaker's overlaps are only reported");
   t.end();
 });
 

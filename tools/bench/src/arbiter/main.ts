@@ -10,15 +10,18 @@ import { join } from 'node:path';
 import { missing, PEERS } from '@holdfast/base/test/needs.js';
 import { findFreePort, startQnetd } from '@holdfast/qdevice/test/support/qnetd-peer.js';
 import { COUNT, runTool } from '@holdfast/harness/command.js';
+import { CHECK_HELP, type Findings, runBenchmark } from '../check.ts';
+import { recordedRatios } from '../recorded.ts';
 import { bundledHoldfastCommand } from '../runtime/installation.ts';
 import { BenchmarkedPairs } from './clusters.ts';
 
-const MEMORY_MB_MAX = 150;
+/** The size for which the ratios are recorded. */
+const CLUSTERS = 200;
 const ROUNDS = 7;
 
-const USAGE = `npm run bench -- arbiter [--check] [--clusters 200]
+const USAGE = `npm run bench -- arbiter [--check] [--clusters ${CLUSTERS}]
 
-  --check       exit with 1 if ${MEMORY_MB_MAX} MB or more are used, or if corosync-qnetd decides faster
+  --check       ${CHECK_HELP}
   --clusters N  the number of two-node clusters that share the arbitrator
 `;
 
@@ -123,22 +126,17 @@ function line(name: string, { memoryMb, medianMs, allMs }: Measured): string {
   return [name.padEnd(28), ...values.map((value) => value.padStart(12))].join('');
 }
 
-/**
- * Returns true if the targets are met. corosync-qnetd runs without TLS here, so its times are compared only with
- * those of the arbitrator without TLS.
- */
-function isKept(theirs: Measured, plain: Measured, secured: Measured): boolean {
-  const isSmall = Math.max(plain.memoryMb, secured.memoryMb) < MEMORY_MB_MAX;
-  return isSmall && plain.medianMs <= theirs.medianMs && plain.allMs <= theirs.allMs;
+/** corosync-qnetd runs without TLS here, so its times are compared only with those of the arbitrator without TLS. */
+function ratiosOf(theirs: Measured, plain: Measured, secured: Measured): Findings['ratios'] {
+  return {
+    memory: plain.memoryMb / theirs.memoryMb,
+    memoryWithTls: secured.memoryMb / theirs.memoryMb,
+    oneSplit: plain.medianMs / theirs.medianMs,
+    allSplit: plain.allMs / theirs.allMs,
+  };
 }
 
-await runTool(USAGE, { '--check': 'flag', '--clusters': COUNT }, async (words) => {
-  const lacking = missing({ packages: ['corosync-qnetd'] });
-  if (lacking !== false) {
-    process.stderr.write(`${lacking}\n`);
-    return false;
-  }
-  const count = words.number('--clusters') ?? 200;
+async function compareServers(count: number): Promise<Findings> {
   const command = bundledHoldfastCommand();
   const theirs = await startTheirs(count);
   const plain = await startOurs(command, count, 'off');
@@ -147,10 +145,21 @@ await runTool(USAGE, { '--check': 'flag', '--clusters': COUNT }, async (words) =
   await runRounds(all);
   process.stdout.write(`${`${count} pairs`.padEnd(28)}      memory   one splits   all split\n`);
   for (const each of all) process.stdout.write(`${line(each.name, measured(each))}\n`);
-  const isWell = isKept(measured(theirs), measured(plain), measured(secured));
+  const ratios = ratiosOf(measured(theirs), measured(plain), measured(secured));
   for (const { pairs, stop } of all) {
     pairs.close();
     await stop();
   }
-  return isWell || !words.has('--check');
+  return { ratios: count === CLUSTERS ? ratios : {} };
+}
+
+await runTool(USAGE, { '--check': 'flag', '--clusters': COUNT }, async (words) => {
+  const lacking = missing({ packages: ['corosync-qnetd'] });
+  if (lacking !== false) {
+    process.stderr.write(`${lacking}\n`);
+    return false;
+  }
+  const count = words.number('--clusters') ?? CLUSTERS;
+  const check = { recorded: recordedRatios('arbiter'), isCheck: words.has('--check') };
+  return (await runBenchmark(check, () => compareServers(count))).isPassed;
 });

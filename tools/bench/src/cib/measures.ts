@@ -1,4 +1,4 @@
-/** The configuration benchmarks for a two-node cluster, and their performance targets. */
+/** The configuration benchmarks for a two-node cluster, and their figures. */
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { eventually } from '@holdfast/base/test/eventually.js';
 import { MACHINE_WAIT } from '@holdfast/harness/machines.js';
 import { type BenchmarkedPair, dummyLines } from '../runtime/pair.ts';
-import { median, type PairTarget } from '../runtime/targets.ts';
+import { median, type PairFigure } from '../runtime/figures.ts';
 
 type Figures = Readonly<Record<string, number>>;
 
@@ -32,50 +32,47 @@ const WRITERS = 16;
 /** Number of times that a short command is run. The median result is used. */
 const TRIES = 5;
 
-export const CIB_TARGETS = {
+export const CIB_FIGURES = {
   oneWriter: {
     measure: 'writers',
     what: 'latency of a change with one writer',
     unit: 'ms',
-    ratioMax: 1,
   },
   writers: {
     measure: 'writers',
     what: `latency of a change with ${WRITERS} writers`,
     unit: 'ms',
-    ratioMax: 0.33,
   },
   refused: {
     measure: 'writers',
     what: `changes rejected with ${WRITERS} writers`,
     unit: '',
-    most: 0,
+    mustBeZero: true,
   },
   load: {
     measure: 'load',
     what: `crm configure load of ${MANY} resources`,
     unit: 's',
-    ratioMax: 0.3,
   },
   growth: {
     measure: 'size',
     what: `load time per resource for ${MORE} resources, relative to ${MANY}`,
     unit: 'times',
-    most: 1.2,
+    isHoldfastOnly: true,
   },
   status: {
     measure: 'running',
     what: `crm status with ${RUNNING} active resources`,
     unit: 's',
-    most: 0.5,
+    isHoldfastOnly: true,
   },
   commit: {
     measure: 'running',
     what: `a small commit with ${RUNNING} active resources`,
     unit: 's',
-    most: 0.3,
+    isHoldfastOnly: true,
   },
-} as const satisfies Readonly<Record<string, PairTarget>>;
+} as const satisfies Readonly<Record<string, PairFigure>>;
 
 export const CIB_MEASURES = {
   writers: measureWriters,

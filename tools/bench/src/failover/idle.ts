@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { labNowMs, type PduEvent } from '@holdfast/lab';
 import type { BenchmarkedPair } from '../runtime/pair.ts';
-import { median } from '../runtime/targets.ts';
+import { median } from '../runtime/figures.ts';
 import {
   endedProcessesCpuSeconds,
   machineCpuSeconds,

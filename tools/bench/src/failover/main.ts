@@ -5,26 +5,25 @@
 import { loadavg } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorMessage } from '@holdfast/base';
-import type { ProgramOptions } from '@holdfast/base/options';
 import { runTool } from '@holdfast/harness/command.js';
 import { labNowMs } from '@holdfast/lab';
+import { CHECK_HELP, type Findings, ratioLimit, runBenchmark } from '../check.ts';
+import { recordedRatios } from '../recorded.ts';
 import { FOR_POSTGRES } from '../postgres/cluster.ts';
-import {
-  figureText,
-  FOR_EVERY_PAIR,
-  FOR_PACEMAKER,
-  interrupted,
-  missingPeers,
-  print,
-  tableLine,
-  tellProgress,
-} from '../runtime/comparison.ts';
+import { figureText, interrupted, print, tableLine, tellProgress } from '../runtime/comparison.ts';
 import type { BenchmarkedPair, BenchmarkedProduct } from '../runtime/pair.ts';
+import { FOR_EVERY_PAIR, FOR_FAILOVER, FOR_PACEMAKER, missingPeers } from '../runtime/peers.ts';
 import { configureCluster, startCluster } from './cluster.ts';
 import { type BootPeriod, type IdleFigures, measureIdle } from './idle.ts';
 import { FAILOVER_ROWS, type FailoverRow } from './rows.ts';
 import { FailoverSeries } from './series.ts';
-import { type FailoverVerdict, idleVerdicts, outageVerdict, overlapVerdict } from './verdicts.ts';
+import {
+  failoverFindings,
+  type FailoverVerdict,
+  idleVerdicts,
+  outageVerdict,
+  overlapVerdict,
+} from './verdicts.ts';
 
 const ROUNDS = 10;
 /** The pause between the starts of two clusters. */
@@ -33,11 +32,7 @@ const STAGGER_MS = 700;
 const REST_MS = 2000;
 const PRODUCTS = ['holdfast', 'pacemaker'] as const;
 const ROW_NAMES = [...Object.keys(FAILOVER_ROWS), 'idle'];
-const PEERS = {
-  ...FOR_EVERY_PAIR,
-  ...FOR_PACEMAKER,
-  'resource-agents': '/usr/lib/ocf/resource.d/heartbeat/anything',
-};
+const PEERS = { ...FOR_EVERY_PAIR, ...FOR_PACEMAKER, ...FOR_FAILOVER };
 
 const OPTIONS = {
   '--check': 'flag',
@@ -48,7 +43,7 @@ const OPTIONS = {
 
 const USAGE = `npm run bench -- failover [--check] [--row NAME]… [--rounds N] [--json]
 
-  --check     exit with 1 if a target is missed
+  --check     ${CHECK_HELP}
   --row NAME  measure only this row; may be repeated
   --rounds N  the number of rounds; the median is reported (default: ${ROUNDS})
   --json      print a JSON object with every round as the last line
@@ -80,7 +75,7 @@ async function runRound(all: readonly FailoverSeries[], phase: number): Promise<
   return boot;
 }
 
-/** A round in which Pacemaker failed is repeated once. A round in which Holdfast failed always misses the target. */
+/** A round in which Pacemaker failed is repeated once. A round in which Holdfast failed is a violation. */
 async function runRounds(
   all: readonly FailoverSeries[],
   rounds: number,
@@ -120,11 +115,16 @@ async function measure(
   return idle;
 }
 
+type FailoverRun = Findings & {
+  readonly verdicts: readonly FailoverVerdict[];
+  readonly rounds: Readonly<Record<string, Record<BenchmarkedProduct, readonly number[]>>>;
+  readonly idle: Readonly<Record<BenchmarkedProduct, IdleFigures | undefined>>;
+};
+
 function report(
   all: readonly FailoverSeries[],
   [holdfast, pacemaker]: readonly IdleFigures[],
-  words: ProgramOptions<keyof typeof OPTIONS>,
-): boolean {
+): FailoverRun {
   const of = (product: BenchmarkedProduct): FailoverSeries[] =>
     all.filter((series) => series.product === product);
   const overlaps = (product: BenchmarkedProduct): number =>
@@ -138,20 +138,39 @@ function report(
     ...(rows.length === 0 ? [] : [overlapVerdict(overlaps('holdfast'), overlaps('pacemaker'))]),
     ...(holdfast === undefined || pacemaker === undefined ? [] : idleVerdicts(holdfast, pacemaker)),
   ];
-  print(tableLine(['', 'Holdfast', 'Pacemaker', 'ratio', 'target', 'met']));
+  print(tableLine(['', 'Holdfast', 'Pacemaker', 'ratio']));
   for (const each of verdicts) {
     const figures = [each.holdfast, each.pacemaker].map(figureText);
     const ratio = Number.isFinite(each.ratio) ? each.ratio.toFixed(3) : '–';
-    print(tableLine([each.what, ...figures, ratio, each.target, each.isMet ? 'yes' : 'NO']));
+    print(tableLine([each.what, ...figures, ratio]));
   }
-  const missed = verdicts.filter(({ isMet }) => !isMet).length;
-  print(
-    missed === 0 ? 'All targets were met.' : `${missed} of ${verdicts.length} targets were missed.`,
-  );
   const rounds = Object.fromEntries(rows.map(({ name, outages }) => [name, outages]));
-  if (words.has('--json'))
-    print(JSON.stringify({ missed, verdicts, rounds, idle: { holdfast, pacemaker } }));
-  return missed === 0 || !words.has('--check');
+  return { ...failoverFindings(verdicts), verdicts, rounds, idle: { holdfast, pacemaker } };
+}
+
+async function measureRows(chosen: readonly string[], rounds: number): Promise<FailoverRun> {
+  const rows = Object.entries<FailoverRow>(FAILOVER_ROWS).filter(([name]) => chosen.includes(name));
+  // Pacemaker is first, because its clusters take longer to form.
+  const all = PRODUCTS.toReversed().flatMap((product) =>
+    rows
+      .filter(([, row]) => product === 'holdfast' || row.forbidsOutage !== true)
+      .map(([name, row]) => new FailoverSeries(name, row, product)),
+  );
+  const idlePairs = chosen.includes('idle')
+    ? PRODUCTS.map((product) => startCluster(product, {}))
+    : [];
+  const close = (): Promise<unknown> =>
+    Promise.all([...all, ...idlePairs].map((each) => each.close()));
+  try {
+    const idle = await Promise.race([interrupted, measure(all, idlePairs, rounds)]);
+    await close();
+    return report(all, idle);
+  } catch (cause) {
+    tellProgress(errorMessage(cause));
+    await close();
+    // Steps that are still waiting for a cluster would keep the process alive.
+    return process.exit(1);
+  }
 }
 
 await runTool(USAGE, OPTIONS, async (words) => {
@@ -167,29 +186,20 @@ await runTool(USAGE, OPTIONS, async (words) => {
   }
   // Each cluster's network is removed by an exit listener.
   process.setMaxListeners(2 * ROW_NAMES.length + 2);
-  const rows = Object.entries<FailoverRow>(FAILOVER_ROWS).filter(([name]) => chosen.includes(name));
-  // Pacemaker is first, because its clusters take longer to form.
-  const all = PRODUCTS.toReversed().flatMap((product) =>
-    rows
-      .filter(([, row]) => product === 'holdfast' || row.ratioMax !== undefined)
-      .map(([name, row]) => new FailoverSeries(name, row, product)),
+  const count = words.number('--rounds') ?? ROUNDS;
+  const recorded = new Map(recordedRatios('failover'));
+  // The idle pairs are measured for as long as the other rows take, so their ratio applies only to a full run.
+  if (count !== ROUNDS || ROW_NAMES.some((name) => !chosen.includes(name))) recorded.delete('idle');
+  const { first, problems, isPassed } = await runBenchmark(
+    { recorded, isCheck: words.has('--check') },
+    (suspects: readonly string[] = chosen) => measureRows(suspects.includes('idle') ? chosen : suspects, count),
   );
-  const idlePairs = chosen.includes('idle')
-    ? PRODUCTS.map((product) => startCluster(product, {}))
-    : [];
-  const close = (): Promise<unknown> =>
-    Promise.all([...all, ...idlePairs].map((each) => each.close()));
-  try {
-    const idle = await Promise.race([
-      interrupted,
-      measure(all, idlePairs, words.number('--rounds') ?? ROUNDS),
-    ]);
-    await close();
-    return report(all, idle, words);
-  } catch (cause) {
-    tellProgress(errorMessage(cause));
-    await close();
-    // Steps that are still waiting for a cluster would keep the process alive.
-    return process.exit(1);
-  }
+  const verdicts = first.verdicts.map((verdict) => {
+    const record = recorded.get(verdict.figure);
+    const limit = record === undefined ? '' : `≤ ${ratioLimit(record).toFixed(3)}`;
+    return { ...verdict, target: verdict.target ?? limit, isMet: !problems.has(verdict.figure) };
+  });
+  const { rounds, idle } = first;
+  if (words.has('--json')) print(JSON.stringify({ missed: problems.size, verdicts, rounds, idle }));
+  return isPassed;
 });

@@ -1,4 +1,4 @@
-/** The failures that the benchmark injects, and the target for each. They all affect the first node. */
+/** The failures that the benchmark injects. They all affect the first node. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { signalLabProcess } from '@holdfast/lab';
 import type { BenchmarkedPair } from '../runtime/pair.ts';
@@ -7,8 +7,8 @@ import { type ClusterSettings, cutRing, disconnectFirstNode } from './cluster.ts
 
 export type FailoverRow = ClusterSettings & {
   readonly what: string;
-  /** Upper limit for Holdfast's outage divided by Pacemaker's. If undefined, Holdfast must have no outage. */
-  readonly ratioMax: number | undefined;
+  /** The failure must not interrupt the service. Pacemaker is not measured. */
+  readonly forbidsOutage?: boolean;
   /** Spreads the failures of the rounds evenly over the monitor interval. */
   readonly dependsOnMonitor?: boolean;
   readonly inject: (pair: BenchmarkedPair) => Promise<unknown>;
@@ -38,25 +38,21 @@ async function signal(pair: BenchmarkedPair, name: NodeJS.Signals, text = ''): P
 export const FAILOVER_ROWS = {
   verified: {
     what: 'outlet off, path verified by a drill',
-    ratioMax: 0.06,
     isDrilled: true,
     inject: switchOutletOff,
   },
   'short-timers': {
     what: 'the same with token: 1000 and no delay',
-    ratioMax: 0.35,
     isDrilled: true,
     hasShortTimers: true,
     inject: switchOutletOff,
   },
   unverified: {
     what: 'outlet off, path not verified',
-    ratioMax: 0.45,
     inject: switchOutletOff,
   },
   supply: {
     what: 'power supply dead, metered outlet',
-    ratioMax: 0.2,
     isDrilled: true,
     isMetered: true,
     inject: (pair) => setSupply(pair, 'dead'),
@@ -64,7 +60,6 @@ export const FAILOVER_ROWS = {
   },
   hang: {
     what: 'kernel hang',
-    ratioMax: 0.42,
     needsProbes: true,
     isDrilled: true,
     // The kernel of a simulated machine is the host's, and would still respond to ARP and accept connections.
@@ -72,14 +67,12 @@ export const FAILOVER_ROWS = {
   },
   cut: {
     what: 'active node unplugged from all networks',
-    ratioMax: 0.42,
     needsProbes: true,
     isDrilled: true,
     inject: disconnectFirstNode,
   },
   unmetered: {
     what: 'power supply dead, outlet without a meter',
-    ratioMax: 0.42,
     needsProbes: true,
     isDrilled: true,
     inject: (pair) => setSupply(pair, 'dead'),
@@ -87,33 +80,30 @@ export const FAILOVER_ROWS = {
   },
   ring: {
     what: 'only the ring is cut',
-    ratioMax: undefined,
+    forbidsOutage: true,
     needsProbes: true,
     isDrilled: true,
     inject: cutRing,
   },
   postgres: {
     what: 'outlet off after a drill, PostgreSQL',
-    ratioMax: 0.1,
     isDrilled: true,
     isDatabase: true,
     inject: switchOutletOff,
   },
   service: {
     what: 'service crash, monitor every 10 s',
-    ratioMax: 0.1,
     dependsOnMonitor: true,
     inject: (pair) => signal(pair, 'SIGKILL', '/usr/bin/perl\0/media/'),
   },
   move: {
     what: 'planned move',
-    ratioMax: 0.3,
     inject: ({ run, machines }) => run(machines[1], `crm resource move shop ${machines[1]}`),
     repair: ({ run, machines }) => run(machines[1], 'crm_resource --clear --resource shop'),
   },
   daemon: {
     what: 'daemon crash',
-    ratioMax: undefined,
+    forbidsOutage: true,
     isDrilled: true,
     inject: async (pair) => {
       await signal(pair, 'SIGKILL', DAEMON_PROGRAM);

@@ -98,7 +98,7 @@ function measureOutage(pair: BenchmarkedPair, row: FailoverRow, phase: number): 
       if (row.dependsOnMonitor === true) await sleep(msUntilMonitorPhase(before, phase));
       const from = requests.findLastIndex(({ server }) => server !== undefined);
       await row.inject(pair);
-      const mayBeSame = row.ratioMax === undefined;
+      const mayBeSame = row.forbidsOutage === true;
       await served('the service recovers', (server) => mayBeSame || !isSameServer(server, before));
       await sleep(STEADY_MS);
       return outageSeconds(requests.slice(from));

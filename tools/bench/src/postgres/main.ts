@@ -7,9 +7,10 @@ import { createInterface } from 'node:readline';
 import { monotonicNow } from '@holdfast/base';
 import { eventually } from '@holdfast/base/test/eventually.js';
 import { MACHINE_WAIT } from '@holdfast/harness/machines.js';
+import { CHECK_HELP } from '../check.ts';
 import { COMPARISON_OPTIONS, comparePairs, type PairMeasure } from '../runtime/comparison.ts';
 import type { BenchmarkedPair } from '../runtime/pair.ts';
-import { median } from '../runtime/targets.ts';
+import { median } from '../runtime/figures.ts';
 import {
   createDatabases,
   DATA,
@@ -25,7 +26,7 @@ const USAGE = `npm run bench -- postgres [--check] [--rounds N] [--json]
 
 Measures the longest pause between two commits of a client, in ${REPEATS} switchovers and ${REPEATS} kills of the primary.
 
-  --check     exit code 1 if a target is missed
+  --check     ${CHECK_HELP}
   --rounds N  repeats the whole comparison, and takes the median (default: 3)
   --json      prints a JSON object as the last line
 `;
@@ -84,15 +85,15 @@ const measure: PairMeasure = async (pair) => {
   return figures;
 };
 
-const TARGET = { measure: 'outage', unit: 's', ratioMax: 0.33 };
+const FIGURE = { measure: 'outage', unit: 's' };
 const COMPARISON = {
   measures: { outage: measure },
   ofOnePair: [['outage']],
-  targets: {
-    switchover: { ...TARGET, what: "PostgreSQL switchover, a client's outage" },
-    killed: { ...TARGET, what: "PostgreSQL killed, a client's outage" },
+  figures: {
+    switchover: { ...FIGURE, what: "PostgreSQL switchover, a client's outage" },
+    killed: { ...FIGURE, what: "PostgreSQL killed, a client's outage" },
   },
   peers: FOR_POSTGRES,
 };
 
-await runTool(USAGE, COMPARISON_OPTIONS, (words) => comparePairs(COMPARISON, words));
+await runTool(USAGE, COMPARISON_OPTIONS, (words) => comparePairs('postgres', COMPARISON, words));

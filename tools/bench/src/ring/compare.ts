@@ -7,12 +7,12 @@ import type { BenchmarkCluster } from './cluster.ts';
 import { type CorosyncCpgClient, startBenchmarkedCorosync } from './corosync.ts';
 import { startBenchmarkedHoldfast } from './holdfast.ts';
 import {
-  isClose,
+  type CorosyncComparison,
   latencyRows,
   type OursAndTheirs,
   type ComparisonRow,
   throughputRow,
-} from './judge.ts';
+} from './figures.ts';
 import {
   measureThroughput,
   type LatencyQuantiles,
@@ -29,13 +29,6 @@ export type BenchmarkEffort = {
   /** The number of rounds for each product. The median is reported. */
   readonly turns: number;
   readonly forMs: number;
-};
-
-export type CorosyncComparison = {
-  readonly isSealed: boolean;
-  readonly rows: readonly ComparisonRow[];
-  readonly formedMs: OursAndTheirs<number>;
-  readonly memoryKb: OursAndTheirs<number>;
 };
 
 /**
@@ -142,12 +135,6 @@ function latenciesOf({ ours, theirs }: Latencies, isSealed: boolean): Comparison
   );
 }
 
-/**
- * If a ratio is close to its target, the number of rounds is increased by up to this factor. All rounds count toward
- * the result.
- */
-const CLOSE_TURNS_MORE = 3;
-
 async function throughput(
   { ours, theirs }: OursAndTheirs<BenchmarkCluster>,
   isSealed: boolean,
@@ -156,13 +143,11 @@ async function throughput(
 ): Promise<ComparisonRow> {
   const rates = { ours: [] as number[], theirs: [] as number[] };
   const what = { nodes: NODES, size, forMs };
-  for (let turn = 1; ; turn += 1) {
+  for (let turn = 0; turn < turns; turn += 1) {
     rates.ours.push(await measureThroughput(ours, what, 'one'));
     await sleep(100);
     rates.theirs.push(await measureThroughput(theirs, what, 'one'));
     await sleep(100);
-    if (turn % turns > 0) continue;
-    const row = throughputRow(size, isSealed, rates);
-    if (!isClose(row) || turn >= CLOSE_TURNS_MORE * turns) return row;
   }
+  return throughputRow(size, isSealed, rates);
 }

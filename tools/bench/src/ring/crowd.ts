@@ -9,18 +9,24 @@ import {
   startBenchmarkNodes,
   TOKEN_MS,
 } from './holdfast.ts';
-import type { BenchmarkTimeTarget } from './judge.ts';
 import { benchmarkNamespaceNetwork } from './network.ts';
 import { benchmarkNowUs } from './orders.ts';
 
 const NODES = 16;
-/** The target time from the start of the first process until the last node is in the ring. */
+/** The nominal time from the start of the first process until the last node is in the ring. */
 const FORMED_MS_MAX = 8000;
-/** The time allowed for the surviving nodes to form a new ring, in addition to the token and consensus timeouts. */
+/** The nominal time for the surviving nodes to form a new ring, in addition to the token and consensus timeouts. */
 const AGREED_MS_MAX = 2000;
 
-/** Measures both targets for a large cluster. The half that is killed includes the ring's representative. */
-export async function measureManyNodes(): Promise<readonly BenchmarkTimeTarget[]> {
+export type FormationTime = {
+  readonly what: string;
+  readonly ms: number;
+  /** A nominal time that is never checked. It exists because `--json` of earlier releases has this field. */
+  readonly atMostMs: number;
+};
+
+/** Measures both times for a large cluster. The half that is killed includes the ring's representative. */
+export async function measureManyNodes(): Promise<readonly FormationTime[]> {
   const network = benchmarkNamespaceNetwork(NODES);
   try {
     const { nodes, formedMs, close } = await startBenchmarkNodes(network, {

@@ -2,24 +2,25 @@
 import { loadavg } from 'node:os';
 import { fail, ok, type Result } from '@holdfast/base';
 import { parseProgramOptions } from '@holdfast/base/options';
-import { compareWithCorosync, type CorosyncComparison, type BenchmarkEffort } from './compare.ts';
+import { CHECK_HELP, ratioLimit, runBenchmark } from '../check.ts';
+import { type RecordedRatios, recordedRatios } from '../recorded.ts';
+import { compareWithCorosync, type BenchmarkEffort } from './compare.ts';
 import { buildCorosyncCpgClient, findCorosync } from './corosync.ts';
-import { measureManyNodes } from './crowd.ts';
+import { type FormationTime, measureManyNodes } from './crowd.ts';
 import { missingNamespaces } from '@holdfast/harness/namespaces.js';
-import {
-  isBenchmarkComparisonMet,
-  isBenchmarkTimeTargetMet,
-  type BenchmarkTimeTarget,
-} from './judge.ts';
+import { type CorosyncComparison, ringRatios } from './figures.ts';
 import { type BenchmarkSurvey, runBenchmarkSurvey, type BenchmarkSurveyChoice } from './survey.ts';
-import { comparisonTable, benchmarkTimeTargetLines, benchmarkSurveyTable } from './table.ts';
+import { comparisonTable, formationTimeLines, benchmarkSurveyTable } from './table.ts';
+
+/** The duration for which the ratios are recorded. It also determines the warm-up and the number of samples. */
+const ROUND_MS = 700;
 
 const USAGE = `npm run bench -- ring [options]
 
-  --check        check only the targets against Corosync; exit with 1 if one is missed
+  --check        ${CHECK_HELP}
   --nodes LIST   node counts for Holdfast-only runs (default 2,3,8,16; none with --check)
   --turns N      rounds per product; the median is reported (default 5)
-  --for MS       duration of one round (default 700)
+  --for MS       duration of one round (default ${ROUND_MS})
   --json         print a JSON object as the last line
 `;
 
@@ -53,38 +54,32 @@ function readOptions(): Result<Options | 'help', string> {
   const nodes = list.split(',').filter(Boolean).map(Number);
   if (!nodes.every((each) => Number.isInteger(each) && each >= 2))
     return fail(`--nodes ${list}: expected comma-separated integers of at least 2`);
-  const effort = { turns: words.number('--turns') ?? 5, forMs: words.number('--for') ?? 700 };
+  const effort = { turns: words.number('--turns') ?? 5, forMs: words.number('--for') ?? ROUND_MS };
   return ok({ isCheck, isJson: words.has('--json'), nodes, effort });
 }
 
 /** Runs the 16-node benchmark, or skips it if the network namespaces that it needs are unavailable. */
-async function crowd(): Promise<readonly BenchmarkTimeTarget[]> {
+async function crowd(): Promise<readonly FormationTime[]> {
   if (missingNamespaces() !== undefined) return [];
   const promised = await measureManyNodes();
-  print(`${benchmarkTimeTargetLines(promised)}\n`);
+  print(`${formationTimeLines(promised)}\n`);
   return promised;
 }
 
-/** Returns the unencrypted and encrypted comparisons, or the reason why they cannot run. */
+/** Returns one comparison for each encryption setting. */
 async function compareAll(
   effort: BenchmarkEffort,
-): Promise<readonly CorosyncComparison[] | string> {
-  const missing = missingNamespaces();
-  if (missing !== undefined) return missing;
-  const corosync = findCorosync();
-  if ('missing' in corosync) return corosync.missing;
-  print(
-    `comparing with Corosync ${corosync.version}; host load ${loadavg()[0]?.toFixed(1) ?? '?'}\n`,
-  );
+  encryption: readonly boolean[],
+): Promise<readonly CorosyncComparison[]> {
   const client = buildCorosyncCpgClient();
   try {
-    const both: CorosyncComparison[] = [];
-    for (const isSealed of [false, true]) {
+    const comparisons: CorosyncComparison[] = [];
+    for (const isSealed of encryption) {
       const comparison = await compareWithCorosync(isSealed, client, effort);
       print(`${comparisonTable(comparison)}\n`);
-      both.push(comparison);
+      comparisons.push(comparison);
     }
-    return both;
+    return comparisons;
   } finally {
     client.remove();
   }
@@ -106,6 +101,17 @@ async function surveyAll({ nodes, effort }: Options): Promise<readonly Benchmark
   return surveys;
 }
 
+/** Adds the JSON field `bound` to the rows that have a recorded ratio. */
+function withBounds(comparison: CorosyncComparison, recorded: RecordedRatios): CorosyncComparison {
+  const rows = comparison.rows.map((row) => {
+    const record = recorded.get(row.what);
+    if (record === undefined || !row.isSealed) return row;
+    const kind = record.isHigherBetter ? 'at-least' : 'at-most';
+    return { ...row, bound: { kind, ratio: ratioLimit(record) } };
+  });
+  return { ...comparison, rows };
+}
+
 async function main(): Promise<number> {
   const read = readOptions();
   if (!read.ok) {
@@ -117,18 +123,26 @@ async function main(): Promise<number> {
     print(USAGE);
     return 0;
   }
-  const compared = await compareAll(options.effort);
+  const { effort, isCheck } = options;
+  const recorded = new Map(effort.forMs === ROUND_MS ? recordedRatios('ring') : []);
+  const corosync = findCorosync();
+  const missing = missingNamespaces() ?? ('missing' in corosync ? corosync.missing : undefined);
+  if (missing === undefined && 'version' in corosync)
+    print(
+      `comparing with Corosync ${corosync.version}; host load ${loadavg()[0]?.toFixed(1) ?? '?'}\n`,
+    );
+  const check = { recorded, isCheck: isCheck && missing === undefined };
+  const { first, problems, isPassed } = await runBenchmark(check, async (suspects) => {
+    const encryption = suspects === undefined ? [false, true] : [true];
+    const results = missing === undefined ? await compareAll(effort, encryption) : [];
+    return { results, ratios: ringRatios(results) };
+  });
   const promised = await crowd();
   const surveys = await surveyAll(options);
-  const isCompared = typeof compared !== 'string';
-  if (!isCompared) print(`not compared with Corosync: ${compared}`);
-  const rows = isCompared ? compared.flatMap((each) => each.rows) : [];
-  const missed =
-    rows.filter((row) => !isBenchmarkComparisonMet(row)).length +
-    promised.filter((each) => !isBenchmarkTimeTargetMet(each)).length;
-  if (isCompared) print(missed === 0 ? 'All targets were met.' : `${missed} targets were missed.`);
-  if (options.isJson) print(JSON.stringify({ compared, promised, surveys, missed }));
-  return options.isCheck && (missed > 0 || !isCompared) ? 1 : 0;
+  if (missing !== undefined) print(`not compared with Corosync: ${missing}`);
+  const compared = missing ?? first.results.map((each) => withBounds(each, recorded));
+  if (options.isJson) print(JSON.stringify({ compared, promised, surveys, missed: problems.size }));
+  return !isPassed || (isCheck && missing !== undefined) ? 1 : 0;
 }
 
 // Call `process.exit` so that the exit handlers remove the namespaces.

@@ -1,11 +1,6 @@
 /** Formats benchmark results as tables. */
-import type { CorosyncComparison } from './compare.ts';
-import {
-  isBenchmarkComparisonMet,
-  isBenchmarkTimeTargetMet,
-  type BenchmarkTimeTarget,
-  type ComparisonRow,
-} from './judge.ts';
+import type { FormationTime } from './crowd.ts';
+import type { ComparisonRow, CorosyncComparison } from './figures.ts';
 import type { BenchmarkSurvey } from './survey.ts';
 
 function number(value: number): string {
@@ -45,36 +40,23 @@ export function comparisonTable({
   ];
   const body = rows.map(comparisonRow);
   const more = [
-    ['ring formation, ms', number(formedMs.ours), number(formedMs.theirs), '', '', ''],
+    ['ring formation, ms', number(formedMs.ours), number(formedMs.theirs)],
     [
       'memory of both nodes, MB',
       number(memoryKb.ours / 1024),
       number(memoryKb.theirs / 1024),
-      '',
-      '',
-      '',
+      number(memoryKb.ours / memoryKb.theirs),
     ],
   ];
-  return alignBenchmarkTable([
-    [...head, 'Holdfast', 'Corosync', 'ratio', 'target', 'met'],
-    ...body,
-    ...more,
-  ]);
+  return alignBenchmarkTable([[...head, 'Holdfast', 'Corosync', 'ratio'], ...body, ...more]);
 }
 
-function comparisonRow(row: ComparisonRow): readonly string[] {
-  const { what, unit, ours, theirs, ratio, bound } = row;
-  const promised =
-    bound === undefined ? '' : `${bound.kind === 'at-least' ? '≥' : '≤'} ${bound.ratio}`;
-  const held = bound === undefined ? '' : isBenchmarkComparisonMet(row) ? 'yes' : 'NO';
-  return [`${what}, ${unit}`, number(ours), number(theirs), number(ratio), promised, held];
+function comparisonRow({ what, unit, ours, theirs, ratio }: ComparisonRow): readonly string[] {
+  return [`${what}, ${unit}`, number(ours), number(theirs), number(ratio)];
 }
 
-/** Formats one line for each time target. */
-export function benchmarkTimeTargetLines(all: readonly BenchmarkTimeTarget[]): string {
-  const line = (each: BenchmarkTimeTarget): string =>
-    `${each.what}: ${number(each.ms)} ms, target ≤ ${number(each.atMostMs)}, met: ${isBenchmarkTimeTargetMet(each) ? 'yes' : 'NO'}`;
-  return all.map(line).join('\n');
+export function formationTimeLines(times: readonly FormationTime[]): string {
+  return times.map(({ what, ms }) => `${what}: ${number(ms)} ms`).join('\n');
 }
 
 export function benchmarkSurveyTable(surveys: readonly BenchmarkSurvey[]): string {

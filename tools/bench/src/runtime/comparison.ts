@@ -1,13 +1,12 @@
-/**
- * Benchmarks a Holdfast cluster and a Corosync/Pacemaker cluster alternately in one run, and checks the results
- * against the targets.
- */
-import { existsSync } from 'node:fs';
+/** Benchmarks a Holdfast cluster and a Corosync/Pacemaker cluster alternately in one run. */
 import { loadavg } from 'node:os';
 import { errorMessage } from '@holdfast/base';
 import type { ProgramOptions } from '@holdfast/base/options';
+import { runBenchmark } from '../check.ts';
+import { type BenchmarkName, recordedRatios } from '../recorded.ts';
+import { type PairFigure, pairFindings, type PairResult, summarizeRounds } from './figures.ts';
 import { type BenchmarkedPair, type BenchmarkedProduct, withBenchmarkedPair } from './pair.ts';
-import { isRatioTarget, judgePairFigure, type PairTarget, type PairVerdict } from './targets.ts';
+import { FOR_EVERY_PAIR, FOR_PACEMAKER, missingPeers } from './peers.ts';
 import { hostStolenTicks } from './usage.ts';
 
 export const COMPARISON_OPTIONS = {
@@ -34,7 +33,7 @@ type PairComparison = {
   readonly ofOnePair: readonly (readonly string[])[];
   /** Benchmarks that run on both products concurrently, so that both see the same host load and speed. */
   readonly sideBySide?: readonly string[];
-  readonly targets: Readonly<Record<string, PairTarget>>;
+  readonly figures: Readonly<Record<string, PairFigure>>;
   /**
    * Additional Debian packages that this comparison needs, each mapped to a file that exists if the package is
    * installed.
@@ -44,18 +43,6 @@ type PairComparison = {
 
 const ROUNDS = 3;
 const PRODUCTS: readonly BenchmarkedProduct[] = ['holdfast', 'pacemaker'];
-export const FOR_EVERY_PAIR = {
-  iproute2: '/usr/bin/ip',
-  'pacemaker-resource-agents': '/usr/lib/ocf/resource.d/pacemaker/Dummy',
-  snmp: '/usr/bin/snmpset',
-};
-/** These packages are not needed if only Holdfast's absolute results are checked. */
-export const FOR_PACEMAKER = {
-  corosync: '/usr/sbin/corosync',
-  crmsh: '/usr/sbin/crm',
-  pacemaker: '/usr/sbin/pacemakerd',
-  'pacemaker-cli-utils': '/usr/sbin/crm_mon',
-};
 
 let isInterrupted = false;
 /** Rejects on Ctrl-C, so that the machines are shut down before the program exits. */
@@ -77,14 +64,6 @@ export function print(text: string): void {
 
 export function tellProgress(text: string): void {
   process.stderr.write(`${text}\n`);
-}
-
-/** Returns the reason why the comparison cannot run here, or undefined if all prerequisites are met. */
-export function missingPeers(peers: Readonly<Record<string, string>>): string | undefined {
-  if (process.getuid?.() !== 0) return 'simulated machines require root privileges';
-  const missing = Object.entries(peers).flatMap(([name, path]) => (existsSync(path) ? [] : [name]));
-  if (missing.length === 0) return undefined;
-  return `Debian packages are missing: apt-get install -y ${missing.join(' ')}`;
 }
 
 /** Runs the named benchmarks on one cluster. A benchmark that fails is reported and has no result. */
@@ -171,19 +150,22 @@ export function tableLine([what = '', ...cells]: readonly string[]): string {
   return [what.padEnd(64), ...cells.map((cell) => cell.padStart(9))].join(' ');
 }
 
-function verdictLine(target: PairTarget, { ours, theirs, ratio, isHeld }: PairVerdict): string {
-  const { what, unit } = target;
-  const limit = isRatioTarget(target) ? `≤ ${target.ratioMax}` : `≤ ${target.most} ${unit}`;
-  const held = isHeld ? 'yes' : 'NO';
-  return tableLine([`${what}, ${unit}`, ...[ours, theirs, ratio].map(figureText), limit, held]);
+function printResults(results: readonly PairResult[]): void {
+  print(tableLine(['', 'Holdfast', 'Pacemaker', 'ratio']));
+  for (const result of results) {
+    const { ours, theirs, ratio } = summarizeRounds(result);
+    const { what, unit } = result.about;
+    print(tableLine([`${what}, ${unit}`, ...[ours, theirs, ratio].map(figureText)]));
+  }
 }
 
-/** Runs the comparison. Returns false if nothing was compared, or if `--check` was given and a target was missed. */
+/** Runs the comparison. Returns false if nothing was compared, or if `--check` failed. */
 export async function comparePairs(
+  benchmark: BenchmarkName,
   comparison: PairComparison,
   words: ProgramOptions<keyof typeof COMPARISON_OPTIONS>,
 ): Promise<boolean> {
-  const { measures, targets } = comparison;
+  const { measures, figures, ofOnePair } = comparison;
   const names = Object.keys(measures);
   const only = words.text('--only')?.split(',') ?? names;
   const unknown = only.find((name) => !names.includes(name));
@@ -193,47 +175,55 @@ export async function comparePairs(
     );
     return false;
   }
-  const chosen = Object.entries(targets).filter(([, { measure }]) => only.includes(measure));
-  const isCompared = chosen.some(([, target]) => isRatioTarget(target));
+  const chosen = Object.entries(figures).filter(([, { measure }]) => only.includes(measure));
+  const isCompared = chosen.some(([, about]) => about.isHoldfastOnly !== true);
   const ofPacemaker = isCompared ? { ...FOR_PACEMAKER, ...comparison.peers } : {};
   const missing = missingPeers({ ...FOR_EVERY_PAIR, ...ofPacemaker });
   if (missing !== undefined) {
     tellProgress(`nothing was compared: ${missing}`);
     return false;
   }
+  const check = { recorded: recordedRatios(benchmark), isCheck: words.has('--check') };
+  const { first, problems, isPassed } = await runBenchmark(check, async (suspects) => {
+    // A figure depends on what its cluster did before, so benchmarks that share a cluster are repeated together.
+    const needed = chosen
+      .filter(([figure]) => suspects?.includes(figure) ?? true)
+      .flatMap(([, { measure }]) => ofOnePair.find((all) => all.includes(measure)) ?? [measure]);
+    const measured = chosen.filter(([, { measure }]) => needed.includes(measure));
+    const run = await measureRounds(comparison, measured, words.number('--rounds') ?? ROUNDS);
+    printResults(run.results);
+    return { ...run, ...pairFindings(run.results) };
+  });
+  const verdicts = first.results.map((result) => ({
+    figure: result.figure,
+    ...summarizeRounds(result),
+    isHeld: !problems.has(result.figure),
+  }));
+  if (words.has('--json'))
+    print(JSON.stringify({ missed: problems.size, verdicts, rounds: first.rounds }));
+  return isPassed;
+}
+
+async function measureRounds(
+  comparison: PairComparison,
+  chosen: readonly (readonly [string, PairFigure])[],
+  count: number,
+): Promise<{ readonly rounds: Rounds; readonly results: readonly PairResult[] }> {
+  const isNeeded: Choice = (name, product) =>
+    chosen.some(
+      ([, { measure, isHoldfastOnly }]) =>
+        measure === name && (product === 'holdfast' || isHoldfastOnly !== true),
+    );
   const rounds: Rounds = { holdfast: [], pacemaker: [] };
-  const count = words.number('--rounds') ?? ROUNDS;
   for (let round = 1; round <= count; round += 1) {
     tellProgress(`round ${round} of ${count}; host load ${loadavg()[0]?.toFixed(1) ?? '?'}`);
-    // Skip Pacemaker in benchmarks that have only an absolute target.
-    const isNeeded: Choice = (name, product) =>
-      chosen.some(
-        ([, each]) => each.measure === name && (product === 'holdfast' || isRatioTarget(each)),
-      );
     const figures = await measureRound(comparison, isNeeded);
     for (const product of PRODUCTS) rounds[product].push(figures[product]);
   }
-  return report(chosen, rounds, words);
-}
-
-function report(
-  chosen: readonly (readonly [string, PairTarget])[],
-  rounds: Rounds,
-  words: ProgramOptions<keyof typeof COMPARISON_OPTIONS>,
-): boolean {
-  const verdicts = chosen.map(([figure, target]) => {
+  const results = chosen.map(([figure, about]) => {
     const of = (product: BenchmarkedProduct): number[] =>
       rounds[product].map((each) => each[figure] ?? NaN);
-    const verdict = judgePairFigure(target, { ours: of('holdfast'), theirs: of('pacemaker') });
-    return { figure, target, verdict };
+    return { figure, about, ours: of('holdfast'), theirs: of('pacemaker') };
   });
-  print(tableLine(['', 'Holdfast', 'Pacemaker', 'ratio', 'target', 'met']));
-  for (const { target, verdict } of verdicts) print(verdictLine(target, verdict));
-  const missed = verdicts.filter(({ verdict }) => !verdict.isHeld).length;
-  print(
-    missed === 0 ? 'All targets were met.' : `${missed} of ${verdicts.length} targets were missed.`,
-  );
-  const figures = verdicts.map(({ figure, verdict }) => ({ figure, ...verdict }));
-  if (words.has('--json')) print(JSON.stringify({ missed, verdicts: figures, rounds }));
-  return missed === 0 || !words.has('--check');
+  return { rounds, results };
 }

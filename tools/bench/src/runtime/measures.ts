@@ -5,7 +5,7 @@ import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { MACHINE_WAIT } from '@holdfast/harness/machines.js';
 import { type BenchmarkedPair, dummyLines } from './pair.ts';
 import type { PairMeasure } from './comparison.ts';
-import type { RuntimeFigure, RuntimeMeasure } from './targets.ts';
+import type { RuntimeFigure, RuntimeMeasure } from './figures.ts';
 import { endedProcessesCpuSeconds, machineCpuSeconds, machineMemoryMb } from './usage.ts';
 
 type Figures = Partial<Record<RuntimeFigure | 'agentsCpu', number>>;

@@ -4,14 +4,14 @@ import { describeCibReadFault, readCib } from '@holdfast/cib';
 import { runTool } from '@holdfast/harness/command.js';
 import { forecastFailover, type ReadinessInput } from '@holdfast/readiness';
 import { schedule } from '@holdfast/scheduler';
+import { CHECK_HELP, runBenchmark } from '../check.ts';
+import { recordedRatios } from '../recorded.ts';
 import { benchCib } from './input.ts';
 
 const SIZE = { n: 500, nodes: 16, state: 'steady' } as const;
-/** The target, in scheduler runs per node. */
-const RATIO_MAX = 8;
 const USAGE = `npm run bench -- forecast [--check] [--json]
 
-  --check  exit with 1 if a forecast costs more than ${RATIO_MAX} scheduler runs per node
+  --check  ${CHECK_HELP}
   --json   print a JSON object as the last line
 `;
 
@@ -40,8 +40,15 @@ function measure<Value>(work: () => Value): { readonly value: Value; readonly cp
   return { value, cpuMs: (user + system) / 1000 };
 }
 
-await runTool(USAGE, { '--check': 'flag', '--json': 'flag' } as const, (words) => {
-  const rows = Object.entries(CASES).map(([name, maintenanceMode]) => {
+type Row = {
+  readonly name: string;
+  readonly state: string;
+  readonly cpuMs: number;
+  readonly ratio: number;
+};
+
+function measureCases(): readonly Row[] {
+  return Object.entries(CASES).map(([name, maintenanceMode]) => {
     const input = inputOf(maintenanceMode);
     const { value, cpuMs } = measure(() => forecastFailover(input));
     const { cib, now } = input;
@@ -52,6 +59,14 @@ await runTool(USAGE, { '--check': 'flag', '--json': 'flag' } as const, (words) =
     );
     return { name, state: value.state, cpuMs, ratio };
   });
-  if (words.has('--json')) process.stdout.write(`${JSON.stringify({ rows })}\n`);
-  return !words.has('--check') || rows.every(({ ratio }) => ratio <= RATIO_MAX);
+}
+
+await runTool(USAGE, { '--check': 'flag', '--json': 'flag' } as const, async (words) => {
+  const check = { recorded: recordedRatios('forecast'), isCheck: words.has('--check') };
+  const { first, isPassed } = await runBenchmark(check, () => {
+    const rows = measureCases();
+    return { rows, ratios: Object.fromEntries(rows.map(({ name, ratio }) => [name, ratio])) };
+  });
+  if (words.has('--json')) process.stdout.write(`${JSON.stringify({ rows: first.rows })}\n`);
+  return isPassed;
 });

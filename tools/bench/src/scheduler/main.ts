@@ -8,16 +8,25 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { ProgramOptions } from '@holdfast/base/options';
 import { COUNT, runTool } from '@holdfast/harness/command.js';
-import { median } from '../runtime/targets.ts';
+import { CHECK_HELP, runBenchmark } from '../check.ts';
+import { recordedRatios } from '../recorded.ts';
+import { median } from '../runtime/figures.ts';
 import { benchCib, type BenchSize, CHAINS, STATES } from './input.ts';
 import { hasReference, type Measured, measureEngine, measureReference } from './measure.ts';
-import { broken, exponents, hasGrowthTarget, isComparedSize, type Row } from './targets.ts';
+import {
+  exponents,
+  isComparedSize,
+  isRecordedSize,
+  RECORDED_NODES,
+  type Row,
+  schedulerRatios,
+} from './figures.ts';
 
 const CHILD = fileURLToPath(new URL('child-main.js', import.meta.url));
 const GROWTH_TURNS = 3;
 const USAGE = `npm run bench -- scheduler [--check] [--quick] [--runs N] [--json]
 
-  --check   exit with 1 if a target is missed
+  --check   ${CHECK_HELP}
   --quick   measure only clusters of 8 nodes
   --runs N  the minimum number of runs after warm-up (default: 3)
   --json    print a JSON object as the last line
@@ -52,7 +61,7 @@ function measureSeries(
     const turns: Measured[] = [];
     return { size, file, turns };
   });
-  const turnCount = series.some(hasGrowthTarget) ? GROWTH_TURNS : 1;
+  const turnCount = series.some(({ nodes }) => nodes === RECORDED_NODES) ? GROWTH_TURNS : 1;
   for (let turn = 0; turn < turnCount; turn += 1)
     for (const { file, turns } of inputs) turns.push(measureEngine(CHILD, file, least));
   return inputs.map(({ size, file, turns }) => {
@@ -92,7 +101,7 @@ function print({ n, nodes, state, engine, reference }: Row): void {
 const HISTORIES_MAX = 40_000;
 
 function allSeries(isQuick: boolean): readonly (readonly BenchSize[])[] {
-  const nodeCounts = isQuick ? [8] : [2, 8, 32];
+  const nodeCounts = isQuick ? [RECORDED_NODES] : [2, 8, 32];
   const growing = nodeCounts.flatMap((nodes) =>
     STATES.map((state) =>
       [10, 100, 1000, 5000]
@@ -104,7 +113,7 @@ function allSeries(isQuick: boolean): readonly (readonly BenchSize[])[] {
   return [...chains.map((size) => [size]), ...growing];
 }
 
-function measureAll(words: BenchWords): readonly Row[] {
+function measureAll(words: BenchWords, isChosen: (size: BenchSize) => boolean): readonly Row[] {
   const isCompared = hasReference();
   if (!isCompared)
     process.stdout.write('crm_simulate and time are not installed: skipping the comparison\n');
@@ -114,27 +123,30 @@ function measureAll(words: BenchWords): readonly Row[] {
   const directory = mkdtempSync(join(tmpdir(), 'holdfast-bench-'));
   try {
     return allSeries(words.has('--quick')).flatMap((series) =>
-      measureSeries(directory, series, words.number('--runs') ?? 3, isCompared),
+      measureSeries(directory, series.filter(isChosen), words.number('--runs') ?? 3, isCompared),
     );
   } finally {
     rmSync(directory, { recursive: true });
   }
 }
 
-await runTool(USAGE, KINDS, (words) => {
+await runTool(USAGE, KINDS, async (words) => {
   if (words.has('--check') && !hasReference()) {
     process.stderr.write(
       '--check needs crm_simulate and time. To install them, run: npm run setup:peers\n',
     );
     return false;
   }
-  const rows = measureAll(words);
+  const check = { recorded: recordedRatios('scheduler'), isCheck: words.has('--check') };
+  const { first, problems, isPassed } = await runBenchmark(check, (suspects) => {
+    const rows = measureAll(words, (size) => suspects === undefined || isRecordedSize(size));
+    return { rows, ratios: hasReference() ? schedulerRatios(rows) : {} };
+  });
+  const { rows } = first;
   const growth = exponents(rows);
   for (const { nodes, state, exponent } of growth)
     process.stdout.write(`growth in resources, ${nodes} nodes, ${state}: ${exponent.toFixed(2)}\n`);
-  const sentences = broken(rows);
-  for (const sentence of sentences) process.stdout.write(`not held: ${sentence}\n`);
   if (words.has('--json'))
-    process.stdout.write(`${JSON.stringify({ rows, growth, broken: sentences })}\n`);
-  return !words.has('--check') || sentences.length === 0;
+    process.stdout.write(`${JSON.stringify({ rows, growth, broken: [...problems.values()] })}\n`);
+  return isPassed;
 });

@@ -1,0 +1,2 @@
+export { CHECK_HELP, runBenchmark } from './check.ts';
+export { recordedRatios } from './recorded.ts';

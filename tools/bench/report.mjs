@@ -1,0 +1,107 @@
+// `npm run bench -- all`: runs every benchmark whose prerequisites are present, and prints a summary.
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { join } from 'node:path';
+import { missing } from '@holdfast/base/test/needs.js';
+import { runTool } from '@holdfast/harness/command.js';
+import { missingKubernetesHosts } from '@holdfast/harness/kubernetes-hosts.js';
+import { missingNamespaces, missingPacketFilter } from '@holdfast/harness/namespaces.js';
+import { CHECK_HELP } from '#src/check.js';
+import { FOR_POSTGRES } from '#src/postgres/cluster.js';
+import { findCorosync } from '#src/ring/corosync.js';
+import * as peers from '#src/runtime/peers.js';
+import { hasReference } from '#src/scheduler/measure.js';
+import { ROOT } from '../build/workspaces.mjs';
+import { PROGRAM_GROUPS } from '../programs.mjs';
+
+const BENCHMARKS = Object.entries(PROGRAM_GROUPS.bench.programs).filter(([name]) => name !== 'all');
+const NAMES = BENCHMARKS.map(([name]) => name);
+
+const USAGE = `npm run bench -- all [--check] [--only LIST] [--list]
+
+  --check      ${CHECK_HELP}
+  --only LIST  a comma-separated list of benchmarks: ${NAMES.join(', ')}
+  --list       list the benchmarks and their missing prerequisites, and run nothing
+`;
+
+/** @param {Record<string, string>} packages The packages that are needed besides Pacemaker. */
+function missingForPairs(packages) {
+  const all = { ...peers.FOR_EVERY_PAIR, ...peers.FOR_PACEMAKER, ...packages };
+  return peers.missingPeers(all) ?? missingNamespaces();
+}
+
+/**
+ * Each function returns the reason why a benchmark cannot run on this host, or a false value.
+ * @type {Record<string, (isCheck: boolean) => string | false | undefined>}
+ */
+const PREREQUISITES = {
+  arbiter: () => missing({ packages: ['corosync-qnetd'] }),
+  cib: () => missingForPairs(peers.FOR_CIB_WRITER),
+  failover: () =>
+    missingForPairs({ ...peers.FOR_FAILOVER, ...FOR_POSTGRES }) ?? missingPacketFilter(),
+  kubernetes: () => missingKubernetesHosts(),
+  postgres: () => missingForPairs(FOR_POSTGRES),
+  ring: () => {
+    const corosync = findCorosync();
+    if ('missing' in corosync) return corosync.missing;
+    return missingNamespaces() ?? missing({ packages: ['gcc'] });
+  },
+  runtime: () => missingForPairs({}),
+  scheduler: (isCheck) =>
+    isCheck && !hasReference() && 'needs crm_simulate and time (npm run setup:peers)',
+};
+
+/**
+ * The options with which the recorded figures were measured.
+ * @type {Record<string, string[]>}
+ */
+const ARGUMENTS = { postgres: ['--rounds', '1'], scheduler: ['--quick'] };
+
+/** @type {import('node:child_process').ChildProcess | undefined} */
+let child;
+let isInterrupted = false;
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'])
+  process.on(signal, () => {
+    isInterrupted = true;
+    child?.kill('SIGTERM');
+  });
+
+/**
+ * Runs one benchmark, and returns true if it succeeded.
+ * @param {string} path
+ * @param {string[]} args
+ */
+async function run(path, args) {
+  child = spawn(process.execPath, [join(ROOT, path), ...args], { cwd: ROOT, stdio: 'inherit' });
+  const [code] = await once(child, 'exit');
+  return code === 0;
+}
+
+await runTool(USAGE, { '--check': 'flag', '--only': 'text', '--list': 'flag' }, async (options) => {
+  const only = options.text('--only')?.split(',') ?? NAMES;
+  const unknown = only.find((name) => !NAMES.includes(name));
+  if (unknown !== undefined) {
+    process.stderr.write(`--only ${unknown}: expected one or more of ${NAMES.join(', ')}\n`);
+    return false;
+  }
+  const isCheck = options.has('--check');
+  let summary = '';
+  let hasFailed = false;
+  for (const [name, [path]] of BENCHMARKS.filter(([each]) => only.includes(each))) {
+    const reason = isInterrupted ? 'interrupted' : PREREQUISITES[name]?.(isCheck);
+    let result = reason ? `skipped: ${reason}` : 'can run';
+    if (!reason && !options.has('--list')) {
+      const args = [...(ARGUMENTS[name] ?? []), ...(isCheck ? ['--check'] : [])];
+      process.stdout.write(`\n== npm run bench -- ${[name, ...args].join(' ')}\n`);
+      const startedAt = performance.now();
+      const isPassed = await run(path, args);
+      const seconds = Math.round((performance.now() - startedAt) / 1000);
+      const success = isCheck ? 'passed' : 'measured';
+      result = `${isPassed ? success : 'FAILED'} in ${seconds} s`;
+      hasFailed ||= !isPassed;
+    }
+    summary += `${name.padEnd(12)}${result}\n`;
+  }
+  process.stdout.write(`\n== Summary\n${summary}`);
+  return !hasFailed && !isInterrupted;
+});

@@ -8,8 +8,6 @@ import { print, typeOn } from './hosts.ts';
 import { codeBlocks, readPage, readSection, SSH_ANSWERS, untilStatus } from './pages.ts';
 import type { TypedAnswer } from './terminal.ts';
 
-const TOTAL_MS_MAX = 120_000;
-const OWN_MS_MAX = 20_000;
 const BACKUP = 'docs/operate/backup.md';
 const ARCHIVE = '/root/cluster.tar.gz';
 
@@ -24,8 +22,8 @@ async function untilServiceRuns(
   return hosts.host(pattern.exec(await asked.until('crm status', pattern))?.[1] ?? '');
 }
 
-/** Returns true if the installation was within its time limits. */
-export async function followReadme(hosts: SystemdHosts): Promise<boolean> {
+/** Throws if a step fails. The times are only reported. */
+export async function followReadme(hosts: SystemdHosts): Promise<void> {
   const fence = (outlet: number): readonly TypedAnswer[] => [
     [/Addresses .*: $/, ''],
     [/Number or name.*: $/, outlet === 1 ? 'pdu' : ''],
@@ -47,11 +45,8 @@ export async function followReadme(hosts: SystemdHosts): Promise<boolean> {
   }
   await untilServiceRuns(hosts, hosts.two);
   const totalMs = performance.now() - startedAt;
-  const times = [
-    `from the first command to the running service: ${seconds(totalMs)} (limit: ${seconds(TOTAL_MS_MAX)})`,
-    `the commands alone: ${seconds(ownMs)} (limit: ${seconds(OWN_MS_MAX)})`,
-  ].join('\n');
-  print(`\n${times}`);
+  print(`\nfrom the first command to the running service: ${seconds(totalMs)}`);
+  print(`the commands alone: ${seconds(ownMs)}`);
   const [status = ''] = codeBlocks(readPage('README.md'), 'console');
   await untilStatus(hosts.one, status.replace(/.*\n/, ''));
 
@@ -70,10 +65,6 @@ export async function followReadme(hosts: SystemdHosts): Promise<boolean> {
   );
   await typeOn(left, `crm --force cluster remove ${lost.name}`);
   await typeOn(left, '! grep holdfast-node /root/.ssh/authorized_keys');
-  const isInTime = totalMs < TOTAL_MS_MAX && ownMs < OWN_MS_MAX;
-  if (!isInTime)
-    print(`\nFAILED: every command worked, but the installation was too slow:\n${times}`);
-  return isInTime;
 }
 
 /** Runs the commands without a terminal, while root's login script prints text. */

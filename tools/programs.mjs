@@ -126,8 +126,13 @@ export const PROGRAM_GROUPS = {
     },
   },
   bench: {
-    summary: 'Run a benchmark. With --check, it fails if a target is missed.',
+    summary:
+      'Run a benchmark. With --check, it fails on a safety violation or a repeated regression.',
     programs: {
+      all: [
+        'tools/bench/report.mjs',
+        'every benchmark whose prerequisites are present, with a summary',
+      ],
       arbiter: [
         'tools/bench/dist/arbiter/main.js',
         'memory and latency of a quorum device, compared with corosync-qnetd',

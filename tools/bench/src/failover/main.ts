@@ -192,7 +192,8 @@ await runTool(USAGE, OPTIONS, async (words) => {
   if (count !== ROUNDS || ROW_NAMES.some((name) => !chosen.includes(name))) recorded.delete('idle');
   const { first, problems, isPassed } = await runBenchmark(
     { recorded, isCheck: words.has('--check') },
-    (suspects: readonly string[] = chosen) => measureRows(suspects.includes('idle') ? chosen : suspects, count),
+    (suspects: readonly string[] = chosen) =>
+      measureRows(suspects.includes('idle') ? chosen : suspects, count),
   );
   const verdicts = first.verdicts.map((verdict) => {
     const record = recorded.get(verdict.figure);

@@ -2,4 +2,4 @@
 import { runAcceptanceList } from '../program.ts';
 import { ROWS, ROWS_COUNT } from './rows.ts';
 
-await runAcceptanceList({ name: 'agents', rows: ROWS, count: ROWS_COUNT, needsMax: 0 });
+await runAcceptanceList({ name: 'agents', rows: ROWS, count: ROWS_COUNT, needsMax: 0, atOnce: 2 });

@@ -2,7 +2,7 @@
 import { chmodSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { type EndedProgram, runProgram } from '@holdfast/base/test/run-program.js';
-import { packagesOf } from '@holdfast/harness/builds.js';
+import { copyPackages, packagesOf } from '@holdfast/harness/builds.js';
 import t from 'tap';
 import { NpmProject } from '../../packages/npm-project.ts';
 
@@ -13,6 +13,7 @@ t.teardown(() => {
   project.remove();
 });
 const { folder } = project;
+await copyPackages(join(folder, 'tarballs'), 'npm');
 const tarballs = await packagesOf('npm');
 project.install(
   tarballs.filter((path) => /holdfast-\d[^/]*\.tgz$/.test(path)),

@@ -70,6 +70,8 @@ export const RELEASE_STEPS = [
   },
   // Its flood saturates a core, and its members have short timeouts.
   script('accept -- ring', needs.peers, { alone: 'first' }),
+  // It compares the times in explanations with the timeouts.
+  script('accept -- explain', needs.peers, { alone: 'first' }),
   ...filesOf('release'),
   script('sim:mutants -- --workers 1'),
   script('sim -- --seeds 100 --workers 1'),
@@ -82,7 +84,6 @@ export const RELEASE_STEPS = [
   script('accept -- analyze', needs.peers),
   script('accept -- agents', needs.peers),
   script('accept -- ra-test', needs.peers),
-  script('accept -- explain', needs.peers),
   script('accept -- npm', needs.peers, { isolation: 'processes' }),
   script('accept -- deb', needs.hosts('lintian')),
   script('accept -- rpm', needs.rpm),

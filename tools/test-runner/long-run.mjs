@@ -78,11 +78,11 @@ function readRequest({ script, summary, parts }) {
   return { ...options, minutes, steps: { release: select('release'), search: select('search') } };
 }
 
-/** If the preparation fails, so do the steps that depend on it. */
 async function prepare(env, limitMs) {
   if (PREPARATION.needs()) return;
   print(`preparing ${PREPARATION.name}, which takes several minutes the first time`);
-  await runStep(PREPARATION, { env, limitMs });
+  const { isPassed, isTimedOut } = await runStep(PREPARATION, { env, limitMs });
+ if (!isPassed && !isTimedOut) refuse('The preparation failed; see above. It needs the full Git history and the npm registry.');
 }
 
 async function checkRelease({ steps, resume, record }, env) {

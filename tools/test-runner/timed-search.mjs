@@ -8,8 +8,8 @@ const MINUTE_MS = 60_000;
 const FIRST_SEEDS = [1_000_000, 900_000_000];
 /** No turn uses more consecutive seeds. */
 const SEEDS_PER_TURN = 10_000;
-/** A turn that exceeds its estimate by this factor is considered hung. */
-const HUNG_FACTOR = 10;
+/** A turn that takes longer is considered hung. */
+const hungMsOf = ({ minutes }) => (3 * minutes + 10) * MINUTE_MS;
 /** A shortened simulation needs this long to start, and to finish its last seeds. */
 const MARGIN_MS = 15_000;
 
@@ -34,7 +34,7 @@ function nextSeed(last) {
 }
 
 /** A shortened repetition might not reach the seed that failed. */
-const canShorten = (step, last) => step.takesMinutes && last?.isPassed !== false;
+const canShorten = (step, last) => step.takesMinutes && (last === undefined || last.isPassed);
 
 /**
  * Returns the next step that fits into the remaining time. Failed steps come first, and then the one that has waited
@@ -59,9 +59,10 @@ async function takeTurn(step, { records, env, endsAt, report = print }) {
   const replay = withSeed(step, turn.seed);
   const log = records.path(step, `-${turn.seed}.log`);
   const leftMs = Math.max(0, endsAt - performance.now());
-  const hungMs = HUNG_FACTOR * Math.max(1, step.minutes) * MINUTE_MS;
+  const hungMs = hungMsOf(step);
+  // The simulator reports a failure only after it has shrunk it, which might outlast the search.
   const limit = canShorten(step, last)
-    ? ` --minutes ${((leftMs - MARGIN_MS) / MINUTE_MS).toFixed(2)}`
+    ? ` --no-shrink --minutes ${((leftMs - MARGIN_MS) / MINUTE_MS).toFixed(2)}`
     : '';
   report(`[${(leftMs / MINUTE_MS).toFixed(1)} min left] ${replay.command} (log: ${log})`);
   if (last?.isPassed !== false) records.store(step, turn);

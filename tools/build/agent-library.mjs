@@ -1,23 +1,27 @@
 // Builds `@holdfast/agent` for use outside a checkout. The `base` package is copied into a subdirectory, so that the
 // library has no dependencies.
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, readdirSync, readFileSync, statSync, utimesSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { ROOT } from './workspaces.mjs';
+
+const COMPILER = 'node_modules/typescript-native/bin/tsc';
+/** The declarations of `base` are written first, because those of `agent` depend on them. */
+const PACKAGES = ['base', 'agent'];
 
 /** Writes the declaration files of `@holdfast/agent`, unless they are newer than its sources. */
 export function writeAgentTypes(report = () => {}) {
   const changedAt = (path) => statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
   const entryPoint = join(ROOT, 'packages/agent/dist/index.d.ts');
-  const sources = ['agent', 'base']
-    .map((name) => join(ROOT, 'packages', name, 'src'))
-    .flatMap((path) => readdirSync(path, { recursive: true }).map((name) => join(path, name)));
+  const sources = PACKAGES.map((name) => join(ROOT, 'packages', name, 'src')).flatMap((path) =>
+    readdirSync(path, { recursive: true }).map((name) => join(path, name)),
+  );
   if (changedAt(entryPoint) > Math.max(...sources.map(changedAt))) return;
   report('writing the type declarations of @holdfast/agent');
-  const tsc = ['node_modules/typescript/bin/tsc', '-b', '--emitDeclarationOnly', 'packages/agent'];
-  execFileSync(process.execPath, tsc, { cwd: ROOT, stdio: ['ignore', 2, 2] });
-  // tsc does not rewrite a file whose content is unchanged.
-  utimesSync(entryPoint, new Date(), new Date());
+  for (const name of PACKAGES) {
+    const args = [COMPILER, '--project', `packages/${name}/tsconfig.declarations.json`];
+    execFileSync(process.execPath, args, { cwd: ROOT, stdio: ['ignore', 2, 2] });
+  }
 }
 
 /** Copies the library to `to`. `files` matches the names of the compiled files and type declarations to copy. */

@@ -1,5 +1,5 @@
-// `npm run check`: runs the checks that do not need root. With the name of a package, it checks only that package and
-// the packages that depend on it.
+// `npm run check`: runs the checks that do not need root. With the name of a package, it lints only that package, and
+// tests only that package and the packages that depend on it.
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -19,10 +19,16 @@ function run(title, command, args) {
   if (status !== 0) process.exit(status ?? 1);
 }
 
+/**
+ * @param {string} script
+ * @param {string[]} args
+ */
+function runScript(script, ...args) {
+  run(script, 'npm', ['run', '--silent', script, '--', ...args]);
+}
+
 function checkEverything() {
-  run('format', 'npx', ['prettier', '--check', '.']);
-  for (const script of ['types:all', 'lint', 'layers', 'test'])
-    run(script, 'npm', ['run', '--silent', script]);
+  for (const script of ['format:check', 'types', 'lint', 'layers', 'test']) runScript(script);
 }
 
 function checkPackage(selected) {
@@ -32,11 +38,9 @@ function checkPackage(selected) {
     for (const other of packages) if (other.dependencies.includes(name)) affected.add(other);
   const directories = [...affected].map(({ directory }) => directory);
   const exists = (path) => existsSync(join(ROOT, path));
-  const projects = directories
-    .flatMap((directory) => [directory, `${directory}/test`])
-    .filter((project) => exists(`${project}/tsconfig.json`));
-  run('types', 'npm', ['run', '--silent', 'types', '--', ...projects]);
-  run('lint', 'npx', ['eslint', selected.directory]);
+  runScript('types');
+  runScript('lint:syntax', selected.directory);
+  runScript('lint:types', selected.directory);
   for (const directory of directories.filter((each) => exists(`${each}/test`)))
     run(`tests of ${directory}`, process.execPath, [TEST_RUNNER, `${directory}/test/`]);
 }

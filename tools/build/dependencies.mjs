@@ -1,11 +1,11 @@
-// Checks the declared dependencies of each package against its actual imports. This covers packages/layers.json, the
-// dependencies in package.json, and the references in tsconfig.json.
+// Checks the declared dependencies of each package against its actual imports. This covers packages/layers.json and
+// the dependencies in package.json.
 //
 // `--write` corrects the files; without it, differences are listed and the check fails. An allowed import that is not
 // used also counts as a difference. Without `--write`, the import rules in layers.cjs are checked as well.
 import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join, relative } from 'node:path';
+import { join } from 'node:path';
 import { format } from 'prettier';
 import { readJson, ROOT, workspaceDirectories } from './workspaces.mjs';
 
@@ -25,13 +25,12 @@ const directories = new Map(
 
 /**
  * Returns the workspace imports of the sources under `directory`, such as `@holdfast/cib` or
- * `@holdfast/lab/test/bench.js`.
+ * `@holdfast/base/options`.
  */
 function importsBelow(directory) {
   const found = new Set();
   for (const name of readdirSync(join(ROOT, directory), { recursive: true })) {
-    const isHarness = directory === 'test' && name.startsWith('harness/');
-    if (!name.endsWith('.ts') || name.endsWith('.d.ts') || isHarness) continue;
+    if (!name.endsWith('.ts') || name.endsWith('.d.ts')) continue;
     const text = read(join(directory, name));
     for (const [, specifier] of text.matchAll(
       /(?:\bfrom|\bimport|\bimport\(|resolve\()\s*'(@holdfast\/[^']+)'/g,
@@ -49,19 +48,8 @@ function directoryOf(specifier) {
 
 const unique = (list) => [...new Set(list)].sort();
 
-/** Returns the TypeScript projects that must be built before `project`. */
-function references(project, specifiers) {
-  const needed = specifiers.map((specifier) => {
-    const isTest = specifier.split('/')[2] === 'test';
-    return isTest ? `${directoryOf(specifier)}/test` : directoryOf(specifier);
-  });
-  return unique(needed)
-    .filter((each) => each !== project)
-    .map((each) => ({ path: relative(project, each) || '.' }));
-}
-
 async function compare(path, content) {
-  const text = JSON.stringify(content, null, 2).replace(/\{\s+("path": "[^"]*")\s+\}/g, '{ $1 }');
+  const text = JSON.stringify(content, null, 2);
   const wanted = await format(text, { parser: 'json', printWidth: 100 });
   if (existsSync(join(ROOT, path)) && read(path) === wanted) return;
   if (isWriting) writeFileSync(join(ROOT, path), wanted);
@@ -70,7 +58,6 @@ async function compare(path, content) {
 
 const layers = readJson(LAYERS);
 const order = Object.keys(layers);
-const projects = [];
 for (const directory of [...directories.values()].sort()) {
   const [parent, name] = directory.split('/');
   const imports = importsBelow(`${directory}/src`);
@@ -88,11 +75,6 @@ for (const directory of [...directories.values()].sort()) {
   if (Object.keys(dependencies).length > 0 || manifest.dependencies) {
     await compare(`${directory}/package.json`, { ...manifest, dependencies });
   }
-  await compare(`${directory}/tsconfig.json`, {
-    ...readJson(`${directory}/tsconfig.json`),
-    references: references(directory, others),
-  });
-  projects.push(directory);
 
   if (parent === 'packages') {
     const entry = layers[name];
@@ -103,28 +85,7 @@ for (const directory of [...directories.values()].sort()) {
     if (upward !== undefined)
       throw new Error(`${name} imports ${upward}, which is listed after it in ${LAYERS}`);
   }
-  if (existsSync(join(ROOT, directory, 'test/tsconfig.json'))) {
-    const test = `${directory}/test`;
-    const config = readJson(`${test}/tsconfig.json`);
-    const needed = references(test, importsBelow(test));
-    const source = { path: '..' };
-    await compare(`${test}/tsconfig.json`, {
-      ...config,
-      references: [source, ...needed.filter(({ path }) => path !== '..')],
-    });
-    projects.push(test);
-  }
 }
-await compare('test/tsconfig.json', {
-  ...readJson('test/tsconfig.json'),
-  references: references('test', importsBelow('test')),
-});
-projects.push('packages/web/browser', 'test');
-await compare('tsconfig.json', {
-  extends: './tsconfig.base.json',
-  files: [],
-  references: projects.map((path) => ({ path })),
-});
 await compare(LAYERS, layers);
 
 if (differences.length > 0) {

@@ -134,7 +134,7 @@ void t.test('a link is added to every node, changed, and removed again', (t) => 
   );
   if (!changed.ok) throw new Error(changed.fault);
   t.match(read(changed.value), {
-    nodes: [{}, { addresses: ['10.0.0.2', '10.2.0.2'] }],
+    nodes: [{ name: 'one' }, { addresses: ['10.0.0.2', '10.2.0.2'] }],
     totem: { links: [{ port: 5405 }, { port: 7000, priority: 7 }] },
   });
   const removed = removeConfLink(changed.value, 1);

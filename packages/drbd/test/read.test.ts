@@ -109,7 +109,7 @@ void t.test('a host without a disk has no copy', async (t) => {
     },
   });
   t.match(await readDrbdCopies(hostOf('haone'), 'haone'), {
-    value: [{ generations: [{ current: '0000000000002000' }, {}] }],
+    value: [{ generations: [{ current: '0000000000002000' }, { current: '0000000000002000' }] }],
   });
   t.same(asked, ['r0/0', 'r0:hatwo/0', 'r0/1', 'r0:hatwo/1']);
   t.same(await readDrbdCopies(hostOf('hathree'), 'hathree'), { ok: true, value: [] });

@@ -79,7 +79,7 @@ void t.test('every score lists its terms, and they add up', (t) => {
       ],
     },
   ]);
-  t.match(notes, [{ text: 'move web (haone -> hatwo)' }, {}]);
+  t.match(notes, [{ text: 'move web (haone -> hatwo)' }, { text: 'start db (hatwo)' }]);
   t.end();
 });
 

@@ -114,7 +114,9 @@ void t.test('status shows the state of each copy and reports a split brain', asy
   shell.said.out = '';
   t.equal(await shell.runCommand('volume', 'status', '--json'), 1);
   t.match(JSON.parse(shell.said.out) as object, {
-    volumes: [{ name: 'r0', state: 'diverged', copies: [{ outOfSyncBytes: 4096 }, {}] }],
+    volumes: [
+      { name: 'r0', state: 'diverged', copies: [{ outOfSyncBytes: 4096 }, { node: 'hatwo' }] },
+    ],
   });
   t.equal(await shell.runCommand('volume', 'status', 'r7'), 1);
   t.match(shell.said.err, 'no node has a copy of r7; known resources: r0');

@@ -63,7 +63,11 @@ void t.test('history --json lists all versions', async (t) => {
   const { daemon } = await changed(t);
   const machine = await shellFor(daemon);
   await machine.runCommand('configure', 'history', '--json');
-  t.match(JSON.parse(machine.said.out), [{ name: '3', user: 'ann' }, {}, { version: '0.1.0' }]);
+  t.match(JSON.parse(machine.said.out), [
+    { name: '3', user: 'ann' },
+    { name: '2' },
+    { version: '0.1.0' },
+  ]);
 });
 
 void t.test('a diff is shown line by line in crm syntax', async (t) => {
@@ -132,7 +136,7 @@ void t.test('a commit can wait for confirmation, and records its commands', asyn
   t.equal(daemon.epoch, epoch + 2);
   await shell.run('up');
   await shell.run('resource param a set passwd other1');
-  t.match(changes(), [{}, { words: 'resource param a set passwd ******' }]);
+  t.match(changes(), [{ words }, { words: 'resource param a set passwd ******' }]);
 });
 
 void t.test('a mistyped "commit confirmed" does not result in a permanent commit', async (t) => {

@@ -6,6 +6,7 @@
 import { mkdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { errorMessage, formatProgramHelp } from '@holdfast/base';
+import { installedVersion } from '@holdfast/base/installation';
 import { parseProgramOptions } from '@holdfast/base/options';
 import { describeKeyFault, readKeyFile, writeKeyFile } from '@holdfast/datagram-crypto';
 import { HOLDFASTD_EXIT } from './cli/exit.ts';
@@ -20,10 +21,15 @@ function say(sentence: string): void {
 
 type Options = HoldfastSbdOptions & { readonly file: string | undefined };
 
+type Invocation = {
+  readonly words: readonly string[];
+  readonly options: Options;
+  readonly isHelp: boolean;
+  readonly isVersion: boolean;
+};
+
 /** Parses the arguments and options. Returns an error message if they are invalid. */
-function read(
-  argv: readonly string[],
-): { readonly words: readonly string[]; readonly options: Options; isHelp: boolean } | string {
+function read(argv: readonly string[]): Invocation | string {
   const parsed = parseProgramOptions(
     argv,
     {
@@ -34,8 +40,9 @@ function read(
       '--msgwait': 'text',
       '--force': 'flag',
       '--help': 'flag',
+      '--version': 'flag',
     },
-    { short: { '--device': '-d', '--help': '-h' }, hasOperands: true },
+    { short: { '--device': '-d', '--help': '-h', '--version': '-v' }, hasOperands: true },
   );
   if (!parsed.ok) return parsed.fault;
   const { has, text, texts, operands } = parsed.value;
@@ -47,7 +54,7 @@ function read(
     msgwait: text('--msgwait'),
     isForced: has('--force'),
   };
-  return { words: operands, options, isHelp: has('--help') };
+  return { words: operands, options, isHelp: has('--help'), isVersion: has('--version') };
 }
 
 function keygen({ root, file }: Options): number {
@@ -110,6 +117,10 @@ async function main(): Promise<number> {
   }
   if (given.isHelp) {
     process.stdout.write(formatProgramHelp(HOLDFAST_HELP));
+    return HOLDFASTD_EXIT.ok;
+  }
+  if (given.isVersion) {
+    process.stdout.write(`holdfast ${installedVersion()}\n`);
     return HOLDFASTD_EXIT.ok;
   }
   const [command = '', ...more] = given.words;

@@ -58,6 +58,7 @@ export const HOLDFAST_HELP: ProgramHelp = {
       'time after which a message is guaranteed to have taken effect (default: twice the watchdog timeout)',
     ],
     ['--force', 'do not ask for confirmation'],
+    ['-v, --version', 'show the version'],
     ['-h, --help', 'show this help'],
   ],
 };

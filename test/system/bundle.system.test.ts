@@ -184,6 +184,8 @@ void t.test('the other bundled programs also find their files', (t) => {
   t.match(run('sbin/crm', ['simulate', '--help']), /simulate/);
   t.match(run('sbin/holdfast', ['--help']), /keygen/);
   t.match(run('sbin/holdfast', ['arbiter', '--help']), /^holdfast arbiter: /);
+  for (const args of [['--version'], ['web', '--version']])
+    t.match(run('sbin/holdfast', args), /^holdfast \d+\.\d+\.\d+/);
   t.match(run('sbin/holdfast', ['lab']), /usage: holdfast lab FILE/);
   t.match(run('agents/alerts/alert_webhook', []), /set one as the alert recipient/);
   t.match(run('agents/alerts/alert_smtp', []), /set one as the alert recipient/);

@@ -4,7 +4,8 @@
 // start, `bin` the commands that agents call, and `agents` the agent executables. packages/base/src/installation.ts
 // locates these files at run time.
 //
-// `-- --to DIR` selects another output directory. `--version` overrides the version of the packages.
+// `-- --to DIR` selects another output directory. `--version` overrides the version of the packages. `--quick`
+// builds the demonstration's copy: in one pass, and without source maps, type declarations, licenses or dashboard.
 import {
   chmodSync,
   cpSync,
@@ -20,14 +21,13 @@ import { dirname, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 import { build } from 'esbuild';
-import { copyAgentLibrary, writeAgentTypes } from './agent-library.mjs';
 import { licensesOf } from './licenses.mjs';
 import { writeValidators, writtenValidators } from './validators.mjs';
 import { buildWebAssets } from './web-assets.mjs';
 import { ROOT } from './workspaces.mjs';
 
 const { values: options } = parseArgs({
-  options: { to: { type: 'string' }, version: { type: 'string' } },
+  options: { to: { type: 'string' }, version: { type: 'string' }, quick: { type: 'boolean' } },
 });
 const TARGET = resolve(options.to ?? join(ROOT, 'build'));
 /** The bundle is built here and then renamed, so that a daemon never starts from an incomplete bundle. */
@@ -67,11 +67,11 @@ async function bundle(programs, splitting) {
     platform: 'node',
     target: 'node20.19',
     conditions: ['@holdfast/source'],
-    sourcemap: true,
+    sourcemap: !options.quick,
     // V8 keeps the source text in memory, at two bytes per character if any character is outside Latin-1. This option
     // also removes comments, which can contain such characters. Function names are preserved for stack traces.
     minifyWhitespace: true,
-    minifySyntax: true,
+    minifySyntax: !options.quick,
     // Lines are kept short because Node.js prints the source line of an uncaught exception.
     lineLimit: 160,
     // Optional native modules of ssh2.
@@ -80,9 +80,9 @@ async function bundle(programs, splitting) {
     banner: { js: FOR_LIBRARIES },
     plugins: [writtenValidators],
     logLevel: 'warning',
-    metafile: true,
+    metafile: !options.quick,
   });
-  for (const path of Object.keys(metafile.inputs)) sources.add(path);
+  for (const path of Object.keys(metafile?.inputs ?? {})) sources.add(path);
 }
 
 /** glibc and libuv read their settings only when a process starts. */
@@ -103,7 +103,7 @@ function writeStart(program) {
   const file = `'./${program}-program.js'`;
   const choice =
     program === 'holdfast'
-      ? `['arbiter', 'lab', 'playground', 'web'].includes(process.argv[2]) ? './' + process.argv[2] + '-program.js' : ${file}`
+      ? `['arbiter', 'lab', 'playground', 'web'].includes(process.argv[2]) && process.argv[3] !== '--version' ? './' + process.argv[2] + '-program.js' : ${file}`
       : file;
   const text = `${program === 'holdfastd' ? DAEMON_SCRIPT_HEADER : '#!/usr/bin/env node'}
 import module from 'node:module';
@@ -177,9 +177,10 @@ mkdirSync(join(FRESH, 'lib'), { recursive: true });
 const manifest = { name: 'holdfast', version, type: 'module', engines: { node: '>=20.19' } };
 writeFileSync(join(FRESH, 'package.json'), `${JSON.stringify(manifest, null, 2)}\n`);
 await writeValidators();
-await Promise.all([
+/** @type {[programs: Record<string, string>, splitting: boolean][]} */
+const passes = [
   // These programs load all of their code at startup, so each is a single file.
-  bundle(
+  [
     {
       'holdfastd-program': 'packages/daemon/dist/main.js',
       'holdfast-program': 'packages/daemon/dist/holdfast-main.js',
@@ -188,19 +189,19 @@ await Promise.all([
       ...threads,
     },
     false,
-  ),
-  bundle(
+  ],
+  [
     Object.fromEntries(
       Object.entries(alertPrograms).map(([name, place]) => [`${name}-program`, place]),
     ),
     true,
-  ),
+  ],
   // Each level of the shell is loaded on first use.
-  bundle({ 'crm-program': 'packages/crm/dist/main.js' }, true),
+  [{ 'crm-program': 'packages/crm/dist/main.js' }, true],
   // The code for agents is loaded on first use.
-  bundle({ 'tool-program': 'packages/daemon/dist/tool-main.js' }, true),
+  [{ 'tool-program': 'packages/daemon/dist/tool-main.js' }, true],
   // These programs share the device libraries.
-  bundle(
+  [
     {
       'lab-program': 'packages/lab/dist/lab-main.js',
       'playground-program': 'packages/playground/dist/main.js',
@@ -212,8 +213,10 @@ await Promise.all([
       'agent-library-process': 'packages/agent/dist/process.js',
     },
     true,
-  ),
-]);
+  ],
+];
+if (options.quick) await bundle(Object.assign({}, ...passes.map(([programs]) => programs)), true);
+else await Promise.all(passes.map((pass) => bundle(...pass)));
 for (const program of [
   'holdfastd',
   'holdfast',
@@ -241,11 +244,14 @@ for (const program of Object.keys(alertPrograms))
 if (existsSync(join(ROOT, 'libexec')))
   cpSync(join(ROOT, 'libexec'), join(FRESH, 'bin'), { recursive: true, verbatimSymlinks: true });
 writeLauncher('bin/tool-client-local', 'tool');
-for (const path of await buildWebAssets(join(FRESH, 'web'))) sources.add(path);
-// Type declarations for the editors and compilers of agent authors.
-writeAgentTypes();
-copyAgentLibrary(join(FRESH, 'agents/types'), /\.d\.ts$/);
-writeFileSync(join(FRESH, 'licenses.txt'), licensesOf(sources, ROOT));
+if (!options.quick) {
+  for (const path of await buildWebAssets(join(FRESH, 'web'))) sources.add(path);
+  // Type declarations for the editors and compilers of agent authors.
+  const { copyAgentLibrary, writeAgentTypes } = await import('./agent-library.mjs');
+  writeAgentTypes();
+  copyAgentLibrary(join(FRESH, 'agents/types'), /\.d\.ts$/);
+  writeFileSync(join(FRESH, 'licenses.txt'), licensesOf(sources, ROOT));
+}
 
 rmSync(TARGET, { recursive: true, force: true });
 renameSync(FRESH, TARGET);

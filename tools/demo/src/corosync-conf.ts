@@ -19,11 +19,12 @@ export const SERVICE_PORT = 8080;
 export const TOKEN_MS = 1000;
 
 /**
- * Returns `seed` with `${HAONE_ADDR}`, `${HATWO_ADDR}` and `${netaddr}` filled in and a `token` line added.
- * The example sets no token timeout, and the failover target assumes the default of 1000 ms.
+ * Returns `seed` with `${HAONE_ADDR}`, `${HATWO_ADDR}` and `${netaddr}` filled in, and with encryption as after
+ * `crm cluster init`. The token timeout is shorter than the default, which shortens every failover.
  */
 export function corosyncConf(seed: string, { prefix }: DemoNetwork, tokenMs = TOKEN_MS): string {
   const filled = seed
+    .replace('secauth: off', 'secauth: on')
     .replaceAll('${HAONE_ADDR}', `${prefix}.${HOST_NUMBERS.haoneByRelay}`)
     .replaceAll('${HATWO_ADDR}', `${prefix}.${HOST_NUMBERS.hatwoByRelay}`)
     .replaceAll('${netaddr}', `${prefix}.0`);

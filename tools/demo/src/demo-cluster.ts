@@ -14,7 +14,7 @@ import {
 import { dirname, join } from 'node:path';
 import { installDrbdPair } from '@holdfast/drbd-lab';
 import { askLabControl, OUTLET_PROCESS_MARK } from '@holdfast/lab';
-import { findLoopbackNetwork, waitForCondition } from '@holdfast/playground';
+import { findLoopbackNetwork } from '@holdfast/playground';
 import {
   corosyncConf,
   HOST_NUMBERS,
@@ -26,6 +26,7 @@ import { labScenario } from './devices.ts';
 import { installLabHost } from './host/install.ts';
 import {
   absolutePath,
+  BUNDLE_MAIN,
   type DemoDirectory,
   type DemoNodeName,
   LAB_MAIN,
@@ -35,8 +36,9 @@ import {
 } from './paths.ts';
 import { endRun, identifyProcess, type RunRecord, writeRunRecord } from './record.ts';
 import type { RelayProcessConfig } from './address-relay.ts';
+import { waitForCondition } from './waits.ts';
 
-const READY_LIMIT_MS = 15_000;
+const KEY_BYTES = 256;
 
 /** An expected error that prevents the demonstration from running. Only its message is shown, without a stack trace. */
 export class DemoRefusal extends Error {}
@@ -98,6 +100,8 @@ export async function startCluster(
     await Promise.all([
       ready('the relay', relay, folder.relayControl),
       ready('the lab', lab, folder.labControl),
+      // A daemon starts several times faster from a bundle than from the files of a checkout.
+      bundled(start('bundle', [BUNDLE_MAIN, '--quick', '--to', folder.bundle]), folder),
     ]);
   } catch (cause) {
     await close();
@@ -139,10 +143,12 @@ function writeNodes(directory: DemoDirectory, net: DemoNetwork, options: Cluster
     address: `${net.prefix}.${HOST_NUMBERS[name]}`,
   });
   const nodes = [describe('haone'), describe('hatwo')] as const;
+  const key = randomBytes(KEY_BYTES);
   for (const node of nodes) {
     const path = join(node.root, 'etc/corosync/corosync.conf');
     mkdirSync(dirname(path), { recursive: true });
     writeFileSync(path, corosyncConf(seed, net, tokenMs));
+    writeFileSync(join(dirname(path), 'authkey'), key, { mode: 0o400 });
     installLabHost({
       ...node,
       serviceJournal: absolutePath(directory.journal),
@@ -186,8 +192,17 @@ function starter(directory: DemoDirectory, mark: string, isDetached: boolean) {
   };
 }
 
+async function bundled(child: ChildProcess, directory: DemoDirectory): Promise<void> {
+  await waitForCondition(
+    'Holdfast is installed on the nodes',
+    () => (child.exitCode ?? child.signalCode) !== null,
+  );
+  if (child.exitCode !== 0)
+    throw new DemoRefusal(`the bundle could not be built; see ${directory.path}/bundle.out`);
+}
+
 async function ready(what: string, child: ChildProcess, control: string): Promise<void> {
-  await waitForCondition(`${what} is ready`, READY_LIMIT_MS, async () => {
+  await waitForCondition(`${what} is ready`, async () => {
     if (child.exitCode !== null) throw new Error(`${what} exited with code ${child.exitCode}`);
     const answer = await askLabControl(control, { do: 'status' }).catch(() => undefined);
     return answer !== undefined;

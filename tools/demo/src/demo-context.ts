@@ -3,12 +3,7 @@ import { join } from 'node:path';
 import { setDrbdLink } from '@holdfast/drbd-lab';
 import type { ClusterStatus } from '@holdfast/ipc';
 import { askLabControl, labNowMs } from '@holdfast/lab';
-import {
-  isClusterSettled,
-  queryNodeStatus,
-  waitForValue,
-  waitForCondition,
-} from '@holdfast/playground';
+import { isClusterSettled, queryNodeStatus } from '@holdfast/playground';
 import {
   type ServiceInstance,
   demoInstancesInJournal,
@@ -26,8 +21,7 @@ import { type Customer, startCustomer } from './shop/customer.ts';
 import type { Timeline } from './timeline.ts';
 import type { DemoCluster } from './demo-cluster.ts';
 import { isVolumeRedundant } from './volume-view.ts';
-
-const LOG_ENTRY_LIMIT_MS = 45_000;
+import { waitForValue, waitForCondition } from './waits.ts';
 
 /** The cluster's own link, and the cable over which the volume is replicated. */
 export type LinkName = 'ring' | 'replication';
@@ -75,7 +69,7 @@ export function createContext(world: DemoCluster, timeline: Timeline): DemoConte
       if (order === 'cut') cutLinks.add(name);
       else cutLinks.delete(name);
     },
-    crm: (name, args, input) => runDemoCrm(folder.root(name), args, input),
+    crm: (name, args, input) => runDemoCrm(folder, name, args, input),
     status: (name) => queryNodeStatus(folder.root(name)),
     log: (name, sinceMs) => readNodeLog(folder.root(name), sinceMs),
     lastWords: (name, lines) =>
@@ -129,9 +123,8 @@ export function waitForService(
   stage: DemoContext,
   node: DemoNodeName,
   starts: number,
-  limitMs: number,
 ): Promise<DemoServiceJournalEntry> {
-  return waitForValue(`the service is running on ${node}`, limitMs, () => {
+  return waitForValue(`the service is running on ${node}`, () => {
     const journal = stage.journal();
     const begun = journal.filter((entry) => entry.kind === 'start').slice(starts);
     return begun.find(
@@ -145,23 +138,15 @@ export function waitForService(
 }
 
 /** Waits until the customer has `count` more receipts than now. */
-export async function waitForReceipts(
-  { customer }: DemoContext,
-  count: number,
-  limitMs: number,
-): Promise<void> {
+export async function waitForReceipts({ customer }: DemoContext, count: number): Promise<void> {
   const wanted = customer.receipts.length + count;
-  await waitForCondition(
-    'the customer is served',
-    limitMs,
-    () => customer.receipts.length >= wanted,
-  );
+  await waitForCondition('the customer is served', () => customer.receipts.length >= wanted);
 }
 
 /** Waits until either node could take over from the other. */
-export async function waitForBothNodes(stage: DemoContext, limitMs: number): Promise<void> {
+export async function waitForBothNodes(stage: DemoContext): Promise<void> {
   const condition = 'both nodes are quorate and idle, and their disks are up to date';
-  await waitForCondition(condition, limitMs, () => canFailOver(stage));
+  await waitForCondition(condition, () => canFailOver(stage));
 }
 
 export async function canFailOver(stage: DemoContext): Promise<boolean> {
@@ -209,7 +194,7 @@ export async function showLogEntry(
   event: string,
   sinceMs: number,
 ): Promise<number> {
-  const { msg, time } = await waitForValue(`${node} logs ${event}`, LOG_ENTRY_LIMIT_MS, () =>
+  const { msg, time } = await waitForValue(`${node} logs ${event}`, () =>
     stage.log(node, sinceMs).find((entry) => entry.event === event),
   );
   stage.timeline.say(node, msg);

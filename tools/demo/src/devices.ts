@@ -3,7 +3,7 @@ import { drbdMachineCommand } from '@holdfast/drbd-lab';
 import { HOST_NUMBERS, type DemoNetwork } from './corosync-conf.ts';
 import {
   absolutePath,
-  DAEMON_MAIN,
+  bundledProgram,
   type DemoDirectory,
   type DemoNodeName,
   NODE_NAMES,
@@ -73,7 +73,8 @@ export function labScenario(directory: DemoDirectory, net: DemoNetwork, mark: st
       command: [
         ...FIRMWARE,
         ...drbdMachineCommand(absolutePath(directory.root(name)), [
-          ...[process.execPath, DAEMON_MAIN, '--root', directory.root(name), '--node', name],
+          ...[process.execPath, bundledProgram(directory, 'holdfastd')],
+          ...['--root', directory.root(name), '--node', name],
           ...['--bind', `${net.prefix}.${HOST_NUMBERS[name]}`],
         ]),
       ],

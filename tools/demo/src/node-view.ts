@@ -3,9 +3,13 @@ import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import type { LogFields } from '@holdfast/base';
 import { readTextIfExists } from './host/lab-host.ts';
-import { CRM_MAIN, PROJECT_DIRECTORY } from './paths.ts';
-
-const CRM_LIMIT_MS = 60_000;
+import {
+  bundledProgram,
+  type DemoDirectory,
+  type DemoNodeName,
+  PROJECT_DIRECTORY,
+} from './paths.ts';
+import { announceWait, WAIT_LIMIT_MS } from './waits.ts';
 
 /** A log entry: `time` in milliseconds since the epoch, the `event` code, and the message `msg`. */
 export type LogEntry = {
@@ -33,13 +37,19 @@ export function readDemoCib(root: string): string {
 }
 
 /** Runs the real `crm` on one node, as an operator would. */
-export function runDemoCrm(root: string, args: readonly string[], input = ''): Promise<CrmResult> {
+export function runDemoCrm(
+  directory: DemoDirectory,
+  node: DemoNodeName,
+  args: readonly string[],
+  input = '',
+): Promise<CrmResult> {
+  announceWait(`running crm ${args.join(' ')}`);
   return new Promise((resolve, reject) => {
-    const child = spawn(process.execPath, [CRM_MAIN, ...args], {
+    const child = spawn(process.execPath, [bundledProgram(directory, 'crm'), ...args], {
       cwd: PROJECT_DIRECTORY,
-      env: { ...process.env, HOLDFAST_ROOT: root },
+      env: { ...process.env, HOLDFAST_ROOT: directory.root(node) },
       stdio: ['pipe', 'pipe', 'pipe'],
-      timeout: CRM_LIMIT_MS,
+      timeout: WAIT_LIMIT_MS,
       killSignal: 'SIGKILL',
     });
     let out = '';

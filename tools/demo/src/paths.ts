@@ -8,8 +8,7 @@ export const PROJECT_DIRECTORY = fileURLToPath(new URL('../../..', import.meta.u
 export const DEFAULT_DIRECTORY = join(PROJECT_DIRECTORY, '.demo');
 export const SEED_CONF = join(PROJECT_DIRECTORY, 'examples/two-node/corosync.conf');
 const script = (path: string): string => join(PROJECT_DIRECTORY, path);
-export const CRM_MAIN = script('packages/crm/dist/main.js');
-export const DAEMON_MAIN = script('packages/daemon/dist/main.js');
+export const BUNDLE_MAIN = script('tools/build/bundle.mjs');
 export const LAB_MAIN = script('packages/lab/dist/lab-main.js');
 export const RELAY_MAIN = script('tools/demo/dist/relay-main.js');
 export const PRELOAD_MAIN = script('tools/demo/dist/host/preload-main.js');
@@ -37,6 +36,8 @@ export type DemoDirectory = {
   readonly path: string;
   /** A marker file that identifies the directory as the demonstration's. */
   readonly badge: string;
+  /** The Holdfast installation that the nodes run. */
+  readonly bundle: string;
   readonly record: string;
   /** The journals of the service and of the floating address. */
   readonly journal: string;
@@ -57,6 +58,10 @@ export function absolutePath(path: string): string {
   return join(PROJECT_DIRECTORY, path);
 }
 
+export function bundledProgram(directory: DemoDirectory, name: 'holdfastd' | 'crm'): string {
+  return absolutePath(join(directory.bundle, 'lib', `${name}.js`));
+}
+
 /** Returns the absolute root directories of both nodes. */
 export function nodeRoots(directory: DemoDirectory): string[] {
   return NODE_NAMES.map((name) => absolutePath(directory.root(name)));
@@ -67,6 +72,7 @@ export function demoDirectoryAt(path: string): DemoDirectory {
   return {
     path: here,
     badge: join(here, 'README'),
+    bundle: join(here, 'holdfast'),
     record: join(here, 'processes.json'),
     journal: join(here, 'journal.jsonl'),
     addressJournal: join(here, 'addresses.jsonl'),

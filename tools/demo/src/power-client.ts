@@ -8,9 +8,7 @@ import {
 } from '@holdfast/lab';
 import { bmcOf, type PduName } from './devices.ts';
 import { type DemoNodeName, NODE_NAMES, outletOf } from './paths.ts';
-
-/** Time limit for switching an outlet. A power-off does not complete until the machine's last process has exited. */
-const SWITCH_LIMIT_MS = 20_000;
+import { WAIT_LIMIT_MS } from './waits.ts';
 
 type Device = LabStatus['devices'][number];
 
@@ -28,29 +26,37 @@ export type PowerClient = {
   cursor(): Promise<number>;
   /** Returns the power-off commands that nodes have sent since `after`. */
   shots(after: number, target?: DemoNodeName): Promise<PduEvent[]>;
+  /** Returns the name of the machine for each loss of power since `after`. */
+  poweredOff(after: number): Promise<string[]>;
 };
 
 export function powerClient(controlPath: string): PowerClient {
+  const send = (request: object): Promise<unknown> =>
+    askLabControl(controlPath, request, WAIT_LIMIT_MS);
   const events = async (after: number): Promise<PduEvent[]> => {
-    const answer = await askLabControl(controlPath, { do: 'events', after });
+    const answer = await send({ do: 'events', after });
     return (answer as { events: PduEvent[] }).events;
   };
   return {
     status: async (device = 'rack-pdu') => {
-      const { devices } = (await askLabControl(controlPath, { do: 'status' })) as LabStatus;
+      const { devices } = (await send({ do: 'status' })) as LabStatus;
       const found = devices.find(({ name }) => name === device);
       if (found === undefined) throw new Error(`the lab has no device named ${device}`);
       return found;
     },
     switch: async (name, command, device = 'rack-pdu') => {
       const request = { do: 'switch', device, outlet: outletOf(name), command };
-      await askLabControl(controlPath, request, SWITCH_LIMIT_MS);
+      await send(request);
     },
     fault: async (fault, device = 'rack-pdu') => {
-      await askLabControl(controlPath, { do: 'fault', device, ...fault });
+      await send({ do: 'fault', device, ...fault });
     },
     events,
     cursor: async () => (await events(0)).at(-1)?.seq ?? 0,
+    poweredOff: async (after) =>
+      (await events(after)).flatMap((event) =>
+        event.kind === 'machine' && event.power === 'off' ? [event.machine] : [],
+      ),
     shots: async (after, target) =>
       pduPowerCutOrders(await events(after)).filter(
         (shot) => target === undefined || nodeOfPowerEvent(shot) === target,

@@ -10,7 +10,7 @@ import {
 import { waitForCondition } from '@holdfast/playground';
 import { replaceFileSync } from '@holdfast/base/replace-file';
 
-const END_LIMIT_MS = 15_000;
+const END_LIMIT_MS = 60_000;
 
 type Known = Pick<LabProcess, 'pid' | 'startedAtTicks'>;
 

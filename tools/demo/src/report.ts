@@ -18,11 +18,6 @@ export function demoReportOf(rows: readonly PromiseRow[]): DemoReport {
   return { steps: rows, held: rows.length > 0 && rows.every((row) => row.held) };
 }
 
-/** Returns true if the check is a time limit, which a busy machine can miss. Every other check is an invariant. */
-export function isTimeLimit({ promise }: PromiseRow): boolean {
-  return /within [\d.]+ s/.test(promise);
-}
-
 /** Formats `name`, `promise` and `measured` as columns, wrapped to `width` characters. */
 export function formatPromiseTable(rows: readonly PromiseRow[], width: number): string {
   const nameWidth = Math.max('step'.length, ...rows.map((row) => row.name.length));

@@ -10,15 +10,15 @@ import { type DemoDirectory, NODE_NAMES } from './paths.ts';
 import { endRun, findRun } from './record.ts';
 import { type DemoReport, demoReportOf, formatPromiseTable, TABLE_WIDTH } from './report.ts';
 import { judgeLeftovers } from './steps/verdict.ts';
-import { DEMO_STEPS, type DemoStep, FINAL_STEP } from './story.ts';
+import { type DemoStep, FINAL_STEP } from './story.ts';
 import { formatEvent, type Timeline } from './timeline.ts';
 import { VOLUME_BYTES } from './volume-view.ts';
+import { announceWait } from './waits.ts';
 
 type RunOptions = {
   readonly folder: DemoDirectory;
   readonly keep: boolean;
-  /** The number of steps to run. */
-  readonly steps: number;
+  readonly steps: readonly DemoStep[];
   readonly timeline: Timeline;
   readonly onSnapshot: (snapshot: Snapshot) => void;
 };
@@ -48,10 +48,11 @@ export async function runDemo(options: RunOptions): Promise<DemoResult> {
     snapshots.push(snapshot);
     onSnapshot(snapshot);
   });
-  const selected = [...DEMO_STEPS.slice(0, steps), FINAL_STEP];
+  const selected = [...steps, FINAL_STEP];
   const summaries = await performSteps(stage, selected);
   await Promise.all([stage.customer.pause(), stopObserving()]);
   const isKept = keep && summaries.size === selected.length;
+  announceWait('cleaning up');
   if (isKept) world.leave();
   else judgeLeftovers(stage, await world.close());
   const report = demoReportOf(stage.rows);

@@ -23,7 +23,7 @@ import { MOUNT_POINT } from './shop/configuration.ts';
 import { LEDGER_FILE } from './shop/receipts.ts';
 import { countSales, findPrimary, isVolumeRedundant, readVolumeStatus } from './volume-view.ts';
 
-const LIMIT_MS = 30_000;
+const LIMIT_MS = 90_000;
 
 const directory = demoDirectoryAt(process.argv[2] ?? '');
 

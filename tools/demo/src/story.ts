@@ -1,5 +1,6 @@
 /** The steps of the demonstration, in order. */
 import type { DemoContext } from './demo-context.ts';
+import type { DemoNodeName } from './paths.ts';
 import { brokenFencingStep } from './steps/broken-fencing.ts';
 import { coldStartStep } from './steps/cold-start.ts';
 import { configureClusterStep } from './steps/configure.ts';
@@ -24,37 +25,52 @@ export type DemoStep = {
   readonly run: (stage: DemoContext) => Promise<string>;
 };
 
+const COLD_START: DemoStep = {
+  name: '1 cold start',
+  description: 'haone boots first and waits for hatwo, because it cannot know what hatwo is doing.',
+  run: coldStartStep,
+};
+
+const configureOn = (node: DemoNodeName): DemoStep => ({
+  name: '2 configure',
+  description:
+    'One script configures a replicated volume, a filesystem, an address and a till, and the customer starts to buy.',
+  run: (stage) => configureClusterStep(stage, node),
+});
+
+const PULLED_PLUG: DemoStep = {
+  name: '4 pulled plug',
+  description:
+    'hatwo loses power while it is selling; haone confirms that it is off and takes over with every receipt.',
+  run: pulledPlugStep,
+};
+
+const CUT_LINK: DemoStep = {
+  name: '5 cut link',
+  description:
+    'The cluster link is cut while both nodes are healthy, so one node must power off the other.',
+  run: cutLinkStep,
+};
+
+/** The default steps. The shop starts on hatwo, to which step 3 would move it. */
+export const SHORT_STORY: readonly DemoStep[] = [
+  COLD_START,
+  configureOn('hatwo'),
+  PULLED_PLUG,
+  CUT_LINK,
+];
+
 export const DEMO_STEPS: readonly DemoStep[] = [
-  {
-    name: '1 cold start',
-    description:
-      'haone boots first and waits for hatwo, because it cannot know what hatwo is doing.',
-    run: coldStartStep,
-  },
-  {
-    name: '2 configure',
-    description:
-      'One script configures a replicated volume, a filesystem, an address and a till, and the customer starts to buy.',
-    run: configureClusterStep,
-  },
+  COLD_START,
+  configureOn('haone'),
   {
     name: '3 graceful',
     description:
       'The shop moves to hatwo with its data; then the till is killed, and the cluster restarts it.',
     run: gracefulStep,
   },
-  {
-    name: '4 pulled plug',
-    description:
-      'hatwo loses power while it is selling; haone confirms that it is off and takes over with every receipt.',
-    run: pulledPlugStep,
-  },
-  {
-    name: '5 cut link',
-    description:
-      'The cluster link is cut while both nodes are healthy, so one node must power off the other.',
-    run: cutLinkStep,
-  },
+  PULLED_PLUG,
+  CUT_LINK,
   {
     name: '6 frozen node',
     description:

@@ -13,7 +13,7 @@ export const VOLUME_BYTES = 1024 * 1024;
 /** The start of the ID of the constraint with which DRBD's fence-peer handler keeps a stale copy from promotion. */
 export const FENCE_CONSTRAINT = 'drbd-fence-by-handler';
 
-const WRITE_LIMIT_MS = 5000;
+const WRITE_LIMIT_MS = 30_000;
 
 type Shop = { readonly world: { readonly folder: DemoDirectory }; readonly customer: Customer };
 

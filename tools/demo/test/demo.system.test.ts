@@ -1,4 +1,4 @@
-/** Runs the first steps of the demonstration with `--keep`, and on a terminal until it is interrupted. */
+/** Runs the short story with `--keep`, and on a terminal until it is interrupted. */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
@@ -10,11 +10,11 @@ import { missing } from '@holdfast/base/test/needs.js';
 import { findLabProcesses } from '@holdfast/lab';
 import { demoDirectoryAt } from '#src/paths.js';
 import { isVolumeRedundant, readLedger } from '#src/volume-view.js';
-import { checkReport, directory, MAIN, options, RELEASED_STEPS, runDemo } from './run-demo.js';
+import { checkReport, directory, MAIN, options, runDemo } from './run-demo.js';
 
-void t.test('the commands that --keep prints work when pasted', { timeout: 300_000 }, async (t) => {
-  const run = runDemo('--json', '--keep', '--steps', '2');
-  checkReport(t, run, RELEASED_STEPS.slice(0, 2));
+void t.test('the story passes, and the --keep commands work', { timeout: 600_000 }, async (t) => {
+  const run = runDemo('--json', '--keep');
+  checkReport(t, run, ['1 cold start', '2 configure', '4 pulled plug', '5 cut link']);
   const instructions = run.stdout.slice(run.stdout.indexOf('The cluster is still running'));
   const commands = instructions.match(/^ {2}.*/gm) ?? [];
   const paste = (text: string, suffix = ''): string => {
@@ -39,7 +39,7 @@ void t.test(
   'Ctrl-C restores the terminal and leaves no process',
   { skip: missing({ packages: ['bsdutils'] }), timeout: 120_000 },
   async (t) => {
-    const command = `stty cols 80 rows 24; exec ${shellLine(process.execPath, MAIN, '--folder', directory)}`;
+    const command = `stty cols 80 rows 24; exec ${shellLine(process.execPath, MAIN, '--steps', '3', '--folder', directory)}`;
     const terminal = spawn('script', ['-qec', command, '/dev/null'], options);
     let screen = '';
     terminal.stdout.setEncoding('utf8').on('data', (text: string) => (screen += text));
@@ -51,6 +51,7 @@ void t.test(
     terminal.stdin.write('\u0003');
     t.strictSame(await once(terminal, 'close'), [130, null]);
     t.match(screen, '┌─ ');
+    t.match(screen, /Step 1 of 3: cold start/);
     t.ok(screen.endsWith('\u001b[?25h\u001b[?1049l\r\ninterrupted; shutting everything down\r\n'));
     t.strictSame(findLabProcesses(mark), []);
   },

@@ -61,7 +61,7 @@ void t.test('every step fits a terminal of 80 by 24, with its whole description'
     timeline.step(name, description);
     for (let count = 0; count < 30; count += 1) timeline.say('crm', `${'long\t'.repeat(40)}\n`);
     timeline.verdict(name !== '2 configure', 'the latest check');
-    const state = { snapshot, events: timeline.events, steps: STEPS.length };
+    const state = { snapshot, events: timeline.events, steps: STEPS.length, elapsedMs: 0 };
     const lines = plain(drawFrame(state, 24), 79);
     t.equal(lines.length, 24, name);
     t.ok(lines.every((line) => line.length <= 79 && !/[\t\n]/.test(line)));
@@ -80,10 +80,10 @@ void t.test('the closing table has one line for each step, and shows a failed ch
   const summaries = new Map(STEPS.map(({ name }) => [name, 'summary']));
   const lines = plain(drawSummary(rows, summaries, 79), 79);
   t.equal(lines.length, STEPS.length + 2);
-  t.equal(lines[0], ' ✔  1 cold start      summary');
-  t.match(lines[2], /^ ✘ {2}3 graceful +second: very/);
-  t.match(lines[4], /^ {22}very.*…$/);
-  t.equal(lines.at(-1), ' ✔    all steps       summary');
+  t.equal(lines[0], ' ✔ cold start      summary');
+  t.match(lines[2], /^ ✘ graceful +second: very/);
+  t.match(lines[4], /^ {19}very.*…$/);
+  t.equal(lines.at(-1), ' ✔ all steps       summary');
   t.end();
 });
 

@@ -38,7 +38,7 @@ void t.test(
     const changed = conf.split('\n').filter((line) => !seed.split('\n').includes(line));
     t.strictSame(
       changed.map((line) => line.trim().split(':')[0]),
-      ['token', 'bindnetaddr', 'ring0_addr', 'ring0_addr'],
+      ['token', 'secauth', 'bindnetaddr', 'ring0_addr', 'ring0_addr'],
       'all other lines are unchanged',
     );
     t.end();

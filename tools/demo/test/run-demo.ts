@@ -1,9 +1,4 @@
-/**
- * Runs the demonstration with real processes, in a directory that is removed after the test file.
- *
- * All safety invariants must hold. The timing targets are reported but not asserted, because a busy machine misses
- * them. Check them with `npm start` on an idle machine.
- */
+/** Runs the demonstration with real processes, in a directory that is removed after the test file. */
 import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,16 +6,8 @@ import { fileURLToPath } from 'node:url';
 import t, { type Test } from 'tap';
 import type { PromiseRow } from '@holdfast/demo';
 import { PROJECT_DIRECTORY } from '#src/paths.js';
-import { isTimeLimit } from '#src/report.js';
 
 export const MAIN = fileURLToPath(new URL('../dist/main.js', import.meta.url));
-
-/** The names that release 0.3.0 reports. */
-export const RELEASED_STEPS = [
-  ...['1 cold start', '2 configure', '3 graceful', '4 pulled plug', '5 cut link', '6 frozen node'],
-  ...['7 broken fencing', '8 dead BMC', '9 dead PDU', '10 one login'],
-  ...['11 outdated copy', '12 power evidence'],
-];
 
 const parent = mkdtempSync(join(PROJECT_DIRECTORY, '.demo-test-'));
 export const directory = join(parent, 'my run');
@@ -48,13 +35,9 @@ export function checkReport(
     readonly steps: readonly PromiseRow[];
     readonly held: boolean;
   };
-  for (const row of report.steps) {
-    const description = `${row.name}: ${row.promise}: ${row.measured}`;
-    if (isTimeLimit(row)) t.comment(description);
-    else t.ok(row.held, description);
-  }
+  for (const row of report.steps) t.ok(row.held, `${row.name}: ${row.promise}: ${row.measured}`);
   t.strictSame([...new Set(report.steps.map(({ name }) => name))], [...names, 'all steps']);
-  t.equal(run.status, report.held ? 0 : 1, run.stderr.slice(-500));
+  t.equal(run.status, 0, run.stderr.slice(-500));
   t.notMatch(run.stdout, '\u001b', 'the output in a pipe is plain text');
   if (!report.held) t.comment(run.stdout);
 }

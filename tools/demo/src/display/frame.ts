@@ -18,10 +18,14 @@ export type FrameState = {
   readonly events: readonly TimelineEvent[];
   /** The number of steps in the run, including the final checks. */
   readonly steps: number;
+  readonly elapsedMs: number;
 };
 
-export function drawFrame({ snapshot, events, steps }: FrameState, rows: number): Line[] {
-  const clock = formatClock(snapshot?.atMs ?? 0);
+export function drawFrame(
+  { snapshot, events, steps, elapsedMs }: FrameState,
+  rows: number,
+): Line[] {
+  const clock = formatClock(elapsedMs);
   const start = events.findLastIndex(({ kind }) => kind === 'step');
   const step = events[start];
   const description = wrapText(step?.text ?? 'The lab is starting.', PICTURE_WIDTH);
@@ -60,7 +64,7 @@ function drawProgress(events: readonly TimelineEvent[], steps: number): Line {
     if (index < results.length - 1) return markSpan(results[index] === true);
     return index === results.length - 1 ? ['●', 'yellow'] : ['·', 'dim'];
   });
-  const title = name.replace(/^(\d+) /, `Step $1 of ${steps - 1}: `);
+  const title = name.replace(/^\d+ /, `Step ${results.length} of ${steps - 1}: `);
   return [
     [title.padEnd(PICTURE_WIDTH - 2 * steps), 'bold'],
     ...marks.flatMap((mark): Span[] => [[' ', 'plain'], mark]),

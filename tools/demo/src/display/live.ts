@@ -11,6 +11,7 @@ const LEAVE = '\u001b[?25h\u001b[?1049l';
 const HOME = '\u001b[H';
 const CLEAR_LINE = '\u001b[2K';
 const CLEAR_BELOW = '\u001b[J';
+const CLOCK_MS = 1000;
 
 export type LiveDisplay = {
   readonly show: (snapshot: Snapshot) => void;
@@ -29,15 +30,20 @@ export function openLiveDisplay(
   steps: number,
 ): LiveDisplay {
   let isOpen = true;
-  const draw = (snapshot: Snapshot | undefined): void => {
+  let snapshot: Snapshot | undefined;
+  const draw = (latest = snapshot): void => {
+    snapshot = latest;
     if (!isOpen) return;
     const hasColors = output.hasColors();
     // The last column stays empty, because some terminals wrap when it is written.
-    const lines = drawFrame({ snapshot, events: timeline.events, steps }, output.rows).map(
-      (line) => `${CLEAR_LINE}${renderLine(line, output.columns - 1, hasColors)}`,
-    );
+    const lines = drawFrame(
+      { snapshot, events: timeline.events, steps, elapsedMs: timeline.elapsedMs() },
+      output.rows,
+    ).map((line) => `${CLEAR_LINE}${renderLine(line, output.columns - 1, hasColors)}`);
     output.write(`${HOME}${lines.join('\n')}${CLEAR_BELOW}`);
   };
+  // The clock also runs while the lab starts and stops, when there are no snapshots.
+  const clock = setInterval(draw, CLOCK_MS);
   const suspend = (): void => {
     output.write(LEAVE);
     process.kill(process.pid, 'SIGSTOP');
@@ -46,10 +52,11 @@ export function openLiveDisplay(
   const close = (): void => {
     if (isOpen) output.write(LEAVE);
     isOpen = false;
+    clearInterval(clock);
     process.off('SIGTSTP', suspend);
   };
   process.on('exit', close).on('SIGTSTP', suspend);
   output.write(ENTER);
-  draw(undefined);
+  draw();
   return { show: draw, close };
 }

@@ -1,4 +1,4 @@
-/** The closing table for a terminal, with one line for each step. The log has the table of all checks. */
+/** The closing table, with one line for each step. The log has the table of all checks. */
 import { type PromiseRow, wrapText } from '../report.ts';
 import { type Line, markSpan } from './style.ts';
 
@@ -11,10 +11,7 @@ export function drawSummary(
   width: number,
 ): Line[] {
   const names = [...new Set(rows.map(({ name }) => name))];
-  const label = (name: string): string => {
-    const [, number = '', title = name] = /^(\d+) (.*)/.exec(name) ?? [];
-    return `${number.padStart(2)} ${title}`;
-  };
+  const label = (name: string): string => name.replace(/^\d+ /, '');
   const nameWidth = Math.max(...names.map((name) => label(name).length)) + 2;
   return names.flatMap((name) => {
     const checks = rows.filter((row) => row.name === name);

@@ -2,12 +2,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Prng } from '@holdfast/base';
 import { labNowMs } from '@holdfast/lab';
-import { waitForCondition, waitForValue } from '@holdfast/playground';
 import { canFailOver, type DemoContext, waitForReceipts } from '../demo-context.ts';
 import { type DemoNodeName, NODE_NAMES, otherNode } from '../paths.ts';
 import { findPrimary } from '../volume-view.ts';
+import { waitForCondition, waitForValue } from '../waits.ts';
 
-const LIMIT_MS = 90_000;
 const POWER_CHECK_MS = 5000;
 /** The longest random wait before a cut. It spans many sales, so a cut can hit any phase of one. */
 const MOMENT_MS_MAX = 200;
@@ -62,7 +61,7 @@ const UNREPLICATED: Round = {
   cuts: 1,
   run: async ({ stage, random, primary }) => {
     await stage.link('replication', 'cut');
-    await waitForReceipts(stage, 5 + random.below(10), LIMIT_MS);
+    await waitForReceipts(stage, 5 + random.below(10));
     await cutUntilFenced(stage, primary);
     await sleep(PROMOTION_WAIT_MS);
     await stage.link('replication', 'heal');
@@ -92,7 +91,7 @@ export async function runRound(stage: DemoContext, round: Round, random: Prng): 
 }
 
 export function waitForPrimary(stage: DemoContext): Promise<DemoNodeName> {
-  return waitForValue('a node is primary', LIMIT_MS, () => findPrimary(stage.world.folder));
+  return waitForValue('a node is primary', () => findPrimary(stage.world.folder));
 }
 
 /** Restores the power of both nodes, and waits until the customer is served. */
@@ -120,7 +119,7 @@ function waitWithPower(
   isMet: () => boolean | Promise<boolean>,
 ): Promise<void> {
   let checkedAt = labNowMs();
-  return waitForCondition(condition, LIMIT_MS, async () => {
+  return waitForCondition(condition, async () => {
     if (labNowMs() - checkedAt > POWER_CHECK_MS) {
       checkedAt = labNowMs();
       const { outlets } = await stage.pdu.status();
@@ -141,7 +140,7 @@ async function cutUntilFenced(stage: DemoContext, node: DemoNodeName): Promise<v
   const cursor = await stage.pdu.cursor();
   const from = labNowMs();
   await stage.pdu.switch(node, 'off');
-  await waitForCondition(`${node} is fenced`, LIMIT_MS, async () => {
+  await waitForCondition(`${node} is fenced`, async () => {
     // The log is long, so it is read only after the PDU has received the command.
     if ((await stage.pdu.shots(cursor, node)).length === 0) return false;
     return stage.log(otherNode(node), from).some(({ event }) => event === 'fence-confirmed');

@@ -1,7 +1,6 @@
 /** One run of the power cut test, on a new cluster and optionally with an injected bug. */
 import { prng } from '@holdfast/base';
 import { labNowMs } from '@holdfast/lab';
-import { waitForCondition } from '@holdfast/playground';
 import { startCluster } from '../demo-cluster.ts';
 import {
   applyConfiguration,
@@ -18,6 +17,7 @@ import { judgeLeftovers } from '../steps/verdict.ts';
 import { FINAL_STEP } from '../story.ts';
 import type { Timeline } from '../timeline.ts';
 import { auditDisk } from '../volume-view.ts';
+import { waitForCondition } from '../waits.ts';
 import { planRounds, reopenShop, runRound, waitForPrimary, waitForRedundancy } from './rounds.ts';
 
 export const INJECTED_BUGS = ['acknowledge-early', 'no-fsync', 'promote-outdated'] as const;
@@ -27,7 +27,6 @@ const NAME = 'power cuts';
 /** A short token timeout shortens every round. The safety of the data must not depend on it. */
 const TOKEN_MS = 500;
 const VOLUME_BYTES = 4 * 1024 * 1024;
-const START_LIMIT_MS = 60_000;
 
 export type PowerCutOptions = {
   readonly directory: DemoDirectory;
@@ -72,11 +71,15 @@ export async function runPowerCuts(options: PowerCutOptions): Promise<PowerCutRe
 
 async function openShop(stage: DemoContext, usesFsync: boolean): Promise<void> {
   await Promise.all(NODE_NAMES.map((node) => stage.pdu.switch(node, 'on')));
-  await waitForCondition('the cluster has elected a DC', START_LIMIT_MS, async () => {
+  await waitForCondition('the cluster has elected a DC', async () => {
     const status = await stage.status('haone');
     return status?.quorum.quorate === true && status.dc !== null;
   });
-  const lines = shopConfiguration(stage.world.net, { fenceDelayMs: 0, usesFsync });
+  const lines = shopConfiguration(stage.world.net, {
+    fenceDelayMs: 0,
+    usesFsync,
+    preferredNode: 'haone',
+  });
   await applyConfiguration(stage, 'haone', lines);
   await reopenShop(stage);
 }

@@ -4,15 +4,15 @@ import { shellLine } from '@holdfast/base';
 import { type DemoNetwork, HOST_NUMBERS, SERVICE_PORT } from '../corosync-conf.ts';
 import { DEVICE_LOGINS, deviceAddressOptions } from '../devices.ts';
 import { VOLUME_DEVICE } from '../host/mounts.ts';
-import { PRELOAD_MAIN, TILL_MAIN } from '../paths.ts';
+import { type DemoNodeName, PRELOAD_MAIN, TILL_MAIN } from '../paths.ts';
 
-export const MONITOR_MS = 1000;
 export const MOUNT_POINT = '/srv/shop';
 
 type ShopOptions = {
   /** The delay before hatwo fences haone, so that haone survives a split. See `crm fence race`. */
   readonly fenceDelayMs: number;
   readonly usesFsync: boolean;
+  readonly preferredNode: DemoNodeName;
 };
 
 /** Returns the lines of a `crm configure` script. */
@@ -26,18 +26,20 @@ export function shopConfiguration(net: DemoNetwork, options: ShopOptions): strin
   );
   return [
     'property stonith-enabled=true stonith-action=reboot stonith-timeout=20s',
+    // A busy machine must not turn a slow operation into a failed one.
+    'op_defaults timeout=120s',
     'rsc_defaults resource-stickiness=100',
     `primitive fence-haone stonith:fence-pdu params pcmk_host_map="haone:1" pcmk_delay_base=${options.fenceDelayMs / 1000}s ${pdu}`,
     `primitive fence-hatwo stonith:fence-pdu params pcmk_host_map="hatwo:2" ${pdu}`,
-    'primitive disk ocf:holdfast:volume params drbd_resource=r0 op monitor interval=5s role=Promoted op monitor interval=2s role=Unpromoted op stop timeout=100s',
+    'primitive disk ocf:holdfast:volume params drbd_resource=r0 op monitor interval=5s role=Promoted op monitor interval=2s role=Unpromoted',
     'clone disks disk meta promotable=true notify=true',
-    `primitive files ocf:lab:filesystem params device=${VOLUME_DEVICE} directory=${MOUNT_POINT} op monitor interval=20s op stop timeout=60s`,
+    `primitive files ocf:lab:filesystem params device=${VOLUME_DEVICE} directory=${MOUNT_POINT} op monitor interval=20s`,
     `primitive address ocf:lab:address params ip=${ip} op monitor interval=10s`,
     // Both nodes are on one host, so the standby sees the port of the running till.
-    `primitive till ocf:holdfast:service params command="${command}" meta harmless-warnings=port-in-use op monitor interval=${MONITOR_MS / 1000}s timeout=10s`,
+    `primitive till ocf:holdfast:service params command="${command}" meta harmless-warnings=port-in-use op monitor interval=1s`,
     'group shop files address till',
     'colocation shop-with-disk inf: shop disks:Promoted',
     'order disk-before-shop Mandatory: disks:promote shop:start',
-    'location disk-prefers-haone disks role=Promoted 50: haone',
+    `location disk-prefers-${options.preferredNode} disks role=Promoted 50: ${options.preferredNode}`,
   ];
 }

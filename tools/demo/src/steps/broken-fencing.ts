@@ -3,7 +3,6 @@
  * recovered.
  */
 import { labNowMs } from '@holdfast/lab';
-import { staysTrue, waitForValue } from '@holdfast/playground';
 import { formatSeconds } from '../report.ts';
 import {
   activeInstance,
@@ -14,9 +13,9 @@ import {
   countServiceStarts,
   survivorOf,
 } from '../demo-context.ts';
+import { staysTrue, waitForValue } from '../waits.ts';
 
 const NAME = '7 broken fencing';
-const LIMIT_MS = 60_000;
 const TRIES_MIN = 2;
 const WATCH_MS = 1000;
 
@@ -39,7 +38,6 @@ export async function brokenFencingStep(stage: DemoContext): Promise<string> {
 
   const said = await waitForValue(
     'the survivor retries fencing and logs the failures',
-    LIMIT_MS,
     async () => {
       const shots = await pdu.shots(cursor, active.node);
       const failed = stage.log(survivor, from).filter((entry) => entry.event === 'fence-failed');
@@ -66,13 +64,13 @@ export async function brokenFencingStep(stage: DemoContext): Promise<string> {
   await pdu.fault({ lie: false });
   const repairedAt = labNowMs();
   timeline.say('PDU', 'is working again');
-  const start = await waitForService(stage, survivor, starts, LIMIT_MS);
+  const start = await waitForService(stage, survivor, starts);
   const off = (await pdu.events(cursor)).find((event) => event.kind === 'off');
   timeline.say(
     survivor,
     `started the service ${formatSeconds(start.at - repairedAt)} after the repair`,
   );
-  await waitForBothNodes(stage, LIMIT_MS);
+  await waitForBothNodes(stage);
   timeline.say(active.node, 'has rejoined');
   stage.promise({
     name: NAME,

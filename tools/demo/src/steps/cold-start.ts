@@ -1,36 +1,28 @@
 /** Step 1: two nodes start with the example corosync.conf. The first one waits for its peer. */
 import { labNowMs } from '@holdfast/lab';
-import { staysTrue, waitForValue, waitForCondition } from '@holdfast/playground';
 import { TOKEN_MS } from '../corosync-conf.ts';
 import { NODE_NAMES } from '../paths.ts';
 import { formatSeconds } from '../report.ts';
 import type { DemoContext } from '../demo-context.ts';
+import { staysTrue, waitForValue, waitForCondition } from '../waits.ts';
 
 const NAME = '1 cold start';
-const START_LIMIT_MS = 30_000;
 const WATCH_MS = 2 * TOKEN_MS;
 
 export async function coldStartStep(stage: DemoContext): Promise<string> {
   const { timeline, pdu } = stage;
-  timeline.say(
-    'demo',
-    `the example sets no token timeout; adding token: ${TOKEN_MS}, which the failover target assumes`,
-  );
+  timeline.say('demo', `cluster traffic is encrypted; the token timeout is ${TOKEN_MS} ms`);
   await pdu.switch('haone', 'on');
   timeline.say('PDU', 'outlet 1 is on: haone boots alone');
-  const waiting = await waitForValue(
-    'haone responds and is waiting for its peer',
-    START_LIMIT_MS,
-    async () => {
-      await failIfEnded(stage);
-      const status = await stage.status('haone');
-      return status !== undefined && status.quorum.waitingFor.length > 0 ? status : undefined;
-    },
-  );
+  const waiting = await waitForValue('haone responds and is waiting for its peer', async () => {
+    await failIfEnded(stage);
+    const status = await stage.status('haone');
+    return status !== undefined && status.quorum.waitingFor.length > 0 ? status : undefined;
+  });
   timeline.say('haone', `is waiting for ${waiting.quorum.waitingFor.join(', ')}`);
   const isPatient = await staysTrue(WATCH_MS, async () => {
     const status = await stage.status('haone');
-    return status?.quorum.quorate === false && (await pdu.shots(0)).length === 0;
+    return status?.quorum.quorate !== true && (await pdu.shots(0)).length === 0;
   });
   stage.promise({
     name: NAME,
@@ -42,7 +34,7 @@ export async function coldStartStep(stage: DemoContext): Promise<string> {
   const from = labNowMs();
   await pdu.switch('hatwo', 'on');
   timeline.say('PDU', 'outlet 2 is on: hatwo boots');
-  await waitForCondition('both nodes are quorate', START_LIMIT_MS, async () => {
+  await waitForCondition('both nodes are quorate', async () => {
     const all = await Promise.all(NODE_NAMES.map((name) => stage.status(name)));
     return all.every(
       (status) => status?.quorum.quorate === true && status.ring.members.length === 2,

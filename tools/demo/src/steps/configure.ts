@@ -1,7 +1,6 @@
 /** Step 2: one piped script configures fencing, the volume, the filesystem, the address and the till. */
-import { waitForValue } from '@holdfast/playground';
 import { readDemoCib } from '../node-view.ts';
-import { NODE_NAMES } from '../paths.ts';
+import { type DemoNodeName, NODE_NAMES, otherNode } from '../paths.ts';
 import { formatSeconds } from '../report.ts';
 import {
   explain,
@@ -12,9 +11,9 @@ import {
 } from '../demo-context.ts';
 import { shopConfiguration } from '../shop/configuration.ts';
 import { compareDisksDuringPause } from '../volume-view.ts';
+import { waitForValue } from '../waits.ts';
 
 const NAME = '2 configure';
-const LIMIT_MS = 45_000;
 const FIRST_RECEIPTS = 50;
 
 /** Delay before the passive node fences the node that should survive a split. See `crm fence race`. */
@@ -22,21 +21,27 @@ export const PROTECTING_DELAY_MS = 4000;
 
 const OBJECTS = ['fence-haone', 'fence-hatwo', 'disks', 'files', 'address', 'till', 'shop'];
 
-export async function configureClusterStep(stage: DemoContext): Promise<string> {
+/** Starts the shop on `node`. */
+export async function configureClusterStep(
+  stage: DemoContext,
+  node: DemoNodeName,
+): Promise<string> {
   const { timeline } = stage;
-  await runScript(stage);
-  const stored = await waitForValue('both nodes have the configuration on disk', LIMIT_MS, () => {
+  await runScript(stage, node);
+  const stored = await waitForValue('both nodes have the configuration on disk', () => {
     const holders = NODE_NAMES.filter((name) => {
       const cib = readDemoCib(stage.world.folder.root(name));
       return OBJECTS.every((id) => cib.includes(`id="${id}"`));
     });
     return holders.length === NODE_NAMES.length ? holders : undefined;
   });
-  const start = await waitForService(stage, 'haone', 0, LIMIT_MS);
-  await waitForBothNodes(stage, LIMIT_MS);
-  const line = await waitForValue('crm status shows the till running', LIMIT_MS, async () => {
-    const status = await stage.crm('hatwo', ['status']);
-    return status.out.split('\n').find((each) => /\btill\b.*Started haone/.test(each));
+  const start = await waitForService(stage, node, 0);
+  await waitForBothNodes(stage);
+  const line = await waitForValue('crm status shows the till running', async () => {
+    const status = await stage.crm(otherNode(node), ['status']);
+    return status.out
+      .split('\n')
+      .find((each) => /\btill\b/.test(each) && each.includes(`Started ${node}`));
   });
   stage.promise({
     name: NAME,
@@ -46,7 +51,7 @@ export async function configureClusterStep(stage: DemoContext): Promise<string> 
   });
   await explainPlacement(stage);
 
-  await waitForReceipts(stage, FIRST_RECEIPTS, LIMIT_MS);
+  await waitForReceipts(stage, FIRST_RECEIPTS);
   timeline.say('customer', 'buys 50 times a second and keeps every receipt');
   const disks = await compareDisksDuringPause(stage);
   stage.promise({
@@ -55,11 +60,11 @@ export async function configureClusterStep(stage: DemoContext): Promise<string> 
     measured: disks.description,
     held: disks.areEqual,
   });
-  return 'volume, filesystem, address and till started on haone';
+  return `volume, filesystem, address and till started on ${node}`;
 }
 
-async function runScript(stage: DemoContext): Promise<void> {
-  const options = { fenceDelayMs: PROTECTING_DELAY_MS, usesFsync: true };
+async function runScript(stage: DemoContext, preferredNode: DemoNodeName): Promise<void> {
+  const options = { fenceDelayMs: PROTECTING_DELAY_MS, usesFsync: true, preferredNode };
   const lines = [...shopConfiguration(stage.world.net, options), 'commit', 'show', 'quit'];
   for (const line of lines) stage.timeline.say('crm', line);
   const from = performance.now();
@@ -78,7 +83,7 @@ async function runScript(stage: DemoContext): Promise<void> {
 
 async function explainPlacement(stage: DemoContext): Promise<void> {
   const explanation = await explain(stage, 'haone', 'till');
-  const reason = explanation.find((line) => /shop-with-disk|disk-prefers-haone/.test(line));
+  const reason = explanation.find((line) => /shop-with-disk|disk-prefers-/.test(line));
   stage.promise({
     name: NAME,
     promise: 'crm explain names the constraint that places the till',

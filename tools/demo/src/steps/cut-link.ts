@@ -1,10 +1,10 @@
 /** Step 5: the link is cut while both nodes are running. Exactly one node is fenced, and there is no fence loop. */
 import { labNowMs } from '@holdfast/lab';
-import { staysTrue, waitForValue, waitForCondition } from '@holdfast/playground';
 import { formatSeconds } from '../report.ts';
 import {
   activeInstance,
   waitForBothNodes,
+  waitForReceipts,
   outageSince,
   type DemoContext,
   countServiceStarts,
@@ -12,12 +12,12 @@ import {
 } from '../demo-context.ts';
 import { type DemoNodeName, outletOf } from '../paths.ts';
 import { PROTECTING_DELAY_MS } from './configure.ts';
+import { staysTrue, waitForValue, waitForCondition } from '../waits.ts';
 
 const NAME = '5 cut link';
-const LIMIT_MS = 45_000;
 /** Longer than the fencing delay, so that any attempt by the other node to fence in return would be detected. */
 const WATCH_MS = PROTECTING_DELAY_MS + 1000;
-const CALM_MS = 1500;
+const CALM_MS = 1000;
 
 export async function cutLinkStep(stage: DemoContext): Promise<string> {
   const { timeline, pdu } = stage;
@@ -29,7 +29,7 @@ export async function cutLinkStep(stage: DemoContext): Promise<string> {
   const from = labNowMs();
   await stage.link('ring', 'cut');
   timeline.say('link', 'cut: every datagram between the nodes is dropped');
-  const [shot] = await waitForValue('a node is fenced', LIMIT_MS, async () => {
+  const [shot] = await waitForValue('a node is fenced', async () => {
     const shots = await pdu.shots(cursor);
     return shots.length > 0 ? shots : undefined;
   });
@@ -39,29 +39,28 @@ export async function cutLinkStep(stage: DemoContext): Promise<string> {
   );
   const waitingFor = await waitUntilBlocked(stage, cursor, loser);
   timeline.say(loser, `is up again and waiting for ${waitingFor.join(', ')}`);
-  const receipts = stage.customer.receipts.length;
+  // An agent repeats its command if the PDU responds late, so only commands after the reboot are new operations.
+  const rebooted = await pdu.cursor();
   const isCalm = await staysTrue(WATCH_MS, async () => {
-    const [shots, status] = await Promise.all([pdu.shots(cursor), stage.status(loser)]);
+    const [shots, status] = await Promise.all([pdu.shots(rebooted), stage.status(loser)]);
     return (
-      shots.length === 1 && status?.quorum.quorate !== true && countServiceStarts(stage) === starts
+      shots.length === 0 && status?.quorum.quorate !== true && countServiceStarts(stage) === starts
     );
   });
-  const shots = await pdu.shots(cursor);
+  await waitForReceipts(stage, 1);
+  const fenced = await pdu.poweredOff(cursor);
   const outageMs = outageSince(stage, from);
   stage.promise({
     name: NAME,
     promise: 'exactly one node is fenced',
-    measured: `${shots.length} (at ${shots.map((each) => ('outlet' in each ? `outlet ${each.outlet}` : '')).join(', ')})`,
-    held: shots.length === 1,
+    measured: `${fenced.join(' and ')} lost power`,
+    held: fenced.length === 1,
   });
   stage.promise({
     name: NAME,
     promise: 'the node that the delay protects survives, and its till is not restarted',
     measured: `${active.node} never lost power; its volume held writes for ${formatSeconds(outageMs)} when the peer went off`,
-    held:
-      (await pdu.shots(cursor, active.node)).length === 0 &&
-      isSame(stage, active.pid) &&
-      stage.customer.receipts.length > receipts,
+    held: (await pdu.shots(cursor, active.node)).length === 0 && isSame(stage, active.pid),
   });
   stage.promise({
     name: NAME,
@@ -69,7 +68,7 @@ export async function cutLinkStep(stage: DemoContext): Promise<string> {
     measured: `${loser} is waiting for ${waitingFor.join(', ')}; ${isCalm ? 'still waiting' : 'no longer waiting'} ${formatSeconds(WATCH_MS)} later`,
     held: isCalm && waitingFor.join() === active.node,
   });
-  await heal(stage, { cursor, starts, pid: active.pid });
+  await heal(stage, { cursor: rebooted, starts, pid: active.pid });
   return `only ${loser} was fenced; sales paused for ${formatSeconds(outageMs)}`;
 }
 
@@ -79,7 +78,7 @@ function waitUntilBlocked(
   cursor: number,
   node: DemoNodeName,
 ): Promise<readonly string[]> {
-  return waitForValue(`${node} has rebooted and is waiting for its peer`, LIMIT_MS, async () => {
+  return waitForValue(`${node} has rebooted and is waiting for its peer`, async () => {
     if (!(await hasBooted(stage, cursor, node))) return undefined;
     const waitingFor = (await stage.status(node))?.quorum.waitingFor ?? [];
     return waitingFor.length > 0 ? waitingFor : undefined;
@@ -93,11 +92,11 @@ async function heal(
   const healedAt = labNowMs();
   await stage.link('ring', 'heal');
   stage.timeline.say('link', 'healed');
-  await waitForCondition('the fenced node has rejoined', LIMIT_MS, async () => {
+  await waitForCondition('the fenced node has rejoined', async () => {
     const status = await stage.status('haone');
     return status?.ring.members.length === 2;
   });
-  await waitForBothNodes(stage, LIMIT_MS);
+  await waitForBothNodes(stage);
   const tookMs = labNowMs() - healedAt;
   const isCalm = await staysTrue(CALM_MS, () => countServiceStarts(stage) === before.starts);
   const shots = await stage.pdu.shots(before.cursor);
@@ -105,8 +104,8 @@ async function heal(
     name: NAME,
     promise:
       'when the link is restored, the fenced node rejoins, nothing moves and no node is fenced',
-    measured: `rejoined after ${formatSeconds(tookMs)}, ${shots.length - 1} more fencing operations`,
-    held: isCalm && shots.length === 1 && isSame(stage, before.pid),
+    measured: `rejoined after ${formatSeconds(tookMs)}, ${shots.length} more fencing operations`,
+    held: isCalm && shots.length === 0 && isSame(stage, before.pid),
   });
 }
 

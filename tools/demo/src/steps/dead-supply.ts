@@ -1,6 +1,5 @@
 /** Step 9: one of two PDUs and the BMC are dead. The service of a node that may still have power is not recovered. */
 import { labNowMs } from '@holdfast/lab';
-import { staysTrue, waitForValue, waitForCondition } from '@holdfast/playground';
 import { bmcOf } from '../devices.ts';
 import { formatSeconds } from '../report.ts';
 import {
@@ -11,9 +10,9 @@ import {
   countServiceStarts,
   survivorOf,
 } from '../demo-context.ts';
+import { staysTrue, waitForValue, waitForCondition } from '../waits.ts';
 
 const NAME = '9 dead PDU';
-const LIMIT_MS = 45_000;
 const WATCH_MS = 1000;
 
 export async function deadSupplyStep(stage: DemoContext): Promise<string> {
@@ -35,7 +34,7 @@ export async function deadSupplyStep(stage: DemoContext): Promise<string> {
     `killed holdfastd on ${active.node}; the service that it started keeps running`,
   );
 
-  const failed = await waitForValue('fencing fails', LIMIT_MS, () =>
+  const failed = await waitForValue('fencing fails', () =>
     stage.log(survivor, from).find(({ event }) => event === 'fence-failed'),
   );
   timeline.say(survivor, failed.msg);
@@ -57,12 +56,12 @@ export async function deadSupplyStep(stage: DemoContext): Promise<string> {
   await pdu.fault({ silent: false }, bmcOf(active.node));
   const repairedAt = labNowMs();
   timeline.say('demo', `the BMC of ${active.node} is responding again`);
-  const start = await waitForService(stage, survivor, starts, LIMIT_MS);
+  const start = await waitForService(stage, survivor, starts);
   const off = (await pdu.events(cursor)).find(
     (event) => event.kind === 'machine' && event.power === 'off',
   );
-  await waitForBothNodes(stage, LIMIT_MS);
-  await waitForCondition('the power supply that was cut has been restored', LIMIT_MS, async () =>
+  await waitForBothNodes(stage);
+  await waitForCondition('the power supply that was cut has been restored', async () =>
     (await pdu.status()).outlets.every(({ power }) => power === 'on'),
   );
   await pdu.fault({ silent: false }, 'second-pdu');

@@ -1,6 +1,5 @@
 /** Step 6: the active node freezes, and must not run the service when it resumes. */
 import { labNowMs, type LabProcess, readLabProcess, signalLabProcess } from '@holdfast/lab';
-import { staysTrue } from '@holdfast/playground';
 import { formatSeconds } from '../report.ts';
 import {
   activeInstance,
@@ -13,9 +12,9 @@ import {
 } from '../demo-context.ts';
 import { type DemoNodeName, outletOf } from '../paths.ts';
 import { BEAT_MS } from '../journal.ts';
+import { staysTrue } from '../waits.ts';
 
 const NAME = '6 frozen node';
-const LIMIT_MS = 45_000;
 const WATCH_MS = 2000;
 
 export async function frozenNodeStep(stage: DemoContext): Promise<string> {
@@ -27,7 +26,7 @@ export async function frozenNodeStep(stage: DemoContext): Promise<string> {
   const frozen = await freeze(stage, active.node);
   const frozenAt = labNowMs();
   timeline.say('demo', `all ${frozen.length} processes of ${active.node} are stopped`);
-  const start = await waitForService(stage, survivor, starts, LIMIT_MS);
+  const start = await waitForService(stage, survivor, starts);
   const off = (await pdu.events(cursor)).find(
     (event) => event.kind === 'off' && event.outlet === outletOf(active.node),
   );
@@ -51,7 +50,7 @@ export async function frozenNodeStep(stage: DemoContext): Promise<string> {
     'demo',
     `sent SIGCONT to the ${frozen.length} frozen processes; ${awake.length} still exist`,
   );
-  await waitForBothNodes(stage, LIMIT_MS);
+  await waitForBothNodes(stage);
   timeline.say(active.node, 'has rejoined');
   const stays = await staysTrue(WATCH_MS, () => countServiceStarts(stage) === starts + 1);
   const words = stage

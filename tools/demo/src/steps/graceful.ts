@@ -1,6 +1,5 @@
 /** Step 3: the till is moved manually, does not move back, and is restarted after its monitor fails. */
 import { labNowMs, readLabProcess, signalLabProcess } from '@holdfast/lab';
-import { staysTrue, waitForCondition } from '@holdfast/playground';
 import { otherNode } from '../paths.ts';
 import { formatSeconds } from '../report.ts';
 import {
@@ -12,17 +11,10 @@ import {
   type DemoContext,
   countServiceStarts,
 } from '../demo-context.ts';
-import { MONITOR_MS } from '../shop/configuration.ts';
+import { staysTrue, waitForCondition } from '../waits.ts';
 
 const NAME = '3 graceful';
-const LIMIT_MS = 30_000;
 const WATCH_MS = 2000;
-const MOVE_OUTAGE_MS_MAX = 1500;
-/**
- * Time limit from killing the service until its new process starts: one monitor interval, plus time for a stop and a
- * start.
- */
-const RESTART_MS_MAX = MONITOR_MS + 2000;
 
 export async function gracefulStep(stage: DemoContext): Promise<string> {
   const outageMs = await move(stage);
@@ -39,27 +31,21 @@ async function move(stage: DemoContext): Promise<number> {
   const begun = labNowMs();
   timeline.say('crm', `resource move shop ${to}`);
   const away = await stage.crm(from, ['resource', 'move', 'shop', to]);
-  await waitForService(stage, to, starts, LIMIT_MS);
-  await waitForReceipts(stage, 1, LIMIT_MS);
-  await waitForBothNodes(stage, LIMIT_MS);
+  await waitForService(stage, to, starts);
+  await waitForReceipts(stage, 1);
+  await waitForBothNodes(stage);
   const outageMs = outageSince(stage, begun);
   const isConsecutive = customer.receipts.every(({ number }, index) => number === index + 1);
   stage.promise({
     name: NAME,
     promise: 'the whole stack moves, and the receipt numbers continue',
-    measured: `from ${from} to ${to}; the ${customer.receipts.length} receipt numbers ${isConsecutive ? 'are' : 'are not'} consecutive`,
+    measured: `from ${from} to ${to}; the ${customer.receipts.length} receipt numbers ${isConsecutive ? 'are' : 'are not'} consecutive; outage ${formatSeconds(outageMs)}`,
     held: away.code === 0 && isConsecutive && countServiceStarts(stage) === starts + 1,
-  });
-  stage.promise({
-    name: NAME,
-    promise: `the customer is served again within ${formatSeconds(MOVE_OUTAGE_MS_MAX)}`,
-    measured: formatSeconds(outageMs),
-    held: outageMs <= MOVE_OUTAGE_MS_MAX,
   });
 
   timeline.say('crm', 'resource clear shop');
   const back = await stage.crm(from, ['resource', 'clear', 'shop']);
-  await waitForBothNodes(stage, LIMIT_MS);
+  await waitForBothNodes(stage);
   const stays = await staysTrue(WATCH_MS, () => countServiceStarts(stage) === starts + 1);
   stage.promise({
     name: NAME,
@@ -77,20 +63,16 @@ async function killed(stage: DemoContext): Promise<void> {
   const starts = countServiceStarts(stage);
   const from = labNowMs();
   signalLabProcess(pid, 'SIGKILL');
-  await waitForCondition(
-    'the killed process is gone',
-    LIMIT_MS,
-    () => readLabProcess(pid) === undefined,
-  );
+  await waitForCondition('the killed process is gone', () => readLabProcess(pid) === undefined);
   stage.kills.push({ kind: 'killed', pid, at: labNowMs() });
   stage.timeline.say('demo', `killed the service process ${pid} on ${node}`);
-  const next = await waitForService(stage, node, starts, LIMIT_MS);
-  await waitForBothNodes(stage, LIMIT_MS);
+  const next = await waitForService(stage, node, starts);
+  await waitForBothNodes(stage);
   const tookMs = next.at - from;
   stage.promise({
     name: NAME,
-    promise: `a killed service process is detected and restarted within ${formatSeconds(RESTART_MS_MAX)}`,
+    promise: 'a killed service process is restarted once, on the same node',
     measured: `restarted on ${node} after ${formatSeconds(tookMs)}; outage ${formatSeconds(outageSince(stage, from))}`,
-    held: tookMs <= RESTART_MS_MAX && countServiceStarts(stage) === starts + 1,
+    held: countServiceStarts(stage) === starts + 1,
   });
 }

@@ -2,7 +2,6 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { labNowMs } from '@holdfast/lab';
-import { staysTrue, waitForValue, waitForCondition } from '@holdfast/playground';
 import { DEVICE_LOGINS, deviceAddressOptions, type PduName } from '../devices.ts';
 import { type DemoNodeName, NODE_NAMES, otherNode, outletOf } from '../paths.ts';
 import { formatSeconds } from '../report.ts';
@@ -14,10 +13,9 @@ import {
 } from '../demo-context.ts';
 import type { DemoCluster } from '../demo-cluster.ts';
 import { FENCING_TOPOLOGY, SUPPLIES } from './second-device.ts';
+import { staysTrue, waitForValue, waitForCondition } from '../waits.ts';
 
 const NAME = '10 one login';
-const LIMIT_MS = 45_000;
-const POWER_ON_LIMIT_MS = 120_000;
 const WATCH_MS = 2000;
 
 export async function singleLoginPduStep(stage: DemoContext): Promise<string> {
@@ -32,12 +30,8 @@ export async function singleLoginPduStep(stage: DemoContext): Promise<string> {
   const from = labNowMs();
   await stage.link('ring', 'cut');
   timeline.say('link', 'cut');
-  const killed = async (): Promise<readonly string[]> =>
-    (await pdu.events(cursor)).flatMap((event) =>
-      event.kind === 'machine' && event.power === 'off' ? [event.machine] : [],
-    );
-  const loser = await waitForValue('one node is powered off', LIMIT_MS, async () => {
-    const names = await killed();
+  const loser = await waitForValue('one node is powered off', async () => {
+    const names = await pdu.poweredOff(cursor);
     return NODE_NAMES.find((name) => names.includes(name));
   });
   const survivor = otherNode(loser);
@@ -45,14 +39,14 @@ export async function singleLoginPduStep(stage: DemoContext): Promise<string> {
     'PDU',
     `${survivor} logged in first: ${loser} was powered off ${formatSeconds(labNowMs() - from)} after the cut`,
   );
-  await waitForCondition(`the service is running on ${survivor}`, LIMIT_MS, () =>
+  await waitForCondition(`the service is running on ${survivor}`, () =>
     isServedOn(stage, survivor),
   );
-  await waitForCondition(`${loser} is up again and waiting for its peer`, LIMIT_MS, async () => {
+  await waitForCondition(`${loser} is up again and waiting for its peer`, async () => {
     const status = await stage.status(loser);
     return status !== undefined && status.quorum.waitingFor.length > 0;
   });
-  const isCalm = await staysTrue(WATCH_MS, async () => (await killed()).length === 1);
+  const isCalm = await staysTrue(WATCH_MS, async () => (await pdu.poweredOff(cursor)).length === 1);
   const turnedAway = (await pdu.events(cursor)).filter(
     (event) => event.kind === 'session' && event.what === 'busy',
   );
@@ -60,12 +54,12 @@ export async function singleLoginPduStep(stage: DemoContext): Promise<string> {
     name: NAME,
     promise:
       'when two nodes fence each other at the same time, exactly one survives and runs the service',
-    measured: `${survivor}; ${(await killed()).length} node was powered off, ${turnedAway.length} logins were refused`,
+    measured: `${survivor}; ${(await pdu.poweredOff(cursor)).length} node was powered off, ${turnedAway.length} logins were refused`,
     held: isCalm && activeInstance(stage).node === survivor,
   });
   await stage.link('ring', 'heal');
   timeline.say('link', 'healed');
-  await waitForBothNodes(stage, LIMIT_MS);
+  await waitForBothNodes(stage);
   await switchOutlets(stage, 'on', SUPPLIES);
   // The loser's interrupted reboot would switch the old outlet back on for as long as its device is configured.
   await configure(stage, [FENCING_TOPOLOGY, `delete ${NODE_NAMES.map(consoleOf).join(' ')}`]);
@@ -81,7 +75,7 @@ async function waitForPowerRestored({ world }: DemoContext): Promise<void> {
     const path = join(world.folder.root(name), 'var/lib/holdfast/power-on.json');
     return (await readFile(path, 'utf8').catch(() => '')).includes('"target"');
   };
-  await waitForCondition('all reboots have restored the power', POWER_ON_LIMIT_MS, async () => {
+  await waitForCondition('all reboots have restored the power', async () => {
     const pending = await Promise.all(NODE_NAMES.map(isPending));
     return !pending.includes(true);
   });
@@ -104,7 +98,7 @@ async function switchOutlets(
 
 async function configure(stage: DemoContext, lines: readonly string[]): Promise<void> {
   await applyConfiguration(stage, 'haone', lines);
-  await waitForBothNodes(stage, LIMIT_MS);
+  await waitForBothNodes(stage);
 }
 
 function consoleOf(name: DemoNodeName): string {

@@ -3,7 +3,6 @@
  * shop stays closed until the current copy returns.
  */
 import { labNowMs } from '@holdfast/lab';
-import { staysTrue, waitForCondition } from '@holdfast/playground';
 import {
   activeInstance,
   applyConfiguration,
@@ -18,10 +17,9 @@ import type { DemoNodeName } from '../paths.ts';
 import { describeAudit } from '../shop/receipts.ts';
 import { auditDisk, FENCE_CONSTRAINT, findPrimary } from '../volume-view.ts';
 import { switchSupplies } from './second-device.ts';
+import { staysTrue, waitForCondition } from '../waits.ts';
 
 const NAME = '11 outdated copy';
-/** The last wait spans a boot, the probes, the resynchronization and the start of the whole stack. */
-const LIMIT_MS = 120_000;
 const WATCH_MS = 2000;
 const UNREPLICATED_RECEIPTS = 50;
 
@@ -34,11 +32,11 @@ export async function outdatedCopyStep(stage: DemoContext): Promise<string> {
   await applyConfiguration(stage, survivor, ['property stonith-action=off']);
   await stage.link('replication', 'cut');
   timeline.say('link', `the replication cable is cut; ${active.node} continues alone`);
-  await waitForReceipts(stage, UNREPLICATED_RECEIPTS, LIMIT_MS);
+  await waitForReceipts(stage, UNREPLICATED_RECEIPTS);
   const from = labNowMs();
   await switchSupplies(stage, active.node, 'off');
   timeline.say('PDU', `pulled both plugs of ${active.node}`);
-  await waitForCondition(`${survivor} has fenced ${active.node}`, LIMIT_MS, () =>
+  await waitForCondition(`${survivor} has fenced ${active.node}`, () =>
     stage.log(survivor, from).some(({ event }) => event === 'fence-confirmed'),
   );
   const missing = await checkRefusal(stage, survivor, starts);
@@ -47,9 +45,9 @@ export async function outdatedCopyStep(stage: DemoContext): Promise<string> {
   await switchSupplies(stage, active.node, 'on');
   timeline.say('demo', `the cable is repaired, and ${active.node} has power again`);
   // After the resynchronization, the cluster may promote either copy.
-  await waitForReceipts(stage, 1, LIMIT_MS);
+  await waitForReceipts(stage, 1);
   await applyConfiguration(stage, survivor, ['property stonith-action=reboot']);
-  await waitForBothNodes(stage, LIMIT_MS);
+  await waitForBothNodes(stage);
   const audit = auditDisk(stage, survivor);
   stage.promise({
     name: NAME,

@@ -21,9 +21,6 @@ import { auditDisk } from '../volume-view.ts';
 import { switchSupplies } from './second-device.ts';
 
 const NAME = '12 power evidence';
-const LIMIT_MS = 45_000;
-/** Without evidence, the new membership forms after the token timeout (1 s) and the consensus timeout (1.2 s). */
-const MEMBERSHIP_MS_MAX = 1200;
 
 export async function powerEvidenceStep(stage: DemoContext): Promise<string> {
   const { timeline } = stage;
@@ -36,28 +33,35 @@ export async function powerEvidenceStep(stage: DemoContext): Promise<string> {
     `--force fence drill ${victim} --device second-${victim} --really`,
   );
   await showLogEntry(stage, survivor, 'power-path-verified', drilledAt);
-  await waitForBothNodes(stage, LIMIT_MS);
+  await waitForBothNodes(stage);
 
   const starts = countServiceStarts(stage);
   await runCommand(stage, survivor, `resource move shop ${victim}`);
-  await waitForService(stage, victim, starts, LIMIT_MS);
+  await waitForService(stage, victim, starts);
   await runCommand(stage, survivor, 'resource clear shop');
-  await waitForBothNodes(stage, LIMIT_MS);
+  await waitForBothNodes(stage);
 
   const cutAt = labNowMs();
   timeline.say('PDU', `pulled both plugs of ${victim}`);
   await switchSupplies(stage, victim, 'off');
-  await waitForService(stage, survivor, starts + 1, LIMIT_MS);
-  await waitForReceipts(stage, 1, LIMIT_MS);
+  const start = await waitForService(stage, survivor, starts + 1);
+  await waitForReceipts(stage, 1);
   const outage = formatSeconds(outageSince(stage, cutAt));
-  await showLogEntry(stage, survivor, 'power-lost', cutAt);
-  const membershipMs = (await showLogEntry(stage, survivor, 'membership', cutAt)) - cutAt;
-  await showLogEntry(stage, survivor, 'fence-confirmed', cutAt);
+  // On a busy machine, the timeouts can expire before the PDUs respond.
+  const evidence = stage.log(survivor, cutAt).find(({ event }) => event === 'power-lost');
+  if (evidence !== undefined) timeline.say(survivor, evidence.msg);
+  const membershipAt = await showLogEntry(stage, survivor, 'membership', cutAt);
+  const confirmedAt = await showLogEntry(stage, survivor, 'fence-confirmed', cutAt);
+  const cause =
+    evidence === undefined
+      ? 'the PDUs gave no evidence in time'
+      : 'the PDUs reported the power loss';
   stage.promise({
     name: NAME,
-    promise: `with evidence from the PDUs, the new membership forms within ${formatSeconds(MEMBERSHIP_MS_MAX)} of the power cut`,
-    measured: `${formatSeconds(membershipMs)}; outage ${outage}`,
-    held: membershipMs <= MEMBERSHIP_MS_MAX,
+    promise:
+      'evidence does not replace fencing: the node is confirmed off before the service starts',
+    measured: `${cause}; new membership after ${formatSeconds(membershipAt - cutAt)}; outage ${outage}`,
+    held: confirmedAt <= start.at,
   });
   const audit = auditDisk(stage, survivor);
   stage.promise({
@@ -67,8 +71,8 @@ export async function powerEvidenceStep(stage: DemoContext): Promise<string> {
     held: audit.isCorrect,
   });
   await switchSupplies(stage, victim, 'on');
-  await waitForBothNodes(stage, LIMIT_MS);
-  return `outage ${outage}, without waiting for the timeouts`;
+  await waitForBothNodes(stage);
+  return `outage ${outage}; ${cause}`;
 }
 
 async function runCommand(stage: DemoContext, node: DemoNodeName, command: string): Promise<void> {

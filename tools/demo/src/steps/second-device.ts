@@ -19,7 +19,6 @@ import type { DemoCluster } from '../demo-cluster.ts';
 import { PROTECTING_DELAY_MS } from './configure.ts';
 
 const NAME = '8 dead BMC';
-const LIMIT_MS = 45_000;
 export const SUPPLIES: readonly PduName[] = ['rack-pdu', 'second-pdu'];
 
 export const FENCING_TOPOLOGY = `fencing_topology ${NODE_NAMES.map(
@@ -36,7 +35,7 @@ export async function secondDeviceStep(stage: DemoContext): Promise<string> {
   const from = labNowMs();
   await Promise.all(SUPPLIES.map((supply) => pdu.switch(active.node, 'off', supply)));
   timeline.say('PDU', `pulled both plugs of ${active.node}; its BMC is dead too`);
-  const start = await waitForService(stage, survivor, starts, LIMIT_MS);
+  const start = await waitForService(stage, survivor, starts);
   const said = (await pdu.events(cursor)).filter(
     (event) =>
       event.kind === 'get' &&
@@ -56,7 +55,7 @@ export async function secondDeviceStep(stage: DemoContext): Promise<string> {
     measured: `"off" reported by ${provenBy.join(' and ')}; service on ${survivor} ${formatSeconds(start.at - from)} after the cut, including a fencing delay of ${formatSeconds(PROTECTING_DELAY_MS)}`,
     held: provenBy.length === SUPPLIES.length && next !== undefined,
   });
-  await waitForBothNodes(stage, LIMIT_MS);
+  await waitForBothNodes(stage);
   timeline.say(active.node, 'has power again and has rejoined');
   return `both PDUs confirmed "off", and then ${survivor} took over`;
 }
@@ -81,7 +80,7 @@ async function configure(stage: DemoContext): Promise<void> {
     measured: `${verify === '' ? 'no problems' : verify}; ${verdict.trim()}`,
     held: ran.every(({ code }) => code === 0) && verify === '',
   });
-  await waitForBothNodes(stage, LIMIT_MS);
+  await waitForBothNodes(stage);
 }
 
 /** Returns the configuration. The fencing delay moves to the device that is tried first. */

@@ -3,7 +3,6 @@
  * the "off" commands of both nodes would reach the PDUs together when the switch returns.
  */
 import { labNowMs } from '@holdfast/lab';
-import { staysTrue } from '@holdfast/playground';
 import {
   activeInstance,
   countServiceStarts,
@@ -17,9 +16,9 @@ import { NODE_NAMES } from '../paths.ts';
 import { formatSeconds } from '../report.ts';
 import { PROTECTING_DELAY_MS } from './configure.ts';
 import { SUPPLIES } from './second-device.ts';
+import { staysTrue } from '../waits.ts';
 
 const NAME = '13 switch reboot';
-const LIMIT_MS = 90_000;
 /** A relay this slow lets a node send its own "off" before it loses power. */
 const RELAY_MS = 1000;
 /** The outage also outlasts the login timeout of the BMC, which is tried before the PDUs. */
@@ -48,13 +47,11 @@ export async function switchRebootStep(stage: DemoContext): Promise<string> {
   });
 
   await staysTrue(WATCH_MS, async () => (await pdu.shots(cursor, 'haone')).length === 0);
-  await waitForBothNodes(stage, LIMIT_MS);
-  await waitForReceipts(stage, 1, LIMIT_MS);
+  await waitForBothNodes(stage);
+  await waitForReceipts(stage, 1);
   await Promise.all(SUPPLIES.map((supply) => pdu.fault({ switchMs: 0 }, supply)));
   const commands = await pdu.shots(cursor, 'haone');
-  const rebooted = (await pdu.events(cursor)).flatMap((event) =>
-    event.kind === 'machine' && event.power === 'off' ? [event.machine] : [],
-  );
+  const rebooted = await pdu.poweredOff(cursor);
   const outcome = `${rebooted.join(' and ') || 'no node'} lost power`;
   stage.promise({
     name: NAME,

@@ -11,8 +11,11 @@ import {
 } from './paths.ts';
 import { join } from 'node:path';
 
-/** A machine needs time to boot. A daemon that started at once would take this host's CPU from the peer's takeover. */
-const FIRMWARE = ['/bin/sh', '-c', 'sleep 2; exec "$@"', 'firmware'];
+/**
+ * Delays every boot but the first, which creates the file `$0`. A daemon that restarted at once would take this host's
+ * CPU from the peer's takeover.
+ */
+const FIRMWARE = ['/bin/sh', '-c', '[ ! -e "$0" ] || sleep 2; : >"$0"; exec "$@"'];
 
 /** The PDU names. Initially, only the first PDU powers the nodes. */
 export type PduName = 'rack-pdu' | 'second-pdu' | 'old-pdu';
@@ -72,6 +75,7 @@ export function labScenario(directory: DemoDirectory, net: DemoNetwork, mark: st
       forgets: [absolutePath(join(directory.root(name), 'run'))],
       command: [
         ...FIRMWARE,
+        absolutePath(join(directory.root(name), 'has-booted')),
         ...drbdMachineCommand(absolutePath(directory.root(name)), [
           ...[process.execPath, bundledProgram(directory, 'holdfastd')],
           ...['--root', directory.root(name), '--node', name],

@@ -67,6 +67,7 @@ const { compile } = await import('./compile.mjs');
 try {
   await compile({ withTests: !isProductOnly, report });
   if (!isProductOnly) (await import('./agent-library.mjs')).writeAgentTypes(report);
+  if (isProductOnly) report('finishing the build');
 } catch (error) {
   fail('The build', error.message);
 }

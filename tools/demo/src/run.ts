@@ -34,6 +34,7 @@ export type DemoResult = {
 export async function runDemo(options: RunOptions): Promise<DemoResult> {
   const { folder, keep, steps, timeline, onSnapshot } = options;
   await clearStaleDemo(folder, timeline);
+  timeline.say('demo', 'starting the lab, and installing Holdfast on its nodes');
   const world = await startCluster(folder, { isDetached: keep, volumeBytes: VOLUME_BYTES });
   timeline.subscribe((event) => {
     appendFileSync(folder.log, formatEvent(event));

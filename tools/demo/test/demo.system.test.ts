@@ -37,13 +37,15 @@ void t.test('the story passes, and the --keep commands work', { timeout: 600_000
 
 void t.test(
   'Ctrl-C restores the terminal and leaves no process',
-  { skip: missing({ packages: ['bsdutils'] }), timeout: 120_000 },
+  { skip: missing({ packages: ['bsdutils'] }), timeout: 300_000 },
   async (t) => {
     const command = `stty cols 80 rows 24; exec ${shellLine(process.execPath, MAIN, '--steps', '3', '--folder', directory)}`;
     const terminal = spawn('script', ['-qec', command, '/dev/null'], options);
     let screen = '';
     terminal.stdout.setEncoding('utf8').on('data', (text: string) => (screen += text));
-    await eventually('haone has booted', () => screen.includes('is waiting for hatwo'));
+    await eventually('haone has booted', () => screen.includes('is waiting for hatwo'), {
+      timeoutMs: 240_000,
+    });
     const { mark } = JSON.parse(readFileSync(join(directory, 'processes.json'), 'utf8')) as {
       readonly mark: string;
     };

@@ -37,7 +37,7 @@ export function checkReport(
   };
   for (const row of report.steps) t.ok(row.held, `${row.name}: ${row.promise}: ${row.measured}`);
   t.strictSame([...new Set(report.steps.map(({ name }) => name))], [...names, 'all steps']);
-  t.equal(run.status, 0, run.stderr.slice(-500));
+  t.equal(run.status, 0, 'the exit code is 0', { stderr: run.stderr.slice(-500) });
   t.notMatch(run.stdout, '\u001b', 'the output in a pipe is plain text');
   if (!report.held) t.comment(run.stdout);
 }

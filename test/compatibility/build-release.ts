@@ -10,11 +10,20 @@ import { build } from 'esbuild';
 
 export type Release = { readonly version: string; readonly commit: string };
 
+const RELEASE_0_3: Release = { version: '0.3.0', commit: '1f4e8f29' };
+/** The release before the current version. */
+export const LATEST_RELEASE: Release = { version: '0.4.0', commit: '3ed4e4b2' };
+
+/** All releases, oldest first. */
 export const RELEASES: readonly Release[] = [
   { version: '0.1.0', commit: '9b96fc7' },
   { version: '0.2.0', commit: '50cce140' },
-  { version: '0.3.0', commit: '1f4e8f29' },
+  RELEASE_0_3,
+  LATEST_RELEASE,
 ];
+
+/** The releases whose Debian packages are tested. Units that 0.3.0 has started have a drop-in that must be replaced. */
+export const PACKAGED_RELEASES = { latest: LATEST_RELEASE, withOldDropIn: RELEASE_0_3 } as const;
 
 const CLONE = join(import.meta.dirname, '../../..');
 const INSTALL_TIMEOUT_MS = 600_000;
@@ -71,7 +80,7 @@ function exportCommit(commit: string, directory: string): void {
 }
 
 /** Compiles the product without type checking, which would take minutes for each release. */
-export async function compileRelease(checkout: string): Promise<void> {
+async function compileRelease(checkout: string): Promise<void> {
   const entryPoints = ['packages', 'agents']
     .flatMap((parent) => readdirSync(join(checkout, parent)).map((name) => join(parent, name)))
     .filter((path) => existsSync(join(checkout, path, 'src')))
@@ -97,4 +106,11 @@ export async function compileRelease(checkout: string): Promise<void> {
     mkdirSync(dirname(path), { recursive: true });
     writeFileSync(path, text.replace(RELATIVE_IMPORT, '$1"$2.js"'));
   }
+}
+
+/** Returns the given release and all later ones. */
+export function releasesSince(first: string): readonly Release[] {
+  return RELEASES.filter(
+    ({ version }) => version.localeCompare(first, 'en', { numeric: true }) >= 0,
+  );
 }

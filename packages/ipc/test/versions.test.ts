@@ -15,17 +15,22 @@ import { openSchema, reduceToShape, shapeOfSchema } from '#src/result-shape.js';
 import type { RpcSchema } from '#src/schema-parts.js';
 import { RPC_METHOD_SCHEMAS } from '#src/schemas.js';
 import { unversionedResult } from '#src/unversioned-results.js';
+import { paramsValidator } from '#src/validators.js';
 import { readRpcRequest } from '#src/wire.js';
 import { samplesOf, withNewFields } from './schema-samples.ts';
 
 type Recording = Readonly<Record<string, RpcSchema>>;
 
-/** Released versions and their schemas, oldest first. */
-const RELEASES = ['0.1.0', '0.2.0', '0.3.0'].map((version) => {
-  const path = `../../../test/compatibility/released/results-${version}.json`;
-  const schemas = JSON.parse(readFileSync(new URL(path, import.meta.url), 'utf8')) as Recording;
-  return { version, schemas };
-});
+function recording(name: string): Recording {
+  const path = `../../../test/compatibility/released/${name}.json`;
+  return JSON.parse(readFileSync(new URL(path, import.meta.url), 'utf8')) as Recording;
+}
+
+/** Released versions and their result schemas, oldest first. */
+const RELEASES = ['0.1.0', '0.2.0', '0.3.0', '0.4.0'].map((version) => ({
+  version,
+  schemas: recording(`results-${version}`),
+}));
 /** The clients of these releases announce no version. Later clients tolerate additions. */
 const UNVERSIONED = RELEASES.slice(0, 2);
 const ajv = new Ajv({ validateSchema: false, meta: false, code: { optimize: false } });
@@ -167,6 +172,19 @@ void t.test('the client accepts every result of the released daemons', (t) => {
         `${method} of ${version}`,
       );
     }
+  }
+  t.end();
+});
+
+void t.test('the daemon accepts every request of the released clients', (t) => {
+  for (const { version } of RELEASES) {
+    const requests = Object.entries(recording(`params-${version}`)).flatMap(([method, schema]) =>
+      samplesOf(schema).map((params) => ({ method, params })),
+    );
+    const rejected = requests.filter(
+      ({ method, params }) => !isMethodName(method) || !paramsValidator(method)(params),
+    );
+    t.strictSame(rejected, [], version);
   }
   t.end();
 });

@@ -1,5 +1,5 @@
 /**
- * Entry point of `npm run accept -- upgrade`. Creates a cluster with the package of the previous release, and follows
+ * Entry point of `npm run accept -- upgrade`. Creates a cluster with the package of an earlier release, and follows
  * both procedures of the manual's page on upgrades.
  */
 import assert from 'node:assert/strict';
@@ -16,9 +16,9 @@ import {
 } from '@holdfast/harness/systemd-hosts.js';
 import {
   missingRelease,
+  PACKAGED_RELEASES,
   type Release,
   releasedPackage,
-  RELEASES,
 } from '../../compatibility/build-release.ts';
 import { runAcceptanceList } from '../program.ts';
 import type { Row } from '../row.ts';
@@ -96,9 +96,7 @@ async function upgrade(release: Release, procedure: Procedure): Promise<void> {
   });
 }
 
-function row(number: number, how: string, procedure: Procedure): Row {
-  const release = RELEASES.findLast(({ version }) => version !== installedVersion());
-  assert.ok(release !== undefined);
+function row(number: number, release: Release, how: string, procedure: Procedure): Row {
   const name = `from ${release.version}, ${how}, followed by a reboot`;
   const needs = missingSystemdHosts(['nginx']) || missingRelease(release);
   return needs === false
@@ -107,7 +105,7 @@ function row(number: number, how: string, procedure: Procedure): Row {
 }
 
 const rows = [
-  row(1, 'one node at a time', restartInTurn),
-  row(2, 'in maintenance mode', restartInMaintenance),
+  row(1, PACKAGED_RELEASES.latest, 'one node at a time', restartInTurn),
+  row(2, PACKAGED_RELEASES.withOldDropIn, 'in maintenance mode', restartInMaintenance),
 ];
 await runAcceptanceList({ name: 'upgrade', rows, count: rows.length, needsMax: 0, atOnce: 1 });

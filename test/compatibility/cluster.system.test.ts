@@ -21,13 +21,10 @@ import {
   readPersistentState,
   waitForPair,
 } from './pair.ts';
+import { recorded } from './recordings.ts';
 import { replayCommands } from './replay.ts';
 import type { RecordedRequest } from './scenario.ts';
 import { lostFields, shapeOf } from './shape.ts';
-
-function recorded(name: string): unknown {
-  return JSON.parse(readFileSync(join(RELEASED, name), 'utf8'));
-}
 
 function numberIn(folder: string, name: string): number {
   return Number(readFileSync(join(folder, name), 'utf8'));

@@ -1,10 +1,11 @@
 /** Tests the 0.1.0 features that work on a host without a running cluster. */
 import { accessSync, constants, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { runProgram } from '@holdfast/base/test/run-program.js';
 import { CHECKOUT } from '@holdfast/harness/paths.js';
 import t from 'tap';
 import { faultCodes } from './fault-codes.ts';
-import { preparePair, RELEASED } from './pair.ts';
+import { CRM, preparePair, RELEASED } from './pair.ts';
 import { replayCommands } from './replay.ts';
 
 /** The npm scripts mentioned in the released README. */
@@ -27,6 +28,11 @@ void t.test('command lines behave as before', async (t) => {
   await replayCommands(t, pair, 'host-commands.json');
   const released: unknown = JSON.parse(readFileSync(join(RELEASED, 'fault-codes.json'), 'utf8'));
   t.same(await faultCodes(pair), released, 'the exit code for each error is unchanged');
+});
+
+void t.test('the shell also starts without the bundle', async (t) => {
+  const { code, err } = await runProgram([process.execPath, join(CHECKOUT, CRM), '-V'], {});
+  t.equal(code, 0, err);
 });
 
 void t.test('the npm scripts in the README refer to existing programs', (t) => {

@@ -6,14 +6,17 @@ import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { createConnection } from 'node:net';
 import { join } from 'node:path';
 import { eventuallyValue } from '@holdfast/base/test/eventually.js';
+import { programPath } from '@holdfast/base/test/programs.js';
 import { type EndedProgram, runProgram } from '@holdfast/base/test/run-program.js';
 import { TestCluster } from '@holdfast/harness/cluster.js';
 import { waitForMembers, type MembershipStatus } from '@holdfast/harness/membership.js';
 import { CHECKOUT } from '@holdfast/harness/paths.js';
 
-/** Data recorded from 0.1.0. It is generated and must not be edited. */
+/** Data recorded from the releases. It is generated and must not be edited. */
 export const RELEASED = join(CHECKOUT, 'test/compatibility/released');
 export const NODES = ['haone', 'hatwo'] as const;
+export const CRM = 'packages/crm/dist/main.js';
+export const HOLDFASTD = 'packages/daemon/dist/main.js';
 
 const LAB = '{"name":"small","machines":[{"name":"haone"}],"devices":[]}';
 
@@ -50,8 +53,8 @@ export function stateOf(folder: string, name: string): string {
 
 /** Starts the daemon of the pair's checkout. */
 export function startNode({ checkout, cluster }: Pair, name: string): void {
-  const command = [process.execPath, join(checkout, 'packages/daemon/dist/main.js')];
-  cluster.node(name).start({ command });
+  const program = checkout === CHECKOUT ? programPath('holdfastd') : join(checkout, HOLDFASTD);
+  cluster.node(name).start({ command: [process.execPath, program] });
 }
 
 /** Sends one line to a socket and returns the parsed response line. */
@@ -150,5 +153,6 @@ export function runCheckoutProgram(
   input = '',
 ): Promise<EndedProgram> {
   const env = { ...process.env, HOLDFAST_ROOT: join(folder, 'haone') };
-  return runProgram([process.execPath, join(checkout, main), ...args], { env, cwd: folder }, input);
+  const program = checkout === CHECKOUT && main === CRM ? programPath('crm') : join(checkout, main);
+  return runProgram([process.execPath, program, ...args], { env, cwd: folder }, input);
 }

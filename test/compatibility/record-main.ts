@@ -2,7 +2,7 @@
  * Records the behavior of a built 0.1.0 checkout. `node test/dist-test/compatibility/record-main.js CHECKOUT` writes
  * the state directories, the requests with the shapes of their responses, and the command lines to `released/`.
  */
-import { copyFileSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { createConnection, createServer } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -22,6 +22,7 @@ import {
   readPersistentState,
   waitForPair,
 } from './pair.ts';
+import { writeRecording } from './recordings.ts';
 import {
   CLUSTER_LINES,
   type CommandLine,
@@ -35,16 +36,6 @@ import {
 import { shapeOf } from './shape.ts';
 
 const ASK_MS = 60_000;
-
-/** Writes a JSON file with one record per line. */
-function write(name: string, records: object): void {
-  const lines = Object.entries(records).map(([key, value]) => {
-    const text = JSON.stringify(value);
-    return Array.isArray(records) ? text : `${JSON.stringify(key)}: ${text}`;
-  });
-  const [open, close] = Array.isArray(records) ? '[]' : '{}';
-  writeFileSync(join(RELEASED, name), `${open}\n${lines.join(',\n')}\n${close}\n`);
-}
 
 /**
  * Records the state of a cluster with some history (fencing, failures, and permanent and transient attributes) after
@@ -103,7 +94,7 @@ async function recordRequests(pair: Pair): Promise<void> {
   }
   client.close();
   server.close();
-  write('requests.json', recorded);
+  writeRecording('requests.json', recorded);
 }
 
 type Outcome = {
@@ -139,13 +130,13 @@ await withPair(preparePair(checkout, false), recordState);
 await withPair(preparePair(checkout, true), async (pair) => {
   for (const name of NODES) startNode(pair, name);
   await waitForPair(pair);
-  write('state.json', await readPersistentState(pair));
+  writeRecording('state.json', await readPersistentState(pair));
   await recordRequests(pair);
-  write('cluster-commands.json', await recordCommands(pair, CLUSTER_LINES));
+  writeRecording('cluster-commands.json', await recordCommands(pair, CLUSTER_LINES));
   process.stdout.write(`hatwo ended with ${await fenceSecond(pair)}\n`);
-  write('last-commands.json', await recordCommands(pair, LAST_LINES));
+  writeRecording('last-commands.json', await recordCommands(pair, LAST_LINES));
 });
 await withPair(preparePair(checkout, false), async (pair) => {
-  write('host-commands.json', await recordCommands(pair, HOST_LINES));
-  write('fault-codes.json', await faultCodes(pair));
+  writeRecording('host-commands.json', await recordCommands(pair, HOST_LINES));
+  writeRecording('fault-codes.json', await faultCodes(pair));
 });

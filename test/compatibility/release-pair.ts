@@ -1,5 +1,5 @@
 /** A pair that starts with the daemons of a release, and whose daemons can be replaced. */
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { installedVersion } from '@holdfast/base/installation';
 import { eventually } from '@holdfast/base/test/eventually.js';
@@ -7,6 +7,7 @@ import { CHECKOUT } from '@holdfast/harness/paths.js';
 import type { Test } from 'tap';
 import {
   ask,
+  CRM,
   NODES,
   type Pair,
   preparePair,
@@ -14,8 +15,6 @@ import {
   startNode,
   waitForPair,
 } from './pair.ts';
-
-const CRM = 'packages/crm/dist/main.js';
 
 /** An OCF agent that appends every start and stop to a file shared by both nodes. */
 const journalAgent = (root: string): string => `#!/bin/sh
@@ -39,24 +38,42 @@ rsc_defaults resource-stickiness=1000
 commit
 `;
 
-export const QUERIES = [
-  ...['status', '--json status', 'cluster status', 'quorum status', 'corosync status'],
+/** The path and content of the file with which a daemon accepts the web process. */
+export const WEB_SETTINGS = ['etc/holdfast-web/settings.json', '{"enabled":true}'] as const;
+
+const SCRIPT = [
+  ...['status', 'cluster status', 'quorum status', 'corosync status'],
   ...['fence history', 'fence status', 'configure show', 'node show', 'resource status'],
   ...['ra list ocf', 'ra info ocf:holdfast:dummy', 'explain web'],
-];
-export const CHANGES = [
-  ...['configure property cluster-recheck-interval=7min', 'node attribute haone set rack left'],
-  ...['resource cleanup web', 'fence drill hatwo', 'corosync reload'],
+  ...[
+    'node attribute haone set rack left',
+    'resource cleanup web',
+    'fence drill hatwo',
+    'corosync reload',
+  ],
 ];
 
 /** Runs the shell of a checkout. The first line of `call` has the arguments, the rest is input. */
 export async function crm(t: Test, pair: Pair, shell: string, call: string): Promise<string> {
   const [line = '', ...rest] = call.split('\n');
-  const words = [CRM, ...line.split(' ')];
+  const words = [CRM, ...line.split(' ').filter((word) => word !== '')];
   const input = rest.join('\n');
   const { code, out, err } = await runCheckoutProgram({ ...pair, checkout: shell }, words, input);
   t.equal(code, 0, `crm ${line} ${err}`);
   return out;
+}
+
+/** Runs common queries and changes. Most of them share one script, which fails if any of its lines fails. */
+export async function exerciseShell(t: Test, pair: Pair, shell: string): Promise<void> {
+  await crm(t, pair, shell, '--json status');
+  await crm(t, pair, shell, 'configure property cluster-recheck-interval=7min');
+  await crm(t, pair, shell, `\n${SCRIPT.join('\n')}\n`);
+}
+
+/** Removes everything that a stopped node would lose in a reboot. */
+export function clearVolatileFiles({ folder }: Pair, name: string): void {
+  for (const file of ['run', 'web.running', 'db.running'])
+    rmSync(join(folder, name, file), { recursive: true, force: true });
 }
 
 export function journal({ folder }: Pair): readonly string[] {
@@ -64,9 +81,9 @@ export function journal({ folder }: Pair): readonly string[] {
   return existsSync(path) ? readFileSync(path, 'utf8').trim().split('\n').sort() : [];
 }
 
-/** Starts two daemons of a release and configures them with its own shell. */
-export async function startRelease(t: Test, release: string, authkey?: Uint8Array): Promise<Pair> {
-  const pair = preparePair(release, false);
+/** Prepares two nodes with the agent `ocf:test:journal`. Does not start the daemons. */
+export function prepareJournalPair(t: Test, checkout: string, authkey?: Uint8Array): Pair {
+  const pair = preparePair(checkout, false);
   t.teardown(() => pair.cluster.close());
   for (const name of NODES) {
     const root = join(pair.folder, name);
@@ -79,8 +96,14 @@ export async function startRelease(t: Test, release: string, authkey?: Uint8Arra
     writeFileSync(conf, readFileSync(conf, 'utf8').replace('token: 1000', settings));
     if (authkey !== undefined)
       pair.cluster.node(name).write('etc/corosync/authkey', authkey, 0o400);
-    startNode(pair, name);
   }
+  return pair;
+}
+
+/** Starts two daemons of a release and configures them with its own shell. */
+export async function startRelease(t: Test, release: string, authkey?: Uint8Array): Promise<Pair> {
+  const pair = prepareJournalPair(t, release, authkey);
+  for (const name of NODES) startNode(pair, name);
   await waitForPair(pair);
   await crm(t, pair, release, `configure\n${CONFIGURATION}`);
   await eventually('both resources start', () => journal(pair).length === 2 || journal(pair));
@@ -113,4 +136,11 @@ export async function replaceDaemon(
   t.match(status, /db\s.*Started hatwo/);
   t.strictSame(journal(pair), ['start db', 'start web'], 'no resource was restarted');
   t.strictSame((await ask(pair, name, 'fence.history')).result, { entries: [] }, 'no fencing');
+}
+
+/** Starts a pair in which haone runs the current daemon, and hatwo the released one. */
+export async function startMixedPair(t: Test, old: string): Promise<Pair> {
+  const pair = await startRelease(t, old);
+  await replaceDaemon(t, pair, 'haone', CHECKOUT);
+  return pair;
 }

@@ -1,5 +1,6 @@
 /** The configuration, requests and command lines used to record the behavior of 0.1.0. */
 
+import { CRM, HOLDFASTD } from './pair.ts';
 import type { Shape } from './shape.ts';
 
 /** The configuration stored in the released state directories. */
@@ -74,8 +75,6 @@ export function requests(base: string, xml: string): readonly (readonly [string,
   ];
 }
 
-const CRM = 'packages/crm/dist/main.js';
-const HOLDFASTD = 'packages/daemon/dist/main.js';
 const HOLDFAST = 'packages/daemon/dist/holdfast-main.js';
 const LAB = 'packages/lab/dist/lab-main.js';
 

@@ -1,0 +1,45 @@
+/** Starts the current daemon on state directories that a released daemon has just written. */
+import { existsSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { eventually } from '@holdfast/base/test/eventually.js';
+import { CHECKOUT } from '@holdfast/harness/paths.js';
+import type { Test } from 'tap';
+import { fenceSecond, NODES, readPersistentState, startNode } from '../pair.ts';
+import { clearVolatileFiles, crm, startRelease, untilIdle } from '../release-pair.ts';
+
+export async function testStateDirectories(t: Test, old: string): Promise<void> {
+  const pair = await startRelease(t, old);
+  await crm(t, pair, old, 'fence drill hatwo');
+  await fenceSecond(pair);
+  const before = await readPersistentState(pair);
+  t.match(before, { configuration: /id="web"/, fences: [{ target: 'hatwo', state: 'done' }] });
+  t.equal(await pair.cluster.node('haone').stop('SIGTERM'), 0);
+  rmSync(join(pair.folder, 'plug-2.off'));
+  for (const name of NODES) clearVolatileFiles(pair, name);
+  for (const name of NODES) startNode({ ...pair, checkout: CHECKOUT }, name);
+  await untilIdle(pair);
+  // The 0.2.0 daemon also reports the reason for fencing, which unversioned clients no longer get.
+  const expected: unknown = JSON.parse(JSON.stringify(before), (key, value: unknown) =>
+    key === 'reason' ? undefined : value,
+  );
+  t.strictSame(await readPersistentState(pair), expected);
+}
+
+/** A copy of `resume.json` is void, so a recording cannot show that the file survives an upgrade. */
+export async function testResumeRecord(t: Test, old: string): Promise<void> {
+  const pair = await startRelease(t, old);
+  const node = pair.cluster.node('haone');
+  await crm(t, pair, old, 'configure property resume-policy=safe');
+  await untilIdle(pair);
+  await fenceSecond(pair);
+  await eventually('haone records that it ran last', () =>
+    node.read('var/lib/holdfast/resume.json').includes('"isLast":true'),
+  );
+  await node.stop('SIGKILL');
+  clearVolatileFiles(pair, 'haone');
+  startNode({ ...pair, checkout: CHECKOUT }, 'haone');
+  await eventually(
+    'haone resumes alone',
+    () => existsSync(join(node.root, 'db.running')) || node.log(),
+  );
+}

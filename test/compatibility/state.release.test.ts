@@ -1,0 +1,4 @@
+/** Opens the state directories of every release. */
+import { runCases } from './cases/table.ts';
+
+runCases('state', 'release');

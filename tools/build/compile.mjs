@@ -1,5 +1,5 @@
 // Compiles TypeScript to JavaScript with esbuild, one output file for each source file, without
-// type checking. `npm run types` checks the types and writes the declaration files.
+// type checking. `npm run types` checks the types.
 import { existsSync, mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { build } from 'esbuild';

@@ -9,5 +9,6 @@ const compiled = relative(ROOT, process.argv[1]).replace(
   (_all, owner = 'test', name) => `${owner}/dist-test/${name}.js`,
 );
 // tap adds NODE_OPTIONS to every process that this one starts, so `env` has to remove it.
-const args = ['-u', 'NODE_OPTIONS', process.execPath, '--enable-source-maps', compiled];
+const options = ['--enable-source-maps', '--import=./tools/test-runner/strict-match.mjs'];
+const args = ['-u', 'NODE_OPTIONS', process.execPath, ...options, compiled];
 process.exit(spawnSync('env', args, { cwd: ROOT, stdio: 'inherit' }).status ?? 1);

@@ -10,6 +10,7 @@ import { END_OF_FILE } from './tap-output.mjs';
 const files = process.argv.slice(2);
 process.argv.splice(1, Infinity, files[0]);
 const { default: t } = await import('tap');
+await import('./strict-match.mjs');
 
 /** The runner limits each file. A limit on the root test would apply to all files together. */
 t.setTimeout(0);

@@ -92,7 +92,8 @@ void t.test('misbehaving clients do not affect other clients', async (t) => {
   const { server, options } = await start(t, newDirectory(t), ['--tls', 'off']);
   const good = await TestNode.connect(options.port);
   await good.preinit('ha');
-  good.introduce(1);
+  // The flood below delays the heartbeats of this process.
+  good.introduce(1, 60_000);
   await good.receive('init-reply');
 
   const long = await TestNode.connect(options.port);

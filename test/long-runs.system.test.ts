@@ -48,7 +48,7 @@ void t.test('every test belongs to the gate, the release check or the search', a
   };
   const names = [
     ...findTestFiles().flatMap(({ source, suite }) =>
-      ['unit', 'system'].includes(suite) ? [] : source,
+      ['unit', 'slow', 'system'].includes(suite) ? [] : source,
     ),
     ...(['accept', 'fuzz'] as const).flatMap((group) =>
       Object.keys(PROGRAM_GROUPS[group].programs).map((name) => `${group} -- ${name}`),

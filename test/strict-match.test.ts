@@ -1,9 +1,10 @@
 /** Tests tools/test-runner/strict-match.mjs. This file does not import it, because the test runner must do so. */
-import t, { Test } from 'tap';
+import t, { Test, type TestOpts } from 'tap';
 
 /** Returns the TAP output of assertions whose failure does not count for this file. */
 function outputOf(assert: (inner: Test) => unknown): Promise<string> {
-  const inner = new Test({ name: 'inner', bail: false });
+  const options: TestOpts = { name: 'inner', bail: false };
+  const inner = new Test(options);
   inner.runMain(() => undefined);
   assert(inner);
   inner.end();

@@ -14,7 +14,7 @@ const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
 export function fileOf(name: string): string {
   const [parent = '', workspace = '', ...rest] = name.split('/');
   const path = `${ROOT}${parent}/${workspace}/dist-test/${rest.join('/')}`;
-  const candidates = ['.system', '', '.release'].map((suite) => `${path}${suite}.test.js`);
+  const candidates = ['.system', '', '.slow', '.release'].map((suite) => `${path}${suite}.test.js`);
   return candidates.find((each) => existsSync(each)) ?? `${path}.test.js`;
 }
 

@@ -1,6 +1,6 @@
 /**
  * Lists the public names of a built checkout. Commands, agents and log events are read from the generated reference
- * pages, which test/documents.test.ts compares with the code.
+ * pages, which test/documents.slow.test.ts compares with the code.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -28,7 +28,8 @@ function runScript(script, ...args) {
 }
 
 function checkEverything() {
-  for (const script of ['format:check', 'types', 'lint', 'layers', 'test']) runScript(script);
+  for (const script of ['format:check', 'types', 'lint', 'layers']) runScript(script);
+  runScript('test', '--suite', 'slow');
 }
 
 function checkPackage(selected) {

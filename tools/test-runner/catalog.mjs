@@ -44,13 +44,20 @@ const filesOf = (suite) => FILES.filter((file) => file.suite === suite).map(test
 const rows = (...numbers) => numbers.map((number) => `--row ${number}`).join(' ');
 const OLDEST_NODE = 'node tools/build/runtime-path.mjs tools/test-runner/oldest-runtime.json';
 
+/** @returns {Step} */
+const onOldestNode = (step) => ({
+  ...step,
+  name: `oldest Node.js: ${step.name}`,
+  command: `oldest=$(${OLDEST_NODE}) && PATH=$oldest:$PATH ${step.command}`,
+  isolation: 'processes',
+});
+
 /** Downloads and builds what several steps share. They run without network access. */
 export const PREPARATION = {
-  name: 'earlier releases and other runtimes',
+  name: 'earlier releases and the arm64 runtime',
   command: [
     'node test/dist-test/compatibility/build-releases-main.js',
     `node --input-type=module -e "(await import('./tools/build/runtime.mjs')).fetchRuntime('arm64')"`,
-    OLDEST_NODE,
   ].join(' && '),
   needs: needs.root,
   isolation: 'processes',
@@ -63,11 +70,7 @@ export const RELEASE_STEPS = [
     command: 'bash .ci/run',
     ...{ needs: needs.root, isolation: 'processes', alone: 'first' },
   },
-  {
-    name: 'npm test on the oldest supported Node.js',
-    command: `oldest=$(${OLDEST_NODE}) && PATH=$oldest:$PATH npm test`,
-    ...{ needs: needs.nothing, alone: 'first' },
-  },
+  onOldestNode(script('test', needs.nothing, { alone: 'first' })),
   // Its flood saturates a core, and its members have short timeouts.
   script('accept -- ring', needs.peers, { alone: 'first' }),
   // It compares the times in explanations with the timeouts.
@@ -142,6 +145,7 @@ export const SEARCH_STEPS = [
   turn(25, 'accept -- setup-service', needs.machines),
   turn(25, 'accept -- setup-etcd', needs.machines),
   turn(15, 'example:nfs', needs.machines),
+  onOldestNode(turn(20, 'test:system', needs.hosts())),
   turn(92, 'accept -- soak', needs.peers),
   ...filesOf('search'),
   ...FILES.filter(({ source }) => source.startsWith('test/system/hosts/')).map((file) =>

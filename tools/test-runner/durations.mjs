@@ -2,11 +2,18 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { ROOT } from '../build/workspaces.mjs';
+import { isUnitSuite } from './files.mjs';
 
 const COMMITTED_FILE = join(ROOT, 'tools/test-runner/durations.json');
 /** Every run stores its measurements here. They apply to the tests that have no committed entry. */
 const LOCAL_FILE = join(ROOT, 'node_modules/.cache/holdfast-durations.json');
-const DEFAULTS = { unit: [0.15, 0.15], system: [10, 6], release: [300, 180], search: [480, 300] };
+const DEFAULTS = {
+  unit: [0.15, 0.15],
+  slow: [4, 4],
+  system: [10, 6],
+  release: [300, 180],
+  search: [480, 300],
+};
 const COMMITTED_SECONDS_MIN = 0.5;
 
 function readLocal() {
@@ -27,7 +34,7 @@ const known = { ...readLocal(), ...committed };
  */
 export function durationOf(name, suite) {
   // The unit tests are divided among the workers in the same way in every run.
-  const [seconds, cpuSeconds] = (suite === 'unit' ? committed : known)[name] ?? DEFAULTS[suite];
+  const [seconds, cpuSeconds] = (isUnitSuite(suite) ? committed : known)[name] ?? DEFAULTS[suite];
   return { seconds, cpuSeconds };
 }
 

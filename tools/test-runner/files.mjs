@@ -1,10 +1,12 @@
-// Finds the test files. The name of a file determines its suite: NAME.system.test.ts,
-// NAME.release.test.ts, NAME.search.test.ts, or else the unit suite.
+// Finds the test files. A file named NAME.SUITE.test.ts belongs to that suite, and any other to the unit suite.
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT, workspaceDirectories } from '../build/workspaces.mjs';
 
-export const SUITES = ['unit', 'system', 'release', 'search'];
+export const SUITES = ['unit', 'slow', 'system', 'release', 'search'];
+
+/** Slow tests are unit tests that `npm test` omits. Both kinds share their workers, and need no isolation. */
+export const isUnitSuite = (suite) => suite === 'unit' || suite === 'slow';
 
 /** Returns all test files as `{ source, compiled, owner, suite }`, with paths relative to the root. */
 export function findTestFiles() {
@@ -23,6 +25,6 @@ function filesBelow(owner, directory) {
       source: `${directory}/${name}`,
       compiled: `${owner}/dist-test/${name.replace(/\.ts$/, '.js')}`,
       owner,
-      suite: /\.(system|release|search)\.test\.ts$/.exec(name)?.[1] ?? 'unit',
+      suite: /\.(slow|system|release|search)\.test\.ts$/.exec(name)?.[1] ?? 'unit',
     }));
 }

@@ -17,8 +17,8 @@ import { describeStep, logTail, readTestResults, runStep } from './steps.mjs';
 
 /** These end before the first test starts, so that they cannot delay a daemon. The longest comes first. */
 const CPU_BOUND_SCRIPTS = [
-  'lint:syntax',
   'format:check',
+  'lint:syntax',
   'lint:types',
   'types',
   'layers',
@@ -59,10 +59,13 @@ const unit = await runSuite('npm test, as an unprivileged user with only Node.js
 
 // A second run replaces the first one's counts. A file that has already failed stays failed.
 const incomplete = unit.filter(({ skipped, failed }) => skipped.length > 0 && failed === 0);
-const asRoot = await runSuite('the system tests, and the unit tests that were skipped', (file) => [
-  ...['node', 'tools/test-runner/main.mjs', '--json', join(directory, file)],
-  ...['.system.test.ts', ...incomplete.map((result) => result.file.source)],
-]);
+const asRoot = await runSuite(
+  'the slow and system tests, and the unit tests that were skipped',
+  (file) => [
+    ...['node', 'tools/test-runner/main.mjs', '--json', join(directory, file)],
+    ...['.slow.test.ts', '.system.test.ts', ...incomplete.map((result) => result.file.source)],
+  ],
+);
 rmSync(directory, { recursive: true });
 
 const results = [...unit.filter((result) => !incomplete.includes(result)), ...asRoot];

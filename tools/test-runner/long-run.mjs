@@ -82,7 +82,10 @@ async function prepare(env, limitMs) {
   if (PREPARATION.needs()) return;
   print(`preparing ${PREPARATION.name}, which takes several minutes the first time`);
   const { isPassed, isTimedOut } = await runStep(PREPARATION, { env, limitMs });
- if (!isPassed && !isTimedOut) refuse('The preparation failed; see above. It needs the full Git history and the npm registry.');
+  if (!isPassed && !isTimedOut)
+    refuse(
+      'The preparation failed; see above. It needs the full Git history and the npm registry.',
+    );
 }
 
 async function checkRelease({ steps, resume, record }, env) {

@@ -10,14 +10,14 @@ const USAGE = `Usage: node tools/test-runner/main.mjs [OPTION …] [PATTERN …]
 
 Run the test files whose path contains one of the patterns, or all of them.
 
-  --suite NAME    Run this suite: ${SUITES.join(', ')}. May be repeated. Default: unit and system.
+  --suite NAME    Run this suite: ${SUITES.join(', ')}. May be repeated. Default: unit, slow and system.
   --slowest       Print the ten slowest files.
   --json FILE     Write the result of each test file to FILE.
   --record        Store the durations in durations.json, by which runs are scheduled.
 `;
 
 const OPTIONS = {
-  suite: { type: 'string', multiple: true, default: ['unit', 'system'] },
+  suite: { type: 'string', multiple: true, default: ['unit', 'slow', 'system'] },
   slowest: { type: 'boolean' },
   json: { type: 'string' },
   record: { type: 'boolean' },

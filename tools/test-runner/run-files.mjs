@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { ROOT } from '../build/workspaces.mjs';
+import { isUnitSuite } from './files.mjs';
 import { killGroup, startProcess } from './processes.mjs';
 import { withSourceLocations } from './source-locations.mjs';
 import { countAssertions, END_OF_FILE } from './tap-output.mjs';
@@ -10,7 +11,13 @@ const WORKER = join(ROOT, 'tools/test-runner/worker.mjs');
 const END_LINE = new RegExp(`^ *# ${END_OF_FILE} (\\d+)$`);
 
 /** A file that takes longer is considered hung. These limits allow for a heavily loaded host. */
-const FILE_MS_MAX = { unit: 600_000, system: 600_000, release: 3_600_000, search: 3_600_000 };
+const FILE_MS_MAX = {
+  unit: 600_000,
+  slow: 600_000,
+  system: 600_000,
+  release: 3_600_000,
+  search: 3_600_000,
+};
 /** After its last file, a worker only has to run its teardown and exit. */
 const EXIT_MS_MAX = 60_000;
 
@@ -82,7 +89,7 @@ function startWorker(files, environment) {
     {
       env: { ...environment, TAP: '1', FORCE_COLOR: '0', TAP_TIMEOUT: timeoutSeconds },
       output: 'pipe',
-      isolation: suite === 'unit' ? 'none' : 'full',
+      isolation: isUnitSuite(suite) ? 'none' : 'full',
     },
   );
 }

@@ -2,6 +2,7 @@
 import { availableParallelism } from 'node:os';
 import { durationOf } from './durations.mjs';
 import { testEnvironment, withBundle } from './environment.mjs';
+import { isUnitSuite } from './files.mjs';
 import { runQueue } from './queue.mjs';
 import { runFiles } from './run-files.mjs';
 
@@ -9,9 +10,9 @@ import { runFiles } from './run-files.mjs';
 export async function runTests(files, onResult) {
   const environment = testEnvironment();
   const jobOf = (own, env) => ({ ...totalDuration(own), run: () => runFiles(own, env, onResult) });
-  const shares = unitShares(files.filter(({ suite }) => suite === 'unit'));
+  const shares = unitShares(files.filter(({ suite }) => isUnitSuite(suite)));
   const unitJobs = shares.map((share) => jobOf(share, environment));
-  const others = files.filter(({ suite }) => suite !== 'unit');
+  const others = files.filter(({ suite }) => !isUnitSuite(suite));
   if (others.length === 0) return runQueue(unitJobs, Infinity);
   const bundled = withBundle(environment);
   return runQueue([...unitJobs, ...others.map((file) => jobOf([file], bundled))]);

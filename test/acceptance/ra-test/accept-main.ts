@@ -5,4 +5,10 @@
 import { runAcceptanceList } from '../program.ts';
 import { ROWS } from './rows.ts';
 
-await runAcceptanceList({ name: 'ra-test', rows: ROWS, count: ROWS.length, needsMax: 0, atOnce: 2 });
+await runAcceptanceList({
+  name: 'ra-test',
+  rows: ROWS,
+  count: ROWS.length,
+  needsMax: 0,
+  atOnce: 2,
+});

@@ -11,9 +11,7 @@ type Library = {
   readonly createClient: (options: object) => { readonly close: () => void };
   readonly moveResource: (client: object, options: object) => Outcome;
   readonly clearMoves: (client: object, options: object) => Outcome;
-  readonly watchCluster: (
-    client: object,
-  ) => AsyncIterable<{
+  readonly watchCluster: (client: object) => AsyncIterable<{
     readonly kind: string;
     readonly resource?: string;
     readonly active?: readonly { readonly node: string }[];

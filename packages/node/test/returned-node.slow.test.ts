@@ -3,7 +3,7 @@
  * resulting messages. The partition that continues must not consider the node off while it runs a resource. The
  * returning node is `a`, which `web` prefers.
  *
- * These rings use the protocol of 0.2.0. See `witness.test.ts` for the current protocol.
+ * These rings use the protocol of 0.2.0. See `witness.slow.test.ts` for the current protocol.
  */
 import { assert } from '@holdfast/base';
 import t from 'tap';

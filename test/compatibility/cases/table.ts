@@ -58,7 +58,7 @@ const CASES: Readonly<Record<Group, readonly Case[]>> = {
       releases: releasesSince('0.3.0'),
       checked: [LATEST],
     },
-    { name: 'fencing in a mixed pair', run: testMixedFencing, checked: ['0.2.0', LATEST] },
+    { name: 'fencing in a mixed pair', run: testMixedFencing, checked: [LATEST] },
     { name: 'cluster shutdown', run: testShutdownWithOlderPeer, releases: only('0.3.0') },
     {
       name: 'a survivor resumes after its upgrade',

@@ -4,7 +4,10 @@ import { runProgram } from '@holdfast/base/test/run-program.js';
 import t from 'tap';
 
 /** These import `#src/` and test support, and start a thread. */
-const FILES = ['packages/daemon/test/scheduler-worker.slow.test.ts', 'test/third-party-cases.test.ts'];
+const FILES = [
+  'packages/daemon/test/scheduler-worker.slow.test.ts',
+  'test/third-party-cases.test.ts',
+];
 
 void t.test('tap exits with code 0 if the tests of a file pass', async (t) => {
   // The runner's variables would override .taprc.

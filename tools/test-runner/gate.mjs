@@ -41,7 +41,7 @@ async function runSuite(name, commandFor) {
   print(`== ${name}`);
   const file = `results-${steps.length}.json`;
   steps.push(
-    await runStep({ name, command: shellLine(commandFor(file)), isolation: 'none' }, { env }),
+    await runStep({ name, command: shellLine(...commandFor(file)), isolation: 'none' }, { env }),
   );
   return readTestResults(join(directory, file));
 }

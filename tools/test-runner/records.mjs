@@ -59,7 +59,7 @@ export class StepRecords {
     const json = resolve(ROOT, this.path(step, '.tests.json'));
     rmSync(json, { force: true });
     // The test runner isolates the file itself.
-    const command = `${step.command} ${shellLine(['--json', json])}`;
+    const command = `${step.command} ${shellLine('--json', json)}`;
     const result = await runStep({ ...step, command, isolation: 'processes' }, options);
     const [tests] = readTestResults(json);
     // The test runner also fails if every test was skipped.

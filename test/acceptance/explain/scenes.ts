@@ -132,10 +132,12 @@ async function breakFenceDevice(session: OperatorSession): Promise<void> {
 async function fillDisk(session: OperatorSession): Promise<void> {
   const dump = join(session.pair.rootOf('hatwo'), 'var/backups/shop.dump');
   session.tell('a backup fills /var on hatwo');
-  // The daemon deletes its own history to free space, so the backup must fill that space too.
-  const fill = `mkdir -p ${dirname(dump)}; cat /dev/zero >>${dump}; crm status`;
-  await session.waitFor('hatwo', fill, /cannot write to its disk/);
-  await session.run('hatwo', fill);
+  const fill = `mkdir -p ${dirname(dump)}; cat /dev/zero >>${dump}`;
+  // The daemon deletes its own history to store a change, so the backup must fill that space too. The status can report
+  // a full disk before that has happened.
+  const change = 'crm configure property cluster-recheck-interval=$((900 + $$))s || echo REFUSED';
+  await session.waitFor('hatwo', `${fill}; ${change}`, /REFUSED/);
+  await session.waitFor('hatwo', `${fill}; crm status`, /cannot write to its disk/);
   await session.type('haone', 'crm configure rsc_defaults migration-threshold=3', 1);
   await session.status('haone', /hatwo cannot write to its disk/);
   const answer = await session.explain(

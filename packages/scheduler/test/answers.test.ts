@@ -176,6 +176,22 @@ const table: readonly Answered[] = [
     ],
   },
   {
+    why: 'a revoked ticket in standby needs both commands',
+    about: 'web',
+    shape: {
+      properties: NO_FENCING,
+      resources: primitive('web'),
+      constraints: '<rsc_ticket id="needs-a" rsc="web" ticket="A"/>',
+      tickets: '<ticket_state id="A" granted="false" standby="true"/>',
+      nodes: { haone: { ...online, has: { web: STOPPED } } },
+    },
+    answer: [
+      'web is stopped',
+      '  it cannot run: ticket constraint needs-a: ticket A is not granted',
+      'Fix: crm site ticket grant A; crm site ticket activate A',
+    ],
+  },
+  {
     why: 'without quorum nobody fences the lost node, and nothing is taken from it',
     about: 'web',
     shape: {

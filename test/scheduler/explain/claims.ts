@@ -176,8 +176,10 @@ function readFix({ fix }: Line<'fix'>, context: Context): ClaimBody {
     fix.to === undefined
       ? context.goal
       : ({ kind: 'is-there', resource: context.subject, node: fix.to } as const);
-  const commands = fix.commands.map(readCommand).filter((each) => each !== undefined);
-  if (goal === undefined || commands.length < fix.commands.length) return UNKNOWN;
+  // The remedy for one cause may consist of several commands.
+  const texts = fix.commands.flatMap((text) => text.split('; '));
+  const commands = texts.map(readCommand).filter((each) => each !== undefined);
+  if (goal === undefined || commands.length < texts.length) return UNKNOWN;
   return { kind: 'way-out', goal, commands, isEnough: fix.isEnough || fix.to !== undefined };
 }
 

@@ -8,12 +8,13 @@ export function ticketCause(
   { id, ticket: name }: { readonly id: string; readonly ticket: string },
   effect: 'ticket' | 'ticket-freeze',
 ): DecisionCause {
-  const isGranted = tickets.get(name)?.granted === true;
+  const { granted: isGranted = false, standby = false } = tickets.get(name) ?? {};
+  const actions = [...(isGranted ? [] : ['grant']), ...(standby ? ['activate'] : [])];
   return {
     kind: 'constraint',
     id,
     ...stating({ kind: 'constraint', id, effect, ticket: { name, isGranted } }),
-    remedy: `crm site ticket ${isGranted ? 'activate' : 'grant'} ${name}`,
+    remedy: actions.map((action) => `crm site ticket ${action} ${name}`).join('; '),
     removals: [{ kind: 'constraint', id }],
   };
 }

@@ -35,8 +35,13 @@ export type Shape = {
   /** Default meta attributes for all resources. */
   readonly defaults?: Readonly<Record<string, string>>;
   readonly nodes: Readonly<Record<string, NodeShape>>;
+  /** The `ticket_state` elements. */
+  readonly tickets?: string;
   readonly quorate?: boolean;
 };
+
+const ticketsOf = ({ tickets }: Shape): string =>
+  tickets === undefined ? '' : `<tickets>${tickets}</tickets>`;
 
 /** Digests of an empty parameter list, and of a recurring operation with the default timeout (A2.11.2). */
 const PLAIN_DIGEST = 'f2317cad3d54cec5d7d7aa7d0bf35cf8';
@@ -94,7 +99,7 @@ export function cibText(shape: Shape): string {
 <constraints>${shape.constraints ?? ''}</constraints>
 <rsc_defaults>${meta('defaults', shape.defaults ?? {})}</rsc_defaults>
 </configuration>
-<status>${nodes.map(([name, node], index) => nodeState(name, node, index + 1)).join('')}</status>
+<status>${nodes.map(([name, node], index) => nodeState(name, node, index + 1)).join('')}${ticketsOf(shape)}</status>
 </cib>`;
 }
 

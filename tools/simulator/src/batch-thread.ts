@@ -6,6 +6,7 @@ import type { Outcome, Share } from './batch.ts';
 
 assert(parentPort !== null, 'this module must run in a worker thread');
 const { jobs, ...options } = workerData as Share;
+const endsAt = performance.now() + (options.budgetMs ?? Infinity);
 
 // Counting must start before the product's code is loaded.
 const takeBlocks =
@@ -13,7 +14,6 @@ const takeBlocks =
     ? await (await import('./report/block-counter.ts')).countBlocks()
     : undefined;
 const { completeOutcome, runJob } = await import('./outcome.ts');
-const endsAt = performance.now() + (options.budgetMs ?? Infinity);
 
 for (const job of jobs) {
   const first = runJob(job, options);

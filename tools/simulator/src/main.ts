@@ -137,7 +137,8 @@ async function runJobs(request: Request, coverage: Coverage | undefined): Promis
     if (isSingle) printSummary(outcome);
     if (performance.now() - reportedAt < PROGRESS_EVERY_MS) return;
     reportedAt = performance.now();
-    printLine(`${totals.seeds} of ${jobs.length} seeds done, ${formatSeconds(reportedAt - began)}`);
+    const total = budgetMs === undefined ? ` of ${jobs.length}` : '';
+    printLine(`${totals.seeds}${total} seeds done, ${formatSeconds(reportedAt - began)}`);
   });
   return { ...totals, realMs: Math.round(performance.now() - began) };
 }

@@ -117,6 +117,11 @@ function unknownMutation(name: string, names: readonly string[]): string {
   return `--plant ${name}: expected one of the names that npm run sim:mutants -- --list prints${nearest === undefined ? '' : `; did you mean ${nearest}?`}`;
 }
 
+/** With a time limit, returns more seeds than can run, but not so many that preparing them takes up the time. */
+function defaultSeedCount(minutes: string | undefined): number {
+  return minutes === undefined ? 20 : Math.min(SEEDS_MAX, Math.ceil(Number(minutes) * 20_000));
+}
+
 function minutesProblem(text: string | undefined): string | undefined {
   return text === undefined || (/^\d+(\.\d+)?$/.test(text) && Number(text) > 0)
     ? undefined
@@ -188,7 +193,7 @@ export function readOptions(argv: readonly string[]): Result<SimulatorOptions, s
   if (problem !== undefined) return fail(problem);
   const level = words.has('--fast') ? 'memberships' : 'packets';
   return ok({
-    ...simulationBatchOptions(words, minutes === undefined ? 20 : SEEDS_MAX),
+    ...simulationBatchOptions(words, defaultSeedCount(minutes)),
     budgetMs: minutes === undefined ? undefined : Number(minutes) * 60_000,
     choice: {
       level,

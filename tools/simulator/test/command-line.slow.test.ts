@@ -9,6 +9,7 @@ void t.test('the command line is parsed strictly', (t) => {
   const rows = [
     { words: ['--seed', '7', '--nodes', '3', '--ticks', '60', '--json'], why: undefined },
     { words: ['--seeds', '500'], why: undefined },
+    { words: ['--minutes', '0'], why: /--minutes 0: expected a positive number/ },
     { words: ['--sede', '7'], why: /did you mean --seed/ },
     { words: ['--nodes', '6'], why: /expected an integer from 2 to 5/ },
     { words: ['--seed', 'x'], why: /expected an integer/ },
@@ -33,6 +34,14 @@ void t.test('the command line is parsed strictly', (t) => {
   }
   const one = readOptions(['--seed', '7', '--ticks', '60']);
   t.match(one.ok ? one.value : {}, { from: 7, count: 1, choice: { ticks: 60 } });
+  t.end();
+});
+
+void t.test('no seed starts after the time limit', (t) => {
+  const main = fileURLToPath(new URL('../dist/main.js', import.meta.url));
+  const words = '--fast --ticks 1 --seeds 5 --workers 1 --minutes 0.00001 --json'.split(' ');
+  const { stdout } = spawnSync(process.execPath, [main, ...words], { encoding: 'utf8' });
+  t.has(JSON.parse(stdout.trimEnd().split('\n').at(-1) ?? ''), { seeds: 1, held: true });
   t.end();
 });
 

@@ -37,6 +37,10 @@ function printStory(seed: number): void {
 }
 
 function main(args: readonly string[]): number {
+  if (args.includes('--help')) {
+    process.stdout.write(USAGE);
+    return EXIT.ok;
+  }
   const parsed = parseProgramOptions(args, {
     '--kills': 'text',
     '--from': 'text',

@@ -12,6 +12,6 @@ export function readArguments(options, usage) {
   try {
     return parseArgs({ allowPositionals: true, options });
   } catch (error) {
-    return refuse(`${error.message}\n\n${usage}`);
+    return refuse(`${error.message.replace(/ To specify a positional.*/s, '')}\n\n${usage}`);
   }
 }

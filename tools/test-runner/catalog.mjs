@@ -66,7 +66,7 @@ export const PREPARATION = {
 /** @type {Step[]} */
 export const RELEASE_STEPS = [
   {
-    name: 'gate (types:all, lint, format:check, layers, test, test:system)',
+    name: 'gate (types, lint, format:check, layers, test, test:system)',
     command: 'bash .ci/run',
     ...{ needs: needs.root, isolation: 'processes', alone: 'first' },
   },
@@ -113,11 +113,11 @@ const simulation = (options) =>
 export const SEARCH_STEPS = [
   simulation('--fast --seeds 500'),
   simulation('--seeds 250'),
-  turn(1, 'fuzz -- accepted --count 500 --seed SEED'),
-  turn(1, 'fuzz -- scheduler --runs 1000 --seed SEED'),
-  turn(1, 'fuzz -- shell --count 5000 --seed SEED'),
-  turn(1, 'fuzz -- ring --datagrams 200000 --seed SEED'),
-  turn(1, 'fuzz -- explain --seed SEED'),
+  turn(0.5, 'fuzz -- accepted --count 500 --seed SEED'),
+  turn(0.5, 'fuzz -- scheduler --runs 1000 --seed SEED'),
+  turn(0.5, 'fuzz -- shell --count 5000 --seed SEED'),
+  turn(0.5, 'fuzz -- ring --datagrams 200000 --seed SEED'),
+  turn(0.5, 'fuzz -- explain --seed SEED'),
   turn(1, 'sim:ring -- --seeds 200 --from SEED'),
   turn(1, 'sim:readiness -- --kills 200 --from SEED'),
   simulation('--fast --seeds 100 --hangs 10'),

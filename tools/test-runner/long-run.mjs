@@ -75,7 +75,10 @@ function readRequest({ script, summary, parts }) {
     (parts.includes(part) ? STEPS[part] : [])
       .filter(({ name }) => patterns.length === 0 || patterns.some((each) => name.includes(each)))
       .filter((_step, index) => index % shardCount === shard - 1);
-  return { ...options, minutes, steps: { release: select('release'), search: select('search') } };
+  const steps = { release: select('release'), search: select('search') };
+  if (steps.release.length + steps.search.length === 0)
+    refuse(`--shard ${options.shard}: this shard has no steps. Use fewer shards or more patterns.`);
+  return { ...options, minutes, steps };
 }
 
 async function prepare(env, limitMs) {
@@ -99,8 +102,8 @@ async function checkRelease({ steps, resume, record }, env) {
   return runReleaseCheck(steps.release, { ...options, isResuming: resume, isRecording: record });
 }
 
-function search({ steps, minutes }, env, startedAt) {
-  const endsAt = startedAt + minutes * 60_000;
+function search({ steps, minutes }, env) {
+  const endsAt = performance.now() + minutes * 60_000;
   let preparation;
   // Only the test files need the preparation, and a short search runs none.
   const prepareFor = ({ file }) =>
@@ -142,8 +145,7 @@ export async function runLongRun(run) {
   const env = withBundle(testEnvironment());
   const outcomes = await checkRelease(request, env);
   const isSearching = run.parts.includes('search');
-  if (isSearching)
-    outcomes.push(...(await search(request, env, outcomes.length > 0 ? performance.now() : 0)));
+  if (isSearching) outcomes.push(...(await search(request, env)));
   // A finding of the search blocks the release.
   else if (request.steps.release.length === RELEASE_STEPS.length)
     outcomes.push(...openFindings(SEARCH_STEPS, RECORDS.search));

@@ -119,9 +119,9 @@ export async function runSearch(steps, options) {
     if (!outcome.isPassed || !step.command.includes('SEED')) candidates.delete(step);
   }
   if (waiting.size > 0) {
-    const longest = Math.ceil(Math.max(...[...waiting].map(({ minutes }) => minutes)));
+    const needed = [...waiting].map(({ minutes }) => Math.floor(minutes) + 1);
     report(
-      `\nSteps without a complete turn: ${waiting.size}. The longest needs --minutes ${longest + 1}.`,
+      `\nSteps without a complete turn: ${waiting.size}. The shortest needs --minutes ${Math.min(...needed)}, and the longest --minutes ${Math.max(...needed)}.`,
     );
   }
   return [...outcomes, ...openFindings(steps, records)];

@@ -76,6 +76,13 @@ export const RELEASE_STEPS = [
   // It compares the times in explanations with the timeouts.
   script('accept -- explain', needs.peers, { alone: 'first' }),
   ...filesOf('release'),
+  {
+    // A program, its configuration, its port, the network, a constraint, the fence device, and a harmless difference.
+    name: 'one readiness condition of each kind',
+    command:
+      'ROWS=H02,H08,H10,H18,H24,H31,OK05 node tools/test-runner/main.mjs --suite search readiness/conditions',
+    needs: needs.hosts('resource-agents'),
+  },
   script('sim:mutants -- --workers 1'),
   script('sim -- --seeds 100 --workers 1'),
   script('sim -- --fast --from 101 --seeds 400 --workers 1'),

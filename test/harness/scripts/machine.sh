@@ -18,8 +18,11 @@ install -d /run/lock
 if id postgres >/dev/null 2>&1; then install -d -o postgres -g postgres /run/postgresql; fi
 mount --bind "$disk/../media" /media
 # Each machine has its own directory for agents that are installed with `npm install --global`.
-packages="$(dirname "$(readlink -f "$(command -v node)")")/../lib/node_modules"
-if [ -d "$packages" ]; then mount --bind "$disk/packages" "$packages"; fi
+for prefix in "$(dirname "$(readlink -f "$(command -v node)")")/.." /usr/local /usr; do
+  [ -d "$prefix/lib/node_modules" ] || continue
+  mount --bind "$disk/packages" "$prefix/lib/node_modules"
+  break
+done
 for folder in etc/corosync srv var/lib var/log tmp; do
   mount --bind "$disk/$folder" "/$folder"
 done

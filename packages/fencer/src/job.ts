@@ -10,8 +10,8 @@
 import { assert, type CallId, type Instant, type NodeName } from '@holdfast/base';
 import type { FenceAction, FenceDevice, FenceOrder, DeviceLevel } from '@holdfast/fencing';
 
-/** `list` and `check` only query whether the device can fence the target. */
-export type FenceStep = 'list' | 'check' | 'off' | 'status' | 'on';
+/** `list` and `check` only query whether the device can fence the target. `power` queries the status before "off". */
+export type FenceStep = 'list' | 'check' | 'power' | 'off' | 'status' | 'on';
 
 /** The time within which a device is expected to execute a command. This is the agents' default `power_timeout`. */
 export const RELAY_MS_MAX = 20_000;
@@ -99,6 +99,8 @@ export type FenceJob = {
   polls: number;
   /** Devices that may already have acted. Withdrawing the request cannot undo that. */
   touched: FenceDevice[];
+  /** Whether the target had power before the first "off", by device. Queried only for `staysOffIfOff`. */
+  readonly hadPower: Map<string, boolean>;
   /** The IDs of the devices that have confirmed "off". */
   readonly confirmed: Set<string>;
   /** The devices whose last "off" is unconfirmed, with the latest time at which it can have been sent. */
@@ -149,6 +151,7 @@ export function newFenceJob(
     delayedMs: 0,
     polls: 0,
     touched: [],
+    hadPower: new Map(),
     confirmed: new Set(),
     unsettled: new Map(),
     recalled: undefined,

@@ -53,16 +53,25 @@ function isRestorable(device: FenceDevice): boolean {
   return isPowerSwitch(device) && canSwitchOn(device) && !cutsOnlyAccess(device);
 }
 
+/** Returns true if the job's commands depend on whether the target currently has power. */
+export function needsPowerQuery(job: FenceJob, device: FenceDevice): boolean {
+  if (job.order.staysOffIfOff !== true || job.hadPower.has(device.id)) return false;
+  return isRestorable(device) && proofKindOf(device) === 'status';
+}
+
 /** Records that the device is about to switch off the job's target. Returns true if a write must be awaited. */
 export function preparePowerOn(turn: StepContext, job: FenceJob, device: FenceDevice): boolean {
   const { state } = turn;
   const { target, action, order } = job;
-  const isOnlyForMember = effectiveFenceAction(device, action) === 'off';
-  if (!isRestorable(device) || (isOnlyForMember && order.isManual === true)) return false;
-  if (hasLaterManualOff(state, job)) return false;
   const isSame = (each: PendingPowerOn): boolean =>
     each.target === target && each.device === device.id;
-  if (state.powerOns.find(isSame)?.isOnlyForMember === isOnlyForMember) return false;
+  const earlier = state.powerOns.find(isSame);
+  // If an "on" is pending, it was an earlier attempt that switched the target off.
+  const wasLeftOff = job.hadPower.get(device.id) === false && earlier?.isOnlyForMember !== false;
+  const isOnlyForMember = wasLeftOff || effectiveFenceAction(device, action) === 'off';
+  if (!isRestorable(device) || (isOnlyForMember && order.isManual === true)) return false;
+  if (hasLaterManualOff(state, job)) return false;
+  if (earlier?.isOnlyForMember === isOnlyForMember) return false;
   const record = pendingPowerOn({
     target,
     device: device.id,

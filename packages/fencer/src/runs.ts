@@ -5,11 +5,10 @@ import {
   activeFenceDevice,
   currentFenceDevice,
   type FenceJob,
-  type FenceJobPhase,
   type FenceStep,
 } from './job.ts';
 import { pathOf, recordPathFailure, recordPathResponse } from './paths.ts';
-import { preparePowerOn } from './power-on.ts';
+import { needsPowerQuery, preparePowerOn } from './power-on.ts';
 import { type DeviceRunEnd, deviceRunText } from './run-results.ts';
 import type { FencerState, StepContext } from './state.ts';
 import {
@@ -29,6 +28,7 @@ const STORE_MS_MAX = milliseconds(1000);
 const ACTIONS: Readonly<Record<FenceStep, string>> = {
   list: 'list',
   check: 'status',
+  power: 'status',
   off: 'off',
   status: 'status',
   on: 'on',
@@ -41,13 +41,13 @@ export function runNextFenceStep(turn: StepContext, job: FenceJob): void {
   if (phase.kind !== 'ready' || device === undefined) return;
   if (phase.step === 'off' && turn.state.withdrawnAt !== undefined) return;
   if (waitsForOthers(turn.state, job) || !claimDevice(turn, device, job)) return;
-  const { step } = phase;
+  const step = phase.step === 'off' && needsPowerQuery(job, device) ? 'power' : phase.step;
   if (step === 'off' && preparePowerOn(turn, job, device)) {
     const until = instantAfter(turn.now, STORE_MS_MAX);
     job.phase = { kind: 'storing', revision: turn.state.powerOnRevision, until };
     return;
   }
-  const timeoutMs = Math.max(1, endOf(turn, job, device, phase) - turn.now);
+  const timeoutMs = Math.max(1, endOf(turn, job, device, step) - turn.now);
   const action = actionOf(job, device, step);
   const run = startDeviceRun(turn, { device, action, target: job.target, timeoutMs });
   remember(turn, job, device, step);
@@ -107,11 +107,11 @@ function endOf(
   turn: StepContext,
   job: FenceJob,
   device: FenceDevice,
-  phase: FenceJobPhase & { kind: 'ready' },
+  step: FenceStep,
 ): Instant {
-  const action = actionOf(job, device, phase.step);
+  const action = actionOf(job, device, step);
   const own = instantAfter(turn.now, fenceDeviceTimeoutMs(device, action, turn.state.config));
-  const isTried = phase.step === 'off' || (phase.step === 'on' && job.action === 'on');
+  const isTried = step === 'off' || (step === 'on' && job.action === 'on');
   if (!isTried) return own;
   job.triesEnd ??= own;
   return job.triesEnd;

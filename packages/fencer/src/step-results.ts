@@ -1,5 +1,5 @@
 /** Decides how a job continues after each run of an agent, and when its target is confirmed off. */
-import { instantAfter, milliseconds } from '@holdfast/base';
+import { instantAfter, milliseconds, note } from '@holdfast/base';
 import {
   activeFenceDevice,
   RELAY_MS_MAX,
@@ -14,6 +14,7 @@ import { completeFencing, waitAgain } from './confirmation.ts';
 import { pathOf } from './paths.ts';
 import type { StepContext } from './state.ts';
 import {
+  FENCE_DEVICE_STATUS_EXIT,
   isPowerSwitch,
   fenceDeviceFallsBackToStatus,
   type FenceDevice,
@@ -44,6 +45,9 @@ export function afterFenceStep(
     case 'check':
       afterAsking(turn, job, ended);
       return;
+    case 'power':
+      afterPowerQuery(turn, job, ended);
+      return;
     case 'off':
       job.polls = 0;
       if (failure === undefined) afterShot(turn, job);
@@ -60,6 +64,29 @@ export function afterFenceStep(
       else tryAgain(turn, job, failure);
       return;
   }
+}
+
+/** A device that cannot report the status could not confirm an "off" either, so none is sent. */
+function afterPowerQuery(turn: StepContext, job: FenceJob, ended: DeviceRunEnd): void {
+  const { id } = activeFenceDevice(job);
+  const isOff = ended.code === FENCE_DEVICE_STATUS_EXIT.off;
+  if (ended.failure !== undefined || (ended.code !== 0 && !isOff)) {
+    giveUpDevice(turn, job, `its status cannot be read: ${deviceRunText(ended)}`);
+    return;
+  }
+  if (!isOff && job.order.staysOnIfOn === true) {
+    const advice = `check that it runs no resources and run crm fence confirm ${job.target}`;
+    job.lastFailure = `${job.target} was stopped for maintenance, so its power is not cut; ${advice}`;
+    giveUpDevice(turn, job, '');
+    return;
+  }
+  job.hadPower.set(id, !isOff);
+  if (isOff) {
+    const text = `${job.target} left the cluster cleanly and ${id} reports that it is off, so it stays off; to switch it on, run crm fence on ${job.target}`;
+    turn.effects.push(note('notice', 'power-on-canceled', text, { node: job.target }));
+  }
+  if (job.recalled === undefined) job.phase = { kind: 'ready', step: 'off' };
+  else withdrawn(turn, job);
 }
 
 /** Continues after the agent has reported that the "off" command succeeded. */

@@ -71,7 +71,7 @@ function progressOf(job: FenceJob): FencerProgress {
       };
     case 'running': {
       const { step, killAt } = phase;
-      const isAsking = step === 'list' || step === 'check';
+      const isAsking = step === 'list' || step === 'check' || step === 'power';
       const tried = isAsking
         ? `${device}: checking whether it can fence ${job.target}`
         : `${device}: ${step}, attempt ${job.tries}`;

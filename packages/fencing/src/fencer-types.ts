@@ -53,6 +53,10 @@ export type FenceOrder = {
   readonly yieldMs?: number | undefined;
   /** Set if an administrator has requested the operation. */
   readonly isManual?: boolean | undefined;
+  /** Set if the target was stopped on purpose. A reboot then restores only the power that it has cut. */
+  readonly staysOffIfOff?: boolean | undefined;
+  /** Set if it is also in maintenance. A device that reports power is then not used. */
+  readonly staysOnIfOn?: boolean | undefined;
   /** The devices that responded promptly before the target fell silent, but no longer do. */
   readonly unreachableDevices?: readonly string[] | undefined;
   /** The devices that are known not to control the target. Their levels are not used. */

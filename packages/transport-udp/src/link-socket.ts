@@ -23,6 +23,7 @@ type LinkOptions = {
   readonly addresses: UdpLinkAddresses;
   /** Whether to drop datagrams from addresses that do not belong to any peer on this link. */
   readonly blocksUnlisted: boolean;
+  readonly intercept: (bytes: Buffer, source: UdpAddress) => boolean;
   readonly onDatagram: (bytes: Buffer) => void;
   readonly onInterface: (payloadBytes: number | undefined) => void;
   readonly onTrouble: (what: string) => void;
@@ -89,7 +90,14 @@ export class LinkSocket {
     }
   }
 
-  send(to: NodeId, bytes: Uint8Array, onDone?: () => void): void {
+  send(to: NodeId | UdpAddress, bytes: Uint8Array, onDone?: () => void): void {
+    if (typeof to === 'number') this.#sendToPeer(to, bytes, onDone);
+    // The address is the source of a datagram, so it may be unusable, and a failure is not worth a warning.
+    else if (to.port === 0 || this.#socket === undefined) onDone?.();
+    else this.#socket.send(bytes, to.port, to.address, () => onDone?.());
+  }
+
+  #sendToPeer(to: NodeId, bytes: Uint8Array, onDone?: () => void): void {
     const peer = this.addresses.peers.get(to);
     const { link } = this.addresses;
     if (peer === undefined || this.#socket === undefined) {
@@ -121,11 +129,12 @@ export class LinkSocket {
   }
 
   #serve(socket: Socket, payloadBytes: number): void {
-    const { blocksUnlisted, onDatagram, onTrouble, onInterface } = this.#options;
+    const { blocksUnlisted, intercept, onDatagram, onTrouble, onInterface } = this.#options;
     this.#socket = socket;
     this.#payloadBytes = payloadBytes;
-    socket.on('message', (bytes, { address }) => {
-      if (this.#socket !== socket) return;
+    socket.on('message', (bytes, source) => {
+      if (this.#socket !== socket || intercept(bytes, source)) return;
+      const { address } = source;
       if (
         blocksUnlisted &&
         !this.#listed.has(address) &&

@@ -1,7 +1,10 @@
 /** The datagram transport interface. It has several links, each with one local address and one address per peer. */
 import type { NodeId } from '@holdfast/base';
+import type { UdpAddress } from './fault.ts';
 
 export type TransportEvents = {
+  /** Sees each datagram before its source address is checked. Returns true if it has handled the datagram. */
+  readonly intercept?: (bytes: Buffer, link: number, source: UdpAddress) => boolean;
   /**
    * Called for each received datagram. The sender must be authenticated from the content, not from the source
    * address.
@@ -21,6 +24,6 @@ export type Transport = {
    * Sends a datagram on a link. Never throws or blocks, because the ring handles packet loss. The transport owns the
    * bytes until it calls `onDone`, which it does exactly once.
    */
-  readonly send: (to: NodeId, link: number, bytes: Uint8Array, onDone?: () => void) => void;
+  readonly send: (to: NodeId | UdpAddress, link: number, bytes: Uint8Array, onDone?: () => void) => void;
   readonly close: () => Promise<void>;
 };

@@ -131,6 +131,7 @@ class Links implements UdpTransport {
     const socket = new LinkSocket({
       addresses,
       blocksUnlisted,
+      intercept: (bytes, source) => events.intercept?.(bytes, link, source) === true,
       onDatagram: (bytes) => {
         events.onDatagram(bytes, link);
       },
